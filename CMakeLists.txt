@@ -165,8 +165,7 @@ else()
         endif()
     endif()
 
-    caucus_library(node real-backend/node real-backend/node/base real-backend/node/cluster
-                   real-backend/node/plugin real-backend/node/apt LINK caucus_shell)
+    caucus_library(node real-backend/node real-backend/node/* LINK caucus_shell)
     if(LIBXML_FOUND AND LIBUV_FOUND)
         caucus_library(real real-backend/seam real-backend/capture LINK caucus_node caucus_scenarios PkgConfig::LIBXML
                        PkgConfig::LIBUV)
