@@ -166,16 +166,16 @@ else()
     endif()
 
     caucus_library(node real-backend/node real-backend/node/* LINK caucus_shell)
-    if(LIBXML_FOUND AND LIBUV_FOUND)
+    if(LIBXML_FOUND AND LIBUV_FOUND AND GSL_FOUND)
         caucus_library(real real-backend/seam real-backend/capture LINK caucus_node caucus_scenarios PkgConfig::LIBXML
-                       PkgConfig::LIBUV)
+                       PkgConfig::LIBUV PkgConfig::GSL)
         caucus_library(run real-backend/run LINK caucus_real)
         caucus_library(testbed real-backend/testbed real-backend/testbed/base real-backend/testbed/image
                        real-backend/testbed/room real-backend/testbed/play
                        LINK caucus_scenarios PkgConfig::LIBUV)
     else()
         caucus_left_out("the real cluster and the testbed"
-                        "libxml2 or libuv is missing (Debian: libxml2-dev, libuv1-dev)")
+                        "libxml2, libuv or GSL is missing (Debian: libxml2-dev, libuv1-dev, libgsl-dev)")
     endif()
 endif()
 

@@ -6,6 +6,7 @@
 #include "core/cli/units.h"
 #include "core/shell/exit.h"
 #include "core/shell/file.h"
+#include "real-backend/capture/fit.h"
 #include "real-backend/capture/measured.h"
 
 #include <stdio.h>
@@ -47,8 +48,9 @@ static void help(void)
     printf(
         "usage: caucus calibrate RUN-DIR... [--on SCENARIO --out FILE]\n\n"
         "Measures how long updates and restarts took in real runs. With --on it writes a copy of\n"
-        "SCENARIO that draws from these times, each as likely as the others. What was measured\n"
-        "fewer than %u times stays as it is.\n\n",
+        "SCENARIO that takes as long: it draws from a log-normal distribution where one fits, and\n"
+        "else from the measured times. D is the Kolmogorov-Smirnov distance of the fit; 0 is\n"
+        "perfect. What was measured fewer than %u times stays as it is.\n\n",
         MEASURED_LEAST);
     cau_flags_help(stdout, &flags);
     puts("\nExit code: 0, or 64 wrong use, 65 bad run directory or scenario.");
@@ -68,8 +70,14 @@ static void print_set(const char *name, const struct measured_set *set)
         printf("%-26s %7u  too few: the scenario's own value stays\n", name, set->count);
         return;
     }
-    printf("%-26s %7u %9s %9s %9s\n", name, set->count, say(set->values[last / 20], low),
+    printf("%-26s %7u %9s %9s %9s  ", name, set->count, say(set->values[last / 20], low),
            say(set->values[last / 2], middle), say(set->values[last - last / 20], high));
+    struct fit fit;
+    if (fit_lognormal(set->values, set->count, &fit)) {
+        printf("%s, D = %.2f\n", fit.good ? "good" : "poor", fit.distance);
+    } else {
+        puts("-");
+    }
 }
 
 static void print_table(const struct measured *measured)
@@ -77,7 +85,8 @@ static void print_table(const struct measured *measured)
     static const char *const names[MEASURED_KINDS] = {
         "look for updates",         "install one update", "restart",
         "start up after a restart", "drain a node",       "bring its roles back"};
-    printf("%-26s %7s %9s %9s %9s\n", "Duration", "Samples", "5 %", "Median", "95 %");
+    printf("%-26s %7s %9s %9s %9s  Log-normal fit\n", "Duration", "Samples", "5 %", "Median",
+           "95 %");
     for (size_t i = 0; i < MEASURED_KINDS; i++) {
         print_set(names[i], &measured->sets[i]);
     }

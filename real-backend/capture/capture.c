@@ -10,7 +10,7 @@
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/corosync.h"
 #include "real-backend/capture/describe.h"
-#include "real-backend/capture/measured.h"
+#include "real-backend/capture/history.h"
 #include "real-backend/capture/scheduler.h"
 #include "real-backend/capture/sites.h"
 #include "scenarios/format/scenario.h"
@@ -255,26 +255,17 @@ static int deliver(const struct request *request, const char *text)
 }
 
 /* The text again, which must be good, with durations of earlier runs where there are some. */
-static char *calibrate(struct capture *capture, const char *text, char **reterr_why)
+static char *calibrate(struct capture *capture, const struct capture_subject *subject,
+                       const char *text, char **reterr_why)
 {
     struct scenario *scenario = scenario_read(text, strlen(text), NULL, reterr_why);
-    struct measured measured = {0};
-    char *whole = NULL;
-    if (scenario == NULL) {
-        return NULL;
+    bool fine = scenario != NULL && capture_history(subject, capture->home, scenario);
+    uint32_t runs = fine ? scenario->measured.runs : 0;
+    char *whole = !fine ? NULL : runs == 0 ? strdup(text) : scenario_write(scenario);
+    if (runs > 0) {
+        cau_text_printf(&capture->notes, "durations: those of %u earlier run%s\n", runs,
+                        runs == 1 ? "" : "s");
     }
-    if (capture->home != NULL) {
-        measured_add_latest(&measured, capture->home, scenario->cluster);
-        measured_end(&measured);
-    }
-    if (measured.runs == 0) {
-        whole = strdup(text);
-    } else if (measured_apply(&measured, scenario)) {
-        whole = scenario_write(scenario);
-        cau_text_printf(&capture->notes, "durations: those of %u earlier runs from this host\n",
-                        measured.runs);
-    }
-    measured_done(&measured);
     scenario_free(scenario);
     return whole;
 }
@@ -300,7 +291,7 @@ static int write_down(struct capture *capture)
                                             .scans = &scan,
                                             .scan_count = 1};
     char *why = NULL, *text = capture_describe(&subject, &capture->notes, &why);
-    char *whole = text == NULL ? NULL : calibrate(capture, text, &why);
+    char *whole = text == NULL ? NULL : calibrate(capture, &subject, text, &why);
     int code = whole == NULL ? cau_say_why(COMMAND, why, CAU_EXIT_INPUT) : deliver(request, whole);
     if (code == 0) {
         tell_notes(capture->notes.data);

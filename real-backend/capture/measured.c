@@ -4,16 +4,15 @@
 
 #include "core/cli/talk.h"
 #include "core/shell/journal.h"
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
+#include "real-backend/capture/fit.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define MSEC   INT64_C(1000000) /* ns */
-#define LATEST 20u              /* older runs say little about a cluster of today */
+#define MSEC INT64_C(1000000) /* ns */
 
 /* A node as its last record left it. */
 struct place {
@@ -145,52 +144,27 @@ static bool note_run(struct measured *measured, const struct measured *before)
     return true;
 }
 
-int measured_add(struct measured *measured, const char *dir, char **reterr_why)
+int measured_add_journal(struct measured *measured, const char *text, size_t size,
+                         char **reterr_why)
 {
-    char *path = cau_sentence("%s/journal.ndjson", dir), *why = NULL;
-    size_t size = 0;
-    char *text = path == NULL ? NULL : cau_read_file(path, &size, reterr_why);
-    if (text == NULL) {
-        free(path);
-        return -ENOENT;
-    }
     const struct measured before = *measured;
-    struct cau_journal_reader *reader = cau_journal_open(text, size, &why);
-    int rc = reader == NULL ? -EINVAL : read_all(measured, reader, &why);
-    if (rc < 0) {
-        *reterr_why = cau_sentence("%s: %s", path, why == NULL ? "out of memory" : why);
-    }
-    if (rc == 0 && !note_run(measured, &before)) {
-        rc = -ENOMEM;
-    }
+    struct cau_journal_reader *reader = cau_journal_open(text, size, reterr_why);
+    int rc = reader == NULL ? -EINVAL : read_all(measured, reader, reterr_why);
     cau_journal_free(reader);
-    free(text);
-    free(path);
-    free(why);
-    return rc;
+    return rc == 0 && !note_run(measured, &before) ? -ENOMEM : rc;
 }
 
-/* They are called CLUSTER-TIME-RUN, so the order of their names is that of their times. */
-void measured_add_latest(struct measured *measured, const char *home, const char *cluster)
+int measured_add(struct measured *measured, const char *dir, char **reterr_why)
 {
-    struct dirent **list = NULL;
-    int count = scandir(home, &list, NULL, alphasort);
-    size_t size = strlen(cluster);
-    for (int i = count - 1; i >= 0; i--) {
-        const char *name = list[i]->d_name;
-        char *why = NULL, *dir = NULL;
-        if (measured->runs < LATEST && strncmp(name, cluster, size) == 0 && name[size] == '-' &&
-            strspn(name + size + 1, "0123456789") == 8) {
-            dir = cau_sentence("%s/%s", home, name);
-        }
-        if (dir != NULL) {
-            measured_add(measured, dir, &why);
-        }
-        free(why);
-        free(dir);
-        free(list[i]);
+    size_t size = 0;
+    CAU_OWNED char *why = NULL;
+    CAU_OWNED char *path = cau_sentence("%s/journal.ndjson", dir);
+    CAU_OWNED char *text = path == NULL ? NULL : cau_read_file(path, &size, reterr_why);
+    int rc = text == NULL ? -ENOENT : measured_add_journal(measured, text, size, &why);
+    if (why != NULL) {
+        *reterr_why = cau_sentence("%s: %s", path, why);
     }
-    free(list);
+    return rc;
 }
 
 static int rising(const void *a, const void *b)
@@ -208,12 +182,19 @@ void measured_end(struct measured *measured)
     }
 }
 
-/* One of the values, each as likely as the others. */
+/* From a log-normal distribution where one fits; else from the values themselves. */
 static bool draw_from(const struct measured_set *set, struct scenario *scenario,
                       struct scenario_dist *dist)
 {
-    return set->count < MEASURED_LEAST ||
-           scenario_set_values(scenario, dist, set->values, set->count) == 0;
+    struct fit fit;
+    if (set->count < MEASURED_LEAST) {
+        return true;
+    }
+    if (fit_lognormal(set->values, set->count, &fit) && fit.good) {
+        *dist = fit.dist;
+        return true;
+    }
+    return scenario_set_values(scenario, dist, set->values, set->count) == 0;
 }
 
 /* How long the roles of a node take to leave it, as the scenario has it; clones stop with it. */

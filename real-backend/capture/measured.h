@@ -1,4 +1,4 @@
-/* How long things took in runs that were, for those that are to be simulated. */
+/* How long things took in earlier runs, so that simulated ones take as long. */
 #ifndef CAPTURE_MEASURED_H
 #define CAPTURE_MEASURED_H
 
@@ -36,9 +36,9 @@ struct measured {
 /* Adds a run by its directory. Returns 0, or < 0 with a sentence (malloc'd). */
 int measured_add(struct measured *measured, const char *dir, char **reterr_why);
 
-/* Adds the latest runs of a cluster among those that this host keeps in `home`. One that cannot be
- * read is left out. */
-void measured_add_latest(struct measured *measured, const char *home, const char *cluster);
+/* The same by the text of its journal. */
+int measured_add_journal(struct measured *measured, const char *text, size_t size,
+                         char **reterr_why);
 
 /* Once, when all are added. */
 void measured_end(struct measured *measured);

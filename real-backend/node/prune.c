@@ -24,8 +24,9 @@ static int newest_first(const void *a, const void *b)
 }
 
 /* A file, or a folder of files. */
-static void discard(const char *path)
+static void discard(void *ctx, const char *path)
 {
+    (void)ctx;
     DIR *folder = unlink(path) == 0 ? NULL : opendir(path);
     for (struct dirent *at; folder != NULL && (at = readdir(folder)) != NULL;) {
         unlinkat(dirfd(folder), at->d_name, 0);
@@ -56,7 +57,9 @@ static size_t list(const char *path, DIR *folder, bool (*ours)(const char *name)
     return count;
 }
 
-void node_prune(const char *where, bool (*ours)(const char *name), size_t keep)
+/* Our entries from place `first` to before `end`, counted from the newest. */
+static void visit(const char *where, bool (*ours)(const char *name), size_t first, size_t end,
+                  void (*each)(void *ctx, const char *path), void *ctx)
 {
     CAU_OWNED char *path = node_path("%s", where);
     DIR *folder = path == NULL ? NULL : opendir(path);
@@ -66,14 +69,25 @@ void node_prune(const char *where, bool (*ours)(const char *name), size_t keep)
         qsort(entries, count, sizeof *entries, newest_first);
     }
     for (size_t i = 0; i < count; i++) {
-        if (i >= keep && entries[i].path != NULL) {
-            discard(entries[i].path);
+        if (i >= first && i < end && entries[i].path != NULL) {
+            each(ctx, entries[i].path);
         }
         free(entries[i].path);
     }
     if (folder != NULL) {
         closedir(folder);
     }
+}
+
+void node_prune(const char *where, bool (*ours)(const char *name), size_t keep)
+{
+    visit(where, ours, keep, SIZE_MAX, discard, NULL);
+}
+
+void node_latest(const char *where, bool (*ours)(const char *name), size_t count,
+                 void (*each)(void *ctx, const char *path), void *ctx)
+{
+    visit(where, ours, 0, count, each, ctx);
 }
 
 size_t node_drop(const char *where, bool (*ours)(const char *name), bool (*which)(const char *path))
@@ -86,7 +100,7 @@ size_t node_drop(const char *where, bool (*ours)(const char *name), bool (*which
         CAU_OWNED char *entry = cau_sentence("%s/%s", where, list[i]->d_name);
         CAU_OWNED char *full = cau_sentence("%s/%s", path, list[i]->d_name);
         if (entry != NULL && full != NULL && ours(list[i]->d_name) && which(entry)) {
-            discard(full);
+            discard(NULL, full);
             dropped++;
         }
         free(list[i]);

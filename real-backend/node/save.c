@@ -79,24 +79,35 @@ static int by_name(const struct dirent **a, const struct dirent **b)
     return strcmp((*a)->d_name, (*b)->d_name);
 }
 
-void node_fetch(struct node_job *job)
+static void send_files(void *ctx, const char *folder)
 {
-    const char *run = wire_text(job->request->run);
-    if (!is_run(run)) {
-        node_say_end(job, CAU_RC_FAILED, 0, "Fetch: run must be a GUID");
-        return;
-    }
-    CAU_OWNED char *folder = node_path(NODE_STATE "/runs/%s", run);
+    struct node_job *job = ctx;
+    const char *prefix = wire_text(job->request->name);
     CAU_OWNED struct dirent **list = NULL;
     int count = folder == NULL ? 0 : scandir(folder, &list, NULL, by_name);
     for (int i = 0; i < count; i++) {
         const char *name = list[i]->d_name;
-        CAU_OWNED char *text =
-            is_name(name) ? node_read(NODE_STATE "/runs/%s/%s", run, name) : NULL;
+        bool wanted = is_name(name) && strncmp(name, prefix, strlen(prefix)) == 0;
+        CAU_OWNED char *path = wanted ? cau_sentence("%s/%s", folder, name) : NULL;
+        CAU_OWNED char *text = path == NULL ? NULL : node_read_file(path, &(size_t){0});
         if (text != NULL) {
             node_say_note(job, name, text);
         }
         free(list[i]);
+    }
+}
+
+void node_fetch(struct node_job *job)
+{
+    const char *run = wire_text(job->request->run);
+    if (is_run(run)) {
+        CAU_OWNED char *folder = node_path(NODE_STATE "/runs/%s", run);
+        send_files(job, folder);
+    } else if (*run == '\0' && is_name(wire_text(job->request->name))) {
+        node_latest(NODE_STATE "/runs", is_run, WIRE_LATEST_RUNS, send_files, job);
+    } else {
+        node_say_end(job, CAU_RC_FAILED, 0, "Fetch: run must be a GUID");
+        return;
     }
     node_say_end(job, CAU_RC_OK, 0, "%s", "");
 }

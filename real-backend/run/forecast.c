@@ -2,8 +2,9 @@
 #include "real-backend/run/forecast.h"
 
 #include "core/shell/exit.h"
+#include "core/shell/owned.h"
 #include "real-backend/capture/describe.h"
-#include "real-backend/capture/measured.h"
+#include "real-backend/capture/history.h"
 #include "real-backend/node/base/job.h"
 #include "scenarios/format/json.h"
 
@@ -16,8 +17,7 @@
 
 #define LIMIT_MS 60000
 
-#define SCENARIO  "forecast.json" /* in a run directory */
-#define REHEARSED "forecast"      /* there: the run directory of a simulation of it */
+#define REHEARSED "forecast" /* in a run directory: that of its simulation */
 
 /* Runs a program that lies beside this one. Returns its exit code, and what it said; -1 with a
  * sentence: it did not run. */
@@ -74,27 +74,15 @@ static void take(struct run *run, const char *answer)
     free(why);
 }
 
-/* By what earlier runs from this host took. */
-static void calibrate(struct scenario *scenario)
-{
-    struct measured measured = {0};
-    char *home = run_live_home();
-    if (scenario != NULL && home != NULL) {
-        measured_add_latest(&measured, home, scenario->cluster);
-        measured_end(&measured);
-        measured_apply(&measured, scenario);
-    }
-    measured_done(&measured);
-    free(home);
-}
-
-/* The text again, with the options of this run. */
-static char *with_options(const struct run *run, const char *text, char **reterr_why)
+/* The text again, with the durations of earlier runs and the options of this one. */
+static char *with_options(const struct run *run, const struct capture_subject *subject,
+                          const char *text, char **reterr_why)
 {
     struct scenario *scenario = scenario_read(text, strlen(text), NULL, reterr_why);
     char *whole = NULL;
-    calibrate(scenario);
-    if (scenario != NULL && run_set_options(&run->request->options, scenario) == 0) {
+    CAU_OWNED char *home = run_live_home();
+    if (scenario != NULL && capture_history(subject, home, scenario) &&
+        run_set_options(&run->request->options, scenario) == 0) {
         scenario->start_ms = run_now();
         scenario->options.what_if = scenario->coordinators[0].options.what_if = false;
         whole = scenario_write(scenario);
@@ -126,7 +114,7 @@ void run_forecast(struct run *run, const struct real_answer *answer)
                                             .cib = cib};
     char *text = capture_describe(&subject, &notes, &why);
     if (text != NULL) {
-        run->foreseen = with_options(run, text, &why);
+        run->foreseen = with_options(run, &subject, text, &why);
     }
     if (run->foreseen != NULL) {
         run->forecast = simulate(run->foreseen, &why);

@@ -104,7 +104,7 @@ static void say_source(const struct answer *answer, bool rates)
     }
     cau_text_say(text, kinds > 0        ? "\n"
                        : from->runs > 0 ? "; earlier runs were too few to learn from\n"
-                                        : "; no earlier run of this cluster is kept here\n");
+                                        : "; no earlier run of this cluster is on record\n");
 }
 
 /* ---- the run ---- */

@@ -13,13 +13,13 @@ END
 run a real.json --engine heap
 ends 0 calibrate a
 cat >want <<'END'
-Duration                   Samples       5 %    Median      95 %
-look for updates                 5        3s        3s        3s
-install one update              10       20s       20s       20s
-restart                          5     40.1s     40.1s     40.1s
-start up after a restart         5        7s        7s        7s
-drain a node                     5     100ms     100ms     100ms
-bring its roles back             5     100ms     100ms     100ms
+Duration                   Samples       5 %    Median      95 %  Log-normal fit
+look for updates                 5        3s        3s        3s  -
+install one update              10       20s       20s       20s  -
+restart                          5     40.1s     40.1s     40.1s  -
+start up after a restart         5        7s        7s        7s  -
+drain a node                     5     100ms     100ms     100ms  -
+bring its roles back             5     100ms     100ms     100ms  -
 
 0 of 10 installations failed: too few for a rate, the scenario's own stays
 END
@@ -34,6 +34,17 @@ guess=$(length guess.json)
 known=$(length known.json)
 want "a guess is far off: $guess, not $real" [ "$(jq -n "$guess > $real * 1.5")" = true ]
 want "what is known is near: $known, not $real" [ "$(jq -n "($known / $real - 1) | fabs < 0.02")" = true ]
+
+# A log-normal time is found again; one with two peaks is not forced into that shape.
+jq '.nodes = 60 | .node_defaults = {shutdown: "0s", boot: {lognormal: {median: "100s", sigma: 0.3}},
+    startup: {empirical: ["5s", "50s"]}}' real.json >varied.json
+run varied varied.json --engine heap
+ends 0 calibrate varied --on guess.json --out fitted.json
+want "restarts fit" grep -q '^restart  *60 .* good, D = 0.[01].$' out
+want "start-ups do not" grep -q '^start up .* poor, D = 0.[34].$' out
+want "the scenario draws from the fit, and from the values" jq -e '.nodes[0] |
+    (.boot.lognormal | (.median | test("^1m[34]")) and (.sigma - 0.3 | fabs) < 0.06) and
+    (.startup.empirical | unique) == ["50s", "5s"]' fitted.json
 
 # Four samples are too few.
 jq '.nodes = 4' real.json >few.json

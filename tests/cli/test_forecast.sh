@@ -12,7 +12,7 @@ ends 0 capture --cib "$cluster" --corosync-conf "$corosync" --out shop.json
 ends 0 forecast shop.json
 cat >want <<'END'
 Forecast   from 200 simulated runs of cluster shop
-Based on   usual durations (restart 2m, update 1m); no earlier run of this cluster is kept here
+Based on   usual durations (restart 2m, update 1m); no earlier run of this cluster is on record
 Order      anna, bert
 Duration   about 6m31s
 Downtime   shop for 6s, pg for 3s

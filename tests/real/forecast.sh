@@ -4,17 +4,15 @@
 #
 #     forecast.sh [CALIBRATING [FURTHER]]
 #
-# With CALIBRATING 0 the runs in $CAUCUS_RUNS are used, of such a cluster on such a machine.
 # Prints a table: what was forecast, how long the run took, and whether it lay in the band that nine of ten simulated
 # runs keep to; below it the goals. Exit 1 where a run fails or has no forecast; a missed goal is a figure, no error.
 set -euo pipefail
 # shellcheck source=tests/real/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
-calibrating=${1:-5} further=${2:-10} kept=$work/kept
-[ "$calibrating" != 0 ] || kept=${CAUCUS_RUNS:?which runs?}
+calibrating=${1:-5} further=${2:-10}
 command -v crm_simulate >/dev/null || skip "needs crm_simulate (Debian: pacemaker-cli-utils)"
 
-# update NAME: one run, after which the same updates are due again. Its directory is listed in $CAUCUS_RUNS.
+# update NAME: one run, after which the same updates are due again.
 update() {
     run_start "$1"
     run_wait "$pid"
@@ -28,18 +26,23 @@ seconds_of() { # REPORT
 bed_up --nodes 5 --sites 2
 remember_packages
 for ((i = 1; i <= calibrating; i++)); do
-    CAUCUS_RUNS=$kept update "kept$i"
+    update "kept$i"
     say "kept run $i: $(seconds_of "$work/kept$i/run/report.json") s"
 done
 
 echo "| run | forecast, s | nine in ten, s | took, s | |"
 echo "|---|---|---|---|---|"
 for ((i = 1; i <= further; i++)); do
-    CAUCUS_RUNS=$kept "$caucus" capture testbed --out "$work/run$i.json" 2>"$work/assumed"
+    "$caucus" capture testbed --out "$work/run$i.json" 2>"$work/assumed"
     "$caucus" forecast "$work/run$i.json" --profile "$work/bed/profile.json" --format json >"$work/forecast.json"
-    jq -e '.BasedOn | .Runs > 0 and .Restarts > 0 and .Installs > 0' "$work/forecast.json" >/dev/null ||
+    jq -e --argjson runs "$calibrating" '.BasedOn | .Runs == $runs and .Restarts > 0 and .Installs > 0' \
+        "$work/forecast.json" >/dev/null ||
         fail "the forecast is not based on the kept runs: $(jq -c .BasedOn "$work/forecast.json")"
-    CAUCUS_RUNS=$work/others update "run$i"
+    update "run$i"
+    # shellcheck disable=SC2016 # the node's shell expands it
+    for node in "${nodes[@]}"; do # later forecasts must not learn from it
+        on "$node" sh -c 'cd /var/lib/caucus/runs && rm -r "$(ls -t | head -n 1)"'
+    done
     jq -r --argjson took "$(seconds_of "$work/run$i/run/report.json")" \
         '.DurationSeconds | [.["0.5"], .["0.05"], .["0.95"], $took] | @tsv' "$work/forecast.json" >>"$work/all"
     tail -n 1 "$work/all" | awk -v i="$i" '{ printf "| %d | %.1f | %.1f to %.1f | %.1f | %s |\n", i, $1, $2, $3, $4,

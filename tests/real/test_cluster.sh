@@ -68,6 +68,8 @@ cib >"$work/cib"
 "$caucus" run testbed --what-if >"$work/said" 2>&1 || fail "--what-if ended with $?: $(cat "$work/said")"
 [ "$(grep -c '^ *[123]  node[123] is updated:' "$work/said")" = 3 ] || fail "--what-if foresees something else: $(cat "$work/said")"
 grep -q '^Forecast   from 200 simulated runs of cluster three$' "$work/said" || fail "--what-if has no forecast: $(cat "$work/said")"
+CAUCUS_RUNS=$work/none "$caucus" capture testbed 2>/dev/null | jq -e '.measured.runs >= 2' >/dev/null ||
+    fail "a host that has no runs of its own does not learn from those that the nodes keep"
 cib | diff "$work/cib" - >&2 || fail "--what-if wrote to the cluster"
 say "what would be done was told, and nothing was done"
 

@@ -121,6 +121,10 @@ bool node_is_name(const char *name, size_t max);
  */
 void node_prune(const char *where, bool (*ours)(const char *name), size_t keep);
 
+/* Calls `each` with the paths of the `count` of them that changed last. */
+void node_latest(const char *where, bool (*ours)(const char *name), size_t count,
+                 void (*each)(void *ctx, const char *path), void *ctx);
+
 /* Removes those of our entries of a folder that are `which`, told by their path below the root; how
  * many. */
 size_t node_drop(const char *where, bool (*ours)(const char *name),

@@ -19,6 +19,8 @@
 #define WIRE_KEY     64  /* bytes of a key, and its NUL */
 #define WIRE_LOCK    160 /* bytes of a lock's value, and its NUL */
 
+#define WIRE_LATEST_RUNS 20u /* older runs say little about a cluster of today */
+
 enum wire_verb {
     WIRE_WATCH,      /* from now on tell looks: of the node, and with `cluster` of all of it */
     WIRE_LOOK,       /* look once more, now: the next look has `asked` = n */
@@ -38,7 +40,8 @@ enum wire_verb {
     WIRE_INSTALL,    /* key, run, plugin, arguments, updates */
     WIRE_SCRIPT,     /* key, name ("pre" or "post"), text; run by its #! line, or by /bin/sh */
     WIRE_SAVE,       /* key, run, name, text: a file of the run's folder on this node */
-    WIRE_FETCH,      /* run: a note for each file saved there */
+    WIRE_FETCH,      /* run: a note for each file saved there; or name: for those of the latest
+                        runs whose names begin so */
     WIRE_ACK,        /* request `target` was taken up */
     WIRE_RAISE,      /* key: the newest schema of the CIB; cannot be undone */
     WIRE_ASK,        /* a request of an operator: name (Stop, Pause, Resume), text (who) */
