@@ -200,7 +200,7 @@ if(TARGET caucus)
     endforeach()
 endif()
 
-# What tests/run.sh also runs under the sanitizers (CMakePresets.json, test preset debug).
+# What tests/run.sh --sanitizers runs (CMakePresets.json, test preset debug).
 add_custom_target(tests_sanitized)
 add_dependencies(tests_sanitized tests_unit tests_model tests_conformance tests_engine)
 if(TARGET caucus)
@@ -225,7 +225,7 @@ caucus_test_long(quorum.corosync quorum "${CMAKE_CURRENT_SOURCE_DIR}/quorum/run.
                  --sequences 1000)
 caucus_test_long(report.accessibility report
                  "${CMAKE_CURRENT_SOURCE_DIR}/report/accessibility.sh")
-foreach(script IN ITEMS twelve conformance kill stale races hour gaps left commands forecast)
+foreach(script IN ITEMS twelve conformance kill stale races hour gaps left commands moves forecast)
     caucus_test_long(real.${script} real "${CMAKE_CURRENT_SOURCE_DIR}/real/${script}.sh")
 endforeach()
 caucus_test_long(vm.machines vm "${CMAKE_CURRENT_SOURCE_DIR}/vm/machines.sh")
