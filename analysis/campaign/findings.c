@@ -161,22 +161,6 @@ static void tell_endless(const struct writer *writer)
     }
 }
 
-uint64_t report_outcomes(const struct report *report, size_t policy, uint64_t ret[RESULT_OUTCOMES])
-{
-    uint64_t runs = 0;
-    memset(ret, 0, RESULT_OUTCOMES * sizeof *ret);
-    for (size_t i = 0; i < report->cell_count; i++) {
-        const struct report_cell *cell = &report->cells[i];
-        if (policy == report->policy_count || cell->policy_index == policy) {
-            runs += cell->summary.runs;
-            for (int o = 0; o < RESULT_OUTCOMES; o++) {
-                ret[o] += cell->summary.outcomes[o];
-            }
-        }
-    }
-    return runs;
-}
-
 void report_findings(const struct report *report, void (*each)(void *ctx, const char *sentence),
                      void *ctx)
 {

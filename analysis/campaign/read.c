@@ -192,3 +192,19 @@ void report_done(struct report *report)
     free(report->name);
     *report = (struct report){0};
 }
+
+uint64_t report_outcomes(const struct report *report, size_t policy, uint64_t ret[RESULT_OUTCOMES])
+{
+    uint64_t runs = 0;
+    memset(ret, 0, RESULT_OUTCOMES * sizeof *ret);
+    for (size_t i = 0; i < report->cell_count; i++) {
+        const struct report_cell *cell = &report->cells[i];
+        if (policy == report->policy_count || cell->policy_index == policy) {
+            runs += cell->summary.runs;
+            for (int o = 0; o < RESULT_OUTCOMES; o++) {
+                ret[o] += cell->summary.outcomes[o];
+            }
+        }
+    }
+    return runs;
+}

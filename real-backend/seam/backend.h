@@ -104,7 +104,7 @@ struct real_backend {
 #define LONG_WAIT_MS   20000 /* how long a scan waits for its node's session */
 #define RETURN_WAIT_MS 2000  /* ... a resume for the snapshot of what its helper has seen */
 
-/* ---- backend.c ---- */
+/* ---- link.c ---- */
 
 cau_msec backend_now(struct real_backend *backend);
 bool link_up(const struct link *link);

@@ -1,4 +1,5 @@
-/* The XML part of a snapshot, for snapshot.c; libxml2 is there and in its helpers (xml.h) only. */
+/* The XML part of a snapshot, for snapshot_read.c; libxml2 is there and in its helpers (xml.h)
+ * only. */
 #ifndef REAL_SNAPSHOT_XML_H
 #define REAL_SNAPSHOT_XML_H
 

@@ -12,7 +12,6 @@
 
 #include <errno.h>
 #include <limits.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,17 +36,6 @@ struct request {
     cau_msec limit_ms;
     bool keep;
 };
-
-void play_complain(struct play *play, const char *format, ...)
-{
-    va_list args;
-    play->complaints++;
-    printf("different: ");
-    va_start(args, format);
-    vprintf(format, args);
-    va_end(args);
-    putchar('\n');
-}
 
 /* ---- the testbed -------------------------------------------------------------------------- */
 

@@ -10,6 +10,13 @@
 #include <time.h>
 #include <unistd.h>
 
+int64_t tb_now(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
 void tb_fact(struct tb_room *room, const char *node, const char *fact, const char *text)
 {
     struct timespec now;

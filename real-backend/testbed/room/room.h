@@ -101,10 +101,11 @@ int64_t tb_now(void); /* monotonic ms */
  * (supervisor.c) */
 int tb_room_run(struct tb_room *room);
 
-/* Answers and lets go. (supervisor.c) */
+/* Answers and lets go. (answer.c) */
 void tb_answer(struct tb_client *client, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 void tb_answer_file(struct tb_client *client, int file); /* "ok", and a descriptor beside it */
+void tb_let_go(struct tb_client *client);                /* without an answer */
 
 /* ---- power.c ---- */
 

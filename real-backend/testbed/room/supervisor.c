@@ -27,13 +27,6 @@
 #include <time.h>
 #include <unistd.h>
 
-int64_t tb_now(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
-
 /* --- setting up: each part returns 0, or an exit code with a sentence ------------------------- */
 
 /* Tells who waits for the start; one that is gone ends the testbed. */
@@ -230,37 +223,6 @@ static int set_up(struct tb_room *room, char **reterr_why)
 
 /* --- clients ---------------------------------------------------------------------------------- */
 
-static void let_go(struct tb_client *client)
-{
-    close(client->file);
-    if (client->waits == TB_WAITS_CONNECT && client->socket >= 0) {
-        close(client->socket);
-    }
-    *client = (struct tb_client){.file = -1};
-}
-
-void tb_answer(struct tb_client *client, const char *format, ...)
-{
-    CAU_TEXT(line);
-    va_list args;
-    va_start(args, format);
-    CAU_OWNED char *sentence = NULL;
-    if (vasprintf(&sentence, format, args) < 0) {
-        sentence = NULL;
-    }
-    va_end(args);
-    cau_text_printf(&line, "%s\n", sentence == NULL ? "no out of memory" : sentence);
-    /* Who asked may have gone meanwhile. */
-    (void)!send(client->file, line.data, line.size, MSG_NOSIGNAL);
-    let_go(client);
-}
-
-void tb_answer_file(struct tb_client *client, int file)
-{
-    tb_pass_file(client->file, file, "ok\n", MSG_NOSIGNAL);
-    let_go(client);
-}
-
 static void take_client(struct tb_room *room, int listener, const struct tb_machine *from)
 {
     int file = accept4(listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
@@ -281,7 +243,7 @@ static void read_client(struct tb_room *room, struct tb_client *client)
         recv(client->file, client->line + client->size, sizeof client->line - 1 - client->size, 0);
     if (size <= 0) {
         if (size == 0 || errno != EAGAIN) {
-            let_go(client);
+            tb_let_go(client);
         }
         return;
     }
@@ -292,7 +254,7 @@ static void read_client(struct tb_room *room, struct tb_client *client)
         *end = '\0';
         tb_order_do(room, client);
     } else if (client->size == sizeof client->line - 1) {
-        let_go(client);
+        tb_let_go(client);
     }
 }
 
