@@ -58,31 +58,6 @@ static bool promoted(const struct sim_world *w, uint32_t role)
     return w->scenario->roles[role].promoted;
 }
 
-/* The promoted role that this one goes with, or NONE. */
-static uint32_t leader(const struct sim_world *w, uint32_t role)
-{
-    const struct scenario_role *all = w->scenario->roles;
-
-    for (uint32_t i = 0; all[role].with_promoted && i < w->scenario->role_count; i++) {
-        if (all[i].promoted && all[i].node == all[role].node) {
-            return i;
-        }
-    }
-    return NONE;
-}
-
-/* Where that one is, or is on its way to; NONE: nowhere, or there is none. */
-static uint32_t place_of_leader(const struct sim_world *w, uint32_t role)
-{
-    uint32_t first = leader(w, role);
-    const struct role *r = first == NONE ? NULL : &roles(w)[first];
-
-    if (r == NULL || r->state == SIM_ROLE_OFF || r->state == SIM_ROLE_LOST) {
-        return NONE;
-    }
-    return r->target != NONE ? r->target : r->node;
-}
-
 /* Counts a role on a node, or off it. */
 static void count(struct sim_world *w, uint32_t role, uint32_t node, bool on)
 {
@@ -258,66 +233,6 @@ static void take_off(struct sim_world *w, uint32_t role, enum sim_role_state sta
     w->roles_dirty = true;
 }
 
-/* The same where Pacemaker has been asked: as it said, and back to where a drain took it from. */
-static uint32_t wish_by_placement(struct sim_world *w, uint32_t role, bool *ret_stop)
-{
-    struct role *r = &roles(w)[role];
-    const struct node *n = &nodes(w)[r->node];
-    uint32_t back = r->away_from;
-
-    if (n->maintenance) {
-        return NONE;
-    }
-    if (back != NONE && nodes(w)[back].failback && sim_eligible(w, back)) {
-        wishes(w)[role] = back;
-    }
-    *ret_stop = wishes(w)[role] == NONE &&
-                (w->scenario->roles[role].clone || n->force_stop || n->standby == CAU_STANDBY_NO);
-    return wishes(w)[role] != r->node && wishes(w)[role] != NONE && sim_eligible(w, wishes(w)[role])
-               ? wishes(w)[role]
-               : NONE;
-}
-
-/* Where a running role should go, or NONE to let it be. */
-static uint32_t wish(struct sim_world *w, uint32_t role, bool *ret_stop)
-{
-    struct role *r = &roles(w)[role];
-    const struct scenario_role *s = &w->scenario->roles[role];
-    const struct node *n = &nodes(w)[r->node];
-    uint32_t home = s->node, target = place_of_leader(w, role);
-
-    *ret_stop = false;
-    if (wishes(w)[role] != SIM_ANYWHERE) {
-        return wish_by_placement(w, role, ret_stop);
-    }
-    if (s->clone) { /* each node has its own */
-        *ret_stop = n->standby != CAU_STANDBY_NO && !n->maintenance;
-        return NONE;
-    }
-    if (target != NONE) { /* it follows; while that one stays, so does this one */
-        return target != r->node && sim_eligible(w, target) ? target : NONE;
-    }
-    if (n->standby != CAU_STANDBY_NO && !n->maintenance) {
-        if (s->movable) {
-            target = sim_least_loaded(w, part_of(w)[r->node]); /* not itself: it is in standby */
-        }
-        *ret_stop = target == NONE && n->force_stop;
-        return target;
-    }
-    if (!s->movable || n->maintenance) {
-        return NONE;
-    }
-    if (r->away_from != NONE && nodes(w)[r->away_from].failback) {
-        target = r->away_from;
-    } else if (r->go_home && home != r->node) {
-        target = home;
-    }
-    if (target == NONE || !sim_eligible(w, target) || part_of(w)[target] != part_of(w)[r->node]) {
-        return NONE;
-    }
-    return target;
-}
-
 /* An instance of a clone goes by the placement alone, if there is one: no failback can name it. */
 static bool is_brought_back(const struct sim_world *w, uint32_t role)
 {
@@ -333,7 +248,7 @@ static void run_running(struct sim_world *w, uint32_t role)
     if (!sim_quorate(w, from) || sim_part(w, from) == NONE || !free_hands(w, from)) {
         return;
     }
-    target = wish(w, role, &stop);
+    target = sim_role_wish(w, role, &stop);
     if (stop || (target != NONE && free_hands(w, target))) {
         if (nodes(w)[from].standby == CAU_STANDBY_OURS && r->away_from == NONE &&
             is_brought_back(w, role)) {
@@ -351,7 +266,7 @@ static void run_off(struct sim_world *w, uint32_t role)
 {
     struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
-    uint32_t target = place_of_leader(w, role);
+    uint32_t target = sim_role_leader_place(w, role);
 
     if (wishes(w)[role] != SIM_ANYWHERE || s->clone) {
         target = wishes(w)[role] != SIM_ANYWHERE ? wishes(w)[role] : s->node;
@@ -558,7 +473,7 @@ void sim_roles_release(struct sim_world *w, uint32_t node, uint8_t failback)
     for (uint32_t i = 0; nodes(w)[node].away > 0 && i < w->scenario->role_count; i++) {
         struct role *r = &roles(w)[i];
 
-        bool keep = promoted(w, i) || leader(w, i) != NONE;
+        bool keep = promoted(w, i) || sim_role_leader(w, i) != NONE;
 
         if (r->away_from != node || (failback == CAU_FAILBACK_KEEP_PROMOTED && !keep)) {
             continue;
@@ -570,24 +485,4 @@ void sim_roles_release(struct sim_world *w, uint32_t node, uint8_t failback)
                 sim_timer_put(w, sim_later(w->now, POLICY_RETURN), TIMER_POLICY, i, CAU_NO_NODE, 0);
         }
     }
-}
-
-bool sim_role_stuck(struct sim_world *w, uint32_t node)
-{
-    const struct node *n = &nodes(w)[node];
-
-    if (n->force_stop) {
-        return false;
-    }
-    for (uint32_t i = n->first_role; i != NONE; i = roles(w)[i].next) {
-        const struct scenario_role *role = &w->scenario->roles[i];
-        bool leaves = wishes(w)[i] == SIM_ANYWHERE
-                          ? role->movable && sim_least_loaded(w, part_of(w)[node]) != NONE
-                          : sim_placement_moves(w, i, node);
-
-        if (roles(w)[i].state == SIM_ROLE_RUNNING && !role->clone && !leaves) {
-            return true;
-        }
-    }
-    return false;
 }

@@ -432,6 +432,15 @@ bool sim_placement_moves(struct sim_world *w, uint32_t role, uint32_t node);
 void sim_placement_init(struct sim_world *w);
 void sim_placement_renew(struct sim_world *w); /* before roles are looked at */
 
+/* wish.c */
+/* The promoted role that this one goes with; the node where that is or goes. NONE: there is none.
+ */
+uint32_t sim_role_leader(const struct sim_world *w, uint32_t role);
+uint32_t sim_role_leader_place(const struct sim_world *w, uint32_t role);
+/* Where a running role should go, or NONE to let it be, unless it is to stop. */
+uint32_t sim_role_wish(struct sim_world *w, uint32_t role, bool *ret_stop);
+bool sim_role_stuck(struct sim_world *w, uint32_t node); /* some role there cannot leave */
+
 /* load.c */
 bool sim_eligible(const struct sim_world *w, uint32_t node); /* it may be given something to run */
 void sim_offer(struct sim_world *w, uint32_t node); /* who may be given roles has changed here */
@@ -455,7 +464,6 @@ void sim_roles_of_node_leaving(struct sim_world *w, uint32_t node); /* orderly s
 void sim_roles_stop_inquorate(struct sim_world *w, uint32_t node);
 /* What was drained from there stays away; `failback`: enum cau_failback, not IMMEDIATE. */
 void sim_roles_release(struct sim_world *w, uint32_t node, uint8_t failback);
-bool sim_role_stuck(struct sim_world *w, uint32_t node); /* some role there cannot leave */
 
 /* suspend.c */
 void sim_suspend_arrives(struct sim_world *w, uint32_t op);
