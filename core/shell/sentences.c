@@ -102,7 +102,7 @@ static const char *const list_sentence[] = {
     [CAU_WHY_FENCED] = "the cluster fenced the node: it was switched off",
     [CAU_WHY_WARN_AFTER] = "the run is taking longer than warn_after; it continues",
     [CAU_WHY_SUSPEND_NOT_BEGUN] =
-        "the cluster did not say in time where the node's roles would go; nothing was changed",
+        "a role has no other place, or the cluster did not name one in time; nothing was changed",
 };
 _Static_assert(COUNT(list_sentence) == CAU_WHYS, "a sentence for each reason");
 

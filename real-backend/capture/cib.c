@@ -269,6 +269,8 @@ static void sum_up(const xmlNode *resource, const xmlNode *status, struct captur
         const char *id = wire_text(xml_attribute(resource, "id"));
         ret->start_ms += longest(status, id, "start");
         ret->stop_ms += longest(status, id, "stop");
+        ret->promote_ms += longest(status, id, "promote");
+        ret->demote_ms += longest(status, id, "demote");
     }
     EACH(member, resource, "primitive")
     {
@@ -298,7 +300,7 @@ static void add_times(struct walk *walk, const xmlNode *parent, bool named)
         }
         walk->times = longer;
         longer[walk->count] =
-            (struct capture_times){strdup(wire_text(xml_attribute(at, "id"))), 0, 0};
+            (struct capture_times){.role = strdup(wire_text(xml_attribute(at, "id")))};
         sum_up(at, walk->status, &longer[walk->count++]);
     }
 }

@@ -35,7 +35,7 @@ char *capture_cib_promoted(const char *text, const char *resource, const char *f
  * A group takes as long as its members together. */
 struct capture_times {
     char *role; /* a group, or a resource that is in none */
-    int64_t start_ms, stop_ms;
+    int64_t start_ms, stop_ms, promote_ms, demote_ms;
 };
 /* Of all roles of a CIB; NULL with a count of 0 when there is none. */
 struct capture_times *capture_cib_times(const char *text, uint32_t *ret_count);

@@ -9,6 +9,8 @@
 
 #include <stdlib.h>
 
+#define RESYNC "5m"
+
 /* Takes the sentence `why`. */
 static void move_by_load(struct cau_text *notes, char *why)
 {
@@ -47,6 +49,21 @@ char *capture_cib_of(const struct real_answer *answer, struct cau_text *notes)
     return cib;
 }
 
+/* How long a resync takes, where one is under way; else NULL. */
+static const char *assume_resync(const struct snapshot *snapshot, struct cau_text *notes)
+{
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        if (snapshot->nodes[i].facts.member && !snapshot->nodes[i].facts.storage_ok) {
+            cau_text_printf(notes,
+                            "storage: degraded on %s; a resync takes " RESYNC
+                            ", now and after each restart\n",
+                            snapshot->nodes[i].name);
+            return RESYNC;
+        }
+    }
+    return NULL;
+}
+
 char *capture_describe(const struct capture_subject *subject, struct cau_text *notes,
                        char **reterr_why)
 {
@@ -70,7 +87,12 @@ char *capture_describe(const struct capture_subject *subject, struct cau_text *n
     char *updates = subject->cluster == NULL
                         ? capture_updates_assumed(subject->scans[0].plugin, notes)
                         : capture_updates(subject, notes);
-    const struct capture_more more = {.placement = placement.json,
+    const char *resync = assume_resync(&answer->snapshot, notes);
+    if (answer->snapshot.role_count > 0) {
+        cau_text_say(notes, "roles: 2s to stop and 3s to start, where no time is on record\n");
+    }
+    const struct capture_more more = {.resync = resync,
+                                      .placement = placement.json,
                                       .conflicts = placement.conflicts,
                                       .times = times,
                                       .time_count = time_count,

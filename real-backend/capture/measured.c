@@ -197,14 +197,30 @@ static bool draw_from(const struct measured_set *set, struct scenario *scenario,
     return scenario_set_values(scenario, dist, set->values, set->count) == 0;
 }
 
-/* How long the roles of a node take to leave it, as the scenario has it; clones stop with it. */
-static sim_nsec longest_move(const struct scenario *scenario, uint32_t node)
+/* How long the roles of a node take to leave it, with those that wait for them, if each took `more`
+ * than the scenario says; clones stop with it. */
+static sim_nsec longest_move(const struct scenario *scenario, uint32_t node, sim_nsec more)
 {
+    CAU_OWNED sim_nsec *wait = calloc(scenario->role_count + 1, sizeof *wait);
     sim_nsec longest = 0;
-    for (uint32_t i = 0; i < scenario->role_count; i++) {
-        const struct scenario_role *role = &scenario->roles[i];
-        sim_nsec length = role->clone ? 0 : role->stop + role->start;
-        longest = role->node == node && length > longest ? length : longest;
+    for (bool grown = wait != NULL; grown;) {
+        grown = false;
+        for (uint32_t i = 0; i < scenario->role_count; i++) {
+            const struct scenario_role *role = &scenario->roles[i];
+            if (wait[i] == 0 && (role->node != node || role->clone)) {
+                continue;
+            }
+            sim_nsec end = wait[i] + role->stop + role->start + (role->clone ? 0 : more);
+            longest = end > longest ? end : longest;
+            for (uint32_t k = 0; k < scenario->order_count; k++) {
+                const struct scenario_order *order = &scenario->order[k];
+                bool follows = order->restarts || scenario->roles[order->then].node == node;
+                if (order->first == i && follows && wait[order->then] < end) {
+                    wait[order->then] = end;
+                    grown = true;
+                }
+            }
+        }
     }
     return longest;
 }
@@ -228,11 +244,11 @@ static void set_moves(const struct measured *measured, struct scenario *scenario
     const sim_nsec ours = 100 * MSEC;
     sim_nsec took = (mean(drains) + mean(returns)) / (returns->count > 0 ? 2 : 1) - ours;
     sim_nsec wanted = took > 0 ? took * scenario->node_count : 0, all = 0;
-    uint32_t count = 0; /* nodes with roles that move */
+    sim_nsec count = 0; /* roles on the longest ways, each of which adds its nanosecond */
     for (uint32_t i = 0; i < scenario->node_count; i++) {
-        sim_nsec length = longest_move(scenario, i);
+        sim_nsec length = longest_move(scenario, i, 0);
         all += length;
-        count += length > 0;
+        count += longest_move(scenario, i, 1) - length;
     }
     double factor = all > wanted ? (double)wanted / (double)all : 1;
     sim_nsec more = all < wanted && count > 0 ? (wanted - all) / count / 2 : 0;

@@ -5,9 +5,11 @@
  * other orders, accidents and other modes of failback lead to. */
 #include "real-backend/capture/placement.h"
 
+#include "core/shell/owned.h"
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/placement_table.h"
 #include "real-backend/capture/scenario.h"
+#include "real-backend/capture/tree.h"
 #include "real-backend/seam/snapshot_xml.h"
 
 #include <stdlib.h>
@@ -150,6 +152,7 @@ static void take_answer(struct table *table, const struct question *question,
     uint32_t *at = where(table, one);
     if (at != NULL && question->from < table->place_count) { /* else it is home itself */
         hand_on_scores(table, table->places[question->from].at, at, &one->rest);
+        table_learn_order(table, one->graph, table->places[question->from].at, at);
     }
     uint32_t to = at == NULL ? NOWHERE : add_place(table, at);
     if (to != NOWHERE) {
@@ -319,6 +322,7 @@ static uint32_t take_turn(struct table *table, uint32_t place, uint32_t member)
     if (tries[1].rest != NULL) {
         uint32_t *at = where(table, &tries[1]);
         hand_on_scores(table, table->places[back.from].at, at, &tries[1].rest);
+        table_learn_order(table, tries[1].graph, table->places[back.from].at, at);
         free(at);
     }
     if (to != NOWHERE && table->places[to].cib == NULL) {
@@ -401,6 +405,21 @@ static void say_place(struct cau_text *text, const struct table *table, uint32_t
     cau_text_say(text, *between ? "]}" : "}");
 }
 
+static void say_order(struct cau_text *text, const struct table *table)
+{
+    const char *between = "";
+    for (uint32_t i = 0; i < table->order_count; i++) {
+        const struct scenario_order *order = &table->order[i];
+        CAU_OWNED char *first = capture_role_name(table->snapshot, order->first);
+        CAU_OWNED char *then = capture_role_name(table->snapshot, order->then);
+        if (first != NULL && then != NULL) {
+            cau_text_printf(text, "%s\n    {\"first\": \"%s\", \"then\": \"%s\"%s}", between, first,
+                            then, order->restarts ? ", \"restarts\": true" : "");
+            between = ",";
+        }
+    }
+}
+
 static char *say_table(const struct table *table)
 {
     struct cau_text text;
@@ -418,6 +437,8 @@ static char *say_table(const struct table *table)
         }
         cau_text_printf(&text, "], \"to\": %u}", move->to);
     }
+    cau_text_say(&text, "],\n  \"order\": [");
+    say_order(&text, table);
     cau_text_say(&text, "]}");
     return cau_text_take(&text);
 }
@@ -463,6 +484,7 @@ static void table_done(struct table *table)
     }
     free(table->places);
     free(table->moves);
+    free(table->order);
     free(table->up);
     free(table->left_from);
     free(table->scores);
@@ -478,7 +500,10 @@ bool capture_placement(struct capture_placement *ret, const struct snapshot *sna
                        const char *cib, const struct capture_scheduler *scheduler,
                        char **reterr_why)
 {
-    struct table table = {.snapshot = snapshot, .scheduler = scheduler};
+    xmlDoc *doc = tree_parse(cib);
+    const xmlNode *config = tree_child(xmlDocGetRootElement(doc), "configuration");
+    struct table table = {
+        .snapshot = snapshot, .scheduler = scheduler, .resources = tree_child(config, "resources")};
     *ret = (struct capture_placement){0};
     if (begin(&table, cib)) {
         bool few = table.up_count <= FEW;
@@ -496,6 +521,7 @@ bool capture_placement(struct capture_placement *ret, const struct snapshot *sna
         ret->json = say_table(&table);
     }
     table_done(&table);
+    xmlFreeDoc(doc);
     *reterr_why = table.why != NULL || table.up_count > 0
                       ? table.why
                       : cau_sentence("no member is online and in service");

@@ -1,4 +1,4 @@
-/* The scheduler's answers, each asked for once: used by placement.c and apart.c.
+/* The scheduler's answers, each asked for once: used by placement.c, apart.c and order.c.
  *
  * An answer belongs to where everything was before as well as to who is out: after a node has left
  * and returned, less than half of the clusters are again what they were. So places are numbered,
@@ -8,6 +8,9 @@
 
 #include "real-backend/capture/scheduler.h"
 #include "real-backend/seam/snapshot.h"
+#include "scenarios/format/scenario.h"
+
+#include <libxml/tree.h>
 
 #define NOWHERE UINT32_MAX
 
@@ -28,9 +31,11 @@ struct table {
     const struct capture_scheduler *scheduler;
     struct place *places;
     struct move *moves;
-    const char **up;     /* names of the members that are there */
-    uint32_t *left_from; /* by member: the place that it was asked to leave alone */
-    uint32_t place_count, move_count, up_count;
+    struct scenario_order *order; /* of roles of the snapshot */
+    const xmlNode *resources;     /* of the CIB; NULL: nobody asks for the order */
+    const char **up;              /* names of the members that are there */
+    uint32_t *left_from;          /* by member: the place that it was asked to leave alone */
+    uint32_t place_count, move_count, order_count, up_count;
     uint32_t tries; /* how often the scheduler was asked */
     char *scores;   /* its answer about home, with a score for each resource and node */
     char *why;      /* its first failure */
@@ -59,5 +64,10 @@ void table_ask_each(struct table *table, uint32_t place, bool back);
  * would have no place; malloc'd. Asks about each two of few members, and of many about those that
  * share a role which the scores let run on no other. `few`: all, and the first one returns then. */
 uint32_t *table_apart(struct table *table, bool few);
+
+/* Adds what a transition graph (or NULL) says about the order of roles, which it takes from the
+ * nodes `before` to those `after` (or NULL). */
+void table_learn_order(struct table *table, const char *text, const uint32_t *before,
+                       const uint32_t *after);
 
 #endif

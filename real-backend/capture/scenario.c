@@ -329,6 +329,13 @@ char *capture_role_name(const struct snapshot *snapshot, uint32_t index)
     return is_named_before(snapshot, index) ? cau_sentence("%s@%u", id, index) : strdup(id);
 }
 
+static void say_time(struct cau_text *text, const char *key, int64_t ms)
+{
+    if (ms > 0) {
+        cau_text_printf(text, ", \"%s\": \"%" PRId64 "ms\"", key, ms);
+    }
+}
+
 static void say_more(struct cau_text *text, const struct snapshot_role *role, bool is_tied,
                      const struct capture_more *more)
 {
@@ -337,12 +344,8 @@ static void say_more(struct cau_text *text, const struct snapshot_role *role, bo
     for (uint32_t i = 0; i < more->time_count; i++) {
         const struct capture_times *times = &more->times[i];
         if (strcmp(times->role, role->id) == 0) {
-            if (times->start_ms > 0) {
-                cau_text_printf(text, ", \"start\": \"%" PRId64 "ms\"", times->start_ms);
-            }
-            if (times->stop_ms > 0) {
-                cau_text_printf(text, ", \"stop\": \"%" PRId64 "ms\"", times->stop_ms);
-            }
+            say_time(text, "start", role->promoted ? times->promote_ms : times->start_ms);
+            say_time(text, "stop", times->stop_ms + (role->promoted ? times->demote_ms : 0));
         }
     }
 }
@@ -434,6 +437,9 @@ char *capture_text(const struct real_answer *answer, char *const *plugins, uint3
     say_roles(&text, &answer->snapshot, more);
     if (more != NULL && more->placement != NULL) {
         cau_text_printf(&text, ",\n\"placement\": %s", more->placement);
+    }
+    if (more != NULL && more->resync != NULL) {
+        cau_text_printf(&text, ",\n\"storage\": {\"resync\": \"%s\"}", more->resync);
     }
     say_plugins(&text, plugins, plugin_count);
     if (more != NULL) {

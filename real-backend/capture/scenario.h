@@ -12,6 +12,7 @@
 
 /* What a run need not know, and a simulation had better. */
 struct capture_more {
+    const char *resync;        /* how long storage takes to resync; NULL: it never has to */
     const char *placement;     /* of placement.h, or NULL */
     const uint32_t *conflicts; /* likewise */
     const struct capture_times *times;

@@ -32,7 +32,10 @@ static void take(void *ctx, const struct wire_said *said)
     struct asking *asking = ctx;
     struct node_settle *one = asking->tries[said->n - asking->asked.first];
     if (said->kind == WIRE_NOTE) {
-        char **text = strcmp(wire_text(said->name), "cib") == 0 ? &one->rest : &one->answer;
+        const char *name = wire_text(said->name);
+        char **text = strcmp(name, "cib") == 0     ? &one->rest
+                      : strcmp(name, "graph") == 0 ? &one->graph
+                                                   : &one->answer;
         free(*text);
         *text = strdup(wire_text(said->text));
     } else if (said->kind == WIRE_END && said->code != CAU_RC_OK) {

@@ -142,9 +142,10 @@ static void ask(struct asking_all *all, const struct capture_subject *subject,
     }
     for (uint32_t i = 0; i < count; i++) {
         if (!asked[i].answered || asking[i].why != NULL) {
-            cau_text_printf(notes, "node %s did not say which updates it wants%s%s: none\n",
+            cau_text_printf(notes, "node %s did not say which updates it wants%s%s%s: none\n",
                             snapshot->nodes[asking[i].node].name, asking[i].why == NULL ? "" : " (",
-                            asking[i].why == NULL ? "" : asking[i].why);
+                            asking[i].why == NULL ? "" : asking[i].why,
+                            asking[i].why == NULL ? "" : ")");
         }
         free(asking[i].why);
     }

@@ -128,6 +128,7 @@ void node_rest(struct node_job *job)
     if (one.rest != NULL) {
         node_say_note(job, "cib", one.rest);
         node_say_note(job, "simulate", one.answer);
+        node_say_note(job, "graph", wire_text(one.graph));
         node_say_end(job, CAU_RC_OK, 0, "%s", "");
     } else {
         node_say_end(job, CAU_RC_FAILED, 0, "%s", wire_text(one.why));

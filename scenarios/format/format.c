@@ -160,9 +160,16 @@ static const struct scn_row move_rows[] = {
     KEY(scenario_move, to, INT, NULL, .max = UINT16_MAX, .required = ALWAYS),
 };
 static const struct scn_table moves = {ROWS("move", move_rows, scenario_move)};
+static const struct scn_row order_rows[] = {
+    NEEDED(scenario_order, first, ROLE),
+    NEEDED(scenario_order, then, ROLE),
+    KEY(scenario_order, restarts, BOOL, "false"),
+};
+static const struct scn_table order = {ROWS("order", order_rows, scenario_order)};
 static const struct scn_row placement_rows[] = {
     LIST(scenario, places, place_count, "[]", .max = UINT16_MAX),
     LIST(scenario, moves, move_count, "[]", .max = 1000000),
+    LIST(scenario, order, order_count, "[]", .max = 100000),
 };
 static const struct scn_table placement = {ROWS("placement", placement_rows, scenario),
                                            .check = scn_check_placement};

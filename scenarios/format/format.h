@@ -36,6 +36,7 @@ enum scn_type {
     /* references by name: read after the list they may point into */
     SCN_SITE, /* uint32_t: an index */
     SCN_NODE,
+    SCN_ROLE,
     SCN_PLUGIN,
     SCN_COORDINATOR,
     SCN_SITES, /* uint32_t *, count beside */

@@ -25,6 +25,24 @@ static void move_role(struct scn_reader *reader, const struct scn_at *at, const 
     free(name);
 }
 
+/* Without a circle, no chain of roles is longer than there are roles. */
+bool scenario_order_is_circular(const struct scenario_order *order, uint32_t count, uint32_t roles)
+{
+    uint32_t *depth = calloc(roles + 1, sizeof *depth), deepest = 0;
+
+    for (bool grown = depth != NULL; grown && deepest <= roles;) {
+        grown = false;
+        for (uint32_t i = 0; i < count; i++) {
+            if (depth[order[i].then] <= depth[order[i].first]) {
+                deepest = depth[order[i].then] = depth[order[i].first] + 1;
+                grown = true;
+            }
+        }
+    }
+    free(depth);
+    return deepest > roles;
+}
+
 void scn_check_placement(struct scn_reader *reader, const struct scn_at *at, void *element)
 {
     struct scenario *scenario = element;
@@ -36,6 +54,10 @@ void scn_check_placement(struct scn_reader *reader, const struct scn_at *at, voi
                          i, count == 0 ? 0 : count - 1);
             return;
         }
+    }
+    if (scenario_order_is_circular(scenario->order, scenario->order_count, roles)) {
+        scn_fail_key(reader, at, "order", "roles must not wait for each other in a circle");
+        return;
     }
     scenario->place_nodes = calloc((size_t)roles * count + 1, sizeof *scenario->place_nodes);
     reader->failed |= scenario->place_nodes == NULL;

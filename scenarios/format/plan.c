@@ -284,6 +284,23 @@ static uint32_t digest_nodes(const struct scenario *scenario)
     return hash != 0 ? hash : 1;
 }
 
+/* Has Pacemaker found no other place for it when its node alone was out? */
+static bool is_placeless(const struct scenario *scenario, uint32_t role)
+{
+    uint32_t home = scenario->roles[role].node;
+
+    for (uint32_t i = 0; !scenario->roles[role].clone && i < scenario->move_count; i++) {
+        const struct scenario_move *move = &scenario->moves[i];
+        uint32_t to = scenario->places[move->to].at[role];
+
+        if (move->out_count == 1 && move->out[0] == home &&
+            scenario->places[move->from].at[role] == home) {
+            return to == CAU_NO_NODE || to == home;
+        }
+    }
+    return false;
+}
+
 /* The roles that have no other place, by the node they are on. */
 static int plan_stuck(struct scenario_plan *ret)
 {
@@ -294,7 +311,7 @@ static int plan_stuck(struct scenario_plan *ret)
         const struct scenario_role *role = &scenario->roles[i];
         char **list = &ret->stuck[role->node], *longer;
 
-        if (role->movable) {
+        if (role->movable && !is_placeless(scenario, i)) {
             continue;
         }
         if (asprintf(&longer, "%s%s%s", *list ? *list : "", *list ? ", " : "", role->name) < 0) {

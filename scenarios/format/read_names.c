@@ -11,6 +11,7 @@ const struct scn_reference scn_references[] = {
     [SCN_NODE] = {SCN_REF_NODE, "node"},
     [SCN_NODES] = {SCN_REF_NODE, "node"},
     [SCN_TRIGGER] = {SCN_REF_NODE, "node"},
+    [SCN_ROLE] = {SCN_REF_ROLE, "role"},
     [SCN_PLUGIN] = {SCN_REF_PLUGIN, "plug-in"},
     [SCN_UPDATES] = {SCN_REF_UPDATE, "update"},
     [SCN_COORDINATOR] = {SCN_REF_COORDINATOR, "coordinator"},

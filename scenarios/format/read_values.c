@@ -275,6 +275,7 @@ static scn_read_function *const readers[] = {
     [SCN_WORD] = scn_read_word,
     [SCN_VERSION] = read_version,
     [SCN_BITS] = read_bits,
+    [SCN_ROLE] = scn_read_reference,
     [SCN_PLUGIN] = scn_read_reference,
     [SCN_SITE] = scn_read_reference,
     [SCN_NODE] = scn_read_reference,

@@ -113,6 +113,15 @@ struct scenario_move {
     uint32_t out_count;
 };
 
+/* One role stops before another one and starts after it. */
+struct scenario_order {
+    uint32_t first, then;
+    bool restarts; /* `then` is restarted whenever `first` starts, even if it stays where it is */
+};
+
+/* Would some of `roles` roles wait for each other for ever? */
+bool scenario_order_is_circular(const struct scenario_order *order, uint32_t count, uint32_t roles);
+
 struct scenario_plugin {
     char *name; /* as in CauPluginName; a duplicate is numbered "X (2)" */
     bool live;
@@ -299,14 +308,15 @@ struct scenario {
     bool placement_given;
     struct scenario_place *places; /* the first is the beginning; none: a simple rule moves roles */
     struct scenario_move *moves;
+    struct scenario_order *order;
     uint32_t *place_nodes; /* what the places' `at` point into */
     struct scenario_plugin *plugins;
     struct scenario_update *updates;
     struct scenario_coordinator *coordinators; /* at least one */
     struct scenario_fault *faults;
     struct scenario_request *requests;
-    uint32_t site_count, link_count, node_count, role_count, place_count, move_count, plugin_count,
-        update_count, coordinator_count, fault_count, request_count;
+    uint32_t site_count, link_count, node_count, role_count, place_count, move_count, order_count,
+        plugin_count, update_count, coordinator_count, fault_count, request_count;
     struct scenario_script pre, post;
     struct cau_options options; /* of "policy" */
     sim_nsec **value_lists;     /* of distributions */

@@ -39,6 +39,7 @@ static const char *const forms[SCN_POLICY + 1] = {
     [SCN_BITS] = LIST("{'type':'integer','minimum':0,'maximum':31}", ""),
     [SCN_SITE] = STRING,
     [SCN_NODE] = STRING,
+    [SCN_ROLE] = STRING,
     [SCN_PLUGIN] = STRING,
     [SCN_COORDINATOR] = STRING,
     [SCN_SITES] = LIST(STRING, ""),

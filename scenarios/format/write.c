@@ -340,6 +340,7 @@ static const char *text_of(const struct out *out, const struct scn_row *row, con
         return small ? buf : "";
     case SCN_SITE:
     case SCN_NODE:
+    case SCN_ROLE:
     case SCN_PLUGIN:
     case SCN_COORDINATOR:
         return scn_name(out->scenario, scn_references[row->type].ref, small);

@@ -4,6 +4,7 @@
 
 #include "core/cli/units.h"
 #include "core/shell/words.h"
+#include "scenarios/format/plan.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -79,6 +80,11 @@ static void say_usual(const struct answer *answer, bool measured)
         cau_text_printf(answer->text, "%supdate %s", between, say_span(usual.install, span));
         between = ", ";
     }
+    const struct scenario_dist *resync = &answer->scenario->storage_resync;
+    if (!measured && resync->law == LAW_FIXED && resync->a > 0) {
+        cau_text_printf(answer->text, "%sresync %s", between, say_span(resync->a, span));
+        between = ", ";
+    }
     cau_text_say(answer->text, *between == ',' ? ")" : "");
 }
 
@@ -98,7 +104,7 @@ static void say_source(const struct answer *answer, bool rates)
                         from->runs == 1 ? "" : "s");
         say_usual(answer, true);
     }
-    if (kinds < 2) {
+    if (kinds < 2 || answer->scenario->storage_resync.a > 0) {
         cau_text_say(text, kinds > 0 ? " and usual durations" : "usual durations");
         say_usual(answer, false);
     }
@@ -176,7 +182,7 @@ static void say_roles(const struct answer *answer)
         }
     }
     if (more > 0) {
-        cau_text_printf(text, " and %" PRIu32 " more for no longer", more);
+        cau_text_printf(text, ", and %" PRIu32 " more for that long at most", more);
     }
     if (brief > 0) {
         cau_text_printf(text, "%sunder 1s for %" PRIu32 " role%s", shown > 0 ? ", " : "", brief,
@@ -205,6 +211,23 @@ static void say_quorum(const struct answer *answer)
 
 /* ---- what bars it ---- */
 
+/* As the report will have it, which names roles that cannot move: those of the first node. */
+static void say_reason(const struct answer *answer, uint32_t node, bool several, uint8_t why)
+{
+    const char *general = cau_sentence_reason(why), *sentence = general;
+    char own[CAU_SENTENCE_MAX], *wrong = NULL;
+    struct scenario_plan plan;
+    if (scenario_plan_init(&plan, answer->scenario, 0, 0, &wrong) == 0) {
+        sentence = cau_sentence_node(&plan.names, node, why, own);
+        scenario_plan_done(&plan);
+    }
+    if (several && sentence != general) {
+        cau_text_printf(answer->text, "; %s for example", answer->scenario->nodes[node].name);
+    }
+    cau_text_printf(answer->text, ": %s", sentence);
+    free(wrong);
+}
+
 /* Nodes that share a reason share a line, the last line has room for all that are left. Who was
  * excluded does not fail. */
 static void say_errors(const struct answer *answer)
@@ -214,17 +237,20 @@ static void say_errors(const struct answer *answer)
     uint32_t lines = 0, more = 0;
     for (uint32_t why = 1; nodes != NULL && why <= UINT8_MAX; why++) {
         uint32_t count = 0;
+        bool skipped = true;
         for (uint32_t i = 0; i < all; i++) {
             if (forecast->errors[i] == why && why != CAU_WHY_EXCLUDED) {
                 nodes[count++] = i;
+                skipped &= forecast->skipped[i];
             }
         }
         if (count > 0 && lines == REASONS_MAX) {
             more += count;
         } else if (count > 0) {
-            cau_text_say(answer->text, lines++ > 0 ? "\nFails      " : "Fails      ");
+            cau_text_say(answer->text, lines++ > 0 ? "\n" : "");
+            cau_text_say(answer->text, skipped ? "Skipped    " : "Fails      ");
             say_names(answer, nodes, count);
-            cau_text_printf(answer->text, ": %s", cau_sentence_reason((uint8_t)why));
+            say_reason(answer, nodes[0], count > 1, (uint8_t)why);
         }
     }
     if (more > 0) {

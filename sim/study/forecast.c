@@ -208,6 +208,7 @@ static void note_error(void *ctx, uint32_t coordinator, const struct cau_record 
     (void)coordinator;
     if (record->type == CAU_REC_NODE_RESULT) {
         forecast->errors[record->node] = record->why;
+        forecast->skipped[record->node] = record->status == CAU_STATUS_CANCELED;
     } else if (record->type == CAU_REC_CLUSTER_RESULT) {
         forecast->why = record->why;
     }
@@ -220,36 +221,62 @@ static void ignore(void *ctx, const struct sim_world *world, const struct sim_ev
     (void)what;
 }
 
-/* Instances of a clone are alike, but for the promoted one: one less is no loss. */
-static bool is_missed(const struct scenario_role *role)
+/* The role that stands for this one, or CAU_NO_NODE. Instances of a clone are alike, and one less
+ * is no loss: the first stands for all, unless one is promoted. A capture calls them "pg", "pg@2".
+ */
+static uint32_t service_of(const struct scenario *scenario, uint32_t index)
 {
-    return !role->clone || role->promoted;
+    const struct scenario_role *role = &scenario->roles[index];
+    size_t size = strcspn(role->name, "@");
+    uint32_t first = CAU_NO_NODE;
+    if (!role->clone || role->promoted) {
+        return index;
+    }
+    for (uint32_t i = scenario->role_count; scenario->captured && i-- > 0;) {
+        const struct scenario_role *other = &scenario->roles[i];
+        if (strncmp(other->name, role->name, size) == 0 && strcspn(other->name, "@") == size) {
+            if (other->promoted) {
+                return CAU_NO_NODE;
+            }
+            first = i;
+        }
+    }
+    return first;
 }
 
-/* For how long each role did not run; `ret_off`: whether it does not in the end. One that moves
+/* For how long each role ran nowhere; `ret_off`: whether it does not run in the end. One that moves
  * alive stops and starts in the same moment. */
 static void time_roles(const struct sim_outcome *outcome, const struct scenario *scenario,
                        sim_nsec *ret_down, bool *ret_off)
 {
-    sim_nsec *since = sim_zeroed(scenario->role_count, sizeof *since);
+    struct {
+        sim_nsec since;
+        uint32_t service, running; /* of those that it stands for */
+        bool stopped;
+    } *all = sim_zeroed(scenario->role_count, sizeof *all);
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
+        all[i].service = service_of(scenario, i);
+        if (all[i].service != CAU_NO_NODE) {
+            all[all[i].service].running++;
+        }
+    }
     for (size_t i = 0; i < outcome->event_log.count; i++) {
         const struct sim_event *event = &outcome->event_log.events[i];
-        if (event->kind == SIM_ROLE_STOPPED) {
-            since[event->value] = event->at;
-            ret_off[event->value] = true;
-        } else if (event->kind == SIM_ROLE_STARTED && ret_off[event->value]) {
-            ret_down[event->value] += event->at - since[event->value];
-            ret_off[event->value] = false;
+        bool stops = event->kind == SIM_ROLE_STOPPED;
+        if ((!stops && event->kind != SIM_ROLE_STARTED) || all[event->value].stopped == stops ||
+            all[event->value].service == CAU_NO_NODE) {
+            continue;
         }
+        uint32_t service = all[event->value].service;
+        all[event->value].stopped = stops;
+        ret_down[service] += ret_off[service] ? event->at - all[service].since : 0;
+        all[service].since = event->at;
+        ret_off[service] = (stops ? --all[service].running : ++all[service].running) == 0;
     }
     for (uint32_t i = 0; i < scenario->role_count; i++) {
-        ret_down[i] += ret_off[i] ? outcome->end - since[i] : 0;
-        if (!is_missed(&scenario->roles[i])) {
-            ret_down[i] = 0;
-            ret_off[i] = false;
-        }
+        ret_down[i] += ret_off[i] ? outcome->end - all[i].since : 0;
     }
-    free(since);
+    free(all);
 }
 
 static int64_t to_spare(const struct sim_best *votes)
@@ -329,6 +356,7 @@ static int look_closely(struct forecast *ret, const struct forecast_options *opt
     bool *off = sim_zeroed(scenario->role_count, sizeof *off);
     ret->tightest_out = sim_zeroed(scenario->node_count, sizeof *ret->tightest_out);
     ret->errors = sim_zeroed(scenario->node_count, sizeof *ret->errors);
+    ret->skipped = sim_zeroed(scenario->node_count, sizeof *ret->skipped);
     ret->out_at = sim_zeroed(scenario->node_count, sizeof *ret->out_at);
     ret->role_down = sim_zeroed(scenario->role_count, sizeof *ret->role_down);
     const struct sim_watch watch = {.ctx = ret, .event = ignore, .record = note_error};
@@ -465,6 +493,7 @@ void forecast_done(struct forecast *forecast)
     free(forecast->order);
     free(forecast->tightest_out);
     free(forecast->errors);
+    free(forecast->skipped);
     free(forecast->out_at);
     free(forecast->role_down);
     free(forecast->losses);

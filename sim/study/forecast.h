@@ -40,11 +40,12 @@ struct forecast {
     uint32_t *order;               /* nodes, as they are taken out of service */
     uint32_t order_count, at_once; /* at_once: so many are out together */
     uint8_t *errors;               /* by node: why it is not updated, enum cau_reason */
+    bool *skipped;                 /* by node: it does not fail, the run ends before its turn */
     uint8_t why;                   /* that of the run */
     sim_nsec *out_at;              /* by node: a moment at which it is out; 0: none */
-    sim_nsec *role_down;      /* by role; of a clone's instance only if it is the promoted one */
-    struct sim_best tightest; /* the votes when fewest could be spared */
-    uint32_t *tightest_out;   /* the nodes that are out then, the latest last */
+    sim_nsec *role_down;           /* by role; of a clone its promoted or first instance has it */
+    struct sim_best tightest;      /* the votes when fewest could be spared */
+    uint32_t *tightest_out;        /* the nodes that are out then, the latest last */
     uint32_t tightest_count;
     /* Where nothing says how often nodes fail; else, or if no node is taken out, there are none. */
     struct forecast_loss *losses; /* by node */

@@ -34,7 +34,7 @@ static const struct scenario_move *nearest(const struct sim_world *w, uint32_t *
     const struct scenario_move *best = NULL;
 
     *ret_distance = UINT32_MAX;
-    for (uint32_t i = 0; i<w->scenario->move_count && * ret_distance> 0; i++) {
+    for (uint32_t i = 0; i < w->scenario->move_count && *ret_distance != 0; i++) {
         const struct scenario_move *move = &w->scenario->moves[i];
         bool fits = move->out_count == w->absent_count;
 

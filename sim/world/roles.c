@@ -50,6 +50,7 @@ static void put_on(struct sim_world *w, uint32_t role, uint32_t node)
 static void turn(struct sim_world *w, uint32_t role, enum sim_role_state state)
 {
     roles(w)[role].state = (uint8_t)state;
+    roles(w)[role].restart = false;
     disturb(w, role);
 }
 
@@ -190,7 +191,7 @@ static void move_to(struct sim_world *w, uint32_t role, uint32_t target)
     struct role *r = &roles(w)[role];
     uint64_t size = w->scenario->roles[role].size;
 
-    if (size == 0) {
+    if (size == 0 || target == r->node) {
         stop_for(w, role, target);
         return;
     }
@@ -249,7 +250,7 @@ static void run_running(struct sim_world *w, uint32_t role)
         return;
     }
     target = sim_role_wish(w, role, &stop);
-    if (stop || (target != NONE && free_hands(w, target))) {
+    if ((stop || (target != NONE && free_hands(w, target))) && sim_order_may_stop(w, role)) {
         if (nodes(w)[from].standby == CAU_STANDBY_OURS && r->away_from == NONE &&
             is_brought_back(w, role)) {
             set_away(w, role, from);
@@ -289,7 +290,7 @@ static void run_off(struct sim_world *w, uint32_t role)
     } else if (s->movable) {
         target = sim_least_loaded(w, NONE);
     }
-    if (target != NONE && free_hands(w, target)) {
+    if (target != NONE && free_hands(w, target) && sim_order_may_start(w, role)) {
         start_on(w, role, target);
     }
 }
@@ -327,7 +328,7 @@ static bool is_restless(const struct sim_world *w, uint32_t role)
     case SIM_ROLE_LOST:
         return true;
     case SIM_ROLE_RUNNING:
-        return w->scenario->roles[role].with_promoted ||
+        return r->restart || w->scenario->roles[role].with_promoted ||
                (wishes(w)[role] != SIM_ANYWHERE && wishes(w)[role] != r->node) ||
                nodes(w)[r->node].standby != CAU_STANDBY_NO || r->away_from != NONE || r->go_home;
     case SIM_ROLE_STARTING:
@@ -344,6 +345,7 @@ void sim_roles_run(struct sim_world *w)
 
     if (w->quorate) {
         sim_placement_renew(w);
+        sim_order_restart(w);
     }
     for (uint32_t i = 0; w->quorate && (i = sim_set_next(restless(w), all, i)) < all; i++) {
         look_at(w, i);
@@ -371,7 +373,7 @@ void sim_role_note(struct sim_world *w, uint32_t role)
         return;
     }
     take_off(w, role, SIM_ROLE_OFF);
-    if (target != NONE && sim_eligible(w, target)) {
+    if (target != NONE && sim_eligible(w, target) && sim_order_may_start(w, role)) {
         start_on(w, role, target);
     }
 }

@@ -158,6 +158,7 @@ struct role {
     uint32_t note, timer_policy;
     uint8_t state;
     bool go_home;
+    bool restart; /* is due, since a role starts that it depends on */
 };
 
 enum op_state {
@@ -440,6 +441,11 @@ uint32_t sim_role_leader_place(const struct sim_world *w, uint32_t role);
 /* Where a running role should go, or NONE to let it be, unless it is to stop. */
 uint32_t sim_role_wish(struct sim_world *w, uint32_t role, bool *ret_stop);
 bool sim_role_stuck(struct sim_world *w, uint32_t node); /* some role there cannot leave */
+
+/* order.c */
+void sim_order_restart(struct sim_world *w); /* marks the roles that have to */
+bool sim_order_may_stop(struct sim_world *w, uint32_t role);
+bool sim_order_may_start(struct sim_world *w, uint32_t role);
 
 /* load.c */
 bool sim_eligible(const struct sim_world *w, uint32_t node); /* it may be given something to run */

@@ -39,7 +39,8 @@ static uint32_t wish_by_placement(struct sim_world *w, uint32_t role, bool *ret_
     }
     *ret_stop = wishes(w)[role] == NONE &&
                 (w->scenario->roles[role].clone || n->force_stop || n->standby == CAU_STANDBY_NO);
-    return wishes(w)[role] != r->node && wishes(w)[role] != NONE && sim_eligible(w, wishes(w)[role])
+    return (wishes(w)[role] != r->node || r->restart) && wishes(w)[role] != NONE &&
+                   sim_eligible(w, wishes(w)[role])
                ? wishes(w)[role]
                : NONE;
 }

@@ -13,6 +13,7 @@ want "nothing is printed beside the file" [ ! -s out ]
 cat >want <<'END'
 caucus capture: assumed: it has no status, as backups have none: all its members are taken to be online, and each role to be where Pacemaker would start it
 caucus capture: assumed: updates: one for each node, which restarts it
+caucus capture: assumed: roles: 2s to stop and 3s to start, where no time is on record
 END
 want "what is assumed is told" diff -u want err
 ends 0 scenario check shop.json
@@ -41,6 +42,44 @@ jq -r 'select(.Event == "role_started" and .Role == "shop") | .Node' captured/wo
 printf 'bert\nanna\n' >want
 want "the group goes to its second choice and returns" diff -u want now
 want "no move of a usual run is guessed" eval '! grep -q placement_guessed captured/world.ndjson'
+
+# A clone that is ordered after the group stops everywhere before the group does, and starts after it.
+sed 's|</resources>|<clone id="apps"><primitive id="app" class="systemd" type="app"/></clone>&|
+    s|</constraints>|<rsc_order id="o" first="shop" then="apps"/>&|' "$cluster" >ordered.xml
+ends 0 capture --cib ordered.xml --out ordered.json
+run ordered ordered.json --nodes anna --failback-mode NoFailback
+jq -r 'select(.Role // "" | test("^(shop|app)")) | "\(.Event) \(.Role | sub("@.*"; "")) \(.Node)"' \
+    ordered/world.ndjson | head -n 7 >now
+cat >want <<'END'
+role_stopped app anna
+role_stopped app bert
+role_stopped app cora
+role_stopped shop anna
+role_started shop bert
+role_started app bert
+role_started app cora
+END
+want "the order of a drain is Pacemaker's" diff -u want now
+ends 0 forecast ordered.json --runs 10
+want "a clone that runs nowhere is down" grep -q '^Downtime   app for 1[36]s, shop for 6s' out
+want "the role that cannot move is named" grep -q '^Fails      cora: its role licence cannot move' out
+jq '.placement.order += [{first: "app", then: "shop"}]' ordered.json >circle.json
+ends 65 scenario check circle.json
+want "a circle is refused" grep -q 'placement.order: roles must not wait for each other in a circle' err
+
+# A promotion takes as long as the last one, and a resync that is under way comes to an end.
+crm_simulate --simulate --quorum true --node-up anna --node-up bert --node-up cora --xml-file "$cluster" \
+    --save-output ordered.xml >/dev/null
+sed '/operation_key="pg_start_0"/s/exec-time="0"/exec-time="900"/
+    0,/operation_key="pg_start_0"/s/"pg_start_0" operation="start"\(.*\)"900"/"pg_promote_0" operation="promote"\1"7000"/
+    s|<nvpair id="anna-site"|<nvpair id="m" name="master-pg" value="9"/><nvpair id="s" name="caucus-storage" value="degraded"/>&|' \
+    ordered.xml | "$CAUCUS" capture --cib - --out timed.json 2>err
+want "times of starts and promotions" jq -e '[.roles[] | select(.clone) | [.promoted, .start]] | unique ==
+    [[false, "900ms"], [true, "7000ms"]]' timed.json
+ends 0 forecast timed.json --runs 10
+want "the resync is an assumption" grep -q '^Based on .*, resync 5m)' out
+want "and bars nobody" grep -q '^Order .*anna' out
+rm ordered.xml
 
 # Nodes that had been out of service before say standby=off ever after; roles move all the same.
 awk '{ sub("</instance_attributes></node>", "<nvpair id=\"off" NR "\" name=\"standby\" value=\"off\"/>&") } 1' \

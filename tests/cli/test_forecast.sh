@@ -96,6 +96,8 @@ want "and that quorum does without them" grep -q '^Quorum     holds, with 1 vote
 ends 0 forecast shop.json --nodes bert
 want "options of a run count" grep -q '^Order      bert$' out
 want "nodes that are left out do not fail: $(cat out)" [ "$(grep -c '^Fails' out)" -eq 0 ]
+ends 0 forecast "$scenarios/window-closes.json"
+want "nor do those whose turn never comes" grep -q '^Skipped    node3: ' out
 ends 64 forecast
 ends 64 forecast shop.json --runs 9
 ends 65 forecast missing.json

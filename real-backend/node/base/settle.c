@@ -1,4 +1,4 @@
-/* See settle.h. crm_simulate takes a file and writes one. Both are files without a name, seen by it
+/* See settle.h. crm_simulate takes a file and writes two. All are files without a name, seen by it
  * through inherited descriptors: a CIB holds passwords, and nothing of it is left behind however
  * this process ends. */
 #define _GNU_SOURCE 1
@@ -21,9 +21,9 @@
 
 struct wave {
     struct node_settle *one;
-    int in, out;
-    char paths[2][32];
-    const char *argv[9];
+    int in, out, graph;
+    char paths[3][32];
+    const char *argv[11];
     struct node_tool tool;
 };
 
@@ -32,19 +32,25 @@ static void wave_begin(struct wave *wave, struct node_settle *one)
     /* so that it never falls back on a cluster that is here */
     static const char *const env[] = {"CIB_file=/proc/self/fd/none", NULL};
     const char *cib = one->rest == NULL ? one->cib : one->rest;
-    *wave =
-        (struct wave){.one = one, .in = memfd_create("cib", 0), .out = memfd_create("cib-then", 0)};
-    if (wave->in < 0 || wave->out < 0 || cau_write_all(wave->in, cib, strlen(cib)) != 0) {
+    *wave = (struct wave){.one = one,
+                          .in = memfd_create("cib", 0),
+                          .out = memfd_create("cib-then", 0),
+                          .graph = memfd_create("graph", 0)};
+    if (wave->in < 0 || wave->out < 0 || wave->graph < 0 ||
+        cau_write_all(wave->in, cib, strlen(cib)) != 0) {
         return;
     }
     snprintf(wave->paths[0], sizeof wave->paths[0], "/proc/self/fd/%d", wave->in);
     snprintf(wave->paths[1], sizeof wave->paths[1], "/proc/self/fd/%d", wave->out);
+    snprintf(wave->paths[2], sizeof wave->paths[2], "/proc/self/fd/%d", wave->graph);
     const char *const argv[] = {"crm_simulate",
                                 "--simulate",
                                 "--xml-file",
                                 wave->paths[0],
                                 "--save-output",
                                 wave->paths[1],
+                                "--save-graph",
+                                wave->paths[2],
                                 "--output-as=xml",
                                 one->scores ? "--show-scores" : NULL,
                                 NULL};
@@ -100,6 +106,9 @@ static bool wave_end(struct wave *wave)
     char *rest = is_here && tool->status == 0 ? node_read_file(wave->paths[1], &size) : NULL;
     if (rest != NULL && *rest != '\0') {
         more = !at_rest(one->answer, tool->output);
+        if (one->graph == NULL) {
+            one->graph = node_read_file(wave->paths[2], &size);
+        }
         free(one->answer);
         free(one->rest);
         one->answer = tool->output;
@@ -116,6 +125,7 @@ static bool wave_end(struct wave *wave)
     }
     close(wave->in);
     close(wave->out);
+    close(wave->graph);
     return more;
 }
 
@@ -158,6 +168,7 @@ void node_settle_done(struct node_settle *one)
 {
     free(one->rest);
     free(one->why);
+    free(one->graph);
     free(one->answer);
     *one = (struct node_settle){0};
 }

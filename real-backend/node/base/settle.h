@@ -14,6 +14,7 @@ struct node_settle {
     char *rest;      /* the CIB of the cluster at rest; NULL: the scheduler gave no answer, */
     char *why;       /* and said this */
     char *answer;    /* crm_simulate's last XML, whose revised status tells where everything is */
+    char *graph;     /* of the first transition: its actions, and which waits for which */
 };
 
 /* Follows each of them, `width` at once; 0: as many as this machine has processors. */

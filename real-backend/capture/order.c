@@ -1,0 +1,140 @@
+/* Which role waits for which, read off the scheduler's transition graphs: see placement_table.h.
+ *
+ * A graph is a list of <synapse>: one action, and as its inputs the actions that it waits for. Many
+ * are only marks, such as "all instances of the clone run". So from each start of a role the inputs
+ * are followed back until they reach the start of another one. */
+#include "real-backend/capture/placement_table.h"
+
+#include "core/shell/owned.h"
+#include "real-backend/capture/tree.h"
+#include "real-backend/seam/xml.h"
+
+#include <string.h>
+
+struct action {
+    const xmlNode *inputs;
+    long id;
+    uint32_t starts; /* this role, or NOWHERE */
+    uint32_t seen;   /* by the search from the role with this number, plus 1 */
+};
+
+struct graph {
+    struct table *table;
+    const uint32_t *before, *after; /* by role: its node */
+    struct action *actions;         /* by rising id */
+    size_t count;
+};
+
+static long id_of(const xmlNode *action)
+{
+    return action == NULL ? -1 : strtol(wire_text(xml_attribute(action, "id")), NULL, 10);
+}
+
+static int by_id(const void *a, const void *b)
+{
+    long x = ((const struct action *)a)->id, y = ((const struct action *)b)->id;
+    return (x > y) - (x < y);
+}
+
+/* The role of a primitive: its group, unless that is in a clone. */
+static const char *role_id(const xmlNode *resources, const char *primitive)
+{
+    EACH(group, resources, "group")
+    {
+        EACH(member, group, "primitive")
+        {
+            if (xml_attribute_is(member, "id", primitive)) {
+                return wire_text(xml_attribute(group, "id"));
+            }
+        }
+    }
+    return primitive;
+}
+
+/* A promoted role starts with its promotion. */
+static uint32_t role_started(const struct graph *graph, const xmlNode *action)
+{
+    const struct snapshot *snapshot = graph->table->snapshot;
+    const xmlNode *primitive = xml_child(action, "primitive");
+    if (primitive == NULL) {
+        return NOWHERE;
+    }
+    const char *id = role_id(graph->table->resources, wire_text(xml_attribute(primitive, "id")));
+    for (uint32_t i = 0; i < snapshot->role_count; i++) {
+        const struct snapshot_role *role = &snapshot->roles[i];
+        if (graph->after[i] != NOWHERE && strcmp(role->id, id) == 0 &&
+            xml_attribute_is(action, "operation", role->promoted ? "promote" : "start") &&
+            xml_attribute_is(action, "on_node", snapshot->nodes[graph->after[i]].name)) {
+            return i;
+        }
+    }
+    return NOWHERE;
+}
+
+/* Instances of a clone may come in any order; the one that was seen first stays. */
+static void add_order(struct table *table, struct scenario_order order)
+{
+    for (uint32_t i = 0; i < table->order_count; i++) {
+        if (table->order[i].first == order.first && table->order[i].then == order.then) {
+            table->order[i].restarts |= order.restarts;
+            return;
+        }
+    }
+    struct scenario_order *longer = realloc(table->order, (table->order_count + 1) * sizeof order);
+    if (longer == NULL) {
+        table->failed = true;
+        return;
+    }
+    table->order = longer;
+    longer[table->order_count] = order;
+    table->order_count +=
+        !scenario_order_is_circular(longer, table->order_count + 1, table->snapshot->role_count);
+}
+
+static void follow_back(const struct graph *graph, const struct action *action, uint32_t role)
+{
+    EACH(trigger, action->inputs, "trigger")
+    {
+        const struct action key = {.id = id_of(trigger->children)};
+        struct action *input = bsearch(&key, graph->actions, graph->count, sizeof key, by_id);
+        if (input == NULL || input->seen == role + 1) {
+            continue;
+        }
+        input->seen = role + 1;
+        if (input->starts == NOWHERE || input->starts == role) {
+            follow_back(graph, input, role);
+        } else {
+            bool in_place = graph->before[role] == graph->after[role];
+            add_order(graph->table, (struct scenario_order){input->starts, role, in_place});
+        }
+    }
+}
+
+void table_learn_order(struct table *table, const char *text, const uint32_t *before,
+                       const uint32_t *after)
+{
+    xmlDoc *doc =
+        table->resources == NULL || text == NULL || after == NULL ? NULL : tree_parse(text);
+    xmlNode *root = xmlDocGetRootElement(doc);
+    CAU_OWNED struct action *actions = calloc(xmlChildElementCount(root) + 1, sizeof *actions);
+    struct graph graph = {.table = table, .before = before, .after = after, .actions = actions};
+    if (actions == NULL) {
+        table->failed = true;
+        xmlFreeDoc(doc);
+        return;
+    }
+    EACH(synapse, root, "synapse")
+    {
+        const xmlNode *action = xmlFirstElementChild(tree_child(synapse, "action_set"));
+        actions[graph.count++] = (struct action){.inputs = xml_child(synapse, "inputs"),
+                                                 .id = id_of(action),
+                                                 .starts = role_started(&graph, action)};
+    }
+    qsort(actions, graph.count, sizeof *actions, by_id);
+    for (size_t i = 0; i < graph.count; i++) {
+        if (actions[i].starts != NOWHERE) {
+            follow_back(&graph, &actions[i], actions[i].starts);
+        }
+    }
+    xmlFreeDoc(doc);
+}
