@@ -11,6 +11,7 @@
 #include "real-backend/capture/corosync.h"
 #include "real-backend/capture/describe.h"
 #include "real-backend/capture/history.h"
+#include "real-backend/capture/saved.h"
 #include "real-backend/capture/scheduler.h"
 #include "real-backend/capture/sites.h"
 #include "scenarios/format/scenario.h"
@@ -23,10 +24,11 @@
 #define COMMAND   "capture"
 #define ASK_MS    60000
 #define SITES_MAX 256
+#define BETWEEN   ", "
 
 struct request {
     const char *cluster, *cib, *corosync, *out, *plugin, *credential;
-    const char *sites[SITES_MAX]; /* "NODE=SITE" */
+    const char *sites[SITES_MAX]; /* "NODE=SITE", up to a comma or a blank */
     size_t site_count;
 };
 
@@ -46,11 +48,15 @@ static int take_site(void *into, const struct cau_flag *flag, const char *text)
 {
     struct request *request = into;
     (void)flag;
-    if (strchr(text, '=') == NULL || request->site_count == SITES_MAX) {
-        cau_say(COMMAND, "--site: must be NODE=SITE, is \"%s\"", text);
-        return CAU_EXIT_USAGE;
-    }
-    request->sites[request->site_count++] = text;
+    do {
+        size_t size = strcspn(text, BETWEEN);
+        if (memchr(text, '=', size) == NULL || request->site_count == SITES_MAX) {
+            cau_say(COMMAND, "--site: must be NODE=SITE, is \"%s\"", text);
+            return CAU_EXIT_USAGE;
+        }
+        request->sites[request->site_count++] = text;
+        text += size + strspn(text + size, BETWEEN);
+    } while (*text != '\0');
     return 0;
 }
 
@@ -69,8 +75,8 @@ static const struct cau_flag list[] = {
     {"--out", "FILE", "write the scenario to FILE [standard output]", CAU_FLAG_TEXT,
      CAU_FLAG_AT(request, out)},
     {"--cib", "FILE",
-     "read the configuration from a file instead, as `cibadmin --query` or `pcs cluster cib` "
-     "writes it",
+     "read the configuration from a file instead, as written by `cibadmin --query`, `pcs config "
+     "backup` or `crm configure save xml`",
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, cib)},
     {"--corosync-conf", "FILE", "with --cib: the cluster's corosync.conf, for votes and quorum",
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, corosync)},
@@ -116,15 +122,18 @@ static int check(const struct request *request)
 static int read_conf(struct capture *capture)
 {
     const char *path = capture->request->corosync;
-    char *why = NULL, *conf = path == NULL ? strdup("") : cau_read_file(path, &(size_t){0}, &why);
+    char *why = NULL,
+         *conf = path == NULL ? strdup("") : capture_saved(path, "corosync.conf", &why);
     if (conf == NULL) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }
     char *keys = capture_corosync(conf);
     free(conf);
-    if (keys != NULL && *keys == '\0' && path != NULL) {
+    if (keys != NULL && path != NULL && strstr(keys, "totem.") == NULL &&
+        strstr(keys, "quorum.") == NULL && strstr(keys, "nodelist.") == NULL) {
         free(keys);
-        cau_say(COMMAND, "%s: is no corosync.conf: there is no section with settings in it", path);
+        cau_say(COMMAND, "%s: is not a corosync.conf: it has no section totem, nodelist or quorum",
+                path);
         return CAU_EXIT_INPUT;
     }
     struct real_answer *answer = &capture->answer;
@@ -141,7 +150,7 @@ static int from_file(struct capture *capture)
     if (feature_set == NULL) {
         return cau_say_why(COMMAND, why, CAU_EXIT_UNREACHABLE);
     }
-    char *text = cau_read_file(path, &(size_t){0}, &why);
+    char *text = capture_saved(path, "cib.xml", &why);
     capture->prepared =
         text == NULL ? NULL : capture_cib_prepare(text, feature_set, &capture->notes, &why);
     free(feature_set);
@@ -188,9 +197,10 @@ static int assume_quorum(struct capture *capture)
         free(answer->quorum);
         answer->quorum = strdup("quorum.two_node (u8) = 1\n");
     }
-    cau_text_printf(&capture->notes,
-                    "votes and quorum: one vote a node, %s; --corosync-conf tells better\n",
-                    members == 2 ? "and one of the two is enough" : "a simple majority");
+    cau_text_printf(
+        &capture->notes,
+        "votes and quorum: one vote a node, %s; give --corosync-conf for the real ones\n",
+        members == 2 ? "and one of the two is enough" : "a simple majority");
     return answer->quorum == NULL ? cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL) : 0;
 }
 
@@ -216,12 +226,14 @@ static int set_sites(struct capture *capture)
     struct snapshot *snapshot = &capture->answer.snapshot;
     for (size_t i = 0; i < capture->request->site_count; i++) {
         const char *text = capture->request->sites[i], *equals = strchr(text, '=');
-        char *name = strndup(text, (size_t)(equals - text)), *site = strdup(equals + 1);
+        char *name = strndup(text, (size_t)(equals - text)),
+             *site = strndup(equals + 1, strcspn(equals + 1, BETWEEN));
         struct snapshot_node *node = name == NULL ? NULL : snapshot_find_node(snapshot, name);
         free(name);
         if (node == NULL) {
             free(site);
-            cau_say(COMMAND, "--site %s: the cluster has no such node", text);
+            cau_say(COMMAND, "--site %.*s: the cluster has no such node",
+                    (int)strcspn(text, BETWEEN), text);
             return CAU_EXIT_USAGE;
         }
         free(node->site);
@@ -313,6 +325,9 @@ int capture_command(int argc, char **argv, const char *home)
     code = code != 0 ? code : check(&request);
     if (code != 0) {
         return code;
+    }
+    if (request.corosync == NULL && request.cib != NULL && capture_is_archive(request.cib)) {
+        request.corosync = request.cib;
     }
     struct capture capture = {.request = &request, .home = home};
     cau_text_init(&capture.notes);

@@ -129,12 +129,13 @@ char *capture_cib_prepare(const char *text, const char *feature_set, struct cau_
         const char *message =
             wrong == NULL || wrong->message == NULL ? "it is empty" : wrong->message;
         *reterr_why =
-            cau_sentence("is no XML, so no CIB: line %d: %.*s", wrong == NULL ? 1 : wrong->line,
-                         (int)strcspn(message, "\n"), message);
+            cau_sentence("is not XML (line %d: %.*s); save the configuration with `cibadmin "
+                         "--query` or `crm configure save xml`",
+                         wrong == NULL ? 1 : wrong->line, (int)strcspn(message, "\n"), message);
         return NULL;
     }
     if (cib == NULL || !xml_is(cib, "cib") || config == NULL) {
-        *reterr_why = cau_sentence("is no CIB: `cibadmin --query` prints one, with <cib> around "
+        *reterr_why = cau_sentence("is not a CIB: `cibadmin --query` prints one, with <cib> around "
                                    "its <configuration>");
     } else if (xml_child(tree_child(config, "nodes"), "node") == NULL) {
         *reterr_why = cau_sentence("names no nodes below <configuration><nodes>");

@@ -91,9 +91,22 @@ jq .placement out >now
 want "placements after a run" diff -u want now
 rm after.xml
 
-ends 0 capture --cib "$cluster" --site cora=south
+ends 0 capture --cib "$cluster" --site 'anna=north, cora=south'
 want "standard output is the scenario, and --site wins" \
     [ "$(jq -r '.nodes[] | select(.name == "cora") | .site' out)" = south ]
+
+# As people save them: in the archive of `pcs config backup`, in UTF-16, with a byte order mark.
+mkdir saved
+cp "$cluster" saved/cib.xml
+cp "$corosync" saved/corosync.conf
+tar -C saved -cjf saved/backup.tar.bz2 cib.xml corosync.conf
+ends 0 capture --cib saved/backup.tar.bz2
+want "a backup has both files" cmp out shop.json
+sed '1s/?>/ encoding="UTF-16"&/' "$cluster" | iconv -t UTF-16 >saved/cib.xml
+{ printf '\357\273\277' && sed '/^#/d; s/$/\r/' "$corosync"; } >saved/corosync.conf
+ends 0 capture --cib saved/cib.xml --corosync-conf saved/corosync.conf
+want "encodings change nothing" cmp out shop.json
+rm -r saved
 
 # Without the attribute, fencing levels tell sites: anna and bert hang on one socket, cora and dora on another.
 sed 's/name="site"/name="room"/
@@ -132,16 +145,17 @@ wrong() {
 : >empty
 echo '<cib><configuration><nodes/></configuration></cib>' >nobody.xml
 echo '<pacemaker-result/>' >status.xml
-echo 'a: b' >notes.txt
+cp "$scenarios/shop.json" notes.txt
 wrong 64 'which cluster? `caucus capture --help` says more'
 wrong 64 'CLUSTER and --cib do not go together' somewhere --cib "$cluster"
 wrong 64 '--corosync-conf goes with --cib: a live cluster is asked' somewhere --corosync-conf "$corosync"
 wrong 64 '--site: must be NODE=SITE, is "cora"' --cib "$cluster" --site cora
 wrong 64 '--site dora=south: the cluster has no such node' --cib "$cluster" --site dora=south
-wrong 65 'missing.xml: cannot be read: No such file or directory' --cib missing.xml
-wrong 65 'empty: is no XML, so no CIB: line 1: it is empty' --cib empty
+wrong 65 'missing.xml: No such file or directory' --cib missing.xml
+wrong 65 'empty: is not XML (line 1: it is empty); save the configuration with `cibadmin --query` or `crm configure save xml`' \
+    --cib empty
 wrong 65 'nobody.xml: names no nodes below <configuration><nodes>' --cib nobody.xml
-wrong 65 'status.xml: is no CIB: `cibadmin --query` prints one, with <cib> around its <configuration>' --cib status.xml
-wrong 65 'notes.txt: is no corosync.conf: there is no section with settings in it' \
+wrong 65 'status.xml: is not a CIB: `cibadmin --query` prints one, with <cib> around its <configuration>' --cib status.xml
+wrong 65 'notes.txt: is not a corosync.conf: it has no section totem, nodelist or quorum' \
     --cib "$cluster" --corosync-conf notes.txt
 finish "a saved configuration becomes a scenario"

@@ -1,0 +1,47 @@
+/* See saved.h. Nothing is unpacked to disk: a CIB holds passwords. */
+#include "real-backend/capture/saved.h"
+
+#include "real-backend/node/base/job.h"
+#include "scenarios/format/decode.h"
+#include "scenarios/format/file.h"
+
+#include <string.h>
+
+#define SUFFIX   ".tar.bz2" /* pcs adds it to any name */
+#define LIMIT_MS 60000
+
+bool capture_is_archive(const char *path)
+{
+    size_t size = strlen(path);
+    return size > strlen(SUFFIX) && strcmp(path + size - strlen(SUFFIX), SUFFIX) == 0;
+}
+
+static char *extract(const char *path, const char *member, char **reterr_why)
+{
+    const char *const argv[] = {"tar", "--force-local", "-xOjf", path, member, NULL};
+    struct node_tool tool = {.argv = argv, .limit_ms = LIMIT_MS};
+    char *text = node_tool_run(&tool) == 0 && tool.status == 0 ? strdup(tool.output) : NULL;
+    if (text == NULL) {
+        const char *errors = wire_text(tool.errors);
+        *reterr_why = cau_sentence("%s: cannot read its %s: %.*s", path, member,
+                                   (int)strcspn(errors, "\n"), errors);
+    }
+    node_tool_done(&tool);
+    return text;
+}
+
+char *capture_saved(const char *path, const char *member, char **reterr_why)
+{
+    if (capture_is_archive(path)) {
+        return extract(path, member, reterr_why);
+    }
+    size_t size = 0;
+    CAU_OWNED char *bytes = scn_read_text(path, &size, reterr_why); /* XML comes as it is */
+    char *text = bytes == NULL ? NULL : scn_decode(bytes, size, &(size_t){0});
+    bool recoded = text != NULL && strlen(bytes) < size;
+    char *end = recoded && strncmp(text, "<?xml", 5) == 0 ? strstr(text, "?>") : NULL;
+    if (end != NULL) { /* the encoding that it declares is no longer true */
+        memset(text, ' ', (size_t)(end + 2 - text));
+    }
+    return text;
+}
