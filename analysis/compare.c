@@ -97,8 +97,8 @@ static bool compare_node(const struct decisions_of_node *a, const struct decisio
                a->name, same);
         return true;
     }
-    printf("%-10s differs after %zu of %zu and %zu steps%s%s\n", a->name, same, a->count, b->count,
-           same > 0 ? ", behind " : "", same > 0 ? a->lines[same - 1] : "");
+    printf("%-10s differs at step %zu%s%s\n", a->name, same + 1, same > 0 ? ", after " : "",
+           same > 0 ? a->lines[same - 1] : "");
     printf("           A: %s\n           B: %s\n", line_at(a, same), line_at(b, same));
     return false;
 }

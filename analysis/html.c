@@ -55,8 +55,8 @@ static void say_outcome(FILE *to, const struct run *run)
     } parts[] = {{"Succeeded", "succeeded"},
                  {"PartiallyFailed", "succeeded in part"},
                  {"Failed", "failed"},
-                 {"Canceled", "were left alone or canceled"},
-                 {"", "have no result"}};
+                 {"Canceled", "skipped or canceled"},
+                 {"", "without a result"}};
     markup_say(to, "<header>\n<h1>Update run of %s",
                *run->cluster ? run->cluster : "an unnamed cluster");
     fputs(run->simulated ? " <small>(simulated)</small></h1>\n" : "</h1>\n", to);
@@ -352,7 +352,7 @@ static void say_updates(FILE *to, const struct run *run)
                 run->nodes[n].name, update->id, update->description, update->title);
             say_status(to, "span", *update->staged ? update->staged : "not done");
             fputs("</td><td>", to);
-            say_status(to, "span", *update->installed ? update->installed : "not done");
+            say_status(to, "span", run_update_result(&run->nodes[n], update));
             if (update->installs > 1) {
                 fprintf(to, ", tried %" PRIu32 " times", update->installs);
             }

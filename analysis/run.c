@@ -461,3 +461,12 @@ char *run_word_time(const struct run *run, int64_t at_ms, char buf[32])
     }
     return buf;
 }
+
+/* An installation outlives its coordinator, and the successor's scan finds nothing left to do. */
+const char *run_update_result(const struct run_node *node, const struct run_update *update)
+{
+    if (*update->installed != '\0') {
+        return update->installed;
+    }
+    return strcmp(node->status, "Succeeded") == 0 ? "no longer pending" : "not installed";
+}

@@ -196,4 +196,7 @@ char *run_word_stamp(const struct run *run, int64_t at_ms, char buf[32]);
 /* "2030-01-01 00:12:30 UTC" of a time since the zero point: buf of 32 bytes. Returns buf. */
 char *run_word_time(const struct run *run, int64_t at_ms, char buf[32]);
 
+/* What became of an update, in words. */
+const char *run_update_result(const struct run_node *node, const struct run_update *update);
+
 #endif

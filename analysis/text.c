@@ -70,7 +70,7 @@ static void say_updates(FILE *to, const struct run *run, const struct run_node *
 {
     for (size_t at = node->first_update; at; at = run->updates[at - 1].next) {
         const struct run_update *update = &run->updates[at - 1];
-        const char *result = *update->installed ? update->installed : "not installed";
+        const char *result = run_update_result(node, update);
         fprintf(to, "  update %s: %s", update->id, result);
         if (update->error != 0) {
             fprintf(to, ", code %" PRId64, update->error);
@@ -126,10 +126,11 @@ static void say_events(FILE *to, const struct run *run)
     }
     for (size_t i = 0; i < run->mark_count; i++) {
         const struct run_mark *mark = &run->marks[i];
+        const char *more = strcmp(mark->text, mark->label) == 0 ? "" : mark->text;
         fputs("  ", to);
         say_clock(to, mark->at_ms);
         fprintf(to, "  %s%s%s%s%s\n", mark->who, *mark->who ? ": " : "", mark->label,
-                *mark->text ? ", " : "", mark->text);
+                *more ? ", " : "", more);
     }
 }
 

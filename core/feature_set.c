@@ -1,4 +1,4 @@
-/* The feature-set door [SPEC 5.8]. Pacemaker takes a node in only if its feature set is not older
+/* Feature sets [SPEC 5.8]. Pacemaker takes a node in only if its feature set is not older
  * than that of the oldest member: once the last old member is gone, an old node that is out cannot
  * come back until somebody upgrades it by hand.
  *
@@ -7,7 +7,7 @@
  * plug-ins say which of them change the set. */
 #include "core/state.h"
 
-static uint32_t door(uint32_t feature_set)
+static uint32_t major_minor(uint32_t feature_set)
 {
     return feature_set / 1000;
 }
@@ -15,7 +15,7 @@ static uint32_t door(uint32_t feature_set)
 /* Has this run to do with feature sets at all? */
 static bool matters(const struct cau_core *core)
 {
-    return core->feature_offered || door(core->set_low) != door(core->set_high) ||
+    return core->feature_offered || major_minor(core->set_low) != major_minor(core->set_high) ||
            (core->notes & CAU_NOTE_FEATURE_SET) != 0;
 }
 
@@ -25,7 +25,7 @@ void cau_feature_set_see(struct cau_core *core, struct cau_node *node)
     if (!node->facts.member || set == 0) {
         return;
     }
-    if (node->feature_seen != 0 && door(set) > door(node->feature_seen)) {
+    if (node->feature_seen != 0 && major_minor(set) > major_minor(node->feature_seen)) {
         node->renewed = false; /* what was installed is in effect */
     }
     node->feature_seen = set;
@@ -41,10 +41,11 @@ static bool comes_back_new(const struct cau_core *core, const struct cau_node *n
     return (node->renewed || node->unsure || node->restart_owed) && !cau_misses_feature(core, node);
 }
 
-/* Is this a member as old as `set`, for which the door is open? */
+/* Is this a member as old as `set`, so that such nodes can still join? */
 static bool is_as_old(const struct cau_node *node, uint32_t set)
 {
-    return node->facts.member && node->feature_seen != 0 && door(node->feature_seen) <= door(set);
+    return node->facts.member && node->feature_seen != 0 &&
+           major_minor(node->feature_seen) <= major_minor(set);
 }
 
 /* Will it stay so? Not if it is about to leave, or if an installation that is under way may change
@@ -59,7 +60,7 @@ static bool is_steady(const struct cau_core *core, const struct cau_node *node)
 struct company {
     bool any, unknown;
     bool maybe;  /* somebody is as old now */
-    bool keeper; /* and stays so: the door is open */
+    bool keeper; /* and stays so: old nodes can still join */
 };
 
 static struct company company(const struct cau_core *core, const struct cau_node *without,
@@ -117,7 +118,7 @@ bool cau_feature_set_bars_install(const struct cau_core *core, const struct cau_
     return matters(core) && cau_misses_feature(core, node) && locks_others_out(core, node);
 }
 
-/* Nobody is there, or on the way, who could open the door again. */
+/* Nobody is there, or on the way, who could let old nodes join again. */
 bool cau_feature_set_bars_for_good(const struct cau_core *core, const struct cau_node *node)
 {
     struct company others = company(core, NULL, node, node->feature_seen);
@@ -152,8 +153,8 @@ static bool has_target_of(const struct cau_core *core, const struct cau_node *no
 {
     uint64_t target = cau_feature_target(core, node);
     return target == cau_feature_target(core, other) ||
-           (target == 0 &&
-            (node->facts.restart_needed || door(node->feature_seen) > door(other->feature_seen)));
+           (target == 0 && (node->facts.restart_needed ||
+                            major_minor(node->feature_seen) > major_minor(other->feature_seen)));
 }
 
 /* Of nodes whose scan said so: one that failed is tried again, and one that a predecessor had in
@@ -178,9 +179,9 @@ void cau_feature_set_check_targets(struct cau_core *core, struct cau_actions *re
 
 bool cau_feature_set_all_alike(const struct cau_core *core)
 {
-    uint32_t set = door(cau_node_at(core, 0)->feature_seen);
+    uint32_t set = major_minor(cau_node_at(core, 0)->feature_seen);
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        if (door(cau_node_at(core, i)->feature_seen) != set) {
+        if (major_minor(cau_node_at(core, i)->feature_seen) != set) {
             return false;
         }
     }
@@ -198,7 +199,8 @@ void cau_feature_set_announce(struct cau_core *core, struct cau_actions *ret)
     core->lock.tell = true;
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         const struct cau_node *node = cau_node_at(core, cau_order(core)[i]);
-        bool old = node->feature_seen != 0 && door(node->feature_seen) < door(core->set_high);
+        bool old = node->feature_seen != 0 &&
+                   major_minor(node->feature_seen) < major_minor(core->set_high);
         if (old || cau_misses_feature(core, node)) {
             cau_emit_status(core, ret, node, node->state, CAU_WHY_FEATURE_SET, false);
             return;

@@ -199,7 +199,7 @@ enum cau_reason cau_guard_restart(const struct cau_core *core, const struct cau_
     return why;
 }
 
-/* Is every vote there that can come by itself? A node that the feature-set door keeps out cannot
+/* Is every vote there that can come by itself? A node that its feature set keeps out cannot
  * [SPEC 5.8]. */
 static bool all_votes_there(const struct cau_core *core)
 {

@@ -245,11 +245,11 @@ static void leave_restart(struct cau_core *core, struct cau_node *node, struct c
 {
     uint32_t succeeded, failed;
     bool retryable;
-    bool door = node->why == CAU_WHY_FEATURE_SET_DOOR;
+    bool too_old = node->why == CAU_WHY_FEATURE_SET_DOOR;
     cau_count_rows(core, node, &succeeded, &failed, &retryable);
     node->restart_pending = true;
-    node->final = !door || !retryable;
-    cau_node_error(core, node, door ? CAU_WHY_FEATURE_SET_DOOR : CAU_WHY_RESTART_PENDING, ret);
+    node->final = !too_old || !retryable;
+    cau_node_error(core, node, too_old ? CAU_WHY_FEATURE_SET_DOOR : CAU_WHY_RESTART_PENDING, ret);
     cau_node_wind_down(core, node, ret);
 }
 

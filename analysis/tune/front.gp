@@ -13,7 +13,7 @@ height = 520
 load dir.'/terminal.gp'
 set datafile separator ','
 set xlabel 'minutes: the length that is to become small' textcolor rgb '#333333'
-set ylabel 'percent of the nights with one of the events' textcolor rgb '#333333'
+set ylabel 'percent of the runs with one of the events' textcolor rgb '#333333'
 set cblabel 'minutes in which one more vote was not to be lost' textcolor rgb '#333333'
 set xrange [0:*]
 set yrange [0:*]

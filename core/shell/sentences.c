@@ -96,7 +96,8 @@ static const char *const list_sentence[] = {
     [CAU_WHY_BEGIN_UNTIL] = "the time for starting nodes, begin_until, was over",
     [CAU_WHY_MAX_LOST_NODES_EXCEEDED] =
         "more nodes than max_lost_nodes allows did not come back from a restart; check them",
-    [CAU_WHY_NOT_RESTARTED] = "the node did not restart; it is back in service and still has to",
+    [CAU_WHY_NOT_RESTARTED] =
+        "the node did not restart; it is back in service and still needs a restart",
     [CAU_WHY_QUORUM_LOST] =
         "the cluster lost quorum; bring back the missing nodes or the witness, then run again",
     [CAU_WHY_FENCED] = "the cluster fenced the node: it was switched off",

@@ -151,7 +151,7 @@ static void print_taken(FILE *file, const cJSON *records, const char *node, cons
     }
 }
 
-static void print_foreseen(FILE *file, const cJSON *records)
+static void print_planned(FILE *file, const cJSON *records)
 {
     const cJSON *record;
     int place = 0;
@@ -186,7 +186,7 @@ void cau_summary_what_if(FILE *file, const char *records)
         line += size + (line[size] == '\n');
     }
     if (all != NULL) {
-        print_foreseen(file, all);
+        print_planned(file, all);
     }
     cJSON_Delete(all);
 }

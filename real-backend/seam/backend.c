@@ -1,8 +1,8 @@
 /* The backend: sessions, looks, and the one place that waits. See real.h and backend.h.
  *
  * Everything happens inside `wait`: the loop turns there only, and after each turn what came of it
- * is looked at in one fixed order: observers, operations, errands; then views are told before
- * results, because what a view proves needs no answer any more, and the deadline comes last.
+ * is looked at in one fixed order: observers, operations, background requests; then views are told
+ * before results, because what a view proves needs no answer any more, and the deadline comes last.
  * `submit` writes to pipes at most. */
 #include "real-backend/seam/backend.h"
 

@@ -1,5 +1,5 @@
-/* Errands: what nobody above waits for. Each is repeated until it was heard, or overtaken by a
- * newer one of its kind. See backend.h. */
+/* Background requests: what nobody above waits for. Each is repeated until it was heard, or
+ * overtaken by a newer one of its kind. See backend.h. */
 #include "real-backend/seam/backend.h"
 
 #include <stdlib.h>

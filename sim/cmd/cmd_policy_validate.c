@@ -1,5 +1,5 @@
-/* caucus policy validate: is this policy good enough for that cluster and its weather? Made for a
- * pipeline: the exit code says it. */
+/* caucus policy validate: is this policy good enough for that cluster and its random conditions?
+ * Made for a pipeline: the exit code says it. */
 #include "core/cli/run_count.h"
 #include "core/cli/talk.h"
 #include "core/cli/units.h"

@@ -1,8 +1,9 @@
 /* Rivals: other ways to update a cluster, as deciders beside the core.
  *
- * Each decides as its documents say, on the same simulated cluster under the same weather, so that
- * somebody sees his present habit beside Caucus. A rival has settings, one table each: from its
- * rows come the reader, the defaults and what `caucus campaign deciders` prints. */
+ * Each decides as its documents say, on the same simulated cluster under the same random
+ * conditions, so that somebody sees his present habit beside Caucus. A rival has settings, one
+ * table each: from its rows come the reader, the defaults and what `caucus campaign deciders`
+ * prints. */
 #ifndef SIM_RIVALS_H
 #define SIM_RIVALS_H
 

@@ -245,7 +245,7 @@ static void check_accepted(struct sim_checker *c, const struct sim_world *world,
 }
 
 /* No restart by a run locks the node itself out, if it is back in time and nothing else was lost
- * meanwhile that had kept the door open. */
+ * meanwhile that had let old nodes join. */
 static void check_shut_out(struct sim_checker *c, const struct sim_world *world,
                            const struct sim_event *what)
 {

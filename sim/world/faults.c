@@ -2,7 +2,7 @@
  *
  * A fault counts as happened when it bites: a crash of a node that is off does not count, a slow
  * boot does when the node boots. Repeating faults draw the time to the next one for each node on
- * its own, counted by their own index, so that the weather does not depend on what a policy does.
+ * its own, counted by their own index, so that chance does not depend on what a policy does.
  */
 #include "sim/world/truth.h"
 
@@ -363,7 +363,7 @@ void sim_fault_heals(struct sim_world *w, uint32_t fault, uint32_t node)
     }
 }
 
-/* ---- another weather from now on ---- */
+/* ---- other random conditions from now on ---- */
 
 /* A fault that will strike by its rate, or a repair: the law of its delay, or NULL. */
 static const struct scenario_dist *law_of(const struct sim_world *w, const struct note *n)

@@ -34,7 +34,7 @@ change "another node that restarts" "$(first '"kind":"Restart"')s/\"node\":[0-9]
 change "no restart" "$(first '"kind":"Restart"')s/\"kind\":\"Restart\"/\"kind\":\"Resume\"/" 'Resume'
 change "another way to drain" "$(first '"kind":"Suspend"')s/\"kind\":\"Suspend\"/&,\"mode\":1/" 'mode='
 change "a further attempt" "$(first '"state":"Scanning"')s/\"state\":/\"attempt\":2,&/" 'attempt=2'
-change "a result that is missing" "$(first '"type":"NodeResult"')s/\"type\":\"NodeResult\"/\"type\":\"NodeStatusNotification\"/" 'differs after'
+change "a result that is missing" "$(first '"type":"NodeResult"')s/\"type\":\"NodeResult\"/\"type\":\"NodeStatusNotification\"/" 'differs at step'
 need 10 changes "$changes"
 
 # Whether members still had to agree for a moment is no decision.

@@ -1,7 +1,7 @@
 #!/bin/sh
 # reference.sh [DIR] - `caucus tune` on the five clusters of scenarios/campaigns/clusters, with one node at a time
 # (max_parallel_nodes held) and without that bound: what the recommended policy gains in the length within which nine
-# in ten runs end, on nights that the search has not seen, at no higher risk than CAU's defaults. DIR keeps the reports.
+# in ten runs end, on runs that the search has not seen, at no higher risk than CAU's defaults. DIR keeps the reports.
 set -eu
 top=$(cd "$(dirname "$0")/../.." && pwd)
 caucus=${CAUCUS:-${CAUCUS_BUILD:-$top/build}/bin/caucus}

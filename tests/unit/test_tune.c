@@ -229,7 +229,7 @@ static void test_limits(void)
     struct tune_goal goal = {.limit_count = 1,
                              .limits = {{"P(failed)<=own", CAMPAIGN_FAILED, 0, 0, true}}};
     CU_ASSERT_TRUE(tune_keeps(&other, &own, &goal));          /* within one in a hundred */
-    CU_ASSERT_PTR_NOT_NULL(tune_breaks(&other, &own, &goal)); /* the same nights and 8 more */
+    CU_ASSERT_PTR_NOT_NULL(tune_breaks(&other, &own, &goal)); /* the same runs and 8 more */
     other = trial_of(b, 1000, 62);
     CU_ASSERT_FALSE(tune_keeps(&other, &own, &goal));
     other = trial_of(b, 1000, 51);
@@ -260,7 +260,7 @@ static void test_surely_more(void)
     CU_ASSERT_TRUE(tune_is_shown(&other, &own, &limit)); /* it may yet be */
 }
 
-/* Of nights without end the quantile knows, the mean of those that ended does not. */
+/* Of runs without end the quantile knows, the mean of those that ended does not. */
 static void test_later(void)
 {
     static struct result a[1000], b[1000];
@@ -450,7 +450,7 @@ static uint32_t add_pair_of(struct tune_trials *search, double soak)
     return (uint32_t)tune_trials_add(search, &candidate);
 }
 
-/* Who leads by luck is not shown to keep a limit on further nights. The other one is chosen, also
+/* Who leads by luck is not shown to keep a limit on further runs. The other one is chosen, also
  * where it is `out`, early, because others were faster. */
 static void choose(bool out)
 {
@@ -475,7 +475,7 @@ static void choose(bool out)
     CU_ASSERT_EQUAL(tune_choose(&v, &why), 0);
     CU_ASSERT_EQUAL(v.passed_over, 1);
     CU_ASSERT_PTR_EQUAL(v.passed_for, &goal.limits[0]);
-    CU_ASSERT_PTR_NOT_NULL(strstr(v.search.list[soaks].why, "is not shown on further nights"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(v.search.list[soaks].why, "is not shown on further runs"));
     CU_ASSERT_EQUAL(v.search.list[other].runs, goal.runs);
     CU_ASSERT_TRUE_FATAL(v.best >= other); /* or what is simpler and as good */
     struct tune_candidate *best = &v.search.list[v.best].candidate;
@@ -504,7 +504,7 @@ static bool has_same_nights(const struct tune_trials *a, const struct tune_trial
     return memcmp(a->list[0].rows, b->list[0].rows, 64 * sizeof *a->list[0].rows) == 0;
 }
 
-/* The search, the nights on which limits are shown and those of the verdict have none in common. */
+/* The search, the runs on which limits are shown and those of the verdict have none in common. */
 static void test_nights_are_apart(void)
 {
     struct tune_space space = space_of(six);

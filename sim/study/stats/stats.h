@@ -32,7 +32,7 @@ struct stats_ranks stats_quantile_ranks(uint64_t count, double q, double confide
 struct stats_interval stats_quantile(double *values, uint64_t count, double q, double confidence);
 
 /* The mean of `count` (at least 2) values, by Student's t. Of paired differences: what one policy
- * is better than another under the same weather. */
+ * is better than another under the same random conditions. */
 struct stats_interval stats_mean(const double *values, uint64_t count, double confidence);
 
 /* The difference of two quantiles of paired values, first minus second, and its ratio to the

@@ -1,9 +1,9 @@
 /* See choose.h.
  *
  * Who leads a search has had luck as well: of many candidates that are about as good, the one whose
- * nights were kind comes first, and its risk is more than it seems. So whoever leads has to show
- * that it keeps the limits, on nights that no search has seen; else the next one has its turn. What
- * is simpler and as good has to show it as well. The verdict is not made of these nights either,
+ * runs were kind comes first, and its risk is more than it seems. So whoever leads has to show
+ * that it keeps the limits, on runs that no search has seen; else the next one has its turn. What
+ * is simpler and as good has to show it as well. The verdict is not made of these runs either,
  * and it alone is relied on: so whoever has done nothing worse in a quarter of them is let through,
  * and who goes the same way as one that was not shown is not tried. */
 #include "sim/study/tune/choose.h"
@@ -124,7 +124,7 @@ static int simplify(struct tune_verdict *v, struct steps *ret, char **reterr_why
     return 0;
 }
 
-/* ---- on further nights ---- */
+/* ---- on further runs ---- */
 
 /* Did it nothing worse so far, and is that enough to say that it keeps its limits? */
 static bool is_settled(const struct tune_trial *trial, const struct tune_trial *own,
@@ -168,7 +168,7 @@ int tune_show(struct tune_verdict *v, struct tune_trials *trials, uint32_t which
     return rc;
 }
 
-/* Further nights would say the same of both, as far as those of the search tell. */
+/* Further runs would say the same of both, as far as those of the search tell. */
 static bool goes_the_same_way(const struct tune_trial *trial, const struct tune_trial *as,
                               const struct sim_requirement *limit)
 {
@@ -189,7 +189,7 @@ void tune_pass_over(struct tune_verdict *v, uint32_t which, const struct sim_req
     for (uint32_t i = 1; i < v->search.count; i++) {
         struct tune_trial *trial = &v->search.list[i];
         if (goes_the_same_way(trial, it, limit)) {
-            snprintf(trial->why, sizeof trial->why, "%.100s is not shown on further nights",
+            snprintf(trial->why, sizeof trial->why, "%.100s is not shown on further runs",
                      limit == NULL ? "that it ends sooner" : limit->text);
             trial->out = trial->passed = true;
             trial->slow = false;

@@ -1,10 +1,10 @@
 /* See race.h.
  *
- * A race doubles the runs round by round, all under the same weather. Whoever surely breaks a
- * limit, or is surely slower than the one that leads, is out; of the rest the slower half is, so
- * that most runs are spent on those between which it is hard to tell. A policy that keeps its
- * limits comes before one that may not. Many options matter to few clusters: of candidates that do
- * the same one goes on. */
+ * A race doubles the runs round by round, all under the same random conditions. Whoever surely
+ * breaks a limit, or is surely slower than the one that leads, is out; of the rest the slower half
+ * is, so that most runs are spent on those between which it is hard to tell. A policy that keeps
+ * its limits comes before one that may not. Many options matter to few clusters: of candidates that
+ * do the same one goes on. */
 #include "sim/study/tune/race.h"
 
 #include <errno.h>

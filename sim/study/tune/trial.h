@@ -1,4 +1,5 @@
-/* The runs of candidates, and what they say of them. All candidates meet the same weather. */
+/* The runs of candidates, and what they say of them. All candidates meet the same random
+ * conditions. */
 #ifndef TUNE_TRIAL_H
 #define TUNE_TRIAL_H
 
@@ -13,7 +14,7 @@ struct tune_trial {
     struct result *rows;
     uint32_t runs, capacity;
     bool out, slow, back; /* out because others are faster; once it came back from that */
-    bool passed;          /* it led, and was not shown to be better on further nights */
+    bool passed;          /* it led, and was not shown to be better on further runs */
     char why[160];        /* why it is out, or "" */
 };
 
@@ -36,7 +37,7 @@ void tune_trials_done(struct tune_trials *trials);
  * or < 0: -EEXIST, -ENOMEM. */
 int64_t tune_trials_add(struct tune_trials *trials, struct tune_candidate *candidate);
 
-/* Trials on other nights, from run `first_run` on: the policy as it is, and whoever is added (a
+/* Trials on other runs, from run `first_run` on: the policy as it is, and whoever is added (a
  * copy of the candidate; *ret_index: its place, or an equal one's). 0 or -ENOMEM. */
 int tune_trials_further(struct tune_trials *ret, const struct tune_trials *search,
                         uint64_t first_run);
@@ -51,7 +52,7 @@ int tune_trials_run(struct tune_trials *trials, uint32_t runs, char **reterr_why
  * through: such a run has no length here. */
 struct stats_interval tune_objective(const struct tune_trial *trial, double q);
 
-/* How much later, in these terms, than another one in the nights that both have: a minus b, and a
+/* How much later, in these terms, than another one in the runs that both have: a minus b, and a
  * by b (NAN for the mean). Where that is unknown the interval is without bounds. */
 struct stats_interval tune_later(const struct tune_trial *a, const struct tune_trial *b, double q,
                                  struct stats_interval *ret_ratio);

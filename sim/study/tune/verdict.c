@@ -236,9 +236,9 @@ static void say_passed_over(struct cau_text *text, const struct tune_verdict *v)
 {
     if (v->passed_over > 0) {
         cau_text_printf(text,
-                        "Passed    %" PRIu32 " that led the search%s: on up to %" PRIu32
-                        " further runs it was not "
-                        "shown,\n          of the last one, %s%s; more --held-out may show it\n",
+                        "Rejected  %" PRIu32
+                        " that led the search%s. For the last one, up to %" PRIu32 " further runs\n"
+                        "          did not show %s%s; a larger --held-out may\n",
                         v->passed_over, v->best == 0 ? "" : " before it", v->held_out_runs,
                         v->passed_for == NULL ? "that it ends sooner" : "that it keeps ",
                         v->passed_for == NULL ? "" : v->passed_for->text);

@@ -1,4 +1,4 @@
-/* What the search found, made as simple as it can be, tried on nights that the search has not seen,
+/* What the search found, made as simple as it can be, tried on runs that the search has not seen,
  * and told. */
 #ifndef TUNE_VERDICT_H
 #define TUNE_VERDICT_H
