@@ -38,14 +38,14 @@ static void invent(struct invented *all, char *name, const char *value)
 }
 
 /* Without a score nothing is promoted. */
-static void invent_scores(struct invented *all, const xmlNode *resources)
+static void invent_scores(struct invented *all, const xmlNode *resources, bool promotable)
 {
     for (const xmlNode *at = resources->children; at != NULL; at = at->next) {
-        if (xml_is(at, "primitive")) {
+        if (promotable && xml_is(at, "primitive")) {
             invent(all, cau_sentence("master-%s", wire_text(xml_attribute(at, "id"))), "10");
-        } else if (xml_is(at, "master") || xml_is(at, "group") ||
+        } else if (xml_is(at, "master") || (promotable && xml_is(at, "group")) ||
                    tree_is_true(tree_value_of(at, "meta_attributes", "promotable"))) {
-            invent_scores(all, at);
+            invent_scores(all, at, true);
         }
     }
 }
@@ -120,7 +120,7 @@ bool capture_bring_up(xmlNode *config, xmlNode *status, struct cau_text *notes)
 {
     struct invented all = {0};
     xmlNode *nodes = tree_child(config, "nodes"), *resources = tree_need(config, "resources");
-    invent_scores(&all, resources);
+    invent_scores(&all, resources, false);
     size_t scores = all.count;
     drop_monitors(resources);
     invent_asked(&all, tree_need(config, "constraints"), nodes);
@@ -130,19 +130,7 @@ bool capture_bring_up(xmlNode *config, xmlNode *status, struct cau_text *notes)
             add_state(status, node, &all);
         }
     }
-    xmlNode *options = tree_need(config, "crm_config"),
-            *first = tree_child(options, "cluster_property_set");
-    if (first == NULL) {
-        first = tree_add(options, "cluster_property_set");
-        tree_set(first, "id", OURS);
-    }
-    for (xmlNode *at = first->children, *next; at != NULL; at = next) {
-        next = at->next;
-        if (at->type == XML_ELEMENT_NODE && xml_attribute_is(at, "name", "enable-startup-probes")) {
-            tree_drop(at);
-        }
-    }
-    tree_add_pair(first, "options", "enable-startup-probes", "false");
+    capture_stop_probes(config);
     cau_text_say(notes, "it has no status, as backups have none: all its members are taken to be "
                         "online, and each role to be where Pacemaker would start it\n");
     for (size_t i = scores; i < all.count; i++) {
