@@ -235,6 +235,10 @@ static bool take_view(struct real_backend *backend, cau_msec now, struct cau_eve
         backend->observe_at = CAU_NEVER;
     }
     bool news = real_view_take(backend->view, whole, now, &ret->view);
+    uint32_t speaker = real_view_speaker(backend->view);
+    if (real_view_behind(backend->view) && backend->links[speaker].look_n == 0) {
+        look_at(&backend->links[speaker]);
+    }
     if (whole && backend->observe_again) {
         begin_observe(backend);
     }

@@ -32,6 +32,7 @@ struct real_view {
     struct seen *seen;
     struct cau_node_facts *facts, *told, *listed;
     struct cau_view last; /* the view told last */
+    cau_msec last_at;     /* of its speaker's snapshot */
     uint32_t speaker;
     bool clusterless, told_any;
 };
@@ -303,7 +304,7 @@ void real_view_expire(struct real_view *view, cau_msec since)
 /* ---- the view ---- */
 
 /* The observers whose snapshots there are: those chosen first, a quorate one before another, and
- * whoever spoke last keeps speaking. */
+ * whoever spoke last keeps speaking, or hands over to the one with the newer snapshot. */
 static uint8_t find_observers(const struct real_view *view, uint32_t ret[CAU_OBSERVERS_MAX])
 {
     uint8_t count = 0;
@@ -317,7 +318,9 @@ static uint8_t find_observers(const struct real_view *view, uint32_t ret[CAU_OBS
     if (count == 2) {
         bool first = view->seen[ret[0]].snapshot.observer.quorate;
         bool second = view->seen[ret[1]].snapshot.observer.quorate;
-        if ((second && !first) || (second == first && ret[1] == view->speaker)) {
+        bool newer = ret[0] != view->speaker && view->speaker != CAU_NO_NODE &&
+                     view->seen[ret[1]].snapshot_at > view->seen[ret[0]].snapshot_at;
+        if ((second && !first) || (second == first && (ret[1] == view->speaker || newer))) {
             uint32_t node = ret[0];
             ret[0] = ret[1];
             ret[1] = node;
@@ -429,11 +432,23 @@ static bool same_facts(const struct cau_node_facts *a, const struct cau_node_fac
            a->restart_needed == b->restart_needed && a->busy == b->busy;
 }
 
+bool real_view_behind(const struct real_view *view)
+{
+    const struct snapshot *snapshot = real_view_snapshot(view);
+    const struct cau_observer *before = &view->last.observers[0];
+    return snapshot != NULL && view->last.observer_count > 0 && before->node != view->speaker &&
+           view->seen[before->node].up && before->ring == snapshot->observer.ring &&
+           real_view_snapshot_at(view) < view->last_at;
+}
+
 bool real_view_take(struct real_view *view, bool whole, cau_msec now, struct cau_view *ret)
 {
     struct cau_view fresh = {
         .seen_at = now, .nodes = view->listed, .whole = whole || !view->told_any};
     join_cluster(view, &fresh);
+    if (!fresh.whole && real_view_behind(view)) {
+        return false;
+    }
     join_facts(view);
     for (uint32_t i = 0; i < view->names->node_count; i++) {
         if (fresh.whole || !same_facts(&view->facts[i], &view->told[i])) {
@@ -448,6 +463,7 @@ bool real_view_take(struct real_view *view, bool whole, cau_msec now, struct cau
         view->told_any = true;
     }
     view->last = fresh;
+    view->last_at = real_view_snapshot_at(view);
     *ret = fresh;
     return true;
 }

@@ -51,6 +51,10 @@ void real_view_expire(struct real_view *view, cau_msec since);
  * the next call. */
 bool real_view_take(struct real_view *view, bool whole, cau_msec now, struct cau_view *ret);
 
+/* Has the speaker handed over to one whose snapshot is older than what was told? That could undo a
+ * change, such as a suspend: no changes are told until the new speaker has looked again. */
+bool real_view_behind(const struct real_view *view);
+
 /* What the speaker told, NULL when nobody speaks. */
 const struct snapshot *real_view_snapshot(const struct real_view *view);
 const struct snapshot_node *real_view_node(const struct real_view *view, uint32_t node);

@@ -55,6 +55,33 @@ static void test_observers_are_spared(void)
     end();
 }
 
+/* The speaker tells of a move; the look of the one that replaces it was taken before. */
+static void test_a_handover_undoes_nothing(void)
+{
+    struct cau_view view;
+    begin_whole(3, &view);
+    real_view_spare(rig.view, 0, true);
+    choose();
+    rig.now += 200;
+    rig.cluster.roles[0].node = 1;
+    look(0);
+    CU_ASSERT_FATAL(take(&view));
+    CU_ASSERT_EQUAL(view.nodes[0].roles, 0);
+    rig.now -= 100;
+    rig.cluster.roles[0].node = 0;
+    look(2);
+    choose();
+    CU_ASSERT_FALSE(take(&view));
+    CU_ASSERT(real_view_behind(rig.view));
+    rig.now += 200;
+    rig.cluster.roles[0].node = 1;
+    look(real_view_speaker(rig.view));
+    CU_ASSERT_FATAL(take(&view));
+    CU_ASSERT_EQUAL(view.observers[0].node, 2);
+    CU_ASSERT_EQUAL(view.node_count, 0);
+    end();
+}
+
 static void test_observers_of_two_sites(void)
 {
     struct cau_view view;
@@ -209,6 +236,7 @@ int main(void)
     static const struct unit_test tests[] = {
         {"observers stay", test_observers_stay},
         {"observers are spared", test_observers_are_spared},
+        {"a handover undoes nothing", test_a_handover_undoes_nothing},
         {"observers of two sites", test_observers_of_two_sites},
         {"observers are known beforehand", test_observers_are_known_beforehand},
         {"an observer that never comes is replaced", test_an_observer_that_never_comes_is_replaced},
