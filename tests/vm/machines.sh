@@ -106,6 +106,7 @@ connected() { [ "$(on n1 drbdadm cstate data)" = Connected ]; }
 in_sync() { [ "$(on n1 drbdadm dstate data)" = UpToDate/UpToDate ]; }
 
 # A mirror between n1 and n2; whoever is left alone writes to it, so that there is something to resync afterwards.
+# That takes twenty minutes, unless the test speeds it up.
 mirror() {
     for m in n1 n2; do
         # shellcheck disable=SC2016 # the machine's shell expands it
@@ -115,7 +116,7 @@ resource data {
     device /dev/drbd0;
     disk /dev/vdb;
     meta-disk internal;
-    disk { c-plan-ahead 0; resync-rate 1M; }
+    disk { c-plan-ahead 0; resync-rate 40K; }
     on n1 { address 10.77.0.11:7789; }
     on n2 { address 10.77.0.12:7789; }
 }
@@ -141,29 +142,26 @@ END
     until_true "storage: the mirror is not whole" in_sync
 }
 
-suspends() { jq -r 'select(.Status == "Suspending") | .Node' "$work/storage.records" | wc -l; }
+suspended() { awk '$3 == "->" && $4 == "Suspend" { print $2 }' "$work/storage/trace.txt" | uniq | xargs; }
+# Each machine meets a resync: n1 one from before the run, n2 and n3 the one after the last restart.
 storage() {
-    local before=0 now resynced=no
-    mirror
+    local machine drained=()
+    connected 2>/dev/null || mirror
     offer
     on n2 drbdadm invalidate data
-    until_true "storage: no resync" resyncs
-    say "storage: n2 is being resynced"
-    run_start storage
-    while kill -0 "$pid" 2>/dev/null; do
-        # Begun before and not over after: whoever was drained between the two was drained too soon.
-        if resyncs; then
-            now=$(suspends)
-            [ "$resynced" = no ] || [ "$now" = "$before" ] || fail "storage: a machine was drained while DRBD resynced"
-            before=$now resynced=yes
-        else
-            before=$(suspends) resynced=no
-        fi
-        sleep 1
+    run_start storage --node-order n1,n2,n3
+    for machine in "${machines[@]}"; do
+        until_true "storage: $machine does not wait" has_state storage "$machine" WaitingForStorage
+        sleep 20
+        until_true "storage: $machine waits, but there is no resync" resyncs
+        [ "$(suspended)" = "${drained[*]}" ] || fail "storage: $machine was drained while DRBD resynced"
+        say "storage: $machine waits for the resync"
+        for m in n1 n2; do on $m drbdadm disk-options --resync-rate=50M data; done
+        until_true "storage: the resync does not end" in_sync
+        for m in n1 n2; do on $m drbdadm adjust data; done
+        drained+=("$machine")
     done
     run_end storage
-    [ "$(jq -r 'select(.Status == "WaitingForStorage") | .Node' "$work/storage.records" | wc -l)" -ge 2 ] ||
-        fail "storage: no resync was waited for after a restart"
 }
 
 [ $# -gt 0 ] || set -- plain busy frozen storage
