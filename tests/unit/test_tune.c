@@ -499,6 +499,32 @@ static void test_the_slower_is_chosen(void)
     choose(true);
 }
 
+/* After a leader has failed at a limit, one that broke it more often than the policy as it is does
+ * not have its turn, though that is within the margin. */
+static void test_the_riskier_are_dropped(void)
+{
+    struct tune_space space = space_of(six);
+    struct tune_goal goal = {.quantile = 0.9, .runs = TUNE_RUNS_ALIKE, .limit_count = 1};
+    struct tune_verdict v = {.goal = &goal, .held_out_runs = 100, .passed_for = goal.limits};
+    struct tune_candidate own = {.parent = UINT32_MAX};
+    char *why = NULL;
+    CU_ASSERT_EQUAL_FATAL(sim_requirement_read("P(canceled)<=own", true, goal.limits, &why), 0);
+    CU_ASSERT_EQUAL_FATAL(tune_space_vary(&space, "soak=0m..60m", &why), 0);
+    v.search = (struct tune_trials){.space = &space, .engine = "heap", .jobs = 1, .seed = 1};
+    CU_ASSERT_EQUAL_FATAL(tune_trials_add(&v.search, &own), 0);
+    const uint32_t risky = add_pair_of(&v.search, 0);
+    CU_ASSERT_EQUAL_FATAL(tune_trials_run(&v.search, goal.runs, &why), 0);
+    for (uint32_t i = 0; i < goal.runs; i++) {
+        v.search.list[risky].rows[i] = night(1, i == 0 ? RESULT_CANCELED : RESULT_SUCCEEDED);
+    }
+    CU_ASSERT_EQUAL(tune_leader(&v.search, &goal), risky);
+    CU_ASSERT_EQUAL(tune_choose(&v, &why), 0);
+    CU_ASSERT_STRING_EQUAL(v.search.list[risky].why, "seems to break P(canceled)<=own");
+    CU_ASSERT_EQUAL(v.further.made, 0);
+    tune_verdict_done(&v);
+    tune_space_done(&space);
+}
+
 static bool has_same_nights(const struct tune_trials *a, const struct tune_trials *b)
 {
     return memcmp(a->list[0].rows, b->list[0].rows, 64 * sizeof *a->list[0].rows) == 0;
@@ -525,6 +551,7 @@ int main(void)
     static const struct unit_test tests[] = {
         {"the next is chosen", test_the_next_is_chosen},
         {"the slower is chosen", test_the_slower_is_chosen},
+        {"the riskier are dropped", test_the_riskier_are_dropped},
         {"orders", test_orders},
         {"unsafe leaders drive nobody out", test_unsafe_leaders_drive_nobody_out},
         {"the slower are called back", test_the_slower_are_called_back},

@@ -183,6 +183,28 @@ static bool goes_the_same_way(const struct tune_trial *trial, const struct tune_
     return same;
 }
 
+static void drop(struct tune_trial *trial)
+{
+    trial->out = trial->passed = true;
+    trial->slow = false;
+}
+
+/* The search leads to the edge of a limit, where many candidates are a little too risky. Once one
+ * has failed there, the others get no benefit of the doubt: they would use up the verdicts. */
+static void drop_riskier(struct tune_verdict *v, const struct sim_requirement *limit)
+{
+    for (uint32_t i = 1; limit != NULL && limit->own && i < v->search.count; i++) {
+        struct tune_trial *trial = &v->search.list[i], own = v->search.list[0];
+        uint32_t by_chance = trial->runs < TUNE_RUNS_ALIKE;
+        own.runs = trial->runs;
+        if (!trial->passed && (!trial->out || trial->slow) &&
+            tune_hits(trial, limit) > tune_hits(&own, limit) + by_chance) {
+            snprintf(trial->why, sizeof trial->why, "seems to break %.100s", limit->text);
+            drop(trial);
+        }
+    }
+}
+
 void tune_pass_over(struct tune_verdict *v, uint32_t which, const struct sim_requirement *limit)
 {
     const struct tune_trial *it = &v->search.list[which];
@@ -191,8 +213,7 @@ void tune_pass_over(struct tune_verdict *v, uint32_t which, const struct sim_req
         if (goes_the_same_way(trial, it, limit)) {
             snprintf(trial->why, sizeof trial->why, "%.100s is not shown on further runs",
                      limit == NULL ? "that it ends sooner" : limit->text);
-            trial->out = trial->passed = true;
-            trial->slow = false;
+            drop(trial);
         }
     }
     v->passed_over++;
@@ -205,6 +226,7 @@ static int look_for(struct tune_verdict *v, char **reterr_why)
     const struct sim_requirement *broken = NULL;
     v->best = 0;
     while (v->best == 0 && v->passed_over < TURNS) {
+        drop_riskier(v, v->passed_for);
         int64_t leader = tune_leader(&v->search, v->goal);
         uint32_t back = 0;
         int rc = leader < 0 ? (int)leader
