@@ -13,6 +13,7 @@ option(CAUCUS_WERROR "Treat warnings as errors" OFF)
 string(COMPARE EQUAL "${CMAKE_BUILD_TYPE}" Release is_release) # others are built often: the profile doubles the time
 option(CAUCUS_PROFILE_GUIDED "Build the simulator by a profile of what it does most (GCC only)" ${is_release})
 option(CAUCUS_SANITIZE "Build with AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
+set(CAUCUS_HELPERS "" CACHE STRING "Other architectures of nodes, as `uname -m` names them: ppc64le;s390x")
 
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
     set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "Debug, Release or RelWithDebInfo" FORCE)
@@ -64,8 +65,7 @@ foreach(library IN ITEMS "CJSON;libcjson>=1.7.15" "GSL;gsl>=2.7" "CUNIT;cunit>=2
 endforeach()
 find_path(RANDOM123_INCLUDE_DIR Random123/threefry.h)
 mark_as_advanced(RANDOM123_INCLUDE_DIR)
-find_library(MATH_LIBRARY m)
-mark_as_advanced(MATH_LIBRARY)
+set(MATH_LIBRARY m)
 
 # The simulator is optimised as a whole, which is worth a tenth of its time. Objects are complete all
 # the same: the many programs of the tests link them as usual, and quickly.
@@ -285,9 +285,12 @@ if(TARGET caucus_node AND EXISTS "${CMAKE_SOURCE_DIR}/real-backend/node/main.c")
     target_link_libraries(caucus-node PRIVATE "$<TARGET_FILE:caucus_node>"
                           "$<TARGET_FILE:caucus_shell>" "$<TARGET_FILE:caucus_core>")
     if(NOT CAUCUS_SANITIZE)
-        target_link_options(caucus-node PRIVATE -static-pie)
+        include(CheckLinkerFlag)
+        check_linker_flag(C "-fPIE;-static-pie" have_static_pie) # Debian 12 has none for ppc64le and s390x
+        target_link_options(caucus-node PRIVATE "$<IF:$<BOOL:${have_static_pie}>,-static-pie,-no-pie;-static>")
     endif()
     install(TARGETS caucus-node DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/caucus)
+    include(real-backend/dist/helpers.cmake)
 endif()
 
 if(CAUCUS_TESTS)

@@ -43,6 +43,10 @@ void real_cluster_done(struct real_cluster *cluster);
 bool real_cluster_is_file(const char *spelled);
 bool real_cluster_is_word(const char *spelled);
 
+/* Cuts the port off [USER@]HOST[:PORT] and returns it; NULL: there is none. Brackets around an IPv6
+ * address go; without them all its colons belong to it. An ssh:// is left for ssh to read. */
+char *real_destination_split(char *destination);
+
 /* Where to find a node: its address, or else its name. */
 const char *real_cluster_destination(const struct real_cluster *cluster, const char *node);
 

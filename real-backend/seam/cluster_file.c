@@ -150,7 +150,7 @@ static bool read_contacts(struct making *making, const struct scn_json *list)
 {
     size_t place = 0;
     for (const struct scn_json *at = scn_json_first(list); at != NULL; at = scn_json_next(at)) {
-        if (scn_json_kind(at) != SCN_JSON_TEXT || !cluster_is_destination(scn_json_text(at))) {
+        if (scn_json_kind(at) != SCN_JSON_TEXT || !cluster_is_address(scn_json_text(at))) {
             return cluster_fail(making, CAU_EXIT_INPUT,
                                 cau_sentence("contacts[%zu]: must be an ssh destination", place));
         }
@@ -165,7 +165,7 @@ static bool read_contacts(struct making *making, const struct scn_json *list)
 static bool read_nodes(struct making *making, const struct scn_json *object)
 {
     for (const struct scn_json *at = scn_json_first(object); at != NULL; at = scn_json_next(at)) {
-        if (scn_json_kind(at) != SCN_JSON_TEXT || !cluster_is_destination(scn_json_text(at))) {
+        if (scn_json_kind(at) != SCN_JSON_TEXT || !cluster_is_address(scn_json_text(at))) {
             return cluster_fail(
                 making, CAU_EXIT_INPUT,
                 cau_sentence("nodes.%s: must be an ssh destination", scn_json_key(at)));

@@ -30,6 +30,9 @@ bool cluster_add_address(struct making *making, const char *node, const char *de
  * is none. */
 bool cluster_is_destination(const char *text);
 
+/* The same, and its port is valid if it has one. */
+bool cluster_is_address(const char *text);
+
 /* Takes contacts, addresses and options from a cluster file. */
 bool cluster_read_file(struct making *making, const char *path);
 

@@ -26,28 +26,18 @@ bool cluster_is_destination(const char *text)
     return true;
 }
 
-/* Cuts the port off a host and returns it; NULL: there is none. Brackets around an IPv6 address go;
- * without them all its colons belong to it. */
-static char *split_port(char *host)
-{
-    char *end = *host == '[' ? strchr(host, ']') : NULL;
-    char *colon = end != NULL ? end + 1 : strchr(host, ':');
-    if (end != NULL) {
-        memmove(host, host + 1, (size_t)(end - host));
-        end[-1] = '\0';
-    }
-    if (colon == NULL || *colon != ':' || (end == NULL && strchr(colon + 1, ':') != NULL)) {
-        return NULL;
-    }
-    *colon = '\0';
-    return colon + 1;
-}
-
 static bool is_port(const char *text)
 {
     size_t digits = strspn(text, "0123456789");
     long port = digits > 0 && digits < 6 && text[digits] == '\0' ? strtol(text, NULL, 10) : 0;
     return port > 0 && port < 65536;
+}
+
+bool cluster_is_address(const char *text)
+{
+    CAU_OWNED char *copy = cluster_is_destination(text) ? strdup(text) : NULL;
+    const char *port = copy != NULL ? real_destination_split(copy) : NULL;
+    return copy != NULL && cluster_is_destination(copy) && (port == NULL || is_port(port));
 }
 
 /* User and port are the same on the other nodes, whose names the cluster tells. */
@@ -59,7 +49,7 @@ static bool take_destination(struct making *making, char *text)
     if (size > 0 && host[size - 1] == '/') { /* of an ssh:// */
         host[size - 1] = '\0';
     }
-    const char *port = split_port(host);
+    const char *port = real_destination_split(host);
     if (!cluster_is_destination(host) || strchr(host, '/') != NULL) {
         return cluster_fail(making, CAU_EXIT_USAGE,
                             cau_sentence("CLUSTER: no host%s in \"%s\"",

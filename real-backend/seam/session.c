@@ -6,6 +6,8 @@
  *      │        COPYING        │         copies the helper, once per try
  *      └──────────┴────────────┘         any end: `down` with a sentence, and a rest
  *
+ * A node of another architecture says so instead of hello; STARTING is repeated with its helper.
+ *
  * A child has ended when its process is gone and its output is read to the end. A connection shared
  * with others (ControlMaster) can keep the output open longer than the process: after a moment it
  * is not waited for. The child gets a session of its own, so that an interrupt from the terminal
@@ -14,7 +16,7 @@
 
 #include "core/shell/owned.h"
 #include "real-backend/node/base/job.h"
-#include "real-backend/seam/helper.h"
+#include "real-backend/seam/session_command.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -51,13 +53,15 @@ struct real_session {
     char words[WORDS_KEPT + 1];
     size_t words_size;
     char *why; /* why we end the child ourselves, or NULL */
-    uint64_t n, hash;
+    struct real_helper helper;
+    uint64_t n;
     uint64_t rest_ms;
     int64_t exit_status;
     int term_signal;
     enum state state;
     unsigned handles; /* of the child, that are open */
     bool exited, out_ended, copied, process_open;
+    bool chosen, start_again; /* the helper was changed: in this try; by this child's answer */
 };
 
 static void begin(struct real_session *session);
@@ -65,17 +69,31 @@ static void ended(struct real_session *session);
 
 /* ---- ends ---- */
 
-/* The last line of what the child said on standard error, without its end; "" if there is none. */
+/* Behind a jump host ssh ends with these lines, whatever went wrong. */
+static bool says_nothing(const char *line)
+{
+    return strstr(line, "by UNKNOWN port 65535") != NULL ||
+           strstr(line, "_exchange_identification: Connection closed") != NULL ||
+           strcmp(line, "stdio forwarding failed") == 0;
+}
+
+/* The last useful line that the child said on standard error, without its end; "" if there is none.
+ */
 static const char *last_words(struct real_session *session)
 {
     char *words = session->words;
     size_t size = session->words_size;
-    while (size > 0 && strchr(" \r\n\t", words[size - 1]) != NULL) {
-        size--;
+    for (;;) {
+        while (size > 0 && strchr(" \r\n\t", words[size - 1]) != NULL) {
+            size--;
+        }
+        words[size] = '\0';
+        char *line = strrchr(words, '\n');
+        if (line == NULL || !says_nothing(line + 1)) {
+            return line == NULL ? words : line + 1;
+        }
+        size = (size_t)(line - words);
     }
-    words[size] = '\0';
-    char *line = strrchr(words, '\n');
-    return line == NULL ? words : line + 1;
 }
 
 static char *why_it_ended(struct real_session *session)
@@ -85,6 +103,9 @@ static char *why_it_ended(struct real_session *session)
         char *why = session->why;
         session->why = NULL;
         return why;
+    }
+    if (strstr(words, "Could not resolve hostname") != NULL) {
+        return cau_sentence("%s; give its address in ~/.ssh/config or in a cluster file", words);
     }
     if (*words != '\0') {
         return strdup(words);
@@ -198,11 +219,28 @@ static void greeted(struct real_session *session, const struct wire_said *said)
     session->calls->up(session->ctx, said);
 }
 
+/* False: the line does not name the node's architecture. */
+static bool take_machine(struct real_session *session, const char *line, size_t size)
+{
+    size_t before = strlen(SESSION_OTHER_MACHINE);
+    if (size < before || memcmp(line, SESSION_OTHER_MACHINE, before) != 0) {
+        return false;
+    }
+    CAU_OWNED char *machine = strndup(line + before, size - before);
+    session->chosen = true;
+    session->start_again = real_helper_choose(&session->helper, session->cluster->helper,
+                                              wire_text(machine), &session->why);
+    return true;
+}
+
 static void take_line(struct real_session *session, const char *line, size_t size)
 {
     struct wire_said said;
     CAU_OWNED char *why = NULL;
     if (session->why != NULL || (session->state != STARTING && session->state != UP)) {
+        return;
+    }
+    if (session->state == STARTING && !session->chosen && take_machine(session, line, size)) {
         return;
     }
     if (!wire_read_said(line, size, &said, &session->pool, &why)) {
@@ -348,60 +386,11 @@ static void end_input(struct real_session *session)
 
 /* ---- the child ---- */
 
-/* argv for the destination, or for this machine; the last element is the remote command. malloc'd
- * as one block of pointers. */
-static char **make_argv(struct real_session *session, char *command)
-{
-    const struct real_cluster *cluster = session->cluster;
-    static char verb[] = "session", option[] = "--clusterless", dashes[] = "--";
-    size_t words = 0, count = 0;
-    while (cluster->ssh[words] != NULL) {
-        words++;
-    }
-    char **argv = calloc(words + 4, sizeof *argv);
-    if (argv != NULL && *session->destination == '\0') {
-        argv[count++] = cluster->helper;
-        argv[count++] = verb;
-        argv[count++] = cluster->clusterless ? option : NULL;
-    } else if (argv != NULL) {
-        memcpy(argv, cluster->ssh, words * sizeof *argv);
-        argv[words] = dashes;
-        argv[words + 1] = session->destination;
-        argv[words + 2] = command;
-    }
-    return argv;
-}
-
-#define HELPERS "/var/lib/caucus/bin" /* on the node */
-
-static void session_command(const struct real_session *session, char *ret, size_t size)
-{
-    snprintf(ret, size, "exec " HELPERS "/caucus-node-%016" PRIx64 " session%s", session->hash,
-             session->cluster->clusterless ? " --clusterless" : "");
-}
-
-/* Nothing gets the name that is not whole and on the disk: a connection that breaks ends the input
- * as well, and after a power cut a name may be there before what it names. Not every `sync` takes a
- * file. */
-static void copy_command(const struct real_session *session, size_t helper_size, char *ret,
-                         size_t size)
-{
-    char fresh[64];
-    snprintf(fresh, sizeof fresh, ".%016" PRIx64 ".$$", session->hash);
-    snprintf(ret, size,
-             "exec sh -c 'umask 022; mkdir -p " HELPERS " && cd " HELPERS " && "
-             "{ cat >%s && test $(wc -c <%s) -eq %zu && chmod 755 %s && "
-             "{ sync %s 2>/dev/null || sync; } && mv -f %s caucus-node-%016" PRIx64
-             " || { rm -f %s; false; }; } || "
-             "{ test -w " HELPERS " || test $(id -u) -eq 0 || "
-             "echo \"user $(id -un) may not write to " HELPERS " there; the nodes are reached as "
-             "root: write root@HOST, or give --credential root\" >&2; exit 1; }'",
-             fresh, fresh, helper_size, fresh, fresh, fresh, session->hash, fresh);
-}
-
 static int spawn(struct real_session *session, char *command)
 {
-    CAU_OWNED char **argv = make_argv(session, command);
+    CAU_OWNED char *host = strdup(session->destination);
+    CAU_OWNED char **argv =
+        host == NULL || command == NULL ? NULL : session_argv(session->cluster, host, command);
     uv_stdio_container_t stdio[3] = {{.flags = (uv_stdio_flags)(UV_CREATE_PIPE | UV_READABLE_PIPE),
                                       .data.stream = (uv_stream_t *)&session->in},
                                      {.flags = (uv_stdio_flags)(UV_CREATE_PIPE | UV_WRITABLE_PIPE),
@@ -427,7 +416,7 @@ static void start(struct real_session *session, char *command, uint64_t limit_ms
         uv_pipe_init(session->loop, pipes[i], 0);
         pipes[i]->data = session;
     }
-    session->exited = session->out_ended = false;
+    session->exited = session->out_ended = session->start_again = false;
     session->line_size = session->words_size = 0;
     session->words[0] = '\0';
     session->exit_status = session->term_signal = 0;
@@ -450,26 +439,25 @@ static void start(struct real_session *session, char *command, uint64_t limit_ms
 
 static void begin(struct real_session *session)
 {
-    char command[256];
+    CAU_OWNED char *command =
+        session_start_command(&session->helper, session->cluster->clusterless);
     session->state = STARTING;
-    session_command(session, command, sizeof command);
     start(session, command, START_MS);
 }
 
 static void begin_copy(struct real_session *session)
 {
-    char command[1024];
     size_t size = 0;
-    char *bytes = node_read_file(session->cluster->helper, &size);
+    char *bytes = node_read_file(session->helper.path, &size);
+    CAU_OWNED char *command = session_copy_command(&session->helper, size);
     session->state = COPYING;
-    copy_command(session, size, command, sizeof command);
     start(session, command, COPY_MS);
     if (session->exited) { /* it could not even be started */
         free(bytes);
     } else if (bytes != NULL && send_bytes(session, bytes, size)) {
         end_input(session);
     } else {
-        end_child(session, cau_sentence("%s: cannot be read", session->cluster->helper));
+        end_child(session, cau_sentence("%s: cannot be read", session->helper.path));
     }
 }
 
@@ -477,6 +465,7 @@ static void go_down(struct real_session *session)
 {
     CAU_OWNED char *why = why_it_ended(session);
     session->state = RESTING;
+    session->chosen = false;
     uv_timer_start(&session->timer, on_timer, session->rest_ms, 0);
     session->rest_ms = 2 * session->rest_ms < REST_MAX_MS ? 2 * session->rest_ms : REST_MAX_MS;
     session->calls->down(session->ctx, why == NULL ? "not enough memory" : why);
@@ -496,6 +485,8 @@ static void ended(struct real_session *session)
     uv_timer_stop(&session->timer);
     if (session->state == STOPPING) {
         uv_close((uv_handle_t *)&session->timer, timer_closed);
+    } else if (session->state == STARTING && session->why == NULL && session->start_again) {
+        begin(session);
     } else if (session->state == STARTING && session->why == NULL && lacks_helper(session) &&
                !session->copied && *session->destination != '\0') {
         begin_copy(session);
@@ -529,7 +520,7 @@ struct real_session *real_session_new(uv_loop_t *loop, const struct real_cluster
     session->calls = calls;
     session->ctx = ctx;
     session->rest_ms = REST_MIN_MS;
-    session->hash = real_helper_hash(cluster->helper);
+    real_helper_init(&session->helper, cluster->helper);
     session->timer.data = session;
     uv_timer_init(loop, &session->timer);
     session->state = RESTING; /* begins when the loop turns: no call comes from within here */

@@ -331,8 +331,7 @@ int main(int argc, char **argv)
                         .destination = argc > 2 ? argv[argc - 2] : "",
                         .coordinator = getppid()};
     program = program != NULL ? program : "/usr/bin/ssh";
-    size_t size = strlen(command);
-    bool session = size > 8 && strcmp(command + size - 8, " session") == 0;
+    bool session = strstr(command, " session'") != NULL;
     if (held.directory == NULL || !session) {
         execv(program, argv);
         fprintf(stderr, "held_ssh: %s: %s\n", program, strerror(errno));

@@ -109,6 +109,12 @@ static int play(const char *destination, const char *command)
     if (strcmp(destination, "refused") == 0) {
         fprintf(stderr, "Warning: something\r\nroot@refused: Permission denied (publickey).\r\n");
         return 255;
+    } else if (strcmp(destination, "jumped") == 0) {
+        fprintf(stderr, "channel 0: open failed: connect failed: No route to host\r\n"
+                        "stdio forwarding failed\r\n"
+                        "kex_exchange_identification: Connection closed by remote host\r\n"
+                        "Connection closed by UNKNOWN port 65535\r\n");
+        return 255;
     } else if (strcmp(destination, "nonsense") == 0) {
         printf("Welcome to this machine!\n");
         fflush(stdout);
@@ -308,6 +314,7 @@ static void test_what_cannot_be(void)
         const char *destination, *log;
     } cases[] = {
         {"refused", "down root@refused: Permission denied (publickey).\n"},
+        {"jumped", "down channel 0: open failed: connect failed: No route to host\n"},
         {"newer", "down the helper there speaks version 9 of the protocol, not 1\n"},
         {"mute", "copied \ndown no helper answered (exit status 0)\n"},
         {"readonly", "down sh: cannot create: Read-only file system\n"},
