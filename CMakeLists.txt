@@ -13,6 +13,7 @@ option(CAUCUS_WERROR "Treat warnings as errors" OFF)
 string(COMPARE EQUAL "${CMAKE_BUILD_TYPE}" Release is_release) # others are built often: the profile doubles the time
 option(CAUCUS_PROFILE_GUIDED "Build the simulator by a profile of what it does most (GCC only)" ${is_release})
 option(CAUCUS_SANITIZE "Build with AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
+option(CAUCUS_DEB "Build for Debian packages (target package), without the tests" OFF)
 set(CAUCUS_HELPERS "" CACHE STRING "Other architectures of nodes, as `uname -m` names them: ppc64le;s390x")
 
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
@@ -255,6 +256,7 @@ endforeach()
 
 # caucus is the front; what needs the simulator or gnuplot is a program of its own beside it.
 include(GNUInstallDirs)
+set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME caucus)
 function(caucus_executable name main)
     foreach(library IN LISTS ARGN)
         if(NOT TARGET ${library} OR NOT EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${main}")
@@ -293,7 +295,13 @@ if(TARGET caucus_node AND EXISTS "${CMAKE_SOURCE_DIR}/real-backend/node/main.c")
     include(real-backend/dist/helpers.cmake)
 endif()
 
-if(CAUCUS_TESTS)
+if(TARGET caucus)
+    include(real-backend/dist/install.cmake)
+endif()
+
+if(CAUCUS_DEB)
+    include(real-backend/dist/deb.cmake)
+elseif(CAUCUS_TESTS)
     set(DART_TESTING_TIMEOUT 900) # seconds a test may take; the presets say their own
     include(CTest)
     add_subdirectory(tests)

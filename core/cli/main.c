@@ -184,6 +184,7 @@ static int man(int argc, char **argv)
     cau_help_exit_codes(stdout);
     puts("For \\fBscenario test\\fR and \\fBreplay\\fR, 1 means that something differs; for "
          "\\fBpolicy validate\\fR, that a requirement was not shown to hold.");
+    puts(".SH SEE ALSO\nEach command has a page of its own, such as \\fBcaucus\\-run\\fR(1).");
     return 0;
 }
 
@@ -278,9 +279,15 @@ static int replay(int argc, char **argv)
     return worst;
 }
 
-/* Replaces this process by the program beside it. */
+/* Replaces this process by the program beside it. Packages keep the simulator that has SimGrid's
+ * engine apart; where it is installed, it goes first. */
 static int become(const struct command *command, char **argv)
 {
+    CAU_OWNED char *preferred =
+        strcmp(command->program, "caucus-sim") == 0 ? cau_beside("caucus-simgrid") : NULL;
+    if (preferred != NULL) {
+        execv(preferred, argv);
+    }
     CAU_OWNED char *program = cau_beside(command->program);
     if (program != NULL) {
         execv(program, argv);

@@ -147,7 +147,7 @@ static int test(const char *path, const char *engine)
     }
     int worst = 0;
     bool both = strcmp(engine, "both") == 0;
-    if (both ? CAUCUS_WITH_SIMGRID : strcmp(engine, "simgrid") == 0) {
+    if (strcmp(both ? sim_default_engine() : engine, "simgrid") == 0) {
         worst = test_engine(scenario, path, "simgrid");
     }
     if (strcmp(engine, "simgrid") != 0) {

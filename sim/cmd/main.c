@@ -2,6 +2,7 @@
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
 #include "sim/cmd/commands.h"
+#include "sim/run/stage.h"
 
 #include <string.h>
 
@@ -18,7 +19,7 @@ static const struct {
 
 const char *sim_default_engine(void)
 {
-    return CAUCUS_WITH_SIMGRID ? "simgrid" : "heap";
+    return sim_engine_kind("simgrid") != NULL ? "simgrid" : "heap";
 }
 
 int main(int argc, char **argv)

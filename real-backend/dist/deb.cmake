@@ -1,0 +1,58 @@
+# The Debian packages: `caucus` has everything but SimGrid's engine, `caucus-simgrid` adds that.
+
+if(NOT TARGET caucus-sim OR NOT TARGET caucus-run OR NOT have_simgrid)
+    message(FATAL_ERROR "The packages need every part; the lines \"Left out\" above say what is missing.")
+endif()
+
+# The simulator is linked twice. caucus-sim gets a table of engines without SimGrid, which hides the library's.
+add_library(heap_only OBJECT sim/run/kinds.c)
+target_include_directories(heap_only PRIVATE "${CMAKE_SOURCE_DIR}")
+target_compile_definitions(heap_only PRIVATE CAUCUS_WITH_SIMGRID=0)
+target_link_libraries(caucus-sim PRIVATE heap_only)
+add_executable(caucus-simgrid sim/cmd/main.c)
+target_link_libraries(caucus-simgrid PRIVATE caucus_commands)
+target_link_options(caucus-simgrid PRIVATE ${whole_program})
+add_dependencies(manual caucus-simgrid)
+install(TARGETS caucus-simgrid COMPONENT caucus-simgrid)
+install(FILES "${CMAKE_BINARY_DIR}/man1/caucus-sim.1.gz" DESTINATION ${CMAKE_INSTALL_MANDIR}/man1
+        RENAME caucus-simgrid.1.gz COMPONENT caucus-simgrid)
+
+set(CPACK_PACKAGE_CONTACT "Caucus maintainers <maintainers@caucus.invalid>" CACHE STRING "Who answers for the packages")
+string(TIMESTAMP today "%a, %d %b %Y %H:%M:%S +0000" UTC)
+configure_file("${dist}/debian/changelog.in" debian/changelog @ONLY)
+execute_process(COMMAND gzip -9nfk "${CMAKE_BINARY_DIR}/debian/changelog" COMMAND_ERROR_IS_FATAL ANY)
+foreach(package IN ITEMS caucus caucus-simgrid)
+    install(FILES "${dist}/debian/copyright" "${CMAKE_BINARY_DIR}/debian/changelog.gz"
+            DESTINATION share/doc/${package} COMPONENT ${package})
+endforeach()
+install(FILES /usr/share/doc/librandom123-dev/copyright DESTINATION share/doc/caucus RENAME copyright.Random123 OPTIONAL)
+install(FILES "${dist}/debian/lintian-overrides" DESTINATION share/lintian/overrides RENAME caucus)
+
+set(CPACK_GENERATOR DEB)
+set(CPACK_VERBATIM_VARIABLES ON)
+set(CPACK_STRIP_FILES ON)
+set(CPACK_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE
+    WORLD_READ WORLD_EXECUTE)
+set(CPACK_DEB_COMPONENT_INSTALL ON)
+set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
+set(CPACK_DEBIAN_COMPRESSION_TYPE xz)
+set(CPACK_DEBIAN_PACKAGE_SECTION admin)
+set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
+
+set(CPACK_DEBIAN_CAUCUS_PACKAGE_NAME caucus)
+set(CPACK_DEBIAN_CAUCUS_PACKAGE_DEPENDS openssh-client)
+set(CPACK_DEBIAN_CAUCUS_PACKAGE_RECOMMENDS "gnuplot-nox | gnuplot")
+set(CPACK_DEBIAN_CAUCUS_PACKAGE_SUGGESTS "caucus-simgrid, pacemaker-cli-utils, mmdebstrap, zstd, iproute2, uidmap")
+set(CPACK_DEBIAN_CAUCUS_PACKAGE_CONTROL_EXTRA "${dist}/debian/postrm")
+set(CPACK_DEBIAN_CAUCUS_DESCRIPTION [[
+Caucus updates a Pacemaker cluster one node at a time while the cluster keeps
+its quorum. The same code updates a simulated cluster, to rehearse a run.]])
+
+set(CPACK_DEBIAN_CAUCUS-SIMGRID_PACKAGE_NAME caucus-simgrid)
+set(CPACK_DEBIAN_CAUCUS-SIMGRID_PACKAGE_SOURCE caucus)
+set(CPACK_DEBIAN_CAUCUS-SIMGRID_PACKAGE_DEPENDS "caucus (= ${PROJECT_VERSION})")
+set(CPACK_DEBIAN_CAUCUS-SIMGRID_DESCRIPTION [[
+This package adds the SimGrid engine to the simulator of Caucus. It models
+downloads that share a network link.]])
+include(CPack)

@@ -1,0 +1,32 @@
+# What is installed besides the programs.
+
+set(dist "${CMAKE_CURRENT_LIST_DIR}")
+
+# caucus_install_tree(DESTINATION PATTERN...): the files that match, each under its path in the sources.
+function(caucus_install_tree destination)
+    file(GLOB files RELATIVE "${CMAKE_SOURCE_DIR}" CONFIGURE_DEPENDS ${ARGN})
+    foreach(file IN LISTS files)
+        get_filename_component(folder "${file}" DIRECTORY)
+        install(FILES "${file}" DESTINATION "${destination}/${folder}")
+    endforeach()
+endfunction()
+
+caucus_install_tree(${CMAKE_INSTALL_DATADIR}/caucus scenarios/*.json scenarios/*/*.json scenarios/*/*/*.json)
+caucus_install_tree(${CMAKE_INSTALL_DOCDIR} README.md CHANGELOG.md tests/RESULTS.md real-backend/dist/sudoers)
+foreach(folder IN ITEMS analysis core real-backend scenarios sim)
+    caucus_install_tree(${CMAKE_INSTALL_DOCDIR} ${folder}/*.md ${folder}/*/*.md ${folder}/*.svg)
+endforeach()
+install(FILES "${dist}/completion.bash" DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME caucus)
+install(FILES "${dist}/caucus-resume.service" DESTINATION lib/systemd/system)
+
+if(CMAKE_CROSSCOMPILING OR CAUCUS_SANITIZE)
+    caucus_left_out("the manual pages" "the programs that print them are built for another machine or with sanitizers")
+    return()
+endif()
+set(programs caucus caucus-run caucus-sim caucus-report caucus-testbed)
+list(TRANSFORM programs REPLACE ".+" "$<TARGET_NAME_IF_EXISTS:\\0>")
+add_custom_command(OUTPUT man1/caucus.1.gz VERBATIM COMMENT "Manual pages"
+                   COMMAND sh "${dist}/manual.sh" "$<TARGET_FILE:caucus>" man1
+                   DEPENDS ${programs} "${dist}/manual.sh" "${dist}/manual.awk")
+add_custom_target(manual ALL DEPENDS man1/caucus.1.gz)
+install(DIRECTORY "${CMAKE_BINARY_DIR}/man1" DESTINATION ${CMAKE_INSTALL_MANDIR})

@@ -1,0 +1,41 @@
+#!/bin/bash
+# What real-backend/dist makes of the programs' help: manual pages and completion. Packages: tests/real/packages.sh.
+. tests/golden/rig.sh
+pages=$CAUCUS_BUILD/man1
+if [ ! -e "$pages/caucus-run.1.gz" ] || [ ! -e "$pages/caucus-simulate.1.gz" ]; then
+    echo "not all manual pages are built here"
+    exit 77
+fi
+
+flags() { grep -oE -e '--[a-z-]+' | sort -u; }
+for command in $("$CAUCUS" --help | sed -n 's/^  caucus \([a-z]*\).*/\1/p') policy-validate tune-report; do
+    # shellcheck disable=SC2086 # a command and its subcommand
+    want "the page of $command must have the flags of its help" \
+        [ "$("$CAUCUS" ${command/-/ } --help | flags)" = "$(zcat "$pages/caucus-$command.1.gz" | sed 's/\\-/-/g' | flags)" ]
+done
+
+. real-backend/dist/completion.bash
+while IFS=: read -r typed offered; do
+    read -ra COMP_WORDS <<<"caucus $typed."
+    COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+    COMP_WORDS[COMP_CWORD]=${COMP_WORDS[COMP_CWORD]%.}
+    _caucus "$CAUCUS" "${COMP_WORDS[COMP_CWORD]}" "${COMP_WORDS[COMP_CWORD - 1]}" || true
+    want "caucus $typed: must offer \"$offered\", offers \"${COMPREPLY[*]}\"" [ "${COMPREPLY[*]}" = "$offered" ]
+done <<'END'
+st:status stop
+help ex:exit-codes
+lock :release show take
+run n1 --max-fa:--max-failed-nodes
+status n1 --max-fa:
+forecast a.json --max-fa:--max-failed-nodes
+policy validate --requi:--require --require-all-nodes-online
+testbed up --no:--no-wait --nodes
+report a --format :csv html junit text
+run n1 --backend = l:local
+run n1 --out :
+nonsense --:
+END
+
+version=$("$CAUCUS" --version)
+want "caucus.spec must have the program's version" grep -qx "Version: *${version#* }" real-backend/dist/caucus.spec
+finish "$checks checks"
