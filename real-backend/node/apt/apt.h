@@ -6,31 +6,7 @@
 #ifndef NODE_APT_H
 #define NODE_APT_H
 
-#include "real-backend/node/plugin/plugin.h"
-
-/* Words that belong together: names, an argv. All zero is an empty list. */
-struct apt_words {
-    char **list; /* NULL-ended once there is one */
-    uint32_t count, capacity;
-};
-void apt_words_add(struct apt_words *words, const char *word, size_t size); /* a copy */
-/* Those that stand apart by blanks. */
-void apt_words_split(struct apt_words *words, const char *line, size_t size);
-void apt_words_of(struct apt_words *words, const char *line);
-void apt_words_say(struct apt_words *words, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-bool apt_words_have(const struct apt_words *words, const char *word);
-char *apt_words_join(const struct apt_words *words, const char *between); /* malloc'd */
-void apt_words_done(struct apt_words *words);
-
-/* Room for one more element and an end; a copy of a text. No memory ends the plug-in, which is its
- * node's failure. */
-void *apt_grow(void *list, uint32_t count, uint32_t *capacity, size_t size);
-char *apt_copy(const char *text, size_t size);
-
-/* The next line of a text that ends with NUL, false at its end; and how a line begins. */
-bool apt_line(const char **text, const char **ret, size_t *ret_size);
-bool apt_begins(const char *line, size_t size, const char *with);
+#include "real-backend/node/packages/packages.h"
 
 /* ---- what apt and dpkg print (parse.c) ---- */
 
@@ -57,8 +33,8 @@ struct apt_state {
 struct apt_changes {
     struct apt_change *list; /* in apt's order */
     uint32_t count, capacity;
-    struct apt_words removed; /* Remv */
-    struct apt_words kept;    /* "have been kept back" */
+    struct pkg_words removed; /* Remv */
+    struct pkg_words kept;    /* "have been kept back" */
 };
 
 /* Output of dpkg-query with APT_QUERY_FORMAT; `native` is dpkg's architecture. */
@@ -79,7 +55,7 @@ void apt_changes_done(struct apt_changes *changes);
 /* Output of apt-get --print-uris: sets the sizes of `changes` (may be NULL), and adds to `ret` each
  * file that is not on this machine, as NAME=VERSION. True: some are never downloaded, but read
  * where they lie (file:, and a disc in the drive, cdrom:). */
-bool apt_parse_uris(const char *output, struct apt_changes *changes, struct apt_words *ret);
+bool apt_parse_uris(const char *output, struct apt_changes *changes, struct pkg_words *ret);
 
 /* Output of apt-cache show: sets what `changes` take once they are unpacked. */
 void apt_parse_show(const char *output, struct apt_changes *changes);
@@ -90,10 +66,8 @@ bool apt_parse_madison(const char *output, const char *name, const char *version
 /* Do these origins belong to security updates: Debian's label, or an archive called *-security? */
 bool apt_origin_is_security(const char *origins);
 
-/* Is the package one whose change usually wants a restart? One of the cluster's own software, and
- * is that another upstream version than before? */
+/* Is the package one whose change usually wants a restart? */
 bool apt_name_wants_restart(const char *name);
-bool apt_changes_feature_set(const char *name, const char *old, const char *version);
 
 /* "NAME=VERSION" taken apart, malloc'd both; false when it is none that apt would take as such
  * (an option, a path, a name to be removed). */
@@ -131,9 +105,8 @@ char *apt_parse_needrestart(const char *output);
 /* ---- the tools (tools.c) ---- */
 
 struct apt_options {
-    struct apt_words query; /* patterns; none = everything */
-    cau_msec lock_wait_ms;
-    bool security, conffiles_new, allow_remove, need_restart;
+    struct pkg_options common;
+    bool conffiles_new;
     bool prefer_security; /* of two newer versions the one that a security archive has */
 };
 
@@ -145,24 +118,24 @@ struct apt_run {
 void apt_run_done(struct apt_run *run);
 
 /* argv of apt-get with what every call has. */
-void apt_get(struct apt_words *argv, const struct apt_options *options);
+void apt_get(struct pkg_words *argv, const struct apt_options *options);
 /* Runs it; `line` (may be NULL) hears standard output instead of `output`. Waits while somebody
  * else holds a lock that the tool does not wait for itself. */
-void apt_call(struct apt_run *ret, const struct apt_words *argv, const struct apt_options *options,
+void apt_call(struct apt_run *ret, const struct pkg_words *argv, const struct apt_options *options,
               void (*line)(void *ctx, const char *line, size_t size), void *ctx);
 
 /* The simulation of `verb` (dist-upgrade, install) with `words`; NULL, or a sentence. `exact`: what
  * is merely recommended is left out, since those that were wanted are among the words. */
 char *apt_simulate(struct apt_changes *ret, const struct apt_options *options, const char *verb,
-                   const struct apt_words *words, bool exact);
+                   const struct pkg_words *words, bool exact);
 /* Says who uses dpkg now, if somebody does, since apt-get will wait for that. */
 void apt_tell_lock(void);
 /* NAME=VERSION as words for apt-get: of a + at the end it would take one for itself. */
-void apt_add_ids(struct apt_words *argv, const struct apt_words *ids);
+void apt_add_ids(struct pkg_words *argv, const struct pkg_words *ids);
 /* Files that would have to be downloaded, NAME=VERSION; sets sizes. `*ret_in_place`: see
  * apt_parse_uris. NULL, or a sentence. */
-char *apt_missing(struct apt_words *ret, bool *ret_in_place, struct apt_changes *changes,
-                  const struct apt_options *options, const struct apt_words *ids);
+char *apt_missing(struct pkg_words *ret, bool *ret_in_place, struct apt_changes *changes,
+                  const struct apt_options *options, const struct pkg_words *ids);
 /* All that dpkg knows. NULL, or a sentence. */
 char *apt_state_read(struct apt_state *ret);
 /* Can apt get this version? */
@@ -181,7 +154,7 @@ char *apt_sentence(const char *what, const struct apt_run *run);
 /* Do the changes fit where they are written, and what has to be finished (`repairs`: names)? NULL,
  * or a sentence with each file system that is too full. */
 char *apt_room_lacks(const struct apt_state *state, const struct apt_changes *changes,
-                     const struct apt_words *repairs);
+                     const struct pkg_words *repairs);
 
 /* ---- the verbs ---- */
 

@@ -10,13 +10,11 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#define PATIENCE_S     590 /* a CANCEL leaves dpkg this time: less than PLUGIN_INSTALL_GRACE_MS */
 #define NEEDRESTART_MS 300000
 
 /* ---- running apt-get ---- */
@@ -26,7 +24,7 @@ static void end_package(struct apt_work *work)
 {
     struct apt_failures *all = &work->spoken;
     if (work->current != NULL) {
-        all->list = apt_grow(all->list, all->count, &all->capacity, sizeof(*all->list));
+        all->list = pkg_grow(all->list, all->count, &all->capacity, sizeof(*all->list));
         all->list[all->count++] = (struct apt_failure){
             .name = work->current, .log = plugin_log(work->said.data, work->said.size)};
         work->current = NULL;
@@ -42,10 +40,10 @@ static void on_line(void *ctx, const char *line, size_t size)
     static const char *const steps[] = {"Unpacking ", "Setting up ", "Processing triggers for "};
     struct apt_work *work = ctx;
     for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
-        if (apt_begins(line, size, steps[i])) {
+        if (pkg_begins(line, size, steps[i])) {
             const char *name = line + strlen(steps[i]);
             end_package(work);
-            work->current = apt_copy(name, strcspn(name, " "));
+            work->current = pkg_copy(name, strcspn(name, " "));
             plugin_say_progress("%.*s", (int)size, line);
             return;
         }
@@ -72,61 +70,27 @@ static void read_failures(struct apt_work *work, const char *errors)
     }
 }
 
-/* ---- a CANCEL while dpkg works ---- */
-
-/* A package in the middle of its script is worse than one that took a little longer: for a while
- * the wish to end is kept from the tool that runs; only nothing new is begun. */
-static volatile sig_atomic_t asked_to_end;
-static void (*cancel_now)(int);
-
-static void on_alarm(int number)
-{
-    (void)number;
-    cancel_now(SIGTERM);
-    alarm(1); /* should the tool's waiting have missed it */
-}
-
-static void on_term(int number)
-{
-    (void)number;
-    if (!asked_to_end) {
-        asked_to_end = 1;
-        alarm(PATIENCE_S);
-    }
-}
-
-static void be_patient(void)
-{
-    struct sigaction before, term = {.sa_handler = on_term}, late = {.sa_handler = on_alarm};
-    if (sigaction(SIGTERM, NULL, &before) == 0 && before.sa_handler != SIG_DFL &&
-        before.sa_handler != SIG_IGN) {
-        cancel_now = before.sa_handler;
-        sigaction(SIGALRM, &late, NULL);
-        sigaction(SIGTERM, &term, NULL);
-    }
-}
-
 /* ---- the steps ---- */
 
-static void add_conffiles(struct apt_words *argv, const struct apt_options *options,
+static void add_conffiles(struct pkg_words *argv, const struct apt_options *options,
                           const char *prefix)
 {
     if (options->conffiles_new) {
-        apt_words_say(argv, "%s--force-confnew", prefix);
+        pkg_words_say(argv, "%s--force-confnew", prefix);
     } else {
-        apt_words_say(argv, "%s--force-confdef", prefix);
-        apt_words_say(argv, "%s--force-confold", prefix);
+        pkg_words_say(argv, "%s--force-confdef", prefix);
+        pkg_words_say(argv, "%s--force-confold", prefix);
     }
 }
 
 static void repair(struct apt_work *work)
 {
-    CAU_AT_END(apt_words_done) struct apt_words argv = {0};
+    PKG_WORDS argv = {0};
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
     plugin_say_progress("dpkg was interrupted: finishing what it began");
-    apt_words_say(&argv, "dpkg");
+    pkg_words_say(&argv, "dpkg");
     add_conffiles(&argv, work->options, "");
-    apt_words_of(&argv, "--configure -a");
+    pkg_words_of(&argv, "--configure -a");
     apt_call(&run, &argv, work->options, on_line, work);
     read_failures(work, run.errors);
     if (run.status != 0 && work->failures.count == 0) {
@@ -137,29 +101,29 @@ static void repair(struct apt_work *work)
 /* Was everything staged? `*ret_how`: the word for apt-get that keeps it from downloading. With that
  * word it does not take packages from where they lie either, and then fails in the middle
  * ("Pathname to install is not absolute"), so where there are such it goes without. */
-static bool is_staged(struct apt_work *work, const struct apt_words *ids, const char **ret_how)
+static bool is_staged(struct apt_work *work, const struct pkg_words *ids, const char **ret_how)
 {
-    struct apt_words missing = {0};
+    struct pkg_words missing = {0};
     bool in_place = false;
     work->why = apt_missing(&missing, &in_place, NULL, work->options, ids);
     if (work->why == NULL && missing.count > 0) {
-        CAU_OWNED char *names = apt_words_join(&missing, ", ");
+        CAU_OWNED char *names = pkg_words_join(&missing, ", ");
         work->why =
             cau_sentence("not downloaded, which an installation does not do: %s", wire_text(names));
     }
-    apt_words_done(&missing);
+    pkg_words_done(&missing);
     *ret_how = in_place ? "--download" : "--no-download";
     return work->why == NULL;
 }
 
-static void run_install(struct apt_work *work, const struct apt_words *ids, const char *how,
+static void run_install(struct apt_work *work, const struct pkg_words *ids, const char *how,
                         bool again)
 {
-    CAU_AT_END(apt_words_done) struct apt_words argv = {0};
+    PKG_WORDS argv = {0};
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
     apt_work_command(&argv, work->options, how, again);
     add_conffiles(&argv, work->options, "-oDpkg::Options::=");
-    apt_words_say(&argv, "install");
+    pkg_words_say(&argv, "install");
     apt_add_ids(&argv, ids);
     apt_call(&run, &argv, work->options, on_line, work);
     read_failures(work, run.errors);
@@ -170,10 +134,10 @@ static void run_install(struct apt_work *work, const struct apt_words *ids, cons
 
 static void install_all(struct apt_work *work)
 {
-    struct apt_words ids = {0};
+    struct pkg_words ids = {0};
     const char *how;
     bool again;
-    be_patient();
+    pkg_be_patient();
     apt_tell_lock();
     if (apt_interrupted(&work->state)) {
         repair(work);
@@ -182,13 +146,13 @@ static void install_all(struct apt_work *work)
         work->why = work->why != NULL ? work->why : why;
     }
     apt_work_todo(&ids, work, &again);
-    if (work->why == NULL && ids.count > 0 && !asked_to_end && apt_work_is_exact(work, &ids) &&
-        is_staged(work, &ids, &how)) {
+    if (work->why == NULL && ids.count > 0 && !pkg_asked_to_end() &&
+        apt_work_is_exact(work, &ids) && is_staged(work, &ids, &how)) {
         apt_failures_done(&work->failures); /* apt-get tries those again */
         apt_failures_done(&work->spoken);
         run_install(work, &ids, how, again);
     }
-    apt_words_done(&ids);
+    pkg_words_done(&ids);
     apt_state_done(&work->state);
     char *why = apt_state_read(&work->state);
     work->why = work->why != NULL ? work->why : why;
@@ -216,7 +180,7 @@ static bool named_in(const char *packages, const char *name)
 {
     const char *line;
     size_t size, plain = strcspn(name, ":");
-    while (packages != NULL && apt_line(&packages, &line, &size)) {
+    while (packages != NULL && pkg_line(&packages, &line, &size)) {
         if (strcspn(line, ":\n") == plain && memcmp(line, name, plain) == 0) {
             return true;
         }
@@ -242,7 +206,7 @@ static char *ask_needrestart(const struct apt_options *options)
 {
     const char *const argv[] = {"needrestart", "-b", "-r", "l", NULL};
     NODE_TOOL tool = {.argv = argv, .limit_ms = NEEDRESTART_MS, .steady = true};
-    bool answered = options->need_restart && node_tool_run(&tool) == 0 && tool.status == 0;
+    bool answered = options->common.need_restart && node_tool_run(&tool) == 0 && tool.status == 0;
     return answered ? apt_parse_needrestart(tool.output) : NULL;
 }
 
@@ -280,7 +244,7 @@ void apt_install(const struct plugin_request *request, const struct apt_options 
     if (apt_work_init(&work, request, options)) {
         wish_read(&before);
         install_all(&work);
-        work.ended = asked_to_end;
+        work.ended = pkg_asked_to_end();
         report_installed(&work, &before);
         wish_done(&before);
     } else {

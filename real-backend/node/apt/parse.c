@@ -1,122 +1,9 @@
 /* What apt and dpkg print, taken apart: see apt.h. Their words are those of LC_ALL=C. */
 #include "real-backend/node/apt/apt.h"
 
-#include <fnmatch.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-/* ---- lists ---- */
-
-void *apt_grow(void *list, uint32_t count, uint32_t *capacity, size_t size)
-{
-    if (count + 1 >= *capacity) {
-        *capacity = *capacity * 2 + 16;
-        list = realloc(list, *capacity * size);
-        if (list == NULL) {
-            plugin_say_failed(0, "no memory for what apt says");
-            exit(1);
-        }
-    }
-    return list;
-}
-
-char *apt_copy(const char *text, size_t size)
-{
-    char *own = strndup(text, size);
-    if (own == NULL) {
-        plugin_say_failed(0, "no memory for what apt says");
-        exit(1);
-    }
-    return own;
-}
-
-void apt_words_add(struct apt_words *words, const char *word, size_t size)
-{
-    words->list = apt_grow(words->list, words->count, &words->capacity, sizeof(*words->list));
-    words->list[words->count++] = apt_copy(word, size);
-    words->list[words->count] = NULL;
-}
-
-void apt_words_say(struct apt_words *words, const char *format, ...)
-{
-    CAU_OWNED char *word = NULL;
-    va_list args;
-    va_start(args, format);
-    int size = vasprintf(&word, format, args);
-    va_end(args);
-    if (size >= 0) {
-        apt_words_add(words, word, (size_t)size);
-    } else {
-        word = NULL;
-    }
-}
-
-void apt_words_split(struct apt_words *words, const char *line, size_t size)
-{
-    for (size_t at = 0; at < size;) {
-        size_t width = 0;
-        while (at + width < size && line[at + width] != ' ') {
-            width++;
-        }
-        if (width > 0) {
-            apt_words_add(words, line + at, width);
-        }
-        at += width + 1;
-    }
-}
-
-void apt_words_of(struct apt_words *words, const char *line)
-{
-    apt_words_split(words, line, strlen(line));
-}
-
-bool apt_words_have(const struct apt_words *words, const char *word)
-{
-    for (uint32_t i = 0; i < words->count; i++) {
-        if (strcmp(words->list[i], word) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-char *apt_words_join(const struct apt_words *words, const char *between)
-{
-    CAU_TEXT(text);
-    for (uint32_t i = 0; i < words->count; i++) {
-        cau_text_say(&text, i == 0 ? "" : between);
-        cau_text_say(&text, words->list[i]);
-    }
-    return cau_text_take(&text);
-}
-
-void apt_words_done(struct apt_words *words)
-{
-    for (uint32_t i = 0; i < words->count; i++) {
-        free(words->list[i]);
-    }
-    free(words->list);
-    *words = (struct apt_words){0};
-}
-
-bool apt_line(const char **text, const char **ret, size_t *ret_size)
-{
-    if (**text == '\0') {
-        return false;
-    }
-    *ret = *text;
-    *ret_size = strcspn(*text, "\n");
-    *text += *ret_size + ((*text)[*ret_size] == '\n' ? 1 : 0);
-    return true;
-}
-
-bool apt_begins(const char *line, size_t size, const char *with)
-{
-    size_t length = strlen(with);
-    return size >= length && memcmp(line, with, length) == 0;
-}
 
 /* ---- dpkg ---- */
 
@@ -131,7 +18,7 @@ void apt_parse_state(struct apt_state *ret, const char *output, const char *nati
     const char *line;
     size_t size;
     *ret = (struct apt_state){0};
-    while (apt_line(&output, &line, &size)) {
+    while (pkg_line(&output, &line, &size)) {
         enum { NAME, ARCH, VERSION, WANT, STATUS, FLAGS, SIZE, SUMMARY, COLUMNS };
         char *columns[COLUMNS];
         for (int i = 0; i < COLUMNS; i++) {
@@ -139,19 +26,19 @@ void apt_parse_state(struct apt_state *ret, const char *output, const char *nati
             while (width < size && (i == SUMMARY || line[width] != '\t')) {
                 width++;
             }
-            columns[i] = apt_copy(line, width);
+            columns[i] = pkg_copy(line, width);
             size_t taken = width < size ? width + 1 : width;
             line += taken;
             size -= taken;
         }
         bool foreign = strcmp(columns[ARCH], native) != 0 && strcmp(columns[ARCH], "all") != 0 &&
                        *columns[ARCH] != '\0';
-        struct apt_words name = {0};
-        apt_words_say(&name, "%.*s%s%s", (int)strcspn(columns[NAME], ":"), columns[NAME],
+        struct pkg_words name = {0};
+        pkg_words_say(&name, "%.*s%s%s", (int)strcspn(columns[NAME], ":"), columns[NAME],
                       foreign ? ":" : "", foreign ? columns[ARCH] : "");
-        ret->list = apt_grow(ret->list, ret->count, &ret->capacity, sizeof(*ret->list));
+        ret->list = pkg_grow(ret->list, ret->count, &ret->capacity, sizeof(*ret->list));
         ret->list[ret->count++] = (struct apt_package){
-            .name = apt_copy(name.list[0], strlen(name.list[0])),
+            .name = pkg_copy(name.list[0], strlen(name.list[0])),
             .full = columns[NAME],
             .version = columns[VERSION],
             .want = columns[WANT],
@@ -160,7 +47,7 @@ void apt_parse_state(struct apt_state *ret, const char *output, const char *nati
             .installed = strtoull(columns[SIZE], NULL, 10) << 10,
             .summary = columns[SUMMARY],
         };
-        apt_words_done(&name);
+        pkg_words_done(&name);
         free(columns[SIZE]);
         free(columns[ARCH]);
     }
@@ -233,10 +120,10 @@ static bool parse_inst(struct apt_change *ret, const char *line, size_t size)
         origins_end--;
     }
     *ret = (struct apt_change){
-        .name = apt_copy(name, (size_t)(space - name)),
-        .old = old_end == NULL ? apt_copy("", 0) : apt_copy(old + 1, (size_t)(old_end - old - 1)),
-        .version = apt_copy(version, (size_t)(version_end - version)),
-        .origins = apt_copy(origins, (size_t)(origins_end - origins)),
+        .name = pkg_copy(name, (size_t)(space - name)),
+        .old = old_end == NULL ? pkg_copy("", 0) : pkg_copy(old + 1, (size_t)(old_end - old - 1)),
+        .version = pkg_copy(version, (size_t)(version_end - version)),
+        .origins = pkg_copy(origins, (size_t)(origins_end - origins)),
     };
     return true;
 }
@@ -247,19 +134,19 @@ void apt_parse_simulation(struct apt_changes *ret, const char *output)
     size_t size;
     bool kept = false;
     *ret = (struct apt_changes){0};
-    while (apt_line(&output, &line, &size)) {
+    while (pkg_line(&output, &line, &size)) {
         struct apt_change change;
-        if (apt_begins(line, size, "  ") && kept) {
-            apt_words_split(&ret->kept, line, size);
+        if (pkg_begins(line, size, "  ") && kept) {
+            pkg_words_split(&ret->kept, line, size);
             continue;
         }
-        kept = apt_begins(line, size, "The following packages have been kept back:");
-        if (apt_begins(line, size, "Inst ") && parse_inst(&change, line, size)) {
-            ret->list = apt_grow(ret->list, ret->count, &ret->capacity, sizeof(*ret->list));
+        kept = pkg_begins(line, size, "The following packages have been kept back:");
+        if (pkg_begins(line, size, "Inst ") && parse_inst(&change, line, size)) {
+            ret->list = pkg_grow(ret->list, ret->count, &ret->capacity, sizeof(*ret->list));
             ret->list[ret->count++] = change;
-        } else if (apt_begins(line, size, "Remv ")) {
+        } else if (pkg_begins(line, size, "Remv ")) {
             const char *name = line + strlen("Remv ");
-            apt_words_add(&ret->removed, name, strcspn(name, " \n"));
+            pkg_words_add(&ret->removed, name, strcspn(name, " \n"));
         }
     }
 }
@@ -273,8 +160,8 @@ void apt_changes_done(struct apt_changes *changes)
         free(changes->list[i].origins);
     }
     free(changes->list);
-    apt_words_done(&changes->removed);
-    apt_words_done(&changes->kept);
+    pkg_words_done(&changes->removed);
+    pkg_words_done(&changes->kept);
     *changes = (struct apt_changes){0};
 }
 
@@ -300,17 +187,17 @@ static bool is_file_of(const char *file, size_t size, const char *name, const ch
     return at < size && file[at] == '_';
 }
 
-bool apt_parse_uris(const char *output, struct apt_changes *changes, struct apt_words *ret)
+bool apt_parse_uris(const char *output, struct apt_changes *changes, struct pkg_words *ret)
 {
     bool in_place = false;
     const char *line;
     size_t size;
-    while (apt_line(&output, &line, &size)) {
+    while (pkg_line(&output, &line, &size)) {
         const char *end = size > 0 && *line == '\'' ? memchr(line + 1, '\'', size - 1) : NULL;
         if (end == NULL || end + 2 > line + size) {
             continue;
         }
-        if (apt_begins(line, size, "'file:") || apt_begins(line, size, "'cdrom:")) {
+        if (pkg_begins(line, size, "'file:") || pkg_begins(line, size, "'cdrom:")) {
             in_place = true;
             continue;
         }
@@ -322,12 +209,12 @@ bool apt_parse_uris(const char *output, struct apt_changes *changes, struct apt_
             struct apt_change *change = &changes->list[i];
             if (is_file_of(file, width, change->name, change->version)) {
                 change->size = bytes;
-                apt_words_say(ret, "%s=%s", change->name, change->version);
+                pkg_words_say(ret, "%s=%s", change->name, change->version);
                 known = true;
             }
         }
         if (!known) {
-            apt_words_add(ret, file, width);
+            pkg_words_add(ret, file, width);
         }
     }
     return in_place;
@@ -337,7 +224,7 @@ bool apt_parse_uris(const char *output, struct apt_changes *changes, struct apt_
 static bool field_of(const char *line, size_t size, const char *field, const char **ret,
                      size_t *ret_size)
 {
-    bool is = apt_begins(line, size, field);
+    bool is = pkg_begins(line, size, field);
     *ret = line + strlen(field);
     *ret_size = is ? size - strlen(field) : 0;
     return is;
@@ -349,7 +236,7 @@ void apt_parse_show(const char *output, struct apt_changes *changes)
     size_t size, width, name_size = 0, version_size = 0;
     uint64_t installed = 0;
     for (bool more = true; more;) {
-        more = apt_line(&output, &line, &size);
+        more = pkg_line(&output, &line, &size);
         if (more && size > 0) {
             if (field_of(line, size, "Package: ", &value, &width)) {
                 name = value;
@@ -380,7 +267,7 @@ bool apt_parse_madison(const char *output, const char *name, const char *version
 {
     const char *line;
     size_t size, plain = strcspn(name, ":");
-    while (apt_line(&output, &line, &size)) {
+    while (pkg_line(&output, &line, &size)) {
         /* "  tb-app |  2.0 | copy:/srv/repo/main ./ Packages" */
         size_t at = strspn(line, " "), width = strcspn(line + at, " |\n");
         if (width != plain || memcmp(line + at, name, plain) != 0) {
@@ -405,21 +292,11 @@ bool apt_origin_is_security(const char *origins)
         size_t size = strcspn(origins, ",");
         static const char end[] = "-security";
         size_t tail = sizeof(end) - 1;
-        if (apt_begins(origins, size, "Debian-Security:") ||
+        if (pkg_begins(origins, size, "Debian-Security:") ||
             (size >= tail && memcmp(origins + size - tail, end, tail) == 0)) {
             return true;
         }
         origins += size;
-    }
-    return false;
-}
-
-static bool fits_one(const char *const *patterns, size_t count, const char *name)
-{
-    for (size_t i = 0; i < count; i++) {
-        if (fnmatch(patterns[i], name, 0) == 0) {
-            return true;
-        }
     }
     return false;
 }
@@ -436,34 +313,7 @@ bool apt_name_wants_restart(const char *name)
         "dbus",
         "dbus-daemon",
     };
-    return fits_one(patterns, sizeof(patterns) / sizeof(patterns[0]), name);
-}
-
-/* Bytes of "UPSTREAM" in "EPOCH:UPSTREAM-REVISION", and where it begins. */
-static size_t upstream(const char *version, const char **ret)
-{
-    const char *colon = strchr(version, ':');
-    *ret = colon == NULL ? version : colon + 1;
-    const char *dash = strrchr(*ret, '-');
-    return dash == NULL ? strlen(*ret) : (size_t)(dash - *ret);
-}
-
-bool apt_changes_feature_set(const char *name, const char *old, const char *version)
-{
-    static const char *const patterns[] = {
-        "pacemaker",      "pacemaker-*",
-        "libcib*",        "libcrm*",
-        "libpacemaker*",  "libpe-*",
-        "libstonithd*",   "liblrmd*",
-        "corosync",       "libcpg*",
-        "libcmap*",       "libquorum*",
-        "libvotequorum*", "libcorosync-common*",
-        "libknet*",
-    };
-    const char *before, *after;
-    size_t before_size = upstream(old, &before), after_size = upstream(version, &after);
-    return *old != '\0' && fits_one(patterns, sizeof(patterns) / sizeof(patterns[0]), name) &&
-           (before_size != after_size || memcmp(before, after, before_size) != 0);
+    return pkg_fits_one(patterns, sizeof(patterns) / sizeof(patterns[0]), name);
 }
 
 bool apt_id_scan(const char *id, char **ret_name, char **ret_version)
@@ -479,8 +329,8 @@ bool apt_id_scan(const char *id, char **ret_name, char **ret_version)
     good = good && size > 0 && version[size] == '\0' && version[size - 1] != '-' &&
            version[0] >= '0' && version[0] <= '9';
     if (good) {
-        *ret_name = apt_copy(id, name);
-        *ret_version = apt_copy(version, size);
+        *ret_name = pkg_copy(id, name);
+        *ret_version = pkg_copy(version, size);
     }
     return good;
 }

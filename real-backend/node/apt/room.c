@@ -14,73 +14,12 @@
 #include "real-backend/node/apt/apt.h"
 
 #include "real-backend/node/base/job.h"
+#include "real-backend/node/packages/room.h"
 
-#include <dirent.h>
-#include <fcntl.h>
 #include <fnmatch.h>
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
-
-#define MIB        ((uint64_t)1 << 20)
-#define SPARE      (32 * MIB) /* bytes that must stay free, for what scripts write */
-#define BOOT_SPARE MIB        /* ... in /boot, which is small */
-#define BUILT      4u /* the tree of an initrd and its archive take at least so much, unpacked */
-
-/* A file system, and what will be written there. */
-struct place {
-    char *path; /* where it is mounted */
-    dev_t device;
-    uint64_t grown, largest; /* bytes: in all; of one package while the old version is there */
-    uint64_t spare;
-    uint64_t files; /* of the package that is looked at: bytes in its version before */
-};
-
-struct room {
-    struct place *list;
-    uint32_t count, capacity;
-};
-
-/* The folder on which the file system of `path` is mounted, malloc'd. */
-static char *mounted_on(const char *path, dev_t device)
-{
-    char *found = apt_copy(path, strlen(path));
-    for (char *slash; (slash = strrchr(found, '/')) != NULL && found[1] != '\0';) {
-        struct stat above;
-        char kept = slash == found ? found[1] : '\0';
-        slash[slash == found ? 1 : 0] = '\0';
-        if (stat(found, &above) < 0 || above.st_dev != device) {
-            slash[slash == found ? 1 : 0] = slash == found ? kept : '/';
-            break;
-        }
-    }
-    return found;
-}
-
-static struct place *place_of(struct room *room, const char *path, dev_t device)
-{
-    for (uint32_t i = 0; i < room->count; i++) {
-        if (room->list[i].device == device) {
-            return &room->list[i];
-        }
-    }
-    room->list = apt_grow(room->list, room->count, &room->capacity, sizeof(*room->list));
-    room->list[room->count] = (struct place){.path = mounted_on(path, device), .device = device};
-    return &room->list[room->count++];
-}
-
-/* So much will be written below this folder. */
-static void need(struct room *room, const char *path, uint64_t bytes, uint64_t spare)
-{
-    struct stat about;
-    if (bytes + spare > 0 && stat(path, &about) == 0) {
-        struct place *place = place_of(room, path, about.st_dev);
-        place->grown += bytes;
-        place->spare = place->spare > spare ? place->spare : spare;
-    }
-}
 
 /* ---- what is unpacked ---- */
 
@@ -119,7 +58,7 @@ static void unpack_to_usr(struct room *room, const struct apt_change *change, ui
 {
     struct stat about;
     if (stat("/usr", &about) == 0) {
-        place_of(room, "/usr", about.st_dev)->files = 1;
+        room_place(room, "/usr", about.st_dev)->files = 1;
         unpack(room, change, before);
     }
 }
@@ -134,10 +73,10 @@ static void add_file(struct room *room, const char *path, char **folder, dev_t *
         return;
     }
     if (*folder == NULL || strlen(*folder) != size || memcmp(*folder, path, size) != 0) {
-        cau_replace(folder, apt_copy(path, size));
+        cau_replace(folder, pkg_copy(path, size));
         *device = stat(*folder, &about) == 0 ? about.st_dev : file.st_dev;
     }
-    place_of(room, *folder, *device)->files += (uint64_t)file.st_size + 1;
+    room_place(room, *folder, *device)->files += (uint64_t)file.st_size + 1;
 }
 
 /* The files of installed packages, as dpkg-query -L lists them: a block each, in our order. */
@@ -149,12 +88,12 @@ static void unpack_listed(struct room *room, const char *output, const struct ap
     CAU_OWNED char *folder = NULL;
     dev_t device = 0;
     for (uint32_t at = 0; at < count;) {
-        bool more = apt_line(&output, &line, &size);
+        bool more = pkg_line(&output, &line, &size);
         if (!more || size == 0) {
             unpack(room, changes[at], before[at]);
             at++;
         } else if (*line == '/') {
-            char *path = apt_copy(line, size);
+            char *path = pkg_copy(line, size);
             add_file(room, path, &folder, &device);
             free(path);
         }
@@ -166,9 +105,9 @@ static void unpack_all(struct room *room, const struct apt_state *state,
 {
     const struct apt_change **listed = calloc(changes->count + 1, sizeof *listed);
     CAU_OWNED uint64_t *before = calloc(changes->count + 1, sizeof *before);
-    CAU_AT_END(apt_words_done) struct apt_words argv = {0};
+    PKG_WORDS argv = {0};
     uint32_t count = 0;
-    apt_words_of(&argv, "dpkg-query -L");
+    pkg_words_of(&argv, "dpkg-query -L");
     for (uint32_t i = 0; listed != NULL && before != NULL && i < changes->count; i++) {
         const struct apt_change *change = &changes->list[i];
         const struct apt_package *package = apt_state_find(state, change->name);
@@ -176,7 +115,7 @@ static void unpack_all(struct room *room, const struct apt_state *state,
         if (package == NULL || *change->old == '\0' || is_kernel(change->name)) {
             unpack_to_usr(room, change, old);
         } else {
-            apt_words_say(&argv, "%s", package->full);
+            pkg_words_say(&argv, "%s", package->full);
             listed[count] = change;
             before[count++] = old;
         }
@@ -189,38 +128,6 @@ static void unpack_all(struct room *room, const struct apt_state *state,
 }
 
 /* ---- kernels ---- */
-
-/* Bytes of the largest file of each kind in /boot. */
-struct boot {
-    uint64_t kernel, map, config, initrd;
-};
-
-static void read_boot(struct boot *ret)
-{
-    const struct {
-        const char *prefix;
-        uint64_t *size;
-    } kinds[] = {{"vmlinuz-", &ret->kernel},
-                 {"vmlinux-", &ret->kernel},
-                 {"System.map-", &ret->map},
-                 {"config-", &ret->config},
-                 {"initrd.img-", &ret->initrd}};
-    DIR *folder = opendir("/boot");
-    *ret = (struct boot){0};
-    for (struct dirent *entry; folder != NULL && (entry = readdir(folder)) != NULL;) {
-        struct stat about;
-        for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
-            if (strncmp(entry->d_name, kinds[i].prefix, strlen(kinds[i].prefix)) == 0 &&
-                fstatat(dirfd(folder), entry->d_name, &about, AT_SYMLINK_NOFOLLOW) == 0 &&
-                S_ISREG(about.st_mode) && (uint64_t)about.st_size > *kinds[i].size) {
-                *kinds[i].size = (uint64_t)about.st_size;
-            }
-        }
-    }
-    if (folder != NULL) {
-        closedir(folder);
-    }
-}
 
 /* Does the version that is installed have the initrd made anew? */
 static bool renews_initrd(const struct apt_state *state, const char *name)
@@ -237,12 +144,10 @@ static bool renews_initrd(const struct apt_state *state, const char *name)
 }
 
 static void boot_all(struct room *room, const struct apt_state *state,
-                     const struct apt_changes *changes, const struct apt_words *repairs)
+                     const struct apt_changes *changes, const struct pkg_words *repairs)
 {
-    struct boot boot;
     uint64_t kernels = 0, initrds = 0;
     bool renews = false;
-    read_boot(&boot);
     for (uint32_t i = 0; i < changes->count; i++) {
         kernels += is_kernel(changes->list[i].name);
         renews = renews || renews_initrd(state, changes->list[i].name);
@@ -252,49 +157,24 @@ static void boot_all(struct room *room, const struct apt_state *state,
         renews = renews || renews_initrd(state, repairs->list[i]);
     }
     initrds += kernels + (renews ? 1 : 0);
-    uint64_t bytes = kernels * (boot.kernel + boot.map + boot.config) + initrds * boot.initrd;
-    need(room, "/boot", bytes + bytes / 10, BOOT_SPARE);
-    need(room, "/var/tmp", initrds > 0 ? BUILT * boot.initrd : 0, 0);
+    room_need_boot(room, kernels, initrds);
 }
 
 /* ---- all together ---- */
 
 char *apt_room_lacks(const struct apt_state *state, const struct apt_changes *changes,
-                     const struct apt_words *repairs)
+                     const struct pkg_words *repairs)
 {
-    static const char *const usual[] = {"/", "/usr", "/var", "/boot"}; /* named as people do */
     struct room room = {0};
-    struct apt_words lacking = {0};
-    struct stat at;
     uint64_t download = 0;
-    for (size_t i = 0; i < sizeof usual / sizeof *usual; i++) {
-        if (stat(usual[i], &at) == 0) {
-            place_of(&room, usual[i], at.st_dev);
-        }
-    }
+    room_begin(&room);
     for (uint32_t i = 0; i < changes->count; i++) {
         download += changes->list[i].size;
     }
-    need(&room, "/var/cache/apt/archives", download, download > 0 ? SPARE : 0);
-    need(&room, "/usr", 0, changes->count > 0 ? SPARE : 0);
-    need(&room, "/var/lib/dpkg", 0, changes->count > 0 ? SPARE : 0);
+    room_need(&room, "/var/cache/apt/archives", download, download > 0 ? ROOM_SPARE : 0);
+    room_need(&room, "/usr", 0, changes->count > 0 ? ROOM_SPARE : 0);
+    room_need(&room, "/var/lib/dpkg", 0, changes->count > 0 ? ROOM_SPARE : 0);
     unpack_all(&room, state, changes);
     boot_all(&room, state, changes, repairs);
-    for (uint32_t i = 0; i < room.count; i++) {
-        const struct place *place = &room.list[i];
-        struct statvfs about;
-        uint64_t needed = place->grown + place->largest + place->spare;
-        uint64_t there = statvfs(place->path, &about) == 0
-                             ? (uint64_t)about.f_bavail * about.f_frsize
-                             : UINT64_MAX;
-        if (needed > 0 && there < needed) {
-            apt_words_say(&lacking, "%s has %" PRIu64 " MiB free, the updates need %" PRIu64,
-                          place->path, there >> 20, (needed + MIB - 1) / MIB);
-        }
-        free(place->path);
-    }
-    char *sentence = lacking.count == 0 ? NULL : apt_words_join(&lacking, "; ");
-    apt_words_done(&lacking);
-    free(room.list);
-    return sentence;
+    return room_end(&room);
 }

@@ -16,8 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CLOSING_ROUNDS 4                     /* pins of what is needed may need others again */
-#define LONG_RESTART   ((uint64_t)100 << 20) /* bytes to download */
+#define CLOSING_ROUNDS 4 /* pins of what is needed may need others again */
 
 struct scan {
     const struct plugin_request *request;
@@ -25,30 +24,17 @@ struct scan {
     struct apt_state state;
     struct apt_changes upgrade; /* all that apt would do */
     struct apt_changes changes; /* what is offered */
-    struct apt_words chosen;    /* NAME=VERSION */
-    struct apt_words repairs;   /* names of what dpkg has begun and not finished */
-    struct apt_words drift;     /* sentences */
+    struct pkg_words chosen;    /* NAME=VERSION */
+    struct pkg_words repairs;   /* names of what dpkg has begun and not finished */
+    struct pkg_words drift;     /* sentences */
     bool narrowed;              /* `chosen` is not simply all of `upgrade` */
 };
 
-static const char *pin_of(const struct scan *scan, const char *name)
-{
-    for (uint32_t i = 0; i < scan->request->pin_count; i++) {
-        if (strcmp(scan->request->pins[i].name, name) == 0) {
-            return wire_text(scan->request->pins[i].value);
-        }
-    }
-    return NULL;
-}
-
 static bool is_selected(const struct scan *scan, const struct apt_change *change)
 {
-    const struct apt_words *query = &scan->options.query;
-    bool selected = query->count == 0;
-    for (uint32_t i = 0; i < query->count; i++) {
-        selected = selected || fnmatch(query->list[i], change->name, 0) == 0;
-    }
-    return selected && (!scan->options.security || apt_origin_is_security(change->origins));
+    const struct pkg_words *query = &scan->options.common.query;
+    bool selected = query->count == 0 || pkg_words_fit(query, change->name);
+    return selected && (!scan->options.common.security || apt_origin_is_security(change->origins));
 }
 
 /* The run has another version of it than apt would take, or apt would leave it alone. */
@@ -60,14 +46,14 @@ static void choose_pinned(struct scan *scan, const char *name, const char *pin)
         return;
     }
     if (*here != '\0' && !apt_older(here, pin)) {
-        apt_words_say(&scan->drift, "%s: the run has %s, this node already %s", name, pin, here);
+        pkg_words_say(&scan->drift, "%s: the run has %s, this node already %s", name, pin, here);
     } else if (package != NULL && strcmp(package->want, "hold") == 0) {
-        apt_words_say(&scan->drift, "%s: the run has %s, this node holds %s", name, pin, here);
+        pkg_words_say(&scan->drift, "%s: the run has %s, this node holds %s", name, pin, here);
     } else if (apt_available(name, pin)) {
-        apt_words_say(&scan->chosen, "%s=%s", name, pin);
+        pkg_words_say(&scan->chosen, "%s=%s", name, pin);
         scan->narrowed = true;
     } else {
-        apt_words_say(&scan->drift, "%s: the run has %s, which this node cannot get%s%s", name, pin,
+        pkg_words_say(&scan->drift, "%s: the run has %s, which this node cannot get%s%s", name, pin,
                       *here != '\0' ? "; it stays at " : "", here);
     }
 }
@@ -84,10 +70,10 @@ static const struct apt_change *find_change(const struct apt_changes *changes, c
 
 static void choose(struct scan *scan)
 {
-    scan->narrowed = scan->options.security || scan->options.query.count > 0;
+    scan->narrowed = scan->options.common.security || scan->options.common.query.count > 0;
     for (uint32_t i = 0; i < scan->upgrade.count; i++) {
         const struct apt_change *change = &scan->upgrade.list[i];
-        const char *pin = pin_of(scan, change->name);
+        const char *pin = pkg_pin(scan->request, change->name);
         bool differs = pin != NULL && strcmp(pin, change->version) != 0;
         scan->narrowed = scan->narrowed || differs;
         if (*change->old == '\0' || !is_selected(scan, change)) {
@@ -96,7 +82,7 @@ static void choose(struct scan *scan)
         if (differs) {
             choose_pinned(scan, change->name, pin);
         } else {
-            apt_words_say(&scan->chosen, "%s=%s", change->name, change->version);
+            pkg_words_say(&scan->chosen, "%s=%s", change->name, change->version);
         }
     }
     for (uint32_t i = 0; i < scan->request->pin_count; i++) {
@@ -115,14 +101,14 @@ static bool pin_needed(struct scan *scan)
     bool added = false;
     for (uint32_t i = 0; i < scan->changes.count; i++) {
         const struct apt_change *change = &scan->changes.list[i];
-        const char *pin = pin_of(scan, change->name);
-        CAU_AT_END(apt_words_done) struct apt_words id = {0};
+        const char *pin = pkg_pin(scan->request, change->name);
+        PKG_WORDS id = {0};
         if (pin == NULL || strcmp(pin, change->version) == 0) {
             continue;
         }
-        apt_words_say(&id, "%s=%s", change->name, pin);
-        if (!apt_words_have(&scan->chosen, id.list[0]) && apt_available(change->name, pin)) {
-            apt_words_say(&scan->chosen, "%s", id.list[0]);
+        pkg_words_say(&id, "%s=%s", change->name, pin);
+        if (!pkg_words_have(&scan->chosen, id.list[0]) && apt_available(change->name, pin)) {
+            pkg_words_say(&scan->chosen, "%s", id.list[0]);
             added = true;
         }
     }
@@ -146,65 +132,43 @@ static char *close_set(struct scan *scan)
     }
     for (uint32_t i = 0; i < scan->changes.count; i++) {
         const struct apt_change *change = &scan->changes.list[i];
-        const char *pin = pin_of(scan, change->name);
+        const char *pin = pkg_pin(scan->request, change->name);
         if (pin != NULL && strcmp(pin, change->version) != 0) {
-            apt_words_say(&scan->drift, "%s: the run has %s, this node takes %s", change->name, pin,
+            pkg_words_say(&scan->drift, "%s: the run has %s, this node takes %s", change->name, pin,
                           change->version);
         }
     }
     return why;
 }
 
-static char *check_removals(const struct scan *scan)
-{
-    CAU_OWNED char *names = apt_words_join(&scan->changes.removed, ", ");
-    char *why = NULL;
-    if (scan->changes.removed.count > 0 && scan->options.allow_remove) {
-        plugin_say_note("removed", "these packages will be removed: %s", wire_text(names));
-    } else if (scan->changes.removed.count > 0) {
-        why = cau_sentence("the updates would remove packages, which AllowRemove=true allows and "
-                           "Query avoids: %s",
-                           wire_text(names));
-    }
-    return why;
-}
-
-static void say_names(const char *note, const char *words, const struct apt_words *names)
-{
-    CAU_OWNED char *list = apt_words_join(names, ", ");
-    if (names->count > 0) {
-        plugin_say_note(note, "%s: %s", words, wire_text(list));
-    }
-}
-
 /* A pattern that fits no package is a misspelt one. */
 static void say_unknown(const struct scan *scan)
 {
-    CAU_AT_END(apt_words_done) struct apt_words unknown = {0};
-    for (uint32_t i = 0; i < scan->options.query.count; i++) {
-        const char *pattern = scan->options.query.list[i];
+    PKG_WORDS unknown = {0};
+    for (uint32_t i = 0; i < scan->options.common.query.count; i++) {
+        const char *pattern = scan->options.common.query.list[i];
         bool known = false;
         for (uint32_t k = 0; k < scan->state.count && !known; k++) {
             known = fnmatch(pattern, scan->state.list[k].name, 0) == 0;
         }
         if (!known) {
-            apt_words_say(&unknown, "%s", pattern);
+            pkg_words_say(&unknown, "%s", pattern);
         }
     }
-    say_names("query", "no package on this node fits Query", &unknown);
+    pkg_say_names("query", "no package on this node fits Query", &unknown);
 }
 
 static void say_held(const struct scan *scan)
 {
-    CAU_AT_END(apt_words_done) struct apt_words held = {0}, kept = {0};
+    PKG_WORDS held = {0}, kept = {0};
     for (uint32_t i = 0; i < scan->upgrade.kept.count; i++) {
         const char *name = scan->upgrade.kept.list[i];
         const struct apt_package *package = apt_state_find(&scan->state, name);
         bool hold = package != NULL && strcmp(package->want, "hold") == 0;
-        apt_words_say(hold ? &held : &kept, "%s", name);
+        pkg_words_say(hold ? &held : &kept, "%s", name);
     }
-    say_names("held", "on hold, not updated", &held);
-    say_names("kept", "apt keeps these back", &kept);
+    pkg_say_names("held", "on hold, not updated", &held);
+    pkg_say_names("kept", "apt keeps these back", &kept);
 }
 
 /* By its name, or because the version that is here asked for one when it was installed. */
@@ -234,8 +198,8 @@ static void offer_change(const struct scan *scan, const struct apt_change *chang
         .description = description,
         .size = change->size,
         .restart = restart,
-        .long_restart_hint = restart && change->size > LONG_RESTART,
-        .feature_set = apt_changes_feature_set(change->name, change->old, change->version),
+        .long_restart_hint = restart && change->size > PKG_LONG_RESTART,
+        .feature_set = pkg_changes_feature_set(change->name, change->old, change->version),
     });
 }
 
@@ -246,7 +210,7 @@ static void find_repairs(struct scan *scan)
         const struct apt_package *package = &scan->state.list[i];
         if (*package->version != '\0' && dpkg_unfinished(package->status) &&
             find_change(&scan->changes, package->name) == NULL) {
-            apt_words_say(&scan->repairs, "%s", package->name);
+            pkg_words_say(&scan->repairs, "%s", package->name);
         }
     }
 }
@@ -271,10 +235,10 @@ static void offer_repair(const struct apt_package *package)
 
 static char *refresh(const struct apt_options *options)
 {
-    CAU_AT_END(apt_words_done) struct apt_words argv = {0};
+    PKG_WORDS argv = {0};
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
     apt_get(&argv, options);
-    apt_words_of(&argv, "-q -o APT::Update::Error-Mode=any update");
+    pkg_words_of(&argv, "-q -o APT::Update::Error-Mode=any update");
     apt_call(&run, &argv, options, NULL, NULL);
     return run.status == 0 ? NULL : apt_sentence("apt-get update", &run);
 }
@@ -283,7 +247,7 @@ static char *refresh(const struct apt_options *options)
  * may still tell which updates are for security. NULL, or a sentence. */
 static char *upgrade(struct scan *scan)
 {
-    scan->options.prefer_security = scan->options.security;
+    scan->options.prefer_security = scan->options.common.security;
     char *why = apt_simulate(&scan->upgrade, &scan->options, "dist-upgrade", NULL, false);
     if (why != NULL && strstr(why, "invalid for APT::Default-Release") != NULL) {
         free(why);
@@ -310,16 +274,16 @@ static char *look(struct scan *scan)
     for (uint32_t i = 0; i < scan->drift.count; i++) {
         plugin_say_note("drift", "%s", scan->drift.list[i]);
     }
-    why = why != NULL ? why : check_removals(scan);
+    why = why != NULL ? why : pkg_check_removals(&scan->changes.removed, &scan->options.common);
     if (why == NULL && scan->changes.count > 0) {
-        struct apt_words ids = {0}, files = {0};
+        struct pkg_words ids = {0}, files = {0};
         bool in_place;
         for (uint32_t i = 0; i < scan->changes.count; i++) {
-            apt_words_say(&ids, "%s=%s", scan->changes.list[i].name, scan->changes.list[i].version);
+            pkg_words_say(&ids, "%s=%s", scan->changes.list[i].name, scan->changes.list[i].version);
         }
         why = apt_missing(&files, &in_place, &scan->changes, &scan->options, &ids);
-        apt_words_done(&ids);
-        apt_words_done(&files);
+        pkg_words_done(&ids);
+        pkg_words_done(&files);
         apt_read_sizes(&scan->changes);
     }
     find_repairs(scan);
@@ -349,7 +313,7 @@ void apt_scan(const struct plugin_request *request, const struct apt_options *op
     apt_state_done(&scan.state);
     apt_changes_done(&scan.upgrade);
     apt_changes_done(&scan.changes);
-    apt_words_done(&scan.chosen);
-    apt_words_done(&scan.repairs);
-    apt_words_done(&scan.drift);
+    pkg_words_done(&scan.chosen);
+    pkg_words_done(&scan.repairs);
+    pkg_words_done(&scan.drift);
 }

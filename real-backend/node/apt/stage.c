@@ -4,19 +4,19 @@
 #include <stdlib.h>
 
 /* Downloads `ids`; `ret_missing`: those that are not there afterwards. */
-static void download(struct apt_work *work, const struct apt_words *ids, bool again,
-                     struct apt_words *ret_missing)
+static void download(struct apt_work *work, const struct pkg_words *ids, bool again,
+                     struct pkg_words *ret_missing)
 {
-    CAU_AT_END(apt_words_done) struct apt_words argv = {0};
+    PKG_WORDS argv = {0};
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
     CAU_AT_END(apt_changes_done) struct apt_changes changes = {0};
     bool in_place;
     apt_tell_lock();
     apt_work_command(&argv, work->options, "--download-only", again);
     if (apt_interrupted(&work->state)) {
-        apt_words_say(&argv, "-oDebug::NoLocking=1"); /* else apt-get wants it repaired first */
+        pkg_words_say(&argv, "-oDebug::NoLocking=1"); /* else apt-get wants it repaired first */
     }
-    apt_words_say(&argv, "install");
+    pkg_words_say(&argv, "install");
     apt_add_ids(&argv, ids);
     apt_call(&run, &argv, work->options, NULL, NULL);
     if (run.status != 0) {
@@ -35,7 +35,7 @@ static void download(struct apt_work *work, const struct apt_words *ids, bool ag
 void apt_stage(const struct plugin_request *request, const struct apt_options *options)
 {
     struct apt_work work;
-    CAU_AT_END(apt_words_done) struct apt_words ids = {0}, missing = {0};
+    PKG_WORDS ids = {0}, missing = {0};
     bool again, any = false;
     bool good = apt_work_init(&work, request, options);
     if (good) {
@@ -51,8 +51,8 @@ void apt_stage(const struct plugin_request *request, const struct apt_options *o
         for (uint32_t i = 0; i < request->update_count; i++) {
             struct wire_update update = request->updates[i];
             bool lacks =
-                apt_words_have(&missing, update.id) ||
-                (work.why != NULL && missing.count == 0 && apt_words_have(&ids, update.id));
+                pkg_words_have(&missing, update.id) ||
+                (work.why != NULL && missing.count == 0 && pkg_words_have(&ids, update.id));
             update.outcome = lacks ? CAU_UPDATE_FAILED : CAU_UPDATE_SUCCEEDED;
             update.error = lacks ? APT_FAILED : 0;
             update.restart = false;

@@ -27,7 +27,7 @@ void apt_run_done(struct apt_run *run)
     *run = (struct apt_run){0};
 }
 
-static void run_once(struct apt_run *ret, const struct apt_words *argv, bool conffiles_new,
+static void run_once(struct apt_run *ret, const struct pkg_words *argv, bool conffiles_new,
                      cau_msec limit_ms, void (*line)(void *ctx, const char *line, size_t size),
                      void *ctx)
 {
@@ -58,7 +58,7 @@ static void run_once(struct apt_run *ret, const struct apt_words *argv, bool con
         return;
     }
     node_tool_done(&tool);
-    ret->output = apt_copy("", 0);
+    ret->output = pkg_copy("", 0);
     ret->errors = cau_sentence("E: %s cannot be started: %s", argv->list[0], strerror(-rc));
 }
 
@@ -69,10 +69,10 @@ static bool is_locked(const struct apt_run *run)
                                 strstr(run->errors, "lock was locked by another process") != NULL);
 }
 
-void apt_call(struct apt_run *ret, const struct apt_words *argv, const struct apt_options *options,
+void apt_call(struct apt_run *ret, const struct pkg_words *argv, const struct apt_options *options,
               void (*line)(void *ctx, const char *line, size_t size), void *ctx)
 {
-    cau_msec until = node_now() + options->lock_wait_ms;
+    cau_msec until = node_now() + options->common.lock_wait_ms;
     bool told = false;
     for (;;) {
         run_once(ret, argv, options->conffiles_new, 0, line, ctx);
@@ -106,14 +106,14 @@ void apt_tell_lock(void)
     }
 }
 
-void apt_get(struct apt_words *argv, const struct apt_options *options)
+void apt_get(struct pkg_words *argv, const struct apt_options *options)
 {
     /* phased updates: the same on all nodes, not each node on its own day */
-    apt_words_of(argv, "apt-get -y -o Dpkg::Use-Pty=0 "
+    pkg_words_of(argv, "apt-get -y -o Dpkg::Use-Pty=0 "
                        "-o APT::Get::Always-Include-Phased-Updates=true -o");
-    apt_words_say(argv, "DPkg::Lock::Timeout=%lld", (long long)options->lock_wait_ms / 1000);
+    pkg_words_say(argv, "DPkg::Lock::Timeout=%lld", (long long)options->common.lock_wait_ms / 1000);
     if (options->prefer_security) {
-        apt_words_of(argv, "-o APT::Default-Release=/-security$/");
+        pkg_words_of(argv, "-o APT::Default-Release=/-security$/");
     }
 }
 
@@ -129,26 +129,26 @@ char *apt_sentence(const char *what, const struct apt_run *run)
                                               "without one take it out of apt's sources)");
 }
 
-void apt_add_ids(struct apt_words *argv, const struct apt_words *ids)
+void apt_add_ids(struct pkg_words *argv, const struct pkg_words *ids)
 {
     for (uint32_t i = 0; ids != NULL && i < ids->count; i++) {
         const char *id = ids->list[i];
-        apt_words_say(argv, "%s%s", id, id[strlen(id) - 1] == '+' ? "+" : "");
+        pkg_words_say(argv, "%s%s", id, id[strlen(id) - 1] == '+' ? "+" : "");
     }
 }
 
 char *apt_simulate(struct apt_changes *ret, const struct apt_options *options, const char *verb,
-                   const struct apt_words *words, bool exact)
+                   const struct pkg_words *words, bool exact)
 {
-    CAU_AT_END(apt_words_done) struct apt_words argv = {0};
+    PKG_WORDS argv = {0};
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
     char *why = NULL;
     apt_get(&argv, options);
-    apt_words_of(&argv, "-q -s -o Debug::NoLocking=1");
+    pkg_words_of(&argv, "-q -s -o Debug::NoLocking=1");
     if (exact) {
-        apt_words_say(&argv, "--no-install-recommends");
+        pkg_words_say(&argv, "--no-install-recommends");
     }
-    apt_words_say(&argv, "%s", verb);
+    pkg_words_say(&argv, "%s", verb);
     apt_add_ids(&argv, words);
     run_once(&run, &argv, false, QUERY_MS, NULL, NULL);
     *ret = (struct apt_changes){0};
@@ -161,14 +161,14 @@ char *apt_simulate(struct apt_changes *ret, const struct apt_options *options, c
     return why;
 }
 
-char *apt_missing(struct apt_words *ret, bool *ret_in_place, struct apt_changes *changes,
-                  const struct apt_options *options, const struct apt_words *ids)
+char *apt_missing(struct pkg_words *ret, bool *ret_in_place, struct apt_changes *changes,
+                  const struct apt_options *options, const struct pkg_words *ids)
 {
-    CAU_AT_END(apt_words_done) struct apt_words argv = {0};
+    PKG_WORDS argv = {0};
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
     char *why = NULL;
     apt_get(&argv, options);
-    apt_words_of(&argv, "-qq --print-uris --no-install-recommends -o Debug::NoLocking=1 install");
+    pkg_words_of(&argv, "-qq --print-uris --no-install-recommends -o Debug::NoLocking=1 install");
     apt_add_ids(&argv, ids);
     run_once(&run, &argv, false, QUERY_MS, NULL, NULL);
     if (run.status == 0) {
@@ -181,9 +181,9 @@ char *apt_missing(struct apt_words *ret, bool *ret_in_place, struct apt_changes 
 
 static void ask(struct apt_run *ret, const char *const *words)
 {
-    CAU_AT_END(apt_words_done) struct apt_words argv = {0};
+    PKG_WORDS argv = {0};
     for (; *words != NULL; words++) {
-        apt_words_say(&argv, "%s", *words);
+        pkg_words_say(&argv, "%s", *words);
     }
     run_once(ret, &argv, false, QUERY_MS, NULL, NULL);
 }
@@ -206,11 +206,11 @@ char *apt_state_read(struct apt_state *ret)
 
 void apt_read_sizes(struct apt_changes *changes)
 {
-    CAU_AT_END(apt_words_done) struct apt_words argv = {0};
+    PKG_WORDS argv = {0};
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
-    apt_words_of(&argv, "apt-cache show");
+    pkg_words_of(&argv, "apt-cache show");
     for (uint32_t i = 0; i < changes->count; i++) {
-        apt_words_say(&argv, "%s=%s", changes->list[i].name, changes->list[i].version);
+        pkg_words_say(&argv, "%s=%s", changes->list[i].name, changes->list[i].version);
     }
     run_once(&run, &argv, false, QUERY_MS, NULL, NULL);
     apt_parse_show(run.output, changes);

@@ -11,11 +11,11 @@ char *apt_parse_error(const char *errors)
 {
     const char *line;
     size_t size;
-    while (apt_line(&errors, &line, &size)) {
-        if (apt_begins(line, size, "E: ")) {
+    while (pkg_line(&errors, &line, &size)) {
+        if (pkg_begins(line, size, "E: ")) {
             return plugin_words(line + 3, size - 3, PLUGIN_TEXT_MAX / 2, true);
         }
-        if (apt_begins(line, size, "dpkg: error: ")) {
+        if (pkg_begins(line, size, "dpkg: error: ")) {
             return plugin_words(line, size, PLUGIN_TEXT_MAX / 2, true);
         }
     }
@@ -43,11 +43,11 @@ static size_t failed_name(const char *line, size_t size, const char **ret)
 {
     static const char package[] = "dpkg: error processing package ";
     static const char archive[] = "dpkg: error processing archive ";
-    if (apt_begins(line, size, package)) {
+    if (pkg_begins(line, size, package)) {
         *ret = line + sizeof(package) - 1;
         return strcspn(*ret, " \n");
     }
-    if (!apt_begins(line, size, archive)) {
+    if (!pkg_begins(line, size, archive)) {
         return 0;
     }
     *ret = line + sizeof(archive) - 1;
@@ -72,21 +72,21 @@ void apt_parse_failures(struct apt_failures *ret, const char *errors)
     const char *line, *said = errors; /* what a script says begins after the failure before */
     size_t size;
     *ret = (struct apt_failures){0};
-    while (apt_line(&errors, &line, &size)) {
+    while (pkg_line(&errors, &line, &size)) {
         const char *name;
         size_t length = failed_name(line, size, &name);
         if (length == 0) {
             continue;
         }
         struct apt_failure failure = {
-            .name = apt_copy(name, length),
+            .name = pkg_copy(name, length),
             .log = plugin_log(said, (size_t)(line - said)),
         };
-        if (apt_line(&errors, &line, &size)) {
+        if (pkg_line(&errors, &line, &size)) {
             failure.reason = plugin_words(line, size, REASON_MAX, true);
             failure.error = status_in(line, size);
         }
-        ret->list = apt_grow(ret->list, ret->count, &ret->capacity, sizeof(*ret->list));
+        ret->list = pkg_grow(ret->list, ret->count, &ret->capacity, sizeof(*ret->list));
         ret->list[ret->count++] = failure;
         said = errors;
     }
@@ -131,21 +131,21 @@ void apt_failures_done(struct apt_failures *failures)
  * -SVC: a service that still runs what was replaced. */
 char *apt_parse_needrestart(const char *output)
 {
-    CAU_AT_END(apt_words_done) struct apt_words services = {0};
+    PKG_WORDS services = {0};
     const char *line, *kernel = NULL;
     size_t size;
     static const char service[] = "NEEDRESTART-SVC: ";
-    while (apt_line(&output, &line, &size)) {
-        if (apt_begins(line, size, "NEEDRESTART-KSTA: 2") ||
-            apt_begins(line, size, "NEEDRESTART-KSTA: 3")) {
+    while (pkg_line(&output, &line, &size)) {
+        if (pkg_begins(line, size, "NEEDRESTART-KSTA: 2") ||
+            pkg_begins(line, size, "NEEDRESTART-KSTA: 3")) {
             kernel = "a newer kernel is installed than the one that runs";
-        } else if (apt_begins(line, size, "NEEDRESTART-UCSTA: 2")) {
+        } else if (pkg_begins(line, size, "NEEDRESTART-UCSTA: 2")) {
             kernel = kernel == NULL ? "newer microcode is installed than what runs" : kernel;
-        } else if (apt_begins(line, size, service)) {
-            apt_words_add(&services, line + sizeof(service) - 1, size - sizeof(service) + 1);
+        } else if (pkg_begins(line, size, service)) {
+            pkg_words_add(&services, line + sizeof(service) - 1, size - sizeof(service) + 1);
         }
     }
-    CAU_OWNED char *names = apt_words_join(&services, ", ");
+    CAU_OWNED char *names = pkg_words_join(&services, ", ");
     char *reason = NULL;
     if (services.count > 0 || kernel != NULL) {
         reason = cau_sentence(

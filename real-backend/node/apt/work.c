@@ -55,7 +55,7 @@ void apt_work_done(struct apt_work *work)
     cau_text_done(&work->said);
 }
 
-void apt_work_todo(struct apt_words *ret, const struct apt_work *work, bool *ret_again)
+void apt_work_todo(struct pkg_words *ret, const struct apt_work *work, bool *ret_again)
 {
     *ret_again = false;
     for (uint32_t i = 0; i < work->request->update_count; i++) {
@@ -65,47 +65,48 @@ void apt_work_todo(struct apt_words *ret, const struct apt_work *work, bool *ret
         bool again = same && (strcmp(package->flags, "ok") != 0 ||
                               strcmp(package->status, "half-installed") == 0);
         if (!same || again || strcmp(package->status, "config-files") == 0) {
-            apt_words_say(ret, "%s", item->update->id);
+            pkg_words_say(ret, "%s", item->update->id);
             *ret_again = *ret_again || again;
         }
     }
 }
 
-bool apt_work_is_exact(struct apt_work *work, const struct apt_words *ids)
+bool apt_work_is_exact(struct apt_work *work, const struct pkg_words *ids)
 {
     CAU_AT_END(apt_changes_done) struct apt_changes changes = {0};
-    CAU_AT_END(apt_words_done) struct apt_words extra = {0};
+    PKG_WORDS extra = {0};
     work->why = apt_simulate(&changes, work->options, "install", ids, true);
     for (uint32_t i = 0; i < changes.count; i++) {
         CAU_OWNED char *id = cau_sentence("%s=%s", changes.list[i].name, changes.list[i].version);
-        if (id != NULL && !apt_words_have(ids, id)) {
-            apt_words_say(&extra, "%s", id);
+        if (id != NULL && !pkg_words_have(ids, id)) {
+            pkg_words_say(&extra, "%s", id);
         }
     }
     if (work->why == NULL && extra.count > 0) {
-        CAU_OWNED char *names = apt_words_join(&extra, ", ");
+        CAU_OWNED char *names = pkg_words_join(&extra, ", ");
         work->why =
             cau_sentence("apt would also install what was not asked for: %s", wire_text(names));
-    } else if (work->why == NULL && changes.removed.count > 0 && !work->options->allow_remove) {
-        CAU_OWNED char *names = apt_words_join(&changes.removed, ", ");
+    } else if (work->why == NULL && changes.removed.count > 0 &&
+               !work->options->common.allow_remove) {
+        CAU_OWNED char *names = pkg_words_join(&changes.removed, ", ");
         work->why = cau_sentence("apt would remove packages, and AllowRemove is false: %s",
                                  wire_text(names));
     }
     return work->why == NULL;
 }
 
-void apt_work_command(struct apt_words *argv, const struct apt_options *options, const char *how,
+void apt_work_command(struct pkg_words *argv, const struct apt_options *options, const char *how,
                       bool again)
 {
     apt_get(argv, options);
-    apt_words_say(argv, "-q");
-    apt_words_say(argv, "%s", how);
-    apt_words_say(argv, "--no-install-recommends"); /* those that belong to it are among the ids */
-    if (!options->allow_remove) {
-        apt_words_say(argv, "--no-remove");
+    pkg_words_say(argv, "-q");
+    pkg_words_say(argv, "%s", how);
+    pkg_words_say(argv, "--no-install-recommends"); /* those that belong to it are among the ids */
+    if (!options->common.allow_remove) {
+        pkg_words_say(argv, "--no-remove");
     }
     if (again) {
-        apt_words_say(argv, "--reinstall");
+        pkg_words_say(argv, "--reinstall");
     }
 }
 

@@ -1,0 +1,82 @@
+/* What the plug-ins of all package managers share. */
+#ifndef NODE_PACKAGES_H
+#define NODE_PACKAGES_H
+
+#include "real-backend/node/plugin/plugin.h"
+
+/* ---- lists and lines (words.c) ---- */
+
+/* Words that belong together: names, an argv. All zero is an empty list. */
+struct pkg_words {
+    char **list; /* NULL-ended once there is one */
+    uint32_t count, capacity;
+};
+void pkg_words_add(struct pkg_words *words, const char *word, size_t size); /* a copy */
+/* Those that stand apart by blanks. */
+void pkg_words_split(struct pkg_words *words, const char *line, size_t size);
+void pkg_words_of(struct pkg_words *words, const char *line);
+void pkg_words_say(struct pkg_words *words, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+bool pkg_words_have(const struct pkg_words *words, const char *word);
+char *pkg_words_join(const struct pkg_words *words, const char *between); /* malloc'd */
+/* Does the name fit one of these patterns (fnmatch)? */
+bool pkg_words_fit(const struct pkg_words *patterns, const char *name);
+void pkg_words_done(struct pkg_words *words);
+#define PKG_WORDS CAU_AT_END(pkg_words_done) struct pkg_words
+
+/* Room for one more element and an end; a copy of a text. No memory ends the plug-in, which is its
+ * node's failure. */
+void *pkg_grow(void *list, uint32_t count, uint32_t *capacity, size_t size);
+char *pkg_copy(const char *text, size_t size);
+
+/* The next line of a text that ends with NUL, false at its end; and how a line begins. */
+bool pkg_line(const char **text, const char **ret, size_t *ret_size);
+bool pkg_begins(const char *line, size_t size, const char *with);
+
+/* Does the name fit one of `count` patterns? */
+bool pkg_fits_one(const char *const *patterns, size_t count, const char *name);
+
+/* ---- the request (request.c) ---- */
+
+#define PKG_LOCK_WAIT "5m"
+
+struct pkg_options {
+    struct pkg_words query; /* patterns; none = everything */
+    cau_msec lock_wait_ms;
+    bool security, allow_remove, need_restart;
+};
+
+/* Each of these three answers the request with a failure when it returns false. */
+bool pkg_options_read(struct pkg_options *ret, const struct plugin_request *request);
+bool pkg_one_of(const struct plugin_request *request, const char *name, const char *no,
+                const char *yes, const char *fallback, bool *ret);
+bool pkg_is_root(const char *tool);
+
+/* The values of an argument that is a list, separated by commas or given several times. */
+void pkg_argument_list(struct pkg_words *ret, const struct plugin_request *request,
+                       const char *name);
+
+/* The version that the run has taken on other nodes, or NULL. */
+const char *pkg_pin(const struct plugin_request *request, const char *name);
+
+/* ---- what a scan says (offer.c) ---- */
+
+#define PKG_LONG_RESTART ((uint64_t)100 << 20) /* bytes to download */
+
+/* A note "WORDS: NAME, NAME", unless there are no names. */
+void pkg_say_names(const char *note, const char *words, const struct pkg_words *names);
+
+/* A sentence if these may not be removed; else NULL, after a note that names them. */
+char *pkg_check_removals(const struct pkg_words *removed, const struct pkg_options *options);
+
+/* Is it the cluster's own software, in another upstream version than before? */
+bool pkg_changes_feature_set(const char *name, const char *old, const char *version);
+
+/* ---- a CANCEL during an installation (patience.c) ---- */
+
+/* From now on a CANCEL reaches the running tool only after nearly ten minutes. */
+void pkg_be_patient(void);
+/* Has one come? Then nothing new is to be begun. */
+bool pkg_asked_to_end(void);
+
+#endif

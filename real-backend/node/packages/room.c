@@ -1,0 +1,126 @@
+/* See room.h. */
+#include "real-backend/node/packages/room.h"
+
+#include "real-backend/node/packages/packages.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+
+#define MIB        ((uint64_t)1 << 20)
+#define BOOT_SPARE MIB /* instead of ROOM_SPARE: /boot is small */
+#define BUILT      4u  /* the tree of an initrd and its archive take at least so much, unpacked */
+
+/* The folder on which the file system of `path` is mounted, malloc'd. */
+static char *mounted_on(const char *path, dev_t device)
+{
+    char *found = pkg_copy(path, strlen(path));
+    for (char *slash; (slash = strrchr(found, '/')) != NULL && found[1] != '\0';) {
+        struct stat above;
+        char kept = slash == found ? found[1] : '\0';
+        slash[slash == found ? 1 : 0] = '\0';
+        if (stat(found, &above) < 0 || above.st_dev != device) {
+            slash[slash == found ? 1 : 0] = slash == found ? kept : '/';
+            break;
+        }
+    }
+    return found;
+}
+
+struct place *room_place(struct room *room, const char *path, dev_t device)
+{
+    for (uint32_t i = 0; i < room->count; i++) {
+        if (room->list[i].device == device) {
+            return &room->list[i];
+        }
+    }
+    room->list = pkg_grow(room->list, room->count, &room->capacity, sizeof(*room->list));
+    room->list[room->count] = (struct place){.path = mounted_on(path, device), .device = device};
+    return &room->list[room->count++];
+}
+
+void room_need(struct room *room, const char *path, uint64_t bytes, uint64_t spare)
+{
+    struct stat about;
+    if (bytes + spare > 0 && stat(path, &about) == 0) {
+        struct place *place = room_place(room, path, about.st_dev);
+        place->grown += bytes;
+        place->spare = place->spare > spare ? place->spare : spare;
+    }
+}
+
+/* Bytes of the largest file of each kind in /boot. A rescue image is made only once. */
+struct boot {
+    uint64_t kernel, map, config, initrd;
+};
+
+static void read_boot(struct boot *ret)
+{
+    const struct {
+        const char *prefix;
+        uint64_t *size;
+    } kinds[] = {{"vmlinuz-", &ret->kernel},    {"vmlinux-", &ret->kernel},
+                 {"System.map-", &ret->map},    {"config-", &ret->config},
+                 {"initrd.img-", &ret->initrd}, {"initrd-", &ret->initrd},
+                 {"initramfs-", &ret->initrd}};
+    DIR *folder = opendir("/boot");
+    *ret = (struct boot){0};
+    for (struct dirent *entry; folder != NULL && (entry = readdir(folder)) != NULL;) {
+        struct stat about;
+        for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+            if (strncmp(entry->d_name, kinds[i].prefix, strlen(kinds[i].prefix)) == 0 &&
+                strstr(entry->d_name, "-rescue-") == NULL &&
+                fstatat(dirfd(folder), entry->d_name, &about, AT_SYMLINK_NOFOLLOW) == 0 &&
+                S_ISREG(about.st_mode) && (uint64_t)about.st_size > *kinds[i].size) {
+                *kinds[i].size = (uint64_t)about.st_size;
+            }
+        }
+    }
+    if (folder != NULL) {
+        closedir(folder);
+    }
+}
+
+void room_need_boot(struct room *room, uint64_t kernels, uint64_t initrds)
+{
+    struct boot boot;
+    read_boot(&boot);
+    uint64_t bytes = kernels * (boot.kernel + boot.map + boot.config) + initrds * boot.initrd;
+    room_need(room, "/boot", bytes + bytes / 10, BOOT_SPARE);
+    room_need(room, "/var/tmp", initrds > 0 ? BUILT * boot.initrd : 0, 0);
+}
+
+void room_begin(struct room *room)
+{
+    static const char *const usual[] = {"/", "/usr", "/var", "/boot"}; /* named as people do */
+    struct stat at;
+    for (size_t i = 0; i < sizeof usual / sizeof *usual; i++) {
+        if (stat(usual[i], &at) == 0) {
+            room_place(room, usual[i], at.st_dev);
+        }
+    }
+}
+
+char *room_end(struct room *room)
+{
+    struct pkg_words lacking = {0};
+    for (uint32_t i = 0; i < room->count; i++) {
+        const struct place *place = &room->list[i];
+        struct statvfs about;
+        uint64_t needed = place->grown + place->largest + place->spare;
+        uint64_t there = statvfs(place->path, &about) == 0
+                             ? (uint64_t)about.f_bavail * about.f_frsize
+                             : UINT64_MAX;
+        if (needed > 0 && there < needed) {
+            pkg_words_say(&lacking, "%s has %" PRIu64 " MiB free, the updates need %" PRIu64,
+                          place->path, there >> 20, (needed + MIB - 1) / MIB);
+        }
+        free(place->path);
+    }
+    char *sentence = lacking.count == 0 ? NULL : pkg_words_join(&lacking, "; ");
+    pkg_words_done(&lacking);
+    free(room->list);
+    return sentence;
+}

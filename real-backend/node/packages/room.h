@@ -1,0 +1,37 @@
+/* Is there room for updates? Each need is put to the file system on which it falls. */
+#ifndef NODE_ROOM_H
+#define NODE_ROOM_H
+
+#include <stdint.h>
+#include <sys/types.h>
+
+#define ROOM_SPARE ((uint64_t)32 << 20) /* bytes that must stay free, for what scripts write */
+
+/* A file system, and what will be written there. */
+struct place {
+    char *path; /* where it is mounted */
+    dev_t device;
+    uint64_t grown, largest; /* bytes: in all; of one package while the old version is there */
+    uint64_t spare;
+    uint64_t files; /* of the package that is looked at: bytes in its version before */
+};
+
+struct room {
+    struct place *list;
+    uint32_t count, capacity;
+};
+
+/* `room` is all zero before. */
+void room_begin(struct room *room);
+struct place *room_place(struct room *room, const char *path, dev_t device);
+
+/* So much will be written below this folder. */
+void room_need(struct room *room, const char *path, uint64_t bytes, uint64_t spare);
+
+/* So many kernels and initrds, each as large as the largest one in /boot. */
+void room_need_boot(struct room *room, uint64_t kernels, uint64_t initrds);
+
+/* Frees it. NULL, or a sentence with each file system that is too full. */
+char *room_end(struct room *room);
+
+#endif
