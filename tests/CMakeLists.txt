@@ -30,7 +30,8 @@ function(caucus_missing_for source ret)
                             sim/study/tune=tune sim/study/campaign=campaign sim/rivals=rivals sim/cmd=commands
                             real-backend/seam=real real-backend/capture=real real-backend/node=node real-backend/node/base=node
                             real-backend/node/cluster=node real-backend/node/plugin=node
-                            real-backend/node/apt=node real-backend/run=run real-backend/testbed=testbed
+                            real-backend/node/apt=node real-backend/node/rpm=node
+                            real-backend/run=run real-backend/testbed=testbed
                             real-backend/testbed/base=testbed real-backend/testbed/image=testbed
                             real-backend/testbed/room=testbed real-backend/testbed/play=testbed
                             analysis=analysis analysis/campaign=campaign_report tests/lib=lib)
@@ -243,6 +244,10 @@ foreach(test IN ITEMS real.cluster real.ordinary)
         set_property(TEST ${test} APPEND PROPERTY LABELS minutes)
         set_tests_properties(${test} PROPERTIES RUN_SERIAL ON TIMEOUT 900)
     endif()
+endforeach()
+foreach(manager IN ITEMS apt dnf zypper)
+    set_property(TEST plugin.cases_${manager} APPEND PROPERTY LABELS minutes)
+    set_tests_properties(plugin.cases_${manager} PROPERTIES TIMEOUT 900)
 endforeach()
 
 # Tests that read the sources, each with a bad sample that it must refuse.

@@ -82,8 +82,8 @@ static const struct cau_flag list[] = {
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, corosync)},
     {"--site", "NODE=SITE", "the site of a node that has no node attribute \"site\"", CAU_FLAG_CALL,
      .take = take_site},
-    {"--plugin", "NAME", "the plug-in to ask for updates [apt]", CAU_FLAG_TEXT,
-     CAU_FLAG_AT(request, plugin)},
+    {"--plugin", "NAME", "the plug-in to ask for updates [the nodes' package manager]",
+     CAU_FLAG_TEXT, CAU_FLAG_AT(request, plugin)},
     {"--credential", "USER[:KEYFILE]", "how nodes are reached, as for a run", CAU_FLAG_TEXT,
      CAU_FLAG_AT(request, credential)},
 };
@@ -294,8 +294,10 @@ static void tell_notes(const char *notes)
 static int write_down(struct capture *capture)
 {
     const struct request *request = capture->request;
-    const struct wire_request scan = {.verb = WIRE_SCAN,
-                                      .plugin = request->plugin != NULL ? request->plugin : "apt"};
+    const struct wire_request scan = {
+        .verb = WIRE_SCAN,
+        .plugin = request->plugin != NULL ? request->plugin
+                                          : wire_usual_plugin(&capture->answer.look.node)};
     const struct capture_subject subject = {.answer = &capture->answer,
                                             .cluster =
                                                 request->cib == NULL ? &capture->cluster : NULL,

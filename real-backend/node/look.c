@@ -10,6 +10,7 @@
 #include "real-backend/node/look.h"
 
 #include "real-backend/node/base/busy.h"
+#include "real-backend/node/base/distribution.h"
 #include "real-backend/node/base/kernel.h"
 #include "real-backend/node/base/note.h"
 #include "real-backend/node/base/say.h"
@@ -163,6 +164,7 @@ static bool see_node(struct watch *watch, struct node_tool *begun)
     cau_replace(&texts->storage, strdup(storage_see(&watch->storage, begun != NULL)));
     kernel_see(&watch->kernel, &watch->uts, watch->boot);
     texts->restart_needed = watch->kernel.restart || node_has("/run/reboot-required") ||
+                            node_has("/run/reboot-needed") ||
                             node_has(NODE_RUN "/restart-required");
     return !same(texts->startup, told->startup) || !same(texts->failed, told->failed) ||
            !same(texts->busy, told->busy) || !same(texts->storage, told->storage) ||
@@ -243,6 +245,7 @@ static void tell(struct watch *watch, cau_msec at, cau_msec age, uint64_t asked)
                            .storage = wire_text(now->storage),
                            .note = wire_text(now->note),
                            .not_at_boot = wire_text(watch->not_at_boot),
+                           .packages = node_package_manager(),
                            .restart_needed = now->restart_needed,
                            .apart = now->apart};
     said.look.has_cluster = watch->cluster;

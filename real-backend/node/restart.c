@@ -11,6 +11,7 @@
 #include "real-backend/node/base/say.h"
 #include "real-backend/node/look.h"
 #include "real-backend/node/plugin/plugin.h"
+#include "real-backend/node/rpm/rpm.h"
 #include "real-backend/node/service.h"
 
 #include <errno.h>
@@ -207,6 +208,7 @@ void node_restart(struct node_job *job)
         node_say_end(job, CAU_RC_OK, 0, "%s", ""); /* it was done: answered for who asks again */
     } else if (node_may_begin(job, "Restart")) {
         CAU_OWNED char *unfinished = node_packages_unfinished();
+        unfinished = unfinished != NULL ? unfinished : rpm_unfinished();
         if (unfinished != NULL) { /* it might not come up again */
             node_say_end(job, CAU_RC_FAILED, 0, "%s", unfinished);
         } else {

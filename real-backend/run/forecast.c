@@ -102,7 +102,8 @@ void run_forecast(struct run *run, const struct real_answer *answer)
     uint32_t count = options->plugin_name_count > 0 ? options->plugin_name_count : 1;
     for (uint32_t i = 0; i < count; i++) {
         scans[i].verb = WIRE_SCAN;
-        scans[i].plugin = i < options->plugin_name_count ? options->plugin_names[i] : "apt";
+        scans[i].plugin = i < options->plugin_name_count ? options->plugin_names[i]
+                                                         : run->scenario->plugins[0].name;
         if (i < options->plugin_argument_count) {
             scans[i].arguments = run_arguments(options, i, &scans[i].argument_count);
         }

@@ -26,6 +26,8 @@ static void take(void *ctx, const struct wire_said *said)
         facts->storage_ok = facts->storage_ok && wire_text(self->storage)[0] == '\0';
         free(asking->told->storage);
         free(asking->told->not_at_boot);
+        free(asking->told->packages);
+        asking->told->packages = strdup(wire_usual_plugin(self));
         asking->told->storage = strdup(wire_text(self->storage));
         asking->told->not_at_boot = strdup(wire_text(self->not_at_boot));
     } else if (said->kind == WIRE_NOTE && strcmp(wire_text(said->name), "simulate") == 0) {
@@ -71,6 +73,46 @@ struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapsh
     return told;
 }
 
+static bool is_among(const char *name, char *const *names, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        if (strcmp(names[i], name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool takes_part(const struct snapshot_node *node, const struct cau_options *options)
+{
+    return !node->updating_suspended &&
+           !is_among(node->name, options->exclude, options->exclude_count) &&
+           (options->only_node_count == 0 ||
+            is_among(node->name, options->only_nodes, options->only_node_count));
+}
+
+char *run_nodes_plugin(const struct real_answer *answer, const struct run_told *told,
+                       const struct cau_options *options, char **reterr_why)
+{
+    const char *plugin = wire_usual_plugin(&answer->look.node), *first = NULL;
+    for (uint32_t i = 0; told != NULL && i < answer->snapshot.node_count; i++) {
+        const struct snapshot_node *node = &answer->snapshot.nodes[i];
+        if (told[i].packages == NULL || !takes_part(node, options)) {
+            continue;
+        }
+        if (first == NULL) {
+            first = node->name;
+            plugin = told[i].packages;
+        } else if (strcmp(plugin, told[i].packages) != 0) {
+            *reterr_why = cau_sentence("%s uses %s and %s uses %s, so they cannot get the same "
+                                       "updates; leave one kind out with --exclude",
+                                       first, plugin, node->name, told[i].packages);
+            return NULL;
+        }
+    }
+    return strdup(plugin);
+}
+
 void run_nodes_mark_roles(struct scenario *scenario, const struct snapshot *snapshot,
                           const struct run_told *told)
 {
@@ -92,6 +134,7 @@ void run_nodes_done(struct run_told *told, const struct snapshot *snapshot)
         free(told[i].stuck);
         free(told[i].storage);
         free(told[i].not_at_boot);
+        free(told[i].packages);
     }
     free(told);
 }

@@ -10,12 +10,18 @@ struct run_told {
     char *stuck;       /* roles that have no other place, "db web"; NULL: not asked, or not known */
     char *storage;     /* what is wrong with it; "" or NULL = nothing that is known */
     char *not_at_boot; /* services of the cluster; likewise */
+    char *packages;    /* the plug-in of its package manager; NULL: it did not answer */
 };
 
 /* Asks the members, and puts what they say into the snapshot's facts; with `roles` also what would
  * become of theirs. By node of the snapshot, to be given to run_nodes_done; NULL: no memory. */
 struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapshot *snapshot,
                                bool roles, cau_msec patience_ms);
+
+/* The plug-in of the package manager that the nodes of this run have, malloc'd; NULL with a
+ * sentence if they have different ones. `told` may be NULL. */
+char *run_nodes_plugin(const struct real_answer *answer, const struct run_told *told,
+                       const struct cau_options *options, char **reterr_why);
 
 /* Which roles can leave their node is known only now. */
 void run_nodes_mark_roles(struct scenario *scenario, const struct snapshot *snapshot,

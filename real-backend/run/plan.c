@@ -159,7 +159,7 @@ static void ask_able(struct run *run, const struct real_answer *answer)
         struct scenario_plugin *plugin = &run->scenario->plugins[i];
         struct wire_request request = {.verb = WIRE_ABLE, .plugin = plugin->name};
         char *why = NULL;
-        if (!wire_is_built_in(plugin->name)) {
+        if (!wire_is_reserved(plugin->name)) {
             real_ask(&run->cluster, answer->contact, &request, ABLE_MS, hear_able, plugin, &why);
             free(why);
         }
@@ -258,14 +258,18 @@ static void note_other(struct run *run, const struct snapshot *snapshot)
     }
 }
 
-static int discover(struct run *run, const struct real_answer *answer)
+static int discover(struct run *run, const struct real_answer *answer, const struct run_told *told)
 {
-    static char *const usual[] = {"apt"};
     const struct cau_options *options = &run->request->options;
-    bool given = options->plugin_name_count > 0;
     char *why = NULL;
-    run->scenario = capture_scenario(answer, given ? options->plugin_names : usual,
-                                     given ? options->plugin_name_count : 1, &why);
+    if (options->plugin_name_count > 0) {
+        run->scenario =
+            capture_scenario(answer, options->plugin_names, options->plugin_name_count, &why);
+    } else {
+        char *usual = run_nodes_plugin(answer, told, options, &why);
+        run->scenario = usual == NULL ? NULL : capture_scenario(answer, &usual, 1, &why);
+        free(usual);
+    }
     return run->scenario != NULL ? take_options(run, &answer->snapshot)
                                  : run_say_why(run->request, why, CAU_EXIT_REFUSED);
 }
@@ -307,7 +311,7 @@ int run_plan(struct run *run)
         if (updates || request->command->which == RUN_SCAN) {
             told = run_nodes_ask(&run->cluster, &answer.snapshot, updates, RUN_ASK_MS);
         }
-        code = discover(run, &answer);
+        code = discover(run, &answer, told);
     }
     if (code == 0) {
         run_nodes_mark_roles(run->scenario, &answer.snapshot, told);

@@ -68,7 +68,7 @@ static const struct {
     {"--force", NULL, "take, release: even if somebody else holds the lock", RUN_LOCK},
     {"--nodes", "NAME,...", "scan these nodes only", RUN_SCAN},
     {"--exclude", "NAME,...", "leave these nodes out", RUN_SCAN},
-    {"--cau-plugin-name", "NAME,...", "the plug-ins to ask [apt]", RUN_SCAN},
+    {"--cau-plugin-name", "NAME,...", "the plug-ins to ask [the nodes' package manager]", RUN_SCAN},
     {"--cau-plugin-arguments", "TABLE...", "their arguments, once for each plug-in", RUN_SCAN},
     {"--scan-limit", "MINUTES", "how long one plug-in may take on a node [10m]", RUN_SCAN},
     {"--run-plugins-serially", NULL, "one plug-in after another on a node", RUN_SCAN},

@@ -53,7 +53,7 @@ inside() {
 
 # ---- packages ----
 
-# postinst, conffile and place (of its file, for /usr/share/NAME) are variables
+# preinst, postinst, conffile and place (of its file, for /usr/share/NAME) are variables
 package() { # REPOSITORY NAME VERSION [CONTROL-LINE]...
     repository=$root/srv/$1 name=$2 version=$3
     shift 3
@@ -68,6 +68,10 @@ package() { # REPOSITORY NAME VERSION [CONTROL-LINE]...
         [ $# = 0 ] || printf '%s\n' "$@"
         printf 'Description: test package %s\n' "$name"
     } >"$tree/DEBIAN/control"
+    if [ -n "${preinst-}" ]; then
+        printf '#!/bin/sh\n%s\n' "$preinst" >"$tree/DEBIAN/preinst"
+        chmod 755 "$tree/DEBIAN/preinst"
+    fi
     if [ -n "${postinst-}" ]; then
         printf '#!/bin/sh\nset -e\n[ "$1" = configure ] || exit 0\n%s\n' "$postinst" \
             >"$tree/DEBIAN/postinst"
@@ -132,3 +136,32 @@ has() { # NAME VERSION STATUS
 }
 ids='[.[].update.id // empty]'
 result='.[-1].result'
+
+# ---- whole runs of this one machine ----
+
+# What could restart it becomes a stand-in that only writes to /srv/asked.
+prepare_runs() {
+    cp -r "$CAUCUS_BUILD/bin" "$root/srv/bin"
+    for program in systemctl reboot shutdown kexec; do
+        rm -f "$root/usr/bin/$program" "$root/usr/sbin/$program"
+        cat >"$root/usr/sbin/$program" <<'END'
+#!/bin/sh
+case "${0##*/} $*" in
+"systemctl is-system-running") echo running ;;
+"systemctl list-"*) ;;
+*) echo "${0##*/} $*" >>/srv/asked ;;
+esac
+END
+        chmod 755 "$root/usr/sbin/$program"
+    done
+    : >"$root/srv/asked"
+}
+
+run() { # DIRECTORY OPTION...: what caucus says is in $said
+    out=$root/srv/$1
+    shift
+    inside CAUCUS_RUNS=/srv/runs CAUCUS_NODE_ROOT=/srv/node HOME=/tmp \
+        setpriv --bounding-set -sys_boot --inh-caps -sys_boot \
+        /srv/bin/caucus run local --backend local --force \
+        --reboot-timeout-minutes 4s --out "/srv/${out##*/}" "$@" >"$said" 2>&1 || true
+}

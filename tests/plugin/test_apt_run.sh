@@ -9,29 +9,8 @@ here=$(cd "$(dirname "$0")" && pwd)
 [ -x "$CAUCUS_BUILD/bin/caucus-run" ] || cannot "there is no caucus-run"
 [ -n "${CAUCUS_BOX-}" ] || enter_namespaces "$here/test_apt_run.sh"
 make_root
-cp -r "$CAUCUS_BUILD/bin" "$root/srv/bin"
-for program in systemctl reboot shutdown kexec; do
-    rm -f "$root/usr/bin/$program" "$root/usr/sbin/$program"
-    cat >"$root/usr/sbin/$program" <<'END'
-#!/bin/sh
-case "${0##*/} $*" in
-"systemctl is-system-running") echo running ;;
-"systemctl list-"*) ;;
-*) echo "${0##*/} $*" >>/srv/asked ;;
-esac
-END
-    chmod 755 "$root/usr/sbin/$program"
-done
-: >"$root/srv/asked"
+prepare_runs
 
-run() { # DIRECTORY OPTION...: what caucus says is in $said
-    out=$root/srv/$1
-    shift
-    inside CAUCUS_RUNS=/srv/runs CAUCUS_NODE_ROOT=/srv/node HOME=/tmp \
-        setpriv --bounding-set -sys_boot --inh-caps -sys_boot \
-        /srv/bin/caucus run local --backend local --force \
-        --reboot-timeout-minutes 4s --out "/srv/${out##*/}" "$@" >"$said" 2>&1 || true
-}
 kept() { # WHAT FILE JQ-EXPRESSION: over the list of lines of a file of the run directory
     cp "$said" "$said.kept"
     cp "$out/$2" "$said"

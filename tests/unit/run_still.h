@@ -38,9 +38,10 @@ struct world {
     bool told[NODES]; /* the result of its installation was heard */
     unsigned installs[NODES], restarts[NODES], suspends[NODES];
     char node_state[NODES][64];
-    bool stuck[NODES];                 /* its role has no other place */
-    bool gone[NODES];                  /* not in the membership */
-    bool clings[NODES];                /* its drains are refused */
+    bool stuck[NODES];  /* its role has no other place */
+    bool gone[NODES];   /* not in the membership */
+    bool clings[NODES]; /* its drains are refused */
+    char packages[NODES][8];
     char storage[64], not_at_boot[64]; /* as each node tells it */
     struct cau_lock lock;
     char holder[4096]; /* what stands beside it */
@@ -277,6 +278,7 @@ void real_ask_each(const struct real_cluster *cluster, struct real_asked *asked,
         const struct wire_said look = {.kind = WIRE_LOOKED,
                                        .look.node = {.restart_needed = world->owes_restart[node],
                                                      .storage = world->storage,
+                                                     .packages = world->packages[node],
                                                      .not_at_boot = world->not_at_boot}};
         const struct wire_said note = {
             .kind = WIRE_NOTE, .name = "simulate", .text = wire_text(simulated)};

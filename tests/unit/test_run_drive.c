@@ -310,6 +310,19 @@ static void test_told_before(void)
     free(dir);
 }
 
+static void test_package_manager(void)
+{
+    new_world();
+    snprintf(world->packages[1], sizeof world->packages[1], "dnf");
+    snprintf(world->packages[2], sizeof world->packages[2], "dnf");
+    CU_ASSERT_EQUAL(COMMAND("run", "c1", "--what-if"), CAU_EXIT_REFUSED);
+    CU_ASSERT_TRUE(said("n1 uses apt and n2 uses dnf"));
+    CU_ASSERT_EQUAL(COMMAND("run", "c1", "--what-if", "--cau-plugin-name", "exec"), 0);
+    CU_ASSERT_EQUAL(COMMAND("run", "c1", "--what-if", "--nodes", "n1"), 0);
+    CU_ASSERT_EQUAL(COMMAND("run", "c1", "--what-if", "--format=json", "--exclude", "n1"), 0);
+    CU_ASSERT_TRUE(printed("\"dnf\""));
+}
+
 /* A profile, the command line over it, and both in what is written down of the run. */
 static void test_profile(void)
 {
@@ -391,6 +404,7 @@ int main(void)
         {"a damaged tail", test_damaged_tail},
         {"refused", test_refused},
         {"what the nodes told", test_told_before},
+        {"the nodes' package manager", test_package_manager},
         {"profile", test_profile},
         {"scripts", test_scripts},
     };

@@ -40,9 +40,14 @@ static const char *const verbs[] = {
 _Static_assert(COUNT(verbs) == WIRE_VERBS, "a word for each verb");
 const struct cau_words wire_words_verb = {"verb", verbs, COUNT(verbs)};
 
-bool wire_is_built_in(const char *plugin)
+bool wire_is_reserved(const char *plugin)
 {
     return strcmp(plugin, "apt") == 0 || strcmp(plugin, "exec") == 0;
+}
+
+const char *wire_usual_plugin(const struct wire_node *self)
+{
+    return *wire_text(self->packages) != '\0' ? self->packages : "apt";
 }
 
 static const char *const modes[] = {[WIRE_STANDBY] = "Standby", [WIRE_MAINTENANCE] = "Maintenance"};
@@ -129,7 +134,7 @@ static const struct cau_field node_rows[] = {
     PLAIN(struct wire_node, busy, TEXT),    PLAIN(struct wire_node, lock, TEXT),
     PLAIN(struct wire_node, storage, TEXT), PLAIN(struct wire_node, not_at_boot, TEXT),
     PLAIN(struct wire_node, note, TEXT),    PLAIN(struct wire_node, restart_needed, BOOL),
-    PLAIN(struct wire_node, apart, BOOL),
+    PLAIN(struct wire_node, apart, BOOL),   PLAIN(struct wire_node, packages, TEXT),
 };
 static const struct cau_fields node = FIELDS(struct wire_node, "node", node_rows);
 

@@ -53,8 +53,8 @@ enum wire_verb {
 
 extern const struct cau_words wire_words_verb; /* "Watch" .. */
 
-/* Is it a plug-in that the helper itself carries? */
-bool wire_is_built_in(const char *plugin);
+/* Is it a built-in plug-in that no file on a node can replace? */
+bool wire_is_reserved(const char *plugin);
 
 /* How a node is out: by standby, or in maintenance (ForcePauseNoDrain). */
 enum wire_mode { WIRE_STANDBY, WIRE_MAINTENANCE };
@@ -112,11 +112,15 @@ struct wire_node {
     const char *lock;    /* in this node's own copy of the CIB, where a LOOK wanted it */
     const char *storage; /* what is wrong with the storage it has a part in; "" = it is whole */
     const char
-        *not_at_boot; /* services of the cluster that do not start at boot, apart by blanks */
-    const char *note; /* a sentence for the operator, or "" */
+        *not_at_boot;     /* services of the cluster that do not start at boot, apart by blanks */
+    const char *note;     /* a sentence for the operator, or "" */
+    const char *packages; /* the plug-in of its package manager */
     bool restart_needed;
     bool apart; /* its own Corosync does not say that it is in a membership with quorum */
 };
+
+/* The plug-in that updates this node when the user names none; "apt" if it has not said. */
+const char *wire_usual_plugin(const struct wire_node *self);
 
 /* One member's snapshot of the cluster, as its tools print it; all from one copy of the CIB. Empty
  * texts: the tool did not answer within its time. */

@@ -17,6 +17,7 @@ void pkg_words_split(struct pkg_words *words, const char *line, size_t size);
 void pkg_words_of(struct pkg_words *words, const char *line);
 void pkg_words_say(struct pkg_words *words, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+void pkg_words_append(struct pkg_words *words, const struct pkg_words *more); /* NULL: none */
 bool pkg_words_have(const struct pkg_words *words, const char *word);
 char *pkg_words_join(const struct pkg_words *words, const char *between); /* malloc'd */
 /* Does the name fit one of these patterns (fnmatch)? */

@@ -68,6 +68,13 @@ void pkg_words_of(struct pkg_words *words, const char *line)
     pkg_words_split(words, line, strlen(line));
 }
 
+void pkg_words_append(struct pkg_words *words, const struct pkg_words *more)
+{
+    for (uint32_t i = 0; more != NULL && i < more->count; i++) {
+        pkg_words_add(words, more->list[i], strlen(more->list[i]));
+    }
+}
+
 bool pkg_words_have(const struct pkg_words *words, const char *word)
 {
     for (uint32_t i = 0; i < words->count; i++) {

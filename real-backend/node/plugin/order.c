@@ -76,17 +76,17 @@ char *plugin_find(const char *name, char **reterr_why)
                                    "at most 64, and does not begin with \".\" or \"-\"");
         return NULL;
     }
-    if (plugin_builtin(name) != NULL) {
-        return strdup("/proc/self/exe");
-    }
-    for (size_t i = 0; i < sizeof(folders) / sizeof(folders[0]); i++) {
+    for (size_t i = 0; !wire_is_reserved(name) && i < sizeof(folders) / sizeof(folders[0]); i++) {
         char *path = find_in(folders[i], name, reterr_why);
         if (path != NULL || *reterr_why != NULL) {
             return path;
         }
     }
+    if (plugin_builtin(name) != NULL) {
+        return strdup(PLUGIN_SELF);
+    }
     *reterr_why = cau_sentence("plug-in %s: there is no such program in %s or %s, and built in are "
-                               "only apt and exec",
+                               "only apt, dnf, zypper and exec",
                                name, folders[0], folders[1]);
     return NULL;
 }
@@ -389,7 +389,7 @@ static void run_it(struct ear *ear, const char *path, const char *input)
         .line = on_line,
         .ctx = ear,
     };
-    if (plugin_builtin(ear->order->name) != NULL) {
+    if (strcmp(path, PLUGIN_SELF) == 0) {
         tool.holds_busy = true;
         argv[1] = "plugin";
         argv[2] = ear->order->name;

@@ -23,7 +23,8 @@ static const cau_msec limits_ms[PLUGIN_VERBS] = {
     [PLUGIN_ROLLBACK] = MINUTES(24 * 60),
 };
 
-static const struct plugin_builtin *const builtins[] = {&plugin_apt, &plugin_exec};
+static const struct plugin_builtin *const builtins[] = {&plugin_apt, &plugin_dnf, &plugin_zypper,
+                                                        &plugin_exec};
 
 const struct plugin_builtin *plugin_builtin(const char *name)
 {
@@ -400,10 +401,11 @@ int node_plugin_main(int argc, char **argv)
     if (argc > 4 && strcmp(argv[3], "--try") == 0) {
         return try_it(name, argc - 4, argv + 4);
     }
-    fprintf(stderr, "usage: caucus-node plugin apt|exec   (the protocol on standard input)\n"
-                    "       caucus-node plugin NAME --describe\n"
-                    "       caucus-node plugin NAME --try VERB [--update ID]... [--run RUN]"
-                    " [--skip-checks]\n"
-                    "                                     [NAME=VALUE]...\n");
+    fprintf(stderr,
+            "usage: caucus-node plugin NAME   (a built-in one: the protocol on standard input)\n"
+            "       caucus-node plugin NAME --describe\n"
+            "       caucus-node plugin NAME --try VERB [--update ID]... [--run RUN]"
+            " [--skip-checks]\n"
+            "                                     [NAME=VALUE]...\n");
     return 64;
 }

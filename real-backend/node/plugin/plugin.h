@@ -147,12 +147,15 @@ struct plugin_builtin {
     struct plugin_capabilities capabilities;
     void (*answer)(const struct plugin_request *request);
 };
-extern const struct plugin_builtin plugin_apt, plugin_exec;
+extern const struct plugin_builtin plugin_apt, plugin_dnf, plugin_zypper, plugin_exec;
 const struct plugin_builtin *plugin_builtin(const char *name); /* NULL: not one of them */
 
 /* ---- the helper's side ---- */
 
-/* The program of a plug-in: a malloc'd path, or NULL with a sentence. Built-in: this program. */
+#define PLUGIN_SELF "/proc/self/exe" /* the program of those that are built in */
+
+/* The program of a plug-in: a malloc'd path, or NULL with a sentence. A file comes before a
+ * built-in plug-in of its name, unless that name is reserved. */
 char *plugin_find(const char *name, char **reterr_why);
 
 /* One verb, asked of one plug-in, to its end. What it says is checked and passed on at once. */

@@ -1,0 +1,256 @@
+/* The plug-in dnf: the commands of dnf 4, and what they print. The rest is in rpm/. */
+#include "real-backend/node/rpm/rpm.h"
+
+#include <errno.h>
+#include <unistd.h>
+
+#define LOCKED   200
+#define IGNORING "Ignoring repositories: "
+#define IDS      "--qf %{name}.%{arch}=%{epoch}:%{version}-%{release}"
+
+/* ---- commands ---- */
+
+/* `more` may be NULL. */
+static void call(struct rpm_task *task, const char *words, const struct pkg_words *more)
+{
+    PKG_WORDS argv = {0};
+    pkg_words_of(&argv, "dnf --color=never --nobest --setopt=exit_on_lock=1 "
+                        "--setopt=*.skip_if_unavailable=1 --setopt=cachedir=" RPM_CACHE "/dnf");
+    for (uint32_t i = 0; i < task->dead.count; i++) { /* or their old indexes would count */
+        pkg_words_say(&argv, "--disablerepo=%s", task->dead.list[i]);
+    }
+    pkg_words_of(&argv, words);
+    pkg_words_append(&argv, more);
+    rpm_call(task, &argv);
+}
+
+/* -d2 here and below: how much dnf prints must not depend on dnf.conf. */
+static void call_batch(struct rpm_task *task, const char *words, const struct rpm_batch *batch)
+{
+    PKG_WORDS more = {0};
+    pkg_words_of(&more, "-d2 --setopt=install_weak_deps=0 --setopt=strict=1 --setopt=keepcache=1");
+    pkg_words_of(&more, batch->again ? "reinstall" : "install");
+    for (uint32_t i = 0; i < batch->packages.count; i++) {
+        const struct rpm_package *package = &batch->packages.list[i];
+        pkg_words_say(&more, "%s-%s.%s", package->name, package->version, package->arch);
+    }
+    call(task, words, &more);
+}
+
+/* What dnf says about dead repositories comes first, and is not why it failed. */
+static bool succeeded(struct rpm_task *task, const char *what)
+{
+    const char *dead = strstr(task->errors, IGNORING);
+    return task->status == 0 ||
+           rpm_fail(task, what, dead == NULL ? task->errors : dead + strcspn(dead, "\n"));
+}
+
+/* ---- the table of a transaction ---- */
+
+/* Where the rows under this heading belong; NULL: they are modules or groups. */
+static struct rpm_list *section(struct rpm_plan *plan, const char *line, size_t size)
+{
+    const struct {
+        const char *heading;
+        struct rpm_list *list;
+    } sections[] = {
+        {"Installing:", &plan->changes},        {"Installing dependencies", &plan->changes},
+        {"Installing weak", &plan->changes},    {"Installing group", &plan->changes},
+        {"Upgrading:", &plan->changes},         {"Reinstalling:", &plan->changes},
+        {"Downgrading:", &plan->changes},       {"Removing:", &plan->removed},
+        {"Removing dependent", &plan->removed}, {"Removing unused", &plan->removed},
+        {"Skipping packages", &plan->skipped},  {"(add '", &plan->skipped},
+    };
+    for (size_t i = 0; i < sizeof sections / sizeof *sections; i++) {
+        if (pkg_begins(line, size, sections[i].heading)) {
+            return sections[i].list;
+        }
+    }
+    return NULL;
+}
+
+/* "6.1" and "k"; bytes have no unit. */
+static uint64_t bytes_of(const char *number, const char *unit)
+{
+    static const char units[] = "kMGT";
+    const char *found = unit == NULL ? NULL : strchr(units, *unit);
+    uint64_t factor = found == NULL ? 1 : UINT64_C(1024) << 10 * (found - units);
+    return (uint64_t)(strtod(number, NULL) * (double)factor);
+}
+
+/* A row goes on in the next line where a column is too narrow. */
+static void read_table(struct rpm_plan *ret, const char *text)
+{
+    enum { NAME, ARCH, VERSION, REPOSITORY, SIZE, UNIT };
+    PKG_WORDS row = {0};
+    struct rpm_list *into = NULL;
+    const char *line;
+    size_t size;
+    while (pkg_line(&text, &line, &size)) {
+        into = *line == ' ' ? into : section(ret, line, size);
+        if (*line != ' ' || into == NULL) {
+            continue;
+        }
+        pkg_words_split(&row, line, size);
+        if (row.count == 3 && pkg_begins(line, size, "     replacing ")) {
+            CAU_OWNED char *id = cau_sentence("%s=%s", row.list[1], row.list[2]);
+            rpm_add_id(&ret->removed, id);
+            pkg_words_done(&row);
+        } else if (row.count > SIZE) {
+            uint64_t bytes = bytes_of(row.list[SIZE], row.list[UNIT]);
+            rpm_add(into, row.list[NAME], row.list[ARCH], row.list[VERSION])->size = bytes;
+            ret->download += into == &ret->changes ? bytes : 0;
+            pkg_words_done(&row);
+        }
+    }
+}
+
+/* ---- the package manager ---- */
+
+static bool refresh(struct rpm_task *task)
+{
+    const char *line;
+    size_t size;
+    call(task, "-d2 -y --refresh makecache", NULL);
+    const char *dead = strstr(task->errors, IGNORING);
+    if (task->status != 0 || dead == NULL) {
+        return succeeded(task, "dnf makecache");
+    }
+    plugin_say_note("source", "%.*s", (int)(dead - task->errors), task->errors);
+    for (dead += strlen(IGNORING); (size = strcspn(dead, ",\n")) > 0;
+         dead += size + strspn(dead + size, ", ")) {
+        pkg_words_add(&task->dead, dead, size);
+    }
+    call(task, "-C -q repolist", NULL);
+    for (const char *text = task->output.data; pkg_line(&text, &line, &size);) {
+        if (!pkg_begins(line, size, "repo id ")) {
+            pkg_words_add(&task->alive, line, strcspn(line, " \n"));
+        }
+    }
+    return succeeded(task, "dnf repolist");
+}
+
+static bool plan(struct rpm_task *task, const struct rpm_batch *batch, struct rpm_plan *ret)
+{
+    if (batch == NULL) {
+        call(task, "-d2 -C --assumeno upgrade", NULL);
+    } else {
+        call_batch(task, "-C --assumeno", batch);
+    }
+    read_table(ret, task->output.data);
+    bool declined = task->status == 1 && strstr(task->errors, "Operation aborted.") != NULL;
+    return declined || succeeded(task, "dnf");
+}
+
+/* repoquery does not heed versionlock. What dnf neither takes nor skips is hidden from it. */
+static bool newer(struct rpm_task *task, const struct rpm_plan *all, struct rpm_list *ret,
+                  struct pkg_words *ret_held)
+{
+    call(task, "-C -q --disableexcludes=all repoquery --upgrades --latest-limit=1 " IDS, NULL);
+    rpm_add_lines(ret, task->output.data);
+    for (uint32_t i = 0; i < ret->count; i++) {
+        if (rpm_newest(&all->skipped, &ret->list[i]) == NULL) {
+            pkg_words_say(ret_held, "%s", ret->list[i].name);
+        }
+    }
+    return succeeded(task, "dnf repoquery");
+}
+
+static bool versions(struct rpm_task *task, const struct pkg_words *names, struct rpm_list *ret)
+{
+    call(task, "-C -q repoquery " IDS, names);
+    rpm_add_lines(ret, task->output.data);
+    return succeeded(task, "dnf repoquery");
+}
+
+/* NAME-VERSION-RELEASE.ARCH, which is taken apart. */
+static void add_package(struct rpm_list *to, char *word)
+{
+    char *arch = strrchr(word, '.'), *release = strrchr(word, '-');
+    char *version = release == NULL ? NULL : memrchr(word, '-', (size_t)(release - word));
+    if (arch != NULL && version != NULL) {
+        *arch = *version = '\0';
+        rpm_add(to, word, arch + 1, version + 1);
+    }
+}
+
+/* Lines like "RHSA-2024:1 Important/Sec. a-2-1.noarch" and "RHBA-2024:2 bugfix b-2-1.noarch". */
+static bool fixes(struct rpm_task *task, struct rpm_list *ret)
+{
+    const char *line;
+    size_t size;
+    call(task, "-C -q updateinfo list", NULL);
+    for (const char *text = task->output.data; pkg_line(&text, &line, &size);) {
+        PKG_WORDS row = {0};
+        pkg_words_split(&row, line, size);
+        if (row.count != 3) {
+            continue;
+        }
+        char *kind = row.list[1];
+        bool security = strstr(kind, "/Sec.") != NULL;
+        kind[strcspn(kind, "/")] = '\0';
+        if (rpm_selects(task, row.list[0], security, kind)) {
+            add_package(ret, row.list[2]);
+        }
+    }
+    return succeeded(task, "dnf updateinfo");
+}
+
+static bool stage(struct rpm_task *task, const struct rpm_batch *batch)
+{
+    call_batch(task, "-y --setopt=tsflags=test", batch);
+    return succeeded(task, "dnf");
+}
+
+/* dnf's own cleaning would also take what is staged for the next batch. */
+static bool install(struct rpm_task *task, const struct rpm_batch *batch)
+{
+    PKG_WORDS files = {0};
+    call_batch(task, "-C -y", batch);
+    rpm_downloads(&files, &batch->packages);
+    for (uint32_t i = 0; task->status == 0 && i < files.count; i++) {
+        unlink(files.list[i]);
+    }
+    return succeeded(task, "dnf");
+}
+
+/* A node may lack this command, and then the exit code is 1 as well. */
+static char *restart(struct rpm_task *task)
+{
+    call(task, "-C needs-restarting -r", NULL);
+    bool needed = task->status == 1 && strstr(task->output.data, "Reboot is required") != NULL;
+    return needed ? cau_sentence("dnf needs-restarting asks for a restart") : NULL;
+}
+
+static const struct rpm_manager manager = {
+    .name = "dnf",
+    .locked = LOCKED,
+    .progress = "  [IRU]*ing *: *",
+    .refresh = refresh,
+    .plan = plan,
+    .newer = newer,
+    .versions = versions,
+    .fixes = fixes,
+    .stage = stage,
+    .install = install,
+    .restart = restart,
+};
+
+static void answer(const struct plugin_request *request)
+{
+    CAU_OWNED char *program = realpath("/usr/bin/dnf", NULL);
+    if (strcmp(wire_text(program), "/usr/bin/dnf5") == 0) {
+        plugin_say_failed(ENOTSUP, "this node has dnf 5, and Caucus works with dnf 4 only");
+    } else {
+        rpm_answer(&manager, request);
+    }
+}
+
+const struct plugin_builtin plugin_dnf = {
+    .name = "dnf",
+    .capabilities = {.verbs = rpm_verbs,
+                     .verb_count = RPM_VERBS,
+                     .arguments = rpm_arguments,
+                     .argument_count = RPM_ARGUMENTS},
+    .answer = answer,
+};

@@ -1,0 +1,309 @@
+/* Staging, installing and probing with dnf and zypper: the exact versions that were offered, and
+ * nothing else. See rpm.h.
+ *
+ * There are two transactions. Updates come first, because packages that an interruption did not
+ * reach may still need the leftovers. A repair removes the leftover, and then installs the new
+ * version once more so that all its scripts run. */
+#include "real-backend/node/rpm/rpm.h"
+
+#include <errno.h>
+
+enum { UPDATES, REPAIRS, BATCHES };
+
+struct work {
+    struct rpm_task *task;
+    struct rpm_list asked; /* in the order of the request */
+    struct rpm_batch batches[BATCHES];
+    char *said; /* by the installations, or NULL */
+};
+#define WORK CAU_AT_END(work_done) struct work
+
+static void work_done(struct work *work)
+{
+    rpm_list_done(&work->asked);
+    rpm_list_done(&work->batches[UPDATES].packages);
+    rpm_list_done(&work->batches[REPAIRS].packages);
+    free(work->said);
+}
+
+/* Sorts what is asked for into batches. False: the request has been answered with a failure. */
+static bool begin(struct work *work)
+{
+    struct rpm_task *task = work->task;
+    if (!rpm_check(task, rpm_state_read(&task->state))) {
+        plugin_say_failed(task->error, "%s", task->why);
+        return false;
+    }
+    rpm_recall_sources(task);
+    work->batches[REPAIRS].again = true;
+    for (uint32_t i = 0; i < task->request->update_count; i++) {
+        const char *id = task->request->updates[i].id;
+        if (!rpm_add_id(&work->asked, id)) {
+            plugin_say_failed(EINVAL, "the update \"%.80s\" must be called NAME.ARCH=VERSION", id);
+            return false;
+        }
+        if (!rpm_is_whole(&task->state, id)) {
+            bool there = rpm_has(&task->state.installed, id);
+            rpm_add_id(&work->batches[there ? REPAIRS : UPDATES].packages, id);
+        }
+    }
+    return true;
+}
+
+static bool is_due(const struct work *work, const char *id)
+{
+    return rpm_has(&work->batches[UPDATES].packages, id) ||
+           rpm_has(&work->batches[REPAIRS].packages, id);
+}
+
+static bool none_of(struct rpm_task *task, const struct pkg_words *names, const char *would)
+{
+    CAU_OWNED char *list = pkg_words_join(names, ", ");
+    return names->count == 0 || rpm_check(task, cau_sentence("%s would %s: %s", task->manager->name,
+                                                             would, wire_text(list)));
+}
+
+/* Nothing but what was asked for may be done: the other nodes were not asked for more either. */
+static bool is_exact(struct work *work, const struct rpm_batch *batch)
+{
+    struct rpm_task *task = work->task;
+    RPM_PLAN plan = {0};
+    PKG_WORDS extra = {0}, older = {0}, losses = {0};
+    if (!task->manager->plan(task, batch, &plan)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < plan.changes.count; i++) {
+        if (!rpm_has(&work->asked, plan.changes.list[i].id)) {
+            pkg_words_say(&extra, "%s", plan.changes.list[i].id);
+        }
+    }
+    for (uint32_t i = 0; !batch->again && i < batch->packages.count; i++) {
+        const struct rpm_package *package = &batch->packages.list[i];
+        const struct rpm_package *here = rpm_newest(&task->state.installed, package);
+        if (here != NULL && rpm_compare(package->version, here->version) < 0) {
+            pkg_words_say(&older, "%s", package->id);
+        }
+    }
+    rpm_plan_losses(&losses, &plan);
+    bool unstaged = plan.would_download && task->request->verb == PLUGIN_INSTALL;
+    return none_of(task, &extra, "also install what was not asked for") &&
+           none_of(task, &older, "have to go back to an older version") &&
+           (task->options.allow_remove ||
+            none_of(task, &losses, "remove packages, and AllowRemove is false")) &&
+           (!unstaged ||
+            rpm_check(task,
+                      cau_sentence(
+                          "not all packages are downloaded, which an installation does not do")));
+}
+
+/* ---- reporting ---- */
+
+/* The end of the line that says that a script of this package failed, or NULL. rpm says
+ * "%post(a-2-1.noarch) scriptlet failed, exit status 3"; zypper, of the scripts that it runs
+ * itself, "a-2-1.noarch.rpm %posttrans script failed (returned 3)". */
+static const char *script_failure(const char *said, const struct rpm_package *package)
+{
+    CAU_OWNED char *by_rpm =
+        cau_sentence("(%s-%s.%s) scriptlet failed", package->name, package->version, package->arch);
+    CAU_OWNED char *by_zypper =
+        cau_sentence(" %s-%s.%s.rpm %%posttrans script failed", package->name,
+                     rpm_without_epoch(package->version), package->arch);
+    const char *found = strstr(said, by_rpm);
+    found = found != NULL ? found : strstr(said, by_zypper);
+    return found == NULL ? NULL : found + strcspn(found, "\n");
+}
+
+/* The last line of `said`, up to `end`, has the script's exit code; the one before its last words.
+ */
+static void report_script(struct wire_update update, const char *said, const char *end)
+{
+    CAU_OWNED char *log = plugin_log(said, (size_t)(end - said));
+    const char *last = strrchr(wire_text(log), '\n');
+    CAU_OWNED char *before = pkg_copy(wire_text(log), last == NULL ? 0 : (size_t)(last - log));
+    CAU_OWNED char *cause = plugin_cause(before);
+    CAU_OWNED char *text =
+        cau_sentence("%s (%s)", wire_text(cause), last == NULL ? wire_text(log) : last + 1);
+    update.error = (int32_t)strtol(strrchr(text, ' '), NULL, 10);
+    update.description = text;
+    update.log = log;
+    plugin_say_update(&update);
+}
+
+static void report_failure(const struct work *work, uint32_t index)
+{
+    const struct rpm_task *task = work->task;
+    const struct rpm_package *package = &work->asked.list[index];
+    const char *script = script_failure(wire_text(work->said), package);
+    bool there = rpm_has(&task->state.installed, package->id);
+    struct wire_update update = {.id = task->request->updates[index].id,
+                                 .outcome = CAU_UPDATE_FAILED};
+    if (script != NULL) {
+        report_script(update, work->said, script);
+        return;
+    }
+    if (pkg_asked_to_end() && !there) {
+        update.outcome = CAU_UPDATE_CANCELED;
+    } else {
+        update.error = task->error;
+        update.log = task->log;
+        update.description = task->why != NULL ? task->why
+                             : there           ? "its installation is not finished"
+                                               : "rpm does not have this version";
+    }
+    plugin_say_update(&update);
+}
+
+static void report_success(const struct work *work, uint32_t index, bool restart)
+{
+    plugin_say_update(&(struct wire_update){.id = work->task->request->updates[index].id,
+                                            .outcome = CAU_UPDATE_SUCCEEDED,
+                                            .restart = restart});
+}
+
+/* A failed update is told with the update; the request has failed if nothing could be tried. */
+static void conclude(const struct rpm_task *task, bool any)
+{
+    if (pkg_asked_to_end()) {
+        plugin_say_failed(ECANCELED, "the installation was ended before all was done");
+    } else if (task->why != NULL && !any) {
+        plugin_say_failed(task->error, "%s", task->why);
+    } else {
+        plugin_say_ok();
+    }
+}
+
+/* What rpm has now. `restart`: everything that this request has installed needs one. */
+static void report_state(const struct work *work, bool restart)
+{
+    bool any = false;
+    for (uint32_t i = 0; i < work->asked.count; i++) {
+        const struct rpm_package *package = &work->asked.list[i];
+        bool whole = rpm_is_whole(&work->task->state, package->id);
+        if (whole) {
+            report_success(work, i,
+                           is_due(work, package->id) &&
+                               (restart || rpm_wants_restart(package->name)));
+        } else {
+            report_failure(work, i);
+        }
+        any = any || whole || script_failure(wire_text(work->said), package) != NULL;
+    }
+    conclude(work->task, any);
+}
+
+/* ---- installing ---- */
+
+/* Writes down what is unfinished: of `batch` those in `open`, and what was so besides. */
+static bool note_begun(struct rpm_task *task, const struct rpm_list *batch,
+                       const struct rpm_list *open)
+{
+    CAU_TEXT(text);
+    for (uint32_t i = 0; i < task->state.unfinished.count; i++) {
+        if (!rpm_has(batch, task->state.unfinished.list[i].id)) {
+            cau_text_printf(&text, "%s\n", task->state.unfinished.list[i].id);
+        }
+    }
+    for (uint32_t i = 0; i < open->count; i++) {
+        cau_text_printf(&text, "%s\n", open->list[i].id);
+    }
+    int rc = node_write(RPM_BEGUN, text.data);
+    return rc == 0 || rpm_check(task, cau_sentence(RPM_BEGUN ": %s", strerror(-rc)));
+}
+
+static bool remove_leftovers(struct rpm_task *task, const struct rpm_list *of)
+{
+    PKG_WORDS argv = {0};
+    pkg_words_of(&argv, "rpm -e");
+    uint32_t bare = argv.count;
+    for (uint32_t i = 0; i < task->state.leftovers.count; i++) {
+        const struct rpm_package *old = &task->state.leftovers.list[i];
+        if (rpm_newest(of, old) != NULL) {
+            pkg_words_say(&argv, "%s-%s.%s", old->name, old->version, old->arch);
+        }
+    }
+    if (argv.count == bare) {
+        return true;
+    }
+    rpm_call(task, &argv);
+    return task->status == 0 || rpm_fail(task, "rpm -e", task->errors);
+}
+
+static void install_batch(struct work *work, const struct rpm_batch *batch)
+{
+    struct rpm_task *task = work->task;
+    const struct rpm_list *packages = &batch->packages;
+    RPM_LIST open = {0};
+    if (!is_exact(work, batch) || pkg_asked_to_end() || !note_begun(task, packages, packages) ||
+        (batch->again && !remove_leftovers(task, packages))) {
+        return;
+    }
+    bool good = task->manager->install(task, batch);
+    cau_replace(&work->said,
+                cau_sentence("%s%s%s", wire_text(work->said), task->output.data, task->errors));
+    /* zypper skips the %posttrans scripts of all packages when it gives up at one */
+    bool killed = task->status > 128 && task->status != task->manager->locked;
+    bool doubtful =
+        !good && (killed || batch->again || strstr(work->said, "scripts skipped") != NULL);
+    for (uint32_t i = 0; i < packages->count; i++) {
+        if (doubtful || script_failure(work->said, &packages->list[i]) != NULL) {
+            rpm_add_copy(&open, &packages->list[i]);
+        }
+    }
+    note_begun(task, packages, &open);
+    rpm_check(task, rpm_state_read(&task->state));
+}
+
+/* ---- the verbs ---- */
+
+void rpm_install(struct rpm_task *task)
+{
+    WORK work = {.task = task};
+    if (!begin(&work)) {
+        return;
+    }
+    pkg_be_patient();
+    for (int i = 0; i < BATCHES; i++) {
+        if (work.batches[i].packages.count > 0) {
+            install_batch(&work, &work.batches[i]);
+        }
+    }
+    bool ask = work.said != NULL && task->options.need_restart;
+    CAU_OWNED char *reason = ask ? task->manager->restart(task) : NULL;
+    if (reason != NULL) {
+        plugin_say_note("restart", "%s", reason);
+    }
+    report_state(&work, reason != NULL);
+}
+
+void rpm_stage(struct rpm_task *task)
+{
+    WORK work = {.task = task};
+    bool any = false;
+    if (!begin(&work)) {
+        return;
+    }
+    for (int i = 0; i < BATCHES; i++) {
+        struct rpm_batch *batch = &work.batches[i];
+        if (batch->packages.count > 0 && is_exact(&work, batch) &&
+            task->manager->stage(task, batch)) {
+            rpm_list_done(&batch->packages);
+        }
+    }
+    for (uint32_t i = 0; i < work.asked.count; i++) {
+        if (is_due(&work, work.asked.list[i].id)) {
+            report_failure(&work, i);
+        } else {
+            report_success(&work, i, false);
+            any = true;
+        }
+    }
+    conclude(task, any);
+}
+
+void rpm_probe(struct rpm_task *task)
+{
+    WORK work = {.task = task};
+    if (begin(&work)) {
+        report_state(&work, false);
+    }
+}

@@ -1,0 +1,170 @@
+/* The common half of the plug-ins dnf and zypper. See real-backend/UPDATES.md.
+ *
+ * What would be done is the package manager's own dry run; what was done is rpm's database, never
+ * an exit code. An update is NAME.ARCH=VERSION, where VERSION is [EPOCH:]VERSION-RELEASE. Functions
+ * that take a task and return false have put the reason into it. */
+#ifndef NODE_RPM_H
+#define NODE_RPM_H
+
+#include "real-backend/node/base/job.h"
+#include "real-backend/node/packages/packages.h"
+
+/* Downloads are kept apart from the tools' own caches, which anybody's installation empties. */
+#define RPM_CACHE "/var/cache/caucus"
+
+/* ---- packages (list.c) ---- */
+
+struct rpm_package {
+    char *name, *arch, *version;
+    char *key;     /* NAME.ARCH: what a run pins */
+    char *id;      /* NAME.ARCH=VERSION */
+    uint64_t size; /* to download; 0 = not known */
+};
+
+struct rpm_list {
+    struct rpm_package *list;
+    uint32_t count, capacity;
+};
+#define RPM_LIST CAU_AT_END(rpm_list_done) struct rpm_list
+
+struct rpm_package *rpm_add(struct rpm_list *to, const char *name, const char *arch,
+                            const char *version);
+void rpm_add_copy(struct rpm_list *to, const struct rpm_package *package);
+/* False if it is no id, but an option, a path or a pattern, say. */
+bool rpm_add_id(struct rpm_list *to, const char *id);
+/* Those lines of a text that are ids. */
+void rpm_add_lines(struct rpm_list *to, const char *text);
+bool rpm_has(const struct rpm_list *in, const char *id);
+/* The newest version of the same package, which may have changed from or to noarch; or NULL. */
+const struct rpm_package *rpm_newest(const struct rpm_list *in, const struct rpm_package *like);
+void rpm_list_done(struct rpm_list *packages);
+
+/* Which version is newer, in rpm's order: below 0, 0, above 0. */
+int rpm_compare(const char *a, const char *b);
+
+/* "2-1" of "1:2-1". */
+const char *rpm_without_epoch(const char *version);
+
+bool rpm_is_kernel(const char *name);
+bool rpm_wants_restart(const char *name);
+
+/* ---- what is installed (state.c) ---- */
+
+/* Ids of packages whose scripts have not been seen to succeed: rpm itself keeps no such record. */
+#define RPM_BEGUN NODE_STATE "/rpm-unfinished"
+
+struct rpm_state {
+    struct rpm_list installed;
+    struct rpm_list unfinished; /* those in RPM_BEGUN, and those that have a leftover */
+    struct rpm_list leftovers;  /* old versions that an interrupted transaction did not remove */
+};
+
+/* Replaces `state`, which is all zero at first. NULL, or a sentence. */
+char *rpm_state_read(struct rpm_state *state);
+bool rpm_is_whole(const struct rpm_state *state, const char *id);
+void rpm_state_done(struct rpm_state *state);
+
+/* A sentence if the node must not be restarted because of unfinished packages, else NULL. */
+char *rpm_unfinished(void);
+
+/* ---- a request under way (task.c) ---- */
+
+struct rpm_task {
+    const struct rpm_manager *manager;
+    const struct plugin_request *request;
+    struct pkg_options options;
+    struct pkg_words advisories, severities; /* the arguments; none = any */
+    bool need_all_sources;
+    struct pkg_words dead, alive; /* repositories, if a refresh has found a dead one */
+    struct rpm_state state;
+    struct cau_text output; /* of the last tool */
+    char *errors;           /* likewise */
+    int status;             /* likewise */
+    uint32_t steps;         /* likewise: packages that it began */
+    char *why, *log;        /* of the first failure, or NULL */
+    int32_t error;          /* likewise */
+};
+
+/* Runs a tool to its end, and again for as long as LockWait if it finds a lock held. */
+void rpm_call(struct rpm_task *task, const struct pkg_words *argv);
+
+/* Keeps a malloc'd sentence as the reason; true if it is NULL. */
+bool rpm_check(struct rpm_task *task, char *why);
+
+/* The last tool has failed, and `complaint` is the part of its output that says why. False. */
+bool rpm_fail(struct rpm_task *task, const char *what, const char *complaint);
+
+/* Do the arguments select this advisory? */
+bool rpm_selects(const struct rpm_task *task, const char *id, bool security, const char *severity);
+
+/* ---- repositories (sources.c) ---- */
+
+/* Both set `dead` and `alive`: by fetching the indexes, and as the last scan found them. */
+bool rpm_refresh(struct rpm_task *task);
+void rpm_recall_sources(struct rpm_task *task);
+
+/* ---- staged files (downloads.c) ---- */
+
+/* Adds the paths of those that are in RPM_CACHE. */
+void rpm_downloads(struct pkg_words *ret, const struct rpm_list *packages);
+
+/* ---- what a package manager adds ---- */
+
+struct rpm_plan {
+    struct rpm_list changes, removed;
+    struct rpm_list skipped; /* for their dependencies, where the tool says so */
+    uint64_t download;       /* bytes */
+    uint64_t growth;         /* bytes; 0 where the tool does not say */
+    bool would_download;     /* an installation would fetch what is not staged */
+};
+#define RPM_PLAN CAU_AT_END(rpm_plan_done) struct rpm_plan
+void rpm_plan_done(struct rpm_plan *plan);
+
+/* Names of what a plan removes for good: not old kernels that make way for a new one. */
+void rpm_plan_losses(struct pkg_words *ret, const struct rpm_plan *plan);
+
+/* One transaction: exactly these versions. */
+struct rpm_batch {
+    struct rpm_list packages;
+    bool again; /* they are installed, and are to be installed once more */
+};
+
+struct rpm_manager {
+    const char *name;
+    int locked;           /* its exit code when somebody else has its lock */
+    const char *progress; /* a pattern for the lines that say which package it is at */
+    /* Fetches the repositories' indexes; sets `dead` and `alive`. */
+    bool (*refresh)(struct rpm_task *task);
+    /* A dry run of the batch; without one, of all updates. */
+    bool (*plan)(struct rpm_task *task, const struct rpm_batch *batch, struct rpm_plan *ret);
+    /* Newer versions of installed packages, whether or not the plan of `all` updates has them; and
+     * patterns for the names among them that the administrator holds back. */
+    bool (*newer)(struct rpm_task *task, const struct rpm_plan *all, struct rpm_list *ret,
+                  struct pkg_words *ret_held);
+    /* All versions of these packages that the repositories have. */
+    bool (*versions)(struct rpm_task *task, const struct pkg_words *names, struct rpm_list *ret);
+    /* The versions that the selected advisories ask for. */
+    bool (*fixes)(struct rpm_task *task, struct rpm_list *ret);
+    /* Downloads, and has rpm test the transaction for space and conflicts of files. */
+    bool (*stage)(struct rpm_task *task, const struct rpm_batch *batch);
+    /* True also if a script failed after its package was unpacked. */
+    bool (*install)(struct rpm_task *task, const struct rpm_batch *batch);
+    /* Why the node needs a restart, malloc'd, or NULL. */
+    char *(*restart)(struct rpm_task *task);
+};
+
+/* ---- the plug-in ---- */
+
+#define RPM_VERBS     5
+#define RPM_ARGUMENTS 8
+extern const char *const rpm_verbs[RPM_VERBS];
+extern const struct plugin_argument rpm_arguments[RPM_ARGUMENTS];
+
+void rpm_answer(const struct rpm_manager *manager, const struct plugin_request *request);
+
+void rpm_scan(struct rpm_task *task);
+void rpm_stage(struct rpm_task *task);
+void rpm_install(struct rpm_task *task);
+void rpm_probe(struct rpm_task *task);
+
+#endif

@@ -1,0 +1,43 @@
+/* Repositories that cannot be read. A scan finds them, and writes them down for staging and
+ * installing: the tools would go by their old indexes, and fail to download. See rpm.h. */
+#include "real-backend/node/rpm/rpm.h"
+
+#define DEAD  RPM_CACHE "/dead-sources"
+#define ALIVE RPM_CACHE "/other-sources"
+
+static bool keep(struct rpm_task *task, const char *path, const struct pkg_words *names)
+{
+    CAU_OWNED char *text = pkg_words_join(names, "\n"), *old = node_read("%s", path);
+    int rc = strcmp(wire_text(text), wire_text(old)) == 0 ? 0 : node_write(path, wire_text(text));
+    return rc == 0 || rpm_check(task, cau_sentence("%s: %s", path, strerror(-rc)));
+}
+
+static void recall(struct pkg_words *ret, const char *path)
+{
+    CAU_OWNED char *text = node_read("%s", path);
+    const char *line;
+    size_t size;
+    for (const char *rest = wire_text(text); pkg_line(&rest, &line, &size);) {
+        pkg_words_add(ret, line, size);
+    }
+}
+
+bool rpm_refresh(struct rpm_task *task)
+{
+    if (!task->manager->refresh(task)) {
+        return false;
+    }
+    if (task->dead.count > 0 && (task->need_all_sources || task->alive.count == 0)) {
+        CAU_OWNED char *names = pkg_words_join(&task->dead, ", ");
+        return rpm_check(task,
+                         cau_sentence("these repositories cannot be read: %s", wire_text(names)));
+    }
+    pkg_say_names("source", "these repositories cannot be read, and are left out", &task->dead);
+    return keep(task, DEAD, &task->dead) && keep(task, ALIVE, &task->alive);
+}
+
+void rpm_recall_sources(struct rpm_task *task)
+{
+    recall(&task->dead, DEAD);
+    recall(&task->alive, ALIVE);
+}

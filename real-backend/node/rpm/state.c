@@ -1,0 +1,138 @@
+/* What rpm has installed, and what of it is unfinished: see rpm.h.
+ *
+ * An interrupted transaction leaves a package in two versions, and no tool offers it again. Only
+ * rpm is asked, which needs neither a lock nor a repository. */
+#include "real-backend/node/rpm/rpm.h"
+
+#include "real-backend/node/base/distribution.h"
+
+#include <dirent.h>
+
+#define QUERY_MS  300000 /* it may wait for a disk */
+#define NAMED_MAX 10u    /* packages that a sentence names */
+#define QUERY     "rpm -q --qf %{NAME}.%{ARCH}=%{EPOCHNUM}:%{VERSION}-%{RELEASE}\\n"
+
+#define MULTIVERSION "/etc/zypp/multiversion.d"
+
+/* The exit code counts the arguments that found nothing; a damaged database may give 0. */
+static char *query(struct rpm_list *ret, const struct pkg_words *argv)
+{
+    NODE_TOOL tool = {
+        .argv = (const char *const *)argv->list, .limit_ms = QUERY_MS, .steady = true};
+    int rc = node_tool_run(&tool);
+    if (rc < 0) {
+        return cau_sentence("rpm cannot be started: %s", strerror(-rc));
+    }
+    if (tool.status > 128 || strstr(tool.errors, "error: ") != NULL) {
+        CAU_OWNED char *words =
+            plugin_words(tool.errors, strlen(tool.errors), PLUGIN_CAUSE_MAX, true);
+        return cau_sentence("rpm cannot read its database: %s",
+                            tool.status > 128 ? "no answer" : wire_text(words));
+    }
+    rpm_add_lines(ret, tool.output);
+    return NULL;
+}
+
+/* The values of `key` in a file of settings; without a key, all its words. */
+static void add_setting(struct pkg_words *ret, const char *path, const char *key)
+{
+    static const char prefix[] = "provides:", separators[] = " \t,=";
+    CAU_OWNED char *text = node_read_file(path, NULL);
+    bool inside = key == NULL;
+    for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        bool continues = strchr(line, '=') == NULL;
+        line[strcspn(line, "#[")] = '\0';
+        line += strspn(line, separators);
+        if (key != NULL && !continues && *line != '\0') {
+            inside = strcmp(strsep(&line, separators), key) == 0;
+        }
+        for (char *word; inside && (word = strsep(&line, separators)) != NULL;) {
+            pkg_words_of(ret, word + (pkg_begins(word, strlen(word), prefix) ? strlen(prefix) : 0));
+        }
+    }
+}
+
+/* Packages that are meant to be installed in several versions. */
+static char *query_multiversion(struct rpm_list *ret)
+{
+    PKG_WORDS argv = {0};
+    pkg_words_of(&argv,
+                 QUERY " --whatprovides -- kernel kernel-PAE installonlypkg(kernel) "
+                       "installonlypkg(kernel-module) installonlypkg(vm) multiversion(kernel)");
+    add_setting(&argv, "/etc/dnf/dnf.conf", "installonlypkgs");
+    add_setting(&argv, "/etc/zypp/zypp.conf", "multiversion");
+    struct dirent *entry;
+    DIR *folder = opendir(MULTIVERSION);
+    while (folder != NULL && (entry = readdir(folder)) != NULL) {
+        CAU_OWNED char *path = cau_sentence(MULTIVERSION "/%s", entry->d_name);
+        add_setting(&argv, path, NULL);
+    }
+    if (folder != NULL) {
+        closedir(folder);
+    }
+    return query(ret, &argv);
+}
+
+char *rpm_state_read(struct rpm_state *state)
+{
+    PKG_WORDS argv = {0};
+    RPM_LIST begun = {0}, multiversion = {0};
+    CAU_OWNED char *text = node_read(RPM_BEGUN);
+    rpm_state_done(state);
+    rpm_add_lines(&begun, wire_text(text));
+    pkg_words_of(&argv, QUERY " -a");
+    char *why = query(&state->installed, &argv);
+    why = why != NULL ? why : query_multiversion(&multiversion);
+    for (uint32_t i = 0; why == NULL && i < state->installed.count; i++) {
+        const struct rpm_package *package = &state->installed.list[i];
+        const struct rpm_package *newest = rpm_newest(&state->installed, package);
+        bool left = rpm_compare(package->version, newest->version) < 0 &&
+                    rpm_newest(&multiversion, package) == NULL;
+        if (left) {
+            rpm_add_copy(&state->leftovers, package);
+            package = newest;
+        }
+        if ((left || rpm_has(&begun, package->id)) && !rpm_has(&state->unfinished, package->id)) {
+            rpm_add_copy(&state->unfinished, package);
+        }
+    }
+    return why;
+}
+
+bool rpm_is_whole(const struct rpm_state *state, const char *id)
+{
+    return rpm_has(&state->installed, id) && !rpm_has(&state->unfinished, id);
+}
+
+void rpm_state_done(struct rpm_state *state)
+{
+    rpm_list_done(&state->installed);
+    rpm_list_done(&state->unfinished);
+    rpm_list_done(&state->leftovers);
+}
+
+char *rpm_unfinished(void)
+{
+    CAU_AT_END(rpm_state_done) struct rpm_state state = {0};
+    if (strcmp(node_package_manager(), "apt") == 0 && !node_has(RPM_BEGUN)) {
+        return NULL;
+    }
+    char *why = rpm_state_read(&state);
+    uint32_t count = state.unfinished.count;
+    if (why != NULL || count == 0) {
+        return why;
+    }
+    CAU_TEXT(text);
+    cau_text_printf(&text, "rpm has not finished %s:", count == 1 ? "a package" : "some packages");
+    for (uint32_t i = 0; i < count && i < NAMED_MAX; i++) {
+        const struct rpm_package *package = &state.unfinished.list[i];
+        cau_text_printf(&text, "%s %s %s (%s)", i == 0 ? "" : ",", package->name, package->version,
+                        rpm_newest(&state.leftovers, package) != NULL
+                            ? "the old version is still there"
+                            : "listed in " RPM_BEGUN);
+    }
+    if (count > NAMED_MAX) {
+        cau_text_printf(&text, " and %u more", count - NAMED_MAX);
+    }
+    return cau_text_take(&text);
+}

@@ -1,0 +1,171 @@
+/* A request to dnf or zypper: its arguments, and the tools that it runs. See rpm.h. */
+#include "real-backend/node/rpm/rpm.h"
+
+#include <errno.h>
+#include <fnmatch.h>
+#include <poll.h>
+#include <strings.h>
+
+#define LOCK_RETRY_MS 1000
+#define END_GRACE_MS  1500 /* between SIGTERM and SIGKILL, when a CANCEL is enforced */
+
+const char *const rpm_verbs[] = {"Capabilities", "Scan", "Stage", "Install", "Probe"};
+
+const struct plugin_argument rpm_arguments[] = {
+    {"Select", "all", "all, or security: only packages that a security advisory names", false},
+    {"Advisory", "", "patterns of advisory ids, separated by commas: only their packages", false},
+    {"Severity", "", "some of critical, important, moderate, low: only such security advisories",
+     false},
+    {"Query", "", "patterns of package names, separated by commas: only these, and what they need",
+     false},
+    {"DeadSource", "skip", "skip, or fail: what to do if one repository cannot be read", false},
+    {"LockWait", PKG_LOCK_WAIT, "how long to wait while another program installs packages", false},
+    {"AllowRemove", "false", "true: updates may remove packages", false},
+    {"NeedRestart", "true", "true: ask the package manager whether the node must restart", false},
+};
+
+/* ---- tools ---- */
+
+static void on_line(void *ctx, const char *line, size_t size)
+{
+    struct rpm_task *task = ctx;
+    cau_text_add(&task->output, line, size);
+    cau_text_say(&task->output, "\n");
+    if (fnmatch(task->manager->progress, line, 0) == 0) {
+        task->steps++;
+        plugin_say_progress("%s", line);
+    }
+}
+
+static void run_once(struct rpm_task *task, const struct pkg_words *argv)
+{
+    NODE_TOOL tool = {.argv = (const char *const *)argv->list,
+                      .grace_ms = END_GRACE_MS,
+                      .line = on_line,
+                      .ctx = task};
+    task->steps = 0;
+    cau_text_clear(&task->output);
+    int rc = node_tool_run(&tool);
+    task->status = tool.status;
+    cau_replace(&task->errors,
+                rc == 0 ? pkg_copy(tool.errors, strlen(tool.errors))
+                        : cau_sentence("%s cannot be started: %s", argv->list[0], strerror(-rc)));
+}
+
+static bool is_locked(const struct rpm_task *task, const char *program)
+{
+    static const char by_rpm[] = "can't create transaction lock";
+    if (task->status == task->manager->locked && strcmp(program, task->manager->name) == 0) {
+        return true;
+    }
+    /* zypper takes rpm's lock anew for each package: what it has done so far must be reported */
+    return task->status != 0 && task->steps <= 1 &&
+           (strstr(task->errors, by_rpm) != NULL || strstr(task->output.data, by_rpm) != NULL);
+}
+
+void rpm_call(struct rpm_task *task, const struct pkg_words *argv)
+{
+    cau_msec until = node_now() + task->options.lock_wait_ms;
+    for (bool told = false;; told = true) {
+        run_once(task, argv);
+        if (!is_locked(task, argv->list[0]) || node_now() >= until) {
+            return;
+        }
+        if (!told) {
+            plugin_say_note("lock", "waiting: another program uses %s or rpm", task->manager->name);
+        }
+        poll(NULL, 0, LOCK_RETRY_MS);
+        if (node_canceled() || pkg_asked_to_end()) {
+            return;
+        }
+    }
+}
+
+bool rpm_check(struct rpm_task *task, char *why)
+{
+    bool good = why == NULL;
+    if (task->why == NULL) {
+        task->why = why;
+    } else {
+        free(why);
+    }
+    return good;
+}
+
+bool rpm_fail(struct rpm_task *task, const char *what, const char *complaint)
+{
+    if (task->why != NULL) {
+        return false;
+    }
+    CAU_OWNED char *words = plugin_words(complaint, strlen(complaint), PLUGIN_CAUSE_MAX, true);
+    CAU_OWNED char *both = cau_sentence("%s%s", task->output.data, task->errors);
+    task->log = plugin_log(both, strlen(both));
+    task->error = task->status;
+    task->why = *wire_text(words) == '\0'
+                    ? cau_sentence("%s ended with exit code %d", what, task->status)
+                    : cau_sentence("%s: %s", what, words);
+    return false;
+}
+
+/* ---- arguments ---- */
+
+static bool has_severity(const struct pkg_words *severities, const char *severity)
+{
+    for (uint32_t i = 0; i < severities->count; i++) {
+        if (strcasecmp(severities->list[i], severity) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool rpm_selects(const struct rpm_task *task, const char *id, bool security, const char *severity)
+{
+    return (security || !task->options.security) &&
+           (task->advisories.count == 0 || pkg_words_fit(&task->advisories, id)) &&
+           (task->severities.count == 0 || has_severity(&task->severities, severity));
+}
+
+static bool read_severities(struct rpm_task *task)
+{
+    PKG_WORDS known = {0};
+    pkg_words_of(&known, "critical important moderate low");
+    pkg_argument_list(&task->severities, task->request, "Severity");
+    for (uint32_t i = 0; i < task->severities.count; i++) {
+        if (!has_severity(&known, task->severities.list[i])) {
+            plugin_say_failed(
+                EINVAL,
+                "argument Severity: must be critical, important, moderate or low, is \"%.40s\"",
+                task->severities.list[i]);
+            return false;
+        }
+        task->options.security = true;
+    }
+    return true;
+}
+
+void rpm_answer(const struct rpm_manager *manager, const struct plugin_request *request)
+{
+    static void (*const answers[PLUGIN_VERBS])(struct rpm_task *) = {[PLUGIN_SCAN] = rpm_scan,
+                                                                     [PLUGIN_STAGE] = rpm_stage,
+                                                                     [PLUGIN_INSTALL] = rpm_install,
+                                                                     [PLUGIN_PROBE] = rpm_probe};
+    struct rpm_task task = {.manager = manager, .request = request, .error = 1};
+    cau_text_init(&task.output);
+    pkg_argument_list(&task.advisories, request, "Advisory");
+    if (pkg_options_read(&task.options, request) && read_severities(&task) &&
+        pkg_one_of(request, "DeadSource", "skip", "fail", "skip", &task.need_all_sources) &&
+        (request->verb == PLUGIN_PROBE || pkg_is_root(manager->name))) {
+        answers[request->verb](&task);
+    }
+    pkg_words_done(&task.options.query);
+    pkg_words_done(&task.advisories);
+    pkg_words_done(&task.severities);
+    pkg_words_done(&task.dead);
+    pkg_words_done(&task.alive);
+    rpm_state_done(&task.state);
+    cau_text_done(&task.output);
+    free(task.errors);
+    free(task.why);
+    free(task.log);
+}

@@ -1,0 +1,301 @@
+/* The plug-in zypper: its commands, and what they print. The rest is in rpm/. */
+#include "real-backend/node/rpm/rpm.h"
+#include "real-backend/node/zypper/xml.h"
+
+#define CACHE RPM_CACHE "/zypper"
+
+/* Exit codes, see zypper(8). */
+enum {
+    LOCKED = 7,
+    REBOOT_NEEDED = 102,
+    UPDATED_ITSELF = 103,
+    NOT_FOUND = 104,
+    REPOSITORY_SKIPPED = 106,
+    SCRIPT_FAILED = 107,
+};
+
+/* ---- commands ---- */
+
+/* `more` may be NULL. */
+static void call(struct rpm_task *task, const char *words, const struct pkg_words *more)
+{
+    PKG_WORDS argv = {0};
+    pkg_words_of(&argv, "zypper --non-interactive --no-color --pkg-cache-dir " CACHE);
+    pkg_words_of(&argv, words);
+    pkg_words_append(&argv, more);
+    rpm_call(task, &argv);
+}
+
+/* A command that reads the indexes as they are, but for the old ones of dead repositories. */
+static void call_indexed(struct rpm_task *task, const char *words, const struct pkg_words *more)
+{
+    PKG_WORDS rest = {0};
+    pkg_words_of(&rest, words);
+    for (uint32_t i = 0; i < task->alive.count; i++) {
+        pkg_words_say(&rest, "--repo=%s", task->alive.list[i]);
+    }
+    pkg_words_append(&rest, more);
+    call(task, "--no-refresh", &rest);
+}
+
+static void call_batch(struct rpm_task *task, const char *words, const struct rpm_batch *batch)
+{
+    PKG_WORDS more = {0};
+    pkg_words_of(&more, "--no-recommends --no-force-resolution --name");
+    pkg_words_of(&more, batch->again ? "--force" : "");
+    for (uint32_t i = 0; i < batch->packages.count; i++) {
+        pkg_words_say(&more, "%s", batch->packages.list[i].id);
+    }
+    call_indexed(task, words, &more);
+}
+
+/* What zypper says about dead repositories comes first, and is not why it failed. */
+static const char *after_dead(const char *text)
+{
+    zypper_next(&text, "have not been refreshed because of an error.");
+    return text;
+}
+
+/* Why a command with --xmlout has failed, malloc'd; NULL if this is other output. */
+static char *xml_complaint(const char *at)
+{
+    static const struct {
+        const char *opening, *words;
+    } kinds[] = {{"<description>Problem: ", ""},
+                 {"<file>", "two packages have the file "},
+                 {"<message type=\"error\">", ""}};
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        if (zypper_next(&at, kinds[i].opening)) {
+            CAU_OWNED char *text = zypper_text(at);
+            return cau_sentence("%s%s", kinds[i].words, text);
+        }
+    }
+    return NULL;
+}
+
+static bool succeeded(struct rpm_task *task, const char *what)
+{
+    static const int good[] = {0, REBOOT_NEEDED, UPDATED_ITSELF, REPOSITORY_SKIPPED, SCRIPT_FAILED};
+    for (size_t i = 0; i < sizeof good / sizeof *good; i++) {
+        if (task->status == good[i]) {
+            return true;
+        }
+    }
+    CAU_OWNED char *complaint = xml_complaint(after_dead(task->output.data));
+    if (complaint == NULL) {
+        return rpm_fail(task, what, after_dead(task->errors));
+    }
+    cau_text_clear(&task->output); /* XML is no log for people */
+    cau_text_say(&task->output, complaint);
+    return rpm_fail(task, what, complaint);
+}
+
+/* ---- what they print ---- */
+
+/* Not patches, patterns and products, which come with their packages. */
+static void read_packages(struct rpm_list *ret, const char *at, const char *opening)
+{
+    while (zypper_next(&at, opening)) {
+        CAU_OWNED char *name = zypper_attribute(at, "name"), *arch = zypper_attribute(at, "arch");
+        CAU_OWNED char *version = zypper_attribute(at, "edition");
+        CAU_OWNED char *id = cau_sentence("%s.%s=%s", name, arch, version);
+        if ((zypper_attribute_is(at, "type", "package") ||
+             zypper_attribute_is(at, "kind", "package")) &&
+            !rpm_has(ret, id)) {
+            rpm_add(ret, name, arch, version);
+        }
+    }
+}
+
+static uint64_t read_bytes(const char *at, const char *name)
+{
+    CAU_OWNED char *number = zypper_attribute(at, name);
+    return *number == '-' ? 0 : strtoull(number, NULL, 10);
+}
+
+/* Its lists are <to-install>, <to-upgrade>, <to-remove> and others of that form. */
+static void read_summary(struct rpm_plan *ret, const char *at)
+{
+    if (!zypper_next(&at, "<install-summary ")) {
+        return;
+    }
+    ret->download = read_bytes(at, "download-size");
+    ret->growth = read_bytes(at, "space-usage-diff");
+    ret->would_download = ret->download > 0;
+    while (zypper_next(&at, "<to-")) {
+        const char *begin = at;
+        zypper_next(&at, "</to-");
+        CAU_OWNED char *list = pkg_copy(begin, (size_t)(at - begin));
+        bool removed = pkg_begins(list, strlen(list), "remove>");
+        read_packages(removed ? &ret->removed : &ret->changes, list, "<solvable ");
+    }
+}
+
+/* A patch conflicts with the versions that it mends: lines that end in "NAME[.ARCH] < VERSION". */
+static void read_conflicts(struct rpm_list *ret, const char *text, const struct rpm_list *installed)
+{
+    const char *line;
+    size_t size;
+    while (pkg_line(&text, &line, &size)) {
+        PKG_WORDS row = {0};
+        pkg_words_split(&row, line, size);
+        if (row.count < 3 || strcmp(row.list[row.count - 2], "<") != 0) {
+            continue;
+        }
+        const char *name = row.list[row.count - 3];
+        for (uint32_t i = 0; i < installed->count; i++) {
+            const struct rpm_package *here = &installed->list[i];
+            if (strcmp(name, here->key) == 0 || strcmp(name, here->name) == 0) {
+                rpm_add(ret, here->name, here->arch, row.list[row.count - 1]);
+            }
+        }
+    }
+}
+
+/* ---- the package manager ---- */
+
+static bool is_skipped(const char *errors, const char *repository)
+{
+    CAU_OWNED char *words = cau_sentence("Skipping repository '%s'", repository);
+    return strstr(errors, words) != NULL;
+}
+
+static bool refresh(struct rpm_task *task)
+{
+    call(task, "refresh", NULL);
+    if (strstr(task->errors, "Skipping repository '") == NULL) {
+        return succeeded(task, "zypper refresh");
+    }
+    CAU_OWNED char *errors = pkg_copy(task->errors, strlen(task->errors));
+    plugin_say_note("source", "%s", errors);
+    call(task, "--no-refresh --xmlout repos", NULL);
+    for (const char *at = task->output.data; zypper_next(&at, "<repo ");) {
+        CAU_OWNED char *alias = zypper_attribute(at, "alias"), *name = zypper_attribute(at, "name");
+        bool dead = is_skipped(errors, name) || is_skipped(errors, alias);
+        if (zypper_attribute_is(at, "enabled", "1")) {
+            pkg_words_say(dead ? &task->dead : &task->alive, "%s", alias);
+        }
+    }
+    return succeeded(task, "zypper repos");
+}
+
+static bool plan(struct rpm_task *task, const struct rpm_batch *batch, struct rpm_plan *ret)
+{
+    if (batch == NULL) {
+        call_indexed(task, "--xmlout update --dry-run", NULL);
+    } else {
+        call_batch(task, "--xmlout install --dry-run", batch);
+    }
+    read_summary(ret, task->output.data);
+    return succeeded(task, "zypper");
+}
+
+static bool newer(struct rpm_task *task, const struct rpm_plan *all, struct rpm_list *ret,
+                  struct pkg_words *ret_held)
+{
+    (void)all;
+    call(task, "--no-refresh --xmlout locks", NULL);
+    for (const char *at = task->output.data; zypper_next(&at, "<name>");) {
+        pkg_words_add(ret_held, at, strcspn(at, "<"));
+    }
+    call_indexed(task, "--xmlout list-updates --all", NULL);
+    read_packages(ret, task->output.data, "<update ");
+    return succeeded(task, "zypper list-updates");
+}
+
+static bool versions(struct rpm_task *task, const struct pkg_words *names, struct rpm_list *ret)
+{
+    call_indexed(task, "--xmlout search --details --match-exact --type package", names);
+    read_packages(ret, task->output.data, "<solvable ");
+    return task->status == NOT_FOUND || succeeded(task, "zypper search");
+}
+
+/* Not `zypper patch`, which gives up on all patches if one of them names a locked package. */
+static bool fixes(struct rpm_task *task, struct rpm_list *ret)
+{
+    PKG_WORDS patches = {0};
+    call_indexed(task, "--xmlout list-patches --with-optional", NULL);
+    for (const char *at = task->output.data; zypper_next(&at, "<update ");) {
+        CAU_OWNED char *id = zypper_attribute(at, "name"),
+                       *severity = zypper_attribute(at, "severity");
+        if (rpm_selects(task, id, zypper_attribute_is(at, "category", "security"), severity)) {
+            pkg_words_say(&patches, "patch:%s", id);
+        }
+    }
+    if (patches.count > 0) {
+        call_indexed(task, "info --conflicts", &patches);
+        read_conflicts(ret, task->output.data, &task->state.installed);
+    }
+    return succeeded(task, "zypper");
+}
+
+/* zypper would notice a full disk only in the middle of the installation. */
+static bool test_downloads(struct rpm_task *task, const struct rpm_list *packages)
+{
+    PKG_WORDS test = {0};
+    pkg_words_of(&test, "rpm -U --test --nodeps --nosignature --replacepkgs --oldpackage");
+    uint32_t bare = test.count;
+    rpm_downloads(&test, packages);
+    if (test.count == bare) {
+        return true;
+    }
+    rpm_call(task, &test);
+    return task->status == 0 || rpm_fail(task, "rpm --test", task->errors);
+}
+
+static bool stage(struct rpm_task *task, const struct rpm_batch *batch)
+{
+    call_batch(task, "install --download-only", batch);
+    return succeeded(task, "zypper") && test_downloads(task, &batch->packages);
+}
+
+static bool install(struct rpm_task *task, const struct rpm_batch *batch)
+{
+    call_batch(task, "install", batch);
+    return succeeded(task, "zypper");
+}
+
+static char *restart(struct rpm_task *task)
+{
+    call(task, "needs-rebooting", NULL);
+    if (task->status == REBOOT_NEEDED) {
+        return cau_sentence("zypper needs-rebooting asks for a restart");
+    }
+    PKG_WORDS services = {0};
+    call(task, "ps --print service=%s", NULL);
+    for (const char *at = task->output.data; zypper_next(&at, "service=");) {
+        pkg_words_add(&services, at, strcspn(at, "\n"));
+    }
+    CAU_OWNED char *names = pkg_words_join(&services, ", ");
+    return services.count == 0
+               ? NULL
+               : cau_sentence("services still run their old version: %s", wire_text(names));
+}
+
+static const struct rpm_manager manager = {
+    .name = "zypper",
+    .locked = LOCKED,
+    .progress = "(*/*) Installing: *",
+    .refresh = refresh,
+    .plan = plan,
+    .newer = newer,
+    .versions = versions,
+    .fixes = fixes,
+    .stage = stage,
+    .install = install,
+    .restart = restart,
+};
+
+static void answer(const struct plugin_request *request)
+{
+    rpm_answer(&manager, request);
+}
+
+const struct plugin_builtin plugin_zypper = {
+    .name = "zypper",
+    .capabilities = {.verbs = rpm_verbs,
+                     .verb_count = RPM_VERBS,
+                     .arguments = rpm_arguments,
+                     .argument_count = RPM_ARGUMENTS},
+    .answer = answer,
+};
