@@ -32,6 +32,7 @@ static const struct {
     [WIRE_RESUME] = {node_resume, local_resume},
     [WIRE_RESTART] = {node_restart, node_restart},
     [WIRE_ABLE] = {node_able, node_able},
+    [WIRE_MANAGE] = {node_manage, node_manage},
     [WIRE_SCAN] = {node_plugin, node_plugin},
     [WIRE_STAGE] = {node_plugin, node_plugin},
     [WIRE_INSTALL] = {node_plugin, node_plugin},

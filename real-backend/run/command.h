@@ -19,7 +19,8 @@ enum run_which {
     RUN_ASK = 1u << 3, /* stop, pause, continue */
     RUN_RECOVER = 1u << 4,
     RUN_LOCK = 1u << 5,
-    RUN_ANY = 63u,
+    RUN_PLUGIN = 1u << 6,
+    RUN_ANY = 127u,
 };
 
 struct run_request;
@@ -27,7 +28,7 @@ struct run_request;
 struct run_command {
     const char *name;
     uint8_t which;
-    uint8_t words; /* before CLUSTER: of `lock` one */
+    uint8_t words; /* before CLUSTER: of `lock` and `plugin` one */
     int (*run)(struct run_request *request);
     const char *usage; /* after "usage: caucus " */
     const char *what;
@@ -48,7 +49,8 @@ struct run_setting {
 struct run_request {
     const struct run_command *command;
     const char *cluster; /* CLUSTER, or NULL */
-    const char *word;    /* of `lock`: show, take, release */
+    const char *word;    /* of `lock` and `plugin`: what to do */
+    const char *operand; /* of `plugin`: what follows CLUSTER, or NULL */
     const char *profile, *out, *resume_dir;
     cau_msec wait_ms; /* `lock take`: for somebody else's lock */
     bool json, progress, quiet, resume, take_over, when_expired, if_any, clusterless, help,
@@ -98,6 +100,7 @@ int run_cmd_leave_out(struct run_request *request);
 int run_cmd_scan(struct run_request *request);
 int run_cmd_status(struct run_request *request);
 int run_cmd_ask(struct run_request *request);
+int run_cmd_plugin(struct run_request *request);
 int run_cmd_lock(struct run_request *request);
 
 #endif

@@ -37,6 +37,12 @@ static const struct run_command commands[] = {
      "Shows the cluster's lock, takes it so that no run can start, or releases it. With a COMMAND "
      "the lock is held while the command runs; the exit code is then the command's. `show` exits "
      "with 75 while somebody else holds the lock, and with 0 if it is free or yours."},
+    {"plugin", RUN_PLUGIN, 1, run_cmd_plugin,
+     "plugin list CLUSTER [OPTION]...\n"
+     "       caucus plugin show|test|unregister CLUSTER NAME [OPTION]...\n"
+     "       caucus plugin register CLUSTER FILE [OPTION]...",
+     "Lists the plug-ins on the nodes, shows the arguments of one, tests it without installing "
+     "anything, copies it to all nodes, or removes it from them."},
 };
 
 static void help(const struct run_command *command)

@@ -34,7 +34,7 @@ static const struct cau_flag flags[] = {
     {"--out", "DIR", "the run directory [a new one among the runs of this host]", CAU_FLAG_TEXT,
      RUN_RUN | RUN_RECOVER, AT(out)},
     {"--format", "text|json", "what to print on stdout", CAU_FLAG_SECOND,
-     RUN_ANY & ~(unsigned)RUN_ASK, AT(json)},
+     RUN_ANY & ~(unsigned)(RUN_ASK | RUN_PLUGIN), AT(json)},
     {"--no-forecast", NULL, "do not simulate the run beforehand, which takes a few seconds",
      CAU_FLAG_TRUTH, RUN_RUN, AT(no_forecast)},
     {"--progress", NULL, "print one line per change of state instead of the live view",
@@ -70,6 +70,7 @@ static const struct {
     {"--exclude", "NAME,...", "leave these nodes out", RUN_SCAN},
     {"--cau-plugin-name", "NAME,...", "the plug-ins to ask [the nodes' package manager]", RUN_SCAN},
     {"--cau-plugin-arguments", "TABLE...", "their arguments, once for each plug-in", RUN_SCAN},
+    {"--cau-plugin-arguments", "TABLE", "test: the arguments of the plug-in", RUN_PLUGIN},
     {"--scan-limit", "MINUTES", "how long one plug-in may take on a node [10m]", RUN_SCAN},
     {"--run-plugins-serially", NULL, "one plug-in after another on a node", RUN_SCAN},
     {"--skip-update-checks", NULL, "do not check packages and disk space", RUN_SCAN},
@@ -139,8 +140,9 @@ static bool allowed(const void *into, const struct cau_option *option)
         return true; /* which options go together is said by cau_options_check_sets */
     }
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
-        if (cau_option_find_any(others[i].flag + 2) == option) {
-            return (others[i].which & command->which) != 0;
+        if (cau_option_find_any(others[i].flag + 2) == option &&
+            (others[i].which & command->which) != 0) {
+            return true;
         }
     }
     return false;
@@ -169,6 +171,8 @@ static int take_word(void *into, const char *word)
         request->word = word;
     } else if (request->cluster == NULL) {
         request->cluster = word;
+    } else if (request->command->which == RUN_PLUGIN && request->operand == NULL) {
+        request->operand = word;
     } else {
         run_say(request, "%s: unexpected argument; the cluster is %s", word, request->cluster);
         return CAU_EXIT_USAGE;

@@ -80,6 +80,7 @@ static void ask_plugin(struct place *place)
         return;
     }
     struct wire_request request = {.verb = WIRE_SCAN,
+                                   .node = run->names.nodes[place->node],
                                    .plugin = run->programs[place->plugin],
                                    .arguments = run->arguments[place->plugin],
                                    .argument_count = run->argument_counts[place->plugin],

@@ -123,13 +123,13 @@ want "run --resume --if-any: exit code must be 0, is $code" [ "$code" -eq 0 ]
 want "run --resume --if-any: must say nothing" [ ! -s "$tmp/out" ]
 
 # Every command has a help that names its flags, and the front knows it.
-for command in run scan status stop pause continue recover lock; do
+for command in run scan status stop pause continue recover lock plugin; do
     want "caucus $command --help must work" "$CAUCUS" "$command" --help >"$tmp/help" 2>&1
     want "caucus $command --help must show its use" grep -q "^usage: caucus $command" "$tmp/help"
     want "caucus $command --help must name --backend" grep -q -e "--backend" "$tmp/help"
 done
 "$CAUCUS" --help >"$tmp/help"
-for command in run scan status stop pause continue recover lock testbed; do
+for command in run scan status stop pause continue recover lock plugin testbed; do
     want "caucus --help must name $command" grep -q "caucus $command " "$tmp/help"
 done
 want "caucus run --help must list the options" \

@@ -26,7 +26,7 @@ cases_of_sources() {
     rm -r "$root/srv/dead"
     ask Scan
     offers "a source that has died is left out" "$long=1:0.5 grave=2"
-    update $long=1:0.5 grave=2
+    update "$long=1:0.5" grave=2
     succeeds "and the others are installed: a long name, an epoch"
     holds "downloads do not pile up" test -z "$(find "$root/var/cache" -name 'grave*.rpm')"
     ask Scan DeadSource=fail

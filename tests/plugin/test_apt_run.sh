@@ -62,4 +62,15 @@ kept "after which the node has succeeded" records.ndjson \
 kept "and the run directory keeps why the first one failed" updates.ndjson \
     'any(.[]; .cause // "" | test("^tb-kernel: not yet .*exit status 4"))'
 
+# ---- a hotfix beside the packages ----
+
+mkdir -p "$root/srv/fixes/CAUHotfix_All"
+echo '{"rules": [{"extension": "sh", "command": ["/bin/sh", "$update$"]}]}' >"$root/srv/fixes/DefaultHotfixConfig.json"
+echo 'printf once >>/srv/fixed' >"$root/srv/fixes/CAUHotfix_All/a.sh"
+chmod -R go-w "$root/srv/fixes"
+run fixes-run --cau-plugin-name hotfix,apt --cau-plugin-arguments HotfixRootFolderPath=/srv/fixes \
+    --cau-plugin-arguments Select=all
+holds "a hotfix is installed once" grep -qx once "$root/srv/fixed"
+kept "and the node has succeeded" records.ndjson 'any(.[]; .Status == "Succeeded" and .Attempts == 1)'
+
 exit "$failed"

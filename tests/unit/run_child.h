@@ -25,6 +25,7 @@ static inline int command_in_child(const char *const *words)
         {"recover", RUN_RECOVER, 0, run_cmd_run, "", ""},
         {"status", RUN_STATUS, 0, run_cmd_status, "", ""},
         {"stop", RUN_ASK, 0, run_cmd_ask, "", ""},
+        {"plugin", RUN_PLUGIN, 1, run_cmd_plugin, "", ""},
         {"lock", RUN_LOCK, 1, run_cmd_lock, "", ""},
     };
     char *argv[16] = {NULL}, *copies[16], *out = cau_sentence("%s/out", tmp),

@@ -269,6 +269,14 @@ void real_ask_each(const struct real_cluster *cluster, struct real_asked *asked,
     (void)patience_ms;
     for (uint32_t i = 0; i < count; i++) {
         uint32_t node = (uint32_t)(asked[i].destination[1] - '1');
+        if (asked[i].requests->verb == WIRE_MANAGE) { /* n2 is silent */
+            asked[i].answered = node != 1;
+            if (asked[i].answered) {
+                asked[i].said(asked[i].ctx,
+                              &(struct wire_said){.kind = WIRE_END, .code = CAU_RC_OK});
+            }
+            continue;
+        }
         char *simulated = cau_sentence(
             "<pacemaker-result><revised_cluster_status><resources><resource id=\"r%u\" "
             "role=\"Started\" active=\"%s\">%s</resource></resources></revised_cluster_status>"

@@ -323,6 +323,13 @@ static void test_package_manager(void)
     CU_ASSERT_TRUE(printed("\"dnf\""));
 }
 
+static void test_plugin_command(void)
+{
+    new_world();
+    CU_ASSERT_EQUAL(COMMAND("plugin", "list", "c1"), CAU_EXIT_PARTIALLY_FAILED);
+    CU_ASSERT_TRUE(printed("n1, n3:\nn2:\n  failed: the helper did not answer\n"));
+}
+
 /* A profile, the command line over it, and both in what is written down of the run. */
 static void test_profile(void)
 {
@@ -405,6 +412,7 @@ int main(void)
         {"refused", test_refused},
         {"what the nodes told", test_told_before},
         {"the nodes' package manager", test_package_manager},
+        {"caucus plugin on several nodes", test_plugin_command},
         {"profile", test_profile},
         {"scripts", test_scripts},
     };

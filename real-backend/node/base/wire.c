@@ -36,6 +36,7 @@ static const char *const verbs[] = {
     [WIRE_UPDATING] = "Updating",
     [WIRE_NODE_STATE] = "Twin",
     [WIRE_CANCEL] = "Cancel",
+    [WIRE_MANAGE] = "Manage",
 };
 _Static_assert(COUNT(verbs) == WIRE_VERBS, "a word for each verb");
 const struct cau_words wire_words_verb = {"verb", verbs, COUNT(verbs)};

@@ -48,6 +48,7 @@ enum wire_verb {
     WIRE_UPDATING,   /* node, node_id, text: "suspended", or "" = taken into runs again */
     WIRE_NODE_STATE, /* node, text: the per-node state attribute; text "" removes it */
     WIRE_CANCEL,     /* ask request `target` to end early; its own end still comes */
+    WIRE_MANAGE,     /* name (an action of `caucus plugin`), plugin, arguments, text (base64) */
     WIRE_VERBS
 };
 

@@ -55,6 +55,7 @@ struct task {
     cau_msec timeout_ms;
     char *id;
     const char *title;
+    bool always_restart; /* after Success too */
 };
 
 /* ---- the arguments ---- */
@@ -312,7 +313,7 @@ static char *judge(const struct task *task, const struct node_tool *tool, int rc
         if (code_listed(codes_of(task, conditions[i].name), tool->status) == 1) {
             bool failed = conditions[i].outcome == CAU_UPDATE_FAILED;
             ret->outcome = conditions[i].outcome;
-            ret->restart = conditions[i].restart;
+            ret->restart = conditions[i].restart || (i == 0 && task->always_restart);
             ret->error = failed ? tool->status : 0;
             text = cau_sentence("%s%s%s", conditions[i].words, failed ? ": " : "",
                                 failed ? words : "");
@@ -325,7 +326,8 @@ static char *judge(const struct task *task, const struct node_tool *tool, int rc
     return text;
 }
 
-static void install(struct task *task)
+/* Runs the command and says the update. `*ret_kept`: 0, or -errno if it cannot be remembered. */
+static enum cau_update_outcome run_command(struct task *task, int *ret_kept)
 {
     struct cau_text said; /* on standard output, and then on standard error */
     NODE_TOOL tool = {.argv = (const char *const *)task->command.words,
@@ -336,26 +338,49 @@ static void install(struct task *task)
                       .ctx = &said};
     struct wire_update update = {.id = task->id, .name = task->id, .title = task->title};
     cau_text_init(&said);
-    int rc = node_tool_run(&tool), kept = 0;
+    int rc = node_tool_run(&tool);
+    *ret_kept = 0;
     cau_text_say(&said, rc < 0 ? "" : tool.errors);
     CAU_OWNED char *log = plugin_log(said.data, said.size);
     update.log = log;
     CAU_OWNED char *text = judge(task, &tool, rc, &update);
     if (update.outcome == CAU_UPDATE_SUCCEEDED) {
-        kept = remember(task);
+        *ret_kept = remember(task);
         update.log = NULL;
     }
     update.description = text;
     plugin_say_update(&update);
+    cau_text_done(&said);
+    return update.outcome;
+}
+
+static void install(struct task *task)
+{
+    int kept;
+    enum cau_update_outcome outcome = run_command(task, &kept);
     if (kept < 0) {
         plugin_say_failed(-kept, "the command succeeded, but that cannot be remembered: %s",
                           strerror(-kept));
-    } else if (update.outcome == CAU_UPDATE_CANCELED) {
-        plugin_say_failed(ECANCELED, "%s", wire_text(text));
+    } else if (outcome == CAU_UPDATE_CANCELED) {
+        plugin_say_failed(ECANCELED, "it was ended before it was done");
     } else {
         plugin_say_ok();
     }
-    cau_text_done(&said);
+}
+
+bool plugin_exec_run(const struct wire_pair *given, uint32_t count, bool always_restart)
+{
+    const struct plugin_request request = {.run = "", .arguments = given, .argument_count = count};
+    CAU_AT_END(task_done) struct task task = {0};
+    CAU_OWNED char *why = task_init(&task, &request);
+    int kept;
+    task.always_restart = always_restart;
+    if (why != NULL) {
+        plugin_say_update(&(struct wire_update){.id = plugin_argument(&request, "Id", ""),
+                                                .outcome = CAU_UPDATE_FAILED,
+                                                .description = why});
+    }
+    return why == NULL && run_command(&task, &kept) == CAU_UPDATE_SUCCEEDED;
 }
 
 /* Is it done? For whoever wants to know after a restart. */

@@ -41,7 +41,7 @@ struct ear {
 
 /* ---- where plug-ins are ---- */
 
-static const char *const folders[] = {"/usr/lib/caucus/plugins", "/usr/local/lib/caucus/plugins"};
+static const char *const folders[] = {PLUGIN_PACKAGED, PLUGIN_LOCAL};
 
 /* The program in one folder; NULL without a sentence when it is not there. */
 static char *find_in(const char *folder, const char *name, char **reterr_why)
@@ -71,9 +71,8 @@ static char *find_in(const char *folder, const char *name, char **reterr_why)
 char *plugin_find(const char *name, char **reterr_why)
 {
     *reterr_why = NULL;
-    if (!node_is_name(name, 64)) {
-        *reterr_why = cau_sentence("a plug-in's name has letters, digits, \".\", \"_\" and \"-\", "
-                                   "at most 64, and does not begin with \".\" or \"-\"");
+    if (!node_is_name(name, PLUGIN_NAME_MAX)) {
+        *reterr_why = cau_sentence(PLUGIN_NAME_RULE);
         return NULL;
     }
     for (size_t i = 0; !wire_is_reserved(name) && i < sizeof(folders) / sizeof(folders[0]); i++) {
@@ -86,7 +85,7 @@ char *plugin_find(const char *name, char **reterr_why)
         return strdup(PLUGIN_SELF);
     }
     *reterr_why = cau_sentence("plug-in %s: there is no such program in %s or %s, and built in are "
-                               "only apt, dnf, zypper and exec",
+                               "only apt, dnf, zypper, hotfix and exec",
                                name, folders[0], folders[1]);
     return NULL;
 }
@@ -110,8 +109,7 @@ static void blame(struct ear *ear, const char *format, ...)
     }
 }
 
-/* FNV-1a: thousands of ids are compared by it first. */
-static uint64_t digest(const char *text)
+uint64_t plugin_digest(const char *text)
 {
     uint64_t value = UINT64_C(0xcbf29ce484222325);
     for (; *text != '\0'; text++) {
@@ -122,7 +120,7 @@ static uint64_t digest(const char *text)
 
 static bool is_new_id(struct ear *ear, const char *id)
 {
-    uint64_t mark = digest(id);
+    uint64_t mark = plugin_digest(id);
     for (uint32_t i = 0; i < ear->id_count; i++) {
         if (ear->ids[i].mark == mark && strcmp(ear->ids[i].text, id) == 0) {
             blame(ear, "it offers the update \"%s\" twice", id);

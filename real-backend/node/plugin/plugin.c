@@ -23,20 +23,20 @@ static const cau_msec limits_ms[PLUGIN_VERBS] = {
     [PLUGIN_ROLLBACK] = MINUTES(24 * 60),
 };
 
-static const struct plugin_builtin *const builtins[] = {&plugin_apt, &plugin_dnf, &plugin_zypper,
-                                                        &plugin_exec};
+const struct plugin_builtin *const plugin_builtins[] = {
+    &plugin_apt, &plugin_dnf, &plugin_zypper, &plugin_hotfix, &plugin_exec, NULL};
 
 const struct plugin_builtin *plugin_builtin(const char *name)
 {
-    for (size_t i = 0; i < sizeof(builtins) / sizeof(builtins[0]); i++) {
-        if (strcmp(builtins[i]->name, name) == 0) {
-            return builtins[i];
+    for (size_t i = 0; plugin_builtins[i] != NULL; i++) {
+        if (strcmp(plugin_builtins[i]->name, name) == 0) {
+            return plugin_builtins[i];
         }
     }
     return NULL;
 }
 
-static bool can(const struct plugin_capabilities *capabilities, enum plugin_verb verb)
+bool plugin_can(const struct plugin_capabilities *capabilities, enum plugin_verb verb)
 {
     for (uint32_t i = 0; i < capabilities->verb_count; i++) {
         if (strcmp(capabilities->verbs[i], cau_word(&plugin_words_verb, verb)) == 0) {
@@ -68,13 +68,26 @@ static void prepare(const struct plugin_order *order, struct plugin_end *ret)
     enum plugin_verb verb = order->request->verb;
     CAU_OWNED char *wrong = plugin_arguments_wrong(&ret->capabilities, order->request->arguments,
                                                    order->request->argument_count);
-    if (wrong == NULL && verb != PLUGIN_STAGE && !can(&ret->capabilities, verb)) {
+    if (wrong == NULL && verb != PLUGIN_STAGE && !plugin_can(&ret->capabilities, verb)) {
         wrong = cau_sentence("it does not have the verb %s", cau_word(&plugin_words_verb, verb));
     }
     if (wrong != NULL) {
         cau_replace(&ret->text, cau_sentence("plug-in %s: %s", order->name, wrong));
         ret->code = CAU_RC_FAILED;
     }
+}
+
+void plugin_ask(struct plugin_order *order, struct plugin_end *ret)
+{
+    order->limit_ms = limits_ms[order->request->verb];
+    if (order->request->verb != PLUGIN_CAPABILITIES) {
+        prepare(order, ret);
+        if (ret->code != CAU_RC_OK) {
+            return;
+        }
+        plugin_end_done(ret);
+    }
+    plugin_order_run(order, ret);
 }
 
 /* ---- the job ---- */
@@ -158,7 +171,7 @@ static void carry_out(struct node_job *job, const struct plugin_order *order)
         return;
     }
     enum plugin_verb verb = order->request->verb;
-    if (verb == PLUGIN_STAGE && !can(&able.capabilities, verb)) {
+    if (verb == PLUGIN_STAGE && !plugin_can(&able.capabilities, verb)) {
         stage_nothing(order);
         node_say_end(job, CAU_RC_OK, 0, "%s", "");
     } else {
@@ -244,7 +257,7 @@ void node_able(struct node_job *job)
     if (able.code == CAU_RC_OK && able.capabilities.live) {
         node_say_note(job, "live", order.name);
     }
-    if (able.code == CAU_RC_OK && can(&able.capabilities, PLUGIN_REBOOT)) {
+    if (able.code == CAU_RC_OK && plugin_can(&able.capabilities, PLUGIN_REBOOT)) {
         node_say_note(job, "reboot", order.name);
     }
     say_end(job, &able);
@@ -271,7 +284,7 @@ static int answer(const struct plugin_builtin *plugin)
     } else if (request.verb == PLUGIN_CAPABILITIES) {
         plugin_say_capabilities(&plugin->capabilities);
         plugin_say_ok();
-    } else if (!can(&plugin->capabilities, request.verb)) {
+    } else if (!plugin_can(&plugin->capabilities, request.verb)) {
         plugin_say_failed(EINVAL, "it does not have the verb %s",
                           cau_word(&plugin_words_verb, request.verb));
     } else {
@@ -305,13 +318,10 @@ static void print_note(void *ctx, const char *name, const char *text)
 static int describe(const char *name)
 {
     struct plugin_request request = {.verb = PLUGIN_CAPABILITIES};
-    struct plugin_order order = {.name = name,
-                                 .request = &request,
-                                 .limit_ms = limits_ms[PLUGIN_CAPABILITIES],
-                                 .update = print_update,
-                                 .note = print_note};
+    struct plugin_order order = {
+        .name = name, .request = &request, .update = print_update, .note = print_note};
     CAU_AT_END(plugin_end_done) struct plugin_end end = {0};
-    plugin_order_run(&order, &end);
+    plugin_ask(&order, &end);
     if (end.code == CAU_RC_OK) {
         plugin_say_capabilities(&end.capabilities);
     } else {
@@ -369,12 +379,7 @@ static int try_it(const char *name, int count, char **words)
     if (wrong != NULL) {
         fprintf(stderr, "caucus-node: plugin --try: %s\n", wrong);
     } else {
-        order.limit_ms = limits_ms[verb];
-        prepare(&order, &end);
-        if (end.code == CAU_RC_OK) {
-            plugin_end_done(&end);
-            plugin_order_run(&order, &end);
-        }
+        plugin_ask(&order, &end);
         rc = end.code == CAU_RC_OK ? 0 : 1;
         if (rc == 0) {
             plugin_say_ok();

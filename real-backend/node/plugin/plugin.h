@@ -147,12 +147,25 @@ struct plugin_builtin {
     struct plugin_capabilities capabilities;
     void (*answer)(const struct plugin_request *request);
 };
-extern const struct plugin_builtin plugin_apt, plugin_dnf, plugin_zypper, plugin_exec;
+extern const struct plugin_builtin plugin_apt, plugin_dnf, plugin_zypper, plugin_hotfix,
+    plugin_exec;
+extern const struct plugin_builtin *const plugin_builtins[];   /* NULL-ended */
 const struct plugin_builtin *plugin_builtin(const char *name); /* NULL: not one of them */
+
+/* Runs the command that these arguments of exec describe, and says its update but no result. True
+ * if it has succeeded. */
+bool plugin_exec_run(const struct wire_pair *given, uint32_t count, bool always_restart);
 
 /* ---- the helper's side ---- */
 
-#define PLUGIN_SELF "/proc/self/exe" /* the program of those that are built in */
+#define PLUGIN_NAME_MAX 64u
+#define PLUGIN_NAME_RULE                                                                           \
+    "a plug-in's name has letters, digits, \".\", \"_\" and \"-\", "                               \
+    "at most 64, and does not begin with \".\" or \"-\""
+
+#define PLUGIN_PACKAGED "/usr/lib/caucus/plugins"
+#define PLUGIN_LOCAL    "/usr/local/lib/caucus/plugins"
+#define PLUGIN_SELF     "/proc/self/exe" /* the program of those that are built in */
 
 /* The program of a plug-in: a malloc'd path, or NULL with a sentence. A file comes before a
  * built-in plug-in of its name, unless that name is reserved. */
@@ -179,7 +192,15 @@ struct plugin_end {
     bool unfit;    /* it says that packages or space are not fit for an update */
 };
 void plugin_order_run(const struct plugin_order *order, struct plugin_end *ret);
+/* The same within the verb's usual limit, once verb and arguments are found among its capabilities.
+ */
+void plugin_ask(struct plugin_order *order, struct plugin_end *ret);
 void plugin_end_done(struct plugin_end *end);
+
+bool plugin_can(const struct plugin_capabilities *capabilities, enum plugin_verb verb);
+
+/* FNV-1a: thousands of ids are compared by it first. */
+uint64_t plugin_digest(const char *text);
 
 /* ---- what installations in a run came to, kept on the node (kept.c) ---- */
 

@@ -1,0 +1,313 @@
+/* The plug-in hotfix: each file in a folder is an update, and rules say what installs it, as in
+ * CAU's HotfixPlugin. An update is called by its path and a digest of its content, and is installed
+ * once on each node. The plug-in exec runs the installers. See real-backend/UPDATES.md. */
+#include "real-backend/node/base/job.h"
+#include "real-backend/node/hotfix/owner.h"
+#include "real-backend/node/hotfix/rules.h"
+#include "real-backend/node/packages/packages.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <strings.h>
+#include <sys/stat.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+#define FOR_ALL "CAUHotfix_All"
+#define DONE    NODE_STATE "/hotfix-done" /* an id a line */
+
+enum { ROOT, CONFIG, TIMEOUT, UNCHECKED, ARGUMENTS };
+
+static const struct plugin_argument arguments[ARGUMENTS] = {
+    [ROOT] = {"HotfixRootFolderPath", NULL, "the folder with rules and updates, on each node",
+              true},
+    [CONFIG] = {"HotfixConfigFileName", "DefaultHotfixConfig.json", "the file of rules in it",
+                false},
+    [TIMEOUT] = {"HotfixInstallerTimeoutMinutes", "30", "how long one installer may take", false},
+    [UNCHECKED] = {"DisableAclChecks", "false", "true: use files that others than root can change",
+                   false},
+};
+
+static const char *const verbs[] = {"Capabilities", "Scan", "Install", "Probe"};
+
+struct fix {
+    const struct hotfix_rule *rule;
+    char *path, *id;
+};
+
+struct task {
+    const struct plugin_request *request;
+    const char *given[ARGUMENTS];
+    struct hotfix_rules rules;
+    struct cau_pool pool;
+    struct fix *fixes; /* in the order of installation */
+    uint32_t count, capacity;
+    struct pkg_words done, ignored;
+};
+
+/* ---- reading the folder: each function returns NULL, or a sentence ---- */
+
+static char *check_owner(const struct task *task, const char *path)
+{
+    return strcasecmp(task->given[UNCHECKED], "true") == 0 ? NULL : hotfix_check_owner(path);
+}
+
+/* FNV-1a: it tells one edition of a file from the next, and is no defence against forgery. */
+static char *digest_file(const char *path, uint64_t *ret)
+{
+    FILE *file = fopen(path, "re");
+    if (file == NULL) {
+        return cau_sentence("%s: %s", path, strerror(errno));
+    }
+    *ret = UINT64_C(0xcbf29ce484222325);
+    for (int byte; (byte = getc_unlocked(file)) != EOF;) {
+        *ret = (*ret ^ (unsigned)byte) * UINT64_C(0x100000001b3);
+    }
+    char *why = ferror(file) ? cau_sentence("%s: %s", path, strerror(errno)) : NULL;
+    fclose(file);
+    return why;
+}
+
+static const char *below_root(const struct task *task, const char *path)
+{
+    return path + strlen(task->given[ROOT]) + 1;
+}
+
+static char *add_fix(struct task *task, const char *path, const struct hotfix_rule *rule)
+{
+    CAU_OWNED char *program = hotfix_word(rule->command[0], path);
+    uint64_t digest = 0;
+    if (access(program, X_OK) < 0) {
+        return cau_sentence("%s cannot be started: %s", program, strerror(errno));
+    }
+    char *why = check_owner(task, path);
+    why = why != NULL ? why : check_owner(task, program);
+    why = why != NULL ? why : digest_file(path, &digest);
+    if (why == NULL) {
+        task->fixes = pkg_grow(task->fixes, task->count, &task->capacity, sizeof *task->fixes);
+        task->fixes[task->count++] = (struct fix){
+            .rule = rule,
+            .path = pkg_copy(path, strlen(path)),
+            .id = cau_sentence("%s@%016" PRIx64, below_root(task, path), digest),
+        };
+    }
+    return why;
+}
+
+/* The paths of what is in a folder and not hidden, by name. It need not exist. */
+static char *list_folder(const struct task *task, const char *folder, struct pkg_words *ret)
+{
+    struct dirent **entries;
+    int count = scandir(folder, &entries, NULL, alphasort);
+    if (count < 0) {
+        return errno == ENOENT ? NULL : cau_sentence("%s: %s", folder, strerror(errno));
+    }
+    for (int i = 0; i < count; i++) {
+        if (entries[i]->d_name[0] != '.') {
+            pkg_words_say(ret, "%s/%s", folder, entries[i]->d_name);
+        }
+        free(entries[i]);
+    }
+    free(entries);
+    return check_owner(task, folder);
+}
+
+/* `inherited`: the rule of this folder; NULL for that of a node, or of all. */
+static char *read_folder(struct task *task, const char *folder, const struct hotfix_rule *inherited)
+{
+    PKG_WORDS paths = {0};
+    char *why = list_folder(task, folder, &paths);
+    for (uint32_t i = 0; why == NULL && i < paths.count; i++) {
+        const char *path = paths.list[i];
+        struct stat about;
+        if (stat(path, &about) < 0) {
+            return cau_sentence("%s: %s", path, strerror(errno));
+        }
+        const struct hotfix_rule *rule =
+            inherited != NULL
+                ? inherited
+                : hotfix_rule_for(&task->rules, strrchr(path, '/') + 1, S_ISDIR(about.st_mode));
+        if (rule != NULL && S_ISREG(about.st_mode)) {
+            why = add_fix(task, path, rule);
+        } else if (rule != inherited && S_ISDIR(about.st_mode)) {
+            why = read_folder(task, path, rule);
+        } else {
+            pkg_words_say(&task->ignored, "%s", below_root(task, path));
+        }
+    }
+    return why;
+}
+
+static char *read_rules(struct task *task)
+{
+    CAU_OWNED char *path = cau_sentence("%s/%s", task->given[ROOT], task->given[CONFIG]);
+    char *why = check_owner(task, path);
+    if (why != NULL) {
+        return why;
+    }
+    CAU_OWNED char *text = node_read_file(path, NULL);
+    if (text == NULL) {
+        return cau_sentence("%s: %s", path, strerror(errno));
+    }
+    CAU_OWNED char *wrong = hotfix_rules_read(&task->rules, text, &task->pool);
+    return wrong == NULL ? NULL : cau_sentence("%s: %s", path, wrong);
+}
+
+static char *read_arguments(struct task *task)
+{
+    const char **given = task->given;
+    for (size_t i = 0; i < ARGUMENTS; i++) {
+        given[i] = plugin_argument(task->request, arguments[i].name, arguments[i].fallback);
+    }
+    if (*given[ROOT] != '/') {
+        return cau_sentence("argument %s: must be an absolute path", arguments[ROOT].name);
+    }
+    if (plugin_duration(given[TIMEOUT]) <= 0) {
+        return cau_sentence("argument %s: must be a duration like 30 or 90s",
+                            arguments[TIMEOUT].name);
+    }
+    if (strcasecmp(given[UNCHECKED], "true") != 0 && strcasecmp(given[UNCHECKED], "false") != 0) {
+        return cau_sentence("argument %s: must be false or true", arguments[UNCHECKED].name);
+    }
+    return NULL;
+}
+
+static char *read_all(struct task *task)
+{
+    struct utsname host;
+    uname(&host);
+    const char *node = wire_text(task->request->node), *line;
+    const char *const folders[] = {FOR_ALL, *node != '\0' ? node : host.nodename};
+    CAU_OWNED char *done = node_read(DONE);
+    size_t size;
+    for (const char *rest = wire_text(done); pkg_line(&rest, &line, &size);) {
+        pkg_words_add(&task->done, line, size);
+    }
+    char *why = read_arguments(task);
+    why = why != NULL ? why : read_rules(task);
+    for (size_t i = 0; why == NULL && i < sizeof folders / sizeof *folders; i++) {
+        CAU_OWNED char *path = cau_sentence("%s/%s", task->given[ROOT], folders[i]);
+        why = read_folder(task, path, NULL);
+    }
+    return why;
+}
+
+/* ---- the verbs: likewise ---- */
+
+static char *scan(struct task *task)
+{
+    pkg_say_names("ignored", "no rule fits these", &task->ignored);
+    for (uint32_t i = 0; i < task->count; i++) {
+        const struct fix *fix = &task->fixes[i];
+        if (!pkg_words_have(&task->done, fix->id)) {
+            plugin_say_update(&(struct wire_update){.id = fix->id,
+                                                    .title = below_root(task, fix->path),
+                                                    .restart = fix->rule->always_reboot});
+        }
+    }
+    return NULL;
+}
+
+static char *install_fix(struct task *task, const struct fix *fix)
+{
+    CAU_TEXT(command);
+    for (uint32_t i = 0; i < fix->rule->word_count; i++) {
+        CAU_OWNED char *word = hotfix_word(fix->rule->command[i], fix->path);
+        cau_text_say(&command, i == 0 ? "[" : ",");
+        cau_text_quote(&command, word);
+    }
+    cau_text_say(&command, "]");
+    struct wire_pair pairs[] = {
+        [HOTFIX_CONDITIONS] = {"Command", command.data},
+        {"Id", fix->id},
+        {"Title", below_root(task, fix->path)},
+        {"Timeout", task->given[TIMEOUT]},
+    };
+    hotfix_conditions(pairs, fix->rule);
+    if (!plugin_exec_run(pairs, sizeof pairs / sizeof *pairs, fix->rule->always_reboot)) {
+        return NULL;
+    }
+    pkg_words_say(&task->done, "%s", fix->id);
+    CAU_OWNED char *text = pkg_words_join(&task->done, "\n");
+    int rc = text == NULL ? -ENOMEM : node_write(DONE, text);
+    return rc == 0 ? NULL
+                   : cau_sentence("%s is installed, but that cannot be remembered: %s", fix->path,
+                                  strerror(-rc));
+}
+
+/* Of an update that is not run now; `otherwise` is the cause if it has not been installed. */
+static void report(const struct task *task, const char *id, const char *otherwise)
+{
+    bool done = pkg_words_have(&task->done, id);
+    plugin_say_update(
+        &(struct wire_update){.id = id,
+                              .outcome = done ? CAU_UPDATE_SUCCEEDED : CAU_UPDATE_FAILED,
+                              .description = done ? NULL : otherwise});
+}
+
+static char *install(struct task *task)
+{
+    PKG_WORDS there = {0}, due = {0};
+    char *why = NULL;
+    for (uint32_t i = 0; i < task->count; i++) {
+        pkg_words_say(&there, "%s", task->fixes[i].id);
+    }
+    for (uint32_t i = 0; i < task->request->update_count; i++) {
+        const char *id = task->request->updates[i].id;
+        if (pkg_words_have(&there, id) && !pkg_words_have(&task->done, id)) {
+            pkg_words_say(&due, "%s", id);
+        } else {
+            report(task, id, "the file was changed or removed after the scan");
+        }
+    }
+    pkg_be_patient();
+    for (uint32_t i = 0; why == NULL && i < task->count; i++) {
+        if (pkg_words_have(&due, task->fixes[i].id)) {
+            why = pkg_asked_to_end() || node_canceled()
+                      ? cau_sentence("the installation was ended before all was done")
+                      : install_fix(task, &task->fixes[i]);
+        }
+    }
+    return why;
+}
+
+static char *probe(struct task *task)
+{
+    for (uint32_t i = 0; i < task->request->update_count; i++) {
+        report(task, task->request->updates[i].id, "it has not been installed");
+    }
+    return NULL;
+}
+
+static void answer(const struct plugin_request *request)
+{
+    static char *(*const answers[PLUGIN_VERBS])(struct task *) = {
+        [PLUGIN_SCAN] = scan, [PLUGIN_INSTALL] = install, [PLUGIN_PROBE] = probe};
+    struct task task = {.request = request};
+    CAU_OWNED char *why = read_all(&task);
+    why = why != NULL ? why : answers[request->verb](&task);
+    if (why != NULL) {
+        plugin_say_failed(1, "%s", why);
+    } else {
+        plugin_say_ok();
+    }
+    for (uint32_t i = 0; i < task.count; i++) {
+        free(task.fixes[i].path);
+        free(task.fixes[i].id);
+    }
+    free(task.fixes);
+    pkg_words_done(&task.done);
+    pkg_words_done(&task.ignored);
+    cau_pool_done(&task.pool);
+}
+
+const struct plugin_builtin plugin_hotfix = {
+    .name = "hotfix",
+    .capabilities = {.verbs = verbs,
+                     .verb_count = sizeof verbs / sizeof *verbs,
+                     .arguments = arguments,
+                     .argument_count = ARGUMENTS},
+    .answer = answer,
+};

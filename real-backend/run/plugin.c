@@ -1,0 +1,186 @@
+/* `caucus plugin`: one request to all nodes at once. Nodes that answer alike are shown together. */
+#include "real-backend/node/plugin/plugin.h"
+#include "core/shell/exit.h"
+#include "core/shell/file.h"
+#include "core/shell/plain.h"
+#include "real-backend/node/base/job.h"
+#include "real-backend/run/drive.h"
+#include "real-backend/run/holder.h"
+#include "real-backend/seam/ask_each.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <unistd.h>
+
+#define PROGRAM_MAX ((size_t)32 << 20)     /* as base64 it must fit into a line of the helper's */
+#define PATIENCE_MS ((cau_msec)20 * 60000) /* two scans */
+
+static const struct action {
+    const char *word;
+    const char *operand; /* what follows CLUSTER, or NULL */
+    bool changes;
+} actions[] = {
+    {"list", NULL, false},      {"show", "NAME", false},      {"test", "NAME", false},
+    {"register", "FILE", true}, {"unregister", "NAME", true},
+};
+
+struct reply {
+    struct wire_request request;
+    char *lines;
+    bool good, shown;
+};
+
+static void add_line(struct reply *reply, const char *prefix, const char *text)
+{
+    CAU_OWNED char *line = cau_plain_line(cau_sentence("%s%s", prefix, wire_text(text)));
+    cau_replace(&reply->lines, cau_sentence("%s  %s\n", wire_text(reply->lines), line));
+}
+
+static void hear(void *ctx, const struct wire_said *said)
+{
+    struct reply *reply = ctx;
+    if (said->kind == WIRE_NOTE) {
+        add_line(reply, "", said->text);
+    } else if (said->kind == WIRE_END && said->code != CAU_RC_OK) {
+        add_line(reply, "failed: ", said->text);
+    } else if (said->kind == WIRE_END) {
+        reply->good = true;
+    }
+}
+
+/* The first of these, and all that are like it. */
+static void print_alike(struct reply *replies, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        if (strcmp(wire_text(replies[i].lines), wire_text(replies->lines)) == 0) {
+            printf("%s%s", i == 0 ? "" : ", ", replies[i].request.node);
+            replies[i].shown = true;
+        }
+    }
+    printf(":\n%s", wire_text(replies->lines));
+}
+
+static int ask_nodes(const struct run_request *request, const struct real_cluster *cluster,
+                     const struct snapshot *snapshot, const struct wire_request *question)
+{
+    CAU_OWNED struct reply *replies = calloc(snapshot->node_count + 1, sizeof *replies);
+    CAU_OWNED struct real_asked *asked = calloc(snapshot->node_count + 1, sizeof *asked);
+    uint32_t count = 0, good = 0;
+    if (replies == NULL || asked == NULL) {
+        return run_say_why(request, NULL, CAU_EXIT_INTERNAL);
+    }
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        const struct snapshot_node *node = &snapshot->nodes[i];
+        struct reply *reply = &replies[count];
+        if (node->facts.kind == CAU_KIND_MEMBER) {
+            reply->request = *question;
+            reply->request.node = node->name;
+            asked[count++] =
+                (struct real_asked){.destination = real_cluster_destination(cluster, node->name),
+                                    .requests = &reply->request,
+                                    .request_count = 1,
+                                    .said = hear,
+                                    .ctx = reply};
+        }
+    }
+    real_ask_each(cluster, asked, count, PATIENCE_MS);
+    for (uint32_t i = 0; i < count; i++) {
+        if (!asked[i].answered) {
+            add_line(&replies[i], "failed: ", "the helper did not answer");
+        }
+        good += replies[i].good;
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        if (!replies[i].shown) {
+            print_alike(&replies[i], count - i);
+        }
+        free(replies[i].lines);
+    }
+    return good == count ? CAU_EXIT_SUCCEEDED
+           : good > 0    ? CAU_EXIT_PARTIALLY_FAILED
+                         : CAU_EXIT_FAILED;
+}
+
+static int carry_out(const struct run_request *request, const struct action *action,
+                     const struct wire_request *question)
+{
+    struct real_cluster cluster;
+    struct real_answer answer = {0};
+    int code = run_reach(request, &cluster, &answer);
+    if (code == 0) {
+        code = action->changes && answer.snapshot.lock.phase != CAU_LOCK_FREE
+                   ? run_holder_refuse(request, &answer.snapshot)
+                   : ask_nodes(request, &cluster, &answer.snapshot, question);
+        real_answer_done(&answer);
+        real_cluster_done(&cluster);
+    }
+    return code;
+}
+
+/* NULL after a sentence. */
+static const struct action *find_action(const struct run_request *request)
+{
+    const struct action *action = NULL;
+    for (size_t i = 0; i < sizeof actions / sizeof *actions; i++) {
+        action = strcmp(actions[i].word, request->word) == 0 ? &actions[i] : action;
+    }
+    if (action == NULL) {
+        run_say(request, "%s: must be list, show, test, register or unregister", request->word);
+    } else if (action->operand != NULL && request->operand == NULL) {
+        run_say(request, "%s: expected CLUSTER and %s", action->word, action->operand);
+    } else if (action->operand == NULL && request->operand != NULL) {
+        run_say(request, "%s: unexpected argument", request->operand);
+    } else if (request->options.plugin_argument_count >
+               (strcmp(action->word, "test") == 0 ? 1u : 0u)) {
+        run_say(request, "--cau-plugin-arguments: works only with test, and only once");
+    } else {
+        return action;
+    }
+    return NULL;
+}
+
+/* As base64; NULL after a sentence. */
+static char *read_program(const struct run_request *request)
+{
+    size_t size = 0;
+    int fd = open(request->operand, O_RDONLY | O_CLOEXEC);
+    CAU_OWNED char *program = fd < 0 ? NULL : cau_read_all(fd, PROGRAM_MAX, &size);
+    char *text = program == NULL || size > PROGRAM_MAX ? NULL : wire_base64(program, size);
+    if (text == NULL) {
+        run_say(request, "%s: %s", request->operand,
+                errno == EFBIG || size > PROGRAM_MAX ? "is larger than 32 MiB" : strerror(errno));
+    }
+    if (fd >= 0) {
+        close(fd);
+    }
+    return text;
+}
+
+int run_cmd_plugin(struct run_request *request)
+{
+    const struct action *action = find_action(request);
+    struct wire_request question = {
+        .verb = WIRE_MANAGE, .name = request->word, .plugin = request->operand};
+    CAU_OWNED char *program = NULL;
+    CAU_OWNED struct wire_pair *arguments = NULL;
+    if (action == NULL) {
+        return CAU_EXIT_USAGE;
+    }
+    if (request->operand != NULL && strcmp(action->word, "register") == 0) {
+        question.plugin = basename(request->operand);
+        program = read_program(request);
+        if (program == NULL) {
+            return CAU_EXIT_INPUT;
+        }
+    }
+    if (question.plugin != NULL && !node_is_name(question.plugin, PLUGIN_NAME_MAX)) {
+        run_say(request, "%s: " PLUGIN_NAME_RULE, question.plugin);
+        return CAU_EXIT_USAGE;
+    }
+    if (request->options.plugin_argument_count > 0) {
+        arguments = run_arguments(&request->options, 0, &question.argument_count);
+    }
+    question.text = program;
+    question.arguments = arguments;
+    return carry_out(request, action, &question);
+}
