@@ -54,8 +54,7 @@ const struct cau_option cau_option_table[] = {
     {
         .name = "cau_plugin_name",
         .cau = "CauPluginName",
-        NOT_GIVEN("apt, dnf or zypper, whichever the nodes use; in a simulation every plug-in "
-                  "there is, in order"),
+        NOT_GIVEN("the nodes' package manager; in a simulation all plug-ins, in order"),
         .explain = "The plug-ins that find and install updates, in order. One that is named "
                    "twice runs twice and is then called X (2).",
         .cite = "7.4",
