@@ -46,6 +46,7 @@ struct node_texts {
 struct watch {
     struct node_texts told, now;
     struct utsname uts;
+    char *name; /* in the cluster; NULL: the host name has to do */
     char *boot, *not_at_boot;
     struct kernel_seen kernel;
     struct storage storage;
@@ -236,7 +237,7 @@ static void tell(struct watch *watch, cau_msec at, cau_msec age, uint64_t asked)
     struct wire_said said = {.kind = WIRE_LOOKED, .n = asked};
     said.look = (struct wire_look){.asked = asked, .at = at, .age_ms = age};
     said.look.node =
-        (struct wire_node){.name = watch->uts.nodename,
+        (struct wire_node){.name = watch->name != NULL ? watch->name : watch->uts.nodename,
                            .boot = wire_text(watch->boot),
                            .startup = wire_text(now->startup),
                            .failed = wire_text(now->failed),
@@ -354,6 +355,7 @@ static void watch_done(struct watch *watch)
     storage_done(&watch->storage);
     pace_done(&watch->pace);
     free(watch->boot);
+    free(watch->name);
     free(watch->not_at_boot);
     look_cluster_done(&watch->seen);
     free(watch->store);
@@ -373,6 +375,7 @@ void look_watch(int out, int asked, bool cluster, bool clusterless)
         pace_begin(&watch.pace);
     }
     if (!clusterless) {
+        watch.name = look_own_name();
         service_start_again(watch.boot);
         watch.not_at_boot = service_not_at_boot();
     }

@@ -67,6 +67,11 @@ on node1 test ! -e /var/lib/caucus || fail "something was copied without sudo"
 jq '.contacts = ["[fd00:ca::1]:1"]' "$site" >"$work/closed.json"
 refused 'Connection refused' "$work/closed.json"
 
+jq '.nodes |= . + {node1: .node2, node2: .node1}' "$site" >"$work/swapped.json"
+CAUCUS_RUNS=$work/runs "$caucus" run "$work/swapped.json" --exclude node3 --force --stop-after 30s >"$work/said" 2>&1 &&
+    fail "a run through swapped addresses succeeded"
+grep -q 'node1: is not what answers at its address: that is node2' "$work/said" || fail "swapped: $(cat "$work/said")"
+
 printf '#!/bin/sh\necho "$(id -u) $(umask) $PWD" >/root/seen\n' >"$work/script"
 mark
 CAUCUS_RUNS=$work/runs "$caucus" run "$site" --profile "$work/bed/profile.json" --exclude node3 --force \

@@ -39,6 +39,9 @@ struct look_change look_quorum_changed(void);
 /* This member's copy of the CIB, malloc'd; NULL: no answer. */
 char *look_cib(void);
 
+/* What Corosync calls this node, malloc'd; NULL: it does not run, or has no name for it. */
+char *look_own_name(void);
+
 /* Does Pacemaker answer on that node, as this member's copy of the CIB has it? */
 bool look_is_online(const char *node);
 
