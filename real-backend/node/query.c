@@ -51,11 +51,10 @@ void node_config(struct node_job *job)
         char id[16];
         const char *user = getenv("USER");
         snprintf(id, sizeof id, "%u", (unsigned)geteuid());
-        node_say_end(
-            job, CAU_RC_UNKNOWN, 0,
-            "corosync-cmapctl did not answer user %s; the nodes are reached as root: write "
-            "root@HOST, or give --credential root",
-            user == NULL ? id : user);
+        node_say_end(job, CAU_RC_UNKNOWN, 0,
+                     "corosync-cmapctl did not answer user %s; write root@HOST, or allow that user "
+                     "`sudo -n`",
+                     user == NULL ? id : user);
     } else {
         node_say_end(job, CAU_RC_UNKNOWN, 0,
                      "corosync-cmapctl did not answer: is Corosync running here?");

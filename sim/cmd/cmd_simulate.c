@@ -69,8 +69,9 @@ static const struct cau_flag flag_list[] = {
     {"--run", "N", "simulate the N-th run with that seed, counted as `caucus policy validate` does",
      CAU_FLAG_NUMBER(request, run, 0, UINT64_MAX)},
     SIM_OVER_FLAGS,
-    {"--engine", "simgrid|heap", "simgrid models shared links, heap is faster [simgrid]",
-     CAU_FLAG_WORD, AT(engine)},
+    {"--engine", "simgrid|heap",
+     "simgrid models shared links, heap is faster [simgrid, if installed]", CAU_FLAG_WORD,
+     AT(engine)},
     {"--decider", "NAME[:SETTING=VALUE,...]",
      "let another updating tool decide; see `caucus campaign deciders`. It ignores the scenario's "
      "policy",
