@@ -34,7 +34,6 @@
 #define BUSY_MS 1000 /* how long resources being stopped or started are waited out */
 #define OURS_MS 300  /* ... and writes of our own: who makes them asks for a look if it matters */
 #define SCHEMA  "/usr/share/pacemaker/pacemaker-%lu.0.rng"
-#define NAME_MS 3000
 #define KEEP_MS 60000 /* what Pacemaker made of a CIB is kept so long at most */
 
 /* What a tool that was begun prints, or NULL. `*hung`: it did not end within its time, and then no
@@ -418,11 +417,11 @@ char *look_own_name(void)
 {
     static const char *const argv[] = {"corosync-cmapctl", "nodelist.", NULL};
     static const char own[] = "nodelist.local_node_pos (u32) = ";
-    NODE_TOOL tool = {.argv = argv, .limit_ms = NAME_MS};
-    const char *place = node_tool_run(&tool) == 0 ? strstr(tool.output, own) : NULL;
+    CAU_OWNED char *keys = output_of(argv, &(bool){false});
+    const char *place = keys == NULL ? NULL : strstr(keys, own);
     CAU_OWNED char *key = place == NULL ? NULL
                                         : cau_sentence("nodelist.node.%ld.name (str) = ",
                                                        strtol(place + strlen(own), NULL, 10));
-    const char *line = key == NULL ? NULL : strstr(tool.output, key);
+    const char *line = key == NULL ? NULL : strstr(keys, key);
     return line == NULL ? NULL : strndup(line + strlen(key), strcspn(line + strlen(key), "\n"));
 }
