@@ -94,23 +94,17 @@ static ssize_t print(void *cookie, const char *data, size_t size)
     return rc < 0 ? 0 : (ssize_t)size;
 }
 
-static int end(void *cookie)
-{
-    free(cookie);
-    return 0;
-}
-
 void cau_plain_stream(FILE **stream)
 {
-    static const cookie_io_functions_t functions = {.write = print, .close = end};
+    static const cookie_io_functions_t functions = {.write = print};
+    static struct plain both[2]; /* they live as long as the program */
     bool error = *stream == stderr;
-    struct plain *plain = calloc(1, sizeof *plain);
-    FILE *fresh = plain != NULL ? fopencookie(plain, "w", functions) : NULL;
+    struct plain *plain = &both[error];
+    FILE *fresh = fopencookie(plain, "w", functions);
     if (fresh == NULL) {
-        free(plain);
         return;
     }
-    plain->fd = error ? STDERR_FILENO : STDOUT_FILENO;
+    *plain = (struct plain){.fd = error ? STDERR_FILENO : STDOUT_FILENO};
     /* as the stream was that it stands for */
     int mode = error ? _IONBF : isatty(plain->fd) ? _IOLBF : _IOFBF;
     setvbuf(fresh, NULL, mode, mode == _IONBF ? 0 : BUFFER);

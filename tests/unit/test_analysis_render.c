@@ -199,7 +199,8 @@ static void test_words(void)
     CU_ASSERT(
         holds(page, "<dt>Quorum</dt><dd class=\"Failed\">The cluster was without quorum for"));
     CU_ASSERT(holds(page, "Updates installed</th>"));
-    CU_ASSERT(holds(page, "not done</span></td><td class=\"n\">&ndash;</td><td>not known</td>"));
+    CU_ASSERT(
+        holds(page, "not installed</span></td><td class=\"n\">&ndash;</td><td>not known</td>"));
     CU_ASSERT(holds(timeline, ", quorum lost</title>\n<desc> What each node of the cluster did"));
     CU_ASSERT(holds(timeline, ">no quorum<"));
     CU_ASSERT_FALSE(holds(timeline, "data.txt"));
