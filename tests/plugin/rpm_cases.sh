@@ -82,13 +82,15 @@ cases_of_transactions() {
 }
 
 cases_of_others() {
-    given torn
-    place=opt/torn build torn 2
-    how=-i by_hand torn 2
+    given torn jdk
+    build torn 2
+    place=opt/jdk2 build jdk 2
+    inside rpm -i --replacefiles /srv/updates/torn-2-1.noarch.rpm /srv/updates/jdk-2-1.noarch.rpm 2>/dev/null
     bytes=30M place=boot/big build mild 3
     publish
     ask Scan
     says "somebody else's interrupted transaction is found" torn=2 '.title | test("repair")'
+    check "two versions side by side are left alone" 'all(.[]; .update.name != "jdk.noarch")'
     ask Stage torn=2 mild=3
     says "a package that does not fit fails when it is staged" mild=3 '.description | test("/boot")'
     ask Install torn=2
@@ -110,6 +112,28 @@ cases_of_others() {
     rm "$own"
 }
 
+cases_of_side_effects() {
+    withdraw
+    given former core
+    needs='core = 1' given shell
+    posttrans=$(printf ':\n%%transfiletriggerin -- /usr/lib/modules\ntest -e /run/dracut') given dracut
+    replaces=former build latter 2
+    place=usr/lib/modules/4 header='Provides: installonlypkg(kernel), multiversion(kernel)' build kernel-core 4
+    build core 2
+    needs='core = 2' preinst='exit 1' build shell 2
+    publish
+    ask Scan Query=latter AllowRemove=true
+    offers "Query may name a package that replaces another" latter=2
+    ask Scan Query=former
+    check "one that is not replaced is named" 'any(.[]; .note == "kept" and (.text | test("former")))'
+    update kernel-core=4
+    says "a kernel whose trigger fails" kernel-core=4 '.outcome == "Failed" and (.restart | not)'
+    touch "$root/run/dracut"
+    update kernel-core=4
+    update core=2 shell=2
+    holds "a dependency that half a transaction broke is noted" grep -q '^core = 1 is' "$root/var/lib/caucus/rpm-broken"
+}
+
 rpm_cases() {
-    for topic in advisories sources kernels transactions others; do "cases_of_$topic"; done
+    for topic in advisories sources kernels transactions others side_effects; do "cases_of_$topic"; done
 }

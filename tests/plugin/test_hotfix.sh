@@ -22,7 +22,7 @@ install_said() { # ARGUMENT...: the updates that were named last, asked for in r
     try Install "$@"
 }
 fails() { check "$1" "$result == \"failed\" and (.[-1].text | contains(\"$2\"))"; }
-fix() { printf '#!/bin/sh\nprintf %s >>%s/ran; echo last words; exit %s\n' "$2" "$PWD" "$3" >"$1"; } # FILE MARK CODE
+fix() { printf '#!/bin/sh\nprintf %s >>"%s/ran"; echo last words; exit %s\n' "$2" "$PWD" "$3" >"$1"; } # FILE MARK CODE
 names="($ids | map(sub(\".*/\"; \"\") | sub(\"@.*\"; \"\")))"
 
 try Scan
@@ -45,6 +45,14 @@ for wrong in HotfixRootFolderPath=here HotfixInstallerTimeoutMinutes=0 DisableAc
     try Scan $wrong
     fails "a wrong argument" "${wrong%=*}: must be"
 done
+
+echo '{"rules": [{"extension": "sh", "command": ["/bin/sh", "$update$"], "exit_codes": {"Success_RebootRequired": [0]}}]}' >$rules
+mkdir -p $all
+echo 'exit 0' >$all/zero.sh
+try Scan
+install_said
+check "exit code 0 may ask for a restart" 'any(.[].update; .outcome == "Succeeded" and .restart)'
+rm $all/zero.sh
 
 cat >$rules <<'END'
 {"rules": [

@@ -122,10 +122,12 @@ char *hotfix_word(const char *word, const char *path)
 
 void hotfix_conditions(struct wire_pair ret[HOTFIX_CONDITIONS], const struct hotfix_rule *rule)
 {
+    bool has_zero = false;
     for (size_t i = 0; i < HOTFIX_CONDITIONS; i++) {
         ret[i] = (struct wire_pair){conditions[i], wire_text(rule->codes[i])};
+        has_zero |= ret[i].value[0] == '0' || strstr(ret[i].value, ",0") != NULL;
     }
-    if (rule->codes[0] == NULL) {
+    if (rule->codes[0] == NULL && !has_zero) {
         ret[0].value = "0";
     }
 }

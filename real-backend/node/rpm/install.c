@@ -7,6 +7,7 @@
 #include "real-backend/node/rpm/rpm.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 
 enum { UPDATES, REPAIRS, BATCHES };
 
@@ -219,6 +220,8 @@ static bool remove_leftovers(struct rpm_task *task, const struct rpm_list *of)
         const struct rpm_package *old = &task->state.leftovers.list[i];
         if (rpm_newest(of, old) != NULL) {
             pkg_words_say(&argv, "%s-%s.%s", old->name, old->version, old->arch);
+            plugin_say_note("removed", "%s %s, which an interrupted update left behind", old->name,
+                            old->version);
         }
     }
     if (argv.count == bare) {
@@ -226,6 +229,20 @@ static bool remove_leftovers(struct rpm_task *task, const struct rpm_list *of)
     }
     rpm_call(task, &argv);
     return task->status == 0 || rpm_fail(task, "rpm -e", task->errors);
+}
+
+/* Scripts of other packages, such as the one that makes a kernel's initrd. True if one failed. */
+static bool report_triggers(const char *said)
+{
+    CAU_OWNED char *copy = strdup(wire_text(said));
+    bool any = false;
+    for (char *rest = copy, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        if (fnmatch("*%*trigger*(*) scriptlet failed*", line, 0) == 0) {
+            plugin_say_note("trigger", "%.300s", strchr(line, '%'));
+            any = true;
+        }
+    }
+    return any;
 }
 
 static void install_batch(struct work *work, const struct rpm_batch *batch)
@@ -237,15 +254,20 @@ static void install_batch(struct work *work, const struct rpm_batch *batch)
         (batch->again && !remove_leftovers(task, packages))) {
         return;
     }
+    CAU_OWNED char *unsatisfied = rpm_dependencies();
+    size_t told = strlen(wire_text(work->said));
     bool good = task->manager->install(task, batch);
+    rpm_note_broken(unsatisfied);
     cau_replace(&work->said,
                 cau_sentence("%s%s%s", wire_text(work->said), task->output.data, task->errors));
+    bool trigger = report_triggers(work->said + told);
     /* zypper skips the %posttrans scripts of all packages when it gives up at one */
     bool killed = task->status > 128 && task->status != task->manager->locked;
     bool doubtful =
         !good && (killed || batch->again || strstr(work->said, "scripts skipped") != NULL);
     for (uint32_t i = 0; i < packages->count; i++) {
-        if (doubtful || script_failure(work->said, &packages->list[i]) != NULL) {
+        if (doubtful || (trigger && rpm_is_kernel(packages->list[i].name)) ||
+            script_failure(work->said, &packages->list[i]) != NULL) {
             rpm_add_copy(&open, &packages->list[i]);
         }
     }

@@ -67,6 +67,15 @@ void rpm_state_done(struct rpm_state *state);
 /* A sentence if the node must not be restarted because of unfinished packages, else NULL. */
 char *rpm_unfinished(void);
 
+/* ---- dependencies (dependencies.c) ---- */
+
+/* rpm's list of those that are not satisfied, malloc'd; NULL: it did not answer. */
+char *rpm_dependencies(void);
+/* Writes down those that were not in that list `before` an installation. */
+void rpm_note_broken(const char *before);
+/* A sentence if one of them is still not satisfied, else NULL. */
+char *rpm_broken(void);
+
 /* ---- a request under way (task.c) ---- */
 
 struct rpm_task {

@@ -74,6 +74,18 @@ static void say_drift(const struct rpm_task *task, const struct rpm_plan *plan)
     }
 }
 
+static void say_not_replaced(const struct pkg_words *replaced, const struct rpm_plan *plan)
+{
+    PKG_WORDS losses = {0}, kept = {0};
+    rpm_plan_losses(&losses, plan);
+    for (uint32_t i = 0; i < replaced->count; i++) {
+        if (!pkg_words_have(&losses, replaced->list[i])) {
+            pkg_words_say(&kept, "%s", replaced->list[i]);
+        }
+    }
+    pkg_say_names("kept", "replaced by a package that this run does not select", &kept);
+}
+
 /* ---- choosing ---- */
 
 static bool goes_by_advisories(const struct rpm_task *task)
@@ -81,16 +93,18 @@ static bool goes_by_advisories(const struct rpm_task *task)
     return task->options.security || task->advisories.count > 0;
 }
 
-/* What is new on this node is taken when something selected needs it. */
+/* What is new on this node is taken when something selected needs it; or, where packages are
+ * `replaced`, when Query or an advisory names it. */
 static bool is_selected(const struct rpm_task *task, const struct rpm_list *fixes,
-                        const struct rpm_package *change)
+                        const struct rpm_package *change, bool replaced)
 {
     const struct rpm_package *here = rpm_newest(&task->state.installed, change);
     const struct rpm_package *fix = rpm_newest(fixes, change);
     const struct pkg_words *query = &task->options.query;
-    return here != NULL && (query->count == 0 || pkg_words_fit(query, change->name)) &&
+    return (here != NULL || (replaced && (query->count > 0 || fix != NULL))) &&
+           (query->count == 0 || pkg_words_fit(query, change->name)) &&
            (!goes_by_advisories(task) ||
-            (fix != NULL && rpm_compare(here->version, fix->version) < 0));
+            (fix != NULL && (here == NULL || rpm_compare(here->version, fix->version) < 0)));
 }
 
 /* Takes the pinned version, if it lies between the installed one and the tool's choice. */
@@ -111,7 +125,8 @@ static void choose_pinned(const struct rpm_task *task, const struct rpm_list *av
 static bool narrow(struct rpm_task *task, struct rpm_plan *plan)
 {
     RPM_LIST fixes = {0}, available = {0}, chosen = {0};
-    PKG_WORDS differing = {0};
+    PKG_WORDS differing = {0}, replaced = {0};
+    rpm_plan_losses(&replaced, plan);
     for (uint32_t i = 0; i < plan->changes.count; i++) {
         const char *pin = pkg_pin(task->request, plan->changes.list[i].key);
         if (pin != NULL && strcmp(pin, plan->changes.list[i].version) != 0) {
@@ -133,13 +148,17 @@ static bool narrow(struct rpm_task *task, struct rpm_plan *plan)
         const char *pin = pkg_pin(task->request, change->key);
         if (pin != NULL) {
             choose_pinned(task, &available, change, pin, &chosen);
-        } else if (is_selected(task, &fixes, change)) {
+        } else if (is_selected(task, &fixes, change, replaced.count > 0)) {
             rpm_add_copy(&chosen, change);
         }
     }
     rpm_plan_done(plan);
-    return chosen.count == 0 ||
-           task->manager->plan(task, &(struct rpm_batch){.packages = chosen}, plan);
+    if (chosen.count > 0 &&
+        !task->manager->plan(task, &(struct rpm_batch){.packages = chosen}, plan)) {
+        return false;
+    }
+    say_not_replaced(&replaced, plan);
+    return true;
 }
 
 /* ---- the offer ---- */

@@ -73,6 +73,29 @@ static char *query_multiversion(struct rpm_list *ret)
     return query(ret, &argv);
 }
 
+/* A line for each, with its mode as ls has it; malloc'd, or NULL. */
+static char *files_of(const struct rpm_package *package)
+{
+    CAU_OWNED char *name = cau_sentence("%s-%s.%s", package->name, package->version, package->arch);
+    const char *const argv[] = {"rpm", "-q", "--qf", "[%{FILEMODES:perms} %{FILENAMES}|\\n]",
+                                name,  NULL};
+    NODE_TOOL tool = {.argv = argv, .limit_ms = QUERY_MS, .steady = true};
+    return node_tool_run(&tool) == 0 && tool.status == 0 ? strdup(tool.output) : NULL;
+}
+
+/* Versions that were put side by side on purpose have no regular file in common. */
+static bool overlap(const struct rpm_package *a, const struct rpm_package *b)
+{
+    CAU_OWNED char *these = files_of(a);
+    CAU_OWNED char *those = files_of(b);
+    for (char *rest = these, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        if (*line == '-' && strstr(wire_text(those), line) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 char *rpm_state_read(struct rpm_state *state)
 {
     PKG_WORDS argv = {0};
@@ -87,7 +110,8 @@ char *rpm_state_read(struct rpm_state *state)
         const struct rpm_package *package = &state->installed.list[i];
         const struct rpm_package *newest = rpm_newest(&state->installed, package);
         bool left = rpm_compare(package->version, newest->version) < 0 &&
-                    rpm_newest(&multiversion, package) == NULL;
+                    rpm_newest(&multiversion, package) == NULL &&
+                    (rpm_has(&begun, newest->id) || overlap(package, newest));
         if (left) {
             rpm_add_copy(&state->leftovers, package);
             package = newest;
@@ -120,7 +144,7 @@ char *rpm_unfinished(void)
     char *why = rpm_state_read(&state);
     uint32_t count = state.unfinished.count;
     if (why != NULL || count == 0) {
-        return why;
+        return why != NULL ? why : rpm_broken();
     }
     CAU_TEXT(text);
     cau_text_printf(&text, "rpm has not finished %s:", count == 1 ? "a package" : "some packages");
