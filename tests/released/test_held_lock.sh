@@ -27,7 +27,8 @@ sed -e 's/standby=\"true\"/standby=\"false\"/' \\
     -e '/resource id=\"files\"/,/<.resource>/s/name=\"node1\" id=\"1\"/name=\"node3\" id=\"3\"/' '$left/mon.xml'"
 answers crm_simulate "cat '$left/simulate.xml'"
 answers corosync-quorumtool "cat '$left/quorum'"
-answers corosync-cmapctl "grep \"^\$1\" '$left/cmap'"
+answers corosync-cmapctl "grep \"^\$1\" '$left/cmap' |
+    sed \"/local_node_pos/s/= .*/= \$((\${CAUCUS_NODE_ROOT##*node} - 1))/\""
 answers systemctl "[ \"\$1\" != is-system-running ] || echo running"
 answers ssh "while [ \"\$1\" != -- ]; do shift; done
 export CAUCUS_NODE_ROOT='$tmp/'\$2
