@@ -3,11 +3,10 @@
 
 static const struct plugin_argument arguments[] = {
     {"Select", "all", "all, or security: only updates that the security archive offers", false},
-    {"Query", "", "patterns of package names, apart by commas: only these, and what they need",
+    {"Query", "", "patterns of package names, separated by commas: only these, and what they need",
      false},
-    {"Conffiles", "keep",
-     "keep, or new: which of a configuration file that was changed here and in the package", false},
-    {"LockWait", PKG_LOCK_WAIT, "how long to wait while somebody else uses apt or dpkg", false},
+    {"Conffiles", "keep", APT_CONFFILES, false},
+    {"LockWait", PKG_LOCK_WAIT, APT_LOCK_WAIT, false},
     {"AllowRemove", "false", "true: updates may remove packages", false},
     {"NeedRestart", "true", "true: ask needrestart, where it is installed, for a needed restart",
      false},
@@ -20,9 +19,9 @@ static void (*const answers[PLUGIN_VERBS])(const struct plugin_request *request,
                                            const struct apt_options *options) = {
     [PLUGIN_SCAN] = apt_scan, [PLUGIN_STAGE] = apt_stage, [PLUGIN_INSTALL] = apt_install};
 
-static void answer(const struct plugin_request *request)
+void apt_answer(const struct plugin_request *request, const struct apt_release *release)
 {
-    struct apt_options options = {0};
+    struct apt_options options = {.release = release};
     bool good = pkg_options_read(&options.common, request) &&
                 pkg_one_of(request, "Conffiles", "keep", "new", "keep", &options.conffiles_new);
     if (good && request->verb == PLUGIN_PROBE) {
@@ -31,6 +30,11 @@ static void answer(const struct plugin_request *request)
         answers[request->verb](request, &options);
     }
     pkg_words_done(&options.common.query);
+}
+
+static void answer(const struct plugin_request *request)
+{
+    apt_answer(request, NULL);
 }
 
 const struct plugin_builtin plugin_apt = {

@@ -104,7 +104,15 @@ char *apt_parse_needrestart(const char *output);
 
 /* ---- the tools (tools.c) ---- */
 
+/* How an upgrade to the next release differs. Its functions return NULL, or a sentence. */
+struct apt_release {
+    const char *options; /* of apt, separated by blanks: where its sources are */
+    char *(*check)(const struct apt_changes *changes);     /* of each simulation */
+    char *(*commit)(const struct plugin_request *request); /* just before apt installs */
+};
+
 struct apt_options {
+    const struct apt_release *release; /* or NULL */
     struct pkg_options common;
     bool conffiles_new;
     bool prefer_security; /* of two newer versions the one that a security archive has */
@@ -139,10 +147,10 @@ char *apt_missing(struct pkg_words *ret, bool *ret_in_place, struct apt_changes 
 /* All that dpkg knows. NULL, or a sentence. */
 char *apt_state_read(struct apt_state *ret);
 /* Can apt get this version? */
-bool apt_available(const char *name, const char *version);
+bool apt_available(const struct apt_options *options, const char *name, const char *version);
 bool apt_older(const char *version, const char *than);
 /* Sets what `changes` take once they are unpacked, as far as apt knows. */
-void apt_read_sizes(struct apt_changes *changes);
+void apt_read_sizes(struct apt_changes *changes, const struct apt_options *options);
 /* Has dpkg been interrupted, so that it wants to be repaired before anything else? */
 bool apt_interrupted(const struct apt_state *state);
 
@@ -158,6 +166,12 @@ char *apt_room_lacks(const struct apt_state *state, const struct apt_changes *ch
 
 /* ---- the verbs ---- */
 
+#define APT_CONFFILES                                                                              \
+    "keep, or new: for a configuration file that was changed here and in the package"
+#define APT_LOCK_WAIT "how long to wait while somebody else uses apt or dpkg"
+
+/* Reads the arguments, and calls one of the others. */
+void apt_answer(const struct plugin_request *request, const struct apt_release *release);
 void apt_scan(const struct plugin_request *request, const struct apt_options *options);
 void apt_stage(const struct plugin_request *request, const struct apt_options *options);
 void apt_install(const struct plugin_request *request, const struct apt_options *options);

@@ -116,6 +116,13 @@ static bool is_staged(struct apt_work *work, const struct pkg_words *ids, const 
     return work->why == NULL;
 }
 
+static bool commit(struct apt_work *work)
+{
+    const struct apt_release *release = work->options->release;
+    work->why = release != NULL ? release->commit(work->request) : NULL;
+    return work->why == NULL;
+}
+
 static void run_install(struct apt_work *work, const struct pkg_words *ids, const char *how,
                         bool again)
 {
@@ -123,7 +130,8 @@ static void run_install(struct apt_work *work, const struct pkg_words *ids, cons
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
     apt_work_command(&argv, work->options, how, again);
     add_conffiles(&argv, work->options, "-oDpkg::Options::=");
-    pkg_words_say(&argv, "install");
+    /* new packages are only what others need: apt may remove them later, old kernels above all */
+    pkg_words_of(&argv, "-oAPT::Get::Mark-Auto=true install");
     apt_add_ids(&argv, ids);
     apt_call(&run, &argv, work->options, on_line, work);
     read_failures(work, run.errors);
@@ -147,7 +155,7 @@ static void install_all(struct apt_work *work)
     }
     apt_work_todo(&ids, work, &again);
     if (work->why == NULL && ids.count > 0 && !pkg_asked_to_end() &&
-        apt_work_is_exact(work, &ids) && is_staged(work, &ids, &how)) {
+        apt_work_is_exact(work, &ids) && is_staged(work, &ids, &how) && commit(work)) {
         apt_failures_done(&work->failures); /* apt-get tries those again */
         apt_failures_done(&work->spoken);
         run_install(work, &ids, how, again);
@@ -192,6 +200,9 @@ static bool named_in(const char *packages, const char *name)
 static char *common_reason(const struct apt_work *work, const struct wish *before,
                            const struct wish *after)
 {
+    if (work->options->release != NULL) {
+        return cau_sentence("the node has a new release");
+    }
     bool named = false;
     for (uint32_t i = 0; i < work->request->update_count; i++) {
         named = named || named_in(after->packages, work->items[i].name);

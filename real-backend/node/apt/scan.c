@@ -49,7 +49,7 @@ static void choose_pinned(struct scan *scan, const char *name, const char *pin)
         pkg_words_say(&scan->drift, "%s: the run has %s, this node already %s", name, pin, here);
     } else if (package != NULL && strcmp(package->want, "hold") == 0) {
         pkg_words_say(&scan->drift, "%s: the run has %s, this node holds %s", name, pin, here);
-    } else if (apt_available(name, pin)) {
+    } else if (apt_available(&scan->options, name, pin)) {
         pkg_words_say(&scan->chosen, "%s=%s", name, pin);
         scan->narrowed = true;
     } else {
@@ -107,7 +107,8 @@ static bool pin_needed(struct scan *scan)
             continue;
         }
         pkg_words_say(&id, "%s=%s", change->name, pin);
-        if (!pkg_words_have(&scan->chosen, id.list[0]) && apt_available(change->name, pin)) {
+        if (!pkg_words_have(&scan->chosen, id.list[0]) &&
+            apt_available(&scan->options, change->name, pin)) {
             pkg_words_say(&scan->chosen, "%s", id.list[0]);
             added = true;
         }
@@ -182,7 +183,7 @@ static bool wants_restart(const char *name)
 static void offer_change(const struct scan *scan, const struct apt_change *change)
 {
     const struct apt_package *package = apt_state_find(&scan->state, change->name);
-    bool restart = wants_restart(change->name);
+    bool restart = scan->options.release != NULL || wants_restart(change->name);
     CAU_OWNED char *id = cau_sentence("%s=%s", change->name, change->version);
     CAU_OWNED char *title = cau_sentence("%s %s", change->name, change->version);
     CAU_OWNED char *description =
@@ -284,7 +285,7 @@ static char *look(struct scan *scan)
         why = apt_missing(&files, &in_place, &scan->changes, &scan->options, &ids);
         pkg_words_done(&ids);
         pkg_words_done(&files);
-        apt_read_sizes(&scan->changes);
+        apt_read_sizes(&scan->changes, &scan->options);
     }
     find_repairs(scan);
     return why;

@@ -115,6 +115,19 @@ void apt_get(struct pkg_words *argv, const struct apt_options *options)
     if (options->prefer_security) {
         pkg_words_of(argv, "-o APT::Default-Release=/-security$/");
     }
+    if (options->release != NULL) {
+        pkg_words_of(argv, options->release->options);
+        pkg_words_of(argv, "-oAPT::Get::Fix-Broken=true"); /* what an interrupted upgrade left */
+    }
+}
+
+static void apt_cache(struct pkg_words *argv, const struct apt_options *options, const char *verb)
+{
+    pkg_words_of(argv, "apt-cache");
+    if (options->release != NULL) {
+        pkg_words_of(argv, options->release->options);
+    }
+    pkg_words_of(argv, verb);
 }
 
 char *apt_sentence(const char *what, const struct apt_run *run)
@@ -154,6 +167,7 @@ char *apt_simulate(struct apt_changes *ret, const struct apt_options *options, c
     *ret = (struct apt_changes){0};
     if (run.status == 0) {
         apt_parse_simulation(ret, run.output);
+        why = options->release != NULL ? options->release->check(ret) : NULL;
     } else {
         CAU_OWNED char *what = cau_sentence("apt-get -s %s", verb);
         why = apt_sentence(wire_text(what), &run);
@@ -204,11 +218,11 @@ char *apt_state_read(struct apt_state *ret)
     return why;
 }
 
-void apt_read_sizes(struct apt_changes *changes)
+void apt_read_sizes(struct apt_changes *changes, const struct apt_options *options)
 {
     PKG_WORDS argv = {0};
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
-    pkg_words_of(&argv, "apt-cache show");
+    apt_cache(&argv, options, "show");
     for (uint32_t i = 0; i < changes->count; i++) {
         pkg_words_say(&argv, "%s=%s", changes->list[i].name, changes->list[i].version);
     }
@@ -216,10 +230,13 @@ void apt_read_sizes(struct apt_changes *changes)
     apt_parse_show(run.output, changes);
 }
 
-bool apt_available(const char *name, const char *version)
+bool apt_available(const struct apt_options *options, const char *name, const char *version)
 {
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
-    ask(&run, (const char *const[]){"apt-cache", "madison", name, NULL});
+    PKG_WORDS argv = {0};
+    apt_cache(&argv, options, "madison");
+    pkg_words_say(&argv, "%s", name);
+    run_once(&run, &argv, false, QUERY_MS, NULL, NULL);
     return run.status == 0 && apt_parse_madison(run.output, name, version);
 }
 

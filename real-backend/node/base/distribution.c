@@ -13,10 +13,24 @@ static const struct {
 };
 #define MANAGERS (sizeof managers / sizeof *managers)
 
-/* By the value of ID or ID_LIKE, which is taken apart; or NULL. */
-static const char *of_family(char *value)
+char *node_os_release(const char *key)
 {
-    for (char *word; (word = strsep(&value, "\"' ")) != NULL;) {
+    CAU_OWNED char *text =
+        node_read("%s/os-release", node_has("/etc/os-release") ? "/etc" : "/usr/lib");
+    for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        if (strcmp(strsep(&line, "="), key) == 0 && line != NULL) {
+            line += strspn(line, "\"'");
+            return strndup(line, strcspn(line, "\"'"));
+        }
+    }
+    return strdup("");
+}
+
+/* By the names that are the value of `key`; or NULL. */
+static const char *of_family(const char *key)
+{
+    CAU_OWNED char *value = node_os_release(key);
+    for (char *rest = value, *word; (word = strsep(&rest, " ")) != NULL;) {
         CAU_OWNED char *family = cau_sentence(" %s ", word);
         for (size_t i = 0; i < MANAGERS; i++) {
             if (strstr(managers[i].families, family) != NULL) {
@@ -29,13 +43,8 @@ static const char *of_family(char *value)
 
 const char *node_package_manager(void)
 {
-    CAU_OWNED char *text =
-        node_read("%s/os-release", node_has("/etc/os-release") ? "/etc" : "/usr/lib");
-    const char *plugin = NULL;
-    for (char *rest = text, *line; plugin == NULL && (line = strsep(&rest, "\n")) != NULL;) {
-        const char *key = strsep(&line, "=");
-        plugin = strcmp(key, "ID") == 0 || strcmp(key, "ID_LIKE") == 0 ? of_family(line) : NULL;
-    }
+    const char *plugin = of_family("ID");
+    plugin = plugin != NULL ? plugin : of_family("ID_LIKE");
     for (size_t i = 0; plugin == NULL && i < MANAGERS; i++) {
         plugin = node_has("/usr/bin/%s", managers[i].program) ? managers[i].plugin : NULL;
     }

@@ -5,4 +5,7 @@
 /* The name of its plug-in; "apt" if it has none that Caucus knows. */
 const char *node_package_manager(void);
 
+/* A value of os-release(5), malloc'd; "" if it has none. */
+char *node_os_release(const char *key);
+
 #endif

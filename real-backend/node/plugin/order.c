@@ -85,7 +85,7 @@ char *plugin_find(const char *name, char **reterr_why)
         return strdup(PLUGIN_SELF);
     }
     *reterr_why = cau_sentence("plug-in %s: there is no such program in %s or %s, and built in are "
-                               "only apt, dnf, zypper, hotfix and exec",
+                               "only apt, dnf, zypper, release-upgrade, hotfix and exec",
                                name, folders[0], folders[1]);
     return NULL;
 }

@@ -24,7 +24,7 @@ static const cau_msec limits_ms[PLUGIN_VERBS] = {
 };
 
 const struct plugin_builtin *const plugin_builtins[] = {
-    &plugin_apt, &plugin_dnf, &plugin_zypper, &plugin_hotfix, &plugin_exec, NULL};
+    &plugin_apt, &plugin_dnf, &plugin_zypper, &plugin_release, &plugin_hotfix, &plugin_exec, NULL};
 
 const struct plugin_builtin *plugin_builtin(const char *name)
 {

@@ -147,8 +147,8 @@ struct plugin_builtin {
     struct plugin_capabilities capabilities;
     void (*answer)(const struct plugin_request *request);
 };
-extern const struct plugin_builtin plugin_apt, plugin_dnf, plugin_zypper, plugin_hotfix,
-    plugin_exec;
+extern const struct plugin_builtin plugin_apt, plugin_dnf, plugin_zypper, plugin_release,
+    plugin_hotfix, plugin_exec;
 extern const struct plugin_builtin *const plugin_builtins[];   /* NULL-ended */
 const struct plugin_builtin *plugin_builtin(const char *name); /* NULL: not one of them */
 

@@ -1,0 +1,94 @@
+/* The plug-in release-upgrade: the plug-in apt with the sources of Debian's next release.
+ *
+ * Scan and staging use a draft of those sources, so a node that the run never reaches is as it was.
+ * See real-backend/UPDATES.md. */
+#include "real-backend/node/apt/apt.h"
+#include "real-backend/node/base/distribution.h"
+#include "real-backend/node/release/sources.h"
+
+#include <errno.h>
+
+static const struct plugin_argument arguments[] = {
+    {"Release", NULL, "the code name of Debian's next release, such as trixie", true},
+    {"AllowRemove", "false", "true: the upgrade may remove packages, as nearly each does", false},
+    {"Conffiles", "keep", APT_CONFFILES, false},
+    {"LockWait", PKG_LOCK_WAIT, APT_LOCK_WAIT, false},
+};
+
+static const char *const verbs[] = {"Capabilities", "Scan", "Stage", "Install", "Probe"};
+
+/* Debian supports an upgrade only to the next one. */
+static const char *const releases[] = {"bullseye", "bookworm", "trixie", "forky", "duke"};
+
+/* Without these the node would not come back into the cluster, or into our reach. */
+static const char *const vital[] = {
+    "base-files",     "corosync", "corosync-qdevice", "pacemaker", "pacemaker-cli-utils",
+    "openssh-server", "sudo"};
+
+static char *check_step(const char *from, const char *to)
+{
+    CAU_OWNED char *id = node_os_release("ID");
+    if (strcmp(id, "debian") != 0) {
+        return cau_sentence("it upgrades Debian only, and this node runs \"%s\"", id);
+    }
+    if (strcmp(from, to) == 0) {
+        return NULL; /* done, or interrupted after base-files */
+    }
+    for (size_t i = 0; i + 1 < sizeof releases / sizeof *releases; i++) {
+        if (strcmp(from, releases[i]) == 0) {
+            return strcmp(to, releases[i + 1]) == 0
+                       ? NULL
+                       : cau_sentence(
+                             "argument Release: must be %s, which follows %s, is \"%.40s\"",
+                             releases[i + 1], from, to);
+        }
+    }
+    return cau_sentence("it does not know which release follows \"%s\"", from);
+}
+
+static char *check_vital(const struct apt_changes *changes)
+{
+    for (size_t i = 0; i < sizeof vital / sizeof *vital; i++) {
+        if (pkg_words_have(&changes->removed, vital[i])) {
+            return cau_sentence("the upgrade would remove %s, which the node needs", vital[i]);
+        }
+        if (pkg_words_have(&changes->kept, vital[i])) {
+            return cau_sentence("the upgrade would keep %s back; see apt-mark showhold", vital[i]);
+        }
+    }
+    return NULL;
+}
+
+/* Before the first package: an interrupted upgrade can only be finished from the new sources. */
+static char *commit(const struct plugin_request *request)
+{
+    CAU_OWNED char *from = node_os_release("VERSION_CODENAME");
+    return sources_switch(from, plugin_argument(request, "Release", ""));
+}
+
+static const struct apt_release release = {
+    .options = SOURCES_DRAFT_OPTIONS, .check = check_vital, .commit = commit};
+
+static void answer(const struct plugin_request *request)
+{
+    CAU_OWNED char *from = node_os_release("VERSION_CODENAME");
+    const char *to = plugin_argument(request, "Release", "");
+    CAU_OWNED char *why = check_step(from, to);
+    if (why == NULL && request->verb == PLUGIN_SCAN) {
+        why = sources_draft(from, to);
+    }
+    if (why != NULL) {
+        plugin_say_failed(EINVAL, "%s", why);
+    } else {
+        apt_answer(request, &release);
+    }
+}
+
+const struct plugin_builtin plugin_release = {
+    .name = "release-upgrade",
+    .capabilities = {.verbs = verbs,
+                     .verb_count = sizeof(verbs) / sizeof(verbs[0]),
+                     .arguments = arguments,
+                     .argument_count = sizeof(arguments) / sizeof(arguments[0])},
+    .answer = answer,
+};

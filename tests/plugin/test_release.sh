@@ -1,0 +1,83 @@
+#!/bin/sh
+# test_release.sh - the plug-in release-upgrade with the real apt, on two small releases that are made here.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+. "$here/apt_box.sh"
+. "$here/cases.sh"
+[ -n "${CAUCUS_BOX-}" ] || enter_namespaces "$here/test_release.sh"
+make_root
+manager=release-upgrade suffix=''
+
+runs() { printf 'ID=%s\nVERSION_CODENAME="%s"\n' "$1" "$2" >"$root/etc/os-release"; }
+publish() { # SUITE
+    index "$1" Debian "$1"
+    rm "$root/srv/$1/Release"
+    sed -i "s|^Filename: [.]|Filename: $1|" "$root/srv/$1/Packages"
+}
+trixie() { ask "$@" Release=trixie AllowRemove=true; }
+untouched() { holds "$1" diff -r "$BOX/apt" "$root/etc/apt"; }
+
+rm "$root/etc/os-release"
+runs debian bookworm
+package bookworm libold 1-1
+package bookworm pacemaker 2-1 'Depends: libold'
+package bookworm tool 1-1
+inside sh -c 'dpkg -i /srv/bookworm/*.deb' >/dev/null
+package trixie libnew 1-1 'Conflicts: libold' 'Replaces: libold' 'Provides: libold'
+package trixie pacemaker 3-1 'Depends: libnew, tool (>= 2)'
+preinst='test -e /run/mended' package trixie-security tool 2-1
+publish trixie
+publish trixie-security
+list=$root/etc/apt/sources.list part=$root/etc/apt/sources.list.d/security.sources
+
+echo 'deb [trusted=yes] copy:/srv stable/' >"$list"
+trixie Scan
+fails "sources without a code name" "no source in /etc/apt has the suite bookworm"
+
+printf '# bookworm since May\ndeb [trusted=yes] copy:/srv\tbookworm/' >"$list"
+printf 'Types: deb\nURIs: copy:/srv\nSuites: bookworm-security/\nTrusted: yes\n' >"$part"
+: >"$root/etc/apt/sources.list.d/empty.list"
+chmod 600 "$part"
+cp -a "$root/etc/apt" "$BOX/apt"
+ask Scan Release=forky
+fails "no release is skipped" "must be trixie, which follows bookworm"
+ask Scan Release=trixie
+fails "removals must be allowed" "would remove packages.*libold"
+inside apt-mark hold pacemaker >/dev/null
+trixie Scan
+fails "the cluster's software is not left behind" "keep pacemaker back"
+inside apt-mark unhold pacemaker >/dev/null
+
+trixie Scan
+offers "both forms of sources are read" "libnew=1 pacemaker=3 tool=2"
+says "the feature set will change" pacemaker=3 '.feature_set and .restart'
+trixie Install libnew=1 pacemaker=3 tool=2
+fails "nothing is installed that was not staged" "not downloaded"
+trixie Stage libnew=1 pacemaker=3 tool=2
+succeeds "it is staged"
+untouched "and the node's sources are still as they were"
+
+trixie Install libnew=1 pacemaker=3 tool=2
+says "an upgrade that fails halfway" tool=2 '.outcome == "Failed"'
+holds "has changed the suites" grep -qx 'Suites: trixie-security/' "$part"
+holds "but no comment" grep -qx '# bookworm since May' "$list"
+holds "nor who may read them" test "$(stat -c %a "$part")" = 600
+
+touch "$root/run/mended"
+runs debian trixie
+trixie Scan
+rest=$(jq -rs "$ids | .[] | $plain" "$said")
+# shellcheck disable=SC2086 # a word for each
+trixie Stage $rest && trixie Install $rest
+succeeds "the next attempt finishes it"
+says "and asks for a restart" tool=2 .restart
+holds "with the new Pacemaker" has pacemaker 3-1 installed
+holds "apt may remove new packages once nothing needs them" test "$(inside apt-mark showauto)" = libnew
+holds "the old sources are kept" cmp "$BOX/apt/sources.list" "$list.bookworm.orig"
+trixie Scan
+offers "nothing is left" ""
+
+runs ubuntu noble
+trixie Scan
+fails "another distribution" "Debian only"
+[ "$failed" = 0 ]

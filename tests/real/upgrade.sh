@@ -1,0 +1,43 @@
+#!/bin/bash
+# upgrade.sh - three nodes go from Debian 12 and Pacemaker 2.1 to Debian 13 and Pacemaker 3.0, one after the other, by
+# the plug-in release-upgrade. The nodes have no way out, so Debian's packages are downloaded here and copied to them.
+set -euo pipefail
+. "$(dirname "$0")/lib.sh"
+command -v apt-ftparchive >/dev/null || skip "needs apt-ftparchive (Debian: apt-utils)"
+bed_up "$real/three.json" --suite bookworm
+
+mirror=$work/mirror
+mkdir -p "$mirror/trixie/partial" "$work/lists/partial"
+on node1 cat /var/lib/dpkg/status >"$work/status"
+echo "deb ${CAUCUS_TESTBED_MIRROR:-http://deb.debian.org/debian} trixie main" >"$work/sources.list"
+for verb in update dist-upgrade; do
+    apt-get -qqy --download-only -o APT::Install-Recommends=false -o APT::Sandbox::User=root \
+        -o Dir::Etc::SourceList="$work/sources.list" -o Dir::Etc::SourceParts=- -o Dir::State="$work" \
+        -o Dir::State::status="$work/status" -o Dir::Cache="$work" -o Dir::Cache::Archives="$mirror/trixie" $verb \
+        2>/dev/null || skip "Debian 13 cannot be downloaded"
+done
+(cd "$mirror" && apt-ftparchive packages trixie >trixie/Packages)
+for node in "${nodes[@]}"; do
+    tar -C "$work" -c mirror | on "$node" tar -C /var/tmp -x
+    on "$node" sh -c 'echo "deb [trusted=yes] file:/var/tmp/mirror bookworm/" >/etc/apt/sources.list'
+done
+# Under systemd the packages restart their daemons, unless the site forbids it. node2 does, the others do not.
+on node2 sh -c 'cat >/etc/apt/apt.conf.d/restart' <<'END'
+DPkg::Post-Invoke {"systemctl stop corosync; systemctl start pacemaker";};
+END
+
+places | grep -v romoted >"$work/places"
+mark
+CAUCUS_RUNS=$work/runs "$caucus" run testbed --force --out "$work/run" --os-rolling-upgrade \
+    --update-cluster-functional-level --max-failed-nodes 0 --max-retries-per-node 0 --cau-plugin-name release-upgrade \
+    --cau-plugin-arguments 'Release=trixie;AllowRemove=true' >"$work/talk" 2>&1 || fail "the run: $(tail -n 30 "$work/talk")"
+for node in "${nodes[@]}"; do
+    on "$node" grep -qx VERSION_CODENAME=trixie /etc/os-release || fail "$node does not run Debian 13"
+done
+cib crm_config | grep 'name="dc-version" value="3[.]' >/dev/null || fail "the cluster does not run Pacemaker 3"
+on node1 cibadmin -Q | grep 'validate-with="pacemaker-4' >/dev/null || fail "the cluster's level was not raised"
+places | grep -v romoted | diff "$work/places" - || fail "roles are not back where they were"
+check_booted 1
+check_at_rest
+say "$(jq -r '.ClusterResult | "\(.Status) after \(.RunDuration), \(.NodeResults[0].InstallResults | length) packages a node"' \
+    "$work/run/report.json")"
