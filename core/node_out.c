@@ -351,6 +351,10 @@ void cau_out_verify(struct cau_core *core, struct cau_node *node, struct cau_act
     node->renewed = false;
     node->restart_owed = false;
     node->boot_before = node->facts.boot_id;
+    if (node->facts.kernel_failed) { /* the next node may not be so lucky [SPEC 5.10] */
+        cau_node_error(core, node, CAU_WHY_KERNEL_FAILED, ret);
+        cau_run_stop(core, CAU_WHY_KERNEL_FAILED);
+    }
     if (cau_stopping(core)) {
         cau_node_wind_down(core, node, ret);
     } else if (core->plan.policy.separate_reboots && node->plugin < core->plan.plugin_count) {

@@ -140,6 +140,7 @@ enum cau_reason {
     CAU_WHY_FENCED,        /* the cluster switched the node off */
     CAU_WHY_WARN_AFTER, /* the run lasts longer than WarnAfter: told with the node that it is at */
     CAU_WHY_SUSPEND_NOT_BEGUN, /* nobody could order the drain, or say where the roles would go */
+    CAU_WHY_KERNEL_FAILED,     /* a new kernel did not boot, and the old one came back */
     CAU_WHYS
 };
 

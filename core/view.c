@@ -24,6 +24,7 @@ static void copy_facts(struct cau_node_facts *to, const struct cau_node_facts *f
     to->storage_ok = from->storage_ok;
     to->maintenance = from->maintenance;
     to->restart_needed = from->restart_needed;
+    to->kernel_failed = from->kernel_failed;
     to->busy = from->busy;
 }
 

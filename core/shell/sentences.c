@@ -104,6 +104,8 @@ static const char *const list_sentence[] = {
     [CAU_WHY_WARN_AFTER] = "the run is taking longer than warn_after; it continues",
     [CAU_WHY_SUSPEND_NOT_BEGUN] =
         "a role has no other place, or the cluster did not name one in time; nothing was changed",
+    [CAU_WHY_KERNEL_FAILED] =
+        "a new kernel did not boot, and the old one came back; remove or repair the new one",
 };
 _Static_assert(COUNT(list_sentence) == CAU_WHYS, "a sentence for each reason");
 

@@ -79,6 +79,7 @@ static const struct cau_field list_facts[] = {
     PLAIN(struct cau_node_facts, storage_ok, BOOL),
     PLAIN(struct cau_node_facts, maintenance, BOOL),
     PLAIN(struct cau_node_facts, restart_needed, BOOL),
+    PLAIN(struct cau_node_facts, kernel_failed, BOOL),
     PLAIN(struct cau_node_facts, busy, BOOL),
     WORD(struct cau_node_facts, standby, standby),
     PLAIN(struct cau_node_facts, votes, UINT),

@@ -127,6 +127,7 @@ static const char *const list_reason[] = {
     [CAU_WHY_FENCED] = "Fenced",
     [CAU_WHY_WARN_AFTER] = "WarnAfter",
     [CAU_WHY_SUSPEND_NOT_BEGUN] = "SuspendNotBegun",
+    [CAU_WHY_KERNEL_FAILED] = "KernelFailed",
 };
 WORDS(reason, "reason", CAU_WHYS);
 

@@ -14,6 +14,7 @@
 #include "real-backend/node/base/kernel.h"
 #include "real-backend/node/base/note.h"
 #include "real-backend/node/base/say.h"
+#include "real-backend/node/base/trial.h"
 #include "real-backend/node/cluster/look_cluster.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/node/pace.h"
@@ -49,6 +50,7 @@ struct watch {
     char *name; /* in the cluster; NULL: the host name has to do */
     char *boot, *not_at_boot;
     struct kernel_seen kernel;
+    bool kernel_failed;
     struct storage storage;
     struct pace pace;
     struct look_cluster seen;                   /* the last look at the cluster */
@@ -248,6 +250,7 @@ static void tell(struct watch *watch, cau_msec at, cau_msec age, uint64_t asked)
                            .not_at_boot = wire_text(watch->not_at_boot),
                            .packages = node_package_manager(),
                            .restart_needed = now->restart_needed,
+                           .kernel_failed = watch->kernel_failed,
                            .apart = now->apart};
     said.look.has_cluster = watch->cluster;
     if (watch->cluster) {
@@ -371,6 +374,7 @@ void look_watch(int out, int asked, bool cluster, bool clusterless)
                           .pace.events = -1,
                           .now.apart = !clusterless};
     uname(&watch.uts);
+    watch.kernel_failed = trial_judge(watch.uts.release);
     if (cluster && !clusterless) {
         pace_begin(&watch.pace);
     }

@@ -9,6 +9,7 @@
 #include "real-backend/node/base/kernel.h"
 #include "real-backend/node/base/note.h"
 #include "real-backend/node/base/say.h"
+#include "real-backend/node/base/trial.h"
 #include "real-backend/node/look.h"
 #include "real-backend/node/plugin/plugin.h"
 #include "real-backend/node/rpm/rpm.h"
@@ -45,7 +46,7 @@ static bool load_kernel(bool *ret_loaded)
 static enum cau_soft_boot prepare_soft(const struct wire_request *request, bool *ret_loaded)
 {
     *ret_loaded = false;
-    if (request->bypass || node_has(NODE_FIRMWARE)) {
+    if (request->bypass || node_has(NODE_FIRMWARE) || trial_has_failed()) {
         return CAU_SOFT_BYPASSED;
     }
     return load_kernel(ret_loaded) ? CAU_SOFT_ENABLED : CAU_SOFT_NOT_INSTALLED;
@@ -62,6 +63,21 @@ static char *order(const char *what, bool *ret_hung, int *ret_status)
     return *ret_status == 0 ? strdup("")
                             : cau_sentence("systemctl %s: %.300s", what,
                                            rc != 0 ? strerror(-rc) : wire_text(tool.errors));
+}
+
+static char *order_full(bool *ret_hung, int *ret_status)
+{
+    struct utsname running;
+    uname(&running);
+    CAU_OWNED char *waiting = kernel_waiting(&running);
+    if (waiting != NULL) {
+        trial_prepare(waiting, running.release);
+    }
+    char *why = order("reboot", ret_hung, ret_status);
+    if (*ret_status != 0 && !*ret_hung) {
+        trial_cancel();
+    }
+    return why;
 }
 
 static unsigned limit_of(const struct node_job *job)
@@ -131,6 +147,7 @@ static void go(const struct node_job *job, enum cau_boot boot, enum cau_soft_boo
     node_note(wire_text(note));
     if (sleep(limit - slow) == 0 && !node_canceled()) {
         service_forget();
+        trial_cancel();
     }
 }
 
@@ -140,9 +157,9 @@ static void by_systemd(struct node_job *job)
     enum cau_soft_boot soft = wanted ? prepare_soft(job->request, &loaded) : CAU_SOFT_NOT_ENABLED;
     enum cau_boot boot = loaded ? CAU_BOOT_SOFT : CAU_BOOT_FULL;
     int status = 0;
-    CAU_OWNED char *why = order(loaded ? "kexec" : "reboot", &hung, &status);
+    CAU_OWNED char *why = loaded ? order("kexec", &hung, &status) : order_full(&hung, &status);
     if (loaded && *wire_text(why) != '\0' && !hung) {
-        cau_replace(&why, order("reboot", &hung, &status));
+        cau_replace(&why, order_full(&hung, &status));
         boot = CAU_BOOT_FULL;
     }
     if (why != NULL && *why == '\0') {

@@ -23,7 +23,7 @@ struct seen {
     char *storage;             /* what it says is wrong with its storage */
     uint64_t boot_id, lock_mark;
     bool up, looked, resolved, has_snapshot, chosen, spare;
-    bool startup_done, restart_needed, busy, apart;
+    bool startup_done, restart_needed, kernel_failed, busy, apart;
 };
 
 struct real_view {
@@ -145,6 +145,7 @@ static void take_node(struct seen *seen, const struct wire_node *node)
     seen->storage = strdup(wire_text(node->storage));
     seen->boot_id = boot_id;
     seen->restart_needed = node->restart_needed;
+    seen->kernel_failed = node->kernel_failed;
     seen->apart = node->apart;
     seen->busy = wire_text(node->busy)[0] != '\0';
     seen->looked = seen->resolved = true;
@@ -393,6 +394,7 @@ static void join_facts(struct real_view *view)
         facts->lock_mark = facts->reachable ? seen->lock_mark : 0;
         facts->startup_done = facts->reachable && seen->startup_done && !seen->apart;
         facts->restart_needed = facts->reachable && seen->restart_needed;
+        facts->kernel_failed = facts->reachable && seen->kernel_failed;
         facts->busy = facts->reachable && seen->busy;
         facts->storage_ok = facts->storage_ok && *real_view_storage(view, i) == '\0';
     }
@@ -429,7 +431,8 @@ static bool same_facts(const struct cau_node_facts *a, const struct cau_node_fac
            a->standby == b->standby && a->reachable == b->reachable && a->member == b->member &&
            a->clean == b->clean && a->startup_done == b->startup_done &&
            a->storage_ok == b->storage_ok && a->maintenance == b->maintenance &&
-           a->restart_needed == b->restart_needed && a->busy == b->busy;
+           a->restart_needed == b->restart_needed && a->kernel_failed == b->kernel_failed &&
+           a->busy == b->busy;
 }
 
 bool real_view_behind(const struct real_view *view)

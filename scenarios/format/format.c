@@ -14,7 +14,7 @@ static WORDS(sharing, "sharing", "none", "shared");
 static WORDS(node_kind, "kind", "member", "remote");
 static WORDS(firewall, "firewall", "open", "closed", "locked_by_policy");
 static WORDS(soft_reboot, "soft_reboot", "ready", "missing", "opt_out");
-static WORDS(fate, "fate", "succeeds", "fails", "loops", "kills");
+static WORDS(fate, "fate", "succeeds", "fails", "loops", "kills", "falls_back");
 static WORDS(takeover, "takeover", "refuse", "expired", "now");
 static WORDS(request, "request", "none", "stop", "pause", "resume");
 static WORDS(part, "part", "append", "step", "trace", "sync", "submit");

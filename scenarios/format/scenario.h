@@ -135,7 +135,8 @@ enum scenario_update_fate {
     FATE_SUCCEEDS,
     FATE_FAILS,
     FATE_LOOPS,
-    FATE_KILLS, /* it is installed, and the node boots no more */
+    FATE_KILLS,      /* it is installed, and the node boots no more */
+    FATE_FALLS_BACK, /* likewise, but the boot loader then starts the old kernel */
 };
 
 struct scenario_update {

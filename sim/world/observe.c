@@ -210,6 +210,7 @@ static void take_facts(const struct sim_world *w, uint32_t coordinator, uint32_t
         ret->boot_id = n->boot_id;
         ret->startup_done = n->startup_done;
         ret->restart_needed = n->restart_needed;
+        ret->kernel_failed = n->kernel_failed;
         ret->busy = sim_agent_busy(w, node);
     }
 }

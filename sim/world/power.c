@@ -94,6 +94,8 @@ void sim_power_boot(struct sim_world *w, uint32_t node)
 {
     struct node *n = &nodes(w)[node];
 
+    n->killed |=
+        n->bad_kernel && (n->next_boot == CAU_BOOT_SOFT || n->next_boot == CAU_BOOT_CUSTOM);
     if (n->killed) {
         die(w, node);
         return;
@@ -103,6 +105,9 @@ void sim_power_boot(struct sim_world *w, uint32_t node)
     if (n->slow > 0) {
         sim_fault_bites(w, FAULT_SLOW_BOOT, node);
     }
+    n->kernel_failed = n->bad_kernel;
+    n->bad_kernel = false;
+    takes = sim_later(takes, n->kernel_failed ? takes : 0);
     takes = sim_later(takes, n->slow);
     n->slow = 0;
     n->power = SIM_BOOT;

@@ -169,6 +169,7 @@ void sim_updates_installed(struct sim_world *w, uint32_t op)
             nodes(w)[o->node].feature_next = w->scenario->updates[u].feature_set;
         }
         nodes(w)[o->node].killed |= w->scenario->updates[u].fate == FATE_KILLS;
+        nodes(w)[o->node].bad_kernel |= w->scenario->updates[u].fate == FATE_FALLS_BACK;
         if (w->scenario->updates[u].restart) {
             nodes(w)[o->node].restart_needed = true;
             nodes(w)[o->node].firmware_needed |= w->scenario->updates[u].firmware;

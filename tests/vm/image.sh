@@ -4,7 +4,8 @@
 #
 # What the machines are offered lies inside, in /srv/updates: some of the real updates since the release (UPDATES:
 # how many, or `all`, the kernel's among them), and vm-restart, a package whose update wants a restart. On a machine
-# `vm-offer` offers a further version of it. Needs root, mmdebstrap, qemu and a Debian mirror; takes five minutes.
+# `vm-offer` offers a further version of it. A newer kernel and its initrd wait in /srv/kernel.
+# Needs root, mmdebstrap, qemu and a Debian mirror; takes five minutes.
 set -euo pipefail
 image=${1:?image.sh FILE}
 vm=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -18,7 +19,7 @@ root=$room/root
 packages=(
     systemd-sysv dbus libpam-systemd udev kmod openssh-server procps iproute2 iputils-ping
     corosync pacemaker pacemaker-cli-utils pacemaker-resource-agents drbd-utils
-    linux-image-cloud-amd64 initramfs-tools zstd grub-pc-bin grub2-common kexec-tools needrestart apt-utils
+    linux-image-cloud-amd64 initramfs-tools zstd grub-pc-bin grub2-common kexec-tools needrestart apt-utils sudo
 )
 services=(systemd-networkd corosync pacemaker ssh)
 # What would wait for hardware that is not there, or disturb a measurement.
@@ -60,7 +61,15 @@ add_updates() {
             done | head -n "$UPDATES" | xargs apt-get -qy --download-only install
         fi
         mv /var/cache/apt/archives/*.deb /srv/updates
-        rm -rf /var/lib/apt/lists/*
+        kernel=$(apt-cache pkgnames linux-image-6 | grep "[.].*[.].*-cloud-amd64$" | sort -V | tail -n 1)
+        (cd /tmp && apt-get -q download "$kernel" && dpkg-deb -x "$kernel"_*.deb new)
+        release=${kernel#linux-image-}
+        mv "$(find /tmp/new -path "*/modules/$release")" /lib/modules
+        mv /tmp/new/boot/config-* /boot
+        mv /tmp/new/boot /srv/kernel
+        depmod "$release"
+        mkinitramfs -o "/srv/kernel/initrd.img-$release" "$release"
+        rm -rf /var/lib/apt/lists/* /tmp/*
         vm-offer
         dpkg -i /srv/updates/vm-restart_1_all.deb
         vm-offer

@@ -6,8 +6,12 @@
 #   busy      the same while a process of each machine takes all the time that it can get
 #   frozen    a machine stands still while it installs: it is fenced, the report says so, and it is updated
 #   storage   two machines mirror a disk by DRBD: no drain while it resyncs, before the run or after a restart
+#   ordinary  as plain, by an ordinary user with sudo
+#   soft      as plain, by kexec
+#   kernel    a new kernel that GRUB cannot load, then one that panics: the old one comes back, and the run stops.
+#             Then one that boots, and stays
 #
-# Takes half an hour on two processors. Exit 77 and a sentence where it cannot run.
+# Takes an hour and a half on two processors. Exit 77 and a sentence where it cannot run.
 set -euo pipefail
 # shellcheck source=tests/vm/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -18,15 +22,17 @@ done
 "$CAUCUS" --version >/dev/null 2>&1 || skip "no program caucus: $CAUCUS"
 
 boots() { for m in "${machines[@]}"; do echo "$m $(on "$m" cat /proc/sys/kernel/random/boot_id)"; done; }
+places() { on n1 crm_mon -1 | awk '/Dummy/ { print $2, $NF }'; }
 offer() { for m in "${machines[@]}"; do on "$m" vm-offer >/dev/null; done; }
 
 # run_start NAME [WORD...]: a run in the background; its records are in $work/NAME.records
 run_start() {
     local name=$1
     shift
+    places >"$work/places"
     rm -rf "${work:?}/$name"
     boots >"$work/boots"
-    ip netns exec vms env XDG_STATE_HOME="$work/home" "$CAUCUS" run "$work/cluster.json" --force --format json \
+    ip netns exec vms env XDG_STATE_HOME="$work/home" "$CAUCUS" run "$work/${cluster-cluster}.json" --force --format json \
         --reboot-timeout-minutes 20 --out "$work/$name" "$@" >"$work/$name.records" 2>"$work/$name.talk" </dev/null &
     pid=$!
     started+=("$pid")
@@ -34,6 +40,14 @@ run_start() {
 has_state() { # NAME MACHINE STATE
     kill -0 "$pid" 2>/dev/null || { cat "$work/$1.talk" >&2; fail "$1: the run ended before $2 was $3"; }
     [ -n "$(jq --arg node "$2" --arg state "$3" 'select(.Node == $node and .Status == $state)' "$work/$1.records")" ]
+}
+in_service() { # NAME
+    ! on n1 cibadmin --query | grep -E 'name="(standby|maintenance)" value="(on|true)"' >/dev/null ||
+        fail "$1: a machine is still out of service"
+    places | diff "$work/places" - || fail "$1: roles are not back where they were"
+}
+reports() { # NAME JQ-EXPRESSION
+    jq -e ".ClusterResult | $2" "$work/$1/report.json" >/dev/null || fail "$1: the report must have $2"
 }
 run_end() { # NAME: it must have updated and restarted every machine
     local name=$1 code=0 machine version
@@ -46,8 +60,7 @@ run_end() { # NAME: it must have updated and restarted every machine
         [ "$(on "$machine" "ls /srv/updates | grep -c ^vm-restart_")" = "$version" ] ||
             fail "$name: $machine has version $version of vm-restart, not the newest"
     done
-    ! on n1 cibadmin --query | grep -E 'name="(standby|maintenance)" value="(on|true)"' >/dev/null ||
-        fail "$name: a machine is still out of service"
+    in_service "$name"
     "$CAUCUS" report "$work/$name" --format text >"$work/$name.txt"
     say "$name: $(jq -r '.ClusterResult | "\(.Status) after \(.RunDuration)"' "$work/$name/report.json")"
 }
@@ -73,6 +86,55 @@ plain() {
     offer
     run_start plain
     run_end plain
+}
+
+ordinary() {
+    for m in "${machines[@]}"; do
+        on "$m" "id caucus >/dev/null 2>&1 || useradd --create-home --password '*' caucus
+            install -D -m 644 /root/.ssh/authorized_keys /home/caucus/.ssh/authorized_keys
+            touch /var/lib/systemd/linger/caucus
+            echo $(base64 -w 0 "$vm/../../real-backend/dist/sudoers") | base64 -d >/etc/sudoers.d/caucus"
+    done
+    sed s/root@/caucus@/g "$work/cluster.json" >"$work/ordinary.json"
+    offer
+    cluster=ordinary run_start ordinary
+    run_end ordinary
+}
+
+soft() {
+    offer
+    run_start soft --attempt-soft-reboot
+    run_end soft
+    reports soft 'all(.NodeResults[]; .NodeRebootResult.BootType | test("Soft"))'
+    for m in "${machines[@]}"; do # 13 is kexec's number in the boot protocol
+        [ "$(on "$m" cat /proc/sys/kernel/bootloader_type)" = $((13 * 16)) ] || fail "soft: $m went through GRUB"
+    done
+}
+
+offer_kernel() { # COMMAND: which may damage it
+    on n1 "echo 'cd /srv/kernel; cp * /boot; $1; update-grub' >/etc/vm-install-does"
+    offer
+}
+kernel() {
+    local old part
+    old=$(on n1 uname -r)
+    for part in vmlinuz initrd; do
+        offer_kernel "echo damaged >/boot/\$(echo $part*)"
+        run_start $part --node-order n1,n2,n3
+        ! wait "$pid" || fail "$part: the run succeeded"
+        reports $part '.Status == "Failed" and .ErrorRecordData.FullyQualifiedErrorId == "KernelFailed"'
+        [ "$(on n1 uname -r)" = "$old" ] || fail "$part: n1 does not run its old kernel"
+        [ "$(boots | diff "$work/boots" - | grep -c '^>')" = 1 ] || fail "$part: the run went on after n1"
+        in_service $part
+        say "kernel: damaged $part: the old kernel is back, and the run has stopped"
+    done
+    grep -q 'Kernel panic' "$work/n1.console" || fail "kernel: there was no panic"
+    offer_kernel true
+    run_start kernel --exclude n2,n3
+    wait "$pid" || fail "kernel: the run with a good kernel failed"
+    [ "$(on n1 uname -r)" != "$old" ] || fail "kernel: n1 runs its old kernel"
+    on n1 'grep -q panic= /proc/cmdline && ! grep caucus /boot/grub/grubenv' || fail "kernel: no trial, or it is not over"
+    say "kernel: a good one stays"
 }
 
 busy() {
@@ -164,7 +226,7 @@ storage() {
     run_end storage
 }
 
-[ $# -gt 0 ] || set -- plain busy frozen storage
+[ $# -gt 0 ] || set -- plain ordinary soft busy frozen storage kernel
 knows() { ip netns exec vms "$CAUCUS" status "$work/cluster.json" >"$work/status" 2>&1; }
 up
 resources

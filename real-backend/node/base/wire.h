@@ -117,7 +117,8 @@ struct wire_node {
     const char *note;     /* a sentence for the operator, or "" */
     const char *packages; /* the plug-in of its package manager */
     bool restart_needed;
-    bool apart; /* its own Corosync does not say that it is in a membership with quorum */
+    bool kernel_failed; /* see trial.h */
+    bool apart;         /* its own Corosync does not say that it is in a membership with quorum */
 };
 
 /* The plug-in that updates this node when the user names none; "apt" if it has not said. */

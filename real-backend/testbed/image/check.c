@@ -185,7 +185,7 @@ static char *check_play(const struct scenario *s)
         return cau_sentence("network.message_loss: must be 0 on a testbed: ssh loses nothing");
     }
     for (uint32_t i = 0; i < s->update_count; i++) {
-        if (s->updates[i].fate == FATE_KILLS) {
+        if (s->updates[i].fate == FATE_KILLS || s->updates[i].fate == FATE_FALLS_BACK) {
             return cau_sentence("updates[%u].fate: a testbed's nodes cannot be killed by an update",
                                 i);
         }

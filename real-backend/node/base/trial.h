@@ -1,0 +1,19 @@
+/* A new kernel is booted once, on trial, where GRUB allows it: see real-backend/NODES.md. */
+#ifndef NODE_TRIAL_H
+#define NODE_TRIAL_H
+
+#include <stdbool.h>
+
+/* Before a full restart; both are releases, as `uname -r` prints them. */
+void trial_prepare(const char *waiting, const char *running);
+
+/* The restart will not happen. */
+void trial_cancel(void);
+
+/* Ends a trial, if there was one. True if this boot is the fall back from it, whoever saw first. */
+bool trial_judge(const char *running);
+
+/* Does GRUB start the old kernel because the newest has failed? */
+bool trial_has_failed(void);
+
+#endif
