@@ -16,8 +16,8 @@ static const struct {
      "up [SCENARIO | --nodes N --sites K] [--suite NAME] [--first-id N] [--bare]\n"
      "                    [--owner PID] [--no-wait]",
      "start the scenario's nodes, or N plain ones, and wait until they are a cluster;\n"
-     "        prints the state directory. --suite: the nodes' Debian, bookworm (unless told) or\n"
-     "        trixie; --first-id: Corosync's node ids count from N; --bare: no "
+     "        prints the state directory. --suite: the nodes' Debian, bullseye, bookworm (the\n"
+     "        default) or trixie; --first-id: Corosync's node ids count from N; --bare: no "
      "resources,\n"
      "        no fencing, no name; --owner: it ends when that process does"},
     {"status", tb_cmd_status, "status [--format json]", "the nodes, and what is wrong with them"},

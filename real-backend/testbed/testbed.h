@@ -23,6 +23,7 @@
 struct tb_setup {
     uint32_t first_id; /* Corosync's node ids count from here */
     bool bare;         /* members and nothing else: no resource, no fence device, no cluster name */
+    bool pacemaker_2_0; /* which has an older schema, and other names for promoted roles */
 };
 
 /* ---- made from the scenario (golden.c, repo.c) ---- */

@@ -190,14 +190,15 @@ static int bring_up(const struct wish *wish, char **ret_state, char **reterr_why
         code = CAU_EXIT_FAILED;
     }
     if (code == 0) {
-        const struct tb_start start = {.scenario = scenario,
-                                       .setup = wish->setup,
-                                       .state = *ret_state,
-                                       .base = base,
-                                       .program = program,
-                                       .owner = wish->owner,
-                                       .rootless = geteuid() != 0,
-                                       .step = say_step};
+        const struct tb_start start = {
+            .scenario = scenario,
+            .setup = {wish->setup.first_id, wish->setup.bare, suite->pacemaker_2_0},
+            .state = *ret_state,
+            .base = base,
+            .program = program,
+            .owner = wish->owner,
+            .rootless = geteuid() != 0,
+            .step = say_step};
         code = tb_start(&start, reterr_why);
     }
     if (code == 0 && !wish->hasty) {

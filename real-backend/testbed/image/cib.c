@@ -122,7 +122,13 @@ static void add_dummy(struct cau_text *text, const char *id, const struct scenar
     cau_text_say(text, "</operations></primitive>\n");
 }
 
-static void add_promotable(struct cau_text *text, const char *id)
+struct dialect {
+    const char *schema, *promoted, *unpromoted;
+};
+static const struct dialect of_2_0 = {"3.5", "Master", "Slave"};
+static const struct dialect since_2_1 = {"3.9", "Promoted", "Unpromoted"};
+
+static void add_promotable(struct cau_text *text, const char *id, const struct dialect *dialect)
 {
     char one[160];
     snprintf(one, sizeof one, "%s-one", id);
@@ -133,8 +139,8 @@ static void add_promotable(struct cau_text *text, const char *id)
                     "</meta_attributes>\n   <primitive id=\"%s\" class=\"ocf\" "
                     "provider=\"pacemaker\" type=\"Stateful\"><operations>",
                     one);
-    add_monitor(text, one, "9s", "Promoted", 0);
-    add_monitor(text, one, "10s", "Unpromoted", 0);
+    add_monitor(text, one, "9s", dialect->promoted, 0);
+    add_monitor(text, one, "10s", dialect->unpromoted, 0);
     cau_text_say(text, "</operations></primitive>\n  </clone>\n");
 }
 
@@ -156,7 +162,8 @@ static void add_fence(struct cau_text *text, const struct scenario *s)
     cau_text_say(text, "</operations></primitive>\n");
 }
 
-static void add_resources(struct cau_text *text, const struct scenario *s)
+static void add_resources(struct cau_text *text, const struct scenario *s,
+                          const struct dialect *dialect)
 {
     cau_text_say(text, " <resources>\n");
     if (s->fencing) {
@@ -164,7 +171,7 @@ static void add_resources(struct cau_text *text, const struct scenario *s)
     }
     for (uint32_t i = 0; i < s->role_count; i++) {
         if (s->roles[i].promoted) {
-            add_promotable(text, s->roles[i].name);
+            add_promotable(text, s->roles[i].name, dialect);
         } else {
             add_dummy(text, s->roles[i].name, &s->roles[i]);
         }
@@ -207,17 +214,19 @@ static void add_preference(struct cau_text *text, const char *id, const char *no
                     id, id, node, PREFERS);
 }
 
-static void add_places(struct cau_text *text, const struct scenario *s, uint32_t r)
+static void add_places(struct cau_text *text, const struct scenario *s, uint32_t r,
+                       const struct dialect *dialect)
 {
     const struct scenario_role *role = &s->roles[r];
     const char *home = s->nodes[role->node].name;
     if (role->promoted) {
         cau_text_printf(text,
                         "  <rsc_location id=\"%s-home\" rsc=\"%s\"><rule id=\"%s-home-rule\" "
-                        "role=\"Promoted\" score=\"%d\"><expression id=\"%s-home-node\" "
+                        "role=\"%s\" score=\"%d\"><expression id=\"%s-home-node\" "
                         "attribute=\"#uname\" operation=\"eq\" value=\"%s\"/></rule>"
                         "</rsc_location>\n",
-                        role->name, role->name, role->name, PREFERS, role->name, home);
+                        role->name, role->name, role->name, dialect->promoted, PREFERS, role->name,
+                        home);
         return;
     }
     add_preference(text, role->name, home);
@@ -233,19 +242,22 @@ static void add_places(struct cau_text *text, const struct scenario *s, uint32_t
 
 void tb_add_cib(struct cau_text *text, const struct scenario *s, const struct tb_setup *setup)
 {
-    cau_text_say(text, "<cib validate-with=\"pacemaker-3.9\" epoch=\"1\" num_updates=\"0\" "
-                       "admin_epoch=\"0\">\n<configuration>\n");
+    const struct dialect *dialect = setup->pacemaker_2_0 ? &of_2_0 : &since_2_1;
+    cau_text_printf(text,
+                    "<cib validate-with=\"pacemaker-%s\" epoch=\"1\" num_updates=\"0\" "
+                    "admin_epoch=\"0\">\n<configuration>\n",
+                    dialect->schema);
     add_config(text, s, setup);
     add_nodes(text, s, setup->first_id);
     if (setup->bare) {
         cau_text_say(text, " <resources/>\n <constraints/>\n</configuration>\n<status/>\n</cib>\n");
         return;
     }
-    add_resources(text, s);
+    add_resources(text, s, dialect);
     cau_text_say(text, " <constraints>\n");
     add_preference(text, "ip", s->nodes[busiest(s)].name);
     for (uint32_t r = 0; r < s->role_count; r++) {
-        add_places(text, s, r);
+        add_places(text, s, r, dialect);
     }
     cau_text_say(text, " </constraints>\n</configuration>\n<status/>\n</cib>\n");
 }

@@ -11,8 +11,9 @@
     "busybox-static,corosync-qdevice,corosync-qnetd,libcjson1,libxml2,"
 
 static const struct tb_suite suites[] = {
-    {"bookworm", EVERYWHERE "libuv1"},
-    {"trixie", EVERYWHERE "libuv1t64"},
+    {"bullseye", EVERYWHERE "libuv1", true},
+    {"bookworm", EVERYWHERE "libuv1", false},
+    {"trixie", EVERYWHERE "libuv1t64", false},
 };
 
 const struct tb_suite *tb_suite_find(const char *name, char **reterr_why)

@@ -2,9 +2,12 @@
 #ifndef TESTBED_SUITE_H
 #define TESTBED_SUITE_H
 
+#include <stdbool.h>
+
 struct tb_suite {
     const char *name;
     const char *packages; /* a comma between them */
+    bool pacemaker_2_0;
 };
 
 #define TB_SUITE "bookworm" /* unless another one is asked for */
