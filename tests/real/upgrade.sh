@@ -19,7 +19,11 @@ done
 (cd "$mirror" && apt-ftparchive packages trixie >trixie/Packages)
 for node in "${nodes[@]}"; do
     tar -C "$work" -c mirror | on "$node" tar -C /var/tmp -x
-    on "$node" sh -c 'echo "deb [trusted=yes] file:/var/tmp/mirror bookworm/" >/etc/apt/sources.list'
+    on "$node" sh -e <<'END'
+echo "deb [trusted=yes] file:/var/tmp/mirror bookworm/" >/etc/apt/sources.list
+cp /usr/bin/systemctl /root # the testbed's own, which systemd's package replaces
+echo 'DPkg::Post-Invoke {"cp /root/systemctl /usr/bin";};' >/etc/apt/apt.conf.d/init
+END
 done
 # Under systemd the packages restart their daemons, unless the site forbids it. node2 does, the others do not.
 on node2 sh -c 'cat >/etc/apt/apt.conf.d/restart' <<'END'
