@@ -28,6 +28,14 @@ static void copy_facts(struct cau_node_facts *to, const struct cau_node_facts *f
     to->busy = from->busy;
 }
 
+/* Debian's Pacemaker is stopped from its unpacking until it is configured, and hundreds of packages
+ * may come between the two [SPEC 3.2]. */
+static bool installer_lives(const struct cau_node *node)
+{
+    return (node->state == CAU_NODE_INSTALLING || node->unsure) && !node->restart_given &&
+           node->facts.busy && node->facts.clean;
+}
+
 static void take_node(struct cau_core *core, const struct cau_node_facts *facts)
 {
     assert(facts->node < core->plan.node_count);
@@ -46,7 +54,7 @@ static void take_node(struct cau_core *core, const struct cau_node_facts *facts)
     }
     node->known = true;
     cau_feature_set_see(core, node);
-    if (facts->member && facts->reachable) {
+    if (facts->reachable && (facts->member || installer_lives(node))) {
         node->gone_since = CAU_NEVER;
     } else if (node->gone_since == CAU_NEVER) {
         node->gone_since = core->now;

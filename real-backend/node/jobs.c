@@ -6,6 +6,7 @@
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/node/look.h"
+#include "real-backend/node/service.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -35,7 +36,7 @@ static const struct {
     [WIRE_MANAGE] = {node_manage, node_manage},
     [WIRE_SCAN] = {node_plugin, node_plugin},
     [WIRE_STAGE] = {node_plugin, node_plugin},
-    [WIRE_INSTALL] = {node_plugin, node_plugin},
+    [WIRE_INSTALL] = {service_install, node_plugin},
     [WIRE_SCRIPT] = {node_script, node_script},
     [WIRE_SAVE] = {node_save, node_save},
     [WIRE_FETCH] = {node_fetch, node_fetch},

@@ -5,7 +5,7 @@
  * after which it is void, and the units, a line each; whoever removes it starts them. */
 #include "real-backend/node/service.h"
 
-#include "real-backend/node/base/job.h"
+#include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/base/note.h"
 
 #include <inttypes.h>
@@ -88,7 +88,7 @@ void service_expect(const char *boot, cau_msec limit_ms)
 }
 
 /* Takes the list apart. */
-static void start(char *list)
+static void start(char *list, const char *after)
 {
     const char *argv[sizeof units / sizeof *units + 3] = {"systemctl", "start"};
     CAU_OWNED char *names = strdup(list);
@@ -101,7 +101,7 @@ static void start(char *list)
     CAU_OWNED char *why =
         good || tool.errors == NULL ? NULL : strndup(tool.errors, strcspn(tool.errors, "\n"));
     CAU_OWNED char *note =
-        good ? cau_sentence("started after the restart, since nothing starts it at boot: %s",
+        good ? cau_sentence("started after the %s, since nothing starts it at boot: %s", after,
                             wire_text(names))
              : cau_sentence("could not be started, and nothing starts it at boot: %s: %s",
                             wire_text(names), wire_text(why));
@@ -119,7 +119,22 @@ void service_start_again(const char *boot)
         node_time() < strtoll(until, NULL, 10) && fork() == 0) {
         close_range(3, ~0u, 0); /* it goes on when the session ends */
         setsid();
-        start(list);
+        start(list, "restart");
         _exit(0);
+    }
+}
+
+/* ---- over an installation ---- */
+
+void service_install(struct node_job *job)
+{
+    CAU_OWNED char *before = service_not_at_boot();
+    node_plugin(job);
+    CAU_OWNED char *after = *before == '\0' ? NULL : service_not_at_boot();
+    if (after != NULL && strcmp(before, after) != 0) {
+        CAU_OWNED char *unfinished = node_packages_unfinished();
+        if (unfinished == NULL) {
+            start(before, "installation");
+        }
     }
 }

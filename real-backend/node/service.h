@@ -2,7 +2,7 @@
 #ifndef NODE_SERVICE_H
 #define NODE_SERVICE_H
 
-#include "core/time.h"
+#include "real-backend/node/base/job.h"
 
 /* Those that run here now and would not run after a restart, apart by blanks; malloc'd. */
 char *service_not_at_boot(void);
@@ -14,5 +14,9 @@ void service_forget(void);
 
 /* Starts them if this is the boot after that restart: once, without waiting, and with a note. */
 void service_start_again(const char *boot);
+
+/* An installation in a cluster. Debian's packages stop such a service to update it, and start only
+ * those that are enabled: the others are started here. */
+node_verb service_install;
 
 #endif

@@ -25,10 +25,11 @@ cp /usr/bin/systemctl /root # the testbed's own, which systemd's package replace
 echo 'DPkg::Post-Invoke {"cp /root/systemctl /usr/bin";};' >/etc/apt/apt.conf.d/init
 END
 done
-# Under systemd the packages restart their daemons, unless the site forbids it. node2 does, the others do not.
-on node2 sh -c 'cat >/etc/apt/apt.conf.d/restart' <<'END'
-DPkg::Post-Invoke {"systemctl stop corosync; systemctl start pacemaker";};
-END
+# Under systemd, Pacemaker's package stops it for minutes, and starts it again only if it is enabled. So it is on node1,
+# where it is not; on node2 the daemons restart at the end, and on node3 the old ones go on until the restart.
+on node1 systemctl disable corosync pacemaker
+on node1 sh -c 'cat >/etc/apt/apt.conf.d/restart' <<<'DPkg::Pre-Invoke {"systemctl stop pacemaker; sleep 120";};'
+on node2 sh -c 'cat >/etc/apt/apt.conf.d/restart' <<<'DPkg::Post-Invoke {"systemctl stop corosync; systemctl start pacemaker";};'
 
 places | grep -v romoted >"$work/places"
 mark

@@ -209,6 +209,44 @@ static void stopped_with_a_dead_node(void)
     puppet_done(&p);
 }
 
+static bool installs_slowly(struct puppet *puppet, const struct cau_action *action, uint8_t *code,
+                            cau_msec *delay)
+{
+    (void)puppet;
+    (void)code;
+    *delay = action->kind == CAU_ACT_INSTALL ? 10 * MINUTE : *delay;
+    return true;
+}
+
+/* SPEC 3.2: the two minutes begin when the installer that stopped the cluster software has ended.
+ */
+static void stopped_by_its_update(void)
+{
+    for (int rejoins = 0; rejoins <= 1; rejoins++) {
+        puppet_default(&p, 3);
+        p.plan.policy.max_retries_per_node = 0;
+        p.pull = installs_slowly;
+        puppet_init(&p);
+        puppet_event(&p, CAU_EV_START);
+        while (!happened("install0")) {
+            puppet_run(&p, p.now + 1000);
+        }
+        p.facts[0].member = false;
+        p.facts[0].busy = true;
+        puppet_view(&p);
+        puppet_run(&p, p.now + 10 * MINUTE);
+        p.facts[0].busy = false;
+        puppet_view(&p);
+        puppet_run(&p, p.now + MINUTE);
+        p.facts[0].member = rejoins;
+        puppet_view(&p);
+        puppet_run(&p, p.now + 86400000);
+        CU_ASSERT_EQUAL(p.results[0].why, rejoins ? CAU_WHY_NONE : CAU_WHY_NODE_LOST);
+        CU_ASSERT_EQUAL(p.cluster.status == CAU_STATUS_SUCCEEDED, rejoins);
+        puppet_done(&p);
+    }
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
@@ -219,6 +257,7 @@ int main(void)
         {"others go on without a dead node", others_go_on},
         {"back in service", back_in_service},
         {"a stop with a dead node", stopped_with_a_dead_node},
+        {"stopped by its own update", stopped_by_its_update},
     };
     return UNIT_MAIN("core lost", tests);
 }
