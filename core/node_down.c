@@ -28,6 +28,9 @@ void cau_down_seen(struct cau_core *core, struct cau_node *node)
     if (node->lost && cau_is_up(node)) { /* however late */
         node->lost = false;
         core->lost_count--;
+        if (node->facts.kernel_failed) {
+            cau_run_stop(core, CAU_WHY_KERNEL_FAILED);
+        }
     }
     const struct cau_node_facts *facts = &node->facts;
     if (facts->boot_id != 0 && facts->boot_id != node->boot_before && !facts->restart_needed) {

@@ -41,7 +41,7 @@ struct cau_node_facts {
     bool storage_ok; /* false: degraded or resyncing, a suspend now would be refused */
     bool maintenance;
     bool restart_needed; /* installed updates wait for a restart */
-    bool kernel_failed;  /* this boot is the fall back from a new kernel that did not come up */
+    bool kernel_failed;  /* this boot is the fallback from a new kernel that did not come up */
     bool busy;           /* an installer, script or restart is under way on it, whoever began it */
     uint8_t zero[7];     /* in place of padding: facts are compared as bytes */
 };

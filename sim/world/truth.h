@@ -117,7 +117,7 @@ struct node {
     uint8_t boot_plugin;  /* CAU_BOOT_CUSTOM: whose */
     bool killed;          /* an update was installed after which it boots no more */
     bool bad_kernel;      /* ... or one that will fail its trial boot */
-    bool kernel_failed;   /* this boot is the fall back from it */
+    bool kernel_failed;   /* this boot is the fallback from it */
     bool reports_corrupt;
     bool path_open; /* its firewall lets it be restarted from outside */
 };

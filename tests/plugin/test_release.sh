@@ -22,6 +22,8 @@ runs debian bookworm
 package bookworm libold 1-1
 package bookworm pacemaker 2-1 'Depends: libold'
 package bookworm tool 1-1
+package bookworm base-files 12-1
+package bookworm lvm2 1-1 'Depends: libold'
 inside sh -c 'dpkg -i /srv/bookworm/*.deb' >/dev/null
 package trixie libnew 1-1 'Conflicts: libold' 'Replaces: libold' 'Provides: libold'
 package trixie pacemaker 3-1 'Depends: libnew, tool (>= 2)'
@@ -39,6 +41,14 @@ printf 'Types: deb\nURIs: copy:/srv\nSuites: bookworm-security/\nTrusted: yes\n'
 : >"$root/etc/apt/sources.list.d/empty.list"
 chmod 600 "$part"
 cp -a "$root/etc/apt" "$BOX/apt"
+trixie Scan
+fails "sources that do not lead to the release" "would not install the base-files of trixie"
+package trixie base-files 13-1 'Essential: yes' 'Conflicts: lvm2'
+publish trixie
+trixie Scan
+fails "what the node needs stays" "would remove lvm2"
+package trixie base-files 13-1
+publish trixie
 ask Scan Release=forky
 fails "no release is skipped" "must be trixie, which follows bookworm"
 ask Scan Release=trixie
@@ -49,16 +59,17 @@ fails "the cluster's software is not left behind" "keep pacemaker back"
 inside apt-mark unhold pacemaker >/dev/null
 
 trixie Scan
-offers "both forms of sources are read" "libnew=1 pacemaker=3 tool=2"
+offers "both forms of sources are read" "base-files=13 libnew=1 pacemaker=3 tool=2"
 says "the feature set will change" pacemaker=3 '.feature_set and .restart'
-trixie Install libnew=1 pacemaker=3 tool=2
+trixie Install base-files=13 libnew=1 pacemaker=3 tool=2
 fails "nothing is installed that was not staged" "not downloaded"
-trixie Stage libnew=1 pacemaker=3 tool=2
+trixie Stage base-files=13 libnew=1 pacemaker=3 tool=2
 succeeds "it is staged"
 untouched "and the node's sources are still as they were"
 
-trixie Install libnew=1 pacemaker=3 tool=2
+trixie Install base-files=13 libnew=1 pacemaker=3 tool=2
 says "an upgrade that fails halfway" tool=2 '.outcome == "Failed"'
+check "asks for no restart" 'all(.[]; .update.restart | not)'
 holds "has changed the suites" grep -qx 'Suites: trixie-security/' "$part"
 holds "but no comment" grep -qx '# bookworm since May' "$list"
 holds "nor who may read them" test "$(stat -c %a "$part")" = 600
@@ -77,7 +88,21 @@ holds "the old sources are kept" cmp "$BOX/apt/sources.list" "$list.bookworm.ori
 trixie Scan
 offers "nothing is left" ""
 
+if [ -x "$CAUCUS_BUILD/bin/caucus-run" ]; then
+    prepare_runs
+    mkdir -p "$root/srv/node/etc" "$root/srv/node/run" "$root/srv/node/var/lib"
+    ln -s /etc/os-release "$root/srv/node/etc"
+    ln -s /var/lib/caucus "$root/srv/node/var/lib"
+    touch "$root/srv/node/run/reboot-required"
+    preinst=false package trixie libnewer 1-1 'Breaks: libnew' 'Replaces: libnew' 'Provides: libnew, libold'
+    package trixie tool 3-1 'Pre-Depends: libnewer' 'Essential: yes'
+    publish trixie
+    run broken --max-retries-per-node 0 --cau-plugin-name $manager --cau-plugin-arguments 'Release=trixie;AllowRemove=true'
+    holds "a library is gone, and its replacement has failed" grep -q 'only a part of its packages.*lvm2' "$said"
+    holds "so there is no restart" test ! -s "$root/srv/asked"
+fi
+
 runs ubuntu noble
 trixie Scan
-fails "another distribution" "Debian only"
+fails "another distribution" "only Debian"
 [ "$failed" = 0 ]

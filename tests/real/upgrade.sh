@@ -13,8 +13,7 @@ echo "deb ${CAUCUS_TESTBED_MIRROR:-http://deb.debian.org/debian} trixie main" >"
 for verb in update dist-upgrade; do
     apt-get -qqy --download-only -o APT::Install-Recommends=false -o APT::Sandbox::User=root \
         -o Dir::Etc::SourceList="$work/sources.list" -o Dir::Etc::SourceParts=- -o Dir::State="$work" \
-        -o Dir::State::status="$work/status" -o Dir::Cache="$work" -o Dir::Cache::Archives="$mirror/trixie" $verb \
-        2>/dev/null || skip "Debian 13 cannot be downloaded"
+        -o Dir::State::status="$work/status" -o Dir::Cache="$work" -o Dir::Cache::Archives="$mirror/trixie" $verb
 done
 (cd "$mirror" && apt-ftparchive packages trixie >trixie/Packages)
 for node in "${nodes[@]}"; do
@@ -42,6 +41,7 @@ done
 cib crm_config | grep 'name="dc-version" value="3[.]' >/dev/null || fail "the cluster does not run Pacemaker 3"
 on node1 cibadmin -Q | grep 'validate-with="pacemaker-4' >/dev/null || fail "the cluster's level was not raised"
 places | grep -v romoted | diff "$work/places" - || fail "roles are not back where they were"
+awk -F, 'NR > 1 && ($5 != 1 || $6 > 1) { exit 1 }' "$work/run/votes.csv" || fail "quorum was lost, or two nodes were out"
 check_booted 1
 check_at_rest
 say "$(jq -r '.ClusterResult | "\(.Status) after \(.RunDuration), \(.NodeResults[0].InstallResults | length) packages a node"' \

@@ -17,8 +17,9 @@ static bool happened(const char *words)
 /* What becomes of restarts: from the node `first` on they go off, and come back after `after`. */
 struct fate {
     uint32_t first;
-    cau_msec after; /* CAU_NEVER: they do not */
-    bool stays;     /* or it never goes */
+    cau_msec after;  /* CAU_NEVER: they do not */
+    bool stays;      /* or it never goes */
+    bool falls_back; /* to its old kernel */
 };
 
 static bool restart_ends(struct puppet *puppet, const struct cau_action *action, uint8_t *code,
@@ -32,6 +33,7 @@ static bool restart_ends(struct puppet *puppet, const struct cau_action *action,
         return true;
     }
     puppet->no_effects = true; /* the answer is OK all the same */
+    puppet->facts[action->node].kernel_failed = fate->falls_back;
     if (!fate->stays) {
         puppet_later(puppet, 10000, PUPPET_DOWN, action->node);
     }
@@ -89,6 +91,20 @@ static void late_is_not_lost(void)
     }
     CU_ASSERT_EQUAL(p.cluster.why, CAU_WHY_NONE);
     puppet_done(&p);
+}
+
+/* SPEC 5.10: after a panic the old kernel is back in time; after a hang, when somebody resets it.
+ */
+static void kernel_fails(void)
+{
+    for (cau_msec after = 2 * MINUTE; after <= 17 * MINUTE; after += 15 * MINUTE) {
+        struct fate fate = {.after = after, .falls_back = true};
+        run(&fate, 3, 1);
+        CU_ASSERT_EQUAL(p.cluster.why, CAU_WHY_KERNEL_FAILED);
+        CU_ASSERT_EQUAL(p.actions[CAU_ACT_RESTART], 1);
+        CU_ASSERT_EQUAL(p.facts[0].standby, CAU_STANDBY_NO);
+        puppet_done(&p);
+    }
 }
 
 /* SPEC 5.10: the command succeeds and the node stays up: after its time it is back in service, owes
@@ -252,6 +268,7 @@ int main(void)
     static const struct unit_test tests[] = {
         {"too many are lost", too_many_are_lost},
         {"late is not lost", late_is_not_lost},
+        {"a kernel that fails its trial", kernel_fails},
         {"a restart that never begins", never_begins},
         {"fenced", fenced},
         {"others go on without a dead node", others_go_on},

@@ -90,6 +90,7 @@ static void left_alone(void)
     static const char *const cases[][2] = {
         {"", ":"},
         {"blscfg\n", ":"},
+        {"set partuuid=1\n" MENU, ":"},
         {ENTRY(NEW, "ro"), ":"},
         {ENTRY(OLD, "ro") ENTRY(NEW, "ro"), ":"},
         {"menuentry 'Other' {\n\tchainloader +1\n}\n" MENU, ":"},

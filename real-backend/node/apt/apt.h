@@ -107,6 +107,8 @@ char *apt_parse_needrestart(const char *output);
 /* How an upgrade to the next release differs. Its functions return NULL, or a sentence. */
 struct apt_release {
     const char *options; /* of apt, separated by blanks: where its sources are */
+    char *(*arrives)(const struct plugin_request *request,
+                     const struct apt_changes *all);       /* of a scan */
     char *(*check)(const struct apt_changes *changes);     /* of each simulation */
     char *(*commit)(const struct plugin_request *request); /* just before apt installs */
 };

@@ -4,8 +4,8 @@
  * /var/lib/dpkg/status: after an interruption part of the truth is in dpkg's journal beside it. */
 #include "real-backend/node/apt/dpkg_state.h"
 
+#include "real-backend/node/apt/apt.h"
 #include "real-backend/node/base/job.h"
-#include "real-backend/node/plugin/plugin.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -55,6 +55,18 @@ static char *sentence_about(char *output)
                                      count == 1 ? "a package" : "some packages", wire_text(list));
 }
 
+static char *broken_dependencies(void)
+{
+    const char *const argv[] = {"apt-get", "-q", "-oDebug::NoLocking=1", "check", NULL};
+    NODE_TOOL tool = {.argv = argv, .limit_ms = QUERY_MS, .steady = true};
+    if (!node_has(APT_BEGUN) || (node_tool_run(&tool) == 0 && tool.status == 0)) {
+        return NULL;
+    }
+    CAU_OWNED char *unmet = apt_parse_unmet(wire_text(tool.output));
+    return cau_sentence("apt has installed only a part of its packages: %s",
+                        unmet != NULL ? unmet : "see apt-get check");
+}
+
 char *node_packages_unfinished(void)
 {
     const char *const argv[] = {"dpkg-query", "-W", "-f", DPKG_FORMAT, NULL};
@@ -68,6 +80,7 @@ char *node_packages_unfinished(void)
                            rc != 0 ? strerror(-rc) : "no answer");
     } else if (tool.status == 0) {
         why = sentence_about(tool.output);
+        why = why != NULL ? why : broken_dependencies();
     } else if (strstr(tool.errors, "no packages found") == NULL) {
         CAU_OWNED char *words = plugin_words(tool.errors, strlen(tool.errors), ERROR_MAX, true);
         why =

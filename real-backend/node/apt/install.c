@@ -6,6 +6,7 @@
  */
 #include "real-backend/node/apt/work.h"
 
+#include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/base/job.h"
 
 #include <errno.h>
@@ -133,7 +134,12 @@ static void run_install(struct apt_work *work, const struct pkg_words *ids, cons
     /* new packages are only what others need: apt may remove them later, old kernels above all */
     pkg_words_of(&argv, "-oAPT::Get::Mark-Auto=true install");
     apt_add_ids(&argv, ids);
+    node_write(APT_BEGUN, "");
     apt_call(&run, &argv, work->options, on_line, work);
+    if (run.status == 0) {
+        CAU_OWNED char *path = node_path(APT_BEGUN);
+        unlink(path);
+    }
     read_failures(work, run.errors);
     if (run.status != 0 && work->failures.count == 0) {
         apt_work_fail(work, "apt-get install", &run);
@@ -200,7 +206,7 @@ static bool named_in(const char *packages, const char *name)
 static char *common_reason(const struct apt_work *work, const struct wish *before,
                            const struct wish *after)
 {
-    if (work->options->release != NULL) {
+    if (work->options->release != NULL && !node_has(APT_BEGUN)) {
         return cau_sentence("the node has a new release");
     }
     bool named = false;

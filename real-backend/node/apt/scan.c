@@ -250,7 +250,8 @@ static char *upgrade(struct scan *scan)
 {
     scan->options.prefer_security = scan->options.common.security;
     char *why = apt_simulate(&scan->upgrade, &scan->options, "dist-upgrade", NULL, false);
-    if (why != NULL && strstr(why, "invalid for APT::Default-Release") != NULL) {
+    if (why != NULL && scan->options.prefer_security &&
+        strstr(why, "invalid for APT::Default-Release") != NULL) {
         free(why);
         scan->options.prefer_security = false;
         plugin_say_note("security", "none of apt's sources is an archive called *-security");
@@ -265,6 +266,9 @@ static char *look(struct scan *scan)
     char *why = refresh(&scan->options);
     why = why != NULL ? why : apt_state_read(&scan->state);
     why = why != NULL ? why : upgrade(scan);
+    if (why == NULL && scan->options.release != NULL) {
+        why = scan->options.release->arrives(scan->request, &scan->upgrade);
+    }
     if (why != NULL) {
         return why;
     }

@@ -104,6 +104,9 @@ static char *with_script(char *config, const char *waiting, const char *running)
     if (end != NULL) {
         memmove(begin, end + strlen(END), strlen(end + strlen(END)) + 1);
     }
+    if (strstr(config, "set partuuid=") != NULL) {
+        return NULL; /* Ubuntu first tries without an initrd, and counts on a second boot */
+    }
     const char *first = find(config, "menuentry"), *old = first;
     while (*old != '\0' && !loads(old, running)) {
         old = find(next_line(old), "menuentry");

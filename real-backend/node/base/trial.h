@@ -10,7 +10,7 @@ void trial_prepare(const char *waiting, const char *running);
 /* The restart will not happen. */
 void trial_cancel(void);
 
-/* Ends a trial, if there was one. True if this boot is the fall back from it, whoever saw first. */
+/* Ends a trial, if there was one. True if this boot is the fallback from it, whoever saw first. */
 bool trial_judge(const char *running);
 
 /* Does GRUB start the old kernel because the newest has failed? */

@@ -8,8 +8,9 @@ char *pkg_check_removals(const struct pkg_words *removed, const struct pkg_optio
     if (removed->count > 0 && options->allow_remove) {
         plugin_say_note("removed", "these packages will be removed: %s", wire_text(names));
     } else if (removed->count > 0) {
-        why = cau_sentence("the updates would remove packages, which AllowRemove=true allows: %s",
-                           wire_text(names));
+        why = cau_sentence(
+            "the updates would remove packages (set AllowRemove=true to allow that): %s",
+            wire_text(names));
     }
     return why;
 }

@@ -84,8 +84,8 @@ char *plugin_find(const char *name, char **reterr_why)
     if (plugin_builtin(name) != NULL) {
         return strdup(PLUGIN_SELF);
     }
-    *reterr_why = cau_sentence("plug-in %s: there is no such program in %s or %s, and built in are "
-                               "only apt, dnf, zypper, release-upgrade, hotfix and exec",
+    *reterr_why = cau_sentence("plug-in %s: there is no such program in %s or %s, and the built-in "
+                               "ones are apt, dnf, zypper, release-upgrade, hotfix and exec",
                                name, folders[0], folders[1]);
     return NULL;
 }

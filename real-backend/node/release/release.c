@@ -10,7 +10,7 @@
 
 static const struct plugin_argument arguments[] = {
     {"Release", NULL, "the code name of Debian's next release, such as trixie", true},
-    {"AllowRemove", "false", "true: the upgrade may remove packages, as nearly each does", false},
+    {"AllowRemove", "false", "true: the upgrade may remove packages, as nearly all do", false},
     {"Conffiles", "keep", APT_CONFFILES, false},
     {"LockWait", PKG_LOCK_WAIT, APT_LOCK_WAIT, false},
 };
@@ -20,16 +20,17 @@ static const char *const verbs[] = {"Capabilities", "Scan", "Stage", "Install", 
 /* Debian supports an upgrade only to the next one. */
 static const char *const releases[] = {"bullseye", "bookworm", "trixie", "forky", "duke"};
 
-/* Without these the node would not come back into the cluster, or into our reach. */
-static const char *const vital[] = {
-    "base-files",     "corosync", "corosync-qdevice", "pacemaker", "pacemaker-cli-utils",
-    "openssh-server", "sudo"};
+/* Without these the node might not boot, be reached, or take its place in the cluster. */
+#define VITAL                                                                                      \
+    "base-files linux-image-[a-z]* grub-pc grub-efi-*64 initramfs-tools systemd-sysv udev lvm2 "   \
+    "mdadm ifupdown network-manager openssh-server sudo corosync corosync-qdevice pacemaker "      \
+    "pacemaker-cli-utils resource-agents fence-agents sbd drbd-utils"
 
 static char *check_step(const char *from, const char *to)
 {
     CAU_OWNED char *id = node_os_release("ID");
     if (strcmp(id, "debian") != 0) {
-        return cau_sentence("it upgrades Debian only, and this node runs \"%s\"", id);
+        return cau_sentence("only Debian is supported, and this node runs \"%s\"", id);
     }
     if (strcmp(from, to) == 0) {
         return NULL; /* done, or interrupted after base-files */
@@ -43,20 +44,50 @@ static char *check_step(const char *from, const char *to)
                              releases[i + 1], from, to);
         }
     }
-    return cau_sentence("it does not know which release follows \"%s\"", from);
+    return cau_sentence("no known release follows \"%s\"", from);
+}
+
+static const char *first_vital(const struct pkg_words *names)
+{
+    PKG_WORDS vital = {0};
+    pkg_words_of(&vital, VITAL);
+    for (uint32_t i = 0; i < names->count; i++) {
+        if (pkg_words_fit(&vital, names->list[i])) {
+            return names->list[i];
+        }
+    }
+    return NULL;
 }
 
 static char *check_vital(const struct apt_changes *changes)
 {
-    for (size_t i = 0; i < sizeof vital / sizeof *vital; i++) {
-        if (pkg_words_have(&changes->removed, vital[i])) {
-            return cau_sentence("the upgrade would remove %s, which the node needs", vital[i]);
-        }
-        if (pkg_words_have(&changes->kept, vital[i])) {
-            return cau_sentence("the upgrade would keep %s back; see apt-mark showhold", vital[i]);
-        }
+    const char *removed = first_vital(&changes->removed), *kept = first_vital(&changes->kept);
+    if (removed != NULL) {
+        return cau_sentence(
+            "the upgrade would remove %s; if the node can do without it, remove it yourself",
+            removed);
     }
-    return NULL;
+    return kept == NULL
+               ? NULL
+               : cau_sentence("the upgrade would keep %s back; see apt-mark showhold", kept);
+}
+
+/* The version of base-files begins with the release's number. */
+static char *check_arrival(const struct plugin_request *request, const struct apt_changes *all)
+{
+    CAU_OWNED char *from = node_os_release("VERSION_CODENAME");
+    const char *to = plugin_argument(request, "Release", "");
+    bool arrives = strcmp(from, to) == 0;
+    for (uint32_t i = 0; !arrives && i < all->count; i++) {
+        const struct apt_change *change = &all->list[i];
+        arrives = strcmp(change->name, "base-files") == 0 &&
+                  strtol(change->version, NULL, 10) == strtol(change->old, NULL, 10) + 1;
+    }
+    return arrives
+               ? NULL
+               : cau_sentence("apt would not install the base-files of %s; Debian's sources must "
+                              "have the suite %s, and no preference may pin it",
+                              to, from);
 }
 
 /* Before the first package: an interrupted upgrade can only be finished from the new sources. */
@@ -66,8 +97,10 @@ static char *commit(const struct plugin_request *request)
     return sources_switch(from, plugin_argument(request, "Release", ""));
 }
 
-static const struct apt_release release = {
-    .options = SOURCES_DRAFT_OPTIONS, .check = check_vital, .commit = commit};
+static const struct apt_release release = {.options = SOURCES_DRAFT_OPTIONS,
+                                           .arrives = check_arrival,
+                                           .check = check_vital,
+                                           .commit = commit};
 
 static void answer(const struct plugin_request *request)
 {
