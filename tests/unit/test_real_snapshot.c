@@ -313,6 +313,29 @@ static void test_nodelists(void)
     cau_pool_done(&pool);
 }
 
+/* Recorded from three nodes with Corosync 2.4.6: all together, then without node2 and its two
+ * votes. */
+static void test_corosync_2(void)
+{
+    for (int whole = 0; whole <= 1; whole++) {
+        struct wire_look look = read_look("idle.json");
+        struct snapshot snapshot;
+        char *quorum = read_all(whole ? "corosync2-whole.txt" : "corosync2-half.txt");
+        char *nodelist = read_all("corosync2-nodelist.txt");
+        look.cluster.quorum = quorum;
+        look.cluster.nodelist = nodelist;
+        CU_ASSERT_EQUAL_FATAL(snapshot_read(&snapshot, &look.cluster), 0);
+        CU_ASSERT_EQUAL(snapshot.observer.node, 0);
+        CU_ASSERT_EQUAL(snapshot.observer.quorate, whole);
+        CU_ASSERT_EQUAL(snapshot.votes.total, whole ? 4 : 2);
+        CU_ASSERT_EQUAL(snapshot.votes.needed, 3);
+        CU_ASSERT_EQUAL(snapshot.nodes[1].facts.votes, 2);
+        free(quorum);
+        free(nodelist);
+        done(&snapshot);
+    }
+}
+
 /* A cluster as it is right after its making: no resources, and perhaps no name. */
 static void test_a_young_cluster(void)
 {
@@ -542,6 +565,7 @@ static const struct unit_test tests[] = {
     {"votes", test_votes},
     {"rings", test_rings},
     {"nodelists", test_nodelists},
+    {"Corosync 2", test_corosync_2},
     {"a young cluster", test_a_young_cluster},
     {"without votes", test_without_votes},
     {"a stop that failed", test_stop_that_failed},
