@@ -312,10 +312,10 @@ const struct cau_option cau_option_table[] = {
     {
         .name = "os_rolling_upgrade",
         .cau = "OsRollingUpgrade",
-        .explain =
-            "Upgrade the operating system: every node must be offered the same upgrade of the "
-            "feature set, or have it, else the run ends before a node is touched; nodes "
-            "with the oldest feature set come last.",
+        .explain = "For an upgrade of the operating system, as by the plug-in release-upgrade: "
+                   "every node must be offered the same upgrade of the "
+                   "feature set, or have it, else the run ends before a node is touched; nodes "
+                   "with the oldest feature set come last.",
         .cite = "5.9",
         RUN_SWITCH(policy.os_rolling_upgrade),
     },

@@ -42,7 +42,8 @@ static const struct run_command commands[] = {
      "       caucus plugin show|test|unregister CLUSTER NAME [OPTION]...\n"
      "       caucus plugin register CLUSTER FILE [OPTION]...",
      "Lists the plug-ins on the nodes, shows the arguments of one, tests it without installing "
-     "anything, copies it to all nodes, or removes it from them."},
+     "anything, copies it to all nodes, or removes it from them. Built in: apt, dnf, zypper, "
+     "release-upgrade, hotfix and exec."},
 };
 
 static void help(const struct run_command *command)

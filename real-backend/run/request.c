@@ -46,7 +46,7 @@ static const struct cau_flag flags[] = {
      CAU_FLAG_CALL, RUN_RUN, .take = take_resume, .follows = is_resumed},
     {"--if-any", NULL, "with --resume: succeed when there is nothing to resume", CAU_FLAG_TRUTH,
      RUN_RUN, AT(if_any)},
-    {"--take-over", NULL, "continue the run of a coordinator on another host that is dead, now",
+    {"--take-over", NULL, "continue at once the run of a dead coordinator on another host",
      CAU_FLAG_TRUTH, RUN_RUN, AT(take_over)},
     {"--when-expired", NULL, "the same, but wait until its lock has been silent for an hour",
      CAU_FLAG_TRUTH, RUN_RUN, AT(when_expired)},

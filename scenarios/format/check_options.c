@@ -67,7 +67,7 @@ static char *check_plugins(const struct scenario *scenario, const struct cau_opt
             j++;
         }
         if (j == scenario->plugin_count) {
-            return cau_sentence("cau_plugin_name: there is no plug-in \"%s\"",
+            return cau_sentence("cau_plugin_name: the scenario has no plug-in \"%s\"",
                                 options->plugin_names[i]);
         }
     }

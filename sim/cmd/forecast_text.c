@@ -182,7 +182,7 @@ static void say_roles(const struct answer *answer)
         }
     }
     if (more > 0) {
-        cau_text_printf(text, ", and %" PRIu32 " more for that long at most", more);
+        cau_text_printf(text, ", and %" PRIu32 " more for at most %s", more, span);
     }
     if (brief > 0) {
         cau_text_printf(text, "%sunder 1s for %" PRIu32 " role%s", shown > 0 ? ", " : "", brief,
@@ -228,20 +228,19 @@ static void say_reason(const struct answer *answer, uint32_t node, bool several,
     free(wrong);
 }
 
-/* Nodes that share a reason share a line, the last line has room for all that are left. Who was
- * excluded does not fail. */
+/* A line for each reason why nodes fail, then for each why they are skipped; the last line counts
+ * those that are left. An excluded node does neither. */
 static void say_errors(const struct answer *answer)
 {
     const struct forecast *forecast = answer->forecast;
     uint32_t all = answer->scenario->node_count, *nodes = calloc(all, sizeof *nodes);
     uint32_t lines = 0, more = 0;
-    for (uint32_t why = 1; nodes != NULL && why <= UINT8_MAX; why++) {
-        uint32_t count = 0;
-        bool skipped = true;
-        for (uint32_t i = 0; i < all; i++) {
-            if (forecast->errors[i] == why && why != CAU_WHY_EXCLUDED) {
+    for (uint32_t group = 0; nodes != NULL && group < 2 * CAU_WHYS; group++) {
+        uint32_t count = 0, why = group % CAU_WHYS;
+        bool skipped = group >= CAU_WHYS;
+        for (uint32_t i = 0; why != CAU_WHY_NONE && why != CAU_WHY_EXCLUDED && i < all; i++) {
+            if (forecast->errors[i] == why && forecast->skipped[i] == skipped) {
                 nodes[count++] = i;
-                skipped &= forecast->skipped[i];
             }
         }
         if (count > 0 && lines == REASONS_MAX) {
@@ -345,11 +344,13 @@ static void say_losses(const struct answer *answer, bool first)
         }
     }
     cau_text_printf(answer->text,
-                    "%show often your nodes fail is not known; if one lost its power at the worst "
+                    "%show often your nodes fail is not known; if one lost power at the worst "
                     "moment:\n",
                     first ? "Risk       " : MORE);
     cau_text_say(answer->text, count == 0 ? MORE "quorum would hold" : MORE "quorum would be lost");
-    cau_text_say(answer->text, count == 0 ? "" : " with ");
+    cau_text_say(answer->text, count == 0   ? ""
+                               : count == 1 ? " if it were "
+                                            : " if it were any of ");
     say_names(answer, nodes, count);
     cau_text_say(answer->text, "\n");
     if (worst != NULL) {

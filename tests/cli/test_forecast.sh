@@ -18,8 +18,8 @@ Duration   about 6m31s
 Downtime   shop for 6s, pg for 3s
 Quorum     holds, with no vote to spare while anna is out
 Fails      cora: the cluster would lose quorum without this node; bring back missing voters or add a witness
-Risk       how often your nodes fail is not known; if one lost its power at the worst moment:
-           quorum would be lost with anna, bert, cora
+Risk       how often your nodes fail is not known; if one lost power at the worst moment:
+           quorum would be lost if it were any of anna, bert, cora
            shop would stay down if cora failed while anna is out
 END
 want "the forecast of a captured cluster" diff -u want out
@@ -39,7 +39,7 @@ END
 ends 0 forecast two-places.json
 sed -n '/^Risk/,$p' out >risk
 cat >want <<'END'
-Risk       how often your nodes fail is not known; if one lost its power at the worst moment:
+Risk       how often your nodes fail is not known; if one lost power at the worst moment:
            quorum would hold
            disk would be down longest, for 1m59s, if node2 failed while node1 is out
 END
@@ -98,6 +98,8 @@ want "options of a run count" grep -q '^Order      bert$' out
 want "nodes that are left out do not fail: $(cat out)" [ "$(grep -c '^Fails' out)" -eq 0 ]
 ends 0 forecast "$scenarios/window-closes.json"
 want "nor do those whose turn never comes" grep -q '^Skipped    node3: ' out
+ends 0 forecast "$scenarios/kernel-on-trial.json"
+want "not even for the reason that another one fails for" grep -q '^Fails      node1: a new kernel' out
 ends 64 forecast
 ends 64 forecast shop.json --runs 9
 ends 65 forecast missing.json

@@ -207,7 +207,8 @@ static void say_scripted(struct cau_text *text, const struct scenario *scenario)
     if (scripted > 0) {
         cau_text_printf(
             text,
-            "Note      %" PRIu32 " of the scenario's faults strike at the same moment in every "
+            "Note      %" PRIu32
+            " of the scenario's faults will strike at the same moment in every "
             "run: what is best\n          against them may be good for nothing else; `every` "
             "lets them come by chance\n",
             scripted);
@@ -237,8 +238,9 @@ static void say_passed_over(struct cau_text *text, const struct tune_verdict *v)
     if (v->passed_over > 0) {
         cau_text_printf(text,
                         "Rejected  %" PRIu32
-                        " that led the search%s. For the last one, up to %" PRIu32 " further runs\n"
-                        "          did not show %s%s; a larger --held-out may\n",
+                        " of the search's favourites%s. For the last one, up to %" PRIu32
+                        " further runs\n"
+                        "          did not show %s%s; try a larger --held-out\n",
                         v->passed_over, v->best == 0 ? "" : " before it", v->held_out_runs,
                         v->passed_for == NULL ? "that it ends sooner" : "that it keeps ",
                         v->passed_for == NULL ? "" : v->passed_for->text);
@@ -269,7 +271,7 @@ static void say_report(struct cau_text *text, const struct tune_verdict *v, cons
     const struct tune_trials *search = &v->search;
     if (v->best == 0) {
         cau_text_printf(text,
-                        "Policy    as it is: nothing better than it was shown, so that is what "
+                        "Policy    as it is: no other proved to be better, so that is what "
                         "%s/profile.json holds\n",
                         dir);
         say_search(text, v, scenario);
