@@ -25,6 +25,13 @@ set(CMAKE_C_EXTENSIONS ON) # gnu11; the core says otherwise below
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
+# On x86, GCC clears and copies small structs with `rep`, which is slow to start: 8 % of a campaign's time.
+include(CheckCCompilerFlag)
+check_c_compiler_flag(-mstringop-strategy=libcall have_stringop_strategy)
+if(have_stringop_strategy)
+    add_compile_options(-mstringop-strategy=libcall)
+endif()
+
 # -UNDEBUG: a broken contract asserts in every build. -ffp-contract=off: the same bytes on every CPU.
 add_compile_options(-Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wswitch-enum -Wvla
                     -Wstrict-prototypes -UNDEBUG -ffp-contract=off
@@ -211,7 +218,6 @@ endif()
 
 # The simulator by a profile of itself, worth a tenth of its time. It is made once a build folder, and fits less and
 # less as the code changes: without BUILD/profile it is made anew.
-include(CheckCCompilerFlag)
 set(simulator core shell cli scenarios stats rivals sim tune campaign commands)
 set(by_profile "")
 if(DEFINED CAUCUS_COUNT_INTO) # by sim/cmd/profile.cmake

@@ -1,6 +1,9 @@
 #!/bin/bash
-# against.sh OLD NEW - two programs `caucus` side by side, in turns: the CPU time of a campaign of 6,000 runs, and the
-# wall time of `tune` on five nodes in two sites. Prints the best of five rounds, and the ratios.
+# against.sh OLD NEW - two programs `caucus` side by side: the CPU time of a campaign of 6,000 runs, and the wall time of
+# `tune` on five nodes in two sites. Prints the means of five rounds, and the ratios.
+#
+# A shared machine's speed drifts from second to second, so the two campaigns run at once on one processor. `tune`
+# needs all processors, and takes turns.
 set -euo pipefail
 [ $# = 2 ] || { echo "usage: tests/bench/against.sh OLD-CAUCUS NEW-CAUCUS" >&2; exit 64; }
 top=$(cd "$(dirname "$0")/../.." && pwd)
@@ -13,19 +16,20 @@ jq --arg scenario "$top/scenarios/sixteen-on-a-bad-night.json" '.runs = 150 | .s
 timed() { # NAME SECONDS COMMAND...: SECONDS are the formats of `time` that are added up
     local name=$1 TIMEFORMAT=$2 code=0
     shift 2
-    rm -rf "$tmp/out"
-    { time "$@" --out "$tmp/out" >"$tmp/said" 2>&1 || code=$?; } 2>>"$tmp/$name"
-    [ $code -le 1 ] || { cat "$tmp/said" >&2; exit 1; } # 1: tune has shown nothing
+    rm -rf "$tmp/$name.out"
+    { time "$@" --out "$tmp/$name.out" >"$tmp/$name.said" 2>&1 || code=$?; } 2>>"$tmp/$name"
+    [ $code -le 1 ] || { cat "$tmp/$name.said" >&2; exit 1; } # 1: tune has shown nothing
 }
-best() { awk 'NR == 1 || $1 + $2 < least { least = $1 + $2 } END { print least }' "$tmp/$1"; }
+mean() { awk '{ sum += $1 + $2 } END { print sum / NR }' "$tmp/$1"; }
+campaign() { timed "campaign$1" '%U %S' taskset -c 0 "$2" campaign "$tmp/plan.json" --jobs 1; }
 
 for _ in 1 2 3 4 5; do
-    for side in 1 2; do
-        timed "campaign$side" '%U %S' "${!side}" campaign "$tmp/plan.json"
-        timed "tune$side" '%R' "${!side}" tune "$top/tests/tune/two-sites.json"
-    done
+    campaign 1 "$1" &
+    campaign 2 "$2"
+    wait $!
+    for side in 1 2; do timed "tune$side" '%R' "${!side}" tune "$top/tests/tune/two-sites.json"; done
 done
 for what in campaign tune; do
-    echo "$what $(best "${what}1") $(best "${what}2")" |
+    echo "$what $(mean "${what}1") $(mean "${what}2")" |
         awk '{ printf "%-9s old %.2f s, new %.2f s: %.2f times as fast\n", $1, $2, $3, $2 / $3 }'
 done
