@@ -175,8 +175,14 @@ else()
 
     caucus_library(node real-backend/node real-backend/node/* LINK caucus_shell)
     if(LIBXML_FOUND AND LIBUV_FOUND AND GSL_FOUND)
+        # Static where possible, so that a coordinator copied to a node runs there without GSL. A package depends on it.
+        find_library(GSL_ARCHIVE libgsl.a)
+        set(capture_gsl PkgConfig::GSL)
+        if(GSL_ARCHIVE AND NOT CAUCUS_DEB)
+            set(capture_gsl "${GSL_ARCHIVE}")
+        endif()
         caucus_library(real real-backend/seam real-backend/capture LINK caucus_node caucus_scenarios PkgConfig::LIBXML
-                       PkgConfig::LIBUV PkgConfig::GSL)
+                       PkgConfig::LIBUV ${capture_gsl} ${MATH_LIBRARY})
         caucus_library(run real-backend/run LINK caucus_real)
         caucus_library(testbed real-backend/testbed real-backend/testbed/base real-backend/testbed/image
                        real-backend/testbed/room real-backend/testbed/play

@@ -68,7 +68,7 @@ call 0 report --help
 small 1 --out c --hold max_parallel_nodes --vary max_retries_per_node=3..4
 want "nothing better is said first where nothing is" [ "$(head -n 1 out)" = "Policy    as it is: no other proved to be better, so that is what c/profile.json holds" ]
 small 1 --out d --subject-to 'P(node_failed)<1e-6'
-want "what is not shown is not recommended" grep -q 'that it keeps P(node_failed)<1e-6; a larger --held-out' out
+want "what is not shown is not recommended" grep -q 'that it keeps P(node_failed)<1e-6; try a larger --held-out' out
 want "but the policy as it is" grep -q '^Policy    as it is: ' out
 want "which the profile then holds: $(cat d/profile.json)" [ "$(jq -c . d/profile.json)" = "$(jq -c .policy "$scenarios/a-bad-night.json")" ]
 want "and nothing is drawn as recommended" [ "$(awk -F'"' '{ split($NF, of, ","); n += of[12] == 1 } END { print n }' d/candidates.csv)" -eq 0 ]
