@@ -88,7 +88,7 @@ void cau_check_invariants(const struct cau_core *core)
         assert(!node->turn || !cau_final(node->state));                      /* S1 */
         assert(node->attempt <= 1 + core->plan.policy.max_retries_per_node); /* S10 */
         assert(!cau_final(node->state) || node->left || node->owed);         /* L3 */
-        assert(node->gate != CAU_GATE_OPEN || cau_lock_held(core) || core->lock.op != 0 ||
+        assert(node->barrier != CAU_BARRIER_OPEN || cau_lock_held(core) || core->lock.op != 0 ||
                core->lock.step == CAU_LOCKS_LOST); /* S8 */
     }
     assert(turns == core->turn_count);

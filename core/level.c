@@ -1,6 +1,6 @@
 /* The end of a rolling upgrade: the cluster uses what only its new software knows [SPEC 5.9].
  *
- * It cannot be undone, so it passes a gate like a node's actions [SPEC 4.5]: a lock write that
+ * It cannot be undone, so it passes a barrier like a node's actions [SPEC 4.5]: a lock write that
  * tells a successor what is intended, then a view younger than that, then the same question again.
  * To ask for it twice changes nothing, so what was not heard of is asked for again. */
 #include "core/state.h"
@@ -29,18 +29,18 @@ bool cau_level_settled(struct cau_core *core, struct cau_actions *ret)
     if (!is_due(core)) {
         return true;
     }
-    switch ((enum cau_gate)core->level_gate) {
-    case CAU_GATE_SHUT:
-        core->level_gate = CAU_GATE_WANTED;
+    switch ((enum cau_barrier)core->level_barrier) {
+    case CAU_BARRIER_SHUT:
+        core->level_barrier = CAU_BARRIER_WANTED;
         core->notes |= CAU_NOTE_LEVEL_UNCERTAIN; /* until its result is heard, whoever hears it */
         core->lock.wanted = true;
         break;
-    case CAU_GATE_WANTED:
-    case CAU_GATE_WRITING:
+    case CAU_BARRIER_WANTED:
+    case CAU_BARRIER_WRITING:
         break;
-    case CAU_GATE_OPEN:
-        if (core->view_at >= core->level_gate_at) {
-            core->level_gate = CAU_GATE_SHUT;
+    case CAU_BARRIER_OPEN:
+        if (core->view_at >= core->level_barrier_at) {
+            core->level_barrier = CAU_BARRIER_SHUT;
             core->level_tries++;
             core->level_op =
                 cau_emit(core, ret, CAU_ACT_RAISE_LEVEL, CAU_NO_NODE, CAU_REPORT_MS)->id;
@@ -56,7 +56,7 @@ void cau_level_result(struct cau_core *core, const struct cau_result *result)
     core->level_op = 0;
     core->more = true;
     if (result->code == CAU_RC_UNKNOWN || result->code == CAU_RC_STALE) {
-        return; /* asked for again; whether the lock is still ours, the gate will tell */
+        return; /* asked for again; whether the lock is still ours, the barrier will tell */
     }
     core->level_tries = TRIES;
     if (result->code == CAU_RC_OK || first) {

@@ -226,19 +226,19 @@ static bool view_is_good(const struct cau_core *core)
     return core->view_at >= core->lock.since && core->settled && core->quorate;
 }
 
-/* All gates at `from`, those of nodes and that of the level; false: there was none. */
-static bool turn_gates(struct cau_core *core, enum cau_gate from, enum cau_gate to)
+/* All barriers at `from`, those of nodes and that of the level; false: there was none. */
+static bool turn_barriers(struct cau_core *core, enum cau_barrier from, enum cau_barrier to)
 {
-    bool any = core->level_gate == from;
+    bool any = core->level_barrier == from;
     if (any) {
-        core->level_gate = (uint8_t)to;
-        core->level_gate_at = core->now;
+        core->level_barrier = (uint8_t)to;
+        core->level_barrier_at = core->now;
     }
     for (uint32_t i = 0; i < core->active_count; i++) {
         struct cau_node *node = cau_node_at(core, cau_active(core)[i]);
-        if (node->gate == from) {
-            node->gate = (uint8_t)to;
-            node->gate_at = to == CAU_GATE_OPEN ? core->now : node->gate_at;
+        if (node->barrier == from) {
+            node->barrier = (uint8_t)to;
+            node->barrier_at = to == CAU_BARRIER_OPEN ? core->now : node->barrier_at;
             cau_recount(core, node);
             any = true;
         }
@@ -262,7 +262,7 @@ static void on_written(struct cau_core *core, struct cau_actions *ret)
         break;
     case CAU_LOCKS_OWNED:
         acknowledge(core, ret);
-        if (turn_gates(core, CAU_GATE_WRITING, CAU_GATE_OPEN)) {
+        if (turn_barriers(core, CAU_BARRIER_WRITING, CAU_BARRIER_OPEN)) {
             cau_emit_observe(core, ret); /* the view that decides is younger than the write */
         }
         cau_touch_active(core);
@@ -332,7 +332,7 @@ static void on_silence(struct cau_core *core, struct cau_actions *ret)
         return;
     }
     core->lock.at = core->now + CAU_RETRY_MS;
-    turn_gates(core, CAU_GATE_WRITING, CAU_GATE_WANTED);
+    turn_barriers(core, CAU_BARRIER_WRITING, CAU_BARRIER_WANTED);
 }
 
 void cau_lock_result(struct cau_core *core, const struct cau_result *result,
@@ -384,7 +384,7 @@ static void advance_owned(struct cau_core *core, struct cau_actions *ret)
     }
     core->lock.wanted = false;
     core->lock.tell = false;
-    turn_gates(core, CAU_GATE_WANTED, CAU_GATE_WRITING);
+    turn_barriers(core, CAU_BARRIER_WANTED, CAU_BARRIER_WRITING);
     write_store(core, CAU_LOCK_HELD, ret);
 }
 

@@ -9,7 +9,7 @@
  * An attempt that fails goes by Resuming and PostScript back to Waiting while retries are left.
  * States without work are skipped. With plug-ins that install live, Suspending comes after
  * Installing, and only if a restart is needed. This file has the table, the moves between attempts
- * and the gate; node_work.c talks to plug-ins and scripts, node_out.c takes nodes out and brings
+ * and the barrier; node_work.c talks to plug-ins and scripts, node_out.c takes nodes out and brings
  * them back, node_end.c gives them their results. */
 #include "core/state.h"
 
@@ -51,7 +51,7 @@ void cau_node_enter(struct cau_core *core, struct cau_node *node, uint8_t state,
     node->since = core->now;
     node->limit = CAU_NEVER;
     node->blocked_since = CAU_NEVER;
-    node->gate = CAU_GATE_SHUT;
+    node->barrier = CAU_BARRIER_SHUT;
     node->phase = CAU_PHASE_READY;
     node->dropped &= state == CAU_NODE_WAITING;
     if (state < CAU_NODE_EXCLUDED) { /* results have a record of their own */
@@ -84,23 +84,23 @@ void cau_node_unblock(struct cau_core *core, struct cau_node *node, struct cau_a
 
 /* Passes an irreversible action [SPEC 4.5]: guard, then a lock write that tells a successor what is
  * intended, then a view younger than all this, then the guard again. True: act now. */
-bool cau_node_gate(struct cau_core *core, struct cau_node *node,
-                   enum cau_reason (*guard)(const struct cau_core *, const struct cau_node *),
-                   enum cau_intent intent, struct cau_actions *ret)
+bool cau_node_barrier(struct cau_core *core, struct cau_node *node,
+                      enum cau_reason (*guard)(const struct cau_core *, const struct cau_node *),
+                      enum cau_intent intent, struct cau_actions *ret)
 {
-    if (node->gate == CAU_GATE_WANTED || node->gate == CAU_GATE_WRITING) {
+    if (node->barrier == CAU_BARRIER_WANTED || node->barrier == CAU_BARRIER_WRITING) {
         return false;
     }
-    if (node->gate == CAU_GATE_OPEN && core->view_at < node->gate_at) {
+    if (node->barrier == CAU_BARRIER_OPEN && core->view_at < node->barrier_at) {
         return false;
     }
-    bool open = node->gate == CAU_GATE_OPEN;
-    node->gate = CAU_GATE_SHUT;
+    bool open = node->barrier == CAU_BARRIER_OPEN;
+    node->barrier = CAU_BARRIER_SHUT;
     enum cau_reason why = guard(core, node);
     if (why != CAU_WHY_NONE) {
         if (open && why == CAU_WHY_NOT_IDLE) {
-            node->gate =
-                CAU_GATE_OPEN; /* our own write woke the scheduler: a further one would again */
+            node->barrier =
+                CAU_BARRIER_OPEN; /* our own write woke the scheduler: a further one would again */
         }
         cau_node_wait(core, node, why, ret);
         return false;
@@ -109,8 +109,8 @@ bool cau_node_gate(struct cau_core *core, struct cau_node *node,
         cau_node_unblock(core, node, ret);
         return true;
     }
-    node->gate = CAU_GATE_WANTED;
-    node->gate_at = core->now;
+    node->barrier = CAU_BARRIER_WANTED;
+    node->barrier_at = core->now;
     node->intent = (uint8_t)intent;
     core->lock.wanted = true;
     return false;
@@ -176,7 +176,7 @@ void cau_node_cancel(struct cau_core *core, struct cau_node *node, struct cau_ac
         cau_emit_cancel(core, ret, cau_index(core, node), node->op);
         node->op = 0;
     }
-    node->gate = CAU_GATE_SHUT;
+    node->barrier = CAU_BARRIER_SHUT;
 }
 
 void cau_node_fail_attempt(struct cau_core *core, struct cau_node *node, enum cau_reason why,
@@ -363,17 +363,18 @@ cau_msec cau_node_patience(const struct cau_core *core, uint8_t why)
     return own ? core->plan.policy.reboot_timeout_ms : core->plan.policy.quorum_wait_ms;
 }
 
-/* Refused for too long. While the gate is being passed the last refusal does not hold any more. */
+/* Refused for too long. While the barrier is being passed the last refusal does not hold any more.
+ */
 bool cau_node_out_of_patience(const struct cau_core *core, const struct cau_node *node)
 {
-    return node->gate == CAU_GATE_SHUT && node->blocked_since != CAU_NEVER &&
+    return node->barrier == CAU_BARRIER_SHUT && node->blocked_since != CAU_NEVER &&
            core->now >= cau_msec_add(node->blocked_since, cau_node_patience(core, node->why));
 }
 
 static void set_timer(struct cau_core *core, struct cau_node *node)
 {
     cau_msec at = node->limit;
-    if (node->blocked_since != CAU_NEVER && node->gate == CAU_GATE_SHUT) {
+    if (node->blocked_since != CAU_NEVER && node->barrier == CAU_BARRIER_SHUT) {
         at =
             cau_msec_min(at, cau_msec_add(node->blocked_since, cau_node_patience(core, node->why)));
     }

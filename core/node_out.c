@@ -15,7 +15,7 @@ static void pause_then_again(struct cau_core *core, struct cau_node *node, cau_m
 static void wait_for_proof(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     node->phase = CAU_PHASE_PROOF;
-    node->gate_at = core->now;
+    node->barrier_at = core->now;
     cau_emit_observe(core, ret);
 }
 
@@ -23,7 +23,7 @@ static void sent(struct cau_core *core, struct cau_node *node, uint64_t op)
 {
     node->op = op;
     node->phase = CAU_PHASE_SENT;
-    node->gate_at = core->now;
+    node->barrier_at = core->now;
     node->limit = core->now + CAU_EFFECT_MS;
 }
 
@@ -34,7 +34,7 @@ static bool never_arrived(const struct cau_core *core, struct cau_node *node, bo
     if (core->now < node->limit) {
         return false;
     }
-    if (effect || core->view_at < node->gate_at + CAU_EFFECT_MS / 2) {
+    if (effect || core->view_at < node->barrier_at + CAU_EFFECT_MS / 2) {
         node->limit = effect ? CAU_NEVER : core->now + CAU_EFFECT_MS;
         return false;
     }
@@ -102,7 +102,7 @@ static void suspend(struct cau_core *core, struct cau_node *node, struct cau_act
     if (lets_others_first(core, node)) {
         return;
     }
-    if (!cau_node_gate(core, node, cau_guard_suspend, CAU_INTENT_SUSPEND, ret)) {
+    if (!cau_node_barrier(core, node, cau_guard_suspend, CAU_INTENT_SUSPEND, ret)) {
         if (cau_node_out_of_patience(core, node)) {
             cau_node_fail_attempt(core, node, (enum cau_reason)node->why, ret);
         }
@@ -121,7 +121,7 @@ static void suspend(struct cau_core *core, struct cau_node *node, struct cau_act
 
 static bool is_drained(const struct cau_core *core, const struct cau_node *node)
 {
-    return core->view_at >= node->gate_at && node->facts.standby == CAU_STANDBY_OURS &&
+    return core->view_at >= node->barrier_at && node->facts.standby == CAU_STANDBY_OURS &&
            core->idle && (node->facts.roles == 0 || core->plan.policy.pause == CAU_PAUSE_NO_DRAIN);
 }
 
@@ -130,7 +130,7 @@ static bool is_drained(const struct cau_core *core, const struct cau_node *node)
 static cau_msec proof_limit(const struct cau_core *core, const struct cau_node *node)
 {
     cau_msec most = core->idle ? 0 : core->plan.policy.drain_limit_ms;
-    return cau_msec_add(node->gate_at, cau_msec_max(most, CAU_PROOF_MS));
+    return cau_msec_add(node->barrier_at, cau_msec_max(most, CAU_PROOF_MS));
 }
 
 static void drained(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
@@ -187,7 +187,7 @@ void cau_out_suspend(struct cau_core *core, struct cau_node *node, struct cau_ac
 /* This suspend changed nothing: the node is out only if an earlier one may have reached it. */
 static void take_back(struct cau_node *node)
 {
-    if (node->suspended_at == node->gate_at) {
+    if (node->suspended_at == node->barrier_at) {
         node->suspended = false;
         node->suspended_at = CAU_NEVER;
     }
@@ -257,9 +257,9 @@ static void leave_restart(struct cau_core *core, struct cau_node *node, struct c
  * on the same boot, nothing under way [SPEC 2.3]. */
 static bool was_not_done(const struct cau_core *core, const struct cau_node *node)
 {
-    return node->phase == CAU_PHASE_PROOF && core->view_at >= node->gate_at && cau_is_there(node) &&
-           node->facts.boot_id != 0 && node->facts.boot_id == node->boot_before &&
-           !node->facts.busy;
+    return node->phase == CAU_PHASE_PROOF && core->view_at >= node->barrier_at &&
+           cau_is_there(node) && node->facts.boot_id != 0 &&
+           node->facts.boot_id == node->boot_before && !node->facts.busy;
 }
 
 void cau_out_restart(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
@@ -271,9 +271,9 @@ void cau_out_restart(struct cau_core *core, struct cau_node *node, struct cau_ac
                 ret);
             return;
         }
-        if (!cau_node_gate(core, node, cau_guard_restart, CAU_INTENT_RESTART, ret)) {
+        if (!cau_node_barrier(core, node, cau_guard_restart, CAU_INTENT_RESTART, ret)) {
             if (cau_node_out_of_patience(core, node) ||
-                (node->gate == CAU_GATE_SHUT &&
+                (node->barrier == CAU_BARRIER_SHUT &&
                  cau_guard_is_permanent(core, node, (enum cau_reason)node->why))) {
                 leave_restart(core, node, ret);
             }
@@ -381,7 +381,7 @@ static bool wants_roles(const struct cau_policy *policy)
 
 static bool is_back(const struct cau_core *core, const struct cau_node *node)
 {
-    return core->view_at >= node->gate_at && node->facts.standby != CAU_STANDBY_OURS;
+    return core->view_at >= node->barrier_at && node->facts.standby != CAU_STANDBY_OURS;
 }
 
 void cau_out_account(struct cau_core *core, struct cau_node *node)
@@ -457,7 +457,7 @@ static void advance_resume(struct cau_core *core, struct cau_node *node, struct 
         return;
     case CAU_PHASE_PROOF:
         /* A cluster at rest moves no role back any more. */
-        node->limit = node->gate_at + CAU_PROOF_MS;
+        node->limit = node->barrier_at + CAU_PROOF_MS;
         if (!core->idle || !is_back(core, node)) {
             node->limit = cau_msec_max(end, node->limit);
         }
@@ -465,7 +465,7 @@ static void advance_resume(struct cau_core *core, struct cau_node *node, struct 
         if (!is_back(core, node)) {
             if (due) {
                 resume_failed(core, node, ret);
-            } else if (node->unheard && core->view_at >= node->gate_at) {
+            } else if (node->unheard && core->view_at >= node->barrier_at) {
                 node->unheard = false;
                 pause_then_again(core, node, CAU_RETRY_MS);
             }
@@ -525,7 +525,7 @@ void cau_out_leftover(struct cau_core *core, struct cau_node *node, struct cau_a
         node->phase = CAU_PHASE_READY;
     } else if (node->phase == CAU_PHASE_PAUSE && core->now < node->limit) {
         return; /* it was refused a moment ago */
-    } else if (core->view_at >= node->gate_at) {
+    } else if (core->view_at >= node->barrier_at) {
         if (node->left_tries < CAU_LEFT_TRIES) {
             node->left_tries++;
             resume(core, node, ret);
@@ -540,7 +540,7 @@ void cau_out_result(struct cau_core *core, struct cau_node *node, const struct c
                     struct cau_actions *ret)
 {
     if (cau_final(node->state)) {
-        node->gate_at = core->now;
+        node->barrier_at = core->now;
         if (result->code != CAU_RC_OK) {
             pause_then_again(core, node, CAU_RETRY_MS);
         }

@@ -148,9 +148,9 @@ static void rescanned(struct cau_core *core, struct cau_node *node, struct cau_a
         cau_node_wind_down(core, node, ret);
     } else if (node->phase != CAU_PHASE_PROOF) {
         node->phase = CAU_PHASE_PROOF;
-        node->gate_at = core->now;
+        node->barrier_at = core->now;
         cau_emit_observe(core, ret);
-    } else if (core->view_at < node->gate_at) {
+    } else if (core->view_at < node->barrier_at) {
         return;
     } else if (cau_stopping(core)) { /* nothing is begun any more: told, and left to the next run */
         node->stopped |= cau_work_left(core, node);
@@ -176,7 +176,7 @@ static bool waits_for_installer(struct cau_core *core, struct cau_node *node,
     }
     if (node->phase == CAU_PHASE_READY) {
         node->phase = CAU_PHASE_SENT;
-        node->gate_at = core->now;
+        node->barrier_at = core->now;
         if (core->view_at < core->now) {
             cau_emit_observe(core, ret);
         }
@@ -185,14 +185,14 @@ static bool waits_for_installer(struct cau_core *core, struct cau_node *node,
         return true; /* not for long: then it is lost */
     }
     node->limit = cau_msec_add(node->since, core->plan.policy.install_limit_ms);
-    enum cau_reason why = core->view_at < node->gate_at ? (enum cau_reason)node->why
-                          : node->facts.busy            ? CAU_WHY_NODE_BUSY
-                                                        : CAU_WHY_NONE;
+    enum cau_reason why = core->view_at < node->barrier_at ? (enum cau_reason)node->why
+                          : node->facts.busy               ? CAU_WHY_NODE_BUSY
+                                                           : CAU_WHY_NONE;
     if (node->why != why) {
         node->why = (uint8_t)why;
         cau_emit_status(core, ret, node, node->state, (uint8_t)why, false);
     }
-    if (why == CAU_WHY_NONE && core->view_at >= node->gate_at) {
+    if (why == CAU_WHY_NONE && core->view_at >= node->barrier_at) {
         node->limit = CAU_NEVER;
         return false;
     }
@@ -370,7 +370,7 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
         pass_done(core, node, ret);
         return;
     }
-    if (!cau_node_gate(core, node, cau_guard_install, CAU_INTENT_INSTALL, ret)) {
+    if (!cau_node_barrier(core, node, cau_guard_install, CAU_INTENT_INSTALL, ret)) {
         if (cau_node_out_of_patience(core, node)) {
             cau_node_fail_attempt(core, node, (enum cau_reason)node->why, ret);
         }

@@ -28,8 +28,8 @@
 #define CAU_PROOF_MS        120000 /* from an operation's OK to the view that proves it */
 #define CAU_LEFT_TRIES      3      /* resumes of a node that failed while it was out */
 
-/* An irreversible action passes the gate: guard, lock write, fresh view, guard again. */
-enum cau_gate { CAU_GATE_SHUT, CAU_GATE_WANTED, CAU_GATE_WRITING, CAU_GATE_OPEN };
+/* An irreversible action passes the barrier: guard, lock write, fresh view, guard again. */
+enum cau_barrier { CAU_BARRIER_SHUT, CAU_BARRIER_WANTED, CAU_BARRIER_WRITING, CAU_BARRIER_OPEN };
 
 /* What a node is about to do or did last, as a successor must know it. Part of the progress format.
  */
@@ -64,7 +64,7 @@ struct cau_node {
     cau_msec since;         /* when the present state was entered */
     cau_msec blocked_since; /* first refusal of the present wait, or CAU_NEVER */
     cau_msec gone_since;    /* not reachable or no member, or CAU_NEVER */
-    cau_msec gate_at;
+    cau_msec barrier_at;
     cau_msec fenced_told;    /* the last fencing that was told of, or 0 */
     cau_msec not_now_since;  /* its pre script has said "not now" since then, or CAU_NEVER */
     cau_msec degraded_since; /* last suspend of a row that were refused for storage, or CAU_NEVER */
@@ -84,7 +84,7 @@ struct cau_node {
     uint8_t state, status;
     uint8_t why;   /* why it waits now, or why it ended so */
     uint8_t error; /* first failure of this attempt */
-    uint8_t gate, intent;
+    uint8_t barrier, intent;
     uint8_t plugin;         /* whose turn it is in serial scans, stages, installs */
     uint8_t plugins_failed; /* bit per plug-in, this attempt */
     bool known;             /* facts were seen */
@@ -147,7 +147,7 @@ struct cau_lock_state {
     uint64_t op;
     uint64_t epoch; /* ours, once claimed */
     uint8_t step;
-    bool wanted; /* some gate waits for a write */
+    bool wanted; /* some barrier waits for a write */
     bool tell;   /* progress was made that a successor should know of */
     bool foreign_seen;
     bool took_over; /* the progress of a predecessor was taken in */
@@ -195,7 +195,7 @@ struct cau_core {
     uint64_t next_op;
     uint64_t report_op;
     uint64_t level_op;
-    cau_msec level_gate_at;
+    cau_msec level_barrier_at;
     uint64_t request_acked; /* the newest request taken up */
     uint64_t request_owed;  /* taken up, to be acknowledged when a successor can know of it */
     uint64_t request_told;  /* the one that the write in flight tells of */
@@ -229,13 +229,13 @@ struct cau_core {
     bool paused;
     bool touched;
     bool started;
-    bool after_replay;    /* CAU_EV_TAKEOVER came: the same host goes on */
-    bool some_success;    /* at least one update was installed somewhere */
-    bool more;            /* the step's buffer was full: go on at once */
-    bool recovered;       /* the progress taken in was made into states */
-    bool feature_offered; /* some update changes the feature set */
-    uint8_t taken_why;    /* stop_why of the progress taken in */
-    uint8_t level_gate;   /* enum cau_gate */
+    bool after_replay;     /* CAU_EV_TAKEOVER came: the same host goes on */
+    bool some_success;     /* at least one update was installed somewhere */
+    bool more;             /* the step's buffer was full: go on at once */
+    bool recovered;        /* the progress taken in was made into states */
+    bool feature_offered;  /* some update changes the feature set */
+    uint8_t taken_why;     /* stop_why of the progress taken in */
+    uint8_t level_barrier; /* enum cau_barrier */
     uint8_t level_tries;
     uint8_t reserved[3];
 };
@@ -428,9 +428,9 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
 void cau_node_emit_deferred(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 bool cau_node_out_of_patience(const struct cau_core *core, const struct cau_node *node);
 cau_msec cau_node_patience(const struct cau_core *core, uint8_t why);
-bool cau_node_gate(struct cau_core *core, struct cau_node *node,
-                   enum cau_reason (*guard)(const struct cau_core *, const struct cau_node *),
-                   enum cau_intent intent, struct cau_actions *ret);
+bool cau_node_barrier(struct cau_core *core, struct cau_node *node,
+                      enum cau_reason (*guard)(const struct cau_core *, const struct cau_node *),
+                      enum cau_intent intent, struct cau_actions *ret);
 bool cau_node_slipped(const struct cau_node *node);
 bool cau_node_lost(const struct cau_core *core, const struct cau_node *node);
 void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);

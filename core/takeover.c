@@ -299,7 +299,7 @@ static bool only_the_end_is_left(struct cau_core *core, struct cau_actions *ret)
 {
     core->lock.op = 0;
     core->level_op = 0;
-    core->level_gate = CAU_GATE_SHUT;
+    core->level_barrier = CAU_BARRIER_SHUT;
     core->level_tries = 0;
     if (core->state == CAU_RUN_REPORTING) {
         cau_run_save_report(core, ret);
@@ -321,7 +321,7 @@ void cau_forget_in_flight(struct cau_core *core, struct cau_actions *ret)
         struct cau_node *node = cau_node_at(core, i);
         node->op = 0;
         memset(node->plugin_op, 0, sizeof node->plugin_op);
-        node->gate = CAU_GATE_SHUT;
+        node->barrier = CAU_BARRIER_SHUT;
         node->phase = CAU_PHASE_READY;
         node->awaited = false;
         node->taken = false;
@@ -395,7 +395,7 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
         }
         if (unknown) { /* should its boot turn out to be the old one, then it was not done */
             node->phase = CAU_PHASE_PROOF;
-            node->gate_at = core->now;
+            node->barrier_at = core->now;
         }
     } else if (node->intent == CAU_INTENT_RESUME || !there) {
         if (node->intent != CAU_INTENT_RESUME) {

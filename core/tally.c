@@ -21,7 +21,8 @@ enum {
 /* Is this node out of service, or soon to be, by our doing? */
 static bool is_out(const struct cau_node *node)
 {
-    return node->suspended || node->left || node->restart_given || node->gate == CAU_GATE_OPEN;
+    return node->suspended || node->left || node->restart_given ||
+           node->barrier == CAU_BARRIER_OPEN;
 }
 
 static unsigned standing(const struct cau_node *node)

@@ -353,7 +353,7 @@ static bool raise_unheard(struct puppet *puppet, const struct cau_action *action
     return !raising->lost;
 }
 
-/* SPEC 5.9, 4.5: through the gate; again while it is not heard; never denied if it may be so. */
+/* SPEC 5.9, 4.5: through the barrier; again while it is not heard; never denied if it may be so. */
 static void level_unheard(void)
 {
     static const struct {

@@ -93,8 +93,8 @@ static size_t again(const void *state, void *buf, size_t buf_size, struct cau_pr
 /* SPEC 5: all actions in flight count. */
 static bool counts(const struct cau_node *node, enum cau_count count)
 {
-    return node->suspended || node->left || node->restart_given || node->gate == CAU_GATE_OPEN ||
-           (count == CAU_COUNT_TURNS && node->turn);
+    return node->suspended || node->left || node->restart_given ||
+           node->barrier == CAU_BARRIER_OPEN || (count == CAU_COUNT_TURNS && node->turn);
 }
 
 /* What the guard is told of the others, if it asks about this node. */
