@@ -27,6 +27,7 @@ enum cau_action_kind {
     CAU_ACT_SAVE_REPORT, /* store the report on the cluster's nodes; `mode` 1: first drop damaged
                             ones there */
     CAU_ACT_RAISE_LEVEL, /* the cluster's software is new on all nodes: use what only it knows */
+    CAU_ACT_GATE, /* ask the gates about `node`; `mode` 0: before it leaves, 1: after it is back */
     CAU_ACT_KINDS
 };
 

@@ -14,7 +14,7 @@
 
 #include <stddef.h>
 
-#define CAU_CORE_VERSION     8u /* rises when equal inputs may give other decisions */
+#define CAU_CORE_VERSION     9u /* rises when equal inputs may give other decisions */
 #define CAU_PROGRESS_VERSION 1u /* this and the one before can be read */
 
 struct cau_core;
@@ -33,6 +33,8 @@ struct cau_status_node {
 struct cau_status_run {
     struct cau_guid run;
     cau_msec began; /* the run, a predecessor's part included; 0 before START */
+    cau_msec
+        rests_until; /* it has let go of the cluster; CAU_NEVER: for another coordinator; 0: not */
     uint64_t epoch;
     uint32_t nodes_done, nodes_failed;
     uint32_t notes; /* enum cau_note, also what came after the ClusterResult record */
@@ -78,6 +80,14 @@ bool cau_progress_paused(const void *data, size_t size);
 
 /* Why the run was stopping when it was written (enum cau_reason); CAU_WHY_NONE: it was not. */
 uint8_t cau_progress_stopping(const void *data, size_t size);
+
+/* Was it left by a run that rests, for the next coordinator to continue? */
+struct cau_rest {
+    struct cau_guid run;
+    cau_msec began;  /* the run */
+    uint16_t number; /* of this rest, from 1 */
+};
+bool cau_progress_resting(const void *data, size_t size, struct cau_rest *ret);
 
 /* Upper bound of cau_progress for a plan. */
 size_t cau_progress_max(const struct cau_plan *plan);

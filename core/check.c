@@ -67,6 +67,9 @@ const char *cau_check(const struct cau_plan *plan)
     if (plan->mode > CAU_MODE_WHAT_IF || plan->takeover > CAU_TAKEOVER_NOW) {
         return "mode, takeover: unknown value";
     }
+    if (plan->window_count > CAU_WINDOWS_MAX) {
+        return "window: too many";
+    }
     if (plan->tie_breaker != CAU_NO_NODE && plan->tie_breaker >= plan->node_count) {
         return "tie_breaker: no such node";
     }

@@ -184,6 +184,7 @@ void cau_status_of_run(const struct cau_core *core, struct cau_status_run *ret)
 {
     ret->run = core->run;
     ret->began = core->start;
+    ret->rests_until = cau_rest_reached(core) ? core->rest_until : 0;
     ret->epoch = core->lock.epoch;
     ret->nodes_done = core->done_count;
     ret->nodes_failed = core->failed_count;

@@ -20,7 +20,7 @@ enum cau_result_code {
     CAU_RC_OK,
     CAU_RC_FAILED,    /* it was done and went wrong; `error` says how */
     CAU_RC_REFUSED,   /* LOCK_WRITE: the value was another one (see `lock`); SUSPEND: nothing was
-                         written; PRE_SCRIPT: not now */
+                         written; PRE_SCRIPT, GATE: not now */
     CAU_RC_NO_QUORUM, /* LOCK_*: the store does not answer with quorum */
     CAU_RC_STALE,     /* the executor knows a newer (owner, epoch) */
     CAU_RC_DEGRADED,  /* SUSPEND: refused because storage is degraded [CAU 1.3] */

@@ -83,6 +83,46 @@ static void claim(struct cau_core *core, struct cau_actions *ret)
     write_store(core, CAU_LOCK_CLAIMED, ret);
 }
 
+static bool has_rest(const struct cau_result *result)
+{
+    struct cau_rest rest;
+    return cau_progress_resting(result->progress, result->progress_size, &rest);
+}
+
+/* Claims the lock for the run that rests in the store, if there is one; else for a new run. */
+static void claim_free(struct cau_core *core, const struct cau_result *result,
+                       struct cau_actions *ret)
+{
+    struct cau_rest rest;
+    if (core->plan.mode == CAU_MODE_RUN && !core->touched &&
+        cau_progress_resting(result->progress, result->progress_size, &rest)) {
+        core->lock.took_over = cau_take_progress(core, result->progress, result->progress_size);
+        if (core->lock.took_over) {
+            core->run = rest.run;
+            core->request_stale = 0; /* it was meant for this run */
+        }
+    }
+    claim(core, ret);
+}
+
+/* After a rest: is the run as we left it? A lock that somebody holds by hand meanwhile is waited
+ * for [SPEC 4.8]. */
+static void come_back(struct cau_core *core, const struct cau_result *result,
+                      struct cau_actions *ret)
+{
+    struct cau_rest rest;
+    cau_msec expires = cau_msec_add(result->lock.stamp, core->plan.lock_expiry_ms);
+    if (!cau_progress_resting(result->progress, result->progress_size, &rest) ||
+        !cau_guid_equal(rest.run, core->run) || rest.number != core->rests) {
+        cau_run_abort(core, CAU_WHY_CONTINUED_ELSEWHERE, ret);
+    } else if (result->lock.phase != CAU_LOCK_FREE && core->now < expires) {
+        core->lock.since = core->now;
+        step(core, CAU_LOCKS_WATCHING, core->now + CAU_NOT_NOW_MS);
+    } else {
+        claim(core, ret);
+    }
+}
+
 /* A foreign lock: recover it, take its run over, wait for it, take it as dead, or go away. */
 static void meet_foreign(struct cau_core *core, const struct cau_result *result,
                          struct cau_actions *ret)
@@ -99,6 +139,14 @@ static void meet_foreign(struct cau_core *core, const struct cau_result *result,
         return;
     }
     cau_msec expires = cau_msec_add(value->stamp, core->plan.lock_expiry_ms);
+    if (has_rest(result)) { /* held by hand, between two windows */
+        if (core->now < expires) {
+            cau_run_abort(core, CAU_WHY_LOCKED, ret);
+        } else {
+            claim_free(core, result, ret);
+        }
+        return;
+    }
     switch ((enum cau_takeover)core->plan.takeover) {
     case CAU_TAKEOVER_REFUSE:
         if (core->now < expires) {
@@ -160,10 +208,12 @@ static void on_read(struct cau_core *core, const struct cau_result *result, stru
     cau_copy_lock(&core->lock.value, &result->lock);
     bool mine = result->lock.phase != CAU_LOCK_FREE &&
                 cau_guid_equal(result->lock.owner, core->plan.orchestrator);
-    if (result->lock.phase == CAU_LOCK_FREE || mine) {
+    if (core->let_go && !mine) {
+        come_back(core, result, ret);
+    } else if (result->lock.phase == CAU_LOCK_FREE || mine) {
         if (core->plan.mode == CAU_MODE_RECOVER) {
-            core->notes |= CAU_NOTE_NOTHING_TO_RECOVER;
-        } else if (!mine && core->lock.foreign_seen) {
+            core->notes |= has_rest(result) ? CAU_NOTE_RECOVERED : CAU_NOTE_NOTHING_TO_RECOVER;
+        } else if (!mine && core->lock.foreign_seen && !has_rest(result)) {
             foreign_gone(core, same_run, ret);
             return;
         } else if (!mine && core->after_replay &&
@@ -171,7 +221,7 @@ static void on_read(struct cau_core *core, const struct cau_result *result, stru
             cau_run_abort(core, CAU_WHY_LOCK_LOST, ret);
             return;
         }
-        claim(core, ret);
+        claim_free(core, result, ret);
     } else if (core->after_replay) {
         cau_run_abort(core, CAU_WHY_LOCK_LOST, ret);
     } else {
@@ -253,6 +303,10 @@ static void on_written(struct cau_core *core, struct cau_actions *ret)
     switch ((enum cau_lock_step)core->lock.step) {
     case CAU_LOCKS_CLAIMING:
         core->touched = true;
+        if (core->let_go) {
+            core->let_go = false;
+            core->notes &= ~(uint32_t)CAU_NOTE_UNLOCK_FAILED; /* before the rest */
+        }
         core->lock.since = core->now;
         look_whether_settled(core, ret);
         break;

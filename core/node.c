@@ -7,10 +7,11 @@
  *      └─► Resuming ─► Soaking ─► PostScript ─► Succeeded | PartiallyFailed | Failed | Canceled
  *
  * An attempt that fails goes by Resuming and PostScript back to Waiting while retries are left.
- * States without work are skipped. With plug-ins that install live, Suspending comes after
- * Installing, and only if a restart is needed. This file has the table, the moves between attempts
- * and the barrier; node_work.c talks to plug-ins and scripts, node_out.c takes nodes out and brings
- * them back, node_end.c gives them their results. */
+ * PreGate comes before PreScript and PostGate after PostScript (gate.c). States without work are
+ * skipped. With plug-ins that install live, Suspending comes after Installing, and only if a
+ * restart is needed. This file has the table, the moves between attempts and the barrier;
+ * node_work.c talks to plug-ins and scripts, node_out.c takes nodes out and brings them back,
+ * node_end.c gives them their results. */
 #include "core/state.h"
 
 #include <assert.h>
@@ -18,9 +19,10 @@
 
 #define BIT(state) (1u << CAU_NODE_##state)
 #define FINALS     (BIT(SUCCEEDED) | BIT(PARTIALLY_FAILED) | BIT(FAILED) | BIT(CANCELED))
-#define TAKE       (BIT(PRE_SCRIPT) | BIT(WAITING_FOR_STORAGE) | BIT(SUSPENDING))
+#define TAKE       (BIT(PRE_GATE) | BIT(PRE_SCRIPT) | BIT(WAITING_FOR_STORAGE) | BIT(SUSPENDING))
 #define WORK       (TAKE | BIT(INSTALLING) | BACK)
-#define BACK       (BIT(RESUMING) | BIT(SOAKING) | BIT(POST_SCRIPT) | BIT(WAITING) | FINALS)
+#define END        (BIT(POST_GATE) | BIT(WAITING) | FINALS)
+#define BACK       (BIT(RESUMING) | BIT(SOAKING) | BIT(POST_SCRIPT) | END)
 #define MIDWAY     (BIT(RESTARTING) | BIT(VERIFYING) | BIT(RESCANNING))
 
 /* Allowed next states. MIDWAY from Waiting is a take-over's entry. */
@@ -28,6 +30,7 @@ const uint32_t cau_node_next[CAU_NODE_STATES] = {
     [CAU_NODE_WAITING] = BIT(SCANNING) | BIT(EXCLUDED) | WORK | MIDWAY,
     [CAU_NODE_SCANNING] = BIT(STAGING) | WORK,
     [CAU_NODE_STAGING] = WORK,
+    [CAU_NODE_PRE_GATE] = WORK,
     [CAU_NODE_PRE_SCRIPT] = WORK,
     [CAU_NODE_WAITING_FOR_STORAGE] = BIT(SUSPENDING) | BACK,
     [CAU_NODE_SUSPENDING] = BIT(INSTALLING) | BIT(RESTARTING) | BACK,
@@ -36,9 +39,10 @@ const uint32_t cau_node_next[CAU_NODE_STATES] = {
     [CAU_NODE_VERIFYING] = BIT(INSTALLING) | BIT(RESCANNING) | BACK,
     [CAU_NODE_RESCANNING] =
         BIT(STAGING) | BIT(WAITING_FOR_STORAGE) | BIT(SUSPENDING) | BIT(RESTARTING) | BACK,
-    [CAU_NODE_RESUMING] = BIT(SOAKING) | BIT(POST_SCRIPT) | BIT(WAITING) | FINALS,
-    [CAU_NODE_SOAKING] = BIT(POST_SCRIPT) | BIT(WAITING) | FINALS,
-    [CAU_NODE_POST_SCRIPT] = BIT(WAITING) | FINALS,
+    [CAU_NODE_RESUMING] = BIT(SOAKING) | BIT(POST_SCRIPT) | END,
+    [CAU_NODE_SOAKING] = BIT(POST_SCRIPT) | END,
+    [CAU_NODE_POST_SCRIPT] = END,
+    [CAU_NODE_POST_GATE] = BIT(WAITING) | FINALS,
 };
 
 /* The one writer of a node's state. */
@@ -60,26 +64,30 @@ void cau_node_enter(struct cau_core *core, struct cau_node *node, uint8_t state,
     }
 }
 
-/* The node is held up. The reason is told once, until it changes. */
-void cau_node_wait(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+/* Why the node waits is told once, until it changes. */
+void cau_node_tell(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                    struct cau_actions *ret)
 {
-    if (node->blocked_since == CAU_NEVER) {
-        node->blocked_since = core->now;
-    }
     if (node->why != why) {
         node->why = (uint8_t)why;
         cau_emit_status(core, ret, node, node->state, (uint8_t)why, false);
     }
 }
 
+/* The node is held up, and that tries its patience. */
+void cau_node_wait(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                   struct cau_actions *ret)
+{
+    if (node->blocked_since == CAU_NEVER) {
+        node->blocked_since = core->now;
+    }
+    cau_node_tell(core, node, why, ret);
+}
+
 void cau_node_unblock(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     node->blocked_since = CAU_NEVER;
-    if (node->why != CAU_WHY_NONE) {
-        node->why = CAU_WHY_NONE;
-        cau_emit_status(core, ret, node, node->state, CAU_WHY_NONE, false);
-    }
+    cau_node_tell(core, node, CAU_WHY_NONE, ret);
 }
 
 /* Passes an irreversible action [SPEC 4.5]: guard, then a lock write that tells a successor what is
@@ -208,7 +216,7 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
         cau_node_enter(core, node, CAU_NODE_SOAKING, CAU_WHY_NONE, ret);
         return;
     }
-    if (policy->post_script && node->pre_done && node->state != CAU_NODE_POST_SCRIPT) {
+    if (policy->post_script && node->pre_done && node->state < CAU_NODE_POST_SCRIPT) {
         if (cau_stopping(core)) { /* only resume, report and unlock follow a stop */
             node->error = node->error == CAU_WHY_NONE ? core->stop_why : node->error;
         } else if (node->facts.reachable) {
@@ -321,12 +329,14 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
             return; /* its installer may be at it still: waited for, and then judged */
         }
         break;
+    case CAU_NODE_POST_GATE:
     case CAU_NODE_POST_SCRIPT:
     case CAU_NODE_SOAKING:
         break; /* everything was installed: judged by what was done */
     case CAU_NODE_WAITING:
     case CAU_NODE_SCANNING:
     case CAU_NODE_STAGING:
+    case CAU_NODE_PRE_GATE:
     case CAU_NODE_PRE_SCRIPT:
     case CAU_NODE_WAITING_FOR_STORAGE:
     case CAU_NODE_SUSPENDING:
@@ -399,6 +409,8 @@ static void advance_state(struct cau_core *core, struct cau_node *node, struct c
         } else if (node->dropped && cau_is_there(node)) { /* the end of the attempt it died in */
             cau_node_enter(core, node, CAU_NODE_RESUMING, CAU_WHY_NONE, ret);
             cau_out_resume(core, node, ret);
+        } else if (core->let_go) {
+            cau_node_tell(core, node, (enum cau_reason)core->rest_why, ret);
         } else {
             tell_fault(core, node, ret);
         }
@@ -409,6 +421,10 @@ static void advance_state(struct cau_core *core, struct cau_node *node, struct c
         break;
     case CAU_NODE_STAGING:
         cau_work_stage(core, node, ret);
+        break;
+    case CAU_NODE_PRE_GATE:
+    case CAU_NODE_POST_GATE:
+        cau_gate_advance(core, node, ret);
         break;
     case CAU_NODE_PRE_SCRIPT:
     case CAU_NODE_POST_SCRIPT:
@@ -488,6 +504,8 @@ void cau_node_result(struct cau_core *core, struct cau_node *node, const struct 
     if (node->state == CAU_NODE_INSTALLING || node->state == CAU_NODE_PRE_SCRIPT ||
         node->state == CAU_NODE_POST_SCRIPT) {
         cau_work_result(core, node, result, ret);
+    } else if (node->state == CAU_NODE_PRE_GATE || node->state == CAU_NODE_POST_GATE) {
+        cau_gate_result(core, node, result, ret);
     } else {
         cau_out_result(core, node, result, ret);
     }

@@ -58,6 +58,9 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
         cau_node_put_off(core, node, node->error, ret);
         return;
     }
+    if (cau_gate_after(core, node, ret)) {
+        return;
+    }
     enum cau_reason why = (enum cau_reason)node->error;
     if (why == CAU_WHY_NONE && node->stopped) {
         why = (enum cau_reason)core->stop_why;
@@ -132,6 +135,9 @@ void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_stat
     core->spoiled_count += status != CAU_STATUS_SUCCEEDED && !excluded && why != CAU_WHY_WHAT_IF;
     if (status == CAU_STATUS_FAILED || status == CAU_STATUS_PARTIALLY_FAILED) {
         core->failed_count++;
+        if (cau_canary_is(core, node)) {
+            cau_run_stop(core, CAU_WHY_CANARY_FAILED);
+        }
         if (core->failed_count > core->plan.policy.max_failed_nodes) {
             cau_run_stop(core, CAU_WHY_MAX_FAILED_NODES_EXCEEDED);
         }

@@ -401,16 +401,6 @@ static cau_msec busy_limit(const struct cau_core *core, const struct cau_node *n
     return cau_msec_add(node->since, core->plan.policy.install_limit_ms);
 }
 
-/* Why it cannot be resumed yet; NONE: it can. */
-static void tell_hold(struct cau_core *core, struct cau_node *node, enum cau_reason why,
-                      struct cau_actions *ret)
-{
-    if (node->why != why) {
-        node->why = (uint8_t)why;
-        cau_emit_status(core, ret, node, node->state, (uint8_t)why, false);
-    }
-}
-
 static void resume_failed(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     cau_node_error(core, node, core->quorate ? CAU_WHY_RESUME_FAILED : CAU_WHY_QUORUM_LOST, ret);
@@ -447,11 +437,11 @@ static void advance_resume(struct cau_core *core, struct cau_node *node, struct 
         if (core->now >= node->limit) {
             resume_failed(core, node, ret);
         } else if (!cau_is_there(node)) {
-            tell_hold(core, node, cau_guard_fault(node), ret);
+            cau_node_tell(core, node, cau_guard_fault(node), ret);
         } else if (node->facts.busy) {
-            tell_hold(core, node, CAU_WHY_NODE_BUSY, ret);
+            cau_node_tell(core, node, CAU_WHY_NODE_BUSY, ret);
         } else if (cau_lock_held(core)) {
-            tell_hold(core, node, CAU_WHY_NONE, ret);
+            cau_node_tell(core, node, CAU_WHY_NONE, ret);
             resume(core, node, ret);
         }
         return;

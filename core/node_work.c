@@ -6,7 +6,6 @@
 
 #include <assert.h>
 
-#define CAU_NOT_NOW_MS    60000 /* until a pre script that said "not now" is asked again */
 #define CAU_STOP_GRACE_MS 20000 /* after a stop a node that is gone this long is lost */
 
 static bool any_in_flight(const struct cau_core *core, const struct cau_node *node)
@@ -188,10 +187,7 @@ static bool waits_for_installer(struct cau_core *core, struct cau_node *node,
     enum cau_reason why = core->view_at < node->barrier_at ? (enum cau_reason)node->why
                           : node->facts.busy               ? CAU_WHY_NODE_BUSY
                                                            : CAU_WHY_NONE;
-    if (node->why != why) {
-        node->why = (uint8_t)why;
-        cau_emit_status(core, ret, node, node->state, (uint8_t)why, false);
-    }
+    cau_node_tell(core, node, why, ret);
     if (why == CAU_WHY_NONE && core->view_at >= node->barrier_at) {
         node->limit = CAU_NEVER;
         return false;
@@ -296,10 +292,13 @@ void cau_work_dry_run(struct cau_core *core, struct cau_node *node, struct cau_a
     }
 }
 
-/* The work of an attempt: pre script, then whatever there is to do. Nothing to do: neither drained
- * nor restarted [SPEC 2.2]. */
+/* The work of an attempt: gates, pre script, then whatever there is to do. Nothing to do: neither
+ * drained nor restarted [SPEC 2.2]. */
 void cau_work_begin(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
+    if (cau_gate_before(core, node, ret)) {
+        return;
+    }
     if (core->plan.policy.pre_script && !node->pre_done) {
         cau_node_enter(core, node, CAU_NODE_PRE_SCRIPT, CAU_WHY_NONE, ret);
         return;
@@ -422,9 +421,10 @@ static void installed(struct cau_core *core, struct cau_node *node, const struct
     }
 }
 
-/* Its pre script says "not now": others go first, and it is asked again. That is no attempt, and no
- * failure before its patience is over [SPEC 2.9]. */
-static void put_off(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+/* A gate or its pre script says "not now": others go first, and it is asked again. That is no
+ * attempt, and no failure before its patience is over [SPEC 2.9]. */
+void cau_work_put_off(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                      enum cau_reason too_long, struct cau_actions *ret)
 {
     if (node->not_now_since == CAU_NEVER) {
         node->not_now_since = core->now;
@@ -432,11 +432,11 @@ static void put_off(struct cau_core *core, struct cau_node *node, struct cau_act
     cau_msec end = cau_msec_add(node->not_now_since, core->plan.policy.not_now_limit_ms);
     if (core->now >= end) {
         node->final = true;
-        cau_node_fail_attempt(core, node, CAU_WHY_NOT_NOW, ret);
+        cau_node_fail_attempt(core, node, too_long, ret);
         return;
     }
     node->attempt--;
-    cau_node_put_off(core, node, CAU_WHY_NOT_NOW, ret);
+    cau_node_put_off(core, node, (uint8_t)why, ret);
     node->limit = cau_msec_min(end, core->now + CAU_NOT_NOW_MS);
 }
 
@@ -447,7 +447,7 @@ void cau_work_result(struct cau_core *core, struct cau_node *node, const struct 
         installed(core, node, result, ret);
     } else if (node->state == CAU_NODE_PRE_SCRIPT) {
         if (result->code == CAU_RC_REFUSED) {
-            put_off(core, node, ret);
+            cau_work_put_off(core, node, CAU_WHY_NOT_NOW, CAU_WHY_NOT_NOW, ret);
             return;
         }
         node->not_now_since = CAU_NEVER;

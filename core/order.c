@@ -30,6 +30,9 @@ static bool before(const struct cau_core *core, uint32_t a, uint32_t b)
     if (primary_a != primary_b) {
         return primary_b; /* it then moves to a node that is done, and stays there */
     }
+    if (pa->coordinates != pb->coordinates) {
+        return pb->coordinates; /* so does the coordinator */
+    }
     uint32_t wa = activity(cau_node_at(core, a)), wb = activity(cau_node_at(core, b));
     if (wa != wb) {
         return wa < wb;

@@ -14,6 +14,7 @@
 #define CAU_NODES_MAX     65535u
 #define CAU_PLUGINS_MAX   8u
 #define CAU_RETRIES_MAX   64u
+#define CAU_WINDOWS_MAX   64u        /* that one coordinator looks ahead */
 #define CAU_UNORDERED     UINT32_MAX /* a node that neither NodeOrder nor the site order names */
 #define CAU_NO_NODE       UINT32_MAX
 #define CAU_STEP_HEADROOM 64u /* actions one node's decision can need, update records apart */
@@ -71,12 +72,19 @@ struct cau_policy {
 #include "core/policy.def"
 };
 
+/* A time in which nodes may be out of service. */
+struct cau_window {
+    cau_msec opens, closes;
+};
+
 struct cau_plan_node {
+    cau_msec turn_ms;         /* it is begun only while more than this is left of a window */
     uint32_t name_rank;       /* 0 .. nodes - 1, unique: the place by name, the last tie-breaker */
     uint32_t order;           /* place in NodeOrder, or CAU_UNORDERED */
     uint32_t site_order;      /* place of its site in SiteAwareUpdatingOrder, or CAU_UNORDERED */
     uint32_t conflict_groups; /* bit set: two nodes that share a bit are never out together */
     bool excluded;            /* left alone in this run; its result is Canceled, reason Excluded */
+    bool coordinates; /* the coordinator runs on it, and hands the run over before its turn */
 };
 
 struct cau_plan_plugin {
@@ -96,8 +104,10 @@ struct cau_plan {
     uint32_t tie_breaker;      /* the node auto_tie_breaker favours, or CAU_NO_NODE */
     uint32_t plugin_count;     /* 1 .. CAU_PLUGINS_MAX */
     struct cau_plan_plugin plugins[CAU_PLUGINS_MAX];
-    uint8_t mode;     /* enum cau_mode */
-    uint8_t takeover; /* enum cau_takeover */
+    uint8_t mode;                               /* enum cau_mode */
+    uint8_t takeover;                           /* enum cau_takeover */
+    uint32_t window_count;                      /* 0: at any time */
+    struct cau_window windows[CAU_WINDOWS_MAX]; /* rising */
     /* lock */
     cau_msec lock_settle_ms;    /* > token + consensus + election, waited in doubt: SPEC 4.3 */
     cau_msec lock_heartbeat_ms; /* default 5 min, well below the expiry */

@@ -1,41 +1,57 @@
 /* What somebody who is no successor may ask of a progress record: when its run began, whether it is
- * paused or stopping. The record's layout stands in takeover.c; its head is the same in each
- * version. */
+ * paused, stopping or resting. */
+#include "core/progress.h"
+
 #include "core/caucus.h"
 
 #include <string.h>
 
-#define HEAD_SIZE 56u
-#define FLAGS_AT  6u
-#define START_AT  32u
-#define STOP_AT   48u
+#define FLAGS_AT 6u
+#define RUN_AT   8u
+#define START_AT 32u
+#define STOP_AT  48u
+#define RESTS_AT 49u
 
-enum { HEAD_PAUSED = 1u };
+static bool has_head(const void *data, size_t size)
+{
+    return data != NULL && size >= HEAD_SIZE && memcmp(data, "CAUP", 4) == 0;
+}
+
+static uint64_t number_at(const uint8_t *data, unsigned at, unsigned bytes)
+{
+    uint64_t value = 0;
+    for (unsigned i = 0; i < bytes; i++) {
+        value |= (uint64_t)data[at + i] << (8 * i);
+    }
+    return value;
+}
 
 bool cau_progress_began(const void *data, size_t size, cau_msec *ret_start)
 {
-    const uint8_t *at = data;
-    uint64_t start = 0;
-    if (data == NULL || size < HEAD_SIZE || memcmp(at, "CAUP", 4) != 0) {
+    if (!has_head(data, size)) {
         return false;
     }
-    for (unsigned i = 0; i < 8; i++) {
-        start |= (uint64_t)at[START_AT + i] << (8 * i);
-    }
-    *ret_start = (cau_msec)start;
+    *ret_start = (cau_msec)number_at(data, START_AT, 8);
     return true;
 }
 
 bool cau_progress_paused(const void *data, size_t size)
 {
-    cau_msec start;
-    return cau_progress_began(data, size, &start) &&
-           (((const uint8_t *)data)[FLAGS_AT] & HEAD_PAUSED) != 0;
+    return has_head(data, size) && (number_at(data, FLAGS_AT, 2) & HEAD_PAUSED) != 0;
 }
 
 uint8_t cau_progress_stopping(const void *data, size_t size)
 {
-    cau_msec start;
-    return cau_progress_began(data, size, &start) ? ((const uint8_t *)data)[STOP_AT]
-                                                  : (uint8_t)CAU_WHY_NONE;
+    return (uint8_t)(has_head(data, size) ? number_at(data, STOP_AT, 1) : CAU_WHY_NONE);
+}
+
+bool cau_progress_resting(const void *data, size_t size, struct cau_rest *ret)
+{
+    if (!has_head(data, size) || (number_at(data, FLAGS_AT, 2) & HEAD_RESTING) == 0) {
+        return false;
+    }
+    *ret = (struct cau_rest){.run = {number_at(data, RUN_AT, 8), number_at(data, RUN_AT + 8, 8)},
+                             .began = (cau_msec)number_at(data, START_AT, 8),
+                             .number = (uint16_t)number_at(data, RESTS_AT, 2)};
+    return true;
 }

@@ -154,3 +154,10 @@ void cau_touch_active(struct cau_core *core)
         cau_touch(core, cau_node_at(core, cau_active(core)[i]));
     }
 }
+
+void cau_touch_all(struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        cau_touch(core, cau_node_at(core, i));
+    }
+}

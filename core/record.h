@@ -23,6 +23,7 @@ enum cau_node_state {
     CAU_NODE_WAITING,
     CAU_NODE_SCANNING,
     CAU_NODE_STAGING,
+    CAU_NODE_PRE_GATE,
     CAU_NODE_PRE_SCRIPT,
     CAU_NODE_WAITING_FOR_STORAGE,
     CAU_NODE_SUSPENDING,
@@ -33,6 +34,7 @@ enum cau_node_state {
     CAU_NODE_RESUMING,
     CAU_NODE_SOAKING,
     CAU_NODE_POST_SCRIPT,
+    CAU_NODE_POST_GATE,
     CAU_NODE_EXCLUDED,
     CAU_NODE_SUCCEEDED,
     CAU_NODE_PARTIALLY_FAILED,
@@ -49,6 +51,7 @@ enum cau_run_state {
     CAU_RUN_SCANNING,
     CAU_RUN_UPDATING,
     CAU_RUN_PAUSED,
+    CAU_RUN_RESTING,
     CAU_RUN_STOPPING,
     CAU_RUN_REPORTING,
     CAU_RUN_UNLOCKING,
@@ -139,8 +142,17 @@ enum cau_reason {
     CAU_WHY_QUORUM_LOST,   /* the run ended because the cluster lost its quorum */
     CAU_WHY_FENCED,        /* the cluster switched the node off */
     CAU_WHY_WARN_AFTER, /* the run lasts longer than WarnAfter: told with the node that it is at */
-    CAU_WHY_SUSPEND_NOT_BEGUN, /* nobody could order the drain, or say where the roles would go */
-    CAU_WHY_KERNEL_FAILED,     /* a new kernel did not boot, and the old one came back */
+    CAU_WHY_SUSPEND_NOT_BEGUN,   /* nobody could order the drain, or say where the roles would go */
+    CAU_WHY_KERNEL_FAILED,       /* a new kernel did not boot, and the old one came back */
+    CAU_WHY_WINDOW_CLOSED,       /* it waits for a window in which it would end */
+    CAU_WHY_NO_WINDOW,           /* there is none */
+    CAU_WHY_HAND_OVER,           /* it is the turn of the coordinator's own node */
+    CAU_WHY_CONTINUED_ELSEWHERE, /* or cleared, while this coordinator rested */
+    CAU_WHY_GATE_CLOSED,         /* a gate says "not now" */
+    CAU_WHY_GATE_TIMEOUT,        /* and did so for too long */
+    CAU_WHY_GATE_STOPPED,        /* a gate says "stop" */
+    CAU_WHY_CANARY,              /* the first nodes are watched before the rest begin */
+    CAU_WHY_CANARY_FAILED,       /* one of them failed, or went down */
     CAU_WHYS
 };
 

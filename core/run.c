@@ -6,6 +6,8 @@
  *                                                  └─────────────┴─► Reporting ─► Unlocking ─►
  * Ended
  *
+ * Resting comes before Preflight, or leads from Updating back to Locking: see rest.c.
+ *
  * Before the lock an abort ends at once: nothing was touched. After it, every node still gets its
  * one result. A lost lock is final: no operation is begun any more, not even a resume. */
 #include "core/state.h"
@@ -15,16 +17,18 @@
 void cau_run_enter(struct cau_core *core, uint8_t state)
 {
     static const uint32_t next[CAU_RUN_STATES] = {
-        [CAU_RUN_NEW] = 1u << CAU_RUN_PREFLIGHT,
+        [CAU_RUN_NEW] = 1u << CAU_RUN_PREFLIGHT | 1u << CAU_RUN_RESTING,
         [CAU_RUN_PREFLIGHT] = 1u << CAU_RUN_LOCKING | 1u << CAU_RUN_ENDED,
         [CAU_RUN_LOCKING] = 1u << CAU_RUN_RECOVERING | 1u << CAU_RUN_SCANNING |
                             1u << CAU_RUN_STOPPING | 1u << CAU_RUN_REPORTING | 1u << CAU_RUN_ENDED,
         [CAU_RUN_RECOVERING] = 1u << CAU_RUN_SCANNING | 1u << CAU_RUN_STOPPING,
         [CAU_RUN_SCANNING] = 1u << CAU_RUN_UPDATING | 1u << CAU_RUN_STOPPING,
-        [CAU_RUN_UPDATING] =
-            1u << CAU_RUN_PAUSED | 1u << CAU_RUN_STOPPING | 1u << CAU_RUN_REPORTING,
-        [CAU_RUN_PAUSED] =
-            1u << CAU_RUN_UPDATING | 1u << CAU_RUN_STOPPING | 1u << CAU_RUN_REPORTING,
+        [CAU_RUN_UPDATING] = 1u << CAU_RUN_PAUSED | 1u << CAU_RUN_RESTING | 1u << CAU_RUN_STOPPING |
+                             1u << CAU_RUN_REPORTING,
+        [CAU_RUN_PAUSED] = 1u << CAU_RUN_UPDATING | 1u << CAU_RUN_RESTING | 1u << CAU_RUN_STOPPING |
+                           1u << CAU_RUN_REPORTING,
+        [CAU_RUN_RESTING] = 1u << CAU_RUN_PREFLIGHT | 1u << CAU_RUN_LOCKING |
+                            1u << CAU_RUN_RESTING | 1u << CAU_RUN_STOPPING | 1u << CAU_RUN_ENDED,
         [CAU_RUN_STOPPING] = 1u << CAU_RUN_REPORTING,
         [CAU_RUN_REPORTING] = 1u << CAU_RUN_UNLOCKING | 1u << CAU_RUN_ENDED,
         [CAU_RUN_UNLOCKING] = 1u << CAU_RUN_ENDED,
@@ -40,6 +44,10 @@ void cau_run_start(struct cau_core *core, struct cau_actions *ret)
     const struct cau_policy *policy = &core->plan.policy;
     core->started = true;
     core->start = core->own_start = core->now;
+    if (cau_rest_first(core)) {
+        return;
+    }
+    core->observer_count = 0; /* what was seen while it waited is old */
     core->warn_at = cau_msec_add(core->now, policy->warn_after_ms);
     core->stop_at = cau_msec_add(core->now, policy->stop_after_ms);
     core->notes |= core->plan.mode == CAU_MODE_WHAT_IF ? CAU_NOTE_WHAT_IF : 0u;
@@ -64,8 +72,9 @@ static enum cau_reason cause(const struct cau_core *core)
         return (enum cau_reason)core->stop_why;
     }
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        if (cau_node_at(core, i)->why == CAU_WHY_BEGIN_UNTIL) {
-            return CAU_WHY_BEGIN_UNTIL;
+        enum cau_reason why = (enum cau_reason)cau_node_at(core, i)->why;
+        if (why == CAU_WHY_BEGIN_UNTIL || why == CAU_WHY_NO_WINDOW) {
+            return why;
         }
     }
     return CAU_WHY_NONE;
@@ -73,7 +82,8 @@ static enum cau_reason cause(const struct cau_core *core)
 
 static enum cau_status outcome(const struct cau_core *core, enum cau_reason why)
 {
-    if (why == CAU_WHY_STOP_REQUESTED || why == CAU_WHY_STOP_AFTER || why == CAU_WHY_BEGIN_UNTIL) {
+    if (why == CAU_WHY_STOP_REQUESTED || why == CAU_WHY_STOP_AFTER || why == CAU_WHY_BEGIN_UNTIL ||
+        why == CAU_WHY_NO_WINDOW || why == CAU_WHY_CONTINUED_ELSEWHERE) {
         return CAU_STATUS_CANCELED;
     }
     if (cau_stopping(core)) {
@@ -106,13 +116,16 @@ static void emit_cluster_result(struct cau_core *core, struct cau_actions *ret)
 /* Ends the run for a reason that is nobody's decision: refused, locked, lock lost, backend lost. */
 void cau_run_abort(struct cau_core *core, enum cau_reason why, struct cau_actions *ret)
 {
-    bool before = core->state <= CAU_RUN_LOCKING && !core->after_replay;
+    bool before = core->state == CAU_RUN_RESTING
+                      ? !core->touched
+                      : core->state <= CAU_RUN_LOCKING && !core->after_replay;
     core->stop_why = (uint8_t)why;
     if (core->touched && core->lock.step != CAU_LOCKS_OWNED && before) {
         core->notes |= CAU_NOTE_UNLOCK_FAILED; /* our claim is left to expire */
     }
     core->lock.step = CAU_LOCKS_LOST;
     core->lock.op = 0;
+    core->report_op = 0;
     core->lock.at = CAU_NEVER;
     if (before) {
         emit_cluster_result(core, ret);
@@ -129,9 +142,7 @@ void cau_run_abort(struct cau_core *core, enum cau_reason why, struct cau_action
     if (core->state != CAU_RUN_STOPPING) {
         cau_run_enter(core, CAU_RUN_STOPPING);
     }
-    for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        cau_touch(core, cau_node_at(core, i));
-    }
+    cau_touch_all(core);
 }
 
 /* The run that was to be taken over has come to its end, and every result is known: they are told,
@@ -145,9 +156,7 @@ void cau_run_conclude(struct cau_core *core)
     core->warn_at = CAU_NEVER;
     core->stop_at = CAU_NEVER;
     cau_run_enter(core, CAU_RUN_STOPPING);
-    for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        cau_touch(core, cau_node_at(core, i));
-    }
+    cau_touch_all(core);
 }
 
 static void emit_map(struct cau_core *core, struct cau_actions *ret)
@@ -291,97 +300,6 @@ static void preflight(struct cau_core *core, struct cau_actions *ret)
     cau_lock_begin(core, ret);
 }
 
-/* Refused for the whole cluster: no other node would fare better. */
-static bool is_for_all(enum cau_reason why)
-{
-    return why < CAU_WHY_NODE_MAINTENANCE || why == CAU_WHY_OTHER_NODE_UNCLEAN;
-}
-
-/* Until when a node may be begun: from the run's start, whoever drives it now [SPEC 2.5]. */
-static cau_msec begin_until(const struct cau_core *core)
-{
-    return cau_msec_add(core->start, core->plan.policy.begin_until_ms);
-}
-
-/* It will not be begun any more, or not again. */
-static void leave_out(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
-{
-    if (node->attempt > 0) {
-        cau_node_give_up(core, node, CAU_WHY_BEGIN_UNTIL, ret);
-    } else {
-        cau_node_finish(core, node, CAU_STATUS_CANCELED, CAU_WHY_BEGIN_UNTIL, ret);
-    }
-    cau_recount(core, node);
-}
-
-/* Lets the next nodes begin, in order. A node held up by a fault of its own is passed over for the
- * time being; what holds up the cluster holds up all. */
-static void admit(struct cau_core *core, struct cau_actions *ret)
-{
-    const uint32_t *order = cau_order(core), limit = core->plan.policy.max_parallel_nodes;
-    while (core->order_next < core->plan.node_count &&
-           cau_final(cau_node_at(core, order[core->order_next])->state)) {
-        core->order_next++;
-    }
-    for (uint32_t i = core->order_next; i < core->plan.node_count; i++) {
-        struct cau_node *node = cau_node_at(core, order[i]);
-        if (node->state != CAU_NODE_WAITING) {
-            continue;
-        }
-        if (ret->capacity - ret->count < CAU_STEP_HEADROOM) {
-            core->more = true;
-            return;
-        }
-        bool taken_out = !cau_work_none(core, node); /* [SPEC 2.2] */
-        if (taken_out && core->now >= begin_until(core)) {
-            leave_out(core, node, ret);
-            if (cau_stopping(core)) {
-                return;
-            }
-            continue;
-        }
-        if (node->why == CAU_WHY_NOT_NOW && core->now < node->limit) {
-            cau_set_timer(core, node, node->limit); /* asked again then */
-            continue;
-        }
-        enum cau_reason why = cau_guard_admit(core, node);
-        if (why == CAU_WHY_QUORUM_WOULD_BE_LOST && !taken_out) {
-            why = CAU_WHY_NONE;
-        }
-        if (why == CAU_WHY_NONE) {
-            cau_node_admit(core, node, ret);
-            cau_recount(core, node);
-            continue;
-        }
-        if (why == CAU_WHY_PAUSED || why == CAU_WHY_STOPPING) {
-            return;
-        }
-        if (why == CAU_WHY_PARALLEL_LIMIT && core->turn_count >= limit) {
-            return;
-        }
-        if (why == CAU_WHY_CONFLICT || why == CAU_WHY_PARALLEL_LIMIT ||
-            (why == CAU_WHY_QUORUM_WOULD_BE_LOST && core->turn_count > 0)) {
-            /* our own nodes are in the way, and they come back: that costs no patience */
-            node->blocked_since = CAU_NEVER;
-            continue;
-        }
-        cau_node_wait(core, node, why, ret);
-        cau_msec end = cau_msec_add(node->blocked_since, cau_node_patience(core, (uint8_t)why));
-        cau_set_timer(core, node, end);
-        if (cau_guard_is_permanent(core, node, why) || core->now >= end) {
-            cau_node_give_up(core, node, why, ret);
-            cau_recount(core, node);
-            if (cau_stopping(core)) {
-                return;
-            }
-            continue;
-        }
-        if (is_for_all(why)) {
-            return;
-        }
-    }
-}
-
 /* Every node in its turn, as far as can be told without touching it. */
 static void dry_run(struct cau_core *core, struct cau_actions *ret)
 {
@@ -424,20 +342,18 @@ static bool all_settled(struct cau_core *core, struct cau_actions *ret)
 
 void cau_run_report_result(struct cau_core *core, const struct cau_result *result)
 {
-    if (result->code != CAU_RC_OK) {
-        core->notes |= CAU_NOTE_REPORT_NOT_SAVED;
-    }
     core->report_op = 0;
-    cau_run_enter(core, CAU_RUN_UNLOCKING);
+    if (core->state != CAU_RUN_RESTING) {
+        core->notes |= result->code != CAU_RC_OK ? CAU_NOTE_REPORT_NOT_SAVED : 0u;
+        cau_run_enter(core, CAU_RUN_UNLOCKING);
+    }
     cau_lock_release(core);
 }
 
 static void begin_stopping(struct cau_core *core)
 {
     cau_run_enter(core, CAU_RUN_STOPPING);
-    for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        cau_touch(core, cau_node_at(core, i));
-    }
+    cau_touch_all(core);
 }
 
 /* A pause does not count against nodes that were being waited for. */
@@ -492,7 +408,7 @@ void cau_run_timers(struct cau_core *core, struct cau_actions *ret)
         core->stop_at = CAU_NEVER;
         cau_run_stop(core, CAU_WHY_STOP_AFTER);
     }
-    if (at_work && core->now >= core->observe_at) {
+    if (at_work && core->now >= core->observe_at && !cau_rest_reached(core)) {
         cau_emit_observe(core, ret);
     }
 }
@@ -500,7 +416,8 @@ void cau_run_timers(struct cau_core *core, struct cau_actions *ret)
 void cau_run_advance(struct cau_core *core, struct cau_actions *ret)
 {
     /* A run that was taken over may have to stop: then its lock is needed all the more. */
-    bool lock_idle = core->lock.step <= CAU_LOCKS_WATCHING && !core->lock.took_over;
+    bool lock_idle =
+        core->lock.step <= CAU_LOCKS_WATCHING && !core->lock.took_over && !core->let_go;
     switch ((enum cau_run_state)core->state) {
     case CAU_RUN_NEW:
     case CAU_RUN_ENDED:
@@ -548,11 +465,14 @@ void cau_run_advance(struct cau_core *core, struct cau_actions *ret)
         if (core->plan.mode == CAU_MODE_WHAT_IF) {
             dry_run(core, ret);
         } else if (!cau_stopping(core)) {
-            admit(core, ret);
+            cau_admit(core, ret);
         }
         if (!cau_stopping(core) && all_settled(core, ret)) {
             report(core, ret);
         }
+        break;
+    case CAU_RUN_RESTING:
+        cau_rest_advance(core, ret);
         break;
     case CAU_RUN_STOPPING:
         if (core->dirty_head == CAU_NONE && all_settled(core, ret)) {
@@ -575,9 +495,9 @@ cau_msec cau_run_deadline(const struct cau_core *core)
         return CAU_NEVER;
     }
     cau_msec at = cau_msec_min(core->warn_at, core->stop_at);
-    if (core->now < begin_until(core)) {
-        at = cau_msec_min(at, begin_until(core));
+    if (core->now < cau_begin_until(core)) {
+        at = cau_msec_min(at, cau_begin_until(core));
     }
-    at = cau_msec_min(at, core->observe_at);
+    at = cau_msec_min(at, cau_rest_reached(core) ? core->rest_until : core->observe_at);
     return cau_msec_min(at, core->phase_limit);
 }

@@ -26,6 +26,7 @@
 #define CAU_EFFECT_MS       60000  /* sent this long ago without an effect: it never arrived */
 #define CAU_DOWN_MS         60000  /* after a stop: for a node that is down, from its end */
 #define CAU_PROOF_MS        120000 /* from an operation's OK to the view that proves it */
+#define CAU_NOT_NOW_MS      60000  /* until whoever said "not now" is asked again */
 #define CAU_LEFT_TRIES      3      /* resumes of a node that failed while it was out */
 
 /* An irreversible action passes the barrier: guard, lock write, fresh view, guard again. */
@@ -66,7 +67,7 @@ struct cau_node {
     cau_msec gone_since;    /* not reachable or no member, or CAU_NEVER */
     cau_msec barrier_at;
     cau_msec fenced_told;    /* the last fencing that was told of, or 0 */
-    cau_msec not_now_since;  /* its pre script has said "not now" since then, or CAU_NEVER */
+    cau_msec not_now_since;  /* a gate or script has said "not now" since then, or CAU_NEVER */
     cau_msec degraded_since; /* last suspend of a row that were refused for storage, or CAU_NEVER */
     cau_msec degraded_ms;    /* how long such suspends were repeated, in all attempts */
     cau_msec suspended_at, first_suspended_at, suspended_ms;
@@ -121,7 +122,8 @@ struct cau_node {
     bool lost;              /* it was not back in time from our restart, nor has it been since */
     bool fenced;            /* that is why it is gone, if it is */
     bool dropped;           /* it went down in its turn: resumed as soon as it is back */
-    uint8_t reserved[5];
+    bool watched;           /* the last canary: its time at the gates is the look at all of them */
+    uint8_t reserved[4];
 };
 
 enum cau_lock_step {
@@ -191,6 +193,7 @@ struct cau_core {
     cau_msec observe_at; /* when to look without being asked */
     cau_msec phase_limit;
     cau_msec warn_at, stop_at;
+    cau_msec rest_until; /* CAU_NEVER: until another coordinator goes on */
     cau_msec recover_at; /* a whole view of this moment or later is awaited */
     uint64_t next_op;
     uint64_t report_op;
@@ -220,6 +223,7 @@ struct cau_core {
     uint32_t notes;
     uint32_t set_low, set_high; /* feature sets of members seen so far, 0 = none */
     uint32_t lost_count;        /* nodes that are not back from our restart */
+    uint16_t rests;             /* of the run, under all its coordinators */
     uint8_t state;
     uint8_t status;
     uint8_t why;
@@ -229,7 +233,7 @@ struct cau_core {
     bool paused;
     bool touched;
     bool started;
-    bool after_replay;     /* CAU_EV_TAKEOVER came: the same host goes on */
+    bool after_replay;     /* the same coordinator goes on, after CAU_EV_TAKEOVER or a rest */
     bool some_success;     /* at least one update was installed somewhere */
     bool more;             /* the step's buffer was full: go on at once */
     bool recovered;        /* the progress taken in was made into states */
@@ -237,7 +241,9 @@ struct cau_core {
     uint8_t taken_why;     /* stop_why of the progress taken in */
     uint8_t level_barrier; /* enum cau_barrier */
     uint8_t level_tries;
-    uint8_t reserved[3];
+    uint8_t rest_why; /* enum cau_reason */
+    bool let_go;      /* of the lock, for a rest, and has not claimed it since */
+    uint8_t reserved[7];
 };
 
 /* ---- access ---- */
@@ -277,6 +283,11 @@ static inline bool cau_stopping(const struct cau_core *core)
 {
     return core->stop_why != CAU_WHY_NONE;
 }
+/* Until when a node may be begun: from the run's start, whoever drives it now [SPEC 2.5]. */
+static inline cau_msec cau_begin_until(const struct cau_core *core)
+{
+    return cau_msec_add(core->start, core->plan.policy.begin_until_ms);
+}
 static inline bool cau_guid_equal(struct cau_guid a, struct cau_guid b)
 {
     return a.hi == b.hi && a.lo == b.lo;
@@ -304,6 +315,7 @@ cau_msec cau_next_timer(const struct cau_core *core);
 void cau_activate(struct cau_core *core, struct cau_node *node);
 void cau_deactivate(struct cau_core *core, struct cau_node *node);
 void cau_touch_active(struct cau_core *core);
+void cau_touch_all(struct cau_core *core);
 
 /* ---- tally.c: what is kept of all nodes together ---- */
 /* After a change of the node, before another one is looked at. */
@@ -403,6 +415,8 @@ void cau_copy_lock(struct cau_lock *to, const struct cau_lock *from);
 extern const uint32_t cau_node_next[CAU_NODE_STATES];
 void cau_node_enter(struct cau_core *core, struct cau_node *node, uint8_t state, uint8_t why,
                     struct cau_actions *ret);
+void cau_node_tell(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                   struct cau_actions *ret);
 void cau_node_wait(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                    struct cau_actions *ret);
 void cau_node_unblock(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
@@ -447,6 +461,8 @@ void cau_work_script(struct cau_core *core, struct cau_node *node, struct cau_ac
 void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_work_plugin_result(struct cau_core *core, struct cau_node *node, uint8_t plugin,
                             const struct cau_result *result, struct cau_actions *ret);
+void cau_work_put_off(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                      enum cau_reason too_long, struct cau_actions *ret);
 void cau_work_result(struct cau_core *core, struct cau_node *node, const struct cau_result *result,
                      struct cau_actions *ret);
 void cau_out_storage(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
@@ -470,6 +486,32 @@ bool cau_down_now(const struct cau_core *core, const struct cau_node *node);
 void cau_down_seen(struct cau_core *core, struct cau_node *node);
 void cau_down_tell(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 cau_msec cau_down_limit(const struct cau_core *core, const struct cau_node *node);
+
+/* ---- gate.c ---- */
+/* Each sends the node to the gates if they are due, and says whether it did. */
+bool cau_gate_before(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+bool cau_gate_after(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_gate_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_gate_result(struct cau_core *core, struct cau_node *node, const struct cau_result *result,
+                     struct cau_actions *ret);
+bool cau_canary_is(const struct cau_core *core, const struct cau_node *node);
+/* Must it wait for the canaries? */
+bool cau_canary_bars(const struct cau_core *core, const struct cau_node *node);
+
+/* ---- admit.c ---- */
+void cau_admit(struct cau_core *core, struct cau_actions *ret);
+
+/* ---- rest.c ---- */
+/* From when on the node's turn fits into a window: now, later, or CAU_NEVER. */
+cau_msec cau_rest_room(const struct cau_core *core, const struct cau_node *node);
+/* Lets a new run wait for its first window. False: it need not. */
+bool cau_rest_first(struct cau_core *core);
+/* Unless something is still under way. */
+void cau_rest_begin(struct cau_core *core, enum cau_reason why, cau_msec until,
+                    struct cau_actions *ret);
+/* It rests, and holds nothing of the cluster. */
+bool cau_rest_reached(const struct cau_core *core);
+void cau_rest_advance(struct cau_core *core, struct cau_actions *ret);
 
 /* ---- run.c ---- */
 void cau_run_enter(struct cau_core *core, uint8_t state);

@@ -7,19 +7,18 @@
  *
  * The record is little-endian, field by field, independent of the machine:
  *     head   "CAUP" version u16, flags u16, RunId 2 x u64, policy digest u64, start i64, nodes u32,
- *            notes u32, stop reason u8, 3 zero bytes, nodes digest u32 (0 in older ones)
+ *            notes u32, stop reason u8, rests u16, a zero, nodes digest u32 (0 in older ones)
  *     node   state class u8, intent u8, status u8, reason u8, error u8, attempt u8, restarts u16,
  *            flags u16, succeeded u16, failed u16, boot kind u8, soft u8, boot id u64, first
  * suspended i64, suspended since i64, suspended for i64 */
+#include "core/progress.h"
 #include "core/state.h"
 
 #include <string.h>
 
-#define HEAD_SIZE 56u
 #define NODE_SIZE 48u
 
 enum { CLASS_WAITING, CLASS_OUT, CLASS_DONE };
-enum { HEAD_PAUSED = 1u, HEAD_SOME_SUCCESS = 2u };
 enum {
     NODE_SUSPENDED = 1u << 0,
     NODE_WAS_STANDBY = 1u << 1,
@@ -120,7 +119,11 @@ static void put_head(uint8_t *at, const struct cau_core *core)
     memcpy(at, "CAUP", 4);
     at += 4;
     put(&at, CAU_PROGRESS_VERSION, 2);
-    put(&at, (core->paused ? HEAD_PAUSED : 0u) | (core->some_success ? HEAD_SOME_SUCCESS : 0u), 2);
+    bool resting = core->state == CAU_RUN_RESTING && core->lock.want.phase == CAU_LOCK_FREE;
+    put(&at,
+        (core->paused ? HEAD_PAUSED : 0u) | (resting ? HEAD_RESTING : 0u) |
+            (core->some_success ? HEAD_SOME_SUCCESS : 0u),
+        2);
     put(&at, core->run.hi, 8);
     put(&at, core->run.lo, 8);
     put(&at, core->plan.policy_digest, 8);
@@ -128,7 +131,8 @@ static void put_head(uint8_t *at, const struct cau_core *core)
     put(&at, core->plan.node_count, 4);
     put(&at, core->notes, 4);
     put(&at, core->stop_why, 1);
-    put(&at, 0, 3);
+    put(&at, core->rests, 2);
+    put(&at, 0, 1);
     put(&at, core->plan.nodes_digest, 4);
 }
 
@@ -254,13 +258,15 @@ static bool take_all(struct cau_core *core, const void *data, size_t size)
     uint64_t nodes = get(&at, 4);
     uint32_t notes = (uint32_t)get(&at, 4);
     uint8_t stop_why = (uint8_t)get(&at, 1);
-    at += 3;
+    uint16_t rests = (uint16_t)get(&at, 2);
+    at += 1;
     uint64_t named = get(&at, 4);
     bool others = named != 0 && core->plan.nodes_digest != 0 && named != core->plan.nodes_digest;
     if (version != CAU_PROGRESS_VERSION || nodes != core->plan.node_count || others) {
         return false;
     }
     core->notes |= notes;
+    core->rests = rests;
     core->stop_why = core->taken_why = stop_why;
     core->paused = (flags & HEAD_PAUSED) != 0;
     core->some_success = (flags & HEAD_SOME_SUCCESS) != 0;
@@ -294,24 +300,25 @@ bool cau_take_progress(struct cau_core *core, const void *data, size_t size)
     return taken;
 }
 
-/* Died in the report or the unlocking: all is decided, only these two are done again. */
+/* Died in the report or the unlocking, at the end or for a rest: all is decided, only these two are
+ * done again. */
 static bool only_the_end_is_left(struct cau_core *core, struct cau_actions *ret)
 {
     core->lock.op = 0;
     core->level_op = 0;
     core->level_barrier = CAU_BARRIER_SHUT;
     core->level_tries = 0;
-    if (core->state == CAU_RUN_REPORTING) {
+    if (core->report_op != 0) {
         cau_run_save_report(core, ret);
-    } else if (core->state == CAU_RUN_UNLOCKING) {
+    } else if (core->lock.step == CAU_LOCKS_RELEASING) {
         core->lock.since = core->now;
         core->lock.at = core->now;
     }
-    return core->state >= CAU_RUN_REPORTING;
+    return core->state >= CAU_RUN_REPORTING || core->state == CAU_RUN_RESTING;
 }
 
-/* The same after a replay on the same host: forget what was in flight, as if progress had been
- * read. */
+/* The same after a replay on the same host, or a rest: forget what was in flight, as if progress
+ * had been read. */
 void cau_forget_in_flight(struct cau_core *core, struct cau_actions *ret)
 {
     if (core->state == CAU_RUN_NEW || only_the_end_is_left(core, ret)) {

@@ -79,8 +79,12 @@ static void take_request(struct cau_core *core, const struct cau_request *reques
         return;
     }
     if (!cau_lock_held(core)) {
-        bool first = !core->whole_seen && core->plan.takeover == CAU_TAKEOVER_REFUSE;
-        core->request_stale = first ? request->id : core->request_stale;
+        bool early = !core->whole_seen || (core->state == CAU_RUN_RESTING && !core->touched);
+        if (early && core->plan.takeover == CAU_TAKEOVER_REFUSE) {
+            core->request_stale = request->id;
+        } else if (core->let_go && request->kind == CAU_REQUEST_STOP) {
+            cau_run_stop(core, CAU_WHY_STOP_REQUESTED); /* it takes the lock for that */
+        }
         return;
     }
     core->request_acked = request->id;

@@ -21,7 +21,7 @@ struct cau_flag {
     const char *value; /* what follows, as --help shows it; NULL: nothing does */
     const char *what;
     uint8_t kind;        /* enum cau_flag_kind */
-    uint8_t which;       /* bits of the commands that have it, where several share a table */
+    uint16_t which;      /* bits of the commands that have it, where several share a table */
     uint8_t size;        /* WHOLE: bytes of the number */
     size_t offset;       /* in what the command reads into */
     size_t given_offset; /* of a bool that becomes true with it; 0: none */
@@ -42,7 +42,7 @@ struct cau_flags {
     const char *command; /* "policy validate" */
     const struct cau_flag *list;
     size_t count;
-    uint8_t which; /* flags with one of these bits; 0: all */
+    uint16_t which; /* flags with one of these bits; 0: all */
     /* What is no flag; "-" is none. NULL: there may be no such word. */
     int (*word)(void *into, const char *word);
     /* An option of a run, a switch with "true"; NULL: it takes none. */

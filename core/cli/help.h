@@ -9,5 +9,6 @@ void cau_help_options(FILE *file);
 
 /* What each exit code means, in one paragraph. */
 void cau_help_exit_codes(FILE *file);
+const char *cau_help_exit_meaning(int code);
 
 #endif

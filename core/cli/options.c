@@ -5,9 +5,9 @@
 #include "core/cli/options.h"
 
 #include "core/cli/units.h"
+#include "core/shell/owned.h"
 
 #include <assert.h>
-#include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
@@ -53,42 +53,6 @@ static const void *place_const(const struct cau_options *options, const struct c
 static uint32_t *count_of(struct cau_options *options, const struct cau_option *option)
 {
     return (uint32_t *)(void *)((char *)options + option->count_offset);
-}
-
-const struct cau_option *cau_option_find(const char *name)
-{
-    for (size_t i = 0; i < cau_option_count; i++) {
-        if (strcmp(cau_option_table[i].name, name) == 0) {
-            return &cau_option_table[i];
-        }
-    }
-    return NULL;
-}
-
-/* Equal but for case and for the kind of dash. */
-static bool same_name(const char *a, const char *b)
-{
-    for (; *a && *b; a++, b++) {
-        char x = *a == '-' ? '_' : (char)tolower((unsigned char)*a);
-        char y = *b == '-' ? '_' : (char)tolower((unsigned char)*b);
-
-        if (x != y) {
-            return false;
-        }
-    }
-    return *a == *b;
-}
-
-const struct cau_option *cau_option_find_any(const char *name)
-{
-    for (size_t i = 0; i < cau_option_count; i++) {
-        const struct cau_option *option = &cau_option_table[i];
-
-        if (same_name(option->name, name) || (option->cau && same_name(option->cau, name))) {
-            return option;
-        }
-    }
-    return NULL;
 }
 
 static void free_names(char **names, uint32_t count)
@@ -201,6 +165,28 @@ static int set_duration(struct cau_options *options, const struct cau_option *op
     return 0;
 }
 
+/* A number, or a text such as "0.95" or "95 %". */
+static int set_probability(struct cau_options *options, const struct cau_option *option,
+                           const struct cau_value *value, char **reterr_why)
+{
+    double number = value->kind == CAU_VALUE_NUMBER ? value->number : -1;
+    char *end;
+
+    if (value->kind == CAU_VALUE_TEXT) {
+        number = strtod(value->text, &end);
+        bool percent = strcmp(end + strspn(end, " "), "%") == 0;
+        number = end == value->text || (*end && !percent) ? -1
+                 : percent                                ? round(number * 1e4) / 1e6
+                                                          : number;
+    }
+    if (!(number >= 0 && number <= CAU_PROBABILITY_MAX)) {
+        return refuse(reterr_why, option, "must be 0..%g, such as 0.95 or 95%%",
+                      CAU_PROBABILITY_MAX);
+    }
+    *(double *)place(options, option) = number;
+    return 0;
+}
+
 static int set_choice(struct cau_options *options, const struct cau_option *option,
                       const struct cau_value *value, char **reterr_why)
 {
@@ -289,15 +275,27 @@ static int set_tables(struct cau_options *options, const struct cau_option *opti
 
 static int (*const set[])(struct cau_options *options, const struct cau_option *option,
                           const struct cau_value *value, char **reterr_why) = {
-    [CAU_OPTION_SWITCH] = set_switch, [CAU_OPTION_PAUSE] = set_switch,
-    [CAU_OPTION_COUNT] = set_count,   [CAU_OPTION_DURATION] = set_duration,
-    [CAU_OPTION_TEXT] = set_text,     [CAU_OPTION_NAMES] = set_names,
-    [CAU_OPTION_CHOICE] = set_choice, [CAU_OPTION_TABLES] = set_tables,
+    [CAU_OPTION_SWITCH] = set_switch,
+    [CAU_OPTION_PAUSE] = set_switch,
+    [CAU_OPTION_COUNT] = set_count,
+    [CAU_OPTION_DURATION] = set_duration,
+    [CAU_OPTION_TEXT] = set_text,
+    [CAU_OPTION_NAMES] = set_names,
+    [CAU_OPTION_CHOICE] = set_choice,
+    [CAU_OPTION_TABLES] = set_tables,
+    [CAU_OPTION_PROBABILITY] = set_probability,
 };
 
 int cau_option_set(struct cau_options *options, const struct cau_option *option,
                    const struct cau_value *value, char **reterr_why)
 {
+    for (size_t i = 0; option->check && value->kind == CAU_VALUE_NAMES && i < value->count; i++) {
+        CAU_OWNED char *why = option->check(value->names[i]);
+
+        if (why) {
+            return refuse(reterr_why, option, "%s", why);
+        }
+    }
     int r = set[option->type](options, option, value, reterr_why);
 
     if (r < 0) {
@@ -308,6 +306,7 @@ int cau_option_set(struct cau_options *options, const struct cau_option *option,
     options->max_lost_nodes_given |= strcmp(option->name, "max_lost_nodes") == 0;
     options->policy.pre_script = options->pre_script != NULL;
     options->policy.post_script = options->post_script != NULL;
+    options->policy.gates = options->gate_count > 0;
     return 0;
 }
 
@@ -369,6 +368,26 @@ static int set_table(struct cau_options *options, const struct cau_option *optio
     return r;
 }
 
+/* Likewise one rule more; "none" takes all away. */
+static int set_rule(struct cau_options *options, const struct cau_option *option, const char *text,
+                    char **reterr_why)
+{
+    bool given = options->given >> (option - cau_option_table) & 1;
+    size_t before = given ? *count_of(options, option) : 0;
+    CAU_OWNED char **rules = calloc(before + 1, sizeof *rules);
+    struct cau_value value = {.kind = CAU_VALUE_NAMES, .names = rules};
+
+    if (!rules) {
+        return -ENOMEM;
+    }
+    for (size_t i = 0; i < before; i++) {
+        rules[i] = (*(char ***)place(options, option))[i];
+    }
+    rules[before] = (char *)(uintptr_t)text;
+    value.count = *text && strcmp(text, "none") != 0 ? before + 1 : 0;
+    return cau_option_set(options, option, &value, reterr_why);
+}
+
 int cau_option_set_text(struct cau_options *options, const struct cau_option *option,
                         const char *text, char **reterr_why)
 {
@@ -378,7 +397,7 @@ int cau_option_set_text(struct cau_options *options, const struct cau_option *op
     char *end;
 
     if (option->type == CAU_OPTION_NAMES) {
-        return set_split(options, option, text, reterr_why);
+        return (option->check ? set_rule : set_split)(options, option, text, reterr_why);
     }
     if (option->type == CAU_OPTION_TABLES) {
         return set_table(options, option, text, reterr_why);
@@ -418,6 +437,8 @@ struct cau_value cau_option_get(const struct cau_options *options, const struct 
                                   .truth = *(const uint8_t *)at == option->max};
     case CAU_OPTION_COUNT:
         return (struct cau_value){.kind = CAU_VALUE_NUMBER, .number = *(const uint32_t *)at};
+    case CAU_OPTION_PROBABILITY:
+        return (struct cau_value){.kind = CAU_VALUE_NUMBER, .number = *(const double *)at};
     case CAU_OPTION_DURATION:
         ms = *(const cau_msec *)at;
         value.text = ms == CAU_NEVER ? "never" : cau_duration_write(ms * MS_NS, buf);

@@ -37,15 +37,18 @@ struct cau_options {
     char **site_order;
     char **only_nodes; /* none: all */
     char **exclude;
-    char *pre_script, *post_script;     /* NULL: none */
-    char *reason;                       /* NULL: none */
-    char *suspend_node, *resume_node;   /* NULL: none */
-    char *credential;                   /* USER or USER:KEYFILE; NULL: the caller's own */
+    char **windows, **gates, **receivers; /* see calendar.h and hooks.h */
+    char *pre_script, *post_script;       /* NULL: none */
+    char *reason;                         /* NULL: none */
+    char *suspend_node, *resume_node;     /* NULL: none */
+    char *credential;                     /* USER or USER:KEYFILE; NULL: the caller's own */
     char *only_failed_of;               /* a run directory, until cau_options_resolve(); or NULL */
     char *configuration_name;           /* the confinement of the scripts; NULL: the usual one */
     struct cau_table *plugin_arguments; /* i-th table to i-th plug-in; none: no arguments */
     uint32_t plugin_name_count, node_order_count, site_order_count, only_node_count, exclude_count;
-    uint32_t plugin_argument_count;
+    uint32_t plugin_argument_count, window_count, gate_count, receiver_count;
+    double window_probability;
+    cau_msec turn_ms;    /* 0: by window_probability */
     uint8_t reboot_mode; /* enum cau_reboot_mode */
     bool attempt_soft_reboot;
     bool what_if;
@@ -58,6 +61,8 @@ struct cau_options {
     uint64_t given; /* bit i: row i was set in this layer; the caller clears it between layers */
 };
 
+#define CAU_PROBABILITY_MAX 0.999
+
 enum cau_option_type {
     CAU_OPTION_SWITCH,   /* bool */
     CAU_OPTION_COUNT,    /* uint32_t, min .. max */
@@ -67,6 +72,7 @@ enum cau_option_type {
     CAU_OPTION_CHOICE,   /* uint8_t: index in choices */
     CAU_OPTION_PAUSE,    /* a switch that makes policy.pause `max`; one of them at most */
     CAU_OPTION_TABLES,   /* struct cau_table *, its count at count_offset: one per plug-in */
+    CAU_OPTION_PROBABILITY, /* double, 0 .. CAU_PROBABILITY_MAX */
 };
 
 /* CAU's parameter sets: options of different sets do not go together [CAU 1.1]. */
@@ -88,6 +94,8 @@ struct cau_option {
     const char *explain; /* one to three sentences */
     const char *cite;    /* number in core/SPEC.md, or NULL */
     const char *const *choices; /* CHOICE: NULL-terminated */
+    /* NAMES that are rules, one to a flag, commas and all: what is wrong with one, or NULL */
+    char *(*check)(const char *text);
     int64_t min, max;
     size_t offset, count_offset; /* in struct cau_options */
     uint8_t type;                /* enum cau_option_type */
@@ -169,6 +177,9 @@ int cau_options_fit(struct cau_options *options, uint32_t node_count, char **ret
 /* The kind of restart that the options ask for in a cluster whose property
  * caucus-enable-soft-reboot is `cluster_enables`. */
 enum cau_restart cau_options_restart(const struct cau_options *options, bool cluster_enables);
+
+/* Must somebody find out how long the turns of nodes take? */
+bool cau_options_need_estimate(const struct cau_options *options);
 
 /* What is allowed but probably not meant: up to `size` static sentences. Returns how many. */
 size_t cau_options_warnings(const struct cau_options *options, uint32_t plugin_count,

@@ -93,6 +93,11 @@ enum cau_restart cau_options_restart(const struct cau_options *options, bool clu
     return kinds[options->reboot_mode];
 }
 
+bool cau_options_need_estimate(const struct cau_options *options)
+{
+    return options->window_count > 0 && options->window_probability > 0 && options->turn_ms == 0;
+}
+
 size_t cau_options_warnings(const struct cau_options *options, uint32_t plugin_count,
                             const char *ret[], size_t size)
 {
@@ -107,6 +112,8 @@ size_t cau_options_warnings(const struct cau_options *options, uint32_t plugin_c
          "separate_reboots: has no effect with one plug-in"},
         {policy->stop_on_plugin_failure && plugin_count == 1,
          "stop_on_plugin_failure: has no effect with one plug-in"},
+        {options->turn_ms > 0 && options->window_count == 0,
+         "turn_time: has no effect without a window"},
         {options->configuration_name != NULL && options->pre_script == NULL &&
              options->post_script == NULL,
          "configuration_name: has no effect without a script"},

@@ -1,4 +1,4 @@
-/* What somebody may have meant who names an option that there is not; see options.h. */
+/* Finding an option by its name, and what somebody may have meant who names none; see options.h. */
 #include "core/cli/options.h"
 #include "core/shell/text.h"
 
@@ -70,4 +70,40 @@ char *cau_option_unknown(const char *what, const char *name)
         *p = *p == '_' ? '-' : *p;
     }
     return ret;
+}
+
+const struct cau_option *cau_option_find(const char *name)
+{
+    for (size_t i = 0; i < cau_option_count; i++) {
+        if (strcmp(cau_option_table[i].name, name) == 0) {
+            return &cau_option_table[i];
+        }
+    }
+    return NULL;
+}
+
+/* Equal but for case and for the kind of dash. */
+static bool same_name(const char *a, const char *b)
+{
+    for (; *a && *b; a++, b++) {
+        char x = *a == '-' ? '_' : (char)tolower((unsigned char)*a);
+        char y = *b == '-' ? '_' : (char)tolower((unsigned char)*b);
+
+        if (x != y) {
+            return false;
+        }
+    }
+    return *a == *b;
+}
+
+const struct cau_option *cau_option_find_any(const char *name)
+{
+    for (size_t i = 0; i < cau_option_count; i++) {
+        const struct cau_option *option = &cau_option_table[i];
+
+        if (same_name(option->name, name) || (option->cau && same_name(option->cau, name))) {
+            return option;
+        }
+    }
+    return NULL;
 }

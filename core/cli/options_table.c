@@ -4,6 +4,9 @@
  * `explain` are shown to people and are the only description of an option in the project. */
 #include "core/cli/options.h"
 
+#include "core/cli/calendar.h"
+#include "core/cli/hooks.h"
+
 #define LIMIT_MAX (INT64_C(3650) * 86400 * 1000) /* milliseconds */
 #define TEXT_MAX  4096
 
@@ -17,9 +20,10 @@
 #define RUN_SWITCH(member) .fallback = "false", RUN(SWITCH, member)
 #define RUN_NAMES(member, count)                                                                   \
     PLACES(member, count), .type = CAU_OPTION_NAMES, .sets = CAU_SET_RUN
-#define RUN_LIMIT(member)  RANGE(1, LIMIT_MAX), RUN(DURATION, member)
-#define NOT_GIVEN(said)    .fallback = "", .fallback_said = (said)
-#define RANGE(least, most) .min = (least), .max = (most)
+#define RUN_RULES(member, count, checker) .check = (checker), RUN_NAMES(member, count)
+#define RUN_LIMIT(member)                 RANGE(1, LIMIT_MAX), RUN(DURATION, member)
+#define NOT_GIVEN(said)                   .fallback = "", .fallback_said = (said)
+#define RANGE(least, most)                .min = (least), .max = (most)
 
 static const char *const failback_words[] = {
     [CAU_FAILBACK_IMMEDIATE] = "Immediate",

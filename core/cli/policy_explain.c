@@ -11,11 +11,17 @@
 
 /* The option's value in a synopsis; NULL for a switch, which has none. */
 static const char *const metavars[] = {
-    [CAU_OPTION_COUNT] = "N",     [CAU_OPTION_DURATION] = "MINUTES",
-    [CAU_OPTION_TEXT] = "TEXT",   [CAU_OPTION_NAMES] = "NAME,...",
-    [CAU_OPTION_CHOICE] = "WORD", [CAU_OPTION_TABLES] = "TABLE...",
-    [CAU_OPTION_SWITCH] = NULL,   [CAU_OPTION_PAUSE] = NULL,
+    [CAU_OPTION_COUNT] = "N",       [CAU_OPTION_DURATION] = "MINUTES",
+    [CAU_OPTION_TEXT] = "TEXT",     [CAU_OPTION_NAMES] = "NAME,...",
+    [CAU_OPTION_CHOICE] = "WORD",   [CAU_OPTION_TABLES] = "TABLE...",
+    [CAU_OPTION_SWITCH] = NULL,     [CAU_OPTION_PAUSE] = NULL,
+    [CAU_OPTION_PROBABILITY] = "P",
 };
+
+static const char *metavar_of(const struct cau_option *option)
+{
+    return option->check ? "RULE..." : metavars[option->type];
+}
 
 #define FLAG_MAX 64
 
@@ -60,7 +66,12 @@ static void print_range(FILE *file, const struct cau_option *option)
         fprintf(file, "text of at most %" PRId64 " bytes", option->max);
         break;
     case CAU_OPTION_NAMES:
-        fprintf(file, "names, separated by commas on the command line");
+        fputs(option->check ? "a list; on the command line one to a flag, or none"
+                            : "names, separated by commas on the command line",
+              file);
+        break;
+    case CAU_OPTION_PROBABILITY:
+        fprintf(file, "a probability, 0 to %g", CAU_PROBABILITY_MAX);
         break;
     case CAU_OPTION_CHOICE:
         for (int i = 0; option->choices[i]; i++) {
@@ -138,6 +149,8 @@ static const struct {
     {"Which nodes, and in which order",
      {"site_aware_updating_order", "only_failed_of", "require_all_nodes_online", "step",
       "suspend_node", "resume_node"}},
+    {"Windows, gates and notices",
+     {"window", "window_probability", "turn_time", "gate", "canary", "canary_soak", "notify"}},
     {"Plug-ins",
      {"cau_plugin_name", "cau_plugin_arguments", "run_plugins_serially", "stop_on_plugin_failure",
       "skip_update_checks", "force_self_update"}},
@@ -173,7 +186,7 @@ static size_t gist_of(const char *text)
 static void print_short(FILE *file, const struct cau_option *option)
 {
     char flag[FLAG_MAX], what[512];
-    const char *text = option->explain, *value = metavars[option->type];
+    const char *text = option->explain, *value = metavar_of(option);
     size_t size = gist_of(text);
     bool plain = !value || strcmp(said_default(option), "none") == 0;
 
@@ -230,7 +243,7 @@ void cau_help_options(FILE *file)
         fprintf(file, "\n%s:\n", topics[t].title);
         for (const char *const *name = topics[t].names; *name; name++) {
             const struct cau_option *option = cau_option_find(*name);
-            const char *value = metavars[option->type];
+            const char *value = metavar_of(option);
 
             fprintf(file, "  %s%s%s [%s]\n      ", flag_of(option, flag), value ? " " : "",
                     value ? value : "", said_default(option));
@@ -248,6 +261,7 @@ static const struct {
     {CAU_EXIT_PARTIALLY_FAILED, "PartiallyFailed"},
     {CAU_EXIT_CANCELED, "Canceled"},
     {CAU_EXIT_REFUSED, "refused before anything was changed"},
+    {CAU_EXIT_RESTING, "to be continued in the next window"},
     {CAU_EXIT_USAGE, "wrong usage"},
     {CAU_EXIT_INPUT, "invalid file, value or directory"},
     {CAU_EXIT_UNREACHABLE, "cluster unreachable"},
@@ -255,6 +269,16 @@ static const struct {
     {CAU_EXIT_LOCKED, "another coordinator holds the lock"},
     {CAU_EXIT_PRIVILEGES, "insufficient privileges"},
 };
+
+const char *cau_help_exit_meaning(int code)
+{
+    for (size_t i = 0; i < sizeof exits / sizeof exits[0]; i++) {
+        if (exits[i].code == code) {
+            return exits[i].meaning;
+        }
+    }
+    return "?";
+}
 
 void cau_help_exit_codes(FILE *file)
 {
@@ -294,8 +318,8 @@ void cau_options_man(FILE *file)
         fprintf(file, ".TP\n\\fB");
         print_roff(file, flag_of(option, flag));
         fprintf(file, "\\fR");
-        if (metavars[option->type]) {
-            fprintf(file, " \\fI%s\\fR", metavars[option->type]);
+        if (metavar_of(option)) {
+            fprintf(file, " \\fI%s\\fR", metavar_of(option));
         }
         fputc('\n', file);
         print_roff(file, option->explain);

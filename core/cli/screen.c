@@ -1,5 +1,6 @@
 #include "core/cli/screen.h"
 
+#include "core/cli/calendar.h"
 #include "core/cli/columns.h"
 #include "core/cli/tell.h"
 #include "core/shell/owned.h"
@@ -102,6 +103,10 @@ static void say_run(const struct cau_screen *screen, struct cau_text *ret)
     cau_text_say(ret, cau_word(&cau_words_run_state, screen->run.state));
     if (screen->run.state == CAU_RUN_ENDED) {
         cau_text_printf(ret, ", %s", cau_word_status(screen->run.status));
+    } else if (screen->run.rests_until != 0 && screen->run.rests_until != CAU_NEVER) {
+        char until[CAU_MOMENT_MAX];
+        cau_text_printf(ret, " until %s",
+                        cau_calendar_say(NULL, 0, screen->run.rests_until, until));
     }
 }
 

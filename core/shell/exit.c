@@ -19,7 +19,7 @@ static int exit_of_failure(const struct cau_status_run *status)
 int cau_exit_code(const struct cau_status_run *status)
 {
     if (status->state != CAU_RUN_ENDED) {
-        return CAU_EXIT_INTERNAL;
+        return status->rests_until != 0 ? CAU_EXIT_RESTING : CAU_EXIT_INTERNAL;
     }
     switch ((enum cau_status)status->status) {
     case CAU_STATUS_SUCCEEDED:

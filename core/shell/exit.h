@@ -10,6 +10,7 @@ enum cau_exit {
     CAU_EXIT_PARTIALLY_FAILED = 2,
     CAU_EXIT_CANCELED = 3,
     CAU_EXIT_REFUSED = 4,      /* refused before anything was touched */
+    CAU_EXIT_RESTING = 5,      /* the run is not over: a later coordinator continues it */
     CAU_EXIT_USAGE = 64,       /* of the command line */
     CAU_EXIT_INPUT = 65,       /* a bad scenario, profile or journal */
     CAU_EXIT_UNREACHABLE = 69, /* the cluster */
@@ -18,7 +19,7 @@ enum cau_exit {
     CAU_EXIT_PRIVILEGES = 77,
 };
 
-/* The exit code of a run by its last status: 0, 1, 2, 3, 4, 69, 70 or 75. */
+/* The exit code of a run by its last status: 0, 1, 2, 3, 4, 5, 69, 70 or 75. */
 int cau_exit_code(const struct cau_status_run *status);
 
 #endif

@@ -106,6 +106,21 @@ static const char *const list_sentence[] = {
         "a role has no other place, or the cluster did not name one in time; nothing was changed",
     [CAU_WHY_KERNEL_FAILED] =
         "a new kernel did not boot, and the old one came back; remove or repair the new one",
+    [CAU_WHY_WINDOW_CLOSED] =
+        "too little of the window is left for it; it is updated in a later one",
+    [CAU_WHY_NO_WINDOW] =
+        "no window that is left is long enough; add one, or lower window_probability",
+    [CAU_WHY_HAND_OVER] =
+        "the coordinator's own node is next; a coordinator on another node continues the run",
+    [CAU_WHY_CONTINUED_ELSEWHERE] =
+        "while the run rested, another coordinator continued it or cleared it",
+    [CAU_WHY_GATE_CLOSED] =
+        "a gate says \"not now\"; it is asked again every minute until not_now_limit",
+    [CAU_WHY_GATE_TIMEOUT] = "a gate said \"not now\" for longer than not_now_limit",
+    [CAU_WHY_GATE_STOPPED] = "a gate said \"stop\"",
+    [CAU_WHY_CANARY] =
+        "the first updated nodes are watched for canary_soak before the others begin",
+    [CAU_WHY_CANARY_FAILED] = "a canary failed or went down, so the other nodes were left alone",
 };
 _Static_assert(COUNT(list_sentence) == CAU_WHYS, "a sentence for each reason");
 

@@ -92,6 +92,14 @@ int cau_summary_print(FILE *file, const char *report)
     {
         print_node(file, node, width);
     }
+    const char *before = "\n";
+    cJSON_ArrayForEach(node, nodes)
+    {
+        if (*error_of(node, "Detail") != '\0') {
+            fprintf(file, "%s%s: %s\n", before, text_of(node, "Node"), error_of(node, "Detail"));
+            before = "";
+        }
+    }
     cJSON_Delete(root);
     return 0;
 }

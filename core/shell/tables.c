@@ -38,6 +38,8 @@ static const struct cau_field list_plan_node[] = {
     PLAIN(struct cau_plan_node, site_order, MAYBE),
     PLAIN(struct cau_plan_node, conflict_groups, UINT),
     PLAIN(struct cau_plan_node, excluded, BOOL),
+    PLAIN(struct cau_plan_node, coordinates, BOOL),
+    PLAIN(struct cau_plan_node, turn_ms, MSEC),
 };
 TABLE(static, struct cau_plan_node, plan_node);
 
@@ -45,6 +47,12 @@ static const struct cau_field list_plan_plugin[] = {
     PLAIN(struct cau_plan_plugin, live, BOOL),
 };
 TABLE(static, struct cau_plan_plugin, plan_plugin);
+
+static const struct cau_field list_window[] = {
+    PLAIN(struct cau_window, opens, MSEC),
+    PLAIN(struct cau_window, closes, MSEC),
+};
+TABLE(static, struct cau_window, window);
 
 static const struct cau_field list_plan[] = {
     PLAIN(struct cau_plan, run, GUID),
@@ -59,6 +67,7 @@ static const struct cau_field list_plan[] = {
     PLAIN(struct cau_plan, tie_breaker, MAYBE),
     LIST(struct cau_plan, nodes, plan_node, node_count),
     ARRAY(struct cau_plan, plugins, plan_plugin, plugin_count),
+    ARRAY(struct cau_plan, windows, window, window_count),
     PLAIN(struct cau_plan, lock_settle_ms, MSEC),
     PLAIN(struct cau_plan, lock_heartbeat_ms, MSEC),
     PLAIN(struct cau_plan, lock_expiry_ms, MSEC),

@@ -317,6 +317,7 @@ static void say_arguments(struct cau_text *text, const struct cau_names *names,
     case CAU_ACT_POST_SCRIPT:
     case CAU_ACT_SAVE_REPORT:
     case CAU_ACT_RAISE_LEVEL:
+    case CAU_ACT_GATE:
     case CAU_ACT_KINDS:
         break;
     }
@@ -325,7 +326,7 @@ static void say_arguments(struct cau_text *text, const struct cau_names *names,
 /* What concerns the cluster leaves `node` alone, whatever it holds. */
 static bool is_on_node(const struct cau_action *action)
 {
-    return action->kind == CAU_ACT_CANCEL ||
+    return action->kind == CAU_ACT_CANCEL || action->kind == CAU_ACT_GATE ||
            (action->kind >= CAU_ACT_SCAN && action->kind <= CAU_ACT_RESUME);
 }
 

@@ -226,9 +226,17 @@ bool cau_driver_ended(const struct cau_driver *driver)
     return status.state == CAU_RUN_ENDED;
 }
 
+static bool is_over_here(const struct cau_driver *driver)
+{
+    struct cau_status_run status = {0};
+    driver->ops->status(driver->state, &status);
+    return status.state == CAU_RUN_ENDED || status.rests_until == CAU_NEVER ||
+           (status.rests_until != 0 && driver->leaves_at_rest);
+}
+
 int cau_drive(struct cau_driver *driver)
 {
-    while (driver->error == 0 && !cau_driver_ended(driver)) {
+    while (driver->error == 0 && !is_over_here(driver)) {
         struct cau_event event = {0};
         cau_msec deadline = driver->ops->deadline(driver->state);
         int rc = driver->backend->ops->wait(driver->backend, deadline, &event);

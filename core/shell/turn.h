@@ -56,6 +56,7 @@ struct cau_driver {
     cau_msec last_at;
     uint64_t turns; /* done so far */
     int error;      /* first failure of a sink or the recording (-errno): the run must not go on */
+    bool leaves_at_rest; /* cau_drive does not wait for the next window */
     /* Called for each record (in the trace part) and for each operation before it is submitted; may
      * be NULL. Not called during a replay. */
     void (*on_action)(void *ctx, const struct cau_action *action);
@@ -83,9 +84,10 @@ void cau_turn(struct cau_driver *driver, const struct cau_event *event);
 void cau_turn_cut(struct cau_driver *driver, const struct cau_event *event,
                   enum cau_turn_part last);
 
-/* wait + turn until the run has ended. All that a real coordinator uses; its first turn (START, or
- * TAKEOVER after a replay) is the caller's, who knows the time. A lost backend is told to the
- * decider as CAU_EV_LOST. Returns 0, the error of a sink, or -ECONNRESET when the backend was lost.
+/* wait + turn until the run has ended, or rests and is left to another coordinator. All that a real
+ * coordinator uses; its first turn (START, or TAKEOVER after a replay) is the caller's, who knows
+ * the time. A lost backend is told to the decider as CAU_EV_LOST. Returns 0, the error of a sink,
+ * or -ECONNRESET when the backend was lost.
  */
 int cau_drive(struct cau_driver *driver);
 

@@ -14,24 +14,16 @@
     const struct cau_words cau_words_##name = {says, list_##name, COUNT(list_##name)}
 
 static const char *const list_node_state[] = {
-    [CAU_NODE_WAITING] = "Waiting",
-    [CAU_NODE_SCANNING] = "Scanning",
-    [CAU_NODE_STAGING] = "Staging",
-    [CAU_NODE_PRE_SCRIPT] = "PreScript",
-    [CAU_NODE_WAITING_FOR_STORAGE] = "WaitingForStorage",
-    [CAU_NODE_SUSPENDING] = "Suspending",
-    [CAU_NODE_INSTALLING] = "Installing",
-    [CAU_NODE_RESTARTING] = "Restarting",
-    [CAU_NODE_VERIFYING] = "Verifying",
-    [CAU_NODE_RESCANNING] = "Rescanning",
-    [CAU_NODE_RESUMING] = "Resuming",
-    [CAU_NODE_SOAKING] = "Soaking",
-    [CAU_NODE_POST_SCRIPT] = "PostScript",
-    [CAU_NODE_EXCLUDED] = "Excluded",
-    [CAU_NODE_SUCCEEDED] = "Succeeded",
-    [CAU_NODE_PARTIALLY_FAILED] = "PartiallyFailed",
-    [CAU_NODE_FAILED] = "Failed",
-    [CAU_NODE_CANCELED] = "Canceled",
+    [CAU_NODE_WAITING] = "Waiting",       [CAU_NODE_SCANNING] = "Scanning",
+    [CAU_NODE_STAGING] = "Staging",       [CAU_NODE_PRE_GATE] = "PreGate",
+    [CAU_NODE_PRE_SCRIPT] = "PreScript",  [CAU_NODE_WAITING_FOR_STORAGE] = "WaitingForStorage",
+    [CAU_NODE_SUSPENDING] = "Suspending", [CAU_NODE_INSTALLING] = "Installing",
+    [CAU_NODE_RESTARTING] = "Restarting", [CAU_NODE_VERIFYING] = "Verifying",
+    [CAU_NODE_RESCANNING] = "Rescanning", [CAU_NODE_RESUMING] = "Resuming",
+    [CAU_NODE_SOAKING] = "Soaking",       [CAU_NODE_POST_SCRIPT] = "PostScript",
+    [CAU_NODE_POST_GATE] = "PostGate",    [CAU_NODE_EXCLUDED] = "Excluded",
+    [CAU_NODE_SUCCEEDED] = "Succeeded",   [CAU_NODE_PARTIALLY_FAILED] = "PartiallyFailed",
+    [CAU_NODE_FAILED] = "Failed",         [CAU_NODE_CANCELED] = "Canceled",
 };
 WORDS(node_state, "node state", CAU_NODE_STATES);
 
@@ -43,6 +35,7 @@ static const char *const list_run_state[] = {
     [CAU_RUN_SCANNING] = "Scanning",
     [CAU_RUN_UPDATING] = "Updating",
     [CAU_RUN_PAUSED] = "Paused",
+    [CAU_RUN_RESTING] = "Resting",
     [CAU_RUN_STOPPING] = "Stopping",
     [CAU_RUN_REPORTING] = "Reporting",
     [CAU_RUN_UNLOCKING] = "Unlocking",
@@ -128,6 +121,15 @@ static const char *const list_reason[] = {
     [CAU_WHY_WARN_AFTER] = "WarnAfter",
     [CAU_WHY_SUSPEND_NOT_BEGUN] = "SuspendNotBegun",
     [CAU_WHY_KERNEL_FAILED] = "KernelFailed",
+    [CAU_WHY_WINDOW_CLOSED] = "WindowClosed",
+    [CAU_WHY_NO_WINDOW] = "NoWindow",
+    [CAU_WHY_HAND_OVER] = "HandOver",
+    [CAU_WHY_CONTINUED_ELSEWHERE] = "ContinuedElsewhere",
+    [CAU_WHY_GATE_CLOSED] = "GateClosed",
+    [CAU_WHY_GATE_TIMEOUT] = "GateTimeout",
+    [CAU_WHY_GATE_STOPPED] = "GateStopped",
+    [CAU_WHY_CANARY] = "Canary",
+    [CAU_WHY_CANARY_FAILED] = "CanaryFailed",
 };
 WORDS(reason, "reason", CAU_WHYS);
 
@@ -148,6 +150,7 @@ static const char *const list_action[] = {
     [CAU_ACT_RESUME] = "Resume",
     [CAU_ACT_SAVE_REPORT] = "SaveReport",
     [CAU_ACT_RAISE_LEVEL] = "RaiseLevel",
+    [CAU_ACT_GATE] = "Gate",
 };
 WORDS(action, "action", CAU_ACT_KINDS);
 

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #define MSEC INT64_C(1000000) /* ns */
+#define OURS (100 * MSEC)     /* what a simulated coordinator takes for a drain, or for the lock */
 
 /* A node as its last record left it. */
 struct place {
@@ -110,13 +111,25 @@ static int read_all(struct measured *measured, struct cau_journal_reader *reader
     int entry = CAU_JOURNAL_EVENT;
     uint32_t nodes = cau_journal_names(reader)->node_count;
     struct place *places = calloc(nodes + 1, sizeof *places);
+    cau_msec began = 0, scanned = 0; /* the first event; the end of the first scans */
+    bool early = cau_journal_plan(reader)->window_count == 0 &&
+                 cau_journal_plan(reader)->takeover == CAU_TAKEOVER_REFUSE;
     while (places != NULL && fine && entry > CAU_JOURNAL_END) {
         entry = cau_journal_next(reader, &event, &line, &size, &torn, reterr_why);
         const struct cau_action *action =
             entry == CAU_JOURNAL_ACTION ? cau_journal_action_of(reader) : NULL;
+        began = began == 0 && entry == CAU_JOURNAL_EVENT ? event->at : began;
         if (action != NULL && action->kind == CAU_ACT_RECORD && action->record.node < nodes) {
+            early = early && action->record.attempt == 0;
+            if (early && places[action->record.node].state == CAU_NODE_SCANNING) {
+                scanned = action->record.at;
+            }
             fine = take(measured, places, &action->record);
         }
+    }
+    if (scanned > 0) {
+        measured->lead += (scanned - began) * MSEC;
+        measured->leads++;
     }
     fine = fine && places != NULL;
     free(places);
@@ -234,29 +247,67 @@ static sim_nsec mean(const struct measured_set *set)
     return set->count == 0 ? 0 : sum / set->count;
 }
 
+/* The same if no role waited for another, but for the node, which stops or starts only a few at a
+ * time: clones too. `back`: they come to it. */
+static sim_nsec queued_move(const struct scenario *scenario, uint32_t node, sim_nsec more,
+                            bool back)
+{
+    sim_nsec free_at[SCENARIO_ROLE_ACTIONS] = {0}, longest = 0;
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
+        const struct scenario_role *role = &scenario->roles[i];
+        if (role->node != node) {
+            continue;
+        }
+        qsort(free_at, SCENARIO_ROLE_ACTIONS, sizeof *free_at, rising);
+        sim_nsec here = back ? role->start : role->stop, there = back ? role->stop : role->start;
+        free_at[0] += here + (role->clone ? 0 : more / 2);
+        sim_nsec end = free_at[0] + (role->clone ? 0 : there + more / 2);
+        longest = end > longest && !(back && role->clone) ? end : longest;
+    }
+    return longest;
+}
+
+/* All nodes together, away and back. */
+static sim_nsec all_moves(const struct scenario *scenario, sim_nsec more)
+{
+    sim_nsec all = 0;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        sim_nsec chain = longest_move(scenario, i, more);
+        sim_nsec away = queued_move(scenario, i, more, false),
+                 back = queued_move(scenario, i, more, true);
+        all += (away > chain ? away : chain) + (back > chain ? back : chain);
+    }
+    return all;
+}
+
 /* Roles leave a node and come back to it. What that took longer than the roles themselves is the
- * cluster's part, the same each time; where they took less, all are quicker by the same factor. The
- * coordinator itself takes a moment. */
+ * cluster's part, the same each time; where they took less, all are quicker by the same factor. */
 static void set_moves(const struct measured *measured, struct scenario *scenario)
 {
     const struct measured_set *drains = &measured->sets[MEASURED_DRAIN];
     const struct measured_set *returns = &measured->sets[MEASURED_RETURN];
-    const sim_nsec ours = 100 * MSEC;
-    sim_nsec took = (mean(drains) + mean(returns)) / (returns->count > 0 ? 2 : 1) - ours;
-    sim_nsec wanted = took > 0 ? took * scenario->node_count : 0, all = 0;
-    sim_nsec count = 0; /* roles on the longest ways, each of which adds its nanosecond */
-    for (uint32_t i = 0; i < scenario->node_count; i++) {
-        sim_nsec length = longest_move(scenario, i, 0);
-        all += length;
-        count += longest_move(scenario, i, 1) - length;
-    }
+    sim_nsec took = mean(drains) + mean(returns->count > 0 ? returns : drains) - 2 * OURS;
+    sim_nsec wanted = took > 0 ? took * scenario->node_count : 0, all = all_moves(scenario, 0);
     double factor = all > wanted ? (double)wanted / (double)all : 1;
-    sim_nsec more = all < wanted && count > 0 ? (wanted - all) / count / 2 : 0;
+    sim_nsec more = 0;
+    for (sim_nsec step = wanted / 2; all < wanted && step >= MSEC; step /= 2) {
+        more += all_moves(scenario, more + step) <= wanted ? step : 0;
+    }
     for (uint32_t i = 0; i < scenario->role_count; i++) {
         struct scenario_role *role = &scenario->roles[i];
-        role->stop = (sim_nsec)((double)role->stop * factor) + (role->clone ? 0 : more);
-        role->start = (sim_nsec)((double)role->start * factor) + (role->clone ? 0 : more);
+        role->stop = (sim_nsec)((double)role->stop * factor) + (role->clone ? 0 : more / 2);
+        role->start = (sim_nsec)((double)role->start * factor) + (role->clone ? 0 : more / 2);
     }
+}
+
+/* What real runs need for their connections, the lock and fresh package lists, beyond simulated
+ * ones. */
+static sim_nsec lead_of(const struct measured *measured)
+{
+    sim_nsec lead = measured->leads == 0 ? 0 : measured->lead / measured->leads;
+    lead -= mean(&measured->sets[MEASURED_SCAN]) + OURS;
+    return lead > 0 && measured->sets[MEASURED_SCAN].count >= MEASURED_LEAST ? lead / MSEC * MSEC
+                                                                             : 0;
 }
 
 /* By what factor whole runs differ: the standard deviation of its logarithm. A slow hour slows all
@@ -298,6 +349,7 @@ bool measured_apply(const struct measured *measured, struct scenario *scenario)
                                    .restarts = enough(sets[MEASURED_RESTART].count),
                                    .installs = enough(sets[MEASURED_INSTALL].count),
                                    .failures = enough(measured->failures),
+                                   .lead = lead_of(measured),
                                    .spread = spread_of(measured)};
     bool fine = draw_from(&sets[MEASURED_RESTART], scenario, &nodes[0].boot) &&
                 draw_from(&sets[MEASURED_STARTUP], scenario, &nodes[0].startup);

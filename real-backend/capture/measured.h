@@ -30,6 +30,8 @@ struct measured_run {
 struct measured {
     struct measured_run *each; /* `runs` of them */
     struct measured_set sets[MEASURED_KINDS];
+    sim_nsec lead;  /* from the start to the end of the first scans, summed up */
+    uint32_t leads; /* over so many runs */
     uint32_t runs, installations, failures; /* of updates */
 };
 

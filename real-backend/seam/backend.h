@@ -3,12 +3,14 @@
  *   backend.c    sessions, looks, the one place that waits
  *   op.c         an operation's course, from submit to its one result
  *   request.c    what an operation says to a helper, and what the answer means; request_plugin.c
+ *   gate.c       the one operation that the coordinator carries out itself
  *   background.c     what nobody waits for: node states, acknowledgements, an operator's request,
  * files */
 #ifndef REAL_BACKEND_H
 #define REAL_BACKEND_H
 
 #include "core/shell/owned.h"
+#include "real-backend/seam/outside.h"
 #include "real-backend/seam/real.h"
 #include "real-backend/seam/session.h"
 #include "real-backend/seam/view.h"
@@ -21,7 +23,7 @@ enum op_step {
     OP_QUEUED,  /* not sent: nobody to send it to */
     OP_WHAT_IF, /* SUSPEND: asked what would become of the roles */
     OP_SENT,
-    OP_WATCHED, /* SUSPEND, RESUME: written, and what comes of it is looked at */
+    OP_WATCHED, /* SUSPEND, RESUME: written, and what comes of it is looked at; GATE */
     OP_DONE,    /* its result waits to be taken */
 };
 
@@ -43,8 +45,9 @@ struct op {
     char *away;                /* SUSPEND, RESUME: roles apart by blanks */
     char *simulate;            /* SUSPEND: what would be */
     cau_msec begun;            /* when it was sent last, or its write was done */
-    cau_msec wait_until;       /* how long it may stay queued; RESUME: or watched */
+    cau_msec wait_until;       /* how long it may stay queued; RESUME, GATE: or watched */
     uint32_t part_count, update_count, asked_count;
+    struct real_child child; /* GATE: asks Prometheus and commands */
     enum op_step step;
     bool canceled;
     bool pinned; /* SCAN: asked again, with pins */
@@ -145,6 +148,8 @@ bool request_on_node(uint8_t kind);
 bool request_send_to(struct real_backend *backend, struct op *op, uint32_t node,
                      struct wire_request *request, enum op_step step);
 const char *request_key(const struct cau_action *action, char ret[WIRE_KEY]);
+/* Anywhere in the cluster: by attribute, or as a node itself says. */
+bool request_storage_degraded(const struct real_backend *backend, const struct snapshot *snapshot);
 
 /* ---- request_plugin.c: SCAN, STAGE, INSTALL ---- */
 
@@ -153,6 +158,12 @@ void request_plugin_update(struct real_backend *backend, struct op *op,
                            const struct wire_update *update);
 void request_scanned(struct real_backend *backend, struct op *op);
 void request_staged(struct real_backend *backend, struct op *op);
+
+/* ---- gate.c ---- */
+
+/* False: nothing is known of the cluster yet. */
+bool gate_ask(struct real_backend *backend, struct op *op);
+void gate_watch(struct real_backend *backend, struct op *op, cau_msec now);
 
 /* ---- background.c ---- */
 

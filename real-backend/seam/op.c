@@ -15,6 +15,7 @@
 
 static void op_free(struct op *op)
 {
+    real_child_end(&op->child);
     free(op->parts);
     free(op->updates);
     free(op->asked);
@@ -257,7 +258,9 @@ static void watch_return(struct op *op, const struct snapshot_node *node, cau_ms
 static void watch(struct real_backend *backend, struct op *op, cau_msec now)
 {
     const struct snapshot_node *node = real_view_node(backend->view, op->action.node);
-    if (op->action.kind == CAU_ACT_RESUME) {
+    if (op->action.kind == CAU_ACT_GATE) {
+        gate_watch(backend, op, now);
+    } else if (op->action.kind == CAU_ACT_RESUME) {
         watch_return(op, node, now);
     } else if (node != NULL) {
         watch_drain(backend, op, &node->facts);
@@ -295,7 +298,7 @@ cau_msec op_limit(const struct real_backend *backend)
     for (const struct op *op = backend->ops; op != NULL; op = op->next) {
         limit = cau_msec_min(limit, op->action.deadline);
         if (op->step == OP_QUEUED ||
-            (op->step == OP_WATCHED && op->action.kind == CAU_ACT_RESUME)) {
+            (op->step == OP_WATCHED && op->action.kind != CAU_ACT_SUSPEND)) {
             limit = cau_msec_min(limit, op->wait_until);
         }
         cau_msec unlock_at = op->action.deadline - CLEAR_UP_LEFT_MS;

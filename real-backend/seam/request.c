@@ -159,8 +159,7 @@ static char *roles_to_drain(const struct snapshot *snapshot, const struct snapsh
     return list == NULL ? strdup("") : list;
 }
 
-/* Anywhere in the cluster: by attribute, or as a node itself says. */
-static bool storage_degraded(const struct real_backend *backend, const struct snapshot *snapshot)
+bool request_storage_degraded(const struct real_backend *backend, const struct snapshot *snapshot)
 {
     bool degraded = false;
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
@@ -194,7 +193,7 @@ static bool begin_suspend(struct real_backend *backend, struct op *op)
         op_finish(op, CAU_RC_REFUSED, 0);
         return true;
     }
-    if (storage_degraded(backend, snapshot)) {
+    if (request_storage_degraded(backend, snapshot)) {
         op_finish(op, CAU_RC_DEGRADED, 0);
         return true;
     }
@@ -342,12 +341,19 @@ static bool send_report(struct real_backend *backend, struct op *op)
 bool request_send(struct real_backend *backend, struct op *op)
 {
     static bool (*const sends[CAU_ACT_KINDS])(struct real_backend *, struct op *) = {
-        [CAU_ACT_LOCK_READ] = send_lock_read,    [CAU_ACT_LOCK_WRITE] = send_lock_write,
-        [CAU_ACT_SCAN] = request_plugin_send,    [CAU_ACT_STAGE] = request_plugin_send,
-        [CAU_ACT_INSTALL] = request_plugin_send, [CAU_ACT_PRE_SCRIPT] = send_script,
-        [CAU_ACT_POST_SCRIPT] = send_script,     [CAU_ACT_SUSPEND] = begin_suspend,
-        [CAU_ACT_RESTART] = send_restart,        [CAU_ACT_RESUME] = send_resume,
-        [CAU_ACT_SAVE_REPORT] = send_report,     [CAU_ACT_RAISE_LEVEL] = send_raise,
+        [CAU_ACT_LOCK_READ] = send_lock_read,
+        [CAU_ACT_LOCK_WRITE] = send_lock_write,
+        [CAU_ACT_SCAN] = request_plugin_send,
+        [CAU_ACT_STAGE] = request_plugin_send,
+        [CAU_ACT_INSTALL] = request_plugin_send,
+        [CAU_ACT_PRE_SCRIPT] = send_script,
+        [CAU_ACT_POST_SCRIPT] = send_script,
+        [CAU_ACT_SUSPEND] = begin_suspend,
+        [CAU_ACT_RESTART] = send_restart,
+        [CAU_ACT_RESUME] = send_resume,
+        [CAU_ACT_SAVE_REPORT] = send_report,
+        [CAU_ACT_RAISE_LEVEL] = send_raise,
+        [CAU_ACT_GATE] = gate_ask,
     };
     return sends[op->action.kind](backend, op);
 }

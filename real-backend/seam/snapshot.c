@@ -144,5 +144,7 @@ void snapshot_done(struct snapshot *snapshot)
     free(snapshot->progress);
     free(snapshot->holder);
     free(snapshot->with_promoted);
+    free(snapshot->unwell);
+    free(snapshot->fail_counts);
     *snapshot = (struct snapshot){0};
 }

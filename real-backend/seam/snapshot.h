@@ -44,6 +44,8 @@ struct snapshot {
     bool enable_soft_reboot; /* cluster property */
     bool constraints_left;   /* location constraints of ours are in the CIB */
     char *with_promoted;     /* roles that must stand where a promoted one does, apart by blanks */
+    char *unwell;      /* resources that have failed or should run and do not, likewise; or NULL */
+    char *fail_counts; /* "RESOURCE@NODE" of those that have one, likewise */
 };
 
 /* Reads what one member's tools printed. Returns 0, -EAGAIN when it is not whole (a tool did not

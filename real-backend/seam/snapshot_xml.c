@@ -402,6 +402,46 @@ static bool any_action(const xmlNode *simulate)
     return false;
 }
 
+/* ---- health ---- */
+
+/* Instances of a clone may be stopped: there are often more of them than nodes in service. */
+static void read_unwell(struct snapshot *snapshot, const xmlNode *parent, bool cloned,
+                        bool *ret_failed)
+{
+    for (const xmlNode *at = parent == NULL ? NULL : parent->children; at; at = at->next) {
+        const char *id = at->type == XML_ELEMENT_NODE ? xml_attribute(at, "id") : NULL;
+        if (id == NULL) {
+            continue;
+        }
+        bool missing = !cloned && xml_attribute_is(at, "active", "false") &&
+                       xml_attribute_is(at, "managed", "true") &&
+                       strcasecmp(wire_text(xml_attribute(at, "target_role")), "Stopped") != 0;
+        if (!xml_is(at, "resource")) {
+            read_unwell(snapshot, at, cloned || !xml_is(at, "group"), ret_failed);
+        } else if (missing || xml_attribute_is(at, "failed", "true") ||
+                   xml_attribute_is(at, "blocked", "true")) {
+            *ret_failed |= !snapshot_add_word(&snapshot->unwell, id);
+        }
+    }
+}
+
+static void read_fail_counts(struct snapshot *snapshot, const xmlNode *history, bool *ret_failed)
+{
+    EACH(node, history, "node")
+    {
+        EACH(at, node, "resource_history")
+        {
+            if (xml_attribute(at, "fail-count") != NULL) {
+                CAU_OWNED char *word = cau_sentence("%s@%s", wire_text(xml_attribute(at, "id")),
+                                                    wire_text(xml_attribute(node, "name")));
+                *ret_failed |= !snapshot_add_word(&snapshot->fail_counts, word);
+            }
+        }
+    }
+}
+
+/* ---- all of it ---- */
+
 static bool read_trees(struct snapshot *ret, const xmlNode *cib, const xmlNode *mon,
                        const xmlNode *simulate)
 {
@@ -413,6 +453,8 @@ static bool read_trees(struct snapshot *ret, const xmlNode *cib, const xmlNode *
     read_config(ret, config, &failed);
     snapshot_read_ties(ret, config, &failed);
     read_roles(ret, xml_child(mon, "resources"), NULL, &failed);
+    read_unwell(ret, xml_child(mon, "resources"), false, &failed);
+    read_fail_counts(ret, xml_child(mon, "node_history"), &failed);
     if (failed) {
         return false;
     }

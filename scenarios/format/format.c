@@ -214,16 +214,20 @@ static const struct scn_row not_now_rows[] = {
 static const struct scn_table not_now = {ROWS("gate", not_now_rows, scenario_script)};
 
 static const struct scn_row script_rows[] = {
-    DIST(scenario_script, duration, "\"5s\""), ODDS(scenario_script, failure),
+    DIST(scenario_script, duration, "\"5s\""),
+    ODDS(scenario_script, failure),
     SEVERAL(scenario_script, fails_on, fails_on_count, NODES),
-    OBJECT(not_now), /* of the pre script alone */
+    OBJECT(not_now),                         /* not of the post script */
+    DIST(scenario_script, settle, "\"0s\""), /* of the gate alone */
 };
-static const struct scn_table pre = {ROWS("script", script_rows, scenario_script)};
+static const struct scn_table gate = {ROWS("script", script_rows, scenario_script)};
+static const struct scn_table pre = {.one = "script", .rows = script_rows, .count = 4};
 static const struct scn_table post = {.one = "script", .rows = script_rows, .count = 3};
 
 static const struct scn_row scripts_rows[] = {
     PERHAPS(pre, IN(scenario, pre), IN(scenario, pre.present)),
     PERHAPS(post, IN(scenario, post), IN(scenario, post.present)),
+    PERHAPS(gate, IN(scenario, gate), IN(scenario, gate.present)),
 };
 static const struct scn_table scripts = {ROWS("scripts", scripts_rows, scenario)};
 
@@ -329,9 +333,13 @@ static const struct scn_table simgrid = {ENGINE, .check = scn_check_engine};
 static const struct scn_table heap = {ENGINE, .check = scn_check_engine};
 
 #define MEASURED(key) KEY(scenario_measured, key, INT, "0", .max = INT32_MAX)
-static const struct scn_row measured_rows[] = {MEASURED(runs), MEASURED(restarts),
-                                               MEASURED(installs), MEASURED(failures),
-                                               KEY(scenario_measured, spread, REAL, "0", .max = 1)};
+static const struct scn_row measured_rows[] = {
+    MEASURED(runs),
+    MEASURED(restarts),
+    MEASURED(installs),
+    MEASURED(failures),
+    KEY(scenario_measured, lead, SPAN, "\"0s\"", .max = NS_MAX),
+    KEY(scenario_measured, spread, REAL, "0", .max = 1)};
 static const struct scn_table measured = {
     ROWS("list of measurements", measured_rows, scenario_measured)};
 

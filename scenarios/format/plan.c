@@ -1,6 +1,8 @@
 /* See plan.h. */
 #include "scenarios/format/plan.h"
 
+#include "core/cli/calendar.h"
+#include "core/shell/text.h"
 #include "scenarios/format/read.h"
 
 #include <errno.h>
@@ -45,13 +47,16 @@ static uint64_t hash_table(uint64_t hash, const struct cau_table *table)
     return hash_text(hash, "");
 }
 
-/* What a run does is decided by the options of a run; that somebody is asked, or why, is not. */
+/* What a run does is decided by the options of a run; that somebody is asked, or why, is not. The
+ * options from `window` on count only in a run that uses them: digests of earlier versions stand in
+ * clusters. */
 static uint64_t digest(const struct cau_options *options)
 {
+    bool newer = options->window_count > 0 || options->policy.gates || options->policy.canary > 0;
+    const struct cau_option *end = cau_option_find(newer ? "notify" : "window");
     uint64_t hash = SCENARIO_HASH;
 
-    for (size_t i = 0; i < cau_option_count; i++) {
-        const struct cau_option *option = &cau_option_table[i];
+    for (const struct cau_option *option = cau_option_table; option < end; option++) {
         char buf[CAU_UNIT_MAX];
         struct cau_value value;
 
@@ -98,6 +103,7 @@ static int plan_nodes(struct scenario_plan *ret, const struct cau_options *optio
 
         ret->node_names[i] = sorted[i] = names[i] = node->name;
         nodes[i].order = CAU_UNORDERED;
+        nodes[i].turn_ms = options->turn_ms;
         nodes[i].conflict_groups = node->conflict_groups;
         nodes[i].site_order = scn_place_of(options->site_order, options->site_order_count,
                                            scenario->sites[node->site].name);
@@ -323,6 +329,22 @@ static int plan_stuck(struct scenario_plan *ret)
     return ret->stuck ? 0 : -ENOMEM;
 }
 
+int scenario_plan_windows(struct cau_plan *plan, const struct cau_options *options, cau_msec after,
+                          char **reterr_why)
+{
+    char moment[CAU_MOMENT_MAX];
+
+    plan->window_count = cau_calendar_windows(options->windows, options->window_count, after,
+                                              plan->windows, CAU_WINDOWS_MAX);
+    if (plan->window_count > 0 || options->window_count == 0) {
+        return 0;
+    }
+    *reterr_why =
+        cau_sentence("window: there is none after the start, %s",
+                     cau_calendar_say(options->windows, options->window_count, after, moment));
+    return -EINVAL;
+}
+
 static void plan_rest(struct scenario_plan *ret, const struct scenario_coordinator *coordinator,
                       const struct cau_options *options, uint64_t seed)
 {
@@ -382,6 +404,7 @@ int scenario_plan_init(struct scenario_plan *ret, const struct scenario *scenari
     r = r == 0 ? plan_plugins(ret, &options) : r;
     r = r == 0 ? plan_updates(ret, reterr_why) : r;
     r = r == 0 ? plan_stuck(ret) : r;
+    r = r == 0 ? scenario_plan_windows(&ret->plan, &options, scenario->start_ms, reterr_why) : r;
     if (r == 0) {
         plan_rest(ret, one, &options, seed);
     } else {

@@ -31,4 +31,9 @@ int scenario_plan_init(struct scenario_plan *ret, const struct scenario *scenari
                        uint32_t coordinator, uint64_t seed, char **reterr_why);
 void scenario_plan_done(struct scenario_plan *plan);
 
+/* Gives the plan the windows after that moment. Returns 0, or -EINVAL with a sentence: none comes.
+ */
+int scenario_plan_windows(struct cau_plan *plan, const struct cau_options *options, cau_msec after,
+                          char **reterr_why);
+
 #endif

@@ -86,7 +86,11 @@ struct scenario_node {
     uint8_t soft_reboot;        /* enum scenario_soft_reboot */
     double soft_reboot_failure; /* probability that it falls back to a full restart */
     struct scenario_dist shutdown, boot, soft_boot, startup;
+    cau_msec turn_ms;     /* in no file: what sim_turns_estimate found last, */
+    uint64_t turn_policy; /* and under the policy of which digest */
 };
+
+#define SCENARIO_ROLE_ACTIONS 2u /* that a node carries out at once, as by migration-limit */
 
 struct scenario_role {
     char *name;
@@ -168,7 +172,8 @@ struct scenario_script {
     uint32_t fails_on_count;
     uint32_t *not_now; /* the pre script says "not now" on these, */
     uint32_t not_now_count;
-    sim_nsec not_now_until; /* up to then, after the beginning, or SIM_NEVER */
+    sim_nsec not_now_until;      /* up to then, after the beginning, or SIM_NEVER */
+    struct scenario_dist settle; /* a gate says "not now" for so long after a node is back */
 };
 
 /* What can go wrong: all there is to say of a kind is a row in faults.def. */
@@ -277,6 +282,7 @@ struct scenario_coordinator {
 /* What kept runs gave to a captured scenario; 0: the usual values stay. */
 struct scenario_measured {
     uint32_t runs, restarts, installs, failures; /* failures: of installs */
+    sim_nsec lead;                               /* a real run takes so much longer to get going */
     double spread; /* of whole runs: standard deviation of the logarithm of their pace */
 };
 
@@ -318,7 +324,7 @@ struct scenario {
     struct scenario_request *requests;
     uint32_t site_count, link_count, node_count, role_count, place_count, move_count, order_count,
         plugin_count, update_count, coordinator_count, fault_count, request_count;
-    struct scenario_script pre, post;
+    struct scenario_script pre, post, gate;
     struct cau_options options; /* of "policy" */
     sim_nsec **value_lists;     /* of distributions */
     uint32_t value_list_count;

@@ -275,6 +275,10 @@ static void put_option(struct cau_text *to, const struct cau_option *option)
              "");
     if (option->type == CAU_OPTION_COUNT) {
         put_range(to, "integer", option->min, option->max);
+    } else if (option->type == CAU_OPTION_PROBABILITY) {
+        cau_text_printf(to, "{'type':'number','minimum':0,'maximum':%g}", CAU_PROBABILITY_MAX);
+    } else if (option->check) {
+        cau_text_say(to, EITHER(STRING, LIST("{'type':'string','minLength':1}", "")));
     } else if (option->type == CAU_OPTION_DURATION) { /* a number is minutes */
         cau_text_printf(to, "{'anyOf':[{'type':'number'}," REF("duration") "%s]}",
                         option->max == CAU_NEVER ? "," NEVER : "");

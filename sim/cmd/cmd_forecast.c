@@ -193,6 +193,23 @@ static void say_courses(struct cau_text *text, const struct forecast *forecast)
     cau_text_say(text, forecast->courses == NULL ? "]" : "]]");
 }
 
+static void say_windows(struct cau_text *text, const struct answer *answer)
+{
+    const struct forecast *forecast = answer->forecast;
+    const struct scenario *scenario = answer->scenario;
+    cau_text_printf(text,
+                    ",\"Windows\":{\"Least\":%" PRIu32 ",\"Most\":%" PRIu32 ",\"Begun\":%" PRIu64
+                    ",\"EndedOutside\":%" PRIu64 ",\"Low\":%.3g,\"High\":%.3g},\"TurnSeconds\":{",
+                    forecast->windows_least, forecast->windows_most, forecast->begun,
+                    forecast->late, forecast->late_share.low, forecast->late_share.high);
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        say_text(text, i == 0 ? "" : ",", node_name(answer, i));
+        say_seconds(text, ":",
+                    cau_msec_max(scenario->nodes[i].turn_ms, scenario->options.turn_ms) * 1000000);
+    }
+    cau_text_say(text, "}");
+}
+
 static void say_json(struct cau_text *ret, const struct answer *answer, const char *plain)
 {
     const struct forecast *forecast = answer->forecast;
@@ -222,6 +239,9 @@ static void say_json(struct cau_text *ret, const struct answer *answer, const ch
     cau_text_printf(ret, ",\"Held\":%s,\"Votes\":%" PRIu32 ",\"Needed\":%" PRIu32 "}",
                     votes->quorate ? "true" : "false", votes->total, votes->needed);
     say_risk(ret, answer);
+    if (answer->scenario->options.window_count > 0) {
+        say_windows(ret, answer);
+    }
     say_courses(ret, forecast);
     say_text(ret, ",\"Text\":", plain);
     cau_text_say(ret, "}\n");

@@ -2,6 +2,7 @@
  * more than twelve: six of the run, two of nodes that are not updated, four of risks. */
 #include "sim/cmd/forecast_text.h"
 
+#include "core/cli/calendar.h"
 #include "core/cli/units.h"
 #include "core/shell/words.h"
 #include "scenarios/format/plan.h"
@@ -115,6 +116,24 @@ static void say_source(const struct answer *answer, bool rates)
 
 /* ---- the run ---- */
 
+/* In place of the duration, most of which is waiting. */
+static void say_windows(const struct answer *answer)
+{
+    const struct forecast *forecast = answer->forecast;
+    const struct cau_options *options = &answer->scenario->options;
+    const struct stats_interval *late = &forecast->late_share;
+    char end[CAU_MOMENT_MAX];
+    cau_calendar_say(options->windows, options->window_count,
+                     answer->scenario->start_ms + forecast->most / 1000000 + 59999, end);
+    cau_text_printf(answer->text, "Windows    %" PRIu32, forecast->windows_least);
+    if (forecast->windows_most > forecast->windows_least) {
+        cau_text_printf(answer->text, " to %" PRIu32, forecast->windows_most);
+    }
+    cau_text_printf(answer->text,
+                    "; nine of ten runs end by %s; %.1f %% of nodes overrun (%.1f to %.1f)\n", end,
+                    100 * late->value, 100 * late->low, 100 * late->high);
+}
+
 static void say_length(const struct answer *answer)
 {
     const struct forecast *forecast = answer->forecast;
@@ -122,6 +141,10 @@ static void say_length(const struct answer *answer)
     if (forecast->most == SIM_NEVER) {
         cau_text_say(answer->text,
                      "Duration   some runs do not end; `caucus policy validate` says how many\n");
+        return;
+    }
+    if (forecast->begun > 0) {
+        say_windows(answer);
         return;
     }
     say_span(forecast->half, half);

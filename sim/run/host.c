@@ -186,6 +186,9 @@ static void turn(struct sim_host *h, const struct cau_event *event)
         h->run_state = status.state;
         sim_world_run_state_seen(world, status.state);
     }
+    if (status.rests_until != 0) {
+        h->play->rested = sim_world_moment(world, h->index, status.rests_until);
+    }
     if (status.state == CAU_RUN_ENDED) {
         leave(h, false);
     } else {

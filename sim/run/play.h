@@ -42,7 +42,8 @@ struct sim_play {
     struct sim_outcome outcome;
     struct sim_host *hosts;
     struct sim_ports ports;
-    bool stuck; /* or given up */
+    sim_nsec rested; /* until when a coordinator last waited for its window */
+    bool stuck;      /* or given up */
 };
 
 /* host.c */

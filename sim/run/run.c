@@ -3,6 +3,7 @@
 #define _GNU_SOURCE 1
 #include "sim/engine/memory.h"
 #include "sim/run/play.h"
+#include "sim/run/turns.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -87,7 +88,7 @@ static sim_nsec next(void *ctx)
     if (finished(play)) {
         return SIM_NEVER;
     }
-    if (at > play->options.limit || play->stuck) {
+    if (at - play->rested > play->options.limit || play->stuck) {
         play->outcome.did_not_end = true;
         return SIM_NEVER;
     }
@@ -116,6 +117,11 @@ bool sim_play_on(struct sim_play *play)
 struct sim_world *sim_play_world(const struct sim_play *play)
 {
     return play->stage.world;
+}
+
+const struct cau_plan *sim_play_plan(const struct sim_play *play, uint32_t coordinator)
+{
+    return &play->plans->of[coordinator].plan;
 }
 
 uint64_t sim_play_turns(const struct sim_play *play)
@@ -156,6 +162,7 @@ static int make_plans(struct sim_play *play, size_t *ret_progress_max, char **re
             return rc;
         }
         play->plans->count++;
+        sim_turns_estimate(plan, plan_owner(s, c));
         size_t size = cau_progress_max(&plan->plan);
         if (size > *ret_progress_max) {
             *ret_progress_max = size;
@@ -267,6 +274,7 @@ struct sim_play *sim_play_copy(const struct sim_play *from, const struct sim_wat
     assert(from->options.quiet && from->options.onlooker == NULL && "nobody has seen it yet");
     play->options.watch = watch;
     play->stuck = from->stuck;
+    play->rested = from->rested;
     play->plans = from->plans;
     play->plans->users++;
     mine.ctx = play;

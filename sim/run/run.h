@@ -41,7 +41,7 @@ struct sim_run_options {
     const struct cau_decider_ops *const *deciders; /* or one for each; a NULL entry: `decider` */
     const struct sim_watch *watch;                 /* or NULL */
     const struct sim_onlooker *onlooker;           /* or NULL */
-    sim_nsec limit;                                /* of simulated time; 0: 30 days */
+    sim_nsec limit; /* of simulated time in one stretch; 0: 30 days */
     /* Coordinator 0 dies in this turn of its own (from 1; 0: it does not), after `die_part` of it;
      * CAU_TURN_WHOLE: before it, between two turns. For tests of every possible death. */
     uint64_t die_turn;
@@ -88,6 +88,7 @@ bool sim_play_on(struct sim_play *play);
 /* Of a quiet one without an onlooker. What was lent to the original is lent to the copy. */
 struct sim_play *sim_play_copy(const struct sim_play *play, const struct sim_watch *watch);
 struct sim_world *sim_play_world(const struct sim_play *play);
+const struct cau_plan *sim_play_plan(const struct sim_play *play, uint32_t coordinator);
 uint64_t sim_play_turns(const struct sim_play *play); /* of all coordinators, so far */
 /* Frees it; what has come of it goes to `ret`, unless that is NULL. */
 void sim_play_end(struct sim_play *play, struct sim_outcome *ret);

@@ -77,12 +77,23 @@ static bool make(void *ctx, uint32_t cell, uint64_t run, void *ret)
 static double pace_of(const struct forecast_options *options, uint64_t run)
 {
     const struct scenario_measured *from = &options->scenario->measured;
-    if (from->runs < 2 || from->spread <= 0) {
-        return 1;
+    if (from->runs < 2 || from->spread <= 0 || options->scenario->options.window_count > 0) {
+        return 1; /* the calendar has one pace */
     }
     double rank = ((double)run + 0.5) / options->runs, count = from->runs;
     double freedom = count > 3 ? count - 1 : 2; /* with 1, two runs would say: anything */
     return exp(from->spread * sqrt(1 + 1 / count) * gsl_cdf_tdist_Pinv(rank, freedom));
+}
+
+static void count_windows(struct forecast *forecast, const struct result *result)
+{
+    uint32_t windows = (uint32_t)result->of[RESULT_WINDOWS];
+    if (windows > 0 && (forecast->windows_least == 0 || windows < forecast->windows_least)) {
+        forecast->windows_least = windows;
+    }
+    forecast->windows_most = windows > forecast->windows_most ? windows : forecast->windows_most;
+    forecast->begun += (uint64_t)result->of[RESULT_BEGUN];
+    forecast->late += (uint64_t)result->of[RESULT_LATE];
 }
 
 static bool took(void *ctx, uint32_t cell, uint64_t run, const void *row, char **reterr_why)
@@ -95,17 +106,19 @@ static bool took(void *ctx, uint32_t cell, uint64_t run, const void *row, char *
         return false;
     }
     double pace = pace_of(many->options, run);
-    int64_t length = result->of[RESULT_LENGTH];
-    length = length == RESULT_NONE ? length : (int64_t)((double)length * pace);
+    int64_t length = result->of[RESULT_LENGTH],
+            lead = many->options->scenario->measured.lead / 1000000;
+    length = length == RESULT_NONE ? length : (int64_t)((double)(lead + length) * pace);
     uint32_t events = result_events(result);
     if (run < KEPT_MAX) {
         struct row *kept = &many->rows[run];
         *kept = *(const struct row *)row;
         kept->result.of[RESULT_LENGTH] = length;
         for (uint32_t i = 0; i < kept->done_count; i++) {
-            kept->done[i] = (uint32_t)(kept->done[i] * pace);
+            kept->done[i] = (uint32_t)((double)(lead + kept->done[i]) * pace);
         }
     }
+    count_windows(many->forecast, result);
     many->lengths[run] = length == RESULT_NONE ? SIM_NEVER : length * 1000000;
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         many->forecast->events[i].hits += events >> i & 1;
@@ -133,7 +146,7 @@ static void pick_courses(struct many *many)
     struct forecast *forecast = many->forecast;
     uint32_t runs = many->options->runs < KEPT_MAX ? many->options->runs : KEPT_MAX, nodes = 0;
     const struct row **rows = sim_zeroed(runs, sizeof *rows);
-    bool all = true;
+    bool all = many->options->scenario->options.window_count == 0;
     for (uint32_t i = 0; i < runs; i++) {
         rows[i] = &many->rows[i];
         nodes = rows[i]->done_count > nodes ? rows[i]->done_count : nodes;
@@ -173,6 +186,9 @@ static void sum_up(struct many *many)
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         struct forecast_event *event = &forecast->events[i];
         event->below = stats_clopper_pearson(event->hits, runs, 2 * CONFIDENCE - 1).high;
+    }
+    if (forecast->begun > 0) {
+        forecast->late_share = stats_clopper_pearson(forecast->late, forecast->begun, CONFIDENCE);
     }
     pick_courses(many);
     free(sorted);
@@ -397,6 +413,10 @@ static struct scenario *with_loss(const struct forecast_options *options, uint32
     struct scenario *scenario = copy_of(options->scenario, reterr_why);
     if (scenario == NULL) {
         return NULL;
+    }
+    for (uint32_t i = 0; i < scenario->node_count; i++) { /* these need no new estimate */
+        scenario->nodes[i].turn_ms = options->scenario->nodes[i].turn_ms;
+        scenario->nodes[i].turn_policy = options->scenario->nodes[i].turn_policy;
     }
     scenario->faults = sim_zeroed(1, sizeof *scenario->faults);
     scenario->fault_count = 1;

@@ -4,6 +4,7 @@
 #define SIM_FORECAST_H
 
 #include "scenarios/format/campaign.h"
+#include "sim/study/stats/stats.h"
 #include "sim/world/world.h"
 
 /* Nodes up to which the losses are tried out: each, while each other one is out. */
@@ -32,9 +33,13 @@ struct forecast {
     sim_nsec low, high;  /* nine in ten take between these */
     struct forecast_event events[CAMPAIGN_EVENTS];
     /* FORECAST_COURSES rows, the shortest run first: when the first node was done, the second, ...,
-     * and last the run, ms; NULL: too many nodes, or some runs do not end. */
+     * and last the run, ms; NULL: windows, too many nodes, or some runs do not end. */
     uint32_t *courses;
     uint32_t course_size;
+    /* With windows. */
+    uint32_t windows_least, windows_most; /* that a run uses */
+    uint64_t begun, late;                 /* turns of all runs; those that end outside */
+    struct stats_interval late_share;
     /* The typical one of them. */
     uint64_t typical;
     uint32_t *order;               /* nodes, as they are taken out of service */

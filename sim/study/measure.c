@@ -6,6 +6,7 @@
 #include "sim/engine/memory.h"
 #include "sim/run/checker.h"
 #include "sim/run/expect.h"
+#include "sim/run/turns.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -29,6 +30,10 @@ struct meter {
         sim_nsec since; /* it runs nowhere; SIM_NEVER: it runs */
         uint32_t node;  /* where it runs, or ran last */
     } * roles;
+    const struct sim_play *play;
+    struct sim_turn *turns; /* by node */
+    cau_msec window;        /* the end of the last one that was used */
+    uint32_t windows, begun, late;
     bool seen; /* the world, once */
 };
 
@@ -131,10 +136,28 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     }
 }
 
+/* A turn that is over belongs to the window in which it began. */
+static void count_turn(struct meter *m, const struct cau_plan *plan, cau_msec began, cau_msec ended)
+{
+    for (uint32_t i = 0; i < plan->window_count && plan->windows[i].opens <= began; i++) {
+        cau_msec closes = plan->windows[i].closes;
+        if (began < closes) {
+            m->windows += closes > m->window;
+            m->window = cau_msec_max(m->window, closes);
+            m->begun++;
+            m->late += ended > closes;
+        }
+    }
+}
+
 static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *record)
 {
     struct meter *m = ctx;
     m->checks->record(m->checks->ctx, coordinator, record);
+    if (record->node != CAU_NO_NODE && sim_turn_ends(&m->turns[record->node], record)) {
+        count_turn(m, sim_play_plan(m->play, coordinator), m->turns[record->node].began,
+                   record->at);
+    }
     if (m->options->record != NULL) {
         m->options->record(m->options->record_ctx, record);
     }
@@ -154,6 +177,7 @@ static struct meter *meter_new(const struct sim_measure_options *options)
     m->begin = SIM_NEVER;
     m->node_out = sim_zeroed(scenario->node_count, sizeof *m->node_out);
     m->roles = sim_zeroed(scenario->role_count, sizeof *m->roles);
+    m->turns = sim_zeroed(scenario->node_count, sizeof *m->turns);
     return m;
 }
 
@@ -162,6 +186,7 @@ static void meter_free(struct meter *m)
     sim_checker_free(m->checker);
     free(m->node_out);
     free(m->roles);
+    free(m->turns);
     free(m);
 }
 
@@ -226,6 +251,9 @@ static void meter_end(struct meter *m, const struct sim_outcome *outcome, struct
     ret->of[RESULT_LAST_PLACE] = m->last_place / MSEC;
     ret->of[RESULT_VIOLATIONS] = sim_checker_violations(m->checker);
     ret->of[RESULT_DIGEST] = (int64_t)m->digest;
+    ret->of[RESULT_WINDOWS] = m->windows;
+    ret->of[RESULT_BEGUN] = m->begun;
+    ret->of[RESULT_LATE] = m->late;
 }
 
 bool sim_measure_refuse(void *ret, char *why)
@@ -251,8 +279,12 @@ bool sim_measure_run(const struct sim_measure_options *options, void *ret)
     if (options->decider != NULL) {
         sim_checker_of_another(meter->checker);
     }
-    bool made = sim_run(&run, &outcome, &why) == 0 || sim_measure_refuse(ret, why);
+    struct sim_play *play = sim_play_begin(&run, &why);
+    bool made = play != NULL || sim_measure_refuse(ret, why);
     if (made) {
+        meter->play = play;
+        sim_play_on(play);
+        sim_play_end(play, &outcome);
         meter_end(meter, &outcome, ret);
         sim_outcome_done(&outcome);
     }

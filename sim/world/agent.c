@@ -56,24 +56,36 @@ static void finish(struct sim_world *w, uint32_t op, enum cau_result_code code)
 
 static const struct scenario_script *script(const struct sim_world *w, uint8_t kind)
 {
-    return kind == CAU_ACT_PRE_SCRIPT ? &w->scenario->pre : &w->scenario->post;
+    return kind == CAU_ACT_GATE         ? &w->scenario->gate
+           : kind == CAU_ACT_PRE_SCRIPT ? &w->scenario->pre
+                                        : &w->scenario->post;
 }
+
+static const struct {
+    enum sim_purpose duration, failure;
+} script_draws[CAU_ACT_KINDS] = {
+    [CAU_ACT_PRE_SCRIPT] = {SIM_FOR_PRE_SCRIPT, SIM_FOR_PRE_FAILURE},
+    [CAU_ACT_POST_SCRIPT] = {SIM_FOR_POST_SCRIPT, SIM_FOR_POST_FAILURE},
+    [CAU_ACT_GATE] = {SIM_FOR_GATE, SIM_FOR_GATE_STOP},
+};
 
 static bool script_fails(const struct sim_world *w, const struct op *o)
 {
     const struct scenario_script *s = script(w, o->kind);
 
+    if (o->kind == CAU_ACT_GATE && o->mode == 0) {
+        return false; /* what it finds comes with the update */
+    }
     for (uint32_t i = 0; i < s->fails_on_count; i++) {
         if (s->fails_on[i] == o->node) {
             return true;
         }
     }
-    return sim_chance_happens(
-        &w->chance, s->failure, o->node,
-        o->kind == CAU_ACT_PRE_SCRIPT ? SIM_FOR_PRE_FAILURE : SIM_FOR_POST_FAILURE, 0, o->ticket);
+    return sim_chance_happens(&w->chance, s->failure, o->node, script_draws[o->kind].failure, 0,
+                              o->ticket);
 }
 
-/* Only pre scripts have such a list. */
+/* Post scripts have no such list. */
 static bool script_says_not_now(const struct sim_world *w, const struct op *o)
 {
     const struct scenario_script *s = script(w, o->kind);
@@ -192,10 +204,13 @@ static void begin_script(struct sim_world *w, uint32_t op)
 {
     struct op *o = &ops(w)[op];
     const struct scenario_script *s = script(w, o->kind);
-    enum sim_purpose purpose =
-        o->kind == CAU_ACT_PRE_SCRIPT ? SIM_FOR_PRE_SCRIPT : SIM_FOR_POST_SCRIPT;
+    enum sim_purpose purpose = script_draws[o->kind].duration;
 
-    if (!s->present) {
+    if (o->kind == CAU_ACT_GATE && sim_gates_closed(w, o)) {
+        finish(w, op, CAU_RC_REFUSED);
+        return;
+    }
+    if (o->kind == CAU_ACT_GATE ? !sim_gates_ask_outside(w, o) : !s->present) {
         finish(w, op, CAU_RC_OK);
         return;
     }

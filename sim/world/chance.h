@@ -34,6 +34,9 @@ enum sim_purpose {
     SIM_FOR_LOST_ANSWER,
     SIM_FOR_DESIGN, /* of a campaign; node = factor */
     SIM_FOR_BRANCH, /* sub = level, index = copy: the copy's own chance */
+    SIM_FOR_GATE,
+    SIM_FOR_GATE_STOP,
+    SIM_FOR_SETTLE,
     SIM_PURPOSES
 };
 

@@ -6,8 +6,9 @@
  *                          MIGRATING            any ──► LOST ──► OFF once its node is surely off
  *
  * There is no plan that could go stale: after each change sim_roles_run() looks at every role that
- * may want something (the restless ones) and begins what can be begun now, at most ROLE_ACTIONS per
- * node at a time. What a drain moved away carries `away_from`; that is all a failback needs. */
+ * may want something (the restless ones) and begins what can be begun now, at most
+ * SCENARIO_ROLE_ACTIONS per node at a time. What a drain moved away carries `away_from`; that is
+ * all a failback needs. */
 #include "sim/world/truth.h"
 
 /* To be looked at; whoever wants nothing then is left in peace until the next change. */
@@ -141,7 +142,7 @@ void sim_roles_init(struct sim_world *w)
 
 static bool free_hands(const struct sim_world *w, uint32_t node)
 {
-    return nodes(w)[node].acting < ROLE_ACTIONS;
+    return nodes(w)[node].acting < SCENARIO_ROLE_ACTIONS;
 }
 
 static void start_on(struct sim_world *w, uint32_t role, uint32_t node)

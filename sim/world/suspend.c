@@ -76,6 +76,7 @@ static void resume(struct sim_world *w, uint32_t op)
         n->force_stop = false;
         n->drained = false;
         accepted(w, op, SIM_RESUMED);
+        sim_gates_node_back(w, ops(w)[op].node);
     }
     n->failback = o->mode == CAU_FAILBACK_IMMEDIATE || o->mode == CAU_FAILBACK_KEEP_PROMOTED;
     if (o->mode != CAU_FAILBACK_IMMEDIATE) {

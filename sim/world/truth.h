@@ -28,7 +28,6 @@
 #define VIEW_DELAY     MS(50)     /* changes within it are one view */
 #define SILENCE        MS(5000)   /* nobody answered: so long until an observer gives up */
 #define POLICY_RETURN  MS(600000) /* failback by policy: the rule's window opens */
-#define ROLE_ACTIONS   2u         /* at once per node, as migration-limit */
 #define PROGRESS_SLOTS 16u
 #define PROGRESS_LOG   512u /* rows */
 #define OFFERS_BLOCK   64u
@@ -261,6 +260,7 @@ struct sim_world {
     uint32_t fault_nodes;
     uint32_t timer_settle_soon;
     uint32_t timer_window;
+    sim_nsec alerts_until;     /* outside gates say "not now" until then */
     uint64_t unnumbered;       /* operations so far that have no id */
     uint32_t blocked, watched; /* lists of operations */
     uint32_t request;          /* requests posted so far */
@@ -545,5 +545,10 @@ void sim_faults_init(struct sim_world *w);
 void sim_fault_strikes(struct sim_world *w, uint32_t fault, uint32_t node);
 void sim_fault_heals(struct sim_world *w, uint32_t fault, uint32_t node);
 void sim_fault_bites(struct sim_world *w, enum scenario_fault_kind kind, uint32_t node);
+
+/* gates.c */
+bool sim_gates_ask_outside(const struct sim_world *w, const struct op *o);
+bool sim_gates_closed(const struct sim_world *w, const struct op *o);
+void sim_gates_node_back(struct sim_world *w, uint32_t node);
 
 #endif

@@ -35,6 +35,16 @@ known=$(length known.json)
 want "a guess is far off: $guess, not $real" [ "$(jq -n "$guess > $real * 1.5")" = true ]
 want "what is known is near: $known, not $real" [ "$(jq -n "($known / $real - 1) | fabs < 0.02")" = true ]
 
+# Clones stop with their node, and queue there with its other roles; a guess of 20 s each must not stay.
+jq '.roles = [range(1; 6) as $n | ("a", "b", "c") | {name: "\(.)\($n)", node: "node\($n)", clone: (. != "b"),
+    stop: (if . == "b" then "8s" else "1s" end), start: "1s"}]' real.json >clones.json
+run clones clones.json --engine heap
+jq '.roles[].stop = "20s"' clones.json >slow.json
+ends 0 calibrate clones --on slow.json --out quick.json
+real=$(length clones.json)
+known=$(length quick.json)
+want "with clones too: $known, not $real" [ "$(jq -n "($known / $real - 1) | fabs < 0.02")" = true ]
+
 # A log-normal time is found again; one with two peaks is not forced into that shape.
 jq '.nodes = 60 | .node_defaults = {shutdown: "0s", boot: {lognormal: {median: "100s", sigma: 0.3}},
     startup: {empirical: ["5s", "50s"]}}' real.json >varied.json

@@ -39,6 +39,12 @@ static const struct cluster live = {"updates that install live", 3,
                                     "\"plugins\":[{\"name\":\"apt\",\"live\":true}],", ""};
 /* SPEC 5.8: the last old node is restarted only because its successor knows what is installed. */
 static const struct cluster feature = {"a new feature set", 3, "", ",\"feature_set\":\"3.19.0\""};
+/* SPEC 4.8: also while it lets go of the cluster, rests, or comes back. */
+static const struct cluster windows = {
+    "a window for each node, and gates", 3,
+    "\"policy\":{\"window\":\"00:00-00:01 "
+    "UTC\",\"window_probability\":0,\"gate\":\"idle\",\"canary\":1,\"canary_soak\":1},",
+    ""};
 
 /* The successor, as JSON, and how long after the death it starts; 0: no more. */
 struct way {
@@ -201,6 +207,12 @@ static void test_live(void)
     dies_everywhere(&live, &at_once, 4);
 }
 
+static void test_windows(void)
+{
+    dies_everywhere(&windows, &by_journal, 4);
+    dies_everywhere(&windows, &at_once, 4);
+}
+
 static void test_feature(void)
 {
     dies_everywhere(&feature, &by_journal, 4);
@@ -265,6 +277,7 @@ static const struct unit_test tests[] = {
     {"a slow network", test_slow},
     {"two at once", test_parallel},
     {"live", test_live},
+    {"windows", test_windows},
     {"a new feature set", test_feature},
     {"an answer is lost", test_a_lost_answer},
 };

@@ -117,10 +117,30 @@ static void lost_nodes(FILE *file, uint64_t seed)
     }
 }
 
+/* Windows, gates and canaries, with dice of their own. */
+static void care(FILE *file, uint64_t seed)
+{
+    struct dice dice = {.state = seed * 0xE7037ED1A0B428DBu + 6};
+    if (chance(&dice, 25)) {
+        unsigned opens = between(&dice, 0, 2), closes = between(&dice, 10, 25);
+        fprintf(file,
+                "\"window\":[\"00:%02u-00:%02u "
+                "UTC\",\"00:45-01:10\",\"02:00-04:00\"],\"turn_time\":%u,",
+                opens, closes, between(&dice, 1, 12));
+    }
+    if (chance(&dice, 20)) {
+        fputs("\"gate\":[\"idle\",\"healthy\"],\"not_now_limit\":20,", file);
+    }
+    if (chance(&dice, 20)) {
+        fprintf(file, "\"canary\":%u,", between(&dice, 1, 3));
+    }
+}
+
 static void policy(FILE *file, struct dice *dice, uint64_t seed)
 {
     fputs("\"policy\":{", file);
     lost_nodes(file, seed);
+    care(file, seed);
     fprintf(file,
             "\"max_failed_nodes\":%u,\"max_retries_per_node\":%u,"
             "\"max_parallel_nodes\":%u,\"reboot_timeout_minutes\":%u,\"quorum_wait_minutes\":%u,"

@@ -400,6 +400,7 @@ static void act(struct real_backend *backend, const struct cau_action *action,
         break;
     case CAU_ACT_PRE_SCRIPT:
     case CAU_ACT_POST_SCRIPT:
+    case CAU_ACT_GATE:
         world->scripts_ran = backend->options.pre_script != NULL &&
                              strcmp(backend->options.pre_script, "echo pre\n") == 0;
         break;

@@ -340,15 +340,17 @@ static void test_copy_and_read_back(void)
     static const char *const values[] = {
         [CAU_OPTION_SWITCH] = "true", [CAU_OPTION_COUNT] = "2",   [CAU_OPTION_DURATION] = "7m",
         [CAU_OPTION_TEXT] = "text",   [CAU_OPTION_NAMES] = "b,a", [CAU_OPTION_CHOICE] = "",
-        [CAU_OPTION_PAUSE] = "true",  [CAU_OPTION_TABLES] = "",
+        [CAU_OPTION_PAUSE] = "true",  [CAU_OPTION_TABLES] = "",   [CAU_OPTION_PROBABILITY] = "90 %",
     };
     char buf[CAU_UNIT_MAX];
 
     for (size_t i = 0; i < cau_option_count; i++) {
         const struct cau_option *option = &cau_option_table[i];
         struct cau_options plain = defaults(), changed = defaults(), copy;
-        const char *text =
-            option->type == CAU_OPTION_CHOICE ? option->choices[1] : values[option->type];
+        const char *text = option->type == CAU_OPTION_CHOICE     ? option->choices[1]
+                           : strcmp(option->name, "window") == 0 ? "Sat,Sun"
+                           : option->check                       ? "command=a,b"
+                                                                 : values[option->type];
 
         expect_set(&changed, option->name, text, "");
         CU_ASSERT_FALSE(cau_option_equal(&plain, &changed, option));

@@ -74,6 +74,7 @@ struct node_tool {
     cau_msec limit_ms;       /* then its process group is killed; 0 = none */
     cau_msec grace_ms;       /* killed by SIGTERM first, and SIGKILL so much later; 0 = at once */
     bool holds_busy; /* it keeps the node busy (node_busy_begin) even if this process dies */
+    bool inherits;   /* this process's environment instead */
     bool steady;     /* a CANCEL does not end it: a write that must not be torn */
     /* given each whole line of standard output when set, instead of collecting it */
     void (*line)(void *ctx, const char *line, size_t size);

@@ -374,7 +374,7 @@ static int start(struct node_tool_run *run)
     }
     char **env = environment(run->tool->env);
     rc = rc == 0 && env == NULL ? -ENOMEM : rc;
-    rc = rc == 0 ? spawn(run, theirs, env) : rc;
+    rc = rc == 0 ? spawn(run, theirs, run->tool->inherits ? environ : env) : rc;
     free(env);
     for (int i = 0; i < PIPES; i++) {
         shut(&theirs[i]);

@@ -62,6 +62,22 @@ static int make_tables(struct store *store, char **reterr_why)
     return rc;
 }
 
+/* A store of an earlier version lacks the last columns; its runs had nothing to count in them. */
+static int add_columns(struct store *store, char **reterr_why)
+{
+    sqlite3_stmt *select = NULL;
+    int rc = prepare(store, "SELECT * FROM runs", &select, reterr_why);
+    int there = sqlite3_column_count(select) - 2;
+    sqlite3_finalize(select);
+    for (int i = there; rc == 0 && there > RESULT_DIGEST && i < RESULT_COLUMNS; i++) {
+        char *sql =
+            cau_sentence("ALTER TABLE runs ADD %s INTEGER DEFAULT 0", result_columns[i].name);
+        rc = execute(store, sql, reterr_why);
+        free(sql);
+    }
+    return rc;
+}
+
 static int prepare_insert(struct store *store, char **reterr_why)
 {
     struct cau_text text;
@@ -92,7 +108,8 @@ struct store *store_open(const char *path, char **reterr_why)
                      "PRAGMA synchronous=NORMAL;",
                      reterr_why);
     }
-    if (rc != 0 || make_tables(store, reterr_why) != 0 || prepare_insert(store, reterr_why) != 0) {
+    if (rc != 0 || make_tables(store, reterr_why) != 0 || add_columns(store, reterr_why) != 0 ||
+        prepare_insert(store, reterr_why) != 0) {
         store_close(store);
         return NULL;
     }

@@ -1,8 +1,8 @@
 /* What became of one run, in whole numbers: a row of a campaign, and all that is ever said of one.
  *
- * A new column is a row of this list, and its number in sim/study/measure.c; what is stored,
- * written, read, summed up and explained follows from the list. What may happen in a run (enum
- * campaign_event) stands where plans ask for it. */
+ * A new column is a row at the end of this list, and its number in sim/study/measure.c; what is
+ * stored, written, read, summed up and explained follows from the list. What may happen in a run
+ * (enum campaign_event) stands where plans ask for it. */
 #ifndef RESULT_H
 #define RESULT_H
 
@@ -52,7 +52,11 @@
       "about him")                                                                                 \
     X(DIGEST, "digest", "", HASH, NULL, 1,                                                         \
       "64 bits over all that happened and over what the coordinators knew at the end: equal for "  \
-      "equal runs")
+      "equal runs")                                                                                \
+    X(WINDOWS, "windows", "", NUMBER, NULL, 1, "windows in which nodes were begun")                \
+    X(BEGUN, "begun_in_window", "nodes", NUMBER, NULL, 1,                                          \
+      "that were begun in a window, further attempts included")                                    \
+    X(LATE, "ended_outside", "nodes", NUMBER, NULL, 1, "those of them that ended after it had closed")
 /* clang-format on */
 
 #define RESULT_ID(id, name, unit, type, mean, per, what) RESULT_##id,

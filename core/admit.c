@@ -1,0 +1,106 @@
+/* Whose turn comes next: the nodes in their order, as far as time, canaries and the guard allow. */
+#include "core/state.h"
+
+/* Refused for the whole cluster: no other node would fare better. */
+static bool is_for_all(enum cau_reason why)
+{
+    return why < CAU_WHY_NODE_MAINTENANCE || why == CAU_WHY_OTHER_NODE_UNCLEAN;
+}
+
+/* It will not be begun any more, or not again. */
+static void leave_out(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                      struct cau_actions *ret)
+{
+    if (node->attempt > 0) {
+        cau_node_give_up(core, node, why, ret);
+    } else {
+        cau_node_finish(core, node, CAU_STATUS_CANCELED, why, ret);
+    }
+    cau_recount(core, node);
+}
+
+/* Begins the node if the guard allows it. Returns whether those behind it may be tried: a node held
+ * up by a fault of its own is passed over for the time being; what holds up the cluster holds up
+ * all. */
+static bool offer_turn(struct cau_core *core, struct cau_node *node, bool taken_out,
+                       struct cau_actions *ret)
+{
+    if (node->not_now_since != CAU_NEVER && node->limit != CAU_NEVER && core->now < node->limit) {
+        cau_set_timer(core, node, node->limit); /* asked again then */
+        return true;
+    }
+    enum cau_reason why = cau_guard_admit(core, node);
+    if (why == CAU_WHY_PAUSED || why == CAU_WHY_STOPPING ||
+        (why == CAU_WHY_PARALLEL_LIMIT &&
+         core->turn_count >= core->plan.policy.max_parallel_nodes)) {
+        return false;
+    }
+    if (why == CAU_WHY_QUORUM_WOULD_BE_LOST && !taken_out) {
+        why = CAU_WHY_NONE;
+    }
+    if (why == CAU_WHY_CONFLICT || why == CAU_WHY_PARALLEL_LIMIT ||
+        (why == CAU_WHY_QUORUM_WOULD_BE_LOST && core->turn_count > 0) ||
+        (taken_out && cau_canary_bars(core, node))) {
+        /* our own nodes are in the way, and they come back: that costs no patience */
+        node->blocked_since = CAU_NEVER;
+        return true;
+    }
+    if (why == CAU_WHY_NONE) {
+        cau_node_admit(core, node, ret);
+        cau_recount(core, node);
+        return true;
+    }
+    cau_node_wait(core, node, why, ret);
+    cau_msec end = cau_msec_add(node->blocked_since, cau_node_patience(core, (uint8_t)why));
+    cau_set_timer(core, node, end);
+    if (cau_guard_is_permanent(core, node, why) || core->now >= end) {
+        cau_node_give_up(core, node, why, ret);
+        cau_recount(core, node);
+        return true;
+    }
+    return !is_for_all(why);
+}
+
+/* The first node that needs a rest of the run keeps all behind it waiting, so that the order holds.
+ * Only a node that is out of service already goes on regardless. */
+void cau_admit(struct cau_core *core, struct cau_actions *ret)
+{
+    const uint32_t *order = cau_order(core), count = core->plan.node_count;
+    enum cau_reason rest = CAU_WHY_NONE;
+    cau_msec until = CAU_NEVER;
+    bool others_first = false; /* a node before it has time, and is waited for */
+    while (core->order_next < count &&
+           cau_final(cau_node_at(core, order[core->order_next])->state)) {
+        core->order_next++;
+    }
+    for (uint32_t i = core->order_next; i < count && !cau_stopping(core); i++) {
+        struct cau_node *node = cau_node_at(core, order[i]);
+        if (node->state != CAU_NODE_WAITING || (rest != CAU_WHY_NONE && !node->suspended)) {
+            continue;
+        }
+        if (ret->capacity - ret->count < CAU_STEP_HEADROOM) {
+            core->more = true;
+            return;
+        }
+        bool taken_out = !cau_work_none(core, node); /* [SPEC 2.2] */
+        bool leaves = taken_out && !node->suspended;
+        cau_msec from = leaves ? cau_rest_room(core, node) : core->now;
+        if (from == CAU_NEVER) {
+            leave_out(core, node, CAU_WHY_NO_WINDOW, ret);
+        } else if (taken_out && from >= cau_begin_until(core)) {
+            leave_out(core, node, CAU_WHY_BEGIN_UNTIL, ret);
+        } else if (from > core->now) {
+            rest = CAU_WHY_WINDOW_CLOSED;
+            until = from;
+        } else if (leaves && cau_plan_node_at(core, order[i])->coordinates) {
+            rest = CAU_WHY_HAND_OVER;
+        } else if (offer_turn(core, node, taken_out, ret)) {
+            others_first |= node->state == CAU_NODE_WAITING && !cau_canary_bars(core, node);
+        } else {
+            return;
+        }
+    }
+    if (rest != CAU_WHY_NONE && !others_first && !cau_stopping(core)) {
+        cau_rest_begin(core, rest, until, ret);
+    }
+}

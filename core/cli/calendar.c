@@ -1,0 +1,187 @@
+/* From the rules of a calendar to moments: see calendar.h. The C library knows the zones, and only
+ * by the environment, which is changed for a moment. */
+#include "core/cli/calendar.h"
+
+#include "core/shell/owned.h"
+
+#include <time.h>
+
+/* How far is looked ahead, until enough are found: ten weeks, seventy, 490. */
+#define DAYS_FIRST 70
+#define DAYS_MAX   3430
+
+/* ---- zones ---- */
+
+/* Returns what TZ was (malloc'd, NULL: not set), for leave_zone. */
+static char *enter_zone(const char *zone)
+{
+    const char *now = getenv("TZ");
+    char *before = now != NULL ? strdup(now) : NULL;
+    if (*zone != '\0') {
+        setenv("TZ", zone, 1);
+    }
+    tzset();
+    return before;
+}
+
+static void leave_zone(char *before)
+{
+    if (before != NULL) {
+        setenv("TZ", before, 1);
+    } else {
+        unsetenv("TZ");
+    }
+    tzset();
+    free(before);
+}
+
+static struct cau_calendar_rule first_with_zone(char *const *rules, uint32_t count)
+{
+    struct cau_calendar_rule rule = {0};
+    for (uint32_t i = 0; i < count && *rule.zone == '\0'; i++) {
+        free(cau_calendar_read(&rule, rules[i]));
+    }
+    return rule;
+}
+
+static time_t offset_at(time_t at)
+{
+    struct tm local;
+    return localtime_r(&at, &local) != NULL ? local.tm_gmtoff : 0;
+}
+
+/* The first moment at which the clock shows so many seconds of that day, or more. */
+static cau_msec moment_of(int32_t day, int32_t second)
+{
+    time_t shown = (time_t)day * CAU_DAY_S + second;
+    time_t before = offset_at(shown - CAU_DAY_S), after = offset_at(shown + CAU_DAY_S);
+    time_t at = shown - (before > after ? before : after);
+    while (before != after && at + offset_at(at) < shown) { /* on two days of a year */
+        at += at % 60 == 0 && shown - at - offset_at(at) >= 60 ? 60 : 1;
+    }
+    return (cau_msec)at * 1000;
+}
+
+/* ---- days ---- */
+
+static struct tm date_of(int32_t day)
+{
+    time_t at = (time_t)day * CAU_DAY_S;
+    struct tm date;
+    gmtime_r(&at, &date);
+    return date;
+}
+
+static bool names_day(const struct cau_calendar_rule *rule, int32_t day)
+{
+    const int thursday = 4; /* 1970-01-01 */
+    if (day < rule->first_day || day > rule->last_day ||
+        (rule->every > 0 && (day - rule->first_day) % rule->every >= rule->period) ||
+        (rule->weekdays != 0 && (rule->weekdays >> (day + thursday) % 7 & 1) == 0)) {
+        return false;
+    }
+    if (rule->places == 0) {
+        return true;
+    }
+    int step = rule->weekdays != 0 ? 7 : 1;
+    struct tm date = date_of(day);
+    return (rule->places >> ((date.tm_mday - 1) / step + 1) & 1) != 0 ||
+           ((rule->places & CAU_LAST_PLACE) != 0 && date_of(day + step).tm_mon != date.tm_mon);
+}
+
+/* ---- all rules together ---- */
+
+/* Where a rule begins to hold (+1), or ends (-1). */
+struct edge {
+    cau_msec at;
+    int change;
+    bool except;
+};
+
+static int by_time(const void *a, const void *b)
+{
+    cau_msec x = ((const struct edge *)a)->at, y = ((const struct edge *)b)->at;
+    return (x > y) - (x < y);
+}
+
+/* Of the days from `first` to before `end`, in their order. Exceptions alone leave all other time.
+ */
+static size_t list_edges(char *const *rules, uint32_t count, int32_t first, int32_t end,
+                         struct edge *ret)
+{
+    struct cau_calendar_rule usual = first_with_zone(rules, count), rule;
+    bool only_exceptions = true;
+    size_t size = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        free(cau_calendar_read(&rule, rules[i]));
+        char *before = enter_zone(*rule.zone != '\0' ? rule.zone : usual.zone);
+        for (int32_t day = first; day < end; day++) {
+            if (names_day(&rule, day)) {
+                cau_msec from = moment_of(day, rule.from);
+                cau_msec to = rule.times == 1 ? from + 1000 : moment_of(day, rule.to);
+                ret[size++] = (struct edge){from, 1, rule.except};
+                ret[size++] = (struct edge){to, -1, rule.except};
+            }
+        }
+        leave_zone(before);
+        only_exceptions &= rule.except;
+    }
+    if (only_exceptions) {
+        ret[size++] = (struct edge){(cau_msec)first * CAU_DAY_S * 1000, 1, false};
+        ret[size++] = (struct edge){(cau_msec)end * CAU_DAY_S * 1000, -1, false};
+    }
+    qsort(ret, size, sizeof *ret, by_time);
+    return size;
+}
+
+static uint32_t sweep(const struct edge *edges, size_t size, cau_msec after, struct cau_window *ret,
+                      uint32_t max)
+{
+    int holding[2] = {0, 0}; /* rules, exceptions */
+    cau_msec opened = CAU_NEVER;
+    uint32_t found = 0;
+    for (size_t i = 0; i < size && found < max; i++) {
+        holding[edges[i].except] += edges[i].change;
+        if (i + 1 < size && edges[i + 1].at == edges[i].at) {
+            continue;
+        }
+        bool open = holding[0] > 0 && holding[1] == 0;
+        if (!open && opened != CAU_NEVER && edges[i].at > after) {
+            ret[found++] = (struct cau_window){opened, edges[i].at};
+        }
+        opened = open ? cau_msec_min(opened, edges[i].at) : CAU_NEVER;
+    }
+    return found;
+}
+
+uint32_t cau_calendar_windows(char *const *rules, uint32_t count, cau_msec after,
+                              struct cau_window *ret, uint32_t max)
+{
+    const int32_t margin = 3; /* days that a zone and a range can shift a rule by */
+    int32_t first = (int32_t)(after / 1000 / CAU_DAY_S) - margin;
+    uint32_t found = 0;
+    for (int32_t days = DAYS_FIRST; count > 0 && days <= DAYS_MAX; days *= 7) {
+        CAU_OWNED struct edge *edges = malloc(2 * ((size_t)days * count + 1) * sizeof *edges);
+        if (edges == NULL) {
+            return 0;
+        }
+        found = sweep(edges, list_edges(rules, count, first, first + days, edges), after, ret, max);
+        if (found == max && ret[max - 1].closes / 1000 / CAU_DAY_S < first + days - margin) {
+            break;
+        }
+    }
+    return found;
+}
+
+const char *cau_calendar_say(char *const *rules, uint32_t count, cau_msec at,
+                             char buf[CAU_MOMENT_MAX])
+{
+    struct cau_calendar_rule usual = first_with_zone(rules, count);
+    char *before = enter_zone(usual.zone);
+    time_t seconds = (time_t)(at / 1000);
+    struct tm local = {0};
+    localtime_r(&seconds, &local);
+    strftime(buf, CAU_MOMENT_MAX, "%a %F %R %Z", &local);
+    leave_zone(before);
+    return buf;
+}

@@ -1,0 +1,10 @@
+/* The head of a progress record, the same in each version; its layout stands in takeover.c.
+ * Internal to core/. */
+#ifndef CAU_PROGRESS_H
+#define CAU_PROGRESS_H
+
+#define HEAD_SIZE 56u
+
+enum { HEAD_PAUSED = 1u, HEAD_SOME_SUCCESS = 2u, HEAD_RESTING = 4u };
+
+#endif

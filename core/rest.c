@@ -1,0 +1,89 @@
+/* Rests: a run that may begin no node lets go of the cluster, and goes on later [SPEC 2.10, 4.8].
+ *
+ *   Updating ─► Resting: store the report, free the lock, leave the progress ─► Locking
+ *
+ * It goes on as a successor would: it looks, scans afresh and decides. */
+#include "core/state.h"
+
+/* The first moment from now on at which `length` fits into a window; CAU_NEVER: there is none. */
+static cau_msec room_for(const struct cau_core *core, cau_msec length)
+{
+    if (core->plan.window_count == 0) {
+        return core->now;
+    }
+    for (uint32_t i = 0; i < core->plan.window_count; i++) {
+        const struct cau_window *window = &core->plan.windows[i];
+        cau_msec from = cau_msec_max(core->now, window->opens);
+        if (cau_msec_add(from, length) < window->closes) {
+            return from;
+        }
+    }
+    return CAU_NEVER;
+}
+
+cau_msec cau_rest_room(const struct cau_core *core, const struct cau_node *node)
+{
+    return room_for(core, cau_plan_node_at(core, cau_index(core, node))->turn_ms);
+}
+
+static void enter(struct cau_core *core, enum cau_reason why, cau_msec until)
+{
+    cau_run_enter(core, CAU_RUN_RESTING);
+    core->rest_why = (uint8_t)why;
+    core->rest_until = until;
+}
+
+bool cau_rest_first(struct cau_core *core)
+{
+    cau_msec opens = room_for(core, 0);
+    bool waits = core->plan.mode == CAU_MODE_RUN && core->plan.takeover == CAU_TAKEOVER_REFUSE &&
+                 opens > core->now && opens != CAU_NEVER;
+    if (waits) {
+        enter(core, CAU_WHY_WINDOW_CLOSED, opens);
+    }
+    return waits;
+}
+
+/* No node is in its turn, and none that is out can still be brought back. */
+static bool is_quiet(const struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->active_count; i++) {
+        const struct cau_node *node = cau_node_at(core, cau_active(core)[i]);
+        if (!node->left || cau_out_hopeful(core, node)) {
+            return false;
+        }
+    }
+    return core->scan_count == 0;
+}
+
+void cau_rest_begin(struct cau_core *core, enum cau_reason why, cau_msec until,
+                    struct cau_actions *ret)
+{
+    if (!is_quiet(core)) {
+        return;
+    }
+    enter(core, why, until);
+    core->rests++;
+    core->let_go = true;
+    cau_touch_all(core); /* each says why it waits */
+    cau_run_save_report(core, ret);
+}
+
+bool cau_rest_reached(const struct cau_core *core)
+{
+    return core->state == CAU_RUN_RESTING &&
+           (core->lock.step == CAU_LOCKS_NONE || core->lock.step == CAU_LOCKS_RELEASED);
+}
+
+void cau_rest_advance(struct cau_core *core, struct cau_actions *ret)
+{
+    if (!cau_rest_reached(core) || (core->now < core->rest_until && !cau_stopping(core))) {
+        return;
+    }
+    if (core->touched) {
+        cau_run_enter(core, CAU_RUN_LOCKING);
+        cau_forget_in_flight(core, ret);
+    } else {
+        cau_run_start(core, ret);
+    }
+}

@@ -1,0 +1,143 @@
+/* See turns.h. Of n turns that were seen, a further one is longer than the k-th shortest with
+ * probability 1 - k / (n + 1), whatever their distribution. */
+#include "sim/run/turns.h"
+
+#include "sim/engine/memory.h"
+#include "sim/run/run.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#define RUNS_LEAST 99u
+#define SEED       UINT64_C(0x7475726e73) /* its own: no run knows its own luck beforehand */
+
+bool sim_turn_ends(struct sim_turn *turn, const struct cau_record *record)
+{
+    bool status = record->type == CAU_REC_NODE_STATUS;
+    if (status && record->state != CAU_NODE_WAITING && record->state < CAU_NODE_EXCLUDED &&
+        record->why != CAU_WHY_CANARY) {
+        if (!turn->under_way) {
+            *turn = (struct sim_turn){.began = record->at, .under_way = true};
+        }
+        turn->worked |=
+            record->state >= CAU_NODE_SUSPENDING && record->state <= CAU_NODE_RESTARTING;
+        return false;
+    }
+    if (!turn->under_way || (!status && record->type != CAU_REC_NODE_RESULT)) {
+        return false;
+    }
+    turn->under_way = false;
+    return turn->worked;
+}
+
+struct sample {
+    struct sim_turn turn;
+    cau_msec *lengths; /* one from each run in which the node had a turn: its first */
+    uint32_t count;
+    bool taken;
+};
+
+static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *record)
+{
+    (void)coordinator;
+    if (record->node == CAU_NO_NODE) {
+        return;
+    }
+    struct sample *sample = (struct sample *)ctx + record->node;
+    if (!sample->taken && sim_turn_ends(&sample->turn, record)) {
+        sample->lengths[sample->count++] = record->at - sample->turn.began;
+        sample->taken = true;
+    }
+}
+
+static void ignore(void *ctx, const struct sim_world *world, const struct sim_event *what)
+{
+    (void)ctx;
+    (void)world;
+    (void)what;
+}
+
+/* The same cluster and policy, with one coordinator that nothing cuts short. Faults of a certain
+ * moment are left out, since nobody knows them beforehand; those that come at a rate stay. */
+static void rehearse(const struct scenario *scenario, uint32_t coordinator, uint32_t runs,
+                     struct sample *samples)
+{
+    struct scenario plain = *scenario;
+    struct scenario_coordinator one = scenario->coordinators[coordinator];
+    one.node = CAU_NO_NODE;
+    one.start = 0;
+    one.takeover = CAU_TAKEOVER_REFUSE;
+    one.options.window_count = 0;
+    one.options.policy.step = false;
+    one.options.policy.stop_after_ms = one.options.policy.begin_until_ms = CAU_NEVER;
+    plain.coordinators = &one;
+    plain.coordinator_count = 1;
+    plain.request_count = plain.fault_count = 0;
+    plain.faults = sim_zeroed(scenario->fault_count, sizeof *plain.faults);
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        const struct scenario_fault *fault = &scenario->faults[i];
+        if (fault->when.repeats && !(scenario_fault_traits[fault->kind] & HITS_COORDINATOR)) {
+            plain.faults[plain.fault_count++] = *fault;
+        }
+    }
+    const struct sim_watch watch = {.ctx = samples, .event = ignore, .record = on_record};
+    struct sim_run_options options = {
+        .scenario = &plain, .seed = SEED, .engine = "heap", .watch = &watch, .quiet = true};
+    for (; options.run < runs; options.run++) {
+        struct sim_outcome outcome;
+        char *why = NULL;
+        for (uint32_t i = 0; i < plain.node_count; i++) {
+            samples[i].turn.under_way = samples[i].taken = false;
+        }
+        sim_run(&options, &outcome, &why); /* the run itself will say what is wrong */
+        sim_outcome_done(&outcome);
+        free(why);
+    }
+    free(plain.faults);
+}
+
+static int rising(const void *a, const void *b)
+{
+    cau_msec x = *(const cau_msec *)a, y = *(const cau_msec *)b;
+    return (x > y) - (x < y);
+}
+
+/* A node that never had a turn gets the longest of the others. */
+static void estimate(const struct scenario *scenario, uint32_t coordinator)
+{
+    double probability = scenario->coordinators[coordinator].options.window_probability;
+    uint32_t runs = (uint32_t)fmax(RUNS_LEAST, ceil(2 / (1 - probability)));
+    struct sample *samples = sim_zeroed(scenario->node_count, sizeof *samples);
+    cau_msec longest = 0;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        samples[i].lengths = sim_zeroed(runs, sizeof *samples[i].lengths);
+    }
+    rehearse(scenario, coordinator, runs, samples);
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        struct sample *sample = &samples[i];
+        uint32_t rank = (uint32_t)fmin(sample->count, ceil(probability * (sample->count + 1)));
+        qsort(sample->lengths, sample->count, sizeof *sample->lengths, rising);
+        scenario->nodes[i].turn_ms = rank > 0 ? sample->lengths[rank - 1] : 0;
+        longest = cau_msec_max(longest, scenario->nodes[i].turn_ms);
+        free(sample->lengths);
+    }
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        scenario->nodes[i].turn_ms = samples[i].count > 0 ? scenario->nodes[i].turn_ms : longest;
+    }
+    free(samples);
+}
+
+void sim_turns_estimate(struct scenario_plan *plan, uint32_t coordinator)
+{
+    const struct scenario *scenario = plan->scenario;
+    if (!cau_options_need_estimate(&scenario->coordinators[coordinator].options)) {
+        return;
+    }
+    if (scenario->nodes[0].turn_policy != plan->plan.policy_digest) {
+        estimate(scenario, coordinator);
+    }
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        scenario->nodes[i].turn_policy = plan->plan.policy_digest;
+        plan->nodes[i].turn_ms = scenario->nodes[i].turn_ms;
+    }
+}

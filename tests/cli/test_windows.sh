@@ -1,0 +1,54 @@
+#!/bin/sh
+# Windows, gates and canaries on a simulated cluster: SPEC 2.10, SPEC 2.11, SPEC 2.12, SPEC 4.8.
+. tests/golden/rig.sh
+without_pictures
+
+# goes 'MEMBERS OF THE SCENARIO' 'THE RUN AND ITS NODES' [OPTION]...: four nodes of a little over twelve minutes.
+goes() {
+    jq -n "{caucus: 1, cluster: {name: \"c\"}, nodes: 4, updates: [{id: \"k\", install: \"10m\", restart: true}]} + {$1}" >"$tmp/s.json"
+    wanted=$2
+    shift 2
+    rm -rf "$tmp/run"
+    run "$tmp/run" "$tmp/s.json" --engine heap "$@"
+    went=$(jq -r '.ClusterResult | [.ErrorRecordData.FullyQualifiedErrorId // .Status,
+        (.NodeResults[] | if .Status == "Succeeded" then .NodeSuspendedTimestamp[9:15] else .Status end)] | join(" ")' "$tmp/run/report.json")
+    want "$*: $went, not $wanted" [ "$went" = "$wanted" ]
+    ends 0 replay "$tmp/run"
+}
+
+night='01:00-01:30 UTC'
+goes '' 'Succeeded 1T01:0 1T01:1 2T01:0 2T01:1' --window "$night"
+want "the second window scans afresh" grep -q '^2030-01-02T01.* node4 -> Scan' "$tmp/run/trace.txt"
+want "in between the lock is free" grep -q '^2030-01-01T01.* -> LockWrite.*Free' "$tmp/run/trace.txt"
+goes '' 'Succeeded 1T01:0 1T01:1 1T01:2 2T01:0' --window "$night" --window-probability 0
+goes '' 'NoWindow 1T01:0 1T01:1 Canceled Canceled' --window "2030-01-01 $night"
+goes '' 'Succeeded 1T01:0 1T01:1 2T01:0 2T01:1' --window "$night" --window 12:00-12:05
+goes '' 'StopAfter 1T01:0 1T01:1 Canceled Canceled' --window "$night" --stop-after 5h
+goes 'requests: [{at: "9h", kind: "stop"}]' 'StopRequested 1T01:0 1T01:1 Canceled Canceled' --window "$night"
+want "it stops at once" grep -q '^2030-01-01T09:00.* run Ended' "$tmp/run/trace.txt"
+goes 'coordinators: [{name: "c1"}, {name: "c2", start: "12h"}], faults: [{kind: "coordinator_death", coordinator: "c1", at: "2h"}]' \
+    'Succeeded 1T01:0 1T01:1 2T01:0 2T01:1' --window "$night"
+want "two coordinators, one run" [ "$(find "$tmp/run" -name records.ndjson -exec jq -r '.RunId // empty' {} + | sort -u | wc -l)" = 1 ]
+goes "policy: {window: \"$night\"}, coordinators: [{name: \"c1\"}, {name: \"c2\", start: \"12h\", policy: {window: []}}]" \
+    'Succeeded 1T01:0 1T01:1 1T12:0 1T12:1'
+want "the first finds the run continued" grep -rq ContinuedElsewhere "$tmp/run"
+
+gate=command=true
+goes 'scripts: {gate: {not_now: {nodes: ["node1"], until: "20m"}}}' 'Succeeded 1T00:2 1T00:0 1T00:1 1T00:3' --gate $gate
+goes 'scripts: {gate: {not_now: {nodes: ["node1"]}}}' 'PartiallyFailed Failed 1T00:0 1T00:1 1T00:2' --gate $gate
+goes 'scripts: {gate: {fails_on: ["node2"]}}' 'GateStopped 1T00:0 PartiallyFailed Canceled Canceled' --gate $gate
+goes 'scripts: {gate: {settle: "3h"}}' 'GateTimeout PartiallyFailed Canceled Canceled Canceled' --gate $gate
+goes 'faults: [{kind: "crash", nodes: ["node4"], at: "1m", repair: "1h"}], nodes: 5' 'Succeeded 1T00:0 1T01:0 1T01:1 1T01:2 1T01:3' --gate healthy
+goes 'nodes: 5' 'Succeeded 1T00:0 1T01:1 1T01:1 1T01:2 1T01:2' --canary 1 --canary-soak 1h --max-parallel-nodes 2
+goes 'faults: [{kind: "crash", nodes: ["node1"], at: "40m", repair: "1m"}]' 'CanaryFailed 1T00:0 1T00:1 Canceled Canceled' --canary 2 --canary-soak 1h
+goes '' 'Succeeded 1T01:0 2T01:0 2T01:1 3T01:0' --window "$night" --canary 1 --canary-soak 12h
+
+# overruns PROBABILITY CONDITION
+overruns() {
+    ends 0 forecast scenarios/windows.json --runs 1000 --window-probability "$1" --format json
+    jq -r .Text "$tmp/out" | grep '^Windows'
+    want "at $1: $2" jq -e ".Windows | .Begun == 12000 and $2" "$tmp/out"
+}
+overruns 0.95 '.High < 0.05'
+overruns 0 '.Low > 0.1'
+finish "runs keep to their windows and gates"

@@ -1,0 +1,111 @@
+/* Windows and schedules: from what people write to moments. */
+#include "core/cli/calendar.h"
+#include "core/shell/owned.h"
+#include "tests/lib/unit.h"
+
+#include <stdio.h>
+#include <time.h>
+
+static void say_utc(struct cau_text *text, cau_msec at, const char *format)
+{
+    char buf[32];
+    struct tm utc;
+    strftime(buf, sizeof buf, format, gmtime_r(&(time_t){at / 1000}, &utc));
+    cau_text_say(text, buf);
+}
+
+/* The first two windows after that day began, in UTC. */
+static void windows(void)
+{
+    static const struct {
+        const char *after;
+        char *rules[2];
+        const char *want;
+    } cases[] = {
+        {"2026-12-24", {"Sat 22:00-04:00 Europe/Berlin"}, "12-26 21:00-03:00 01-02 21:00-03:00 "},
+        {"2026-12-27",
+         {"saturday 22:00 – 4:00  Europe/Berlin"},
+         "12-26 21:00-03:00 01-02 21:00-03:00 "},
+        /* five hours when summer time begins, seven when it ends */
+        {"2027-03-26", {"Sat 22:00-04:00 Europe/Berlin"}, "03-27 21:00-02:00 04-03 20:00-02:00 "},
+        {"2027-10-29", {"Sat 22:00-04:00 Europe/Berlin"}, "10-30 20:00-03:00 11-06 21:00-03:00 "},
+        /* a time that is left out, and one that comes twice */
+        {"2027-03-26", {"Sun 02:30 Europe/Berlin"}, "03-28 01:00-01:00 04-04 00:30-00:30 "},
+        {"2027-03-26", {"Sun 02:10-02:50 Europe/Berlin"}, "04-04 00:10-00:50 04-11 00:10-00:50 "},
+        {"2027-10-29", {"Sun 02:30 Europe/Berlin"}, "10-31 00:30-00:30 11-07 01:30-01:30 "},
+        {"2027-10-01",
+         {"Sun 01:00-03:00 Australia/Lord_Howe"},
+         "10-02 14:30-16:00 10-09 14:00-16:00 "},
+        {"2026-12-24", {"3rd Tue 03:00 UTC"}, "01-19 03:00-03:00 02-16 03:00-03:00 "},
+        {"2026-12-28", {"last Sun 03:00 utc"}, "01-31 03:00-03:00 02-28 03:00-03:00 "},
+        {"2028-02-02", {"15th, last 03:00 UTC"}, "02-15 03:00-03:00 02-29 03:00-03:00 "},
+        {"2027-02-01", {"31st 03:00 UTC"}, "03-31 03:00-03:00 05-31 03:00-03:00 "},
+        {"2027-01-04",
+         {"Sun 02:00 every 2 weeks from 2027-01-01 UTC"},
+         "01-17 02:00-02:00 01-31 02:00-02:00 "},
+        {"2026-12-24",
+         {"every 10 days from 2027-01-01 at 02:00 UTC"},
+         "01-01 02:00-02:00 01-11 02:00-02:00 "},
+        {"2026-12-24", {"2029-06-01 22:00-01:00 UTC"}, "06-01 22:00-01:00 "},
+        {"2026-12-24", {"2026-06-01 22:00-01:00 UTC"}, ""},
+        {"2026-12-28", {"Fri-Mon 10:00-11:00 UTC"}, "12-28 10:00-11:00 01-01 10:00-11:00 "},
+        {"2026-12-24",
+         {"Sat 22:00-24:00 UTC", "Sun 00:00-02:00"},
+         "12-26 22:00-02:00 01-02 22:00-02:00 "},
+        {"2026-12-24",
+         {"except 2026-12-24..2027-01-02", "Sat 22:00-04:00 Europe/Berlin"},
+         "01-02 23:00-03:00 01-09 21:00-03:00 "},
+        {"2026-12-24", {"except daily 08:00-18:00 UTC"}, "12-23 18:00-08:00 12-24 18:00-08:00 "},
+        {"2026-12-24", {"every day 10:00-11:00"}, "12-24 01:00-02:00 12-25 01:00-02:00 "},
+    };
+    setenv("TZ", "Asia/Tokyo", 1);
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct tm day = {0};
+        struct cau_window found[2];
+        struct cau_calendar_rule rule;
+        CAU_TEXT(is);
+        strptime(cases[i].after, "%F", &day);
+        CU_ASSERT_PTR_NULL(cau_calendar_read(&rule, cases[i].rules[0]));
+        uint32_t count = cau_calendar_windows(cases[i].rules, 1u + (cases[i].rules[1] != NULL),
+                                              timegm(&day) * 1000, found, 2);
+        for (uint32_t k = 0; k < count; k++) {
+            say_utc(&is, found[k].opens, "%m-%d %R-");
+            say_utc(&is, found[k].closes, "%R ");
+        }
+        if (strcmp(is.data, cases[i].want) != 0) {
+            printf("\n%s: %s", cases[i].rules[0], is.data);
+            CU_FAIL("other windows");
+        }
+    }
+}
+
+static void refusals(void)
+{
+    static const char *const cases[][2] = {
+        {"Sat 22:00", "needs an end"},
+        {"Sat 22:00-25:00", "cannot read \"22:00-25:00\""},
+        {"Sat 22-04", "cannot read \"22-04\""},
+        {"Sat 10:00pm-4:00am", "cannot read \"pm-4:00am\""},
+        {"Sat 22:00-04:00 Europe/Berln", "no time zone Europe/Berln"},
+        {"Sat 22:00-04:00, Sun 01:00-02:00", "cannot read \"01:00-02:00\""},
+        {"Sat 22:00-Sun 04:00", "cannot read"},
+        {"1st Sat, 3rd Sun", "cannot read \"3rd\""},
+        {"6th Sat", "five times"},
+        {"2027-02-30", "cannot read"},
+        {"Sat every 2 weeks", "needs its first day"},
+        {"UTC", "neither days nor a time"},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        CAU_OWNED char *why = cau_calendar_check_window(cases[i][0]);
+        if (why == NULL || strstr(why, cases[i][1]) == NULL) {
+            printf("\n%s: %s", cases[i][0], why != NULL ? why : "accepted");
+            CU_FAIL("another answer");
+        }
+    }
+}
+
+int main(void)
+{
+    static const struct unit_test tests[] = {{"windows", windows}, {"refusals", refusals}};
+    return UNIT_MAIN("calendar", tests);
+}
