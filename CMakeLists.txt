@@ -183,7 +183,7 @@ else()
         endif()
         caucus_library(real real-backend/seam real-backend/capture LINK caucus_node caucus_scenarios PkgConfig::LIBXML
                        PkgConfig::LIBUV ${capture_gsl} ${MATH_LIBRARY})
-        caucus_library(run real-backend/run LINK caucus_real)
+        caucus_library(run real-backend/run real-backend/run/* LINK caucus_real)
         caucus_library(testbed real-backend/testbed real-backend/testbed/base real-backend/testbed/image
                        real-backend/testbed/room real-backend/testbed/play
                        LINK caucus_scenarios PkgConfig::LIBUV)
@@ -214,6 +214,14 @@ if(TARGET caucus_testbed)
                                -P "${CMAKE_SOURCE_DIR}/real-backend/testbed/embed.cmake"
                        DEPENDS real-backend/testbed/embed.cmake ${texts})
     target_sources(caucus_testbed PRIVATE "${embedded}")
+endif()
+if(TARGET caucus_run)
+    # The resource agent of the self-updating role, likewise.
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS real-backend/run/role/agent.sh)
+    file(READ real-backend/run/role/agent.sh bytes HEX)
+    string(REGEX REPLACE "(..)" "0x\\1," bytes "${bytes}")
+    file(CONFIGURE OUTPUT real-backend/agent.c CONTENT "const char role_agent[] = {${bytes} 0};\n")
+    target_sources(caucus_run PRIVATE "${CMAKE_BINARY_DIR}/real-backend/agent.c")
 endif()
 if(TARGET caucus_sim)
     target_include_directories(caucus_sim SYSTEM PUBLIC "${RANDOM123_INCLUDE_DIR}")

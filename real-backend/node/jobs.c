@@ -4,6 +4,7 @@
 #include "real-backend/node/jobs.h"
 
 #include "real-backend/node/base/job.h"
+#include "real-backend/node/cluster/role.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/node/look.h"
 #include "real-backend/node/service.h"
@@ -43,6 +44,7 @@ static const struct {
     [WIRE_ACK] = {node_ack, local_ack},
     [WIRE_RAISE] = {node_raise, local_nothing},
     [WIRE_ASK] = {node_ask, local_ask},
+    [WIRE_ROLE] = {node_role, local_nothing},
     [WIRE_UPDATING] = {node_updating, local_nothing},
     [WIRE_NODE_STATE] = {node_tell_state, local_nothing},
 };

@@ -5,7 +5,7 @@
 #include "core/shell/text.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/node/cluster/store.h"
-#include "real-backend/run/command.h"
+#include "real-backend/run/holder.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -81,7 +81,8 @@ static int ask(const struct run_request *request, const struct real_cluster *clu
     char *who = run_who(), *why = NULL;
     struct answered answered = {.code = CAU_RC_UNKNOWN};
     struct wire_request ask = {.verb = WIRE_ASK, .name = kinds[kind].word, .text = who};
-    if (answer->snapshot.lock.phase == CAU_LOCK_FREE) {
+    bool rests = run_rests(&answer->snapshot, NULL);
+    if (answer->snapshot.lock.phase == CAU_LOCK_FREE && !rests) {
         free(who);
         run_say(request, "there is no run in progress on cluster %s", capture_name(answer));
         return CAU_EXIT_REFUSED;
@@ -98,6 +99,12 @@ static int ask(const struct run_request *request, const struct real_cluster *clu
                 result == CAU_RC_NO_QUORUM ? "the cluster has no quorum"
                                            : cau_word(&cau_words_result, result));
         return CAU_EXIT_UNREACHABLE;
+    }
+    if (rests) {
+        printf(
+            "the run rests between two windows; it will %s as soon as a coordinator takes it up\n",
+            kinds[kind].late);
+        return 0;
     }
     return wait_for_it(request, cluster, kind);
 }

@@ -20,14 +20,15 @@ enum run_which {
     RUN_RECOVER = 1u << 4,
     RUN_LOCK = 1u << 5,
     RUN_PLUGIN = 1u << 6,
-    RUN_ANY = 127u,
+    RUN_ROLE = 1u << 8,
+    RUN_ANY = 511u,
 };
 
 struct run_request;
 
 struct run_command {
     const char *name;
-    uint8_t which;
+    uint16_t which;
     uint8_t words; /* before CLUSTER: of `lock` and `plugin` one */
     int (*run)(struct run_request *request);
     const char *usage; /* after "usage: caucus " */
@@ -41,6 +42,7 @@ struct run_setting {
 };
 
 #define RUN_SETTINGS_MAX 256
+#define RUN_SCHEDULE_MAX 32
 
 /* How long an answer of the cluster is waited for: on a slow machine ssh alone may take half of it.
  */
@@ -58,6 +60,10 @@ struct run_request {
     struct cau_options options; /* defaults, profile, command line */
     struct run_setting settings[RUN_SETTINGS_MAX];
     size_t setting_count;
+    char *schedule[RUN_SCHEDULE_MAX]; /* of `role` */
+    uint32_t rule_count;
+    const char *as_role; /* the node on which the self-updating role has started us, or NULL */
+    bool no_wait;        /* for a window */
     int argc;
     char **argv;                   /* argv[0] is the command */
     char **rest;                   /* what stands after "--", NULL-ended; or NULL */
@@ -102,5 +108,6 @@ int run_cmd_status(struct run_request *request);
 int run_cmd_ask(struct run_request *request);
 int run_cmd_plugin(struct run_request *request);
 int run_cmd_lock(struct run_request *request);
+int run_cmd_role(struct run_request *request);
 
 #endif

@@ -5,33 +5,28 @@
  * and the records are sent out. None of it decides anything, and a run that dies in between does it
  * again when it is resumed. */
 #include "real-backend/run/drive.h"
-#include "real-backend/run/forecast.h"
+#include "real-backend/run/notice/notice.h"
+#include "real-backend/run/rest.h"
 
 #include "core/cli/talk.h"
 #include "core/cli/tell.h"
 #include "core/shell/exit.h"
 #include "core/shell/report.h"
-#include "core/shell/summary.h"
 #include "core/shell/text.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <libgen.h>
-#include <limits.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
-
-extern char **environ;
 
 #define JOURNAL_MAX ((size_t)8 << 20)
 
 static struct real_backend *volatile asked; /* whom a signal tells */
 static volatile sig_atomic_t signals;
-static volatile sig_atomic_t begun; /* the lock was asked for: there is a run to stop */
+static volatile sig_atomic_t begun;   /* the lock was asked for: there is a run to stop */
+static volatile sig_atomic_t resting; /* it holds nothing of the cluster */
 
 static void say_in_signal(const char *text)
 {
@@ -47,6 +42,9 @@ static void on_signal(int number)
     if (!begun && asked != NULL) {
         say_in_signal("\ncaucus run: canceled before it started\n");
         real_backend_give_up(asked); /* it allows that in a signal handler */
+    } else if (resting) {
+        say_in_signal("\ncaucus run: no longer waiting; `caucus run --resume` waits again\n");
+        _exit(CAU_EXIT_RESTING);
     } else if (signals == 1 && asked != NULL) {
         say_in_signal("\ncaucus run: stopping: nothing new is started, nodes return to service. "
                       "Press Ctrl-C again to quit at once.\n");
@@ -86,7 +84,7 @@ static void send_records(struct run *run)
     char *why = NULL, name[64];
     size_t size = 0;
     struct cau_status_run status = status_of(run);
-    if (!status.touched || status.state == CAU_RUN_ENDED) {
+    if (!status.touched || status.state == CAU_RUN_ENDED || status.rests_until != 0) {
         return;
     }
     char *records = run_live_read(&run->live, "records.ndjson", &size, &why);
@@ -115,6 +113,10 @@ static void do_due(struct run *run)
     struct cau_status_run status = status_of(run);
     send_states(run);
     run_step(run, &status);
+    if (status.rests_until != 0 && !resting) {
+        complain(run, run_rest_sentence(run, &status));
+    }
+    resting = status.rests_until != 0;
     if (run->earlier_due) {
         run->earlier_due = false;
         run_fetch_earlier(run);
@@ -145,6 +147,7 @@ static void seam_submit(struct cau_backend *backend, const struct cau_action *ac
 static void show(void *ctx)
 {
     struct run *run = ctx;
+    notice_tick(run);
     if (run->signals_seen != signals) {
         run->signals_seen = signals;
         cau_terminal_leave(run->request->terminal);
@@ -208,6 +211,10 @@ static void on_record(struct run *run, const struct cau_record *record)
     if (run->progress) {
         cau_tell(stderr, &run->names, record, false);
     }
+    if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
+        run->continues = memcmp(&record->run, &run->plan.run, sizeof record->run) != 0;
+    }
+    notice_record(run, record);
     switch ((enum cau_record_type)record->type) {
     case CAU_REC_NODE_STATUS:
         note_state(run, record->node, record->state);
@@ -221,7 +228,8 @@ static void on_record(struct run *run, const struct cau_record *record)
         run->ended = true;
         break;
     case CAU_REC_ACTIVITY_ID_MAP:
-        run->earlier_due = run->plan.takeover != CAU_TAKEOVER_REFUSE;
+        run->earlier_due = run->continues;
+        run->first_epoch = run->first_epoch != 0 ? run->first_epoch : record->epoch;
         break;
     case CAU_REC_UPDATE_INSTALL_RESULT: /* a successor's scan would not find it any more */
         run->records_due = true;
@@ -269,9 +277,12 @@ static char *saved_file(void *ctx, uint32_t index, char **ret_name)
         return NULL;
     }
     char *text = run_live_read(&run->live, files[index].file, &size, &why);
-    *ret_name = index == 0 ? strdup("report.json")
-                           : cau_sentence("%s%" PRIu64 "%s", files[index].before,
-                                          status_of(run).epoch, files[index].after);
+    *ret_name = index == 0
+                    ? strdup("report.json")
+                    : cau_sentence("%s%" PRIu64 "%s", files[index].before,
+                                   index == 2 && run->first_epoch != 0 ? run->first_epoch
+                                                                       : status_of(run).epoch,
+                                   files[index].after);
     if (text == NULL || *ret_name == NULL || size > files[index].max) {
         free(why);
         free(text);
@@ -370,6 +381,8 @@ int run_connect(struct run *run)
         .argument_counts = run->argument_counts,
         .pre_script = run->pre_script,
         .post_script = run->post_script,
+        .gates = run->scenario->options.gates,
+        .gate_count = run->scenario->options.gate_count,
         .restart_plugin = restarter == NULL ? NULL : restarter->name,
         .configuration = run->scenario->options.configuration_name,
         .skip_checks = run->scenario->options.skip_update_checks,
@@ -397,99 +410,13 @@ int run_connect(struct run *run)
                                                .trace = &run->live.trace.sink,
                                                .records = &run->live.records.sink},
                                       .backend = &run->seam.base,
+                                      .leaves_at_rest = run->request->no_wait,
                                       .on_action = on_action,
                                       .on_action_ctx = run};
     return 0;
 }
 
-/* ---- the end -------------------------------------------------------------------------------- */
-
-/* Snapshots and page are made by the analysis, where it is installed. */
-static bool draw(const struct run *run)
-{
-    char self[PATH_MAX], program[PATH_MAX + 32];
-    ssize_t size = readlink("/proc/self/exe", self, sizeof self - 1);
-    char *argv[] = {"report", run->live.path, NULL};
-    pid_t child;
-    int status = -1;
-    if (size <= 0) {
-        return false;
-    }
-    self[size] = '\0';
-    snprintf(program, sizeof program, "%s/caucus-report", dirname(self));
-    return access(program, X_OK) == 0 &&
-           posix_spawn(&child, program, NULL, NULL, argv, environ) == 0 &&
-           waitpid(child, &status, 0) == child && WIFEXITED(status) && WEXITSTATUS(status) == 0;
-}
-
-static void print_summary(struct run *run)
-{
-    char *why = NULL;
-    size_t size = 0;
-    char *report = run_live_read(&run->live, "report.json", &size, &why);
-    if (report == NULL) {
-        complain(run, why);
-        return;
-    }
-    cau_summary_print(stdout, report);
-    free(report);
-}
-
-static void print_what_if(struct run *run)
-{
-    char *why = NULL;
-    size_t size = 0;
-    char *records = run_live_read(&run->live, "records.ndjson", &size, &why);
-    if (records == NULL) {
-        complain(run, why);
-        return;
-    }
-    cau_summary_what_if(stdout, records);
-    free(records);
-    if (run->forecast_text != NULL) {
-        printf("\n%s", run->forecast_text);
-    }
-}
-
-static int finish(struct run *run, const struct cau_status_run *status)
-{
-    int code = cau_exit_code(status);
-    char *why = NULL;
-    if (run->plan.takeover == CAU_TAKEOVER_EXPIRED && status->touched) {
-        run_fetch_earlier(run); /* it may have lived a while longer */
-    }
-    if (run_live_report(&run->live, &why) != 0 || run_live_end(&run->live, code, &why) != 0) {
-        complain(run, why);
-        code = CAU_EXIT_INTERNAL;
-    }
-    if (!run->request->json) {
-        print_summary(run);
-    }
-    if (run->plan.mode == CAU_MODE_RECOVER) {
-        run_tell_leftovers(run);
-    }
-    if (run->plan.mode == CAU_MODE_WHAT_IF && !run->request->json) {
-        print_what_if(run);
-    }
-    if (!status->touched) {
-        run_live_remove(&run->live);
-        run->live_open = false;
-        return code;
-    }
-    char *went = run_forecast_check(run);
-    bool drawn = draw(run);
-    if (!run->request->json) {
-        printf("\nRun       %s\n", run->live.path);
-        if (drawn) {
-            printf("Report    %s/report.html\n", run->live.path);
-        }
-        if (went != NULL) {
-            printf("Forecast  %s\n", went);
-        }
-    }
-    free(went);
-    return code;
-}
+/* ---- all of it ------------------------------------------------------------------------------ */
 
 int run_drive(struct run *run, enum cau_event_kind first)
 {
@@ -512,12 +439,12 @@ int run_drive(struct run *run, enum cau_event_kind first)
         return CAU_EXIT_CANCELED;
     }
     struct cau_status_run status = status_of(run);
-    if (status.state != CAU_RUN_ENDED) {
+    if (status.state != CAU_RUN_ENDED && (status.rests_until == 0 || rc != 0)) {
         run_say(run->request, "%s: the run was interrupted: %s; `caucus run --resume` continues it",
                 run->live.path, strerror(rc < 0 ? -rc : EIO));
         return rc == -ECONNRESET ? CAU_EXIT_UNREACHABLE : CAU_EXIT_INTERNAL;
     }
-    return finish(run, &status);
+    return run_finish(run, &status);
 }
 
 void run_done(struct run *run)

@@ -46,6 +46,7 @@ struct run {
     struct run_courses courses; /* of the simulated runs behind it */
     struct run_live live;
     struct real_backend *backend;
+    struct notices *notices; /* or NULL */
     struct run_seam seam;
     struct cau_driver driver;
     struct cau_sink_file records_out; /* stdout, with --format json */
@@ -57,9 +58,11 @@ struct run {
     cau_msec other_heard_at; /* the coordinator that had the lock at first; 0 = nobody had it */
     bool other_is_silent;    /* ... for longer than a living one would be */
     bool cluster_open, live_open, made_plan;
-    bool updates_due; /* lines of updates.ndjson are not on the disk */
-    bool report_due;  /* a node or the run has a result */
-    bool records_due; /* the nodes do not have the latest records */
+    uint64_t first_epoch; /* of this process: the nodes keep its journal under that number */
+    bool continues;       /* a run that another coordinator began */
+    bool updates_due;     /* lines of updates.ndjson are not on the disk */
+    bool report_due;      /* a node or the run has a result */
+    bool records_due;     /* the nodes do not have the latest records */
     bool earlier_due; /* the run of another coordinator was taken over: its records are wanted */
     bool ended;       /* the run's own result is there */
     bool progress;    /* lines are told */
@@ -97,6 +100,9 @@ int run_drive(struct run *run, enum cau_event_kind first);
 void run_done(struct run *run);
 
 /* drive.c's parts, told apart by what they are about. */
+
+/* Report, summary and pictures. Returns the run's exit code. */
+int run_finish(struct run *run, const struct cau_status_run *status);
 
 /* Decides what is shown of the run. Returns 0 or -ENOMEM; run_view_close and cau_screen_done are
  * due in any case. */

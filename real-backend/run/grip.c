@@ -100,11 +100,12 @@ struct words {
 static int send_write(struct grip *grip, const struct words *want, char **reterr_why)
 {
     char *expect = strdup(wire_text(grip->lock_text));
-    struct wire_request request = {.verb = WIRE_LOCK_WRITE,
-                                   .expect = wire_text(expect),
-                                   .want = want->lock,
-                                   .progress = want->holder,
-                                   .holder = want->holder};
+    struct wire_request request = {
+        .verb = WIRE_LOCK_WRITE,
+        .expect = wire_text(expect),
+        .want = want->lock,
+        .progress = run_rests(&grip->answer.snapshot, NULL) ? NULL : want->holder,
+        .holder = want->holder};
     grip->code = CAU_RC_UNKNOWN;
     int code = real_ask(&grip->cluster, grip->answer.contact, &request, RUN_ASK_MS, take_end, grip,
                         reterr_why);

@@ -1,5 +1,5 @@
 /* See holder.h. A lock that was taken by hand has the same words where a run has its progress: that
- * is where earlier versions look for them. */
+ * is where earlier versions look for them. It leaves the progress of a resting run alone. */
 #include "real-backend/run/holder.h"
 
 #include "core/caucus.h"
@@ -47,6 +47,7 @@ char *run_holder_write(const struct run_holder *holder)
     cau_text_printf(&text, ",\"since\":%" PRId64 ",\"process\":%ld", holder->since,
                     holder->process);
     if (!holder->by_hand) {
+        cau_text_say(&text, holder->by_role ? ",\"role\":1" : "");
         say_nodes(&text, holder);
         run_ends_say(&holder->ends, &text);
     }
@@ -129,19 +130,37 @@ bool run_holder_read(struct run_holder *ret, const struct snapshot *snapshot)
                                .why = text_of(json, "why"),
                                .since = number_of(json, "since"),
                                .process = (long)number_of(json, "process"),
-                               .by_hand = by_hand != NULL,
+                               .by_hand = by_hand != NULL || run_rests(snapshot, NULL),
+                               .by_role = number_of(json, "role") != 0,
                                .patience = number_of(json, "patience"),
                                .ends = run_ends_read(json)};
     bool whole = read_nodes(ret, json) && ret->who != NULL && ret->why != NULL;
     void *progress = wire_base64_read(wire_text(snapshot->progress), &size);
     cau_msec began;
-    if (progress != NULL && cau_progress_began(progress, size, &began)) {
+    if (!ret->by_hand && cau_progress_began(progress, size, &began)) {
         ret->since = began; /* of the run, a predecessor's part included */
     }
     free(progress);
     scn_json_free(beside);
     scn_json_free(by_hand);
     return whole;
+}
+
+bool run_holder_is_role(const struct snapshot *snapshot)
+{
+    struct run_holder holder;
+    bool is = run_holder_read(&holder, snapshot) && holder.by_role;
+    run_holder_done(&holder);
+    return is && snapshot->lock.phase != CAU_LOCK_FREE;
+}
+
+bool run_rests(const struct snapshot *snapshot, struct cau_rest *ret)
+{
+    size_t size = 0;
+    void *progress = wire_base64_read(wire_text(snapshot->progress), &size);
+    bool rests = cau_progress_resting(progress, size, ret != NULL ? ret : &(struct cau_rest){0});
+    free(progress);
+    return rests;
 }
 
 const struct run_holder_node *run_holder_node(const struct run_holder *holder, const char *name)

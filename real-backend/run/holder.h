@@ -25,6 +25,7 @@ struct run_holder {
     long process;   /* that has it, on its machine; 0 = none: it stays until it is released */
     bool by_hand;   /* `caucus lock take`, not a run */
     /* of a run */
+    bool by_role;         /* the self-updating role has started it */
     cau_msec patience;    /* how long a node is waited for that is gone; 0 = not known */
     struct run_ends ends; /* when it will */
     struct run_holder_node *nodes;
@@ -33,6 +34,12 @@ struct run_holder {
 
 /* Was its owner not heard of for longer than a living one would be? */
 bool run_holder_is_silent(const struct cau_lock *lock);
+
+/* Does a coordinator of the self-updating role hold the lock? */
+bool run_holder_is_role(const struct snapshot *snapshot);
+
+/* Has a run left its progress in the cluster, to be continued? `ret` may be NULL. */
+bool run_rests(const struct snapshot *snapshot, struct cau_rest *ret);
 
 /* What stands beside the lock: base64, malloc'd; NULL: no memory. `who` is this account here. */
 char *run_holder_write(const struct run_holder *holder);

@@ -37,6 +37,14 @@ static const struct run_command commands[] = {
      "Shows the cluster's lock, takes it so that no run can start, or releases it. With a COMMAND "
      "the lock is held while the command runs; the exit code is then the command's. `show` exits "
      "with 75 while somebody else holds the lock, and with 0 if it is free or yours."},
+    {"role", RUN_ROLE, 1, run_cmd_role,
+     "role add CLUSTER --schedule RULE [OPTION]...\n"
+     "       caucus role set CLUSTER [OPTION]...\n"
+     "       caucus role show|enable|disable|remove|run-now CLUSTER",
+     "Lets a cluster update itself: a Pacemaker resource holds the schedule and coordinates the "
+     "runs. `add` and `set` take the options of `caucus run`; `set` keeps those that you do not "
+     "name, unless you give a profile. Caucus must be installed on every node, and root must be "
+     "able to log in from each to the others."},
     {"plugin", RUN_PLUGIN, 1, run_cmd_plugin,
      "plugin list CLUSTER [OPTION]...\n"
      "       caucus plugin show|test|unregister CLUSTER NAME [OPTION]...\n"

@@ -1,4 +1,5 @@
 /* `caucus run` and `caucus recover`: from a command line and a look at the cluster to a plan. */
+#include "core/cli/calendar.h"
 #include "core/shell/exit.h"
 #include "core/shell/text.h"
 #include "real-backend/capture/scenario.h"
@@ -6,6 +7,8 @@
 #include "real-backend/run/forecast.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/nodes.h"
+#include "real-backend/run/notice/notice.h"
+#include "real-backend/run/rest.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -78,6 +81,8 @@ static int ask(const struct run *run)
     }
     if (run->plan.mode == CAU_MODE_RECOVER || run->plan.takeover != CAU_TAKEOVER_REFUSE) {
         print_question_about_other(run);
+    } else if (run->continues) {
+        fprintf(stderr, "Continue that run of cluster %s? [y/N] ", run->names.cluster);
     } else {
         fputs(wire_text(run->forecast_text), stderr);
         fprintf(stderr, "Update %u node%s of cluster %s, restarting them if needed? [y/N] ",
@@ -100,8 +105,7 @@ static cau_msec start_of(const struct run *run, const struct snapshot *snapshot)
     size_t size = 0;
     cau_msec start = 0;
     void *progress = wire_base64_read(snapshot->progress, &size);
-    bool known = run->scenario->coordinators[0].takeover != CAU_TAKEOVER_REFUSE &&
-                 cau_progress_began(progress, size, &start);
+    bool known = run->continues && cau_progress_began(progress, size, &start);
     free(progress);
     return known ? start : run_now();
 }
@@ -123,6 +127,30 @@ int run_set_options(const struct cau_options *options, struct scenario *scenario
     return 0;
 }
 
+/* Pacemaker runs the role on one node only, so an earlier coordinator of it is dead. */
+static bool takes_over(const struct run *run, const struct snapshot *snapshot)
+{
+    return run->request->take_over ||
+           (run->request->as_role != NULL && run_holder_is_role(snapshot));
+}
+
+/* Whoever wants a new run must hear that this is not one. */
+static bool tell_of_rest(const struct run *run, const struct snapshot *snapshot)
+{
+    const struct run_request *request = run->request;
+    struct cau_rest rest;
+    char began[CAU_MOMENT_MAX];
+    if (request->command->which != RUN_RUN || request->options.force_recovery ||
+        !run_rests(snapshot, &rest)) {
+        return false;
+    }
+    run_say(request,
+            "note: the run begun on %s is not finished, and is continued with the nodes that are "
+            "left; `caucus recover %s` makes way for a new one",
+            cau_calendar_say(NULL, 0, rest.began, began), request->cluster);
+    return !request->options.what_if;
+}
+
 static int take_options(struct run *run, const struct snapshot *snapshot)
 {
     struct scenario *scenario = run->scenario;
@@ -133,9 +161,11 @@ static int take_options(struct run *run, const struct snapshot *snapshot)
     if (cau_options_fit(&scenario->options, scenario->node_count, &why) != 0) {
         return run_say_why(run->request, why, CAU_EXIT_USAGE);
     }
-    scenario->coordinators[0].takeover = run->request->take_over      ? CAU_TAKEOVER_NOW
+    scenario->coordinators[0].takeover = takes_over(run, snapshot)    ? CAU_TAKEOVER_NOW
                                          : run->request->when_expired ? CAU_TAKEOVER_EXPIRED
                                                                       : CAU_TAKEOVER_REFUSE;
+    run->continues =
+        scenario->coordinators[0].takeover != CAU_TAKEOVER_REFUSE || tell_of_rest(run, snapshot);
     scenario->start_ms = start_of(run, snapshot);
     return 0;
 }
@@ -178,6 +208,10 @@ static int make_plan(struct run *run)
     run->plan = run->made.plan;
     run->plan.max_updates_total = rows < ROWS_MAX ? (uint32_t)rows : ROWS_MAX;
     run->names = run->made.names;
+    for (uint32_t i = 0; i < run->plan.node_count; i++) {
+        run->made.nodes[i].coordinates =
+            strcmp(run->names.nodes[i], wire_text(run->request->as_role)) == 0;
+    }
     run->texts = real_texts_new();
     if (run->texts == NULL) {
         return run_say_why(run->request, NULL, CAU_EXIT_INTERNAL);
@@ -246,7 +280,7 @@ static bool is_taken(const struct run *run, const struct snapshot *snapshot)
     const struct cau_lock *lock = &snapshot->lock;
     cau_msec silent = run_now() - lock->stamp;
     return request->command->which == RUN_RUN && !request->options.force_recovery &&
-           !request->take_over && !request->when_expired && lock->phase != CAU_LOCK_FREE &&
+           !takes_over(run, snapshot) && !request->when_expired && lock->phase != CAU_LOCK_FREE &&
            silent < CAU_LOCK_EXPIRY_MS && silent > -CAU_LOCK_SKEW_MS;
 }
 
@@ -278,20 +312,21 @@ static int discover(struct run *run, const struct real_answer *answer, const str
 static int check_lock(const struct run *run, const struct snapshot *snapshot)
 {
     bool goes_on = run->request->take_over || run->request->when_expired;
-    if (goes_on && snapshot->lock.phase == CAU_LOCK_FREE) {
+    if (goes_on && snapshot->lock.phase == CAU_LOCK_FREE && !run_rests(snapshot, NULL)) {
         run_say(run->request, "there is no run to take over: the cluster's lock is free");
         return CAU_EXIT_REFUSED;
     }
     return is_taken(run, snapshot) ? run_holder_refuse(run->request, snapshot) : 0;
 }
 
-/* Somebody is about to read it, and the whole run is still ahead. */
+/* Somebody is about to read it, and the whole run is still ahead; or the windows need it. */
 static bool wants_forecast(const struct run *run)
 {
     const struct run_request *request = run->request;
-    return !request->no_forecast && !request->json && !request->clusterless &&
-           request->command->which == RUN_RUN && run->plan.mode != CAU_MODE_RECOVER &&
-           run->plan.takeover == CAU_TAKEOVER_REFUSE && (asks(run) || request->options.what_if);
+    bool read = !request->json && !run->continues && (asks(run) || request->options.what_if);
+    return !request->no_forecast && !request->clusterless && request->command->which == RUN_RUN &&
+           run->plan.mode != CAU_MODE_RECOVER &&
+           (read || cau_options_need_estimate(&request->options));
 }
 
 int run_plan(struct run *run)
@@ -330,6 +365,9 @@ int run_plan(struct run *run)
     }
     if (code == 0 && wants_forecast(run)) {
         run_forecast(run, &answer);
+    }
+    if (code == 0 && updates) {
+        code = run_rest_plan(run);
     }
     run_nodes_done(told, &answer.snapshot);
     real_answer_done(&answer);
@@ -380,6 +418,17 @@ static int make_directory(struct run *run)
     return code == 0 ? 0 : run_say_why(run->request, why, code);
 }
 
+/* Nobody can mend a receiver when the role runs, and that must not cost the update. */
+static int open_notices(struct run *run)
+{
+    char *why = run->request->as_role == NULL ? notice_check(&run->request->options) : NULL;
+    if (why != NULL) {
+        return run_say_why(run->request, why, CAU_EXIT_INPUT);
+    }
+    notice_open(run, &run->request->options);
+    return 0;
+}
+
 static int begin(struct run *run)
 {
     const char *why = NULL, *out = run->request->out;
@@ -387,6 +436,9 @@ static int begin(struct run *run)
     if (out != NULL && run_live_is_there(out)) {
         run_say(run->request, RUN_LIVE_IS_THERE, out, out);
         code = CAU_EXIT_INPUT;
+    }
+    if (code == 0) {
+        code = open_notices(run);
     }
     if (code == 0) {
         code = run_plan(run);
@@ -400,7 +452,7 @@ static int begin(struct run *run)
     if (code == 0) {
         code = make_directory(run);
     }
-    if (code == 0) {
+    if (code == 0 && !run->continues) {
         run_forecast_keep(run);
     }
     if (code == 0) {
@@ -432,6 +484,7 @@ int run_cmd_run(struct run_request *request)
     if (code == 0) {
         code = request->resume ? run_resume(&run) : begin(&run);
     }
+    notice_close(&run, code);
     run_done(&run);
     request->terminal = NULL;
     return code;

@@ -1,4 +1,5 @@
 /* Command lines: see command.h. */
+#include "core/cli/calendar.h"
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
@@ -21,15 +22,16 @@
 static int take_resume(void *into, const struct cau_flag *flag, const char *text);
 static bool is_resumed(const void *into, const char *next);
 static int take_set(void *into, const struct cau_flag *flag, const char *text);
+static int take_schedule(void *into, const struct cau_flag *flag, const char *text);
 
 #define AT(member) CAU_FLAG_AT(run_request, member)
 
 static const struct cau_flag flags[] = {
     {.what = "Options from a file"},
     {"--profile", "FILE", "read options from a JSON file or from CAU's XML; flags override them",
-     CAU_FLAG_TEXT, RUN_RUN | RUN_SCAN, AT(profile)},
+     CAU_FLAG_TEXT, RUN_RUN | RUN_SCAN | RUN_ROLE, AT(profile)},
     {"--set", "NAME=VALUE", "the same as --NAME VALUE; policy.NAME=VALUE works too", CAU_FLAG_CALL,
-     RUN_RUN | RUN_SCAN, .take = take_set},
+     RUN_RUN | RUN_SCAN | RUN_ROLE, .take = take_set},
     {.what = "Output"},
     {"--out", "DIR", "the run directory [a new one among the runs of this host]", CAU_FLAG_TEXT,
      RUN_RUN | RUN_RECOVER, AT(out)},
@@ -50,6 +52,17 @@ static const struct cau_flag flags[] = {
      CAU_FLAG_TRUTH, RUN_RUN, AT(take_over)},
     {"--when-expired", NULL, "the same, but wait until its lock has been silent for an hour",
      CAU_FLAG_TRUTH, RUN_RUN, AT(when_expired)},
+    {"--no-wait", NULL,
+     "exit with 5 instead of waiting for a window; the next `caucus run` continues", CAU_FLAG_TRUTH,
+     RUN_RUN, AT(no_wait)},
+    {.what = "Self-updating"},
+    {"--schedule", "RULE...",
+     "add, set: when runs begin, as in 'Sat 22:00 Europe/Berlin', '3rd Tue 03:00', '1st,15th "
+     "03:00', 'Sun 02:00 every 2 weeks from 2027-01-03', '2027-01-09 22:00' or 'except "
+     "2026-12-24..2027-01-02'",
+     CAU_FLAG_CALL, RUN_ROLE, .take = take_schedule},
+    {"--as-role", "NODE", "for the role's own use: it runs on this node", CAU_FLAG_TEXT,
+     RUN_RUN | RUN_ROLE, AT(as_role)},
     {.what = "The lock"},
     {"--wait", "TIME",
      "take: how long to wait while somebody else holds the lock, such as 30s or 2h [not at all]",
@@ -62,7 +75,7 @@ static const struct cau_flag flags[] = {
 /* Options of a run that other commands take too, and how --help describes them there. */
 static const struct {
     const char *flag, *value, *what;
-    uint8_t which;
+    uint16_t which;
 } others[] = {
     {"--reason", "TEXT", "take: why you need the lock, for whoever finds it", RUN_LOCK},
     {"--force", NULL, "take, release: even if somebody else holds the lock", RUN_LOCK},
@@ -138,6 +151,10 @@ static bool allowed(const void *into, const struct cau_option *option)
     const struct run_command *command = ((const struct run_request *)into)->command;
     if (command->which == RUN_RUN || command->which == RUN_RECOVER) {
         return true; /* which options go together is said by cau_options_check_sets */
+    }
+    if (command->which == RUN_ROLE) {
+        return (option->sets & CAU_SET_RUN) != 0 && strcmp(option->name, "what_if") != 0 &&
+               strcmp(option->name, "only_failed_of") != 0;
     }
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
         if (cau_option_find_any(others[i].flag + 2) == option &&
@@ -222,6 +239,19 @@ static int take_resume(void *into, const struct cau_flag *flag, const char *text
     (void)flag;
     request->resume = true;
     request->resume_dir = text;
+    return 0;
+}
+
+static int take_schedule(void *into, const struct cau_flag *flag, const char *text)
+{
+    struct run_request *request = into;
+    char *why = cau_calendar_check_start(text);
+    if (why != NULL || request->rule_count == RUN_SCHEDULE_MAX) {
+        int code = wrong(request, flag->name, why != NULL ? why : "more than 32 rules");
+        free(why);
+        return code;
+    }
+    request->schedule[request->rule_count++] = (char *)(uintptr_t)text;
     return 0;
 }
 

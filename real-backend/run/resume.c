@@ -9,6 +9,7 @@
 #include "real-backend/run/drive.h"
 #include "real-backend/run/forecast.h"
 #include "real-backend/run/holder.h"
+#include "real-backend/run/notice/notice.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -237,8 +238,9 @@ static int check_holder(struct run *run, uint64_t *ret_epoch)
                    lock->owner.lo == run->live.orchestrator.lo;
         *ret_epoch = lock->epoch;
         request.cluster = request.cluster != NULL ? request.cluster : run->live.spelled;
-        code =
-            lock->phase == CAU_LOCK_FREE || own ? 0 : run_holder_refuse(&request, &answer.snapshot);
+        code = lock->phase == CAU_LOCK_FREE || own || run_rests(&answer.snapshot, NULL)
+                   ? 0
+                   : run_holder_refuse(&request, &answer.snapshot);
         real_answer_done(&answer);
     }
     free(why);
@@ -250,7 +252,7 @@ static void tell_lost(const struct run *run, uint64_t epoch)
 {
     struct cau_status_run status;
     run->driver.ops->status(run->driver.state, &status);
-    if (status.touched && status.epoch < epoch) {
+    if (status.touched && status.epoch < epoch && status.rests_until == 0) {
         run_say(
             run->request,
             "note: another coordinator has held the cluster's lock since and released it: this run "
@@ -328,6 +330,7 @@ int run_resume(struct run *run)
     }
     if (code == 0) {
         tell_lost(run, epoch);
+        notice_open(run, &run->scenario->options);
     }
     return code == 0 ? run_drive(run, events > 0 ? CAU_EV_TAKEOVER : CAU_EV_START) : code;
 }

@@ -82,8 +82,15 @@ static void print_lock(const struct snapshot *snapshot, const struct run_holder 
 {
     const struct cau_lock *lock = &snapshot->lock;
     char guid[37], when[32];
-    if (lock->phase == CAU_LOCK_FREE) {
+    struct cau_rest rest;
+    if (run_rests(snapshot, &rest)) {
+        char ago[RUN_AGO];
+        printf("Run       %s, begun %s ago, rests; the next coordinator continues it\n",
+               cau_word_guid(rest.run, guid), run_ago(run_now() - rest.began, ago));
+    } else if (lock->phase == CAU_LOCK_FREE) {
         puts("Run       none in progress");
+    }
+    if (lock->phase == CAU_LOCK_FREE) {
         return;
     }
     if (is_run(lock)) {

@@ -89,6 +89,7 @@ char *run_tell_holder(void *ctx)
     struct cau_status_run status;
     struct run_holder holder = {.why = run->scenario->options.reason,
                                 .process = getpid(),
+                                .by_role = run->request->as_role != NULL,
                                 .patience = run->plan.policy.reboot_timeout_ms,
                                 .ends = ends_of(run)};
     run->driver.ops->status(run->driver.state, &status);

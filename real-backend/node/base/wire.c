@@ -35,6 +35,7 @@ static const char *const verbs[] = {
     [WIRE_ASK] = "Ask",
     [WIRE_UPDATING] = "Updating",
     [WIRE_NODE_STATE] = "Twin",
+    [WIRE_ROLE] = "Role",
     [WIRE_CANCEL] = "Cancel",
     [WIRE_MANAGE] = "Manage",
 };

@@ -47,6 +47,7 @@ enum wire_verb {
     WIRE_ASK,        /* a request of an operator: name (Stop, Pause, Resume), text (who) */
     WIRE_UPDATING,   /* node, node_id, text: "suspended", or "" = taken into runs again */
     WIRE_NODE_STATE, /* node, text: the per-node state attribute; text "" removes it */
+    WIRE_ROLE,       /* name: see cluster/role.h */
     WIRE_CANCEL,     /* ask request `target` to end early; its own end still comes */
     WIRE_MANAGE,     /* name (an action of `caucus plugin`), plugin, arguments, text (base64) */
     WIRE_VERBS

@@ -1,0 +1,350 @@
+/* What is worth a notice, and the processes that deliver them: see notice.h. */
+#include "real-backend/run/notice/notice.h"
+
+#include "core/cli/tell.h"
+#include "core/shell/exit.h"
+#include "core/shell/owned.h"
+#include "core/shell/plain.h"
+#include "core/shell/summary.h"
+#include "real-backend/run/notice/receiver.h"
+#include "real-backend/run/rest.h"
+#include "real-backend/seam/outside.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#define HELD_UP_MS  300000 /* what lasts so long will hardly mend itself */
+#define PROGRESS_MS 60000
+#define LINGER_MS   5000
+
+struct receiver {
+    struct cau_hook hook;
+    struct real_child child;
+};
+
+struct watched {
+    cau_msec held_since; /* 0: it is not held up */
+    uint8_t held_by;     /* enum cau_reason */
+    uint8_t error;       /* of its attempt, not told yet */
+    bool seen, failed;
+};
+
+struct notices {
+    struct watched *nodes;
+    bool told[CAU_WHYS]; /* that somebody is needed for this reason, as long as that lasts */
+    bool needs_somebody, resting, locked;
+    cau_msec progress_at;
+    uint32_t count;
+    struct receiver receivers[];
+};
+
+/* ---- receivers ---- */
+
+static void serve(const void *ctx, int socket)
+{
+    const struct cau_hook *hook = ctx;
+    struct notice notice;
+    ssize_t size;
+    /* a run that ends without reading what we said resets the socket, once; its notices stay */
+    while ((size = recv(socket, &notice, sizeof notice, 0)) > 0 ||
+           (size < 0 && errno == ECONNRESET)) {
+        CAU_OWNED char *why = size > 0 ? receiver_deliver(*hook, &notice) : NULL;
+        if (why != NULL) {
+            send(socket, why, strlen(why), MSG_NOSIGNAL | MSG_DONTWAIT);
+        }
+    }
+}
+
+static void complain(const struct run *run, const struct receiver *receiver, const char *why)
+{
+    run_say(run->request, "note: a notice by %s was not delivered: %s", receiver->hook.name, why);
+}
+
+/* Says what it complains of until then. True: it has ended. */
+static bool listen_to(const struct run *run, const struct receiver *receiver, cau_msec until)
+{
+    struct pollfd socket = {.fd = receiver->child.socket, .events = POLLIN};
+    while (poll(&socket, 1, (int)cau_msec_max(0, until - run_now())) > 0) {
+        char why[400] = "";
+        if (recv(socket.fd, why, sizeof why - 1, 0) <= 0) {
+            return true;
+        }
+        complain(run, receiver, why);
+    }
+    return false;
+}
+
+void notice_open(struct run *run, const struct cau_options *options)
+{
+    if (options->receiver_count == 0 || options->what_if) {
+        return;
+    }
+    struct notices *all = calloc(1, sizeof *all + options->receiver_count * sizeof *all->receivers);
+    for (uint32_t i = 0; all != NULL && i < options->receiver_count; i++) {
+        struct receiver *receiver = &all->receivers[all->count];
+        receiver->hook = cau_hook_of(options->receivers[i]);
+        if (real_child_begin(&receiver->child, serve, &receiver->hook)) {
+            all->count++;
+        } else {
+            complain(run, receiver, strerror(errno));
+        }
+    }
+    run->notices = all;
+}
+
+/* Of a run that was refused before it had a core: Failed. */
+static struct cau_status_run status_of(const struct run *run)
+{
+    struct cau_status_run status = {.began = run_now(), .status = CAU_STATUS_FAILED};
+    if (run->driver.state != NULL) {
+        cau_status_of_run(run->driver.state, &status);
+    }
+    return status;
+}
+
+/* Frees the text. Metrics are of runs that took the lock: one that was refused would hide another.
+ */
+static void post(struct run *run, enum notice_event event, uint32_t node, uint8_t why, char *text)
+{
+    struct notices *all = run->notices;
+    struct notice notice = {.event = event,
+                            .run = status_of(run),
+                            .at = run_now(),
+                            .nodes = run->plan.node_count,
+                            .why = why,
+                            .needs_somebody = all->needs_somebody};
+    snprintf(notice.cluster, sizeof notice.cluster, "%s",
+             wire_text(run->names.cluster != NULL ? run->names.cluster : run->request->cluster));
+    snprintf(notice.node, sizeof notice.node, "%s",
+             node != CAU_NO_NODE ? run->names.nodes[node] : "");
+    snprintf(notice.text, sizeof notice.text, "%s", wire_text(text));
+    cau_plain_line(notice.cluster);
+    size_t size = offsetof(struct notice, text) + strlen(notice.text) + 1;
+    for (uint32_t i = 0; i < all->count; i++) {
+        const struct receiver *receiver = &all->receivers[i];
+        bool wanted = receiver->hook.kind == CAU_HOOK_METRICS
+                          ? notice.run.touched && why != CAU_WHY_CONTINUED_ELSEWHERE
+                          : event != NOTICE_PROGRESS;
+        if (wanted &&
+            send(receiver->child.socket, &notice, size, MSG_NOSIGNAL | MSG_DONTWAIT) < 0) {
+            complain(run, receiver, errno == EAGAIN ? "too many are waiting" : strerror(errno));
+        }
+    }
+    all->progress_at = notice.at;
+    free(text);
+}
+
+/* ---- nodes ---- */
+
+/* "node2 `does`: why (what the node itself said)" */
+static void post_node(struct run *run, enum notice_event event, uint32_t node, uint8_t why,
+                      const char *does)
+{
+    char sentence[CAU_SENTENCE_MAX];
+    const char *cause, *log;
+    real_texts_failure(&run->names, node, 0, &cause, &log);
+    post(run, event, node, why,
+         cau_sentence("%s %s: %s%s%s%s", run->names.nodes[node], does,
+                      cau_sentence_node(&run->names, node, why, sentence),
+                      *cause != '\0' ? " (" : "", cause, *cause != '\0' ? ")" : ""));
+}
+
+/* Is it a reason to wait that the run cannot remove by itself? */
+static bool holds_up(uint8_t why)
+{
+    return (why >= CAU_WHY_NO_VIEW && why <= CAU_WHY_STORAGE_DEGRADED) || why == CAU_WHY_NOT_NOW ||
+           why == CAU_WHY_GATE_CLOSED;
+}
+
+static void watch_status(struct run *run, struct watched *node, const struct cau_record *record)
+{
+    bool asked_again = record->why == CAU_WHY_NONE && record->state <= CAU_NODE_PRE_SCRIPT;
+    if (record->why == CAU_WHY_WARN_AFTER || record->why == CAU_WHY_FAILBACK_INCOMPLETE ||
+        (record->why == CAU_WHY_FENCED && node->held_by != CAU_WHY_FENCED)) {
+        post_node(run, NOTICE_ATTENTION, record->node, record->why, "needs a look");
+        node->held_by = record->why == CAU_WHY_FENCED ? record->why : node->held_by;
+    } else if (record->transient) {
+        node->error = node->error != CAU_WHY_NONE ? node->error : record->why;
+    } else if (record->state == CAU_NODE_WAITING && node->error != CAU_WHY_NONE) {
+        post_node(run, NOTICE_FAILURE, record->node, node->error, "is tried again");
+        node->error = CAU_WHY_NONE;
+    } else if (holds_up(record->why)) {
+        node->held_by = record->why;
+        node->held_since = node->held_since != 0 ? node->held_since : record->at;
+    } else if (!asked_again) {
+        node->held_since = 0;
+    }
+}
+
+/* A node that is still out has its last state long before its result. A successor repeats the
+ * results of those before it, who have told them. */
+static void watch_node(struct run *run, const struct cau_record *record)
+{
+    struct watched *node = &run->notices->nodes[record->node];
+    uint8_t state = record->type == CAU_REC_NODE_RESULT ? cau_tell_final(record) : record->state;
+    if (state < CAU_NODE_EXCLUDED) {
+        node->seen = true;
+        watch_status(run, node, record);
+        return;
+    }
+    node->held_since = 0;
+    run->notices->progress_at = 0;
+    if ((state == CAU_NODE_FAILED || state == CAU_NODE_PARTIALLY_FAILED) && !node->failed &&
+        (node->seen || !run->continues)) {
+        node->failed = true;
+        post_node(run, NOTICE_FAILURE, record->node, record->why, cau_tell_state(state));
+    }
+    if (record->left_suspended) {
+        post_node(run, NOTICE_ATTENTION, record->node, record->why, "is left out of service");
+    }
+}
+
+void notice_record(struct run *run, const struct cau_record *record)
+{
+    struct notices *all = run->notices;
+    if (all != NULL && all->nodes == NULL) {
+        all->nodes = calloc(run->plan.node_count, sizeof *all->nodes);
+    }
+    if (all == NULL || all->nodes == NULL) {
+        return;
+    }
+    if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
+        CAU_OWNED char *who = run_who();
+        const char *reason = run->scenario->options.reason;
+        bool again = all->locked || run->continues || run->request->resume;
+        all->locked = true;
+        post(run, again ? NOTICE_CONTINUE : NOTICE_BEGIN, CAU_NO_NODE, CAU_WHY_NONE,
+             cau_sentence("%s %s the update%s%s", who, again ? "continues" : "has begun",
+                          reason != NULL ? ": " : "", wire_text(reason)));
+    } else if (record->type == CAU_REC_NODE_STATUS || record->type == CAU_REC_NODE_RESULT) {
+        watch_node(run, record);
+    }
+}
+
+/* ---- the run ---- */
+
+/* Each reason once, however many nodes wait for it. */
+static void call_somebody(struct run *run, const struct cau_status_run *status)
+{
+    struct notices *all = run->notices;
+    const struct cau_screen_quorum *quorum = &run->screen.quorum;
+    bool now[CAU_WHYS] = {[CAU_WHY_PAUSED] = status->state == CAU_RUN_PAUSED,
+                          [CAU_WHY_NOT_QUORATE] = (status->notes & CAU_NOTE_QUORUM_LOST) != 0 &&
+                                                  quorum->settled && !quorum->quorate};
+    uint32_t whose[CAU_WHYS] = {
+        [CAU_WHY_PAUSED] = CAU_NO_NODE, [CAU_WHY_NOT_QUORATE] = CAU_NO_NODE};
+    for (uint32_t i = 0; all->nodes != NULL && i < run->plan.node_count; i++) {
+        const struct watched *node = &all->nodes[i];
+        if (node->held_since != 0 && run_now() - node->held_since >= HELD_UP_MS &&
+            !now[node->held_by]) {
+            now[node->held_by] = true;
+            whose[node->held_by] = i;
+        }
+    }
+    all->needs_somebody = memchr(now, true, sizeof now) != NULL;
+    for (uint8_t why = 0; why < CAU_WHYS; why++) {
+        if (now[why] && !all->told[why] && whose[why] == CAU_NO_NODE) {
+            post(run, NOTICE_ATTENTION, CAU_NO_NODE, why, strdup(cau_sentence_reason(why)));
+        } else if (now[why] && !all->told[why]) {
+            post_node(run, NOTICE_ATTENTION, whose[why], why, "has been waiting for five minutes");
+        }
+        all->told[why] = now[why];
+    }
+}
+
+void notice_tick(struct run *run)
+{
+    struct notices *all = run->notices;
+    if (all == NULL) {
+        return;
+    }
+    struct cau_status_run status = status_of(run);
+    bool resting = status.touched && status.rests_until != 0;
+    call_somebody(run, &status);
+    if (resting && !all->resting) {
+        post(run, NOTICE_REST, CAU_NO_NODE,
+             status.rests_until == CAU_NEVER ? CAU_WHY_HAND_OVER : CAU_WHY_WINDOW_CLOSED,
+             run_rest_sentence(run, &status));
+    } else if (!resting && run_now() >= all->progress_at + PROGRESS_MS) {
+        post(run, NOTICE_PROGRESS, CAU_NO_NODE, CAU_WHY_NONE, NULL);
+    }
+    all->resting = resting;
+    for (uint32_t i = 0; i < all->count; i++) {
+        listen_to(run, &all->receivers[i], 0);
+    }
+}
+
+/* Its result, and the summary that the terminal gets. */
+static char *say_end(const struct run *run, const struct cau_status_run *status)
+{
+    char *text = NULL;
+    size_t size;
+    CAU_OWNED char *why = NULL;
+    CAU_OWNED char *report =
+        run->live_open ? run_live_read(&run->live, "report.json", &size, &why) : NULL;
+    FILE *file = open_memstream(&text, &size);
+    if (file == NULL) {
+        return NULL;
+    }
+    fprintf(file, "the update has ended as %s%s%s", cau_word_status(status->status),
+            status->why != CAU_WHY_NONE ? ": " : "", cau_sentence_reason(status->why));
+    if (report != NULL) {
+        fputs("\n\n", file);
+        cau_summary_print(file, report);
+        fprintf(file, "\nRun       %s", run->live.path);
+    }
+    fclose(file);
+    return text;
+}
+
+static void post_end(struct run *run, int exit_code)
+{
+    struct cau_status_run status = status_of(run);
+    uint8_t why = exit_code == CAU_EXIT_LOCKED        ? CAU_WHY_LOCKED
+                  : exit_code == CAU_EXIT_UNREACHABLE ? CAU_WHY_CLUSTER_UNREACHABLE
+                                                      : CAU_WHY_NONE;
+    if (exit_code == CAU_EXIT_CANCELED && !status.touched) {
+        return; /* by Ctrl-C, before it began */
+    }
+    if (status.state == CAU_RUN_ENDED) {
+        run->notices->needs_somebody = (status.notes & CAU_NOTE_LEFT_SUSPENDED) != 0;
+        post(run, NOTICE_END, CAU_NO_NODE, status.why, say_end(run, &status));
+    } else if (exit_code != CAU_EXIT_RESTING && status.touched) {
+        run->notices->needs_somebody = true;
+        post(run, NOTICE_ATTENTION, CAU_NO_NODE, why,
+             strdup("the update was interrupted; `caucus run --resume` continues it"));
+    } else if (exit_code != CAU_EXIT_RESTING &&
+               run->request->options.force) { /* nobody may be looking */
+        post(run, NOTICE_END, CAU_NO_NODE, why,
+             cau_sentence("the update could not begin (exit code %d)%s%s", exit_code,
+                          why != CAU_WHY_NONE ? ": " : "", cau_sentence_reason(why)));
+    }
+}
+
+void notice_close(struct run *run, int exit_code)
+{
+    struct notices *all = run->notices;
+    if (all == NULL) {
+        return;
+    }
+    post_end(run, exit_code);
+    cau_msec until = run_now() + LINGER_MS;
+    for (uint32_t i = 0; i < all->count; i++) {
+        shutdown(all->receivers[i].child.socket, SHUT_WR);
+    }
+    for (uint32_t i = 0; i < all->count; i++) {
+        struct receiver *receiver = &all->receivers[i];
+        if (listen_to(run, receiver, until)) {
+            real_child_end(&receiver->child);
+        } else {
+            run_say(run->request, "note: notices by %s are still on their way",
+                    receiver->hook.name);
+            close(receiver->child.socket);
+        }
+    }
+    free(all->nodes);
+    free(all);
+    run->notices = NULL;
+}

@@ -1,0 +1,26 @@
+/* Notices: what a run tells those who do not watch it.
+ *
+ * Each receiver has a process of its own that takes them in order, so one that hangs or fails holds
+ * up neither the run nor the others. */
+#ifndef RUN_NOTICE_H
+#define RUN_NOTICE_H
+
+#include "core/cli/options.h"
+#include "core/record.h"
+
+struct run;
+struct notices;
+
+/* Can this machine serve the gates and receivers that the options name? NULL, or why not
+ * (malloc'd). */
+char *notice_check(const struct cau_options *options);
+
+/* Makes run->notices, if there is a receiver. Without them the others do nothing. */
+void notice_open(struct run *run, const struct cau_options *options);
+void notice_record(struct run *run, const struct cau_record *record);
+/* After each turn, and every second. */
+void notice_tick(struct run *run);
+/* Tells how it ended, and gives the receivers a few seconds; slower ones go on alone. */
+void notice_close(struct run *run, int exit_code);
+
+#endif

@@ -1,0 +1,212 @@
+/* Delivers a notice: see receiver.h. */
+#include "real-backend/run/notice/receiver.h"
+
+#include "core/shell/owned.h"
+#include "core/shell/words.h"
+#include "real-backend/run/notice/notice.h"
+#include "real-backend/seam/outside.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#define LIMIT_MS       30000
+#define JOURNAL_SOCKET "/run/systemd/journal/socket"
+#define FIELDS         6
+
+/* What every receiver gets beside the text: in JSON by `key`, elsewhere by `variable`. */
+struct fields {
+    struct field {
+        const char *key, *variable, *value;
+    } of[FIELDS];
+};
+
+static struct fields fields_of(const struct notice *notice, char run[37])
+{
+    static const char *const events[] = {
+        [NOTICE_BEGIN] = "begin", [NOTICE_FAILURE] = "failure",   [NOTICE_ATTENTION] = "attention",
+        [NOTICE_REST] = "rest",   [NOTICE_CONTINUE] = "continue", [NOTICE_END] = "end"};
+    uint8_t status = notice->event == NOTICE_END ? notice->run.status : CAU_STATUS_NONE;
+    return (struct fields){{
+        {"Event", "CAUCUS_EVENT", events[notice->event]},
+        {"Cluster", "CAUCUS_CLUSTER", notice->cluster},
+        {"RunId", "CAUCUS_RUN", notice->run.touched ? cau_word_guid(notice->run.run, run) : ""},
+        {"Node", "CAUCUS_NODE", notice->node},
+        {"Reason", "CAUCUS_REASON",
+         notice->why != CAU_WHY_NONE ? cau_word_reason(notice->why) : ""},
+        {"Status", "CAUCUS_STATUS", status != CAU_STATUS_NONE ? cau_word_status(status) : ""},
+    }};
+}
+
+static char *headline(const struct notice *notice)
+{
+    return cau_sentence("%s: %.*s", notice->cluster, (int)strcspn(notice->text, "\n"),
+                        notice->text);
+}
+
+/* Chat services show the member `text`. */
+static void say_json(struct cau_text *json, const struct notice *notice)
+{
+    char run[37], when[32];
+    const struct fields fields = fields_of(notice, run);
+    CAU_OWNED char *text = headline(notice);
+    cau_text_printf(json, "{\"Timestamp\":\"%s\"", cau_word_time(notice->at, when));
+    for (size_t i = 0; i < FIELDS; i++) {
+        cau_text_printf(json, ",\"%s\":", fields.of[i].key);
+        cau_text_quote(json, fields.of[i].value);
+    }
+    cau_text_printf(json,
+                    ",\"Nodes\":%u,\"NodesDone\":%u,\"NodesFailed\":%u,\"text\":", notice->nodes,
+                    notice->run.nodes_done, notice->run.nodes_failed);
+    cau_text_quote(json, text);
+    cau_text_say(json, "}");
+}
+
+static char *failure_of(struct real_said said)
+{
+    char *why = said.status != 0 ? strdup(said.why) : NULL;
+    real_said_done(&said);
+    return why;
+}
+
+static char *to_command(const char *command, const struct notice *notice)
+{
+    const char *const argv[] = {"sh", "-c", command, NULL};
+    char run[37];
+    const struct fields fields = fields_of(notice, run);
+    CAU_OWNED char *text = headline(notice);
+    CAU_TEXT(json);
+    for (size_t i = 0; i < FIELDS; i++) {
+        setenv(fields.of[i].variable, fields.of[i].value, 1);
+    }
+    setenv("CAUCUS_MESSAGE", text, 1);
+    say_json(&json, notice);
+    cau_text_say(&json, "\n");
+    return failure_of(real_outside_run(argv, json.data, LIMIT_MS));
+}
+
+static char *to_mailer(const char *address, const struct notice *notice)
+{
+    static const char *const argv[] = {"sendmail", "-t", "-i", NULL};
+    CAU_OWNED char *subject = headline(notice);
+    char run[37];
+    const struct fields fields = fields_of(notice, run);
+    CAU_TEXT(mail);
+    for (char *at = subject; *at != '\0'; at++) { /* headers are ASCII; the body has it whole */
+        *at = isascii((unsigned char)*at) && isprint((unsigned char)*at) ? *at : '?';
+    }
+    cau_text_printf(
+        &mail,
+        "To: %s\nSubject: [caucus] %.200s\nAuto-Submitted: auto-generated\nMIME-Version: 1.0\n"
+        "Content-Type: text/plain; charset=utf-8\nContent-Transfer-Encoding: 8bit\n\n%s\n\n",
+        address, subject, notice->text);
+    for (size_t i = 0; i < FIELDS; i++) {
+        if (*fields.of[i].value != '\0') {
+            cau_text_printf(&mail, "%-10s%s\n", fields.of[i].key, fields.of[i].value);
+        }
+    }
+    return failure_of(real_outside_run(argv, mail.data, LIMIT_MS));
+}
+
+static char *to_webhook(const char *file, const struct notice *notice)
+{
+    CAU_TEXT(json);
+    CAU_TEXT(more);
+    say_json(&json, notice);
+    cau_text_say(&more, "retry = 2\nheader = \"Content-Type: application/json\"\ndata-raw = ");
+    cau_text_quote(&more, json.data);
+    return failure_of(real_outside_http(file, "", more.data));
+}
+
+/* By journald's native protocol: one datagram of lines. */
+static char *to_journal(const char *nothing, const struct notice *notice)
+{
+    const struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = JOURNAL_SOCKET};
+    const struct timeval limit = {.tv_sec = LIMIT_MS / 1000};
+    char run[37];
+    const struct fields fields = fields_of(notice, run);
+    bool bad = notice->event == NOTICE_FAILURE ||
+               (notice->event == NOTICE_END && notice->run.status != CAU_STATUS_SUCCEEDED);
+    CAU_OWNED char *text = headline(notice);
+    CAU_TEXT(entry);
+    (void)nothing;
+    cau_text_printf(&entry, "SYSLOG_IDENTIFIER=caucus\nPRIORITY=%d\nMESSAGE=%s\n",
+                    bad                                 ? LOG_ERR
+                    : notice->event == NOTICE_ATTENTION ? LOG_WARNING
+                                                        : LOG_NOTICE,
+                    text);
+    for (size_t i = 0; i < FIELDS; i++) {
+        if (*fields.of[i].value != '\0') {
+            cau_text_printf(&entry, "%s=%s\n", fields.of[i].variable, fields.of[i].value);
+        }
+    }
+    int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
+    bool sent = sendto(fd, entry.data, entry.size, 0, (const struct sockaddr *)&address,
+                       sizeof address) >= 0;
+    char *why = sent ? NULL : strdup(strerror(errno));
+    close(fd);
+    return why;
+}
+
+/* ---- what each needs of this machine ---- */
+
+static char *check_mailer(const char *address)
+{
+    CAU_OWNED char *program = real_outside_find("sendmail");
+    (void)address;
+    return program != NULL ? NULL : cau_sentence("needs a mailer that has the program sendmail");
+}
+
+static char *check_folder(const char *folder)
+{
+    CAU_OWNED char *inside = cau_sentence("%s/.", folder);
+    return access(inside, W_OK) == 0 ? NULL : cau_sentence("%s: %s", folder, strerror(errno));
+}
+
+static char *check_journal(const char *nothing)
+{
+    (void)nothing;
+    return access(JOURNAL_SOCKET, W_OK) == 0 ? NULL : cau_sentence("journald does not run here");
+}
+
+static char *check_prometheus(const char *value)
+{
+    CAU_OWNED char *where = strndup(value, strcspn(value, "{"));
+    return real_outside_check_http(where);
+}
+
+static const struct {
+    char *(*deliver)(const char *value, const struct notice *notice);
+    char *(*check)(const char *value);
+} kinds[CAU_HOOK_KINDS] = {
+    [CAU_HOOK_PROMETHEUS] = {NULL, check_prometheus},
+    [CAU_HOOK_COMMAND] = {to_command, NULL},
+    [CAU_HOOK_MAIL] = {to_mailer, check_mailer},
+    [CAU_HOOK_WEBHOOK] = {to_webhook, real_outside_check_http},
+    [CAU_HOOK_METRICS] = {receiver_metrics, check_folder},
+    [CAU_HOOK_JOURNAL] = {to_journal, check_journal},
+};
+
+char *receiver_deliver(struct cau_hook receiver, const struct notice *notice)
+{
+    return kinds[receiver.kind].deliver(receiver.value, notice);
+}
+
+char *notice_check(const struct cau_options *options)
+{
+    for (uint32_t i = 0; i < options->gate_count + options->receiver_count; i++) {
+        bool gate = i < options->gate_count;
+        struct cau_hook hook =
+            cau_hook_of(gate ? options->gates[i] : options->receivers[i - options->gate_count]);
+        CAU_OWNED char *why =
+            kinds[hook.kind].check != NULL ? kinds[hook.kind].check(hook.value) : NULL;
+        if (why != NULL) {
+            return cau_sentence("%s: %s: %s", gate ? "gate" : "notify", hook.name, why);
+        }
+    }
+    return NULL;
+}

@@ -1,0 +1,36 @@
+/* One notice, and the ways in which it is delivered. Private to this folder. */
+#ifndef RUN_NOTICE_RECEIVER_H
+#define RUN_NOTICE_RECEIVER_H
+
+#include "core/caucus.h"
+#include "core/cli/hooks.h"
+
+enum notice_event {
+    NOTICE_BEGIN,
+    NOTICE_FAILURE,
+    NOTICE_ATTENTION,
+    NOTICE_REST,
+    NOTICE_CONTINUE,
+    NOTICE_END,
+    NOTICE_PROGRESS, /* for metrics alone */
+};
+
+/* Goes to the receiver's process as it is, up to the end of `text`. */
+struct notice {
+    enum notice_event event;
+    struct cau_status_run run;
+    cau_msec at;
+    uint32_t nodes;
+    uint8_t why; /* enum cau_reason */
+    bool needs_somebody;
+    char cluster[256], node[256];
+    char text[16384]; /* a line that says it all; details may follow */
+};
+
+/* Blocks. Returns NULL, or why it failed (malloc'd). */
+char *receiver_deliver(struct cau_hook receiver, const struct notice *notice);
+
+/* metrics.c */
+char *receiver_metrics(const char *folder, const struct notice *notice);
+
+#endif

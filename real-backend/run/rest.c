@@ -1,0 +1,73 @@
+/* See rest.h. */
+#include "real-backend/run/rest.h"
+
+#include "core/cli/calendar.h"
+#include "core/shell/exit.h"
+#include "core/shell/owned.h"
+#include "real-backend/run/holder.h"
+
+#define USUAL_TURN_MS (INT64_C(30) * 60000)
+
+/* Returns whether the forecast knows anything: it does not if no update is due yet. */
+static bool take_estimates(struct run *run)
+{
+    CAU_OWNED char *why = NULL;
+    const char *text = wire_text(run->forecast);
+    struct scn_json *json = scn_json_parse(text, strlen(text), &why);
+    const struct scn_json *turns = json != NULL ? scn_json_get(json, "TurnSeconds") : NULL;
+    bool known = false;
+    for (uint32_t i = 0; i < run->plan.node_count; i++) {
+        const struct scn_json *one =
+            turns != NULL ? scn_json_get(turns, run->names.nodes[i]) : NULL;
+        cau_msec turn = one != NULL ? (cau_msec)(scn_json_number(one) * 1000) : 0;
+        run->made.nodes[i].turn_ms = turn > 0 ? turn : USUAL_TURN_MS;
+        known |= turn > 0;
+    }
+    scn_json_free(json);
+    return known;
+}
+
+int run_rest_plan(struct run *run)
+{
+    const struct cau_options *options = &run->request->options;
+    char *why = NULL, turn[RUN_AGO], window[RUN_AGO];
+    cau_msec now = run_now(), longest = 0, shortest = CAU_NEVER;
+    if (scenario_plan_windows(&run->plan, options, now, &why) != 0) {
+        return run_say_why(run->request, why, CAU_EXIT_USAGE);
+    }
+    if (cau_options_need_estimate(options) && !take_estimates(run)) {
+        run_say(run->request,
+                "note: nothing tells how long a node takes, so %s are assumed; --turn-time changes "
+                "that",
+                run_ago(USUAL_TURN_MS, turn));
+    }
+    for (uint32_t i = 0; i < run->plan.window_count; i++) {
+        const struct cau_window *one = &run->plan.windows[i];
+        longest = cau_msec_max(longest, one->closes - cau_msec_max(one->opens, now));
+    }
+    for (uint32_t i = 0; i < run->plan.node_count; i++) {
+        shortest = cau_msec_min(shortest, run->plan.nodes[i].turn_ms);
+    }
+    if (options->window_count == 0 || shortest < longest || run->continues) {
+        return 0;
+    }
+    run_say(run->request,
+            "window: a node needs %s, and the longest window has %s; make it longer, or set "
+            "--turn-time",
+            run_ago(shortest, turn), run_ago(longest, window));
+    return CAU_EXIT_REFUSED;
+}
+
+char *run_rest_sentence(const struct run *run, const struct cau_status_run *status)
+{
+    const struct cau_options *options = &run->scenario->options;
+    char until[CAU_MOMENT_MAX];
+    if (status->rests_until == CAU_NEVER) {
+        return strdup(cau_sentence_reason(CAU_WHY_HAND_OVER));
+    }
+    cau_calendar_say(options->windows, options->window_count, status->rests_until, until);
+    return !status->touched
+               ? cau_sentence("the next window opens on %s", until)
+               : cau_sentence("%u of %u nodes are done; the others follow in the window of %s",
+                              status->nodes_done, run->plan.node_count, until);
+}

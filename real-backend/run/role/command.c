@@ -1,0 +1,410 @@
+/* `caucus role`: adds, changes, shows and removes the self-updating role. */
+#include "core/cli/calendar.h"
+#include "core/cli/help.h"
+#include "core/shell/exit.h"
+#include "core/shell/owned.h"
+#include "real-backend/capture/scenario.h"
+#include "real-backend/run/drive.h"
+#include "real-backend/run/holder.h"
+#include "real-backend/run/role/role.h"
+#include "scenarios/format/profile.h"
+
+#include <inttypes.h>
+#include <unistd.h>
+
+#define SETTLE_S 90 /* for Pacemaker to start or stop it */
+
+struct task {
+    struct run_request *request;
+    struct role_place place;
+    struct real_answer answer;
+    struct role role;
+    char now[24]; /* seconds */
+};
+
+/* The node it runs on, or "". */
+static const char *host_of(const struct task *task)
+{
+    const struct snapshot *snapshot = &task->answer.snapshot;
+    for (uint32_t i = 0; i < snapshot->role_count; i++) {
+        if (strcmp(snapshot->roles[i].id, ROLE_ID) == 0) {
+            return snapshot->roles[i].node;
+        }
+    }
+    return "";
+}
+
+/* Reads it again, once Pacemaker has started or stopped it. */
+static int settle(struct task *task)
+{
+    role_done(&task->role);
+    int code = role_read(&task->role, &task->place);
+    for (int waited = 0; code == 0 && task->role.enabled != (*host_of(task) != '\0'); waited++) {
+        struct real_answer fresh = {0};
+        char *why = NULL;
+        if (waited == SETTLE_S) {
+            run_say(task->request, "Pacemaker has not %s " ROLE_ID " yet; `crm_mon -1` shows why",
+                    task->role.enabled ? "started" : "stopped");
+            return CAU_EXIT_FAILED;
+        }
+        sleep(1);
+        code = real_ask_cluster(task->place.cluster, RUN_ASK_MS, &fresh, &why);
+        if (code != 0) {
+            return run_say_why(task->request, why, code);
+        }
+        real_answer_done(&task->answer);
+        task->answer = fresh;
+        task->place.contact = fresh.contact;
+    }
+    return code;
+}
+
+/* ---- show ---- */
+
+static void say_time(struct cau_text *json, const char *key, cau_msec at)
+{
+    char when[32];
+    if (at == 0 || at == CAU_NEVER) {
+        cau_text_printf(json, ",\"%s\":null", key);
+    } else {
+        cau_text_printf(json, ",\"%s\":\"%s\"", key, cau_word_time(at, when));
+    }
+}
+
+static void show_json(const struct task *task, cau_msec next, const struct scn_json *options)
+{
+    const struct role *role = &task->role;
+    CAU_OWNED char *plain = options != NULL ? scn_json_print(options) : NULL;
+    CAU_TEXT(json);
+    cau_text_printf(&json, "{\"Enabled\":%s,\"Node\":", role->enabled ? "true" : "false");
+    cau_text_quote(&json, host_of(task));
+    cau_text_say(&json, ",\"Schedule\":[");
+    for (uint32_t i = 0; i < role->rule_count; i++) {
+        cau_text_say(&json, i > 0 ? "," : "");
+        cau_text_quote(&json, role->schedule[i]);
+    }
+    cau_text_say(&json, "]");
+    say_time(&json, "NextRun", next);
+    say_time(&json, "RunningSince", role->due);
+    say_time(&json, "LastEnd", role->last);
+    if (role->last != 0) {
+        cau_text_printf(&json, ",\"LastExitCode\":%d", role->last_code);
+    }
+    printf("%s,\"Options\":%s}\n", json.data, plain != NULL ? plain : "null");
+}
+
+static void show_text(const struct task *task, cau_msec next, const struct scn_json *options)
+{
+    const struct role *role = &task->role;
+    const char *host = host_of(task), *title = "Options";
+    char when[CAU_MOMENT_MAX];
+    printf("Role      %s%s\n",
+           !role->enabled  ? "disabled"
+           : *host != '\0' ? "enabled, on "
+                           : "enabled, but it runs nowhere",
+           role->enabled ? host : "");
+    for (uint32_t i = 0; i < role->rule_count; i++) {
+        printf("%-10s%s\n", i == 0 ? "Schedule" : "", role->schedule[i]);
+    }
+    if (role->due != 0) {
+        printf("Running   since %s\n",
+               cau_calendar_say(role->schedule, role->rule_count, role->due, when));
+    }
+    printf("Next run  %s\n", next == CAU_NEVER
+                                 ? "none"
+                                 : cau_calendar_say(role->schedule, role->rule_count, next, when));
+    if (role->last != 0) {
+        printf("Last run  %s: %s\n",
+               cau_calendar_say(role->schedule, role->rule_count, role->last, when),
+               cau_help_exit_meaning(role->last_code));
+    }
+    for (const struct scn_json *at = options != NULL ? scn_json_first(options) : NULL; at != NULL;
+         at = scn_json_next(at)) {
+        CAU_OWNED char *value = scn_json_print(at);
+        printf("%-10s%s = %s\n", title, wire_text(scn_json_key(at)), wire_text(value));
+        title = "";
+    }
+}
+
+static int show(struct task *task)
+{
+    const struct role *role = &task->role;
+    CAU_OWNED char *why = NULL;
+    const char *profile = wire_text(role->profile);
+    struct scn_json *options = scn_json_parse(profile, strlen(profile), &why);
+    cau_msec next =
+        role->enabled ? role_next(role->schedule, role->rule_count, run_now()) : CAU_NEVER;
+    (task->request->json ? show_json : show_text)(task, next, options);
+    scn_json_free(options);
+    return 0;
+}
+
+/* ---- add, set ---- */
+
+/* The command line over what the role has, unless a profile replaces that. */
+static int merge_options(struct task *task)
+{
+    struct run_request *request = task->request;
+    struct cau_options *options = &request->options;
+    char *why = NULL;
+    if (!task->role.there || request->profile != NULL) {
+        return 0;
+    }
+    int code = role_options(&task->role, &task->place, options);
+    options->given = 0;
+    for (size_t i = 0; code == 0 && i < request->setting_count; i++) {
+        if (cau_option_set_text(options, request->settings[i].option, request->settings[i].text,
+                                &why) != 0) {
+            code = run_say_why(request, why, CAU_EXIT_USAGE);
+        }
+    }
+    return code;
+}
+
+/* What the first run would refuse, at night, is refused now. */
+static int check_options(const struct task *task)
+{
+    const struct cau_options *options = &task->request->options;
+    char *usual = (char *)(uintptr_t)wire_usual_plugin(&task->answer.look.node), *why = NULL;
+    bool named = options->plugin_name_count > 0;
+    struct scenario *scenario =
+        capture_scenario(&task->answer, named ? options->plugin_names : &usual,
+                         named ? options->plugin_name_count : 1, &why);
+    struct scenario_plan plan;
+    bool good = scenario != NULL && run_set_options(options, scenario) == 0;
+    if (good) {
+        scenario->start_ms = run_now();
+        scenario->plugins[0].reboot.a = 0; /* only the plug-ins know whether they can restart */
+        good = scenario_plan_init(&plan, scenario, 0, 0, &why) == 0;
+    }
+    if (good) {
+        scenario_plan_done(&plan);
+    }
+    scenario_free(scenario);
+    return good ? 0 : run_say_why(task->request, why, CAU_EXIT_USAGE);
+}
+
+/* Those that differ from the defaults. How this machine logs in is nothing to the nodes. */
+static char *profile_of(struct cau_options *options)
+{
+    CAU_AT_END(cau_options_done) struct cau_options usual = {0};
+    if (cau_options_init(&usual) != 0) {
+        return NULL;
+    }
+    cau_replace(&options->credential, NULL);
+    options->force = options->confirm = false;
+    usual.policy.max_failed_nodes = options->max_failed_nodes_given ? UINT32_MAX : 0;
+    usual.policy.max_lost_nodes = options->max_lost_nodes_given ? UINT32_MAX : 0;
+    options->given = 0;
+    for (size_t i = 0; i < cau_option_count; i++) {
+        options->given |= (uint64_t)!cau_option_equal(options, &usual, &cau_option_table[i]) << i;
+    }
+    return scenario_profile_write(options);
+}
+
+/* Each node shows that it could coordinate, and gets the agent. */
+static int prepare_nodes(const struct task *task, const char *profile)
+{
+    const struct snapshot *snapshot = &task->answer.snapshot;
+    const struct wire_pair options = {"profile", profile};
+    int code = 0;
+    for (uint32_t i = 0; code == 0 && i < snapshot->node_count; i++) {
+        const struct snapshot_node *node = &snapshot->nodes[i];
+        struct role_place there = task->place;
+        there.contact = real_cluster_destination(there.cluster, node->name);
+        if (node->facts.kind == CAU_KIND_MEMBER && node->facts.member) {
+            code = role_ask(&there, (struct wire_request){.name = "prepare",
+                                                          .node = node->name,
+                                                          .text = role_agent,
+                                                          .arguments = &options,
+                                                          .argument_count = 1});
+        } else if (node->facts.kind == CAU_KIND_MEMBER) {
+            run_say(task->request, "note: %s is offline; run `caucus role set %s` when it is back",
+                    node->name, task->request->cluster);
+        }
+    }
+    return code;
+}
+
+static int set(struct task *task)
+{
+    struct run_request *request = task->request;
+    CAU_TEXT(schedule);
+    for (uint32_t i = 0; i < request->rule_count; i++) {
+        cau_text_printf(&schedule, "%s%s", i > 0 ? "; " : "", request->schedule[i]);
+    }
+    int code = merge_options(task);
+    code = code == 0 ? check_options(task) : code;
+    CAU_OWNED char *profile = code == 0 ? profile_of(&request->options) : NULL;
+    if (profile == NULL) {
+        return code != 0 ? code : run_say_why(request, NULL, CAU_EXIT_INTERNAL);
+    }
+    if (request->options.plugin_argument_count > 0) {
+        run_say(request, "note: the arguments of plug-ins go into the cluster's configuration and "
+                         "Pacemaker's log; keep secrets out of them");
+    }
+    CAU_OWNED char *coded = wire_base64(profile, strlen(profile));
+    const struct wire_pair pairs[] = {{ROLE_OPTIONS, coded},
+                                      {schedule.size > 0 ? ROLE_SCHEDULE : NULL, schedule.data},
+                                      {ROLE_SINCE, task->now},
+                                      {0}};
+    code = prepare_nodes(task, profile);
+    code = code == 0 ? role_write(&task->place, task->role.there ? "set" : "create", pairs) : code;
+    code = code == 0 ? settle(task) : code;
+    return code == 0 ? show(task) : code;
+}
+
+static int add(struct task *task)
+{
+    if (task->role.there || task->answer.snapshot.node_count < 2) {
+        run_say(task->request,
+                task->role.there ? "the cluster has the role already; `caucus role set` changes it"
+                                 : "the role needs a second node to move to");
+        return CAU_EXIT_REFUSED;
+    }
+    return set(task);
+}
+
+/* ---- the others ---- */
+
+static int enable(struct task *task)
+{
+    const struct wire_pair pairs[] = {{ROLE_TARGET, "Started"}, {ROLE_SINCE, task->now}, {0}};
+    int code = role_write(&task->place, "set", pairs);
+    code = code == 0 ? settle(task) : code;
+    return code == 0 ? show(task) : code;
+}
+
+/* Not in the middle of its run: nobody would bring the nodes back. */
+static int stop(struct task *task)
+{
+    const struct wire_pair pairs[] = {{ROLE_TARGET, "Stopped"}, {ROLE_DUE, "0"}, {0}};
+    if (*host_of(task) != '\0' && task->role.due != 0 &&
+        run_holder_is_role(&task->answer.snapshot)) {
+        run_say(
+            task->request,
+            "the role is updating the cluster; wait for it, or end its run with `caucus stop %s`",
+            task->request->cluster);
+        return CAU_EXIT_LOCKED;
+    }
+    int code = role_write(&task->place, "set", pairs);
+    return code == 0 ? settle(task) : code;
+}
+
+static int disable(struct task *task)
+{
+    int code = stop(task);
+    return code == 0 ? show(task) : code;
+}
+
+static int remove_role(struct task *task)
+{
+    int code = stop(task);
+    code = code == 0 ? role_ask(&task->place, (struct wire_request){.name = "remove"}) : code;
+    if (code == 0 && !task->request->json) {
+        puts("the cluster no longer updates itself");
+    }
+    return code;
+}
+
+static int run_now_by_role(struct task *task)
+{
+    const struct snapshot *snapshot = &task->answer.snapshot;
+    if (*host_of(task) == '\0') {
+        run_say(task->request, "the role does not run; `caucus role enable %s` starts it",
+                task->request->cluster);
+        return CAU_EXIT_REFUSED;
+    }
+    if (task->role.due != 0) {
+        run_say(task->request, "the role's last run has not ended yet");
+        return CAU_EXIT_LOCKED;
+    }
+    if (snapshot->lock.phase != CAU_LOCK_FREE && !run_holder_is_role(snapshot) &&
+        run_now() - snapshot->lock.stamp < CAU_LOCK_EXPIRY_MS) {
+        return run_holder_refuse(task->request, snapshot);
+    }
+    int code = role_write(&task->place, "set", (struct wire_pair[]){{ROLE_DUE, task->now}, {0}});
+    code = code == 0 ? settle(task) : code;
+    return code == 0 ? show(task) : code;
+}
+
+/* ---- the command ---- */
+
+static const struct verb {
+    const char *name;
+    int (*act)(struct task *task);
+    int (*on_node)(struct run_request *request);
+    bool takes_options;
+} verbs[] = {
+    {"add", add, NULL, true},
+    {"set", set, NULL, true},
+    {"show", show, NULL, false},
+    {"enable", enable, NULL, false},
+    {"disable", disable, NULL, false},
+    {"remove", remove_role, NULL, false},
+    {"run-now", run_now_by_role, NULL, false},
+    {"test", NULL, role_test, true},
+    {"watch", NULL, role_watch, false},
+    {0},
+};
+
+/* What is wrong with the command line, or NULL. */
+static const char *check_request(const struct run_request *request, const struct verb *verb)
+{
+    bool options = request->profile != NULL || request->rule_count > 0;
+    for (size_t i = 0; i < request->setting_count; i++) {
+        const char *name = request->settings[i].option->name;
+        options |= strcmp(name, "credential") != 0 && strcmp(name, "cluster_name") != 0 &&
+                   strcmp(name, "force") != 0;
+    }
+    if (verb->name == NULL) {
+        return "expected add, set, show, enable, disable, remove or run-now";
+    }
+    if (request->clusterless) {
+        return "needs Pacemaker; on a single machine let a timer start `caucus run`";
+    }
+    if (options && !verb->takes_options) {
+        return "takes neither a schedule nor options of a run; `caucus role set` changes them";
+    }
+    if (verb->act == add && request->rule_count == 0) {
+        return "needs a schedule, such as --schedule '3rd Tue 03:00 Europe/Berlin'";
+    }
+    bool over = request->rule_count > 0 &&
+                role_next(request->schedule, request->rule_count, run_now()) == CAU_NEVER;
+    return over ? "the schedule names no moment in the future" : NULL;
+}
+
+int run_cmd_role(struct run_request *request)
+{
+    const struct verb *verb = verbs;
+    while (verb->name != NULL && strcmp(verb->name, request->word) != 0) {
+        verb++;
+    }
+    const char *wrong = check_request(request, verb);
+    if (wrong != NULL) {
+        run_say(request, "%s: %s", request->word, wrong);
+        return CAU_EXIT_USAGE;
+    }
+    if (verb->on_node != NULL) {
+        return verb->on_node(request);
+    }
+    struct real_cluster cluster;
+    struct task task = {.request = request};
+    snprintf(task.now, sizeof task.now, "%" PRId64, run_now() / 1000);
+    int code = run_reach(request, &cluster, &task.answer);
+    if (code != 0) {
+        return code;
+    }
+    task.place = (struct role_place){request, &cluster, task.answer.contact};
+    code = role_read(&task.role, &task.place);
+    if (code == 0 && !task.role.there && verb->act != add) {
+        run_say(request, "cluster %s has no self-updating role; `caucus role add` makes one",
+                capture_name(&task.answer));
+        code = CAU_EXIT_REFUSED;
+    }
+    code = code == 0 ? verb->act(&task) : code;
+    role_done(&task.role);
+    real_answer_done(&task.answer);
+    real_cluster_done(&cluster);
+    return code;
+}

@@ -1,0 +1,195 @@
+/* The role at work on its node: waits for the schedule, starts `caucus run`, and moves on when that
+ * hands the run over. All it remembers stands in the cluster, so it may be killed at any moment. */
+#include "core/cli/calendar.h"
+#include "core/cli/talk.h"
+#include "core/shell/exit.h"
+#include "core/shell/owned.h"
+#include "real-backend/run/notice/notice.h"
+#include "real-backend/run/role/role.h"
+
+#include <inttypes.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define CLUSTER_FILE "/etc/caucus/cluster.json"
+#define LOOK_S       10
+#define MOVE_S       120
+#define LATE_MS      3600000 /* a run that cannot begin within this is skipped */
+#define TRIES        3       /* of a coordinator that dies, or reaches nobody */
+
+/* How this node reaches the others. */
+static const char *cluster_here(void)
+{
+    return access(CLUSTER_FILE, F_OK) == 0 ? CLUSTER_FILE : "local";
+}
+
+/* ---- before it is added ---- */
+
+static char *check_files(const struct cau_options *options)
+{
+    const char *scripts[] = {options->pre_script, options->post_script};
+    char *why = notice_check(options);
+    for (size_t i = 0; i < 2 && why == NULL; i++) {
+        free(scripts[i] != NULL ? cau_read_file(scripts[i], &(size_t){0}, &why) : NULL);
+    }
+    return why;
+}
+
+int role_test(struct run_request *request)
+{
+    struct real_cluster cluster;
+    struct real_answer answer = {0};
+    char *why = chdir("/") == 0 ? check_files(&request->options) : NULL;
+    request->cluster = cluster_here();
+    int code = why != NULL ? run_say_why(request, why, CAU_EXIT_INPUT)
+                           : run_reach(request, &cluster, &answer);
+    if (code != 0) {
+        return code;
+    }
+    for (uint32_t i = 0; code == 0 && i < answer.snapshot.node_count; i++) {
+        const struct snapshot_node *node = &answer.snapshot.nodes[i];
+        const struct role_place there = {request, &cluster,
+                                         real_cluster_destination(&cluster, node->name)};
+        if (node->facts.member && node->facts.kind == CAU_KIND_MEMBER) {
+            code = role_ask(&there, (struct wire_request){.name = "read"});
+        }
+    }
+    real_answer_done(&answer);
+    real_cluster_done(&cluster);
+    return code;
+}
+
+/* ---- a run ---- */
+
+static void log_line(const struct role_place *place, const char *what, const char *more)
+{
+    char now[CAU_MOMENT_MAX];
+    run_say(place->request, "%s: %s%s", cau_calendar_say(NULL, 0, run_now(), now), what, more);
+}
+
+/* The Caucus that is installed now, which may be newer than this one. Returns its exit code. */
+static int coordinate(const struct role *role, const char *node)
+{
+    char path[ROLE_PATH];
+    int fd = role_profile_file(role, path), status = 0;
+    pid_t parent = getpid(), child = fork();
+    if (child == 0) {
+        if (prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent) {
+            execlp("caucus", "caucus", "run", cluster_here(), "--profile", path, "--force",
+                   "--progress", "--as-role", node, NULL);
+        }
+        _exit(CAU_EXIT_INTERNAL);
+    }
+    close(fd);
+    bool ended = child > 0 && waitpid(child, &status, 0) == child && WIFEXITED(status);
+    return ended ? WEXITSTATUS(status) : CAU_EXIT_INTERNAL;
+}
+
+static bool can_host(const struct snapshot_node *node, const char *self)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    return strcmp(node->name, self) != 0 && facts->kind == CAU_KIND_MEMBER && facts->member &&
+           facts->standby == CAU_STANDBY_NO && !facts->maintenance;
+}
+
+/* Asks Pacemaker to move the role, to the nodes that are done before all others. Returns only if
+ * none takes it. */
+static void move_on(const struct role_place *place)
+{
+    CAU_AT_END(real_answer_done) struct real_answer answer = {0};
+    CAU_OWNED char *why = NULL;
+    bool known = real_ask_cluster(place->cluster, RUN_ASK_MS, &answer, &why) == 0;
+    uint32_t count = known ? answer.snapshot.node_count : 0;
+    for (uint32_t i = 0; i < 2 * count; i++) {
+        const struct snapshot_node *node = &answer.snapshot.nodes[i % count];
+        bool done = strcmp(node->node_state, cau_word_node_state(CAU_NODE_SUCCEEDED)) == 0;
+        if (done == (i < count) && can_host(node, place->request->as_role)) {
+            log_line(place, "moving to ", node->name);
+            role_ask(place, (struct wire_request){.name = "move", .node = node->name});
+            sleep(MOVE_S);
+        }
+    }
+    role_ask(place, (struct wire_request){.name = "stay"});
+    log_line(place, "no other node takes the role; the run rests until the next one continues it",
+             "");
+}
+
+/* Not one that never began because the cluster was down, long ago. */
+static bool is_still_wanted(const struct role *role, const struct role_place *place)
+{
+    CAU_AT_END(cau_options_done) struct cau_options options = {0};
+    CAU_AT_END(real_answer_done) struct real_answer answer = {0};
+    CAU_OWNED char *why = NULL;
+    return run_now() - role->due < LATE_MS ||
+           (cau_options_init(&options) == 0 && role_options(role, place, &options) == 0 &&
+            options.window_count > 0) ||
+           real_ask_cluster(place->cluster, RUN_ASK_MS, &answer, &why) != 0 ||
+           *answer.snapshot.progress != '\0';
+}
+
+static void run_to_end(const struct role *role, const struct role_place *place)
+{
+    int code = CAU_EXIT_REFUSED;
+    for (int i = 0; i < TRIES && is_still_wanted(role, place); i++) {
+        log_line(place, "starting a coordinator", "");
+        code = coordinate(role, place->request->as_role);
+        if (code != CAU_EXIT_INTERNAL && code != CAU_EXIT_UNREACHABLE) {
+            break;
+        }
+        sleep(LOOK_S);
+    }
+    if (code == CAU_EXIT_RESTING) {
+        move_on(place);
+    }
+    CAU_OWNED char *now = cau_sentence("%" PRId64, run_now() / 1000);
+    CAU_OWNED char *last = cau_sentence("%s %d", now, code);
+    const struct wire_pair over[] = {{ROLE_DUE, "0"}, {ROLE_SINCE, now}, {ROLE_LAST, last}, {0}};
+    while (role_write(place, "set", over) != 0) {
+        sleep(LOOK_S);
+    }
+}
+
+/* Returns how many seconds may pass until the next look. */
+static cau_msec look(const struct role_place *place)
+{
+    CAU_AT_END(role_done) struct role role = {0};
+    if (role_read(&role, place) != 0 || !role.enabled) {
+        return LOOK_S;
+    }
+    if (role.due != 0) {
+        run_to_end(&role, place);
+        return 1;
+    }
+    cau_msec now = run_now();
+    cau_msec next =
+        role_next(role.schedule, role.rule_count, cau_msec_max(role.since, now - LATE_MS));
+    if (next > now) {
+        return cau_msec_min(LOOK_S, (next - now) / 1000 + 1);
+    }
+    CAU_OWNED char *due = cau_sentence("%" PRId64, next / 1000);
+    return role_write(place, "set", (struct wire_pair[]){{ROLE_DUE, due}, {0}}) == 0 ? 0 : LOOK_S;
+}
+
+int role_watch(struct run_request *request)
+{
+    struct real_cluster cluster;
+    char *why = NULL;
+    if (request->as_role == NULL) {
+        run_say(request, "watch: is for Pacemaker to start; see `caucus role --help`");
+        return CAU_EXIT_USAGE;
+    }
+    int code = real_cluster_init(&cluster, "local", NULL, false, &why);
+    if (code != 0) {
+        return run_say_why(request, why, code);
+    }
+    const struct role_place place = {request, &cluster, cluster.contacts[0]};
+    log_line(&place, "started on ", request->as_role);
+    sleep(LOOK_S /
+          2); /* until Pacemaker has recorded the start, the wish is all that keeps it here */
+    role_ask(&place, (struct wire_request){.name = "stay"});
+    for (;;) {
+        sleep((unsigned)look(&place));
+    }
+}
