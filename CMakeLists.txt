@@ -183,7 +183,7 @@ else()
         endif()
         caucus_library(real real-backend/seam real-backend/capture LINK caucus_node caucus_scenarios PkgConfig::LIBXML
                        PkgConfig::LIBUV ${capture_gsl} ${MATH_LIBRARY})
-        caucus_library(run real-backend/run LINK caucus_real)
+        caucus_library(run real-backend/run real-backend/run/* LINK caucus_real)
         caucus_library(testbed real-backend/testbed real-backend/testbed/base real-backend/testbed/image
                        real-backend/testbed/room real-backend/testbed/play
                        LINK caucus_scenarios PkgConfig::LIBUV)
