@@ -21,6 +21,7 @@ static const char sshd_config[] = "HostKey /etc/ssh/ssh_host_ed25519_key\n"
                                   "PasswordAuthentication no\n"
                                   "UsePAM no\n"
                                   "UseDNS no\n"
+                                  "Subsystem sftp internal-sftp\n"
                                   "MaxSessions 50\n"
                                   "MaxStartups 100\n";
 
