@@ -97,12 +97,6 @@ static cau_msec wall(void)
     return (cau_msec)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
-cau_msec real_clock_ahead(const struct wire_look *look, cau_msec asked, cau_msec heard)
-{
-    cau_msec least = look->at + look->age_ms - heard, most = look->at - asked;
-    return least > 0 ? least : cau_msec_min(most, 0);
-}
-
 static void ask_look(struct asking *asking)
 {
     struct wire_request look = {.verb = WIRE_LOOK, .cluster = true};

@@ -5,6 +5,7 @@
 #include "real-backend/seam/session.h"
 
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 struct each {
@@ -61,8 +62,9 @@ static void on_said(void *ctx, const struct wire_said *said)
 /* Another try would say the same. */
 static void on_down(void *ctx, const char *why)
 {
-    (void)why;
-    end(ctx);
+    struct each *each = ctx;
+    snprintf(each->asked->why, sizeof each->asked->why, "%s", why);
+    end(each);
 }
 
 static void on_late(uv_timer_t *timer)
@@ -85,6 +87,7 @@ void real_ask_each(const struct real_cluster *cluster, struct real_asked *asked,
     uv_timer_start(&all.patience, on_late, (uint64_t)cau_msec_max(patience_ms, 0), 0);
     for (uint32_t i = 0; i < count; i++) {
         each[i] = (struct each){.all = &all, .asked = &asked[i]};
+        snprintf(asked[i].why, sizeof asked[i].why, "no answer in time");
         each[i].session =
             real_session_new(&all.loop, cluster, asked[i].destination, &calls, &each[i]);
         each[i].over = each[i].session == NULL;

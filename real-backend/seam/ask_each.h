@@ -14,6 +14,7 @@ struct real_asked {
     void *ctx;
     uint64_t first; /* number of the first request, from then on */
     bool answered;  /* each request's END came */
+    char why[300];  /* if not */
 };
 
 /* Returns when all have answered or failed, after `patience_ms` at the latest. */

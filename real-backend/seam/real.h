@@ -87,7 +87,12 @@ void real_answer_done(struct real_answer *answer);
 
 /* `ahead` of a look that was asked for and heard at these moments of our clock. A slow one is old
  * when it is heard, which says nothing of clocks. */
-cau_msec real_clock_ahead(const struct wire_look *look, cau_msec asked, cau_msec heard);
+static inline cau_msec real_clock_ahead(const struct wire_look *look, cau_msec asked,
+                                        cau_msec heard)
+{
+    cau_msec least = look->at + look->age_ms - heard, most = look->at - asked;
+    return least > 0 ? least : cau_msec_min(most, 0);
+}
 
 /* Sends one request to one destination and gives every line of its answer to `each`, the END last.
  * Returns 0 when the END came, else an exit code with a sentence. */
