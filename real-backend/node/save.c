@@ -8,11 +8,13 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #define RUNS_KEPT 50
+#define KEEP      NODE_STATE "/keep-runs"
 
 #define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
 
@@ -22,10 +24,45 @@ static bool is_run(const char *run)
     return cau_guid_by_word(run, strlen(run), &guid);
 }
 
+static const char *saving; /* the run of this process's one request */
+
+static bool is_other_run(const char *run)
+{
+    return is_run(run) && strcmp(run, saving) != 0;
+}
+
 static bool is_name(const char *name)
 {
     size_t size = strlen(name);
     return size > 0 && size <= 100 && name[0] != '.' && strspn(name, LETTERS ".-_") == size;
+}
+
+static bool is_object(const char *text, size_t size)
+{
+    struct cau_json json;
+    cau_json_init(&json, text, size);
+    return memchr(text, '\0', size) == NULL && cau_json_sees(&json, '{') && cau_json_skip(&json) &&
+           cau_json_end(&json);
+}
+
+/* A number that cannot be read costs no run. */
+static size_t runs_kept(void)
+{
+    CAU_OWNED char *text = node_read(KEEP);
+    size_t count = node_has(KEEP) ? strtoul(wire_text(text), NULL, 10) : RUNS_KEPT;
+    return count > 0 ? count : SIZE_MAX;
+}
+
+void node_keep(struct node_job *job)
+{
+    int rc = job->request->text != NULL ? node_write(KEEP, job->request->text) : 0;
+    size_t count = runs_kept();
+    if (rc != 0 || count == SIZE_MAX) {
+        node_say_end(job, CAU_RC_FAILED, -rc, KEEP ": %s",
+                     rc != 0 ? strerror(-rc) : "is damaged, so all runs are kept");
+    } else {
+        node_say_end(job, CAU_RC_OK, 0, "%zu", count);
+    }
 }
 
 /* Has the run a report that nobody can read any more? `folder` is below the root. */
@@ -34,10 +71,7 @@ static bool is_damaged(const char *folder)
     CAU_OWNED char *path = node_path("%s/report.json", folder);
     size_t size = 0;
     CAU_OWNED char *text = path == NULL ? NULL : node_read_file(path, &size);
-    struct cau_json json;
-    cau_json_init(&json, wire_text(text), size);
-    return text != NULL &&
-           !(cau_json_sees(&json, '{') && cau_json_skip(&json) && cau_json_end(&json));
+    return text != NULL && !is_object(text, size);
 }
 
 void node_save(struct node_job *job)
@@ -62,9 +96,8 @@ void node_save(struct node_job *job)
     }
     CAU_OWNED char *folder = node_path(NODE_STATE "/runs/%s", run);
     CAU_OWNED char *path = node_path(NODE_STATE "/runs/%s/%s", run, name);
-    if (folder != NULL && access(folder, F_OK) != 0) {
-        node_prune(NODE_STATE "/runs", is_run, RUNS_KEPT - 1);
-    }
+    saving = run;
+    node_prune(NODE_STATE "/runs", is_other_run, runs_kept() - 1);
     int rc = folder == NULL || path == NULL ? -ENOMEM : node_make_dir(folder);
     rc = rc == 0 ? cau_file_replace(path, 0600, text, strlen(text)) : rc;
     node_say_end(job, rc == 0 ? CAU_RC_OK : CAU_RC_FAILED, -rc, rc == 0 ? "%s" : "%s: %s",
@@ -109,5 +142,88 @@ void node_fetch(struct node_job *job)
         node_say_end(job, CAU_RC_FAILED, 0, "Fetch: run must be a GUID");
         return;
     }
+    node_say_end(job, CAU_RC_OK, 0, "%s", "");
+}
+
+/* ---- for `caucus report` ---- */
+
+/* Each adds what can be read of a file, and returns whether that is all of it. In brief, the
+ * results of single updates and the nodes' changes of state are left out. */
+
+static bool add_report(struct cau_text *ret, const char *text, size_t size, bool brief)
+{
+    static const char key[] = "\"InstallResults\":";
+    const char *end = text + size;
+    if (!is_object(text, size)) {
+        return false;
+    }
+    for (const char *at; brief && (at = strstr(text, key)) != NULL;) {
+        struct cau_json json;
+        at += strlen(key);
+        cau_text_printf(ret, "%.*s[]", (int)(at - text), text);
+        cau_json_init(&json, at, (size_t)(end - at));
+        cau_json_skip(&json);
+        text = json.at;
+    }
+    cau_text_say(ret, text);
+    return true;
+}
+
+static bool add_records(struct cau_text *ret, const char *text, size_t size, bool brief)
+{
+    static const char update[] = "{\"Type\":\"Update", state[] = "{\"Type\":\"NodeStatus";
+    const char *line = text;
+    for (const char *end;
+         (end = strchr(line, '\n')) != NULL && is_object(line, (size_t)(end - line));
+         line = end + 1) {
+        if (!brief || (strncmp(line, update, strlen(update)) != 0 &&
+                       strncmp(line, state, strlen(state)) != 0)) {
+            cau_text_add(ret, line, (size_t)(end - line) + 1);
+        }
+    }
+    return size > 0 && line == text + size;
+}
+
+static int is_history(const struct dirent *entry)
+{
+    return strcmp(entry->d_name, "report.json") == 0 ||
+           fnmatch("records-*.ndjson", entry->d_name, 0) == 0;
+}
+
+static void send_history(void *ctx, const char *folder)
+{
+    struct node_job *job = ctx;
+    const char *run = basename(folder), *wanted = job->request->run;
+    CAU_OWNED struct dirent **list = NULL;
+    int count = wanted == NULL || strcmp(run, wanted) == 0
+                    ? scandir(folder, &list, is_history, by_name)
+                    : 0;
+    for (int i = 0; i < count; i++) {
+        const char *file = list[i]->d_name;
+        size_t size = 0;
+        CAU_OWNED char *name = cau_sentence("%s/%s", run, file),
+                       *path = cau_sentence("%s/%s", folder, file);
+        CAU_OWNED char *text = node_read_file(path, &size);
+        CAU_TEXT(readable);
+        bool report = strcmp(file, "report.json") == 0;
+        if (text == NULL ||
+            !(report ? add_report : add_records)(&readable, text, size, wanted == NULL)) {
+            node_say_note(job, "damaged", name);
+        }
+        if (readable.size > 0) {
+            node_say_note(job, name, readable.data);
+        }
+        free(list[i]);
+    }
+}
+
+void node_history(struct node_job *job)
+{
+    CAU_OWNED char *runs = node_path(NODE_STATE "/runs");
+    if (access(wire_text(runs), R_OK | X_OK) != 0 && errno != ENOENT) {
+        node_say_end(job, CAU_RC_FAILED, errno, NODE_STATE "/runs: %s", strerror(errno));
+        return;
+    }
+    node_latest(NODE_STATE "/runs", is_run, SIZE_MAX, send_history, job);
     node_say_end(job, CAU_RC_OK, 0, "%s", "");
 }

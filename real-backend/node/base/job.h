@@ -24,6 +24,8 @@ node_verb node_config, node_lock_read, node_lock_write, node_what_if, node_rest,
 node_verb node_plugin;                          /* SCAN, STAGE, INSTALL: plugin.c */
 node_verb node_able;                            /* ABLE: likewise */
 node_verb node_manage;                          /* MANAGE: manage.c */
+node_verb node_check;                           /* CHECK: probe.c */
+node_verb node_history, node_keep;              /* save.c */
 
 void node_say_update(struct node_job *job, const struct wire_update *update);
 void node_say_note(struct node_job *job, const char *name, const char *text);

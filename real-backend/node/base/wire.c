@@ -37,6 +37,9 @@ static const char *const verbs[] = {
     [WIRE_NODE_STATE] = "Twin",
     [WIRE_CANCEL] = "Cancel",
     [WIRE_MANAGE] = "Manage",
+    [WIRE_CHECK] = "Check",
+    [WIRE_HISTORY] = "History",
+    [WIRE_KEEP] = "Keep",
 };
 _Static_assert(COUNT(verbs) == WIRE_VERBS, "a word for each verb");
 const struct cau_words wire_words_verb = {"verb", verbs, COUNT(verbs)};

@@ -49,6 +49,10 @@ enum wire_verb {
     WIRE_NODE_STATE, /* node, text: the per-node state attribute; text "" removes it */
     WIRE_CANCEL,     /* ask request `target` to end early; its own end still comes */
     WIRE_MANAGE,     /* name (an action of `caucus plugin`), plugin, arguments, text (base64) */
+    WIRE_CHECK,      /* node, arguments (probe -> operand): notes, see check/probe.h */
+    WIRE_HISTORY,    /* run, or none for all runs in brief: notes "RUN/FILE" with what can be read
+                        of reports and records, and "damaged" with such a name */
+    WIRE_KEEP,       /* text: how many runs to keep, or none; the end tells the number */
     WIRE_VERBS
 };
 

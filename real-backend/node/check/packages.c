@@ -1,0 +1,211 @@
+/* The probes of a node's package manager. None of them uses the network. */
+#include "real-backend/node/apt/dpkg_state.h"
+#include "real-backend/node/base/distribution.h"
+#include "real-backend/node/check/probe.h"
+#include "real-backend/node/packages/room.h"
+#include "real-backend/node/rpm/rpm.h"
+
+#include <glob.h>
+
+#define ROOM_USUAL ((uint64_t)500 << 20) /* about what a kernel's modules take */
+
+static const struct manager {
+    const char *name, *repair, *clean;
+    const char *repositories, *proxy_file; /* NULL: apt, which is asked instead */
+} managers[] = {
+    {"apt", "dpkg --configure -a && apt-get --fix-broken install",
+     "apt-get clean && apt-get autoremove", NULL, NULL},
+    {"dnf", "dnf check", "dnf clean packages && dnf remove --oldinstallonly",
+     "/etc/yum.repos.d/*.repo", "/etc/dnf/dnf.conf"},
+    {"zypper", "zypper verify", "zypper clean && zypper purge-kernels", "/etc/zypp/repos.d/*.repo",
+     "/etc/sysconfig/proxy"},
+};
+
+static const struct manager *manager(void)
+{
+    const char *name = node_package_manager();
+    size_t i = sizeof managers / sizeof *managers - 1;
+    while (i > 0 && strcmp(managers[i].name, name) != 0) {
+        i--;
+    }
+    return &managers[i];
+}
+
+/* ---- settings ---- */
+
+/* The first word after the last KEY= in a text, malloc'd; or else `usual`. */
+static char *setting(const char *text, const char *key, const char *usual)
+{
+    const char *line, *value = usual;
+    size_t size;
+    for (const char *rest = wire_text(text); pkg_line(&rest, &line, &size);) {
+        if (pkg_begins(line, size, key)) {
+            line += strlen(key) + strspn(line + strlen(key), " \t");
+            value = *line == '=' ? line + strspn(line, "= \t\"'") : value;
+        }
+    }
+    return pkg_copy(value, strcspn(value, " \t\r\n\"'"));
+}
+
+static bool is_on(const char *text, const char *key, const char *usual)
+{
+    static const char *const off[] = {"", "0", "no", "false", "off"};
+    CAU_OWNED char *value = setting(text, key, usual);
+    for (size_t i = 0; i < sizeof off / sizeof *off; i++) {
+        if (strcasecmp(value, off[i]) == 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Cuts account, query and last slash out of a URL: the first two may be secrets. */
+static char *bare(char *url)
+{
+    char *host = strstr(url, "://"), *at = strrchr(url, '@');
+    host = host != NULL ? host + 3 : url;
+    if (at != NULL && at >= host) {
+        memmove(host, at + 1, strlen(at));
+    }
+    size_t size = strcspn(url, "?");
+    url[size - (size > 0 && url[size - 1] == '/')] = '\0';
+    return url;
+}
+
+/* ---- automatic updates ---- */
+
+static bool apt_installs(void)
+{
+    const char *const argv[] = {"apt-config", "shell",
+                                "enable",     "APT::Periodic::Enable",
+                                "days",       "APT::Periodic::Unattended-Upgrade",
+                                NULL};
+    CAU_OWNED char *text = node_has("/usr/bin/unattended-upgrade") ? probe_output(argv) : NULL;
+    return is_on(text, "enable", "1") && is_on(text, "days", "0");
+}
+
+static bool dnf_installs(void)
+{
+    CAU_OWNED char *text = node_read("/etc/dnf/automatic.conf");
+    return is_on(text, "apply_updates", "no");
+}
+
+void probe_auto_updates(const struct probe *probe)
+{
+    static const struct {
+        const char *unit;
+        bool (*installs)(void); /* NULL: always */
+    } timers[] = {
+        {"apt-daily-upgrade.timer", apt_installs},
+        {"dnf-automatic.timer", dnf_installs},
+        {"dnf5-automatic.timer", dnf_installs},
+        {"dnf-automatic-install.timer", NULL},
+        {"os-update.timer", NULL},
+        {"transactional-update.timer", NULL},
+    };
+    for (size_t i = 0; i < sizeof timers / sizeof *timers; i++) {
+        const char *unit = timers[i].unit;
+        if (node_has("/etc/systemd/system/timers.target.wants/%s", unit) &&
+            !probe_is_masked(unit) && (timers[i].installs == NULL || timers[i].installs())) {
+            CAU_OWNED char *remedy = cau_sentence("systemctl disable --now %s", unit);
+            probe_say(probe, remedy, "installs updates by itself, through %s", unit);
+        }
+    }
+}
+
+/* ---- sources ---- */
+
+static void apt_sources(const struct probe *probe)
+{
+    const char *const argv[] = {"apt-get",
+                                "indextargets",
+                                "--no-release-info",
+                                "--format",
+                                "$(SITE) $(RELEASE) $(COMPONENT)",
+                                "Created-By: Packages",
+                                NULL};
+    CAU_OWNED char *list = probe_output(argv);
+    if (list == NULL) {
+        probe_say(probe, "apt-get update", "sources that apt cannot read");
+    }
+    for (char *rest = list, *line; (line = strsep(&rest, "\n")) != NULL && *line != '\0';) {
+        const char *site = bare(strsep(&line, " ")), *suite = wire_text(line);
+        const char *flat = strstr(suite, " $("); /* it has no component */
+        probe_say(probe, "apt edit-sources", "%s %.*s", site,
+                  flat != NULL ? (int)(flat - suite) : (int)strlen(suite), suite);
+    }
+}
+
+static void say_repository(const struct probe *probe, const char *section, const char *remedy)
+{
+    CAU_OWNED char *metalink = setting(section, "metalink", "");
+    CAU_OWNED char *mirrors = setting(section, "mirrorlist", metalink);
+    CAU_OWNED char *url = setting(section, "baseurl", mirrors);
+    if (*url != '\0' && is_on(section, "enabled", "1")) {
+        probe_say(probe, remedy, "%.*s] %s", (int)strcspn(section, "]\n"), section, bare(url));
+    }
+}
+
+void probe_sources(const struct probe *probe)
+{
+    const char *where = manager()->repositories;
+    if (where == NULL) {
+        apt_sources(probe);
+        return;
+    }
+    CAU_OWNED char *pattern = node_path("%s", where), *remedy = cau_sentence("$EDITOR %s", where);
+    CAU_AT_END(globfree) glob_t files = {0};
+    glob(wire_text(pattern), 0, NULL, &files);
+    for (size_t i = 0; i < files.gl_pathc; i++) {
+        CAU_OWNED char *text = node_read_file(files.gl_pathv[i], NULL);
+        for (char *section = text, *next; section != NULL; section = next) {
+            next = strstr(section, "\n[");
+            if (next != NULL) {
+                *next++ = '\0';
+            }
+            say_repository(probe, section, remedy);
+        }
+    }
+}
+
+void probe_proxy(const struct probe *probe)
+{
+    static const char *const keys[] = {"proxy", "HTTP_PROXY", "HTTPS_PROXY"};
+    const char *const argv[] = {
+        "apt-config", "shell", keys[1], "Acquire::http::Proxy", keys[2], "Acquire::https::Proxy",
+        NULL};
+    const char *file = manager()->proxy_file;
+    CAU_OWNED char *text = file != NULL ? node_read("%s", file) : probe_output(argv);
+    CAU_OWNED char *remedy =
+        file != NULL ? cau_sentence("$EDITOR %s", file) : cau_sentence("grep -ril proxy /etc/apt");
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        CAU_OWNED char *url = setting(text, keys[i], "");
+        if (*url != '\0' && is_on(text, "PROXY_ENABLED", "yes")) {
+            probe_say(probe, remedy, "the proxy %s", bare(url));
+        }
+    }
+}
+
+/* ---- what is installed ---- */
+
+void probe_packages(const struct probe *probe)
+{
+    CAU_OWNED char *why = node_packages_unfinished();
+    why = why != NULL ? why : rpm_unfinished();
+    if (why != NULL) {
+        probe_say(probe, manager()->repair, "%s", why);
+    }
+}
+
+void probe_room(const struct probe *probe)
+{
+    struct room room = {0};
+    room_begin(&room);
+    room_need(&room, "/usr", 0, ROOM_USUAL);
+    room_need(&room, "/var", 0, ROOM_USUAL);
+    room_need_boot(&room, 1, 1);
+    CAU_OWNED char *why = room_end(&room);
+    if (why != NULL) {
+        probe_say(probe, manager()->clean, "has no room for a new kernel: %s", why);
+    }
+}

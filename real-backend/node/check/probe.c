@@ -1,0 +1,259 @@
+/* The verb Check, and the probes that are not about packages: see probe.h. */
+#include "real-backend/node/check/probe.h"
+
+#include "core/shell/plain.h"
+#include "real-backend/node/base/distribution.h"
+#include "real-backend/node/confine.h"
+#include "real-backend/node/packages/packages.h"
+
+#include <dirent.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <unistd.h>
+
+#define AGENT     "/usr/lib/ocf/resource.d/caucus/update"
+#define LOGIND_MS 3000 /* a run waits for it */
+
+void probe_say(const struct probe *probe, const char *remedy, const char *format, ...)
+{
+    char line[2000];
+    va_list args;
+    va_start(args, format);
+    vsnprintf(line, sizeof line, format, args);
+    va_end(args);
+    CAU_OWNED char *text = cau_sentence("%s\n%s", cau_plain_line(line), remedy);
+    node_say_note(probe->job, probe->rule, text);
+}
+
+char *probe_output(const char *const *argv)
+{
+    struct node_tool tool = {.argv = argv, .limit_ms = PROBE_MS};
+    node_tool_run(&tool);
+    return node_tool_take(&tool);
+}
+
+bool probe_is_masked(const char *unit)
+{
+    char target[16] = "";
+    CAU_OWNED char *path = node_path("/etc/systemd/system/%s", unit);
+    return readlink(wire_text(path), target, sizeof target - 1) > 0 &&
+           strcmp(target, "/dev/null") == 0;
+}
+
+static bool has_program(const char *name)
+{
+    CAU_OWNED char *found = probe_output(
+        (const char *[]){"sh", "-c", "test -x \"$(command -v \"$1\")\"", "sh", name, NULL});
+    return found != NULL;
+}
+
+static char *install_command(const char *package)
+{
+    CAU_TEXT(command);
+    cau_text_printf(&command, "%s install ", node_package_manager());
+    cau_text_word(&command, package);
+    return cau_text_take(&command);
+}
+
+static bool is_self(const struct probe *probe)
+{
+    return strcmp(probe->operand, wire_text(probe->job->request->node)) == 0;
+}
+
+static void is_root(const struct probe *probe)
+{
+    if (geteuid() != 0) {
+        probe_say(probe, "visudo -f /etc/sudoers.d/caucus", "this account cannot become root");
+    }
+}
+
+static void peer(const struct probe *probe)
+{
+    if (is_self(probe)) {
+        return;
+    }
+    const char *const argv[] = {
+        "ssh", "-oBatchMode=yes", "-oConnectTimeout=20", "--", probe->operand, "true", NULL};
+    CAU_OWNED char *output = probe_output(argv);
+    if (output == NULL) {
+        CAU_TEXT(remedy);
+        cau_text_say(&remedy, "ssh-copy-id ");
+        cau_text_word(&remedy, probe->operand);
+        probe_say(probe, remedy.data, "cannot log in to %s", probe->operand);
+    }
+}
+
+static void versions(const struct probe *probe)
+{
+    CAU_OWNED char *id = node_os_release("ID"), *version = node_os_release("VERSION_ID");
+    CAU_OWNED char *pacemaker = probe_output((const char *[]){"pacemakerd", "--version", NULL});
+    probe_say(probe, "", "%s %s", id, version);
+    if (pacemaker != NULL) {
+        probe_say(probe, "", "%.*s", (int)strcspn(pacemaker, "\n"), pacemaker);
+    }
+}
+
+static void restart(const struct probe *probe)
+{
+    if (probe_is_masked("reboot.target")) {
+        probe_say(probe, "systemctl unmask reboot.target",
+                  "cannot restart: reboot.target is masked");
+    }
+    const char *const argv[] = {"systemd-inhibit", "--list", "--no-legend", "--no-pager", NULL};
+    struct node_tool tool = {.argv = argv, .limit_ms = LOGIND_MS};
+    node_tool_run(&tool);
+    CAU_OWNED char *locks = node_tool_take(&tool);
+    for (char *rest = locks, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        PKG_WORDS columns = {0}; /* the first says who, the last is the mode */
+        pkg_words_of(&columns, line);
+        if (strstr(line, "shutdown") != NULL &&
+            strcmp(columns.list[columns.count - 1], "block") == 0) {
+            probe_say(probe, "systemd-inhibit --list", "%s inhibits restarts", columns.list[0]);
+        }
+    }
+}
+
+static void role(const struct probe *probe)
+{
+    CAU_OWNED char *remedy = install_command("caucus");
+    const char *const programs[] = {"caucus", AGENT};
+    for (size_t i = 0; i < sizeof programs / sizeof *programs; i++) {
+        if (!has_program(programs[i])) {
+            probe_say(probe, wire_text(remedy), "cannot run the role: %s is missing", programs[i]);
+        }
+    }
+}
+
+static void plugin(const struct probe *probe)
+{
+    CAU_OWNED char *why = NULL;
+    CAU_OWNED char *program = plugin_find(probe->operand, &why);
+    if (program == NULL) {
+        probe_say(probe, "", "%s", wire_text(why));
+    }
+}
+
+static void interpreter(const struct probe *probe)
+{
+    if (!has_program(probe->operand)) {
+        CAU_OWNED char *remedy = install_command(basename(probe->operand));
+        probe_say(probe, wire_text(remedy), "a script needs %s, which is missing", probe->operand);
+    }
+}
+
+static void configuration(const struct probe *probe)
+{
+    CAU_AT_END(confine_done) struct confine confine = {0};
+    CAU_OWNED char *why = NULL;
+    if (confine_read(probe->operand, &confine, &why) != 0) {
+        CAU_TEXT(remedy);
+        cau_text_say(&remedy, "$EDITOR /etc/caucus/configurations/");
+        cau_text_word(&remedy, probe->operand);
+        probe_say(probe, remedy.data, "%s", wire_text(why));
+    }
+}
+
+/* Its path stands in the place of a remedy. */
+static void say_file(const struct probe *probe, const char *file)
+{
+    size_t size = 0;
+    CAU_OWNED char *path = node_path("%s", file);
+    CAU_OWNED char *data = node_read_file(wire_text(path), &size);
+    CAU_OWNED char *text = data == NULL ? NULL : wire_base64(data, size);
+    if (text != NULL) {
+        probe_say(probe, file, "%s (checksum %08" PRIx32 ")", file, (uint32_t)plugin_digest(text));
+    }
+}
+
+/* A file, or those in a folder. */
+static void files(const struct probe *probe)
+{
+    CAU_OWNED char *path = node_path("%s", probe->operand);
+    CAU_OWNED struct dirent **list = NULL;
+    int count = scandir(wire_text(path), &list, NULL, alphasort);
+    if (count < 0) {
+        say_file(probe, probe->operand);
+    }
+    for (int i = 0; i < count; i++) {
+        CAU_OWNED char *file = cau_sentence("%s/%s", probe->operand, list[i]->d_name);
+        if (node_is_name(list[i]->d_name, PLUGIN_NAME_MAX)) {
+            say_file(probe, file);
+        }
+        free(list[i]);
+    }
+}
+
+/* `node` may be NULL. */
+static void list_devices(struct pkg_words *ret, const char *flag, const char *node)
+{
+    static const char mark[] = "<item name=\"device\">";
+    CAU_OWNED char *list =
+        probe_output((const char *[]){"stonith_admin", "--output-as=xml", flag, node, NULL});
+    for (const char *at = wire_text(list); (at = strstr(at, mark)) != NULL;) {
+        at += strlen(mark);
+        pkg_words_add(ret, at, strcspn(at, "<"));
+    }
+}
+
+/* The devices with which this node could fence another one. Nobody is fenced. */
+static void fences(const struct probe *probe)
+{
+    PKG_WORDS devices = {0};
+    if (!is_self(probe)) {
+        list_devices(&devices, "--list", probe->operand);
+    }
+    for (uint32_t i = 0; i < devices.count; i++) {
+        probe_say(probe, devices.list[i], "%s", probe->operand);
+    }
+}
+
+/* The devices that answer. Pacemaker asks one only on the node where it is started. */
+static void devices_up(const struct probe *probe)
+{
+    PKG_WORDS devices = {0};
+    list_devices(&devices, "--list-registered", NULL);
+    for (uint32_t i = 0; i < devices.count; i++) {
+        CAU_OWNED char *answer =
+            probe_output((const char *[]){"stonith_admin", "--query", devices.list[i], NULL});
+        if (answer != NULL) {
+            node_say_note(probe->job, probe->rule, devices.list[i]);
+        }
+    }
+}
+
+static const struct {
+    const char *name; /* of its notes; "/PART" may follow */
+    probe_fn *run;
+} probes[] = {
+    {"reachable", is_root},
+    {"peers", peer},
+    {"versions", versions},
+    {"packages", probe_packages},
+    {"auto-updates", probe_auto_updates},
+    {"sources", probe_sources},
+    {"restart", restart},
+    {"proxy", probe_proxy},
+    {"role-installed", role},
+    {"plugins", plugin},
+    {"same-plugins", files},
+    {"scripts/interpreter", interpreter},
+    {"scripts/configuration", configuration},
+    {"same-scripts", files},
+    {"room", probe_room},
+    {"fences", fences},
+    {"devices-up", devices_up},
+};
+
+void node_check(struct node_job *job)
+{
+    for (uint32_t i = 0; i < job->request->argument_count; i++) {
+        const struct wire_pair *asked = &job->request->arguments[i];
+        CAU_OWNED char *rule = pkg_copy(asked->name, strcspn(asked->name, "/"));
+        for (size_t k = 0; k < sizeof probes / sizeof *probes; k++) {
+            if (strcmp(probes[k].name, asked->name) == 0) {
+                probes[k].run(&(struct probe){job, rule, wire_text(asked->value)});
+            }
+        }
+    }
+    node_say_end(job, CAU_RC_OK, 0, "%s", "");
+}
