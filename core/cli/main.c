@@ -29,6 +29,7 @@ struct command {
 
 static int policy(int argc, char **argv);
 static int replay(int argc, char **argv);
+static int report(int argc, char **argv);
 static int man(int argc, char **argv);
 static int made_or_said(int argc, char **argv);
 static int become(const struct command *command, char **argv);
@@ -145,6 +146,24 @@ static int made_or_said(int argc, char **argv)
     bool says = argc > 1 && strcmp(argv[1], "report") == 0;
     const struct command other = {.name = argv[0],
                                   .program = says ? "caucus-report" : "caucus-sim"};
+    return become(&other, argv);
+}
+
+/* `report list` means a directory of that name if there is one, unless a cluster follows. */
+static int report(int argc, char **argv)
+{
+    static const char *const verbs[] = {"list", "show", "export", "keep"};
+    bool verb = false, cluster = false;
+    for (size_t i = 0; argc > 1 && i < sizeof verbs / sizeof verbs[0]; i++) {
+        verb |= strcmp(argv[1], verbs[i]) == 0;
+    }
+    for (int i = 2; i < argc; i++) {
+        cluster |= argv[i][0] != '-' && strcmp(argv[i - 1], "--format") != 0 &&
+                   strcmp(argv[i - 1], "--table") != 0;
+    }
+    bool history = verb && (cluster || access(argv[1], F_OK) != 0);
+    const struct command other = {.name = argv[0],
+                                  .program = history ? "caucus-run" : "caucus-report"};
     return become(&other, argv);
 }
 

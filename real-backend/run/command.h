@@ -20,7 +20,8 @@ enum run_which {
     RUN_RECOVER = 1u << 4,
     RUN_LOCK = 1u << 5,
     RUN_PLUGIN = 1u << 6,
-    RUN_ANY = 127u,
+    RUN_CHECK = 1u << 7,
+    RUN_ANY = 255u,
 };
 
 struct run_request;
@@ -52,7 +53,8 @@ struct run_request {
     const char *word;    /* of `lock` and `plugin`: what to do */
     const char *operand; /* of `plugin`: what follows CLUSTER, or NULL */
     const char *profile, *out, *resume_dir;
-    cau_msec wait_ms; /* `lock take`: for somebody else's lock */
+    const char *skip; /* `check`: rules, apart by commas; or NULL */
+    cau_msec wait_ms; /* `lock take`, `status`: for somebody else's lock */
     bool json, progress, quiet, resume, take_over, when_expired, if_any, clusterless, help,
         no_forecast;
     struct cau_options options; /* defaults, profile, command line */
@@ -97,6 +99,7 @@ bool run_can_be_missed(const struct snapshot *snapshot, const struct snapshot_no
 int run_cmd_run(struct run_request *request);
 /* `run --suspend-node`, `run --resume-node`: no run at all. */
 int run_cmd_leave_out(struct run_request *request);
+int run_cmd_check(struct run_request *request);
 int run_cmd_scan(struct run_request *request);
 int run_cmd_status(struct run_request *request);
 int run_cmd_ask(struct run_request *request);

@@ -6,6 +6,7 @@
 #include "real-backend/capture/calibrate.h"
 #include "real-backend/capture/capture.h"
 #include "real-backend/run/command.h"
+#include "real-backend/run/history/history.h"
 #include "real-backend/run/live.h"
 
 #include <signal.h>
@@ -17,6 +18,10 @@
 static const struct run_command commands[] = {
     {"run", RUN_RUN, 0, run_cmd_run, "run CLUSTER [OPTION]...",
      "Updates the nodes of a cluster one after another while the cluster keeps quorum."},
+    {"check", RUN_CHECK, 0, run_cmd_check, "check CLUSTER [OPTION]...",
+     "Checks that a cluster is ready to be updated, and gives a remedy for each finding. Takes no "
+     "lock and changes nothing. Give it the options of your run to have them checked too. Exits "
+     "with 0 if nothing was found, 1 after errors, and 2 after warnings only."},
     {"scan", RUN_SCAN, 0, run_cmd_scan, "scan CLUSTER [OPTION]...",
      "Lists the updates that are available on each node. Takes no lock and changes nothing."},
     {"status", RUN_STATUS, 0, run_cmd_status, "status CLUSTER [OPTION]...",
@@ -126,6 +131,9 @@ int main(int argc, char **argv)
     }
     if (argc > 0 && strcmp(argv[0], "calibrate") == 0) {
         return cau_talk_end(calibrate_command(argc, argv));
+    }
+    if (argc > 0 && strcmp(argv[0], "report") == 0) {
+        return cau_talk_end(history_command(argv));
     }
     for (size_t i = 0; argc > 0 && i < sizeof commands / sizeof commands[0]; i++) {
         if (strcmp(argv[0], commands[i].name) == 0) {

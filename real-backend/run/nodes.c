@@ -1,18 +1,55 @@
 /* See nodes.h. */
 #include "real-backend/run/nodes.h"
 
+#include "core/shell/owned.h"
+#include "real-backend/run/command.h"
 #include "real-backend/seam/ask_each.h"
 #include "real-backend/seam/snapshot_xml.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+bool run_pairs_have(const struct run_pairs *pairs, const char *name, const char *value)
+{
+    for (uint32_t i = 0; i < pairs->count; i++) {
+        if (strcmp(pairs->list[i].name, name) == 0 && strcmp(pairs->list[i].value, value) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool run_pairs_add(struct run_pairs *pairs, const char *name, const char *value)
+{
+    if (run_pairs_have(pairs, name, value)) {
+        return true;
+    }
+    struct wire_pair *more = realloc(pairs->list, (pairs->count + 1) * sizeof *more);
+    if (more != NULL) {
+        pairs->list = more;
+        more[pairs->count++] =
+            (struct wire_pair){cau_sentence("%s", name), cau_sentence("%s", value)};
+    }
+    return more != NULL;
+}
+
+void run_pairs_done(struct run_pairs *pairs)
+{
+    for (uint32_t i = 0; i < pairs->count; i++) {
+        free((char *)pairs->list[i].name);
+        free((char *)pairs->list[i].value);
+    }
+    free(pairs->list);
+}
+
 /* One node while it is asked. */
 struct asking {
     const struct snapshot *snapshot;
     struct snapshot_node *node;
     struct run_told *told;
-    struct wire_request requests[2];
+    struct wire_request requests[3];
+    const struct real_asked *asked;
+    cau_msec since;
 };
 
 static void take(void *ctx, const struct wire_said *said)
@@ -30,15 +67,21 @@ static void take(void *ctx, const struct wire_said *said)
         asking->told->packages = strdup(wire_usual_plugin(self));
         asking->told->storage = strdup(wire_text(self->storage));
         asking->told->not_at_boot = strdup(wire_text(self->not_at_boot));
+        asking->told->ahead = real_clock_ahead(&said->look, asking->since, run_now());
     } else if (said->kind == WIRE_NOTE && strcmp(wire_text(said->name), "simulate") == 0) {
         free(asking->told->stuck);
         asking->told->stuck =
             snapshot_homeless(asking->snapshot, asking->node->name, wire_text(said->text));
+    } else if (said->kind == WIRE_NOTE) {
+        run_pairs_add(&asking->told->notes, wire_text(said->name), wire_text(said->text));
+    } else if (said->kind == WIRE_END && said->code != CAU_RC_OK &&
+               asking->requests[said->n - asking->asked->first].verb == WIRE_CHECK) {
+        cau_replace(&asking->told->failure, strdup(wire_text(said->text)));
     }
 }
 
 struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapshot *snapshot,
-                               bool roles, cau_msec patience_ms)
+                               bool roles, const struct run_pairs *probes, cau_msec patience_ms)
 {
     uint32_t count = 0;
     struct run_told *told = calloc(snapshot->node_count + 1, sizeof *told);
@@ -54,11 +97,20 @@ struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapsh
             .snapshot = snapshot,
             .node = node,
             .told = &told[i],
+            .asked = &asked[count],
+            .since = run_now(),
             .requests = {{.verb = WIRE_LOOK}, {.verb = WIRE_WHAT_IF, .node = node->name}}};
+        uint32_t requests = roles && !cluster->clusterless ? 2 : 1;
+        if (probes != NULL) {
+            asking[i].requests[requests++] = (struct wire_request){.verb = WIRE_CHECK,
+                                                                   .node = node->name,
+                                                                   .arguments = probes->list,
+                                                                   .argument_count = probes->count};
+        }
         asked[count++] =
             (struct real_asked){.destination = real_cluster_destination(cluster, node->name),
                                 .requests = asking[i].requests,
-                                .request_count = roles && !cluster->clusterless ? 2 : 1,
+                                .request_count = requests,
                                 .said = take,
                                 .ctx = &asking[i]};
     }
@@ -67,6 +119,13 @@ struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapsh
     } else {
         free(told);
         told = NULL;
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        struct run_told *own = ((struct asking *)asked[i].ctx)->told;
+        if (!asked[i].answered) {
+            cau_replace(&own->failure, strdup(asked[i].why));
+        }
+        own->answered = own->failure == NULL;
     }
     free(asked);
     free(asking);
@@ -83,7 +142,7 @@ static bool is_among(const char *name, char *const *names, uint32_t count)
     return false;
 }
 
-static bool takes_part(const struct snapshot_node *node, const struct cau_options *options)
+bool run_takes_part(const struct snapshot_node *node, const struct cau_options *options)
 {
     return !node->updating_suspended &&
            !is_among(node->name, options->exclude, options->exclude_count) &&
@@ -97,7 +156,7 @@ char *run_nodes_plugin(const struct real_answer *answer, const struct run_told *
     const char *plugin = wire_usual_plugin(&answer->look.node), *first = NULL;
     for (uint32_t i = 0; told != NULL && i < answer->snapshot.node_count; i++) {
         const struct snapshot_node *node = &answer->snapshot.nodes[i];
-        if (told[i].packages == NULL || !takes_part(node, options)) {
+        if (told[i].packages == NULL || !run_takes_part(node, options)) {
             continue;
         }
         if (first == NULL) {
@@ -135,6 +194,8 @@ void run_nodes_done(struct run_told *told, const struct snapshot *snapshot)
         free(told[i].storage);
         free(told[i].not_at_boot);
         free(told[i].packages);
+        free(told[i].failure);
+        run_pairs_done(&told[i].notes);
     }
     free(told);
 }

@@ -5,18 +5,36 @@
 #include "real-backend/seam/real.h"
 #include "scenarios/format/scenario.h"
 
+/* A set of pairs, which owns their texts. All zero is empty. */
+struct run_pairs {
+    struct wire_pair *list;
+    uint32_t count;
+};
+bool run_pairs_add(struct run_pairs *pairs, const char *name,
+                   const char *value); /* false: no memory */
+bool run_pairs_have(const struct run_pairs *pairs, const char *name, const char *value);
+void run_pairs_done(struct run_pairs *pairs);
+
 /* Of one node of a snapshot. */
 struct run_told {
     char *stuck;       /* roles that have no other place, "db web"; NULL: not asked, or not known */
     char *storage;     /* what is wrong with it; "" or NULL = nothing that is known */
     char *not_at_boot; /* services of the cluster; likewise */
     char *packages;    /* the plug-in of its package manager; NULL: it did not answer */
+    char *failure;     /* why a member did not answer everything, or NULL */
+    struct run_pairs notes; /* of the probes */
+    cau_msec ahead;         /* its clock of ours, at least; negative: behind */
+    bool answered;
 };
 
 /* Asks the members, and puts what they say into the snapshot's facts; with `roles` also what would
- * become of theirs. By node of the snapshot, to be given to run_nodes_done; NULL: no memory. */
+ * become of theirs; with `probes` (or NULL) those of `caucus check`. By node of the snapshot, to be
+ * given to run_nodes_done; NULL: no memory. */
 struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapshot *snapshot,
-                               bool roles, cau_msec patience_ms);
+                               bool roles, const struct run_pairs *probes, cau_msec patience_ms);
+
+/* Is it neither excluded by these options nor left out of all runs? */
+bool run_takes_part(const struct snapshot_node *node, const struct cau_options *options);
 
 /* The plug-in of the package manager that the nodes of this run have, malloc'd; NULL with a
  * sentence if they have different ones. `told` may be NULL. */

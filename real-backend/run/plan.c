@@ -2,6 +2,7 @@
 #include "core/shell/exit.h"
 #include "core/shell/text.h"
 #include "real-backend/capture/scenario.h"
+#include "real-backend/run/check/check.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/forecast.h"
 #include "real-backend/run/holder.h"
@@ -308,8 +309,10 @@ int run_plan(struct run *run)
     code = check_lock(run, &answer.snapshot);
     if (code == 0) {
         note_other(run, &answer.snapshot);
-        if (updates || request->command->which == RUN_SCAN) {
-            told = run_nodes_ask(&run->cluster, &answer.snapshot, updates, RUN_ASK_MS);
+        if (updates) {
+            told = check_before_run(request, &run->cluster, &answer);
+        } else if (request->command->which == RUN_SCAN) {
+            told = run_nodes_ask(&run->cluster, &answer.snapshot, false, NULL, RUN_ASK_MS);
         }
         code = discover(run, &answer, told);
     }

@@ -5,6 +5,7 @@
 #include "core/shell/text.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/command.h"
+#include "real-backend/run/history/wait.h"
 #include "scenarios/format/profile.h"
 
 #include <errno.h>
@@ -27,9 +28,9 @@ static int take_set(void *into, const struct cau_flag *flag, const char *text);
 static const struct cau_flag flags[] = {
     {.what = "Options from a file"},
     {"--profile", "FILE", "read options from a JSON file or from CAU's XML; flags override them",
-     CAU_FLAG_TEXT, RUN_RUN | RUN_SCAN, AT(profile)},
+     CAU_FLAG_TEXT, RUN_RUN | RUN_SCAN | RUN_CHECK, AT(profile)},
     {"--set", "NAME=VALUE", "the same as --NAME VALUE; policy.NAME=VALUE works too", CAU_FLAG_CALL,
-     RUN_RUN | RUN_SCAN, .take = take_set},
+     RUN_RUN | RUN_SCAN | RUN_CHECK, .take = take_set},
     {.what = "Output"},
     {"--out", "DIR", "the run directory [a new one among the runs of this host]", CAU_FLAG_TEXT,
      RUN_RUN | RUN_RECOVER, AT(out)},
@@ -41,6 +42,7 @@ static const struct cau_flag flags[] = {
      CAU_FLAG_TRUTH, RUN_RUN | RUN_RECOVER, AT(progress)},
     {"--quiet", NULL, "print nothing, only set the exit code", CAU_FLAG_TRUTH,
      RUN_STATUS | RUN_LOCK, AT(quiet)},
+    {"--skip", "RULE,...", "leave these rules out", CAU_FLAG_TEXT, RUN_CHECK, AT(skip)},
     {.what = "Continuing a run"},
     {"--resume", "[DIR]", "continue an interrupted run of this host: the latest, or the one in DIR",
      CAU_FLAG_CALL, RUN_RUN, .take = take_resume, .follows = is_resumed},
@@ -54,6 +56,9 @@ static const struct cau_flag flags[] = {
     {"--wait", "TIME",
      "take: how long to wait while somebody else holds the lock, such as 30s or 2h [not at all]",
      CAU_FLAG_TIME, RUN_LOCK, AT(wait_ms)},
+    {"--wait", "[TIME]",
+     "first wait until the lock is free; exit with 75 if it expires instead, or after TIME",
+     CAU_FLAG_CALL, RUN_STATUS, .take = run_wait_take, .follows = run_wait_follows},
     {.what = "The cluster"},
     {"--backend", "pacemaker|local", "local: a single machine without Pacemaker", CAU_FLAG_SECOND,
      RUN_ANY, AT(clusterless)},
@@ -136,7 +141,7 @@ cau_msec run_now(void)
 static bool allowed(const void *into, const struct cau_option *option)
 {
     const struct run_command *command = ((const struct run_request *)into)->command;
-    if (command->which == RUN_RUN || command->which == RUN_RECOVER) {
+    if ((command->which & (RUN_RUN | RUN_RECOVER | RUN_CHECK)) != 0) {
         return true; /* which options go together is said by cau_options_check_sets */
     }
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
@@ -233,6 +238,19 @@ static bool is_resumed(const void *into, const char *next)
                               (stat(next, &about) == 0 && S_ISDIR(about.st_mode)));
 }
 
+/* Is the first word one of those in the command's usage? */
+static bool has_verb(const struct run_request *request)
+{
+    const char *word = wire_text(request->word), *usage = request->command->usage;
+    for (size_t size; *usage != '\0'; usage += size + (usage[size] != '\0')) {
+        size = strcspn(usage, " |");
+        if (size > 0 && size == strlen(word) && strncmp(usage, word, size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static int take_words(struct run_request *request)
 {
     const struct cau_flags all = flags_of(request->command);
@@ -250,7 +268,10 @@ static int take_words(struct run_request *request)
         return 0;
     }
     if (code == 0 && request->cluster == NULL && !request->resume) {
-        run_say(request, "CLUSTER is missing; see `caucus %s --help`", request->command->name);
+        bool verb = request->command->words > 0 && !has_verb(request);
+        run_say(request, "%s; see `caucus %s --help`",
+                verb ? "expected a subcommand and CLUSTER" : "CLUSTER is missing",
+                request->command->name);
         return CAU_EXIT_USAGE;
     }
     return code;
@@ -364,7 +385,9 @@ void run_request_help(const struct run_command *command)
     const struct cau_flags all = flags_of(command);
     help_on_others(command, false);
     cau_flags_help(stdout, &all);
-    help_on_others(command, true);
+    if ((command->which & (RUN_RUN | RUN_RECOVER)) == 0) { /* theirs are in the option table */
+        help_on_others(command, true);
+    }
 }
 
 int run_reach(const struct run_request *request, struct real_cluster *ret_cluster,

@@ -1,8 +1,9 @@
 /* `caucus status`: what the cluster itself knows about a run, from any machine. */
 #include "core/shell/exit.h"
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
 #include "core/shell/words.h"
 #include "real-backend/capture/scenario.h"
+#include "real-backend/run/history/wait.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/nodes.h"
 
@@ -236,6 +237,42 @@ static void print_nodes(const struct known *known)
     }
 }
 
+/* ---- what is still owed --------------------------------------------------------------------- */
+
+static bool owes_restart(const struct cau_node_facts *facts)
+{
+    return facts->restart_needed;
+}
+
+static bool owes_resume(const struct cau_node_facts *facts)
+{
+    return facts->standby == CAU_STANDBY_OURS;
+}
+
+static const struct {
+    const char *key, *what;
+    bool (*owes)(const struct cau_node_facts *facts);
+} debts[] = {{"RestartsOwed", "a restart", owes_restart},
+             {"ResumesOwed", "a return to service", owes_resume}};
+
+static void say_owed(struct cau_text *text, const struct snapshot *snapshot, bool json)
+{
+    for (size_t k = 0; k < sizeof debts / sizeof *debts; k++) {
+        CAU_TEXT(nodes);
+        for (uint32_t i = 0; i < snapshot->node_count; i++) {
+            if (debts[k].owes(&snapshot->nodes[i].facts)) {
+                cau_text_say(&nodes, nodes.size == 0 ? "" : json ? "," : ", ");
+                (json ? cau_text_quote : cau_text_say)(&nodes, snapshot->nodes[i].name);
+            }
+        }
+        if (json) {
+            cau_text_printf(text, ",\"%s\":[%s]", debts[k].key, nodes.data);
+        } else if (nodes.size > 0) {
+            cau_text_printf(text, "Owed      %s: %s\n", debts[k].what, nodes.data);
+        }
+    }
+}
+
 static void print_text(const struct known *known)
 {
     const struct real_answer *answer = known->answer;
@@ -251,6 +288,9 @@ static void print_text(const struct known *known)
     if (snapshot->constraints_left) {
         puts("Left over location constraints of a run");
     }
+    CAU_TEXT(owed);
+    say_owed(&owed, snapshot, false);
+    fputs(owed.data, stdout);
     print_nodes(known);
 }
 
@@ -313,6 +353,7 @@ static char *json_of(const struct known *known)
         cau_text_printf(&text, ",\"ExpectedEndAtMost\":\"%s\",\"Late\":%s",
                         cau_word_time(end.most, when), truth(end.late));
     }
+    say_owed(&text, snapshot, true);
     cau_text_printf(&text, ",\"Quorate\":%s,\"Idle\":%s,\"Request\":\"%s\",\"Nodes\":[",
                     truth(snapshot->observer.quorate), truth(snapshot->idle),
                     snapshot->request.id != 0 ? cau_word(&cau_words_request, snapshot->request.kind)
@@ -349,8 +390,9 @@ int run_cmd_status(struct run_request *request)
     if (code != 0) {
         return code;
     }
-    if (!request->quiet) {
-        struct run_told *told = run_nodes_ask(&cluster, &answer.snapshot, false, NODES_MS);
+    int waited = request->wait_ms > 0 ? run_wait(request, &cluster, &answer) : 0;
+    if (!request->quiet && waited != CAU_EXIT_UNREACHABLE) {
+        struct run_told *told = run_nodes_ask(&cluster, &answer.snapshot, false, NULL, NODES_MS);
         const struct known known = {&answer, &holder, told};
         code = run_holder_read(&holder, &answer.snapshot)
                    ? show(request, &known)
@@ -360,5 +402,5 @@ int run_cmd_status(struct run_request *request)
     run_holder_done(&holder);
     real_answer_done(&answer);
     real_cluster_done(&cluster);
-    return code;
+    return code != 0 ? code : waited;
 }

@@ -47,6 +47,11 @@ ask 100 policy set --help
 ask 100 policy validate --help
 ask 100 policy rare --help
 ask 100 campaign report --help
+for command in run recover "report list" "report show" "report export" "report keep"; do
+    # shellcheck disable=SC2086 # two words
+    ask 100 $command --help
+    want "$command --help: must list --credential once" [ "$(grep -c '^  --credential' "$tmp/out")" -eq 1 ]
+done
 
 ask 100 --version
 want "--version: one line, the name and the version" \

@@ -1,0 +1,143 @@
+/* Applying the rules: see check.h. */
+#include "real-backend/run/check/check.h"
+
+#include "core/shell/plain.h"
+#include "real-backend/capture/tree.h"
+#include "real-backend/seam/xml.h"
+
+#include <stdarg.h>
+
+#define THOROUGH_MS ((cau_msec)5 * 60000)
+
+bool check_covers(const struct check *check, uint32_t node)
+{
+    const struct snapshot_node *at = &check->snapshot->nodes[node];
+    return at->facts.kind == CAU_KIND_MEMBER && run_takes_part(at, &check->request->options);
+}
+
+bool check_heard(const struct check *check, uint32_t node)
+{
+    return check_covers(check, node) && check->told[node].answered;
+}
+
+void check_ask(struct check *check, const char *probe, const char *operand)
+{
+    check->failed |= !run_pairs_add(&check->probes, probe, operand);
+}
+
+char *check_command(const char *before, const char *word)
+{
+    CAU_TEXT(quoted);
+    cau_text_word(&quoted, word);
+    return cau_sentence("%s %s", before, quoted.data);
+}
+
+static char *usual_remedy(const struct check *check)
+{
+    const char *remedy = wire_text(check->rule->remedy), *at = strstr(remedy, " CLUSTER");
+    CAU_OWNED char *cluster = check_command("", check->request->cluster);
+    return at == NULL ? cau_sentence("%s", remedy)
+                      : cau_sentence("%.*s%s%s", (int)(at - remedy), remedy, cluster,
+                                     at + strlen(" CLUSTER"));
+}
+
+void check_find(struct check *check, const char *node, const char *remedy, const char *format, ...)
+{
+    char *text = NULL;
+    va_list args;
+    struct check_finding *more =
+        realloc(check->findings, (check->finding_count + 1) * sizeof *more);
+    check->findings = more != NULL ? more : check->findings;
+    va_start(args, format);
+    if (more == NULL || vasprintf(&text, format, args) < 0) {
+        check->failed = true;
+    } else {
+        more[check->finding_count++] = (struct check_finding){
+            check->rule, node, cau_plain_line(text),
+            *remedy != '\0' ? cau_sentence("%s", remedy) : usual_remedy(check)};
+    }
+    va_end(args);
+}
+
+static bool applies(const struct check *check)
+{
+    unsigned traits = check->rule->traits;
+    CAU_OWNED char *skipped = cau_sentence(",%s,", wire_text(check->request->skip));
+    CAU_OWNED char *name = cau_sentence(",%s,", check->rule->name);
+    return strstr(skipped, name) == NULL && (!check->quick || (traits & CHECK_QUICK) != 0) &&
+           (check->snapshot->node_count > 1 || (traits & CHECK_SEVERAL) == 0) &&
+           (check->role != NULL || (traits & CHECK_WITH_ROLE) == 0);
+}
+
+void check_run(struct check *check)
+{
+    const char *text = wire_text(check->answer->look.cluster.cib);
+    xmlDoc *cib = *text != '\0' ? tree_parse(text) : NULL;
+    check->snapshot = &check->answer->snapshot;
+    check->config = xml_child(xmlDocGetRootElement(cib), "configuration");
+    EACH(resource, xml_child(check->config, "resources"), "primitive")
+    {
+        check->role = xml_attribute_is(resource, "id", CHECK_ROLE) ? resource : check->role;
+    }
+    for (check->rule = check_rules; check->rule->name != NULL; check->rule++) {
+        if (check->rule->ask != NULL && applies(check)) {
+            check->rule->ask(check);
+        }
+    }
+    check->told =
+        run_nodes_ask(check->cluster, &check->answer->snapshot, check->quick || check->role != NULL,
+                      &check->probes, check->quick ? RUN_ASK_MS : THOROUGH_MS);
+    check->failed |= check->told == NULL;
+    for (check->rule = check_rules; check->rule->name != NULL; check->rule++) {
+        if (!check->failed && applies(check)) {
+            check->rule->judge(check);
+            check->rule_count++;
+        }
+    }
+    xmlFreeDoc(cib);
+}
+
+void check_done(struct check *check)
+{
+    for (uint32_t i = 0; i < check->finding_count; i++) {
+        free(check->findings[i].text);
+        free(check->findings[i].remedy);
+    }
+    free(check->findings);
+    run_pairs_done(&check->probes);
+    run_nodes_done(check->told, check->snapshot);
+}
+
+char *check_nodes_of(const struct check *check, uint32_t index)
+{
+    const struct check_finding *own = &check->findings[index];
+    CAU_TEXT(nodes);
+    for (uint32_t i = 0; i < check->finding_count; i++) {
+        const struct check_finding *other = &check->findings[i];
+        if (strcmp(other->text, own->text) == 0 && strcmp(other->remedy, own->remedy) == 0) {
+            if (i < index) {
+                return NULL;
+            }
+            cau_text_printf(&nodes, "%s%s", nodes.size > 0 ? ", " : "", wire_text(other->node));
+        }
+    }
+    return cau_text_take(&nodes);
+}
+
+struct run_told *check_before_run(const struct run_request *request,
+                                  const struct real_cluster *cluster, struct real_answer *answer)
+{
+    struct check check = {.request = request, .cluster = cluster, .answer = answer, .quick = true};
+    check_run(&check);
+    for (uint32_t i = 0; i < check.finding_count; i++) {
+        CAU_OWNED char *nodes = check_nodes_of(&check, i);
+        if (nodes != NULL) {
+            run_say(request, "note: %s%s%s; see `caucus check`", nodes, *nodes != '\0' ? ": " : "",
+                    check.findings[i].text);
+        }
+    }
+    struct run_told *told = check.told;
+    check.told = NULL;
+    check_done(&check);
+    return told;
+}

@@ -1,0 +1,103 @@
+/* `caucus check`: the findings as text or JSON, and the exit code. */
+#include "core/shell/exit.h"
+#include "real-backend/capture/scenario.h"
+#include "real-backend/run/check/check.h"
+
+#include <unistd.h>
+
+static bool is_error(const struct check_finding *finding)
+{
+    return (finding->rule->traits & CHECK_ERROR) != 0;
+}
+
+static void print_text(const struct check *check)
+{
+    for (uint32_t i = 0; i < check->finding_count; i++) {
+        const struct check_finding *finding = &check->findings[i];
+        CAU_OWNED char *nodes = check_nodes_of(check, i);
+        if (nodes == NULL) {
+            continue;
+        }
+        printf("%s: %s%s%s [%s]\n", is_error(finding) ? "error" : "warning", nodes,
+               *nodes != '\0' ? ": " : "", finding->text, finding->rule->name);
+        if (strncmp(finding->remedy, "caucus ", strlen("caucus ")) == 0) {
+            printf("    here: %s\n", finding->remedy);
+        } else {
+            printf("    on %s: %s\n", *nodes != '\0' ? nodes : "any node", finding->remedy);
+        }
+    }
+    if (check->finding_count == 0 && isatty(STDOUT_FILENO)) {
+        printf("Cluster %s passes all %u rules that apply.\n", capture_name(check->answer),
+               check->rule_count);
+    }
+}
+
+static void print_json(struct check *check)
+{
+    CAU_TEXT(text);
+    cau_text_say(&text, "{\"ClusterName\":");
+    cau_text_quote(&text, capture_name(check->answer));
+    cau_text_say(&text, ",\"Findings\":[");
+    for (uint32_t i = 0; i < check->finding_count; i++) {
+        const struct check_finding *finding = &check->findings[i];
+        cau_text_printf(&text, "%s{\"Rule\":\"%s\",\"Severity\":\"%s\"", i > 0 ? "," : "",
+                        finding->rule->name, is_error(finding) ? "Error" : "Warning");
+        if (finding->node != NULL) {
+            cau_text_say(&text, ",\"Node\":");
+            cau_text_quote(&text, finding->node);
+        }
+        cau_text_say(&text, ",\"Message\":");
+        cau_text_quote(&text, finding->text);
+        cau_text_say(&text, ",\"Remedy\":");
+        cau_text_quote(&text, finding->remedy);
+        cau_text_say(&text, "}");
+    }
+    printf("%s]}\n", text.data);
+    check->failed |= text.failed;
+}
+
+static bool knows_skipped(const struct run_request *request)
+{
+    CAU_OWNED char *list = request->skip != NULL ? strdup(request->skip) : NULL;
+    for (char *rest = list, *name; (name = strsep(&rest, ",")) != NULL;) {
+        const struct check_rule *rule = check_rules;
+        CAU_TEXT(known);
+        for (; rule->name != NULL && strcmp(rule->name, name) != 0; rule++) {
+            cau_text_printf(&known, "%s%s", known.size > 0 ? ", " : "", rule->name);
+        }
+        if (rule->name == NULL) {
+            run_say(request, "--skip: there is no rule \"%s\"; the rules are %s", name, known.data);
+            return false;
+        }
+    }
+    return true;
+}
+
+int run_cmd_check(struct run_request *request)
+{
+    struct real_cluster cluster;
+    struct real_answer answer = {0};
+    struct check check = {.request = request, .cluster = &cluster, .answer = &answer};
+    int code = knows_skipped(request) ? run_reach(request, &cluster, &answer) : CAU_EXIT_USAGE;
+    if (code != 0) {
+        return code;
+    }
+    check_run(&check);
+    if (request->json) {
+        print_json(&check);
+    } else {
+        print_text(&check);
+    }
+    for (uint32_t i = 0; i < check.finding_count && code != CAU_EXIT_FAILED; i++) {
+        code = is_error(&check.findings[i]) ? CAU_EXIT_FAILED : CAU_EXIT_PARTIALLY_FAILED;
+    }
+    if (code != 0 && answer.snapshot.lock.phase != CAU_LOCK_FREE) {
+        run_say(request,
+                "note: the cluster's lock is held; some findings may come from work in progress");
+    }
+    code = check.failed ? run_say_why(request, NULL, CAU_EXIT_INTERNAL) : code;
+    check_done(&check);
+    real_answer_done(&answer);
+    real_cluster_done(&cluster);
+    return code;
+}

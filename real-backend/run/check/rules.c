@@ -1,0 +1,343 @@
+/* The rules of `caucus check`; their table is at the end. real-backend/CHECK.md describes them. */
+#include "core/cli/talk.h"
+#include "real-backend/capture/scenario.h"
+#include "real-backend/capture/tree.h"
+#include "real-backend/node/plugin/plugin.h"
+#include "real-backend/run/check/check.h"
+#include "real-backend/run/drive.h"
+#include "real-backend/run/holder.h"
+#include "real-backend/seam/snapshot_xml.h"
+#include "real-backend/seam/xml.h"
+
+#define CLOCK_MS 10000 /* by which two clocks may differ */
+
+#define EACH_NODE(i) for (uint32_t i = 0; i < check->snapshot->node_count; i++)
+
+static const char *name_of(const struct check *check, uint32_t node)
+{
+    return check->snapshot->nodes[node].name;
+}
+
+static void ask(struct check *check)
+{
+    check_ask(check, check->rule->name, "");
+}
+
+/* ---- the cluster ---- */
+
+static void available(struct check *check)
+{
+    if (!check->snapshot->observer.quorate) {
+        check_find(check, NULL, "corosync-quorumtool -s", "the cluster has no quorum");
+    }
+    if (check->snapshot->maintenance) {
+        check_find(check, NULL, "crm_attribute --name maintenance-mode --delete",
+                   "the cluster is in maintenance mode");
+    }
+    EACH_NODE(i)
+    {
+        const struct cau_node_facts *facts = &check->snapshot->nodes[i].facts;
+        if (check_covers(check, i) && !(facts->member && facts->clean)) {
+            check_find(check, name_of(check, i), "systemctl start corosync pacemaker", "is %s",
+                       facts->member ? "unclean" : "offline");
+        }
+    }
+}
+
+static void reachable(struct check *check)
+{
+    EACH_NODE(i)
+    {
+        if (check_covers(check, i) && check->told[i].failure != NULL) {
+            check_find(check, name_of(check, i), "journalctl -e -u ssh -u sshd",
+                       "could not be checked: %s", check->told[i].failure);
+        }
+    }
+    check_said(check);
+}
+
+static void services(struct check *check)
+{
+    EACH_NODE(i)
+    {
+        const char *units = wire_text(check->told[i].not_at_boot);
+        if (check_covers(check, i) && *units != '\0') {
+            CAU_OWNED char *remedy = cau_sentence("systemctl enable %s", units);
+            check_find(check, name_of(check, i), remedy,
+                       "the cluster services do not start at boot");
+        }
+    }
+}
+
+static void clocks(struct check *check)
+{
+    char span[RUN_AGO];
+    EACH_NODE(i)
+    {
+        cau_msec ahead = check->told[i].ahead;
+        if (check_heard(check, i) && llabs(ahead) > CLOCK_MS) {
+            check_find(check, name_of(check, i), "", "its clock is %s %s this machine's",
+                       run_ago(llabs(ahead), span), ahead > 0 ? "ahead of" : "behind");
+        }
+    }
+}
+
+/* ---- fencing ---- */
+
+static const char *property(const struct check *check, const char *name)
+{
+    return tree_value_of(xml_child(check->config, "crm_config"), "cluster_property_set", name);
+}
+
+/* SBD without a disk needs no device. */
+static bool has_watchdog(const struct check *check)
+{
+    const char *timeout = property(check, "fencing-watchdog-timeout");
+    timeout = timeout != NULL ? timeout : property(check, "stonith-watchdog-timeout");
+    return tree_is_true(property(check, "have-watchdog")) &&
+           strtol(wire_text(timeout), NULL, 10) != 0;
+}
+
+static void ask_devices(struct check *check)
+{
+    if (check->quick || has_watchdog(check)) {
+        return;
+    }
+    check_ask(check, "devices-up", "");
+    EACH_NODE(i)
+    {
+        if (check_covers(check, i)) {
+            check_ask(check, "fences", name_of(check, i));
+        }
+    }
+}
+
+static bool can_fence(const struct check *check, const char *device, const char *node)
+{
+    CAU_OWNED char *note = cau_sentence("%s\n%s", node, device);
+    bool listed = false;
+    EACH_NODE(i)
+    {
+        listed |= run_pairs_have(&check->told[i].notes, "fences", note);
+    }
+    return listed;
+}
+
+/* False too where it is not known: a member has not answered, or there is no other. */
+static bool lacks_device(const struct check *check, uint32_t node)
+{
+    bool tried = false;
+    EACH_NODE(i)
+    {
+        const struct run_pairs *notes = &check->told[i].notes;
+        for (uint32_t k = 0; k < notes->count; k++) {
+            if (strcmp(notes->list[k].name, "devices-up") == 0 &&
+                can_fence(check, notes->list[k].value, name_of(check, node))) {
+                return false;
+            }
+        }
+        if (check->told[i].failure != NULL) {
+            return false;
+        }
+        tried |= i != node && check->told[i].answered;
+    }
+    return tried;
+}
+
+static void fencing(struct check *check)
+{
+    const char *name =
+        property(check, "fencing-enabled") != NULL ? "fencing-enabled" : "stonith-enabled";
+    if (property(check, name) != NULL && !tree_is_true(property(check, name))) {
+        CAU_OWNED char *remedy = cau_sentence("crm_attribute --name %s --update true", name);
+        check_find(check, NULL, remedy,
+                   "fencing is off: the roles of a node that hangs may run twice");
+        return;
+    }
+    EACH_NODE(i)
+    {
+        if (run_pairs_have(&check->probes, "fences", name_of(check, i)) && lacks_device(check, i)) {
+            check_find(check, name_of(check, i), "", "has no working fencing device");
+        }
+    }
+}
+
+/* ---- the self-updating role ---- */
+
+static void ask_peers(struct check *check)
+{
+    EACH_NODE(i)
+    {
+        if (check_covers(check, i) && check->snapshot->nodes[i].facts.member) {
+            check_ask(check, "peers", name_of(check, i));
+        }
+    }
+}
+
+static bool is_disabled(const struct check *check)
+{
+    return strcasecmp(wire_text(tree_value_of(check->role, "meta_attributes", "target-role")),
+                      "Stopped") == 0;
+}
+
+static void role_enabled(struct check *check)
+{
+    if (is_disabled(check)) {
+        check_find(check, NULL, "", "the self-updating role is disabled");
+    }
+}
+
+static void role_owners(struct check *check)
+{
+    bool runs = false;
+    if (is_disabled(check) || check->snapshot->maintenance) {
+        return;
+    }
+    for (uint32_t i = 0; i < check->snapshot->role_count; i++) {
+        const struct snapshot_role *role = &check->snapshot->roles[i];
+        runs |= strcmp(role->id, CHECK_ROLE) == 0 && *role->node != '\0';
+    }
+    if (!runs) {
+        check_find(check, NULL, "", "the self-updating role runs nowhere");
+    }
+    EACH_NODE(i)
+    {
+        if (snapshot_has_word(check->told[i].stuck, CHECK_ROLE)) {
+            check_find(check, name_of(check, i), "",
+                       "no other node can take the self-updating role");
+        }
+    }
+}
+
+/* ---- plug-ins and scripts ---- */
+
+static void ask_plugins(struct check *check)
+{
+    const struct cau_options *options = &check->request->options;
+    for (uint32_t i = 0; i < options->plugin_name_count; i++) {
+        check_ask(check, "plugins", options->plugin_names[i]);
+    }
+}
+
+static void ask_plugin_files(struct check *check)
+{
+    check_ask(check, "same-plugins", PLUGIN_PACKAGED);
+    check_ask(check, "same-plugins", PLUGIN_LOCAL);
+}
+
+static void ask_interpreter(struct check *check, const char *script)
+{
+    char first[256], second[256];
+    CAU_OWNED char *why = NULL;
+    CAU_OWNED char *text = script != NULL ? cau_read_file(script, &(size_t){0}, &why) : NULL;
+    if (why != NULL) {
+        check_find(check, NULL, "caucus policy explain pre_update_script", "%s", why);
+    }
+    int words = text != NULL ? sscanf(text, "#! %255s%*[ \t]%255s", first, second) : 0;
+    if (words > 0) {
+        bool env = words == 2 && strcmp(basename(first), "env") == 0 && *second != '-';
+        check_ask(check, "scripts/interpreter", env ? second : first);
+    }
+}
+
+static void ask_scripts(struct check *check)
+{
+    const struct cau_options *options = &check->request->options;
+    ask_interpreter(check, options->pre_script);
+    ask_interpreter(check, options->post_script);
+    if (options->configuration_name != NULL) {
+        check_ask(check, "scripts/configuration", options->configuration_name);
+    }
+}
+
+/* A run sends its scripts to the nodes. Their own copies count only where they coordinate. */
+static void ask_script_files(struct check *check)
+{
+    const struct cau_options *options = &check->request->options;
+    const char *const paths[] = {"/etc/caucus/storage-probe", "/etc/caucus/configurations",
+                                 check->role != NULL ? options->pre_script : NULL,
+                                 check->role != NULL ? options->post_script : NULL};
+    for (size_t i = 0; i < sizeof paths / sizeof *paths; i++) {
+        if (*wire_text(paths[i]) == '/') {
+            check_ask(check, "same-scripts", paths[i]);
+        }
+    }
+}
+
+/* ---- options ---- */
+
+/* Makes the plan that a run would make. */
+static void options_fit(struct check *check)
+{
+    const struct cau_options *options = &check->request->options;
+    uint32_t named = options->plugin_name_count;
+    struct scenario_plan plan;
+    CAU_OWNED char *why = NULL;
+    CAU_OWNED char *usual =
+        named > 0 ? NULL : run_nodes_plugin(check->answer, check->told, options, &why);
+    struct scenario *scenario =
+        named > 0       ? capture_scenario(check->answer, options->plugin_names, named, &why)
+        : usual != NULL ? capture_scenario(check->answer, &usual, 1, &why)
+                        : NULL;
+    if (scenario != NULL && run_set_options(options, scenario) == 0 &&
+        cau_options_fit(&scenario->options, scenario->node_count, &why) == 0 &&
+        scenario_plan_init(&plan, scenario, 0, 0, &why) == 0) {
+        scenario_plan_done(&plan);
+    } else {
+        check_find(check, NULL, "", "%s", why != NULL ? why : "out of memory");
+    }
+    scenario_free(scenario);
+    EACH_NODE(i)
+    {
+        if (!check_covers(check, i) && run_takes_part(&check->snapshot->nodes[i], options)) {
+            check_find(check, name_of(check, i), "caucus policy explain exclude",
+                       "is a remote or guest node, and must be excluded");
+        }
+    }
+}
+
+static void options_work(struct check *check)
+{
+    const struct cau_options *options = &check->request->options;
+    const char *sentences[16];
+    size_t count = cau_options_warnings(
+        options, options->plugin_name_count > 0 ? options->plugin_name_count : 1, sentences,
+        sizeof sentences / sizeof *sentences);
+    for (size_t i = 0; i < count; i++) {
+        CAU_OWNED char *remedy = cau_sentence("caucus policy explain %.*s",
+                                              (int)strcspn(sentences[i], ":"), sentences[i]);
+        check_find(check, NULL, remedy, "%s", sentences[i]);
+    }
+}
+
+/* The first 19 are in the order of Test-CauSetup's. */
+const struct check_rule check_rules[] = {
+    {"available", CHECK_ERROR, NULL, available, NULL},
+    {"reachable", CHECK_ERROR, ask, reachable, NULL},
+    {"peers", CHECK_ERROR | CHECK_WITH_ROLE, ask_peers, check_said, NULL},
+    {"versions", CHECK_WARNING | CHECK_SEVERAL, ask, check_same_settings, "caucus scan CLUSTER"},
+    {"packages", CHECK_ERROR, ask, check_said, NULL},
+    {"services", CHECK_WARNING, NULL, services, NULL},
+    {"auto-updates", CHECK_ERROR | CHECK_QUICK, ask, check_said, NULL},
+    {"sources", CHECK_WARNING | CHECK_QUICK | CHECK_SEVERAL, ask, check_same_settings, NULL},
+    {"restart", CHECK_WARNING | CHECK_QUICK, ask, check_said, NULL},
+    {"proxy", CHECK_WARNING | CHECK_SEVERAL, ask, check_same_settings, NULL},
+    {"role-installed", CHECK_ERROR | CHECK_WITH_ROLE, ask, check_said, NULL},
+    {"role-enabled", CHECK_WARNING | CHECK_WITH_ROLE, NULL, role_enabled,
+     "caucus role enable CLUSTER"},
+    {"plugins", CHECK_ERROR, ask_plugins, check_said, "caucus plugin register CLUSTER FILE"},
+    {"same-plugins", CHECK_WARNING | CHECK_QUICK | CHECK_SEVERAL, ask_plugin_files,
+     check_same_files, NULL},
+    {"options", CHECK_ERROR, NULL, options_fit, "caucus help options"},
+    {"role-owners", CHECK_ERROR | CHECK_WITH_ROLE, NULL, role_owners,
+     "crm_resource -r " CHECK_ROLE " --clear && crm_resource -r " CHECK_ROLE " --cleanup"},
+    {"scripts", CHECK_ERROR, ask_scripts, check_said, NULL},
+    {"same-scripts", CHECK_WARNING | CHECK_QUICK | CHECK_SEVERAL, ask_script_files,
+     check_same_files, NULL},
+    {"unused-options", CHECK_WARNING, NULL, options_work, NULL},
+    {"room", CHECK_WARNING, ask, check_said, NULL},
+    {"fencing", CHECK_ERROR | CHECK_QUICK | CHECK_SEVERAL, ask_devices, fencing,
+     "crm_mon --one-shot --inactive --failcounts"},
+    {"clocks", CHECK_WARNING, NULL, clocks, "timedatectl set-ntp true"},
+    {0},
+};

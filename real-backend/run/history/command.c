@@ -1,0 +1,265 @@
+/* The command line of `caucus report list|show|export|keep`, and which runs it means. */
+#include "core/cli/flags.h"
+#include "core/cli/talk.h"
+#include "core/shell/exit.h"
+#include "real-backend/capture/scenario.h"
+#include "real-backend/run/history/history.h"
+
+#include <time.h>
+
+#define KEEP_MAX 10000
+
+enum { LIST = 1, SHOW = 2, EXPORT = 4, KEEP = 8, ANY = 15 };
+
+struct request {
+    struct run_request reach; /* its texts are borrowed */
+    const char *format, *table, *out, *operand;
+    char since[32], until[32]; /* the beginning of a timestamp, or "" */
+    uint32_t last;
+    uint8_t which;
+};
+
+static int take_time(void *into, const struct cau_flag *flag, const char *text)
+{
+    char *place = (char *)into + flag->offset;
+    struct tm day = {0};
+    int64_t ns;
+    if (cau_duration_read(text, false, &ns) == 0) {
+        cau_word_time(cau_msec_max(run_now() - ns / 1000000, 0), place);
+    } else if (strptime(text, "%Y-%m-%d", &day) == NULL || timegm(&day) < 0 ||
+               strftime(place, 32, "%Y-%m-%d", &day) == 0 || strcmp(place, text) != 0) {
+        cau_say("report", "%s: expected a date such as 2030-01-31 or an age such as 30d, got %s",
+                flag->name, text);
+        return CAU_EXIT_USAGE;
+    }
+    return 0;
+}
+
+static int take_word(void *into, const char *word)
+{
+    struct request *request = into;
+    if (request->reach.cluster == NULL) {
+        request->reach.cluster = word;
+    } else if (request->operand == NULL && request->which != LIST && *word != '\0') {
+        request->operand = word;
+    } else {
+        cau_say("report", "\"%s\": unexpected argument; the cluster is %s", word,
+                request->reach.cluster);
+        return CAU_EXIT_USAGE;
+    }
+    return 0;
+}
+
+#define AT(member) CAU_FLAG_AT(request, member)
+
+static const struct cau_flag flag_list[] = {
+    {.what = "Which runs"},
+    {"--since", "WHEN",
+     "those begun on this day (2030-01-31, UTC) or later, or at most so long ago (30d)",
+     CAU_FLAG_CALL, LIST | EXPORT, AT(since), .take = take_time},
+    {"--until", "WHEN", "those begun on this day or earlier, or at least so long ago",
+     CAU_FLAG_CALL, LIST | EXPORT, AT(until), .take = take_time},
+    {"--last", "N", "the latest N of them", .which = LIST | EXPORT,
+     CAU_FLAG_NUMBER(request, last, 1, KEEP_MAX)},
+    {.what = "Output"},
+    {"--out", "DIR", "the directory to create", CAU_FLAG_TEXT, EXPORT, AT(out)},
+    {"--format", "text|json|csv", "what to print [text]", CAU_FLAG_WORD, LIST, AT(format)},
+    {"--format", "text|html|json|csv|junit", "what to print [text]", CAU_FLAG_WORD, SHOW,
+     AT(format)},
+    {"--format", "html|json|csv|junit", "write this format only [all]", CAU_FLAG_WORD, EXPORT,
+     AT(format)},
+    {"--table", "nodes|run|states|updates|errors", "the table of --format csv [nodes]",
+     CAU_FLAG_WORD, SHOW, AT(table)},
+    {.what = "The cluster"},
+    {"--backend", "pacemaker|local", "local: a single machine without Pacemaker", CAU_FLAG_SECOND,
+     ANY, AT(reach.clusterless)},
+    {"--credential", "USER[:KEYFILE]", "the account to log in with [yours]", CAU_FLAG_TEXT, ANY,
+     AT(reach.options.credential)},
+    {"--cluster-name", "NAME", "refuse a cluster that has another name", CAU_FLAG_TEXT, ANY,
+     AT(reach.options.cluster_name)},
+};
+
+static const struct verb {
+    const char *name, *usage, *what;
+    uint8_t which;
+} verbs[] = {
+    {"list", "", "Lists the runs that the nodes have kept, and names damaged files.", LIST},
+    {"show", " [RUN]",
+     "Prints the report of the latest run, or of the one whose RunId begins with RUN.", SHOW},
+    {"export", " [RUN] --out DIR",
+     "Writes the reports of all runs, or of one, into a new directory, with an index.", EXPORT},
+    {"keep", " [N]",
+     "Shows or sets how many runs each node keeps [50]. The next run removes older ones.", KEEP},
+};
+
+static void help(const struct verb *verb, const struct cau_flags *flags)
+{
+    printf("usage: caucus report %s CLUSTER%s [OPTION]...\n\n", verb->name, verb->usage);
+    cau_wrap(stdout, verb->what, 0, 0);
+    cau_flags_help(stdout, flags);
+    putchar('\n');
+    cau_wrap(stdout,
+             "Exit code: 0 done, however the runs ended; 2 done, but a node did not answer or a "
+             "run could not be exported; 64 wrong use; 65 no such run, no readable copy, or a bad "
+             "--out; 69 the cluster cannot be reached; 70 the output could not be written.",
+             0, 0);
+}
+
+/* A sentence, or NULL. */
+static const char *mistake_in(const struct request *request)
+{
+    const struct {
+        bool applies;
+        const char *said;
+    } all[] = {
+        {request->reach.cluster == NULL, "CLUSTER is missing"},
+        {request->which == EXPORT && request->out == NULL, "--out DIR is missing"},
+        {request->table != NULL && strcmp(wire_text(request->format), "csv") != 0,
+         "--table: goes with --format csv only"},
+        {request->which == KEEP && request->operand != NULL &&
+             !cau_whole_read(request->operand, 1, KEEP_MAX, &(uint64_t){0}),
+         "N must be a whole number, 1..10000"},
+    };
+    for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
+        if (all[i].applies) {
+            return all[i].said;
+        }
+    }
+    return NULL;
+}
+
+/* Moves the runs that are meant to the front, in their order. The result borrows them. */
+static struct history choose(const struct request *request, struct history *all)
+{
+    const char *id = wire_text(request->operand);
+    uint32_t count = 0, last = request->which == SHOW && *id == '\0' ? 1 : request->last;
+    for (uint32_t i = 0; i < all->count; i++) {
+        struct history_run run = all->runs[i];
+        if (strncasecmp(run.id, id, strlen(id)) == 0 && strcmp(run.start, request->since) >= 0 &&
+            strncmp(run.start, request->until, strlen(request->until)) <= 0) {
+            all->runs[i] = all->runs[count];
+            all->runs[count++] = run;
+        }
+    }
+    return count > last ? (struct history){all->runs + count - last, last}
+                        : (struct history){all->runs, count};
+}
+
+/* A run of which nothing can be read has no date: it might be among those that are meant. */
+static void name_damaged(const struct history *all, const struct history *chosen, bool by_id)
+{
+    for (uint32_t i = 0; i < all->count; i++) {
+        const struct history_run *run = &all->runs[i];
+        bool meant = (run >= chosen->runs && run < chosen->runs + chosen->count) ||
+                     (run->report == NULL && !by_id);
+        for (uint32_t k = 0; meant && k < run->damaged.count; k++) {
+            cau_say("report", "note: run %.8s: %s is damaged on %s", run->id,
+                    run->damaged.list[k].value, run->damaged.list[k].name);
+        }
+    }
+}
+
+static int read_runs(const struct request *request, struct history_source *source)
+{
+    const char *cluster = capture_name(&source->answer),
+               *format = request->format != NULL ? request->format : "text";
+    CAU_AT_END(history_done) struct history all = {0};
+    int code = history_gather(source, NULL, &all);
+    if (code != 0) {
+        return code;
+    }
+    const struct history chosen = choose(request, &all);
+    name_damaged(&all, &chosen, request->operand != NULL);
+    if (request->operand != NULL && chosen.count != 1) {
+        cau_say("report", "%s: %s RunId begins like this; see `caucus report list`",
+                request->operand, chosen.count == 0 ? "no" : "more than one");
+        return CAU_EXIT_INPUT;
+    }
+    if (request->which == LIST) {
+        CAU_TEXT(text);
+        history_list(&text, &chosen, cluster, format);
+        fputs(text.data, stdout);
+        return text.failed ? cau_say_why("report", NULL, CAU_EXIT_INTERNAL) : 0;
+    }
+    if (request->which == EXPORT) {
+        return history_export(source, &chosen, request->format, request->out);
+    }
+    if (chosen.count == 0) {
+        cau_say("report", "cluster %s has kept no runs", cluster);
+        return CAU_EXIT_INPUT;
+    }
+    if (chosen.runs->report != NULL && *chosen.runs->duration == '\0') {
+        cau_say("report", "note: run %.8s has not ended; this is what the nodes know so far",
+                chosen.runs->id);
+    }
+    return history_show(source, chosen.runs->id, format, request->table);
+}
+
+static void hear_kept(void *ctx, const char *node, const struct wire_said *said)
+{
+    run_pairs_add(ctx, node, wire_text(said->text));
+}
+
+static int by_node(const void *a, const void *b)
+{
+    return strverscmp(((const struct wire_pair *)a)->name, ((const struct wire_pair *)b)->name);
+}
+
+static int keep(const struct request *request, struct history_source *source)
+{
+    CAU_AT_END(run_pairs_done) struct run_pairs kept = {0};
+    const struct wire_request question = {.verb = WIRE_KEEP, .text = request->operand};
+    int code = history_ask(source, &question, hear_kept, &kept);
+    if (kept.count > 0) {
+        qsort(kept.list, kept.count, sizeof *kept.list, by_node);
+    }
+    for (uint32_t i = 0; i < kept.count; i++) {
+        const struct wire_pair *node = &kept.list[i];
+        printf("%s keeps %s run%s\n", node->name, node->value,
+               strcmp(node->value, "1") == 0 ? "" : "s");
+    }
+    return code;
+}
+
+static int carry_out(const struct verb *verb, char **words)
+{
+    static const struct run_command command = {.name = "report"};
+    CAU_OWNED char *name = cau_sentence("report %s", verb->name);
+    const struct cau_flags flags = {.command = name,
+                                    .list = flag_list,
+                                    .count = sizeof flag_list / sizeof *flag_list,
+                                    .which = verb->which,
+                                    .word = take_word};
+    struct request request = {.reach.command = &command, .last = UINT32_MAX, .which = verb->which};
+    struct history_source source = {0};
+    int code = cau_flags_read(&flags, &request, words);
+    if (code == CAU_FLAGS_HELP) {
+        help(verb, &flags);
+        return 0;
+    }
+    if (code == 0 && mistake_in(&request) != NULL) {
+        cau_say("report", "%s; see `caucus %s --help`", mistake_in(&request), name);
+        return CAU_EXIT_USAGE;
+    }
+    code = code != 0 ? code : run_reach(&request.reach, &source.cluster, &source.answer);
+    if (code != 0) {
+        return code;
+    }
+    code = (verb->which == KEEP ? keep : read_runs)(&request, &source);
+    code = code == 0 && source.silent.count > 0 ? CAU_EXIT_PARTIALLY_FAILED : code;
+    run_pairs_done(&source.silent);
+    real_answer_done(&source.answer);
+    real_cluster_done(&source.cluster);
+    return code;
+}
+
+int history_command(char **argv)
+{
+    for (size_t i = 0; i < sizeof verbs / sizeof *verbs; i++) {
+        if (strcmp(verbs[i].name, wire_text(argv[1])) == 0) {
+            return carry_out(&verbs[i], argv + 2);
+        }
+    }
+    cau_say("report", "expected list, show, export or keep");
+    return CAU_EXIT_USAGE;
+}

@@ -1,0 +1,158 @@
+/* `caucus report show` and `export`: a merged run becomes a run directory, which caucus-report
+ * renders. */
+#include "core/cli/talk.h"
+#include "core/shell/exit.h"
+#include "core/shell/file.h"
+#include "core/shell/rundir.h"
+#include "real-backend/capture/scenario.h"
+#include "real-backend/run/history/history.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <spawn.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+struct form {
+    const char *format, *table;
+    const char *file; /* for what is printed; NULL: stdout */
+};
+
+static const struct form of_run[] = {{"html", NULL, NULL},
+                                     {"csv", "nodes", "nodes.csv"},
+                                     {"csv", "updates", "updates.csv"},
+                                     {"junit", NULL, "junit.xml"}};
+static const struct form of_list[] = {
+    {"html", NULL, "index.html"}, {"csv", NULL, "runs.csv"}, {"json", NULL, "runs.json"}};
+
+static int render(const struct cau_rundir *dir, const char *run, const struct form *form)
+{
+    CAU_OWNED char *program = cau_beside("caucus-report");
+    CAU_OWNED char *folder =
+        cau_sentence("%s%s/%s", *dir->stage == '-' ? "./" : "", dir->stage, run);
+    CAU_OWNED char *file = cau_sentence("%s/%s", folder, wire_text(form->file));
+    const char *argv[] = {
+        "report",    folder, "--format", form->format, form->table != NULL ? "--table" : NULL,
+        form->table, NULL};
+    posix_spawn_file_actions_t actions;
+    pid_t child;
+    int status = 0;
+    posix_spawn_file_actions_init(&actions);
+    if (form->file != NULL) {
+        posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, file, O_WRONLY | O_CREAT, 0666);
+    }
+    int error = posix_spawn(&child, wire_text(program), &actions, NULL, (char **)argv, environ);
+    posix_spawn_file_actions_destroy(&actions);
+    if (error != 0) {
+        cau_say("report", "the program caucus-report cannot be started: %s", strerror(error));
+        return CAU_EXIT_INTERNAL;
+    }
+    return waitpid(child, &status, 0) == child && WIFEXITED(status) ? WEXITSTATUS(status)
+                                                                    : CAU_EXIT_INTERNAL;
+}
+
+static int put(struct cau_rundir *dir, const char *name, const char *text)
+{
+    char *why = NULL;
+    return cau_rundir_put(dir, name, text, strlen(text), &why) == 0
+               ? 0
+               : cau_say_why("report", why, CAU_EXIT_INTERNAL);
+}
+
+/* Into the folder that is called like the run. */
+static int fetch(struct history_source *source, const char *run, struct cau_rundir *dir)
+{
+    CAU_AT_END(history_done) struct history one = {0};
+    CAU_OWNED char *records = cau_sentence("%s/records.ndjson", run);
+    CAU_OWNED char *report = cau_sentence("%s/report.json", run);
+    int code = history_gather(source, run, &one);
+    if (code == 0 && (one.count == 0 || one.runs->report == NULL)) {
+        cau_say("report", "run %.8s: no node has a readable copy", run);
+        return CAU_EXIT_INPUT;
+    }
+    code = code != 0 ? code : put(dir, records, one.runs->records);
+    return code != 0 ? code : put(dir, report, one.runs->report);
+}
+
+static int print_file(const struct cau_rundir *dir, const char *run, const char *format)
+{
+    char *why = NULL;
+    CAU_OWNED char *path = cau_sentence("%s/%s/report.%s", dir->stage, run, format);
+    CAU_OWNED char *text = cau_read_file(path, &(size_t){0}, &why);
+    fputs(wire_text(text), stdout);
+    return text != NULL ? 0 : cau_say_why("report", why, CAU_EXIT_INTERNAL);
+}
+
+int history_show(struct history_source *source, const char *run, const char *format,
+                 const char *table)
+{
+    const char *tmp = *wire_text(getenv("TMPDIR")) != '\0' ? getenv("TMPDIR") : "/tmp";
+    bool json = strcmp(format, "json") == 0;
+    struct cau_rundir dir = {.stage = cau_sentence("%s/caucus-report.XXXXXX", tmp)};
+    if (mkdtemp(dir.stage) == NULL) {
+        cau_say("report", "%s: %s", tmp, strerror(errno));
+        free(dir.stage);
+        return CAU_EXIT_INTERNAL;
+    }
+    dir.path = cau_sentence("%s", dir.stage);
+    int code = fetch(source, run, &dir);
+    if (code == 0 && !json) {
+        code = render(&dir, run, &(struct form){format, table, NULL});
+    }
+    if (code == 0 && (json || strcmp(format, "html") == 0)) {
+        code = print_file(&dir, run, format);
+    }
+    cau_rundir_abandon(&dir);
+    return code;
+}
+
+static bool is_wanted(const struct form *form, const char *format)
+{
+    return format == NULL || strcmp(form->format, format) == 0;
+}
+
+static int export_run(struct history_source *source, const char *run, const char *format,
+                      struct cau_rundir *dir)
+{
+    int code = fetch(source, run, dir);
+    for (size_t i = 0; code == 0 && i < sizeof of_run / sizeof *of_run; i++) {
+        code = is_wanted(&of_run[i], format) ? render(dir, run, &of_run[i]) : 0;
+    }
+    return code;
+}
+
+int history_export(struct history_source *source, const struct history *history, const char *format,
+                   const char *out)
+{
+    struct cau_rundir dir;
+    char *why = NULL;
+    unsigned count = 0;
+    umask(077); /* like a run directory */
+    int code = cau_rundir_open(&dir, out, false, &why);
+    if (code == -EEXIST) {
+        cau_replace(&why, cau_sentence("--out: %s exists already; choose another name", out));
+    }
+    if (code != 0) {
+        return cau_say_why("report", why, CAU_EXIT_INPUT);
+    }
+    for (uint32_t i = 0; code == 0 && i < history->count; i++) {
+        code = export_run(source, history->runs[i].id, format, &dir);
+        count += code == 0;
+        code = code == CAU_EXIT_INPUT ? 0 : code; /* a damaged run does not cost the others */
+    }
+    for (size_t i = 0; code == 0 && i < sizeof of_list / sizeof *of_list; i++) {
+        CAU_TEXT(text);
+        history_list(&text, history, capture_name(&source->answer), of_list[i].format);
+        code = is_wanted(&of_list[i], format) ? put(&dir, of_list[i].file, text.data) : 0;
+    }
+    if (code != 0) {
+        cau_rundir_abandon(&dir);
+        return code;
+    }
+    if (cau_rundir_commit(&dir, &why) != 0) {
+        return cau_say_why("report", why, CAU_EXIT_INTERNAL);
+    }
+    printf("%u run%s exported to %s\n", count, count == 1 ? "" : "s", out);
+    return count == history->count ? 0 : CAU_EXIT_PARTIALLY_FAILED;
+}

@@ -1,0 +1,272 @@
+/* Fetching the nodes' copies of runs, and merging them. */
+#include "core/cli/talk.h"
+#include "core/shell/exit.h"
+#include "core/shell/report.h"
+#include "real-backend/run/history/history.h"
+#include "real-backend/seam/ask_each.h"
+
+#define PATIENCE_MS ((cau_msec)5 * 60000)
+
+/* ---- asking ---- */
+
+struct asking {
+    const char *node;
+    history_hear *hear;
+    void *ctx;
+    char *failure;
+};
+
+static void pass_on(void *ctx, const struct wire_said *said)
+{
+    struct asking *asking = ctx;
+    if (said->kind == WIRE_END && said->code != CAU_RC_OK) {
+        asking->failure = cau_sentence("%s", wire_text(said->text));
+    } else {
+        asking->hear(asking->ctx, asking->node, said);
+    }
+}
+
+int history_ask(struct history_source *source, const struct wire_request *request,
+                history_hear *hear, void *ctx)
+{
+    const struct snapshot *snapshot = &source->answer.snapshot;
+    CAU_OWNED struct asking *asking = calloc(snapshot->node_count + 1, sizeof *asking);
+    CAU_OWNED struct real_asked *asked = calloc(snapshot->node_count + 1, sizeof *asked);
+    uint32_t count = 0;
+    int code = CAU_EXIT_UNREACHABLE;
+    if (asking == NULL || asked == NULL) {
+        return cau_say_why("report", NULL, CAU_EXIT_INTERNAL);
+    }
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        const struct snapshot_node *node = &snapshot->nodes[i];
+        if (node->facts.kind == CAU_KIND_MEMBER &&
+            !run_pairs_have(&source->silent, node->name, "")) {
+            asking[count] = (struct asking){node->name, hear, ctx, NULL};
+            asked[count] = (struct real_asked){
+                .destination = real_cluster_destination(&source->cluster, node->name),
+                .requests = request,
+                .request_count = 1,
+                .said = pass_on,
+                .ctx = &asking[count]};
+            count++;
+        }
+    }
+    real_ask_each(&source->cluster, asked, count, PATIENCE_MS);
+    for (uint32_t i = 0; i < count; i++) {
+        const char *why = asked[i].answered ? asking[i].failure : asked[i].why;
+        if (why != NULL) {
+            cau_say("report", "node %s is left out: %s", asking[i].node, why);
+            run_pairs_add(&source->silent, asking[i].node, "");
+        } else {
+            code = 0;
+        }
+        free(asking[i].failure);
+    }
+    return code;
+}
+
+/* ---- reports ---- */
+
+static struct scn_json *parse(const char *text, size_t size)
+{
+    CAU_OWNED char *why = NULL;
+    return scn_json_parse(text, size, &why);
+}
+
+static const struct scn_json *member(const struct scn_json *object, const char *key,
+                                     enum scn_json_kind kind)
+{
+    const struct scn_json *value = object != NULL ? scn_json_get(object, key) : NULL;
+    return value != NULL && scn_json_kind(value) == kind ? value : NULL;
+}
+
+static const char *text_of(const struct scn_json *object, const char *key)
+{
+    const struct scn_json *value = member(object, key, SCN_JSON_TEXT);
+    return value != NULL ? scn_json_text(value) : "";
+}
+
+static const struct scn_json *result_of(const struct scn_json *report)
+{
+    return member(report, "ClusterResult", SCN_JSON_OBJECT);
+}
+
+/* A text by which the results of one run sort in the order in which they were written. */
+static char *age_of(const struct scn_json *result)
+{
+    return cau_sentence("%24s%20s", text_of(result, "StartTimestamp"),
+                        text_of(result, "RunDuration"));
+}
+
+static int compare_ages(const struct scn_json *result, const struct scn_json *other)
+{
+    CAU_OWNED char *a = age_of(result), *b = age_of(other);
+    return strcmp(a, b);
+}
+
+/* The later report stays, and of two of one moment the fuller. False: it is none of this run. */
+static bool offer_report(struct history_run *run, const char *text)
+{
+    struct scn_json *tree = parse(text, strlen(text));
+    bool fits = strcmp(text_of(result_of(tree), "RunId"), run->id) == 0;
+    int order = compare_ages(result_of(tree), result_of(run->tree));
+    if (fits && (order > 0 || (order == 0 && strlen(text) > strlen(wire_text(run->report))))) {
+        cau_replace(&run->report, cau_sentence("%s", text));
+        scn_json_free(run->tree);
+        run->tree = tree;
+    } else {
+        scn_json_free(tree);
+    }
+    return fits;
+}
+
+/* NULL: they make no report. */
+static char *fold(const char *records)
+{
+    char *report = NULL;
+    CAU_OWNED char *why = NULL;
+    cau_report_fold(records, strlen(records), &report, &why);
+    return report;
+}
+
+static bool offer_records(struct history_run *run, const char *file, const char *text)
+{
+    CAU_OWNED char *report = fold(text);
+    if (report != NULL) {
+        history_records_add(&run->files, file, text);
+    }
+    return report != NULL;
+}
+
+/* ---- runs ---- */
+
+static struct history_run *run_of(struct history *history, struct cau_guid guid)
+{
+    struct history_run fresh = {.files.before = UINT64_MAX};
+    cau_word_guid(guid, fresh.id);
+    for (uint32_t i = 0; i < history->count; i++) {
+        if (strcmp(history->runs[i].id, fresh.id) == 0) {
+            return &history->runs[i];
+        }
+    }
+    struct history_run *more = realloc(history->runs, (history->count + 1) * sizeof *more);
+    if (more == NULL) {
+        return NULL;
+    }
+    history->runs = more;
+    more[history->count] = fresh;
+    return &more[history->count++];
+}
+
+static void hear_file(void *ctx, const char *node, const struct wire_said *said)
+{
+    bool damaged = strcmp(wire_text(said->name), "damaged") == 0;
+    const char *text = wire_text(said->text), *path = damaged ? text : wire_text(said->name);
+    const char *slash = strchr(path, '/');
+    struct cau_guid guid;
+    struct history_run *run = slash != NULL && cau_guid_by_word(path, (size_t)(slash - path), &guid)
+                                  ? run_of(ctx, guid)
+                                  : NULL;
+    if (run == NULL) {
+        return;
+    }
+    const char *file = slash + 1;
+    if (!damaged && (strcmp(file, "report.json") == 0 ? offer_report(run, text)
+                                                      : offer_records(run, file, text))) {
+        run_pairs_add(&run->copies, node, "");
+    } else {
+        run_pairs_add(&run->damaged, node, file);
+    }
+}
+
+/* Has another coordinator begun since the report was written? */
+static bool went_on(const struct history_run *run)
+{
+    static const char end[] = "{\"Type\":\"ClusterResult\"";
+    const char *last = NULL;
+    for (const char *at = run->records; (at = strstr(at, end)) != NULL; at++) {
+        last = at;
+    }
+    if (last == NULL || strstr(last, "{\"Type\":\"ActivityIdMap\"") == NULL) {
+        return false;
+    }
+    struct scn_json *result = parse(last, strcspn(last, "\n"));
+    bool outdated = compare_ages(result_of(run->tree), result) <= 0;
+    scn_json_free(result);
+    return outdated;
+}
+
+static void count_nodes(struct history_run *run)
+{
+    const struct scn_json *nodes = member(result_of(run->tree), "NodeResults", SCN_JSON_LIST);
+    for (const struct scn_json *node = nodes != NULL ? scn_json_first(nodes) : NULL; node != NULL;
+         node = scn_json_next(node)) {
+        const struct scn_json *updates = member(node, "NumberOfSucceededUpdates", SCN_JSON_NUMBER);
+        double count = updates != NULL ? scn_json_number(updates) : 0;
+        run->succeeded += strcmp(text_of(node, "Status"), "Succeeded") == 0;
+        run->failed += strstr(text_of(node, "Status"), "Failed") != NULL;
+        run->updates += count > 0 && count < UINT32_MAX ? (unsigned)count : 0;
+    }
+}
+
+static void merge(struct history_run *run, const struct cau_lock *lock)
+{
+    char holder[37];
+    CAU_TEXT(records);
+    history_records_join(&run->files, "", &records);
+    run->records = cau_sentence("%s", records.data);
+    CAU_OWNED char *folded = fold(run->records);
+    offer_report(run, wire_text(folded));
+    count_nodes(run);
+
+    const struct scn_json *result = result_of(run->tree);
+    struct scn_json *first = parse(run->records, strcspn(run->records, "\n"));
+    const char *start = text_of(result, "StartTimestamp"), *status = text_of(result, "Status");
+    bool ended = *status != '\0' && !went_on(run);
+    bool live = lock->phase != CAU_LOCK_FREE && run_now() - lock->stamp < CAU_LOCK_EXPIRY_MS &&
+                strcmp(cau_word_guid(lock->run, holder), run->id) == 0;
+    snprintf(run->start, sizeof run->start, "%s",
+             *start != '\0' ? start : text_of(first, "Timestamp"));
+    snprintf(run->duration, sizeof run->duration, "%s",
+             ended ? text_of(result, "RunDuration") : "");
+    snprintf(run->status, sizeof run->status, "%s",
+             ended            ? status
+             : live           ? "InProgress"
+             : result != NULL ? "Unfinished"
+                              : "Damaged");
+    scn_json_free(first);
+}
+
+static int by_start(const void *a, const void *b)
+{
+    const struct history_run *x = a, *y = b;
+    int order = strcmp(x->start, y->start);
+    return order != 0 ? order : strcmp(x->id, y->id);
+}
+
+int history_gather(struct history_source *source, const char *run, struct history *ret)
+{
+    int code = history_ask(source, &(struct wire_request){.verb = WIRE_HISTORY, .run = run},
+                           hear_file, ret);
+    for (uint32_t i = 0; i < ret->count; i++) {
+        merge(&ret->runs[i], &source->answer.snapshot.lock);
+    }
+    if (ret->count > 0) {
+        qsort(ret->runs, ret->count, sizeof *ret->runs, by_start);
+    }
+    return code;
+}
+
+void history_done(struct history *history)
+{
+    for (uint32_t i = 0; i < history->count; i++) {
+        struct history_run *run = &history->runs[i];
+        run_pairs_done(&run->copies);
+        run_pairs_done(&run->damaged);
+        history_records_done(&run->files);
+        scn_json_free(run->tree);
+        free(run->records);
+        free(run->report);
+    }
+    free(history->runs);
+}

@@ -1,0 +1,61 @@
+/* `caucus report list|show|export|keep`: the runs that the nodes have kept. */
+#ifndef HISTORY_H
+#define HISTORY_H
+
+#include "core/shell/owned.h"
+#include "real-backend/run/command.h"
+#include "real-backend/run/history/records.h"
+#include "real-backend/run/nodes.h"
+#include "scenarios/format/json.h"
+
+int history_command(char **argv);
+
+/* One run, merged from all copies. */
+struct history_run {
+    char id[37];
+    char start[32], duration[32], status[32]; /* "": not known */
+    unsigned succeeded, failed, updates;      /* nodes, nodes, installed updates */
+    struct run_pairs copies, damaged;         /* node -> "", node -> file */
+    struct history_records files;
+    char *records, *report; /* report: NULL if nothing can be read */
+    struct scn_json *tree;  /* of the report */
+};
+
+struct history {
+    struct history_run *runs; /* oldest first */
+    uint32_t count;
+};
+
+struct history_source {
+    struct real_cluster cluster;
+    struct real_answer answer;
+    struct run_pairs silent; /* node -> "": it did not answer, and is not asked again */
+};
+
+/* ---- gather.c ---- */
+
+typedef void history_hear(void *ctx, const char *node, const struct wire_said *said);
+
+/* Asks all nodes, and names those that fail. Returns 0, or an exit code if none has answered. */
+int history_ask(struct history_source *source, const struct wire_request *request,
+                history_hear *hear, void *ctx);
+
+/* One run in full, or (NULL) all runs without their details. Returns as history_ask does. */
+int history_gather(struct history_source *source, const char *run, struct history *ret);
+void history_done(struct history *history);
+
+/* ---- list.c ---- */
+
+/* A row for each run, as text, json, csv or html. */
+void history_list(struct cau_text *ret, const struct history *history, const char *cluster,
+                  const char *format);
+
+/* ---- export.c: each returns 0, or an exit code after a sentence ---- */
+
+int history_show(struct history_source *source, const char *run, const char *format,
+                 const char *table);
+/* `format` NULL: all. */
+int history_export(struct history_source *source, const struct history *history, const char *format,
+                   const char *out);
+
+#endif

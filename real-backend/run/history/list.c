@@ -1,0 +1,147 @@
+/* The list of runs, in each of its formats. */
+#include "core/shell/csv.h"
+#include "real-backend/node/cluster/store.h"
+#include "real-backend/run/history/history.h"
+
+static const struct column {
+    const char *key, *csv, *title;
+    bool number;
+} columns[] = {
+    {"RunId", "run_id", "Run", false},
+    {"StartTimestamp", "start", "Began", false},
+    {"RunDuration", "duration", "Took", false},
+    {"Status", "status", "Status", false},
+    {"SucceededNodes", "succeeded_nodes", "Succeeded nodes", true},
+    {"FailedNodes", "failed_nodes", "Failed nodes", true},
+    {"InstalledUpdates", "installed_updates", "Installed updates", true},
+    {"Copies", "copies", "Copies", true},
+    {"DamagedFiles", "damaged_files", "Damaged files", false},
+};
+#define COLUMNS (sizeof columns / sizeof *columns)
+
+typedef void add_cell(struct cau_text *ret, const struct column *column, const char *value);
+
+static void add_row(struct cau_text *ret, const struct history_run *run, add_cell *add)
+{
+    const unsigned counts[] = {run->succeeded, run->failed, run->updates, run->copies.count};
+    char numbers[4][16];
+    CAU_TEXT(damaged);
+    for (size_t i = 0; i < 4; i++) {
+        snprintf(numbers[i], sizeof numbers[i], "%u", counts[i]);
+    }
+    for (uint32_t i = 0; i < run->damaged.count; i++) {
+        const struct wire_pair *file = &run->damaged.list[i];
+        cau_text_printf(&damaged, "%s%s:%s", i > 0 ? " " : "", file->name, file->value);
+    }
+    const char *const cells[COLUMNS] = {run->id,     run->start, run->duration,
+                                        run->status, numbers[0], numbers[1],
+                                        numbers[2],  numbers[3], damaged.data};
+    for (size_t i = 0; i < COLUMNS; i++) {
+        add(ret, &columns[i], cells[i]);
+    }
+}
+
+static void as_text(struct cau_text *ret, const struct history *history, const char *cluster)
+{
+    if (history->count == 0) {
+        cau_text_printf(ret, "No runs of cluster %s were found.\n", cluster);
+        return;
+    }
+    cau_text_say(ret, "Run       Began (UTC)           Took  Status           Nodes ok  Failed  "
+                      "Updates  Copies\n");
+    for (const struct history_run *run = history->runs; run < history->runs + history->count;
+         run++) {
+        cau_text_printf(ret, "%.8s  %-10.10s %-5.5s %9.*s  %-15s  %8u  %6u  %7u  %6u\n", run->id,
+                        run->start, strlen(run->start) > 11 ? run->start + 11 : "",
+                        (int)strcspn(run->duration, "."), run->duration, run->status,
+                        run->succeeded, run->failed, run->updates, run->copies.count);
+    }
+}
+
+static void json_cell(struct cau_text *ret, const struct column *column, const char *value)
+{
+    cau_text_printf(ret, "%c\"%s\":", column == columns ? '{' : ',', column->key);
+    if (*value == '\0') {
+        cau_text_say(ret, "null");
+    } else {
+        (column->number ? cau_text_say : cau_text_quote)(ret, value);
+    }
+}
+
+static void as_json(struct cau_text *ret, const struct history *history, const char *cluster)
+{
+    cau_text_say(ret, "{\"ClusterName\":");
+    cau_text_quote(ret, cluster);
+    cau_text_say(ret, ",\"Runs\":[");
+    for (uint32_t i = 0; i < history->count; i++) {
+        add_row(ret, &history->runs[i], json_cell);
+        cau_text_say(ret, i + 1 < history->count ? "}," : "}");
+    }
+    cau_text_say(ret, "]}\n");
+}
+
+static void csv_cell(struct cau_text *ret, const struct column *column, const char *value)
+{
+    cau_csv_add(ret, value);
+    cau_text_say(ret, column + 1 < columns + COLUMNS ? "," : "\n");
+}
+
+static void as_csv(struct cau_text *ret, const struct history *history, const char *cluster)
+{
+    (void)cluster;
+    for (size_t i = 0; i < COLUMNS; i++) {
+        csv_cell(ret, &columns[i], columns[i].csv);
+    }
+    for (uint32_t i = 0; i < history->count; i++) {
+        add_row(ret, &history->runs[i], csv_cell);
+    }
+}
+
+static void html_cell(struct cau_text *ret, const struct column *column, const char *value)
+{
+    (void)column;
+    cau_text_say(ret, "<td>");
+    cib_escape(ret, value);
+}
+
+static void as_html(struct cau_text *ret, const struct history *history, const char *cluster)
+{
+    CAU_TEXT(name);
+    cib_escape(&name, cluster);
+    cau_text_printf(
+        ret,
+        "<!DOCTYPE html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n"
+        "<title>Runs of cluster %s</title>\n"
+        "<style>body{font-family:sans-serif} table{border-collapse:collapse}\n"
+        "th,td{padding:.3em .8em;text-align:left;border-bottom:1px solid #ccc}</style>\n"
+        "<main>\n<h1>Runs of cluster %s</h1>\n<table>\n<tr>",
+        name.data, name.data);
+    for (size_t i = 0; i < COLUMNS; i++) {
+        cau_text_printf(ret, "<th>%s", columns[i].title);
+    }
+    cau_text_say(ret, "<th>Details");
+    for (uint32_t i = 0; i < history->count; i++) {
+        const struct history_run *run = &history->runs[i];
+        cau_text_say(ret, "\n<tr>");
+        add_row(ret, run, html_cell);
+        cau_text_say(ret, "<td>");
+        if (run->report != NULL) {
+            cau_text_printf(ret, "<a href=\"%s/report.html\">report</a>", run->id);
+        }
+    }
+    cau_text_say(ret, "\n</table>\n</main>\n</html>\n");
+}
+
+void history_list(struct cau_text *ret, const struct history *history, const char *cluster,
+                  const char *format)
+{
+    static const struct {
+        const char *name;
+        void (*write)(struct cau_text *ret, const struct history *history, const char *cluster);
+    } formats[] = {{"text", as_text}, {"json", as_json}, {"csv", as_csv}, {"html", as_html}};
+    for (size_t i = 0; i < sizeof formats / sizeof *formats; i++) {
+        if (strcmp(formats[i].name, format) == 0) {
+            formats[i].write(ret, history, cluster);
+        }
+    }
+}

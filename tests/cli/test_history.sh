@@ -1,0 +1,137 @@
+#!/bin/sh
+# The history, `status --wait` and `check` on one machine without Pacemaker, with the real helper. Several nodes are
+# in tests/real/check.sh.
+. tests/golden/rig.sh
+for program in caucus-run caucus-report; do
+    [ -x "$(dirname "$CAUCUS")/$program" ] || { echo "$program is not built here" && exit 77; }
+done
+old=$PWD/tests/released/d4bfd33/run-taken-over
+cd "$tmp"
+mkdir -p bin node/run scratch
+printf '#!/bin/sh\necho running\n' >bin/systemctl
+printf '#!/bin/sh\ncat "%s/inhibitors"\n' "$tmp" >bin/systemd-inhibit
+chmod +x bin/*
+export PATH="$tmp/bin:$PATH" CAUCUS_NODE_ROOT="$tmp/node" CAUCUS_RUNS="$tmp/runs" TMPDIR="$tmp/scratch"
+kept=node/var/lib/caucus/runs
+
+here() { ends "$@" --backend local; }
+says() { want "$1 must have: $2: $(cat "$1")" grep -q -e "$2" "$1"; }
+is() { want "$1 must be $2, is $(jq -c "$1" out)" [ "$(jq -c "$1" out)" = "$2" ]; }
+listed() { # STATUSES FLAG...
+    statuses=$1
+    shift
+    here 0 report list local --format json "$@"
+    is '[.Runs[].Status] | join(" ")' "\"$statuses\""
+}
+update() { # CODE DIR PROGRAM
+    here "$1" run local --force --out "$2" --max-retries-per-node 0 --cau-plugin-name exec \
+        --cau-plugin-arguments "Id=$2;Title='=1+1<b>';Command=$3"
+}
+
+listed ""
+here 65 report show local
+update 0 first /bin/true
+update 0 second /bin/true
+first=$(jq -r .ClusterResult.RunId first/report.json)
+listed "Succeeded Succeeded" --since 1d
+is '.Runs[0] | [.RunId, .SucceededNodes, .InstalledUpdates, .DamagedFiles]' "[\"$first\",1,1,null]"
+listed "" --until 1d
+listed Succeeded --last 1
+here 0 report show local --format json
+want "show must print the latest report" cmp out second/report.json
+here 0 report show local "${first%%-*}" --format csv --table updates
+says out "first,'=1+1<b>"
+here 0 report show local --format html
+says out '=1+1&lt;b&gt;'
+here 65 report show local xyz
+
+# Damage: the report comes from the records, or stands in for them.
+echo '{"Cluster' >"$kept/$first/report.json"
+here 0 report show local "$first" --format json
+want "the report must be rebuilt" cmp out first/report.json
+says err 'report.json is damaged on'
+cp first/report.json "$kept/$first/"
+truncate -s 10 "$kept/$first"/records-*
+here 0 report show local "$first"
+says out Succeeded
+echo '{"ClusterResult": 1}' >"$kept/$first/report.json"
+listed "Damaged Succeeded"
+here 65 report show local "$first"
+here 2 report export local --out audit
+for file in report.html report.json junit.xml nodes.csv updates.csv; do
+    want "one $file must be exported" [ "$(find audit -name $file -size +0 | wc -l)" -eq 1 ]
+done
+says audit/runs.csv "^$first,,,Damaged,"
+want "the index must link to the page" [ -s "audit/$(sed -n 's/.*href="\([^"]*\)".*/\1/p' audit/index.html)" ]
+here 65 report export local --out audit
+want "no temporary files may stay" [ -z "$(ls scratch)" ]
+
+# Two coordinators; the first has ended with a report of its own.
+id=$(jq -r .ClusterResult.RunId "$old/report.json")
+result=$(jq -r .ClusterResult.Status "$old/report.json")
+early='.Status = "Canceled" | .RunDuration = "00:00:01.000"'
+set -- --since 2030-01-01 --until 2030-01-01
+mkdir "$kept/$id"
+cp "$old/coordinators/0/records.ndjson" "$kept/$id/records-9.ndjson"
+cp "$old/records.ndjson" later
+listed Unfinished "$@"
+tail -n 1 later | jq -c "$early" >>"$kept/$id/records-9.ndjson"
+jq ".ClusterResult |= ($early)" "$old/report.json" >"$kept/$id/report.json"
+listed Canceled "$@"
+head -n 2 later >"$kept/$id/records-10.ndjson"
+listed Unfinished "$@"
+cp later "$kept/$id/records-10.ndjson"
+listed "$result" "$@"
+
+# A directory may be called like a subcommand.
+cp -r second list
+ends 0 report list --format text
+says out Succeeded
+listed "$result" "$@"
+
+here 0 report keep local
+says out 'keeps 50 runs'
+here 0 report keep local 2
+update 0 third /bin/true
+want "two runs must be kept" [ "$(find $kept -name report.json | wc -l)" -eq 2 ]
+echo none >$kept/../keep-runs
+update 0 fourth /bin/true
+want "a damaged number must cost no run" [ "$(find $kept -name report.json | wc -l)" -eq 3 ]
+
+# status
+: >node/run/reboot-required
+here 0 status --wait local
+says out "^Owed  *a restart: $(uname -n)"
+rm node/run/reboot-required
+here 0 lock take local --reason "new disks"
+here 75 status local --wait 0s --format json
+is '[.Why, .RestartsOwed, .ResumesOwed]' '["new disks",[],[]]'
+mkfifo waiting
+"$CAUCUS" status local --backend local --wait >waited 2>waiting &
+read -r _ <waiting
+here 0 lock release local
+want "status --wait must succeed" wait $!
+says waited 'none in progress'
+
+# check, without the rules that are about the machine on which this test runs
+set -- check local --skip reachable,packages,room
+echo 'NetworkManager 0 root 7 NetworkManager shutdown:sleep must block the radio delay' >inhibitors
+mkdir -p node/etc/systemd/system/timers.target.wants node/etc/dnf
+: >node/etc/systemd/system/timers.target.wants/dnf-automatic.timer
+printf '[commands]\n# apply_updates = yes\napply_updates = False\n' >node/etc/dnf/automatic.conf
+here 0 "$@"
+want "check must be silent" [ ! -s out ]
+echo 'backup 0 root 9 systemd-inhibit shutdown a backup block' >>inhibitors
+here 2 "$@"
+says out '^warning: .*: backup inhibits restarts \[restart\]$'
+echo 'apply_updates=yes' >>node/etc/dnf/automatic.conf
+here 1 "$@" --pre-update-script missing --configuration-name "a b"
+says out 'systemctl disable --now dnf-automatic.timer$'
+says out '^error: missing: .*\[scripts\]$'
+says out "configurations/'a b'$"
+update 0 fifth /bin/true
+says err 'note: .*installs updates by itself'
+here 64 check local --skip rooms
+says err 'there is no rule "rooms"'
+
+finish "$checks checks"
