@@ -1,5 +1,6 @@
 /* The runs of this host: where they are kept, which of them were cut short, and which of those may
  * be resumed. See live.h. */
+#include "core/cli/runs_home.h"
 #include "core/cli/talk.h"
 #include "core/shell/text.h"
 #include "real-backend/run/live.h"
@@ -12,8 +13,6 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-
-#define ROOTS_PLACE "/var/lib/caucus/runs"
 
 /* Makes a directory and those on the way to it. */
 static bool make_all(char *path)
@@ -32,18 +31,7 @@ static bool make_all(char *path)
 
 char *run_live_home(void)
 {
-    const char *state = getenv("XDG_STATE_HOME"), *home = getenv("HOME");
-    const char *said = getenv("CAUCUS_RUNS");
-    char *path = NULL;
-    if (said != NULL && said[0] == '/') {
-        path = strdup(said);
-    } else if (geteuid() == 0) {
-        path = strdup(ROOTS_PLACE);
-    } else if (state != NULL && state[0] == '/') {
-        path = cau_sentence("%s/caucus/runs", state);
-    } else if (home != NULL && home[0] == '/') {
-        path = cau_sentence("%s/.local/state/caucus/runs", home);
-    }
+    char *path = cau_runs_home();
     if (path != NULL && !make_all(path)) {
         free(path);
         return NULL;
@@ -91,7 +79,7 @@ void run_live_warn(const char *path)
     if (geteuid() == 0 && run_live_check(path, CAU_TRUST_ROOT, &real, &why) == -EPERM) {
         cau_say("run",
                 "note: after a reboot of this machine caucus-resume.service will not continue this "
-                "run: %s; without --out runs go to " ROOTS_PLACE ", where it would",
+                "run: %s; without --out runs go to " CAU_RUNS_OF_ROOT ", where it would",
                 why != NULL ? why : path);
     }
     free(real);

@@ -1,0 +1,25 @@
+/* See runs_home.h. */
+#include "core/cli/runs_home.h"
+
+#include "core/shell/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+char *cau_runs_home(void)
+{
+    const char *state = getenv("XDG_STATE_HOME"), *home = getenv("HOME");
+    const char *said = getenv("CAUCUS_RUNS");
+    char *path = NULL;
+    if (said != NULL && said[0] == '/') {
+        path = strdup(said);
+    } else if (geteuid() == 0) {
+        path = strdup(CAU_RUNS_OF_ROOT);
+    } else if (state != NULL && state[0] == '/') {
+        path = cau_sentence("%s/caucus/runs", state);
+    } else if (home != NULL && home[0] == '/') {
+        path = cau_sentence("%s/.local/state/caucus/runs", home);
+    }
+    return path;
+}
