@@ -3,6 +3,7 @@
 
 #include "analysis/decisions.h"
 #include "analysis/markup.h"
+#include "analysis/rests.h"
 #include "analysis/run.h"
 #include "analysis/timeline.h"
 #include "core/cli/flags.h"
@@ -243,7 +244,8 @@ static void remove_drawing(char *dir)
 static int draw(struct side sides[2], const char *path, char **reterr_why)
 {
     char *dirs[2] = {temporary(), NULL};
-    int64_t a = sides[0].run->end_ms, b = sides[1].run->end_ms;
+    int64_t a = rests_fold(sides[0].run, sides[0].run->end_ms);
+    int64_t b = rests_fold(sides[1].run, sides[1].run->end_ms);
     dirs[1] = dirs[0] == NULL ? NULL : temporary();
     int error = dirs[1] == NULL ? -errno : 0;
     if (error != 0) {

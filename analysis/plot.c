@@ -2,6 +2,7 @@
 #include "analysis/plot.h"
 #include "analysis/markup.h"
 #include "analysis/memory.h"
+#include "analysis/rests.h"
 #include "core/shell/text.h"
 
 #include <ctype.h>
@@ -364,11 +365,54 @@ struct plot_axis plot_axis_for(int64_t end_ms)
     return (struct plot_axis){units[u].unit, units[u].unit_ms, step, length * 1.01};
 }
 
-void plot_axis_settings(FILE *to, const struct plot_axis *axis, const char *zero)
+double plot_axis_x(const struct plot_axis *axis, const struct run *run, int64_t at_ms)
 {
-    fprintf(to, "x_end = %.6f\nx_step = %.6f\nx_text = ", axis->end, axis->step);
-    char *text = *zero ? cau_sentence("%s since %s", axis->unit, zero) : strdup(axis->unit);
-    plot_quote(to, text ? text : axis->unit, 80);
+    return (double)rests_fold(run, at_ms) / axis->unit_ms;
+}
+
+/* Tics say the time as tables do. A rest lies between dashed lines, below its length if there is
+ * room for that. */
+static void axis_with_rests(FILE *to, const struct plot_axis *axis, const struct run *run)
+{
+    int64_t tics[RESTS_TICS_MAX];
+    size_t count = rests_tics(run, (int64_t)(axis->step * axis->unit_ms), 0, tics);
+    double free_from = 0;
+    char word[32];
+    fputs("set xtics (", to);
+    for (size_t i = 0; i < count; i++) {
+        fprintf(to, "%s'%s' %.6f", i ? ", " : "", run_word_clock(tics[i], word),
+                plot_axis_x(axis, run, tics[i]));
+    }
+    fputs(")\n", to);
+    for (size_t i = 0; i < run->rest_count; i++) {
+        double from = plot_axis_x(axis, run, run->rests[i].from_ms);
+        double until = plot_axis_x(axis, run, run->rests[i].to_ms);
+        fprintf(to,
+                "set object rectangle from %.6f, graph 0 to %.6f, graph 1 front fillcolor rgb "
+                "'white' fillstyle transparent solid 0.6 border linecolor rgb '#404040' "
+                "dashtype (4,3)\n",
+                from, until);
+        if (from >= free_from) {
+            fprintf(to,
+                    "set label '%s cut out' at %.6f, graph 1 center offset 0,0.4 "
+                    "font 'DejaVu Sans,9' front\n",
+                    rests_word(&run->rests[i], word), (from + until) / 2);
+            free_from = from + axis->end / 9;
+        }
+    }
+}
+
+void plot_axis_settings(FILE *to, const struct plot_axis *axis, const struct run *run)
+{
+    const char *unit = run->rest_count ? "hours:minutes:seconds" : axis->unit;
+    if (run->rest_count) {
+        axis_with_rests(to, axis, run);
+    } else {
+        fprintf(to, "set xtics 0,%.6f\n", axis->step);
+    }
+    fprintf(to, "x_end = %.6f\nx_text = ", axis->end);
+    char *text = *run->zero ? cau_sentence("%s since %s", unit, run->zero) : strdup(unit);
+    plot_quote(to, text ? text : unit, 80);
     fputc('\n', to);
     free(text);
 }

@@ -7,6 +7,8 @@
 #ifndef ANALYSIS_PLOT_H
 #define ANALYSIS_PLOT_H
 
+#include "analysis/run.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -66,7 +68,10 @@ struct plot_axis {
 };
 struct plot_axis plot_axis_for(int64_t end_ms);
 
-/* Writes what both templates want to know about the axis and the font. */
-void plot_axis_settings(FILE *to, const struct plot_axis *axis, const char *zero);
+/* Where a time of the run lies on it, in units. */
+double plot_axis_x(const struct plot_axis *axis, const struct run *run, int64_t at_ms);
+
+/* Writes what both templates want to know about the axis, and marks the run's rests. */
+void plot_axis_settings(FILE *to, const struct plot_axis *axis, const struct run *run);
 
 #endif

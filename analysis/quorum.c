@@ -1,6 +1,7 @@
 /* The votes: a step function, written as its corners so that areas can be filled between two. */
 #include "analysis/quorum.h"
 #include "analysis/plot.h"
+#include "analysis/rests.h"
 #include "core/shell/text.h"
 
 #include <inttypes.h>
@@ -78,7 +79,7 @@ static void settings_write(FILE *to, const struct run *run, const struct plot_ax
         step = step % 5 == 0 || step == 1 ? 2 * step : step / 2 * 5;
     }
     char *sentence = quorum_sentence(run);
-    plot_axis_settings(to, axis, run->zero);
+    plot_axis_settings(to, axis, run);
     fprintf(
         to,
         "width = %d\nheight = %d\nplot_left = %d./width\nplot_right = 1-%d./width\n"
@@ -103,9 +104,9 @@ static void data_write(FILE *to, const struct run *run, const struct plot_axis *
 {
     for (size_t i = 0; i < run->vote_count; i++) {
         const struct run_votes *votes = &run->votes[i];
-        double from = (double)votes->at_ms / axis->unit_ms;
+        double from = plot_axis_x(axis, run, votes->at_ms);
         double until =
-            i + 1 < run->vote_count ? (double)run->votes[i + 1].at_ms / axis->unit_ms : axis->end;
+            i + 1 < run->vote_count ? plot_axis_x(axis, run, run->votes[i + 1].at_ms) : axis->end;
         for (int corner = 0; corner < 2; corner++) {
             fprintf(to, "%.6f %" PRId64 " %" PRId64 " %" PRId64 "\n", corner ? until : from,
                     votes->expected, votes->total, votes->needed);
@@ -114,8 +115,8 @@ static void data_write(FILE *to, const struct run *run, const struct plot_axis *
     fprintf(to, "\n\n");
     for (size_t i = 0; i < run->band_count; i++) {
         if (run->bands[i].kind == RUN_BAND_NO_QUORUM) {
-            fprintf(to, "%.6f %.6f\n", (double)run->bands[i].from_ms / axis->unit_ms,
-                    (double)run->bands[i].to_ms / axis->unit_ms);
+            fprintf(to, "%.6f %.6f\n", plot_axis_x(axis, run, run->bands[i].from_ms),
+                    plot_axis_x(axis, run, run->bands[i].to_ms));
         }
     }
 }
@@ -123,7 +124,7 @@ static void data_write(FILE *to, const struct run *run, const struct plot_axis *
 static void write_all(FILE *settings, FILE *data, void *of)
 {
     const struct run *run = *(const struct run *const *)of;
-    struct plot_axis axis = plot_axis_for(run->end_ms);
+    struct plot_axis axis = plot_axis_for(rests_fold(run, run->end_ms));
     settings_write(settings, run, &axis);
     data_write(data, run, &axis);
 }

@@ -15,7 +15,7 @@ set tmargin at screen plot_top
 set bmargin at screen plot_bottom
 set xrange [0:x_end]
 set yrange [0:votes_end]
-set xtics 0,x_step nomirror out scale 0.6 textcolor rgb '#333333'
+set xtics nomirror out scale 0.6 textcolor rgb '#333333'
 set ytics 0,votes_step nomirror out scale 0.6 textcolor rgb '#333333'
 set xlabel x_text offset 0,0.4 textcolor rgb '#333333'
 set ylabel 'votes' textcolor rgb '#333333'

@@ -452,6 +452,7 @@ static int take_record(struct reader *reader, const cJSON *object)
         return -EINVAL;
     }
     reader_saw(reader, at);
+    reader_silence(reader, at);
     int error = takers[which](reader, object, at);
     if (!error && reader->run->coordinator.span_count) {
         reader->run->coordinator_seen_ms[reader->run->coordinator.span_count - 1] = at;

@@ -14,6 +14,7 @@ struct reader {
     int64_t first_utc_ms;  /* earliest time stamp so far, INT64_MAX when none */
     int64_t last_utc_ms;   /* latest, INT64_MIN when none */
     int64_t result_utc_ms; /* of the last ClusterResult, INT64_MIN when none */
+    int64_t record_utc_ms; /* of the latest record, RUN_NO_TIME when none */
 };
 
 /* While files are read, all times are milliseconds UTC; run_load moves them to the zero point. */
@@ -43,6 +44,9 @@ void run_role_down(struct run_role *role, int64_t at_utc_ms);
 
 /* Notes that something happened then, for the ends of the run. */
 void reader_saw(struct reader *reader, int64_t utc_ms);
+
+/* Notes that no record came from the latest one until then, which may have been a rest. */
+void reader_silence(struct reader *reader, int64_t until_utc_ms);
 
 /* The sentence for a reason's word; an unknown word is its own sentence. */
 const char *reader_reason(const char *word);

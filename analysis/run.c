@@ -262,7 +262,7 @@ void run_role_down(struct run_role *role, int64_t at_utc_ms)
     role->longest_ms = down > role->longest_ms ? down : role->longest_ms;
 }
 
-static void zero_set(struct run *run, const struct reader *reader)
+static void zero_set(struct run *run, struct reader *reader)
 {
     bool known = reader->first_utc_ms != INT64_MAX;
     if (run->zero_utc_ms == RUN_NO_TIME) {
@@ -271,6 +271,11 @@ static void zero_set(struct run *run, const struct reader *reader)
     int64_t end = reader->result_utc_ms != INT64_MIN ? reader->result_utc_ms
                   : known                            ? reader->last_utc_ms
                                                      : run->zero_utc_ms;
+    reader_silence(reader, end);
+    for (size_t i = 0; i < run->rest_count; i++) {
+        run->rests[i].from_ms -= run->zero_utc_ms;
+        run->rests[i].to_ms -= run->zero_utc_ms;
+    }
     coordinator_deaths(run);
     for (size_t i = 0; i < run->node_count; i++) {
         spans_finish(&run->nodes[i], end, run->zero_utc_ms);
@@ -329,7 +334,8 @@ struct run *run_load(const char *dir, char **reterr_why)
                             .dir = dir,
                             .first_utc_ms = INT64_MAX,
                             .last_utc_ms = INT64_MIN,
-                            .result_utc_ms = INT64_MIN};
+                            .result_utc_ms = INT64_MIN,
+                            .record_utc_ms = RUN_NO_TIME};
     int error = 0;
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]) && !error; i++) {
         error = parts[i](&reader);

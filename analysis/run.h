@@ -72,6 +72,11 @@ struct run_band {
     enum run_band_kind kind;
 };
 
+/* See rests.h. */
+struct run_rest {
+    int64_t from_ms, to_ms;
+};
+
 struct run_update {
     uint32_t node;
     int64_t at_ms;
@@ -146,13 +151,15 @@ struct run {
     int64_t zero_utc_ms;
     int64_t start_ms; /* the run's own start */
     int64_t end_ms;   /* its end; without a result, the last thing known */
-    int64_t axis_ms;  /* pictures go on to here, where that is later than its end */
+    int64_t axis_ms;  /* pictures go on to here (rests_fold), where that is later than its end */
     bool simulated;   /* there is a world.ndjson, if only an empty one */
     struct run_node *nodes;
     struct run_node coordinator;  /* spans only: when somebody drove the run */
     int64_t *coordinator_seen_ms; /* per span: its last record */
     struct run_mark *marks;       /* by time */
     struct run_band *bands;
+    struct run_rest *rests; /* by time */
+    size_t rest_count;
     struct run_update *updates;
     struct run_role *roles; /* none unless the world told of them */
     struct run_votes *votes;

@@ -2,6 +2,7 @@
 #include "analysis/timeline.h"
 #include "analysis/plot.h"
 #include "analysis/quorum.h"
+#include "analysis/rests.h"
 #include "core/shell/text.h"
 
 #include <inttypes.h>
@@ -65,7 +66,7 @@ struct drawing {
 
 static double x_of(const struct drawing *drawing, int64_t ms)
 {
-    return (double)ms / drawing->axis.unit_ms;
+    return plot_axis_x(&drawing->axis, drawing->run, ms);
 }
 
 static double x_px(const struct drawing *drawing, int64_t ms)
@@ -494,10 +495,11 @@ static void drawing_write(FILE *settings, FILE *data, void *of)
         entries += drawing->occurs[i];
     }
     const struct run *run = drawing->run;
-    drawing->axis = plot_axis_for(run->axis_ms > run->end_ms ? run->axis_ms : run->end_ms);
+    int64_t end_ms = rests_fold(run, run->end_ms);
+    drawing->axis = plot_axis_for(run->axis_ms > end_ms ? run->axis_ms : end_ms);
     drawing->height = drawing->legend_top + MARGIN +
                       LEGEND_ROW * ((entries + LEGEND_COLUMNS - 1) / LEGEND_COLUMNS);
-    plot_axis_settings(settings, &drawing->axis, drawing->run->zero);
+    plot_axis_settings(settings, &drawing->axis, run);
     fprintf(settings,
             "width = %d\nheight = %d\nlanes = %zu\nmark_size = %.2f\nplot_left = %d./width\n"
             "plot_right = 1-%d./width\nplot_top = 1-%d./height\nplot_bottom = 1-%d./height\n",

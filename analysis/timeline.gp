@@ -17,7 +17,7 @@ set tmargin at screen plot_top
 set bmargin at screen plot_bottom
 set xrange [0:x_end]
 set yrange [lanes:0]
-set xtics 0,x_step nomirror out scale 0.6 textcolor rgb '#333333'
+set xtics nomirror out scale 0.6 textcolor rgb '#333333'
 set xlabel x_text offset 0,0.4 textcolor rgb '#333333'
 set grid xtics noytics linetype 1 linewidth 0.5 linecolor rgb '#d0d0d0'
 unset ytics

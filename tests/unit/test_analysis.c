@@ -2,6 +2,7 @@
  * waits out a partition and meets a take-over, one never comes back, and one has a hostile name. */
 #include "analysis/plot.h"
 #include "analysis/quorum.h"
+#include "analysis/rests.h"
 #include "tests/unit/run_sample.h"
 
 static const char hostile[] = "<b onclick=\"x()\">n5</b>&'`$(id)`";
@@ -296,12 +297,53 @@ static void test_axis(void)
     }
 }
 
+/* n1 works for 50 minutes. n2 is in `state` until `again`, a day and an hour, then does the same.
+ */
+static struct run *load_two_turns(const char *state, const char *again)
+{
+#define STATUS(at, node, status)                                                                   \
+    "{\"Type\":\"NodeStatusNotification\",\"Timestamp\":\"2030-01-" at ":00Z\",\"Node\":\"" node   \
+    "\",\"Status\":\"" status "\"}\n"
+    static const char form[] = STATUS("01T00:10", "n1", "Installing") STATUS("01T00:10", "n2", "%s")
+        STATUS("01T01:00", "n1", "Succeeded") STATUS("%s:00", "n2", "Resuming")
+            STATUS("%s:50", "n2", "Succeeded");
+    char *dir = dir_new(), *why = NULL, *records = run_sentence(form, state, again, again);
+    put(dir, "records.ndjson", records, strlen(records));
+    struct run *run = run_load(dir, &why);
+    CU_ASSERT_PTR_NOT_NULL_FATAL(run);
+    free(records);
+    dir_free(dir);
+    return run;
+}
+
+static void test_rests(void)
+{
+    static const struct {
+        const char *state, *again;
+        int64_t axis_minutes, last_tic_minutes;
+        size_t tics;
+    } cases[] = {{"Waiting", "08T00", 104, 10110, 4},
+                 {"Waiting", "01T08", 104, 510, 4},
+                 {"Waiting", "01T07", 460, 450, 16},
+                 {"Installing", "01T08", 520, 510, 18}};
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct run *run = load_two_turns(cases[i].state, cases[i].again);
+        int64_t tics[RESTS_TICS_MAX];
+        CU_ASSERT_EQUAL(rests_fold(run, 50 * 60000), 50 * 60000);
+        CU_ASSERT_EQUAL(rests_fold(run, run->end_ms), cases[i].axis_minutes * 60000);
+        CU_ASSERT_EQUAL_FATAL(rests_tics(run, 30 * 60000, 0, tics), cases[i].tics);
+        CU_ASSERT_EQUAL(tics[cases[i].tics - 1], cases[i].last_tic_minutes * 60000);
+        run_free(run);
+    }
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
         {"spans of a node that was retried", test_retry},
         {"a node held back, a node that failed", test_held_and_failed},
         {"take-over and partition", test_takeover},
+        {"rests are cut out of the axis", test_rests},
         {"marks", test_marks},
         {"a standby coordinator dies", test_bystander_dies},
         {"votes", test_votes},
