@@ -477,8 +477,11 @@ static void choose(bool out)
     CU_ASSERT_PTR_EQUAL(v.passed_for, &goal.limits[0]);
     CU_ASSERT_PTR_NOT_NULL(strstr(v.search.list[soaks].why, "is not shown on further runs"));
     CU_ASSERT_EQUAL(v.search.list[other].runs, goal.runs);
-    CU_ASSERT_TRUE_FATAL(v.best >= other); /* or what is simpler and as good */
-    struct tune_candidate *best = &v.search.list[v.best].candidate;
+    CU_ASSERT_EQUAL_FATAL(v.best, other);
+    CU_ASSERT_EQUAL(v.search.count, 3); /* nothing is simplified before a verdict */
+    struct tune_steps steps;
+    CU_ASSERT_EQUAL_FATAL(tune_simplify(&v, &steps, &why), 0);
+    struct tune_candidate *best = &v.search.list[steps.of[steps.count - 1]].candidate;
     CU_ASSERT_STRING_EQUAL(best->settings[knob(&space, "max_parallel_nodes") - space.knobs],
                            "policy.max_parallel_nodes=2");
     CU_ASSERT_PTR_NULL(best->settings[knob(&space, "soak") - space.knobs]); /* none is needless */
@@ -521,6 +524,15 @@ static void test_the_riskier_are_dropped(void)
     CU_ASSERT_EQUAL(tune_choose(&v, &why), 0);
     CU_ASSERT_STRING_EQUAL(v.search.list[risky].why, "seems to break P(canceled)<=own");
     CU_ASSERT_EQUAL(v.further.made, 0);
+    /* Nor has one that leads by a hair, and not surely. */
+    v.search.list[risky].out = v.search.list[risky].passed = false;
+    for (uint32_t i = 0; i < goal.runs; i++) {
+        v.search.list[0].rows[i] = night(i < 27 ? 201 : 200, RESULT_SUCCEEDED);
+        v.search.list[risky].rows[i] = night(200, RESULT_SUCCEEDED);
+    }
+    CU_ASSERT_EQUAL(tune_leader(&v.search, &goal), risky);
+    CU_ASSERT_EQUAL(tune_choose(&v, &why), 0);
+    CU_ASSERT_TRUE(v.best == 0 && v.further.made == 0);
     tune_verdict_done(&v);
     tune_space_done(&space);
 }
@@ -542,6 +554,9 @@ static void test_nights_are_apart(void)
     CU_ASSERT_FALSE(has_same_nights(&v.search, &v.further));
     CU_ASSERT_FALSE(has_same_nights(&v.search, &v.held_out));
     CU_ASSERT_FALSE(has_same_nights(&v.further, &v.held_out));
+    CU_ASSERT_EQUAL(v.verdicts, 2); /* the simpler form has had one of its own */
+    CU_ASSERT_TRUE(tune_candidate_equal(&space, &v.search.list[v.best].candidate,
+                                        &v.held_out.list[v.judged].candidate));
     tune_verdict_done(&v);
     tune_space_done(&space);
 }

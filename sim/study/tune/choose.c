@@ -76,11 +76,6 @@ static bool is_worse(const struct tune_verdict *v, const struct tune_trial *tria
     return ret->is_later || ret->limit != NULL || ret->exposed || ret->downed;
 }
 
-/* From the whole policy to the simplest. */
-struct steps {
-    uint32_t count, of[TUNE_KNOBS_MAX + 1];
-};
-
 /* The runs of a trial without a setting: few if these say that it changes nothing; then it is out.
  */
 static int try_without(struct tune_verdict *v, uint32_t index, uint32_t whole, char **reterr_why)
@@ -95,12 +90,11 @@ static int try_without(struct tune_verdict *v, uint32_t index, uint32_t whole, c
     return 0;
 }
 
-/* One setting after the other goes, unless it would be worse without: that is noted. */
-static int simplify(struct tune_verdict *v, struct steps *ret, char **reterr_why)
+int tune_simplify(struct tune_verdict *v, struct tune_steps *ret, char **reterr_why)
 {
     struct tune_trials *trials = &v->search;
     const uint32_t whole = v->best;
-    *ret = (struct steps){.count = 1, .of[0] = whole};
+    *ret = (struct tune_steps){.count = 1, .of[0] = whole};
     v->reason_count = 0;
     for (uint32_t k = 0; k < trials->space->count; k++) {
         struct tune_reason *reason = &v->reasons[v->reason_count];
@@ -154,7 +148,7 @@ int tune_show(struct tune_verdict *v, struct tune_trials *trials, uint32_t which
     }
     struct tune_trial *trial = &trials->list[index];
     bool settled = false;
-    v->judged = (uint32_t)index;
+    trials->last = (uint32_t)index;
     *ret_broken = NULL;
     for (uint32_t part = 1; rc == 0 && *ret_broken == NULL && !settled && part <= PARTS; part++) {
         rc = tune_trials_run(trials, part < PARTS ? all / PARTS * part : all, reterr_why);
@@ -229,6 +223,10 @@ static int look_for(struct tune_verdict *v, char **reterr_why)
         drop_riskier(v, v->passed_for);
         int64_t leader = tune_leader(&v->search, v->goal);
         uint32_t back = 0;
+        struct tune_reason gain;
+        if (leader > 0 && !is_worse(v, &v->search.list[0], &v->search.list[leader], &gain)) {
+            return 0; /* no better than the policy as it is, even on the runs that favour it */
+        }
         int rc = leader < 0 ? (int)leader
                  : leader == 0
                      ? tune_recall(&v->search, v->goal, &back, reterr_why)
@@ -247,26 +245,7 @@ static int look_for(struct tune_verdict *v, char **reterr_why)
 
 int tune_choose(struct tune_verdict *v, char **reterr_why)
 {
-    const struct sim_requirement *broken = NULL;
     int rc =
         v->further.count == 0 ? tune_trials_further(&v->further, &v->search, FURTHER_FIRST) : 0;
-    rc = rc == 0 ? look_for(v, reterr_why) : rc;
-    if (rc != 0 || v->best == 0) {
-        return rc;
-    }
-    struct steps steps;
-    rc = simplify(v, &steps, reterr_why);
-    for (uint32_t i = steps.count; rc == 0 && i-- > 1;) {
-        if (v->search.list[steps.of[i]].passed) { /* it had its turn */
-            continue;
-        }
-        rc = tune_show(v, &v->further, steps.of[i], false, &broken, reterr_why);
-        if (rc == 0 && broken == NULL) {
-            v->best = steps.of[i];
-            break;
-        }
-    }
-    v->search.list[v->best].out = false;
-    v->search.list[v->best].why[0] = '\0';
-    return rc == 0 ? tune_trials_run(&v->search, v->goal->runs, reterr_why) : rc;
+    return rc == 0 ? look_for(v, reterr_why) : rc;
 }

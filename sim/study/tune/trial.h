@@ -24,6 +24,7 @@ struct tune_trials {
     const char *engine;
     struct tune_trial *list; /* the first is the policy as it is */
     uint32_t count, capacity;
+    uint32_t last; /* the one that tune_show has tried last */
     uint32_t jobs;
     uint64_t seed, first_run; /* runs are numbered from there */
     uint64_t made;

@@ -19,28 +19,46 @@
 
 /* ---- on runs that nobody has seen ---- */
 
-/* The first limit that is not shown; *ret_faster: is it shown to end sooner? */
-static const struct sim_requirement *judge(struct tune_verdict *v, bool *ret_faster)
+/* One of the search beside the policy as it is, whose runs serve for each. If it is shown to keep
+ * every limit and to end sooner, it becomes the recommended one. */
+static int judge(struct tune_verdict *v, uint32_t which, const struct sim_requirement **ret_broken,
+                 char **reterr_why)
 {
-    const struct tune_trial *own = &v->held_out.list[0], *best = &v->held_out.list[v->judged];
-    double q = v->goal->quantile; /* a bound that no run gives is no bound */
-    v->difference = tune_later(best, own, q, &v->ratio);
-    *ret_faster = v->difference.high < 0 && isfinite(tune_objective(own, q).high) &&
-                  isfinite(tune_objective(best, q).high);
-    for (uint32_t i = 0; i < v->goal->limit_count; i++) {
-        if (!tune_is_shown(best, own, &v->goal->limits[i])) {
-            return &v->goal->limits[i];
-        }
+    v->verdicts++;
+    int rc = tune_show(v, &v->held_out, which, true, ret_broken, reterr_why);
+    if (rc != 0 || *ret_broken != NULL) {
+        return rc;
     }
-    return NULL;
+    const struct tune_trial *own = &v->held_out.list[0], *it = &v->held_out.list[v->held_out.last];
+    double q = v->goal->quantile; /* a bound that no run gives is no bound */
+    struct stats_interval ratio, difference = tune_later(it, own, q, &ratio);
+    if (difference.high < 0 && isfinite(tune_objective(own, q).high) &&
+        isfinite(tune_objective(it, q).high)) {
+        v->shown = true;
+        v->best = which;
+        v->judged = v->held_out.last;
+        v->difference = difference;
+        v->ratio = ratio;
+    }
+    return 0;
 }
 
-/* What was chosen, or nothing, beside the policy as it is, whose runs serve for each. */
-static int try_it(struct tune_verdict *v, char **reterr_why)
+/* Simplifying takes more runs than a verdict, so only a policy that has passed one is worth it. The
+ * simplest form that passes the same tests takes its place. */
+static int prefer_simpler(struct tune_verdict *v, char **reterr_why)
 {
-    const struct sim_requirement *broken = NULL;
-    int rc = v->held_out.count == 0 ? tune_trials_further(&v->held_out, &v->search, HELD_OUT) : 0;
-    return rc == 0 ? tune_show(v, &v->held_out, v->best, true, &broken, reterr_why) : rc;
+    struct tune_steps steps;
+    int rc = tune_simplify(v, &steps, reterr_why);
+    for (uint32_t i = steps.count - 1; rc == 0 && i > 0 && v->best == steps.of[0]; i--) {
+        const struct sim_requirement *broken = NULL;
+        if (v->verdicts < VERDICTS && !v->search.list[steps.of[i]].passed) {
+            rc = tune_show(v, &v->further, steps.of[i], false, &broken, reterr_why);
+            rc = rc == 0 && broken == NULL ? judge(v, steps.of[i], &broken, reterr_why) : rc;
+        }
+    }
+    v->search.list[v->best].out = false;
+    v->search.list[v->best].why[0] = '\0';
+    return rc == 0 ? tune_trials_run(&v->search, v->goal->runs, reterr_why) : rc;
 }
 
 int tune_verdict_find(struct tune_verdict *v, char **reterr_why)
@@ -49,20 +67,21 @@ int tune_verdict_find(struct tune_verdict *v, char **reterr_why)
     *reterr_why = NULL;
     int rc = tune_trials_add(&v->search, &as_it_is) < 0 ? -ENOMEM : 0;
     rc = rc == 0 ? tune_search(&v->search, v->goal, reterr_why) : rc;
-    for (uint32_t turn = 0; rc == 0 && !v->shown && turn < VERDICTS; turn++) {
+    rc = rc == 0 ? tune_trials_further(&v->held_out, &v->search, HELD_OUT) : rc;
+    rc = rc == 0 ? tune_trials_run(&v->held_out, v->held_out_runs, reterr_why) : rc;
+    while (rc == 0 && !v->shown && v->verdicts < VERDICTS) {
+        const struct sim_requirement *broken = NULL;
         rc = tune_choose(v, reterr_why);
-        rc = rc == 0 ? try_it(v, reterr_why) : rc;
         if (rc != 0 || v->best == 0) {
             break;
         }
-        const struct sim_requirement *broken = judge(v, &v->shown);
-        v->shown = v->shown && broken == NULL;
-        if (!v->shown) {
+        rc = judge(v, v->best, &broken, reterr_why);
+        if (rc == 0 && !v->shown) {
             tune_pass_over(v, v->best, broken);
             v->best = 0;
         }
     }
-    return rc;
+    return rc == 0 && v->shown ? prefer_simpler(v, reterr_why) : rc;
 }
 
 void tune_verdict_done(struct tune_verdict *v)

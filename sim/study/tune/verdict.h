@@ -1,4 +1,4 @@
-/* What the search found, made as simple as it can be, tried on runs that the search has not seen,
+/* What the search found, tried on runs that the search has not seen, made as simple as it can be,
  * and told. */
 #ifndef TUNE_VERDICT_H
 #define TUNE_VERDICT_H
@@ -22,7 +22,8 @@ struct tune_verdict {
     struct tune_trials search;
     struct tune_trials further;  /* 0: the policy as it is, then those that led, one by one */
     struct tune_trials held_out; /* 0: the policy as it is, then what was judged */
-    uint32_t judged;             /* there, or of the further ones: the last one */
+    uint32_t judged;             /* there: the one that is recommended */
+    uint32_t verdicts;           /* how many were judged */
     uint32_t best;               /* of the search; 0: none is better */
     uint32_t passed_over;        /* those that led and were not shown to be better */
     const struct sim_requirement *passed_for; /* the limit of the last one; NULL: not faster */
