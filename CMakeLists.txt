@@ -64,7 +64,8 @@ endfunction()
 
 find_package(PkgConfig)
 foreach(library IN ITEMS "CJSON;libcjson>=1.7.15" "GSL;gsl>=2.7" "CUNIT;cunit>=2.1"
-                         "SIMGRID;simgrid>=3.32" "SQLITE;sqlite3>=3.34" "LIBXML;libxml-2.0>=2.9" "LIBUV;libuv>=1.44")
+                         "SIMGRID;simgrid>=3.32" "SQLITE;sqlite3>=3.34" "LIBXML;libxml-2.0>=2.9" "LIBUV;libuv>=1.44"
+                         "HTTPD;libmicrohttpd>=0.9.71")
     list(GET library 0 name)
     list(GET library 1 module)
     if(PkgConfig_FOUND)
@@ -141,6 +142,13 @@ else()
         caucus_library(analysis analysis LINK caucus_shell PkgConfig::CJSON ${MATH_LIBRARY})
         caucus_library(campaign_report analysis/campaign LINK caucus_analysis caucus_stats caucus_cli)
         caucus_library(tune_report analysis/tune LINK caucus_analysis caucus_cli)
+        if(HTTPD_FOUND)
+            caucus_library(serve analysis/serve LINK caucus_analysis caucus_cli PkgConfig::HTTPD)
+        else()
+            caucus_left_out("caucus serve" "libmicrohttpd is missing (Debian: libmicrohttpd-dev)")
+            caucus_library(serve analysis/serve EXCEPT analysis/serve/http.c LINK caucus_analysis caucus_cli)
+        endif()
+        target_compile_definitions(caucus_serve PRIVATE CAUCUS_WITH_HTTPD=$<BOOL:${HTTPD_FOUND}>)
         if(NOT RANDOM123_INCLUDE_DIR)
             caucus_left_out("the simulated cluster"
                             "Random123's headers are missing (Debian: librandom123-dev)")
@@ -194,9 +202,10 @@ else()
 endif()
 
 if(TARGET caucus_analysis)
-    # The pictures' gnuplot templates become part of the program.
+    # The pictures' gnuplot templates, and the style and script of `caucus serve`, become part of the program.
     file(GLOB templates CONFIGURE_DEPENDS "${CMAKE_SOURCE_DIR}/analysis/*.gp"
-         "${CMAKE_SOURCE_DIR}/analysis/*/*.gp")
+         "${CMAKE_SOURCE_DIR}/analysis/*/*.gp" "${CMAKE_SOURCE_DIR}/analysis/*/*.css"
+         "${CMAKE_SOURCE_DIR}/analysis/*/*.js")
     set(embedded "${CMAKE_BINARY_DIR}/analysis/templates.c")
     add_custom_command(OUTPUT "${embedded}" VERBATIM
                        COMMAND "${CMAKE_COMMAND}" "-DDIR=${CMAKE_SOURCE_DIR}/analysis"
@@ -285,8 +294,8 @@ caucus_executable(caucus-sim sim/cmd/main.c caucus_commands)
 if(TARGET caucus-sim)
     target_link_options(caucus-sim PRIVATE ${whole_program})
 endif()
-caucus_executable(caucus-report analysis/main.c caucus_campaign_report caucus_tune_report caucus_analysis
-                  caucus_cli)
+caucus_executable(caucus-report analysis/main.c caucus_campaign_report caucus_tune_report caucus_serve
+                  caucus_analysis caucus_cli)
 caucus_executable(caucus-run real-backend/run/main.c caucus_run)
 caucus_executable(caucus-testbed real-backend/testbed/main.c caucus_testbed)
 

@@ -16,17 +16,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* "PartiallyFailed" as a style class and a word; only words that are known become a class. */
+/* "PartiallyFailed" as a style class and a word. */
 static void say_status(FILE *to, const char *tag, const char *status)
 {
-    static const char *const known[] = {"Succeeded", "PartiallyFailed", "Failed", "Canceled"};
-    const char *class = "soft";
-    for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++) {
-        if (strcmp(status, known[i]) == 0) {
-            class = known[i];
-        }
-    }
-    fprintf(to, "<%s class=\"%s\">", tag, class);
+    fprintf(to, "<%s class=\"%s\">", tag, markup_status_class(status));
     markup_escape(to, *status ? status : "no result");
     fprintf(to, "</%s>", tag);
 }

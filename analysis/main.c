@@ -5,6 +5,7 @@
 #include "analysis/junit.h"
 #include "analysis/render.h"
 #include "analysis/run.h"
+#include "analysis/serve/cmd.h"
 #include "analysis/tables.h"
 #include "analysis/text.h"
 #include "analysis/tune/cmd.h"
@@ -148,6 +149,9 @@ int main(int argc, char **argv)
     }
     if (argc > 0 && strcmp(argv[0], "compare") == 0) {
         return cau_talk_end(compare_command(argv + 1));
+    }
+    if (argc > 0 && strcmp(argv[0], "serve") == 0) {
+        return cau_talk_end(serve_command(argv + 1));
     }
     return cau_talk_end(argc > 0 ? report(argv + 1) : CAU_EXIT_USAGE);
 }

@@ -23,7 +23,7 @@ void markup_escape(FILE *to, const char *text)
     }
 }
 
-static const char style[] =
+const char markup_style[] =
     ":root{color-scheme:light dark;--ink:#1f2328;--soft:#59636e;--line:#d1d9e0;--ground:#fff;"
     "--stripe:#f6f8fa;--good:#1a7f37;--bad:#b91c1c;--warn:#8a5300}\n"
     "@media (prefers-color-scheme:dark){:root{--ink:#e6edf3;--soft:#9aa4af;--line:#3d444d;"
@@ -61,6 +61,17 @@ static const char style[] =
     "--bad:#8f1212;--warn:#6b4000}body{max-width:none;padding:0;font-size:10pt}"
     "tr,figure{break-inside:avoid}h2{break-after:avoid}}\n";
 
+const char *markup_status_class(const char *status)
+{
+    static const char *const known[] = {"Succeeded", "PartiallyFailed", "Failed", "Canceled"};
+    for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++) {
+        if (strcmp(status, known[i]) == 0) {
+            return known[i];
+        }
+    }
+    return "soft";
+}
+
 void markup_say(FILE *to, const char *form, ...)
 {
     va_list texts;
@@ -85,7 +96,7 @@ void markup_begin_page(FILE *to, const char *title)
           "style-src 'unsafe-inline'\">\n",
           to);
     markup_say(to, "<title>%s</title>\n<style>\n", title);
-    fputs(style, to);
+    fputs(markup_style, to);
     fputs("</style>\n</head>\n<body>\n<main>\n", to);
 }
 

@@ -11,6 +11,10 @@ void markup_escape(FILE *to, const char *text);
 /* Markup with texts in it: each %s of `form` is escaped; nothing else is replaced. */
 void markup_say(FILE *to, const char *form, ...);
 
+/* The style sheet, and its class for a result; only words that are known become a class. */
+extern const char markup_style[];
+const char *markup_status_class(const char *status);
+
 /* A page up to where its content begins, in our style: light and dark, for print as well. */
 void markup_begin_page(FILE *to, const char *title);
 void markup_end_page(FILE *to);

@@ -98,7 +98,7 @@ static void error_of(struct reader *reader, const cJSON *object, const char *nam
     *ret_word = json_text(reader, data, "FullyQualifiedErrorId");
     *ret_why = *why ? why : reader_reason(*ret_word);
     const char *detail = json_text(reader, data, "Detail");
-    if (*detail) {
+    if (*detail && !reader->watching) {
         *ret_why = run_memory_textf(reader->run->memory, "%s: %s", *ret_why, detail);
     }
 }
@@ -240,6 +240,7 @@ static void take_result_fields(struct reader *reader, const cJSON *object, struc
     node->rebooted = json_text(reader, reboot, "RebootSummaryResult");
     node->boot = json_text(reader, reboot, "BootType");
     node->soft = json_text(reader, reboot, "SoftBootStatus");
+    node->excluded = is_reason(node->reason, CAU_WHY_EXCLUDED);
     node->restart_pending = json_true(object, "RestartPending");
     node->left_suspended = json_true(object, "LeftSuspended");
     node->details_missing = json_true(object, "DetailsMissing");

@@ -15,6 +15,7 @@ struct reader {
     int64_t last_utc_ms;   /* latest, INT64_MIN when none */
     int64_t result_utc_ms; /* of the last ClusterResult, INT64_MIN when none */
     int64_t record_utc_ms; /* of the latest record, RUN_NO_TIME when none */
+    bool watching;         /* for run_watch */
 };
 
 /* While files are read, all times are milliseconds UTC; run_load moves them to the zero point. */

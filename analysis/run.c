@@ -262,6 +262,19 @@ void run_role_down(struct run_role *role, int64_t at_utc_ms)
     role->longest_ms = down > role->longest_ms ? down : role->longest_ms;
 }
 
+/* A real run's scenario starts before the question whether to begin, which may stand for long. */
+static void zero_to_first(struct run *run, const struct reader *reader)
+{
+    int64_t zero = reader->first_utc_ms;
+    if (run->rest_count) {
+        zero = cau_msec_min(zero, run->rests[0].from_ms);
+    }
+    for (size_t i = 0; i < run->vote_count; i++) {
+        run->votes[i].at_ms += run->zero_utc_ms - zero;
+    }
+    run->zero_utc_ms = zero;
+}
+
 static void zero_set(struct run *run, struct reader *reader)
 {
     bool known = reader->first_utc_ms != INT64_MAX;
@@ -272,6 +285,9 @@ static void zero_set(struct run *run, struct reader *reader)
                   : known                            ? reader->last_utc_ms
                                                      : run->zero_utc_ms;
     reader_silence(reader, end);
+    if (known && reader->watching) {
+        zero_to_first(run, reader);
+    }
     for (size_t i = 0; i < run->rest_count; i++) {
         run->rests[i].from_ms -= run->zero_utc_ms;
         run->rests[i].to_ms -= run->zero_utc_ms;
@@ -301,7 +317,7 @@ static void zero_set(struct run *run, struct reader *reader)
     bands_find(run);
 }
 
-struct run *run_load(const char *dir, char **reterr_why)
+static struct run *load(const char *dir, bool watching, int64_t now_utc_ms, char **reterr_why)
 {
     static int (*const parts[])(struct reader *) = {reader_scenario, reader_manifest,
                                                     reader_records,  reader_report,
@@ -332,6 +348,7 @@ struct run *run_load(const char *dir, char **reterr_why)
                                          .suspended_ms = RUN_NO_TIME};
     struct reader reader = {.run = run,
                             .dir = dir,
+                            .watching = watching,
                             .first_utc_ms = INT64_MAX,
                             .last_utc_ms = INT64_MIN,
                             .result_utc_ms = INT64_MIN,
@@ -339,6 +356,9 @@ struct run *run_load(const char *dir, char **reterr_why)
     int error = 0;
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]) && !error; i++) {
         error = parts[i](&reader);
+    }
+    if (watching && !*run->status && reader.last_utc_ms != INT64_MIN) {
+        reader_saw(&reader, cau_msec_max(now_utc_ms, reader.last_utc_ms + 1));
     }
     if (!error) {
         zero_set(run, &reader);
@@ -349,6 +369,16 @@ struct run *run_load(const char *dir, char **reterr_why)
     *reterr_why = reader.why ? reader.why : run_sentence("out of memory");
     run_memory_free(memory);
     return NULL;
+}
+
+struct run *run_load(const char *dir, char **reterr_why)
+{
+    return load(dir, false, RUN_NO_TIME, reterr_why);
+}
+
+struct run *run_watch(const char *dir, int64_t now_utc_ms, char **reterr_why)
+{
+    return load(dir, true, now_utc_ms, reterr_why);
 }
 
 void run_free(struct run *run)

@@ -112,7 +112,7 @@ struct run_node {
     uint32_t attempts, restarts;
     uint32_t succeeded, failed;         /* updates */
     const char *rebooted, *boot, *soft; /* NodeRebootResult, of its last restart, or "" */
-    bool restart_pending, left_suspended, details_missing;
+    bool restart_pending, left_suspended, details_missing, excluded;
 };
 
 /* What the cluster runs, as the world saw it. */
@@ -174,6 +174,11 @@ struct run {
  * records.ndjson (no newline, not JSON) is left out, as in a run that is still being written.
  * Returns NULL with one sentence (malloc'd) that names the file and the line. */
 struct run *run_load(const char *dir, char **reterr_why);
+
+/* The same for onlookers. A run without a result lasts until `now_utc_ms`, and at least a moment
+ * beyond its last record, so that each node's present state has a span. Sentences lack what
+ * programs on the nodes said, which may repeat their arguments. */
+struct run *run_watch(const char *dir, int64_t now_utc_ms, char **reterr_why);
 void run_free(struct run *run);
 
 /* The time during which votes were recorded and the cluster was not quorate, and the smallest

@@ -18,10 +18,7 @@ enum { LABEL_MAX = 60, LABEL_LEAST = 8 }; /* characters of a label, and of one t
 /* How everything looks: phases, then bands, then marks. Neighbours in a node's life differ in
  * lightness or hatch, so that the picture also reads without colours. */
 enum { BANDS = RUN_PHASES, MARKS = BANDS + RUN_BANDS, LOOKS = MARKS + RUN_MARK_KINDS, SOLID = -1 };
-static const struct look {
-    const char *colour, *legend;
-    int form; /* gnuplot's number of a hatch, or of a mark's symbol */
-} looks[LOOKS] = {
+static const struct timeline_look looks[LOOKS] = {
     [RUN_PHASE_TURN] = {"#9a9a9a", "waiting", SOLID},
     [RUN_PHASE_HELD] = {"#c2410c", "held back", 1},
     [RUN_PHASE_DOWN] = {"#b91c1c", "down, unreachable", 0},
@@ -45,6 +42,11 @@ static const struct look {
     [MARKS + RUN_MARK_OTHER] = {"#404040", "other event", 5},
     [MARKS + RUN_MARK_RUN] = {"#1d4ed8", "new attempt, take-over", 7},
 };
+
+const struct timeline_look *timeline_look(enum run_phase phase)
+{
+    return &looks[phase];
+}
 
 /* Where everything goes, in pixels and lanes. */
 struct drawing {
@@ -163,7 +165,7 @@ static void layout(struct drawing *drawing)
 static void legend(const struct drawing *drawing)
 {
     for (int i = 0, entry = 0; i < LOOKS; i++) {
-        const struct look *look = &looks[i];
+        const struct timeline_look *look = &looks[i];
         int column = entry % LEGEND_COLUMNS, row = entry / LEGEND_COLUMNS;
         double x = MARGIN + (double)column * (WIDTH - 2 * MARGIN) / LEGEND_COLUMNS;
         double y = drawing->legend_top + 10 + (double)LEGEND_ROW * row;

@@ -1,6 +1,6 @@
 # The Debian packages: `caucus` has everything but SimGrid's engine, `caucus-simgrid` adds that.
 
-if(NOT TARGET caucus-sim OR NOT TARGET caucus-run OR NOT have_simgrid)
+if(NOT TARGET caucus-sim OR NOT TARGET caucus-run OR NOT have_simgrid OR NOT HTTPD_FOUND)
     message(FATAL_ERROR "The packages need every part; the lines \"Left out\" above say what is missing.")
 endif()
 

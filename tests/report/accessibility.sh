@@ -5,20 +5,8 @@
 #
 # Needs chromium (Debian) and npm, which brings axe-core and playwright-core into a folder that goes away again.
 # Exit: 0 all well, 1 not, 77 one of these is missing.
-set -euo pipefail
-top=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
-caucus=${CAUCUS:-${CAUCUS_BUILD:-$top/build}/bin/caucus}
-work=$(mktemp -d "${TMPDIR:-/tmp}/caucus-look.XXXXXX")
-trap 'rm -rf "$work"' EXIT
-keep=${1:-$work/pictures}
-mkdir -p "$keep"
-keep=$(cd "$keep" && pwd)
-
-for program in chromium npm node; do
-    command -v "$program" >/dev/null || { echo "skipped: $program is missing"; exit 77; }
-done
-npm install --prefix "$work" --no-audit --no-fund axe-core@4.14.1 playwright-core@1 >"$work/npm" 2>&1 ||
-    { echo "skipped: npm cannot install: $(tail -n 1 "$work/npm")"; exit 77; }
+# shellcheck source=tests/report/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 pages=()
 for name in contoso-fc1 kinds-of-failure sixty-four-nodes; do

@@ -1,6 +1,7 @@
 // look.js NAME=PAGE... - looks at pages in headless Chromium: an accessibility check (axe-core) wide and narrow, each
 // scrollable part reached by the keyboard, nothing asked of a network; a picture of each in colour and in grey, NAME.png
 // and NAME-grey.png in the present folder. Exit 1 when something is wrong. NODE_PATH tells where its two modules are.
+/* eslint-env node, browser */
 'use strict';
 const fs = require('fs');
 const { chromium } = require('playwright-core');
@@ -57,10 +58,17 @@ async function look(browser, name, file) {
     await page.close();
 }
 
-(async () => {
+// Gives `test` a browser; the exit code says whether something was wrong.
+async function inBrowser(test) {
     const browser = await chromium.launch({ executablePath: process.env.CHROMIUM || '/usr/bin/chromium', args: flags });
-    for (const word of process.argv.slice(2))
-        await look(browser, ...word.split('='));
+    await test(browser);
     await browser.close();
     process.exit(wrong > 0 ? 1 : 0);
-})();
+}
+
+module.exports = { axe, check, complain, inBrowser };
+if (require.main === module)
+    inBrowser(async (browser) => {
+        for (const word of process.argv.slice(2))
+            await look(browser, ...word.split('='));
+    });

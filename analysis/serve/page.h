@@ -1,0 +1,19 @@
+/* The page of `caucus serve`. It is complete without its script, which only keeps it fresh. */
+#ifndef ANALYSIS_SERVE_PAGE_H
+#define ANALYSIS_SERVE_PAGE_H
+
+#include "analysis/serve/sight.h"
+
+#include <stdio.h>
+
+/* page.css and page.js, NUL-terminated; made by the build. */
+extern const unsigned char analysis_serve_page_css[];
+extern const unsigned char analysis_serve_page_js[];
+
+/* Of the run in `dir` (NULL: the newest), or of why it cannot be shown. Malloc'd, or NULL. */
+char *serve_page(const char *dir);
+
+/* Its timeline, in lanes.c. */
+void serve_lanes(FILE *to, const struct run *run);
+
+#endif

@@ -1,0 +1,182 @@
+/* See sight.h. */
+#include "analysis/serve/sight.h"
+#include "analysis/memory.h"
+#include "core/cli/runs_home.h"
+#include "core/shell/owned.h"
+#include "core/shell/words.h"
+
+#include <cjson/cJSON.h>
+#include <dirent.h>
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+
+static int64_t ms_of(struct timespec at)
+{
+    return (int64_t)at.tv_sec * 1000 + at.tv_nsec / 1000000;
+}
+
+static bool stat_in(const char *dir, const char *name, struct stat *ret)
+{
+    CAU_OWNED char *path = cau_sentence("%s/%s", dir, name);
+    return path && stat(path, ret) == 0;
+}
+
+/* NULL: it cannot be read. */
+static char *text_in(const char *dir, const char *name)
+{
+    char *text = NULL;
+    size_t size = 0;
+    return run_read_file(dir, name, &text, &size) == 0 ? text : NULL;
+}
+
+/* A coordinator locks its journal. Trying the lock could keep one out, so it is looked up in
+ * /proc/locks: "3: FLOCK  ADVISORY  WRITE 12 08:01:34 0 EOF", 34 being the inode. */
+static bool is_driven(const char *dir, const char *locks)
+{
+    struct stat journal;
+    const char *at = stat_in(dir, "journal.ndjson", &journal) ? locks : NULL;
+    for (; at && (at = strstr(at, "FLOCK")); at++) {
+        unsigned long long inode = 0;
+        if (sscanf(at, "FLOCK %*s WRITE %*d %*x:%*x:%llu", &inode) == 1 &&
+            inode == journal.st_ino) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The highest is shown; 0: no run. Those under way count by their beginning, or two of them would
+ * take turns. */
+static int64_t rank_of(const char *dir, const char *locks)
+{
+    struct stat file;
+    bool driven = is_driven(dir, locks);
+    if (!stat_in(dir, driven ? "scenario.json" : "records.ndjson", &file)) {
+        return 0;
+    }
+    return ms_of(file.st_mtim) + (driven ? INT64_MAX / 2 : 1);
+}
+
+static char *find_newest(const char *locks, char **reterr_why)
+{
+    CAU_OWNED char *home = cau_runs_home();
+    if (!home) {
+        *reterr_why = cau_sentence("HOME is not set, so name a run directory");
+        return NULL;
+    }
+    DIR *list = opendir(home);
+    int error = list ? ENOENT : errno;
+    char *newest = NULL;
+    int64_t highest = 0;
+    for (const struct dirent *entry; list && (entry = readdir(list));) {
+        CAU_OWNED char *dir = cau_sentence("%s/%s", home, entry->d_name);
+        int64_t rank = dir && entry->d_name[0] != '.' ? rank_of(dir, locks) : 0;
+        if (rank > highest) {
+            highest = rank;
+            cau_replace(&newest, dir);
+            dir = NULL;
+        }
+    }
+    if (list) {
+        closedir(list);
+    }
+    if (!newest) {
+        *reterr_why = error == ENOENT ? cau_sentence("There is no run in %s yet", home)
+                                      : cau_sentence("%s: %s", home, strerror(error));
+    }
+    return newest;
+}
+
+/* Records are about nodes. The state of the run itself is in the trace alone, in lines like
+ * "2030-01-01T00:00:00.000Z cluster run Stopping why=StopRequested". */
+static void read_state(struct sight *sight, const char *dir)
+{
+    CAU_OWNED char *trace = text_in(dir, "trace.txt");
+    char *rest = trace;
+    for (const char *line; (line = strsep(&rest, "\n"));) {
+        char word[48] = "", reason[48] = "";
+        sscanf(line, "%*s cluster run %47s why=%47s", word, reason);
+        int state = *word ? cau_word_value(&cau_words_run_state, word) : -1;
+        if (state >= 0) {
+            int why = cau_word_value(&cau_words_reason, reason);
+            why = why > 0 ? why : state == CAU_RUN_PAUSED ? CAU_WHY_PAUSED : CAU_WHY_NONE;
+            sight->state = cau_word(&cau_words_run_state, (uint32_t)state);
+            sight->why = cau_sentence_reason((uint8_t)why);
+        }
+    }
+}
+
+static struct run_courses read_courses(const char *dir)
+{
+    CAU_OWNED char *text = text_in(dir, "expected.json");
+    cJSON *forecast = cJSON_Parse(text);
+    const cJSON *list = cJSON_GetObjectItemCaseSensitive(forecast, "Courses");
+    const cJSON *course = cJSON_GetArrayItem(list, 0);
+    struct run_courses ret = {.size = (uint32_t)cJSON_GetArraySize(course)};
+    ret.seconds = ret.size ? calloc(ret.size, RUN_ENDS_MAX * sizeof *ret.seconds) : NULL;
+    for (; ret.seconds && course && ret.count < RUN_ENDS_MAX; course = course->next) {
+        uint32_t *to = &ret.seconds[(size_t)ret.count++ * ret.size], i = 0;
+        for (const cJSON *at = course->child; at && i < ret.size; at = at->next) {
+            to[i++] = at->valueint > 0 ? (uint32_t)at->valueint : 0;
+        }
+    }
+    cJSON_Delete(forecast);
+    return ret;
+}
+
+static void foresee(struct sight *sight, const char *dir)
+{
+    const struct run *run = sight->run;
+    struct run_courses courses = read_courses(dir);
+    int64_t since = run->start_ms;
+    uint32_t done = 0;
+    for (size_t i = 0; i < run->node_count; i++) {
+        if (*run->nodes[i].status && !run->nodes[i].excluded) {
+            since = cau_msec_max(since, run->nodes[i].ended_ms);
+            done++;
+        }
+    }
+    struct run_ends ends = run_ends_of(&courses, run->start_ms, since, done);
+    sight->foreseen = run_end_of(&ends, run->end_ms, &sight->end);
+    run_courses_done(&courses);
+}
+
+bool sight_take(struct sight *ret, const char *dir, char **reterr_why)
+{
+    CAU_OWNED char *locks = text_in("/proc", "locks");
+    CAU_OWNED char *newest = dir ? NULL : find_newest(locks, reterr_why);
+    struct timespec now;
+    *ret = (struct sight){.state = "Starting", .why = ""};
+    dir = dir ? dir : newest;
+    if (!dir) {
+        return false;
+    }
+    bool driven = is_driven(dir, locks);
+    clock_gettime(CLOCK_REALTIME, &now);
+    ret->run = run_watch(dir, driven ? ms_of(now) : RUN_NO_TIME, reterr_why);
+    ret->live = driven && ret->run && !*ret->run->status;
+    if (ret->live) {
+        read_state(ret, dir);
+        foresee(ret, dir);
+    }
+    return ret->run != NULL;
+}
+
+const struct run_span *sight_doing(const struct run *run, const struct run_node *node)
+{
+    const struct run_span *last = node->span_count ? &node->spans[node->span_count - 1] : NULL;
+    return last && !*run->status && last->to_ms >= run->end_ms ? last : NULL;
+}
+
+char *sight_clock(const struct run *run, int64_t at_ms, const char *form, char buf[48])
+{
+    time_t second = (time_t)((run->zero_utc_ms + at_ms) / 1000);
+    struct tm local;
+    if (!localtime_r(&second, &local) || strftime(buf, 48, form, &local) == 0) {
+        snprintf(buf, 48, "?");
+    }
+    return buf;
+}

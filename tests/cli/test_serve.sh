@@ -1,0 +1,112 @@
+#!/bin/sh
+# caucus serve, as a client without a browser sees it: what the page says, and what is refused.
+# tests/report/serve.sh looks at it in a browser.
+. tests/golden/rig.sh
+if "$CAUCUS" serve "$tmp/nowhere" 2>&1 | grep 'built without\|is missing'; then
+    exit 77
+fi
+export TZ=UTC CAUCUS_RUNS="$tmp/runs"
+server=
+trap '[ -z "$server" ] || kill "$server"; rm -rf "$tmp"' EXIT
+mkfifo "$tmp/address"
+
+start() {
+    "$CAUCUS" serve --port 0 "$@" >"$tmp/address" &
+    server=$!
+    read -r url <"$tmp/address"
+}
+stop() {
+    kill "$server"
+    want "a signal ends it with 0" wait "$server"
+    server=
+}
+# get STATUS PATH [ARGUMENT OF CURL]...
+get() {
+    get_want=$1 get_path=$2
+    shift 2
+    got=$(curl -sg --noproxy '*' --path-as-is -o "$tmp/page" -w '%{http_code}' "$@" "$url$get_path")
+    want "/$get_path $*: status must be $get_want, is $got" [ "$got" = "$get_want" ]
+}
+shows() {
+    get 200 ""
+    for text; do
+        want "the page must have: $text" grep -qF -e "$text" "$tmp/page"
+    done
+}
+lacks() {
+    want "the page must not have: $1" [ "$(grep -cF -e "$1" "$tmp/page")" = 0 ]
+}
+
+start tests/data/run-sample --host updates.example
+port=${url#http://127.0.0.1:}
+shows '<main data-final>' '<bdi>node2</bdi>' '&lt;b onclick=&quot;x()&quot;&gt;n5' 'attempt 2' 'present</b>'
+lacks '<b onclick'
+get 200 page.js
+get 200 "" --head
+want "the page may load nothing from elsewhere" grep -q "^Content-Security-Policy: default-src 'none'" "$tmp/page"
+for host in localhost:9000 '[::1]:9000' Updates.example; do
+    get 200 "" -H "Host: $host"
+done
+for host in other.example localhost.example 127.0.0.1.example:80 ''; do
+    get 403 "" -H "Host: $host"
+done
+for path in scenario.json records.ndjson report.html ../run-sample/scenario.json; do
+    get 404 $path
+done
+get 405 "" -d stop
+ends 69 serve --port "${port%/}"
+want "a port in use" grep -q 'choose another with --port$' "$tmp/err"
+stop
+ends 65 serve "$tmp/nowhere"
+ends 64 serve a b
+ends 64 serve --port 65536
+ends 64 serve --listen everywhere
+
+# Without a directory: a run whose first node was done a week ago, record by record.
+start --listen 127.0.0.2
+shows "There is no run in $tmp/runs yet"
+want "nothing is written" [ ! -e "$tmp/runs" ]
+dir=$tmp/runs/a
+now=$(date +%s)
+mkdir -p "$dir"
+printf '{"cluster": "shop", "start": "%s", "policy": {"cau_plugin_arguments": ["Token=sesame"]}}' \
+    "$(date -d "@$((now - 10200 * 60))" +%FT%TZ)" >"$dir/scenario.json"
+# record MINUTES-AGO TYPE NODE STATUS [MORE]
+record() {
+    printf '{"Type":"Node%s","Timestamp":"%s","Node":"%s","Status":"%s"%s}\n' \
+        "$2" "$(date -d "@$((now - $1 * 60))" +%FT%TZ)" "$3" "$4" "${5-}" >>"$dir/records.ndjson"
+}
+record 10100 StatusNotification n1 Installing
+record 10100 Result n4 Canceled ',"ErrorRecordData":{"FullyQualifiedErrorId":"Excluded"}'
+record 10080 Result n1 Failed ',"ErrorRecordData":{"FullyQualifiedErrorId":"InstallFailed","Detail":"bad token sesame"}'
+for node in n2 n3; do
+    record 10080 StatusNotification $node Waiting ',"Reason":"QuorumWouldBeLost"'
+done
+shows 'shop: Unfinished' 'No coordinator on this host' '1 of 3 nodes done, 1 failed' 'the installer itself failed' \
+    '<bdi>n2</bdi>, <bdi>n3</bdi></b>: the cluster would lose quorum'
+lacks sesame
+exec 9>"$dir/journal.ndjson"
+flock 9 # as its coordinator does
+echo '2030-01-01T00:00:00.000Z cluster run Paused' >"$dir/trace.txt"
+shows 'shop: Paused' 'the run is paused' '7 d 0 h cut out' 'This run has no forecast' 'Running for 168 h'
+echo '{"Courses": [[1200, 613200, 616800, 616800]]}' >"$dir/expected.json"
+shows 'The run is being held back'
+echo '2030-01-01T00:00:00.000Z cluster run Updating' >>"$dir/trace.txt"
+record 5 StatusNotification n2 Installing
+shows 'shop: Updating' "<strong>$(date -d "@$((now + 3 * 3600 + 30))" +%R)</strong>"
+cp -r tests/data/run-sample "$tmp/runs/b"
+touch -d '1 hour ago' "$dir/records.ndjson"
+shows 'shop: Updating'
+exec 9>&-
+shows '<bdi>node2</bdi>' '<main>'
+echo damaged >>"$tmp/runs/b/records.ndjson"
+shows 'No run to show' 'must be one JSON object a line'
+stop
+
+if command -v gnuplot >/dev/null; then
+    ends 0 report "$dir"
+    for picture in timeline quorum; do
+        want "$picture.svg marks the same rest" grep -q '7 d 0 h cut out' "$dir/$picture.svg"
+    done
+fi
+finish "serve: $checks checks"
