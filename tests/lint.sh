@@ -1,6 +1,6 @@
 #!/bin/sh
 # lint.sh - clang-tidy (.clang-tidy) on all C that the newest build compiles, shellcheck (.shellcheckrc) on shell
-# scripts, pyflakes on Python, perl -c on Perl. Ends with 1 when one of them finds something.
+# scripts, pyflakes on Python, perl -c on Perl, eslint on JavaScript. Ends with 1 when one of them finds something.
 #
 # .ci/run calls it, tests/run.sh does not: clang-tidy takes minutes. For one file: clang-tidy -p build-ci FILE
 set -eu
@@ -18,6 +18,10 @@ shell() {
 perl_scripts() {
     begins '^#!.*perl' | xargs -n 1 perl -c
 }
+# A Node.js that is not Debian's does not look for Debian's modules by itself.
+javascript() {
+    NODE_PATH=/usr/share/nodejs eslint --no-eslintrc --config tests/eslint.json --format unix analysis tests
+}
 # What is made while building is not ours, and the samples of tests/tidy are meant to be bad. Any word is a finding,
 # but for the count of those that .clang-tidy leaves out. clang does not know some flags of gcc.
 c_files() {
@@ -34,4 +38,5 @@ phase lint-install sh tests/install.sh lint
 phase lint-shell shell
 phase lint-perl perl_scripts
 phase lint-python find tests -name '*.py' -exec pyflakes3 '{}' +
+phase lint-js javascript
 phase lint-c c_files
