@@ -72,6 +72,11 @@ struct run_band {
     enum run_band_kind kind;
 };
 
+/* See rests.h. */
+struct run_rest {
+    int64_t from_ms, to_ms;
+};
+
 struct run_update {
     uint32_t node;
     int64_t at_ms;
@@ -107,7 +112,7 @@ struct run_node {
     uint32_t attempts, restarts;
     uint32_t succeeded, failed;         /* updates */
     const char *rebooted, *boot, *soft; /* NodeRebootResult, of its last restart, or "" */
-    bool restart_pending, left_suspended, details_missing;
+    bool restart_pending, left_suspended, details_missing, excluded;
 };
 
 /* What the cluster runs, as the world saw it. */
@@ -146,13 +151,15 @@ struct run {
     int64_t zero_utc_ms;
     int64_t start_ms; /* the run's own start */
     int64_t end_ms;   /* its end; without a result, the last thing known */
-    int64_t axis_ms;  /* pictures go on to here, where that is later than its end */
+    int64_t axis_ms;  /* pictures go on to here (rests_fold), where that is later than its end */
     bool simulated;   /* there is a world.ndjson, if only an empty one */
     struct run_node *nodes;
     struct run_node coordinator;  /* spans only: when somebody drove the run */
     int64_t *coordinator_seen_ms; /* per span: its last record */
     struct run_mark *marks;       /* by time */
     struct run_band *bands;
+    struct run_rest *rests; /* by time */
+    size_t rest_count;
     struct run_update *updates;
     struct run_role *roles; /* none unless the world told of them */
     struct run_votes *votes;
@@ -167,6 +174,11 @@ struct run {
  * records.ndjson (no newline, not JSON) is left out, as in a run that is still being written.
  * Returns NULL with one sentence (malloc'd) that names the file and the line. */
 struct run *run_load(const char *dir, char **reterr_why);
+
+/* The same for onlookers. A run without a result lasts until `now_utc_ms`, and at least a moment
+ * beyond its last record, so that each node's present state has a span. Sentences lack what
+ * programs on the nodes said, which may repeat their arguments. */
+struct run *run_watch(const char *dir, int64_t now_utc_ms, char **reterr_why);
 void run_free(struct run *run);
 
 /* The time during which votes were recorded and the cluster was not quorate, and the smallest

@@ -2,6 +2,7 @@
 #include "analysis/timeline.h"
 #include "analysis/plot.h"
 #include "analysis/quorum.h"
+#include "analysis/rests.h"
 #include "core/shell/text.h"
 
 #include <inttypes.h>
@@ -17,10 +18,7 @@ enum { LABEL_MAX = 60, LABEL_LEAST = 8 }; /* characters of a label, and of one t
 /* How everything looks: phases, then bands, then marks. Neighbours in a node's life differ in
  * lightness or hatch, so that the picture also reads without colours. */
 enum { BANDS = RUN_PHASES, MARKS = BANDS + RUN_BANDS, LOOKS = MARKS + RUN_MARK_KINDS, SOLID = -1 };
-static const struct look {
-    const char *colour, *legend;
-    int form; /* gnuplot's number of a hatch, or of a mark's symbol */
-} looks[LOOKS] = {
+static const struct timeline_look looks[LOOKS] = {
     [RUN_PHASE_TURN] = {"#9a9a9a", "waiting", SOLID},
     [RUN_PHASE_HELD] = {"#c2410c", "held back", 1},
     [RUN_PHASE_DOWN] = {"#b91c1c", "down, unreachable", 0},
@@ -45,6 +43,11 @@ static const struct look {
     [MARKS + RUN_MARK_RUN] = {"#1d4ed8", "new attempt, take-over", 7},
 };
 
+const struct timeline_look *timeline_look(enum run_phase phase)
+{
+    return &looks[phase];
+}
+
 /* Where everything goes, in pixels and lanes. */
 struct drawing {
     const struct run *run;
@@ -65,7 +68,7 @@ struct drawing {
 
 static double x_of(const struct drawing *drawing, int64_t ms)
 {
-    return (double)ms / drawing->axis.unit_ms;
+    return plot_axis_x(&drawing->axis, drawing->run, ms);
 }
 
 static double x_px(const struct drawing *drawing, int64_t ms)
@@ -162,7 +165,7 @@ static void layout(struct drawing *drawing)
 static void legend(const struct drawing *drawing)
 {
     for (int i = 0, entry = 0; i < LOOKS; i++) {
-        const struct look *look = &looks[i];
+        const struct timeline_look *look = &looks[i];
         int column = entry % LEGEND_COLUMNS, row = entry / LEGEND_COLUMNS;
         double x = MARGIN + (double)column * (WIDTH - 2 * MARGIN) / LEGEND_COLUMNS;
         double y = drawing->legend_top + 10 + (double)LEGEND_ROW * row;
@@ -494,10 +497,11 @@ static void drawing_write(FILE *settings, FILE *data, void *of)
         entries += drawing->occurs[i];
     }
     const struct run *run = drawing->run;
-    drawing->axis = plot_axis_for(run->axis_ms > run->end_ms ? run->axis_ms : run->end_ms);
+    int64_t end_ms = rests_fold(run, run->end_ms);
+    drawing->axis = plot_axis_for(run->axis_ms > end_ms ? run->axis_ms : end_ms);
     drawing->height = drawing->legend_top + MARGIN +
                       LEGEND_ROW * ((entries + LEGEND_COLUMNS - 1) / LEGEND_COLUMNS);
-    plot_axis_settings(settings, &drawing->axis, drawing->run->zero);
+    plot_axis_settings(settings, &drawing->axis, run);
     fprintf(settings,
             "width = %d\nheight = %d\nlanes = %zu\nmark_size = %.2f\nplot_left = %d./width\n"
             "plot_right = 1-%d./width\nplot_top = 1-%d./height\nplot_bottom = 1-%d./height\n",
