@@ -57,8 +57,13 @@ static const struct cau_flags flags = {.command = "report",
 static void help(void)
 {
     puts("usage: caucus report DIR [--format html|text|csv|junit] [--table NAME]\n"
-         "       caucus report --dictionary\n\n"
-         "What a run directory says. DIR is written by `caucus simulate` or `caucus run`.\n");
+         "       caucus report --dictionary\n"
+         "       caucus report list CLUSTER\n"
+         "       caucus report show CLUSTER [RUN]\n"
+         "       caucus report export CLUSTER [RUN] --out DIR\n"
+         "       caucus report keep CLUSTER [N]\n\n"
+         "What a run directory says. DIR is written by `caucus simulate` or `caucus run`.\n"
+         "For the runs that a cluster has kept, see `caucus report list --help`.\n");
     cau_flags_help(stdout, &flags);
     puts("\nExit code: 0; 64 wrong use; 65 DIR cannot be read; 70 what was printed could not be\n"
          "written.");

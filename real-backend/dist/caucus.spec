@@ -11,7 +11,7 @@ BuildRequires:  (glibc-static or glibc-devel-static)
 BuildRequires:  pkgconfig(libcjson) >= 1.7.15, pkgconfig(gsl) >= 2.7, pkgconfig(sqlite3) >= 3.34
 BuildRequires:  pkgconfig(libxml-2.0) >= 2.9, pkgconfig(libuv) >= 1.44, pkgconfig(libmicrohttpd) >= 0.9.71
 Requires:       /usr/bin/ssh
-Recommends:     gnuplot
+Recommends:     gnuplot, curl
 
 # The build chooses by itself what to optimise at link time.
 %global _lto_cflags %{nil}

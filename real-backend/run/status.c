@@ -361,6 +361,7 @@ static char *json_of(const struct known *known)
                         cau_word_time(end.most, when), truth(end.late));
     }
     say_owed(&text, snapshot, true);
+    cau_text_printf(&text, ",\"Resting\":%s", truth(run_rests(snapshot, NULL)));
     cau_text_printf(&text, ",\"Quorate\":%s,\"Idle\":%s,\"Request\":\"%s\",\"Nodes\":[",
                     truth(snapshot->observer.quorate), truth(snapshot->idle),
                     snapshot->request.id != 0 ? cau_word(&cau_words_request, snapshot->request.kind)

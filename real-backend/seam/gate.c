@@ -11,8 +11,8 @@
 
 #define POLL_MS 100
 
-/* Alerts that always fire, such as Watchdog, have this severity. */
-#define USUAL_ALERTS "{alertname!=\"Watchdog\",severity!=\"none\"}"
+/* Not those that always fire; nor our own, or a run that waits would keep itself waiting. */
+#define USUAL_ALERTS "{alertname!~\"Watchdog|Caucus.*\",severity!=\"none\"}"
 
 struct verdict {
     enum cau_result_code code;

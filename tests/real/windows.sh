@@ -36,6 +36,7 @@ grep -q '2 of 4 nodes are done' "$work/first/talk" || fail "$(cat "$work/first/t
 check_at_rest
 "$caucus" lock take testbed -- true
 "$caucus" status testbed | grep rests || fail "status does not know of the run"
+"$caucus" report list testbed | grep Resting || fail "nor does the history"
 now=$(date +%s)
 run_start second --window "$(window $((now + 15)) $((now + 3600)))"
 ended second 0

@@ -77,7 +77,7 @@ void check_run(struct check *check)
     check->config = xml_child(xmlDocGetRootElement(cib), "configuration");
     EACH(resource, xml_child(check->config, "resources"), "primitive")
     {
-        check->role = xml_attribute_is(resource, "id", CHECK_ROLE) ? resource : check->role;
+        check->role = xml_attribute_is(resource, "id", ROLE_ID) ? resource : check->role;
     }
     for (check->rule = check_rules; check->rule->name != NULL; check->rule++) {
         if (check->rule->ask != NULL && applies(check)) {

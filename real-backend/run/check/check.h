@@ -4,12 +4,11 @@
 #define RUN_CHECK_H
 
 #include "core/shell/owned.h"
+#include "real-backend/node/cluster/role.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/nodes.h"
 
 #include <libxml/tree.h>
-
-#define CHECK_ROLE "caucus-role"
 
 struct check;
 typedef void check_step(struct check *check);

@@ -2,6 +2,7 @@
 #include "core/shell/exit.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/check/check.h"
+#include "real-backend/run/role/role.h"
 
 #include <unistd.h>
 
@@ -73,6 +74,20 @@ static bool knows_skipped(const struct run_request *request)
     return true;
 }
 
+/* Unless others are given, the options to check are those of the self-updating role. */
+static int take_role_options(struct run_request *request, const struct role_place *place)
+{
+    CAU_AT_END(role_done) struct role role = {0};
+    if (request->clusterless || request->profile != NULL ||
+        request->setting_count > (request->options.credential != NULL)) {
+        return 0;
+    }
+    int code = role_read(&role, place);
+    return code == 0 && *wire_text(role.profile) != '\0'
+               ? role_options(&role, place, &request->options)
+               : code;
+}
+
 int run_cmd_check(struct run_request *request)
 {
     struct real_cluster cluster;
@@ -82,6 +97,7 @@ int run_cmd_check(struct run_request *request)
     if (code != 0) {
         return code;
     }
+    code = take_role_options(request, &(struct role_place){request, &cluster, answer.contact});
     check_run(&check);
     if (request->json) {
         print_json(&check);

@@ -195,14 +195,14 @@ static void role_owners(struct check *check)
     }
     for (uint32_t i = 0; i < check->snapshot->role_count; i++) {
         const struct snapshot_role *role = &check->snapshot->roles[i];
-        runs |= strcmp(role->id, CHECK_ROLE) == 0 && *role->node != '\0';
+        runs |= strcmp(role->id, ROLE_ID) == 0 && *role->node != '\0';
     }
     if (!runs) {
         check_find(check, NULL, "", "the self-updating role runs nowhere");
     }
     EACH_NODE(i)
     {
-        if (snapshot_has_word(check->told[i].stuck, CHECK_ROLE)) {
+        if (snapshot_has_word(check->told[i].stuck, ROLE_ID)) {
             check_find(check, name_of(check, i), "",
                        "no other node can take the self-updating role");
         }
@@ -330,7 +330,7 @@ const struct check_rule check_rules[] = {
      check_same_files, NULL},
     {"options", CHECK_ERROR, NULL, options_fit, "caucus help options"},
     {"role-owners", CHECK_ERROR | CHECK_WITH_ROLE, NULL, role_owners,
-     "crm_resource -r " CHECK_ROLE " --clear && crm_resource -r " CHECK_ROLE " --cleanup"},
+     "crm_resource -r " ROLE_ID " --clear && crm_resource -r " ROLE_ID " --cleanup"},
     {"scripts", CHECK_ERROR, ask_scripts, check_said, NULL},
     {"same-scripts", CHECK_WARNING | CHECK_QUICK | CHECK_SEVERAL, ask_script_files,
      check_same_files, NULL},

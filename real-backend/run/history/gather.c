@@ -3,6 +3,7 @@
 #include "core/shell/exit.h"
 #include "core/shell/report.h"
 #include "real-backend/run/history/history.h"
+#include "real-backend/run/holder.h"
 #include "real-backend/seam/ask_each.h"
 
 #define PATIENCE_MS ((cau_msec)5 * 60000)
@@ -209,8 +210,10 @@ static void count_nodes(struct history_run *run)
     }
 }
 
-static void merge(struct history_run *run, const struct cau_lock *lock)
+static void merge(struct history_run *run, const struct snapshot *snapshot)
 {
+    const struct cau_lock *lock = &snapshot->lock;
+    struct cau_rest rest;
     char holder[37];
     CAU_TEXT(records);
     history_records_join(&run->files, "", &records);
@@ -225,6 +228,8 @@ static void merge(struct history_run *run, const struct cau_lock *lock)
     bool ended = *status != '\0' && !went_on(run);
     bool live = lock->phase != CAU_LOCK_FREE && run_now() - lock->stamp < CAU_LOCK_EXPIRY_MS &&
                 strcmp(cau_word_guid(lock->run, holder), run->id) == 0;
+    bool rests =
+        run_rests(snapshot, &rest) && strcmp(cau_word_guid(rest.run, holder), run->id) == 0;
     snprintf(run->start, sizeof run->start, "%s",
              *start != '\0' ? start : text_of(first, "Timestamp"));
     snprintf(run->duration, sizeof run->duration, "%s",
@@ -232,6 +237,7 @@ static void merge(struct history_run *run, const struct cau_lock *lock)
     snprintf(run->status, sizeof run->status, "%s",
              ended            ? status
              : live           ? "InProgress"
+             : rests          ? "Resting"
              : result != NULL ? "Unfinished"
                               : "Damaged");
     scn_json_free(first);
@@ -249,7 +255,7 @@ int history_gather(struct history_source *source, const char *run, struct histor
     int code = history_ask(source, &(struct wire_request){.verb = WIRE_HISTORY, .run = run},
                            hear_file, ret);
     for (uint32_t i = 0; i < ret->count; i++) {
-        merge(&ret->runs[i], &source->answer.snapshot.lock);
+        merge(&ret->runs[i], &source->answer.snapshot);
     }
     if (ret->count > 0) {
         qsort(ret->runs, ret->count, sizeof *ret->runs, by_start);

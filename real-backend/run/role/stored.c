@@ -77,7 +77,7 @@ static const char *value_of(const xmlNode *primitive, const char *name)
 /* Somebody may have edited it by hand. A schedule without one of its rules is another schedule. */
 static void take_schedule(struct role *ret, const struct role_place *place, const char *text)
 {
-    CAU_OWNED char *copy = strdup(text);
+    CAU_OWNED char *copy = *text != '\0' ? strdup(text) : NULL;
     for (char *rest = copy, *rule;
          ret->rule_count < RUN_SCHEDULE_MAX && (rule = strsep(&rest, ";")) != NULL;) {
         CAU_OWNED char *why = cau_calendar_check_start(rule);

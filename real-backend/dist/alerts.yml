@@ -1,0 +1,19 @@
+# Rules for Prometheus, over what `--notify metrics=DIRECTORY` writes.
+groups:
+  - name: caucus
+    rules:
+      # Each machine that has coordinated a run keeps its file; the newest one counts.
+      - record: caucus_run:latest
+        expr: topk by (cluster) (1, caucus_run_seen_timestamp_seconds)
+      - alert: CaucusRunUnsuccessful
+        expr: caucus_run_unsuccessful == 1 and caucus_run:latest
+        labels: {severity: warning}
+        annotations: {summary: "The last update of {{ $labels.cluster }} did not succeed."}
+      - alert: CaucusRunNeedsAttention
+        expr: caucus_run_needs_attention == 1 and caucus_run:latest
+        labels: {severity: warning}
+        annotations: {summary: "The update of {{ $labels.cluster }} is waiting for somebody."}
+      - alert: CaucusCoordinatorSilent
+        expr: caucus_run_active == 1 and time() - caucus_run:latest > 600
+        labels: {severity: critical}
+        annotations: {summary: "The coordinator of {{ $labels.cluster }} stopped in the middle of a run."}
