@@ -14,6 +14,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 enum file { TEMPLATE, SETTINGS, DATA, TERMINAL, ERRORS, PICTURE, PNG, FILES };
@@ -370,18 +371,20 @@ double plot_axis_x(const struct plot_axis *axis, const struct run *run, int64_t 
     return (double)rests_fold(run, at_ms) / axis->unit_ms;
 }
 
-/* Tics say the time as tables do. A rest lies between dashed lines, below its length if there is
- * room for that. */
+/* Tics say weekday and time, as windows do. A rest lies between dashed lines, below its length if
+ * there is room for that. */
 static void axis_with_rests(FILE *to, const struct plot_axis *axis, const struct run *run)
 {
     int64_t tics[RESTS_TICS_MAX];
-    size_t count = rests_tics(run, (int64_t)(axis->step * axis->unit_ms), 0, tics);
+    size_t count = rests_tics(run, (int64_t)(axis->step * axis->unit_ms), run->zero_utc_ms, tics);
     double free_from = 0;
     char word[32];
     fputs("set xtics (", to);
     for (size_t i = 0; i < count; i++) {
-        fprintf(to, "%s'%s' %.6f", i ? ", " : "", run_word_clock(tics[i], word),
-                plot_axis_x(axis, run, tics[i]));
+        struct tm utc = {0};
+        gmtime_r(&(time_t){(run->zero_utc_ms + tics[i]) / 1000}, &utc);
+        strftime(word, sizeof word, utc.tm_sec == 0 ? "%a %R" : "%T", &utc);
+        fprintf(to, "%s'%s' %.6f", i ? ", " : "", word, plot_axis_x(axis, run, tics[i]));
     }
     fputs(")\n", to);
     for (size_t i = 0; i < run->rest_count; i++) {
@@ -404,7 +407,7 @@ static void axis_with_rests(FILE *to, const struct plot_axis *axis, const struct
 
 void plot_axis_settings(FILE *to, const struct plot_axis *axis, const struct run *run)
 {
-    const char *unit = run->rest_count ? "hours:minutes:seconds" : axis->unit;
+    const char *unit = run->rest_count ? "weekday and time in UTC," : axis->unit;
     if (run->rest_count) {
         axis_with_rests(to, axis, run);
     } else {

@@ -146,7 +146,8 @@ static enum run_phase wait_for(enum run_phase phase, const char *reason)
     static const enum cau_reason down[] = {CAU_WHY_FENCED,           CAU_WHY_NODE_LOST,
                                            CAU_WHY_NODE_UNREACHABLE, CAU_WHY_NODE_NOT_MEMBER,
                                            CAU_WHY_NODE_UNCLEAN,     CAU_WHY_OFFLINE_AT_START};
-    if (!*reason || phase == RUN_PHASE_STORAGE || is_reason(reason, CAU_WHY_PARALLEL_LIMIT)) {
+    if (!*reason || phase == RUN_PHASE_STORAGE || is_reason(reason, CAU_WHY_PARALLEL_LIMIT) ||
+        is_reason(reason, CAU_WHY_CANARY)) {
         return phase;
     }
     for (size_t i = 0; i < sizeof(down) / sizeof(down[0]); i++) {
@@ -341,6 +342,20 @@ static int take_update(struct reader *reader, const cJSON *object, int64_t at)
     return 0;
 }
 
+static bool has_rested(const struct run *run)
+{
+    for (size_t i = 0; i < run->node_count; i++) {
+        const struct run_node *node = &run->nodes[i];
+        const struct run_span *last =
+            node->span_count > 0 ? &node->spans[node->span_count - 1] : NULL;
+        if (last != NULL && (is_reason(last->reason, CAU_WHY_WINDOW_CLOSED) ||
+                             is_reason(last->reason, CAU_WHY_HAND_OVER))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A coordinator says under which ids it drives the run: the first one, and each that takes over. */
 static int take_identity(struct reader *reader, const cJSON *object, int64_t at)
 {
@@ -365,7 +380,7 @@ static int take_identity(struct reader *reader, const cJSON *object, int64_t at)
     if (mark) {
         mark->coordinator = true;
         mark->kind = RUN_MARK_RUN;
-        mark->label = "takes over";
+        mark->label = has_rested(run) ? "continues" : "takes over";
         mark->who = json_text(reader, object, "OrchestratorGuid");
     }
     return 0;

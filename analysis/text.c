@@ -137,6 +137,9 @@ static void say_events(FILE *to, const struct run *run)
 void text_write(FILE *to, const struct run *run)
 {
     say_outcome(to, run);
+    if (run->rest_count > 0) {
+        fprintf(to, "Times below count from %s.\n", run->zero);
+    }
     say_events(to, run);
     say_roles(to, run);
     for (size_t i = 0; i < run->node_count; i++) {

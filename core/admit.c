@@ -69,6 +69,9 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
     enum cau_reason rest = CAU_WHY_NONE;
     cau_msec until = CAU_NEVER;
     bool others_first = false; /* a node before it has time, and is waited for */
+    if (core->done_count < count && cau_canary_lost(core)) {
+        cau_run_stop(core, CAU_WHY_CANARY_FAILED);
+    }
     while (core->order_next < count &&
            cau_final(cau_node_at(core, order[core->order_next])->state)) {
         core->order_next++;

@@ -33,6 +33,12 @@ bool cau_canary_is(const struct cau_core *core, const struct cau_node *node)
     return node->begun && canaries_but(core, node).done < core->plan.policy.canary;
 }
 
+bool cau_canary_lost(const struct cau_core *core)
+{
+    struct canaries all = canaries_but(core, NULL);
+    return all.done < core->plan.policy.canary && all.lost;
+}
+
 bool cau_canary_bars(const struct cau_core *core, const struct cau_node *node)
 {
     struct canaries others = canaries_but(core, node);
@@ -126,11 +132,11 @@ void cau_gate_result(struct cau_core *core, struct cau_node *node, const struct 
 
 void cau_gate_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    bool after = node->state == CAU_NODE_POST_GATE, lost = cau_node_lost(core, node);
-    if (after && node->watched && (lost || canaries_but(core, node).lost)) {
+    bool after = node->state == CAU_NODE_POST_GATE;
+    if (cau_canary_lost(core)) {
         cau_run_stop(core, CAU_WHY_CANARY_FAILED);
     }
-    if (lost) {
+    if (cau_node_lost(core, node)) {
         node->not_now_since = CAU_NEVER;
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
         return;

@@ -281,6 +281,9 @@ static void prepare(struct cau_core *core, struct cau_node *node, struct cau_act
     } else if (!node->facts.member || !node->facts.reachable) {
         cau_node_finish(core, node, CAU_STATUS_FAILED, CAU_WHY_OFFLINE_AT_START, ret);
     } else {
+        if (node->error == CAU_WHY_WINDOW_CLOSED) {
+            node->error = CAU_WHY_NONE; /* its coordinator died while it put the node off */
+        }
         node->boot_before = node->facts.boot_id;
         node->pre_done = false;
         cau_work_begin_scan(core, node, ret);

@@ -49,6 +49,12 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
     uint32_t succeeded, failed;
     bool retryable;
     cau_count_rows(core, node, &succeeded, &failed, &retryable);
+    if (node->error == CAU_WHY_WINDOW_CLOSED) { /* that was no attempt */
+        node->attempt--;
+        node->error = CAU_WHY_NONE;
+        cau_node_put_off(core, node, CAU_WHY_WINDOW_CLOSED, ret);
+        return;
+    }
     if (node->error != CAU_WHY_NONE && node->error != CAU_WHY_UPDATE_RETURNED) {
         retryable = true;
     }

@@ -26,10 +26,14 @@ cau_msec cau_rest_room(const struct cau_core *core, const struct cau_node *node)
     return room_for(core, cau_plan_node_at(core, cau_index(core, node))->turn_ms);
 }
 
-static void enter(struct cau_core *core, enum cau_reason why, cau_msec until)
+bool cau_rest_is_due(const struct cau_core *core)
+{
+    return room_for(core, 0) > core->now;
+}
+
+static void enter(struct cau_core *core, cau_msec until)
 {
     cau_run_enter(core, CAU_RUN_RESTING);
-    core->rest_why = (uint8_t)why;
     core->rest_until = until;
 }
 
@@ -39,7 +43,7 @@ bool cau_rest_first(struct cau_core *core)
     bool waits = core->plan.mode == CAU_MODE_RUN && core->plan.takeover == CAU_TAKEOVER_REFUSE &&
                  opens > core->now && opens != CAU_NEVER;
     if (waits) {
-        enter(core, CAU_WHY_WINDOW_CLOSED, opens);
+        enter(core, opens);
     }
     return waits;
 }
@@ -62,7 +66,8 @@ void cau_rest_begin(struct cau_core *core, enum cau_reason why, cau_msec until,
     if (!is_quiet(core)) {
         return;
     }
-    enter(core, why, until);
+    enter(core, until);
+    core->rest_why = (uint8_t)why;
     core->rests++;
     core->let_go = true;
     cau_touch_all(core); /* each says why it waits */

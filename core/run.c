@@ -262,7 +262,8 @@ static enum cau_reason preflight_refusal(const struct cau_core *core)
         }
         all = all && node->facts.member && node->facts.reachable;
     }
-    if (core->plan.policy.require_all_nodes_online && !all) {
+    if (core->plan.policy.require_all_nodes_online && !all &&
+        core->plan.takeover == CAU_TAKEOVER_REFUSE) {
         return CAU_WHY_NOT_ALL_NODES_ONLINE;
     }
     return core->cluster_maintenance ? CAU_WHY_CLUSTER_MAINTENANCE : CAU_WHY_NONE;
@@ -413,6 +414,17 @@ void cau_run_timers(struct cau_core *core, struct cau_actions *ret)
     }
 }
 
+/* After a take-over or a rest, once the cluster has been seen afresh. */
+static void go_on(struct cau_core *core)
+{
+    if (core->rest_why != CAU_WHY_NONE && preflight_refusal(core) == CAU_WHY_NOT_ALL_NODES_ONLINE) {
+        cau_run_stop(core, CAU_WHY_NOT_ALL_NODES_ONLINE);
+    }
+    core->rest_why = CAU_WHY_NONE;
+    cau_recover(core);
+    begin_scanning(core);
+}
+
 void cau_run_advance(struct cau_core *core, struct cau_actions *ret)
 {
     /* A run that was taken over may have to stop: then its lock is needed all the more. */
@@ -437,8 +449,7 @@ void cau_run_advance(struct cau_core *core, struct cau_actions *ret)
         break;
     case CAU_RUN_RECOVERING:
         if (core->recover_at == 0 && core->settled && core->quorate) {
-            cau_recover(core);
-            begin_scanning(core);
+            go_on(core);
         }
         break;
     case CAU_RUN_SCANNING:

@@ -495,6 +495,8 @@ void cau_gate_advance(struct cau_core *core, struct cau_node *node, struct cau_a
 void cau_gate_result(struct cau_core *core, struct cau_node *node, const struct cau_result *result,
                      struct cau_actions *ret);
 bool cau_canary_is(const struct cau_core *core, const struct cau_node *node);
+/* Has one gone down, while not all are done? */
+bool cau_canary_lost(const struct cau_core *core);
 /* Must it wait for the canaries? */
 bool cau_canary_bars(const struct cau_core *core, const struct cau_node *node);
 
@@ -504,6 +506,8 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret);
 /* ---- rest.c ---- */
 /* From when on the node's turn fits into a window: now, later, or CAU_NEVER. */
 cau_msec cau_rest_room(const struct cau_core *core, const struct cau_node *node);
+/* Is no window open? */
+bool cau_rest_is_due(const struct cau_core *core);
 /* Lets a new run wait for its first window. False: it need not. */
 bool cau_rest_first(struct cau_core *core);
 /* Unless something is still under way. */

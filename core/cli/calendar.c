@@ -35,7 +35,7 @@ static void leave_zone(char *before)
     free(before);
 }
 
-static struct cau_calendar_rule first_with_zone(char *const *rules, uint32_t count)
+struct cau_calendar_rule cau_calendar_zoned(char *const *rules, uint32_t count)
 {
     struct cau_calendar_rule rule = {0};
     for (uint32_t i = 0; i < count && *rule.zone == '\0'; i++) {
@@ -109,7 +109,7 @@ static int by_time(const void *a, const void *b)
 static size_t list_edges(char *const *rules, uint32_t count, int32_t first, int32_t end,
                          struct edge *ret)
 {
-    struct cau_calendar_rule usual = first_with_zone(rules, count), rule;
+    struct cau_calendar_rule usual = cau_calendar_zoned(rules, count), rule;
     bool only_exceptions = true;
     size_t size = 0;
     for (uint32_t i = 0; i < count; i++) {
@@ -176,7 +176,7 @@ uint32_t cau_calendar_windows(char *const *rules, uint32_t count, cau_msec after
 const char *cau_calendar_say(char *const *rules, uint32_t count, cau_msec at,
                              char buf[CAU_MOMENT_MAX])
 {
-    struct cau_calendar_rule usual = first_with_zone(rules, count);
+    struct cau_calendar_rule usual = cau_calendar_zoned(rules, count);
     char *before = enter_zone(usual.zone);
     time_t seconds = (time_t)(at / 1000);
     struct tm local = {0};

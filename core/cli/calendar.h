@@ -33,6 +33,9 @@ char *cau_calendar_read(struct cau_calendar_rule *ret, const char *text);
 char *cau_calendar_check_window(const char *text);
 char *cau_calendar_check_start(const char *text);
 
+/* The first rule that names a zone; else the last. */
+struct cau_calendar_rule cau_calendar_zoned(char *const *rules, uint32_t count);
+
 /* The times after `after` that some rule names and no exception does, joined where they touch; a
  * single time of day lasts a second. At most `max`, within nine years. Returns how many. */
 uint32_t cau_calendar_windows(char *const *rules, uint32_t count, cau_msec after,

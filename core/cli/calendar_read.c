@@ -100,7 +100,10 @@ static bool part_times(struct reader *r)
     }
     rule->to = rule->from + 1;
     rule->times = take_dash(r) ? 2 : 1;
-    if (rule->times == 2 && !take_time(r, &rule->to)) {
+    int day; /* "Sat 22:00-Sun 04:00" */
+    bool named = rule->times == 2 && take_weekday(r, &day);
+    if ((rule->times == 2 && !take_time(r, &rule->to)) ||
+        (named && (rule->weekdays != 1u << (day + 6) % 7 || rule->to > rule->from))) {
         return false;
     }
     rule->to += rule->to <= rule->from ? CAU_DAY_S : 0;

@@ -71,6 +71,12 @@ int cau_options_fit(struct cau_options *options, uint32_t node_count, char **ret
             reterr_why,
             cau_sentence("update_cluster_functional_level: goes with os_rolling_upgrade only"));
     }
+    if (policy->canary >= node_count && policy->canary > 0) {
+        return refuse(reterr_why, cau_sentence("canary: must be 0..%" PRIu32 " with %" PRIu32
+                                               " node%s, is %" PRIu32,
+                                               node_count - 1, node_count,
+                                               node_count == 1 ? "" : "s", policy->canary));
+    }
     if (policy->max_parallel_nodes > node_count) {
         return refuse(reterr_why, cau_sentence("max_parallel_nodes: must be 1..%" PRIu32
                                                " with %" PRIu32 " node%s, is %" PRIu32,

@@ -95,7 +95,7 @@ int cau_summary_print(FILE *file, const char *report)
     const char *before = "\n";
     cJSON_ArrayForEach(node, nodes)
     {
-        if (*error_of(node, "Detail") != '\0') {
+        if (cJSON_HasObjectItem(cJSON_GetObjectItem(node, "ErrorRecordData"), "Detail")) {
             fprintf(file, "%s%s: %s\n", before, text_of(node, "Node"), error_of(node, "Detail"));
             before = "";
         }

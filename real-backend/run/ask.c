@@ -84,7 +84,10 @@ static int ask(const struct run_request *request, const struct real_cluster *clu
     bool rests = run_rests(&answer->snapshot, NULL);
     if (answer->snapshot.lock.phase == CAU_LOCK_FREE && !rests) {
         free(who);
-        run_say(request, "there is no run in progress on cluster %s", capture_name(answer));
+        run_say(request,
+                "there is no run in progress on cluster %s; one that waits for its first window "
+                "ends with its command, or with `caucus role disable`",
+                capture_name(answer));
         return CAU_EXIT_REFUSED;
     }
     int code = real_ask(cluster, answer->contact, &ask, RUN_ASK_MS, take_end, &answered, &why);

@@ -79,8 +79,10 @@ static void help(const struct run_command *command)
     if (sets != 0) {
         cau_options_help_more(stdout, sets);
     }
-    putchar('\n');
-    cau_help_exit_codes(stdout);
+    if (command->which != RUN_CHECK) {
+        putchar('\n');
+        cau_help_exit_codes(stdout);
+    }
 }
 
 /* Whoever has a cluster file of that name may have meant it. */

@@ -33,7 +33,11 @@ int run_rest_plan(struct run *run)
     char *why = NULL, turn[RUN_AGO], window[RUN_AGO];
     cau_msec now = run_now(), longest = 0, shortest = CAU_NEVER;
     if (scenario_plan_windows(&run->plan, options, now, &why) != 0) {
-        return run_say_why(run->request, why, CAU_EXIT_USAGE);
+        if (!run->continues) {
+            return run_say_why(run->request, why, CAU_EXIT_USAGE);
+        }
+        free(why); /* no node is begun any more, but those that are out must be brought back */
+        run->plan.windows[run->plan.window_count++] = (struct cau_window){now, now};
     }
     if (cau_options_need_estimate(options) && !take_estimates(run)) {
         run_say(run->request,

@@ -11,8 +11,10 @@
 
 #define POLL_MS 100
 
-/* Not those that always fire; nor our own, or a run that waits would keep itself waiting. */
-#define USUAL_ALERTS "{alertname!~\"Watchdog|Caucus.*\",severity!=\"none\"}"
+/* Not those that always fire. */
+#define USUAL_ALERTS "{alertname!=\"Watchdog\",severity!=\"none\"}"
+/* Never our own, or a run that waits would keep itself waiting. */
+#define FIRING       "{alertstate=\"firing\",alertname!~\"Caucus.*\"}"
 
 struct verdict {
     enum cau_result_code code;
@@ -95,7 +97,7 @@ static struct verdict ask_prometheus(struct cau_hook gate)
     size_t size = strcspn(gate.value, "{");
     CAU_OWNED char *where = strndup(gate.value, size);
     CAU_OWNED char *query =
-        cau_sentence("query=count by (alertname) (ALERTS%s and ALERTS{alertstate=\"firing\"})",
+        cau_sentence("query=count by (alertname) (ALERTS%s and ALERTS" FIRING ")",
                      gate.value[size] != '\0' ? gate.value + size : USUAL_ALERTS);
     CAU_TEXT(more);
     cau_text_say(&more, "get\ndata-urlencode = ");

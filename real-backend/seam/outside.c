@@ -162,6 +162,7 @@ struct real_said real_outside_http(const char *where, const char *path, const ch
                                        "--config",     "-",         NULL};
     CAU_TEXT(config);
     char *why = say_address(&config, where, path);
+    cau_text_say(&config, "location\nmax-redirs = 0\n"); /* a redirection is a failure */
     cau_text_say(&config, more);
     return why != NULL ? (struct real_said){.status = REAL_NO_ANSWER, .why = why}
                        : real_outside_run(argv, config.data, HTTP_MS);

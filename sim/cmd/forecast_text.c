@@ -122,16 +122,20 @@ static void say_windows(const struct answer *answer)
     const struct forecast *forecast = answer->forecast;
     const struct cau_options *options = &answer->scenario->options;
     const struct stats_interval *late = &forecast->late_share;
+    struct cau_window first = {0};
     char end[CAU_MOMENT_MAX];
+    cau_msec start = answer->scenario->start_ms;
+    cau_calendar_windows(options->windows, options->window_count, start, &first, 1);
     cau_calendar_say(options->windows, options->window_count,
-                     answer->scenario->start_ms + forecast->most / 1000000 + 59999, end);
+                     cau_msec_max(start, first.opens) + forecast->most / 1000000 + 59999, end);
     cau_text_printf(answer->text, "Windows    %" PRIu32, forecast->windows_least);
     if (forecast->windows_most > forecast->windows_least) {
         cau_text_printf(answer->text, " to %" PRIu32, forecast->windows_most);
     }
-    cau_text_printf(answer->text,
-                    "; nine of ten runs end by %s; %.1f %% of nodes overrun (%.1f to %.1f)\n", end,
-                    100 * late->value, 100 * late->low, 100 * late->high);
+    cau_text_printf(
+        answer->text,
+        " needed; nine of ten runs end by %s; %.1f to %.1f %% of nodes end after their window\n",
+        end, 100 * late->low, 100 * late->high);
 }
 
 static void say_length(const struct answer *answer)

@@ -188,6 +188,9 @@ static void turn(struct sim_host *h, const struct cau_event *event)
     }
     if (status.rests_until != 0) {
         h->play->rested = sim_world_moment(world, h->index, status.rests_until);
+        if (!status.touched) { /* its run starts with the first window */
+            h->outcome->started_at = h->play->rested;
+        }
     }
     if (status.state == CAU_RUN_ENDED) {
         leave(h, false);

@@ -19,8 +19,7 @@ bool sim_turn_ends(struct sim_turn *turn, const struct cau_record *record)
         if (!turn->under_way) {
             *turn = (struct sim_turn){.began = record->at, .under_way = true};
         }
-        turn->worked |=
-            record->state >= CAU_NODE_SUSPENDING && record->state <= CAU_NODE_RESTARTING;
+        turn->worked |= record->state >= CAU_NODE_INSTALLING && record->state <= CAU_NODE_RESUMING;
         return false;
     }
     if (!turn->under_way || (!status && record->type != CAU_REC_NODE_RESULT)) {

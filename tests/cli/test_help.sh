@@ -2,7 +2,8 @@
 # What the program says about itself: each command's help, each option in each place where options are
 # described, the manual page without a complaint of the formatter.
 . tests/golden/rig.sh
-table=core/cli/options_table.c
+table=$tmp/table
+cat core/cli/options_cau.def core/cli/options_own.def >"$table"
 
 # ask WHAT ARGUMENT...: into $tmp/out; exit code 0, nothing on stderr, something on stdout, no line
 # that is too wide for a terminal or ends with blanks.
@@ -61,13 +62,12 @@ want "--version: must be the project's" grep -q "VERSION $version " CMakeLists.t
 
 # The table of options, read from its source: name, CAU's name, for which sets.
 awk '
-    /^const struct cau_option cau_option_table/ { on = 1 }
-    on && /^    \{/ { name = cau = sets = "" }
-    on && /\.name = / { split($0, q, "\""); name = q[2] }
-    on && /\.cau = / { split($0, q, "\""); cau = q[2] }
-    on && /\.sets = / { sets = $0; sub(/.*= /, "", sets); sub(/,$/, "", sets) }
-    on && /^        RUN/ { sets = "CAU_SET_RUN" }
-    on && /^    \}/ { print name, (cau == "" ? "-" : cau), sets }
+    /^\{/ { name = cau = sets = "" }
+    /\.name = / { split($0, q, "\""); name = q[2] }
+    /\.cau = / { split($0, q, "\""); cau = q[2] }
+    /\.sets = / { sets = $0; sub(/.*= /, "", sets); sub(/,$/, "", sets) }
+    /^    RUN/ { sets = "CAU_SET_RUN" }
+    /^\}/ { print name, (cau == "" ? "-" : cau), sets }
 ' "$table" >"$tmp/options"
 need 45 "options in the table" "$(wc -l <"$tmp/options")"
 

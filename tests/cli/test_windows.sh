@@ -32,6 +32,10 @@ want "two coordinators, one run" [ "$(find "$tmp/run" -name records.ndjson -exec
 goes "policy: {window: \"$night\"}, coordinators: [{name: \"c1\"}, {name: \"c2\", start: \"12h\", policy: {window: []}}]" \
     'Succeeded 1T01:0 1T01:1 1T12:0 1T12:1'
 want "the first finds the run continued" grep -rq ContinuedElsewhere "$tmp/run"
+goes 'storage: {resync: "50m"}' 'Succeeded 1T01:0 2T01:0 3T01:0 4T01:0' --window "$night" --turn-time 13m --max-retries-per-node 0
+down='faults: [{kind: "crash", nodes: ["node1"], at: "9h", repair: "never"}]'
+goes "$down" 'NotAllNodesOnline 1T01:0 1T01:1 Canceled Canceled' --window "$night" --require-all-nodes-online
+goes "$down" 'CanaryFailed 1T01:0 1T01:1 Canceled Canceled' --window "$night" --canary 3
 
 gate=command=true
 goes 'scripts: {gate: {not_now: {nodes: ["node1"], until: "20m"}}}' 'Succeeded 1T00:2 1T00:0 1T00:1 1T00:3' --gate $gate

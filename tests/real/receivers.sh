@@ -39,11 +39,12 @@ finds() { curl -sfG 127.0.0.1:9090/api/v1/query --data-urlencode "query=$1" | gr
 in_journal() { journalctl -q -o cat "$@" | grep .; }
 
 ip link set lo up
-useradd reader
+useradd --home-dir /var/mail reader
 mkdir "$tmp/metrics"
+echo 'groups: [{name: disk, rules: [{alert: DiskFull, expr: vector(1), labels: {severity: page}}]}]' >"$tmp/disk.yml"
 cat >"$tmp/prometheus.yml" <<END
 global: {scrape_interval: 1s, evaluation_interval: 1s}
-rule_files: ["$PWD/real-backend/dist/alerts.yml"]
+rule_files: ["$PWD/real-backend/dist/alerts.yml", "$tmp/disk.yml"]
 scrape_configs: [{job_name: node, static_configs: [{targets: ["127.0.0.1:9100"]}]}]
 END
 [ -s /etc/machine-id ] || systemd-machine-id-setup
@@ -65,9 +66,8 @@ soon "the example alert fires" finds 'ALERTS{alertname="CaucusRunUnsuccessful",a
 jq -r '.panels[].targets[].expr' real-backend/dist/dashboard.json >"$tmp/queries"
 while read -r query; do want "the dashboard finds $query" finds "$query"; done <"$tmp/queries"
 
-update 1 /bin/true --gate 'prometheus=http://127.0.0.1:9090/{severity="warning"}' --not-now-limit 1s
-has "$tmp/out" 'firing: CaucusRunUnsuccessful'
+update 1 /bin/true --gate prometheus=http://127.0.0.1:9090/ --not-now-limit 1s
+has "$tmp/out" 'firing: DiskFull$'
 update 1 /bin/true --gate prometheus=http://127.0.0.1:9100 --not-now-limit 1s
-update 0 /bin/true --gate 'prometheus=http://127.0.0.1:9090{severity="critical"}'
-update 0 /bin/true --gate prometheus=http://127.0.0.1:9090 # our own alerts do not keep the next run away
+update 0 /bin/true --gate 'prometheus=http://127.0.0.1:9090{severity="warning"}' # our own alerts do not keep the next run away
 finish "mail, journal, metrics and the gate of Prometheus work"

@@ -53,9 +53,12 @@ say "one run of $(jq -r .ClusterResult.RunDuration "$work/report.json"), begun o
 
 forget_updates
 mark
+role set --window "$(($(date +%Y) + 2))-01-01 UTC" --turn-time 1m --require-all-nodes-online >/dev/null
 role run-now >/dev/null
-is_installing() { on "$second" tail -n 3 /var/lib/caucus/role.log | grep -q 'installs updates'; }
-until_true 120 "run-now began nothing" is_installing
+until_true 120 "it does not wait for its window" on "$second" grep -q 'next window opens' /var/lib/caucus/role.log
+role set --window none >/dev/null
+is_restarting() { on "$second" tail -n 3 /var/lib/caucus/role.log | grep -q ' restarts$' || { sleep 1 && false; }; }
+until_true 300 "the waiting run did not get the new options" is_restarting
 refused 75 "is updating the cluster" disable
 # shellcheck disable=SC2016 # the node's shell expands it
 on "$second" sh -c 'kill -KILL "$(cat /run/caucus-role.pid)"'

@@ -25,9 +25,9 @@ STRUCTURE = re.compile(
     r"|a duration like|a size like|a rate like|a feature set like|a whole number, 1\.\.|a list, or a whole number)"
     r"|must not be null|unknown key"
     r"|must be -?[0-9]+\.\.[0-9]+, is [^ ]*$|does not go with this kind)")
-# Sentences of that look which need more than one value to be seen.
+# Sentences of that look which need more than one value to be seen, or are about the inside of a text.
 SEMANTIC = re.compile(r"with [0-9]+ nodes?|\.why: must be given|faults\[[0-9]+\]\.nodes: must be given"
-                      r"|^cell [0-9]+ |, as range\.from is$|^policies\[[0-9]+\]\.settings\.")
+                      r"|^cell [0-9]+ |, as range\.from is$|^policies\[[0-9]+\]\.settings\.|policy\.(gate|notify): must be one of")
 
 with open(SCHEMA, encoding="utf-8") as file:
     schema = json.load(file)

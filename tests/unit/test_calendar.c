@@ -24,7 +24,7 @@ static void windows(void)
     } cases[] = {
         {"2026-12-24", {"Sat 22:00-04:00 Europe/Berlin"}, "12-26 21:00-03:00 01-02 21:00-03:00 "},
         {"2026-12-27",
-         {"saturday 22:00 – 4:00  Europe/Berlin"},
+         {"saturday 22:00 – Sun 4:00  Europe/Berlin"},
          "12-26 21:00-03:00 01-02 21:00-03:00 "},
         /* five hours when summer time begins, seven when it ends */
         {"2027-03-26", {"Sat 22:00-04:00 Europe/Berlin"}, "03-27 21:00-02:00 04-03 20:00-02:00 "},
@@ -88,7 +88,7 @@ static void refusals(void)
         {"Sat 10:00pm-4:00am", "cannot read \"pm-4:00am\""},
         {"Sat 22:00-04:00 Europe/Berln", "no time zone Europe/Berln"},
         {"Sat 22:00-04:00, Sun 01:00-02:00", "cannot read \"01:00-02:00\""},
-        {"Sat 22:00-Sun 04:00", "cannot read"},
+        {"Sat 22:00-Mon 04:00", "cannot read"},
         {"1st Sat, 3rd Sun", "cannot read \"3rd\""},
         {"6th Sat", "five times"},
         {"2027-02-30", "cannot read"},

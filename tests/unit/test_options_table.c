@@ -52,6 +52,13 @@ static const char *const of_cau[] = {
 };
 
 static const char *const ours[] = {
+    "window",
+    "window_probability",
+    "turn_time",
+    "gate",
+    "canary",
+    "canary_soak",
+    "notify",
     "quorum_wait_minutes",
     "max_parallel_nodes",
     "max_lost_nodes",

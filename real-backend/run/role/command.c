@@ -226,6 +226,15 @@ static int prepare_nodes(const struct task *task, const char *profile)
     return code;
 }
 
+static void note_zone(const struct run_request *request, const char *what, char *const *rules,
+                      uint32_t count)
+{
+    if (count > 0 && *cau_calendar_zoned(rules, count).zone == '\0') {
+        run_say(request, "note: the %s names no time zone, so that of the role's node counts",
+                what);
+    }
+}
+
 static int set(struct task *task)
 {
     struct run_request *request = task->request;
@@ -243,6 +252,8 @@ static int set(struct task *task)
         run_say(request, "note: the arguments of plug-ins go into the cluster's configuration and "
                          "Pacemaker's log; keep secrets out of them");
     }
+    note_zone(request, "schedule", request->schedule, request->rule_count);
+    note_zone(request, "window", request->options.windows, request->options.window_count);
     CAU_OWNED char *coded = wire_base64(profile, strlen(profile));
     const struct wire_pair pairs[] = {{ROLE_OPTIONS, coded},
                                       {schedule.size > 0 ? ROLE_SCHEDULE : NULL, schedule.data},
@@ -279,12 +290,9 @@ static int enable(struct task *task)
 static int stop(struct task *task)
 {
     const struct wire_pair pairs[] = {{ROLE_TARGET, "Stopped"}, {ROLE_DUE, "0"}, {0}};
-    if (*host_of(task) != '\0' && task->role.due != 0 &&
-        run_holder_is_role(&task->answer.snapshot)) {
-        run_say(
-            task->request,
-            "the role is updating the cluster; wait for it, or end its run with `caucus stop %s`",
-            task->request->cluster);
+    if (run_holder_is_role(&task->answer.snapshot)) {
+        run_say(task->request, "the role is updating the cluster; `caucus stop` ends its run, and "
+                               "`caucus run --take-over` continues it if the role is dead");
         return CAU_EXIT_LOCKED;
     }
     int code = role_write(&task->place, "set", pairs);

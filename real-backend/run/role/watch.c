@@ -4,6 +4,7 @@
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
 #include "core/shell/owned.h"
+#include "real-backend/run/holder.h"
 #include "real-backend/run/notice/notice.h"
 #include "real-backend/run/role/role.h"
 
@@ -16,8 +17,10 @@
 #define CLUSTER_FILE "/etc/caucus/cluster.json"
 #define LOOK_S       10
 #define MOVE_S       120
+#define RETRY_MAX_S  3600
+#define AGAIN        (-1)    /* no exit code: the coordinator was ended to get new options */
 #define LATE_MS      3600000 /* a run that cannot begin within this is skipped */
-#define TRIES        3       /* of a coordinator that dies, or reaches nobody */
+#define TRIES        3 /* of a coordinator that dies, or reaches nobody, before its run has begun */
 
 /* How this node reaches the others. */
 static const char *cluster_here(void)
@@ -69,22 +72,59 @@ static void log_line(const struct role_place *place, const char *what, const cha
     run_say(place->request, "%s: %s%s", cau_calendar_say(NULL, 0, run_now(), now), what, more);
 }
 
+enum standing { UNKNOWN, NO_RUN, RESTS, OURS };
+
+static enum standing standing_of(const struct role_place *place)
+{
+    CAU_AT_END(real_answer_done) struct real_answer answer = {0};
+    CAU_OWNED char *why = NULL;
+    if (real_ask_cluster(place->cluster, RUN_ASK_MS, &answer, &why) != 0) {
+        return UNKNOWN;
+    }
+    return run_holder_is_role(&answer.snapshot) ? OURS
+           : run_rests(&answer.snapshot, NULL)  ? RESTS
+                                                : NO_RUN;
+}
+
+/* Until the coordinator ends. One that waits for a window may do so for weeks, and is ended if the
+ * role gets other options, or its run is cleared or continued by somebody else. */
+static int attend(const struct role *role, const struct role_place *place, pid_t child)
+{
+    enum standing seen[3] = {UNKNOWN, UNKNOWN, UNKNOWN}; /* the latest first */
+    int status = 0, code = CAU_EXIT_INTERNAL;
+    for (unsigned seconds = 1; waitpid(child, &status, WNOHANG) == 0; seconds++) {
+        CAU_AT_END(role_done) struct role now = {0};
+        sleep(1);
+        if (seconds % (3 * LOOK_S) != 0 || role_read(&now, place) != 0) {
+            continue;
+        }
+        memmove(seen + 1, seen, 2 * sizeof *seen);
+        seen[0] = standing_of(place);
+        bool gone = seen[0] == NO_RUN && seen[1] == NO_RUN && seen[2] == RESTS;
+        bool waits = seen[0] == RESTS || (seen[0] == NO_RUN && seen[1] == NO_RUN);
+        if (gone || (waits && strcmp(wire_text(now.profile), role->profile) != 0)) {
+            code = gone ? CAU_EXIT_CANCELED : AGAIN;
+            kill(child, SIGKILL);
+        }
+    }
+    return WIFEXITED(status) ? WEXITSTATUS(status) : code;
+}
+
 /* The Caucus that is installed now, which may be newer than this one. Returns its exit code. */
-static int coordinate(const struct role *role, const char *node)
+static int coordinate(const struct role *role, const struct role_place *place)
 {
     char path[ROLE_PATH];
-    int fd = role_profile_file(role, path), status = 0;
+    int fd = role_profile_file(role, path);
     pid_t parent = getpid(), child = fork();
     if (child == 0) {
         if (prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent) {
             execlp("caucus", "caucus", "run", cluster_here(), "--profile", path, "--force",
-                   "--progress", "--as-role", node, NULL);
+                   "--progress", "--as-role", place->request->as_role, NULL);
         }
         _exit(CAU_EXIT_INTERNAL);
     }
     close(fd);
-    bool ended = child > 0 && waitpid(child, &status, 0) == child && WIFEXITED(status);
-    return ended ? WEXITSTATUS(status) : CAU_EXIT_INTERNAL;
+    return child > 0 ? attend(role, place, child) : CAU_EXIT_INTERNAL;
 }
 
 static bool can_host(const struct snapshot_node *node, const char *self)
@@ -112,55 +152,59 @@ static void move_on(const struct role_place *place)
         }
     }
     role_ask(place, (struct wire_request){.name = "stay"});
-    log_line(place, "no other node takes the role; the run rests until the next one continues it",
-             "");
+    log_line(place, "no other node takes the role, so the run rests", "");
 }
 
 /* Not one that never began because the cluster was down, long ago. */
 static bool is_still_wanted(const struct role *role, const struct role_place *place)
 {
     CAU_AT_END(cau_options_done) struct cau_options options = {0};
-    CAU_AT_END(real_answer_done) struct real_answer answer = {0};
-    CAU_OWNED char *why = NULL;
     return run_now() - role->due < LATE_MS ||
            (cau_options_init(&options) == 0 && role_options(role, place, &options) == 0 &&
             options.window_count > 0) ||
-           real_ask_cluster(place->cluster, RUN_ASK_MS, &answer, &why) != 0 ||
-           *answer.snapshot.progress != '\0';
+           standing_of(place) != NO_RUN;
 }
 
-static void run_to_end(const struct role *role, const struct role_place *place)
+/* Returns how many seconds to wait before another try: a run that has begun is never given up. */
+static cau_msec try_run(const struct role *role, const struct role_place *place, unsigned *tries)
 {
     int code = CAU_EXIT_REFUSED;
-    for (int i = 0; i < TRIES && is_still_wanted(role, place); i++) {
+    if (is_still_wanted(role, place)) {
         log_line(place, "starting a coordinator", "");
-        code = coordinate(role, place->request->as_role);
-        if (code != CAU_EXIT_INTERNAL && code != CAU_EXIT_UNREACHABLE) {
-            break;
-        }
-        sleep(LOOK_S);
+        code = coordinate(role, place);
+    }
+    if (code == AGAIN) {
+        return 0;
     }
     if (code == CAU_EXIT_RESTING) {
         move_on(place);
     }
+    enum standing standing = standing_of(place);
+    bool broke = code == CAU_EXIT_INTERNAL || code == CAU_EXIT_UNREACHABLE;
+    ++*tries;
+    if (standing == OURS || standing == RESTS ||
+        (broke && (standing == UNKNOWN || *tries < TRIES))) {
+        return cau_msec_min(RETRY_MAX_S, (cau_msec)LOOK_S * *tries * *tries);
+    }
+    *tries = 0;
     CAU_OWNED char *now = cau_sentence("%" PRId64, run_now() / 1000);
     CAU_OWNED char *last = cau_sentence("%s %d", now, code);
     const struct wire_pair over[] = {{ROLE_DUE, "0"}, {ROLE_SINCE, now}, {ROLE_LAST, last}, {0}};
     while (role_write(place, "set", over) != 0) {
         sleep(LOOK_S);
     }
+    return 0;
 }
 
 /* Returns how many seconds may pass until the next look. */
-static cau_msec look(const struct role_place *place)
+static cau_msec look(const struct role_place *place, unsigned *tries)
 {
     CAU_AT_END(role_done) struct role role = {0};
     if (role_read(&role, place) != 0 || !role.enabled) {
         return LOOK_S;
     }
     if (role.due != 0) {
-        run_to_end(&role, place);
-        return 1;
+        return try_run(&role, place, tries);
     }
     cau_msec now = run_now();
     cau_msec next =
@@ -189,7 +233,7 @@ int role_watch(struct run_request *request)
     sleep(LOOK_S /
           2); /* until Pacemaker has recorded the start, the wish is all that keeps it here */
     role_ask(&place, (struct wire_request){.name = "stay"});
-    for (;;) {
-        sleep((unsigned)look(&place));
+    for (unsigned tries = 0;;) {
+        sleep((unsigned)look(&place, &tries));
     }
 }

@@ -56,7 +56,7 @@
     X(WINDOWS, "windows", "", NUMBER, NULL, 1, "windows in which nodes were begun")                \
     X(BEGUN, "begun_in_window", "nodes", NUMBER, NULL, 1,                                          \
       "that were begun in a window, further attempts included")                                    \
-    X(LATE, "ended_outside", "nodes", NUMBER, NULL, 1, "those of them that ended after it had closed")
+    X(LATE, "ended_outside", "nodes", NUMBER, NULL, 1, "those of them that ended after it closed")
 /* clang-format on */
 
 #define RESULT_ID(id, name, unit, type, mean, per, what) RESULT_##id,

@@ -1,6 +1,6 @@
 /* See grip.h. The protocol is the core's [SPEC 4.3]: claim, let the membership settle, confirm. Who
  * and why stand beside the lock, and for earlier versions also where a run has its progress. */
-#include "real-backend/run/grip.h"
+#include "real-backend/run/lock/grip.h"
 
 #include "core/shell/exit.h"
 #include "core/shell/text.h"

@@ -4,7 +4,7 @@
  * another's. The command finds the key in its environment: what it does with the lock itself is
  * done as the holder. A lock that the account had taken by hand before is passed on to the command
  * and comes back after it: freed is only what was taken here. */
-#include "real-backend/run/hold.h"
+#include "real-backend/run/lock/hold.h"
 
 #include "core/shell/exit.h"
 #include "core/shell/text.h"

@@ -7,7 +7,7 @@
 #include "core/shell/text.h"
 #include "core/shell/words.h"
 #include "real-backend/capture/scenario.h"
-#include "real-backend/run/hold.h"
+#include "real-backend/run/lock/hold.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

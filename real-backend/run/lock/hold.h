@@ -2,7 +2,7 @@
 #ifndef RUN_HOLD_H
 #define RUN_HOLD_H
 
-#include "real-backend/run/grip.h"
+#include "real-backend/run/lock/grip.h"
 
 /* From now on a signal that asks to end ends what is waited for, and is passed on to the command.
  */
