@@ -425,6 +425,23 @@ static void go_on(struct cau_core *core)
     begin_scanning(core);
 }
 
+static void update(struct cau_core *core, struct cau_actions *ret)
+{
+    if (core->paused != (core->state == CAU_RUN_PAUSED)) {
+        cau_run_enter(core, core->paused ? CAU_RUN_PAUSED : CAU_RUN_UPDATING);
+        forget_patience(core);
+    }
+    cau_feature_set_announce(core, ret);
+    if (core->plan.mode == CAU_MODE_WHAT_IF) {
+        dry_run(core, ret);
+    } else if (!cau_stopping(core)) {
+        cau_admit(core, ret);
+    }
+    if (!cau_stopping(core) && all_settled(core, ret)) {
+        report(core, ret);
+    }
+}
+
 void cau_run_advance(struct cau_core *core, struct cau_actions *ret)
 {
     /* A run that was taken over may have to stop: then its lock is needed all the more. */
@@ -468,19 +485,7 @@ void cau_run_advance(struct cau_core *core, struct cau_actions *ret)
             begin_stopping(core);
             break;
         }
-        if (core->paused != (core->state == CAU_RUN_PAUSED)) {
-            cau_run_enter(core, core->paused ? CAU_RUN_PAUSED : CAU_RUN_UPDATING);
-            forget_patience(core);
-        }
-        cau_feature_set_announce(core, ret);
-        if (core->plan.mode == CAU_MODE_WHAT_IF) {
-            dry_run(core, ret);
-        } else if (!cau_stopping(core)) {
-            cau_admit(core, ret);
-        }
-        if (!cau_stopping(core) && all_settled(core, ret)) {
-            report(core, ret);
-        }
+        update(core, ret);
         break;
     case CAU_RUN_RESTING:
         cau_rest_advance(core, ret);

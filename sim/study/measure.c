@@ -154,7 +154,8 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
 {
     struct meter *m = ctx;
     m->checks->record(m->checks->ctx, coordinator, record);
-    if (record->node != CAU_NO_NODE && sim_turn_ends(&m->turns[record->node], record)) {
+    if (m->scenario->coordinators[coordinator].options.window_count > 0 &&
+        record->node != CAU_NO_NODE && sim_turn_ends(&m->turns[record->node], record)) {
         count_turn(m, sim_play_plan(m->play, coordinator), m->turns[record->node].began,
                    record->at);
     }

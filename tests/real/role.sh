@@ -34,6 +34,9 @@ mark
 role add --schedule "$(($(date +%Y) + 2))-01-01 03:00 UTC" --pre-update-script /root/renew --notify 'command=echo $CAUCUS_EVENT >>/root/events'
 first=$(role_node)
 "$caucus" check testbed || fail "check finds fault with the role"
+on node2 mv /root/renew /root/gone
+{ "$caucus" check testbed || true; } | grep 'node2.*/root/renew is missing' || fail "check does not know the role's options"
+on node2 mv /root/gone /root/renew
 role set --schedule "$(date -u -d '20 seconds' '+%F %T UTC')" --max-failed-nodes 0 >/dev/null
 role_is '.Options | .max_failed_nodes == 0 and .pre_update_script != null' || fail "set forgot an option: $(role show)"
 until_true 600 "the role's run did not end" role_is .LastEnd

@@ -141,6 +141,14 @@ static void interpreter(const struct probe *probe)
     }
 }
 
+static void script_file(const struct probe *probe)
+{
+    if (!node_has("/%s", probe->operand)) {
+        probe_say(probe, "caucus role show local", "the role's script %s is missing",
+                  probe->operand);
+    }
+}
+
 static void configuration(const struct probe *probe)
 {
     CAU_AT_END(confine_done) struct confine confine = {0};
@@ -237,6 +245,7 @@ static const struct {
     {"plugins", plugin},
     {"same-plugins", files},
     {"scripts/interpreter", interpreter},
+    {"scripts/file", script_file},
     {"scripts/configuration", configuration},
     {"same-scripts", files},
     {"room", probe_room},

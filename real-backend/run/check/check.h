@@ -40,7 +40,8 @@ struct check {
     const struct run_request *request;
     const struct real_cluster *cluster;
     struct real_answer *answer;
-    bool quick; /* before a run */
+    bool quick;         /* before a run */
+    bool roles_options; /* the request has those of the self-updating role */
     /* the rest is check_run's */
     const struct snapshot *snapshot;
     const xmlNode *config, *role;  /* in the CIB, while the rules are at work; or NULL */

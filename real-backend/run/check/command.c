@@ -75,17 +75,17 @@ static bool knows_skipped(const struct run_request *request)
 }
 
 /* Unless others are given, the options to check are those of the self-updating role. */
-static int take_role_options(struct run_request *request, const struct role_place *place)
+static int take_role_options(struct run_request *request, struct check *check)
 {
+    const struct role_place place = {request, check->cluster, check->answer->contact};
     CAU_AT_END(role_done) struct role role = {0};
     if (request->clusterless || request->profile != NULL ||
         request->setting_count > (request->options.credential != NULL)) {
         return 0;
     }
-    int code = role_read(&role, place);
-    return code == 0 && *wire_text(role.profile) != '\0'
-               ? role_options(&role, place, &request->options)
-               : code;
+    int code = role_read(&role, &place);
+    check->roles_options = *wire_text(role.profile) != '\0';
+    return check->roles_options ? role_options(&role, &place, &request->options) : code;
 }
 
 int run_cmd_check(struct run_request *request)
@@ -97,7 +97,7 @@ int run_cmd_check(struct run_request *request)
     if (code != 0) {
         return code;
     }
-    code = take_role_options(request, &(struct role_place){request, &cluster, answer.contact});
+    code = take_role_options(request, &check);
     check_run(&check);
     if (request->json) {
         print_json(&check);

@@ -228,6 +228,10 @@ static void ask_plugin_files(struct check *check)
 static void ask_interpreter(struct check *check, const char *script)
 {
     char first[256], second[256];
+    if (check->roles_options && script != NULL) { /* it lies on the nodes */
+        check_ask(check, "scripts/file", script);
+        return;
+    }
     CAU_OWNED char *why = NULL;
     CAU_OWNED char *text = script != NULL ? cau_read_file(script, &(size_t){0}, &why) : NULL;
     if (why != NULL) {
