@@ -45,7 +45,7 @@ if(CAUCUS_WERROR)
 endif()
 # What a distribution's packages are built with: these programs run as root on the machines that matter
 # most. Fortified calls need optimisation; a sanitizer has checks of its own.
-add_compile_options(-fPIE -fstack-protector-strong -fstack-clash-protection)
+add_compile_options(-fPIE -fno-plt -fstack-protector-strong -fstack-clash-protection)
 add_link_options(-pie -Wl,-z,relro,-z,now)
 if(NOT CAUCUS_SANITIZE)
     add_compile_options("$<$<NOT:$<CONFIG:Debug>>:-U_FORTIFY_SOURCE;-D_FORTIFY_SOURCE=2>")

@@ -12,6 +12,7 @@
  * so it is not asked again.
  */
 #include "core/quorum/hear.h"
+#include "core/same.h"
 
 #include <assert.h>
 #include <string.h>
@@ -169,7 +170,7 @@ struct echo {
 
 bool cau_quorum_know_the_same(const struct cau_quorum_node *a, const struct cau_quorum_node *b)
 {
-    return memcmp(a, b, CAU_QUORUM_KNOWN) == 0;
+    return cau_same(a, b, CAU_QUORUM_KNOWN);
 }
 
 /* Where all hear the same, who knew the same as the one before knows the same afterwards. False: it

@@ -196,17 +196,21 @@ void cau_turn_cut(struct cau_driver *driver, const struct cau_event *event, enum
     if (driver->error != 0) {
         return;
     }
-    struct cau_event now = *event;
-    now.at = cau_msec_max(event->at, driver->last_at);
-    driver->last_at = now.at;
-    if (!append(driver, &now) || last == CAU_TURN_APPEND) {
+    struct cau_event raised;
+    if (event->at < driver->last_at) {
+        raised = *event;
+        raised.at = driver->last_at;
+        event = &raised;
+    }
+    driver->last_at = event->at;
+    if (!append(driver, event) || last == CAU_TURN_APPEND) {
         return;
     }
     driver->actions.count = 0;
-    driver->ops->step(driver->state, &now, &driver->actions);
+    driver->ops->step(driver->state, event, &driver->actions);
     assert(driver->actions.count <= driver->actions.capacity);
     driver->turns++;
-    if (last == CAU_TURN_STEP || !trace(driver, &now) || last == CAU_TURN_TRACE ||
+    if (last == CAU_TURN_STEP || !trace(driver, event) || last == CAU_TURN_TRACE ||
         !went_well(driver, cau_log_writer_sync(&driver->tell)) || last == CAU_TURN_SYNC ||
         driver->backend == NULL) {
         return;

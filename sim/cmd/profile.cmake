@@ -23,6 +23,8 @@ caucus_step(0 "${CMAKE_COMMAND}" -S "${SOURCE}" -B "${build}" ${FLAGS} -DCAUCUS_
             -DCAUCUS_PROFILE_GUIDED=OFF "-DCAUCUS_COUNT_INTO=${INTO}/data")
 caucus_step(0 "${CMAKE_COMMAND}" --build "${build}" --target caucus caucus-sim)
 caucus_step(1 "${caucus}" policy validate --on "${SOURCE}/scenarios/sixteen-on-a-bad-night.json" --runs 400)
+caucus_step(1 "${caucus}" policy validate --on "${SOURCE}/scenarios/sixteen-on-a-bad-night.json" --runs 400
+            --max-parallel-nodes 3)
 caucus_step(1 "${caucus}" tune "${SOURCE}/scenarios/a-bad-night.json" --candidates 8 --runs 64 --held-out 100
             --out "${INTO}/tuned")
 if(NOT rc EQUAL 0)

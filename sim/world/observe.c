@@ -6,6 +6,7 @@
  * moment ago is still a member in it. One view is on its way at a time. What may have changed since
  * the last look is touched (sim_touch), and only that is looked at; what has changed is found by
  * comparing it with what the coordinator got last. */
+#include "core/same.h"
 #include "sim/world/truth.h"
 
 #include <string.h>
@@ -346,7 +347,7 @@ static uint32_t differences(struct sim_world *w, uint32_t coordinator, bool all)
     uint32_t count = 0, end = w->scenario->node_count;
 
     for (uint32_t n = 0; (n = sim_set_next(set, end, n)) < end; n++) {
-        if (all || memcmp(&now[n], &before[n], sizeof *now) != 0) {
+        if (all || !cau_same(&now[n], &before[n], sizeof *now)) {
             before[n] = now[n];
             list(w)[count++] = now[n];
         }
