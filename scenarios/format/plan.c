@@ -357,7 +357,6 @@ static void plan_rest(struct scenario_plan *ret, const struct scenario_coordinat
     }
     plan->run = draw_guid(seed, self, PURPOSE_RUN);
     plan->orchestrator = draw_guid(seed, root, PURPOSE_ORCHESTRATOR);
-    plan->policy_digest = digest(options);
     plan->nodes_digest = digest_nodes(scenario);
     plan->policy = options->policy;
     plan->policy.restart = (uint8_t)cau_options_restart(options, scenario->enable_soft_reboot);
@@ -384,20 +383,16 @@ static void plan_rest(struct scenario_plan *ret, const struct scenario_coordinat
     };
 }
 
-int scenario_plan_init(struct scenario_plan *ret, const struct scenario *scenario,
-                       uint32_t coordinator, uint64_t seed, char **reterr_why)
+static int make(struct scenario_plan *ret, const struct scenario *scenario, uint32_t coordinator,
+                uint64_t seed, bool with_digest, char **reterr_why)
 {
     const struct scenario_coordinator *one = &scenario->coordinators[coordinator];
-    struct cau_options options;
-    int r = cau_options_copy(&options, &one->options);
+    struct cau_options options = one->options; /* borrows the texts; only numbers are fitted */
 
     *reterr_why = NULL;
     memset(ret, 0, sizeof *ret);
-    if (r < 0) {
-        return r;
-    }
     ret->scenario = scenario;
-    r = cau_options_fit(&options, scenario->node_count, reterr_why);
+    int r = cau_options_fit(&options, scenario->node_count, reterr_why);
     r = r == 0 ? scn_check_options(scenario, &options, reterr_why) : r;
     r = r == 0 ? plan_nodes(ret, &options) : r;
     r = r == 0 ? plan_votes(&ret->plan, scenario) : r;
@@ -407,11 +402,26 @@ int scenario_plan_init(struct scenario_plan *ret, const struct scenario *scenari
     r = r == 0 ? scenario_plan_windows(&ret->plan, &options, scenario->start_ms, reterr_why) : r;
     if (r == 0) {
         plan_rest(ret, one, &options, seed);
+        ret->plan.policy_digest = with_digest ? digest(&options) : 0;
     } else {
         scenario_plan_done(ret);
     }
-    cau_options_done(&options);
     return r;
+}
+
+int scenario_plan_init(struct scenario_plan *ret, const struct scenario *scenario,
+                       uint32_t coordinator, uint64_t seed, char **reterr_why)
+{
+    return make(ret, scenario, coordinator, seed, true, reterr_why);
+}
+
+int scenario_plan_init_quiet(struct scenario_plan *ret, const struct scenario *scenario,
+                             uint32_t coordinator, uint64_t seed, char **reterr_why)
+{
+    bool compared =
+        scenario->coordinator_count > 1 || scenario->coordinators[0].options.window_count > 0;
+
+    return make(ret, scenario, coordinator, seed, compared, reterr_why);
 }
 
 void scenario_plan_done(struct scenario_plan *plan)

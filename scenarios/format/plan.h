@@ -29,6 +29,10 @@ struct scenario_plan {
  * node_order, max_failed_nodes out of range, ...). */
 int scenario_plan_init(struct scenario_plan *ret, const struct scenario *scenario,
                        uint32_t coordinator, uint64_t seed, char **reterr_why);
+/* The same for a run that keeps no journal: without the policy's digest, unless that is compared.
+ */
+int scenario_plan_init_quiet(struct scenario_plan *ret, const struct scenario *scenario,
+                             uint32_t coordinator, uint64_t seed, char **reterr_why);
 void scenario_plan_done(struct scenario_plan *plan);
 
 /* Gives the plan the windows after that moment. Returns 0, or -EINVAL with a sentence: none comes.

@@ -156,7 +156,8 @@ static int make_plans(struct sim_play *play, size_t *ret_progress_max, char **re
     *ret_progress_max = 0;
     for (uint32_t c = 0; c < s->coordinator_count; c++) {
         struct scenario_plan *plan = &play->plans->of[c];
-        int rc = scenario_plan_init(plan, s, plan_owner(s, c), play->options.seed, reterr_why);
+        int rc = (play->options.quiet ? scenario_plan_init_quiet : scenario_plan_init)(
+            plan, s, plan_owner(s, c), play->options.seed, reterr_why);
 
         if (rc < 0) {
             return rc;

@@ -1,6 +1,7 @@
 /* The queue of notes: a binary heap, each note knowing its place, so that one can be taken
  * back or put elsewhere. One written order for ties: time, kind, node, sequence. All of it stands
- * in the heap itself.
+ * in the heap itself. A new note that precedes all others, as most messages do, waits in front of
+ * the heap and is spared the way through it.
  *
  * A coordinator's own notes are half of all, and set anew all the time. There is one of each kind,
  * so they lie in a table, and the first of them is looked for. They come last of what is due at the
@@ -10,6 +11,7 @@
 #include <assert.h>
 
 #define SEQ_BITS 43
+#define IN_FRONT (NONE - 1) /* a note's place */
 
 _Static_assert(TIMER_KINDS <= 32 && CAU_NODES_MAX <= UINT16_MAX, "a rank has room for them");
 
@@ -73,14 +75,42 @@ static void fill(struct sim_world *w, uint32_t place, struct queued what)
     rise(in, place, what);
 }
 
-static void remove_at(struct sim_world *w, uint32_t place)
+/* The earliest, or NULL. */
+static const struct queued *first_of(const struct sim_world *w)
 {
-    uint32_t note = heap(w)[place].note;
+    return w->has_front ? &w->front : w->note_count > 0 ? heap(w) : NULL;
+}
 
-    w->note_count--;
-    if (place < w->note_count) {
+static void enqueue(struct sim_world *w, struct queued what)
+{
+    const struct queued *first = first_of(w);
+
+    if (first != NULL && before(*first, what)) {
+        rise(places(w), w->note_count++, what);
+        return;
+    }
+    if (w->has_front) {
+        rise(places(w), w->note_count++, w->front);
+    }
+    w->front = what;
+    w->has_front = true;
+    notes(w)[what.note].place = IN_FRONT;
+}
+
+static void dequeue(struct sim_world *w, uint32_t note)
+{
+    uint32_t place = notes(w)[note].place;
+
+    if (place == IN_FRONT) {
+        w->has_front = false;
+    } else if (place < --w->note_count) {
         fill(w, place, heap(w)[w->note_count]);
     }
+}
+
+static void release(struct sim_world *w, uint32_t note)
+{
+    dequeue(w, note);
     notes(w)[note].place = NONE;
     notes(w)[note].subject = w->note_free;
     w->note_free = note;
@@ -103,14 +133,14 @@ uint32_t sim_timer_put(struct sim_world *w, sim_nsec at, enum timer_kind kind, u
     assert(handle < w->note_capacity && "every owner of notes has room for its own");
     notes(w)[handle] =
         (struct note){.arg = arg, .subject = subject, .node = node, .kind = (uint8_t)kind};
-    rise(places(w), w->note_count++, (struct queued){at, next_rank(w, kind, node), handle});
+    enqueue(w, (struct queued){at, next_rank(w, kind, node), handle});
     return handle;
 }
 
 void sim_timer_drop(struct sim_world *w, uint32_t *handle)
 {
     if (*handle != NONE) {
-        remove_at(w, notes(w)[*handle].place);
+        release(w, *handle);
     }
     *handle = NONE;
 }
@@ -120,7 +150,8 @@ void sim_timer_move(struct sim_world *w, uint32_t handle, sim_nsec at)
     const struct note *n = &notes(w)[handle];
 
     assert(at >= w->now);
-    fill(w, n->place, (struct queued){at, next_rank(w, n->kind, n->node), handle});
+    dequeue(w, handle);
+    enqueue(w, (struct queued){at, next_rank(w, n->kind, n->node), handle});
 }
 
 /* ---- of coordinators ---- */
@@ -184,20 +215,24 @@ static void take_due(struct sim_world *w, struct note *ret)
 
 sim_nsec sim_world_next(const struct sim_world *w)
 {
-    return w->note_count > 0 && heap(w)[0].at < w->due ? heap(w)[0].at : w->due;
+    const struct queued *first = first_of(w);
+
+    return first != NULL && first->at < w->due ? first->at : w->due;
 }
 
 bool sim_timer_take(struct sim_world *w, sim_nsec now, sim_nsec *ret_at, struct note *ret)
 {
+    const struct queued *first = first_of(w);
+
     *ret_at = sim_world_next(w);
     if (*ret_at > now || *ret_at == SIM_NEVER) {
         return false;
     }
-    if (w->note_count == 0 || heap(w)[0].at > *ret_at) {
+    if (first == NULL || first->at > *ret_at) {
         take_due(w, ret);
         return true;
     }
-    *ret = notes(w)[heap(w)[0].note];
-    remove_at(w, 0);
+    *ret = notes(w)[first->note];
+    release(w, first->note);
     return true;
 }

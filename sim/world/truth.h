@@ -256,6 +256,8 @@ struct sim_world {
         at_fault_nodes, at_asked, at_sites, at_have, at_tries, at_scans, at_updates, at_scratch,
         at_left, at_ids, at_summary;
     uint32_t note_capacity, notes_used, note_free, note_count; /* used: at most, so far */
+    struct queued front;                                       /* before all in the heap */
+    bool has_front;
     uint32_t op_capacity, ops_used, op_free, hash_size;
     uint32_t fault_nodes;
     uint32_t timer_settle_soon;
