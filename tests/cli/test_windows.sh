@@ -55,4 +55,10 @@ overruns() {
 }
 overruns 0.95 '.High < 0.05'
 overruns 0 '.Low > 0.1'
+
+# A campaign that was stored before there were windows gets their columns, and keeps its rows.
+cp -r tests/released/d4bfd33/campaign "$tmp/old"
+ends 1 campaign verify "$tmp/old" # its core decided otherwise
+want "the old store opens" python3 -c 'import sqlite3, sys
+assert sqlite3.connect(sys.argv[1]).execute("select count(*), sum(ended_outside) from runs").fetchone() == (80, 0)' "$tmp/old/results.db"
 finish "runs keep to their windows and gates"
