@@ -244,7 +244,7 @@ static void call_somebody(struct run *run, const struct cau_status_run *status)
         }
     }
     all->needs_somebody = memchr(now, true, sizeof now) != NULL;
-    for (uint8_t why = 0; why < CAU_WHYS; why++) {
+    for (uint8_t why = 0; why < (uint8_t)CAU_WHYS; why++) {
         if (now[why] && !all->told[why] && whose[why] == CAU_NO_NODE) {
             post(run, NOTICE_ATTENTION, CAU_NO_NODE, why, strdup(cau_sentence_reason(why)));
         } else if (now[why] && !all->told[why]) {

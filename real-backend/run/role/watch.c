@@ -143,7 +143,7 @@ static void move_on(const struct role_place *place)
     bool known = real_ask_cluster(place->cluster, RUN_ASK_MS, &answer, &why) == 0;
     uint32_t count = known ? answer.snapshot.node_count : 0;
     for (uint32_t i = 0; i < 2 * count; i++) {
-        const struct snapshot_node *node = &answer.snapshot.nodes[i % count];
+        const struct snapshot_node *node = &answer.snapshot.nodes[i < count ? i : i - count];
         bool done = strcmp(node->node_state, cau_word_node_state(CAU_NODE_SUCCEEDED)) == 0;
         if (done == (i < count) && can_host(node, place->request->as_role)) {
             log_line(place, "moving to ", node->name);
