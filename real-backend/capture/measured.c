@@ -12,8 +12,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define MSEC INT64_C(1000000) /* ns */
-#define OURS (100 * MSEC)     /* what a simulated coordinator takes for a drain, or for the lock */
+#define MSEC  INT64_C(1000000) /* ns */
+#define OURS  (100 * MSEC)     /* what a simulated coordinator takes for a drain, or for the lock */
+#define DRIFT 0.04 /* two series of runs on an idle testbed took 108 and 115 s on average */
 
 /* A node as its last record left it. */
 struct place {
@@ -350,7 +351,8 @@ bool measured_apply(const struct measured *measured, struct scenario *scenario)
                                    .installs = enough(sets[MEASURED_INSTALL].count),
                                    .failures = enough(measured->failures),
                                    .lead = lead_of(measured),
-                                   .spread = spread_of(measured)};
+                                   .spread = spread_of(measured),
+                                   .drift = measured->runs > 0 ? DRIFT : 0};
     bool fine = draw_from(&sets[MEASURED_RESTART], scenario, &nodes[0].boot) &&
                 draw_from(&sets[MEASURED_STARTUP], scenario, &nodes[0].startup);
     for (uint32_t i = 0; fine && i < scenario->node_count; i++) {

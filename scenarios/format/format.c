@@ -339,7 +339,8 @@ static const struct scn_row measured_rows[] = {
     MEASURED(installs),
     MEASURED(failures),
     KEY(scenario_measured, lead, SPAN, "\"0s\"", .max = NS_MAX),
-    KEY(scenario_measured, spread, REAL, "0", .max = 1)};
+    KEY(scenario_measured, spread, REAL, "0", .max = 1),
+    KEY(scenario_measured, drift, REAL, "0", .max = 1)};
 static const struct scn_table measured = {
     ROWS("list of measurements", measured_rows, scenario_measured)};
 

@@ -284,6 +284,7 @@ struct scenario_measured {
     uint32_t runs, restarts, installs, failures; /* failures: of installs */
     sim_nsec lead;                               /* a real run takes so much longer to get going */
     double spread; /* of whole runs: standard deviation of the logarithm of their pace */
+    double drift;  /* the same between those runs and later ones: assumed */
 };
 
 struct scenario {

@@ -72,17 +72,19 @@ static bool make(void *ctx, uint32_t cell, uint64_t run, void *ret)
 }
 
 /* Whole runs are slower or faster than others, as the kept ones tell; being few, they say by
- * Student's distribution what the next may be like. What chance there is in a run knows nothing of
- * its number, which can therefore choose. */
+ * Student's distribution what the next may be like. They cannot tell what has changed since: the
+ * drift. What chance there is in a run knows nothing of its number, which can therefore choose. */
 static double pace_of(const struct forecast_options *options, uint64_t run)
 {
     const struct scenario_measured *from = &options->scenario->measured;
-    if (from->runs < 2 || from->spread <= 0 || options->scenario->options.window_count > 0) {
+    if (from->runs == 0 || options->scenario->options.window_count > 0) {
         return 1; /* the calendar has one pace */
     }
     double rank = ((double)run + 0.5) / options->runs, count = from->runs;
     double freedom = count > 3 ? count - 1 : 2; /* with 1, two runs would say: anything */
-    return exp(from->spread * sqrt(1 + 1 / count) * gsl_cdf_tdist_Pinv(rank, freedom));
+    double seen = from->spread * sqrt(1 + 1 / count) * gsl_cdf_tdist_Pinv(rank, freedom);
+    double unseen = from->drift * gsl_cdf_ugaussian_Pinv(rank);
+    return exp(copysign(hypot(seen, unseen), rank - 0.5));
 }
 
 static void count_windows(struct forecast *forecast, const struct result *result)

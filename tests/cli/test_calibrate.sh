@@ -35,6 +35,12 @@ known=$(length known.json)
 want "a guess is far off: $guess, not $real" [ "$(jq -n "$guess > $real * 1.5")" = true ]
 want "what is known is near: $known, not $real" [ "$(jq -n "($known / $real - 1) | fabs < 0.02")" = true ]
 
+# Runs that were all alike promise nothing of the next: the band is exp(2 * 1.645 * drift) wide.
+band() { "$CAUCUS" forecast "$1" --format json | jq '.DurationSeconds | .["0.95"] / .["0.05"] * 100 | round'; }
+want "the band allows for drift" [ "$(band known.json)" = 114 ]
+jq '.measured.drift = 0' known.json >steady.json
+want "unless there is none" [ "$(band steady.json)" = 100 ]
+
 # Clones stop with their node, and queue there with its other roles; a guess of 20 s each must not stay.
 jq '.roles = [range(1; 6) as $n | ("a", "b", "c") | {name: "\(.)\($n)", node: "node\($n)", clone: (. != "b"),
     stop: (if . == "b" then "8s" else "1s" end), start: "1s"}]' real.json >clones.json
