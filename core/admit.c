@@ -61,6 +61,13 @@ static bool offer_turn(struct cau_core *core, struct cau_node *node, bool taken_
     return !is_for_all(why);
 }
 
+/* No slot is free, and the clock can have settled nothing: so it is at most steps. */
+static bool must_all_wait(const struct cau_core *core)
+{
+    return core->turn_count >= core->plan.policy.max_parallel_nodes &&
+           core->plan.window_count == 0 && core->now < cau_begin_until(core);
+}
+
 /* The first node that needs a rest of the run keeps all behind it waiting, so that the order holds.
  * Only a node that is out of service already goes on regardless. */
 void cau_admit(struct cau_core *core, struct cau_actions *ret)
@@ -75,6 +82,9 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
     while (core->order_next < count &&
            cau_final(cau_node_at(core, order[core->order_next])->state)) {
         core->order_next++;
+    }
+    if (must_all_wait(core)) {
+        return;
     }
     for (uint32_t i = core->order_next; i < count && !cau_stopping(core); i++) {
         struct cau_node *node = cau_node_at(core, order[i]);

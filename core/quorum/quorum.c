@@ -416,19 +416,15 @@ static void all_listen(const struct cau_quorum_rules *rules, struct cau_quorum_n
     for (uint32_t k = 0; k < n; k++) {
         struct cau_quorum_node *self = &nodes[members[k]];
         bool plain = is_plain(nodes, self, round);
-        struct cau_quorum_node before;
 
         assert(self->up);
         if (plain && hears_the_same(rules, nodes, members[k], &echo)) {
             memcpy(self, &nodes[echo.index], CAU_QUORUM_KNOWN);
             continue;
         }
-        memcpy(&before, self, CAU_QUORUM_KNOWN);
-        echo.index = CAU_QUORUM_NONE;
-        if (listen_to_all(rules, nodes, members, n, k, round, now) && plain) {
-            memcpy(&echo.before, &before, CAU_QUORUM_KNOWN);
-            echo.index = members[k];
-        }
+        memcpy(&echo.before, self, CAU_QUORUM_KNOWN);
+        bool short_way = listen_to_all(rules, nodes, members, n, k, round, now);
+        echo.index = short_way && plain ? members[k] : CAU_QUORUM_NONE;
     }
 }
 

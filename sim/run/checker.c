@@ -126,11 +126,13 @@ static bool is_lost(const struct sim_checker *c, const struct sim_world *world, 
                     const struct sim_event *what)
 {
     const struct node_book *book = &c->nodes[node];
+    if (!book->restarting || !same(book->restarted_by, what->owner)) {
+        return false;
+    }
     cau_msec limit = policy_of(c, what->coordinator)->reboot_timeout_ms;
     struct sim_node_truth truth;
     sim_world_node(world, node, &truth);
-    return book->restarting && same(book->restarted_by, what->owner) &&
-           limit < (what->at - book->restarted_at - c->under_way) / 1000000 &&
+    return limit < (what->at - book->restarted_at - c->under_way) / 1000000 &&
            !(truth.running && truth.startup_done);
 }
 

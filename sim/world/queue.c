@@ -1,7 +1,7 @@
 /* The queue of notes: a binary heap, each note knowing its place, so that one can be taken
  * back or put elsewhere. One written order for ties: time, kind, node, sequence. All of it stands
- * in the heap itself. A new note that precedes all others, as most messages do, waits in front of
- * the heap and is spared the way through it.
+ * in the heap itself. The earliest few wait in a sorted list in front of the heap, which spares
+ * most messages the way through it.
  *
  * A coordinator's own notes are half of all, and set anew all the time. There is one of each kind,
  * so they lie in a table, and the first of them is looked for. They come last of what is due at the
@@ -75,36 +75,67 @@ static void fill(struct sim_world *w, uint32_t place, struct queued what)
     rise(in, place, what);
 }
 
-/* The earliest, or NULL. */
+/* The earliest, or one that is never due. */
 static const struct queued *first_of(const struct sim_world *w)
 {
-    return w->has_front ? &w->front : w->note_count > 0 ? heap(w) : NULL;
+    return &w->front[w->front_count];
+}
+
+static void leave_heap(struct sim_world *w, uint32_t place)
+{
+    if (place < --w->note_count) {
+        fill(w, place, heap(w)[w->note_count]);
+    }
+}
+
+static void enter_front(struct sim_world *w, struct queued what)
+{
+    uint32_t place = ++w->front_count;
+
+    for (; before(w->front[place - 1], what); place--) {
+        w->front[place] = w->front[place - 1];
+    }
+    w->front[place] = what;
+    notes(w)[what.note].place = IN_FRONT;
+}
+
+static void leave_front(struct sim_world *w, uint32_t note)
+{
+    uint32_t place = w->front_count--;
+
+    for (struct queued moved = w->front[place]; moved.note != note;) {
+        struct queued next = w->front[--place];
+
+        w->front[place] = moved;
+        moved = next;
+    }
 }
 
 static void enqueue(struct sim_world *w, struct queued what)
 {
-    const struct queued *first = first_of(w);
-
-    if (first != NULL && before(*first, what)) {
-        rise(places(w), w->note_count++, what);
-        return;
+    if (w->note_count == 0 || before(what, *heap(w))) {
+        enter_front(w, what);
+        if (w->front_count < FRONT) {
+            return;
+        }
+        what = w->front[1];
+        leave_front(w, what.note);
     }
-    if (w->has_front) {
-        rise(places(w), w->note_count++, w->front);
-    }
-    w->front = what;
-    w->has_front = true;
-    notes(w)[what.note].place = IN_FRONT;
+    rise(places(w), w->note_count++, what);
 }
 
 static void dequeue(struct sim_world *w, uint32_t note)
 {
     uint32_t place = notes(w)[note].place;
 
-    if (place == IN_FRONT) {
-        w->has_front = false;
-    } else if (place < --w->note_count) {
-        fill(w, place, heap(w)[w->note_count]);
+    if (place != IN_FRONT) {
+        leave_heap(w, place);
+        return;
+    }
+    leave_front(w, note);
+    if (w->front_count == 0 && w->note_count > 0) {
+        enter_front(w, *heap(w));
+        leave_heap(w, 0);
     }
 }
 
@@ -217,7 +248,7 @@ sim_nsec sim_world_next(const struct sim_world *w)
 {
     const struct queued *first = first_of(w);
 
-    return first != NULL && first->at < w->due ? first->at : w->due;
+    return first->at < w->due ? first->at : w->due;
 }
 
 bool sim_timer_take(struct sim_world *w, sim_nsec now, sim_nsec *ret_at, struct note *ret)
@@ -228,7 +259,7 @@ bool sim_timer_take(struct sim_world *w, sim_nsec now, sim_nsec *ret_at, struct 
     if (*ret_at > now || *ret_at == SIM_NEVER) {
         return false;
     }
-    if (first == NULL || first->at > *ret_at) {
+    if (first->at > *ret_at) {
         take_due(w, ret);
         return true;
     }

@@ -68,6 +68,9 @@ static inline uint32_t sim_set_lowest(uint64_t bits)
 /* The first member that is not below `from`, or one not below `count`. */
 static inline uint32_t sim_set_next(const uint64_t *set, uint32_t count, uint32_t from)
 {
+    if (count < 64 && from < count) { /* most clusters */
+        return sim_set_lowest(set[1] >> from << from | UINT64_C(1) << count);
+    }
     while (from < count) {
         const uint64_t *group = sim_set_group(set, from);
         uint32_t word = sim_set_word(from);

@@ -110,12 +110,16 @@ static uint32_t choose_slot(struct sim_world *w, uint32_t coordinator)
             (b == NULL || (ours && (b->coordinator != coordinator || s->logged > b->logged)))) {
             best = i;
         }
-        if (s->refs > 0 && s->version != VERSION_IN_FLIGHT &&
+    }
+    for (uint32_t i = 0; best == NONE && i < PROGRESS_SLOTS; i++) {
+        const struct slot *s = &slots(w)[i];
+
+        if (s->version != VERSION_IN_FLIGHT &&
             (oldest == NONE || s->version < slots(w)[oldest].version)) {
             oldest = i;
         }
     }
-    if (best == NONE && oldest != NONE) {
+    if (oldest != NONE) {
         forget(w, oldest);
     }
     return best != NONE ? best : oldest;

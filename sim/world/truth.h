@@ -31,6 +31,7 @@
 #define PROGRESS_SLOTS 16u
 #define PROGRESS_LOG   512u /* rows */
 #define OFFERS_BLOCK   64u
+#define FRONT          16u /* notes in front of the heap */
 #define RECENT         64u /* answered operations a coordinator may harmlessly repeat */
 
 /* Kinds of notes; the order decides ties in time. Causes come before what they may prevent. */
@@ -256,8 +257,8 @@ struct sim_world {
         at_fault_nodes, at_asked, at_sites, at_have, at_tries, at_scans, at_updates, at_scratch,
         at_left, at_ids, at_summary;
     uint32_t note_capacity, notes_used, note_free, note_count; /* used: at most, so far */
-    struct queued front;                                       /* before all in the heap */
-    bool has_front;
+    struct queued front[FRONT + 1]; /* the latest first, from 1; 0 is never due */
+    uint32_t front_count;           /* 0 only if the heap is empty too */
     uint32_t op_capacity, ops_used, op_free, hash_size;
     uint32_t fault_nodes;
     uint32_t timer_settle_soon;

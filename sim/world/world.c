@@ -136,6 +136,7 @@ void sim_world_init(struct sim_world *w, const struct sim_setup *setup)
     w->timer_settle_soon = w->timer_window = NONE;
     w->part_free = w->strongest = w->note_free = NONE;
     w->due = SIM_NEVER;
+    w->front[0] = (struct queued){.at = SIM_NEVER, .rank = UINT64_MAX};
     w->membership = 1; /* nothing is made out of it yet */
     sim_ops_init(w);
     sim_reach_init(w);
@@ -186,7 +187,7 @@ sim_nsec sim_later(sim_nsec at, sim_nsec delay)
 
 static cau_msec clock_of(const struct sim_world *w, sim_nsec at)
 {
-    return w->scenario->start_ms + at / 1000000 + (at % 1000000 != 0);
+    return w->scenario->start_ms + (cau_msec)(((uint64_t)at + 999999) / 1000000);
 }
 
 cau_msec sim_core_time(const struct sim_world *w)
