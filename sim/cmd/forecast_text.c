@@ -116,6 +116,31 @@ static void say_source(const struct answer *answer, bool rates)
 
 /* ---- the run ---- */
 
+static void say_order(const struct answer *answer)
+{
+    const struct forecast *forecast = answer->forecast;
+    const struct cau_options *options = &answer->scenario->options;
+    uint32_t canaries = options->policy.canary;
+    struct cau_text *text = answer->text;
+    char span[CAU_UNIT_MAX];
+    if (forecast->order_count == 0) {
+        cau_text_say(text, "Order      no node is taken out of service\n");
+        return;
+    }
+    cau_text_say(text, "Order      ");
+    say_names(answer, forecast->order, forecast->order_count);
+    if (forecast->at_once > 1) {
+        cau_text_printf(text, "; up to %" PRIu32 " at once", forecast->at_once);
+    }
+    if (canaries > 0 && canaries < forecast->order_count) {
+        cau_text_printf(text, "; %" PRIu32 " %s watched for %s first", canaries,
+                        canaries == 1 ? "canary is" : "canaries are",
+                        say_span(options->policy.canary_soak_ms * 1000000, span));
+    }
+    bool unknown = options->gate_count > 0 && answer->scenario->captured;
+    cau_text_say(text, unknown ? "; a gate that closes adds to the time\n" : "\n");
+}
+
 /* In place of the duration, most of which is waiting. */
 static void say_windows(const struct answer *answer)
 {
@@ -396,12 +421,7 @@ void forecast_text(struct cau_text *ret, const struct scenario *scenario,
     cau_text_printf(ret, "Forecast   from %" PRIu32 " simulated runs of cluster %s\n",
                     forecast->runs, scenario->cluster);
     say_source(&answer, rates);
-    cau_text_say(ret, "Order      ");
-    say_names(&answer, forecast->order, forecast->order_count);
-    if (forecast->at_once > 1) {
-        cau_text_printf(ret, "; up to %" PRIu32 " at once", forecast->at_once);
-    }
-    cau_text_say(ret, forecast->order_count == 0 ? "no node is taken out of service\n" : "\n");
+    say_order(&answer);
     say_length(&answer);
     say_roles(&answer);
     say_quorum(&answer);

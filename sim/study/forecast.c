@@ -389,6 +389,9 @@ static int look_closely(struct forecast *ret, const struct forecast_options *opt
         time_roles(&outcome, scenario, ret->role_down, off);
         find_tightest(ret, &outcome.event_log);
         list_order(ret, &outcome, scenario->node_count);
+        if (ret->at_once > scenario->options.policy.max_parallel_nodes) {
+            ret->at_once = scenario->options.policy.max_parallel_nodes; /* the others were lost */
+        }
         find_moments(&outcome.event_log, ret->out_at);
         sim_outcome_done(&outcome);
     }

@@ -47,6 +47,9 @@ goes 'nodes: 5' 'Succeeded 1T00:0 1T01:1 1T01:1 1T01:2 1T01:2' --canary 1 --cana
 goes 'faults: [{kind: "crash", nodes: ["node1"], at: "40m", repair: "1m"}]' 'CanaryFailed 1T00:0 1T00:1 Canceled Canceled' --canary 2 --canary-soak 1h
 goes '' 'Succeeded 1T01:0 2T01:0 2T01:1 3T01:0' --window "$night" --canary 1 --canary-soak 12h
 
+ends 0 forecast scenarios/canary.json --canary 2 --canary-soak 1h
+want "the forecast tells of canaries" grep -q '^Order .*; 2 canaries are watched for 1h first$' "$tmp/out"
+
 # overruns PROBABILITY CONDITION
 overruns() {
     ends 0 forecast scenarios/windows.json --runs 1000 --window-probability "$1" --format json
@@ -59,6 +62,7 @@ overruns 0 '.Low > 0.1'
 # A campaign that was stored before there were windows gets their columns, and keeps its rows.
 cp -r tests/released/d4bfd33/campaign "$tmp/old"
 ends 1 campaign verify "$tmp/old" # its core decided otherwise
+want "its results.csv is right all the same" [ "$(grep -c results.csv "$tmp/out")" = 0 ]
 want "the old store opens" python3 -c 'import sqlite3, sys
 assert sqlite3.connect(sys.argv[1]).execute("select count(*), sum(ended_outside) from runs").fetchone() == (80, 0)' "$tmp/old/results.db"
 finish "runs keep to their windows and gates"

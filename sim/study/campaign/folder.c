@@ -200,6 +200,7 @@ struct store *folder_store(const char *path, char **reterr_why)
 /* ---- results.csv ---- */
 
 struct writer {
+    size_t columns; /* of the results */
     FILE *file;
     const struct design *design;
     struct cau_text cell; /* of the row's beginning what belongs to its cell */
@@ -238,7 +239,7 @@ static int write_row(void *ctx, uint32_t cell, uint64_t run, const struct result
     }
     fprintf(writer->file, "%s,%" PRIu64 ",%" PRIu64, writer->cell.data, run,
             design_weather(writer->design, cell, run));
-    for (size_t i = 0; i < RESULT_COLUMNS; i++) {
+    for (size_t i = 0; i < writer->columns; i++) {
         fputc(',', writer->file);
         result_print(writer->file, (enum result_column)i, row->of[i]);
     }
@@ -246,14 +247,14 @@ static int write_row(void *ctx, uint32_t cell, uint64_t run, const struct result
     return 0;
 }
 
-static void write_head(FILE *file, const struct campaign *campaign)
+static void write_head(FILE *file, const struct campaign *campaign, size_t columns)
 {
     fputs("cell,policy", file);
     for (uint32_t f = 0; f < campaign->factor_count; f++) {
         fprintf(file, ",%s", campaign->factors[f].name);
     }
     fputs(",seed,run,weather", file);
-    for (size_t i = 0; i < RESULT_COLUMNS; i++) {
+    for (size_t i = 0; i < columns; i++) {
         fprintf(file, ",%s", result_columns[i].name);
     }
     fputc('\n', file);
@@ -267,7 +268,7 @@ static int write_file(const char *path, struct writer *writer, struct store *sto
         *reterr_why = cau_sentence("%s: %s", path, strerror(errno));
         return -EIO;
     }
-    write_head(writer->file, writer->design->campaign);
+    write_head(writer->file, writer->design->campaign, writer->columns);
     int rc = store_each(store, STORE_ALL, write_row, writer, reterr_why);
     bool written =
         ferror(writer->file) == 0 && fflush(writer->file) == 0 && fsync(fileno(writer->file)) == 0;
@@ -281,9 +282,9 @@ static int write_file(const char *path, struct writer *writer, struct store *sto
 
 /* Writes them beside their place. */
 static int write_part(const char *path, const struct design *design, struct store *store,
-                      char **reterr_why)
+                      size_t columns, char **reterr_why)
 {
-    struct writer writer = {.design = design};
+    struct writer writer = {.design = design, .columns = columns};
     cau_text_init(&writer.cell);
     int rc = write_file(path, &writer, store, reterr_why);
     cau_text_done(&writer.cell);
@@ -291,6 +292,17 @@ static int write_part(const char *path, const struct design *design, struct stor
         unlink(path);
     }
     return rc;
+}
+
+/* An earlier version wrote fewer, the digest at least. */
+static size_t columns_in(const char *csv)
+{
+    const char *last = strstr(csv, ",weather,");
+    size_t count = 0;
+    while (last != NULL && (last = strpbrk(last + 1, ",\n")) != NULL && *last == ',') {
+        count++;
+    }
+    return count > RESULT_DIGEST && count < RESULT_COLUMNS ? count : RESULT_COLUMNS;
 }
 
 int folder_check_results(const char *path, const struct design *design, struct store *store,
@@ -303,9 +315,9 @@ int folder_check_results(const char *path, const struct design *design, struct s
     *reterr_why = NULL;
     int rc = name == NULL || part == NULL ? -ENOMEM : 0;
     if (rc == 0 && access(name, F_OK) == 0) {
-        rc = write_part(part, design, store, reterr_why);
-        is = rc == 0 ? cau_read_file(name, &is_size, reterr_why) : NULL;
-        should = is != NULL ? cau_read_file(part, &should_size, reterr_why) : NULL;
+        is = cau_read_file(name, &is_size, reterr_why);
+        rc = is != NULL ? write_part(part, design, store, columns_in(is), reterr_why) : -EIO;
+        should = rc == 0 ? cau_read_file(part, &should_size, reterr_why) : NULL;
         rc = rc != 0 || should == NULL                                    ? -EIO
              : is_size == should_size && memcmp(is, should, is_size) == 0 ? 0
                                                                           : 1;
@@ -326,7 +338,7 @@ int folder_results(const char *path, const struct design *design, struct store *
     int rc = -ENOMEM;
     *reterr_why = NULL;
     if (name != NULL && part != NULL) {
-        rc = write_part(part, design, store, reterr_why);
+        rc = write_part(part, design, store, RESULT_COLUMNS, reterr_why);
         if (rc == 0 && rename(part, name) != 0) {
             *reterr_why = cau_sentence("%s: %s", name, strerror(errno));
             rc = -EIO;
