@@ -1,11 +1,11 @@
 /* What a coordinator leaves and prints when its run has ended, or is left to the next one. */
 #include "core/shell/exit.h"
+#include "core/shell/file.h"
+#include "core/shell/owned.h"
 #include "core/shell/summary.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/forecast.h"
 
-#include <libgen.h>
-#include <limits.h>
 #include <spawn.h>
 #include <stdlib.h>
 #include <sys/wait.h>
@@ -14,17 +14,11 @@
 /* Pictures and page are made by the analysis, where it is installed. */
 static bool draw(const struct run *run)
 {
-    char self[PATH_MAX], program[PATH_MAX + 32];
-    ssize_t size = readlink("/proc/self/exe", self, sizeof self - 1);
+    CAU_OWNED char *program = cau_beside("caucus-report");
     char *argv[] = {"report", run->live.path, NULL};
     pid_t child;
     int status = -1;
-    if (size <= 0) {
-        return false;
-    }
-    self[size] = '\0';
-    snprintf(program, sizeof program, "%s/caucus-report", dirname(self));
-    return access(program, X_OK) == 0 &&
+    return program != NULL && access(program, X_OK) == 0 &&
            posix_spawn(&child, program, NULL, NULL, argv, environ) == 0 &&
            waitpid(child, &status, 0) == child && WIFEXITED(status) && WEXITSTATUS(status) == 0;
 }

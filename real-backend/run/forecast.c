@@ -2,13 +2,13 @@
 #include "real-backend/run/forecast.h"
 
 #include "core/shell/exit.h"
+#include "core/shell/file.h"
 #include "core/shell/owned.h"
 #include "real-backend/capture/describe.h"
 #include "real-backend/capture/history.h"
 #include "real-backend/node/base/job.h"
 #include "scenarios/format/json.h"
 
-#include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,10 +24,7 @@
 static int call(const char *name, const char *const *argv, const char *input, char **ret_output,
                 char **reterr_why)
 {
-    char self[PATH_MAX];
-    ssize_t size = readlink("/proc/self/exe", self, sizeof self - 1);
-    self[size > 0 ? size : 0] = '\0';
-    char *program = cau_sentence("%s/%s", dirname(self), name);
+    char *program = cau_beside(name);
     struct node_tool tool = {
         .program = program, .argv = argv, .input = input, .limit_ms = LIMIT_MS};
     int status = -1;

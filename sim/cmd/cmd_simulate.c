@@ -5,6 +5,8 @@
 #include "core/cli/talk.h"
 #include "core/cli/units.h"
 #include "core/shell/exit.h"
+#include "core/shell/file.h"
+#include "core/shell/owned.h"
 #include "core/shell/report.h"
 #include "core/shell/rundir.h"
 #include "core/shell/summary.h"
@@ -18,7 +20,6 @@
 #include "sim/study/over.h"
 
 #include <errno.h>
-#include <libgen.h>
 #include <limits.h>
 #include <signal.h>
 #include <spawn.h>
@@ -297,17 +298,11 @@ static int put_rest(struct cau_rundir *dir, const struct request *r,
 /* Pictures and page are made by the analysis, which sees files only. */
 static int render(const char *stage, bool *ret_made)
 {
-    char self[PATH_MAX], program[PATH_MAX + 32];
-    ssize_t size = readlink("/proc/self/exe", self, sizeof self - 1);
-    if (size <= 0) {
-        return -1;
-    }
-    self[size] = '\0';
-    snprintf(program, sizeof program, "%s/caucus-report", dirname(self));
+    CAU_OWNED char *program = cau_beside("caucus-report");
     char *argv[] = {"report", (char *)stage, NULL};
     pid_t child;
     int status;
-    if (access(program, X_OK) != 0) {
+    if (program == NULL || access(program, X_OK) != 0) {
         cau_say("simulate", "no charts: the program caucus-report is not installed");
         return 0;
     }
