@@ -88,6 +88,14 @@ holds "the old sources are kept" cmp "$BOX/apt/sources.list" "$list.bookworm.ori
 trixie Scan
 offers "nothing is left" ""
 
+postinst='test -e /run/fixed' package trixie tool 2.1-1
+publish trixie
+trixie Scan && trixie Stage tool=2.1 && trixie Install tool=2.1
+says "an upgrade that is unpacked but not configured" tool=2.1 '.outcome == "Failed"'
+touch "$root/run/fixed"
+trixie Install tool=2.1
+says "asks for a restart once dpkg alone has finished it" tool=2.1 .restart
+
 if [ -x "$CAUCUS_BUILD/bin/caucus-run" ]; then
     prepare_runs
     mkdir -p "$root/srv/node/etc" "$root/srv/node/run" "$root/srv/node/var/lib"

@@ -124,6 +124,12 @@ static bool commit(struct apt_work *work)
     return work->why == NULL;
 }
 
+static void note_finished(void)
+{
+    CAU_OWNED char *path = node_path(APT_BEGUN);
+    unlink(path);
+}
+
 static void run_install(struct apt_work *work, const struct pkg_words *ids, const char *how,
                         bool again)
 {
@@ -137,8 +143,7 @@ static void run_install(struct apt_work *work, const struct pkg_words *ids, cons
     node_write(APT_BEGUN, "");
     apt_call(&run, &argv, work->options, on_line, work);
     if (run.status == 0) {
-        CAU_OWNED char *path = node_path(APT_BEGUN);
-        unlink(path);
+        note_finished();
     }
     read_failures(work, run.errors);
     if (run.status != 0 && work->failures.count == 0) {
@@ -165,6 +170,11 @@ static void install_all(struct apt_work *work)
         apt_failures_done(&work->failures); /* apt-get tries those again */
         apt_failures_done(&work->spoken);
         run_install(work, &ids, how, again);
+    } else if (work->why == NULL && ids.count == 0 && node_has(APT_BEGUN)) {
+        CAU_OWNED char *left = node_packages_unfinished();
+        if (left == NULL) { /* the repair has done it all */
+            note_finished();
+        }
     }
     pkg_words_done(&ids);
     apt_state_done(&work->state);
