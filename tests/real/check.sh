@@ -44,7 +44,7 @@ fault packages node2 'sed -i "/^Package: plain$/,/^Status/s/ok installed/ok unpa
 fault services node2 'systemctl disable corosync pacemaker'
 fault auto-updates node3 'touch /usr/bin/unattended-upgrade
     echo "APT::Periodic::Unattended-Upgrade \"1\";" >/etc/apt/apt.conf.d/20auto' 'sed -i s/1/0/ /etc/apt/apt.conf.d/20auto'
-fault sources node1 'echo deb http://me:secret@mirror.invalid/debian stable main >/etc/apt/sources.list.d/more.list' \
+fault sources node1 'echo deb http://me:secret@mirror.invalid/secret0123456789/debian stable main >/etc/apt/sources.list.d/more.list' \
     'rm /etc/apt/sources.list.d/more.list'
 fault restart node2 'ln -s /dev/null /etc/systemd/system/reboot.target' 'rm /etc/systemd/system/reboot.target'
 fault proxy node3 'echo "Acquire::http::Proxy \"http://me:secret@proxy.invalid:3128/\";" >/etc/apt/apt.conf.d/proxy' \
@@ -90,7 +90,7 @@ LD_PRELOAD=$work/ahead.so finds clocks "${nodes[*]}"
 for family in fedora:/etc/yum.repos.d suse:/etc/zypp/repos.d; do
     repo=${family#*:}/a.repo
     everywhere "rm /etc/os-release; echo ID=${family%:*} >/etc/os-release; mkdir -p ${family#*:}
-        printf '[base]\nbaseurl=https://mirror.invalid/?secret-%s\n[%s]\nenabled = 0\nmetalink=https://more.invalid\n' \
+        printf '[base]\nbaseurl=https://mirror.invalid/?me@home&secret-%s\n[%s]\nenabled = 0\nmetalink=https://more.invalid\n' \
             \$(uname -n) \$(uname -n) >$repo"
     at node2 "sed -i 's/= 0/= 1/' $repo"
     finds sources node2 --skip packages
@@ -105,6 +105,7 @@ settle
 healthy
 fault peers node2 'mv /root/.ssh/id_ed25519 /root/key' 'mv /root/key /root/.ssh/id_ed25519'
 fault role-installed node3 'mv /usr/bin/caucus /root' 'mv /root/caucus /usr/bin'
+fault peers node3 'echo { >/etc/caucus/cluster.json' 'rm /etc/caucus/cluster.json'
 fault role-owners node1 'for n in 2 3; do crm_resource -Q -r caucus-role --ban -N node$n; done; crm_resource --wait'
 fault role-enabled - 'crm_resource -r caucus-role --meta -p target-role -v Stopped; crm_resource --wait' \
     'crm_resource -r caucus-role -D -t primitive'

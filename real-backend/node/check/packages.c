@@ -6,8 +6,10 @@
 #include "real-backend/node/rpm/rpm.h"
 
 #include <glob.h>
+#include <stdio.h>
 
-#define ROOM_USUAL ((uint64_t)500 << 20) /* about what a kernel's modules take */
+#define ROOM_USUAL  ((uint64_t)500 << 20) /* about what a kernel's modules take */
+#define TOKEN_LEAST 16                    /* characters */
 
 static const struct manager {
     const char *name, *repair, *clean;
@@ -59,16 +61,35 @@ static bool is_on(const char *text, const char *key, const char *usual)
     return true;
 }
 
+/* Some vendors put a token into the path. What may be one gives way to its checksum. */
+static void hide_tokens(char *path)
+{
+    while (*path == '/') {
+        size_t size = strcspn(++path, "/");
+        CAU_OWNED char *part = pkg_copy(path, size);
+        if (size >= TOKEN_LEAST && strspn(part, "abcdefghijklmnopqrstuvwxyz-_.$") < size) {
+            size_t shorter =
+                (size_t)snprintf(path, size, "#%04x", (unsigned)plugin_digest(part) & 0xFFFFu);
+            memmove(path + shorter, path + size, strlen(path + size) + 1);
+            size = shorter;
+        }
+        path += size;
+    }
+}
+
 /* Cuts account, query and last slash out of a URL: the first two may be secrets. */
 static char *bare(char *url)
 {
-    char *host = strstr(url, "://"), *at = strrchr(url, '@');
+    char *host = strstr(url, "://");
     host = host != NULL ? host + 3 : url;
-    if (at != NULL && at >= host) {
+    *strchrnul(strchrnul(host, '/'), '?') = '\0'; /* it may hold an @, as a password may a ? */
+    char *at = strrchr(host, '@');
+    if (at != NULL) {
         memmove(host, at + 1, strlen(at));
     }
     size_t size = strcspn(url, "?");
     url[size - (size > 0 && url[size - 1] == '/')] = '\0';
+    hide_tokens(strchrnul(host, '/'));
     return url;
 }
 
@@ -153,7 +174,8 @@ void probe_sources(const struct probe *probe)
         apt_sources(probe);
         return;
     }
-    CAU_OWNED char *pattern = node_path("%s", where), *remedy = cau_sentence("$EDITOR %s", where);
+    CAU_OWNED char *pattern = node_path("%s", where),
+                   *remedy = cau_sentence("${EDITOR:-vi} %s", where);
     CAU_AT_END(globfree) glob_t files = {0};
     glob(wire_text(pattern), 0, NULL, &files);
     for (size_t i = 0; i < files.gl_pathc; i++) {
@@ -176,8 +198,8 @@ void probe_proxy(const struct probe *probe)
         NULL};
     const char *file = manager()->proxy_file;
     CAU_OWNED char *text = file != NULL ? node_read("%s", file) : probe_output(argv);
-    CAU_OWNED char *remedy =
-        file != NULL ? cau_sentence("$EDITOR %s", file) : cau_sentence("grep -ril proxy /etc/apt");
+    CAU_OWNED char *remedy = file != NULL ? cau_sentence("${EDITOR:-vi} %s", file)
+                                          : cau_sentence("grep -ril proxy /etc/apt");
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
         CAU_OWNED char *url = setting(text, keys[i], "");
         if (*url != '\0' && is_on(text, "PROXY_ENABLED", "yes")) {

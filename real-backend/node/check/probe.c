@@ -67,9 +67,23 @@ static void is_root(const struct probe *probe)
     }
 }
 
+static void peers_by_file(const struct probe *probe)
+{
+    CAU_OWNED char *output =
+        probe_output((const char *[]){"caucus", "role", "test", "local", NULL});
+    if (output == NULL) {
+        probe_say(probe, "${EDITOR:-vi} " WIRE_ROLE_CLUSTER,
+                  "cannot reach the others as " WIRE_ROLE_CLUSTER " says");
+    }
+}
+
 static void peer(const struct probe *probe)
 {
-    if (is_self(probe)) {
+    bool by_file = node_has(WIRE_ROLE_CLUSTER);
+    if (by_file && is_self(probe)) {
+        peers_by_file(probe);
+    }
+    if (by_file || is_self(probe)) {
         return;
     }
     const char *const argv[] = {
@@ -116,11 +130,11 @@ static void restart(const struct probe *probe)
 static void role(const struct probe *probe)
 {
     CAU_OWNED char *remedy = install_command("caucus");
-    const char *const programs[] = {"caucus", AGENT};
-    for (size_t i = 0; i < sizeof programs / sizeof *programs; i++) {
-        if (!has_program(programs[i])) {
-            probe_say(probe, wire_text(remedy), "cannot run the role: %s is missing", programs[i]);
-        }
+    if (!has_program("caucus")) {
+        probe_say(probe, wire_text(remedy), "cannot run the role: caucus is missing");
+    }
+    if (!has_program(AGENT)) {
+        probe_say(probe, "caucus role set local", "cannot run the role: " AGENT " is missing");
     }
 }
 
@@ -155,7 +169,7 @@ static void configuration(const struct probe *probe)
     CAU_OWNED char *why = NULL;
     if (confine_read(probe->operand, &confine, &why) != 0) {
         CAU_TEXT(remedy);
-        cau_text_say(&remedy, "$EDITOR /etc/caucus/configurations/");
+        cau_text_say(&remedy, "${EDITOR:-vi} /etc/caucus/configurations/");
         cau_text_word(&remedy, probe->operand);
         probe_say(probe, remedy.data, "%s", wire_text(why));
     }

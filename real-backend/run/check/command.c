@@ -4,11 +4,19 @@
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/role/role.h"
 
+#include <fnmatch.h>
 #include <unistd.h>
 
 static bool is_error(const struct check_finding *finding)
 {
     return (finding->rule->traits & CHECK_ERROR) != 0;
+}
+
+/* A command of ours, unless it is about the cluster that a node calls "local". */
+static bool is_for_here(const struct check_finding *finding)
+{
+    return fnmatch("caucus *", finding->remedy, 0) == 0 &&
+           (finding->node == NULL || fnmatch("* local", finding->remedy, 0) != 0);
 }
 
 static void print_text(const struct check *check)
@@ -21,7 +29,7 @@ static void print_text(const struct check *check)
         }
         printf("%s: %s%s%s [%s]\n", is_error(finding) ? "error" : "warning", nodes,
                *nodes != '\0' ? ": " : "", finding->text, finding->rule->name);
-        if (strncmp(finding->remedy, "caucus ", strlen("caucus ")) == 0) {
+        if (is_for_here(finding)) {
             printf("    here: %s\n", finding->remedy);
         } else {
             printf("    on %s: %s\n", *nodes != '\0' ? nodes : "any node", finding->remedy);
@@ -104,7 +112,8 @@ int run_cmd_check(struct run_request *request)
     } else {
         print_text(&check);
     }
-    for (uint32_t i = 0; i < check.finding_count && code != CAU_EXIT_FAILED; i++) {
+    for (uint32_t i = 0;
+         i < check.finding_count && (code == 0 || code == CAU_EXIT_PARTIALLY_FAILED); i++) {
         code = is_error(&check.findings[i]) ? CAU_EXIT_FAILED : CAU_EXIT_PARTIALLY_FAILED;
     }
     if (code != 0 && answer.snapshot.lock.phase != CAU_LOCK_FREE) {
