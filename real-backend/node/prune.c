@@ -4,6 +4,8 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <ftw.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -23,18 +25,19 @@ static int newest_first(const void *a, const void *b)
     return x->tv_nsec > y->tv_nsec ? -1 : x->tv_nsec < y->tv_nsec;
 }
 
-/* A file, or a folder of files. */
+static int remove_one(const char *path, const struct stat *about, int kind, struct FTW *place)
+{
+    (void)about;
+    (void)kind;
+    (void)place;
+    remove(path);
+    return 0;
+}
+
 static void discard(void *ctx, const char *path)
 {
     (void)ctx;
-    DIR *folder = unlink(path) == 0 ? NULL : opendir(path);
-    for (struct dirent *at; folder != NULL && (at = readdir(folder)) != NULL;) {
-        unlinkat(dirfd(folder), at->d_name, 0);
-    }
-    if (folder != NULL) {
-        closedir(folder);
-        rmdir(path);
-    }
+    nftw(path, remove_one, 4, FTW_DEPTH | FTW_PHYS);
 }
 
 static size_t list(const char *path, DIR *folder, bool (*ours)(const char *name),
@@ -88,22 +91,4 @@ void node_latest(const char *where, bool (*ours)(const char *name), size_t count
                  void (*each)(void *ctx, const char *path), void *ctx)
 {
     visit(where, ours, 0, count, each, ctx);
-}
-
-size_t node_drop(const char *where, bool (*ours)(const char *name), bool (*which)(const char *path))
-{
-    CAU_OWNED char *path = node_path("%s", where);
-    CAU_OWNED struct dirent **list = NULL;
-    size_t dropped = 0;
-    int count = path == NULL ? 0 : scandir(path, &list, NULL, NULL);
-    for (int i = 0; i < count; i++) {
-        CAU_OWNED char *entry = cau_sentence("%s/%s", where, list[i]->d_name);
-        CAU_OWNED char *full = cau_sentence("%s/%s", path, list[i]->d_name);
-        if (entry != NULL && full != NULL && ours(list[i]->d_name) && which(entry)) {
-            discard(NULL, full);
-            dropped++;
-        }
-        free(list[i]);
-    }
-    return dropped;
 }

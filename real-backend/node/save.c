@@ -8,9 +8,11 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define RUNS_KEPT 50
@@ -29,6 +31,11 @@ static const char *saving; /* the run of this process's one request */
 static bool is_other_run(const char *run)
 {
     return is_run(run) && strcmp(run, saving) != 0;
+}
+
+static bool is_roles_run(const char *name)
+{
+    return fnmatch(WIRE_ROLE_RUNS, name, 0) == 0;
 }
 
 static bool is_name(const char *name)
@@ -65,13 +72,20 @@ void node_keep(struct node_job *job)
     }
 }
 
-/* Has the run a report that nobody can read any more? `folder` is below the root. */
-static bool is_damaged(const char *folder)
+/* Removes a report that nobody can read any more, and counts it. Records stay: a new report can be
+ * made of them. */
+static void drop_damaged(void *count, const char *folder)
 {
-    CAU_OWNED char *path = node_path("%s/report.json", folder);
+    CAU_OWNED char *path = cau_sentence("%s/report.json", folder);
     size_t size = 0;
     CAU_OWNED char *text = path == NULL ? NULL : node_read_file(path, &size);
-    return text != NULL && !is_object(text, size);
+    struct stat was;
+    if (text != NULL && !is_object(text, size) && stat(folder, &was) == 0 && unlink(path) == 0) {
+        ++*(size_t *)count;
+        if (rmdir(folder) != 0) { /* it must not pass for the latest run */
+            utimensat(AT_FDCWD, folder, (struct timespec[]){was.st_atim, was.st_mtim}, 0);
+        }
+    }
 }
 
 void node_save(struct node_job *job)
@@ -88,7 +102,8 @@ void node_save(struct node_job *job)
         return;
     }
     if (request->clear) {
-        size_t count = node_drop(NODE_STATE "/runs", is_run, is_damaged);
+        size_t count = 0;
+        node_latest(NODE_STATE "/runs", is_run, SIZE_MAX, drop_damaged, &count);
         CAU_OWNED char *said =
             count == 0 ? NULL
                        : cau_sentence("%zu damaged report%s dropped", count, count == 1 ? "" : "s");
@@ -98,6 +113,7 @@ void node_save(struct node_job *job)
     CAU_OWNED char *path = node_path(NODE_STATE "/runs/%s/%s", run, name);
     saving = run;
     node_prune(NODE_STATE "/runs", is_other_run, runs_kept() - 1);
+    node_prune(NODE_STATE "/runs", is_roles_run, runs_kept());
     int rc = folder == NULL || path == NULL ? -ENOMEM : node_make_dir(folder);
     rc = rc == 0 ? cau_file_replace(path, 0600, text, strlen(text)) : rc;
     node_say_end(job, rc == 0 ? CAU_RC_OK : CAU_RC_FAILED, -rc, rc == 0 ? "%s" : "%s: %s",

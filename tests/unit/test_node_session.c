@@ -144,6 +144,9 @@ static void test_damaged(void)
             save.text = reports[i].text;
             CU_ASSERT_EQUAL(ask(&talk, save), CAU_RC_OK);
         }
+        save.run = reports[1].run;
+        save.name = "records-1.ndjson";
+        CU_ASSERT_EQUAL(ask(&talk, save), CAU_RC_OK);
         save.run = RUN;
         save.name = "x";
         save.text = "y";
@@ -151,10 +154,12 @@ static void test_damaged(void)
         CU_ASSERT_EQUAL(ask(&talk, save), CAU_RC_OK);
         for (size_t i = 0; i < sizeof reports / sizeof *reports; i++) {
             char *path = node_path(NODE_STATE "/runs/%s", reports[i].run);
-            CU_ASSERT_EQUAL(access(path, F_OK) == 0, reports[i].good || clear == 0);
+            CU_ASSERT_EQUAL(access(path, F_OK) == 0, reports[i].good || clear == 0 || i == 1);
             free(path);
         }
     }
+    CU_ASSERT_TRUE(node_has(NODE_STATE "/runs/%s/records-1.ndjson", reports[1].run));
+    CU_ASSERT_FALSE(node_has(NODE_STATE "/runs/%s/report.json", reports[1].run));
     talk_end(&talk);
 }
 

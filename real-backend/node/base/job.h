@@ -120,7 +120,7 @@ bool node_is_roots(const char *path);
 /* A name of letters, digits, ".", "_" and "-", of which it begins with no dot or minus? */
 bool node_is_name(const char *name, size_t max);
 
-/* Of the entries of a folder that are `ours` (files, and folders of files) removes all but the
+/* Of the entries of a folder that are `ours` (files, and whole folders) removes all but the
  * `keep` that changed last. A coordinator that runs on the node keeps its own things beside them.
  */
 void node_prune(const char *where, bool (*ours)(const char *name), size_t keep);
@@ -128,11 +128,6 @@ void node_prune(const char *where, bool (*ours)(const char *name), size_t keep);
 /* Calls `each` with the paths of the `count` of them that changed last. */
 void node_latest(const char *where, bool (*ours)(const char *name), size_t count,
                  void (*each)(void *ctx, const char *path), void *ctx);
-
-/* Removes those of our entries of a folder that are `which`, told by their path below the root; how
- * many. */
-size_t node_drop(const char *where, bool (*ours)(const char *name),
-                 bool (*which)(const char *path));
 
 /* Makes a directory and those above it, 0700. 0 or -errno. */
 int node_make_dir(const char *path);
