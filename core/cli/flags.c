@@ -287,7 +287,7 @@ void cau_flags_help(FILE *file, const struct cau_flags *flags)
         const struct cau_flag *flag = &flags->list[i];
         if (flag->name == NULL) {
             title = flag->what;
-        } else if (is_ours(flags, flag)) {
+        } else if (is_ours(flags, flag) && flag->what != NULL) {
             if (title != NULL) {
                 fprintf(file, "\n%s:\n", title);
             }

@@ -17,9 +17,9 @@ enum cau_flag_kind {
 };
 
 struct cau_flag {
-    const char *name;  /* "--seed"; NULL: `what` is the title of the rows below it */
-    const char *value; /* what follows, as --help shows it; NULL: nothing does */
-    const char *what;
+    const char *name;    /* "--seed"; NULL: `what` is the title of the rows below it */
+    const char *value;   /* what follows, as --help shows it; NULL: nothing does */
+    const char *what;    /* NULL: it is for our own programs, and not in --help */
     uint8_t kind;        /* enum cau_flag_kind */
     uint16_t which;      /* bits of the commands that have it, where several share a table */
     uint8_t size;        /* WHOLE: bytes of the number */

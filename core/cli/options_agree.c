@@ -1,5 +1,6 @@
 /* Whether options go together, and with the cluster: see options.h. */
 #include "core/cli/options.h"
+#include "core/cli/units.h"
 
 #include "core/shell/text.h"
 
@@ -104,6 +105,13 @@ bool cau_options_need_estimate(const struct cau_options *options)
     return options->window_count > 0 && options->window_probability > 0 && options->turn_ms == 0;
 }
 
+static cau_msec usual_ms(const char *name)
+{
+    int64_t ns = 0;
+    cau_duration_read(cau_option_find(name)->fallback, false, &ns);
+    return ns / 1000000;
+}
+
 size_t cau_options_warnings(const struct cau_options *options, uint32_t plugin_count,
                             const char *ret[], size_t size)
 {
@@ -120,6 +128,8 @@ size_t cau_options_warnings(const struct cau_options *options, uint32_t plugin_c
          "stop_on_plugin_failure: has no effect with one plug-in"},
         {options->turn_ms > 0 && options->window_count == 0,
          "turn_time: has no effect without a window"},
+        {policy->canary == 0 && policy->canary_soak_ms != usual_ms("canary_soak"),
+         "canary_soak: has no effect without a canary"},
         {options->configuration_name != NULL && options->pre_script == NULL &&
              options->post_script == NULL,
          "configuration_name: has no effect without a script"},

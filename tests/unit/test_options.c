@@ -331,6 +331,10 @@ static void test_warnings(void)
     CU_ASSERT_EQUAL(cau_options_warnings(&o, 1, said, 8), 2);
     CU_ASSERT_STRING_EQUAL(said[0], "separate_reboots: has no effect with one plug-in");
     CU_ASSERT_EQUAL(cau_options_warnings(&o, 1, said, 1), 1);
+    o.policy.canary_soak_ms = 1000;
+    CU_ASSERT_EQUAL(cau_options_warnings(&o, 1, said, 8), 3);
+    o.policy.canary = 1;
+    CU_ASSERT_EQUAL(cau_options_warnings(&o, 1, said, 8), 2);
     cau_options_done(&o);
 }
 
