@@ -81,11 +81,15 @@ bool cau_progress_paused(const void *data, size_t size);
 /* Why the run was stopping when it was written (enum cau_reason); CAU_WHY_NONE: it was not. */
 uint8_t cau_progress_stopping(const void *data, size_t size);
 
+/* Is it about these nodes? A digest of 0 is not known, and fits any. */
+bool cau_progress_fits(const void *data, size_t size, uint32_t node_count, uint32_t nodes_digest);
+
 /* Was it left by a run that rests, for the next coordinator to continue? */
 struct cau_rest {
     struct cau_guid run;
-    cau_msec began;  /* the run */
-    uint16_t number; /* of this rest, from 1 */
+    cau_msec began;   /* the run */
+    uint16_t number;  /* of this rest, from 1 */
+    bool handed_over; /* it waits for another coordinator, not for a window */
 };
 bool cau_progress_resting(const void *data, size_t size, struct cau_rest *ret);
 

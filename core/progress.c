@@ -9,8 +9,10 @@
 #define FLAGS_AT 6u
 #define RUN_AT   8u
 #define START_AT 32u
+#define NODES_AT 40u
 #define STOP_AT  48u
 #define RESTS_AT 49u
+#define NAMED_AT 52u
 
 static bool has_head(const void *data, size_t size)
 {
@@ -45,6 +47,15 @@ uint8_t cau_progress_stopping(const void *data, size_t size)
     return (uint8_t)(has_head(data, size) ? number_at(data, STOP_AT, 1) : CAU_WHY_NONE);
 }
 
+bool cau_progress_fits(const void *data, size_t size, uint32_t node_count, uint32_t nodes_digest)
+{
+    if (!has_head(data, size) || number_at(data, NODES_AT, 4) != node_count) {
+        return false;
+    }
+    uint64_t named = number_at(data, NAMED_AT, 4);
+    return named == 0 || nodes_digest == 0 || named == nodes_digest;
+}
+
 bool cau_progress_resting(const void *data, size_t size, struct cau_rest *ret)
 {
     if (!has_head(data, size) || (number_at(data, FLAGS_AT, 2) & HEAD_RESTING) == 0) {
@@ -52,6 +63,7 @@ bool cau_progress_resting(const void *data, size_t size, struct cau_rest *ret)
     }
     *ret = (struct cau_rest){.run = {number_at(data, RUN_AT, 8), number_at(data, RUN_AT + 8, 8)},
                              .began = (cau_msec)number_at(data, START_AT, 8),
-                             .number = (uint16_t)number_at(data, RESTS_AT, 2)};
+                             .number = (uint16_t)number_at(data, RESTS_AT, 2),
+                             .handed_over = (number_at(data, FLAGS_AT, 2) & HEAD_HANDED_OVER) != 0};
     return true;
 }

@@ -5,6 +5,6 @@
 
 #define HEAD_SIZE 56u
 
-enum { HEAD_PAUSED = 1u, HEAD_SOME_SUCCESS = 2u, HEAD_RESTING = 4u };
+enum { HEAD_PAUSED = 1u, HEAD_SOME_SUCCESS = 2u, HEAD_RESTING = 4u, HEAD_HANDED_OVER = 8u };
 
 #endif

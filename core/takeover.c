@@ -122,6 +122,7 @@ static void put_head(uint8_t *at, const struct cau_core *core)
     bool resting = core->state == CAU_RUN_RESTING && core->lock.want.phase == CAU_LOCK_FREE;
     put(&at,
         (core->paused ? HEAD_PAUSED : 0u) | (resting ? HEAD_RESTING : 0u) |
+            (resting && core->rest_why == CAU_WHY_HAND_OVER ? HEAD_HANDED_OVER : 0u) |
             (core->some_success ? HEAD_SOME_SUCCESS : 0u),
         2);
     put(&at, core->run.hi, 8);
@@ -246,7 +247,8 @@ static void forget_taken(struct cau_core *core)
 static bool take_all(struct cau_core *core, const void *data, size_t size)
 {
     const uint8_t *at = data;
-    if (data == NULL || size != cau_progress_max(&core->plan) || memcmp(at, "CAUP", 4) != 0) {
+    if (size != cau_progress_max(&core->plan) ||
+        !cau_progress_fits(data, size, core->plan.node_count, core->plan.nodes_digest)) {
         return false;
     }
     at += 4;
@@ -255,14 +257,12 @@ static bool take_all(struct cau_core *core, const void *data, size_t size)
     at += 16; /* the RunId stands in the lock as well */
     uint64_t digest = get(&at, 8);
     cau_msec start = (cau_msec)get(&at, 8);
-    uint64_t nodes = get(&at, 4);
+    at += 4; /* the number of nodes */
     uint32_t notes = (uint32_t)get(&at, 4);
     uint8_t stop_why = (uint8_t)get(&at, 1);
     uint16_t rests = (uint16_t)get(&at, 2);
-    at += 1;
-    uint64_t named = get(&at, 4);
-    bool others = named != 0 && core->plan.nodes_digest != 0 && named != core->plan.nodes_digest;
-    if (version != CAU_PROGRESS_VERSION || nodes != core->plan.node_count || others) {
+    at += 5; /* a spare byte, and their digest */
+    if (version != CAU_PROGRESS_VERSION) {
         return false;
     }
     core->notes |= notes;

@@ -181,7 +181,7 @@ static void say_end(FILE *to, const struct sight *sight, const struct tally *tal
     if (!sight->live) {
         markup_say(to, "<p><strong>%s</strong> %s</p><p class=\"soft\">After %s.</p></section>\n",
                    sight_clock(run, run->end_ms, "%H:%M", first),
-                   sight_clock(run, run->end_ms, "%a %d %b", second), took);
+                   sight_clock(run, run->end_ms, "%Z, %a %d %b", second), took);
         return;
     }
     if (!sight->foreseen || *sight->why || (tally->held && !tally->working)) {

@@ -145,10 +145,21 @@ static bool tell_of_rest(const struct run *run, const struct snapshot *snapshot)
         !run_rests(snapshot, &rest)) {
         return false;
     }
+    size_t size = 0;
+    CAU_OWNED void *progress = wire_base64_read(snapshot->progress, &size);
+    cau_calendar_say(NULL, 0, rest.began, began);
+    if (!cau_progress_fits(progress, size, run->scenario->node_count,
+                           scenario_nodes_digest(run->scenario))) {
+        run_say(request,
+                "note: the run begun on %s is not finished, but the cluster has other nodes now; a "
+                "new run takes its place",
+                began);
+        return false;
+    }
     run_say(request,
             "note: the run begun on %s is not finished, and is continued with the nodes that are "
             "left; `caucus recover %s` makes way for a new one",
-            cau_calendar_say(NULL, 0, rest.began, began), request->cluster);
+            began, request->cluster);
     return !request->options.what_if;
 }
 
@@ -320,11 +331,13 @@ static int check_lock(const struct run *run, const struct snapshot *snapshot)
     return is_taken(run, snapshot) ? run_holder_refuse(run->request, snapshot) : 0;
 }
 
-/* Somebody is about to read it, and the whole run is still ahead; or the windows need it. */
+/* Somebody is about to read it, or to ask the role when it will end, and the whole run is still
+ * ahead; or the windows need it. */
 static bool wants_forecast(const struct run *run)
 {
     const struct run_request *request = run->request;
-    bool read = !request->json && !run->continues && (asks(run) || request->options.what_if);
+    bool read = !request->json && !run->continues &&
+                (asks(run) || request->options.what_if || request->as_role != NULL);
     return !request->no_forecast && !request->clusterless && request->command->which == RUN_RUN &&
            run->plan.mode != CAU_MODE_RECOVER &&
            (read || cau_options_need_estimate(&request->options));
@@ -388,8 +401,9 @@ static char *usual_place(const struct run *run)
     char *home = run_live_home(), *path = NULL;
     if (home != NULL && gmtime_r(&now, &utc) != NULL &&
         strftime(when, sizeof when, "%Y%m%dT%H%M%SZ", &utc) > 0) {
-        path = cau_sentence("%s/%s-%s-%.8s", home, run->names.cluster, when,
-                            cau_word_guid(run->plan.run, guid));
+        path = cau_sentence("%s/%s-%s-%.8s%s", home, run->names.cluster, when,
+                            cau_word_guid(run->plan.run, guid),
+                            run->request->as_role != NULL ? WIRE_ROLE_ENDING : "");
     }
     free(home);
     return path;

@@ -9,6 +9,7 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -127,7 +128,9 @@ char *run_live_unfinished(const char *home, const char *cluster, char **reterr_w
     struct timespec latest = {0}, last;
     *reterr_why = NULL;
     for (const struct dirent *entry; dir != NULL && (entry = readdir(dir)) != NULL;) {
-        char *path = entry->d_name[0] != '.' ? cau_sentence("%s/%s", home, entry->d_name) : NULL;
+        /* the role sees to its own runs; if it is disabled, nobody must */
+        bool ours = entry->d_name[0] != '.' && fnmatch(WIRE_ROLE_RUNS, entry->d_name, 0) != 0;
+        char *path = ours ? cau_sentence("%s/%s", home, entry->d_name) : NULL;
         char *real = NULL, *why = NULL;
         int rc = path != NULL ? run_live_check(path, CAU_TRUST_CALLER, &real, &why) : -ENOENT;
         if (rc == 0 && is_unfinished(real, cluster, &last) &&

@@ -275,7 +275,7 @@ static void update_texts(const struct cau_names *self, uint64_t id, const char *
 /* ---- the whole --------------------------------------------------------------------------- */
 
 /* FNV-1a over the names in their order, ends included; never 0. */
-static uint32_t digest_nodes(const struct scenario *scenario)
+uint32_t scenario_nodes_digest(const struct scenario *scenario)
 {
     uint32_t hash = 2166136261u;
 
@@ -357,7 +357,7 @@ static void plan_rest(struct scenario_plan *ret, const struct scenario_coordinat
     }
     plan->run = draw_guid(seed, self, PURPOSE_RUN);
     plan->orchestrator = draw_guid(seed, root, PURPOSE_ORCHESTRATOR);
-    plan->nodes_digest = digest_nodes(scenario);
+    plan->nodes_digest = scenario_nodes_digest(scenario);
     plan->policy = options->policy;
     plan->policy.restart = (uint8_t)cau_options_restart(options, scenario->enable_soft_reboot);
     plan->nodes = ret->nodes;

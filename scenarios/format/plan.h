@@ -35,6 +35,9 @@ int scenario_plan_init_quiet(struct scenario_plan *ret, const struct scenario *s
                              uint32_t coordinator, uint64_t seed, char **reterr_why);
 void scenario_plan_done(struct scenario_plan *plan);
 
+/* As its plans have it. */
+uint32_t scenario_nodes_digest(const struct scenario *scenario);
+
 /* Gives the plan the windows after that moment. Returns 0, or -EINVAL with a sentence: none comes.
  */
 int scenario_plan_windows(struct cau_plan *plan, const struct cau_options *options, cau_msec after,

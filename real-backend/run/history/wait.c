@@ -3,6 +3,7 @@
 
 #include "core/shell/exit.h"
 #include "core/shell/owned.h"
+#include "real-backend/run/holder.h"
 
 #include <poll.h>
 
@@ -57,21 +58,31 @@ static char *look_again(const struct real_cluster *cluster, struct real_answer *
     return why;
 }
 
+/* The lock is free while the role moves to another node, but its run is not over. */
+static bool is_busy(const struct snapshot *snapshot)
+{
+    struct cau_rest rest;
+    return snapshot->lock.phase != CAU_LOCK_FREE ||
+           (run_rests(snapshot, &rest) && rest.handed_over);
+}
+
 int run_wait(const struct run_request *request, const struct real_cluster *cluster,
              struct real_answer *answer)
 {
     const struct cau_lock *lock = &answer->snapshot.lock;
     cau_msec limit = cau_msec_add(run_now(), request->wait_ms);
     CAU_OWNED char *why = NULL;
-    for (uint32_t round = 0; lock->phase != CAU_LOCK_FREE; round++) {
+    for (uint32_t round = 0; is_busy(&answer->snapshot); round++) {
         cau_msec now = run_now();
-        bool expired = now - lock->stamp >= CAU_LOCK_EXPIRY_MS;
+        bool held = lock->phase != CAU_LOCK_FREE;
+        bool expired = held && now - lock->stamp >= CAU_LOCK_EXPIRY_MS;
         if (expired || now >= limit) {
             if (!request->quiet) {
                 run_say(request, "%s",
                         why != NULL ? why
                         : expired   ? "the lock has expired; see `caucus recover --help`"
-                                    : "the lock is still held");
+                        : held      ? "the lock is still held"
+                                    : "the run still waits for its next coordinator");
             }
             return why != NULL ? CAU_EXIT_UNREACHABLE : CAU_EXIT_LOCKED;
         }
@@ -81,5 +92,5 @@ int run_wait(const struct run_request *request, const struct real_cluster *clust
         poll(NULL, 0, (int)cau_msec_min(PAUSE_MS, limit - now));
         cau_replace(&why, look_again(cluster, answer, round));
     }
-    return 0;
+    return run_rests(&answer->snapshot, NULL) ? CAU_EXIT_RESTING : 0;
 }

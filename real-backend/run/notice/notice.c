@@ -314,7 +314,8 @@ static void post_end(struct run *run, int exit_code)
     } else if (exit_code != CAU_EXIT_RESTING && status.touched) {
         run->notices->needs_somebody = true;
         post(run, NOTICE_ATTENTION, CAU_NO_NODE, why,
-             strdup("the update was interrupted; `caucus run --resume` continues it"));
+             cau_sentence("the update was interrupted; %s continues it",
+                          run->request->as_role != NULL ? "the role" : "`caucus run --resume`"));
     } else if (exit_code != CAU_EXIT_RESTING &&
                run->request->options.force) { /* nobody may be looking */
         post(run, NOTICE_END, CAU_NO_NODE, why,
@@ -323,13 +324,9 @@ static void post_end(struct run *run, int exit_code)
     }
 }
 
-void notice_close(struct run *run, int exit_code)
+static void let_go(struct run *run)
 {
     struct notices *all = run->notices;
-    if (all == NULL) {
-        return;
-    }
-    post_end(run, exit_code);
     cau_msec until = run_now() + LINGER_MS;
     for (uint32_t i = 0; i < all->count; i++) {
         shutdown(all->receivers[i].child.socket, SHUT_WR);
@@ -347,4 +344,23 @@ void notice_close(struct run *run, int exit_code)
     free(all->nodes);
     free(all);
     run->notices = NULL;
+}
+
+void notice_close(struct run *run, int exit_code)
+{
+    if (run->notices != NULL) {
+        post_end(run, exit_code);
+        let_go(run);
+    }
+}
+
+void notice_attention(const struct run_request *request, const struct cau_options *options,
+                      const char *cluster, const char *text)
+{
+    struct run run = {.request = request, .names.cluster = cluster};
+    notice_open(&run, options);
+    if (run.notices != NULL) {
+        post(&run, NOTICE_ATTENTION, CAU_NO_NODE, CAU_WHY_NONE, strdup(text));
+        let_go(&run);
+    }
 }

@@ -9,6 +9,7 @@
 #include "core/record.h"
 
 struct run;
+struct run_request;
 struct notices;
 
 /* Can this machine serve the gates and receivers that the options name? NULL, or why not
@@ -22,5 +23,9 @@ void notice_record(struct run *run, const struct cau_record *record);
 void notice_tick(struct run *run);
 /* Tells how it ended, and gives the receivers a few seconds; slower ones go on alone. */
 void notice_close(struct run *run, int exit_code);
+
+/* Somebody is needed, and there is no coordinator to say so. */
+void notice_attention(const struct run_request *request, const struct cau_options *options,
+                      const char *cluster, const char *text);
 
 #endif

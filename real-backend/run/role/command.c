@@ -87,7 +87,7 @@ static void show_json(const struct task *task, cau_msec next, const struct scn_j
     say_time(&json, "NextRun", next);
     say_time(&json, "RunningSince", role->due);
     say_time(&json, "LastEnd", role->last);
-    if (role->last != 0) {
+    if (role->last != 0 && role->last_code != ROLE_ELSEWHERE) {
         cau_text_printf(&json, ",\"LastExitCode\":%d", role->last_code);
     }
     printf("%s,\"Options\":%s}\n", json.data, plain != NULL ? plain : "null");
@@ -107,7 +107,7 @@ static void show_text(const struct task *task, cau_msec next, const struct scn_j
         printf("%-10s%s\n", i == 0 ? "Schedule" : "", role->schedule[i]);
     }
     if (role->due != 0) {
-        printf("Running   since %s\n",
+        printf("%s %s\n", role->enabled ? "Running   since" : "Resting   the run of",
                cau_calendar_say(role->schedule, role->rule_count, role->due, when));
     }
     printf("Next run  %s\n", next == CAU_NEVER
@@ -116,7 +116,9 @@ static void show_text(const struct task *task, cau_msec next, const struct scn_j
     if (role->last != 0) {
         printf("Last run  %s: %s\n",
                cau_calendar_say(role->schedule, role->rule_count, role->last, when),
-               cau_help_exit_meaning(role->last_code));
+               role->last_code == ROLE_ELSEWHERE
+                   ? "ended without the role; see `caucus report list`"
+                   : cau_help_exit_meaning(role->last_code));
     }
     for (const struct scn_json *at = options != NULL ? scn_json_first(options) : NULL; at != NULL;
          at = scn_json_next(at)) {
@@ -286,16 +288,24 @@ static int enable(struct task *task)
     return code == 0 ? show(task) : code;
 }
 
-/* Not in the middle of its run: nobody would bring the nodes back. */
+/* Not in the middle of its run: nobody would bring the nodes back. One that rests stays due. */
 static int stop(struct task *task)
 {
-    const struct wire_pair pairs[] = {{ROLE_TARGET, "Stopped"}, {ROLE_DUE, "0"}, {0}};
+    bool rests = task->role.due != 0 && run_rests(&task->answer.snapshot, NULL);
+    const struct wire_pair pairs[] = {
+        {ROLE_TARGET, "Stopped"}, {rests ? NULL : ROLE_DUE, "0"}, {0}};
     if (run_holder_is_role(&task->answer.snapshot)) {
         run_say(task->request, "the role is updating the cluster; `caucus stop` ends its run, and "
                                "`caucus run --take-over` continues it if the role is dead");
         return CAU_EXIT_LOCKED;
     }
-    int code = role_write(&task->place, "set", pairs);
+    int code = 0;
+    if (rests) {
+        run_say(task->request, "note: its run is not finished; `caucus run` continues it, as does "
+                               "the role once it is enabled, and `caucus recover` drops it");
+        code = role_mark_begun(&task->role, &task->place);
+    }
+    code = code == 0 ? role_write(&task->place, "set", pairs) : code;
     return code == 0 ? settle(task) : code;
 }
 

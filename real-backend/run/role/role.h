@@ -13,8 +13,11 @@
 #define ROLE_OPTIONS  "caucus-options"  /* a profile, base64 */
 #define ROLE_SINCE    "caucus-since"    /* earlier moments of the schedule are over and done with */
 #define ROLE_DUE      "caucus-due"      /* of the run that has not ended yet; 0: there is none */
-#define ROLE_LAST     "caucus-last"     /* "TIME EXIT-CODE" of the last one that has */
+#define ROLE_BEGUN    "caucus-begun"    /* the same, once the cluster has known of that run */
+#define ROLE_LAST     "caucus-last"     /* "TIME EXIT-CODE" of the last one that has ended */
 #define ROLE_TARGET   "target-role"
+
+#define ROLE_ELSEWHERE (-1) /* in place of an exit code: the role has not seen the end */
 
 extern const char role_agent[]; /* agent.sh */
 
@@ -26,7 +29,7 @@ struct role_place {
 };
 
 struct role {
-    bool there, enabled;
+    bool there, enabled, begun;
     char *schedule[RUN_SCHEDULE_MAX];
     uint32_t rule_count;
     char *profile;
@@ -43,6 +46,8 @@ void role_done(struct role *role);
 int role_ask(const struct role_place *place, struct wire_request request);
 /* `pairs` end with one that has no name. */
 int role_write(const struct role_place *place, const char *action, const struct wire_pair *pairs);
+/* Notes that the run which is due has begun, so that it is never begun again. */
+int role_mark_begun(const struct role *role, const struct role_place *place);
 /* Sets in `options` what the role says. */
 int role_options(const struct role *role, const struct role_place *place,
                  struct cau_options *options);

@@ -7,6 +7,7 @@
 #include "real-backend/seam/xml.h"
 #include "scenarios/format/profile.h"
 
+#include <inttypes.h>
 #include <libxml/parser.h>
 #include <strings.h>
 #include <sys/mman.h>
@@ -60,6 +61,12 @@ int role_write(const struct role_place *place, const char *action, const struct 
     return role_ask(place, request);
 }
 
+int role_mark_begun(const struct role *role, const struct role_place *place)
+{
+    CAU_OWNED char *due = cau_sentence("%" PRId64, role->due / 1000);
+    return role->begun ? 0 : role_write(place, "set", (struct wire_pair[]){{ROLE_BEGUN, due}, {0}});
+}
+
 static const char *value_of(const xmlNode *primitive, const char *name)
 {
     EACH(set, primitive, "meta_attributes")
@@ -100,6 +107,8 @@ static void take(struct role *ret, const xmlNode *primitive)
     ret->profile = strndup(wire_text(profile), size);
     ret->since = (cau_msec)(uint32_t)strtoul(value_of(primitive, ROLE_SINCE), NULL, 10) * 1000;
     ret->due = (cau_msec)(uint32_t)strtoul(value_of(primitive, ROLE_DUE), NULL, 10) * 1000;
+    ret->begun = ret->due != 0 &&
+                 strcmp(value_of(primitive, ROLE_BEGUN), value_of(primitive, ROLE_DUE)) == 0;
     ret->last = (cau_msec)(uint32_t)strtoul(value_of(primitive, ROLE_LAST), &code, 10) * 1000;
     ret->last_code = (int)strtol(code, NULL, 10);
 }

@@ -4,6 +4,7 @@
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
 #include "core/shell/owned.h"
+#include "real-backend/capture/scenario.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/notice/notice.h"
 #include "real-backend/run/role/role.h"
@@ -14,18 +15,17 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define CLUSTER_FILE "/etc/caucus/cluster.json"
-#define LOOK_S       10
-#define MOVE_S       120
-#define RETRY_MAX_S  3600
-#define AGAIN        (-1)    /* no exit code: the coordinator was ended to get new options */
-#define LATE_MS      3600000 /* a run that cannot begin within this is skipped */
-#define TRIES        3 /* of a coordinator that dies, or reaches nobody, before its run has begun */
+#define LOOK_S      10
+#define MOVE_S      120
+#define RETRY_MAX_S 3600
+#define AGAIN       (-2)    /* no exit code: the coordinator was ended to get new options */
+#define LATE_MS     3600000 /* a run that cannot begin within this is skipped */
+#define TRIES       3 /* of a coordinator that dies, or reaches nobody, before its run has begun */
 
 /* How this node reaches the others. */
 static const char *cluster_here(void)
 {
-    return access(CLUSTER_FILE, F_OK) == 0 ? CLUSTER_FILE : "local";
+    return access(WIRE_ROLE_CLUSTER, F_OK) == 0 ? WIRE_ROLE_CLUSTER : "local";
 }
 
 /* ---- before it is added ---- */
@@ -72,18 +72,38 @@ static void log_line(const struct role_place *place, const char *what, const cha
     run_say(place->request, "%s: %s%s", cau_calendar_say(NULL, 0, run_now(), now), what, more);
 }
 
-enum standing { UNKNOWN, NO_RUN, RESTS, OURS };
+/* Into the log, and to whoever gets the notices of its runs. */
+static void call_somebody(const struct role *role, const struct role_place *place, const char *text)
+{
+    CAU_AT_END(cau_options_done) struct cau_options options = {0};
+    CAU_AT_END(real_answer_done) struct real_answer answer = {0};
+    CAU_OWNED char *why = NULL;
+    log_line(place, text, "");
+    if (cau_options_init(&options) == 0 && role_options(role, place, &options) == 0) {
+        bool known = real_ask_cluster(place->cluster, RUN_ASK_MS, &answer, &why) == 0;
+        notice_attention(place->request, &options, known ? capture_name(&answer) : NULL, text);
+    }
+}
 
-static enum standing standing_of(const struct role_place *place)
+/* Of the role's run. HELD: it rests, and somebody has the lock. */
+enum standing { UNKNOWN, NO_RUN, RESTS, HELD, OURS };
+
+/* The first time that the cluster knows of the run, it is marked as begun. */
+static enum standing follow(const struct role *role, const struct role_place *place)
 {
     CAU_AT_END(real_answer_done) struct real_answer answer = {0};
     CAU_OWNED char *why = NULL;
+    const struct cau_lock *lock = &answer.snapshot.lock;
     if (real_ask_cluster(place->cluster, RUN_ASK_MS, &answer, &why) != 0) {
         return UNKNOWN;
     }
-    return run_holder_is_role(&answer.snapshot) ? OURS
-           : run_rests(&answer.snapshot, NULL)  ? RESTS
-                                                : NO_RUN;
+    bool ours = run_holder_is_role(&answer.snapshot);
+    if (!ours && !run_rests(&answer.snapshot, NULL)) {
+        return NO_RUN;
+    }
+    role_mark_begun(role, place);
+    bool held = lock->phase != CAU_LOCK_FREE && run_now() - lock->stamp < CAU_LOCK_EXPIRY_MS;
+    return ours ? OURS : held ? HELD : RESTS;
 }
 
 /* Until the coordinator ends. One that waits for a window may do so for weeks, and is ended if the
@@ -99,11 +119,12 @@ static int attend(const struct role *role, const struct role_place *place, pid_t
             continue;
         }
         memmove(seen + 1, seen, 2 * sizeof *seen);
-        seen[0] = standing_of(place);
-        bool gone = seen[0] == NO_RUN && seen[1] == NO_RUN && seen[2] == RESTS;
-        bool waits = seen[0] == RESTS || (seen[0] == NO_RUN && seen[1] == NO_RUN);
+        seen[0] = follow(&now, place);
+        bool none = seen[0] == NO_RUN && seen[1] == NO_RUN;
+        bool gone = none && (seen[2] == RESTS || seen[2] == HELD);
+        bool waits = none || seen[0] == RESTS || seen[0] == HELD;
         if (gone || (waits && strcmp(wire_text(now.profile), role->profile) != 0)) {
-            code = gone ? CAU_EXIT_CANCELED : AGAIN;
+            code = gone ? ROLE_ELSEWHERE : AGAIN;
             kill(child, SIGKILL);
         }
     }
@@ -152,63 +173,99 @@ static void move_on(const struct role_place *place)
         }
     }
     role_ask(place, (struct wire_request){.name = "stay"});
-    log_line(place, "no other node takes the role, so the run rests", "");
 }
 
-/* Not one that never began because the cluster was down, long ago. */
-static bool is_still_wanted(const struct role *role, const struct role_place *place)
+/* The cluster was down, and now may be the wrong time; unless windows see to that. */
+static bool is_too_late(const struct role *role, const struct role_place *place)
 {
     CAU_AT_END(cau_options_done) struct cau_options options = {0};
-    return run_now() - role->due < LATE_MS ||
-           (cau_options_init(&options) == 0 && role_options(role, place, &options) == 0 &&
-            options.window_count > 0) ||
-           standing_of(place) != NO_RUN;
+    return run_now() - role->due >= LATE_MS &&
+           (cau_options_init(&options) != 0 || role_options(role, place, &options) != 0 ||
+            options.window_count == 0);
 }
 
-/* Returns how many seconds to wait before another try: a run that has begun is never given up. */
-static cau_msec try_run(const struct role *role, const struct role_place *place, unsigned *tries)
+/* What has come of the run on this node. */
+struct effort {
+    unsigned tries;
+    bool must_move; /* it can go on elsewhere only */
+};
+
+/* Each of the following returns how many seconds may pass until the next look. */
+
+static cau_msec end_run(const struct role_place *place, struct effort *effort, int code)
 {
-    int code = CAU_EXIT_REFUSED;
-    if (is_still_wanted(role, place)) {
-        log_line(place, "starting a coordinator", "");
-        code = coordinate(role, place);
-    }
-    if (code == AGAIN) {
-        return 0;
-    }
-    if (code == CAU_EXIT_RESTING) {
-        move_on(place);
-    }
-    enum standing standing = standing_of(place);
-    bool broke = code == CAU_EXIT_INTERNAL || code == CAU_EXIT_UNREACHABLE;
-    ++*tries;
-    if (standing == OURS || standing == RESTS ||
-        (broke && (standing == UNKNOWN || *tries < TRIES))) {
-        return cau_msec_min(RETRY_MAX_S, (cau_msec)LOOK_S * *tries * *tries);
-    }
-    *tries = 0;
     CAU_OWNED char *now = cau_sentence("%" PRId64, run_now() / 1000);
     CAU_OWNED char *last = cau_sentence("%s %d", now, code);
     const struct wire_pair over[] = {{ROLE_DUE, "0"}, {ROLE_SINCE, now}, {ROLE_LAST, last}, {0}};
     while (role_write(place, "set", over) != 0) {
         sleep(LOOK_S);
     }
+    *effort = (struct effort){0};
     return 0;
 }
 
-/* Returns how many seconds may pass until the next look. */
-static cau_msec look(const struct role_place *place, unsigned *tries)
+/* A run that has begun is never given up. */
+static cau_msec try_run(const struct role *role, const struct role_place *place,
+                        struct effort *effort)
+{
+    log_line(place, "starting a coordinator", "");
+    int code = coordinate(role, place);
+    enum standing standing = follow(role, place);
+    bool broke = code == CAU_EXIT_INTERNAL || code == CAU_EXIT_UNREACHABLE;
+    if (code == AGAIN) {
+        return 0;
+    }
+    if (code == CAU_EXIT_RESTING) {
+        move_on(place);
+        call_somebody(role, place,
+                      "the run waits because no other node takes the role; `crm_mon -1` shows why");
+        effort->must_move = true;
+        return LOOK_S;
+    }
+    cau_msec tries = ++effort->tries;
+    if (standing > NO_RUN || (broke && (standing == UNKNOWN || tries < TRIES))) {
+        return cau_msec_min(RETRY_MAX_S, LOOK_S * tries * tries);
+    }
+    return end_run(place, effort, code);
+}
+
+static cau_msec pursue(const struct role *role, const struct role_place *place,
+                       struct effort *effort)
+{
+    enum standing standing = follow(role, place);
+    if (standing == UNKNOWN || standing == HELD) {
+        return LOOK_S;
+    }
+    if (standing == NO_RUN && role->begun) {
+        return end_run(place, effort, ROLE_ELSEWHERE);
+    }
+    if (standing == NO_RUN && is_too_late(role, place)) {
+        call_somebody(role, place,
+                      "a scheduled run is skipped because the role is over an hour late");
+        return end_run(place, effort, CAU_EXIT_REFUSED);
+    }
+    if (standing == RESTS && effort->must_move) {
+        move_on(place);
+        return LOOK_S;
+    }
+    return try_run(role, place, effort);
+}
+
+static cau_msec look(const struct role_place *place, struct effort *effort)
 {
     CAU_AT_END(role_done) struct role role = {0};
     if (role_read(&role, place) != 0 || !role.enabled) {
         return LOOK_S;
     }
     if (role.due != 0) {
-        return try_run(&role, place, tries);
+        return pursue(&role, place, effort);
     }
     cau_msec now = run_now();
     cau_msec next =
         role_next(role.schedule, role.rule_count, cau_msec_max(role.since, now - LATE_MS));
+    if (next > now && role.since != 0) { /* was one missed? */
+        next = role_next(role.schedule, role.rule_count, role.since);
+    }
     if (next > now) {
         return cau_msec_min(LOOK_S, (next - now) / 1000 + 1);
     }
@@ -230,10 +287,10 @@ int role_watch(struct run_request *request)
     }
     const struct role_place place = {request, &cluster, cluster.contacts[0]};
     log_line(&place, "started on ", request->as_role);
-    sleep(LOOK_S /
-          2); /* until Pacemaker has recorded the start, the wish is all that keeps it here */
+    /* until Pacemaker has recorded the start, the wish is all that keeps it here */
+    sleep(LOOK_S / 2);
     role_ask(&place, (struct wire_request){.name = "stay"});
-    for (unsigned tries = 0;;) {
-        sleep((unsigned)look(&place, &tries));
+    for (struct effort effort = {0};;) {
+        sleep((unsigned)look(&place, &effort));
     }
 }
