@@ -74,6 +74,8 @@ bool scn_is(struct scn_reader *reader, const struct scn_at *at, enum scn_json_ki
 
 /* A text without the blanks around it, as far as there is room. Returns `to`. */
 const char *scn_trim(const char *text, char *to, size_t size);
+void scn_read_date(struct scn_reader *reader, const struct scn_at *at, const char *text,
+                   cau_msec *ret);
 
 /* A number, in quotes too, as templates write them; NAN: none. */
 double scn_number(const struct scn_at *at);

@@ -132,6 +132,16 @@ static bool is_key(const char *name)
     return false;
 }
 
+/* The one key that a command line may set, since windows go by it. A day means its midnight. */
+static void apply_start(struct scn_reader *reader, const char *text)
+{
+    struct scn_at top = {0}, at = {.parent = &top, .key = "start"};
+    char whole[64];
+
+    snprintf(whole, sizeof whole, "%s%s", text, strchr(text, 'T') ? "" : "T00:00:00Z");
+    scn_read_date(reader, &at, whole, &reader->scenario->start_ms);
+}
+
 /* "policy.NAME=VALUE" from the command line, or "NAME=VALUE" where that is no key of a scenario. */
 static void apply_setting(struct scn_reader *reader, const char *setting,
                           struct cau_options *options)
@@ -148,7 +158,9 @@ static void apply_setting(struct scn_reader *reader, const char *setting,
     }
     snprintf(name, sizeof name, "%.*s", (int)(equals - begin), begin);
     option = cau_option_find_any(name);
-    if (!placed && is_key(option ? option->name : name)) {
+    if (!placed && strcmp(name, "start") == 0) {
+        apply_start(reader, equals + 1);
+    } else if (!placed && is_key(option ? option->name : name)) {
         scn_fail(reader, &top, "\"%s\" is about a key of the scenario%s%s", setting,
                  option ? "; the option is written policy." : ", which only its file can say",
                  option ? option->name : "");

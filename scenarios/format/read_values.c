@@ -229,11 +229,10 @@ static int64_t days_of(int year, int month, int day)
     return era * 146097 + of_era * 365 + of_era / 4 - of_era / 100 + of_year - 719468;
 }
 
-static void read_date(struct scn_reader *reader, const struct scn_at *at, const struct scn_slot *to)
+void scn_read_date(struct scn_reader *reader, const struct scn_at *at, const char *text,
+                   cau_msec *ret)
 {
     int year = 0, month = 1, day = 1, h = 0, m = 0, s = 0, ms = 0;
-    const char *text = scn_text_of(at);
-    cau_msec *ret = to->place;
     char again[32];
 
     /* Whatever sscanf lets pass, 30 February too, is not written again as it stood there. */
@@ -246,6 +245,11 @@ static void read_date(struct scn_reader *reader, const struct scn_at *at, const 
         (strcmp(text + 19, "Z") != 0 && strcmp(text + 19, again + 19) != 0)) {
         scn_fail(reader, at, "must be a time like \"2030-01-01T00:00:00Z\", from 1970 on");
     }
+}
+
+static void read_date(struct scn_reader *reader, const struct scn_at *at, const struct scn_slot *to)
+{
+    scn_read_date(reader, at, scn_text_of(at), to->place);
 }
 
 static void skip(struct scn_reader *reader, const struct scn_at *at, const struct scn_slot *to)

@@ -5,6 +5,7 @@
 #include "core/shell/exit.h"
 #include "core/shell/text.h"
 #include "core/shell/words.h"
+#include "scenarios/format/plan.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/forecast_text.h"
 #include "sim/study/forecast.h"
@@ -255,9 +256,12 @@ static int forecast(const struct request *request)
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
     char *why = NULL;
     struct scenario *scenario = scenario_read_file(request->scenario, &over, &why);
-    if (scenario == NULL) {
+    struct scenario_plan plan;
+    if (scenario == NULL || scenario_plan_init(&plan, scenario, 0, 0, &why) != 0) {
+        scenario_free(scenario);
         return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }
+    scenario_plan_done(&plan);
     const struct forecast_options options = {.scenario = scenario,
                                              .seed = request->seed_given ? request->seed
                                                                          : scenario->seed,

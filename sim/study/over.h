@@ -25,8 +25,8 @@ int sim_over_option(void *into, const struct cau_option *option, const char *tex
      CAU_FLAG_TEXT, .offset = offsetof(struct sim_over, profile)},                                 \
     {                                                                                              \
         "--set", "NAME=VALUE",                                                                     \
-            "set an option of the run, the same as --NAME VALUE; may be repeated", CAU_FLAG_CALL,  \
-            .take = sim_over_set                                                                   \
+            "the same as --NAME VALUE; start=2027-01-09 sets the day on which it begins",          \
+            CAU_FLAG_CALL, .take = sim_over_set                                                    \
     }
 
 /* What a summary calls the policy. */

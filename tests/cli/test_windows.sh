@@ -37,6 +37,10 @@ down='faults: [{kind: "crash", nodes: ["node1"], at: "9h", repair: "never"}]'
 goes "$down" 'NotAllNodesOnline 1T01:0 1T01:1 Canceled Canceled' --window "$night" --require-all-nodes-online
 goes "$down" 'CanaryFailed 1T01:0 1T01:1 Canceled Canceled' --window "$night" --canary 3
 
+goes '' 'Succeeded 9T00:0 9T00:1 9T00:2 9T00:3' --window '2027-01-09 UTC' --set start=2027-01-01
+ends 65 forecast "$tmp/s.json" --window 2027-01-09
+ends 65 forecast "$tmp/s.json" --set start=2027-02-30
+
 gate=command=true
 goes 'scripts: {gate: {not_now: {nodes: ["node1"], until: "20m"}}}' 'Succeeded 1T00:2 1T00:0 1T00:1 1T00:3' --gate $gate
 goes 'scripts: {gate: {not_now: {nodes: ["node1"]}}}' 'PartiallyFailed Failed 1T00:0 1T00:1 1T00:2' --gate $gate
