@@ -371,20 +371,30 @@ double plot_axis_x(const struct plot_axis *axis, const struct run *run, int64_t 
     return (double)rests_fold(run, at_ms) / axis->unit_ms;
 }
 
-/* Tics say weekday and time, as windows do. A rest lies between dashed lines, below its length if
- * there is room for that. */
+/* Tics say the time, and the date where it changes. A rest lies between dashed lines, below its
+ * length if there is room for that. */
 static void axis_with_rests(FILE *to, const struct plot_axis *axis, const struct run *run)
 {
     int64_t tics[RESTS_TICS_MAX];
     size_t count = rests_tics(run, (int64_t)(axis->step * axis->unit_ms), run->zero_utc_ms, tics);
-    double free_from = 0;
+    double free_from = 0, date_from = 0;
     char word[32];
+    int day = -1;
     fputs("set xtics (", to);
     for (size_t i = 0; i < count; i++) {
         struct tm utc = {0};
         gmtime_r(&(time_t){(run->zero_utc_ms + tics[i]) / 1000}, &utc);
-        strftime(word, sizeof word, utc.tm_sec == 0 ? "%a %R" : "%T", &utc);
-        fprintf(to, "%s'%s' %.6f", i ? ", " : "", word, plot_axis_x(axis, run, tics[i]));
+        double x = plot_axis_x(axis, run, tics[i]);
+        bool dated = utc.tm_sec == 0 && utc.tm_yday != day;
+        if (dated && x < date_from) {
+            continue; /* no room for two dates */
+        }
+        if (dated) {
+            day = utc.tm_yday;
+            date_from = x + 1.3 * axis->step;
+        }
+        strftime(word, sizeof word, dated ? "%b %d %R" : utc.tm_sec == 0 ? "%R" : "%T", &utc);
+        fprintf(to, "%s'%s' %.6f", i ? ", " : "", word, x);
     }
     fputs(")\n", to);
     for (size_t i = 0; i < run->rest_count; i++) {
@@ -407,7 +417,7 @@ static void axis_with_rests(FILE *to, const struct plot_axis *axis, const struct
 
 void plot_axis_settings(FILE *to, const struct plot_axis *axis, const struct run *run)
 {
-    const char *unit = run->rest_count ? "weekday and time in UTC," : axis->unit;
+    const char *unit = run->rest_count ? "time in UTC," : axis->unit;
     if (run->rest_count) {
         axis_with_rests(to, axis, run);
     } else {

@@ -247,6 +247,10 @@ static void take_result_fields(struct reader *reader, const cJSON *object, struc
     node->restart_pending = json_true(object, "RestartPending");
     node->left_suspended = json_true(object, "LeftSuspended");
     node->details_missing = json_true(object, "DetailsMissing");
+    bool stayed = node->suspended_ms == 0 && is_reason(node->reason, CAU_WHY_SUSPEND_NOT_BEGUN);
+    for (size_t i = 0; stayed && i < node->span_count; i++) {
+        node->spans[i].out = false; /* every drain was refused */
+    }
 }
 
 static int take_node_result(struct reader *reader, const cJSON *object, int64_t at)

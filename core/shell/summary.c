@@ -51,6 +51,17 @@ static void print_node(FILE *file, const cJSON *node, int width)
             owed ? "  (still has to restart)" : "", left ? "  (left out of service)" : "");
 }
 
+/* What the name of its error does not tell, or NULL. */
+static const char *particulars_of(const cJSON *node)
+{
+    if (cJSON_HasObjectItem(cJSON_GetObjectItem(node, "ErrorRecordData"), "Detail")) {
+        return error_of(node, "Detail");
+    }
+    bool names_roles = strcmp(error_of(node, "FullyQualifiedErrorId"),
+                              cau_word_reason(CAU_WHY_SUSPEND_NOT_BEGUN)) == 0;
+    return names_roles ? error_of(node, "Message") : NULL;
+}
+
 int cau_summary_print(FILE *file, const char *report)
 {
     cJSON *root = cJSON_Parse(report);
@@ -95,8 +106,9 @@ int cau_summary_print(FILE *file, const char *report)
     const char *before = "\n";
     cJSON_ArrayForEach(node, nodes)
     {
-        if (cJSON_HasObjectItem(cJSON_GetObjectItem(node, "ErrorRecordData"), "Detail")) {
-            fprintf(file, "%s%s: %s\n", before, text_of(node, "Node"), error_of(node, "Detail"));
+        const char *more = particulars_of(node);
+        if (more != NULL) {
+            fprintf(file, "%s%s: %s\n", before, text_of(node, "Node"), more);
             before = "";
         }
     }

@@ -100,6 +100,10 @@ ends 0 forecast "$scenarios/window-closes.json"
 want "nor do those whose turn never comes" grep -q '^Skipped    node3: ' out
 ends 0 forecast "$scenarios/kernel-on-trial.json"
 want "not even for the reason that another one fails for" grep -q '^Fails      node1: a new kernel' out
+ends 2 simulate "$scenarios/real-12-unmovable.json" --engine heap --out stuck
+want "the summary names the role" grep -q "^node.: its role .* cannot move" out
+ends 0 report stuck --format csv --table states
+want "a node that is never drained is never out" [ "$(grep SuspendNotBegun out | cut -d , -f 8 | sort -u)" = false ]
 ends 64 forecast
 ends 64 forecast shop.json --runs 9
 ends 65 forecast missing.json
