@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #define COMMAND  "calibrate"
 #define RUNS_MAX 1024
@@ -21,9 +22,22 @@ struct request {
     size_t run_count;
 };
 
+static bool is_same(const char *one, const char *other)
+{
+    struct stat a, b;
+    return stat(one, &a) == 0 && stat(other, &b) == 0 && a.st_dev == b.st_dev &&
+           a.st_ino == b.st_ino;
+}
+
+/* A run counts once, however often it is named. */
 static int take_run(void *into, const char *word)
 {
     struct request *request = into;
+    for (size_t i = 0; i < request->run_count; i++) {
+        if (is_same(request->runs[i], word)) {
+            return 0;
+        }
+    }
     if (request->run_count == RUNS_MAX) {
         cau_say(COMMAND, "%s: more than %d run directories", word, RUNS_MAX);
         return CAU_EXIT_USAGE;
@@ -104,6 +118,9 @@ static int write_scenario(const struct request *request, const struct measured *
     }
     if (measured_apply(measured, scenario)) {
         text = scenario_write(scenario);
+        printf("Forecasts allow for whole runs that differ by %.1f %%, as these did, and for a "
+               "drift of %.0f %%\n",
+               100 * scenario->measured.spread, 100 * scenario->measured.drift);
     }
     scenario_free(scenario);
     if (text == NULL) {

@@ -24,6 +24,8 @@ bring its roles back             5     100ms     100ms     100ms  -
 0 of 10 installations failed: too few for a rate, the scenario's own stays
 END
 want "the table" diff -u want out
+ends 0 calibrate a ./a/
+want "a run counts once" diff -u want out
 
 # The same cluster, described by somebody who knew no durations.
 jq 'del(.node_defaults) | .updates[].install = "1m" | .plugins = [{"name": "apt"}]' real.json >guess.json
