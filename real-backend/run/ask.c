@@ -104,9 +104,8 @@ static int ask(const struct run_request *request, const struct real_cluster *clu
         return CAU_EXIT_UNREACHABLE;
     }
     if (rests) {
-        printf(
-            "the run rests between two windows; it will %s as soon as a coordinator takes it up\n",
-            kinds[kind].late);
+        printf("the run rests; it will %s as soon as a coordinator takes it up\n",
+               kinds[kind].late);
         return 0;
     }
     return wait_for_it(request, cluster, kind);

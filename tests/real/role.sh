@@ -95,18 +95,23 @@ strand() {
     on "$host" rm /root/events
     role run-now >/dev/null
     until_true 120 "a role that cannot move calls nobody" told "$host" attention
-    role disable 2>&1 | grep 'not finished' || fail "disable does not mention the run"
 }
+disable() { role disable 2>&1 | grep 'not finished' || fail "disable does not mention the run"; }
 forget_updates
 mark
 role set --nodes "$host" --require-all-nodes-online=false >/dev/null
 "$caucus" report keep testbed 1 >/dev/null
 others -v on
 strand
+"$caucus" stop testbed
+until_true 120 "a run that cannot move ignores stop" role_is '.LastExitCode == 3'
+strand
+disable
 "$caucus" recover testbed --force >/dev/null
 role enable >/dev/null
 until_true 60 "a run that was dropped is begun again" role_is '.RunningSince == null and .LastExitCode == null'
 strand
+disable
 [ "$(on "$host" sh -c 'ls -d /var/lib/caucus/runs/*.role | wc -l')" = 1 ] || fail "the role's directories pile up"
 role enable >/dev/null
 others -D >/dev/null

@@ -8,6 +8,7 @@
 #include <poll.h>
 
 #define PAUSE_MS 5000
+#define MOVE_MS  600000 /* a role that has not moved by then is stuck, or disabled */
 
 bool run_wait_follows(const void *into, const char *next)
 {
@@ -59,22 +60,23 @@ static char *look_again(const struct real_cluster *cluster, struct real_answer *
 }
 
 /* The lock is free while the role moves to another node, but its run is not over. */
-static bool is_busy(const struct snapshot *snapshot)
+static bool is_busy(const struct snapshot *snapshot, cau_msec held_at)
 {
     struct cau_rest rest;
     return snapshot->lock.phase != CAU_LOCK_FREE ||
-           (run_rests(snapshot, &rest) && rest.handed_over);
+           (run_rests(snapshot, &rest) && rest.handed_over && run_now() - held_at < MOVE_MS);
 }
 
 int run_wait(const struct run_request *request, const struct real_cluster *cluster,
              struct real_answer *answer)
 {
     const struct cau_lock *lock = &answer->snapshot.lock;
-    cau_msec limit = cau_msec_add(run_now(), request->wait_ms);
+    cau_msec held_at = run_now(), limit = cau_msec_add(held_at, request->wait_ms);
     CAU_OWNED char *why = NULL;
-    for (uint32_t round = 0; is_busy(&answer->snapshot); round++) {
+    for (uint32_t round = 0; is_busy(&answer->snapshot, held_at); round++) {
         cau_msec now = run_now();
         bool held = lock->phase != CAU_LOCK_FREE;
+        held_at = held ? now : held_at;
         bool expired = held && now - lock->stamp >= CAU_LOCK_EXPIRY_MS;
         if (expired || now >= limit) {
             if (!request->quiet) {

@@ -85,8 +85,14 @@ static void call_somebody(const struct role *role, const struct role_place *plac
     }
 }
 
-/* Of the role's run. HELD: it rests, and somebody has the lock. */
-enum standing { UNKNOWN, NO_RUN, RESTS, HELD, OURS };
+/* Of the role's run. HELD: it rests, and somebody has the lock. TO_STOP: it rests, and is
+ * asked to stop. */
+enum standing { UNKNOWN, NO_RUN, RESTS, HELD, TO_STOP, OURS };
+
+static bool is_rest(enum standing standing)
+{
+    return standing > NO_RUN && standing < OURS;
+}
 
 /* The first time that the cluster knows of the run, it is marked as begun. */
 static enum standing follow(const struct role *role, const struct role_place *place)
@@ -103,7 +109,8 @@ static enum standing follow(const struct role *role, const struct role_place *pl
     }
     role_mark_begun(role, place);
     bool held = lock->phase != CAU_LOCK_FREE && run_now() - lock->stamp < CAU_LOCK_EXPIRY_MS;
-    return ours ? OURS : held ? HELD : RESTS;
+    bool stop = answer.snapshot.request.id != 0 && answer.snapshot.request.kind == CAU_REQUEST_STOP;
+    return ours ? OURS : held ? HELD : stop ? TO_STOP : RESTS;
 }
 
 /* Until the coordinator ends. One that waits for a window may do so for weeks, and is ended if the
@@ -121,8 +128,8 @@ static int attend(const struct role *role, const struct role_place *place, pid_t
         memmove(seen + 1, seen, 2 * sizeof *seen);
         seen[0] = follow(&now, place);
         bool none = seen[0] == NO_RUN && seen[1] == NO_RUN;
-        bool gone = none && (seen[2] == RESTS || seen[2] == HELD);
-        bool waits = none || seen[0] == RESTS || seen[0] == HELD;
+        bool gone = none && is_rest(seen[2]);
+        bool waits = none || is_rest(seen[0]);
         if (gone || (waits && strcmp(wire_text(now.profile), role->profile) != 0)) {
             code = gone ? ROLE_ELSEWHERE : AGAIN;
             kill(child, SIGKILL);
@@ -187,7 +194,7 @@ static bool is_too_late(const struct role *role, const struct role_place *place)
 /* What has come of the run on this node. */
 struct effort {
     unsigned tries;
-    bool must_move; /* it can go on elsewhere only */
+    char *stuck_with; /* the options with which it can go on elsewhere only, or NULL */
 };
 
 /* Each of the following returns how many seconds may pass until the next look. */
@@ -200,6 +207,7 @@ static cau_msec end_run(const struct role_place *place, struct effort *effort, i
     while (role_write(place, "set", over) != 0) {
         sleep(LOOK_S);
     }
+    free(effort->stuck_with);
     *effort = (struct effort){0};
     return 0;
 }
@@ -219,7 +227,7 @@ static cau_msec try_run(const struct role *role, const struct role_place *place,
         move_on(place);
         call_somebody(role, place,
                       "the run waits because no other node takes the role; `crm_mon -1` shows why");
-        effort->must_move = true;
+        cau_replace(&effort->stuck_with, strdup(role->profile));
         return LOOK_S;
     }
     cau_msec tries = ++effort->tries;
@@ -244,7 +252,8 @@ static cau_msec pursue(const struct role *role, const struct role_place *place,
                       "a scheduled run is skipped because the role is over an hour late");
         return end_run(place, effort, CAU_EXIT_REFUSED);
     }
-    if (standing == RESTS && effort->must_move) {
+    if (standing == RESTS && effort->stuck_with != NULL &&
+        strcmp(effort->stuck_with, role->profile) == 0) {
         move_on(place);
         return LOOK_S;
     }
