@@ -47,7 +47,7 @@ fault auto-updates node3 'touch /usr/bin/unattended-upgrade
 fault sources node1 'echo deb http://me:secret@mirror.invalid/secret0123456789/debian stable main >/etc/apt/sources.list.d/more.list' \
     'rm /etc/apt/sources.list.d/more.list'
 fault restart node2 'ln -s /dev/null /etc/systemd/system/reboot.target' 'rm /etc/systemd/system/reboot.target'
-fault proxy node3 'echo "Acquire::http::Proxy \"http://me:secret@proxy.invalid:3128/\";" >/etc/apt/apt.conf.d/proxy' \
+fault proxy node3 'echo "Acquire::http::Proxy \"http://me:secret/a?b@proxy.invalid:3128/\";" >/etc/apt/apt.conf.d/proxy' \
     'rm /etc/apt/apt.conf.d/proxy'
 fault room node2 'mount -t tmpfs -o size=10m tmpfs /boot; head -c 6000000 /dev/zero >/boot/vmlinuz-1' 'umount /boot'
 
@@ -98,7 +98,7 @@ done
 everywhere 'cp /usr/lib/os-release /etc'
 
 # For these rules the role need not update anything: its agent is Pacemaker's Dummy.
-for node in "${nodes[@]}"; do on "$node" sh -c 'cat >/usr/bin/caucus && chmod 755 /usr/bin/caucus' <"$caucus"; done
+everywhere 'cd /opt/caucus/bin; cp caucus caucus-run caucus-node /usr/bin'
 everywhere 'cd /usr/lib/ocf/resource.d; install -D pacemaker/Dummy caucus/update'
 at node1 "cibadmin -C -o resources -X '<primitive id=\"caucus-role\" class=\"ocf\" provider=\"caucus\" type=\"update\"/>'"
 settle
@@ -106,6 +106,7 @@ healthy
 fault peers node2 'mv /root/.ssh/id_ed25519 /root/key' 'mv /root/key /root/.ssh/id_ed25519'
 fault role-installed node3 'mv /usr/bin/caucus /root' 'mv /root/caucus /usr/bin'
 fault peers node3 'echo { >/etc/caucus/cluster.json' 'rm /etc/caucus/cluster.json'
+fault peers node3 'mv /root/.ssh/id_ed25519 /root/key' 'mv /root/key /root/.ssh/id_ed25519' # now by name
 fault role-owners node1 'for n in 2 3; do crm_resource -Q -r caucus-role --ban -N node$n; done; crm_resource --wait'
 fault role-enabled - 'crm_resource -r caucus-role --meta -p target-role -v Stopped; crm_resource --wait' \
     'crm_resource -r caucus-role -D -t primitive'

@@ -82,7 +82,12 @@ static char *bare(char *url)
 {
     char *host = strstr(url, "://");
     host = host != NULL ? host + 3 : url;
-    *strchrnul(strchrnul(host, '/'), '?') = '\0'; /* it may hold an @, as a password may a ? */
+    const char *end = host + strcspn(host, ":/?");
+    end += *end == ':' ? 1 + strspn(end + 1, "0123456789") : 0;
+    if (*end != '/' && *end != '?') { /* in a password, which may hold a ? as a query may an @ */
+        end = strchrnul(end, '@');
+    }
+    *strchrnul(end, '?') = '\0';
     char *at = strrchr(host, '@');
     if (at != NULL) {
         memmove(host, at + 1, strlen(at));

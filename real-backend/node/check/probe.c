@@ -80,7 +80,7 @@ static void peers_by_file(const struct probe *probe)
 static void peer(const struct probe *probe)
 {
     bool by_file = node_has(WIRE_ROLE_CLUSTER);
-    if (by_file && is_self(probe)) {
+    if (by_file && is_self(probe) && has_program("caucus")) {
         peers_by_file(probe);
     }
     if (by_file || is_self(probe)) {
