@@ -1,6 +1,7 @@
 #!/bin/bash
 # against.sh OLD NEW - two programs `caucus` side by side: the CPU time of a campaign of 6,000 runs, and the wall time of
-# `tune` on five nodes in two sites. Prints the means of five rounds, and the ratios.
+# `tune` on five nodes in two sites. Prints the means of five rounds, and the ratios; then how many runs
+# without faults or a promoted role, which few rules bear on, have the same results.
 #
 # A shared machine's speed drifts from second to second, so the two campaigns run at once on one processor. `tune`
 # needs all processors, and takes turns.
@@ -33,3 +34,11 @@ for what in campaign tune; do
     echo "$what $(mean "${what}1") $(mean "${what}2")" |
         awk '{ printf "%-9s old %.2f s, new %.2f s: %.2f times as fast\n", $1, $2, $3, $2 / $3 }'
 done
+
+jq '.faults = [] | .updates[].failure = 0 | del(.roles[].promoted)' "$top/scenarios/sixteen-on-a-bad-night.json" >"$tmp/calm.json"
+echo '{"campaign": 1, "name": "calm", "scenario": "calm.json", "runs": 1000}' >"$tmp/plan.json"
+for side in 1 2; do # the columns before `turns`: the rest is about the core itself
+    campaign $side "${!side}"
+    tail -n +2 "$tmp/campaign$side.out/results.csv" | cut -d , -f 1-19 >"$tmp/rows$side"
+done
+echo "results   $(grep -cxFf "$tmp/rows1" "$tmp/rows2") of 1000 calm runs are equal to the byte"

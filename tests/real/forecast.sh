@@ -25,6 +25,9 @@ seconds_of() { # REPORT
 
 bed_up --nodes 5 --sites 2
 remember_packages
+began=$(milliseconds)
+"$caucus" capture testbed 2>"$work/assumed" | "$caucus" forecast - >/dev/null
+say "from nothing to a forecast: $(($(milliseconds) - began)) ms (goal: 10 s)"
 for ((i = 1; i <= calibrating; i++)); do
     update "kept$i"
     say "kept run $i: $(seconds_of "$work/kept$i/run/report.json") s"

@@ -22,7 +22,7 @@ static const struct {
     {"\"nodes\":5", 5, 2},
     {"\"nodes\":9", 9, 4},
     {CLUSTER("\"two_node\":true") "\"nodes\":2", 2, 1},
-    {CLUSTER("\"witness\":{\"algorithm\":\"ffsplit\",\"votes\":1}") "\"nodes\":4", 4, 2},
+    {CLUSTER("\"witness\":{\"algorithm\":\"ffsplit\"}") "\"nodes\":4", 4, 2},
     {CLUSTER("\"witness\":{\"algorithm\":\"lms\"}") "\"nodes\":4", 4, 3},
     {CLUSTER("\"rules\":\"windows\"") "\"nodes\":5", 5, 2},
     {CLUSTER("\"rules\":\"windows\",\"witness\":{\"algorithm\":\"arbitration\"}") "\"nodes\":4", 4,
