@@ -61,7 +61,7 @@ static bool offer_turn(struct cau_core *core, struct cau_node *node, bool taken_
     return !is_for_all(why);
 }
 
-/* No slot is free, and the clock can have settled nothing: so it is at most steps. */
+/* The usual case: no slot is free, and no window or time limit can rule a node out. */
 static bool must_all_wait(const struct cau_core *core)
 {
     return core->turn_count >= core->plan.policy.max_parallel_nodes &&

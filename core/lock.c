@@ -242,6 +242,15 @@ static void acknowledge(struct cau_core *core, struct cau_actions *ret)
     }
 }
 
+/* Whoever continues after a rest obeys what it finds, so an earlier run's request must be gone. */
+static void drop_stale_request(struct cau_core *core, struct cau_actions *ret)
+{
+    if (core->let_go) {
+        core->request_told = core->request_stale;
+        acknowledge(core, ret);
+    }
+}
+
 static cau_msec settled_at(const struct cau_core *core)
 {
     return cau_msec_add(core->lock.since, core->plan.lock_settle_ms);
@@ -493,6 +502,7 @@ void cau_lock_advance(struct cau_core *core, struct cau_actions *ret)
         break;
     case CAU_LOCKS_RELEASING:
         if (due) {
+            drop_stale_request(core, ret);
             write_store(core, CAU_LOCK_FREE, ret);
         }
         break;

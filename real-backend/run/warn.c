@@ -22,7 +22,8 @@ static void warn_lock(const struct run_request *request, const struct snapshot *
         run_holder_done(&holder);
     }
     if (snapshot->request.id != 0) {
-        bool goes_on = request->take_over || request->when_expired;
+        bool goes_on = request->take_over || request->when_expired ||
+                       (request->command->which == RUN_RUN && run_rests(snapshot, NULL));
         run_say(request, "note: a request to %s waits in the cluster; %s",
                 cau_word(&cau_words_request, snapshot->request.kind),
                 goes_on ? "the continued run will obey it"

@@ -105,6 +105,7 @@ others -v on
 strand
 "$caucus" stop testbed
 until_true 120 "a run that cannot move ignores stop" role_is '.LastExitCode == 3'
+! "$caucus" status testbed | grep Stop || fail "the request outlives its run, and would cancel a later one"
 strand
 disable
 "$caucus" recover testbed --force >/dev/null

@@ -302,6 +302,23 @@ static void stop_request(void)
     puppet_done(&p);
 }
 
+/* SPEC 8.3: however soon a run rests, its next coordinator finds no request of an earlier one. */
+static void stale_request_and_rest(void)
+{
+    struct cau_status_run status;
+    puppet_default(&p, 3);
+    p.plan_nodes[0].coordinates = true;
+    p.plan_nodes[1].excluded = p.plan_nodes[2].excluded = true;
+    p.request = (struct cau_request){.id = 1, .kind = CAU_REQUEST_STOP};
+    puppet_init(&p);
+    puppet_event(&p, CAU_EV_START);
+    puppet_run(&p, p.now + 600000);
+    cau_status_of_run(p.core, &status);
+    CU_ASSERT_EQUAL(status.state, CAU_RUN_RESTING);
+    CU_ASSERT_EQUAL(p.request.kind, CAU_REQUEST_NONE);
+    puppet_done(&p);
+}
+
 /* Pause lets the node in its turn go on and starts no other. */
 static void pause_and_resume(void)
 {
@@ -554,6 +571,7 @@ int main(void)
         {"stop request", stop_request},
         {"waits for what", waits_for_what},
         {"waits no more", waits_no_more},
+        {"an old request, and a rest", stale_request_and_rest},
         {"pause and resume", pause_and_resume},
         {"plug-ins", plugins},
         {"install order", install_order},

@@ -22,11 +22,10 @@
 #define WIRE_LATEST_RUNS 20u /* older runs say little about a cluster of today */
 
 /* The names of the self-updating role's run directories, for fnmatch, and their ending. */
-#define WIRE_ROLE_RUNS   "*" WIRE_ROLE_ENDING
-#define WIRE_ROLE_ENDING ".role"
-#define WIRE_ROLE_CLUSTER                                                                          \
-    "/etc/caucus/cluster.json" /* how it reaches the nodes, if not by name                         \
-                                */
+#define WIRE_ROLE_RUNS    "*" WIRE_ROLE_ENDING
+#define WIRE_ROLE_ENDING  ".role"
+/* How the role reaches the nodes, if not by their names. */
+#define WIRE_ROLE_CLUSTER "/etc/caucus/cluster.json"
 
 enum wire_verb {
     WIRE_WATCH,      /* from now on tell looks: of the node, and with `cluster` of all of it */
