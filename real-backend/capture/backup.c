@@ -37,14 +37,26 @@ static void invent(struct invented *all, char *name, const char *value)
     all->values[all->count++] = strdup(value);
 }
 
+/* Is it a clone or a bundle whose instances are promoted? */
+static bool is_promotable(const xmlNode *resource)
+{
+    for (const xmlNode *at = resource->children; xml_is(resource, "bundle") && at; at = at->next) {
+        const char *count = at->type == XML_ELEMENT_NODE ? xml_attribute(at, "promoted-max") : NULL;
+        if (count != NULL && strtol(count, NULL, 10) > 0) {
+            return true;
+        }
+    }
+    return xml_is(resource, "master") ||
+           tree_is_true(tree_value_of(resource, "meta_attributes", "promotable"));
+}
+
 /* Without a score nothing is promoted. */
 static void invent_scores(struct invented *all, const xmlNode *resources, bool promotable)
 {
     for (const xmlNode *at = resources->children; at != NULL; at = at->next) {
         if (promotable && xml_is(at, "primitive")) {
             invent(all, cau_sentence("master-%s", wire_text(xml_attribute(at, "id"))), "10");
-        } else if (xml_is(at, "master") || (promotable && xml_is(at, "group")) ||
-                   tree_is_true(tree_value_of(at, "meta_attributes", "promotable"))) {
+        } else if (is_promotable(at) || (promotable && xml_is(at, "group"))) {
             invent_scores(all, at, true);
         }
     }
@@ -103,15 +115,36 @@ static bool is_member(const xmlNode *node)
     return type == NULL || strcmp(type, "member") == 0 || strcmp(type, "normal") == 0;
 }
 
-/* They place nothing, and each costs the scheduler time. */
+/* They place nothing, and each costs the scheduler time. Those of a promotable resource stay:
+ * a run waits for their interval. */
 static void drop_monitors(xmlNode *resources)
 {
     for (xmlNode *at = resources->children, *next; at != NULL; at = next) {
         next = at->next;
         if (xml_is(at, "op") && xml_attribute_is(at, "name", "monitor")) {
             tree_drop(at);
-        } else {
+        } else if (!is_promotable(at)) {
             drop_monitors(at);
+        }
+    }
+}
+
+/* Booth grants tickets in the status section. Without them their resources would run nowhere. */
+static void grant_tickets(const xmlNode *constraints, xmlNode *status, struct cau_text *notes)
+{
+    EACH(constraint, constraints, "rsc_ticket")
+    {
+        const char *ticket = wire_text(xml_attribute(constraint, "ticket"));
+        bool known = false;
+        EACH(state, xml_child(status, "tickets"), "ticket_state")
+        {
+            known = known || xml_attribute_is(state, "id", ticket);
+        }
+        if (!known) {
+            xmlNode *state = tree_add(tree_need(status, "tickets"), "ticket_state");
+            tree_set(state, "id", ticket);
+            tree_set(state, "granted", "true");
+            cau_text_printf(notes, "ticket %s: granted to this site\n", ticket);
         }
     }
 }
@@ -133,6 +166,7 @@ bool capture_bring_up(xmlNode *config, xmlNode *status, struct cau_text *notes)
     capture_stop_probes(config);
     cau_text_say(notes, "it has no status, as backups have none: all its members are taken to be "
                         "online, and each role to be where Pacemaker would start it\n");
+    grant_tickets(tree_child(config, "constraints"), status, notes);
     for (size_t i = scores; i < all.count; i++) {
         cau_text_printf(notes, "node attribute %s, which a rule asks for: 1000 on all nodes\n",
                         all.names[i]);

@@ -76,7 +76,7 @@ static const struct cau_flag list[] = {
      CAU_FLAG_AT(request, out)},
     {"--cib", "FILE",
      "read the configuration from a file instead, as written by `cibadmin --query`, `pcs config "
-     "backup` or `crm configure save xml`",
+     "backup` or `crm configure save xml`, or from a scheduler input (pe-input-N.bz2)",
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, cib)},
     {"--corosync-conf", "FILE", "with --cib: the cluster's corosync.conf, for votes and quorum",
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, corosync)},

@@ -10,16 +10,22 @@
 #define SUFFIX   ".tar.bz2" /* pcs adds it to any name */
 #define LIMIT_MS 60000
 
-bool capture_is_archive(const char *path)
+static bool has_suffix(const char *path, const char *suffix)
 {
     size_t size = strlen(path);
-    return size > strlen(SUFFIX) && strcmp(path + size - strlen(SUFFIX), SUFFIX) == 0;
+    return size > strlen(suffix) && strcmp(path + size - strlen(suffix), suffix) == 0;
+}
+
+bool capture_is_archive(const char *path)
+{
+    return has_suffix(path, SUFFIX);
 }
 
 static char *extract(const char *path, const char *member, char **reterr_why)
 {
-    const char *const argv[] = {"tar", "--force-local", "-xOjf", path, member, NULL};
-    struct node_tool tool = {.argv = argv, .limit_ms = LIMIT_MS};
+    const char *const tar[] = {"tar", "--force-local", "-xOjf", path, member, NULL};
+    const char *const bzip2[] = {"bzip2", "--decompress", "--stdout", "--", path, NULL};
+    struct node_tool tool = {.argv = capture_is_archive(path) ? tar : bzip2, .limit_ms = LIMIT_MS};
     char *text = node_tool_run(&tool) == 0 && tool.status == 0 ? strdup(tool.output) : NULL;
     if (text == NULL) {
         const char *errors = wire_text(tool.errors);
@@ -32,7 +38,7 @@ static char *extract(const char *path, const char *member, char **reterr_why)
 
 char *capture_saved(const char *path, const char *member, char **reterr_why)
 {
-    if (capture_is_archive(path)) {
+    if (has_suffix(path, ".bz2")) {
         return extract(path, member, reterr_why);
     }
     size_t size = 0;

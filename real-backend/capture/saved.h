@@ -1,5 +1,5 @@
-/* A cluster's configuration as people save it: as files, or as the archive of `pcs config backup`.
- */
+/* A cluster's configuration as people save it: as files, as the archive of `pcs config backup`,
+ * or as a compressed input of the scheduler (pe-input-N.bz2). */
 #ifndef CAPTURE_SAVED_H
 #define CAPTURE_SAVED_H
 

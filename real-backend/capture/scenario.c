@@ -3,6 +3,7 @@
  * an administrator knows. */
 #include "real-backend/capture/scenario.h"
 
+#include "core/shell/owned.h"
 #include "core/shell/text.h"
 #include "real-backend/seam/snapshot_xml.h"
 
@@ -69,17 +70,26 @@ static char *refuse_nodes(const struct snapshot *snapshot)
     return NULL;
 }
 
-static char *refuse_quorum(const char *quorum)
+/* The quorum device's algorithm, malloc'd; NULL: there is no device. The default is that of
+ * corosync-qdevice(8). */
+static char *device_algorithm(const char *quorum)
 {
     char *algorithm = cmap_get(quorum, "quorum.device.net.algorithm");
+    CAU_OWNED char *model = cmap_get(quorum, "quorum.device.model");
+    return algorithm == NULL && model != NULL ? strdup("ffsplit") : algorithm;
+}
+
+static char *refuse_quorum(const char *quorum)
+{
+    char *algorithm = device_algorithm(quorum);
     char *model = cmap_get(quorum, "quorum.device.model");
     char *why = NULL;
     if (model != NULL && strcmp(model, "net") != 0) {
         why = cau_sentence("quorum.device.model: only net is supported, is %s", model);
-    } else if (model != NULL && (algorithm == NULL || (strcmp(algorithm, "ffsplit") != 0 &&
-                                                       strcmp(algorithm, "lms") != 0))) {
+    } else if (model != NULL && algorithm != NULL && strcmp(algorithm, "ffsplit") != 0 &&
+               strcmp(algorithm, "lms") != 0) {
         why = cau_sentence("quorum.device.net.algorithm: only ffsplit and lms are supported, is %s",
-                           algorithm != NULL ? algorithm : "missing");
+                           algorithm);
     }
     free(algorithm);
     free(model);
@@ -179,7 +189,7 @@ static void say_quorum(struct cau_text *text, const struct real_answer *answer)
     uint64_t expected = cmap_number(quorum, "quorum.expected_votes", 0);
     uint64_t window = cmap_number(quorum, "quorum.last_man_standing_window", 10000);
     uint64_t votes = cmap_number(quorum, "quorum.device.votes", UINT64_MAX);
-    char *algorithm = cmap_get(quorum, "quorum.device.net.algorithm");
+    char *algorithm = device_algorithm(quorum);
     cau_text_printf(text, "\"quorum\": {\"last_man_standing_window\": \"%" PRIu64 "ms\"", window);
     if (expected > 0) {
         cau_text_printf(text, ", \"expected_votes\": %" PRIu64, expected);

@@ -102,6 +102,9 @@ cp "$corosync" saved/corosync.conf
 tar -C saved -cjf saved/backup.tar.bz2 cib.xml corosync.conf
 ends 0 capture --cib saved/backup.tar.bz2
 want "a backup has both files" cmp out shop.json
+bzip2 <"$cluster" >saved/pe-input-7.bz2
+ends 0 capture --cib saved/pe-input-7.bz2 --corosync-conf "$corosync"
+want "a scheduler input is a CIB" cmp out shop.json
 sed '1s/?>/ encoding="UTF-16"&/' "$cluster" | iconv -t UTF-16 >saved/cib.xml
 { printf '\357\273\277' && sed '/^#/d; s/$/\r/' "$corosync"; } >saved/corosync.conf
 ends 0 capture --cib saved/cib.xml --corosync-conf saved/corosync.conf

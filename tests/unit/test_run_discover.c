@@ -231,8 +231,13 @@ static void test_refused(void)
                    "and ._-+~:@, is \"\"");
     replace(&snapshot->cluster_name, "c1");
     sample.answer.quorum = (char *)(uintptr_t) "quorum.device.model (str) = net\n";
+    struct scenario *by_default = discover(&sample, apt, 1);
+    CU_ASSERT_EQUAL(by_default->quorum.device, CAU_QUORUM_DEVICE_FFSPLIT);
+    scenario_free(by_default);
+    sample.answer.quorum = (char *)(uintptr_t) "quorum.device.model (str) = net\n"
+                                               "quorum.device.net.algorithm (str) = 2nodelms\n";
     expect_refused(&sample, "quorum.device.net.algorithm: only ffsplit and lms are "
-                            "supported, is missing");
+                            "supported, is 2nodelms");
     close_sample(&sample);
 }
 
