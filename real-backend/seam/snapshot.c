@@ -137,6 +137,8 @@ void snapshot_done(struct snapshot *snapshot)
         free(snapshot->roles[i].id);
         free(snapshot->roles[i].node);
     }
+    services_clear(&snapshot->services);
+    services_clear(&snapshot->planned);
     free(snapshot->nodes);
     free(snapshot->roles);
     free(snapshot->cluster_name);

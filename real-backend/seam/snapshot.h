@@ -7,6 +7,7 @@
 
 #include "core/event.h"
 #include "real-backend/node/base/wire.h"
+#include "real-backend/seam/services.h"
 
 /* A resource or group that a location constraint can name, or an instance of a clone. */
 struct snapshot_role {
@@ -33,6 +34,8 @@ struct snapshot {
     struct snapshot_node *nodes; /* cluster nodes, remote and guest ones too, in the CIB's order */
     struct snapshot_role *roles;
     uint32_t node_count, role_count;
+    struct services services; /* as they are now */
+    struct services planned;  /* as they will be when the scheduler has done what it wants to */
     struct cau_votes votes;
     uint32_t tie_breaker;         /* by configuration; an index into `nodes`, or CAU_NO_NODE */
     struct cau_observer observer; /* its node is an index into `nodes`, or CAU_NO_NODE */

@@ -5,10 +5,10 @@
 #include "real-backend/seam/snapshot_xml.h"
 
 #include "real-backend/node/cluster/store.h"
+#include "real-backend/seam/services_xml.h"
 #include "real-backend/seam/snapshot_ties.h"
 
 #include <errno.h>
-#include <libxml/parser.h>
 #include <libxml/tree.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -38,19 +38,6 @@ static bool nvpair_is(const xmlNode *parent, const char *name, const char *wante
 {
     const char *value = nvpair(parent, name);
     return value != NULL && strcmp(value, wanted) == 0;
-}
-
-static xmlDoc *parse(const char *text)
-{
-    size_t size = text == NULL ? 0 : strlen(text);
-    int options = XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_NONET | XML_PARSE_COMPACT;
-    return size == 0 || size > INT32_MAX ? NULL
-                                         : xmlReadMemory(text, (int)size, NULL, NULL, options);
-}
-
-static const xmlNode *root(xmlDoc *doc)
-{
-    return doc == NULL ? NULL : xmlDocGetRootElement(doc);
 }
 
 /* A copy of the text, "" for NULL; no memory is told in *ret_failed. */
@@ -455,7 +442,9 @@ static bool read_trees(struct snapshot *ret, const xmlNode *cib, const xmlNode *
     read_roles(ret, xml_child(mon, "resources"), NULL, &failed);
     read_unwell(ret, xml_child(mon, "resources"), false, &failed);
     read_fail_counts(ret, xml_child(mon, "node_history"), &failed);
-    if (failed) {
+    if (failed || !services_parse_status(&ret->services, mon) ||
+        !services_parse_cib(&ret->services, cib) ||
+        !services_parse_status(&ret->planned, xml_child(simulate, "revised_cluster_status"))) {
         return false;
     }
     drop_nowhere(ret);
@@ -471,13 +460,14 @@ static bool read_trees(struct snapshot *ret, const xmlNode *cib, const xmlNode *
 
 int snapshot_xml_read(struct snapshot *ret, const struct wire_cluster *cluster)
 {
-    xmlDoc *cib = parse(cluster->cib), *mon = parse(cluster->mon);
-    xmlDoc *simulate = parse(cluster->simulate), *fencing = parse(cluster->fencing);
+    xmlDoc *cib = xml_parse(cluster->cib), *mon = xml_parse(cluster->mon);
+    xmlDoc *simulate = xml_parse(cluster->simulate), *fencing = xml_parse(cluster->fencing);
     int rc = -EAGAIN;
-    if (xml_child(xml_child(root(cib), "configuration"), "nodes") != NULL &&
-        xml_child(root(mon), "nodes") != NULL && xml_child(root(simulate), "actions") != NULL) {
-        rc = read_trees(ret, root(cib), root(mon), root(simulate)) ? 0 : -ENOMEM;
-        read_fencing(ret, root(fencing));
+    if (xml_child(xml_child(xml_root(cib), "configuration"), "nodes") != NULL &&
+        xml_child(xml_root(mon), "nodes") != NULL &&
+        xml_child(xml_root(simulate), "actions") != NULL) {
+        rc = read_trees(ret, xml_root(cib), xml_root(mon), xml_root(simulate)) ? 0 : -ENOMEM;
+        read_fencing(ret, xml_root(fencing));
     }
     xmlFreeDoc(cib);
     xmlFreeDoc(mon);
@@ -490,8 +480,8 @@ int snapshot_xml_read(struct snapshot *ret, const struct wire_cluster *cluster)
 
 int snapshot_then(struct snapshot *ret, const char *simulate_xml)
 {
-    xmlDoc *doc = parse(simulate_xml);
-    const xmlNode *then = xml_child(root(doc), "revised_cluster_status");
+    xmlDoc *doc = xml_parse(simulate_xml);
+    const xmlNode *then = xml_child(xml_root(doc), "revised_cluster_status");
     bool failed = false;
     *ret = (struct snapshot){0};
     if (then != NULL) {

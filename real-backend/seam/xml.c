@@ -1,7 +1,22 @@
 /* See xml.h. */
 #include "real-backend/seam/xml.h"
 
+#include <libxml/parser.h>
+#include <stdint.h>
 #include <string.h>
+
+xmlDoc *xml_parse(const char *text)
+{
+    size_t size = text == NULL ? 0 : strlen(text);
+    int options = XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_NONET | XML_PARSE_COMPACT;
+    return size == 0 || size > INT32_MAX ? NULL
+                                         : xmlReadMemory(text, (int)size, NULL, NULL, options);
+}
+
+const xmlNode *xml_root(xmlDoc *doc)
+{
+    return doc == NULL ? NULL : xmlDocGetRootElement(doc);
+}
 
 bool xml_is(const xmlNode *node, const char *name)
 {

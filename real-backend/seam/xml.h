@@ -5,6 +5,10 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
+/* NULL: it is no XML. Free it with xmlFreeDoc. */
+xmlDoc *xml_parse(const char *text);
+const xmlNode *xml_root(xmlDoc *doc);
+
 bool xml_is(const xmlNode *node, const char *name);
 
 /* The first element of that name from `at` on, and below `node`; NULL: none. */

@@ -1,0 +1,122 @@
+/* The services of a cluster and their instances, read from Pacemaker's XML.
+ *
+ * A service is a primitive, counted over all its instances. Each member of a group is one, and so
+ * is a bundle. An instance on a guest node counts for the guest's host. No text here is NULL. */
+#ifndef REAL_SERVICES_H
+#define REAL_SERVICES_H
+
+#include "core/event.h"
+
+#define SERVICE_INFINITY 1000000 /* Pacemaker's highest score */
+#define SERVICE_NO_SCORE (-1)    /* what Pacemaker assumes without a master-NAME attribute */
+
+enum service_kind { SERVICE_PLAIN, SERVICE_CLONE, SERVICE_BUNDLE };
+
+enum service_role {
+    SERVICE_INACTIVE,   /* on the node, but serving nobody: starting, stopping or failed */
+    SERVICE_UNPROMOTED, /* running; also while it is being promoted or demoted */
+    SERVICE_PROMOTED,
+};
+
+enum service_op {
+    SERVICE_OP_START,
+    SERVICE_OP_STOP,
+    SERVICE_OP_PROMOTE,
+    SERVICE_OP_DEMOTE,
+    SERVICE_OP_MIGRATE_TO,
+    SERVICE_OP_MIGRATE_FROM,
+    SERVICE_OPS
+};
+
+struct service_instance {
+    char *id;      /* as Pacemaker shows it: with ":N" in a unique clone */
+    char *node;    /* may be a guest node */
+    char *host;    /* the node itself, or the guest's host */
+    int32_t score; /* promotion score, or SERVICE_NO_SCORE; a what-if has none */
+    uint8_t role;  /* enum service_role */
+    bool managed, blocked;
+};
+
+struct service {
+    char *name;      /* the primitive's id, or the bundle's */
+    char *primitive; /* the name; of a bundle the primitive inside, or "" */
+    char *group;     /* the group that it is a member of, or "" */
+    char *parent;    /* the outermost resource: its clone, bundle or group, or itself */
+    char *agent;     /* "ocf:heartbeat:pgsql"; one colon in all versions of Pacemaker */
+    char *failed_on; /* hosts with a failed start or promotion on record, separated by blanks */
+    struct service_instance *instances;
+    uint32_t instance_count;
+    uint8_t kind; /* enum service_kind */
+    bool guarded; /* not a fencing device, an orphan, a clone like ping, or Caucus' own role */
+    bool orphan;  /* no longer in the configuration */
+    bool promotable;
+    bool managed;  /* at least one instance, active or not */
+    bool disabled; /* by target-role=Stopped or stop-all-resources */
+    bool demoted;  /* by target-role=Unpromoted */
+
+    /* From the configuration; zero in a what-if. */
+    bool elects_late;    /* its agent scores a successor only when the primary is gone */
+    int32_t stickiness;  /* of a plain one; a guest's includes its connection's */
+    cau_msec monitor_ms; /* promotable: each role's shortest monitor interval, then the longer */
+    cau_msec timeout_ms[SERVICE_OPS]; /* 0 where it cannot be promoted or cannot migrate */
+};
+
+struct service_guest {
+    char *node;
+    char *host;  /* "" while it is stopped */
+    bool bundle; /* Pacemaker made it for a bundle's replica */
+};
+
+/* A location constraint of -INFINITY on one node, such as `crm_resource --ban` leaves. */
+struct service_ban {
+    char *id, *resource, *node;
+};
+
+/* A mandatory colocation or order: `dependent` cannot run without `base`. */
+struct service_tie {
+    char *dependent, *base;
+};
+
+struct service_alias;
+
+struct services {
+    struct service *list; /* in the order of the configuration */
+    struct service_guest *guests;
+    struct service_ban *bans;
+    struct service_tie *ties;
+    struct service_alias *aliases; /* sorted; for services_find */
+    uint32_t count, guest_count, ban_count, tie_count, alias_count;
+};
+
+struct service_counts {
+    uint32_t running; /* promoted ones included */
+    uint32_t promoted;
+    uint32_t promotable; /* promoted, or running with a score that is not negative */
+};
+
+/* A snapshot has its services: snapshot.services, and snapshot.planned for where the scheduler is
+ * taking them. This reads the end state of any answer of crm_simulate. Returns 0, -EAGAIN when it
+ * is no such XML, or -ENOMEM; services_clear is due in each case. */
+int services_parse_what_if(struct services *ret, const char *simulate_xml);
+void services_clear(struct services *services);
+
+/* The service that a resource belongs to: by its name, with or without ":N", or by a part of its
+ * bundle. NULL: none. Takes logarithmic time. */
+const struct service *services_find(const struct services *services, const char *id);
+
+/* Is `name` the service's own, or that of its primitive, group, clone or bundle? */
+bool service_is_named(const struct service *service, const char *name);
+
+/* All zero for NULL. */
+struct service_counts service_count(const struct service *service);
+
+/* Its first instance on that host, or NULL. */
+const struct service_instance *service_instance_on(const struct service *service, const char *host);
+
+/* The guest node of that name, or NULL. */
+const struct service_guest *services_find_guest(const struct services *services, const char *node);
+
+/* The longest that moving one group, clone instance or primitive may take by its timeouts. */
+cau_msec services_longest_move(const struct services *services);
+
+#endif

@@ -1,0 +1,447 @@
+/* Adds to the services what only the CIB has: timeouts, stickiness and constraints from its
+ * configuration, promotion scores and failures from its status. */
+#include "real-backend/seam/services_xml.h"
+
+#include "core/shell/owned.h"
+#include "real-backend/seam/snapshot_xml.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define DEFAULT_TIMEOUT_MS 20000
+#define DURATION_MAX_MS    ((double)30 * 24 * 3600 * 1000)
+
+/* ---- values ---- */
+
+/* The first nvpair of that name in the sets of that kind below `parent`, or NULL. */
+static const char *value_in(const xmlNode *parent, const char *sets, const char *name)
+{
+    EACH(set, parent, sets)
+    {
+        EACH(pair, set, "nvpair")
+        {
+            if (xml_attribute_is(pair, "name", name)) {
+                return xml_attribute(pair, "value");
+            }
+        }
+    }
+    return NULL;
+}
+
+static bool is_yes(const char *text)
+{
+    return text != NULL &&
+           (strcasecmp(text, "true") == 0 || strcasecmp(text, "on") == 0 ||
+            strcasecmp(text, "yes") == 0 || strcasecmp(text, "y") == 0 || strcmp(text, "1") == 0);
+}
+
+/* ISO 8601, "P1DT2H30M", without years and months. */
+static double parse_period(const char *text)
+{
+    static const char units[] = "WDHMS";
+    static const double seconds[] = {604800, 86400, 3600, 60, 1};
+    double sum = 0;
+    for (char *end;; text = end + 1) {
+        text += *text == 'T';
+        double number = strtod(text, &end);
+        const char *unit = end == text || *end == '\0' ? NULL : strchr(units, *end);
+        if (unit == NULL) {
+            return 1000 * sum;
+        }
+        sum += number * seconds[unit - units];
+    }
+}
+
+/* "90", "90s", "500ms", "2min", "1h" or a period; 0 for NULL and for nonsense. */
+static cau_msec parse_duration(const char *text)
+{
+    char *unit;
+    double ms = strtod(wire_text(text), &unit);
+    unit += strspn(unit, " ");
+    if (*unit == 'P') {
+        ms = parse_period(unit + 1);
+    } else if (strncasecmp(unit, "us", 2) == 0) {
+        ms /= 1000;
+    } else if (strncasecmp(unit, "ms", 2) != 0) {
+        ms *= *unit == 'h' || *unit == 'H' ? 3600000 : *unit == 'm' || *unit == 'M' ? 60000 : 1000;
+    }
+    return ms > 0 ? (cau_msec)(ms < DURATION_MAX_MS ? ms : DURATION_MAX_MS) : 0;
+}
+
+/* ---- resources ---- */
+
+struct config {
+    struct services_reader reader;
+    const xmlNode *resources, *rsc_defaults;
+    cau_msec default_timeout;
+    uint32_t members;
+};
+
+/* A primitive, and the template that it is made from or NULL. */
+struct primitive {
+    const xmlNode *own, *template;
+};
+
+static struct primitive primitive_of(const struct config *config, const xmlNode *element)
+{
+    const char *name = xml_attribute(element, "template");
+    EACH(template, name == NULL ? NULL : config->resources, "template")
+    {
+        if (xml_attribute_is(template, "id", name)) {
+            return (struct primitive){element, template};
+        }
+    }
+    return (struct primitive){element, NULL};
+}
+
+static const char *parameter(const struct primitive *primitive, const char *name)
+{
+    const char *value = value_in(primitive->own, "instance_attributes", name);
+    return value != NULL ? value : value_in(primitive->template, "instance_attributes", name);
+}
+
+/* Its own, its template's, that of its group, clone or bundle, or the default. */
+static const char *meta(const struct config *config, const struct primitive *primitive,
+                        const char *name)
+{
+    const char *value = value_in(primitive->own, "meta_attributes", name);
+    value = value != NULL ? value : value_in(primitive->template, "meta_attributes", name);
+    for (const xmlNode *at = primitive->own->parent; value == NULL && at != config->resources;
+         at = at->parent) {
+        value = value_in(at, "meta_attributes", name);
+    }
+    return value != NULL ? value : value_in(config->rsc_defaults, "meta_attributes", name);
+}
+
+/* Sets of op_defaults may depend on rules. For a limit the longest of them is the safe one. */
+static cau_msec default_timeout(const xmlNode *op_defaults)
+{
+    cau_msec longest = 0;
+    bool unconditional = false;
+    EACH(set, op_defaults, "meta_attributes")
+    {
+        EACH(pair, set, "nvpair")
+        {
+            if (xml_attribute_is(pair, "name", "timeout")) {
+                longest = cau_msec_max(longest, parse_duration(xml_attribute(pair, "value")));
+                unconditional = unconditional || xml_child(set, "rule") == NULL;
+            }
+        }
+    }
+    return unconditional && longest > 0 ? longest : cau_msec_max(longest, DEFAULT_TIMEOUT_MS);
+}
+
+/* 0: the operation has no timeout of its own. */
+static cau_msec timeout_in(const xmlNode *element, const char *name)
+{
+    cau_msec longest = 0;
+    EACH(op, xml_child(element, "operations"), "op")
+    {
+        if (xml_attribute_is(op, "name", name)) {
+            const char *timeout = xml_attribute(op, "timeout");
+            timeout = timeout != NULL ? timeout : value_in(op, "meta_attributes", "timeout");
+            longest = cau_msec_max(longest, parse_duration(timeout));
+        }
+    }
+    return longest;
+}
+
+static void parse_timeouts(const struct config *config, const struct primitive *primitive,
+                           struct service *service)
+{
+    static const char *const names[SERVICE_OPS] = {"start",  "stop",       "promote",
+                                                   "demote", "migrate_to", "migrate_from"};
+    bool migrates = is_yes(meta(config, primitive, "allow-migrate"));
+    for (int op = 0; op < SERVICE_OPS; op++) {
+        bool used =
+            op >= SERVICE_OP_MIGRATE_TO ? migrates : op < SERVICE_OP_PROMOTE || service->promotable;
+        cau_msec timeout = timeout_in(primitive->own, names[op]);
+        timeout = timeout > 0 ? timeout : timeout_in(primitive->template, names[op]);
+        service->timeout_ms[op] = !used ? 0 : timeout > 0 ? timeout : config->default_timeout;
+    }
+}
+
+/* The shortest interval of the monitors for the promoted role, or for the other one; 0: none. */
+static cau_msec monitor_in(const xmlNode *element, bool promoted)
+{
+    cau_msec shortest = 0;
+    EACH(op, xml_child(element, "operations"), "op")
+    {
+        const char *enabled = xml_attribute(op, "enabled");
+        cau_msec interval = parse_duration(xml_attribute(op, "interval"));
+        bool of_promoted =
+            xml_attribute_is(op, "role", "Promoted") || xml_attribute_is(op, "role", "Master");
+        if (xml_attribute_is(op, "name", "monitor") && of_promoted == promoted && interval > 0 &&
+            !xml_attribute_is(op, "role", "Stopped") && (enabled == NULL || is_yes(enabled))) {
+            shortest = shortest == 0 ? interval : cau_msec_min(shortest, interval);
+        }
+    }
+    return shortest;
+}
+
+static cau_msec monitor_of(const struct primitive *primitive, bool promoted)
+{
+    cau_msec own = monitor_in(primitive->own, promoted);
+    return own > 0 ? own : monitor_in(primitive->template, promoted);
+}
+
+static uint32_t count_words(const char *text)
+{
+    uint32_t count = 0;
+    for (text += strspn(text, " \t\n"); *text != '\0'; text += strspn(text, " \t\n")) {
+        text += strcspn(text, " \t\n");
+        count++;
+    }
+    return count;
+}
+
+/* These agents compare the replicas' positions, and score one, only after the primary has gone. */
+static bool elects_late(const struct config *config, const struct primitive *primitive,
+                        const char *agent)
+{
+    const char *type = strrchr(agent, ':'), *nodes = parameter(primitive, "node_list");
+    bool async = strcmp(wire_text(parameter(primitive, "rep_mode")), "async") == 0;
+    return type != NULL && (strcmp(type, ":mariadb") == 0 ||
+                            (strcmp(type, ":pgsql") == 0 && async &&
+                             (nodes == NULL ? config->members : count_words(nodes)) > 2));
+}
+
+/* A bundle's status does not say that it is promotable while nothing is promoted. */
+static bool is_promotable_bundle(const xmlNode *bundle)
+{
+    for (const xmlNode *at = bundle->children; at != NULL; at = at->next) {
+        if (at->type == XML_ELEMENT_NODE &&
+            (services_parse_score(xml_attribute(at, "promoted-max"), 0) > 0 ||
+             services_parse_score(xml_attribute(at, "masters"), 0) > 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void parse_primitive(const struct config *config, const xmlNode *element,
+                            struct service *service)
+{
+    struct primitive primitive = primitive_of(config, element);
+    if (xml_is(element->parent, "bundle") && is_promotable_bundle(element->parent)) {
+        service->promotable = true;
+    }
+    parse_timeouts(config, &primitive, service);
+    service->stickiness = services_parse_score(meta(config, &primitive, "resource-stickiness"), 0);
+    if (value_in(element, "meta_attributes", "remote-node") != NULL) {
+        service->stickiness += services_parse_score(
+            value_in(config->rsc_defaults, "meta_attributes", "resource-stickiness"), 0);
+    }
+    if (service->promotable) {
+        service->monitor_ms =
+            cau_msec_max(monitor_of(&primitive, true), monitor_of(&primitive, false));
+        service->elects_late = elects_late(config, &primitive, service->agent);
+    }
+}
+
+static void parse_resources(const struct config *config, const xmlNode *parent)
+{
+    for (const xmlNode *at = parent == NULL ? NULL : parent->children; at != NULL; at = at->next) {
+        bool primitive = xml_is(at, "primitive"), bundle = xml_is(at, "bundle");
+        struct service *service =
+            primitive || bundle ? services_edit(config->reader.services, xml_attribute(at, "id"))
+                                : NULL;
+        if (service != NULL && primitive) {
+            parse_primitive(config, at, service);
+        } else if (service != NULL) {
+            parse_timeouts(config, &(struct primitive){at, NULL}, service);
+        }
+        if (bundle || xml_is(at, "group") || xml_is(at, "clone") || xml_is(at, "master")) {
+            parse_resources(config, at);
+        }
+    }
+}
+
+/* ---- constraints ---- */
+
+static bool is_ban(const xmlNode *element)
+{
+    return services_parse_score(xml_attribute(element, "score"), 0) == -SERVICE_INFINITY;
+}
+
+/* A ban with a lifetime is a rule. */
+static const char *banned_node(const xmlNode *location)
+{
+    const xmlNode *rule = xml_child(location, "rule"), *expression = xml_child(rule, "expression");
+    if (is_ban(rule) && xml_attribute_is(expression, "attribute", "#uname") &&
+        xml_attribute_is(expression, "operation", "eq")) {
+        return xml_attribute(expression, "value");
+    }
+    return is_ban(location) ? xml_attribute(location, "node") : NULL;
+}
+
+static void parse_bans(struct services_reader *reader, const xmlNode *constraints)
+{
+    struct services *services = reader->services;
+    EACH(location, constraints, "rsc_location")
+    {
+        const char *node = banned_node(location), *resource = xml_attribute(location, "rsc");
+        struct service_ban *ban =
+            node == NULL || resource == NULL
+                ? NULL
+                : services_append(reader, &services->bans, &services->ban_count, sizeof *ban);
+        if (ban != NULL) {
+            ban->id = services_copy(reader, xml_attribute(location, "id"));
+            ban->resource = services_copy(reader, resource);
+            ban->node = services_copy(reader, node);
+        }
+    }
+}
+
+static void add_tie(struct services_reader *reader, const char *dependent, const char *base)
+{
+    struct services *services = reader->services;
+    struct service_tie *tie =
+        dependent == NULL || base == NULL
+            ? NULL
+            : services_append(reader, &services->ties, &services->tie_count, sizeof *tie);
+    if (tie != NULL) {
+        tie->dependent = services_copy(reader, dependent);
+        tie->base = services_copy(reader, base);
+    }
+}
+
+/* In sets each resource depends on the one before. In a colocation's the direction differs
+ * within and between sets, so both count. */
+static void add_set_ties(struct services_reader *reader, const xmlNode *constraint, bool both_ways)
+{
+    const char *before = NULL;
+    EACH(set, constraint, "resource_set")
+    {
+        EACH(ref, set, "resource_ref")
+        {
+            const char *id = xml_attribute(ref, "id");
+            add_tie(reader, id, before);
+            add_tie(reader, both_ways ? before : NULL, id);
+            before = id;
+        }
+    }
+}
+
+static void parse_ties(struct services_reader *reader, const xmlNode *constraints)
+{
+    EACH(at, constraints, "rsc_colocation")
+    {
+        if (services_parse_score(xml_attribute(at, "score"), 0) == SERVICE_INFINITY) {
+            add_tie(reader, xml_attribute(at, "rsc"), xml_attribute(at, "with-rsc"));
+            add_set_ties(reader, at, true);
+        }
+    }
+    EACH(at, constraints, "rsc_order")
+    {
+        bool mandatory = xml_attribute(at, "kind") != NULL
+                             ? xml_attribute_is(at, "kind", "Mandatory")
+                             : services_parse_score(xml_attribute(at, "score"), 1) != 0;
+        if (mandatory) {
+            add_tie(reader, xml_attribute(at, "then"), xml_attribute(at, "first"));
+            add_set_ties(reader, at, false);
+        }
+    }
+}
+
+/* ---- status ---- */
+
+/* Applies the attributes "master-NAME" and "master-NAME:N" of one node: with `of_host` to the
+ * instances on its guests, otherwise to its own. What is applied last holds. */
+static void apply_scores(struct services *services, const xmlNode *sets, const char *node,
+                         bool of_host)
+{
+    static const char prefix[] = "master-";
+    EACH(set, node == NULL ? NULL : sets, "instance_attributes")
+    {
+        EACH(pair, set, "nvpair")
+        {
+            const char *name = wire_text(xml_attribute(pair, "name"));
+            if (strncmp(name, prefix, strlen(prefix)) != 0) {
+                continue;
+            }
+            name += strlen(prefix);
+            const struct service *service = services_find(services, name);
+            for (uint32_t i = 0; service != NULL && i < service->instance_count; i++) {
+                struct service_instance *instance = &service->instances[i];
+                bool numbered = strchr(name, ':') != NULL && strchr(instance->id, ':') != NULL;
+                if (strcmp(of_host ? instance->host : instance->node, node) == 0 &&
+                    (!numbered || strcmp(name, instance->id) == 0)) {
+                    instance->score =
+                        services_parse_score(xml_attribute(pair, "value"), instance->score);
+                }
+            }
+        }
+    }
+}
+
+/* A node's own score goes before its host's, and a transient one before a permanent one. */
+static void parse_scores(struct services *services, const xmlNode *nodes, const xmlNode *status)
+{
+    for (int of_host = services->guest_count > 0; of_host >= 0; of_host--) {
+        EACH(node, nodes, "node")
+        {
+            apply_scores(services, node, xml_attribute(node, "uname"), of_host);
+        }
+        EACH(state, status, "node_state")
+        {
+            apply_scores(services, xml_child(state, "transient_attributes"),
+                         xml_attribute(state, "uname"), of_host);
+        }
+    }
+}
+
+/* Pacemaker keeps the last failure of each resource on each node in an entry of its own. */
+static bool failed_to_start(const xmlNode *history)
+{
+    EACH(op, history, "lrm_rsc_op")
+    {
+        if (strstr(wire_text(xml_attribute(op, "id")), "_last_failure_") != NULL &&
+            (xml_attribute_is(op, "operation", "start") ||
+             xml_attribute_is(op, "operation", "promote"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void parse_failures(struct services_reader *reader, const xmlNode *state)
+{
+    const char *node = wire_text(xml_attribute(state, "uname"));
+    const struct service_guest *guest = services_find_guest(reader->services, node);
+    const char *host = guest != NULL && *guest->host != '\0' ? guest->host : node;
+    EACH(history, xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource")
+    {
+        struct service *service =
+            failed_to_start(history) ? services_edit(reader->services, xml_attribute(history, "id"))
+                                     : NULL;
+        if (service != NULL && !snapshot_add_word(&service->failed_on, host)) {
+            reader->failed = true;
+        }
+    }
+}
+
+bool services_parse_cib(struct services *services, const xmlNode *cib)
+{
+    const xmlNode *configuration = xml_child(cib, "configuration");
+    const xmlNode *nodes = xml_child(configuration, "nodes"), *status = xml_child(cib, "status");
+    struct config config = {.reader.services = services,
+                            .resources = xml_child(configuration, "resources"),
+                            .rsc_defaults = xml_child(configuration, "rsc_defaults"),
+                            .default_timeout =
+                                default_timeout(xml_child(configuration, "op_defaults"))};
+    EACH(node, nodes, "node")
+    {
+        config.members += !xml_attribute_is(node, "type", "remote");
+    }
+    parse_resources(&config, config.resources);
+    parse_bans(&config.reader, xml_child(configuration, "constraints"));
+    parse_ties(&config.reader, xml_child(configuration, "constraints"));
+    parse_scores(services, nodes, status);
+    EACH(state, status, "node_state")
+    {
+        parse_failures(&config.reader, state);
+    }
+    return !config.reader.failed;
+}

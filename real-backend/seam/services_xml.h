@@ -1,0 +1,41 @@
+/* The readers of services.h among themselves, and for snapshot_xml.c. */
+#ifndef REAL_SERVICES_XML_H
+#define REAL_SERVICES_XML_H
+
+#include "real-backend/seam/services.h"
+#include "real-backend/seam/xml.h"
+
+/* One resource as Pacemaker shows it, and the service that it is, or is a part of. */
+struct service_alias {
+    char *id;   /* without ":N" */
+    char *node; /* where it is active, or "" */
+    uint32_t service;
+};
+
+/* The state while reading. Running out of memory is noted, and reported at the end. */
+struct services_reader {
+    struct services *services;
+    bool failed;
+};
+
+/* A copy of the text, "" for NULL. */
+char *services_copy(struct services_reader *reader, const char *text);
+
+/* Appends a zeroed element to the array at `array_address` and returns it; NULL: no memory. */
+void *services_append(struct services_reader *reader, void *array_address, uint32_t *count,
+                      size_t size);
+
+const struct service_alias *services_find_alias(const struct services *services, const char *id);
+struct service *services_edit(struct services *services, const char *id);
+
+/* A score as Pacemaker reads it; `otherwise` for NULL. */
+int32_t services_parse_score(const char *text, int32_t otherwise);
+
+/* Reads <nodes> and <resources> below `status`: crm_mon's root, or a cluster status of
+ * crm_simulate. False: no memory. */
+bool services_parse_status(struct services *ret, const xmlNode *status);
+
+/* Adds what only the CIB has: scores, failures, timeouts, constraints. False: no memory. */
+bool services_parse_cib(struct services *services, const xmlNode *cib);
+
+#endif
