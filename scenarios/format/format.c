@@ -138,6 +138,16 @@ static const struct scn_table nodes = {ROWS("node", node_rows, scenario_node), .
                                        .defaults = "node_defaults", .expands = true,
                                        .check = scn_check_node};
 
+#define SECONDS(n) UNLESS("\"" #n "s\"", INT64_C(1000000000) * (n))
+#define YES        UNLESS("true", 1)
+#define NO         UNLESS("false", 0)
+
+#define AT_MOST(key) SPAN(scenario_unknown, key, OR_NONE(0), .min = 1)
+static const struct scn_row unknown_rows[] = {AT_MOST(stop), AT_MOST(start), AT_MOST(promote),
+                                              AT_MOST(demote), AT_MOST(migrate)};
+static const struct scn_table unknown = {
+    ROWS("list of operations", unknown_rows, scenario_unknown)};
+
 static const struct scn_row role_rows[] = {
     NEEDED(scenario_role, name, NAME),
     NEEDED(scenario_role, node, NODE),
@@ -148,15 +158,38 @@ static const struct scn_row role_rows[] = {
     KEY(scenario_role, movable, BOOL, "true"),
     SPAN(scenario_role, stop, "\"2s\""),
     SPAN(scenario_role, start, "\"3s\""),
+    KEY_OF(scenario_role, service_name, service, TEXT, OR_EMPTY),
+    KEY(scenario_role, parent, TEXT, OR_EMPTY),
+    SEVERAL(scenario_role, members, member_count, TEXTS),
+    KEY(scenario_role, agent, TEXT, OR_EMPTY),
+    {"nodes", UNLESS("[]", 0), .type = SCN_NODES, ARRAY(scenario_role, nodes, node_count)},
+    KEY(scenario_role, managed, BOOL, YES),
+    KEY(scenario_role, guarded, BOOL, YES),
+    SPAN(scenario_role, migrate, SECONDS(0)),
+    SPAN(scenario_role, monitor, SECONDS(10)),
+    SPAN(scenario_role, timeout, OR_NONE(0), .min = 1),
+    PERHAPS(unknown, IN(scenario_role, unknown), IN(scenario_role, unknown.given)),
+    KEY(scenario_role, promotable, BOOL, NO),
+    SPAN(scenario_role, promote, SECONDS(2)),
+    SPAN(scenario_role, demote, SECONDS(2)),
+    KEY(scenario_role, score, INT, UNLESS("100", 100), .min = -1000000, .max = 1000000),
+    KEY(scenario_role, in_sync, BOOL, YES),
+    KEY(scenario_role, catch_up, SPAN, SECONDS(0), .max = SIM_NEVER),
+    KEY(scenario_role, probed, BOOL, NO),
+    KEY(scenario_role, rejoins, BOOL, YES),
+    KEY(scenario_role, elects_late, BOOL, NO),
+    KEY(scenario_role, known_to_elect_late, BOOL, NO),
 };
 static const struct scn_table roles = {ROWS("role", role_rows, scenario_role), .ref = SCN_REF_ROLE,
-                                       .expands = true};
+                                       .expands = true, .check = scn_check_role,
+                                       .check_list = scn_check_roles};
 
 static const struct scn_row place_rows[] = {SEVERAL(scenario_place, moved, moved_count, TEXTS)};
 static const struct scn_table places = {ROWS("place", place_rows, scenario_place)};
 static const struct scn_row move_rows[] = {
     KEY(scenario_move, from, INT, NULL, .max = UINT16_MAX, .required = ALWAYS),
     SEVERAL(scenario_move, out, out_count, NODES),
+    KEY(scenario_move, failback, NODE, OR_NONE(CAU_NO_NODE)),
     KEY(scenario_move, to, INT, NULL, .max = UINT16_MAX, .required = ALWAYS),
 };
 static const struct scn_table moves = {ROWS("move", move_rows, scenario_move)};
@@ -202,6 +235,8 @@ static const struct scn_row update_rows[] = {
     KEY(scenario_update, failures, INT, "0", .max = 1000),
     SEVERAL(scenario_update, requires, requires_count, UPDATES),
     SEVERAL(scenario_update, nodes, node_count, NODES),
+    KEY(scenario_update, cluster_stack, BOOL, NO),
+    {"breaks", UNLESS("[]", 0), .type = SCN_SERVICES, ARRAY(scenario_update, breaks, break_count)},
 };
 static const struct scn_table updates = {ROWS("update", update_rows, scenario_update),
                                          .ref = SCN_REF_UPDATE, .expands = true,
@@ -299,6 +334,10 @@ SAYS(attempts, "node", SCN_REF_NODE, INT, NULL, .max = 1000);
 SAYS(error, "node", SCN_REF_NODE, WORD, OR_NONE(CAU_WHY_NONE), .words = &cau_words_reason,
      .min = CAU_WHY_NONE + 1);
 SAYS(home, "role", SCN_REF_ROLE, NODE, OR_NONE(CAU_NO_NODE));
+SAYS(instances, "service", SCN_REF_SERVICE, INT, NULL, .max = 1000000);
+static const struct scn_row downtime_rows[] = {SPAN(scenario_expect_result, span, NULL)};
+static const struct scn_table downtime = {ROWS("service", downtime_rows, scenario_expect_result),
+                                          .ref = SCN_REF_SERVICE};
 
 static const struct scn_table simgrid, heap;
 #define BESIDE(m) (IN(scenario, m) - IN(scenario, expect))
@@ -314,6 +353,10 @@ static const struct scn_row expect_rows[] = {
     BY_NAME(attempts, attempt_count, attempts),
     BY_NAME(errors, error_count, error),
     BY_NAME(roles, role_count, home),
+    BY_NAME(instances, instance_count, instances),
+    BY_NAME(max_downtime, max_downtime_count, downtime),
+    {"never_drained", UNLESS("[]", 0), .type = SCN_NODES,
+     ARRAY(scenario_expect, never_drained, never_drained_count)},
     SEVERAL(scenario_expect, order, order_count, TEXTS),
     KEY(scenario_expect, restarts, INT, OR_NONE(-1), .max = INT32_MAX),
     {"owed_restarts", "null", .type = SCN_NODES, .nullable = true,
@@ -358,6 +401,7 @@ static const struct scn_row root_rows[] = {
     {"node_defaults", .type = SCN_SKIP, .table = &nodes},
     LIST(scenario, nodes, node_count, NULL, .required = ALWAYS, .min = 1, .max = CAU_NODES_MAX),
     LIST(scenario, roles, role_count, "[]", .max = 1000000),
+    SEVERAL(scenario, other_services, other_service_count, TEXTS),
     PERHAPS(placement, 0, IN(scenario, placement_given)),
     LIST(scenario, plugins, plugin_count, "[{\"name\": \"Microsoft.WindowsUpdatePlugin\"}]",
          .min = 1, .max = CAU_PLUGINS_MAX),

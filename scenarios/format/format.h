@@ -42,6 +42,7 @@ enum scn_type {
     SCN_SITES, /* uint32_t *, count beside */
     SCN_NODES,
     SCN_UPDATES,
+    SCN_SERVICES,
     SCN_PAIR,    /* uint32_t[2]: two sites */
     SCN_RESULTS, /* struct scenario_expect_result *, count beside: an object, by names of
                     table->ref; the table's one row is the value */
@@ -80,6 +81,7 @@ enum scn_ref {
     SCN_REF_SITE,
     SCN_REF_NODE,
     SCN_REF_ROLE,
+    SCN_REF_SERVICE,
     SCN_REF_PLUGIN,
     SCN_REF_UPDATE,
     SCN_REF_COORDINATOR,
@@ -104,6 +106,7 @@ struct scn_table {
     bool expands;           /* "count": n stands for n of them, % in texts for the number */
     /* More checks of one element, and what the rows cannot fill in. */
     scn_check *check;
+    scn_check *check_list; /* the same of a whole list, once it is read; no element */
 };
 
 extern const struct scn_table scn_root;

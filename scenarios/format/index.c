@@ -39,6 +39,25 @@ int scn_index_build(struct scn_index *index, const char **names, uint32_t count,
     return 0;
 }
 
+int scn_index_init(struct scn_index *index, uint32_t capacity)
+{
+    index->names = calloc((size_t)capacity + 1, sizeof *index->names);
+    index->slot_count = (size_t)capacity * 2 + 1;
+    index->slots = calloc(index->slot_count, sizeof *index->slots);
+    return index->names && index->slots ? 0 : -ENOMEM;
+}
+
+uint32_t scn_index_add(struct scn_index *index, const char *name, uint32_t next)
+{
+    size_t slot = slot_of(index, name);
+
+    if (!index->slots[slot]) {
+        index->names[next] = name;
+        index->slots[slot] = next + 1;
+    }
+    return index->slots[slot] - 1;
+}
+
 uint32_t scn_index_find(const struct scn_index *index, const char *name)
 {
     uint32_t found = index->slot_count ? index->slots[slot_of(index, name)] : 0;

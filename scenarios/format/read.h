@@ -95,6 +95,10 @@ void *scn_alloc(struct scn_reader *reader, size_t count, size_t size);
 
 int scn_index_build(struct scn_index *index, const char **names, uint32_t count,
                     uint32_t *ret_again);
+/* An empty index for so many names. Returns 0 or -ENOMEM. */
+int scn_index_init(struct scn_index *index, uint32_t capacity);
+/* The number of the name: `next` if it is new, and then it is borrowed. */
+uint32_t scn_index_add(struct scn_index *index, const char *name, uint32_t next);
 uint32_t scn_index_find(const struct scn_index *index, const char *name); /* CAU_NO_NODE: none */
 void scn_index_done(struct scn_index *index);
 
@@ -127,8 +131,9 @@ void scn_read_options(struct scn_reader *reader, const struct scn_at *at, struct
 
 /* ---- what rows cannot say: keys that exclude each other, names that must exist ---- */
 
-scn_check scn_check_scenario, scn_check_node, scn_check_update, scn_check_coordinator,
-    scn_check_fault, scn_check_request, scn_check_placement, scn_check_expect, scn_check_engine;
+scn_check scn_check_scenario, scn_check_node, scn_check_role, scn_check_roles, scn_check_update,
+    scn_check_coordinator, scn_check_fault, scn_check_request, scn_check_placement,
+    scn_check_expect, scn_check_engine;
 
 /* Do the options fit the scenario's names? Returns 0, or -EINVAL with a sentence that begins with
  * the option's name. */

@@ -213,6 +213,9 @@ void scn_read_list(struct scn_reader *reader, const struct scn_at *at, const str
             scn_fail(reader, at, "must hold at least %" PRId64, to->row->min);
         }
         read_elements(&list, SCN_REFERENCES);
+        if (table->check_list && !reader->failed) {
+            table->check_list(reader, at, NULL);
+        }
         if (list.template) {
             scn_free_rows(table, list.template);
         }

@@ -14,6 +14,7 @@ const struct scn_reference scn_references[] = {
     [SCN_ROLE] = {SCN_REF_ROLE, "role"},
     [SCN_PLUGIN] = {SCN_REF_PLUGIN, "plug-in"},
     [SCN_UPDATES] = {SCN_REF_UPDATE, "update"},
+    [SCN_SERVICES] = {SCN_REF_SERVICE, "service"},
     [SCN_COORDINATOR] = {SCN_REF_COORDINATOR, "coordinator"},
 };
 
@@ -43,7 +44,7 @@ void scn_read_references(struct scn_reader *reader, const struct scn_at *at,
     uint32_t *list;
 
     if (!scn_is(reader, at, SCN_JSON_LIST, "a list of names") ||
-        (!scn_json_first(at->json) && !to->row->nullable)) {
+        (!scn_json_first(at->json) && strcmp(to->row->fallback, "null") != 0)) {
         return;
     }
     list = scn_alloc(reader, scn_json_count(at->json), sizeof *list);
@@ -137,6 +138,7 @@ void scn_read_results(struct scn_reader *reader, const struct scn_at *at, const 
         } else if (scn_json_kind(one.json) == SCN_JSON_NULL && !table->rows->nullable) {
             scn_fail(reader, &one, "must not be null");
         }
-        scn_read_value(reader, &one, &(struct scn_slot){table->rows, &result->value, NULL});
+        scn_read_value(reader, &one,
+                       &(struct scn_slot){table->rows, (char *)result + table->rows->offset, NULL});
     }
 }

@@ -33,6 +33,9 @@
 #define OR_NONE(value) "null", .nullable = true, .none = value
 #define OR_EMPTY       "\"\"", .nullable = true
 
+/* A default that is not written: as JSON text, and as it is stored. */
+#define UNLESS(text, value) text, .nullable = true, .none = (value)
+
 /* Several values in an array whose count is in `n`; a list of the table that is called as the key.
  */
 #define SEVERAL(s, key, n, t)                                                                      \

@@ -33,6 +33,8 @@ const char *scn_name(const struct scenario *scenario, enum scn_ref ref, uint32_t
         return scenario->nodes[index].name;
     case SCN_REF_ROLE:
         return scenario->roles[index].name;
+    case SCN_REF_SERVICE:
+        return scenario->services[index].name;
     case SCN_REF_PLUGIN:
         return scenario->plugins[index].name;
     case SCN_REF_UPDATE:
@@ -66,7 +68,7 @@ static void free_row(const struct scn_row *row, void *base)
         scn_texts_done(place, count);
     } else if (row->type == SCN_NAME || row->type == SCN_TEXT || row->type == SCN_JSON ||
                row->type == SCN_SITES || row->type == SCN_NODES || row->type == SCN_UPDATES ||
-               row->type == SCN_LIST || row->type == SCN_RESULTS) {
+               row->type == SCN_SERVICES || row->type == SCN_LIST || row->type == SCN_RESULTS) {
         array = *(void **)place;
     }
     for (uint32_t i = 0; row->type == SCN_LIST && i < *count; i++) { /* others have no count */
@@ -92,6 +94,11 @@ void scenario_free(struct scenario *scenario)
         free(scenario->value_lists[i]);
     }
     free(scenario->value_lists);
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        free(scenario->services[i].name);
+    }
+    free(scenario->services);
+    free(scenario->service_roles);
     free(scenario->place_nodes);
     free(scenario);
 }

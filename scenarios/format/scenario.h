@@ -92,16 +92,54 @@ struct scenario_node {
 
 #define SCENARIO_ROLE_ACTIONS 2u /* that a node carries out at once, as by migration-limit */
 
+/* Of the operations whose durations are guesses: their timeouts. 0: the duration is known. */
+struct scenario_unknown {
+    sim_nsec stop, start, promote, demote, migrate;
+    bool given;
+};
+
 struct scenario_role {
     char *name;
     uint32_t node;
-    uint64_t size; /* bytes to move by live migration; 0 = stopped and started */
+    uint32_t service; /* index in the scenario's services */
+    uint64_t size;    /* bytes to move by live migration; 0 = stopped and started */
     bool promoted;
     bool with_promoted; /* goes where the promoted role goes that begins on the same node */
-    bool clone;   /* one of several, each on a node of its own, with which it goes and comes */
-    bool movable; /* false: cannot run elsewhere; a drain of its node fails unless forced */
-    sim_nsec stop, start;
+    bool clone;      /* one of several, each on a node of its own, with which it goes and comes */
+    bool movable;    /* false: cannot run elsewhere; a drain of its node fails unless forced */
+    bool managed;    /* false: the cluster neither stops nor starts it */
+    bool guarded;    /* as written; scenario_service.guarded is what counts */
+    bool promotable; /* a replica, and so a clone; `promoted` holds at the start only */
+    bool in_sync;    /* at the start */
+    bool elects_late, known_to_elect_late;
+    bool rejoins;
+    bool probed;
+    int32_t score; /* for promotion, when in sync; negative: never promoted */
+    struct scenario_unknown unknown;
+    uint32_t *nodes; /* where it may run; anywhere when node_count is 0 */
+    uint32_t node_count, member_count;
+    char **members;     /* the primitives of a group or bundle that is one role */
+    char *parent;       /* its group, clone or bundle; "": none */
+    char *service_name; /* as written; "": not given */
+    char *agent;
+    sim_nsec stop, start, promote, demote, monitor;
+    sim_nsec migrate;  /* 0: no live migration, unless it has a size */
+    sim_nsec catch_up; /* may be SIM_NEVER */
+    sim_nsec timeout;  /* 0: not given; see scenario_role_timeout */
 };
+
+/* Made by the reader from the roles, in the order of their first roles. */
+struct scenario_service {
+    char *name;
+    uint32_t *roles;         /* its instances, in ascending order */
+    uint32_t role_count;     /* at least 1 */
+    uint32_t promoted_count; /* at the start; more than 0: it is up only while one is promoted */
+    bool promotable, guarded;
+};
+
+bool scenario_role_may_run(const struct scenario_role *role, uint32_t node);
+/* The longest that its move may take. */
+sim_nsec scenario_role_timeout(const struct scenario_role *role);
 
 /* Where all roles are, as Pacemaker's scheduler has them. */
 struct scenario_place {
@@ -115,6 +153,7 @@ struct scenario_move {
     uint32_t from, to;
     uint32_t *out;
     uint32_t out_count;
+    uint32_t failback; /* the default failback to this node, or CAU_NO_NODE: the usual move */
 };
 
 /* One role stops before another one and starts after it. */
@@ -152,6 +191,7 @@ struct scenario_update {
     bool restart;
     bool firmware; /* its restart has to go through the firmware: never a soft one */
     bool long_restart_hint;
+    bool cluster_stack;   /* it replaces Corosync or Pacemaker */
     uint32_t feature_set; /* that it brings; 0: it does not change the cluster software */
     uint8_t fate;         /* enum scenario_update_fate */
     int32_t error_code;
@@ -162,6 +202,8 @@ struct scenario_update {
     uint32_t requires_count;
     uint32_t *nodes; /* wanted on these; all when count is 0 */
     uint32_t node_count;
+    uint32_t *breaks; /* services that no longer start where it is installed */
+    uint32_t break_count;
 };
 
 struct scenario_script {
@@ -238,10 +280,11 @@ struct scenario_request {
     uint8_t kind;              /* enum cau_request_kind */
 };
 
-/* What is expected of one node, coordinator or role. */
+/* What is expected of one node, coordinator, role or service. */
 struct scenario_expect_result {
     uint32_t of;    /* its index */
     uint32_t value; /* what is said of it */
+    sim_nsec span;  /* instead, where that is a duration */
 };
 
 /* What must come out; members with "not given" are not compared. */
@@ -256,6 +299,10 @@ struct scenario_expect {
     struct scenario_expect_result *errors;       /* of nodes: enum cau_reason; NONE: none */
     struct scenario_expect_result *roles;        /* the node it is on at the end, or CAU_NO_NODE */
     uint32_t node_count, coordinator_count, attempt_count, error_count, role_count, owed_count;
+    struct scenario_expect_result *max_downtime; /* of services, in all */
+    struct scenario_expect_result *instances;    /* of services: how many run at the end */
+    uint32_t *never_drained;                     /* nodes */
+    uint32_t max_downtime_count, instance_count, never_drained_count;
     uint32_t *owed; /* the nodes that owe a restart at the end; NULL: not given */
     uint32_t notes; /* enum cau_note, all that the report has; UINT32_MAX: not given */
     sim_nsec min_duration, max_duration;
@@ -313,6 +360,10 @@ struct scenario {
     struct scenario_link *links;
     struct scenario_node *nodes;
     struct scenario_role *roles;
+    struct scenario_service *services;
+    uint32_t *service_roles; /* what the services' `roles` point into */
+    char **other_services;   /* names of resources that no role stands for */
+    uint32_t service_count, other_service_count;
     bool placement_given;
     struct scenario_place *places; /* the first is the beginning; none: a simple rule moves roles */
     struct scenario_move *moves;
@@ -368,6 +419,10 @@ uint64_t scenario_update_id(const char *id);
 /* The first of a run's plug-ins that can restart a node by itself; NULL: none can. */
 const struct scenario_plugin *scenario_restarter(const struct scenario *scenario,
                                                  const struct cau_options *options);
+
+/* Is the service, its parent or one of its members among the names? */
+bool scenario_service_is_named(const struct scenario *scenario, uint32_t service,
+                               char *const *names, uint32_t count);
 
 /* True when two bulk flows can ever share a link, so that the engines may differ. */
 bool scenario_contended(const struct scenario *scenario, const char **ret_why);

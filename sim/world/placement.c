@@ -36,7 +36,7 @@ static const struct scenario_move *nearest(const struct sim_world *w, uint32_t *
     *ret_distance = UINT32_MAX;
     for (uint32_t i = 0; i < w->scenario->move_count && *ret_distance != 0; i++) {
         const struct scenario_move *move = &w->scenario->moves[i];
-        bool fits = move->out_count == w->absent_count;
+        bool fits = move->out_count == w->absent_count && move->failback == CAU_NO_NODE;
 
         for (uint32_t k = 0; k < move->out_count && fits; k++) {
             fits = sim_set_has(absent(w), move->out[k]);

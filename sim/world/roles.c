@@ -52,6 +52,7 @@ static void turn(struct sim_world *w, uint32_t role, enum sim_role_state state)
 {
     roles(w)[role].state = (uint8_t)state;
     roles(w)[role].restart = false;
+    sim_service_recount(w, role);
     disturb(w, role);
 }
 
@@ -134,6 +135,7 @@ void sim_roles_init(struct sim_world *w)
             put_on(w, i, node);
             roles(w)[i].state = SIM_ROLE_RUNNING;
             count(w, i, node, true);
+            sim_service_recount(w, i);
         }
     }
     sim_set_fill(restless(w), w->scenario->role_count);
@@ -394,6 +396,7 @@ void sim_role_flow_ended(struct sim_world *w, uint32_t role, bool ok)
     sim_happen_node(w, SIM_ROLE_STOPPED, from, role);
     count(w, role, target, true);
     place(w, role, target);
+    sim_happen_node(w, SIM_SERVICE_CHANGED, target, w->scenario->roles[role].service);
 }
 
 void sim_role_policy(struct sim_world *w, uint32_t role)

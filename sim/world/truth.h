@@ -159,8 +159,21 @@ struct role {
     uint32_t away_from; /* drained from there by us and not yet back */
     uint32_t note, timer_policy;
     uint8_t state;
+    uint8_t counted; /* COUNTS_*: as its service has it */
     bool go_home;
     bool restart; /* is due, since a role starts that it depends on */
+};
+
+enum { COUNTS_RUNNING = 1, COUNTS_PROMOTED = 2, COUNTS_READY = 4, COUNTS_CURRENT = 8 };
+
+struct instances {
+    uint32_t running, promoted, ready;
+};
+
+struct service {
+    struct instances now;
+    uint32_t current; /* instances that could really serve, whatever their scores say */
+    bool failed;
 };
 
 enum op_state {
@@ -255,7 +268,7 @@ struct sim_world {
         at_restless, at_wishes, at_absent, at_ops, at_outcomes, at_hash, at_notes, at_heap,
         at_coords, at_flying, at_known, at_list, at_touched, at_taken, at_unmarked, at_faults,
         at_fault_nodes, at_asked, at_sites, at_have, at_tries, at_scans, at_updates, at_scratch,
-        at_left, at_ids, at_summary;
+        at_left, at_ids, at_services, at_summary;
     uint32_t note_capacity, notes_used, note_free, note_count; /* used: at most, so far */
     struct queued front[FRONT + 1]; /* the latest first, from 1; 0 is never due */
     uint32_t front_count;           /* 0 only if the heap is empty too */
@@ -301,6 +314,7 @@ TABLE(replicas, struct replica)
 TABLE(slots, struct slot)
 TABLE(blobs, unsigned char)
 TABLE(roles, struct role)
+TABLE(services, struct service)
 TABLE(asked, bool)        /* per request that waits for a state: it has come */
 TABLE(restless, uint64_t) /* set of roles that may want something */
 TABLE(wishes, uint32_t)   /* per role: where the placement has it, NONE nowhere, or SIM_ANYWHERE */
@@ -475,6 +489,10 @@ void sim_roles_of_node_leaving(struct sim_world *w, uint32_t node); /* orderly s
 void sim_roles_stop_inquorate(struct sim_world *w, uint32_t node);
 /* What was drained from there stays away; `failback`: enum cau_failback, not IMMEDIATE. */
 void sim_roles_release(struct sim_world *w, uint32_t node, uint8_t failback);
+
+/* services.c */
+bool sim_service_up(const struct sim_world *w, uint32_t service);
+void sim_service_recount(struct sim_world *w, uint32_t role); /* after any change of the role */
 
 /* suspend.c */
 void sim_suspend_arrives(struct sim_world *w, uint32_t op);

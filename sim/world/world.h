@@ -52,7 +52,8 @@ enum sim_event_kind {
     SIM_COORDINATOR_STARTED,
     SIM_COORDINATOR_ENDED,
     SIM_PLACEMENT_GUESSED = 45, /* value = nodes out: nobody asked the scheduler about them */
-    SIM_EVENTS = 64             /* no number reaches it */
+    SIM_SERVICE_CHANGED = 56, /* value = service: its truth may differ; by its instance on `node` */
+    SIM_EVENTS = 64           /* no number reaches it */
 };
 
 struct sim_event {
@@ -174,6 +175,18 @@ struct sim_role_truth {
     uint8_t state;         /* enum sim_role_state */
 };
 
+/* An instance counts from the end of its start or promotion to the beginning of its stop or
+ * demotion, or until the loss of its node is noticed. A live migration changes nothing. */
+struct sim_service_truth {
+    uint32_t running, promoted;
+    uint32_t ready; /* promoted, or promotable by its score and by the probe; if the service is not
+                       promotable, all that run */
+    uint32_t node;  /* of the first instance that serves, or CAU_NO_NODE */
+    bool failed;    /* it is down by a lost node, lost quorum or a failed start */
+    bool up;        /* an instance runs; one is promoted, if one was at the start */
+    bool spare;     /* it is up, and a second instance could really take over */
+};
+
 /* The partition that counts: quorate before not, more votes, more members, lower first node. */
 struct sim_best {
     uint32_t lead; /* its first member, or CAU_NO_NODE when no node runs */
@@ -185,6 +198,8 @@ struct sim_best {
 const struct scenario *sim_world_scenario(const struct sim_world *world);
 void sim_world_node(const struct sim_world *world, uint32_t node, struct sim_node_truth *ret);
 void sim_world_role(const struct sim_world *world, uint32_t role, struct sim_role_truth *ret);
+void sim_world_service(const struct sim_world *world, uint32_t service,
+                       struct sim_service_truth *ret);
 void sim_world_best(const struct sim_world *world, struct sim_best *ret);
 /* The rules of quorum, and what a node knows by them. */
 const struct cau_quorum_rules *sim_world_rules(const struct sim_world *world);

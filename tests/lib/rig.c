@@ -46,6 +46,7 @@ void rig_init(struct rig *rig, uint32_t nodes)
                            .links = rig->links,
                            .nodes = rig->nodes,
                            .roles = rig->roles,
+                           .services = rig->services,
                            .plugins = rig->plugins,
                            .updates = rig->updates,
                            .coordinators = rig->coordinators,
@@ -78,10 +79,21 @@ void rig_site(struct rig *rig, uint32_t site, uint32_t first_node, uint32_t coun
 
 struct scenario_role *rig_role(struct rig *rig, uint32_t node)
 {
-    struct scenario_role *role = &rig->roles[rig->scenario.role_count++];
+    uint32_t index = rig->scenario.role_count++;
+    struct scenario_role *role = &rig->roles[index];
 
-    *role = (struct scenario_role){
-        .name = "r", .node = node, .movable = true, .stop = SEC(1), .start = SEC(2)};
+    *role = (struct scenario_role){.name = "r",
+                                   .node = node,
+                                   .service = index,
+                                   .parent = "",
+                                   .movable = true,
+                                   .managed = true,
+                                   .guarded = true,
+                                   .stop = SEC(1),
+                                   .start = SEC(2)};
+    rig->service_roles[index] = index;
+    rig->services[rig->scenario.service_count++] = (struct scenario_service){
+        .name = "r", .roles = &rig->service_roles[index], .role_count = 1, .guarded = true};
     return role;
 }
 

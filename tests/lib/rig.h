@@ -22,6 +22,8 @@ struct rig {
     struct scenario_link links[3];
     struct scenario_node nodes[RIG_NODES];
     struct scenario_role roles[16];
+    struct scenario_service services[16];
+    uint32_t service_roles[16];
     struct scenario_plugin plugins[2];
     struct scenario_update updates[8];
     struct scenario_coordinator coordinators[2];

@@ -1,0 +1,163 @@
+/* The services of a scenario: which roles are instances of which, and whether their keys fit. */
+#include "scenarios/format/read.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+bool scenario_role_may_run(const struct scenario_role *role, uint32_t node)
+{
+    for (uint32_t i = 0; i < role->node_count; i++) {
+        if (role->nodes[i] == node) {
+            return true;
+        }
+    }
+    return role->node_count == 0;
+}
+
+sim_nsec scenario_role_timeout(const struct scenario_role *role)
+{
+    sim_nsec restart = role->stop + role->start;
+
+    if (role->timeout > 0) {
+        return role->timeout;
+    }
+    if (!role->promotable) {
+        return restart + role->migrate;
+    }
+    sim_nsec change = role->demote + role->promote;
+    return restart > NS_MAX - change ? NS_MAX : restart + change;
+}
+
+bool scenario_service_is_named(const struct scenario *scenario, uint32_t service,
+                               char *const *names, uint32_t count)
+{
+    const struct scenario_service *one = &scenario->services[service];
+    const struct scenario_role *role = &scenario->roles[one->roles[0]];
+    bool named = scn_place_of(names, count, one->name) != CAU_NO_NODE ||
+                 (*role->parent != '\0' && scn_place_of(names, count, role->parent) != CAU_NO_NODE);
+
+    for (uint32_t i = 0; i < role->member_count && !named; i++) {
+        named = scn_place_of(names, count, role->members[i]) != CAU_NO_NODE;
+    }
+    return named;
+}
+
+void scn_check_role(struct scn_reader *reader, const struct scn_at *at, void *element)
+{
+    static const char *const replica_keys[] = {"promote", "demote",      "score",
+                                               "in_sync", "catch_up",    "probed",
+                                               "rejoins", "elects_late", "known_to_elect_late"};
+    struct scenario_role *role = element;
+
+    if (!scenario_role_may_run(role, role->node)) {
+        scn_fail_key(reader, at, "nodes", "must include \"%s\", where it runs at the start",
+                     reader->scenario->nodes[role->node].name);
+    }
+    for (size_t i = 0; !role->promotable && i < sizeof replica_keys / sizeof *replica_keys; i++) {
+        if (scn_given(at, replica_keys[i])) {
+            scn_fail_key(reader, at, replica_keys[i], "needs \"promotable\": true");
+        }
+    }
+    if (role->promotable && (role->size > 0 || role->migrate > 0 || role->with_promoted)) {
+        scn_fail_key(reader, at, "promotable", "does not go with size, migrate or with_promoted");
+    }
+    role->clone |= role->promotable;
+    role->elects_late |= role->known_to_elect_late;
+}
+
+/* malloc'd. Captures without the key "service" call the instances of a clone "pg" and "pg@2". */
+static char *service_name(const struct scenario *scenario, const struct scenario_role *role)
+{
+    const char *mark = strrchr(role->name, '@');
+
+    if (*role->service_name != '\0') {
+        return strdup(role->service_name);
+    }
+    if (scenario->captured && mark != NULL && mark > role->name &&
+        isdigit((unsigned char)mark[1]) && mark[1 + strspn(mark + 1, "0123456789")] == '\0') {
+        return strndup(role->name, (size_t)(mark - role->name));
+    }
+    return strdup(role->name);
+}
+
+/* Gives each role its service, and each service its name and its number of roles. */
+static void name_services(struct scn_reader *reader)
+{
+    struct scenario *scenario = reader->scenario;
+    struct scn_index *index = &reader->index[SCN_REF_SERVICE];
+
+    reader->failed |= scn_index_init(index, scenario->role_count) < 0;
+    for (uint32_t i = 0; i < scenario->role_count && !reader->failed; i++) {
+        struct scenario_role *role = &scenario->roles[i];
+        char *name = service_name(scenario, role);
+
+        if (name == NULL) {
+            reader->failed = true;
+            return;
+        }
+        role->service = scn_index_add(index, name, scenario->service_count);
+        if (role->service == scenario->service_count) {
+            scenario->services[scenario->service_count++].name = name;
+        } else {
+            free(name);
+        }
+        scenario->services[role->service].role_count++;
+    }
+}
+
+/* `last_on`: by node, 1 + the last service that was seen there. */
+static void describe_service(struct scn_reader *reader, const struct scn_at *at, uint32_t index,
+                             uint32_t *last_on)
+{
+    const struct scenario *scenario = reader->scenario;
+    struct scenario_service *service = &scenario->services[index];
+    const struct scenario_role *first = &scenario->roles[service->roles[0]];
+    bool declared = false;
+
+    for (uint32_t i = 0; i < service->role_count; i++) {
+        const struct scenario_role *role = &scenario->roles[service->roles[i]];
+
+        if (role->promotable != first->promotable || role->guarded != first->guarded) {
+            scn_fail(reader, at, "\"%s\" and \"%s\" are one service, so they must agree in %s",
+                     first->name, role->name,
+                     role->guarded != first->guarded ? "guarded" : "promotable");
+        }
+        if (*role->service_name != '\0' && !scenario->captured &&
+            last_on[role->node] == index + 1) {
+            scn_fail(reader, at, "service \"%s\" has two instances on node \"%s\"", service->name,
+                     scenario->nodes[role->node].name);
+        }
+        last_on[role->node] = index + 1;
+        declared |= *role->service_name != '\0' || role->promotable;
+        service->promoted_count += role->promoted;
+    }
+    service->promotable = first->promotable;
+    /* A lone clone stands for instances that the file does not list. */
+    service->guarded = first->guarded && (!first->clone || declared || scenario->captured);
+}
+
+void scn_check_roles(struct scn_reader *reader, const struct scn_at *at, void *element)
+{
+    struct scenario *scenario = reader->scenario;
+    uint32_t *last_on = scn_alloc(reader, scenario->node_count, sizeof *last_on), used = 0;
+
+    (void)element;
+    scenario->services = scn_alloc(reader, scenario->role_count, sizeof *scenario->services);
+    scenario->service_roles = scn_alloc(reader, scenario->role_count, sizeof(uint32_t));
+    name_services(reader);
+    for (uint32_t i = 0; i < scenario->service_count && !reader->failed; i++) {
+        scenario->services[i].roles = &scenario->service_roles[used];
+        used += scenario->services[i].role_count;
+        scenario->services[i].role_count = 0;
+    }
+    for (uint32_t i = 0; i < scenario->role_count && !reader->failed; i++) {
+        struct scenario_service *service = &scenario->services[scenario->roles[i].service];
+
+        service->roles[service->role_count++] = i;
+    }
+    for (uint32_t i = 0; i < scenario->service_count && !reader->failed; i++) {
+        describe_service(reader, at, i, last_on);
+    }
+    free(last_on);
+}
