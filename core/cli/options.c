@@ -92,7 +92,7 @@ static int set_switch(struct cau_options *options, const struct cau_option *opti
         const struct cau_option *other = &cau_option_table[i];
 
         if (other->type == CAU_OPTION_PAUSE && other != option && other->max == *pause &&
-            options->given >> i & 1) {
+            options->given.has[i]) {
             return refuse(reterr_why, option, "does not go with %s: at most one force_pause option",
                           other->name);
         }
@@ -301,7 +301,7 @@ int cau_option_set(struct cau_options *options, const struct cau_option *option,
     if (r < 0) {
         return r;
     }
-    options->given |= UINT64_C(1) << (option - cau_option_table);
+    options->given.has[option - cau_option_table] = true;
     options->max_failed_nodes_given |= strcmp(option->name, "max_failed_nodes") == 0;
     options->max_lost_nodes_given |= strcmp(option->name, "max_lost_nodes") == 0;
     options->policy.pre_script = options->pre_script != NULL;
@@ -345,7 +345,7 @@ static int set_split(struct cau_options *options, const struct cau_option *optio
 static int set_table(struct cau_options *options, const struct cau_option *option, const char *text,
                      char **reterr_why)
 {
-    bool given = options->given >> (option - cau_option_table) & 1;
+    bool given = cau_option_is_given(options, option);
     struct cau_table *const *old = place(options, option);
     size_t before = given ? *count_of(options, option) : 0;
     struct cau_table *tables = calloc(before + 1, sizeof *tables), one = {0};
@@ -372,7 +372,7 @@ static int set_table(struct cau_options *options, const struct cau_option *optio
 static int set_rule(struct cau_options *options, const struct cau_option *option, const char *text,
                     char **reterr_why)
 {
-    bool given = options->given >> (option - cau_option_table) & 1;
+    bool given = cau_option_is_given(options, option);
     size_t before = given ? *count_of(options, option) : 0;
     CAU_OWNED char **rules = calloc(before + 1, sizeof *rules);
     struct cau_value value = {.kind = CAU_VALUE_NAMES, .names = rules};
@@ -516,7 +516,7 @@ int cau_options_init(struct cau_options *ret)
             return r;
         }
     }
-    ret->given = 0;
+    cau_options_begin_layer(ret);
     return 0;
 }
 

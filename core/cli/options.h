@@ -26,6 +26,13 @@ enum cau_reboot_mode {
     CAU_REBOOT_PLUGIN_CUSTOM,
 };
 
+#define CAU_OPTIONS_MAX 96u
+
+/* A selection of rows of the option table. */
+struct cau_option_rows {
+    bool has[CAU_OPTIONS_MAX];
+};
+
 /* Options as written: the numbers go to the plan, names and texts stay here. */
 struct cau_options {
     struct cau_policy policy;    /* pre_script and post_script follow the two paths below */
@@ -58,7 +65,7 @@ struct cau_options {
     bool enable_firewall_rules;
     bool skip_update_checks;
     bool force_self_update;
-    uint64_t given; /* bit i: row i was set in this layer; the caller clears it between layers */
+    struct cau_option_rows given; /* set in this layer, since cau_options_begin_layer() */
 };
 
 #define CAU_PROBABILITY_MAX 0.999
@@ -104,6 +111,26 @@ struct cau_option {
 
 extern const struct cau_option cau_option_table[];
 extern const size_t cau_option_count;
+
+static inline bool cau_option_is_given(const struct cau_options *options,
+                                       const struct cau_option *option)
+{
+    return options->given.has[option - cau_option_table];
+}
+
+/* Options come in layers (defaults, file, command line). Forgets which were set so far. */
+static inline void cau_options_begin_layer(struct cau_options *options)
+{
+    options->given = (struct cau_option_rows){0};
+}
+
+static inline void cau_option_rows_add(struct cau_option_rows *rows,
+                                       const struct cau_option_rows *more)
+{
+    for (size_t i = 0; i < cau_option_count; i++) {
+        rows->has[i] |= more->has[i];
+    }
+}
 
 /* A value from wherever it was written; texts are borrowed. */
 enum cau_value_kind {

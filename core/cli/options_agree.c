@@ -41,7 +41,7 @@ int cau_options_check_sets(const struct cau_options *options, char **reterr_why)
 
     for (size_t k = 0; k < sizeof all / sizeof all[0]; k++) {
         for (size_t i = 0; i < cau_option_count && all[k].wanted; i++) {
-            if (options->given >> i & 1 && !(cau_option_table[i].sets & all[k].set)) {
+            if (options->given.has[i] && !(cau_option_table[i].sets & all[k].set)) {
                 return refuse(reterr_why, cau_sentence("%s: does not go with %s",
                                                        cau_option_table[i].name, all[k].name));
             }

@@ -49,5 +49,5 @@ const struct cau_option cau_option_table[] = {
 
 const size_t cau_option_count = sizeof cau_option_table / sizeof cau_option_table[0];
 
-_Static_assert(sizeof cau_option_table / sizeof cau_option_table[0] <= 64,
-               "one bit of cau_options.given is one row");
+_Static_assert(sizeof cau_option_table / sizeof cau_option_table[0] <= CAU_OPTIONS_MAX,
+               "raise CAU_OPTIONS_MAX");

@@ -65,8 +65,7 @@ static void print_question_about_other(const struct run *run)
 static bool asks(const struct run *run)
 {
     const struct cau_options *options = &run->request->options;
-    uint64_t confirm = UINT64_C(1) << (cau_option_find("confirm") - cau_option_table);
-    bool declined = (options->given & confirm) != 0 && !options->confirm;
+    bool declined = cau_option_is_given(options, cau_option_find("confirm")) && !options->confirm;
     return !options->force && !options->what_if && !declined;
 }
 
@@ -121,7 +120,7 @@ int run_set_options(const struct cau_options *options, struct scenario *scenario
         }
         free(copy.credential); /* how nodes are reached is not the run's policy */
         copy.credential = NULL;
-        copy.given = 0;
+        cau_options_begin_layer(&copy);
         cau_options_done(places[i]);
         *places[i] = copy;
     }

@@ -316,7 +316,7 @@ static int take_options(struct run_request *request)
     if (request->profile != NULL && scenario_profile_read(request->profile, options, &why) != 0) {
         return run_say_why(request, why, CAU_EXIT_INPUT);
     }
-    options->given = 0;
+    cau_options_begin_layer(options);
     if (request->command->which == RUN_RECOVER) {
         const struct cau_option *option = cau_option_find("force_recovery");
         if (cau_option_set_text(options, option, "true", &why) != 0) {
@@ -341,15 +341,16 @@ static int take_options(struct run_request *request)
 /* Flags that do not go together. */
 static int check_flags(const struct run_request *request)
 {
-    bool options = request->profile != NULL || request->options.given != 0;
     const struct cau_option *force = cau_option_find("force");
     const struct cau_option *confirm = cau_option_find("confirm");
     const struct cau_option *credential = cau_option_find("credential");
-    uint64_t harmless = UINT64_C(1) << (force - cau_option_table) |
-                        UINT64_C(1) << (confirm - cau_option_table) |
-                        UINT64_C(1) << (credential - cau_option_table);
-    bool other = request->profile != NULL || (request->options.given & ~harmless) != 0;
-    if (request->resume && options && other) {
+    bool other = request->profile != NULL;
+    for (size_t i = 0; i < cau_option_count; i++) {
+        const struct cau_option *option = &cau_option_table[i];
+        bool harmless = option == force || option == confirm || option == credential;
+        other |= !harmless && cau_option_is_given(&request->options, option);
+    }
+    if (request->resume && other) {
         return wrong(request, "--resume",
                      "continues with the options of that run; remove the others");
     }

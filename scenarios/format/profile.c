@@ -33,7 +33,7 @@ int scenario_profile_read(const char *path, struct cau_options *options, char **
     if (json) {
         struct scn_at top = {.json = json};
 
-        options->given = 0;
+        cau_options_begin_layer(options);
         scn_read_options(&reader, &top, options);
     }
     scn_json_free(json);

@@ -35,7 +35,7 @@ struct scn_reader {
     uint32_t *value_list_count;
     const struct scn_json *root;
     struct scenario_over over;
-    uint64_t over_given; /* which options it gives */
+    struct cau_option_rows over_given; /* which options it gives */
     struct scn_index index[SCN_REFS];
     uint32_t number; /* of the element that "count" expands now; 0 = none */
     bool failed;

@@ -118,7 +118,7 @@ static void apply_profile(struct scn_reader *reader, struct cau_options *options
         return;
     }
     reader->failed = scenario_profile_read(reader->over.profile, options, &reader->why) < 0;
-    reader->over_given |= options->given;
+    cau_option_rows_add(&reader->over_given, &options->given);
 }
 
 /* Does a scenario have such a key, beside the policy? */
@@ -177,24 +177,23 @@ static void apply_settings(struct scn_reader *reader, struct cau_options *option
     if (reader->failed) {
         return;
     }
-    options->given = 0;
+    cau_options_begin_layer(options);
     for (size_t i = 0; i < reader->over.setting_count && !reader->failed; i++) {
         apply_setting(reader, reader->over.settings[i], options);
     }
-    reader->over_given |= options->given;
+    cau_option_rows_add(&reader->over_given, &options->given);
 }
 
 /* What is said over the scenario's policy wins over a coordinator's changes of it as well. */
 static void apply_over(struct scn_reader *reader, struct cau_options *options)
 {
-    uint64_t both = reader->over_given & options->given;
     char buf[CAU_UNIT_MAX], *why = NULL;
 
     for (size_t i = 0; i < cau_option_count && !reader->failed; i++) {
         const struct cau_option *option = &cau_option_table[i];
         struct cau_value value;
 
-        if (!(both >> i & 1)) {
+        if (!reader->over_given.has[i] || !options->given.has[i]) {
             continue;
         }
         value = cau_option_get(&reader->scenario->options, option, buf);
@@ -279,7 +278,7 @@ void scn_read_policy(struct scn_reader *reader, const struct scn_at *at, const s
     if (reader->failed) {
         return;
     }
-    ret->given = 0;
+    cau_options_begin_layer(ret);
     scn_read_options(reader, at, ret);
     if (own) {
         apply_profile(reader, ret);
@@ -303,5 +302,5 @@ void scn_read_policy(struct scn_reader *reader, const struct scn_at *at, const s
                             scn_check_options(scenario, ret, &why) < 0)) {
         scn_fail_with(reader, at, why);
     }
-    ret->given = 0;
+    cau_options_begin_layer(ret);
 }

@@ -253,8 +253,9 @@ static void write_tables(struct out *out, const struct cau_table *tables, size_t
     cau_text_say(&out->text, "]");
 }
 
-/* The options whose bits are set in `rows`. */
-static void write_options(struct out *out, const struct cau_options *options, uint64_t rows)
+/* The options that are in `rows`. */
+static void write_options(struct out *out, const struct cau_options *options,
+                          const struct cau_option_rows *rows)
 {
     bool first = true;
 
@@ -263,7 +264,7 @@ static void write_options(struct out *out, const struct cau_options *options, ui
         char buf[CAU_UNIT_MAX];
         struct cau_value value;
 
-        if (!(rows >> i & 1)) {
+        if (!rows->has[i]) {
             continue;
         }
         between(out, &first);
@@ -288,17 +289,17 @@ static void write_options(struct out *out, const struct cau_options *options, ui
 static void write_policy(struct out *out, const struct cau_options *options)
 {
     const struct cau_options *base = &out->scenario->options;
-    uint64_t rows = 0;
+    struct cau_option_rows rows = {0};
 
     for (size_t i = 0; i < cau_option_count; i++) {
         const struct cau_option *option = &cau_option_table[i];
 
         if ((!options->force_recovery || option->sets & CAU_SET_RECOVER) &&
             (options == base || !cau_option_equal(options, base, option))) {
-            rows |= UINT64_C(1) << i;
+            rows.has[i] = true;
         }
     }
-    write_options(out, options, rows);
+    write_options(out, options, &rows);
 }
 
 /* ---- rows -------------------------------------------------------------------------------- */
@@ -496,7 +497,7 @@ char *scenario_profile_write(const struct cau_options *options)
     struct out out = {0};
 
     cau_text_init(&out.text);
-    write_options(&out, options, options->given);
+    write_options(&out, options, &options->given);
     return lay_out(&out.text);
 }
 

@@ -31,10 +31,8 @@ static void help(FILE *file)
     cau_help_exit_codes(file);
 }
 
-#define ONE UINT64_C(1)
-
 /* Applies one NAME=VALUE. Returns 0, or an exit code after a message. */
-static int set_one(struct cau_options *options, uint64_t *taken_out, const char *word)
+static int set_one(struct cau_options *options, struct cau_option_rows *taken_out, const char *word)
 {
     word += strspn(word, "-"); /* --NAME=VALUE, as for `caucus run` */
     const char *equals = strchr(word, '=');
@@ -53,12 +51,10 @@ static int set_one(struct cau_options *options, uint64_t *taken_out, const char 
     if (option == NULL) {
         return CAU_EXIT_USAGE;
     }
-    uint64_t bit = ONE << (option - cau_option_table);
+    taken_out->has[option - cau_option_table] = equals[1] == '\0';
     if (equals[1] == '\0') {
-        *taken_out |= bit;
         return 0;
     }
-    *taken_out &= ~bit;
     return cau_option_set_text(options, option, equals + 1, &why) == 0
                ? 0
                : cau_say_why("policy", why, CAU_EXIT_INPUT);
@@ -137,7 +133,7 @@ static int check_names(const struct cau_options *options)
 static int set(const char *path, char **words, struct cau_options *options)
 {
     struct stat status;
-    uint64_t before = 0, taken_out = 0;
+    struct cau_option_rows before, taken_out = {0};
     char *why = NULL;
     bool input = strcmp(path, "-") == 0, there = !input && stat(path, &status) == 0;
     if (there && is_xml(path)) {
@@ -150,7 +146,7 @@ static int set(const char *path, char **words, struct cau_options *options)
         return cau_say_why("policy", why, CAU_EXIT_INPUT);
     }
     before = options->given;
-    options->given = 0;
+    cau_options_begin_layer(options);
     while (*words != NULL) {
         char *pair = pair_of(&words);
         int code = pair != NULL ? set_one(options, &taken_out, pair)
@@ -160,7 +156,9 @@ static int set(const char *path, char **words, struct cau_options *options)
             return code;
         }
     }
-    options->given = (options->given | before) & ~taken_out;
+    for (size_t i = 0; i < cau_option_count; i++) {
+        options->given.has[i] = (options->given.has[i] || before.has[i]) && !taken_out.has[i];
+    }
     if (cau_options_check_sets(options, &why) < 0) {
         return cau_say_why("policy", why, CAU_EXIT_INPUT);
     }
@@ -186,7 +184,7 @@ int sim_cmd_policy_set(int argc, char **argv)
     if (cau_options_init(&options) < 0) {
         return cau_say_why("policy", NULL, CAU_EXIT_INTERNAL);
     }
-    options.given = 0;
+    cau_options_begin_layer(&options);
     int code = set(argv[2], argv + 3, &options);
     cau_options_done(&options);
     return code;

@@ -66,7 +66,9 @@ static void test_defaults(void)
     CU_ASSERT_EQUAL(o.reboot_mode, CAU_REBOOT_ORCHESTRATOR_DEFAULT);
     CU_ASSERT_FALSE(o.policy.require_all_nodes_online);
     CU_ASSERT_PTR_NULL(o.cluster_name);
-    CU_ASSERT_EQUAL(o.given, 0);
+    for (size_t i = 0; i < cau_option_count; i++) {
+        CU_ASSERT_FALSE(cau_option_is_given(&o, &cau_option_table[i]));
+    }
     cau_options_done(&o);
 }
 
@@ -270,7 +272,7 @@ static void test_tables(void)
     CU_ASSERT_STRING_EQUAL(o.plugin_arguments[1].pairs[1].value, "it\"s");
     CU_ASSERT_STRING_EQUAL(o.plugin_arguments[1].pairs[2].value, "");
     CU_ASSERT_EQUAL(o.plugin_arguments[2].count, 0);
-    o.given = 0;
+    cau_options_begin_layer(&o);
     expect_set(&o, "cau-plugin-arguments", "A=1", "");
     CU_ASSERT_EQUAL(o.plugin_argument_count, 1);
     CU_ASSERT_EQUAL(cau_option_set(&o, option, &truth, &why), -EINVAL);
@@ -293,7 +295,7 @@ static void test_pause(void)
                "force_pause option");
     expect_set(&o, "force_pause_no_drain", "false", "");
     CU_ASSERT_EQUAL(o.policy.pause, CAU_PAUSE_AND_DRAIN);
-    o.given = 0; /* the next layer may say something else */
+    cau_options_begin_layer(&o); /* the next layer may say something else */
     expect_set(&o, "force_pause_drain_and_reboot", "true", "");
     CU_ASSERT_EQUAL(o.policy.pause, CAU_PAUSE_DRAIN_AND_REBOOT);
     expect_set(&o, "force_pause_drain_and_reboot", "false", "");

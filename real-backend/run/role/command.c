@@ -153,7 +153,7 @@ static int merge_options(struct task *task)
         return 0;
     }
     int code = role_options(&task->role, &task->place, options);
-    options->given = 0;
+    cau_options_begin_layer(options);
     for (size_t i = 0; code == 0 && i < request->setting_count; i++) {
         if (cau_option_set_text(options, request->settings[i].option, request->settings[i].text,
                                 &why) != 0) {
@@ -197,9 +197,9 @@ static char *profile_of(struct cau_options *options)
     options->force = options->confirm = false;
     usual.policy.max_failed_nodes = options->max_failed_nodes_given ? UINT32_MAX : 0;
     usual.policy.max_lost_nodes = options->max_lost_nodes_given ? UINT32_MAX : 0;
-    options->given = 0;
+    cau_options_begin_layer(options);
     for (size_t i = 0; i < cau_option_count; i++) {
-        options->given |= (uint64_t)!cau_option_equal(options, &usual, &cau_option_table[i]) << i;
+        options->given.has[i] = !cau_option_equal(options, &usual, &cau_option_table[i]);
     }
     return scenario_profile_write(options);
 }

@@ -327,10 +327,10 @@ static char *profile_of(const struct tune_verdict *v, char **reterr_why)
     if (!scenario->options.max_lost_nodes_given) { /* it follows from max_failed_nodes */
         plain.policy.max_lost_nodes = scenario->options.policy.max_lost_nodes;
     }
-    scenario->options.given = 0;
+    cau_options_begin_layer(&scenario->options);
     for (size_t i = 0; i < cau_option_count; i++) {
         if (!cau_option_equal(&scenario->options, &plain, &cau_option_table[i])) {
-            scenario->options.given |= UINT64_C(1) << i;
+            scenario->options.given.has[i] = true;
         }
     }
     text = scenario_profile_write(&scenario->options);
