@@ -17,7 +17,7 @@ enum cau_action_kind {
     CAU_ACT_LOCK_WRITE, /* compare-and-swap lock_expect -> lock_want, progress beside it */
     CAU_ACT_SCAN,       /* ask plug-in `plugin` on `node` for applicable updates */
     CAU_ACT_STAGE,      /* download and prepare them */
-    CAU_ACT_INSTALL,    /* install what is staged; disturbing */
+    CAU_ACT_INSTALL,    /* install what is staged; `mode` is enum cau_install; disturbing */
     CAU_ACT_PRE_SCRIPT,
     CAU_ACT_POST_SCRIPT,
     CAU_ACT_SUSPEND,     /* `mode` is enum cau_pause; disturbing */
@@ -29,6 +29,12 @@ enum cau_action_kind {
     CAU_ACT_RAISE_LEVEL, /* the cluster's software is new on all nodes: use what only it knows */
     CAU_ACT_GATE, /* ask the gates about `node`; `mode` 0: before it leaves, 1: after it is back */
     CAU_ACT_KINDS
+};
+
+enum cau_install {
+    CAU_INSTALL_PLAIN,
+    CAU_INSTALL_STACK_STOPPED, /* the executor stops Pacemaker and Corosync first, and starts them
+                                  again whatever happens [SPEC 9.8] */
 };
 
 /* How progress in a buffer differs from what the buffer held at the lock write before: in the first

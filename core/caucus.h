@@ -14,17 +14,18 @@
 
 #include <stddef.h>
 
-#define CAU_CORE_VERSION     9u /* rises when equal inputs may give other decisions */
-#define CAU_PROGRESS_VERSION 1u /* this and the one before can be read */
+#define CAU_CORE_VERSION     10u /* rises when equal inputs may give other decisions */
+#define CAU_PROGRESS_VERSION 1u  /* this and the one before can be read */
 
 struct cau_core;
 
 /* What `caucus status` and a test may ask. */
 struct cau_status_node {
-    cau_msec since; /* when it entered its state; of one that never moved the run's start */
-    uint8_t state;  /* enum cau_node_state */
-    uint8_t status; /* enum cau_status */
-    uint8_t why;    /* enum cau_reason: why it waits, or failed */
+    cau_msec since;   /* when it entered its state; of one that never moved the run's start */
+    uint8_t state;    /* enum cau_node_state */
+    uint8_t status;   /* enum cau_status */
+    uint8_t why;      /* enum cau_reason: why it waits, or failed */
+    uint32_t service; /* the one that `why` is about, or 0 */
     uint32_t attempts;
     cau_msec gone_since; /* it is down, and no restart of ours is why; 0: it is there */
     cau_msec gone_until; /* how long that is waited for; CAU_NEVER: no moment is known */

@@ -45,7 +45,8 @@ struct cau_update {
     uint8_t outcome;
     bool restart_required; /* may be true for a failed update as well */
     bool long_restart_hint;
-    bool feature_set; /* it changes the cluster software's feature set */
+    bool feature_set;   /* it changes the cluster software's feature set */
+    bool cluster_stack; /* it replaces Corosync or Pacemaker, or a library that they run on */
 };
 
 struct cau_result {
@@ -56,9 +57,11 @@ struct cau_result {
     struct cau_lock lock; /* LOCK_*: the value the store holds now */
     uint32_t update_count;
     int32_t error;
-    uint8_t code; /* enum cau_result_code */
+    uint32_t service; /* SUSPEND: the one that `why` is about, or 0 */
+    uint8_t code;     /* enum cau_result_code */
     uint8_t why;  /* enum cau_reason: the cause of a failure where the executor knows one of those
-                     from CAU_WHY_CHECK_FAILED to CAU_WHY_NO_CONFIGURATION; else NONE */
+                     from CAU_WHY_CHECK_FAILED to CAU_WHY_NO_CONFIGURATION; of a refused SUSPEND one
+                     from  CAU_WHY_ROLE_FIXED to CAU_WHY_REPLICA_BEHIND; else NONE */
     uint8_t boot; /* RESTART: enum cau_boot: the kind that was begun */
     uint8_t soft; /* RESTART: enum cau_soft_boot */
 };

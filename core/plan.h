@@ -28,8 +28,13 @@ enum cau_failback {
     CAU_FAILBACK_IMMEDIATE,
     CAU_FAILBACK_NONE,
     CAU_FAILBACK_POLICY,
-    CAU_FAILBACK_KEEP_PROMOTED, /* Immediate, but what was promoted here stays where it went */
+    CAU_FAILBACK_KEEP_PROMOTED, /* cancels the stickiness of roles that were not promoted here */
+    CAU_FAILBACK_LATER, /* no policy: the RESUME before that, which only ends the standby [SPEC 9.6]
+                         */
 };
+
+/* When Pacemaker and Corosync are stopped for an installation [SPEC 9.8]. */
+enum cau_stop_stack { CAU_STOP_STACK_AUTO, CAU_STOP_STACK_ALWAYS, CAU_STOP_STACK_NEVER };
 
 /* How a node is taken out. AUTO drains before the installation, unless every plug-in declares its
  * updates safe to install live; the other three also fix that order [CAU 2.4]. */

@@ -153,8 +153,26 @@ enum cau_reason {
     CAU_WHY_GATE_STOPPED,        /* a gate says "stop" */
     CAU_WHY_CANARY,              /* the first nodes are watched before the rest begin */
     CAU_WHY_CANARY_FAILED,       /* one of them failed, or went down */
+    /* the service guard [SPEC 9]: records with these reasons name a service */
+    CAU_WHY_ROLE_FIXED,            /* an unmanaged or blocked resource is active on the node */
+    CAU_WHY_SERVICE_WOULD_STOP,    /* the drain would take a last running or promoted instance */
+    CAU_WHY_NOTHING_TO_PROMOTE,    /* a replica runs, but cannot be promoted yet */
+    CAU_WHY_REPLICA_BEHIND,        /* a replica is not in sync */
+    CAU_WHY_SERVICE_RECOVERING,    /* after a return: not yet as redundant as before */
+    CAU_WHY_SERVICE_ELECTING,      /* after a drain: no new primary yet */
+    CAU_WHY_SERVICE_NEEDS_NODE,    /* it is down because the node is in standby */
+    CAU_WHY_DRAIN_LOST_SERVICE,    /* what left the node did not arrive */
+    CAU_WHY_SERVICE_FAILED,        /* a new failed start or promotion on an updated node */
+    CAU_WHY_SERVICE_NOT_RECOVERED, /* still less redundant than before at the end of the wait */
+    CAU_WHY_DRAIN_FENCED,          /* the node was fenced during its drain; names no service */
     CAU_WHYS
 };
+
+/* Does a record with this reason name a service, if one is known? */
+static inline bool cau_why_names_service(uint8_t why)
+{
+    return why >= CAU_WHY_ROLE_FIXED && why <= CAU_WHY_SERVICE_NOT_RECOVERED;
+}
 
 /* How a node was restarted, and what became of the wish for a soft restart [CAU 7.8]. */
 enum cau_boot {
@@ -202,9 +220,10 @@ struct cau_record {
     cau_msec run_start;    /* CLUSTER_RESULT */
     struct cau_guid run;   /* ACTIVITY_ID_MAP, CLUSTER_RESULT */
     struct cau_guid orchestrator;
-    uint64_t update; /* UPDATE_* */
-    uint64_t epoch;  /* ACTIVITY_ID_MAP */
-    uint32_t node;   /* or CAU_NO_NODE */
+    uint64_t update;  /* UPDATE_* */
+    uint64_t epoch;   /* ACTIVITY_ID_MAP */
+    uint32_t node;    /* or CAU_NO_NODE */
+    uint32_t service; /* the one that `why` is about, or 0 */
     uint32_t attempt;
     uint32_t restarts;
     uint32_t succeeded, failed; /* NODE_RESULT: updates; CLUSTER_RESULT: nodes */

@@ -31,6 +31,17 @@ struct cau_node_facts {
     uint32_t roles_away;     /* roles drained from it by us and not yet back */
     uint32_t feature_set;    /* CRM feature set of the running cluster software, as
                               * major * 10^6 + minor * 10^3 + patch; 0 = not known */
+    /* Services [SPEC 9]. Each service_* is the id of the first service of which it is true, or 0.
+     * "Its note" is what the services looked like just before this run drained the node. */
+    uint32_t role_fixed;     /* unmanaged or blocked, and active on it */
+    uint32_t service_down;   /* in its note, and runs nowhere or has lost its promoted instance */
+    uint32_t service_short;  /* has fewer running or promoted instances than in its note */
+    uint32_t replica_short;  /* has fewer that could be promoted */
+    uint32_t service_failed; /* failed to start or to be promoted on it, which is not in its note */
+    uint32_t service_waiting;   /* is down, and would run if we ended the node's standby */
+    uint32_t service_monitored; /* promotable and in its note, with the longest monitor interval: */
+    uint32_t monitor_ms;        /* its promotion scores may be this old */
+    uint32_t replica_rank;      /* cau_replica_rank() of its best unpromoted replica; 0 = none */
     uint16_t votes;
     uint8_t kind;    /* enum cau_node_kind */
     uint8_t standby; /* enum cau_standby */
@@ -43,8 +54,19 @@ struct cau_node_facts {
     bool restart_needed; /* installed updates wait for a restart */
     bool kernel_failed;  /* this boot is the fallback from a new kernel that did not come up */
     bool busy;           /* an installer, script or restart is under way on it, whoever began it */
-    uint8_t zero[7];     /* in place of padding: facts are compared as bytes */
+    bool electing;       /* service_down waits for a late election, and a replica runs */
+    uint8_t zero[2];     /* in place of padding: facts are compared as bytes */
 };
+
+#define CAU_SCORE_INFINITY 1000000
+
+/* A promotion score as a number above 0 that sorts like it. */
+static inline uint32_t cau_replica_rank(int64_t score)
+{
+    score = score < -CAU_SCORE_INFINITY ? -CAU_SCORE_INFINITY : score;
+    score = score > CAU_SCORE_INFINITY ? CAU_SCORE_INFINITY : score;
+    return (uint32_t)(score + CAU_SCORE_INFINITY + 1);
+}
 
 /* One quorum report. Two of them that disagree make the view unsettled. */
 struct cau_observer {

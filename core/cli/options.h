@@ -44,6 +44,7 @@ struct cau_options {
     char **site_order;
     char **only_nodes; /* none: all */
     char **exclude;
+    char **may_stop, **elects_late;       /* services */
     char **windows, **gates, **receivers; /* see calendar.h and hooks.h */
     char *pre_script, *post_script;       /* NULL: none */
     char *reason;                         /* NULL: none */
@@ -54,6 +55,7 @@ struct cau_options {
     struct cau_table *plugin_arguments; /* i-th table to i-th plug-in; none: no arguments */
     uint32_t plugin_name_count, node_order_count, site_order_count, only_node_count, exclude_count;
     uint32_t plugin_argument_count, window_count, gate_count, receiver_count;
+    uint32_t may_stop_count, elects_late_count;
     double window_probability;
     cau_msec turn_ms;    /* 0: by window_probability */
     uint8_t reboot_mode; /* enum cau_reboot_mode */
@@ -200,6 +202,10 @@ int cau_options_resolve(struct cau_options *options, char **reterr_why);
 /* Once the number of nodes is known: fills in max_failed_nodes (a third, rounded down) and
  * max_lost_nodes, and checks what depends on it. Returns 0, or -EINVAL with a sentence. */
 int cau_options_fit(struct cau_options *options, uint32_t node_count, char **reterr_why);
+
+/* Once it is known how long the move of one role may take by its own operation timeouts: the limits
+ * of drain, resume and recovery that are at their defaults are raised to that [SPEC 9.9]. */
+void cau_options_fit_limits(struct cau_options *options, cau_msec longest_ms);
 
 /* The kind of restart that the options ask for in a cluster whose property
  * caucus-enable-soft-reboot is `cluster_enables`. */

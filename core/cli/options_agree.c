@@ -112,6 +112,24 @@ static cau_msec usual_ms(const char *name)
     return ns / 1000000;
 }
 
+void cau_options_fit_limits(struct cau_options *options, cau_msec longest_ms)
+{
+    const struct {
+        const char *name;
+        cau_msec *value;
+    } limits[] = {
+        {"drain_limit", &options->policy.drain_limit_ms},
+        {"resume_limit", &options->policy.resume_limit_ms},
+        {"recover_limit", &options->policy.recover_limit_ms},
+    };
+
+    for (size_t i = 0; i < sizeof limits / sizeof limits[0]; i++) {
+        if (longest_ms > *limits[i].value && *limits[i].value == usual_ms(limits[i].name)) {
+            *limits[i].value = cau_msec_min(longest_ms, cau_option_find(limits[i].name)->max);
+        }
+    }
+}
+
 size_t cau_options_warnings(const struct cau_options *options, uint32_t plugin_count,
                             const char *ret[], size_t size)
 {

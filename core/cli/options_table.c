@@ -33,6 +33,13 @@ static const char *const failback_words[] = {
     NULL,
 };
 
+static const char *const stop_stack_words[] = {
+    [CAU_STOP_STACK_AUTO] = "Auto",
+    [CAU_STOP_STACK_ALWAYS] = "Always",
+    [CAU_STOP_STACK_NEVER] = "Never",
+    NULL,
+};
+
 static const char *const reboot_words[] = {
     [CAU_REBOOT_ORCHESTRATOR_DEFAULT] = "OrchestratorDefault",
     [CAU_REBOOT_FULL] = "FullReboot",

@@ -51,7 +51,8 @@ static void tell_node(FILE *file, const struct cau_names *names, const struct ca
                       uint8_t state, const char *clock)
 {
     char sentence[CAU_SENTENCE_MAX];
-    const char *why = cau_sentence_node(names, record->node, record->why, sentence);
+    const char *why =
+        cau_sentence_node(names, record->node, record->why, record->service, sentence);
     fprintf(file, "%s  %-*s  %s", clock, width_of(names), cau_name_node(names, record->node),
             cau_tell_state(state));
     if (record->attempt > 1) {

@@ -1,7 +1,7 @@
 /* Records: the numbers of the core with names, texts and times put to them, one JSON line each.
  *
  *     ActivityIdMap           RunId OrchestratorGuid Epoch
- *     NodeStatusNotification  Node Status Attempt [Reason] [Transient Error]
+ *     NodeStatusNotification  Node Status Attempt [Reason] [Transient Error | Service Message]
  *     UpdateInfo              NodeName UpdateId UpdateTitle UpdateDescription Plugin [FeatureSet]
  *     UpdateStagingResult     the same, UpdateResultCode ErrorCode UpdateTimestamp
  *     UpdateInstallResult     the same, and RebootRequired LongRebootHint
@@ -14,7 +14,7 @@
  * than the id does, Detail is that in one line. The same of an update that failed is ErrorText, and
  * ErrorLog the last lines of what its installer printed. Reason is the same id:
  * why a node waits or, with Transient and Error (an ErrorRecordData), why an attempt failed that a
- * retry may still repair. */
+ * retry may still repair. Waits and errors of the service guard name their Service. */
 #include "core/shell/report.h"
 
 #include "core/shell/owned.h"
@@ -99,10 +99,21 @@ static void say_cause(struct cau_text *text, const char *name, const struct cau_
     }
 }
 
+static void append_service(struct cau_text *text, const struct cau_names *names,
+                           const struct cau_record *record)
+{
+    const char *service = cau_name_service(names, record->service);
+    if (service != NULL) {
+        say_string(text, "Service", service);
+    }
+}
+
 static void say_error(struct cau_text *text, const char *name, const struct cau_names *names,
-                      uint32_t node, uint8_t why)
+                      const struct cau_record *record)
 {
     char sentence[CAU_SENTENCE_MAX];
+    uint32_t node = record->type == CAU_REC_CLUSTER_RESULT ? CAU_NO_NODE : record->node;
+    uint8_t why = record->why;
     say_name(text, name);
     if (why == CAU_WHY_NONE) {
         cau_text_say(text, "null");
@@ -110,7 +121,8 @@ static void say_error(struct cau_text *text, const char *name, const struct cau_
     }
     cau_text_say(text, "{\"FullyQualifiedErrorId\":");
     cau_text_quote(text, cau_word_reason(why));
-    say_string(text, "Message", cau_sentence_node(names, node, why, sentence));
+    say_string(text, "Message", cau_sentence_node(names, node, why, record->service, sentence));
+    append_service(text, names, record);
     say_cause(text, "Detail", names, node, 0);
     cau_text_say(text, "}");
 }
@@ -126,7 +138,12 @@ static void say_node_status(struct cau_text *text, const struct cau_record *reco
     }
     if (record->transient) {
         say_bool(text, "Transient", true);
-        say_error(text, "Error", names, record->node, record->why);
+        say_error(text, "Error", names, record);
+    } else if (cau_why_names_service(record->why)) {
+        char sentence[CAU_SENTENCE_MAX];
+        append_service(text, names, record);
+        say_string(text, "Message",
+                   cau_sentence_node(names, record->node, record->why, record->service, sentence));
     }
 }
 
@@ -189,7 +206,7 @@ static void say_node_result(struct cau_text *text, const struct cau_record *reco
     char buf[32];
     say_string(text, "Node", cau_name_node(names, record->node));
     say_string(text, "Status", cau_word_status(record->status));
-    say_error(text, "ErrorRecordData", names, record->node, record->why);
+    say_error(text, "ErrorRecordData", names, record);
     say_number(text, "NumberOfSucceededUpdates", record->succeeded);
     say_number(text, "NumberOfFailedUpdates", record->failed);
     say_time(text, "NodeSuspendedTimestamp", record->suspended_at);
@@ -211,7 +228,7 @@ static void say_cluster_result(struct cau_text *text, const struct cau_record *r
     say_string(text, "Status", cau_word_status(record->status));
     say_time(text, "StartTimestamp", record->run_start);
     say_string(text, "RunDuration", cau_word_duration(record->run_ms, buf));
-    say_error(text, "ErrorRecordData", names, CAU_NO_NODE, record->why);
+    say_error(text, "ErrorRecordData", names, record);
     say_name(text, "Notes");
     const char *before = "[";
     for (uint32_t i = 0; i < cau_words_note.count; i++) {

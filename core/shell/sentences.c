@@ -103,7 +103,7 @@ static const char *const list_sentence[] = {
     [CAU_WHY_FENCED] = "the cluster fenced the node: it was switched off",
     [CAU_WHY_WARN_AFTER] = "the run is taking longer than warn_after; it continues",
     [CAU_WHY_SUSPEND_NOT_BEGUN] =
-        "a role has no other place, or the cluster did not name one in time; nothing was changed",
+        "the cluster did not answer where the node's roles would go; nothing was changed",
     [CAU_WHY_KERNEL_FAILED] =
         "a new kernel did not boot, and the old one came back; remove or repair the new one",
     [CAU_WHY_WINDOW_CLOSED] =
@@ -120,6 +120,16 @@ static const char *const list_sentence[] = {
     [CAU_WHY_CANARY] =
         "the first updated nodes are watched for canary_soak before the others begin",
     [CAU_WHY_CANARY_FAILED] = "a canary failed or went down, so the other nodes were left alone",
+#define SERVICE_REASON(why, rest) [CAU_WHY_##why] = "a service " rest,
+#include "core/shell/service_reasons.def"
+    [CAU_WHY_DRAIN_FENCED] =
+        "the node was fenced during its drain; look for a failed stop in the cluster's log",
+};
+
+/* What follows the name of the service. */
+static const char *const list_service_sentence[CAU_WHYS] = {
+#define SERVICE_REASON(why, rest) [CAU_WHY_##why] = rest,
+#include "core/shell/service_reasons.def"
 };
 _Static_assert(COUNT(list_sentence) == CAU_WHYS, "a sentence for each reason");
 
@@ -181,8 +191,13 @@ const char *cau_sentence_drain(const struct cau_names *names, uint32_t node,
 }
 
 const char *cau_sentence_node(const struct cau_names *names, uint32_t node, uint8_t why,
-                              char buf[CAU_SENTENCE_MAX])
+                              uint32_t service, char buf[CAU_SENTENCE_MAX])
 {
+    const char *name = cau_why_names_service(why) ? cau_name_service(names, service) : NULL;
+    if (name != NULL) {
+        snprintf(buf, CAU_SENTENCE_MAX, "%.250s %s", name, list_service_sentence[why]);
+        return buf;
+    }
     if (why == CAU_WHY_WHAT_IF && *cau_sentence_drain(names, node, buf) != '\0') {
         return buf;
     }
@@ -192,9 +207,8 @@ const char *cau_sentence_node(const struct cau_names *names, uint32_t node, uint
     bool drain = why == CAU_WHY_SUSPEND_FAILED || why == CAU_WHY_SUSPEND_NOT_BEGUN;
     if (drain && say_stuck(names, node, buf)) {
         size_t size = strlen(buf);
-        snprintf(
-            buf + size, CAU_SENTENCE_MAX - size,
-            ", so the node was not drained; make room elsewhere, or use force_pause_and_drain");
+        snprintf(buf + size, CAU_SENTENCE_MAX - size,
+                 ", so the node was not drained; make room elsewhere, or use may_stop");
         return buf;
     }
     return cau_sentence_reason(why);

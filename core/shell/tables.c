@@ -96,6 +96,16 @@ static const struct cau_field list_facts[] = {
     PLAIN(struct cau_node_facts, roles_promoted, UINT),
     PLAIN(struct cau_node_facts, roles_away, UINT),
     PLAIN(struct cau_node_facts, feature_set, UINT),
+    PLAIN(struct cau_node_facts, role_fixed, UINT),
+    PLAIN(struct cau_node_facts, service_down, UINT),
+    PLAIN(struct cau_node_facts, service_short, UINT),
+    PLAIN(struct cau_node_facts, replica_short, UINT),
+    PLAIN(struct cau_node_facts, service_failed, UINT),
+    PLAIN(struct cau_node_facts, service_waiting, UINT),
+    PLAIN(struct cau_node_facts, service_monitored, UINT),
+    PLAIN(struct cau_node_facts, monitor_ms, UINT),
+    PLAIN(struct cau_node_facts, replica_rank, UINT),
+    PLAIN(struct cau_node_facts, electing, BOOL),
     PLAIN(struct cau_node_facts, fenced_at, MSEC),
     PLAIN(struct cau_node_facts, boot_id, HEX),
     PLAIN(struct cau_node_facts, lock_mark, HEX),
@@ -155,6 +165,7 @@ static const struct cau_field list_update[] = {
     PLAIN(struct cau_update, restart_required, BOOL),
     PLAIN(struct cau_update, long_restart_hint, BOOL),
     PLAIN(struct cau_update, feature_set, BOOL),
+    PLAIN(struct cau_update, cluster_stack, BOOL),
 };
 TABLE(PUBLIC, struct cau_update, update);
 
@@ -163,6 +174,7 @@ static const struct cau_field list_result[] = {
     KIND(struct cau_result, code, result),
     PLAIN(struct cau_result, error, INT),
     WORD(struct cau_result, why, reason),
+    PLAIN(struct cau_result, service, UINT),
     WORD(struct cau_result, boot, boot),
     WORD(struct cau_result, soft, soft_boot),
     LIST(struct cau_result, updates, update, update_count),
@@ -186,6 +198,7 @@ static const struct cau_field list_record[] = {
     WORD(struct cau_record, state, node_state),
     WORD(struct cau_record, status, status),
     WORD(struct cau_record, why, reason),
+    PLAIN(struct cau_record, service, UINT),
     PLAIN(struct cau_record, transient, BOOL),
     PLAIN(struct cau_record, attempt, UINT),
     PLAIN(struct cau_record, restarts, UINT),
@@ -237,6 +250,7 @@ static const struct cau_field list_names[] = {
     PLAIN(struct cau_names, cluster, TEXT),
     COUNTED(struct cau_names, nodes, TEXTS, node_count),
     COUNTED(struct cau_names, plugins, TEXTS, plugin_count),
+    COUNTED(struct cau_names, services, TEXTS, service_count),
 };
 TABLE(static, struct cau_names, names);
 

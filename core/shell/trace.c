@@ -6,7 +6,8 @@
  * space when it is "". PLACE is a node's name, "cluster", or "-" where only an operation's number
  * is known. A value with a space or a quote in it is written as a JSON string. WHAT is one of
  *
- *     STATE [attempt=N] [why=REASON] [transient]   a node entered a state, or waits in it
+ *     STATE [attempt=N] [why=REASON [service=NAME]] [transient]
+ *                                                  a node entered a state, or waits in it
  *     -> KIND [#ID] [ARGUMENT=VALUE]...            an operation is asked for
  *     <- KIND #ID CODE [error=N] [updates=N]       its result came
  *     <- Start | Takeover | Lost                   an event that is not a result
@@ -127,6 +128,15 @@ static void say_why(struct cau_text *text, uint8_t why)
 {
     if (why != CAU_WHY_NONE) {
         say_word(text, " why=", cau_word_reason(why));
+    }
+}
+
+static void append_service(struct cau_text *text, const struct cau_names *names, uint32_t id)
+{
+    const char *name = cau_name_service(names, id);
+    if (name != NULL) {
+        cau_text_say(text, " service=");
+        say_value(text, name);
     }
 }
 
@@ -263,6 +273,7 @@ static int trace_record(const struct cau_log_writer *writer, cau_msec at,
             say_number(&text, " attempt=", record->attempt);
         }
         say_why(&text, record->why);
+        append_service(&text, writer->names, record->service);
         say_flag(&text, record->transient, "transient");
         break;
     case CAU_REC_UPDATE_STAGING_RESULT:
@@ -296,6 +307,7 @@ static void say_arguments(struct cau_text *text, const struct cau_names *names,
     case CAU_ACT_INSTALL:
         cau_text_say(text, " plugin=");
         say_value(text, cau_name_plugin(names, action->plugin));
+        say_flag(text, action->mode == CAU_INSTALL_STACK_STOPPED, "stack-stopped");
         break;
     case CAU_ACT_SUSPEND:
         say_word(text, " mode=", cau_word(&cau_words_pause, action->mode));

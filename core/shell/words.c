@@ -130,6 +130,17 @@ static const char *const list_reason[] = {
     [CAU_WHY_GATE_STOPPED] = "GateStopped",
     [CAU_WHY_CANARY] = "Canary",
     [CAU_WHY_CANARY_FAILED] = "CanaryFailed",
+    [CAU_WHY_ROLE_FIXED] = "RoleFixed",
+    [CAU_WHY_SERVICE_WOULD_STOP] = "ServiceWouldStop",
+    [CAU_WHY_NOTHING_TO_PROMOTE] = "NothingToPromote",
+    [CAU_WHY_REPLICA_BEHIND] = "ReplicaBehind",
+    [CAU_WHY_SERVICE_RECOVERING] = "ServiceRecovering",
+    [CAU_WHY_SERVICE_ELECTING] = "ServiceElecting",
+    [CAU_WHY_SERVICE_NEEDS_NODE] = "ServiceNeedsNode",
+    [CAU_WHY_DRAIN_LOST_SERVICE] = "DrainLostService",
+    [CAU_WHY_SERVICE_FAILED] = "ServiceFailed",
+    [CAU_WHY_SERVICE_NOT_RECOVERED] = "ServiceNotRecovered",
+    [CAU_WHY_DRAIN_FENCED] = "DrainFenced",
 };
 WORDS(reason, "reason", CAU_WHYS);
 
@@ -210,12 +221,18 @@ static const char *const list_pause[] = {
 WORDS(pause, "pause mode", CAU_PAUSE_DRAIN_AND_REBOOT + 1);
 
 static const char *const list_failback[] = {
-    [CAU_FAILBACK_IMMEDIATE] = "Immediate",
-    [CAU_FAILBACK_NONE] = "NoFailback",
-    [CAU_FAILBACK_POLICY] = "Policy",
-    [CAU_FAILBACK_KEEP_PROMOTED] = "KeepPromoted",
+    [CAU_FAILBACK_IMMEDIATE] = "Immediate", [CAU_FAILBACK_NONE] = "NoFailback",
+    [CAU_FAILBACK_POLICY] = "Policy",       [CAU_FAILBACK_KEEP_PROMOTED] = "KeepPromoted",
+    [CAU_FAILBACK_LATER] = "Later",
 };
-WORDS(failback, "failback mode", CAU_FAILBACK_KEEP_PROMOTED + 1);
+WORDS(failback, "failback mode", CAU_FAILBACK_LATER + 1);
+
+static const char *const list_stop_stack[] = {
+    [CAU_STOP_STACK_AUTO] = "Auto",
+    [CAU_STOP_STACK_ALWAYS] = "Always",
+    [CAU_STOP_STACK_NEVER] = "Never",
+};
+WORDS(stop_stack, "mode of stopping the stack", CAU_STOP_STACK_NEVER + 1);
 
 static const char *const list_mode[] = {
     [CAU_MODE_RUN] = "Run",
@@ -490,4 +507,24 @@ const char *cau_name_node(const struct cau_names *names, uint32_t node)
 const char *cau_name_plugin(const struct cau_names *names, uint32_t plugin)
 {
     return plugin < names->plugin_count ? names->plugins[plugin] : "?";
+}
+
+/* FNV-1a */
+uint32_t cau_service_id(const char *name)
+{
+    uint32_t hash = 2166136261u;
+    for (; *name != '\0'; name++) {
+        hash = (hash ^ (uint8_t)*name) * 16777619u;
+    }
+    return hash != 0 ? hash : 1;
+}
+
+const char *cau_name_service(const struct cau_names *names, uint32_t id)
+{
+    for (uint32_t i = 0; id != 0 && i < names->service_count; i++) {
+        if (cau_service_id(names->services[i]) == id) {
+            return names->services[i];
+        }
+    }
+    return NULL;
 }

@@ -12,7 +12,8 @@ struct cau_names {
     const char *cluster;
     const char *const *nodes; /* by index of the plan */
     const char *const *plugins;
-    uint32_t node_count, plugin_count;
+    const char *const *services; /* in any order; found by cau_service_id() */
+    uint32_t node_count, plugin_count, service_count;
     /* An update's texts by id; every pointer set, "" when unknown. May be NULL: ids are printed. */
     void (*update)(const struct cau_names *self, uint64_t id, const char **ret_name,
                    const char **ret_title, const char **ret_description);
@@ -45,6 +46,7 @@ extern const struct cau_words cau_words_record;     /* enum cau_record_type: "Ac
 extern const struct cau_words cau_words_note;       /* by number of the bit: "WarnAfter" .. */
 extern const struct cau_words cau_words_pause;      /* enum cau_pause: "ForcePauseNoDrain" .. */
 extern const struct cau_words cau_words_failback;   /* enum cau_failback: "Immediate" .. */
+extern const struct cau_words cau_words_stop_stack; /* enum cau_stop_stack: "Always" .. */
 extern const struct cau_words cau_words_restart;    /* enum cau_restart: "SoftReboot" .. */
 extern const struct cau_words cau_words_boot;       /* enum cau_boot: "SoftReboot" .. */
 extern const struct cau_words cau_words_soft_boot;  /* enum cau_soft_boot: "Bypassed" .. */
@@ -76,10 +78,10 @@ const char *cau_sentence_reason(uint8_t why);
 
 #define CAU_SENTENCE_MAX 512u
 
-/* The same about a node, with its own roles in it where they are the cause. `buf` holds the text if
- * it has to be made. */
+/* The same about a node, with `service` (an id, or 0) or the node's own roles in it where they are
+ * the cause. `buf` holds the text if it has to be made. */
 const char *cau_sentence_node(const struct cau_names *names, uint32_t node, uint8_t why,
-                              char buf[CAU_SENTENCE_MAX]);
+                              uint32_t service, char buf[CAU_SENTENCE_MAX]);
 
 /* What draining this node will meet: "its role db cannot move: draining node1 will fail"; "" =
  * nothing that is known beforehand. */
@@ -106,5 +108,10 @@ bool cau_guid_by_word(const char *word, size_t size, struct cau_guid *ret);
 /* The node's or plug-in's name, "cluster" for CAU_NO_NODE; "?" when the index is out of range. */
 const char *cau_name_node(const struct cau_names *names, uint32_t node);
 const char *cau_name_plugin(const struct cau_names *names, uint32_t plugin);
+
+/* The id by which the core knows a service: the same for every coordinator, never 0. */
+uint32_t cau_service_id(const char *name);
+/* Its name; NULL for 0, and for a service that was added after the names were read. */
+const char *cau_name_service(const struct cau_names *names, uint32_t id);
 
 #endif

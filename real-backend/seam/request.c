@@ -215,6 +215,7 @@ static char *roles_to_return(const struct snapshot *snapshot, const char *away, 
     case CAU_FAILBACK_IMMEDIATE:
         return strdup(away);
     case CAU_FAILBACK_KEEP_PROMOTED:
+    case CAU_FAILBACK_LATER:
         return snapshot_not_promoted(snapshot, away);
     case CAU_FAILBACK_NONE:
     case CAU_FAILBACK_POLICY:

@@ -270,7 +270,7 @@ static void say_reason(const struct answer *answer, uint32_t node, bool several,
     char own[CAU_SENTENCE_MAX], *wrong = NULL;
     struct scenario_plan plan;
     if (scenario_plan_init(&plan, answer->scenario, 0, 0, &wrong) == 0) {
-        sentence = cau_sentence_node(&plan.names, node, why, own);
+        sentence = cau_sentence_node(&plan.names, node, why, 0, own);
         scenario_plan_done(&plan);
     }
     if (several && sentence != general) {

@@ -98,6 +98,7 @@ static const struct cau_field update_rows[] = {
     PLAIN(struct wire_update, long_restart_hint, BOOL),
     PLAIN(struct wire_update, firmware, BOOL),
     PLAIN(struct wire_update, feature_set, BOOL),
+    PLAIN(struct wire_update, cluster_stack, BOOL),
 };
 const struct cau_fields wire_fields_update = FIELDS(struct wire_update, "update", update_rows);
 
@@ -130,6 +131,7 @@ static const struct cau_field request_rows[] = {
     PLAIN(struct wire_request, cluster, BOOL),
     PLAIN(struct wire_request, skip_checks, BOOL),
     PLAIN(struct wire_request, lock, BOOL),
+    PLAIN(struct wire_request, stop_stack, BOOL),
 };
 const struct cau_fields wire_fields_request = FIELDS(struct wire_request, "request", request_rows);
 
@@ -140,7 +142,7 @@ static const struct cau_field node_rows[] = {
     PLAIN(struct wire_node, storage, TEXT),       PLAIN(struct wire_node, not_at_boot, TEXT),
     PLAIN(struct wire_node, note, TEXT),          PLAIN(struct wire_node, restart_needed, BOOL),
     PLAIN(struct wire_node, apart, BOOL),         PLAIN(struct wire_node, packages, TEXT),
-    PLAIN(struct wire_node, kernel_failed, BOOL),
+    PLAIN(struct wire_node, kernel_failed, BOOL), PLAIN(struct wire_node, replication, TEXT),
 };
 static const struct cau_fields node = FIELDS(struct wire_node, "node", node_rows);
 

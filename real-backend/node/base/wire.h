@@ -86,8 +86,9 @@ struct wire_update {
     int32_t error;
     uint8_t outcome; /* enum cau_update_outcome */
     bool restart, long_restart_hint;
-    bool firmware;    /* its restart has to go through the firmware */
-    bool feature_set; /* changes the cluster's software: the CRM feature set may rise */
+    bool firmware;      /* its restart has to go through the firmware */
+    bool feature_set;   /* changes the cluster's software: the CRM feature set may rise */
+    bool cluster_stack; /* replaces Corosync or Pacemaker, or a library that they run on */
 };
 
 struct wire_request {
@@ -111,6 +112,7 @@ struct wire_request {
     bool cluster;
     bool skip_checks; /* SCAN: of packages and space */
     bool lock;        /* LOOK: tell also the lock in this node's own copy of the CIB */
+    bool stop_stack;  /* INSTALL: with Pacemaker and Corosync stopped */
 };
 
 /* What only the node itself knows. */
@@ -127,6 +129,7 @@ struct wire_node {
         *not_at_boot;     /* services of the cluster that do not start at boot, apart by blanks */
     const char *note;     /* a sentence for the operator, or "" */
     const char *packages; /* the plug-in of its package manager */
+    const char *replication; /* of the databases whose primary it has: see seam/replication.h */
     bool restart_needed;
     bool kernel_failed; /* see trial.h */
     bool apart;         /* its own Corosync does not say that it is in a membership with quorum */

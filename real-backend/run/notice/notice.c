@@ -147,7 +147,7 @@ static void post_node(struct run *run, enum notice_event event, uint32_t node, u
     real_texts_failure(&run->names, node, 0, &cause, &log);
     post(run, event, node, why,
          cau_sentence("%s %s: %s%s%s%s", run->names.nodes[node], does,
-                      cau_sentence_node(&run->names, node, why, sentence),
+                      cau_sentence_node(&run->names, node, why, 0, sentence),
                       *cause != '\0' ? " (" : "", cause, *cause != '\0' ? ")" : ""));
 }
 
