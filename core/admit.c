@@ -35,7 +35,7 @@ static bool offer_turn(struct cau_core *core, struct cau_node *node, bool taken_
          core->turn_count >= core->plan.policy.max_parallel_nodes)) {
         return false;
     }
-    if (why == CAU_WHY_QUORUM_WOULD_BE_LOST && !taken_out) {
+    if ((why == CAU_WHY_QUORUM_WOULD_BE_LOST || why == CAU_WHY_ROLE_FIXED) && !taken_out) {
         why = CAU_WHY_NONE;
     }
     if (why == CAU_WHY_CONFLICT || why == CAU_WHY_PARALLEL_LIMIT ||

@@ -38,6 +38,9 @@ static const char *check_policy(const struct cau_plan *plan)
         policy->pause > CAU_PAUSE_DRAIN_AND_REBOOT || policy->restart > CAU_RESTART_CUSTOM) {
         return "failback_mode, force_pause, reboot_mode: unknown value";
     }
+    if (policy->stop_stack > CAU_STOP_STACK_NEVER) {
+        return "stop_cluster_stack: unknown value";
+    }
     return NULL;
 }
 

@@ -1,4 +1,5 @@
 /* The step: one event in, what to do out. Everything else in core/ is called from here. */
+#include "core/service.h"
 #include "core/state.h"
 
 #include <assert.h>
@@ -38,6 +39,8 @@ static void init_node(struct cau_node *node)
     node->gone_since = CAU_NEVER;
     node->not_now_since = CAU_NEVER;
     node->degraded_since = CAU_NEVER;
+    node->refused_since = CAU_NEVER;
+    node->idle_since = CAU_NEVER;
     node->suspended_at = CAU_NEVER;
     node->first_suspended_at = CAU_NEVER;
     node->rows = CAU_NONE;
@@ -203,6 +206,7 @@ void cau_status_of_node(const struct cau_core *core, uint32_t index, struct cau_
     ret->state = node->state;
     ret->status = node->status;
     ret->why = node->why;
+    ret->service = cau_service_of(core, node, node->why);
     ret->attempts = node->attempt;
     bool gone = node->gone_since != CAU_NEVER && !node->restart_given;
     ret->gone_since = gone ? node->gone_since : 0;

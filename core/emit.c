@@ -1,4 +1,5 @@
 /* What leaves a step: operations with their id and identity, and records for the report. */
+#include "core/service.h"
 #include "core/state.h"
 
 #include <assert.h>
@@ -65,6 +66,7 @@ void cau_emit_status(struct cau_core *core, struct cau_actions *ret, const struc
     record->node = cau_index(core, node);
     record->state = state;
     record->why = why;
+    record->service = cau_why_names_service(why) ? cau_service_of(core, node, why) : 0;
     record->transient = transient;
     record->attempt = node->attempt;
 }

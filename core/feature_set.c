@@ -53,7 +53,8 @@ static bool is_as_old(const struct cau_node *node, uint32_t set)
 static bool is_steady(const struct cau_core *core, const struct cau_node *node)
 {
     bool installing = node->state == CAU_NODE_INSTALLING && node->op != 0;
-    return !node->restart_given && !node->unsure && !(installing && cau_misses_feature(core, node));
+    return !node->restart_given && !node->stack_stopped && !node->unsure &&
+           !(installing && cau_misses_feature(core, node));
 }
 
 /* What the members other than `without` are to a node as old as `set`. */
@@ -93,8 +94,9 @@ static bool locks_itself_out(const struct cau_core *core, const struct cau_node 
 static bool relies_on(const struct cau_core *core, const struct cau_node *node,
                       const struct cau_node *keeper)
 {
-    return node != keeper && node->restart_given && !node->left && node->feature_seen != 0 &&
-           !comes_back_new(core, node) && is_as_old(keeper, node->feature_seen) &&
+    return node != keeper && (node->restart_given || node->stack_stopped) && !node->left &&
+           node->feature_seen != 0 && !comes_back_new(core, node) &&
+           is_as_old(keeper, node->feature_seen) &&
            !company(core, keeper, node, node->feature_seen).keeper;
 }
 
@@ -115,7 +117,13 @@ bool cau_feature_set_bars_restart(const struct cau_core *core, const struct cau_
 
 bool cau_feature_set_bars_install(const struct cau_core *core, const struct cau_node *node)
 {
-    return matters(core) && cau_misses_feature(core, node) && locks_others_out(core, node);
+    if (!matters(core)) {
+        return false;
+    }
+    if (cau_misses_feature(core, node)) {
+        return locks_others_out(core, node);
+    }
+    return cau_install_stops_stack(core, node) && cau_feature_set_bars_restart(core, node);
 }
 
 /* Nobody is there, or on the way, who could let old nodes join again. */
@@ -137,7 +145,7 @@ bool cau_feature_set_bars_for_good(const struct cau_core *core, const struct cau
 bool cau_feature_set_lost(const struct cau_core *core, const struct cau_node *node)
 {
     if (!matters(core) || node->facts.member || node->feature_seen == 0 ||
-        (node->restart_given && !node->left) || comes_back_new(core, node)) {
+        (node->restart_given && !node->left) || node->stack_stopped || comes_back_new(core, node)) {
         return false;
     }
     struct company others = company(core, NULL, node, node->feature_seen);

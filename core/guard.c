@@ -2,6 +2,7 @@
  *
  * "May I?" is kept apart from "do it". Every no has a reason. All actions in flight count: a node
  * that is out, or failed while it was out, is taken for gone, whatever it is doing. */
+#include "core/service.h"
 #include "core/state.h"
 
 enum cau_reason cau_guard_cluster(const struct cau_core *core)
@@ -142,7 +143,11 @@ enum cau_reason cau_guard_admit(const struct cau_core *core, const struct cau_no
     if (slots_without(core, node) >= core->plan.policy.max_parallel_nodes) {
         return CAU_WHY_PARALLEL_LIMIT;
     }
-    return guard_out(core, node, true);
+    enum cau_reason why = guard_out(core, node, true);
+    if (why == CAU_WHY_NONE && cau_service_fixed(core, node) && !cau_node_live(core, node)) {
+        why = CAU_WHY_ROLE_FIXED;
+    }
+    return why;
 }
 
 enum cau_reason cau_guard_suspend(const struct cau_core *core, const struct cau_node *node)
@@ -156,6 +161,12 @@ enum cau_reason cau_guard_suspend(const struct cau_core *core, const struct cau_
         core->turn_count + back > core->plan.policy.max_parallel_nodes) {
         why = CAU_WHY_PARALLEL_LIMIT; /* one that was dead is put back into service first */
     }
+    if (why == CAU_WHY_NONE && cau_service_fixed(core, node)) {
+        why = CAU_WHY_ROLE_FIXED;
+    }
+    if (why == CAU_WHY_NONE && !node->suspended && cau_service_unsettled(core, node) != 0) {
+        why = CAU_WHY_SERVICE_RECOVERING;
+    }
     if (why == CAU_WHY_NONE && !core->idle) {
         why = CAU_WHY_NOT_IDLE;
     }
@@ -165,7 +176,8 @@ enum cau_reason cau_guard_suspend(const struct cau_core *core, const struct cau_
     return why;
 }
 
-/* An installation takes nobody out, but nothing irreversible is done without lock and quorum. */
+/* An installation takes nobody out, but nothing irreversible is done without lock and quorum.
+ * One that stops the cluster stack takes a vote away, as a restart does [SPEC 9.8]. */
 enum cau_reason cau_guard_install(const struct cau_core *core, const struct cau_node *node)
 {
     if (cau_stopping(core)) {
@@ -173,7 +185,8 @@ enum cau_reason cau_guard_install(const struct cau_core *core, const struct cau_
     }
     enum cau_reason why = cau_guard_cluster(core);
     if (why == CAU_WHY_NONE) {
-        why = cau_guard_fault(node);
+        why = cau_install_stops_stack(core, node) ? guard_out(core, node, false)
+                                                  : cau_guard_fault(node);
     }
     if (why == CAU_WHY_NONE && node->facts.busy && core->view_at >= node->since) {
         why = CAU_WHY_NODE_BUSY; /* somebody else's, or one that a dead coordinator began */
@@ -217,6 +230,9 @@ static bool all_votes_there(const struct cau_core *core)
 bool cau_guard_is_permanent(const struct cau_core *core, const struct cau_node *node,
                             enum cau_reason why)
 {
+    if (why == CAU_WHY_ROLE_FIXED) {
+        return true;
+    }
     if (why == CAU_WHY_FEATURE_SET_DOOR) {
         return cau_feature_set_bars_for_good(core, node);
     }

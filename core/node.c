@@ -11,7 +11,8 @@
  * skipped. With plug-ins that install live, Suspending comes after Installing, and only if a
  * restart is needed. This file has the table, the moves between attempts and the barrier;
  * node_work.c talks to plug-ins and scripts, node_out.c takes nodes out and brings them back,
- * node_end.c gives them their results. */
+ * node_end.c gives them their results; service.c and service_return.c guard their services. */
+#include "core/service.h"
 #include "core/state.h"
 
 #include <assert.h>
@@ -33,7 +34,7 @@ const uint32_t cau_node_next[CAU_NODE_STATES] = {
     [CAU_NODE_PRE_GATE] = WORK,
     [CAU_NODE_PRE_SCRIPT] = WORK,
     [CAU_NODE_WAITING_FOR_STORAGE] = BIT(SUSPENDING) | BACK,
-    [CAU_NODE_SUSPENDING] = BIT(INSTALLING) | BIT(RESTARTING) | BACK,
+    [CAU_NODE_SUSPENDING] = BIT(INSTALLING) | BIT(RESTARTING) | BIT(RESCANNING) | BACK,
     [CAU_NODE_INSTALLING] = WORK | MIDWAY,
     [CAU_NODE_RESTARTING] = BIT(VERIFYING) | BACK,
     [CAU_NODE_VERIFYING] = BIT(INSTALLING) | BIT(RESCANNING) | BACK,
@@ -57,6 +58,8 @@ void cau_node_enter(struct cau_core *core, struct cau_node *node, uint8_t state,
     node->blocked_since = CAU_NEVER;
     node->barrier = CAU_BARRIER_SHUT;
     node->phase = CAU_PHASE_READY;
+    node->returned = false;
+    node->stack_stopped = false;
     node->dropped &= state == CAU_NODE_WAITING;
     if (state < CAU_NODE_EXCLUDED) { /* results have a record of their own */
         cau_emit_status(core, ret, node, state, why, false);
@@ -113,6 +116,10 @@ bool cau_node_barrier(struct cau_core *core, struct cau_node *node,
         cau_node_wait(core, node, why, ret);
         return false;
     }
+    if (open && node->why >= CAU_WHY_SERVICE_WOULD_STOP && node->why <= CAU_WHY_REPLICA_BEHIND) {
+        node->blocked_since = CAU_NEVER; /* the reason stands until the what-if allows the drain */
+        return true;
+    }
     if (open) {
         cau_node_unblock(core, node, ret);
         return true;
@@ -141,9 +148,9 @@ bool cau_node_slipped(const struct cau_node *node)
 }
 
 /* Updates of this cluster's plug-ins are installed while roles still run. */
-bool cau_node_live(const struct cau_core *core)
+bool cau_node_live(const struct cau_core *core, const struct cau_node *node)
 {
-    if (core->plan.policy.pause != CAU_PAUSE_AUTO) {
+    if (core->plan.policy.pause != CAU_PAUSE_AUTO || node->drains_first) {
         return false;
     }
     for (uint32_t i = 0; i < core->plan.plugin_count && !core->plan.policy.drain_only_for_restart;
@@ -167,6 +174,7 @@ void cau_node_error(struct cau_core *core, struct cau_node *node, enum cau_reaso
 {
     if (node->error == CAU_WHY_NONE) {
         bool fenced = why == CAU_WHY_NODE_LOST && node->fenced;
+        node->error_service = cau_service_of(core, node, (uint8_t)why);
         node->error = (uint8_t)(fenced ? CAU_WHY_FENCED : why);
     }
     cau_emit_status(core, ret, node, node->state, (uint8_t)why, true);
@@ -235,6 +243,10 @@ static void new_attempt(struct cau_core *core, struct cau_node *node)
     node->plugins_broken = 0;
     node->suspend_tries = 0;
     node->degraded_since = CAU_NEVER;
+    node->refused_since = CAU_NEVER;
+    node->error_service = 0;
+    node->drain_unproven = false;
+    node->drains_first = false;
     node->pre_done = false;
     node->installed_any = false;
     node->restart_pending = false;
@@ -281,7 +293,7 @@ static void prepare(struct cau_core *core, struct cau_node *node, struct cau_act
     } else if (!node->facts.member || !node->facts.reachable) {
         cau_node_finish(core, node, CAU_STATUS_FAILED, CAU_WHY_OFFLINE_AT_START, ret);
     } else {
-        if (node->error == CAU_WHY_WINDOW_CLOSED) {
+        if (cau_node_was_put_off(node)) {
             node->error = CAU_WHY_NONE; /* its coordinator died while it put the node off */
         }
         node->boot_before = node->facts.boot_id;
@@ -370,6 +382,9 @@ cau_msec cau_node_patience(const struct cau_core *core, uint8_t why)
 {
     if (why == CAU_WHY_NO_VIEW || why == CAU_WHY_LOCK_NOT_HELD) {
         return CAU_NEVER; /* our own blindness is no node's failure: the lock's expiry ends it */
+    }
+    if (why == CAU_WHY_SERVICE_RECOVERING) {
+        return CAU_NEVER; /* the other node's turn has its own limits */
     }
     bool own = (why >= CAU_WHY_NODE_MAINTENANCE && why <= CAU_WHY_OTHER_NODE_UNCLEAN) ||
                why == CAU_WHY_FENCED;
@@ -482,6 +497,7 @@ void cau_node_advance(struct cau_core *core, struct cau_node *node, struct cau_a
     } else if (!cau_final(node->state) && core->state == CAU_RUN_STOPPING) {
         cau_node_stop(core, node, ret);
     }
+    cau_service_watch(core, node, ret);
     advance_state(core, node, ret);
     set_timer(core, node);
 }

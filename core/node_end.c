@@ -1,4 +1,5 @@
 /* How an attempt ends, and how a node: its result, once [SPEC 3.1, 3.6, 8.3]. */
+#include "core/service.h"
 #include "core/state.h"
 
 static void leave_turn(struct cau_core *core, struct cau_node *node)
@@ -31,6 +32,7 @@ void cau_node_give_up(struct cau_core *core, struct cau_node *node, enum cau_rea
                       struct cau_actions *ret)
 {
     if (node->error == CAU_WHY_NONE) {
+        node->error_service = cau_service_of(core, node, (uint8_t)why);
         node->error = (uint8_t)why;
     }
     cau_node_finish(core, node, classify(core, node), (enum cau_reason)node->error, ret);
@@ -44,15 +46,24 @@ void cau_node_put_off(struct cau_core *core, struct cau_node *node, uint8_t why,
     cau_node_enter(core, node, CAU_NODE_WAITING, why, ret);
 }
 
+/* By the end of a window [SPEC 2.10], or by a refused drain that may pass later [SPEC 9.2]. */
+bool cau_node_was_put_off(const struct cau_node *node)
+{
+    bool refused =
+        node->error >= CAU_WHY_SERVICE_WOULD_STOP && node->error <= CAU_WHY_REPLICA_BEHIND;
+    return node->error == CAU_WHY_WINDOW_CLOSED || (refused && !node->final);
+}
+
 void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     uint32_t succeeded, failed;
     bool retryable;
     cau_count_rows(core, node, &succeeded, &failed, &retryable);
-    if (node->error == CAU_WHY_WINDOW_CLOSED) { /* that was no attempt */
+    if (cau_node_was_put_off(node)) { /* that was no attempt */
+        uint8_t why = node->error;
         node->attempt--;
         node->error = CAU_WHY_NONE;
-        cau_node_put_off(core, node, CAU_WHY_WINDOW_CLOSED, ret);
+        cau_node_put_off(core, node, why, ret);
         return;
     }
     if (node->error != CAU_WHY_NONE && node->error != CAU_WHY_UPDATE_RETURNED) {
@@ -85,6 +96,7 @@ static void emit_result(struct cau_core *core, struct cau_node *node, struct cau
     record->node = cau_index(core, node);
     record->status = node->status;
     record->why = node->why;
+    record->service = cau_service_of(core, node, node->why);
     record->attempt = node->attempt;
     record->restarts = node->restarts;
     record->suspended_at = node->first_suspended_at;

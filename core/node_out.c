@@ -2,6 +2,7 @@
  *
  * Results of these operations are hints about when to look. That a node is drained, has restarted
  * or is back is concluded from views only. */
+#include "core/service.h"
 #include "core/state.h"
 
 #include <assert.h>
@@ -47,7 +48,7 @@ static bool never_arrived(const struct cau_core *core, struct cau_node *node, bo
 /* Suspends a node that is not out yet, once its storage is whole. */
 void cau_out_take(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    bool live = cau_node_live(core);
+    bool live = cau_node_live(core, node);
     if (node->suspended || node->was_standby) {
         if (live) {
             cau_node_enter(core, node, CAU_NODE_RESTARTING, CAU_WHY_NONE, ret);
@@ -109,7 +110,9 @@ static void suspend(struct cau_core *core, struct cau_node *node, struct cau_act
         return;
     }
     if (!cau_node_barrier(core, node, cau_guard_suspend, CAU_INTENT_SUSPEND, ret)) {
-        if (cau_node_out_of_patience(core, node)) {
+        bool fixed = node->barrier == CAU_BARRIER_SHUT && node->why == CAU_WHY_ROLE_FIXED;
+        if (fixed || cau_node_out_of_patience(core, node)) {
+            node->final |= fixed;
             cau_node_fail_attempt(core, node, (enum cau_reason)node->why, ret);
         }
         return;
@@ -118,6 +121,9 @@ static void suspend(struct cau_core *core, struct cau_node *node, struct cau_act
                                          core->plan.policy.drain_limit_ms);
     action->mode = core->plan.policy.pause;
     sent(core, node, action->id);
+    node->idle_since = CAU_NEVER;
+    node->others_were_out = cau_service_others_out(core, node);
+    node->begun_before = node->begun;
     node->begun = true;
     if (!node->suspended) {
         node->suspended = true;
@@ -141,12 +147,20 @@ static cau_msec proof_limit(const struct cau_core *core, const struct cau_node *
 
 static void drained(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
+    node->op = 0; /* whatever became of the answer */
+    node->phase = CAU_PHASE_PROOF;
+    if (!cau_service_arrived(core, node, ret)) {
+        return;
+    }
     node->intent = CAU_INTENT_NONE;
     node->degraded_since = CAU_NEVER;
     if (node->first_suspended_at == CAU_NEVER) {
         node->first_suspended_at = node->suspended_at;
     }
-    if (cau_node_live(core)) {
+    if (node->drain_unproven) {
+        node->drain_unproven = false;
+        cau_work_begin_scan(core, node, ret);
+    } else if (cau_node_live(core, node)) {
         cau_node_enter(core, node, CAU_NODE_RESTARTING, CAU_WHY_NONE, ret);
     } else {
         cau_work_begin_pass(core, node, ret);
@@ -155,9 +169,18 @@ static void drained(struct cau_core *core, struct cau_node *node, struct cau_act
 
 void cau_out_suspend(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
+    if (node->suspended && cau_service_drain_fenced(core, node)) {
+        cau_service_stop_run(core, CAU_WHY_DRAIN_FENCED, 0);
+        cau_node_fail_attempt(core, node, CAU_WHY_DRAIN_FENCED, ret);
+        return;
+    }
     if (cau_node_lost(core, node)) {
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
         return;
+    }
+    if (node->refused_since != CAU_NEVER && node->facts.standby == CAU_STANDBY_OURS) {
+        node->refused_since = CAU_NEVER;
+        cau_node_tell(core, node, CAU_WHY_NONE, ret);
     }
     switch ((enum cau_phase)node->phase) {
     case CAU_PHASE_PAUSE:
@@ -172,8 +195,7 @@ void cau_out_suspend(struct cau_core *core, struct cau_node *node, struct cau_ac
         suspend(core, node, ret);
         return;
     case CAU_PHASE_SENT:
-        if (is_drained(core, node)) { /* whatever became of the answer */
-            node->op = 0;
+        if (is_drained(core, node)) {
             drained(core, node, ret);
         } else if (never_arrived(core, node, node->facts.standby == CAU_STANDBY_OURS)) {
             suspend(core, node, ret);
@@ -183,7 +205,10 @@ void cau_out_suspend(struct cau_core *core, struct cau_node *node, struct cau_ac
         node->limit = proof_limit(core, node);
         if (is_drained(core, node)) {
             drained(core, node, ret);
-        } else if (core->now >= node->limit) {
+            return;
+        }
+        node->idle_since = CAU_NEVER;
+        if (core->now >= node->limit) {
             suspend_again(core, node, CAU_WHY_SUSPEND_FAILED, ret);
         }
         return;
@@ -218,10 +243,10 @@ static void storage_refuses(struct cau_core *core, struct cau_node *node, struct
     pause_then_again(core, node, cau_msec_min(CAU_SUSPEND_POLL_MS, most - node->degraded_ms));
 }
 
-static void suspend_result(struct cau_core *core, struct cau_node *node, uint8_t code,
-                           struct cau_actions *ret)
+static void suspend_result(struct cau_core *core, struct cau_node *node,
+                           const struct cau_result *result, struct cau_actions *ret)
 {
-    switch ((enum cau_result_code)code) {
+    switch ((enum cau_result_code)result->code) {
     case CAU_RC_OK:
     case CAU_RC_UNKNOWN: /* it may have happened: look */
         wait_for_proof(core, node, ret);
@@ -232,7 +257,12 @@ static void suspend_result(struct cau_core *core, struct cau_node *node, uint8_t
         break;
     case CAU_RC_REFUSED:
         take_back(node);
-        suspend_again(core, node, CAU_WHY_SUSPEND_NOT_BEGUN, ret);
+        if (result->why >= CAU_WHY_ROLE_FIXED && result->why <= CAU_WHY_REPLICA_BEHIND) {
+            node->begun = node->begun_before || node->suspended;
+            cau_service_refused(core, node, result, ret);
+        } else {
+            suspend_again(core, node, CAU_WHY_SUSPEND_NOT_BEGUN, ret);
+        }
         break;
     case CAU_RC_FAILED:
     case CAU_RC_NO_QUORUM:
@@ -375,14 +405,11 @@ static void resume(struct cau_core *core, struct cau_node *node, struct cau_acti
     struct cau_action *action = cau_emit(core, ret, CAU_ACT_RESUME, cau_index(core, node),
                                          core->plan.policy.resume_limit_ms);
     action->mode = core->plan.policy.failback;
+    if (action->mode == CAU_FAILBACK_KEEP_PROMOTED) { /* a node that has failed gets no roles */
+        action->mode = node->left ? CAU_FAILBACK_NONE : CAU_FAILBACK_LATER;
+        node->failback_due = node->facts.roles_away > 0 || node->facts.standby != CAU_STANDBY_OURS;
+    }
     sent(core, node, action->id);
-}
-
-/* Are the drained roles to come back, and waited for? */
-static bool wants_roles(const struct cau_policy *policy)
-{
-    return policy->failback == CAU_FAILBACK_IMMEDIATE ||
-           policy->failback == CAU_FAILBACK_KEEP_PROMOTED;
 }
 
 static bool is_back(const struct cau_core *core, const struct cau_node *node)
@@ -418,12 +445,12 @@ static void advance_resume(struct cau_core *core, struct cau_node *node, struct 
     const struct cau_policy *policy = &core->plan.policy;
     cau_msec end = cau_msec_add(node->since, policy->resume_limit_ms);
     bool due = core->now >= node->limit;
+    bool waits_for_roles = policy->failback == CAU_FAILBACK_IMMEDIATE;
     switch ((enum cau_phase)node->phase) {
     case CAU_PHASE_SENT:
-        if (is_back(core, node) && node->facts.roles_away == 0) {
-            node->op = 0;
-            cau_out_account(core, node);
-            cau_node_wind_down(core, node, ret);
+        if (is_back(core, node) &&
+            (node->facts.roles_away == 0 || policy->failback == CAU_FAILBACK_KEEP_PROMOTED)) {
+            cau_return_begin(core, node, ret);
         } else if (never_arrived(core, node,
                                  !cau_is_there(node) || node->facts.standby != CAU_STANDBY_OURS)) {
             advance_resume(core, node, ret);
@@ -465,12 +492,11 @@ static void advance_resume(struct cau_core *core, struct cau_node *node, struct 
                 node->unheard = false;
                 pause_then_again(core, node, CAU_RETRY_MS);
             }
-        } else if (!wants_roles(policy) || node->facts.roles_away == 0 || due) {
-            if (wants_roles(policy) && node->facts.roles_away > 0) {
+        } else if (!waits_for_roles || node->facts.roles_away == 0 || due) {
+            if (waits_for_roles && node->facts.roles_away > 0) {
                 cau_emit_status(core, ret, node, node->state, CAU_WHY_FAILBACK_INCOMPLETE, true);
             }
-            cau_out_account(core, node);
-            cau_node_wind_down(core, node, ret);
+            cau_return_begin(core, node, ret);
         }
         return;
     }
@@ -481,6 +507,8 @@ void cau_out_resume(struct cau_core *core, struct cau_node *node, struct cau_act
     if (cau_down_now(core, node)) { /* it is resumed when it is back */
         cau_node_error(core, node, CAU_WHY_NODE_LOST, ret);
         cau_node_wind_down(core, node, ret);
+    } else if (node->returned) {
+        cau_return_advance(core, node, ret);
     } else {
         advance_resume(core, node, ret);
     }
@@ -542,7 +570,9 @@ void cau_out_result(struct cau_core *core, struct cau_node *node, const struct c
         }
         cau_emit_observe(core, ret);
     } else if (node->state == CAU_NODE_SUSPENDING) {
-        suspend_result(core, node, result->code, ret);
+        suspend_result(core, node, result, ret);
+    } else if (node->returned) {
+        cau_return_result(core, node, ret);
     } else if (node->state == CAU_NODE_RESUMING) {
         node->unheard = result->code != CAU_RC_OK; /* it may have happened: look */
         wait_for_proof(core, node, ret);

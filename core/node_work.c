@@ -2,6 +2,7 @@
  *
  * Scans and stagings of different plug-ins overlap unless they are to run serially; installations
  * never do. An installer that does not answer is not asked again: the next scan is the truth. */
+#include "core/service.h"
 #include "core/state.h"
 
 #include <assert.h>
@@ -287,6 +288,8 @@ void cau_work_dry_run(struct cau_core *core, struct cau_node *node, struct cau_a
         cau_node_finish(core, node, CAU_STATUS_SUCCEEDED, CAU_WHY_NONE, ret);
     } else if (cau_guard_never_allows(core, cau_index(core, node))) {
         cau_node_finish(core, node, CAU_STATUS_FAILED, CAU_WHY_QUORUM_WOULD_BE_LOST, ret);
+    } else if (cau_service_fixed(core, node) && !cau_node_live(core, node)) {
+        cau_node_finish(core, node, CAU_STATUS_FAILED, CAU_WHY_ROLE_FIXED, ret);
     } else {
         cau_node_finish(core, node, CAU_STATUS_CANCELED, CAU_WHY_WHAT_IF, ret);
     }
@@ -306,7 +309,7 @@ void cau_work_begin(struct cau_core *core, struct cau_node *node, struct cau_act
     node->pre_done = true;
     if (!cau_work_left(core, node) && !node->restart_wanted) {
         cau_node_wind_down(core, node, ret);
-    } else if (cau_node_live(core)) {
+    } else if (cau_node_live(core, node)) {
         cau_work_begin_pass(core, node, ret);
     } else {
         cau_out_take(core, node, ret);
@@ -369,6 +372,12 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
         pass_done(core, node, ret);
         return;
     }
+    bool stops_stack = cau_install_stops_stack(core, node);
+    if (stops_stack && !node->suspended && !node->was_standby) { /* it was to install live */
+        node->drains_first = true;
+        cau_out_take(core, node, ret);
+        return;
+    }
     if (!cau_node_barrier(core, node, cau_guard_install, CAU_INTENT_INSTALL, ret)) {
         if (cau_node_out_of_patience(core, node)) {
             cau_node_fail_attempt(core, node, (enum cau_reason)node->why, ret);
@@ -378,6 +387,8 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
     struct cau_action *action = cau_emit(core, ret, CAU_ACT_INSTALL, cau_index(core, node),
                                          core->plan.policy.install_limit_ms);
     action->plugin = node->plugin;
+    action->mode = stops_stack ? CAU_INSTALL_STACK_STOPPED : CAU_INSTALL_PLAIN;
+    node->stack_stopped = stops_stack;
     node->op = action->id;
     node->boot_before = node->facts.boot_id;
     node->begun = true;
@@ -387,6 +398,7 @@ static void installed(struct cau_core *core, struct cau_node *node, const struct
                       struct cau_actions *ret)
 {
     uint8_t plugin = node->plugin;
+    node->stack_stopped = false;
     cau_take_outcomes(core, node, plugin, result, false, ret);
     switch ((enum cau_result_code)result->code) {
     case CAU_RC_OK:

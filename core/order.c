@@ -1,7 +1,7 @@
 /* The order of nodes: sites first, NodeOrder inside a site; what these leave open by promoted
- * roles, then by activity [SPEC 6]. An OsRollingUpgrade looks at the feature set before these two
- * and takes the oldest last: as long as one such node is a member, others as old can come back
- * [SPEC 5.8].
+ * roles, promotion scores, then by activity [SPEC 6]. An OsRollingUpgrade looks at the feature set
+ * before these two and takes the oldest last: as long as one such node is a member, others as old
+ * can come back [SPEC 5.8].
  *
  * Made once, from the first whole view: later views are disturbed by the run's own drains. */
 #include "core/state.h"
@@ -32,6 +32,11 @@ static bool before(const struct cau_core *core, uint32_t a, uint32_t b)
     }
     if (pa->coordinates != pb->coordinates) {
         return pb->coordinates; /* so does the coordinator */
+    }
+    uint32_t ra = cau_node_at(core, a)->facts.replica_rank;
+    uint32_t rb = cau_node_at(core, b)->facts.replica_rank;
+    if (ra != rb) {
+        return ra < rb; /* the best successor stays available longest */
     }
     uint32_t wa = activity(cau_node_at(core, a)), wb = activity(cau_node_at(core, b));
     if (wa != wb) {
@@ -76,4 +81,15 @@ void cau_make_order(struct cau_core *core)
         order[last - 1] = swap;
         sink(core, 0, last - 1);
     }
+}
+
+void cau_order_last(struct cau_core *core, const struct cau_node *node)
+{
+    uint32_t *order = cau_order(core), index = cau_index(core, node), kept = 0;
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        if (order[i] != index) {
+            order[kept++] = order[i];
+        }
+    }
+    order[kept] = index;
 }

@@ -108,6 +108,7 @@ static void emit_cluster_result(struct cau_core *core, struct cau_actions *ret)
     record->run_ms = core->now - core->start;
     record->status = core->status;
     record->why = core->why;
+    record->service = cau_why_names_service(core->why) ? core->stop_service : 0;
     record->succeeded = core->succeeded_count;
     record->failed = core->failed_count;
     record->notes = core->notes;

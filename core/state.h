@@ -56,6 +56,7 @@ struct cau_row { /* one update of one node */
     bool failed_now; /* failed in this attempt: not tried again in it */
     bool long_hint;
     bool feature; /* changes the feature set */
+    bool stack;   /* replaces the cluster stack */
 };
 
 struct cau_node {
@@ -70,6 +71,9 @@ struct cau_node {
     cau_msec not_now_since;  /* a gate or script has said "not now" since then, or CAU_NEVER */
     cau_msec degraded_since; /* last suspend of a row that were refused for storage, or CAU_NEVER */
     cau_msec degraded_ms;    /* how long such suspends were repeated, in all attempts */
+    cau_msec refused_since;  /* the what-if has refused its drain since then, or CAU_NEVER */
+    cau_msec returned_at;    /* the wait for its services began */
+    cau_msec idle_since; /* the cluster has been at rest after its drain or return, or CAU_NEVER */
     cau_msec suspended_at, first_suspended_at, suspended_ms;
     uint64_t op;                         /* the one operation in flight that is not scan or stage */
     uint64_t plugin_op[CAU_PLUGINS_MAX]; /* scans and stages in flight */
@@ -82,6 +86,7 @@ struct cau_node {
     uint32_t restarts;
     uint32_t taken_succeeded, taken_failed; /* updates counted by a predecessor */
     uint32_t feature_seen; /* its feature set when it was last seen as a member, 0 = never */
+    uint32_t service, error_service; /* that `why` and `error` are about, or 0 */
     uint8_t state, status;
     uint8_t why;   /* why it waits now, or why it ended so */
     uint8_t error; /* first failure of this attempt */
@@ -123,7 +128,18 @@ struct cau_node {
     bool fenced;            /* that is why it is gone, if it is */
     bool dropped;           /* it went down in its turn: resumed as soon as it is back */
     bool watched;           /* the last canary: its time at the gates is the look at all of them */
-    uint8_t reserved[4];
+    bool begun_before;      /* `begun` before the suspend in flight */
+    bool others_were_out;   /* when that was sent */
+    bool deferred;          /* it has let others go first because its drain was refused */
+    bool drain_unproven;    /* taken over during its drain: it is scanned once that is over */
+    bool drains_first;      /* in this attempt, although the plug-ins install live */
+    bool stack_stopped;     /* by the installation in flight */
+    bool returned;          /* Resuming: back in service, see service_return.c */
+    bool failback_due;      /* the list of roles that are away has to be cleared */
+    uint8_t failback_tries;
+    bool failure_reported; /* a service has newly failed on it */
+    bool unrecovered;      /* its services did not come back in time */
+    uint8_t reserved[1];
 };
 
 enum cau_lock_step {
@@ -223,6 +239,7 @@ struct cau_core {
     uint32_t notes;
     uint32_t set_low, set_high; /* feature sets of members seen so far, 0 = none */
     uint32_t lost_count;        /* nodes that are not back from our restart */
+    uint32_t stop_service;      /* that stop_why is about, or 0 */
     uint16_t rests;             /* of the run, under all its coordinators */
     uint8_t state;
     uint8_t status;
@@ -243,7 +260,7 @@ struct cau_core {
     uint8_t level_tries;
     uint8_t rest_why; /* enum cau_reason */
     bool let_go;      /* of the lock, for a rest, and has not claimed it since */
-    uint8_t reserved[7];
+    uint8_t reserved[3];
 };
 
 /* ---- access ---- */
@@ -352,6 +369,8 @@ void cau_new_attempt_rows(struct cau_core *core, struct cau_node *node);
 bool cau_misses_feature(const struct cau_core *core, const struct cau_node *node);
 uint64_t cau_feature_target(const struct cau_core *core, const struct cau_node *node);
 uint32_t cau_to_install(const struct cau_core *core, const struct cau_node *node, uint8_t plugin);
+/* Are Pacemaker and Corosync to be stopped for the installation whose turn it is? [SPEC 9.8] */
+bool cau_install_stops_stack(const struct cau_core *core, const struct cau_node *node);
 void cau_count_rows(const struct cau_core *core, const struct cau_node *node,
                     uint32_t *ret_succeeded, uint32_t *ret_failed, bool *ret_retryable);
 
@@ -396,6 +415,7 @@ void cau_level_conclude(struct cau_core *core);
 
 /* ---- order.c ---- */
 void cau_make_order(struct cau_core *core);
+void cau_order_last(struct cau_core *core, const struct cau_node *node);
 
 /* ---- view.c ---- */
 void cau_take_view(struct cau_core *core, const struct cau_view *view);
@@ -448,7 +468,9 @@ bool cau_node_barrier(struct cau_core *core, struct cau_node *node,
 bool cau_node_slipped(const struct cau_node *node);
 bool cau_node_lost(const struct cau_core *core, const struct cau_node *node);
 void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
-bool cau_node_live(const struct cau_core *core);
+bool cau_node_live(const struct cau_core *core, const struct cau_node *node);
+/* Did its attempt end before anything was done, so that it does not count? */
+bool cau_node_was_put_off(const struct cau_node *node);
 void cau_work_begin_scan(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_work_scan(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_work_stage(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);

@@ -12,6 +12,7 @@
  *            flags u16, succeeded u16, failed u16, boot kind u8, soft u8, boot id u64, first
  * suspended i64, suspended since i64, suspended for i64 */
 #include "core/progress.h"
+#include "core/service.h"
 #include "core/state.h"
 
 #include <string.h>
@@ -332,6 +333,10 @@ void cau_forget_in_flight(struct cau_core *core, struct cau_actions *ret)
         node->phase = CAU_PHASE_READY;
         node->awaited = false;
         node->taken = false;
+        node->returned = false;
+        node->stack_stopped = false;
+        node->deferred = false;
+        node->failure_reported = false;
         cau_set_timer(core, node, CAU_NEVER);
         if (cau_final(node->state)) {
             node->left_tries = 0;
@@ -369,6 +374,33 @@ void cau_forget_in_flight(struct cau_core *core, struct cau_actions *ret)
     }
 }
 
+/* An installer may have stopped the cluster stack: the node is not lost for that [SPEC 9.8]. */
+static bool may_be_installing(const struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    return node->intent == CAU_INTENT_INSTALL && facts->reachable && facts->clean &&
+           facts->boot_id == node->boot_before;
+}
+
+/* It is there, and neither restarting nor returning: a scan says what is left to do. A drain has to
+ * be proved first [SPEC 9.3]. */
+static void continue_work(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    node->boot_before = node->facts.boot_id;
+    node->pre_done = true;
+    node->unsure = true;
+    node->gone_since = node->facts.busy ? CAU_NEVER : node->gone_since;
+    node->drain_unproven = node->intent == CAU_INTENT_SUSPEND;
+    if (node->drain_unproven) {
+        cau_node_enter(core, node, CAU_NODE_SUSPENDING, CAU_WHY_NONE, ret);
+        node->phase = CAU_PHASE_PROOF;
+        node->barrier_at = core->view_at;
+        node->idle_since = node->refused_since = CAU_NEVER;
+    } else {
+        cau_work_begin_scan(core, node, ret);
+    }
+}
+
 /* One node that was out when its coordinator was lost: what is true now, and so what comes next. */
 void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
@@ -385,7 +417,13 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
         cau_run_await(core, node);
         return;
     }
+    if (node->intent == CAU_INTENT_SUSPEND && cau_service_drain_fenced(core, node)) {
+        cau_service_stop_run(core, CAU_WHY_DRAIN_FENCED, 0);
+        cau_node_error(core, node, CAU_WHY_DRAIN_FENCED, ret);
+        node->intent = CAU_INTENT_RESUME;
+    }
     if (suspended && !node->suspended) { /* it took effect after it was written down */
+        node->begun = true;
         node->suspended = true;
         node->suspended_at = core->now;
     }
@@ -404,17 +442,14 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
             node->phase = CAU_PHASE_PROOF;
             node->barrier_at = core->now;
         }
-    } else if (node->intent == CAU_INTENT_RESUME || !there) {
+    } else if (node->intent == CAU_INTENT_RESUME || !(there || may_be_installing(node))) {
         if (node->intent != CAU_INTENT_RESUME) {
             cau_node_error(core, node, CAU_WHY_NODE_LOST, ret);
         }
         cau_node_enter(core, node, CAU_NODE_RESUMING, CAU_WHY_NONE, ret);
         node->intent = CAU_INTENT_RESUME;
     } else {
-        node->boot_before = facts->boot_id;
-        node->pre_done = true;
-        node->unsure = true;
-        cau_work_begin_scan(core, node, ret);
+        continue_work(core, node, ret);
     }
 }
 

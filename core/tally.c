@@ -21,7 +21,7 @@ enum {
 /* Is this node out of service, or soon to be, by our doing? */
 static bool is_out(const struct cau_node *node)
 {
-    return node->suspended || node->left || node->restart_given ||
+    return node->suspended || node->left || node->restart_given || node->stack_stopped ||
            node->barrier == CAU_BARRIER_OPEN;
 }
 

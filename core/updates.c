@@ -140,6 +140,7 @@ bool cau_take_scan(struct cau_core *core, struct cau_node *node, uint8_t plugin,
         row->offered = true;
         row->long_hint = update->long_restart_hint;
         row->feature |= update->feature_set;
+        row->stack = update->cluster_stack;
         core->feature_offered |= update->feature_set;
     }
     settle_tried(core, node, plugin, ret);
@@ -225,6 +226,24 @@ uint32_t cau_to_install(const struct cau_core *core, const struct cau_node *node
         count += row->plugin == plugin && row->offered && !row->failed_now;
     }
     return count;
+}
+
+bool cau_install_stops_stack(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_policy *policy = &core->plan.policy;
+    if (policy->stop_stack == CAU_STOP_STACK_NEVER || core->plan.node_count == 1) {
+        return false;
+    }
+    if (policy->stop_stack == CAU_STOP_STACK_ALWAYS) {
+        return true;
+    }
+    for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
+        const struct cau_row *row = cau_row_at(core, i);
+        if (row->stack && row->plugin == node->plugin && row->offered && !row->failed_now) {
+            return policy->pause != CAU_PAUSE_NO_DRAIN;
+        }
+    }
+    return false;
 }
 
 /* Counts final outcomes; *ret_retryable: a further attempt could still repair something. */

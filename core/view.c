@@ -3,30 +3,7 @@
 #include "core/state.h"
 
 #include <assert.h>
-
-static void copy_facts(struct cau_node_facts *to, const struct cau_node_facts *from)
-{
-    to->boot_id = from->boot_id;
-    to->lock_mark = from->lock_mark;
-    to->fenced_at = from->fenced_at;
-    to->node = from->node;
-    to->roles = from->roles;
-    to->roles_promoted = from->roles_promoted;
-    to->roles_away = from->roles_away;
-    to->feature_set = from->feature_set;
-    to->votes = from->votes;
-    to->kind = from->kind;
-    to->standby = from->standby;
-    to->reachable = from->reachable;
-    to->member = from->member;
-    to->clean = from->clean;
-    to->startup_done = from->startup_done;
-    to->storage_ok = from->storage_ok;
-    to->maintenance = from->maintenance;
-    to->restart_needed = from->restart_needed;
-    to->kernel_failed = from->kernel_failed;
-    to->busy = from->busy;
-}
+#include <string.h>
 
 /* Debian's Pacemaker is stopped from its unpacking until it is configured, and hundreds of packages
  * may come between the two [SPEC 3.2]. */
@@ -45,7 +22,8 @@ static void take_node(struct cau_core *core, const struct cau_node_facts *facts)
         core->degraded_count -= !node->facts.storage_ok;
         core->unequal_count -= node->facts.votes != 1;
     }
-    copy_facts(&node->facts, facts);
+    node->facts = *facts;
+    memset(node->facts.zero, 0, sizeof node->facts.zero); /* the digest covers it */
     core->unclean_count += !facts->clean;
     core->degraded_count += !facts->storage_ok;
     core->unequal_count += facts->votes != 1;

@@ -1,0 +1,241 @@
+/* The service guard while a node leaves and is out [SPEC 9.1 to 9.5, 9.7].
+ *
+ * The core has no table of services. The backend compares the cluster with the note that each
+ * drain leaves, and reports the first service that violates a rule as a fact of that node. */
+#include "core/service.h"
+
+#define POLL_MIN_MS 5000 /* between two suspends that the what-if refuses */
+
+uint32_t cau_service_of(const struct cau_core *core, const struct cau_node *node, uint8_t why)
+{
+    if (!cau_why_names_service(why)) {
+        return 0;
+    }
+    if (why == node->error && node->error_service != 0) {
+        return node->error_service;
+    }
+    if (why == CAU_WHY_ROLE_FIXED && node->facts.role_fixed != 0) {
+        return node->facts.role_fixed;
+    }
+    if (why == CAU_WHY_SERVICE_RECOVERING && node->state == CAU_NODE_SUSPENDING) {
+        return cau_service_unsettled(core, node);
+    }
+    return why == core->stop_why ? core->stop_service : node->service;
+}
+
+void cau_service_wait(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                      uint32_t service, struct cau_actions *ret)
+{
+    if (node->service != service && cau_why_names_service(node->why)) {
+        node->why = CAU_WHY_NONE; /* report the new service even if the reason is the same */
+    }
+    node->service = service;
+    cau_node_tell(core, node, why, ret);
+}
+
+void cau_service_stop_run(struct cau_core *core, enum cau_reason why, uint32_t service)
+{
+    if (!cau_stopping(core)) {
+        core->stop_service = service;
+        core->lock.tell = true;
+    }
+    cau_run_stop(core, why);
+}
+
+/* A forced pause and a single node accept that services stop [SPEC 9.7]. */
+static bool guards_drains(const struct cau_core *core)
+{
+    return core->plan.policy.pause == CAU_PAUSE_AUTO && core->plan.node_count > 1;
+}
+
+/* ---- before a drain ---- */
+
+bool cau_service_fixed(const struct cau_core *core, const struct cau_node *node)
+{
+    return node->facts.role_fixed != 0 && !node->suspended &&
+           core->plan.policy.pause != CAU_PAUSE_NO_DRAIN;
+}
+
+static bool is_out_or_returning(const struct cau_node *node)
+{
+    return node->turn && (node->suspended || node->intent == CAU_INTENT_RESUME);
+}
+
+uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_node *node)
+{
+    for (uint32_t i = 0; i < core->active_count && node->facts.roles_promoted > 0; i++) {
+        const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
+        if (other != node && is_out_or_returning(other) && other->facts.service_monitored != 0 &&
+            guards_drains(core)) {
+            return other->facts.service_monitored;
+        }
+    }
+    return 0;
+}
+
+bool cau_service_others_out(const struct cau_core *core, const struct cau_node *node)
+{
+    for (uint32_t i = 0; i < core->active_count; i++) {
+        const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
+        if (other != node && is_out_or_returning(other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Is a node down that the run still expects back? */
+static bool awaits_node(const struct cau_core *core, const struct cau_node *node)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *other = cau_node_at(core, i);
+        if (other != node && !cau_final(other->state) && (!cau_is_up(other) || other->suspended)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A node gives up its turn once, and only if that lets another one begin. */
+static bool should_defer(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_policy *policy = &core->plan.policy;
+    bool in_the_way = core->turn_count >= policy->max_parallel_nodes || policy->canary > 0;
+    if (node->deferred || node->begun || node->error != CAU_WHY_NONE || !in_the_way) {
+        return false;
+    }
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *other = cau_node_at(core, i);
+        if (other->state == CAU_NODE_WAITING && !other->deferred && !cau_work_none(core, other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void cau_service_refused(struct cau_core *core, struct cau_node *node,
+                         const struct cau_result *result, struct cau_actions *ret)
+{
+    enum cau_reason why = (enum cau_reason)result->why;
+    bool others_out = node->others_were_out || cau_service_others_out(core, node);
+    if (node->refused_since == CAU_NEVER || others_out) {
+        node->refused_since = core->now; /* our own nodes have limits of their own */
+    }
+    cau_msec end = cau_msec_add(node->refused_since, core->plan.policy.recover_limit_ms);
+    bool may_pass = why != CAU_WHY_SERVICE_WOULD_STOP || !core->idle || awaits_node(core, node);
+    if (why == CAU_WHY_ROLE_FIXED || !(others_out || (may_pass && core->now < end))) {
+        node->final = true;
+        node->service = result->service;
+        cau_node_fail_attempt(core, node, why, ret);
+        return;
+    }
+    cau_service_wait(core, node, why, result->service, ret);
+    if (should_defer(core, node)) {
+        node->deferred = true;
+        node->error = (uint8_t)why; /* see cau_node_was_put_off() */
+        cau_order_last(core, node);
+        cau_node_wind_down(core, node, ret);
+        return;
+    }
+    cau_msec delay = cau_msec_max(POLL_MIN_MS, (core->now - node->refused_since) / 4);
+    node->phase = CAU_PHASE_PAUSE;
+    node->limit = core->now +
+                  (others_out ? CAU_SUSPEND_POLL_MS / 2 : cau_msec_min(delay, CAU_SUSPEND_POLL_MS));
+}
+
+/* ---- after a drain ---- */
+
+bool cau_service_arrived(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    if (facts->service_down == 0 || !guards_drains(core)) {
+        return true;
+    }
+    node->idle_since = cau_msec_min(node->idle_since, core->now);
+    node->limit = cau_msec_add(node->barrier_at, core->plan.policy.drain_limit_ms);
+    enum cau_reason blind = cau_guard_cluster(core);
+    if (blind != CAU_WHY_NONE || core->unclean_count > 0) { /* not the drain's doing */
+        node->idle_since = CAU_NEVER;
+        cau_node_tell(core, node, blind != CAU_WHY_NONE ? blind : CAU_WHY_OTHER_NODE_UNCLEAN, ret);
+    } else if (facts->electing || facts->monitor_ms > 0) {
+        cau_service_wait(core, node, CAU_WHY_SERVICE_ELECTING, facts->service_down, ret);
+    }
+    if (node->idle_since != CAU_NEVER && !facts->electing) {
+        node->limit = node->idle_since + facts->monitor_ms; /* a score may be on its way */
+    }
+    if (core->now >= node->limit) {
+        node->service = facts->service_down;
+        cau_service_stop_run(core, CAU_WHY_DRAIN_LOST_SERVICE, facts->service_down);
+        cau_node_fail_attempt(core, node, CAU_WHY_DRAIN_LOST_SERVICE, ret);
+    }
+    return false;
+}
+
+bool cau_service_drain_fenced(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    cau_msec since = node->suspended_at != CAU_NEVER ? node->suspended_at : core->start;
+    bool went_down = !cau_is_there(node) || facts->boot_id != node->boot_before;
+    return facts->standby == CAU_STANDBY_OURS && core->plan.policy.pause != CAU_PAUSE_NO_DRAIN &&
+           (!facts->clean || (went_down && facts->fenced_at >= since));
+}
+
+/* ---- at any time ---- */
+
+static void check_failed_start(struct cau_core *core, struct cau_node *node,
+                               struct cau_actions *ret)
+{
+    bool judged = node->begun && core->plan.policy.recover_limit_ms > 0 && cau_lock_held(core) &&
+                  core->state > CAU_RUN_RECOVERING && core->state < CAU_RUN_REPORTING &&
+                  core->state != CAU_RUN_RESTING;
+    if (!judged || node->failure_reported) {
+        return;
+    }
+    node->failure_reported = true;
+    node->service = node->facts.service_failed;
+    cau_service_stop_run(core, CAU_WHY_SERVICE_FAILED, node->service);
+    if (cau_final(node->state)) {
+        cau_emit_status(core, ret, node, node->state, CAU_WHY_SERVICE_FAILED, true);
+    } else {
+        cau_node_error(core, node, CAU_WHY_SERVICE_FAILED, ret);
+    }
+}
+
+/* Neither an installer nor a restart is under way, and the drain has been judged. */
+static bool can_return_early(const struct cau_core *core, const struct cau_node *node)
+{
+    switch (node->state) {
+    case CAU_NODE_INSTALLING:
+        return node->op == 0 && (!node->unsure || node->plugin < core->plan.plugin_count);
+    case CAU_NODE_RESTARTING:
+        return !node->restart_given;
+    case CAU_NODE_SCANNING:
+    case CAU_NODE_RESCANNING:
+        return !node->unsure; /* else the scan tells how the installation ended */
+    case CAU_NODE_STAGING:
+        return true;
+    default:
+        return false;
+    }
+}
+
+static void return_early(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (!guards_drains(core) || !node->suspended || !node->turn || !can_return_early(core, node)) {
+        return;
+    }
+    node->restart_pending |= node->restart_wanted || node->facts.restart_needed;
+    node->final |= node->restart_pending; /* owed to the next run, as in SPEC 5.7 */
+    node->service = node->facts.service_waiting;
+    cau_node_fail_attempt(core, node, CAU_WHY_SERVICE_NEEDS_NODE, ret);
+}
+
+void cau_service_watch(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (node->facts.service_failed != 0) {
+        check_failed_start(core, node, ret);
+    }
+    if (node->facts.service_waiting != 0) {
+        return_early(core, node, ret);
+    }
+}
