@@ -1,9 +1,7 @@
 /* Which members must not be out together: see placement_table.h. */
 #include "real-backend/capture/placement_table.h"
 
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define GROUPS_MAX 32
 
@@ -45,25 +43,6 @@ static bool loses(const struct table *table, uint32_t one, uint32_t other, uint3
     return false;
 }
 
-/* May the role, or an instance of it, run on the node? By a line
- * <node_weight function="..." node="n1" score="-INFINITY" id="ROLE:0"/> without that word. */
-static bool may_run(const char *scores, const char *role, const char *node)
-{
-    char *where = NULL;
-    size_t size = strlen(role);
-    bool may = false;
-    if (asprintf(&where, " node=\"%s\" score=\"", node) < 0) {
-        return true;
-    }
-    for (const char *at = scores; !may && (at = strstr(at, where)) != NULL;) {
-        const char *id = strstr(at += strlen(where), " id=\"");
-        may = id != NULL && strncmp(at, "-INFINITY", 9) != 0 && strncmp(id + 5, role, size) == 0 &&
-              strchr("\":", id[5 + size]) != NULL;
-    }
-    free(where);
-    return may;
-}
-
 /* Does a role go from one to the other that may run nowhere else? */
 static bool share(const struct table *table, uint32_t a, uint32_t b)
 {
@@ -75,7 +54,7 @@ static bool share(const struct table *table, uint32_t a, uint32_t b)
         bool tied = (role->movable || role->promoted) && table->places[move->from].at[i] == from &&
                     table->places[move->to].at[i] == to;
         for (uint32_t k = 0; tied && k < table->up_count; k++) {
-            tied = k == a || k == b || !may_run(table->scores, role->id, table->up[k]);
+            tied = k == a || k == b || !capture_may_run(table->scores, role->id, table->up[k]);
         }
         if (tied) {
             return true;

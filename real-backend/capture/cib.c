@@ -8,6 +8,7 @@
 #include "real-backend/node/base/wire.h"
 #include "real-backend/seam/xml.h"
 
+#include <inttypes.h>
 #include <libxml/parser.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -216,7 +217,19 @@ char *capture_cib_without(const char *text, const char *const *nodes, uint32_t c
     return tree_print(doc);
 }
 
-char *capture_cib_drawn(const char *text, const char *resources, const char *node)
+/* A group's stickiness is the sum over its members. */
+static int64_t failback_score(const struct services *services, const char *resource)
+{
+    int64_t score = 1;
+    for (uint32_t i = 0; i < services->count; i++) {
+        const struct service *service = &services->list[i];
+        score += service_is_named(service, resource) ? service->stickiness : 0;
+    }
+    return score < 1 ? 1 : score < SERVICE_INFINITY ? score : SERVICE_INFINITY - 1;
+}
+
+char *capture_cib_drawn(const char *text, const struct services *services, const char *resources,
+                        const char *node)
 {
     xmlDoc *doc = tree_parse(text);
     char *words = strdup(resources), *rest = words, *word;
@@ -228,7 +241,9 @@ char *capture_cib_drawn(const char *text, const char *resources, const char *nod
             tree_set(constraint, "id", id);
             tree_set(constraint, "rsc", word);
             tree_set(constraint, "node", node);
-            tree_set(constraint, "score", "INFINITY");
+            char score[24];
+            snprintf(score, sizeof score, "%" PRId64, failback_score(services, word));
+            tree_set(constraint, "score", score);
         }
         free(id);
     }
@@ -236,92 +251,29 @@ char *capture_cib_drawn(const char *text, const char *resources, const char *nod
     return config == NULL ? NULL : tree_print(doc);
 }
 
-/* ---- how long things take ---- */
+/* ---- locations alone ---- */
 
-/* The longest time of an operation of a resource on any node, in ms. */
-static int64_t longest(const xmlNode *status, const char *resource, const char *operation)
+static void drop_all(xmlNode *parent, const char *name)
 {
-    size_t size = strlen(resource);
-    int64_t most = 0;
-    EACH(state, status, "node_state")
-    {
-        EACH(one, xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource")
-        {
-            const char *id = wire_text(xml_attribute(one, "id"));
-            if (strncmp(id, resource, size) != 0 || (id[size] != '\0' && id[size] != ':')) {
-                continue;
-            }
-            EACH(op, one, "lrm_rsc_op")
-            {
-                const char *time = xml_attribute(op, "exec-time");
-                if (time != NULL && xml_attribute_is(op, "operation", operation) &&
-                    xml_attribute_is(op, "rc-code", "0") && strtoll(time, NULL, 10) > most) {
-                    most = strtoll(time, NULL, 10);
-                }
-            }
+    for (xmlNode *at = parent == NULL ? NULL : parent->children, *next; at != NULL; at = next) {
+        next = at->next;
+        if (xml_is(at, name)) {
+            tree_drop(at);
+        } else {
+            drop_all(at, name);
         }
-    }
-    return most;
-}
-
-/* Of a resource, or of all in a group. */
-static void sum_up(const xmlNode *resource, const xmlNode *status, struct capture_times *ret)
-{
-    if (xml_is(resource, "primitive")) {
-        const char *id = wire_text(xml_attribute(resource, "id"));
-        ret->start_ms += longest(status, id, "start");
-        ret->stop_ms += longest(status, id, "stop");
-        ret->promote_ms += longest(status, id, "promote");
-        ret->demote_ms += longest(status, id, "demote");
-    }
-    EACH(member, resource, "primitive")
-    {
-        sum_up(member, status, ret);
     }
 }
 
-struct walk {
-    const xmlNode *status;
-    struct capture_times *times;
-    uint32_t count;
-};
-
-static void add_times(struct walk *walk, const xmlNode *parent, bool named)
-{
-    for (const xmlNode *at = parent == NULL ? NULL : parent->children; at; at = at->next) {
-        if (at->type != XML_ELEMENT_NODE) {
-            continue;
-        }
-        if (!xml_is(at, "primitive") && !(named && xml_is(at, "group"))) {
-            add_times(walk, at, false); /* instances of clones are told one by one */
-            continue;
-        }
-        struct capture_times *longer = realloc(walk->times, (walk->count + 1) * sizeof *longer);
-        if (longer == NULL) {
-            return;
-        }
-        walk->times = longer;
-        longer[walk->count] =
-            (struct capture_times){.role = strdup(wire_text(xml_attribute(at, "id")))};
-        sum_up(at, walk->status, &longer[walk->count++]);
-    }
-}
-
-struct capture_times *capture_cib_times(const char *text, uint32_t *ret_count)
+char *capture_cib_untied(const char *text)
 {
     xmlDoc *doc = tree_parse(text);
-    const xmlNode *cib = doc == NULL ? NULL : xmlDocGetRootElement(doc);
-    struct walk walk = {.status = xml_child(cib, "status")};
-    add_times(&walk, xml_child(xml_child(cib, "configuration"), "resources"), true);
-    xmlFreeDoc(doc);
-    *ret_count = walk.count;
-    return walk.times;
-}
-
-void capture_times_done(struct capture_times *times, uint32_t count)
-{
-    for (uint32_t i = 0; i < count; i++) {
-        free(times[i].role);
+    if (doc == NULL) {
+        return NULL;
     }
-    free(times);
+    xmlNode *config = tree_child(xmlDocGetRootElement(doc), "configuration");
+    drop_all(tree_child(config, "constraints"), "rsc_colocation");
+    drop_all(tree_child(config, "constraints"), "rsc_order");
+    drop_all(tree_child(config, "resources"), "utilization");
+    return tree_print(doc);
 }

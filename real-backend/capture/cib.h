@@ -4,6 +4,7 @@
 #define CAPTURE_CIB_H
 
 #include "core/shell/text.h"
+#include "real-backend/seam/services.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -22,23 +23,18 @@ bool capture_is_newer(const char *version, const char *than);
  * this or the next one did is undone. malloc'd; NULL: no memory. */
 char *capture_cib_without(const char *text, const char *const *nodes, uint32_t count);
 
-/* The same cluster where these resources, apart by blanks, are drawn to a node, as a failback does.
- * malloc'd; NULL: no memory. */
-char *capture_cib_drawn(const char *text, const char *resources, const char *node);
+/* The same cluster where these resources, apart by blanks, are drawn to a node as the default
+ * failback does: by one point more than their stickiness. malloc'd; NULL: no memory. */
+char *capture_cib_drawn(const char *text, const struct services *services, const char *resources,
+                        const char *node);
+
+/* The same cluster without colocations, orders and utilization, so that the scheduler's scores show
+ * where each resource may run, wherever the others are. malloc'd; NULL: no memory. */
+char *capture_cib_untied(const char *text);
 
 /* The same cluster after the promoted instance of a resource has gone from one node to another: its
  * agent gives the better score to whoever is promoted. malloc'd; NULL: no memory. */
 char *capture_cib_promoted(const char *text, const char *resource, const char *from,
                            const char *to);
-
-/* How long a role takes to start and to stop, in ms, by the last time that it did; 0: nobody knows.
- * A group takes as long as its members together. */
-struct capture_times {
-    char *role; /* a group, or a resource that is in none */
-    int64_t start_ms, stop_ms, promote_ms, demote_ms;
-};
-/* Of all roles of a CIB; NULL with a count of 0 when there is none. */
-struct capture_times *capture_cib_times(const char *text, uint32_t *ret_count);
-void capture_times_done(struct capture_times *times, uint32_t count);
 
 #endif

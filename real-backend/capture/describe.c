@@ -3,6 +3,7 @@
 
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/placement.h"
+#include "real-backend/capture/roles.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/capture/scheduler.h"
 #include "real-backend/capture/updates.h"
@@ -77,34 +78,31 @@ char *capture_describe(const struct capture_subject *subject, struct cau_text *n
     if (subject->cluster != NULL && subject->cib != NULL) {
         free(choose(&scheduler, subject));
     }
-    uint32_t time_count = 0;
-    struct capture_times *times =
-        subject->cib == NULL ? NULL : capture_cib_times(subject->cib, &time_count);
-    if (subject->cib != NULL &&
-        !capture_placement(&placement, &answer->snapshot, subject->cib, &scheduler, &why)) {
+    struct snapshot folded;
+    bool fine = capture_fold_bundles(&folded, &answer->snapshot, &answer->snapshot.services);
+    if (fine && subject->cib != NULL &&
+        !capture_placement(&placement, &folded, subject->cib, &scheduler, &why)) {
         move_by_load(notes, why);
     }
     char *updates = subject->cluster == NULL
                         ? capture_updates_assumed(subject->scans[0].plugin, notes)
                         : capture_updates(subject, notes);
     const char *resync = assume_resync(&answer->snapshot, notes);
-    if (answer->snapshot.role_count > 0) {
-        cau_text_say(notes, "roles: 2s to stop and 3s to start, where no time is on record\n");
-    }
+    char *roles = fine ? capture_roles(&folded, subject->cib, &placement, notes) : NULL;
     const struct capture_more more = {.resync = resync,
                                       .placement = placement.json,
                                       .conflicts = placement.conflicts,
-                                      .times = times,
-                                      .time_count = time_count,
+                                      .roles = roles,
                                       .updates = updates,
                                       .note = notes->data};
-    char *text = plugins == NULL
+    char *text = plugins == NULL || roles == NULL
                      ? NULL
                      : capture_text(answer, plugins, subject->scan_count, &more, reterr_why);
     free(plugins);
     free(updates);
     capture_placement_done(&placement);
-    capture_times_done(times, time_count);
+    free(roles);
+    free(folded.roles);
     return text;
 }
 
@@ -115,7 +113,10 @@ uint32_t *capture_keep_apart(const struct real_answer *answer, const struct real
     struct capture_scheduler scheduler;
     char *why = NULL, *cib = capture_cib_of(answer, notes);
     free(choose(&scheduler, &subject));
-    uint32_t *groups = cib == NULL ? NULL : capture_apart(&answer->snapshot, cib, &scheduler, &why);
+    struct snapshot folded;
+    bool fine = capture_fold_bundles(&folded, &answer->snapshot, &answer->snapshot.services);
+    uint32_t *groups = cib == NULL || !fine ? NULL : capture_apart(&folded, cib, &scheduler, &why);
+    free(folded.roles);
     if (groups == NULL && cib != NULL) {
         cau_text_printf(notes, "%s\n", why == NULL ? "there is no memory" : why);
     }

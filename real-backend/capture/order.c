@@ -6,6 +6,7 @@
 #include "real-backend/capture/placement_table.h"
 
 #include "core/shell/owned.h"
+#include "real-backend/capture/roles.h"
 #include "real-backend/capture/tree.h"
 #include "real-backend/seam/xml.h"
 
@@ -23,6 +24,7 @@ struct graph {
     const uint32_t *before, *after; /* by role: its node */
     struct action *actions;         /* by rising id */
     size_t count;
+    bool *restarts; /* by role */
 };
 
 static long id_of(const xmlNode *action)
@@ -36,19 +38,14 @@ static int by_id(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-/* The role of a primitive: its group, unless that is in a clone. */
-static const char *role_id(const xmlNode *resources, const char *primitive)
+/* The role of a primitive: its bundle, or its group unless that is in a clone. */
+static const char *role_id(const struct services *services, const char *primitive)
 {
-    EACH(group, resources, "group")
-    {
-        EACH(member, group, "primitive")
-        {
-            if (xml_attribute_is(member, "id", primitive)) {
-                return wire_text(xml_attribute(group, "id"));
-            }
-        }
+    const struct service *service = services_find(services, primitive);
+    if (service == NULL || service->kind == SERVICE_CLONE) {
+        return primitive;
     }
-    return primitive;
+    return *service->group != '\0' ? service->group : service->name;
 }
 
 /* A promoted role starts with its promotion. */
@@ -59,7 +56,7 @@ static uint32_t role_started(const struct graph *graph, const xmlNode *action)
     if (primitive == NULL) {
         return NOWHERE;
     }
-    const char *id = role_id(graph->table->resources, wire_text(xml_attribute(primitive, "id")));
+    const char *id = role_id(&snapshot->services, wire_text(xml_attribute(primitive, "id")));
     for (uint32_t i = 0; i < snapshot->role_count; i++) {
         const struct snapshot_role *role = &snapshot->roles[i];
         if (graph->after[i] != NOWHERE && strcmp(role->id, id) == 0 &&
@@ -91,6 +88,21 @@ static void add_order(struct table *table, struct scenario_order order)
         !scenario_order_is_circular(longer, table->order_count + 1, table->snapshot->role_count);
 }
 
+/* In the table a promoted role travels and the others make way, while a scenario's replicas stay on
+ * their nodes. So a scenario can name a promotion, as what others wait for, and a replica at home.
+ */
+static bool can_be_named(const struct graph *graph, uint32_t role, bool as_first)
+{
+    const struct snapshot *snapshot = graph->table->snapshot;
+    const struct service *service = capture_service_of(snapshot, role);
+    if (service == NULL || !service->promotable) {
+        return true;
+    }
+    return snapshot->roles[role].promoted
+               ? as_first
+               : strcmp(snapshot->roles[role].node, snapshot->nodes[graph->after[role]].name) == 0;
+}
+
 static void follow_back(const struct graph *graph, const struct action *action, uint32_t role)
 {
     EACH(trigger, action->inputs, "trigger")
@@ -101,27 +113,32 @@ static void follow_back(const struct graph *graph, const struct action *action, 
             continue;
         }
         input->seen = role + 1;
-        if (input->starts == NOWHERE || input->starts == role) {
+        if (input->starts == NOWHERE || input->starts == role ||
+            !can_be_named(graph, input->starts, true)) {
             follow_back(graph, input, role);
         } else {
             bool in_place = graph->before[role] == graph->after[role];
             add_order(graph->table, (struct scenario_order){input->starts, role, in_place});
+            graph->restarts[role] = false;
         }
     }
 }
 
-void table_learn_order(struct table *table, const char *text, const uint32_t *before,
-                       const uint32_t *after)
+bool *table_learn_order(struct table *table, const char *text, const uint32_t *before,
+                        const uint32_t *after)
 {
-    xmlDoc *doc =
-        table->resources == NULL || text == NULL || after == NULL ? NULL : tree_parse(text);
+    if (table->stops_to_move == NULL || text == NULL || after == NULL) {
+        return NULL;
+    }
+    xmlDoc *doc = tree_parse(text);
     xmlNode *root = xmlDocGetRootElement(doc);
     CAU_OWNED struct action *actions = calloc(xmlChildElementCount(root) + 1, sizeof *actions);
     struct graph graph = {.table = table, .before = before, .after = after, .actions = actions};
-    if (actions == NULL) {
+    graph.restarts = calloc(table->snapshot->role_count + 1, sizeof *graph.restarts);
+    if (actions == NULL || graph.restarts == NULL) {
         table->failed = true;
         xmlFreeDoc(doc);
-        return;
+        return graph.restarts;
     }
     EACH(synapse, root, "synapse")
     {
@@ -132,9 +149,17 @@ void table_learn_order(struct table *table, const char *text, const uint32_t *be
     }
     qsort(actions, graph.count, sizeof *actions, by_id);
     for (size_t i = 0; i < graph.count; i++) {
-        if (actions[i].starts != NOWHERE) {
+        uint32_t role = actions[i].starts;
+        if (role != NOWHERE && before[role] != NOWHERE) {
+            graph.restarts[role] = before[role] == after[role];
+            table->stops_to_move[role] |= before[role] != after[role];
+        }
+    }
+    for (size_t i = 0; i < graph.count; i++) {
+        if (actions[i].starts != NOWHERE && can_be_named(&graph, actions[i].starts, false)) {
             follow_back(&graph, &actions[i], actions[i].starts);
         }
     }
     xmlFreeDoc(doc);
+    return graph.restarts;
 }

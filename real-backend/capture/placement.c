@@ -8,8 +8,7 @@
 #include "core/shell/owned.h"
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/placement_table.h"
-#include "real-backend/capture/scenario.h"
-#include "real-backend/capture/tree.h"
+#include "real-backend/capture/roles.h"
 #include "real-backend/seam/snapshot_xml.h"
 
 #include <stdlib.h>
@@ -77,15 +76,22 @@ static uint32_t add_place(struct table *table, uint32_t *at)
 /* Where an answer leaves everything, malloc'd; NULL: there is no answer. */
 static uint32_t *where(struct table *table, const struct node_settle *one)
 {
-    struct snapshot then;
+    struct snapshot then = {0}, folded = {0};
+    struct services services = {0};
     uint32_t *at = malloc((table->snapshot->role_count + 1) * sizeof *at);
-    if (one->answer == NULL || at == NULL || snapshot_then(&then, one->answer) != 0) {
+    bool has_bundles = one->answer != NULL && strstr(one->answer, "<bundle ") != NULL;
+    if (one->answer == NULL || at == NULL || snapshot_then(&then, one->answer) != 0 ||
+        (has_bundles && services_parse_what_if(&services, one->answer) != 0) ||
+        !capture_fold_bundles(&folded, &then, &services)) {
         table->failed = table->failed || at == NULL;
         table->why = table->why != NULL || one->why == NULL ? table->why : strdup(one->why);
         free(at);
-        return NULL;
+        at = NULL;
+    } else {
+        locate(table->snapshot, &folded, at);
     }
-    locate(table->snapshot, &then, at);
+    free(folded.roles);
+    services_clear(&services);
     snapshot_done(&then);
     return at;
 }
@@ -100,8 +106,10 @@ static void hand_on_scores(const struct table *table, const uint32_t *before, co
         const struct snapshot_role *role = &snapshot->roles[i];
         if (role->promoted && before[i] != after[i] && before[i] != NOWHERE &&
             after[i] != NOWHERE) {
-            char *cib_then = capture_cib_promoted(*cib, role->id, snapshot->nodes[before[i]].name,
-                                                  snapshot->nodes[after[i]].name);
+            const struct service *service = capture_service_of(snapshot, i);
+            char *cib_then = capture_cib_promoted(
+                *cib, service == NULL ? role->id : service->primitive,
+                snapshot->nodes[before[i]].name, snapshot->nodes[after[i]].name);
             free(*cib);
             *cib = cib_then;
         }
@@ -124,25 +132,25 @@ const struct move *table_find(const struct table *table, const struct question *
 {
     for (uint32_t i = 0; i < table->move_count; i++) {
         const struct move *move = &table->moves[i];
-        if (same(question, move->from, move->out, move->out_count)) {
+        if (move->failback == NOWHERE && same(question, move->from, move->out, move->out_count)) {
             return move;
         }
     }
     return NULL;
 }
 
-/* Takes `rest`. */
-static void add_move(struct table *table, const struct question *question, uint32_t to, char *rest)
+/* Takes what the move points to. */
+static void add_move(struct table *table, struct move move)
 {
     struct move *longer = realloc(table->moves, (table->move_count + 1) * sizeof *longer);
-    table->failed = table->failed || longer == NULL || rest == NULL;
+    table->failed = table->failed || longer == NULL || move.rest == NULL;
     table->moves = longer == NULL ? table->moves : longer;
-    if (longer == NULL || rest == NULL) {
-        free(rest);
+    if (longer == NULL || move.rest == NULL || move.to == NOWHERE) {
+        free(move.rest);
+        free(move.restarts);
         return;
     }
-    longer[table->move_count++] = (struct move){
-        question->from, to, {question->out[0], question->out[1]}, question->out_count, rest};
+    longer[table->move_count++] = move;
 }
 
 /* Takes the CIB of the answer, if there is one. */
@@ -150,15 +158,21 @@ static void take_answer(struct table *table, const struct question *question,
                         struct node_settle *one)
 {
     uint32_t *at = where(table, one);
-    if (at != NULL && question->from < table->place_count) { /* else it is home itself */
+    struct move move = {.from = question->from,
+                        .out = {question->out[0], question->out[1]},
+                        .out_count = question->out_count,
+                        .failback = NOWHERE};
+    if (at == NULL) {
+        return;
+    }
+    if (question->from < table->place_count) { /* else it is home itself */
         hand_on_scores(table, table->places[question->from].at, at, &one->rest);
-        table_learn_order(table, one->graph, table->places[question->from].at, at);
+        move.restarts = table_learn_order(table, one->graph, table->places[question->from].at, at);
     }
-    uint32_t to = at == NULL ? NOWHERE : add_place(table, at);
-    if (to != NOWHERE) {
-        add_move(table, question, to, one->rest);
-        one->rest = NULL;
-    }
+    move.to = add_place(table, at);
+    move.rest = one->rest;
+    one->rest = NULL;
+    add_move(table, move);
 }
 
 static bool is_new(const struct table *table, const struct question *questions, uint32_t index)
@@ -261,13 +275,14 @@ static void allow_returns(struct table *table)
 /* ---- as a run does ---- */
 
 /* What a run brings back to a node, as store.h names it, apart by blanks; malloc'd. */
-static char *to_bring(const struct table *table, uint32_t place, uint32_t node)
+static char *to_bring(const struct table *table, uint32_t place, uint32_t now, uint32_t node)
 {
     const struct snapshot *snapshot = table->snapshot;
     char *away = strdup("");
     for (uint32_t i = 0; away != NULL && i < snapshot->role_count; i++) {
         const struct snapshot_role *role = &snapshot->roles[i];
-        if (table->places[place].at[i] == node && *role->home != '\0') {
+        if (table->places[place].at[i] == node && table->places[now].at[i] != node &&
+            *role->home != '\0') {
             snapshot_add_word(&away, role->home);
         }
     }
@@ -276,74 +291,63 @@ static char *to_bring(const struct table *table, uint32_t place, uint32_t node)
     return back;
 }
 
-/* The place where everything is as at `then`, but for the roles that are back on the node. */
-static uint32_t with_roles_back(struct table *table, uint32_t before, uint32_t then, uint32_t node,
-                                const char *back)
+/* Draws roles to their home as the default failback does, and then leaves them alone. Returns the
+ * place that comes of it; NOWHERE: there is no answer. */
+static uint32_t fail_back(struct table *table, uint32_t from, const char *cib, uint32_t node,
+                          const char *roles)
 {
     const struct snapshot *snapshot = table->snapshot;
-    uint32_t *at = malloc((snapshot->role_count + 1) * sizeof *at);
-    for (uint32_t i = 0; at != NULL && i < snapshot->role_count; i++) {
-        bool drawn =
-            table->places[before].at[i] == node && snapshot_has_word(back, snapshot->roles[i].home);
-        at[i] = drawn ? node : table->places[then].at[i];
+    for (uint32_t i = 0; i < table->move_count; i++) {
+        if (table->moves[i].from == from && table->moves[i].failback == node) {
+            return table->moves[i].to;
+        }
     }
-    table->failed = table->failed || at == NULL;
-    return at == NULL ? NOWHERE : add_place(table, at);
+    struct node_settle drawn = {
+        .cib = capture_cib_drawn(cib, &snapshot->services, roles, snapshot->nodes[node].name)};
+    settle(table, &drawn, 1);
+    struct move move = {.from = from, .to = NOWHERE, .failback = node};
+    uint32_t *at = where(table, &drawn);
+    if (at != NULL) {
+        hand_on_scores(table, table->places[from].at, at, &drawn.rest);
+        move.restarts = table_learn_order(table, drawn.graph, table->places[from].at, at);
+        move.to = add_place(table, at);
+        move.rest = capture_cib_without(drawn.rest, NULL, 0);
+        add_move(table, move);
+    }
+    node_settle_done(&drawn);
+    if (move.to == NOWHERE || table->failed) {
+        return NOWHERE;
+    }
+    const struct question alone = {.cib = move.rest, .from = move.to};
+    table_ask(table, &alone, 1);
+    const struct move *after = table_find(table, &alone);
+    if (after != NULL && table->places[after->to].cib == NULL) {
+        table->places[after->to].cib = strdup(after->rest);
+    }
+    return after == NULL ? NOWHERE : after->to;
 }
 
-/* One member leaves and returns, and its roles are drawn home and then left alone. The place that
- * comes of it, to be gone on from; NOWHERE: there is no answer. */
+/* One member leaves and returns, and its roles are drawn home. The place that comes of it, to be
+ * gone on from; NOWHERE: there is no answer. */
 static uint32_t take_turn(struct table *table, uint32_t place, uint32_t member)
 {
     const struct question leave = table_leaves(table, place, member);
     uint32_t node = snapshot_find_node(table->snapshot, table->up[member])->facts.node;
     table_ask(table, &leave, 1);
     const struct question back = returns(table, place, member);
-    char *roles = to_bring(table, place, node);
-    if (back.cib == NULL || roles == NULL) {
-        free(roles);
+    table_ask(table, &back, 1);
+    const struct move *move = table_find(table, &back);
+    CAU_OWNED char *roles = move == NULL ? NULL : to_bring(table, place, move->to, node);
+    if (roles == NULL) {
         return NOWHERE;
     }
-    bool known = table_find(table, &back) != NULL;
-    char *free_again = capture_cib_without(back.cib, NULL, 0);
-    struct node_settle tries[2] = {{.cib = known ? NULL : free_again}};
-    if (*roles != '\0' && free_again != NULL) {
-        tries[1].cib = capture_cib_drawn(free_again, roles, table->up[member]);
+    if (*roles != '\0') {
+        return fail_back(table, move->to, move->rest, node, roles);
     }
-    if (known) {
-        free(free_again);
+    if (table->places[move->to].cib == NULL) {
+        table->places[move->to].cib = strdup(move->rest);
     }
-    settle(table, tries, 2);
-    if (!known) {
-        take_answer(table, &back, &tries[0]);
-    }
-    const struct move *move = table_find(table, &back);
-    uint32_t to = move == NULL ? NOWHERE : with_roles_back(table, place, move->to, node, roles);
-    if (tries[1].rest != NULL) {
-        uint32_t *at = where(table, &tries[1]);
-        hand_on_scores(table, table->places[back.from].at, at, &tries[1].rest);
-        table_learn_order(table, tries[1].graph, table->places[back.from].at, at);
-        free(at);
-    }
-    if (to != NOWHERE && table->places[to].cib == NULL) {
-        struct node_settle alone = {
-            .cib =
-                capture_cib_without(tries[1].rest == NULL ? move->rest : tries[1].rest, NULL, 0)};
-        settle(table, &alone, 1);
-        if (alone.rest != NULL) { /* nobody is out, and nothing moves */
-            const struct question stays = {.from = to};
-            table->places[to].cib = strdup(alone.rest);
-            if (table_find(table, &stays) == NULL) {
-                add_move(table, &stays, to, alone.rest);
-                alone.rest = NULL;
-            }
-        }
-        node_settle_done(&alone);
-    }
-    node_settle_done(&tries[0]);
-    node_settle_done(&tries[1]);
-    free(roles);
-    return to;
+    return move->to;
 }
 
 struct activity {
@@ -385,64 +389,6 @@ static void follow_run(struct table *table)
     free(order);
 }
 
-/* ---- as JSON ---- */
-
-static void say_place(struct cau_text *text, const struct table *table, uint32_t index)
-{
-    const struct place *home = &table->places[0], *place = &table->places[index];
-    const char *between = "";
-    cau_text_say(text, index == 0 ? "\n    {" : ",\n    {");
-    for (uint32_t i = 0; i < table->snapshot->role_count; i++) {
-        char *name = capture_role_name(table->snapshot, i);
-        if (name != NULL && place->at[i] != home->at[i]) {
-            cau_text_printf(
-                text, "%s\"%s=%s\"", *between ? between : "\"moved\": [", wire_text(name),
-                place->at[i] == NOWHERE ? "" : table->snapshot->nodes[place->at[i]].name);
-            between = ", ";
-        }
-        free(name);
-    }
-    cau_text_say(text, *between ? "]}" : "}");
-}
-
-static void say_order(struct cau_text *text, const struct table *table)
-{
-    const char *between = "";
-    for (uint32_t i = 0; i < table->order_count; i++) {
-        const struct scenario_order *order = &table->order[i];
-        CAU_OWNED char *first = capture_role_name(table->snapshot, order->first);
-        CAU_OWNED char *then = capture_role_name(table->snapshot, order->then);
-        if (first != NULL && then != NULL) {
-            cau_text_printf(text, "%s\n    {\"first\": \"%s\", \"then\": \"%s\"%s}", between, first,
-                            then, order->restarts ? ", \"restarts\": true" : "");
-            between = ",";
-        }
-    }
-}
-
-static char *say_table(const struct table *table)
-{
-    struct cau_text text;
-    cau_text_init(&text);
-    cau_text_say(&text, "{\n  \"places\": [");
-    for (uint32_t i = 0; i < table->place_count; i++) {
-        say_place(&text, table, i);
-    }
-    cau_text_say(&text, "],\n  \"moves\": [");
-    for (uint32_t i = 0; i < table->move_count; i++) {
-        const struct move *move = &table->moves[i];
-        cau_text_printf(&text, "%s\n    {\"from\": %u, \"out\": [", i == 0 ? "" : ",", move->from);
-        for (uint32_t k = 0; k < move->out_count; k++) {
-            cau_text_printf(&text, "%s\"%s\"", k == 0 ? "" : ", ", table->up[move->out[k]]);
-        }
-        cau_text_printf(&text, "], \"to\": %u}", move->to);
-    }
-    cau_text_say(&text, "],\n  \"order\": [");
-    say_order(&text, table);
-    cau_text_say(&text, "]}");
-    return cau_text_take(&text);
-}
-
 /* ---- all of it ---- */
 
 static void list_up(struct table *table)
@@ -481,6 +427,7 @@ static void table_done(struct table *table)
     }
     for (uint32_t i = 0; i < table->move_count; i++) {
         free(table->moves[i].rest);
+        free(table->moves[i].restarts);
     }
     free(table->places);
     free(table->moves);
@@ -496,15 +443,24 @@ static bool begin(struct table *table, const char *cib)
     return table->up_count > 0 && ask_home(table, cib);
 }
 
+static char *ask_locations(struct table *table, const char *cib)
+{
+    struct node_settle untied = {.cib = capture_cib_untied(cib), .scores = true};
+    settle(table, &untied, 1);
+    char *scores = untied.answer;
+    untied.answer = NULL;
+    node_settle_done(&untied);
+    return scores;
+}
+
 bool capture_placement(struct capture_placement *ret, const struct snapshot *snapshot,
                        const char *cib, const struct capture_scheduler *scheduler,
                        char **reterr_why)
 {
-    xmlDoc *doc = tree_parse(cib);
-    const xmlNode *config = tree_child(xmlDocGetRootElement(doc), "configuration");
+    *ret = (struct capture_placement){
+        .stops_to_move = calloc(snapshot->role_count + 1, sizeof *ret->stops_to_move)};
     struct table table = {
-        .snapshot = snapshot, .scheduler = scheduler, .resources = tree_child(config, "resources")};
-    *ret = (struct capture_placement){0};
+        .snapshot = snapshot, .scheduler = scheduler, .stops_to_move = ret->stops_to_move};
     if (begin(&table, cib)) {
         bool few = table.up_count <= FEW;
         if (few) {
@@ -518,10 +474,10 @@ bool capture_placement(struct capture_placement *ret, const struct snapshot *sna
         }
     }
     if (table.why == NULL && !table.failed && table.place_count > 0) {
-        ret->json = say_table(&table);
+        ret->json = table_json(&table);
+        ret->scores = ask_locations(&table, cib);
     }
     table_done(&table);
-    xmlFreeDoc(doc);
     *reterr_why = table.why != NULL || table.up_count > 0
                       ? table.why
                       : cau_sentence("no member is online and in service");
@@ -546,4 +502,6 @@ void capture_placement_done(struct capture_placement *placement)
 {
     free(placement->json);
     free(placement->conflicts);
+    free(placement->stops_to_move);
+    free(placement->scores);
 }

@@ -10,12 +10,15 @@ struct capture_placement {
     char *json; /* the value of the scenario's key "placement" */
     uint32_t
         *conflicts; /* by node of the snapshot: a bit for each group that must not be out as one */
+    bool *stops_to_move; /* by role of the snapshot: it is stopped and started, not migrated */
+    char *scores;        /* the scheduler's, for locations alone: see capture_may_run; or NULL */
 };
 
 /* Asks the scheduler for each member that is up: what moves when it leaves, and when it is back; on
  * from each new placement, until no new one comes up or there are too many. Then which two of them
  * must not be out together. `cib` is the cluster, as prepared by cib.h, and `snapshot` what runs
- * where in it. Returns false with a sentence when the scheduler does not answer. */
+ * where in it, with bundles folded (roles.h). Returns false with a sentence when the scheduler does
+ * not answer. */
 bool capture_placement(struct capture_placement *ret, const struct snapshot *snapshot,
                        const char *cib, const struct capture_scheduler *scheduler,
                        char **reterr_why);

@@ -1,4 +1,4 @@
-/* The scheduler's answers, each asked for once: used by placement.c, apart.c and order.c.
+/* The scheduler's answers, each asked for once: used by placement*.c, apart.c and order.c.
  *
  * An answer belongs to where everything was before as well as to who is out: after a node has left
  * and returned, less than half of the clusters are again what they were. So places are numbered,
@@ -9,8 +9,6 @@
 #include "real-backend/capture/scheduler.h"
 #include "real-backend/seam/snapshot.h"
 #include "scenarios/format/scenario.h"
-
-#include <libxml/tree.h>
 
 #define NOWHERE UINT32_MAX
 
@@ -23,7 +21,9 @@ struct place {
 
 struct move {
     uint32_t from, to, out[2], out_count;
-    char *rest; /* the CIB of the cluster at rest */
+    uint32_t failback; /* the node whose roles are drawn home, or NOWHERE */
+    char *rest;        /* the CIB of the cluster at rest */
+    bool *restarts;    /* by role: it restarts in place, and no order says so; or NULL */
 };
 
 struct table {
@@ -32,7 +32,7 @@ struct table {
     struct place *places;
     struct move *moves;
     struct scenario_order *order; /* of roles of the snapshot */
-    const xmlNode *resources;     /* of the CIB; NULL: nobody asks for the order */
+    bool *stops_to_move;          /* by role: it was seen to; NULL: nobody asks for the order */
     const char **up;              /* names of the members that are there */
     uint32_t *left_from;          /* by member: the place that it was asked to leave alone */
     uint32_t place_count, move_count, order_count, up_count;
@@ -66,8 +66,11 @@ void table_ask_each(struct table *table, uint32_t place, bool back);
 uint32_t *table_apart(struct table *table, bool few);
 
 /* Adds what a transition graph (or NULL) says about the order of roles, which it takes from the
- * nodes `before` to those `after` (or NULL). */
-void table_learn_order(struct table *table, const char *text, const uint32_t *before,
-                       const uint32_t *after);
+ * nodes `before` to those `after` (or NULL). Returns the `restarts` of that move, malloc'd. */
+bool *table_learn_order(struct table *table, const char *text, const uint32_t *before,
+                        const uint32_t *after);
+
+/* The value of a scenario's key "placement"; malloc'd. */
+char *table_json(const struct table *table);
 
 #endif

@@ -339,32 +339,11 @@ char *capture_role_name(const struct snapshot *snapshot, uint32_t index)
     return is_named_before(snapshot, index) ? cau_sentence("%s@%u", id, index) : strdup(id);
 }
 
-static void say_time(struct cau_text *text, const char *key, int64_t ms)
-{
-    if (ms > 0) {
-        cau_text_printf(text, ", \"%s\": \"%" PRId64 "ms\"", key, ms);
-    }
-}
-
-static void say_more(struct cau_text *text, const struct snapshot_role *role, bool is_tied,
-                     const struct capture_more *more)
-{
-    cau_text_say(text, role->movable ? "" : ", \"clone\": true");
-    cau_text_say(text, is_tied ? ", \"with_promoted\": true" : "");
-    for (uint32_t i = 0; i < more->time_count; i++) {
-        const struct capture_times *times = &more->times[i];
-        if (strcmp(times->role, role->id) == 0) {
-            say_time(text, "start", role->promoted ? times->promote_ms : times->start_ms);
-            say_time(text, "stop", times->stop_ms + (role->promoted ? times->demote_ms : 0));
-        }
-    }
-}
-
-/* Roles that are active; where they are is what a simulation begins with. */
-static void say_roles(struct cau_text *text, const struct snapshot *snapshot,
-                      const struct capture_more *more)
+/* The active roles, with no more than a plan needs: it takes its limits from the longest move. */
+static void say_roles(struct cau_text *text, const struct snapshot *snapshot)
 {
     const char *between = "";
+    cau_msec longest = cau_msec_max(services_longest_move(&snapshot->services), 1);
     cau_text_say(text, ",\n\"roles\": [");
     for (uint32_t i = 0; i < snapshot->role_count; i++) {
         const struct snapshot_role *role = &snapshot->roles[i];
@@ -375,12 +354,32 @@ static void say_roles(struct cau_text *text, const struct snapshot *snapshot,
         cau_text_printf(text, "%s\n    {\"name\": \"%s\", \"node\": \"%s\"", between,
                         wire_text(name), role->node);
         free(name);
-        cau_text_printf(text, ", \"promoted\": %s", truth(role->promoted));
-        if (more != NULL) {
-            say_more(text, role, snapshot_has_word(snapshot->with_promoted, role->home), more);
-        }
-        cau_text_say(text, "}");
+        cau_text_printf(text, ", \"promoted\": %s, \"timeout\": \"%" PRId64 "ms\"}",
+                        truth(role->promoted), longest);
         between = ",";
+    }
+    cau_text_say(text, "]");
+}
+
+/* The names that an option may give, except those that capture_roles has written if `in_roles`. */
+static void append_other_services(struct cau_text *text, const struct services *services,
+                                  bool in_roles)
+{
+    CAU_OWNED char *listed = NULL;
+    cau_text_say(text, ",\n\"other_services\": [");
+    for (uint32_t i = 0; i < services->count; i++) {
+        const struct service *service = &services->list[i];
+        bool has_role = in_roles && service->guarded && service->instance_count > 0 &&
+                        is_name(service->name) && is_name(service->parent);
+        const char *names[] = {service->group, service->name, service->primitive, service->parent};
+        size_t count = !has_role ? sizeof names / sizeof *names : service->kind == SERVICE_CLONE;
+        for (size_t k = 0; k < count; k++) {
+            if (*names[k] != '\0' && !snapshot_has_word(wire_text(listed), names[k])) {
+                cau_text_say(text, listed == NULL ? "" : ", ");
+                cau_text_quote(text, names[k]);
+                text->failed |= !snapshot_add_word(&listed, names[k]);
+            }
+        }
     }
     cau_text_say(text, "]");
 }
@@ -444,7 +443,12 @@ char *capture_text(const struct real_answer *answer, char *const *plugins, uint3
     cau_text_say(&text, "}");
     say_sites(&text, &answer->snapshot);
     bool good = say_nodes(&text, &answer->snapshot, more == NULL ? NULL : more->conflicts);
-    say_roles(&text, &answer->snapshot, more);
+    if (more == NULL) {
+        say_roles(&text, &answer->snapshot);
+    } else {
+        cau_text_printf(&text, ",\n%s", more->roles);
+    }
+    append_other_services(&text, &answer->snapshot.services, more != NULL);
     if (more != NULL && more->placement != NULL) {
         cau_text_printf(&text, ",\n\"placement\": %s", more->placement);
     }

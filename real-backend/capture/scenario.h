@@ -6,7 +6,6 @@
 #ifndef CAPTURE_SCENARIO_H
 #define CAPTURE_SCENARIO_H
 
-#include "real-backend/capture/cib.h"
 #include "real-backend/seam/real.h"
 #include "scenarios/format/scenario.h"
 
@@ -15,9 +14,8 @@ struct capture_more {
     const char *resync;        /* how long storage takes to resync; NULL: it never has to */
     const char *placement;     /* of placement.h, or NULL */
     const uint32_t *conflicts; /* likewise */
-    const struct capture_times *times;
-    uint32_t time_count;
-    const char *updates; /* the value of the key "updates" */
+    const char *roles;         /* of roles.h */
+    const char *updates;       /* the value of the key "updates" */
     const char *note;
 };
 

@@ -3,6 +3,7 @@
 #include "real-backend/capture/scheduler.h"
 
 #include "core/shell/file.h"
+#include "core/shell/owned.h"
 #include "core/shell/text.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/seam/ask_each.h"
@@ -123,4 +124,40 @@ char *capture_mon(const char *cib)
         close(fd);
     }
     return shown;
+}
+
+/* ---- its scores ---- */
+
+/* By a line
+ * <node_weight function="..." node="n1" score="-INFINITY" id="ROLE:0"/> without that word. */
+bool capture_may_run(const char *scores, const char *role, const char *node)
+{
+    char *where = NULL;
+    size_t size = strlen(role);
+    bool may = false;
+    if (asprintf(&where, " node=\"%s\" score=\"", node) < 0) {
+        return true;
+    }
+    for (const char *at = scores; !may && (at = strstr(at, where)) != NULL;) {
+        const char *id = strstr(at += strlen(where), " id=\"");
+        may = id != NULL && strncmp(at, "-INFINITY", 9) != 0 && strncmp(id + 5, role, size) == 0 &&
+              strchr("\":", id[5 + size]) != NULL;
+    }
+    free(where);
+    return may;
+}
+
+/* By a line <promotion_score id="ROLE:0" score="-INFINITY" node="n1"/>. */
+bool capture_is_barred_from_promotion(const char *scores, const char *role, const char *node)
+{
+    CAU_OWNED char *start = cau_sentence("<promotion_score id=\"%s", role);
+    CAU_OWNED char *where = cau_sentence(" node=\"%s\"", node);
+    for (const char *at = scores; at && start && where && (at = strstr(at, start)) != NULL;) {
+        at += strlen(start);
+        size_t size = strcspn(at, ">");
+        if (strchr("\":", *at) != NULL && memmem(at, size, where, strlen(where)) != NULL) {
+            return memmem(at, size, " score=\"-", strlen(" score=\"-")) != NULL;
+        }
+    }
+    return false;
 }

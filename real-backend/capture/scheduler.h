@@ -22,4 +22,9 @@ char *capture_feature_set(char **reterr_why);
 /* What crm_mon here shows of a CIB, as XML; malloc'd, NULL: no answer. */
 char *capture_mon(const char *cib);
 
+/* By an answer with scores: may the role, or an instance of it, run on the node? Is the instance
+ * there never promoted? For the second, `scores` may be NULL. */
+bool capture_may_run(const char *scores, const char *role, const char *node);
+bool capture_is_barred_from_promotion(const char *scores, const char *role, const char *node);
+
 #endif

@@ -15,7 +15,8 @@ struct update {
     char *id;
     const char *plugin;
     uint64_t size;
-    bool restart, *nodes; /* by node of the snapshot */
+    bool restart, cluster_stack;
+    bool *nodes; /* by node of the snapshot */
 };
 
 struct asking {
@@ -65,7 +66,8 @@ static struct update *update_of(struct asking_all *all, const struct wire_update
         all->failed = true;
         return NULL;
     }
-    longer[all->count] = (struct update){id, all->plugin, update->size, update->restart, nodes};
+    longer[all->count] = (struct update){
+        id, all->plugin, update->size, update->restart, update->cluster_stack, nodes};
     return &longer[all->count++];
 }
 
@@ -92,6 +94,7 @@ static void say_update(struct cau_text *text, const struct asking_all *all, uint
     if (update->size > 0) {
         cau_text_printf(text, ", \"size\": %" PRIu64, update->size);
     }
+    cau_text_say(text, update->cluster_stack ? ", \"cluster_stack\": true" : "");
     cau_text_printf(text, "%s, \"nodes\": [", update->restart ? ", \"restart\": true" : "");
     for (uint32_t i = 0; i < all->snapshot->node_count; i++) {
         if (update->nodes[i]) {

@@ -1,0 +1,400 @@
+/* See roles.h. */
+#include "real-backend/capture/roles.h"
+
+#include "core/shell/owned.h"
+#include "real-backend/capture/scenario.h"
+#include "real-backend/capture/times.h"
+#include "real-backend/capture/tree.h"
+#include "real-backend/seam/replication.h"
+#include "real-backend/seam/snapshot_xml.h"
+#include "real-backend/seam/xml.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define USUAL_SCORE 100
+
+/* ---- roles and services ---- */
+
+bool capture_fold_bundles(struct snapshot *ret, const struct snapshot *snapshot,
+                          const struct services *services)
+{
+    static char no_home[] = "";
+    size_t capacity = snapshot->role_count + 1;
+    for (uint32_t i = 0; i < services->count; i++) {
+        capacity += services->list[i].instance_count;
+    }
+    *ret = *snapshot;
+    ret->role_count = 0;
+    ret->roles = calloc(capacity, sizeof *ret->roles);
+    for (uint32_t i = 0; ret->roles != NULL && i < snapshot->role_count; i++) {
+        const struct service *service = services_find(services, snapshot->roles[i].id);
+        if (service == NULL || service->kind != SERVICE_BUNDLE) {
+            ret->roles[ret->role_count++] = snapshot->roles[i];
+        }
+    }
+    for (uint32_t i = 0; ret->roles != NULL && i < services->count; i++) {
+        const struct service *service = &services->list[i];
+        for (uint32_t k = 0; service->kind == SERVICE_BUNDLE && k < service->instance_count; k++) {
+            const struct service_instance *instance = &service->instances[k];
+            ret->roles[ret->role_count++] =
+                (struct snapshot_role){.id = service->name,
+                                       .node = instance->host,
+                                       .home = no_home,
+                                       .promoted = instance->role == SERVICE_PROMOTED};
+        }
+    }
+    return ret->roles != NULL;
+}
+
+const struct service *capture_service_of(const struct snapshot *snapshot, uint32_t role)
+{
+    return services_find(&snapshot->services, snapshot->roles[role].id);
+}
+
+bool capture_is_part_of(const struct service *service, const char *id)
+{
+    return service->kind == SERVICE_PLAIN &&
+           (strcmp(service->name, id) == 0 || strcmp(service->group, id) == 0);
+}
+
+/* ---- one role ---- */
+
+struct writer {
+    struct cau_text *text;
+    const struct snapshot *snapshot;
+    const struct capture_placement *placement;
+    const struct capture_times *times; /* by service */
+    const xmlNode *resources;
+    bool guessed; /* some duration is not on record */
+};
+
+struct role {
+    uint32_t index;
+    const struct snapshot_role *role;
+    const struct service **parts; /* its service, or the members of its group that run */
+    uint32_t part_count;
+};
+
+static void append_duration(struct cau_text *text, const char *key, cau_msec ms)
+{
+    if (ms > 0) {
+        cau_text_printf(text, ", \"%s\": \"%" PRId64 "ms\"", key, ms);
+    }
+}
+
+static void append_name(struct cau_text *text, const char *before, const char *name)
+{
+    cau_text_say(text, before);
+    cau_text_quote(text, name);
+}
+
+static void append_names(struct writer *writer, const struct role *role)
+{
+    const struct service *first = role->parts[0];
+    bool group = role->role->movable && *first->group != '\0';
+    CAU_TEXT(agents);
+    append_name(writer->text, ", \"service\": ", group ? first->group : first->name);
+    if (first->kind == SERVICE_CLONE) {
+        append_name(writer->text, ", \"parent\": ", first->parent);
+    }
+    bool has_members = group || (first->kind == SERVICE_BUNDLE && *first->primitive != '\0');
+    for (uint32_t i = 0; i < role->part_count; i++) {
+        cau_text_printf(&agents, "%s%s", i == 0 ? "" : " ", role->parts[i]->agent);
+        if (has_members) {
+            append_name(writer->text, i == 0 ? ", \"members\": [" : ", ",
+                        role->parts[i]->primitive);
+        }
+    }
+    cau_text_say(writer->text, has_members ? "]" : "");
+    append_name(writer->text, ", \"agent\": ", agents.data);
+}
+
+static const struct service_instance *instance_on(const struct service *service, const char *node)
+{
+    for (uint32_t i = 0; i < service->instance_count; i++) {
+        const struct service_instance *instance = &service->instances[i];
+        if (strcmp(service->kind == SERVICE_BUNDLE ? instance->host : instance->node, node) == 0) {
+            return instance;
+        }
+    }
+    return NULL;
+}
+
+static void append_flags(struct writer *writer, const struct role *role)
+{
+    bool managed = true, guarded = false;
+    for (uint32_t i = 0; i < role->part_count; i++) {
+        const struct service_instance *instance = instance_on(role->parts[i], role->role->node);
+        managed = managed && (instance == NULL || (instance->managed && !instance->blocked));
+        guarded = guarded || role->parts[i]->guarded;
+    }
+    cau_text_say(writer->text, managed ? "" : ", \"managed\": false");
+    cau_text_say(writer->text, guarded ? "" : ", \"guarded\": false");
+}
+
+/* The scheduler also bars a node that is out now, which says nothing about the role. */
+static void append_nodes(struct writer *writer, const struct role *role)
+{
+    const struct snapshot *snapshot = writer->snapshot;
+    bool restricted = false;
+    CAU_TEXT(list);
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        const struct snapshot_node *node = &snapshot->nodes[i];
+        bool allowed = true;
+        if (node->facts.member && node->facts.standby == CAU_STANDBY_NO &&
+            strcmp(node->name, role->role->node) != 0) {
+            for (uint32_t k = 0; allowed && k < role->part_count; k++) {
+                allowed =
+                    capture_may_run(writer->placement->scores, role->parts[k]->name, node->name);
+            }
+        }
+        if (allowed) {
+            append_name(&list, list.size == 0 ? "" : ", ", node->name);
+        }
+        restricted = restricted || !allowed;
+    }
+    if (restricted) {
+        cau_text_printf(writer->text, ", \"nodes\": [%s]", list.data);
+    }
+}
+
+/* ---- durations ---- */
+
+struct duration {
+    cau_msec recorded; /* of the parts that have a record */
+    cau_msec at_most;  /* the same, plus the timeouts of the others */
+    cau_msec timeout;
+    bool unknown;
+};
+
+static void add_operation(struct duration *sum, const struct writer *writer,
+                          const struct role *role, enum service_op op)
+{
+    for (uint32_t i = 0; i < role->part_count; i++) {
+        const struct service *part = role->parts[i];
+        const struct capture_times *times = &writer->times[part - writer->snapshot->services.list];
+        /* A promotion without a demotion may have been that of an instance that was primary before
+         * the cluster started it, which is much quicker than a take-over. */
+        bool known =
+            times->own[op] > 0 && (op != SERVICE_OP_PROMOTE || times->own[SERVICE_OP_DEMOTE] > 0);
+        cau_msec recorded = times->own[op] + times->container[op];
+        sum->recorded += recorded;
+        sum->at_most += known ? recorded : cau_msec_max(recorded, part->timeout_ms[op]);
+        sum->timeout += part->timeout_ms[op];
+        sum->unknown = sum->unknown || !known;
+    }
+}
+
+/* The scheduler stops and starts a resource that could migrate if others require it. */
+static bool migrates(const struct writer *writer, const struct role *role)
+{
+    const bool *stops = writer->placement->stops_to_move;
+    bool live = role->role->movable && (stops == NULL || !stops[role->index]);
+    for (uint32_t i = 0; i < role->part_count; i++) {
+        live = live && role->parts[i]->timeout_ms[SERVICE_OP_MIGRATE_TO] > 0;
+    }
+    return live;
+}
+
+static void append_durations(struct writer *writer, const struct role *role)
+{
+    static const struct {
+        const char *key;
+        enum service_op op;
+        cau_msec guess;
+    } keys[] = {{"stop", SERVICE_OP_STOP, 2000},
+                {"start", SERVICE_OP_START, 3000},
+                {"demote", SERVICE_OP_DEMOTE, 2000},
+                {"promote", SERVICE_OP_PROMOTE, 2000},
+                {"migrate", SERVICE_OP_MIGRATE_TO, 30000}};
+    cau_msec restart = 0, migration = 0;
+    CAU_TEXT(unknown);
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        enum service_op op = keys[i].op;
+        struct duration sum = {0};
+        if (op == SERVICE_OP_MIGRATE_TO ? !migrates(writer, role)
+                                        : op >= SERVICE_OP_PROMOTE && !role->parts[0]->promotable) {
+            continue;
+        }
+        add_operation(&sum, writer, role, op);
+        if (op == SERVICE_OP_MIGRATE_TO) {
+            add_operation(&sum, writer, role, SERVICE_OP_MIGRATE_FROM);
+        }
+        *(op == SERVICE_OP_MIGRATE_TO ? &migration : &restart) += sum.timeout;
+        cau_msec guess = sum.unknown ? cau_msec_min(keys[i].guess, sum.at_most) : 0;
+        append_duration(writer->text, keys[i].key, cau_msec_max(sum.recorded, guess));
+        append_duration(&unknown, keys[i].key, sum.unknown ? sum.at_most : 0);
+    }
+    append_duration(writer->text, "timeout", cau_msec_max(restart, migration));
+    if (unknown.size > 0) {
+        cau_text_printf(writer->text, ", \"unknown\": {%s}", unknown.data + strlen(", "));
+        writer->guessed = true;
+    }
+}
+
+/* ---- replicas ---- */
+
+static const xmlNode *find_resource(const xmlNode *parent, const char *kind, const char *id)
+{
+    for (const xmlNode *at = parent == NULL ? NULL : parent->children; at != NULL; at = at->next) {
+        const xmlNode *found =
+            xml_is(at, "primitive") || xml_is(at, "template")
+                ? (xml_is(at, kind) && xml_attribute_is(at, "id", id) ? at : NULL)
+                : find_resource(at, kind, id);
+        if (found != NULL) {
+            return found;
+        }
+    }
+    return NULL;
+}
+
+static const char *parameter(const xmlNode *resources, const char *primitive, const char *name)
+{
+    const xmlNode *own = find_resource(resources, "primitive", primitive);
+    const char *value = tree_value_of(own, "instance_attributes", name);
+    const char *template = own == NULL ? NULL : xml_attribute(own, "template");
+    return value != NULL || template == NULL
+               ? value
+               : tree_value_of(find_resource(resources, "template", template),
+                               "instance_attributes", name);
+}
+
+/* Does a former primary start again without a person's help? SAP HANA's must be registered with
+ * the new one, and the pgsql agent leaves a lock file in each mode of replication. */
+static bool rejoins(const struct writer *writer, const struct service *service)
+{
+    const char *type = wire_text(strrchr(service->agent, ':'));
+    if (strcmp(type, ":SAPHana") == 0 || strcmp(type, ":SAPHanaController") == 0) {
+        return writer->resources == NULL ||
+               tree_is_true(parameter(writer->resources, service->primitive, "AUTOMATED_REGISTER"));
+    }
+    if (strcmp(type, ":pgsql") == 0) {
+        const char *mode = wire_text(parameter(writer->resources, service->primitive, "rep_mode"));
+        return strcmp(mode, "sync") != 0 && strcmp(mode, "async") != 0;
+    }
+    return true;
+}
+
+/* A primary's score says that it is the primary. Once it is a replica it scores like the best. */
+static int32_t score_as_replica(const struct service *service, const struct service_instance *own)
+{
+    int32_t best = SERVICE_NO_SCORE;
+    if (service->elects_late) {
+        return USUAL_SCORE;
+    }
+    if (own->role != SERVICE_PROMOTED) {
+        return own->score;
+    }
+    for (uint32_t i = 0; i < service->instance_count; i++) {
+        const struct service_instance *other = &service->instances[i];
+        best = other->role != SERVICE_PROMOTED && other->score > best ? other->score : best;
+    }
+    return best >= 0 ? best : own->score >= 0 ? own->score : USUAL_SCORE;
+}
+
+static void append_replica(struct writer *writer, const struct role *role)
+{
+    const struct service *service = role->parts[0];
+    const struct service_instance *instance = instance_on(service, role->role->node);
+    int32_t score = instance == NULL ? SERVICE_NO_SCORE : score_as_replica(service, instance);
+    if (score >= 0 && !role->role->promoted && !service->elects_late &&
+        capture_is_barred_from_promotion(writer->placement->scores, service->name,
+                                         role->role->node)) {
+        score = -SERVICE_INFINITY;
+    }
+    cau_text_printf(writer->text, ", \"promotable\": true, \"score\": %" PRId32, score);
+    cau_text_printf(writer->text, ", \"monitor\": \"%" PRId64 "ms\"", service->monitor_ms);
+    cau_text_say(writer->text, service->elects_late ? ", \"known_to_elect_late\": true" : "");
+    cau_text_say(writer->text, rejoins(writer, service) ? "" : ", \"rejoins\": false");
+    bool probed = service->kind != SERVICE_BUNDLE && replication_is_probed(service->agent);
+    cau_text_say(writer->text, probed ? ", \"probed\": true" : "");
+}
+
+/* ---- all of them ---- */
+
+static void find_parts(const struct snapshot *snapshot, struct role *role)
+{
+    const struct service *own = capture_service_of(snapshot, role->index);
+    role->part_count = 0;
+    if (own != NULL) {
+        role->parts[role->part_count++] = own;
+    }
+    for (uint32_t i = 0; own == NULL && i < snapshot->services.count; i++) {
+        const struct service *service = &snapshot->services.list[i];
+        if (capture_is_part_of(service, role->role->id) && service->instance_count > 0) {
+            role->parts[role->part_count++] = service;
+        }
+    }
+}
+
+static void append_role(struct writer *writer, const struct role *role, const char *name)
+{
+    const struct snapshot_role *own = role->role;
+    cau_text_printf(writer->text, "\n    {\"name\": \"%s\", \"node\": \"%s\", \"promoted\": %s",
+                    name, own->node, own->promoted ? "true" : "false");
+    cau_text_say(writer->text, own->movable ? "" : ", \"clone\": true");
+    if (snapshot_has_word(writer->snapshot->with_promoted, own->home)) {
+        cau_text_say(writer->text, ", \"with_promoted\": true");
+    }
+    if (role->part_count > 0) {
+        append_names(writer, role);
+        append_flags(writer, role);
+        if (own->movable && writer->placement->scores != NULL) {
+            append_nodes(writer, role);
+        }
+        if (role->parts[0]->promotable) {
+            append_replica(writer, role);
+        }
+        append_durations(writer, role);
+    }
+    cau_text_say(writer->text, "}");
+}
+
+static void note_stopped(const struct services *services, struct cau_text *notes)
+{
+    for (uint32_t i = 0; i < services->count; i++) {
+        const struct service *service = &services->list[i];
+        if (service->guarded && service->instance_count == 0) {
+            cau_text_printf(notes, "resource %s runs nowhere%s, and stays so\n", service->name,
+                            service->disabled ? " (it is disabled)" : "");
+        }
+    }
+}
+
+char *capture_roles(const struct snapshot *snapshot, const char *cib,
+                    const struct capture_placement *placement, struct cau_text *notes)
+{
+    CAU_TEXT(text);
+    xmlDoc *doc = cib == NULL ? NULL : tree_parse(cib);
+    CAU_OWNED struct capture_times *times = capture_times(&snapshot->services, xml_root(doc));
+    CAU_OWNED const struct service **parts = calloc(snapshot->services.count + 1, sizeof *parts);
+    struct writer writer = {.text = &text,
+                            .snapshot = snapshot,
+                            .placement = placement,
+                            .times = times,
+                            .resources =
+                                xml_child(xml_child(xml_root(doc), "configuration"), "resources")};
+    const char *between = "";
+    text.failed = times == NULL || parts == NULL;
+    cau_text_say(&text, "\"roles\": [");
+    for (uint32_t i = 0; times != NULL && parts != NULL && i < snapshot->role_count; i++) {
+        CAU_OWNED char *name = capture_role_name(snapshot, i);
+        struct role role = {.index = i, .role = &snapshot->roles[i], .parts = parts};
+        if (name != NULL) {
+            cau_text_say(&text, between);
+            find_parts(snapshot, &role);
+            append_role(&writer, &role, name);
+            between = ",";
+        }
+    }
+    cau_text_say(&text, "]");
+    note_stopped(&snapshot->services, notes);
+    if (writer.guessed) {
+        cau_text_say(notes, "roles: an operation that has no time on record takes a few seconds, "
+                            "and at most its timeout\n");
+    }
+    xmlFreeDoc(doc);
+    return text.failed ? NULL : strdup(text.data);
+}

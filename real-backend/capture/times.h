@@ -1,0 +1,18 @@
+/* How long the operations of each service took, by the history in a CIB. */
+#ifndef CAPTURE_TIMES_H
+#define CAPTURE_TIMES_H
+
+#include "real-backend/seam/services.h"
+
+#include <libxml/tree.h>
+
+/* The longest successful run of each operation on any node, in ms; 0: none is on record. */
+struct capture_times {
+    cau_msec own[SERVICE_OPS];
+    cau_msec container[SERVICE_OPS]; /* of a bundle with a primitive inside */
+};
+
+/* One entry for each of the services; `cib` may be NULL. malloc'd; NULL: no memory. */
+struct capture_times *capture_times(const struct services *services, const xmlNode *cib);
+
+#endif
