@@ -236,7 +236,7 @@ static void take_result_fields(struct reader *reader, const cJSON *object, struc
     node->succeeded = (uint32_t)json_number(object, "NumberOfSucceededUpdates", node->succeeded);
     node->failed = (uint32_t)json_number(object, "NumberOfFailedUpdates", node->failed);
     int64_t suspended = 0;
-    if (reader_duration(json_text(reader, object, "NodeSuspendedDuration"), &suspended)) {
+    if (cau_parse_duration(json_text(reader, object, "NodeSuspendedDuration"), &suspended)) {
         node->suspended_ms = suspended;
     }
     const cJSON *reboot = cJSON_GetObjectItemCaseSensitive(object, "NodeRebootResult");
@@ -426,7 +426,7 @@ static void take_run_fields(struct reader *reader, const cJSON *object)
     run->cluster = *cluster ? cluster : run->cluster;
     run->run_id = *run_id ? run_id : run->run_id;
     int64_t at = 0;
-    if (reader_time(json_text(reader, object, "StartTimestamp"), &at)) {
+    if (cau_parse_time(json_text(reader, object, "StartTimestamp"), &at)) {
         run->start_ms = at;
         reader_saw(reader, at);
     }
@@ -467,7 +467,7 @@ static int take_record(struct reader *reader, const cJSON *object)
     if (!*stamp) {
         stamp = json_text(reader, object, "UpdateTimestamp");
     }
-    if (!reader_time(stamp, &at)) {
+    if (!cau_parse_time(stamp, &at)) {
         reader->why = run_sentence("%s/records.ndjson: Timestamp of a %s must be like "
                                    "2030-01-01T00:00:00.000Z, is \"%s\"",
                                    reader->dir, type, stamp);

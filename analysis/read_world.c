@@ -116,7 +116,7 @@ static int take_event(struct reader *reader, const cJSON *object)
     const char *label = plain_words(reader, event);
     enum run_mark_kind kind = RUN_MARK_OTHER;
     enum sort sort = FAULT;
-    if (!reader_time(stamp, &at) || !*event) {
+    if (!cau_parse_time(stamp, &at) || !*event) {
         reader->why = run_sentence("%s/world.ndjson: each line must have Timestamp and Event, "
                                    "is Timestamp \"%s\", Event \"%s\"",
                                    reader->dir, stamp, event);
@@ -237,7 +237,7 @@ int reader_scenario(struct reader *reader)
     if (cJSON_IsObject(cluster)) {
         run->cluster = json_text(reader, cluster, "name");
     }
-    if (cJSON_IsString(start) && reader_time(start->valuestring, &zero)) {
+    if (cJSON_IsString(start) && cau_parse_time(start->valuestring, &zero)) {
         run->zero_utc_ms = zero;
     }
     cJSON_ArrayForEach(node, cJSON_GetObjectItemCaseSensitive(object, "nodes"))

@@ -4,6 +4,9 @@
 
 #include "analysis/memory.h"
 #include "analysis/run.h"
+#include "core/shell/times.h"
+
+struct cJSON;
 
 /* One file of the directory while it is read. A function that finds something wrong sets `why`
  * (run_sentence) and returns a negative number. */
@@ -28,17 +31,15 @@ int reader_votes(struct reader *reader);
 int reader_scenario(struct reader *reader); /* first: it gives the order of the nodes */
 int reader_manifest(struct reader *reader);
 
+/* The services of a report's ClusterResult; `complete` once all times are relative to the zero. */
+void reader_services(struct reader *reader, const struct cJSON *result);
+void reader_services_complete(struct run *run);
+
 /* Index of the node of that name, made when it is new. */
 uint32_t reader_node(struct reader *reader, const char *name);
 
 /* Adds a mark; the caller fills it in. NULL without memory. */
 struct run_mark *reader_mark(struct reader *reader, int64_t at_utc_ms);
-
-/* "2030-01-01T00:00:00.000Z" (fraction and Z may be missing) as milliseconds UTC. */
-bool reader_time(const char *text, int64_t *ret_utc_ms);
-
-/* "01:02:03.004" (hours may go on counting) in milliseconds. */
-bool reader_duration(const char *text, int64_t *ret_ms);
 
 /* Counts the time since a role ran last, if it does not run, up to `at_utc_ms`. */
 void run_role_down(struct run_role *role, int64_t at_utc_ms);

@@ -1,19 +1,21 @@
 /* How long each service was down, and how long it had no spare copy. Simulated and real runs write
  * the changes that they see to services.ndjson, and the same code turns them into the report.
  *
- * services.ndjson has one change a line. The lines of one service are in the order of time.
+ * services.ndjson has one change a line, in any order:
  *
  *     {"Timestamp":T,"Service":"db","State":"Redundant","Node":"n1"}       and "MayStop":true
  *     {"Timestamp":T,"Service":"db","State":"Down","Node":"n1"}            and "Failed":true
  *     {"Timestamp":T,"Service":"db","State":"Up","Node":"n2"}
- *     {"Timestamp":T,"State":"Ignored"}                                    all services: a rest
+ *     {"Timestamp":T,"Service":"db","Operation":"promote","Node":"n2","Duration":D}   real runs
  *
- * report.json gains a list beside "NodeResults", unless the run has no services.ndjson:
+ * report.json gains a list beside "NodeResults", unless the run has no such lines:
  *
  *     "Services": [{"Name": "db",
+ *         "FirstNode": "n1", "LastNode": "n2", "Moves": 1,      null: it ran nowhere
  *         "DownDuration": "00:00:05.200",      the sum of its outages
  *         "NoSpareDuration": "00:04:10.000",   null: it never had a spare copy
- *         "ForecastDownDuration": "00:00:06.000",   only if the forecast knew the service
+ *         "ForecastDownDuration": "00:00:06.000",         these two only with a forecast; the
+ *         "ForecastDownDurationAtMost": "00:00:08.000",   first is null if that was unknown
  *         "Unexpected": false,                 an outage was not planned, or far over the forecast
  *         "Message": "...",                    why; only if unexpected
  *         "Outages": [{"StartTimestamp": T, "Duration": "00:00:05.200",
@@ -21,9 +23,11 @@
  *             "Cause": "Drain",                Drain, Failback, MayStop; Failure, NotMoved, Other
  *             "Planned": true,                 the first three causes
  *             "Ended": true}],                 false: it was still down when last seen
- *         "NoSpare": [{"StartTimestamp": T, "Duration": "00:04:10.000"}]}]
+ *         "NoSpare": [{"StartTimestamp": T, "Duration": "00:04:10.000"}],
+ *         "Operations": [{"StartTimestamp": T, "Duration": D, "Operation": "promote", "Node": N}]}]
  *
- * A service counts from the first time that it is seen up. */
+ * Time before the run, after it and in its rests does not count. A service that is down when the
+ * run begins or continues counts from the moment it is up. */
 #ifndef CAU_DOWNTIME_H
 #define CAU_DOWNTIME_H
 
@@ -35,22 +39,38 @@
 #define CAU_SERVICES_FILE "services.ndjson"
 
 enum cau_service_state {
-    CAU_SERVICE_IGNORED,   /* not observed, or stopped on purpose by an administrator */
+    CAU_SERVICE_IGNORED,   /* stopped or removed on purpose by an administrator */
     CAU_SERVICE_DOWN,      /* no running instance; of a promotable one, no promoted instance */
     CAU_SERVICE_UP,        /* without a spare copy */
     CAU_SERVICE_REDUNDANT, /* up, and another instance runs that could take over */
+    CAU_SERVICE_STATES
 };
 
 struct cau_service_change {
-    cau_msec at;         /* UTC */
-    const char *service; /* NULL, with CAU_SERVICE_IGNORED: all */
-    const char *node;    /* where it stopped, or where it runs; or NULL */
-    uint8_t state;       /* enum cau_service_state */
-    bool failed;         /* down by a failure; may be repeated while it is down to report one */
-    bool may_stop;       /* the options allow it to stay down while its node is updated */
+    cau_msec at; /* UTC */
+    const char *service;
+    const char *node; /* where it stopped, or where it runs; or NULL */
+    uint8_t state;    /* enum cau_service_state */
+    bool failed;      /* down by a failure; may be repeated while it is down to report one */
+    bool may_stop;    /* the options allow it to stay down while its node is updated */
+    /* Instead of a state: an operation that began at `at` and succeeded, for `calibrate`. */
+    const char *operation;
+    cau_msec duration;
 };
 
 /* Appends one line of services.ndjson. Returns 0 or -errno. */
 int cau_service_change_write(struct cau_sink *sink, const struct cau_service_change *change);
+
+/* The lines of a services.ndjson, by service and then by time. */
+struct cau_service_log {
+    struct cau_service_change *changes;
+    size_t count;
+    struct cJSON *lines; /* holds their texts */
+};
+
+/* Lines that cannot be read are skipped: they must not cost the run its report. Returns 0 or
+ * -ENOMEM; cau_service_log_clear is due in any case. */
+int cau_service_log_parse(struct cau_service_log *ret, const char *text);
+void cau_service_log_clear(struct cau_service_log *log);
 
 #endif

@@ -1,7 +1,7 @@
 /* The report: the fold of a run's records into one object that a person or a script can read whole.
  *
  *     {"ClusterResult": {RunId, ClusterName, Status, StartTimestamp, RunDuration, ErrorRecordData,
- *         "Notes": [{Id, Message}],
+ *         "Notes": [{Id, Message}], "Services": [see downtime.h],
  *         "NodeResults": [{Node, Status, ErrorRecordData, NumberOfSucceededUpdates, ...,
  *             "InstallResults": [...], "TransientInstallErrors": [...],
  *             "TimingBreakdownUTC": [{State, Timestamp}]}]}}
@@ -14,6 +14,7 @@
 
 #include "core/shell/report.h"
 
+#include "core/shell/downtime_fold.h"
 #include "core/shell/text.h"
 
 #include <cjson/cJSON.h>
@@ -37,7 +38,9 @@ struct fold {
     size_t node_count, node_capacity;
     void *tree; /* the same nodes by name */
     cJSON *cluster;
-    cJSON *activity; /* the last one */
+    cJSON *activity;                 /* the last one */
+    const char *services, *forecast; /* or NULL */
+    struct cau_course course;        /* only with services */
     char why[160];
 };
 
@@ -281,6 +284,9 @@ static bool fold_record(struct fold *fold, cJSON *record)
     if (type < 0) {
         return word == NULL ? false : fail(fold, "Type: unknown record type ", word);
     }
+    if (fold->services != NULL && !cau_course_add(&fold->course, type, record)) {
+        return fail(fold, "", "out of memory");
+    }
     switch ((enum cau_record_type)type) {
     case CAU_REC_ACTIVITY_ID_MAP:
         return keep_last(fold, &fold->activity, record);
@@ -389,6 +395,9 @@ static char *finish(struct fold *fold)
         good = run == NULL ||
                cJSON_ReplaceItemInObjectCaseSensitive(cluster, "RunId", cJSON_Duplicate(run, true));
     }
+    if (good && fold->services != NULL) {
+        good = cau_downtime_fold(cluster, &fold->course, fold->services, fold->forecast);
+    }
     cJSON *results = good ? cJSON_AddArrayToObject(cluster, "NodeResults") : NULL;
     good = results != NULL;
     for (size_t i = 0; good && i < fold->node_count; i++) {
@@ -404,7 +413,13 @@ static char *finish(struct fold *fold)
 
 int cau_report_fold(const char *records, size_t size, char **ret_report, char **reterr_why)
 {
-    struct fold fold = {0};
+    return cau_report_fold_services(records, size, NULL, NULL, ret_report, reterr_why);
+}
+
+int cau_report_fold_services(const char *records, size_t size, const char *services,
+                             const char *forecast, char **ret_report, char **reterr_why)
+{
+    struct fold fold = {.services = services, .forecast = forecast};
     uint64_t line;
     *ret_report = NULL;
     *reterr_why = NULL;
@@ -423,6 +438,7 @@ int cau_report_fold(const char *records, size_t size, char **ret_report, char **
         node_free(fold.nodes[i]);
     }
     free(fold.nodes);
+    cau_course_clear(&fold.course);
     cJSON_Delete(fold.cluster);
     cJSON_Delete(fold.activity);
     return *ret_report == NULL ? -EINVAL : 0;

@@ -15,4 +15,9 @@ int cau_record_write(struct cau_sink *sink, const struct cau_record *record,
  * the end. Returns 0, or < 0 with a sentence (malloc'd) naming the line. */
 int cau_report_fold(const char *records, size_t size, char **ret_report, char **reterr_why);
 
+/* The same with the downtime of services (downtime.h), from the texts of services.ndjson and of the
+ * forecast, expected.json. Either may be NULL. */
+int cau_report_fold_services(const char *records, size_t size, const char *services,
+                             const char *forecast, char **ret_report, char **reterr_why);
+
 #endif

@@ -1,5 +1,7 @@
 #include "core/shell/summary.h"
 
+#include "core/shell/downtime_summary.h"
+#include "core/shell/owned.h"
 #include "core/shell/words.h"
 
 #include <cjson/cJSON.h>
@@ -57,8 +59,9 @@ static const char *particulars_of(const cJSON *node)
     if (cJSON_HasObjectItem(cJSON_GetObjectItem(node, "ErrorRecordData"), "Detail")) {
         return error_of(node, "Detail");
     }
-    bool names_roles = strcmp(error_of(node, "FullyQualifiedErrorId"),
-                              cau_word_reason(CAU_WHY_SUSPEND_NOT_BEGUN)) == 0;
+    int why = cau_word_value(&cau_words_reason, error_of(node, "FullyQualifiedErrorId"));
+    bool names_roles =
+        why == CAU_WHY_SUSPEND_NOT_BEGUN || (why > 0 && cau_why_names_service((uint8_t)why));
     return names_roles ? error_of(node, "Message") : NULL;
 }
 
@@ -72,11 +75,17 @@ int cau_summary_print(FILE *file, const char *report)
     }
     const cJSON *nodes = cJSON_GetObjectItemCaseSensitive(cluster, "NodeResults");
     int width = width_of(nodes);
+    CAU_AT_END(cau_downtime_clear) struct cau_downtime downtime;
+    cau_downtime_read(&downtime, cluster);
     fprintf(file, "Cluster   %s\nRun       %s\nStatus    %s\n", text_of(cluster, "ClusterName"),
             text_of(cluster, "RunId"), text_of(cluster, "Status"));
     if (*error_of(cluster, "FullyQualifiedErrorId") != '\0') {
         fprintf(file, "Because   %s: %s\n", error_of(cluster, "FullyQualifiedErrorId"),
                 error_of(cluster, "Message"));
+    }
+    if (downtime.unexpected > 0) {
+        CAU_OWNED char *warning = cau_downtime_warning(downtime.services, downtime.unexpected - 1);
+        fprintf(file, "WARNING   %s\n", warning);
     }
     const cJSON *note, *notes = cJSON_GetObjectItemCaseSensitive(cluster, "Notes");
     const char *lost = cau_word_note(CAU_NOTE_QUORUM_LOST);
@@ -112,6 +121,7 @@ int cau_summary_print(FILE *file, const char *report)
             before = "";
         }
     }
+    cau_downtime_print(file, &downtime);
     cJSON_Delete(root);
     return 0;
 }
@@ -136,6 +146,12 @@ void cau_summary_short(FILE *file, const char *report)
             fprintf(file, "%s %d %s", any ? "," : "", count, word);
             any = true;
         }
+    }
+    CAU_AT_END(cau_downtime_clear) struct cau_downtime downtime;
+    cau_downtime_read(&downtime, cluster);
+    if (downtime.unexpected > 0) {
+        fprintf(file, ". WARNING: unexpected downtime of %zu service%s", downtime.unexpected,
+                downtime.unexpected == 1 ? "" : "s");
     }
     fputs(".\n", file);
     cJSON_Delete(root);

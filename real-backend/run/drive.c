@@ -94,6 +94,7 @@ static void send_records(struct run *run)
     }
     snprintf(name, sizeof name, "records-%" PRIu64 ".ndjson", status.epoch);
     real_backend_save(run->backend, name, records);
+    run_downtime_save(run);
     free(records);
 }
 
@@ -273,6 +274,9 @@ static char *saved_file(void *ctx, uint32_t index, char **ret_name)
         complain(run, why);
         return NULL;
     }
+    if (index == 0) {
+        run_downtime_save(run);
+    }
     if (index >= sizeof files / sizeof files[0]) {
         return NULL;
     }
@@ -392,6 +396,7 @@ int run_connect(struct run *run)
         .report = saved_file,
         .say = say_sentence,
         .beat = show,
+        .looked = run_downtime_look,
         .ctx = run,
     };
     char *why = NULL;
@@ -483,4 +488,5 @@ void run_done(struct run *run)
     free(run->out);
     free(run->sites);
     cau_screen_done(&run->screen);
+    service_tracker_clear(&run->downtime.tracker);
 }

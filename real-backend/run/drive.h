@@ -6,6 +6,7 @@
 #include "core/cli/screen.h"
 #include "core/shell/journal.h"
 #include "real-backend/run/command.h"
+#include "real-backend/run/downtime.h"
 #include "real-backend/run/ends.h"
 #include "real-backend/run/live.h"
 #include "scenarios/format/plan.h"
@@ -54,6 +55,7 @@ struct run {
     bool *out;            /* by node: suspended by us or not there, as the last view of it said */
     cau_msec *gone_since; /* by node: not in the membership since then; 0 = it is there */
     struct run_votes votes;
+    struct run_downtime downtime;
     bool *states_due;        /* by node: the cluster does not know it yet */
     cau_msec other_heard_at; /* the coordinator that had the lock at first; 0 = nobody had it */
     bool other_is_silent;    /* ... for longer than a living one would be */

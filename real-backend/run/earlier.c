@@ -1,6 +1,7 @@
 /* The records of predecessors elsewhere: they saved theirs on the cluster's nodes, as
  * records-EPOCH.ndjson, whenever a node was done. A successor puts them before its own, so that the
  * report is whole, and says what it could not get. */
+#include "core/shell/downtime.h"
 #include "core/shell/text.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/history/records.h"
@@ -11,10 +12,18 @@
 
 #define PATIENCE_MS 5000
 
+struct fetch {
+    struct run *run;
+    struct history_records *records;
+};
+
 static void on_said(void *ctx, const struct wire_said *said)
 {
-    if (said->kind == WIRE_NOTE) {
-        history_records_add(ctx, wire_text(said->name), wire_text(said->text));
+    const struct fetch *fetch = ctx;
+    if (said->kind == WIRE_NOTE && strcmp(wire_text(said->name), CAU_SERVICES_FILE) == 0) {
+        run_downtime_merge(fetch->run, wire_text(said->text));
+    } else if (said->kind == WIRE_NOTE) {
+        history_records_add(fetch->records, wire_text(said->name), wire_text(said->text));
     }
 }
 
@@ -49,7 +58,7 @@ void run_fetch_earlier(struct run *run)
         const char *node = run->names.nodes[i];
         struct wire_request request = {.verb = WIRE_FETCH, .run = guid};
         if (real_ask(&run->cluster, real_cluster_destination(&run->cluster, node), &request,
-                     PATIENCE_MS, on_said, &found, &why) != 0) {
+                     PATIENCE_MS, on_said, &(struct fetch){run, &found}, &why) != 0) {
             run_say(run->request,
                     "note: could not get the records of earlier coordinators from node %s: %s",
                     node, why != NULL ? why : "out of memory");

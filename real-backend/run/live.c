@@ -3,8 +3,10 @@
 #include "real-backend/run/live.h"
 
 #include "core/cli/talk.h"
+#include "core/shell/downtime.h"
 #include "core/shell/exit.h"
 #include "core/shell/file.h"
+#include "core/shell/owned.h"
 #include "core/shell/report.h"
 #include "core/shell/rundir.h"
 #include "core/shell/text.h"
@@ -123,7 +125,8 @@ static int open_files(struct run_live *live, char **reterr_why)
         bool durable; /* the others can be made from it */
     } sinks[] = {{"journal.ndjson", &live->journal, true},
                  {"trace.txt", &live->trace, false},
-                 {"records.ndjson", &live->records, false}};
+                 {"records.ndjson", &live->records, false},
+                 {CAU_SERVICES_FILE, &live->services, false}};
     for (size_t i = 0; i < sizeof sinks / sizeof sinks[0]; i++) {
         FILE *file = open_lines(live, sinks[i].name, reterr_why);
         if (file == NULL) {
@@ -320,13 +323,24 @@ static char *all_records(struct run_live *live, size_t *ret_size, char **reterr_
     return own;
 }
 
+static char *read_optional(const struct run_live *live, const char *name)
+{
+    CAU_OWNED char *why = NULL;
+    return run_live_read(live, name, &(size_t){0}, &why);
+}
+
 int run_live_report(struct run_live *live, char **reterr_why)
 {
     size_t size = 0;
     char *report = NULL;
     fflush(live->records.file);
+    fflush(live->services.file);
     char *records = all_records(live, &size, reterr_why);
-    int rc = records == NULL ? -EIO : cau_report_fold(records, size, &report, reterr_why);
+    CAU_OWNED char *services = read_optional(live, CAU_SERVICES_FILE);
+    CAU_OWNED char *forecast = read_optional(live, RUN_LIVE_EXPECTED);
+    int rc = records == NULL
+                 ? -EIO
+                 : cau_report_fold_services(records, size, services, forecast, &report, reterr_why);
     if (rc == 0) {
         rc = run_live_write(live, "report.json", report, strlen(report), reterr_why);
     }
@@ -364,6 +378,7 @@ void run_live_close(struct run_live *live)
     close_file(live->journal.file);
     close_file(live->trace.file);
     close_file(live->records.file);
+    close_file(live->services.file);
     close_file(live->updates);
     close_file(live->votes);
     if (live->lock >= 0) {
@@ -381,9 +396,10 @@ void run_live_close(struct run_live *live)
 void run_live_remove(struct run_live *live)
 {
     static const char *const names[] = {
-        "journal.ndjson",  "trace.txt",       "records.ndjson", "updates.ndjson", "report.json",
-        "cmd.sh",          "scenario.json",   RUN_LIVE_PRE,     RUN_LIVE_POST,    RUN_LIVE_EARLIER,
-        RUN_LIVE_FORECAST, RUN_LIVE_EXPECTED, RUN_LIVE_WENT,    "votes.csv",      CAU_RUNDIR_MARK};
+        "journal.ndjson", "trace.txt",      "records.ndjson",  "updates.ndjson",
+        "report.json",    "cmd.sh",         "scenario.json",   RUN_LIVE_PRE,
+        RUN_LIVE_POST,    RUN_LIVE_EARLIER, RUN_LIVE_FORECAST, RUN_LIVE_EXPECTED,
+        RUN_LIVE_WENT,    "votes.csv",      CAU_SERVICES_FILE, CAU_RUNDIR_MARK};
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         char *path = file_of(live, names[i]);
         if (path != NULL) {

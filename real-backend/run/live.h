@@ -2,10 +2,11 @@
  * run's.
  *
  * It appears after the preflight, complete or not at all; then journal, trace, records and updates
- * grow line by line, synced by each turn, and report.json is replaced whole (rename) whenever a
- * node or the run gets its result. A lock on the journal keeps a second process out. Beside what a
- * simulated run has: updates.ndjson (the texts of updates: a journal knows ids), earlier.ndjson
- * (the records of predecessors elsewhere, after a take-over), the two scripts' texts. */
+ * grow line by line, synced by each turn, as does services.ndjson with each snapshot, and
+ * report.json is replaced whole (rename) whenever a node or the run gets its result. A lock on the
+ * journal keeps a second process out. Beside what a simulated run has: updates.ndjson (the texts of
+ * updates: a journal knows ids), earlier.ndjson (the records of predecessors elsewhere, after a
+ * take-over), the two scripts' texts. */
 #ifndef RUN_LIVE_H
 #define RUN_LIVE_H
 
@@ -17,7 +18,7 @@
 struct run_live {
     char *path;
     char *link; /* to it, among the runs of this host; NULL: it lies there itself */
-    struct cau_sink_file journal, trace, records;
+    struct cau_sink_file journal, trace, records, services;
     FILE *votes;   /* votes.csv */
     FILE *updates; /* updates.ndjson: the lines of real_texts */
     int lock;      /* descriptor of the journal, locked */

@@ -112,6 +112,7 @@ static cau_msec taken_at(struct link *link, const struct wire_look *look, cau_ms
         link->look_n = 0;
         link->floor = link->look_sent;
         link->offset = link->look_sent - look->at;
+        link->ahead = real_clock_ahead(look, link->look_sent, now);
         return link->look_sent;
     }
     return cau_msec_max(link->floor, cau_msec_min(look->at + link->offset, now - look->age_ms));
@@ -158,8 +159,25 @@ static void take_look(struct link *link, const struct wire_look *look)
         return;
     }
     pass_sentences(link, &look->node);
-    real_view_look(backend->view, link->node, look, taken_at(link, look, now), now);
+    cau_msec seen_at = taken_at(link, look, now);
+    real_view_look(backend->view, link->node, look, seen_at, now);
     backend->dirty = true;
+    if (backend->options.looked != NULL && look->has_cluster &&
+        real_view_speaker(backend->view) == link->node &&
+        real_view_snapshot_at(backend->view) == seen_at) {
+        backend->options.looked(backend->options.ctx, real_view_snapshot(backend->view),
+                                wire_text(look->cluster.cib), seen_at);
+    }
+}
+
+cau_msec real_backend_clock_ahead(const struct real_backend *backend, const char *node)
+{
+    for (uint32_t i = 0; i < backend->link_count; i++) {
+        if (strcmp(backend->options.names->nodes[i], node) == 0) {
+            return backend->links[i].ahead;
+        }
+    }
+    return 0;
 }
 
 static void on_said(void *ctx, const struct wire_said *said)

@@ -65,6 +65,7 @@ struct link {
     cau_msec look_sent;
     cau_msec floor;  /* no later look of this session is older than this, by our clock */
     cau_msec offset; /* what is at least to be added to the node's clock to have ours */
+    cau_msec ahead;  /* see real_backend_clock_ahead */
     uint32_t node, node_state_at; /* node_state_at: who was told it */
     bool watches;                 /* as it was told */
     bool wrong;                   /* another machine answers there */

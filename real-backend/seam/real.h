@@ -43,6 +43,8 @@ struct real_options {
     void (*say)(void *ctx, const char *sentence);
     /* Called once a second while the seam's `wait` waits; NULL: never. For a view's clock. */
     void (*beat)(void *ctx);
+    /* Called with each new snapshot of the member that answers for the cluster; or NULL. */
+    void (*looked)(void *ctx, const struct snapshot *snapshot, const char *cib, cau_msec seen_at);
     void *ctx;
     cau_msec (*clock)(void); /* NULL: the real one; tests move it */
 };
@@ -69,6 +71,9 @@ bool real_backend_hurries(const struct real_backend *backend);
  * `*ret_after`. A loss counts from the first, a gain from the second. */
 void real_backend_votes_at(const struct real_backend *backend, cau_msec *ret_before,
                            cau_msec *ret_after);
+
+/* How far that node's clock is ahead of ours, at least; 0 if nothing shows that it differs. */
+cau_msec real_backend_clock_ahead(const struct real_backend *backend, const char *node);
 
 /* ---- one question outside a run: blocks until it is answered or `patience_ms` are over ---- */
 

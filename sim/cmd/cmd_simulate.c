@@ -4,10 +4,10 @@
 #include "core/cli/help.h"
 #include "core/cli/talk.h"
 #include "core/cli/units.h"
+#include "core/shell/downtime.h"
 #include "core/shell/exit.h"
 #include "core/shell/file.h"
 #include "core/shell/owned.h"
-#include "core/shell/report.h"
 #include "core/shell/rundir.h"
 #include "core/shell/summary.h"
 #include "sim/cmd/commands.h"
@@ -289,6 +289,9 @@ static int put_rest(struct cau_rundir *dir, const struct request *r,
     if (result == 0) {
         result = put_text(dir, "votes.csv", outcome, 0, SIM_TEXT_VOTES, reterr_why);
     }
+    if (result == 0) {
+        result = put_text(dir, CAU_SERVICES_FILE, outcome, 0, SIM_TEXT_SERVICES, reterr_why);
+    }
     free(expanded);
     free(manifest.data);
     free(command.data);
@@ -389,9 +392,11 @@ static int print_result(const struct request *r, const struct scenario *scenario
     char *records = sim_outcome_text(outcome, sim_principal(outcome), SIM_TEXT_RECORDS, &size);
     if (r->json) {
         fwrite(records, 1, size, stdout);
-    } else if ((result = cau_report_fold(records, size, &report, &why)) == 0) {
+    } else if ((report = sim_report_of(outcome, sim_principal(outcome), &why)) != NULL) {
         print_coordinators(scenario, outcome);
         print_end(outcome, records, report);
+    } else {
+        result = -EINVAL;
     }
     free(records);
     free(report);

@@ -48,6 +48,7 @@ void sim_event_log_done(struct sim_event_log *event_log)
 {
     free(event_log->events);
     free(event_log->votes);
+    sim_service_log_clear(&event_log->services);
     *event_log = (struct sim_event_log){0};
 }
 
@@ -90,6 +91,10 @@ void sim_event_log_look(struct sim_event_log *event_log, const struct sim_world 
 void sim_event_log_add(struct sim_event_log *event_log, const struct sim_world *world,
                        const struct sim_event *what)
 {
+    if (what->kind == SIM_SERVICE_CHANGED) {
+        sim_service_log_add(&event_log->services, world, (uint32_t)what->value);
+        return;
+    }
     if (words[what->kind].event != NULL) {
         event_log->events =
             grown(event_log->events, event_log->count, &event_log->capacity, sizeof *what);

@@ -5,6 +5,7 @@
 #define SIM_EVENT_LOG_H
 
 #include "core/shell/sink.h"
+#include "sim/run/service_log.h"
 #include "sim/world/world.h"
 
 struct sim_event_log_votes {
@@ -18,6 +19,7 @@ struct sim_event_log {
     size_t count, capacity;
     struct sim_event_log_votes *votes;
     size_t vote_count, vote_capacity;
+    struct sim_service_log services;
 };
 
 void sim_event_log_done(struct sim_event_log *event_log);

@@ -73,7 +73,11 @@ char *sim_earlier_records(const struct sim_outcome *outcome, uint32_t coordinato
 char *sim_report_of(const struct sim_outcome *outcome, uint32_t coordinator, char **reterr_why)
 {
     char *records = all_records(outcome, coordinator), *report = NULL;
-    int rc = cau_report_fold(records, strlen(records), &report, reterr_why);
+    bool what_if = (outcome->coordinators[coordinator].status.notes & CAU_NOTE_WHAT_IF) != 0;
+    char *services = what_if ? NULL : sim_outcome_text(outcome, 0, SIM_TEXT_SERVICES, NULL);
+    int rc =
+        cau_report_fold_services(records, strlen(records), services, NULL, &report, reterr_why);
+    free(services);
     free(records);
     return rc == 0 ? report : NULL;
 }

@@ -32,6 +32,9 @@ char *sim_outcome_text(const struct sim_outcome *outcome, uint32_t coordinator, 
         rc = sim_event_log_world(&outcome->event_log, &sink.sink);
     } else if (what == SIM_TEXT_VOTES) {
         rc = sim_event_log_votes(&outcome->event_log, &sink.sink);
+    } else if (what == SIM_TEXT_SERVICES) {
+        rc = sim_service_log_write(&outcome->event_log.services, outcome->event_log.scenario,
+                                   &sink.sink);
     } else {
         rc = tell(outcome, coordinator, what, &sink.sink);
     }

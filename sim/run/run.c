@@ -235,6 +235,7 @@ struct sim_play *sim_play_begin(const struct sim_run_options *options, char **re
     }
     if (!options->quiet) {
         sim_event_log_look(&play->event_log, play->stage.world);
+        sim_service_log_begin(&play->event_log.services, play->stage.world);
     }
     return play;
 }

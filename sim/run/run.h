@@ -100,11 +100,12 @@ void sim_outcome_done(struct sim_outcome *outcome);
 
 /* What can be read of a run. The first three are a coordinator's, the others are of all. */
 enum sim_text {
-    SIM_TEXT_JOURNAL, /* journal.ndjson */
-    SIM_TEXT_TRACE,   /* trace.txt */
-    SIM_TEXT_RECORDS, /* records.ndjson */
-    SIM_TEXT_WORLD,   /* world.ndjson */
-    SIM_TEXT_VOTES,   /* votes.csv */
+    SIM_TEXT_JOURNAL,  /* journal.ndjson */
+    SIM_TEXT_TRACE,    /* trace.txt */
+    SIM_TEXT_RECORDS,  /* records.ndjson */
+    SIM_TEXT_WORLD,    /* world.ndjson */
+    SIM_TEXT_VOTES,    /* votes.csv */
+    SIM_TEXT_SERVICES, /* services.ndjson */
     SIM_TEXTS
 };
 

@@ -1,0 +1,18 @@
+/* Times and durations of records and reports: parsed, and rounded for people. */
+#ifndef CAU_TIMES_H
+#define CAU_TIMES_H
+
+#include "core/time.h"
+
+#include <stdbool.h>
+
+/* "2030-01-01T00:00:00.000Z" (fraction and Z may be missing) as milliseconds UTC. */
+bool cau_parse_time(const char *text, cau_msec *ret);
+
+/* "01:02:03.004" (hours may go on counting) in milliseconds. */
+bool cau_parse_duration(const char *text, cau_msec *ret);
+
+/* "1 h 02 min", "3 min 20 s", "45 s", "0.250 s", "0 s". Returns buf. */
+char *cau_format_duration(cau_msec ms, char buf[32]);
+
+#endif

@@ -1,0 +1,95 @@
+/* See downtime.h. */
+#include "real-backend/run/downtime.h"
+
+#include "core/shell/downtime.h"
+#include "core/shell/owned.h"
+#include "real-backend/run/drive.h"
+
+static cau_msec clock_ahead(void *ctx, const char *node)
+{
+    const struct run *run = ctx;
+    return real_backend_clock_ahead(run->backend, node);
+}
+
+static bool may_stop(void *ctx, const struct service *service)
+{
+    const struct run *run = ctx;
+    const struct cau_options *options = &run->scenario->options;
+    bool allowed = run->plan.policy.pause != CAU_PAUSE_AUTO || run->plan.node_count == 1;
+    for (uint32_t i = 0; i < options->may_stop_count; i++) {
+        allowed |= service_is_named(service, options->may_stop[i]);
+    }
+    return allowed;
+}
+
+/* NULL: it cannot be read. */
+static char *read_log(struct run *run)
+{
+    CAU_OWNED char *why = NULL;
+    fflush(run->live.services.file);
+    return run_live_read(&run->live, CAU_SERVICES_FILE, &(size_t){0}, &why);
+}
+
+static int load(struct run *run)
+{
+    struct service_tracker *tracker = &run->downtime.tracker;
+    CAU_OWNED char *text = read_log(run);
+    tracker->sink = &run->live.services.sink;
+    tracker->ctx = run;
+    tracker->clock_ahead = clock_ahead;
+    tracker->may_stop = may_stop;
+    run->downtime.loaded = true;
+    return service_tracker_load(tracker, wire_text(text));
+}
+
+void run_downtime_look(void *ctx, const struct snapshot *snapshot, const char *cib,
+                       cau_msec seen_at)
+{
+    struct run *run = ctx;
+    struct run_downtime *downtime = &run->downtime;
+    FILE *file = run->live.services.file;
+    bool holds_lock = run->first_epoch != 0 && !run->earlier_due && !run->ended;
+    if (!holds_lock || run->plan.mode == CAU_MODE_WHAT_IF) {
+        return;
+    }
+    bool first = !downtime->loaded;
+    int rc = first ? load(run) : 0;
+    off_t size = ftello(file);
+    if (rc == 0) {
+        rc = service_tracker_update(&downtime->tracker, snapshot, cib, seen_at, run_now());
+    }
+    if (rc == 0) {
+        rc = run->live.services.sink.sync(&run->live.services.sink);
+    }
+    if (rc != 0 && !downtime->warned) {
+        downtime->warned = true;
+        run_say(run->request, "note: the report may lack downtime of services: %s/%s: %s",
+                run->live.path, CAU_SERVICES_FILE, strerror(-rc));
+    }
+    downtime->unsaved |= ftello(file) != size;
+    run->records_due |= first && downtime->unsaved; /* a successor needs the state at the start */
+}
+
+void run_downtime_save(struct run *run)
+{
+    CAU_OWNED char *text = run->downtime.unsaved ? read_log(run) : NULL;
+    if (text != NULL) {
+        real_backend_save(run->backend, CAU_SERVICES_FILE, text);
+    }
+    run->downtime.unsaved = false;
+}
+
+void run_downtime_merge(struct run *run, const char *copy)
+{
+    CAU_OWNED char *own = read_log(run);
+    const char *next = wire_text(own); /* where the copy's next line most likely is */
+    for (const char *end; own != NULL && (end = strchr(copy, '\n')) != NULL; copy = end + 1) {
+        size_t size = (size_t)(end - copy) + 1;
+        if (strncmp(next, copy, size) == 0) {
+            next += size;
+        } else if (memmem(own, strlen(own), copy, size) == NULL) {
+            fwrite(copy, 1, size, run->live.services.file);
+            run->downtime.loaded = false;
+        }
+    }
+}

@@ -1,0 +1,28 @@
+/* The downtime of services in a real run: its services.ndjson, and the copies on the nodes from
+ * which a coordinator elsewhere continues. */
+#ifndef RUN_DOWNTIME_H
+#define RUN_DOWNTIME_H
+
+#include "real-backend/run/service_tracker.h"
+
+struct run;
+
+/* Begins as all zero. */
+struct run_downtime {
+    struct service_tracker tracker;
+    bool loaded;  /* the tracker knows what is in the file */
+    bool unsaved; /* the nodes do not have the file as it is */
+    bool warned;  /* that it cannot be written */
+};
+
+/* For each new snapshot; `ctx` is the run. */
+void run_downtime_look(void *ctx, const struct snapshot *snapshot, const char *cib,
+                       cau_msec seen_at);
+
+/* Sends the file to the nodes, if it has changed. */
+void run_downtime_save(struct run *run);
+
+/* Adds the lines of a node's copy that the file lacks. */
+void run_downtime_merge(struct run *run, const char *copy);
+
+#endif

@@ -1,0 +1,434 @@
+/* See service_tracker.h. */
+#include "real-backend/run/service_tracker.h"
+
+#include "core/shell/downtime.h"
+#include "core/shell/owned.h"
+
+#include <errno.h>
+
+#define UNKNOWN          INT64_MIN
+#define ROUNDING_MS      1000 /* operations begin at whole seconds */
+#define MISSED_DEMOTE_MS 4000 /* a longer one would have been seen while it was pending */
+
+/* An instance that serves clients: a running one or, of a promotable service, a promoted one. */
+struct server {
+    char *node, *host;
+    long call; /* of the last operation there; 0: not known */
+};
+
+struct servers {
+    struct server *list;
+    size_t count;
+};
+
+struct tracked_service {
+    char *name;
+    struct servers servers;
+    cau_msec changed_at; /* of its last line */
+    cau_msec seen_at;    /* it was still as that line says */
+    uint8_t state;       /* enum cau_service_state */
+    bool failed;         /* its outage is known to be by a failure */
+    bool present;        /* in the snapshot at hand */
+};
+
+/* One service in one snapshot. */
+struct update {
+    struct service_tracker *tracker;
+    const struct snapshot *snapshot;
+    const struct service *service;
+    struct tracked_service *tracked;
+    struct operations operations;
+    cau_msec seen_at, now;
+    bool by_promotion; /* only a promoted instance serves */
+    int rc;
+};
+
+/* How the servers of the snapshot before have left. */
+struct departure {
+    cau_msec at; /* of the last one, or UNKNOWN */
+    const char *host;
+    bool failed;
+    bool incomplete; /* one of them still serves */
+};
+
+/* ---- servers ---- */
+
+static bool servers_add(struct servers *servers, const char *node, const char *host, long call)
+{
+    struct server *grown = realloc(servers->list, (servers->count + 1) * sizeof *grown);
+    if (grown == NULL) {
+        return false;
+    }
+    servers->list = grown;
+    grown[servers->count++] =
+        (struct server){cau_sentence("%s", node), cau_sentence("%s", host), call};
+    return true;
+}
+
+static void servers_clear(struct servers *servers)
+{
+    for (size_t i = 0; i < servers->count; i++) {
+        free(servers->list[i].node);
+        free(servers->list[i].host);
+    }
+    free(servers->list);
+    *servers = (struct servers){0};
+}
+
+static bool servers_have(const struct servers *servers, const char *node)
+{
+    for (size_t i = 0; i < servers->count; i++) {
+        if (strcmp(servers->list[i].node, node) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_member(const struct update *update, const char *name)
+{
+    const struct snapshot_node *node = snapshot_find_node(update->snapshot, name);
+    return node != NULL && node->facts.member;
+}
+
+/* Pacemaker shows what ran on a lost node as running until that node is fenced. */
+static struct servers find_servers(struct update *update, uint32_t *ret_spares)
+{
+    const struct service *service = update->service;
+    struct servers servers = {0};
+    *ret_spares = 0;
+    for (uint32_t i = 0; i < service->instance_count; i++) {
+        const struct service_instance *instance = &service->instances[i];
+        const struct operation *last = operations_last(&update->operations, instance->node);
+        bool demoting = last != NULL && last->pending && last->kind == SERVICE_OP_DEMOTE;
+        if (instance->role == SERVICE_INACTIVE || demoting || !is_member(update, instance->host)) {
+            continue;
+        }
+        if (update->by_promotion && instance->role != SERVICE_PROMOTED) {
+            *ret_spares += instance->score >= 0;
+        } else if (!servers_add(&servers, instance->node, instance->host,
+                                last != NULL ? last->call : 0)) {
+            update->rc = -ENOMEM;
+        }
+    }
+    if (service->kind != SERVICE_PLAIN && servers.count > 1) { /* a plain one is migrating */
+        ++*ret_spares;
+    }
+    return servers;
+}
+
+/* ---- when things happened ---- */
+
+static cau_msec begin_of(const struct update *update, const struct operation *operation)
+{
+    const struct service_guest *guest =
+        services_find_guest(&update->snapshot->services, operation->node);
+    const struct service_tracker *tracker = update->tracker;
+    return operation->begin -
+           tracker->clock_ahead(tracker->ctx, guest != NULL ? guest->host : operation->node);
+}
+
+static bool is_arrival(const struct update *update, const struct operation *operation)
+{
+    return operation != NULL && !operation->pending &&
+           operation->kind == (update->by_promotion ? SERVICE_OP_PROMOTE : SERVICE_OP_START);
+}
+
+/* A failure since the last snapshot: on that node, or (NULL) of a start or promotion anywhere. */
+static const struct operation *find_failure(const struct update *update, const char *node)
+{
+    for (size_t i = 0; i < update->operations.count; i++) {
+        const struct operation *one = &update->operations.list[i];
+        bool meant = node != NULL ? strcmp(one->node, node) == 0 : is_arrival(update, one);
+        if (one->failed && meant &&
+            begin_of(update, one) + one->duration + ROUNDING_MS >= update->tracked->seen_at) {
+            return one;
+        }
+    }
+    return NULL;
+}
+
+/* When a server stopped serving, by the last operation on its node. Later ones overwrite a
+ * demotion, which then began a little before them. */
+static cau_msec stopped_at(const struct update *update, const struct operation *last)
+{
+    cau_msec begin = begin_of(update, last);
+    if (!update->by_promotion || last->kind == SERVICE_OP_DEMOTE) {
+        return begin;
+    }
+    cau_msec earliest = cau_msec_max(update->tracked->seen_at, begin - MISSED_DEMOTE_MS);
+    return earliest + (begin - earliest) / 2;
+}
+
+/* Adds what became of one former server. Its history may be missing for a moment, after a cleanup
+ * or the election of a DC: then it is assumed to go on serving, and joins `now`. */
+static void add_departure(struct update *update, const struct server *server, struct servers *now,
+                          struct departure *all)
+{
+    const struct operation *last = operations_last(&update->operations, server->node);
+    const struct operation *failure = find_failure(update, server->node);
+    bool restarted = is_arrival(update, last) && server->call > 0 && last->call != server->call;
+    bool serves = servers_have(now, server->node);
+    bool migrating = last != NULL && last->kind == SERVICE_OP_MIGRATE_TO && !last->failed;
+    bool in_doubt = (last == NULL || migrating) && is_member(update, server->node);
+    if (serves ? !restarted : in_doubt && failure == NULL) {
+        all->incomplete = true;
+        if (!serves && now->count == 0 && !servers_add(now, server->node, server->host, 0)) {
+            update->rc = -ENOMEM;
+        }
+        return;
+    }
+    bool orderly = last != NULL && last->kind != OPERATION_OTHER &&
+                   (restarted || last->pending || !is_arrival(update, last)) &&
+                   (is_member(update, server->host) || last->kind == SERVICE_OP_STOP);
+    bool guest_stopped = strcmp(server->node, server->host) != 0 && is_member(update, server->host);
+    cau_msec at = failure != NULL ? begin_of(update, failure)
+                  : orderly       ? stopped_at(update, last)
+                                  : UNKNOWN;
+    if (all->host == NULL || at > all->at) {
+        all->at = at;
+        all->host = server->host;
+        all->failed = failure != NULL || !(orderly || guest_stopped);
+    }
+}
+
+/* The operation by which the first of the servers began to serve; NULL: not known. `ret_live`: one
+ * has come by a live migration. */
+static const struct operation *find_arrival(const struct update *update,
+                                            const struct servers *servers, bool *ret_live)
+{
+    const struct operation *first = NULL;
+    for (size_t i = 0; i < servers->count; i++) {
+        const struct operation *last = operations_last(&update->operations, servers->list[i].node);
+        *ret_live |= last != NULL && last->kind == SERVICE_OP_MIGRATE_FROM;
+        if (is_arrival(update, last) &&
+            (first == NULL ||
+             begin_of(update, last) + last->duration < begin_of(update, first) + first->duration)) {
+            first = last;
+        }
+    }
+    return first;
+}
+
+/* ---- lines ---- */
+
+static void write_line(struct update *update, struct cau_service_change change)
+{
+    struct service_tracker *tracker = update->tracker;
+    change.service = update->tracked->name;
+    if (update->rc == 0) {
+        update->rc = cau_service_change_write(tracker->sink, &change);
+    }
+}
+
+/* The change came after the last snapshot and before now, whatever a node's clock claims. */
+static void write_state(struct update *update, uint8_t state, cau_msec at, const char *host,
+                        bool failed)
+{
+    struct service_tracker *tracker = update->tracker;
+    struct tracked_service *tracked = update->tracked;
+    at = cau_msec_min(cau_msec_max(at, tracked->seen_at), update->now);
+    tracked->changed_at = cau_msec_max(at, tracked->changed_at);
+    tracked->state = state;
+    tracked->failed = failed;
+    write_line(update, (struct cau_service_change){
+                           .at = tracked->changed_at,
+                           .node = host,
+                           .state = state,
+                           .failed = failed,
+                           .may_stop = update->service != NULL &&
+                                       tracker->may_stop(tracker->ctx, update->service)});
+}
+
+static void write_operations(struct update *update)
+{
+    struct operations before = operations_of(&update->tracker->operations, update->service->name);
+    for (size_t i = 0; i < update->operations.count; i++) {
+        const struct operation *one = &update->operations.list[i];
+        bool known = one->kind == OPERATION_OTHER || one->pending || one->failed;
+        for (size_t k = 0; k < before.count && !known; k++) {
+            known = before.list[k].call == one->call && before.list[k].begin == one->begin &&
+                    strcmp(before.list[k].node, one->node) == 0;
+        }
+        if (!known) {
+            write_line(update, (struct cau_service_change){.at = begin_of(update, one),
+                                                           .node = one->node,
+                                                           .operation = operation_name(one->kind),
+                                                           .duration = one->duration});
+        }
+    }
+}
+
+/* ---- one service ---- */
+
+/* Writes the beginning of an outage since the last snapshot, even of one that is over. */
+static void write_outage(struct update *update, struct servers *now)
+{
+    const struct servers *before = &update->tracked->servers;
+    struct departure left = {.at = UNKNOWN};
+    for (size_t i = 0; i < before->count; i++) {
+        add_departure(update, &before->list[i], now, &left);
+    }
+    bool live = false;
+    const struct operation *arrival = find_arrival(update, now, &live);
+    if (left.incomplete || live || (now->count > 0 && arrival == NULL)) {
+        return;
+    }
+    /* Of a lost node nobody knows more than when it was missed. */
+    cau_msec at = left.at != UNKNOWN ? left.at : update->seen_at;
+    if (arrival != NULL) {
+        cau_msec begin = begin_of(update, arrival);
+        bool overlaps = update->service->kind != SERVICE_PLAIN && !update->by_promotion;
+        at = overlaps ? at : cau_msec_min(at, begin);
+        if (at >= begin + arrival->duration ||
+            begin + arrival->duration + ROUNDING_MS < update->tracked->seen_at) {
+            return;
+        }
+    }
+    write_state(update, CAU_SERVICE_DOWN, at, left.host, left.failed);
+}
+
+static void update_service(struct update *update)
+{
+    struct tracked_service *tracked = update->tracked;
+    uint32_t spares;
+    bool live = false;
+    struct servers now = find_servers(update, &spares);
+    if (tracked->state >= CAU_SERVICE_UP) {
+        write_outage(update, &now);
+    }
+    if (tracked->state == CAU_SERVICE_DOWN && !tracked->failed &&
+        find_failure(update, NULL) != NULL) {
+        write_state(update, CAU_SERVICE_DOWN, UNKNOWN, NULL, true);
+    }
+    uint8_t state = spares > 0 ? CAU_SERVICE_REDUNDANT : CAU_SERVICE_UP;
+    if (now.count == 0 && tracked->changed_at == 0) {
+        write_state(update, CAU_SERVICE_DOWN, update->seen_at, NULL, false);
+    } else if (now.count > 0 && tracked->state == CAU_SERVICE_DOWN) {
+        const struct operation *arrival = find_arrival(update, &now, &live);
+        write_state(update, state,
+                    arrival != NULL ? begin_of(update, arrival) + arrival->duration
+                                    : update->seen_at,
+                    now.list[0].host, false);
+    } else if (now.count > 0 && (state != tracked->state || tracked->servers.count == 0 ||
+                                 strcmp(now.list[0].host, tracked->servers.list[0].host) != 0)) {
+        write_state(update, state, update->seen_at, now.list[0].host, false);
+    }
+    servers_clear(&tracked->servers);
+    tracked->servers = now;
+}
+
+/* ---- all of them ---- */
+
+/* Snapshots list their services in the same order, so the search begins at `hint`. */
+static struct tracked_service *track(struct service_tracker *tracker, const char *name, size_t hint)
+{
+    for (size_t i = 0; i < tracker->count; i++) {
+        struct tracked_service *tracked = &tracker->services[(hint + i) % tracker->count];
+        if (strcmp(tracked->name, name) == 0) {
+            return tracked;
+        }
+    }
+    struct tracked_service *grown =
+        realloc(tracker->services, (tracker->count + 1) * sizeof *grown);
+    if (grown == NULL) {
+        return NULL;
+    }
+    tracker->services = grown;
+    grown[tracker->count] = (struct tracked_service){.name = cau_sentence("%s", name)};
+    return &grown[tracker->count++];
+}
+
+int service_tracker_load(struct service_tracker *tracker, const char *text)
+{
+    CAU_AT_END(cau_service_log_clear) struct cau_service_log log = {0};
+    int rc = cau_service_log_parse(&log, text);
+    service_tracker_clear(tracker);
+    for (size_t i = 0; rc == 0 && i < log.count; i++) {
+        const struct cau_service_change *change = &log.changes[i];
+        if (change->operation != NULL) {
+            continue;
+        }
+        struct tracked_service *tracked = track(tracker, change->service, tracker->count - 1);
+        if (tracked == NULL) {
+            return -ENOMEM;
+        }
+        tracked->state = change->state;
+        tracked->failed = change->failed;
+        tracked->changed_at = tracked->seen_at = change->at;
+        servers_clear(&tracked->servers);
+        if (change->state >= CAU_SERVICE_UP && change->node != NULL &&
+            !servers_add(&tracked->servers, change->node, change->node, 0)) {
+            return -ENOMEM;
+        }
+    }
+    return rc;
+}
+
+static int update_services(struct update update, const struct operations *operations)
+{
+    struct service_tracker *tracker = update.tracker;
+    const struct services *services = &update.snapshot->services;
+    for (size_t i = 0, hint = 0; update.rc == 0 && i < services->count; i++) {
+        update.service = &services->list[i];
+        if (!update.service->guarded || update.service->disabled) {
+            continue;
+        }
+        update.tracked = track(tracker, update.service->name, hint++);
+        if (update.tracked == NULL) {
+            return -ENOMEM;
+        }
+        update.operations = operations_of(operations, update.service->name);
+        update.by_promotion = update.service->promotable && !update.service->demoted;
+        update.tracked->present = true;
+        if (tracker->seen_at != 0) {
+            write_operations(&update);
+        }
+        update_service(&update);
+    }
+    update.service = NULL;
+    for (size_t i = 0; i < tracker->count; i++) {
+        update.tracked = &tracker->services[i];
+        if (!update.tracked->present && update.tracked->state != CAU_SERVICE_IGNORED) {
+            write_state(&update, CAU_SERVICE_IGNORED, update.seen_at, NULL, false);
+            servers_clear(&update.tracked->servers);
+        }
+        update.tracked->present = false;
+        update.tracked->seen_at = update.seen_at;
+    }
+    return update.rc;
+}
+
+int service_tracker_update(struct service_tracker *tracker, const struct snapshot *snapshot,
+                           const char *cib, cau_msec seen_at, cau_msec now)
+{
+    struct operations operations = {0};
+    if (seen_at < tracker->seen_at || (snapshot->services.count == 0 && tracker->count == 0)) {
+        return 0;
+    }
+    int rc = operations_parse(&operations, cib, &snapshot->services);
+    if (rc != 0) {
+        operations_clear(&operations);
+        return rc == -EAGAIN ? 0 : rc;
+    }
+    rc = update_services(
+        (struct update){.tracker = tracker, .snapshot = snapshot, .seen_at = seen_at, .now = now},
+        &operations);
+    operations_clear(&tracker->operations);
+    tracker->operations = operations;
+    tracker->seen_at = seen_at;
+    return rc;
+}
+
+void service_tracker_clear(struct service_tracker *tracker)
+{
+    for (size_t i = 0; i < tracker->count; i++) {
+        free(tracker->services[i].name);
+        servers_clear(&tracker->services[i].servers);
+    }
+    free(tracker->services);
+    operations_clear(&tracker->operations);
+    tracker->services = NULL;
+    tracker->count = 0;
+    tracker->seen_at = 0;
+}

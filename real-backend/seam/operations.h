@@ -1,0 +1,41 @@
+/* The operations that Pacemaker has on record, from the status section of a CIB.
+ *
+ * Start, stop, promote and demote of a resource share one entry on each node, so each overwrites
+ * the one before. Times are by the clock of the node that ran the operation. */
+#ifndef REAL_OPERATIONS_H
+#define REAL_OPERATIONS_H
+
+#include "real-backend/seam/services.h"
+
+#define OPERATION_OTHER SERVICE_OPS /* a probe or a monitor */
+
+struct operation {
+    char *service; /* its name */
+    char *node;
+    cau_msec begin; /* the middle of the second in which it began; a monitor: changed its result */
+    cau_msec duration;
+    long call;    /* counts up on each node */
+    uint8_t kind; /* enum service_op, or OPERATION_OTHER */
+    bool pending, failed, recurring;
+};
+
+struct operations {
+    struct operation *list; /* by service */
+    size_t count;
+};
+
+/* Those of the guarded services; in a bundle with a primitive, the primitive's. Returns 0, -EAGAIN
+ * when the text is no CIB, or -ENOMEM; operations_clear is due in each case. */
+int operations_parse(struct operations *ret, const char *cib, const struct services *services);
+void operations_clear(struct operations *operations);
+
+/* Those of one service, borrowed. */
+struct operations operations_of(const struct operations *all, const char *service);
+
+/* The latest one on that node that is not recurring, or NULL. */
+const struct operation *operations_last(const struct operations *operations, const char *node);
+
+/* "start", "migrate_to": for an enum service_op. */
+const char *operation_name(uint8_t kind);
+
+#endif

@@ -1,0 +1,82 @@
+/* See service_log.h. */
+#include "sim/run/service_log.h"
+
+#include "core/shell/downtime.h"
+#include "sim/engine/memory.h"
+
+#include <stdlib.h>
+
+void sim_service_log_begin(struct sim_service_log *log, const struct sim_world *world)
+{
+    uint32_t count = sim_world_scenario(world)->service_count;
+
+    log->last = sim_zeroed(count, sizeof *log->last);
+    for (uint32_t i = 0; i < count; i++) {
+        sim_service_log_add(log, world, i);
+    }
+}
+
+void sim_service_log_add(struct sim_service_log *log, const struct sim_world *world,
+                         uint32_t service)
+{
+    struct sim_service_truth truth;
+
+    if (log->last == NULL || !sim_world_scenario(world)->services[service].guarded) {
+        return; /* the world is still being made, or nobody depends on this one */
+    }
+    sim_world_service(world, service, &truth);
+    struct sim_service_entry *last = &log->last[service];
+    struct sim_service_entry now = {.at = sim_world_now(world),
+                                    .service = service,
+                                    .node = truth.node,
+                                    .state = !truth.up     ? CAU_SERVICE_DOWN
+                                             : truth.spare ? CAU_SERVICE_REDUNDANT
+                                                           : CAU_SERVICE_UP,
+                                    .failed = truth.failed};
+    if (now.state == last->state && now.node == last->node && now.failed == last->failed) {
+        return;
+    }
+    if (log->count == log->capacity) {
+        log->capacity = 2 * log->capacity + 64;
+        log->entries = realloc(log->entries, log->capacity * sizeof now);
+        if (log->entries == NULL) {
+            abort();
+        }
+    }
+    log->entries[log->count++] = *last = now;
+}
+
+static bool may_stop(const struct scenario *scenario, uint32_t service)
+{
+    const struct cau_options *options = &scenario->options;
+
+    return options->policy.pause != CAU_PAUSE_AUTO || scenario->node_count == 1 ||
+           scenario_service_is_named(scenario, service, options->may_stop, options->may_stop_count);
+}
+
+int sim_service_log_write(const struct sim_service_log *log, const struct scenario *scenario,
+                          struct cau_sink *sink)
+{
+    int rc = 0;
+
+    for (size_t i = 0; rc == 0 && i < log->count; i++) {
+        const struct sim_service_entry *entry = &log->entries[i];
+        const struct cau_service_change change = {
+            .at = scenario->start_ms + entry->at / 1000000 + (entry->at % 1000000 != 0),
+            .service = scenario->services[entry->service].name,
+            .node = entry->node != CAU_NO_NODE ? scenario->nodes[entry->node].name : NULL,
+            .state = entry->state,
+            .failed = entry->failed,
+            .may_stop = may_stop(scenario, entry->service)};
+
+        rc = cau_service_change_write(sink, &change);
+    }
+    return rc;
+}
+
+void sim_service_log_clear(struct sim_service_log *log)
+{
+    free(log->entries);
+    free(log->last);
+    *log = (struct sim_service_log){0};
+}

@@ -1,0 +1,34 @@
+/* What became of each service in a simulated run, kept as data until somebody asks for its
+ * services.ndjson (core/shell/downtime.h). */
+#ifndef SIM_SERVICE_LOG_H
+#define SIM_SERVICE_LOG_H
+
+#include "core/shell/sink.h"
+#include "sim/world/world.h"
+
+struct sim_service_entry {
+    sim_nsec at;
+    uint32_t service, node;
+    uint8_t state; /* enum cau_service_state */
+    bool failed;
+};
+
+/* Begins as all zero. */
+struct sim_service_log {
+    struct sim_service_entry *entries;
+    size_t count, capacity;
+    struct sim_service_entry *last; /* by service */
+};
+
+/* Notes the state of all services at the start, and then of one that may have changed. */
+void sim_service_log_begin(struct sim_service_log *log, const struct sim_world *world);
+void sim_service_log_add(struct sim_service_log *log, const struct sim_world *world,
+                         uint32_t service);
+
+/* Returns 0, or what the sink returned. */
+int sim_service_log_write(const struct sim_service_log *log, const struct scenario *scenario,
+                          struct cau_sink *sink);
+
+void sim_service_log_clear(struct sim_service_log *log);
+
+#endif
