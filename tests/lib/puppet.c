@@ -28,6 +28,7 @@ void puppet_default(struct puppet *puppet, uint32_t n)
         .not_now_limit_ms = 7200000,
         .drain_limit_ms = 600000,
         .resume_limit_ms = 600000,
+        .recover_limit_ms = 1800000,
         .max_failed_nodes = n / 3,
         .max_lost_nodes = 1,
         .max_retries_per_node = 3,
@@ -239,6 +240,9 @@ static const char *const op_words[CAU_ACT_KINDS] = {
 
 static void take_record(struct puppet *puppet, const struct cau_record *record)
 {
+    if (puppet->on_record != NULL) {
+        puppet->on_record(record);
+    }
     puppet->records[record->type]++;
     puppet->said[record->why] += record->type == CAU_REC_NODE_STATUS && record->transient;
     if (record->type == CAU_REC_NODE_RESULT) {
@@ -357,7 +361,8 @@ static uint32_t list_updates(struct puppet *puppet, const struct puppet_pending 
             continue;
         }
         struct cau_update *entry = &list[count++];
-        *entry = (struct cau_update){.id = update->id, .feature_set = update->brings != 0};
+        *entry = (struct cau_update){
+            .id = update->id, .feature_set = update->brings != 0, .cluster_stack = update->stack};
         if (!wanted[i]) {
             entry->outcome = CAU_UPDATE_SUCCEEDED;
             entry->restart_required = update->restart;
@@ -390,6 +395,10 @@ static void deliver(struct puppet *puppet, const struct puppet_pending *pending)
                                        .boot = restart ? puppet->boot : 0,
                                        .soft = restart ? puppet->soft : 0,
                                        .updates = list};
+    if (pending->kind == CAU_ACT_SUSPEND && pending->code == CAU_RC_REFUSED) {
+        event.result.why = puppet->refusal;
+        event.result.service = puppet->refused_service;
+    }
     bool plugin = pending->kind == CAU_ACT_SCAN || pending->kind == CAU_ACT_STAGE ||
                   pending->kind == CAU_ACT_INSTALL;
     if (plugin && pending->code == CAU_RC_OK) {

@@ -14,6 +14,7 @@ struct puppet_update {
     uint64_t id; /* 0 = end of the list */
     uint8_t plugin;
     bool restart;
+    bool stack;      /* it replaces the cluster stack */
     uint8_t fails;   /* so many installations fail first; 255 = all */
     uint8_t returns; /* offered again so many times after success */
     uint64_t after;  /* offered once this one is installed */
@@ -48,12 +49,14 @@ struct puppet {
     struct puppet_pending pending[PUPPET_PENDING];
     uint32_t pending_count;
     bool observers_differ, silent, votes_fixed, not_idle, maintenance, slow_restart, no_effects;
-    bool store_refuses;  /* LOCK_WRITE: no quorum */
-    uint32_t copies_lag; /* bit per node: its own copy of the store does not show the lock */
-    uint8_t why;         /* enum cau_reason: what executors say of what failed */
-    uint8_t boot, soft;  /* what is said of a restart */
-    bool remembers;      /* scans also tell what was installed before */
-    cau_msec restart_ms; /* power off to reachable; startup 10 s more */
+    bool store_refuses;       /* LOCK_WRITE: no quorum */
+    uint32_t copies_lag;      /* bit per node: its own copy of the store does not show the lock */
+    uint8_t why;              /* enum cau_reason: what executors say of what failed */
+    uint8_t refusal;          /* enum cau_reason: why a suspend is refused, */
+    uint32_t refused_service; /* and for which service */
+    uint8_t boot, soft;       /* what is said of a restart */
+    bool remembers;           /* scans also tell what was installed before */
+    cau_msec restart_ms;      /* power off to reachable; startup 10 s more */
     uint32_t steps;
     /* what happened, for tests to look at */
     uint32_t actions[CAU_ACT_KINDS];
@@ -70,6 +73,7 @@ struct puppet {
      * puppet would answer by *code and *delay_ms. May be NULL. */
     bool (*pull)(struct puppet *puppet, const struct cau_action *action, uint8_t *code,
                  cau_msec *delay_ms);
+    void (*on_record)(const struct cau_record *record); /* may be NULL */
     void *ctx;
 };
 

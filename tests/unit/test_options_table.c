@@ -76,6 +76,10 @@ static const char *const ours[] = {
     "install_limit",
     "script_limit",
     "not_now_limit",
+    "may_stop",
+    "elects_late",
+    "recover_limit",
+    "stop_cluster_stack",
     "drain_limit",
     "resume_limit",
 };

@@ -1,0 +1,147 @@
+/* The service guard after a node's return, and the default failback. */
+#include "tests/lib/service_rig.h"
+
+#define OUT(n) "suspend" #n " install" #n " restart" #n " return" #n " "
+
+static void run_to_return(uint32_t outdated)
+{
+    prepare(3, outdated);
+    p.plan.policy.failback = CAU_FAILBACK_KEEP_PROMOTED;
+    start();
+    run_until("return0");
+    CU_ASSERT(logged(OUT(0)));
+}
+
+/* SPEC 9.4, SPEC 9.6 */
+static void turn_lasts_until_recovery(void)
+{
+    for (int death = 0; death < 3; death++) {
+        run_to_return(2);
+        p.facts[0].service_short = WEB;
+        p.facts[0].replica_short = DB;
+        run_for(10 * MINUTE);
+        CU_ASSERT_EQUAL(rig.waits[CAU_WHY_SERVICE_RECOVERING], WEB);
+        if (death > 0) {
+            take_over(death == 1);
+        }
+        p.facts[0].service_short = 0;
+        run_for(10 * MINUTE);
+        CU_ASSERT_EQUAL(rig.waits[CAU_WHY_REPLICA_BEHIND], DB);
+        p.facts[0].replica_short = 0;
+        p.not_idle = true;
+        run_for(MINUTE);
+        CU_ASSERT(logged(death > 0 ? "return0 " : ""));
+        p.not_idle = false;
+        CU_ASSERT(ends_as(CAU_STATUS_SUCCEEDED, CAU_WHY_NONE, 0));
+        CU_ASSERT(logged("failback0 0:Succeeded " OUT(1) "failback1 1:Succeeded "));
+    }
+}
+
+/* SPEC 9.4 */
+static void old_score_is_not_trusted(void)
+{
+    run_to_return(1);
+    p.facts[0].service_monitored = DB;
+    p.facts[0].monitor_ms = MINUTE;
+    p.facts[0].service_short = DB; /* the interval counts from its start */
+    run_for(5 * MINUTE);
+    p.facts[0].service_short = 0;
+    run_for(MINUTE - 1000);
+    p.facts[0].replica_short = DB; /* no view tells of it, unless one is asked for */
+    puppet_run(&p, p.now + 5 * MINUTE);
+    CU_ASSERT(logged(""));
+    p.facts[0].replica_short = 0;
+    run_for(10000);
+    CU_ASSERT(logged("failback0 0:Succeeded "));
+    CU_ASSERT(ends_as(CAU_STATUS_SUCCEEDED, CAU_WHY_NONE, 0));
+}
+
+/* SPEC 9.4, SPEC 9.6 */
+static void last_node_is_judged_too(void)
+{
+    run_to_return(1);
+    p.facts[0].replica_short = DB;
+    run_for(29 * MINUTE);
+    CU_ASSERT(logged(""));
+    CU_ASSERT(ends_as(CAU_STATUS_FAILED, CAU_WHY_SERVICE_NOT_RECOVERED, DB));
+    CU_ASSERT(logged("release0 0:PartiallyFailed,ServiceNotRecovered "));
+}
+
+/* SPEC 9.4 */
+static void stop_does_not_wait_for_a_replica(void)
+{
+    run_to_return(1);
+    p.facts[0].replica_short = DB;
+    p.request = (struct cau_request){1, CAU_REQUEST_STOP};
+    run_for(10000);
+    CU_ASSERT(logged("release0 0:PartiallyFailed,ServiceNotRecovered "));
+    CU_ASSERT(ends_as(CAU_STATUS_CANCELED, CAU_WHY_STOP_REQUESTED, 0));
+}
+
+/* SPEC 9.4 */
+static void failed_start_stops_the_run(void)
+{
+    run_to_return(2);
+    p.facts[0].service_short = p.facts[0].service_failed = WEB;
+    run_for(10000);
+    CU_ASSERT(logged("release0 1:Canceled,ServiceFailed 0:PartiallyFailed,ServiceFailed "));
+    CU_ASSERT(ends_as(CAU_STATUS_FAILED, CAU_WHY_SERVICE_FAILED, WEB));
+
+    run_to_return(2); /* only the failback brings the service there */
+    run_until("failback0");
+    p.facts[0].service_failed = WEB;
+    CU_ASSERT(ends_as(CAU_STATUS_FAILED, CAU_WHY_SERVICE_FAILED, WEB));
+    CU_ASSERT(logged("failback0 1:Canceled,ServiceFailed 0:PartiallyFailed,ServiceFailed "));
+}
+
+/* SPEC 9.4 */
+static void failed_start_in_a_later_turn(void)
+{
+    for (int death = 0; death < 3; death++) {
+        run_to_return(2);
+        run_until("suspend1");
+        p.facts[0].service_failed = WEB;
+        if (death > 0) {
+            take_over(death == 1);
+        }
+        CU_ASSERT(ends_as(CAU_STATUS_FAILED, CAU_WHY_SERVICE_FAILED, WEB));
+        CU_ASSERT_PTR_NULL(strstr(rig.log, "install1"));
+        CU_ASSERT_EQUAL(p.facts[1].standby, CAU_STANDBY_NO);
+        CU_ASSERT_EQUAL(p.results[1].why, CAU_WHY_SERVICE_FAILED);
+    }
+}
+
+/* SPEC 9.4 */
+static void limit_of_zero_judges_nothing(void)
+{
+    prepare(3, 1);
+    p.plan.policy.recover_limit_ms = 0;
+    p.facts[0].service_short = p.facts[0].service_failed = WEB;
+    start();
+    CU_ASSERT(ends_as(CAU_STATUS_SUCCEEDED, CAU_WHY_NONE, 0));
+}
+
+/* SPEC 9.6 */
+static void lost_failback_is_repeated(void)
+{
+    run_to_return(1);
+    rig.lose_failback = true;
+    CU_ASSERT(ends_as(CAU_STATUS_SUCCEEDED, CAU_WHY_NONE, 0));
+    CU_ASSERT(logged("failback0 failback0 failback0 0:Succeeded "));
+    CU_ASSERT_EQUAL(p.said[CAU_WHY_FAILBACK_INCOMPLETE], 1);
+}
+
+int main(void)
+{
+    static const struct unit_test tests[] = {
+        {"the turn lasts until recovery", turn_lasts_until_recovery},
+        {"an old score is not trusted", old_score_is_not_trusted},
+        {"the last node is judged too", last_node_is_judged_too},
+        {"a stop does not wait for a replica", stop_does_not_wait_for_a_replica},
+        {"a failed start stops the run", failed_start_stops_the_run},
+        {"a failed start in a later turn", failed_start_in_a_later_turn},
+        {"a limit of zero judges nothing", limit_of_zero_judges_nothing},
+        {"a lost failback is repeated", lost_failback_is_repeated},
+    };
+    return UNIT_MAIN("core_return", tests);
+}
