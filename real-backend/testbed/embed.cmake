@@ -5,6 +5,7 @@ set(table "")
 foreach(pair IN ITEMS node-init=usr/sbin/tb-init witness-init=usr/sbin/tb-witness
                       node-power=usr/sbin/reboot node-systemctl=usr/bin/systemctl
                       node-kexec=usr/sbin/kexec
+                      service-agent=usr/lib/ocf/resource.d/testbed/service
                       fence_testbed=usr/sbin/fence_testbed)
     string(REGEX MATCH "^(.*)=(.*)$" _ "${pair}")
     set(path "${CMAKE_MATCH_2}")

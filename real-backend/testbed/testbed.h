@@ -32,6 +32,9 @@ struct tb_setup {
  * ... Returns NULL, or a sentence (malloc'd) that begins with the JSON path. */
 char *tb_check(const struct scenario *scenario);
 
+/* Does the scenario use a key for services? Then the testbed's own agent plays all its roles. */
+bool tb_plays_services(const struct scenario *scenario);
+
 /* Node i is 10.77.0.(11+i), outside is .1, the witness .2; one flat network over all sites. */
 #define TB_NET "10.77.0."
 

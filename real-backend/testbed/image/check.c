@@ -4,6 +4,7 @@
  * is refused here would otherwise be left out in silence, and a comparison would compare two
  * different scenarios. */
 #include "real-backend/testbed/image/made.h"
+#include "real-backend/testbed/image/services.h"
 #include "real-backend/testbed/testbed.h"
 
 #include <ctype.h>
@@ -83,13 +84,15 @@ static char *check_node(const struct scenario *s, uint32_t i)
 static char *check_role(const struct scenario *s, uint32_t i)
 {
     const struct scenario_role *r = &s->roles[i];
-    if (!made_of(r->name, "-_.") || (!isalpha((unsigned char)r->name[0]) && r->name[0] != '_')) {
-        return cau_sentence("roles[%u].name: must be letters, digits, - _ and ., beginning with a "
+    const bool named = *r->service_name != '\0';
+    const char *key = named ? "service" : "name", *id = named ? r->service_name : r->name;
+    if (!made_of(id, "-_.") || (!isalpha((unsigned char)id[0]) && id[0] != '_')) {
+        return cau_sentence("roles[%u].%s: must be letters, digits, - _ and ., beginning with a "
                             "letter, is \"%s\"",
-                            i, r->name);
+                            i, key, id);
     }
-    if (TAKEN(r->name, taken_roles) || strncmp(r->name, "caucus-", 7) == 0) {
-        return cau_sentence("roles[%u].name: \"%s\" is the testbed's own", i, r->name);
+    if (TAKEN(id, taken_roles) || strncmp(id, "caucus-", 7) == 0) {
+        return cau_sentence("roles[%u].%s: \"%s\" is the testbed's own", i, key, id);
     }
     if (r->promoted && !r->movable) {
         return cau_sentence("roles[%u].movable: must be true for a promoted role on a testbed", i);
@@ -131,13 +134,16 @@ static char *check_update(const struct scenario *s, uint32_t i)
                             "fate or failures",
                             i);
     }
+    if (u->cluster_stack && tb_plugin_is_exec(s, u->plugin)) {
+        return cau_sentence("updates[%u].cluster_stack: needs the plug-in apt on a testbed", i);
+    }
     if (!is_fixed(&u->install)) {
         return cau_sentence("updates[%u].install: must be a fixed time on a testbed", i);
     }
-    CAU_OWNED char *name = tb_package(u->id);
+    CAU_OWNED char *name = tb_package(u);
     char *why = NULL;
     for (uint32_t k = 0; k < i && why == NULL; k++) {
-        CAU_OWNED char *other = tb_package(s->updates[k].id);
+        CAU_OWNED char *other = tb_package(&s->updates[k]);
         if (name != NULL && other != NULL && strcmp(name, other) == 0) {
             why = cau_sentence("updates[%u].id: \"%s\" and \"%s\" are both the package %s", i,
                                u->id, s->updates[k].id, name);
@@ -234,6 +240,7 @@ char *tb_check(const struct scenario *s)
     }
     char *why = check_each(s, s->node_count, check_node);
     why = why == NULL ? check_each(s, s->role_count, check_role) : why;
+    why = why == NULL ? tb_check_services(s) : why;
     why = why == NULL ? check_each(s, s->plugin_count, check_plugin) : why;
     why = why == NULL ? check_each(s, s->update_count, check_update) : why;
     why = why == NULL ? check_scripts(s) : why;

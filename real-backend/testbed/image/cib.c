@@ -3,11 +3,13 @@
  * A role prefers its node by 1 and stays where it is by 2: so it begins at home, leaves when it
  * must, and comes back by failback only. Besides the roles there are an address and a clone that
  * runs on every node; the address begins on the node that is last by activity anyhow, so that the
- * order of a run is the one the scenario's roles give.
+ * order of a run is the one the scenario's roles give. A scenario with services gets the resources
+ * of services.c instead.
  *
  * dc-deadtime: without it the first election takes 20 s. startup-fencing: nodes boot at their own
  * pace, and one that is off at the start stays off. */
 #include "real-backend/testbed/image/made.h"
+#include "real-backend/testbed/image/services.h"
 #include "real-backend/testbed/testbed.h"
 
 #include <stdarg.h>
@@ -169,6 +171,11 @@ static void add_resources(struct cau_text *text, const struct scenario *s,
     if (s->fencing) {
         add_fence(text, s);
     }
+    if (tb_plays_services(s)) {
+        tb_append_service_resources(text, s, dialect->promoted);
+        cau_text_say(text, " </resources>\n");
+        return;
+    }
     for (uint32_t i = 0; i < s->role_count; i++) {
         if (s->roles[i].promoted) {
             add_promotable(text, s->roles[i].name, dialect);
@@ -255,9 +262,13 @@ void tb_add_cib(struct cau_text *text, const struct scenario *s, const struct tb
     }
     add_resources(text, s, dialect);
     cau_text_say(text, " <constraints>\n");
-    add_preference(text, "ip", s->nodes[busiest(s)].name);
-    for (uint32_t r = 0; r < s->role_count; r++) {
-        add_places(text, s, r, dialect);
+    if (tb_plays_services(s)) {
+        tb_append_service_constraints(text, s, dialect->promoted);
+    } else {
+        add_preference(text, "ip", s->nodes[busiest(s)].name);
+        for (uint32_t r = 0; r < s->role_count; r++) {
+            add_places(text, s, r, dialect);
+        }
     }
     cau_text_say(text, " </constraints>\n</configuration>\n<status/>\n</cib>\n");
 }

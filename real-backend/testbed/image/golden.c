@@ -7,6 +7,7 @@
 #include "core/cli/talk.h"
 #include "real-backend/testbed/base/tree.h"
 #include "real-backend/testbed/image/made.h"
+#include "real-backend/testbed/image/services.h"
 #include "real-backend/testbed/testbed.h"
 
 #include <errno.h>
@@ -55,6 +56,7 @@ static const char update_script[] =
     "    exit 1\n"
     "fi\n"
     "/usr/lib/testbed/installed \"$1\"\n"
+    "[ ! -e \"/" TB_BREAKS "/$1\" ] || cat \"/" TB_BREAKS "/$1\" >>$state/broken\n"
     "case $4 in\n"
     "    code) exit " TB_EXEC_RESTART " ;;\n"
     "    file)\n"
@@ -223,7 +225,7 @@ static int put_waiting(const struct golden *g, const struct scenario_update *u, 
     }
     cau_text_init(&needs);
     for (uint32_t i = 0; i < u->requires_count; i++) {
-        CAU_OWNED char *other = tb_package(g->scenario->updates[u->requires[i]].id);
+        CAU_OWNED char *other = tb_package(&g->scenario->updates[u->requires[i]]);
         cau_text_printf(&needs, "%s\n", other != NULL ? other : "");
         needs.failed |= other == NULL;
     }
@@ -237,6 +239,17 @@ static int put_waiting(const struct golden *g, const struct scenario_update *u, 
                     name);
     snprintf(path, sizeof path, TB_AFTER "/%s.list", name);
     return put_text(g, path, 0644, &needs);
+}
+
+static int put_breaks(const struct golden *g, const struct scenario_update *u, const char *name)
+{
+    char path[PATH_MAX];
+    CAU_TEXT(services);
+    for (uint32_t i = 0; i < u->break_count; i++) {
+        cau_text_printf(&services, "%s\n", g->scenario->services[u->breaks[i]].name);
+    }
+    snprintf(path, sizeof path, TB_BREAKS "/%s", name);
+    return u->break_count == 0 ? 0 : put_text(g, path, 0644, &services);
 }
 
 static int put_packages(const struct golden *g)
@@ -254,7 +267,7 @@ static int put_packages(const struct golden *g)
     cau_text_add(&status, base, size);
     int r = 0;
     for (uint32_t i = 0; i < s->update_count && r == 0; i++) {
-        CAU_OWNED char *name = tb_package(s->updates[i].id), *line = NULL;
+        CAU_OWNED char *name = tb_package(&s->updates[i]), *line = NULL;
         if (name == NULL || asprintf(&line, "\nPackage: %s\n", name) < 0) {
             r = tb_tree_fail("packages", ENOMEM, g->reterr_why);
         } else if (strstr(base, line) != NULL) {
@@ -266,6 +279,7 @@ static int put_packages(const struct golden *g)
             r = put_installed(g, &s->updates[i], name, &status);
         }
         r = r < 0 ? r : put_waiting(g, &s->updates[i], name);
+        r = r < 0 ? r : put_breaks(g, &s->updates[i], name);
     }
     if (r < 0) {
         cau_text_done(&status);
@@ -312,8 +326,11 @@ static int put_first_boot(const struct golden *g)
         if (s->nodes[i].soft_reboot_failure >= 1) {
             cau_text_say(&text, "    : >/etc/tb-kexec-fails\n");
         }
+        if (!g->setup->bare && tb_plays_services(s)) {
+            tb_append_service_seeds(&text, s, i);
+        }
         for (uint32_t u = 0; u < s->update_count; u++) {
-            CAU_OWNED char *name = tb_package(s->updates[u].id);
+            CAU_OWNED char *name = tb_package(&s->updates[u]);
             text.failed |= name == NULL;
             if (name == NULL || tb_update_on(&s->updates[u], i)) {
                 continue;

@@ -4,11 +4,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-char *tb_package(const char *update_id)
+/* The apt plug-in knows the cluster stack by the names of its packages. */
+#define STACK_PREFIX "pacemaker-"
+
+char *tb_package(const struct scenario_update *update)
 {
+    const char *id = update->id;
     /* policy: two characters at least, the first one a letter or digit */
-    bool plain = isalnum((unsigned char)update_id[0]) && update_id[1] != '\0';
-    char *name = cau_sentence("%s%s", plain ? "" : "tb-", update_id);
+    bool plain = isalnum((unsigned char)id[0]) && id[1] != '\0';
+    const char *prefix = plain ? "" : "tb-";
+    if (update->cluster_stack && strncmp(id, STACK_PREFIX, strlen(STACK_PREFIX)) != 0) {
+        prefix = STACK_PREFIX;
+    }
+    char *name = cau_sentence("%s%s", prefix, id);
     for (char *p = name; p != NULL && *p != '\0'; p++) {
         *p = (char)tolower((unsigned char)*p);
         if (!isalnum((unsigned char)*p) && *p != '+' && *p != '.') {

@@ -10,8 +10,9 @@
 #define TB_NEW "2.0" /* the update */
 
 /* On the nodes: programs, and what a node remembers of its updates. */
-#define TB_LIB   "usr/lib/testbed"
-#define TB_AFTER TB_LIB "/after" /* sources that wait for other updates */
+#define TB_LIB    "usr/lib/testbed"
+#define TB_AFTER  TB_LIB "/after"  /* sources that wait for other updates */
+#define TB_BREAKS TB_LIB "/breaks" /* for each package, the services that it breaks */
 
 /* Run by the node's init at its first boot, as the first thing; it removes itself. */
 #define TB_FIRST_BOOT "etc/testbed-first-boot"
@@ -23,7 +24,7 @@
 #define TB_EXEC_RESTART "101"
 
 /* The update's name as Debian allows it, malloc'd. Two ids may give the same: tb_check says so. */
-char *tb_package(const char *update_id);
+char *tb_package(const struct scenario_update *update);
 
 /* Is this plug-in of the scenario played by `exec`? Else by `apt`. */
 bool tb_plugin_is_exec(const struct scenario *scenario, uint32_t plugin);

@@ -64,7 +64,7 @@ static void add_exec(struct cau_text *text, const struct scenario *s, uint32_t p
     for (uint32_t u = 0; u < s->update_count; u++) {
         update = s->updates[u].plugin == plugin ? &s->updates[u] : update;
     }
-    CAU_OWNED char *name = update != NULL ? tb_package(update->id) : NULL;
+    CAU_OWNED char *name = update != NULL ? tb_package(update) : NULL;
     CAU_TEXT(words);
     text->failed |= name == NULL;
     if (name != NULL) {

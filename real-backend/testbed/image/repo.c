@@ -163,7 +163,7 @@ static int make(const struct tb_tree *repo, const char *path, const struct scena
         const struct scenario_update *update = &s->updates[u];
         bool here = only == CAU_NO_NODE ? update->requires_count == 0 : only == u;
         if (here && !tb_plugin_is_exec(s, update->plugin)) {
-            CAU_OWNED char *name = tb_package(update->id);
+            CAU_OWNED char *name = tb_package(update);
             r = name == NULL ? tb_tree_fail(path, ENOMEM, reterr_why)
                              : pack(dir, s, update, name, &list, reterr_why);
         }
@@ -184,7 +184,7 @@ int tb_repo(const char *repo, const struct scenario *scenario, char **reterr_why
             continue;
         }
         char path[PATH_MAX];
-        CAU_OWNED char *name = tb_package(update->id);
+        CAU_OWNED char *name = tb_package(update);
         snprintf(path, sizeof path, TB_REPO_MAIN "/after/%s", name != NULL ? name : "");
         r = name == NULL ? tb_tree_fail(path, ENOMEM, reterr_why)
                          : make(&tree, path, scenario, u, reterr_why);

@@ -193,22 +193,28 @@ static void see_restart(void *ctx, const struct scn_json *line)
     *count += strcmp(fact, "reboot") == 0 || strcmp(fact, "kexec") == 0;
 }
 
-static void expect_restarts(struct play *play)
+bool play_each_fact(struct play *play, void (*each)(void *ctx, const struct scn_json *fact),
+                    void *ctx)
 {
     char path[PATH_MAX];
     CAU_OWNED char *why = NULL;
     size_t size = 0;
-    int count = 0;
     snprintf(path, sizeof path, "%s/facts.ndjson", play->state);
     CAU_OWNED char *facts = cau_read_file(path, &size, &why);
     if (facts == NULL) {
         play_complain(play, "%s", why != NULL ? why : "out of memory");
-    } else {
-        each_line(facts, size, see_restart, &count);
-        if (count != play->scenario->expect.restarts) {
-            play_complain(play, "restarts: expected %d, are %d", play->scenario->expect.restarts,
-                          count);
-        }
+        return false;
+    }
+    each_line(facts, size, each, ctx);
+    return true;
+}
+
+static void expect_restarts(struct play *play)
+{
+    int count = 0;
+    if (play_each_fact(play, see_restart, &count) && count != play->scenario->expect.restarts) {
+        play_complain(play, "restarts: expected %d, are %d", play->scenario->expect.restarts,
+                      count);
     }
 }
 
@@ -225,12 +231,13 @@ void play_expect(struct play *play)
     expect_coordinators(play);
     struct scenario_differences differences = {.tell = complain, .ctx = play};
     scenario_expect_report(s, expect, report, &differences);
-    if (expect->role_count > 0) {
+    if (expect->role_count > 0 || expect->instance_count > 0) {
         CAU_OWNED uint32_t *roles = play_roles(play);
         if (roles != NULL) {
             scenario_expect_roles(s, expect, roles, &differences);
         }
     }
+    play_expect_services(play);
     if (expect->order_count > 0) {
         expect_order(play);
     }

@@ -5,6 +5,7 @@
  * value that stand in one tag. */
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/play/play.h"
+#include "real-backend/testbed/testbed.h"
 
 #include "core/record.h"
 #include "core/shell/summary.h"
@@ -86,6 +87,9 @@ static bool each_place(struct play *play,
                        void (*each)(struct play *play, uint32_t role, const char *node, void *ctx),
                        void *ctx)
 {
+    if (tb_plays_services(play->scenario)) {
+        return play_each_instance(play, each, ctx);
+    }
     const char *const command[] = {"crm_mon", "--one-shot", "--output-as=xml", NULL};
     CAU_OWNED char *xml = on_any(play, command);
     char node[128];

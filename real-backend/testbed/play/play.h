@@ -66,4 +66,18 @@ char *play_report(const struct play *play, uint32_t coordinator);
 struct scn_json;
 const struct scn_json *play_object(const struct scn_json *object, const char *key);
 
+/* Calls `each` for every line of the supervisor's facts. False, after a complaint: unreadable. */
+bool play_each_fact(struct play *play, void (*each)(void *ctx, const struct scn_json *fact),
+                    void *ctx);
+
+/* ---- by the reports of the testbed's own agent (instances.c) ---- */
+
+/* Calls `each` for every role that runs now. False: the facts cannot be read. */
+bool play_each_instance(struct play *play,
+                        void (*each)(struct play *play, uint32_t role, const char *node, void *ctx),
+                        void *ctx);
+
+/* Compares with expect.max_downtime and expect.never_drained. */
+void play_expect_services(struct play *play);
+
 #endif

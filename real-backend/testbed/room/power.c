@@ -210,6 +210,10 @@ void tb_power_told(struct tb_room *room, struct tb_machine *machine, const char 
                  {"degraded", "up", true},       {"stopping", "stopping", true},
                  {"reboot", "reboot", false},    {"poweroff", "poweroff", false},
                  {"kexec", "kexec", false}};
+    static const char service[] = "service "; /* from the agent, texts/service-agent */
+    if (strncmp(word, service, sizeof service - 1) == 0 && machine->power == TB_ON) {
+        tb_fact(room, machine->name, "service", word + sizeof service - 1);
+    }
     for (size_t i = 0; i < sizeof words / sizeof *words && machine->power == TB_ON; i++) {
         if (strcmp(word, words[i].word) == 0) {
             if (words[i].state) {

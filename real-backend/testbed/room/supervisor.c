@@ -340,7 +340,7 @@ static void hear_signal(struct tb_room *room, int signals)
 
 static void hear_machine(struct tb_room *room, struct tb_machine *machine)
 {
-    char words[512], *rest = NULL;
+    char words[65537], *rest = NULL; /* all that a pipe holds, so that no line is cut */
     ssize_t size = read(machine->tell, words, sizeof words - 1);
     if (size > 0) {
         words[size] = '\0';
