@@ -1,0 +1,131 @@
+# shellcheck shell=bash disable=SC2154 # work and nodes are lib.sh's
+# postgres_setup.sh - PostgreSQL 15 under PAF on a testbed, for postgres.sh. node1 and node2 replicate asynchronously,
+# a floating address follows the primary, and node3 runs a client. Read after lib.sh.
+pg_bin=/usr/lib/postgresql/15/bin
+pg_data=/srv/postgres
+pg_address=10.77.0.101
+
+query() { # SQL: on the primary, through the floating address
+    on node3 "$pg_bin/psql" -XAtq "host=$pg_address user=postgres connect_timeout=2" -c "$1"
+}
+as_postgres() { # NODE COMMAND...
+    on "$1" env -C / setpriv --reuid postgres --regid postgres --clear-groups "${@:2}"
+}
+primary() { on node3 crm_resource --resource address --locate --quiet; }
+replica() { if [ "$(primary)" = node1 ]; then echo node2; else echo node1; fi; }
+cluster_idle() { on node3 crm_resource --wait --timeout 180s >/dev/null || fail "the cluster does not settle"; }
+replica_ready() {
+    local score
+    score=$(on node3 crm_attribute --node "$(replica)" --name master-db --query --quiet 2>/dev/null) && [ "$score" -gt 0 ]
+}
+
+# The nodes have no route to a mirror, so an apt with a private state downloads what their dpkg lacks. The packages
+# are only unpacked, because their scripts would create and start a database; the JIT compiler is left out.
+install_postgres() {
+    local apt=$work/apt node deb
+    local options=(-qq -o "Dir::State=$apt" -o "Dir::State::status=$apt/status" -o "Dir::Cache=$apt"
+        -o "Dir::Etc::SourceList=$apt/sources.list" -o "Dir::Etc::SourceParts=$apt/none" -o APT::Sandbox::User=root)
+    mkdir -p "$apt"/{lists/partial,archives/partial,none,tree}
+    on node1 cat /var/lib/dpkg/status >"$apt/status"
+    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg]" \
+        "${CAUCUS_TESTBED_MIRROR:-http://deb.debian.org/debian} bookworm main" >"$apt/sources.list"
+    apt-get "${options[@]}" --error-on=any update || skip "Debian's mirror cannot be reached"
+    apt-get "${options[@]}" install --download-only --no-install-recommends postgresql-15 resource-agents-paf >/dev/null
+    for deb in "$apt"/archives/*.deb; do
+        case ${deb##*/} in libllvm* | libz3* | locales*) ;; *) dpkg-deb --extract "$deb" "$apt/tree" ;; esac
+    done
+    rm -rf "$apt"/tree/usr/share/{doc,man,locale,postgresql/15/man} "$apt/tree/usr/lib/postgresql/15/lib/bitcode"
+    for node in "${nodes[@]}"; do
+        tar -C "$apt/tree" -c . | on "$node" tar -C / -x --no-same-owner --keep-directory-symlink --no-overwrite-dir
+        on "$node" useradd --system --home-dir / postgres
+        on "$node" install -d -m 700 -o postgres -g postgres "$pg_data"
+        on "$node" install -d -o postgres -g postgres /srv/sockets
+    done
+    rm -rf "$apt"
+}
+
+# node2 gets a copy of node1's stopped database. PAF promotes the instance that was not shut down as a standby.
+create_database() {
+    local node
+    as_postgres node1 "$pg_bin/initdb" --no-sync --auth trust --locale C --pgdata "$pg_data" >/dev/null
+    as_postgres node1 "$pg_bin/postgres" --single -D "$pg_data" -c log_checkpoints=off postgres >/dev/null <<'END'
+create table commits (at numeric primary key)
+create table ballast (data text)
+alter table ballast alter data set storage external
+END
+    on node1 tar -C "$pg_data" -c . | on node2 tar -C "$pg_data" -x
+    as_postgres node2 touch "$pg_data/standby.signal"
+    for node in node1 node2; do
+        as_postgres "$node" tee "$pg_data/postgresql.conf" >/dev/null <<END
+listen_addresses = '*'
+unix_socket_directories = '/srv/sockets'
+primary_conninfo = 'host=$pg_address application_name=$node connect_timeout=2'
+wal_retrieve_retry_interval = 1s
+wal_keep_size = 256MB
+shared_buffers = 8MB
+logging_collector = on
+jit = off
+END
+        as_postgres "$node" tee "$pg_data/pg_hba.conf" >/dev/null <<END
+local all         all                trust
+host  replication all $pg_address/32 reject
+host  replication all $node          reject
+host  replication all samenet        trust
+host  all         all samenet        trust
+END
+    done
+    as_postgres node2 "$pg_bin/pg_ctl" --silent --pgdata "$pg_data" --log /dev/null start
+    as_postgres node2 "$pg_bin/pg_ctl" --silent --pgdata "$pg_data" stop
+}
+
+# The testbed's own address and clone go first, so that only the database decides the order of the nodes.
+configure_cluster() {
+    on node3 cibadmin --replace --scope constraints --xml-text '<constraints/>'
+    on node3 cibadmin --delete --xml-text '<primitive id="ip"/>'
+    on node3 cibadmin --delete --xml-text '<clone id="everywhere"/>'
+    on node3 crm_attribute --type rsc_defaults --name resource-stickiness --update 10
+    sed "s|@BIN@|$pg_bin|; s|@DATA@|$pg_data|; s|@ADDRESS@|$pg_address|" "$real/postgres.xml" |
+        on node3 cibadmin --modify --allow-create --scope configuration --xml-pipe
+    until_true 180 "the replica has no promotion score" replica_ready
+    cluster_idle
+}
+
+# The client commits ten times a second and reconnects after each error. The key of a row is its time, and psql
+# prints it once the commit is acknowledged.
+client_start() {
+    on node3 sh -c 'rm -f /run/client.stop && : >/run/client.log'
+    # shellcheck disable=SC2016 # the node's shell expands it
+    on node3 sh -c 'until [ -e /run/client.stop ]; do
+        printf "%s\n" "insert into commits values (extract(epoch from clock_timestamp())) returning at \watch 0.1" |
+            "$0" -XAtq "$1" >>/run/client.log 2>/dev/null
+        sleep 0.1
+    done' "$pg_bin/psql" "host=$pg_address user=postgres application_name=client connect_timeout=2 tcp_user_timeout=1000" &
+    client=$!
+    started+=("$client")
+    until_true 30 "the client does not commit" client_committed_since 0
+}
+client_committed_since() { # SECONDS-SINCE-1970
+    on node3 tail -n 3 /run/client.log | awk -v since="$1" '$1 > since { found = 1 } END { exit !found }'
+}
+client_ended() {
+    query "select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'client'" >/dev/null
+    ! alive "$client"
+}
+# Sets gap, the seconds without commits (pauses above 1 s, added up), and lost, the acknowledged commits that are gone.
+# shellcheck disable=SC2034 # postgres.sh reads them
+client_stop() {
+    until_true 120 "the client does not commit after the run" client_committed_since "$EPOCHREALTIME"
+    on node3 touch /run/client.stop
+    until_true 30 "the client does not end" client_ended
+    on node3 grep . /run/client.log | sort >"$work/acknowledged"
+    query 'select at from commits' | sort >"$work/stored"
+    gap=$(awk 'NR > 1 && $1 - last > 1 { sum += $1 - last } { last = $1 } END { printf "%.1f", sum }' "$work/acknowledged")
+    lost=$(comm -23 "$work/acknowledged" "$work/stored" | wc -l)
+}
+
+postgres_up() {
+    bed_up "$real/postgres.json" --suite bookworm
+    install_postgres
+    create_database
+    configure_cluster
+}
