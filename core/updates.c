@@ -231,7 +231,8 @@ uint32_t cau_to_install(const struct cau_core *core, const struct cau_node *node
 bool cau_install_stops_stack(const struct cau_core *core, const struct cau_node *node)
 {
     const struct cau_policy *policy = &core->plan.policy;
-    if (policy->stop_stack == CAU_STOP_STACK_NEVER || core->plan.node_count == 1) {
+    if (policy->stop_stack == CAU_STOP_STACK_NEVER || policy->pause == CAU_PAUSE_NO_DRAIN ||
+        core->plan.node_count == 1) {
         return false;
     }
     if (policy->stop_stack == CAU_STOP_STACK_ALWAYS) {
@@ -240,7 +241,7 @@ bool cau_install_stops_stack(const struct cau_core *core, const struct cau_node 
     for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
         const struct cau_row *row = cau_row_at(core, i);
         if (row->stack && row->plugin == node->plugin && row->offered && !row->failed_now) {
-            return policy->pause != CAU_PAUSE_NO_DRAIN;
+            return true;
         }
     }
     return false;

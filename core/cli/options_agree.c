@@ -24,6 +24,11 @@ static int check_contradictions(const struct cau_options *options, char **reterr
         return refuse(reterr_why, cau_sentence("drain_only_for_restart: does not go with a "
                                                "force_pause option, which drains first"));
     }
+    if (options->policy.stop_stack == CAU_STOP_STACK_ALWAYS &&
+        options->policy.pause == CAU_PAUSE_NO_DRAIN) {
+        return refuse(reterr_why, cau_sentence("stop_cluster_stack: Always does not go with "
+                                               "force_pause_no_drain, which leaves roles running"));
+    }
     return 0;
 }
 

@@ -195,7 +195,7 @@ const char *cau_sentence_node(const struct cau_names *names, uint32_t node, uint
 {
     const char *name = cau_why_names_service(why) ? cau_name_service(names, service) : NULL;
     if (name != NULL) {
-        snprintf(buf, CAU_SENTENCE_MAX, "%.250s %s", name, list_service_sentence[why]);
+        snprintf(buf, CAU_SENTENCE_MAX, "service %.250s %s", name, list_service_sentence[why]);
         return buf;
     }
     if (why == CAU_WHY_WHAT_IF && *cau_sentence_drain(names, node, buf) != '\0') {
