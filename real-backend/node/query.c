@@ -61,11 +61,11 @@ void node_config(struct node_job *job)
     }
 }
 
-/* Puts the node in standby on the copy; the running cluster is not touched. */
-static bool stand_by(const char *copy, const char *node)
+/* Sets the node's standby on the copy; the running cluster is not touched. */
+static bool stand_by(const char *copy, const char *node, const char *value)
 {
-    const char *const argv[] = {"crm_attribute", "-N", node, "-n", "standby", "-v", "on", "-l",
-                                "forever",       NULL};
+    const char *const argv[] = {"crm_attribute", "-N", node,      "-n", "standby", "-v",
+                                value,           "-l", "forever", NULL};
     CAU_OWNED char *env = cau_sentence("CIB_file=%s", copy);
     const char *const envs[] = {env, NULL};
     NODE_TOOL tool = {.argv = argv, .env = envs, .limit_ms = COMPUTING_MS};
@@ -75,6 +75,7 @@ static bool stand_by(const char *copy, const char *node)
 void node_what_if(struct node_job *job)
 {
     const char *node = wire_text(job->request->node);
+    bool out = strcmp(wire_text(job->request->name), WIRE_IN_SERVICE) != 0;
     if (!cib_name_fits(node)) {
         node_say_end(job, CAU_RC_FAILED, 0, "WhatIf: \"%s\" is no name of a node", node);
         return;
@@ -87,7 +88,8 @@ void node_what_if(struct node_job *job)
     }
     if (fd >= 0) {
         close(fd);
-        if (cau_file_replace(copy, 0600, cib, strlen(cib)) == 0 && stand_by(copy, node)) {
+        if (cau_file_replace(copy, 0600, cib, strlen(cib)) == 0 &&
+            stand_by(copy, node, out ? "on" : "off")) {
             simulated = simulate(copy);
         }
         unlink(copy);
@@ -96,8 +98,8 @@ void node_what_if(struct node_job *job)
         node_say_note(job, "simulate", simulated);
         node_say_end(job, CAU_RC_OK, 0, "%s", "");
     } else {
-        node_say_end(job, CAU_RC_UNKNOWN, 0, "it could not be simulated that %s is in standby",
-                     node);
+        node_say_end(job, CAU_RC_UNKNOWN, 0, "it could not be simulated that %s is in %s", node,
+                     out ? "standby" : "service");
     }
 }
 

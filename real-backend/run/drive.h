@@ -87,7 +87,8 @@ struct wire_pair *run_arguments(const struct cau_options *options, uint32_t plug
                                 uint32_t *ret_count);
 
 /* They become the policy of the scenario. 0 or -ENOMEM. */
-int run_set_options(const struct cau_options *options, struct scenario *scenario);
+int run_set_options(const struct cau_options *options, const struct snapshot *snapshot,
+                    struct scenario *scenario);
 
 /* Reads the scripts, makes the tables for the backend. The scenario and the plan are there. */
 int run_prepare(struct run *run);

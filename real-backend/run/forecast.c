@@ -79,7 +79,7 @@ static char *with_options(const struct run *run, const struct capture_subject *s
     char *whole = NULL;
     CAU_OWNED char *home = run_live_home();
     if (scenario != NULL && capture_history(subject, home, scenario) &&
-        run_set_options(&run->request->options, scenario) == 0) {
+        run_set_options(&run->request->options, &subject->answer->snapshot, scenario) == 0) {
         scenario->start_ms = run_now();
         scenario->options.what_if = scenario->coordinators[0].options.what_if = false;
         whole = scenario_write(scenario);

@@ -64,11 +64,16 @@ static void take(void *ctx, const struct wire_said *said)
         free(asking->told->storage);
         free(asking->told->not_at_boot);
         free(asking->told->packages);
+        cau_replace(&asking->told->replication, strdup(wire_text(self->replication)));
         asking->told->packages = strdup(wire_usual_plugin(self));
         asking->told->storage = strdup(wire_text(self->storage));
         asking->told->not_at_boot = strdup(wire_text(self->not_at_boot));
         asking->told->ahead = real_clock_ahead(&said->look, asking->since, run_now());
     } else if (said->kind == WIRE_NOTE && strcmp(wire_text(said->name), "simulate") == 0) {
+        services_clear(&asking->told->drained);
+        if (services_parse_what_if(&asking->told->drained, said->text) != 0) {
+            services_clear(&asking->told->drained);
+        }
         free(asking->told->stuck);
         asking->told->stuck =
             snapshot_homeless(asking->snapshot, asking->node->name, wire_text(said->text));
@@ -190,6 +195,8 @@ void run_nodes_mark_roles(struct scenario *scenario, const struct snapshot *snap
 void run_nodes_done(struct run_told *told, const struct snapshot *snapshot)
 {
     for (uint32_t i = 0; told != NULL && i < snapshot->node_count; i++) {
+        services_clear(&told[i].drained);
+        free(told[i].replication);
         free(told[i].stuck);
         free(told[i].storage);
         free(told[i].not_at_boot);

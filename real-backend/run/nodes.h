@@ -17,13 +17,15 @@ void run_pairs_done(struct run_pairs *pairs);
 
 /* Of one node of a snapshot. */
 struct run_told {
-    char *stuck;       /* roles that have no other place, "db web"; NULL: not asked, or not known */
-    char *storage;     /* what is wrong with it; "" or NULL = nothing that is known */
-    char *not_at_boot; /* services of the cluster; likewise */
-    char *packages;    /* the plug-in of its package manager; NULL: it did not answer */
-    char *failure;     /* why a member did not answer everything, or NULL */
-    struct run_pairs notes; /* of the probes */
-    cau_msec ahead;         /* its clock of ours, at least; negative: behind */
+    char *stuck; /* roles that have no other place, "db web"; NULL: not asked, or not known */
+    struct services drained; /* what would run with it in standby; empty: likewise */
+    char *replication;       /* wire_node.replication; NULL: it did not answer */
+    char *storage;           /* what is wrong with it; "" or NULL = nothing that is known */
+    char *not_at_boot;       /* services of the cluster; likewise */
+    char *packages;          /* the plug-in of its package manager; NULL: it did not answer */
+    char *failure;           /* why a member did not answer everything, or NULL */
+    struct run_pairs notes;  /* of the probes */
+    cau_msec ahead;          /* its clock of ours, at least; negative: behind */
     bool answered;
 };
 

@@ -110,7 +110,23 @@ static cau_msec start_of(const struct run *run, const struct snapshot *snapshot)
     return known ? start : run_now();
 }
 
-int run_set_options(const struct cau_options *options, struct scenario *scenario)
+/* A bundle's guest nodes are no nodes of a run, but earlier versions demanded their exclusion. */
+static void drop_bundle_guests(struct cau_options *options, const struct services *services)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < options->exclude_count; i++) {
+        const struct service_guest *guest = services_find_guest(services, options->exclude[i]);
+        if (guest != NULL && guest->bundle) {
+            free(options->exclude[i]);
+        } else {
+            options->exclude[kept++] = options->exclude[i];
+        }
+    }
+    options->exclude_count = kept;
+}
+
+int run_set_options(const struct cau_options *options, const struct snapshot *snapshot,
+                    struct scenario *scenario)
 {
     struct cau_options *places[] = {&scenario->options, &scenario->coordinators[0].options};
     for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
@@ -121,6 +137,7 @@ int run_set_options(const struct cau_options *options, struct scenario *scenario
         free(copy.credential); /* how nodes are reached is not the run's policy */
         copy.credential = NULL;
         cau_options_begin_layer(&copy);
+        drop_bundle_guests(&copy, &snapshot->services);
         cau_options_done(places[i]);
         *places[i] = copy;
     }
@@ -165,7 +182,7 @@ static bool tell_of_rest(const struct run *run, const struct snapshot *snapshot)
 static int take_options(struct run *run, const struct snapshot *snapshot)
 {
     struct scenario *scenario = run->scenario;
-    if (run_set_options(&run->request->options, scenario) != 0) {
+    if (run_set_options(&run->request->options, snapshot, scenario) != 0) {
         return run_say_why(run->request, NULL, CAU_EXIT_INTERNAL);
     }
     char *why = NULL;

@@ -71,6 +71,7 @@ static void lost(struct link *link)
     real_view_down(backend->view, link->node);
     op_broken(backend, link->node);
     background_broken(backend, link->node);
+    needed_on_broken(backend, link->node);
     backend->dirty = true;
 }
 
@@ -188,7 +189,8 @@ static void on_said(void *ctx, const struct wire_said *said)
     }
     if (said->kind == WIRE_LOOKED) {
         take_look(link, &said->look);
-    } else if (!op_said(link->backend, link->node, said)) {
+    } else if (!op_said(link->backend, link->node, said) &&
+               !needed_on_reply(link->backend, link->node, said)) {
         background_said(link->backend, link->node, said);
     }
 }
@@ -253,6 +255,7 @@ static bool take_view(struct real_backend *backend, cau_msec now, struct cau_eve
         backend->observe_at = CAU_NEVER;
     }
     bool news = real_view_take(backend->view, whole, now, &ret->view);
+    needed_move(backend);
     uint32_t speaker = real_view_speaker(backend->view);
     if (real_view_behind(backend->view) && backend->links[speaker].look_n == 0) {
         look_at(&backend->links[speaker]);
@@ -385,6 +388,8 @@ static bool open_links(struct real_backend *backend)
     if (backend->view == NULL || backend->links == NULL) {
         return false;
     }
+    real_view_rules(backend->view)->options = options->escapes;
+    real_view_rules(backend->view)->run = backend->run;
     backend->link_count = count;
     for (uint32_t i = 0; i < count; i++) {
         struct link *link = &backend->links[i];
@@ -458,6 +463,7 @@ void real_backend_free(struct real_backend *backend)
         free(backend->links[i].node_state);
         free(backend->links[i].node_state_told);
         free(backend->links[i].away);
+        free(backend->links[i].needed.explained);
     }
     op_free_all(backend);
     real_view_free(backend->view);

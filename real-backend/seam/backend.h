@@ -3,6 +3,8 @@
  *   backend.c    sessions, looks, the one place that waits
  *   op.c         an operation's course, from submit to its one result
  *   request.c    what an operation says to a helper, and what the answer means; request_plugin.c
+ *   drain.c      SUSPEND and RESUME, with the service guard's verdict (guard.h)
+ *   needed.c     whether a service that is down needs a drained node
  *   gate.c       the one operation that the coordinator carries out itself
  *   background.c     what nobody waits for: node states, acknowledgements, an operator's request,
  * files */
@@ -50,7 +52,19 @@ struct op {
     struct real_child child; /* GATE: asks Prometheus and commands */
     enum op_step step;
     bool canceled;
-    bool pinned; /* SCAN: asked again, with pins */
+    bool probed;   /* SUSPEND: its node was asked about replication */
+    bool ends_run; /* LOCK_WRITE: frees the lock, and not for a rest */
+    bool pinned;   /* SCAN: asked again, with pins */
+};
+
+/* The state of needed.c for one node. */
+struct needed {
+    uint64_t n;           /* the what-if under way, or 0 */
+    cau_msec snapshot_at; /* of the snapshot for which it was asked last */
+    cau_msec explain_at;  /* nothing more is logged before then */
+    char *explained;      /* what was logged last */
+    uint32_t asked;       /* the node that answers */
+    bool recovering;      /* it is the node's turn, or was last */
 };
 
 /* One node's session and what is known through it. */
@@ -61,6 +75,7 @@ struct link {
     char *note; /* what the node itself had for the operator; NULL before its first look */
     char *node_state, *node_state_told; /* state to tell, and as it was told last; NULL = never */
     char *away; /* roles of its last SUSPEND: until the snapshot shows them */
+    struct needed needed;
     uint64_t look_n;
     cau_msec look_sent;
     cau_msec floor;  /* no later look of this session is older than this, by our clock */
@@ -151,6 +166,24 @@ bool request_send_to(struct real_backend *backend, struct op *op, uint32_t node,
 const char *request_key(const struct cau_action *action, char ret[WIRE_KEY]);
 /* Anywhere in the cluster: by attribute, or as a node itself says. */
 bool request_storage_degraded(const struct real_backend *backend, const struct snapshot *snapshot);
+
+/* ---- drain.c ---- */
+
+/* As request_send. */
+bool drain_suspend(struct real_backend *backend, struct op *op);
+bool drain_resume(struct real_backend *backend, struct op *op);
+/* The end of a SUSPEND's what-if, or of the probe after it. */
+void drain_on_what_if(struct real_backend *backend, struct op *op, const struct wire_said *reply);
+/* Fails an operation that would stop Corosync under an active dlm; false: it may go on. */
+bool drain_refuses_to_leave(struct real_backend *backend, struct op *op);
+
+/* ---- needed.c ---- */
+
+/* To be called when the view may have changed. */
+void needed_move(struct real_backend *backend);
+/* False: the reply is to none of its requests. */
+bool needed_on_reply(struct real_backend *backend, uint32_t from, const struct wire_said *reply);
+void needed_on_broken(struct real_backend *backend, uint32_t node);
 
 /* ---- request_plugin.c: SCAN, STAGE, INSTALL ---- */
 

@@ -8,6 +8,8 @@
  * must not be sent after the core has stopped waiting for it. */
 #include "real-backend/seam/backend.h"
 
+#include "core/caucus.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -106,6 +108,9 @@ void op_submit(struct real_backend *backend, const struct cau_action *action)
     op->wait_until = patience(action, now);
     if (action->kind == CAU_ACT_LOCK_WRITE) {
         op->progress = wire_base64(action->progress, action->progress_size);
+        op->ends_run =
+            action->lock_want.phase == CAU_LOCK_FREE &&
+            !cau_progress_resting(action->progress, action->progress_size, &(struct cau_rest){0});
     }
     while (*end != NULL) {
         end = &(*end)->next;
@@ -248,8 +253,8 @@ static void watch_drain(struct real_backend *backend, struct op *op, const struc
 /* The helper waited for the roles; the snapshot follows at once, or says that some stay away. */
 static void watch_return(struct op *op, const struct snapshot_node *node, cau_msec now)
 {
-    bool back =
-        node != NULL && node->facts.standby != CAU_STANDBY_OURS && node->facts.roles_away == 0;
+    bool back = node != NULL && node->facts.standby != CAU_STANDBY_OURS &&
+                (node->facts.roles_away == 0 || op->action.mode == CAU_FAILBACK_LATER);
     if (back || now >= op->wait_until) {
         op_finish(op, CAU_RC_OK, 0);
     }
@@ -326,6 +331,9 @@ bool op_take(struct real_backend *backend, struct cau_event *ret)
     }
     *at = op->next;
     backend->given = op;
+    if (op->action.kind == CAU_ACT_INSTALL) {
+        real_view_stack_stopped(backend->view, op->action.node, false);
+    }
     op->result.updates = op->updates;
     op->result.update_count = op->update_count;
     *ret =

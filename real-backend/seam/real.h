@@ -9,6 +9,7 @@
 #define REAL_REAL_H
 
 #include "core/backend.h"
+#include "core/cli/options.h"
 #include "real-backend/seam/cluster.h"
 #include "real-backend/seam/snapshot.h"
 #include "real-backend/seam/texts.h"
@@ -25,6 +26,7 @@ struct real_options {
     const struct wire_pair *const *arguments; /* by index; may be NULL */
     const uint32_t *argument_counts;
     const char *pre_script, *post_script; /* their text, or NULL */
+    const struct cau_options *escapes;    /* for may_stop and elects_late; may be NULL */
     char *const *gates;                   /* see core/cli/hooks.h */
     uint32_t gate_count;
     const char *restart_plugin; /* whose verb Reboot is used, or NULL */

@@ -2,8 +2,6 @@
  * backend.h. */
 #include "real-backend/seam/backend.h"
 
-#include "real-backend/seam/snapshot_xml.h"
-
 #include <stdlib.h>
 #include <string.h>
 
@@ -61,6 +59,15 @@ static bool clears_up(const struct real_backend *backend, const struct op *unloc
     return any && backend->last < limit;
 }
 
+static bool any_note(const struct snapshot *snapshot)
+{
+    bool any = snapshot == NULL;
+    for (uint32_t i = 0; !any && i < snapshot->node_count; i++) {
+        any = *snapshot->nodes[i].note != '\0';
+    }
+    return any;
+}
+
 static bool send_lock_write(struct real_backend *backend, struct op *op)
 {
     if (op->action.lock_want.phase == CAU_LOCK_FREE && clears_up(backend, op)) {
@@ -77,86 +84,10 @@ static bool send_lock_write(struct real_backend *backend, struct op *op)
                                    .expect = wire_lock(&op->action.lock_expect, expect),
                                    .want = wire_lock(&op->action.lock_want, want),
                                    .progress = wire_text(op->progress),
-                                   .holder = wire_text(holder)};
+                                   .holder = wire_text(holder),
+                                   .clear =
+                                       op->ends_run && any_note(real_view_snapshot(backend->view))};
     return request_send_to(backend, op, backend_speaker(backend), &request, OP_SENT);
-}
-
-/* A list of words apart by blanks as an array, of which the last is NULL; the words' memory is the
- * first element's, both to be freed. NULL: no memory. */
-static const char **split(const char *list, uint32_t *ret_count)
-{
-    char *words = strdup(wire_text(list)), *rest = words, *word;
-    const char **array = words == NULL ? NULL : calloc(strlen(words) / 2 + 3, sizeof *array);
-    uint32_t count = 0;
-    if (array == NULL) {
-        free(words);
-        return NULL;
-    }
-    array[0] = words;
-    while ((word = strsep(&rest, " ")) != NULL) {
-        if (*word != '\0') {
-            array[1 + count++] = word;
-        }
-    }
-    *ret_count = count;
-    return array;
-}
-
-static bool send_in_or_out(struct real_backend *backend, struct op *op, enum wire_verb verb,
-                           bool maintenance)
-{
-    const struct cau_action *action = &op->action;
-    const struct snapshot_node *node = real_view_node(backend->view, action->node);
-    const char *name = backend->options.names->nodes[action->node];
-    char key[WIRE_KEY];
-    uint32_t count = 0;
-    const char **away = split(op->away, &count);
-    if (away == NULL || node == NULL) {
-        free(away == NULL ? NULL : (void *)(uintptr_t)away[0]);
-        free(away);
-        return false;
-    }
-    struct wire_request request = {.verb = (uint8_t)verb,
-                                   .key = request_key(action, key),
-                                   .node = name,
-                                   .node_id = node->id,
-                                   .mode = maintenance ? WIRE_MAINTENANCE : WIRE_STANDBY,
-                                   .away = away + 1,
-                                   .away_count = count};
-    bool sent = request_send_to(backend, op, backend_speaker(backend), &request, OP_SENT);
-    free((void *)(uintptr_t)away[0]);
-    free(away);
-    return sent;
-}
-
-/* Only a guest there: another node gave it away and has not got it back, be it out, down or just
- * returning. */
-static bool belongs_elsewhere(const struct snapshot *snapshot, const struct snapshot_node *here,
-                              const char *home)
-{
-    bool found = false;
-    for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        const struct snapshot_node *node = &snapshot->nodes[i];
-        found = found || (node != here && snapshot_has_word(node->away, home));
-    }
-    return found;
-}
-
-/* What can be brought back and is on the node now; what is kept already when it is ours. */
-static char *roles_to_drain(const struct snapshot *snapshot, const struct snapshot_node *node)
-{
-    char *list = NULL;
-    if (node->facts.standby == CAU_STANDBY_OURS) {
-        return strdup(node->away);
-    }
-    for (uint32_t i = 0; i < snapshot->role_count; i++) {
-        const struct snapshot_role *role = &snapshot->roles[i];
-        if (*role->home != '\0' && strcmp(role->node, node->name) == 0 &&
-            !belongs_elsewhere(snapshot, node, role->home)) {
-            snapshot_add_word(&list, role->home);
-        }
-    }
-    return list == NULL ? strdup("") : list;
 }
 
 bool request_storage_degraded(const struct real_backend *backend, const struct snapshot *snapshot)
@@ -171,85 +102,6 @@ bool request_storage_degraded(const struct real_backend *backend, const struct s
     return degraded;
 }
 
-static bool send_suspend(struct real_backend *backend, struct op *op)
-{
-    struct link *link = &backend->links[op->action.node];
-    bool maintenance = op->action.mode == CAU_PAUSE_NO_DRAIN;
-    link->undrained = maintenance;
-    cau_replace(&link->away, strdup(wire_text(op->away)));
-    return send_in_or_out(backend, op, WIRE_SUSPEND, maintenance);
-}
-
-/* First of all what would become of its roles, unless the caller wants it whatever comes. */
-static bool begin_suspend(struct real_backend *backend, struct op *op)
-{
-    const struct cau_action *action = &op->action;
-    const struct snapshot *snapshot = real_view_snapshot(backend->view);
-    const struct snapshot_node *node = real_view_node(backend->view, action->node);
-    if (snapshot == NULL) {
-        return false;
-    }
-    if (node == NULL || !node->facts.member) {
-        op_finish(op, CAU_RC_REFUSED, 0);
-        return true;
-    }
-    if (request_storage_degraded(backend, snapshot)) {
-        op_finish(op, CAU_RC_DEGRADED, 0);
-        return true;
-    }
-    real_view_spare(backend->view, action->node, true);
-    cau_replace(&op->away, roles_to_drain(snapshot, node));
-    bool asks = action->mode == CAU_PAUSE_AUTO && node->facts.standby == CAU_STANDBY_NO &&
-                !backend->options.cluster->clusterless;
-    if (!asks) {
-        return send_suspend(backend, op);
-    }
-    struct wire_request request = {.verb = WIRE_WHAT_IF, .node = node->name, .node_id = node->id};
-    return request_send_to(backend, op, backend_speaker(backend), &request, OP_WHAT_IF);
-}
-
-/* Of what was drained the roles that this failback brings back; malloc'd. */
-static char *roles_to_return(const struct snapshot *snapshot, const char *away, uint8_t failback)
-{
-    switch ((enum cau_failback)failback) {
-    case CAU_FAILBACK_IMMEDIATE:
-        return strdup(away);
-    case CAU_FAILBACK_KEEP_PROMOTED:
-    case CAU_FAILBACK_LATER:
-        return snapshot_not_promoted(snapshot, away);
-    case CAU_FAILBACK_NONE:
-    case CAU_FAILBACK_POLICY:
-        break;
-    }
-    return strdup("");
-}
-
-static bool send_resume(struct real_backend *backend, struct op *op)
-{
-    const struct snapshot_node *node = real_view_node(backend->view, op->action.node);
-    struct link *link = &backend->links[op->action.node];
-    if (node == NULL && real_view_snapshot(backend->view) != NULL) {
-        op_finish(op, CAU_RC_FAILED, 0);
-        return true;
-    }
-    if (node == NULL) {
-        return false;
-    }
-    if (node->facts.standby == CAU_STANDBY_OTHER) { /* stays as somebody else wanted it */
-        op_finish(op, CAU_RC_OK, 0);
-        return true;
-    }
-    bool ours = node->facts.standby == CAU_STANDBY_OURS;
-    const char *away = ours || *node->away != '\0' ? node->away : wire_text(link->away);
-    cau_replace(&op->away,
-                roles_to_return(real_view_snapshot(backend->view), away, op->action.mode));
-    if (!send_in_or_out(backend, op, WIRE_RESUME, ours ? node->undrained : link->undrained)) {
-        return false;
-    }
-    real_view_spare(backend->view, op->action.node, false);
-    return true;
-}
-
 static bool send_restart(struct real_backend *backend, struct op *op)
 {
     const struct cau_action *action = &op->action;
@@ -261,6 +113,9 @@ static bool send_restart(struct real_backend *backend, struct op *op)
     }
     if (snapshot_boot(boot) != action->boot_id) { /* it was done */
         op_finish(op, CAU_RC_OK, 0);
+        return true;
+    }
+    if (drain_refuses_to_leave(backend, op)) {
         return true;
     }
     const char *name = backend->options.names->nodes[action->node];
@@ -279,6 +134,21 @@ static bool send_restart(struct real_backend *backend, struct op *op)
     real_view_spare(backend->view, action->node, true);
     link->restarting = request_send_to(backend, op, action->node, &request, OP_SENT);
     return link->restarting;
+}
+
+static bool send_install(struct real_backend *backend, struct op *op)
+{
+    bool stops_stack =
+        op->action.mode == CAU_INSTALL_STACK_STOPPED && !backend->options.cluster->clusterless;
+    if (stops_stack && drain_refuses_to_leave(backend, op)) {
+        return true;
+    }
+    bool sent = request_plugin_send(backend, op);
+    if (stops_stack && op->step == OP_SENT) {
+        real_view_stack_stopped(backend->view, op->action.node, true);
+        backend->dirty = true;
+    }
+    return sent;
 }
 
 static bool send_script(struct real_backend *backend, struct op *op)
@@ -346,12 +216,12 @@ bool request_send(struct real_backend *backend, struct op *op)
         [CAU_ACT_LOCK_WRITE] = send_lock_write,
         [CAU_ACT_SCAN] = request_plugin_send,
         [CAU_ACT_STAGE] = request_plugin_send,
-        [CAU_ACT_INSTALL] = request_plugin_send,
+        [CAU_ACT_INSTALL] = send_install,
         [CAU_ACT_PRE_SCRIPT] = send_script,
         [CAU_ACT_POST_SCRIPT] = send_script,
-        [CAU_ACT_SUSPEND] = begin_suspend,
+        [CAU_ACT_SUSPEND] = drain_suspend,
         [CAU_ACT_RESTART] = send_restart,
-        [CAU_ACT_RESUME] = send_resume,
+        [CAU_ACT_RESUME] = drain_resume,
         [CAU_ACT_SAVE_REPORT] = send_report,
         [CAU_ACT_RAISE_LEVEL] = send_raise,
         [CAU_ACT_GATE] = gate_ask,
@@ -389,34 +259,12 @@ static void take_lock(struct real_backend *backend, struct op *op, const struct 
     }
     if (!read && said->code == CAU_RC_OK) {
         result->lock = op->action.lock_want;
-        backend->run = result->lock.run;
+        backend->dirty =
+            backend->dirty || memcmp(&backend->run, &result->lock.run, sizeof backend->run) != 0;
+        backend->run = real_view_rules(backend->view)->run = result->lock.run;
         wire_key(op->action.owner, result->lock.epoch, backend->key);
     }
     op_finish(op, (enum cau_result_code)said->code, said->error);
-}
-
-/* Without an answer, and without a place for each role, nothing is written: REFUSED. */
-static void what_if_ended(struct real_backend *backend, struct op *op, const struct wire_said *said)
-{
-    const struct snapshot *snapshot = real_view_snapshot(backend->view);
-    const char *name = backend->options.names->nodes[op->action.node];
-    CAU_OWNED char *homeless = snapshot == NULL || op->simulate == NULL
-                                   ? NULL
-                                   : snapshot_homeless(snapshot, name, op->simulate);
-    op->part_count = 0;
-    op->step = OP_QUEUED;
-    if (homeless == NULL) {
-        backend_say(
-            backend, op->action.node,
-            cau_sentence("what would become of its roles is not known: %s", wire_text(said->text)));
-        op_finish(op, CAU_RC_REFUSED, said->error);
-    } else if (*homeless != '\0') {
-        backend_say(backend, op->action.node,
-                    cau_sentence("is not suspended: there is no other place for %s", homeless));
-        op_finish(op, CAU_RC_REFUSED, 0);
-    } else if (!send_suspend(backend, op)) {
-        op_finish(op, CAU_RC_REFUSED, 0);
-    }
 }
 
 static void report_ended(struct op *op)
@@ -468,7 +316,7 @@ static void ended(struct real_backend *backend, struct op *op, struct op_part *p
         backend_say(backend, node, cau_sentence("%s", said->text));
     }
     if (op->step == OP_WHAT_IF) {
-        what_if_ended(backend, op, said);
+        drain_on_what_if(backend, op, said);
     } else if (op->action.kind == CAU_ACT_SAVE_REPORT) {
         report_ended(op);
     } else if (op->action.kind == CAU_ACT_LOCK_READ || op->action.kind == CAU_ACT_LOCK_WRITE) {

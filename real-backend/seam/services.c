@@ -91,6 +91,39 @@ const struct service_instance *service_instance_on(const struct service *service
     return NULL;
 }
 
+const struct service_instance *service_primary(const struct service *service)
+{
+    for (uint32_t i = 0; i < service->instance_count; i++) {
+        if (service->instances[i].role == SERVICE_PROMOTED) {
+            return &service->instances[i];
+        }
+    }
+    return NULL;
+}
+
+bool service_is_fixed_on(const struct service *service, const char *host)
+{
+    for (uint32_t i = 0; !service->auxiliary && i < service->instance_count; i++) {
+        const struct service_instance *instance = &service->instances[i];
+        if ((!instance->managed || instance->blocked) && strcmp(instance->host, host) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const struct service *services_dlm_on(const struct services *services, const char *host)
+{
+    for (uint32_t i = 0; i < services->count; i++) {
+        const struct service *service = &services->list[i];
+        if (strcmp(service->agent, "ocf:pacemaker:controld") == 0 &&
+            service_instance_on(service, host) != NULL) {
+            return service;
+        }
+    }
+    return NULL;
+}
+
 const struct service_guest *services_find_guest(const struct services *services, const char *node)
 {
     for (uint32_t i = 0; i < services->guest_count; i++) {
@@ -118,6 +151,11 @@ struct service_counts service_count(const struct service *service)
         counts.running = 1; /* it is on both nodes while it migrates */
     }
     return counts;
+}
+
+bool service_is_up(const struct service *service, struct service_counts counts)
+{
+    return service->promotable && !service->demoted ? counts.promoted > 0 : counts.running > 0;
 }
 
 cau_msec services_longest_move(const struct services *services)

@@ -46,9 +46,10 @@ struct service {
     char *failed_on; /* hosts with a failed start or promotion on record, separated by blanks */
     struct service_instance *instances;
     uint32_t instance_count;
-    uint8_t kind; /* enum service_kind */
-    bool guarded; /* not a fencing device, an orphan, a clone like ping, or Caucus' own role */
-    bool orphan;  /* no longer in the configuration */
+    uint8_t kind;   /* enum service_kind */
+    bool guarded;   /* not a fencing device, an orphan, a clone like ping, or Caucus' own role */
+    bool auxiliary; /* a fencing device or a clone like ping */
+    bool orphan;    /* no longer in the configuration */
     bool promotable;
     bool managed;  /* at least one instance, active or not */
     bool disabled; /* by target-role=Stopped or stop-all-resources */
@@ -109,6 +110,18 @@ bool service_is_named(const struct service *service, const char *name);
 
 /* All zero for NULL. */
 struct service_counts service_count(const struct service *service);
+
+/* With these counts, does it run, and is it promoted if it should be? */
+bool service_is_up(const struct service *service, struct service_counts counts);
+
+/* Its first promoted instance, or NULL. */
+const struct service_instance *service_primary(const struct service *service);
+
+/* Does it keep a drain of that host from ending, being unmanaged or blocked there? */
+bool service_is_fixed_on(const struct service *service, const char *host);
+
+/* The distributed lock manager, if it is active on that host; else NULL. */
+const struct service *services_dlm_on(const struct services *services, const char *host);
 
 /* Its first instance on that host, or NULL. */
 const struct service_instance *service_instance_on(const struct service *service, const char *host);

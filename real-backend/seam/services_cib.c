@@ -152,7 +152,9 @@ static void parse_timeouts(const struct config *config, const struct primitive *
 {
     static const char *const names[SERVICE_OPS] = {"start",  "stop",       "promote",
                                                    "demote", "migrate_to", "migrate_from"};
-    bool migrates = is_yes(meta(config, primitive, "allow-migrate"));
+    const char *allowed = meta(config, primitive, "allow-migrate");
+    bool migrates =
+        allowed != NULL ? is_yes(allowed) : strcmp(service->agent, "ocf:pacemaker:remote") == 0;
     for (int op = 0; op < SERVICE_OPS; op++) {
         bool used =
             op >= SERVICE_OP_MIGRATE_TO ? migrates : op < SERVICE_OP_PROMOTE || service->promotable;

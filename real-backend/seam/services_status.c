@@ -63,13 +63,6 @@ static bool describes_node(const char *agent)
     return false;
 }
 
-static bool is_guarded(const struct service *service)
-{
-    return !service->orphan && strncmp(service->agent, "stonith:", 8) != 0 &&
-           strcmp(service->name, ROLE_ID) != 0 &&
-           !(service->kind != SERVICE_PLAIN && describes_node(service->agent));
-}
-
 /* crm_mon shows a pending operation in place of the role. */
 static enum service_role role_of(const xmlNode *resource)
 {
@@ -130,7 +123,10 @@ static void add_instances(struct services_reader *reader, struct service *servic
     const char *target = text_of(resource, "target_role");
     /* An instance beyond clone-max is an orphan, but its service is not. */
     service->orphan = service->orphan && is_true(resource, "orphaned");
-    service->guarded = is_guarded(service);
+    service->auxiliary = strncmp(service->agent, "stonith:", 8) == 0 ||
+                         (service->kind != SERVICE_PLAIN && describes_node(service->agent));
+    service->guarded =
+        !service->orphan && !service->auxiliary && strcmp(service->name, ROLE_ID) != 0;
     service->managed = service->managed || is_true(resource, "managed");
     service->disabled = service->disabled || strcasecmp(target, "Stopped") == 0;
     service->demoted = service->demoted || strcasecmp(target, "Unpromoted") == 0 ||

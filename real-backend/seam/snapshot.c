@@ -1,6 +1,7 @@
 /* The parts of a snapshot, which its readers fill: see snapshot.h. */
 #include "real-backend/seam/snapshot_xml.h"
 
+#include "core/shell/words.h"
 #include "real-backend/node/cluster/store.h"
 
 #include <stdio.h>
@@ -111,15 +112,71 @@ struct snapshot_node *snapshot_add_node(struct snapshot *snapshot, const char *n
                                    .id = strdup(id == NULL ? name : id),
                                    .site = strdup(""),
                                    .away = strdup(""),
+                                   .note = strdup(""),
                                    .mark = strdup(""),
                                    .node_state = strdup("")};
     node->facts.node = snapshot->node_count++;
     node->facts.clean = true; /* nobody waits for the fencing of one that nobody has heard of */
     node->facts.storage_ok = true;
     bool whole = node->name != NULL && node->id != NULL && node->site != NULL &&
-                 node->away != NULL && node->mark != NULL && node->node_state != NULL;
+                 node->away != NULL && node->note != NULL && node->mark != NULL &&
+                 node->node_state != NULL;
     return whole ? node : NULL;
 }
+
+/* ---- what runs on them ---- */
+
+static void count_role(const struct snapshot *snapshot, const char *name, bool promoted)
+{
+    struct snapshot_node *node = snapshot_find_node(snapshot, name);
+    if (node != NULL) {
+        node->facts.roles++;
+        node->facts.roles_promoted += promoted;
+    }
+}
+
+static void count_service(const struct snapshot *snapshot, const struct service *service)
+{
+    for (uint32_t i = 0; i < service->instance_count; i++) {
+        const struct service_instance *instance = &service->instances[i];
+        struct snapshot_node *node = snapshot_find_node(snapshot, instance->host);
+        if (node == NULL) {
+            continue;
+        }
+        /* Maintenance of a node or of the cluster unmanages everything, and has its own reason. */
+        if (node->facts.role_fixed == 0 && !node->facts.maintenance && !snapshot->maintenance &&
+            service_is_fixed_on(service, node->name)) {
+            node->facts.role_fixed = cau_service_id(service->name);
+        }
+        uint32_t rank = cau_replica_rank(instance->score);
+        if (service->guarded && service->promotable && instance->role == SERVICE_UNPROMOTED &&
+            rank > node->facts.replica_rank) {
+            node->facts.replica_rank = rank;
+        }
+    }
+}
+
+void snapshot_count_roles(struct snapshot *snapshot)
+{
+    for (uint32_t i = 0; i < snapshot->role_count; i++) {
+        const struct snapshot_role *role = &snapshot->roles[i];
+        const struct service_guest *guest = services_find_guest(&snapshot->services, role->node);
+        const struct service *service = services_find(&snapshot->services, role->id);
+        const struct service_instance *instance = service_instance_on(service, role->node);
+        if (instance != NULL && service->auxiliary && (!instance->managed || instance->blocked)) {
+            continue; /* it stays, and must not keep a drain from ending */
+        }
+        count_role(snapshot, role->node, role->promoted);
+        if (guest != NULL) {
+            count_role(snapshot, guest->host, role->promoted);
+        }
+    }
+    for (uint32_t i = 0; i < snapshot->services.count; i++) {
+        count_service(snapshot, &snapshot->services.list[i]);
+    }
+}
+
+/* ---- the end ---- */
 
 void snapshot_done(struct snapshot *snapshot)
 {
@@ -129,6 +186,7 @@ void snapshot_done(struct snapshot *snapshot)
         free(node->id);
         free(node->site);
         free(node->away);
+        free(node->note);
         free(node->mark);
         free(node->node_state);
     }

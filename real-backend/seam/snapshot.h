@@ -22,6 +22,7 @@ struct snapshot_node {
     bool updating_suspended;     /* left out of all runs */
     char *site;                  /* node attribute "site", or "" */
     char *away;                  /* roles drained from it by us, apart by blanks; "" */
+    char *note;                  /* the services before its drain, see guard_note.c; "" */
     char *mark;                  /* "caucus-by": the key of whoever suspended it; "" */
     char *node_state;            /* "caucus-state": state as the coordinator last told it; "" */
     struct cau_node_facts facts; /* what only the node itself knows is zero */
@@ -30,8 +31,9 @@ struct snapshot_node {
 };
 
 struct snapshot {
-    char *cluster_name;          /* of the CIB, else of corosync.conf, else the first node's */
-    struct snapshot_node *nodes; /* cluster nodes, remote and guest ones too, in the CIB's order */
+    char *cluster_name; /* of the CIB, else of corosync.conf, else the first node's */
+    struct snapshot_node
+        *nodes; /* in the CIB's order; remote and guest ones too, but no bundle's */
     struct snapshot_role *roles;
     uint32_t node_count, role_count;
     struct services services; /* as they are now */
@@ -68,8 +70,8 @@ int snapshot_read_look(struct snapshot *ret, const struct wire_look *look, bool 
 /* The node of that name, or NULL. */
 struct snapshot_node *snapshot_find_node(const struct snapshot *snapshot, const char *name);
 
-/* Where crm_simulate's XML says that everything is in the end: only the roles are filled in.
- * Returns as snapshot_read does; snapshot_done is due. */
+/* Where crm_simulate's XML says that everything is in the end: only roles and services are filled
+ * in. Returns as snapshot_read does; snapshot_done is due. */
 int snapshot_then(struct snapshot *ret, const char *simulate_xml);
 
 /* The roles of `node` that would be active nowhere, by crm_simulate's XML: apart by blanks,

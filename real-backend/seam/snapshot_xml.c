@@ -77,16 +77,25 @@ static void read_attributes(struct snapshot_node *node, const xmlNode *from_node
     node->facts.storage_ok = !nvpair_is(from_node, "caucus-storage", "degraded");
     replace(&node->mark, mark, ret_failed);
     replace(&node->away, nvpair(from_node, STORE_AWAY), ret_failed);
+    replace(&node->note, nvpair(from_node, STORE_SERVICES), ret_failed);
     node->updating_suspended = nvpair_is(from_node, STORE_UPDATING, STORE_SUSPENDED);
     node->bypasses_soft_reboot = nvpair_is(from_node, STORE_BYPASS, "true");
     replace(&node->site, nvpair(from_node, "site"), ret_failed);
+}
+
+/* The name of a <node>; NULL for a bundle's own guest node, which is only a container. */
+static const char *node_name(const struct snapshot *snapshot, const xmlNode *node, const char *key)
+{
+    const char *name = xml_attribute(node, key);
+    const struct service_guest *guest = services_find_guest(&snapshot->services, wire_text(name));
+    return guest != NULL && guest->bundle ? NULL : name;
 }
 
 static void read_cib_nodes(struct snapshot *snapshot, const xmlNode *nodes, bool *ret_failed)
 {
     EACH(at, nodes, "node")
     {
-        const char *name = xml_attribute(at, "uname");
+        const char *name = node_name(snapshot, at, "uname");
         struct snapshot_node *node =
             name == NULL ? NULL : snapshot_add_node(snapshot, name, xml_attribute(at, "id"));
         if (node == NULL) {
@@ -156,7 +165,7 @@ static void read_mon_nodes(struct snapshot *snapshot, const xmlNode *mon, bool *
 {
     EACH(at, xml_child(mon, "nodes"), "node")
     {
-        const char *name = xml_attribute(at, "name");
+        const char *name = node_name(snapshot, at, "name");
         struct snapshot_node *node =
             name == NULL ? NULL : snapshot_add_node(snapshot, name, xml_attribute(at, "id"));
         if (node == NULL) {
@@ -239,8 +248,11 @@ static void read_resource(struct snapshot *snapshot, const xmlNode *resource,
     EACH(at, resource, "node")
     {
         const char *name = xml_attribute(at, "name");
+        const struct service_guest *guest =
+            services_find_guest(&snapshot->services, wire_text(name));
         if (active && name != NULL) {
-            add_role(snapshot, role, name, promoted, ret_failed);
+            add_role(snapshot, role, guest != NULL && guest->bundle ? guest->host : name, promoted,
+                     ret_failed);
             anywhere = true;
         }
     }
@@ -291,18 +303,6 @@ static void drop_nowhere(struct snapshot *snapshot)
         }
     }
     snapshot->role_count = kept;
-}
-
-static void count_roles(struct snapshot *snapshot)
-{
-    for (uint32_t i = 0; i < snapshot->role_count; i++) {
-        const struct snapshot_role *role = &snapshot->roles[i];
-        struct snapshot_node *node = snapshot_find_node(snapshot, role->node);
-        if (node != NULL) {
-            node->facts.roles++;
-            node->facts.roles_promoted += role->promoted;
-        }
-    }
 }
 
 static bool is_on(const struct snapshot *snapshot, const char *home, size_t size, const char *node)
@@ -432,7 +432,10 @@ static void read_fail_counts(struct snapshot *snapshot, const xmlNode *history, 
 static bool read_trees(struct snapshot *ret, const xmlNode *cib, const xmlNode *mon,
                        const xmlNode *simulate)
 {
-    bool failed = false;
+    bool failed = !services_parse_status(&ret->services, mon);
+    if (failed) {
+        return false;
+    }
     const xmlNode *config = xml_child(cib, "configuration"), *status = xml_child(cib, "status");
     read_cib_nodes(ret, xml_child(config, "nodes"), &failed);
     read_mon_nodes(ret, mon, &failed);
@@ -442,18 +445,17 @@ static bool read_trees(struct snapshot *ret, const xmlNode *cib, const xmlNode *
     read_roles(ret, xml_child(mon, "resources"), NULL, &failed);
     read_unwell(ret, xml_child(mon, "resources"), false, &failed);
     read_fail_counts(ret, xml_child(mon, "node_history"), &failed);
-    if (failed || !services_parse_status(&ret->services, mon) ||
-        !services_parse_cib(&ret->services, cib) ||
+    if (failed || !services_parse_cib(&ret->services, cib) ||
         !services_parse_status(&ret->planned, xml_child(simulate, "revised_cluster_status"))) {
         return false;
     }
     drop_nowhere(ret);
-    count_roles(ret);
     for (uint32_t i = 0; i < ret->node_count; i++) {
         count_away(ret, &ret->nodes[i]);
     }
     ret->maintenance = xml_attribute_is(xml_child(xml_child(mon, "summary"), "cluster_options"),
                                         "maintenance-mode", "true");
+    snapshot_count_roles(ret);
     ret->idle = !any_action(simulate) && !any_pending(ret, status);
     return true;
 }
@@ -482,9 +484,9 @@ int snapshot_then(struct snapshot *ret, const char *simulate_xml)
 {
     xmlDoc *doc = xml_parse(simulate_xml);
     const xmlNode *then = xml_child(xml_root(doc), "revised_cluster_status");
-    bool failed = false;
     *ret = (struct snapshot){0};
-    if (then != NULL) {
+    bool failed = then != NULL && !services_parse_status(&ret->services, then);
+    if (then != NULL && !failed) {
         read_roles(ret, xml_child(then, "resources"), NULL, &failed);
         if (!failed) {
             drop_nowhere(ret);

@@ -13,6 +13,9 @@ int snapshot_xml_read(struct snapshot *ret, const struct wire_cluster *cluster);
 struct snapshot_node *snapshot_add_node(struct snapshot *snapshot, const char *name,
                                         const char *id);
 
+/* Sets the nodes' facts about what runs on them, from the roles and the services. */
+void snapshot_count_roles(struct snapshot *snapshot);
+
 /* The request of a store's text (or NULL), unless `done` (an id, or NULL) is not before it. */
 void snapshot_read_request(struct cau_request *ret, const char *text, const char *done);
 

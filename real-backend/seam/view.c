@@ -18,17 +18,22 @@ struct seen {
     cau_msec votes_before, votes_after; /* its quorum became so between these two */
     cau_msec node_at;                   /* of its last look */
     cau_msec look_ms;                   /* how long its last look at the cluster took */
-    cau_msec bad_since;        /* without a snapshot although it watches; CAU_NEVER: it is fine */
-    char *boot, *failed_first; /* units that had failed when this coordinator first looked */
-    char *storage;             /* what it says is wrong with its storage */
+    cau_msec bad_since;         /* without a snapshot although it watches; CAU_NEVER: it is fine */
+    char *boot, *failed_first;  /* units that had failed when this coordinator first looked */
+    char *storage;              /* what it says is wrong with its storage */
+    char *replication;          /* what it says of the replicas of its databases */
+    struct services in_service; /* what would run if its standby ended; empty: not asked */
     uint64_t boot_id, lock_mark;
     bool up, looked, resolved, has_snapshot, chosen, spare;
+    bool stack_stopped; /* by an installation of ours that is under way */
+    bool stack_down;    /* it is busy, and its cluster tools do not answer */
     bool startup_done, restart_needed, kernel_failed, busy, apart;
 };
 
 struct real_view {
     const struct cau_names *names;
     const char *const *sites; /* as known beforehand, or NULL */
+    struct guard_rules rules;
     struct seen *seen;
     struct cau_node_facts *facts, *told, *listed;
     struct cau_view last; /* the view told last */
@@ -38,6 +43,17 @@ struct real_view {
 };
 
 /* ---- life ---- */
+
+static const char *replication_at(const void *ctx, const char *name)
+{
+    const struct real_view *view = ctx;
+    for (uint32_t i = 0; i < view->names->node_count; i++) {
+        if (strcmp(view->names->nodes[i], name) == 0 && real_view_reachable(view, i)) {
+            return wire_text(view->seen[i].replication);
+        }
+    }
+    return NULL;
+}
 
 struct real_view *real_view_new(const struct cau_names *names, const char *const *sites,
                                 bool clusterless)
@@ -49,6 +65,7 @@ struct real_view *real_view_new(const struct cau_names *names, const char *const
     size_t count = names->node_count;
     view->names = names;
     view->sites = sites;
+    view->rules = (struct guard_rules){.replication = replication_at, .ctx = view};
     view->clusterless = clusterless;
     view->speaker = CAU_NO_NODE;
     view->seen = calloc(count, sizeof *view->seen);
@@ -78,6 +95,8 @@ void real_view_free(struct real_view *view)
         free(view->seen[i].boot);
         free(view->seen[i].failed_first);
         free(view->seen[i].storage);
+        free(view->seen[i].replication);
+        services_clear(&view->seen[i].in_service);
     }
     if (view != NULL) {
         free(view->seen);
@@ -89,6 +108,20 @@ void real_view_free(struct real_view *view)
 }
 
 /* ---- what comes in ---- */
+
+struct guard_rules *real_view_rules(struct real_view *view)
+{
+    return &view->rules;
+}
+
+void real_view_set_in_service(struct real_view *view, uint32_t node, const char *simulate_xml)
+{
+    struct services *services = &view->seen[node].in_service;
+    services_clear(services);
+    if (simulate_xml != NULL && services_parse_what_if(services, simulate_xml) != 0) {
+        services_clear(services);
+    }
+}
 
 void real_view_up(struct real_view *view, uint32_t node)
 {
@@ -106,7 +139,7 @@ void real_view_down(struct real_view *view, uint32_t node)
     seen->up = seen->looked = seen->chosen = false;
     seen->look_ms = 0;
     seen->resolved = true;
-    seen->startup_done = seen->restart_needed = seen->busy = false;
+    seen->startup_done = seen->restart_needed = seen->busy = seen->stack_down = false;
     seen->boot_id = seen->lock_mark = 0;
     free(seen->boot);
     free(seen->storage);
@@ -143,11 +176,13 @@ static void take_node(struct seen *seen, const struct wire_node *node)
     free(seen->storage);
     seen->boot = strdup(wire_text(node->boot));
     seen->storage = strdup(wire_text(node->storage));
+    cau_replace(&seen->replication, strdup(wire_text(node->replication)));
     seen->boot_id = boot_id;
     seen->restart_needed = node->restart_needed;
     seen->kernel_failed = node->kernel_failed;
     seen->apart = node->apart;
     seen->busy = wire_text(node->busy)[0] != '\0';
+    seen->stack_down = seen->stack_down && seen->busy;
     seen->looked = seen->resolved = true;
 }
 
@@ -166,6 +201,12 @@ void real_view_look(struct real_view *view, uint32_t node, const struct wire_loo
     }
     seen->node_at = cau_msec_max(seen->node_at, seen_at);
     if (!look->has_cluster || !real_view_watches(view, node)) {
+        return;
+    }
+    if (seen->busy && !view->clusterless && *wire_text(look->cluster.cib) == '\0' &&
+        *wire_text(look->cluster.quorum) == '\0') {
+        seen->stack_down = true;
+        drop_snapshot(seen);
         return;
     }
     seen->look_ms = look->age_ms;
@@ -188,6 +229,15 @@ void real_view_look(struct real_view *view, uint32_t node, const struct wire_loo
 void real_view_spare(struct real_view *view, uint32_t node, bool spare)
 {
     view->seen[node].spare = spare;
+}
+
+void real_view_stack_stopped(struct real_view *view, uint32_t node, bool stopped)
+{
+    view->seen[node].stack_stopped = stopped;
+    if (stopped) {
+        view->seen[node].chosen = false;
+        drop_snapshot(&view->seen[node]);
+    }
 }
 
 /* ---- who observes ---- */
@@ -223,7 +273,7 @@ static int worth(const struct real_view *view, uint32_t node, uint32_t other, ca
     bool quorate = seen->has_snapshot ? seen->snapshot.observer.quorate
                                       : member && (snapshot == NULL || snapshot->observer.quorate);
     bool elsewhere = other != CAU_NO_NODE && strcmp(site_of(view, node), site_of(view, other)) != 0;
-    return seen->up || !seen->resolved
+    return (seen->up || !seen->resolved) && !seen->stack_stopped && !seen->stack_down
                ? 32 * quorate + 16 * !bad + 8 * !out + 4 * member + 2 * elsewhere + seen->chosen
                : -1;
 }
@@ -383,11 +433,18 @@ static void join_cluster(struct real_view *view, struct cau_view *ret)
 
 static void join_facts(struct real_view *view)
 {
+    CAU_AT_END(guard_clear) struct guard guard = {0};
+    if (real_view_snapshot(view) != NULL) {
+        guard_init(&guard, &view->rules, real_view_snapshot(view));
+    }
     for (uint32_t i = 0; i < view->names->node_count; i++) {
         const struct seen *seen = &view->seen[i];
         const struct snapshot_node *in = real_view_node(view, i);
         struct cau_node_facts *facts = &view->facts[i];
         *facts = in == NULL ? (struct cau_node_facts){0} : in->facts;
+        if (in != NULL) {
+            guard_facts(&guard, in, &seen->in_service, facts);
+        }
         facts->node = i;
         facts->reachable = seen->up && seen->looked;
         facts->boot_id = facts->reachable ? seen->boot_id : 0;
@@ -422,19 +479,6 @@ static bool same_cluster(const struct cau_view *a, const struct cau_view *b)
            a->cluster_maintenance == b->cluster_maintenance && a->idle == b->idle;
 }
 
-static bool same_facts(const struct cau_node_facts *a, const struct cau_node_facts *b)
-{
-    return a->boot_id == b->boot_id && a->lock_mark == b->lock_mark &&
-           a->fenced_at == b->fenced_at && a->roles == b->roles &&
-           a->roles_promoted == b->roles_promoted && a->roles_away == b->roles_away &&
-           a->feature_set == b->feature_set && a->votes == b->votes && a->kind == b->kind &&
-           a->standby == b->standby && a->reachable == b->reachable && a->member == b->member &&
-           a->clean == b->clean && a->startup_done == b->startup_done &&
-           a->storage_ok == b->storage_ok && a->maintenance == b->maintenance &&
-           a->restart_needed == b->restart_needed && a->kernel_failed == b->kernel_failed &&
-           a->busy == b->busy;
-}
-
 bool real_view_behind(const struct real_view *view)
 {
     const struct snapshot *snapshot = real_view_snapshot(view);
@@ -454,7 +498,7 @@ bool real_view_take(struct real_view *view, bool whole, cau_msec now, struct cau
     }
     join_facts(view);
     for (uint32_t i = 0; i < view->names->node_count; i++) {
-        if (fresh.whole || !same_facts(&view->facts[i], &view->told[i])) {
+        if (fresh.whole || memcmp(&view->facts[i], &view->told[i], sizeof *view->told) != 0) {
             view->listed[fresh.node_count++] = view->facts[i];
         }
     }

@@ -9,7 +9,7 @@
 #define REAL_VIEW_H
 
 #include "core/shell/words.h"
-#include "real-backend/seam/snapshot.h"
+#include "real-backend/seam/guard.h"
 
 struct real_view;
 
@@ -17,6 +17,13 @@ struct real_view;
 struct real_view *real_view_new(const struct cau_names *names, const char *const *sites,
                                 bool clusterless);
 void real_view_free(struct real_view *view);
+
+/* The rules by which the service guard judges this view's snapshots. The owner of the view sets
+ * their options and their run. */
+struct guard_rules *real_view_rules(struct real_view *view);
+
+/* The scheduler's answer to what would run with this drained node in service; NULL forgets it. */
+void real_view_set_in_service(struct real_view *view, uint32_t node, const char *simulate_xml);
 
 /* What happens to a node's session. Down also says that a first try has failed. */
 void real_view_up(struct real_view *view, uint32_t node);
@@ -28,6 +35,9 @@ void real_view_look(struct real_view *view, uint32_t node, const struct wire_loo
 
 /* The node is about to be taken out or restarted, or no more: it had better not be an observer. */
 void real_view_spare(struct real_view *view, uint32_t node, bool spare);
+
+/* Pacemaker and Corosync are being stopped there, or run again: meanwhile it is no observer. */
+void real_view_stack_stopped(struct real_view *view, uint32_t node, bool stopped);
 
 /* Chooses the observers anew. Afterwards real_view_watches says who is to tell all of the cluster:
  * those chosen, and whoever they replace until they have told something themselves. */

@@ -102,6 +102,9 @@ static const struct cau_field update_rows[] = {
 };
 const struct cau_fields wire_fields_update = FIELDS(struct wire_update, "update", update_rows);
 
+static const char *const failbacks[] = {"Forced", "Later", "ByScore"};
+static const struct cau_words words_failback = {"failback", failbacks, COUNT(failbacks)};
+
 static const struct cau_field request_rows[] = {
     NEEDED(struct wire_request, n, UINT),
     SAYS(struct wire_request, verb, verb),
@@ -125,6 +128,7 @@ static const struct cau_field request_rows[] = {
     PARTS(struct wire_request, pins, pair, pin_count),
     PARTS(struct wire_request, updates, wire_fields_update, update_count),
     WORD(struct wire_request, restart, restart),
+    ROW(struct wire_request, failback, WORD, .width = 1, .words = &words_failback),
     PLAIN(struct wire_request, limit_s, UINT),
     PLAIN(struct wire_request, bypass, BOOL),
     PLAIN(struct wire_request, clear, BOOL),

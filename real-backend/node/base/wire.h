@@ -34,11 +34,13 @@ enum wire_verb {
     WIRE_LOCK_READ,  /* end: lock (may be empty), progress */
     WIRE_LOCK_WRITE, /* expect ("" = none was ever written) -> want, progress, holder; end as
                         LOCK_READ */
-    WIRE_WHAT_IF,    /* note "simulate": crm_simulate's XML with `node` in standby */
+    WIRE_WHAT_IF,    /* note "simulate": crm_simulate's XML with `node` in standby, or with name
+ WIRE_IN_SERVICE out of it */
     WIRE_SETTLE,     /* text: a CIB, name: "scores" or none; notes "cib" and "simulate": what
                         Pacemaker would make of it until it is at rest */
-    WIRE_SUSPEND,    /* key, node, node_id, mode, away */
-    WIRE_RESUME,     /* key, node, node_id, mode, away: those to bring back (none: leave them) */
+    WIRE_SUSPEND,    /* key, node, node_id, mode, away, text: the note on its services */
+    WIRE_RESUME,     /* key, node, node_id, mode, away: those to bring back (none: leave them);
+                        failback, limit_s */
     WIRE_RESTART,    /* key, boot: only while this is the boot id; restart, bypass, plugin, run */
     WIRE_ABLE,       /* plugin: note "live" if its updates may be installed while roles run */
     WIRE_SCAN,       /* key, run (may be "": a scan outside a run), plugin, arguments, pins */
@@ -72,6 +74,15 @@ bool wire_is_reserved(const char *plugin);
 enum wire_mode { WIRE_STANDBY, WIRE_MAINTENANCE };
 extern const struct cau_words wire_words_mode;
 
+#define WIRE_IN_SERVICE "in-service"
+
+/* How a RESUME brings the roles back. */
+enum wire_failback {
+    WIRE_FAILBACK_FORCED,   /* with a score of INFINITY */
+    WIRE_FAILBACK_LATER,    /* not yet: it only keeps their list */
+    WIRE_FAILBACK_BY_SCORE, /* text: a score for each, separated by blanks; the node may be back */
+};
+
 struct wire_pair {
     const char *name, *value;
 };
@@ -103,12 +114,14 @@ struct wire_request {
     const struct wire_pair *pins;      /* name -> version, the same on all nodes */
     const struct wire_update *updates;
     uint32_t away_count, argument_count, pin_count, update_count;
-    uint32_t limit_s; /* RESTART: how long it is waited for; 0 = not said */
+    uint32_t limit_s; /* RESTART, RESUME: how long it is waited for; 0 = not said */
     uint8_t verb;     /* enum wire_verb */
     uint8_t mode;     /* enum wire_mode */
+    uint8_t failback; /* RESUME: enum wire_failback */
     uint8_t restart;  /* RESTART: enum cau_restart */
     bool bypass;      /* RESTART: the node wants no soft one */
-    bool clear;       /* SAVE: drop damaged reports first */
+    bool clear; /* SAVE: drop damaged reports first; LOCK_WRITE: remove the nodes' notes afterwards;
+                   RESUME: constraints of ours are left over */
     bool cluster;
     bool skip_checks; /* SCAN: of packages and space */
     bool lock;        /* LOOK: tell also the lock in this node's own copy of the CIB */

@@ -100,6 +100,18 @@ static void remember(const char *want)
     }
 }
 
+/* Not if a new run has the lock already. A note that stays is harmless: it names its run. */
+static void remove_notes(const char *lock)
+{
+    CAU_OWNED char *xpath = cau_sentence("/cib/configuration[crm_config/" LOCK_PATH
+                                         "[@value='%s']]/nodes/node/instance_attributes/"
+                                         "nvpair[@name='" STORE_SERVICES "']",
+                                         lock);
+    if (xpath != NULL) {
+        cib_delete_all(xpath);
+    }
+}
+
 void node_lock_write(struct node_job *job)
 {
     const struct wire_request *request = job->request;
@@ -121,6 +133,9 @@ void node_lock_write(struct node_job *job)
     case CIB_DONE:
         if (cib_quorate()) {
             remember(wire_text(request->want));
+            if (request->clear) {
+                remove_notes(wire_text(request->want));
+            }
             node_say_lock(job, CAU_RC_OK, request->want, request->progress, "");
         } else {
             node_say_lock(job, CAU_RC_UNKNOWN, NULL, NULL, CIB_UNSURE_SAID);

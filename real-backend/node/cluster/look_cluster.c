@@ -400,6 +400,19 @@ void look_cluster_done(struct look_cluster *cluster)
     *cluster = (struct look_cluster){0};
 }
 
+/* What is blocked will not be done. */
+static bool any_action(const char *simulated)
+{
+    for (const char *at = simulated; (at = strstr(at, "_action")) != NULL; at++) {
+        size_t size = strcspn(at, ">");
+        bool tag = at[7] == ' ' || at[7] == '/';
+        if (tag && memmem(at, size, " blocked=\"true\"", 15) == NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool look_is_still(void)
 {
     char path[64];
@@ -410,7 +423,7 @@ bool look_is_still(void)
         simulated = simulate(path);
         close(fd);
     }
-    return simulated != NULL && strstr(simulated, "_action ") == NULL && !any_pending(cib);
+    return simulated != NULL && !any_action(simulated) && !any_pending(cib);
 }
 
 char *look_own_name(void)

@@ -16,6 +16,8 @@
  *         caucus-by              key of whoever suspended the node; "" = nobody of us
  *         caucus-away            roles that ran there before, apart by blanks; CLONE/Promoted for a
  *                                promoted instance of a clone
+ *         caucus-services        the services just before its drain (seam/guard_note.c); removed
+ *                                when the run ends
  *         caucus-updating        "suspended": left out of all runs
  *         caucus-bypass-soft-reboot   true: it restarts as a whole (set by people, never by us)
  *     transient attribute        caucus-state: the node's state as it was told last; gone with its
@@ -44,6 +46,7 @@
 #define STORE_ACK_ID        "caucus-request-ack"
 #define STORE_BY            "caucus-by"
 #define STORE_AWAY          "caucus-away"
+#define STORE_SERVICES      "caucus-services"
 #define STORE_UPDATING      "caucus-updating"
 #define STORE_SUSPENDED     "suspended"
 #define STORE_PROMOTED      "/Promoted"

@@ -4,7 +4,8 @@
  * key, and that nobody else has the node in standby. Said again it renews the mark and leaves the
  * list of roles, since some of them have gone already. Resume takes standby and mark away in one
  * write, and with it come constraints that draw the roles home; they are removed once the roles
- * are there, or will not come, and are void by themselves should nobody be left to remove them. */
+ * are there, or will not come, and are void by themselves should nobody be left to remove them.
+ * The default failback makes two requests of that: see enum wire_failback. */
 #include "real-backend/node/cluster/look_cluster.h"
 #include "real-backend/node/cluster/store.h"
 
@@ -18,7 +19,7 @@
     "crm_config/cluster_property_set[@id='" STORE_SET_LOCK "']/nvpair[@id='" STORE_LOCK_ID         \
     "'][starts-with(@value,'%s:')]"
 #define YES         "[@value='on' or @value='true' or @value='yes' or @value='y' or @value='1']"
-#define BACK_MS     60000 /* how long roles are waited for */
+#define BACK_MS     60000 /* how long roles are waited for, unless the request says */
 #define POLL_MS     50
 #define STILL_POLLS 20 /* so often nothing is under way: they will not come */
 
@@ -190,6 +191,7 @@ static enum cib_answer suspend(const struct wire_request *request, bool again, c
     say_pair(&xml, request->node_id, STORE_BY, request->key);
     if (!again) {
         say_away(&xml, request);
+        say_pair(&xml, request->node_id, STORE_SERVICES, wire_text(request->text));
     }
     end_node(&xml);
     cau_text_say(&xml, "</configuration>");
@@ -257,18 +259,30 @@ static const char *promoted_role(void)
     return old ? "Master" : "Promoted";
 }
 
-/* A constraint that ends by itself: the date is part of it. */
-static void say_back(struct cau_text *xml, const char *home, const char *node)
+static cau_msec wait_ms(const struct wire_request *request)
 {
+    return request->limit_s > 0 ? (cau_msec)request->limit_s * 1000 : BACK_MS;
+}
+
+static cau_msec lifetime_ms(const struct wire_request *request)
+{
+    return cau_msec_max(STORE_BACK_LIMIT_MS, wait_ms(request));
+}
+
+/* A constraint that ends by itself: the date is part of it. */
+static void say_back(struct cau_text *xml, const struct wire_request *request, const char *home,
+                     const char *score)
+{
+    const char *node = request->node;
     struct back back;
     back_of(home, &back);
     const char *role = back.id;
     char until[32];
-    time_t end = time(NULL) + STORE_BACK_LIMIT_MS / 1000;
+    time_t end = time(NULL) + lifetime_ms(request) / 1000;
     struct tm utc;
     strftime(until, sizeof until, "%Y-%m-%d %H:%M:%SZ", gmtime_r(&end, &utc));
     cau_text_printf(xml, "<rsc_location id=\"" STORE_BACK "%s\" rsc=\"%s\">", role, role);
-    cau_text_printf(xml, "<rule id=\"" STORE_BACK "%s-rule\" score=\"INFINITY\"", role);
+    cau_text_printf(xml, "<rule id=\"" STORE_BACK "%s-rule\" score=\"%s\"", role, score);
     if (back.promoted) {
         cau_text_printf(xml, " role=\"%s\"", promoted_role());
     }
@@ -283,24 +297,39 @@ static void say_back(struct cau_text *xml, const char *home, const char *node)
     cau_text_say(xml, "</rule></rsc_location>");
 }
 
-static enum cib_answer resume(const struct wire_request *request, char **ret_why)
+static void append_constraints(struct cau_text *xml, const struct wire_request *request)
+{
+    const char *scores = wire_text(request->text);
+    cau_text_say(xml, "<constraints>");
+    for (uint32_t i = 0; request->failback != WIRE_FAILBACK_LATER && i < request->away_count; i++) {
+        char score[24] = "INFINITY", *rest;
+        if (request->failback == WIRE_FAILBACK_BY_SCORE) {
+            snprintf(score, sizeof score, "%ld", strtol(scores, &rest, 10));
+            scores = rest;
+        }
+        say_back(xml, request, request->away[i], score);
+    }
+    cau_text_say(xml, "</constraints>");
+}
+
+/* One write, to a node that is out by our hand (`out`) or to one that is not any more. */
+static enum cib_answer resume(const struct wire_request *request, bool out, char **ret_why)
 {
     CAU_TEXT(xpath);
     CAU_TEXT(xml);
     say_place(&xpath, request);
-    cau_text_say(&xpath, "[");
+    cau_text_say(&xpath, out ? "[(" : "[not(");
     say_ours(&xpath, request);
-    cau_text_say(&xpath, "]");
+    cau_text_say(&xpath, ")]");
     begin_node(&xml, request);
-    say_pair(&xml, request->node_id, modes[request->mode].name, modes[request->mode].in);
-    say_pair(&xml, request->node_id, STORE_BY, "");
+    if (out) {
+        say_pair(&xml, request->node_id, modes[request->mode].name, modes[request->mode].in);
+        say_pair(&xml, request->node_id, STORE_BY, "");
+    }
     say_away(&xml, request); /* what is not brought back is not away any more */
     end_node(&xml);
-    cau_text_say(&xml, "<constraints>");
-    for (uint32_t i = 0; i < request->away_count; i++) {
-        say_back(&xml, request->away[i], request->node);
-    }
-    cau_text_say(&xml, "</constraints></configuration>");
+    append_constraints(&xml, request);
+    cau_text_say(&xml, "</configuration>");
     return cib_modify(&xpath, &xml, ret_why);
 }
 
@@ -339,12 +368,13 @@ static uint32_t count_back(const struct wire_request *request, uint32_t back)
  * only when the CIB has changed. */
 static bool wait_for_roles(const struct wire_request *request)
 {
-    cau_msec limit = node_now() + BACK_MS, end = node_now() + STORE_BACK_LIMIT_MS;
+    cau_msec limit = node_now() + wait_ms(request), end = node_now() + lifetime_ms(request);
+    int still_polls = request->failback == WIRE_FAILBACK_BY_SCORE ? 1 : STILL_POLLS;
     uint32_t back = 0;
     int still = 0;
     bool quiet = false, online = true;
     CAU_OWNED char *seen = NULL;
-    while (still < STILL_POLLS && node_now() < limit && !node_canceled()) {
+    while (still < still_polls && node_now() < limit && !node_canceled()) {
         char *tag = look_tag();
         bool changed = tag == NULL || seen == NULL || strcmp(tag, seen) != 0;
         cau_replace(&seen, tag);
@@ -357,7 +387,7 @@ static bool wait_for_roles(const struct wire_request *request)
             quiet = online && look_is_still();
         }
         if (!online) {
-            limit = cau_msec_min(node_now() + BACK_MS, end);
+            limit = cau_msec_min(node_now() + wait_ms(request), end);
         }
         still = quiet ? still + 1 : 0;
         usleep(POLL_MS * 1000);
@@ -404,18 +434,25 @@ void node_resume(struct node_job *job)
     if (refused_at_once(job)) {
         return;
     }
-    enum cib_answer answer = resume(request, &why);
+    bool by_score = request->failback == WIRE_FAILBACK_BY_SCORE;
+    bool later = request->failback == WIRE_FAILBACK_LATER;
+    bool draws = !later && request->away_count > 0;
+    enum cib_answer answer = resume(request, !by_score, &why);
+    if (answer == CIB_NO_PLACE && (by_score || (!later && !draws))) {
+        answer = resume(request, by_score, &why);
+    }
     if (answer == CIB_NO_PLACE && node_held(job) == CAU_RC_OK) {
         /* Not out by us: it is somebody else's, or was resumed before. If that was for a
          * coordinator that died, its helper draws the roles home, but forgets nothing without the
          * lock. */
         answer = CIB_DONE;
     }
-    bool home = answer == CIB_DONE && request->away_count > 0 && wait_for_roles(request);
-    if (answer != CIB_SILENT) {
+    /* A role that a finite score does not move stays where the cluster wants it. */
+    bool over = answer == CIB_DONE && draws && (wait_for_roles(request) || by_score);
+    if (answer != CIB_SILENT && (draws || request->clear || !(later || by_score))) {
         remove_constraints(request);
     }
-    if (home) { /* last: whoever sees that no role is away any more finds nothing left to come */
+    if (over) { /* last: whoever sees that no role is away any more finds nothing left to come */
         forget_roles(request);
     }
     if (!say_written(job, answer, why)) {

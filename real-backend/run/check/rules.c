@@ -283,7 +283,7 @@ static void options_fit(struct check *check)
         named > 0       ? capture_scenario(check->answer, options->plugin_names, named, &why)
         : usual != NULL ? capture_scenario(check->answer, &usual, 1, &why)
                         : NULL;
-    if (scenario != NULL && run_set_options(options, scenario) == 0 &&
+    if (scenario != NULL && run_set_options(options, check->snapshot, scenario) == 0 &&
         cau_options_fit(&scenario->options, scenario->node_count, &why) == 0 &&
         scenario_plan_init(&plan, scenario, 0, 0, &why) == 0) {
         scenario_plan_done(&plan);

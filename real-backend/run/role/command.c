@@ -173,7 +173,7 @@ static int check_options(const struct task *task)
         capture_scenario(&task->answer, named ? options->plugin_names : &usual,
                          named ? options->plugin_name_count : 1, &why);
     struct scenario_plan plan;
-    bool good = scenario != NULL && run_set_options(options, scenario) == 0;
+    bool good = scenario != NULL && run_set_options(options, &task->answer.snapshot, scenario) == 0;
     if (good) {
         scenario->start_ms = run_now();
         scenario->plugins[0].reboot.a = 0; /* only the plug-ins know whether they can restart */

@@ -1,0 +1,333 @@
+/* SUSPEND and RESUME: takes a node out of service, if the service guard allows it, and brings it
+ * back. See backend.h.
+ *
+ * One drain at a time is between its what-if and its write, so that two nodes cannot each count on
+ * the other. The default failback is two RESUMEs: the first ends the standby, and the second draws
+ * the roles home once the cluster has settled. */
+#include "real-backend/seam/backend.h"
+
+#include "real-backend/seam/replication.h"
+#include "real-backend/seam/snapshot_xml.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define CLEAN_UP_MS 5000 /* of a RESUME's time, for removing its constraints */
+
+/* ---- the request ---- */
+
+/* A list of roles, separated by blanks, as the arrays of a request. */
+struct roles {
+    char *words;
+    const char **names;
+    uint32_t count;
+};
+
+static void roles_clear(struct roles *roles)
+{
+    free(roles->words);
+    free(roles->names);
+}
+
+static bool roles_split(struct roles *ret, const char *list)
+{
+    ret->words = strdup(wire_text(list));
+    ret->names = calloc(strlen(wire_text(list)) / 2 + 1, sizeof *ret->names);
+    if (ret->words == NULL || ret->names == NULL) {
+        return false;
+    }
+    for (char *rest = ret->words, *word; (word = strsep(&rest, " ")) != NULL;) {
+        if (*word != '\0') {
+            ret->names[ret->count++] = word;
+        }
+    }
+    return true;
+}
+
+/* Completes the request with the node and op->away, and sends it. */
+static bool send_in_or_out(struct real_backend *backend, struct op *op, struct wire_request request)
+{
+    const struct snapshot_node *node = real_view_node(backend->view, op->action.node);
+    CAU_AT_END(roles_clear) struct roles away = {0};
+    char key[WIRE_KEY];
+    if (node == NULL || !roles_split(&away, op->away)) {
+        return false;
+    }
+    request.key = request_key(&op->action, key);
+    request.node = node->name;
+    request.node_id = node->id;
+    request.away = away.names;
+    request.away_count = away.count;
+    return request_send_to(backend, op, backend_speaker(backend), &request, OP_SENT);
+}
+
+/* ---- SUSPEND ---- */
+
+/* Only a guest there: another node gave it away and has not got it back, be it out, down or just
+ * returning. */
+static bool belongs_elsewhere(const struct snapshot *snapshot, const struct snapshot_node *here,
+                              const char *home)
+{
+    bool found = false;
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        const struct snapshot_node *node = &snapshot->nodes[i];
+        found = found || (node != here && snapshot_has_word(node->away, home));
+    }
+    return found;
+}
+
+/* What can be brought back and is on the node now; what is kept already when it is ours. */
+static char *roles_to_drain(const struct snapshot *snapshot, const struct snapshot_node *node)
+{
+    char *list = NULL;
+    if (node->facts.standby == CAU_STANDBY_OURS) {
+        return strdup(node->away);
+    }
+    for (uint32_t i = 0; i < snapshot->role_count; i++) {
+        const struct snapshot_role *role = &snapshot->roles[i];
+        if (*role->home != '\0' && strcmp(role->node, node->name) == 0 &&
+            !belongs_elsewhere(snapshot, node, role->home)) {
+            snapshot_add_word(&list, role->home);
+        }
+    }
+    return list == NULL ? strdup("") : list;
+}
+
+static bool is_guarded(const struct op *op, const struct snapshot_node *node)
+{
+    return op->action.mode == CAU_PAUSE_AUTO && node->facts.standby == CAU_STANDBY_NO;
+}
+
+/* Asks the guard, then writes standby and note. `after` is the what-if, or NULL. */
+static bool judge_and_send(struct real_backend *backend, struct op *op,
+                           const struct snapshot_node *node, const struct services *after)
+{
+    const struct snapshot *snapshot = real_view_snapshot(backend->view);
+    struct link *link = &backend->links[op->action.node];
+    CAU_AT_END(guard_clear) struct guard guard;
+    guard_init(&guard, real_view_rules(backend->view), snapshot);
+    struct guard_verdict verdict =
+        is_guarded(op, node) ? guard_judge(&guard, node, after) : (struct guard_verdict){0};
+    if (verdict.why != CAU_WHY_NONE) {
+        CAU_OWNED char *message = verdict.message;
+        real_texts_failed(backend->options.texts, link->node, 0, wire_text(message), NULL);
+        backend_say(backend, link->node, cau_sentence("is not suspended: %s", wire_text(message)));
+        op->result.why = verdict.why;
+        op->result.service = verdict.service;
+        op_finish(op, CAU_RC_REFUSED, 0);
+        return true;
+    }
+    CAU_OWNED char *note = guard_note_print(&guard, node, after);
+    link->undrained = op->action.mode == CAU_PAUSE_NO_DRAIN;
+    cau_replace(&op->away, roles_to_drain(snapshot, node));
+    cau_replace(&link->away, strdup(wire_text(op->away)));
+    return note != NULL &&
+           send_in_or_out(
+               backend, op,
+               (struct wire_request){.verb = WIRE_SUSPEND,
+                                     .mode = link->undrained ? WIRE_MAINTENANCE : WIRE_STANDBY,
+                                     .text = note});
+}
+
+/* Is another drain between its what-if and the moment when the speaker's CIB shows its standby? */
+static bool other_drain_begins(const struct real_backend *backend, const struct op *self)
+{
+    for (const struct op *op = backend->ops; op != NULL; op = op->next) {
+        if (op == self || op->action.kind != CAU_ACT_SUSPEND) {
+            continue;
+        }
+        const struct snapshot_node *node = real_view_node(backend->view, op->action.node);
+        bool shown = node == NULL || node->facts.standby == CAU_STANDBY_OURS;
+        if (op->step == OP_WHAT_IF || (!shown && (op->step == OP_SENT || op->step == OP_WATCHED))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool drain_suspend(struct real_backend *backend, struct op *op)
+{
+    const struct snapshot *snapshot = real_view_snapshot(backend->view);
+    const struct snapshot_node *node = real_view_node(backend->view, op->action.node);
+    if (snapshot == NULL) {
+        return false;
+    }
+    if (node == NULL || !node->facts.member) {
+        op_finish(op, CAU_RC_REFUSED, 0);
+        return true;
+    }
+    if (request_storage_degraded(backend, snapshot)) {
+        op_finish(op, CAU_RC_DEGRADED, 0);
+        return true;
+    }
+    real_view_spare(backend->view, op->action.node, true);
+    if (!is_guarded(op, node) || node->facts.role_fixed != 0 || guard_is_single(snapshot)) {
+        return judge_and_send(backend, op, node, NULL);
+    }
+    struct wire_request request = {.verb = WIRE_WHAT_IF, .node = node->name, .node_id = node->id};
+    op->probed = false;
+    return !other_drain_begins(backend, op) &&
+           request_send_to(backend, op, backend_speaker(backend), &request, OP_WHAT_IF);
+}
+
+/* A node's report on replication is fresh only in the answer to a LOOK. False: none is needed, or
+ * the node does not answer. */
+static bool probe_replication(struct real_backend *backend, struct op *op,
+                              const struct snapshot *snapshot, const char *name)
+{
+    for (uint32_t i = 0; !op->probed && i < snapshot->services.count; i++) {
+        const struct service *service = &snapshot->services.list[i];
+        const struct service_instance *primary = service_primary(service);
+        if (primary != NULL && strcmp(primary->node, name) == 0 &&
+            replication_is_probed(service->agent)) {
+            struct wire_request look = {.verb = WIRE_LOOK,
+                                        .cluster = backend->links[op->action.node].watches};
+            op->probed = true;
+            return request_send_to(backend, op, op->action.node, &look, OP_WHAT_IF);
+        }
+    }
+    return false;
+}
+
+void drain_on_what_if(struct real_backend *backend, struct op *op, const struct wire_said *reply)
+{
+    const struct snapshot *snapshot = real_view_snapshot(backend->view);
+    const struct snapshot_node *node = real_view_node(backend->view, op->action.node);
+    CAU_AT_END(services_clear) struct services after = {0};
+    op->part_count = 0;
+    op->step = OP_QUEUED;
+    if (node == NULL || services_parse_what_if(&after, op->simulate) != 0) {
+        backend_say(backend, op->action.node,
+                    cau_sentence("what would become of its roles is not known: %s",
+                                 wire_text(reply->text)));
+        op_finish(op, CAU_RC_REFUSED, reply->error);
+    } else if (!probe_replication(backend, op, snapshot, node->name) &&
+               !judge_and_send(backend, op, node, &after)) {
+        op_finish(op, CAU_RC_REFUSED, 0);
+    }
+}
+
+/* ---- RESUME ---- */
+
+/* Of what was drained the roles that this failback brings back; malloc'd. */
+static char *roles_to_return(const struct snapshot *snapshot, const char *away, uint8_t failback)
+{
+    switch ((enum cau_failback)failback) {
+    case CAU_FAILBACK_IMMEDIATE:
+        return strdup(away);
+    case CAU_FAILBACK_LATER:
+    case CAU_FAILBACK_KEEP_PROMOTED:
+        return snapshot_not_promoted(snapshot, away);
+    case CAU_FAILBACK_NONE:
+    case CAU_FAILBACK_POLICY:
+        break;
+    }
+    return strdup("");
+}
+
+/* One point more than the role's stickiness. 0: it is at home, or no score would move it. */
+static int64_t score_to_return(const struct services *services, const char *role, const char *node)
+{
+    int64_t stickiness = 0;
+    bool away = false;
+    for (uint32_t i = 0; i < services->count; i++) {
+        const struct service *service = &services->list[i];
+        if (strcmp(service->parent, role) == 0 && service->instance_count > 0) {
+            stickiness += service->stickiness;
+            away = away || strcmp(service->instances[0].node, node) != 0;
+        }
+    }
+    return !away || stickiness >= SERVICE_INFINITY - 1 ? 0 : stickiness < 0 ? 1 : stickiness + 1;
+}
+
+/* Keeps in op->away the roles that are worth drawing, and returns their scores in the same order,
+ * separated by blanks; malloc'd. */
+static char *choose_scores(const struct snapshot *snapshot, const char *node, struct op *op)
+{
+    CAU_AT_END(roles_clear) struct roles roles = {0};
+    CAU_TEXT(scores);
+    if (!roles_split(&roles, op->away)) {
+        return NULL;
+    }
+    cau_replace(&op->away, NULL);
+    for (uint32_t i = 0; i < roles.count; i++) {
+        int64_t score = score_to_return(&snapshot->services, roles.names[i], node);
+        if (score > 0 && !snapshot_has_word(op->away, roles.names[i]) &&
+            snapshot_add_word(&op->away, roles.names[i])) {
+            cau_text_printf(&scores, "%d ", (int)score);
+        }
+    }
+    return cau_text_take(&scores);
+}
+
+/* Helpers carry out requests side by side, so a second RESUME could overtake the first. */
+static bool follows_resume(const struct real_backend *backend, const struct op *self)
+{
+    for (const struct op *op = backend->ops; op != NULL && op != self; op = op->next) {
+        if (op->action.kind == CAU_ACT_RESUME && op->action.node == self->action.node &&
+            (op->step == OP_QUEUED || op->step == OP_SENT)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool drain_resume(struct real_backend *backend, struct op *op)
+{
+    const struct snapshot *snapshot = real_view_snapshot(backend->view);
+    const struct snapshot_node *node = real_view_node(backend->view, op->action.node);
+    struct link *link = &backend->links[op->action.node];
+    if (snapshot == NULL || follows_resume(backend, op)) {
+        return false;
+    }
+    if (node == NULL) {
+        op_finish(op, CAU_RC_FAILED, 0);
+        return true;
+    }
+    bool ours = node->facts.standby == CAU_STANDBY_OURS;
+    bool draws = op->action.mode == CAU_FAILBACK_KEEP_PROMOTED;
+    if (node->facts.standby == CAU_STANDBY_OTHER || /* stays as somebody else wanted it */
+        (draws && !ours && *node->away == '\0' && !snapshot->constraints_left)) {
+        op_finish(op, CAU_RC_OK, 0);
+        return true;
+    }
+    const char *away = ours || draws || *node->away != '\0' ? node->away : wire_text(link->away);
+    cau_replace(&op->away, roles_to_return(snapshot, away, op->action.mode));
+    CAU_OWNED char *scores = draws ? choose_scores(snapshot, node->name, op) : NULL;
+    cau_msec left = op->action.deadline - backend_now(backend) - CLEAN_UP_MS;
+    struct wire_request request = {
+        .verb = WIRE_RESUME,
+        .mode = (ours ? node->undrained : link->undrained) ? WIRE_MAINTENANCE : WIRE_STANDBY,
+        .failback = draws                                   ? WIRE_FAILBACK_BY_SCORE
+                    : op->action.mode == CAU_FAILBACK_LATER ? WIRE_FAILBACK_LATER
+                                                            : WIRE_FAILBACK_FORCED,
+        .text = scores,
+        .clear = snapshot->constraints_left,
+        .limit_s = (uint32_t)cau_msec_min(cau_msec_max(left / 1000, 1), UINT32_MAX)};
+    if (!send_in_or_out(backend, op, request)) {
+        return false;
+    }
+    real_view_spare(backend->view, op->action.node, false);
+    return true;
+}
+
+/* ---- dlm ---- */
+
+bool drain_refuses_to_leave(struct real_backend *backend, struct op *op)
+{
+    const struct snapshot_node *node = real_view_node(backend->view, op->action.node);
+    const struct snapshot *snapshot = real_view_snapshot(backend->view);
+    const struct service *dlm = node == NULL || !node->undrained || guard_is_single(snapshot)
+                                    ? NULL
+                                    : services_dlm_on(&snapshot->services, node->name);
+    if (dlm == NULL) {
+        return false;
+    }
+    char *message = cau_sentence("dlm (%s) is active there, so the node would be fenced as soon as "
+                                 "Corosync stops; run without --force-pause-no-drain",
+                                 dlm->name);
+    real_texts_failed(backend->options.texts, op->action.node, 0, wire_text(message), NULL);
+    backend_say(backend, op->action.node, message);
+    op_finish(op, CAU_RC_FAILED, 0);
+    return true;
+}

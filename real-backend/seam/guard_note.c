@@ -1,0 +1,210 @@
+/* The note that a drain leaves on its node: how the services were just before. It is a node
+ * attribute, so a successor finds it. Its words are separated by blanks:
+ *
+ *     RUNID        first: the run that wrote it
+ *     NAME/R/P/C   a service that the drain touches: running, promoted and promotable instances
+ *     !NAME        it had failed on this node already
+ *     -NAME        it was down
+ *     @NODE        that node was out of service, and not by this run */
+#include "real-backend/seam/guard.h"
+
+#include "core/caucus.h"
+#include "core/shell/owned.h"
+#include "core/shell/words.h"
+#include "real-backend/seam/snapshot_xml.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* ---- nodes ---- */
+
+/* A guest's instances count for its host, so the guest itself is never missed. */
+static bool is_absent(const struct snapshot *snapshot, const struct snapshot_node *node)
+{
+    return (!node->facts.member || node->facts.standby != CAU_STANDBY_NO) &&
+           services_find_guest(&snapshot->services, node->name) == NULL;
+}
+
+static bool is_drained(const struct guard *guard, uint32_t node)
+{
+    return guard->notes[node].services != NULL &&
+           guard->snapshot->nodes[node].facts.standby == CAU_STANDBY_OURS;
+}
+
+/* ---- counts ---- */
+
+static uint32_t less_allowance(uint32_t count, uint32_t left)
+{
+    return count > left ? count - left : count > 0;
+}
+
+struct service_counts guard_expected(struct service_counts noted, uint32_t left)
+{
+    return (struct service_counts){less_allowance(noted.running, left),
+                                   less_allowance(noted.promoted, left),
+                                   less_allowance(noted.promotable, left)};
+}
+
+static void raise_to(uint32_t *count, uint32_t least)
+{
+    *count = *count > least ? *count : least;
+}
+
+struct service_counts guard_baseline(const struct guard *guard, const struct service *service)
+{
+    struct service_counts counts = guard_count(guard, service);
+    for (uint32_t i = 0; i < guard->snapshot->node_count; i++) {
+        if (is_drained(guard, i)) {
+            const struct guard_note *note = &guard->notes[i];
+            struct service_counts noted = guard_expected(
+                note->services[service - guard->snapshot->services.list].counts, note->lost);
+            raise_to(&counts.running, noted.running);
+            raise_to(&counts.promoted, noted.promoted);
+            raise_to(&counts.promotable, noted.promotable);
+        }
+    }
+    return counts;
+}
+
+/* ---- printing ---- */
+
+static bool is_placed_alike(const struct service *a, const struct service *b)
+{
+    bool alike = a != NULL && b != NULL && a->instance_count == b->instance_count;
+    for (uint32_t i = 0; alike && i < a->instance_count; i++) {
+        const struct service_instance *other = service_instance_on(b, a->instances[i].host);
+        alike = other != NULL && other->role == a->instances[i].role;
+    }
+    return alike;
+}
+
+static bool is_touched(const struct guard *guard, const struct service *service, const char *node,
+                       const struct services *after)
+{
+    return service_instance_on(service, node) != NULL ||
+           (after != NULL &&
+            !is_placed_alike(services_find(&guard->snapshot->planned, service->name),
+                             services_find(after, service->name)));
+}
+
+char *guard_note_print(const struct guard *guard, const struct snapshot_node *node,
+                       const struct services *after)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    char run[37];
+    CAU_TEXT(text);
+    cau_text_say(&text, cau_word_guid(guard->rules->run, run));
+    for (uint32_t i = 0; i < snapshot->services.count; i++) {
+        const struct service *service = &snapshot->services.list[i];
+        if (!service->guarded) {
+            continue;
+        }
+        struct service_counts counts = guard_baseline(guard, service);
+        if (counts.running > 0 && is_touched(guard, service, node->name, after)) {
+            cau_text_printf(&text, " %s/%u/%u/%u", service->name, counts.running, counts.promoted,
+                            counts.promotable);
+        }
+        if (!service_is_up(service, counts)) {
+            cau_text_printf(&text, " -%s", service->name);
+        } else if (snapshot_has_word(service->failed_on, node->name)) {
+            cau_text_printf(&text, " !%s", service->name);
+        }
+    }
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        if (is_absent(snapshot, &snapshot->nodes[i]) && !is_drained(guard, i)) {
+            cau_text_printf(&text, " @%s", snapshot->nodes[i].name);
+        }
+    }
+    return cau_text_take(&text);
+}
+
+/* ---- parsing ---- */
+
+static bool begins_with_run(const char *note, struct cau_guid run)
+{
+    char word[37];
+    return strncmp(note, cau_word_guid(run, word), sizeof word - 1) == 0;
+}
+
+static bool is_of_this_run(const struct guard *guard, const char *note)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    if (*note == '\0' || begins_with_run(note, guard->rules->run)) {
+        return *note != '\0';
+    }
+    if (snapshot->lock.phase != CAU_LOCK_FREE && begins_with_run(note, snapshot->lock.run)) {
+        return true;
+    }
+    size_t size = 0;
+    struct cau_rest rest;
+    CAU_OWNED void *progress = wire_base64_read(wire_text(snapshot->progress), &size);
+    return cau_progress_resting(progress, size, &rest) && begins_with_run(note, rest.run);
+}
+
+static uint32_t parse_count(char **rest)
+{
+    unsigned long count = strtoul(wire_text(strsep(rest, "/")), NULL, 10);
+    return count < UINT16_MAX ? (uint32_t)count : UINT16_MAX;
+}
+
+/* A word about a service that has been removed since is skipped. */
+static void parse_word(const struct services *services, char *word, struct guard_noted *ret)
+{
+    char sign = *word;
+    word += sign == '!' || sign == '-';
+    const struct service *service = services_find(services, strsep(&word, "/"));
+    if (service == NULL) {
+        return;
+    }
+    struct guard_noted *noted = &ret[service - services->list];
+    noted->had_failed = noted->had_failed || sign == '!';
+    noted->was_down = noted->was_down || sign == '-';
+    if (word != NULL) {
+        noted->counts.running = parse_count(&word);
+        noted->counts.promoted = parse_count(&word);
+        noted->counts.promotable = parse_count(&word);
+    }
+}
+
+static bool parse_note(const struct snapshot *snapshot, const char *text, struct guard_note *ret)
+{
+    CAU_OWNED char *words = strdup(text + strcspn(text, " "));
+    ret->services = calloc(snapshot->services.count + 1, sizeof *ret->services);
+    if (words == NULL || ret->services == NULL) {
+        return false;
+    }
+    for (char *rest = words, *word; (word = strsep(&rest, " ")) != NULL;) {
+        parse_word(&snapshot->services, word, ret->services);
+    }
+    return true;
+}
+
+static void count_left(const struct guard *guard, const char *text, struct guard_note *note)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        if (is_absent(snapshot, &snapshot->nodes[i])) {
+            CAU_OWNED char *word = cau_sentence("@%s", snapshot->nodes[i].name);
+            bool left = !snapshot_has_word(text, wire_text(word));
+            note->left += left;
+            note->lost += left && !is_drained(guard, i);
+        }
+    }
+}
+
+bool guard_notes_parse(struct guard *guard)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        const char *text = snapshot->nodes[i].note;
+        if (is_of_this_run(guard, text) && !parse_note(snapshot, text, &guard->notes[i])) {
+            return false;
+        }
+    }
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        if (guard->notes[i].services != NULL) {
+            count_left(guard, snapshot->nodes[i].note, &guard->notes[i]);
+        }
+    }
+    return true;
+}
