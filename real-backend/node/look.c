@@ -18,7 +18,9 @@
 #include "real-backend/node/cluster/look_cluster.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/node/pace.h"
+#include "real-backend/node/replication/probe.h"
 #include "real-backend/node/service.h"
+#include "real-backend/node/stack.h"
 #include "real-backend/node/storage.h"
 
 #include <errno.h>
@@ -40,7 +42,7 @@
 #define PARTIAL_MS 1000 /* between two looks when that did not help: no Pacemaker, say */
 
 struct node_texts {
-    char *startup, *failed, *busy, *lock, *storage, *note;
+    char *startup, *failed, *busy, *lock, *storage, *replication, *note;
     bool restart_needed, apart;
 };
 
@@ -52,6 +54,7 @@ struct watch {
     struct kernel_seen kernel;
     bool kernel_failed;
     struct storage storage;
+    struct replication_probe replication;
     struct pace pace;
     struct look_cluster seen;                   /* the last look at the cluster */
     char *store, *holder;                       /* ... and, without Pacemaker, at the store */
@@ -62,7 +65,8 @@ struct watch {
     size_t asked_count;
     unsigned tries, partials;
     int out;
-    bool lock_wanted;                   /* by one of those who ask */
+    bool recovers;    /* it starts a stack that an installation has left stopped */
+    bool lock_wanted; /* by one of those who ask */
     bool cluster, clusterless, partial; /* partial: the last look was not whole */
 };
 
@@ -162,6 +166,12 @@ static bool see_node(struct watch *watch, struct node_tool *begun)
     if (begun != NULL || now >= watch->startup_at) {
         see_startup(watch, now, begun);
     }
+    if (!watch->clusterless) {
+        cau_replace(&texts->replication, strdup(replication_probe_report(&watch->replication)));
+    }
+    if (watch->recovers) {
+        stack_recover();
+    }
     cau_replace(&texts->busy, node_busy_read());
     cau_replace(&texts->note, node_notes());
     cau_replace(&texts->storage, strdup(storage_see(&watch->storage, begun != NULL)));
@@ -172,7 +182,7 @@ static bool see_node(struct watch *watch, struct node_tool *begun)
     return !same(texts->startup, told->startup) || !same(texts->failed, told->failed) ||
            !same(texts->busy, told->busy) || !same(texts->storage, told->storage) ||
            !same(texts->note, told->note) || texts->restart_needed != told->restart_needed ||
-           texts->apart != told->apart;
+           texts->apart != told->apart || !same(texts->replication, told->replication);
 }
 
 /* ---- the cluster ---- */
@@ -246,6 +256,7 @@ static void tell(struct watch *watch, cau_msec at, cau_msec age, uint64_t asked)
                            .busy = wire_text(now->busy),
                            .lock = asked != 0 && watch->lock_wanted ? wire_text(now->lock) : "",
                            .storage = wire_text(now->storage),
+                           .replication = wire_text(now->replication),
                            .note = wire_text(now->note),
                            .not_at_boot = wire_text(watch->not_at_boot),
                            .packages = node_package_manager(),
@@ -276,6 +287,7 @@ static void remember(struct watch *watch)
     cau_replace(&told->failed, strdup(wire_text(now->failed)));
     cau_replace(&told->busy, strdup(wire_text(now->busy)));
     cau_replace(&told->storage, strdup(wire_text(now->storage)));
+    cau_replace(&told->replication, strdup(wire_text(now->replication)));
     cau_replace(&told->note, strdup(wire_text(now->note)));
     told->restart_needed = now->restart_needed;
     told->apart = now->apart;
@@ -289,6 +301,9 @@ static void look(struct watch *watch, bool may_wait)
     const struct look_cluster *cluster = &watch->seen;
     struct node_tool startup = startup_tool();
     bool asked = watch->asked_count > 0;
+    if (asked && !watch->clusterless) {
+        replication_probe_request(&watch->replication);
+    }
     if (asked) {
         node_tool_begin(&startup);
     }
@@ -353,9 +368,11 @@ static void watch_done(struct watch *watch)
         free(texts[i]->busy);
         free(texts[i]->lock);
         free(texts[i]->storage);
+        free(texts[i]->replication);
         free(texts[i]->note);
     }
     storage_done(&watch->storage);
+    replication_probe_clear(&watch->replication);
     pace_done(&watch->pace);
     free(watch->boot);
     free(watch->name);
@@ -370,6 +387,7 @@ void look_watch(int out, int asked, bool cluster, bool clusterless)
     struct watch watch = {.out = out,
                           .cluster = cluster,
                           .clusterless = clusterless,
+                          .recovers = !clusterless,
                           .boot = look_boot(),
                           .pace.events = -1,
                           .now.apart = !clusterless};

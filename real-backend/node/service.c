@@ -7,6 +7,7 @@
 
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/base/note.h"
+#include "real-backend/node/stack.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -128,6 +129,10 @@ void service_start_again(const char *boot)
 
 void service_install(struct node_job *job)
 {
+    if (job->request->stop_stack) {
+        stack_install(job);
+        return;
+    }
     CAU_OWNED char *before = service_not_at_boot();
     node_plugin(job);
     CAU_OWNED char *after = *before == '\0' ? NULL : service_not_at_boot();

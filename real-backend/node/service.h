@@ -16,7 +16,7 @@ void service_forget(void);
 void service_start_again(const char *boot);
 
 /* An installation in a cluster. Debian's packages stop such a service to update it, and start only
- * those that are enabled: the others are started here. */
+ * those that are enabled: the others are started here. With `stop_stack` see stack.h. */
 node_verb service_install;
 
 #endif

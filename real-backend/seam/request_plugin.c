@@ -54,6 +54,7 @@ bool request_plugin_send(struct real_backend *backend, struct op *op)
         .argument_count = options->arguments == NULL ? 0 : options->argument_counts[action->plugin],
         .updates = op->asked,
         .update_count = op->asked_count,
+        .stop_stack = action->kind == CAU_ACT_INSTALL && action->mode == CAU_INSTALL_STACK_STOPPED,
         .skip_checks = scan && options->skip_checks};
     request.pin_count = scan ? real_texts_pins(options->texts, action->plugin, &request.pins) : 0;
     op->update_count = 0;
@@ -102,7 +103,8 @@ void request_plugin_update(struct real_backend *backend, struct op *op,
                                .outcome = update->outcome,
                                .restart_required = update->restart,
                                .long_restart_hint = update->long_restart_hint,
-                               .feature_set = update->feature_set};
+                               .feature_set = update->feature_set,
+                               .cluster_stack = update->cluster_stack};
     for (uint32_t i = 0; i < op->update_count; i++) {
         if (op->updates[i].id == id) {
             if (scan && update->outcome == CAU_UPDATE_OFFERED) {

@@ -63,7 +63,7 @@ struct line {
     uint64_t size;
     uint32_t node, offered_count; /* node: CAU_NO_NODE = neither offer nor failure */
     uint8_t plugin;
-    bool restart, long_restart_hint, feature_set;
+    bool restart, long_restart_hint, feature_set, cluster_stack;
 };
 struct ref {
     uint64_t id;
@@ -85,6 +85,7 @@ static const struct cau_field list_line[] = {
     PLAIN(struct line, restart, BOOL),
     PLAIN(struct line, long_restart_hint, BOOL),
     PLAIN(struct line, feature_set, BOOL),
+    PLAIN(struct line, cluster_stack, BOOL),
     PLAIN(struct line, node, MAYBE),
     PLAIN(struct line, cause, TEXT),
     PLAIN(struct line, log, TEXT),
@@ -166,7 +167,8 @@ static void insert(struct real_texts *texts, uint64_t id, uint8_t plugin,
                               .node = CAU_NO_NODE,
                               .restart = update->restart,
                               .long_restart_hint = update->long_restart_hint,
-                              .feature_set = update->feature_set});
+                              .feature_set = update->feature_set,
+                              .cluster_stack = update->cluster_stack});
 }
 
 uint64_t real_texts_add(struct real_texts *texts, uint8_t plugin, const struct wire_update *update)
@@ -357,7 +359,8 @@ static bool take_line(struct real_texts *texts, const struct line *line)
                                      .size = line->size,
                                      .restart = line->restart,
                                      .long_restart_hint = line->long_restart_hint,
-                                     .feature_set = line->feature_set};
+                                     .feature_set = line->feature_set,
+                                     .cluster_stack = line->cluster_stack};
         if (entry_of(texts, line->id) == NULL) {
             insert(texts, line->id, line->plugin, &update);
         }

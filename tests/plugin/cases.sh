@@ -67,7 +67,7 @@ cases_of_choice() {
     offers "all updates, and what they need" "app=2 extra=2 fixed=2 needy=2 pacemaker=2"
     notes "a held package is named" held ": held$"
     notes "so is one whose dependency is missing" kept ": stuck$"
-    says "the cluster's own software says so" pacemaker=2 .feature_set
+    says "the cluster's own software says so" pacemaker=2 '.feature_set and .cluster_stack'
     ask Scan Select=security
     offers "security only" fixed=2
     ask Scan 'Query=nee*,ap'

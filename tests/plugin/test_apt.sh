@@ -60,6 +60,7 @@ check "a held package is named, not offered" 'any(.[]; .note == "held" and (.tex
 check "sizes are known" 'all(.[].update | select(.); .size > 0)'
 check "a new upstream version of the cluster's software says so" \
     '[.[].update | select(.feature_set) | .id] == ["pacemaker=2.1.6-1"]'
+check "it alone replaces the cluster stack" '[.[].update | select(.cluster_stack) | .id] == ["pacemaker=2.1.6-1"]'
 
 apt Scan Select=security
 check "security only" "$ids == [\"tb-sec=1.0+deb12u1\"] and $result == \"ok\""

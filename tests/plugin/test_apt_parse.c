@@ -255,6 +255,13 @@ static void test_names(void)
     CU_ASSERT_FALSE(pkg_changes_feature_set("pacemaker", "", "2.1.5-1"));
     CU_ASSERT_TRUE(pkg_changes_feature_set("libcib27", "2.1.5-1", "2.1.10-1"));
     CU_ASSERT_FALSE(pkg_changes_feature_set("bash", "1", "2"));
+    CU_ASSERT_TRUE(pkg_replaces_stack("pacemaker", "2.1.5-1"));
+    CU_ASSERT_TRUE(pkg_replaces_stack("libqb100:amd64", "2.0.6-2"));
+    CU_ASSERT_TRUE(pkg_replaces_stack("corosynclib.x86_64", "3.1.8-1"));
+    CU_ASSERT_FALSE(pkg_replaces_stack("pacemaker", ""));
+    CU_ASSERT_FALSE(pkg_replaces_stack("pacemaker-doc", "2.1.5-1"));
+    CU_ASSERT_FALSE(pkg_replaces_stack("libqb-dev", "2.0.6-2"));
+    CU_ASSERT_FALSE(pkg_replaces_stack("bash", "1"));
     CU_ASSERT_TRUE(apt_name_wants_restart("linux-image-6.1.0-20-amd64"));
     CU_ASSERT_FALSE(apt_name_wants_restart("linux-doc"));
     CU_ASSERT_TRUE(apt_origin_is_security("Debian-Security:stable-security"));

@@ -60,7 +60,7 @@ inside apt-mark unhold pacemaker >/dev/null
 
 trixie Scan
 offers "both forms of sources are read" "base-files=13 libnew=1 pacemaker=3 tool=2"
-says "the feature set will change" pacemaker=3 '.feature_set and .restart'
+says "the feature set will change" pacemaker=3 '.feature_set and .cluster_stack and .restart'
 trixie Install base-files=13 libnew=1 pacemaker=3 tool=2
 fails "nothing is installed that was not staged" "not downloaded"
 trixie Stage base-files=13 libnew=1 pacemaker=3 tool=2

@@ -24,7 +24,8 @@ static const struct wire_update app = {.id = "tb-app=2.0",
                                        .description = "two\nlines",
                                        .size = UINT64_C(5000000000),
                                        .restart = true,
-                                       .feature_set = true};
+                                       .feature_set = true,
+                                       .cluster_stack = true};
 
 static void same_update(const struct wire_update *a, const struct wire_update *b)
 {
@@ -38,6 +39,7 @@ static void same_update(const struct wire_update *a, const struct wire_update *b
     CU_ASSERT_EQUAL(a->restart, b->restart);
     CU_ASSERT_EQUAL(a->long_restart_hint, b->long_restart_hint);
     CU_ASSERT_EQUAL(a->feature_set, b->feature_set);
+    CU_ASSERT_EQUAL(a->cluster_stack, b->cluster_stack);
 }
 
 static void test_an_update_has_one_id(void)

@@ -201,6 +201,7 @@ static void offer_change(const struct scan *scan, const struct apt_change *chang
         .restart = restart,
         .long_restart_hint = restart && change->size > PKG_LONG_RESTART,
         .feature_set = pkg_changes_feature_set(change->name, change->old, change->version),
+        .cluster_stack = pkg_replaces_stack(change->name, change->old),
     });
 }
 
@@ -231,6 +232,7 @@ static void offer_repair(const struct apt_package *package)
         .title = title,
         .description = description,
         .restart = wants_restart(package->name),
+        .cluster_stack = pkg_replaces_stack(package->name, package->version),
     });
 }
 

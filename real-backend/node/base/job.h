@@ -27,6 +27,11 @@ node_verb node_manage;                          /* MANAGE: manage.c */
 node_verb node_check;                           /* CHECK: probe.c */
 node_verb node_history, node_keep;              /* save.c */
 
+/* node_plugin with a step on each side of the plug-in's work, after the lock was checked and before
+ * the END. A step returns NULL, or a malloc'd message that fails the job. */
+typedef char *plugin_step(void);
+void node_plugin_between(struct node_job *job, plugin_step *before, plugin_step *after);
+
 void node_say_update(struct node_job *job, const struct wire_update *update);
 void node_say_note(struct node_job *job, const char *name, const char *text);
 void node_say_end(struct node_job *job, enum cau_result_code code, int32_t error,

@@ -32,7 +32,7 @@ static size_t upstream(const char *version, const char **ret)
     return dash == NULL ? strlen(*ret) : (size_t)(dash - *ret);
 }
 
-bool pkg_changes_feature_set(const char *name, const char *old, const char *version)
+static bool is_cluster_software(const char *name)
 {
     static const char *const patterns[] = {
         "pacemaker",      "pacemaker-*",
@@ -44,8 +44,28 @@ bool pkg_changes_feature_set(const char *name, const char *old, const char *vers
         "libvotequorum*", "libcorosync-common*",
         "libknet*",       "corosynclib",
     };
+    return pkg_fits_one(patterns, sizeof(patterns) / sizeof(patterns[0]), name);
+}
+
+bool pkg_changes_feature_set(const char *name, const char *old, const char *version)
+{
     const char *before, *after;
     size_t before_size = upstream(old, &before), after_size = upstream(version, &after);
-    return *old != '\0' && pkg_fits_one(patterns, sizeof(patterns) / sizeof(patterns[0]), name) &&
+    return *old != '\0' && is_cluster_software(name) &&
            (before_size != after_size || memcmp(before, after, before_size) != 0);
+}
+
+bool pkg_replaces_stack(const char *name, const char *old)
+{
+    static const char *const companions[] = {
+        "corosync-qdevice", "sbd",          "libqb",      "libqb[0-9]*",
+        "libcfg[0-9]*",     "libcorosync*", "libnozzle*", "libtransitioner*",
+        "libpengine*"};
+    /* no daemon has these loaded */
+    static const char *const idle[] = {"*-dev",       "*-devel", "*-doc",           "*-dbgsym",
+                                       "*-debuginfo", "*-cts",   "pacemaker-remote"};
+    CAU_OWNED char *plain = pkg_copy(name, strcspn(name, ":.")); /* without its architecture */
+    return *old != '\0' && !pkg_fits_one(idle, sizeof idle / sizeof *idle, plain) &&
+           (is_cluster_software(plain) ||
+            pkg_fits_one(companions, sizeof companions / sizeof *companions, plain));
 }

@@ -73,6 +73,9 @@ char *pkg_check_removals(const struct pkg_words *removed, const struct pkg_optio
 /* Is it the cluster's own software, in another upstream version than before? */
 bool pkg_changes_feature_set(const char *name, const char *old, const char *version);
 
+/* Does a new version of it, any, replace Corosync, Pacemaker or what they run on? */
+bool pkg_replaces_stack(const char *name, const char *old);
+
 /* ---- a CANCEL during an installation (patience.c) ---- */
 
 /* From now on a CANCEL reaches the running tool only after nearly ten minutes. */

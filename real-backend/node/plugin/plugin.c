@@ -161,7 +161,27 @@ static void say_end(struct node_job *job, const struct plugin_end *end)
     }
 }
 
-static void carry_out(struct node_job *job, const struct plugin_order *order)
+/* `after` runs whatever came of `before` and of the order. Its failure is added to theirs. */
+static void run_between(const struct plugin_order *order, plugin_step *before, plugin_step *after,
+                        struct plugin_end *ret)
+{
+    char *error = before();
+    if (error == NULL) {
+        plugin_order_run(order, ret);
+    } else {
+        *ret = (struct plugin_end){.code = CAU_RC_FAILED, .text = error};
+    }
+    CAU_OWNED char *late = after();
+    if (late != NULL) {
+        bool first = ret->code == CAU_RC_OK;
+        cau_replace(&ret->text,
+                    first ? strdup(late) : cau_sentence("%s; %s", wire_text(ret->text), late));
+        ret->code = first ? CAU_RC_FAILED : ret->code;
+    }
+}
+
+static void carry_out(struct node_job *job, const struct plugin_order *order, plugin_step *before,
+                      plugin_step *after)
 {
     struct plugin_end able, end = {0};
     prepare(order, &able);
@@ -175,7 +195,11 @@ static void carry_out(struct node_job *job, const struct plugin_order *order)
         stage_nothing(order);
         node_say_end(job, CAU_RC_OK, 0, "%s", "");
     } else {
-        plugin_order_run(order, &end);
+        if (before != NULL) {
+            run_between(order, before, after, &end);
+        } else {
+            plugin_order_run(order, &end);
+        }
         if (end.restart) {
             node_write(NODE_RUN "/restart-required", order->name); /* the node's look says it */
         }
@@ -196,7 +220,7 @@ static char *run_of(const struct wire_request *request)
     return *run != '\0' ? strdup(run) : strndup(key, strcspn(key, ":"));
 }
 
-void node_plugin(struct node_job *job)
+void node_plugin_between(struct node_job *job, plugin_step *before, plugin_step *after)
 {
     const struct wire_request *asked = job->request;
     enum plugin_verb verb = asked->verb == WIRE_SCAN    ? PLUGIN_SCAN
@@ -236,11 +260,16 @@ void node_plugin(struct node_job *job)
     if (verb == PLUGIN_SCAN && *wire_text(asked->key) != '\0') {
         plugin_kept_say(wire_text(asked->run), order.name, pass_update, &talk);
     }
-    carry_out(job, &order);
+    carry_out(job, &order, before, after);
     free(talk.kernel);
     if (verb == PLUGIN_INSTALL) {
         node_busy_end();
     }
+}
+
+void node_plugin(struct node_job *job)
+{
+    node_plugin_between(job, NULL, NULL);
 }
 
 void node_able(struct node_job *job)

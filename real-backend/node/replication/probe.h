@@ -22,16 +22,16 @@
 
 /* Starts as zeroes. The queries run in a worker process, so a database that hangs blocks nobody. */
 struct replication_probe {
-    char *report;        /* the latest; NULL: none yet */
-    pid_t worker;        /* 0: none */
-    int socket;          /* to the worker */
-    uint64_t requested;  /* serial number of the latest request */
-    uint64_t answered;   /* ... and of the latest that the worker has answered */
-    cau_msec deadline;   /* for the answer to that request */
-    cau_msec restart_at; /* no new worker before */
+    char *report;       /* the latest, or NULL */
+    pid_t worker;       /* 0: none */
+    int socket;         /* to the worker */
+    uint64_t requested; /* serial number of the latest request */
+    uint64_t answered;  /* ... and of the latest that the worker has answered */
+    cau_msec deadline;  /* for the answer to that request */
+    cau_msec start_at;  /* without a worker: when to look for a database again */
 };
 
-/* Requests a report that is made from now on. Free once the node is known to have no database. */
+/* Requests a report that is made from now on. No program is run on a node without a database. */
 void replication_probe_request(struct replication_probe *probe);
 
 /* The latest report, valid until the next call. After a request it waits a few seconds for the

@@ -196,6 +196,7 @@ static void offer_change(const struct rpm_task *task, const struct rpm_package *
         .restart = restart,
         .long_restart_hint = restart && change->size > PKG_LONG_RESTART,
         .feature_set = pkg_changes_feature_set(change->name, old, change->version),
+        .cluster_stack = pkg_replaces_stack(change->name, old),
     });
 }
 
@@ -209,6 +210,7 @@ static void offer_repair(const struct rpm_package *package)
         .title = title,
         .description = "its installation was interrupted, or one of its scripts failed",
         .restart = rpm_wants_restart(package->name),
+        .cluster_stack = pkg_replaces_stack(package->name, package->version),
     });
 }
 

@@ -1,0 +1,138 @@
+/* See instances.h. The resources are found in the CIB's history, where a template is resolved and a
+ * bundle's instances stand under guest nodes. crm_resource resolves their parameters. */
+#include "real-backend/node/replication/instances.h"
+
+#include "real-backend/node/base/job.h"
+#include "real-backend/node/replication/probe.h"
+#include "real-backend/node/zypper/xml.h"
+
+#define TOOL_MS  10000
+#define NO_MATCH 105 /* Pacemaker's exit code for "no such object" */
+
+enum { USER, PGDATA, DATADIR, PROGRAM, HOST, SOCKETS, PORT, DATABASE, PASSWORD, LIBS, PARAMETERS };
+
+/* Names and defaults as in PAF 2.3 and resource-agents 4. No name: that agent has no such one. */
+static const struct parameter {
+    const char *name, *fallback;
+} paf[PARAMETERS] = {
+    [USER] = {"system_user", "postgres"},
+    [PGDATA] = {"pgdata", "/var/lib/pgsql/data"},
+    [DATADIR] = {"datadir", ""},
+    [PROGRAM] = {"bindir", "/usr/bin"},
+    [HOST] = {"pghost", "/var/run/postgresql"},
+    [PORT] = {"pgport", "5432"},
+    [DATABASE] = {NULL, "postgres"},
+};
+
+static const struct parameter pgsql[PARAMETERS] = {
+    [USER] = {"pgdba", "postgres"},
+    [PGDATA] = {"pgdata", "/var/lib/pgsql/data"},
+    [PROGRAM] = {"psql", "/usr/bin/psql"},
+    [HOST] = {"pghost", ""},
+    [SOCKETS] = {"socketdir", ""},
+    [PORT] = {"pgport", "5432"},
+    [DATABASE] = {"pgdb", "template1"},
+    [PASSWORD] = {"monitor_password", ""},
+    [LIBS] = {"pglibs", ""},
+};
+
+static void add_instance(struct pg_instances *instances, const char *service, bool is_paf)
+{
+    for (uint32_t i = 0; i < instances->count; i++) {
+        if (strcmp(instances->list[i].service, service) == 0) {
+            return;
+        }
+    }
+    instances->list =
+        pkg_grow(instances->list, instances->count, &instances->capacity, sizeof *instances->list);
+    instances->list[instances->count++] =
+        (struct pg_instance){.service = pkg_copy(service, strlen(service)), .paf = is_paf};
+}
+
+bool pg_instances_discover(struct pg_instances *instances)
+{
+    static const char xpath[] = "//node_state[not(@remote_node='true')]//lrm_resource"
+                                "[@type='" PROBE_AGENT_PAF "' or @type='" PROBE_AGENT_PGSQL "']";
+    static const char *const argv[] = {"cibadmin", "--query", "--local", "--xpath", xpath, NULL};
+    NODE_TOOL tool = {.argv = argv, .limit_ms = TOOL_MS};
+    if (node_tool_run(&tool) != 0 || (tool.status != 0 && tool.status != NO_MATCH)) {
+        return false;
+    }
+    for (const char *at = tool.output; zypper_next(&at, "<lrm_resource ");) {
+        CAU_OWNED char *id = zypper_attribute(at, "id");
+        id[strcspn(id, ":")] = '\0';
+        add_instance(instances, id, zypper_attribute_is(at, "type", PROBE_AGENT_PAF));
+    }
+    return true;
+}
+
+/* The value that crm_resource printed, or the default; malloc'd. NULL: no answer. */
+static char *parameter_value(struct node_tool *tool, const struct parameter *parameter)
+{
+    if (parameter->name == NULL) {
+        return strdup(wire_text(parameter->fallback));
+    }
+    bool answered = node_tool_end(tool) == 0 && (tool->status == 0 || tool->status == NO_MATCH);
+    size_t size = answered && tool->status == 0 ? strcspn(tool->output, "\n") : 0;
+    char *value = !answered   ? NULL
+                  : size == 0 ? strdup(parameter->fallback)
+                              : strndup(tool->output, size);
+    node_tool_done(tool);
+    return value;
+}
+
+static void set_parameters(struct pg_instance *instance, char *const values[PARAMETERS])
+{
+    cau_replace(&instance->user, strdup(values[USER]));
+    cau_replace(&instance->data, strdup(values[*values[DATADIR] != '\0' ? DATADIR : PGDATA]));
+    cau_replace(&instance->psql,
+                cau_sentence("%s%s", values[PROGRAM], instance->paf ? "/psql" : ""));
+    cau_replace(&instance->host, strdup(values[*values[HOST] != '\0' ? HOST : SOCKETS]));
+    cau_replace(&instance->port, strdup(values[PORT]));
+    cau_replace(&instance->database, strdup(values[DATABASE]));
+    cau_replace(&instance->password, strdup(values[PASSWORD]));
+    cau_replace(&instance->libs, strdup(values[LIBS]));
+    instance->loaded = true;
+}
+
+void pg_instance_load(struct pg_instance *instance)
+{
+    const struct parameter *parameters = instance->paf ? paf : pgsql;
+    const char *argv[PARAMETERS][6] = {{NULL}};
+    struct node_tool tools[PARAMETERS];
+    char *values[PARAMETERS];
+    for (size_t i = 0; i < PARAMETERS; i++) {
+        const char *const command[] = {"crm_resource", "--resource", instance->service,
+                                       "--get-parameter", parameters[i].name};
+        memcpy(argv[i], command, sizeof command);
+        tools[i] = (struct node_tool){.argv = argv[i], .limit_ms = TOOL_MS};
+        if (parameters[i].name != NULL) {
+            node_tool_begin(&tools[i]);
+        }
+    }
+    bool complete = true;
+    for (size_t i = 0; i < PARAMETERS; i++) {
+        values[i] = parameter_value(&tools[i], &parameters[i]);
+        complete = complete && values[i] != NULL;
+    }
+    if (complete) {
+        set_parameters(instance, values);
+    }
+    for (size_t i = 0; i < PARAMETERS; i++) {
+        free(values[i]);
+    }
+}
+
+void pg_instances_clear(struct pg_instances *instances)
+{
+    for (uint32_t i = 0; i < instances->count; i++) {
+        struct pg_instance *at = &instances->list[i];
+        char *texts[] = {at->service, at->user,     at->data,     at->psql, at->host,
+                         at->port,    at->database, at->password, at->libs};
+        for (size_t k = 0; k < sizeof texts / sizeof *texts; k++) {
+            free(texts[k]);
+        }
+    }
+    free(instances->list);
+    *instances = (struct pg_instances){0};
+}

@@ -1,0 +1,134 @@
+/* See stack.h.
+ *
+ * The units are also masked meanwhile, or Debian's packages would start them in the middle of the
+ * installation. It is a runtime mask, which a boot removes. sbd is not named: it refuses to be
+ * stopped by hand, and follows Corosync both ways. */
+#include "real-backend/node/stack.h"
+
+#include "real-backend/node/base/busy.h"
+#include "real-backend/node/base/note.h"
+#include "real-backend/node/cluster/look_cluster.h"
+#include "real-backend/node/cluster/store.h"
+#include "real-backend/node/packages/packages.h"
+
+#include <poll.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+#define QUERY_MS 30000
+#define STOP_MS  ((cau_msec)31 * 60000) /* Pacemaker's unit gives up after 30 minutes */
+#define START_MS ((cau_msec)10 * 60000) /* sbd may delay it */
+#define JOIN_MS  120000
+#define POLL_MS  250
+
+/* In the order of starting. Those between go down with Corosync, and do not come back with it. */
+static const char *const stack_units[] = {"corosync", "corosync-qdevice", "corosync-notifyd", "dlm",
+                                          "pacemaker"};
+
+/* Runs `systemctl COMMAND UNIT...`, even after a cancel. NULL, or what went wrong, malloc'd. */
+static char *systemctl(const char *command, const char *units, cau_msec limit_ms)
+{
+    PKG_WORDS argv = {0};
+    pkg_words_of(&argv, "systemctl");
+    pkg_words_of(&argv, command);
+    pkg_words_of(&argv, units);
+    NODE_TOOL tool = {.argv = (const char *const *)argv.list, .limit_ms = limit_ms, .steady = true};
+    int rc = node_tool_run(&tool);
+    if (rc == 0 && tool.status == 0) {
+        return NULL;
+    }
+    const char *error = rc != 0 ? strerror(-rc) : tool.timed_out ? "timed out" : tool.errors;
+    return cau_sentence("systemctl %s %s: %.*s", command, units, (int)strcspn(error, "\n"), error);
+}
+
+static void list_active(struct pkg_words *ret)
+{
+    for (size_t i = 0; i < sizeof stack_units / sizeof *stack_units; i++) {
+        CAU_OWNED char *inactive = systemctl("is-active", stack_units[i], QUERY_MS);
+        if (inactive == NULL) {
+            pkg_words_of(ret, stack_units[i]);
+        }
+    }
+}
+
+/* NULL, or why the installation must not begin. */
+static char *stop_stack(void)
+{
+    PKG_WORDS active = {0};
+    list_active(&active);
+    if (!pkg_words_have(&active, "pacemaker")) {
+        return cau_sentence("the cluster stack cannot be stopped: Pacemaker does not run as a unit "
+                            "of systemd; see the option stop_cluster_stack");
+    }
+    CAU_OWNED char *units = pkg_words_join(&active, " ");
+    int rc = node_write(STACK_MARKER, units);
+    if (rc < 0) {
+        return cau_sentence("the cluster stack was not stopped: %s: %s", STACK_MARKER,
+                            strerror(-rc));
+    }
+    for (uint32_t i = active.count; i-- > 0;) {
+        CAU_OWNED char *error = systemctl("stop", active.list[i], STOP_MS);
+        if (error != NULL) {
+            return cau_sentence("the cluster stack could not be stopped: %s", error);
+        }
+    }
+    free(systemctl("mask --runtime", units, QUERY_MS)); /* it works without */
+    return node_canceled() ? cau_sentence("canceled before the installation began") : NULL;
+}
+
+/* What follows an installation asks this node for the lock, so it has to be a member again. If it
+ * is not let in, the coordinator sees that for itself. */
+static void await_membership(void)
+{
+    struct utsname uts;
+    uname(&uts);
+    CAU_OWNED char *own = look_own_name();
+    const char *name = own != NULL ? own : uts.nodename;
+    cau_msec deadline = node_now() + JOIN_MS;
+    while (!(cib_quorate() && look_is_online(name)) && node_now() < deadline && !node_canceled()) {
+        poll(NULL, 0, POLL_MS);
+    }
+}
+
+/* Starts what the marker lists, if there is one, and then removes it. NULL, or what went wrong. */
+static char *start_stack(void)
+{
+    CAU_OWNED char *units = node_read(STACK_MARKER), *path = node_path(STACK_MARKER);
+    if (units == NULL || path == NULL) {
+        return NULL;
+    }
+    free(systemctl("unmask --runtime", units, QUERY_MS));
+    CAU_OWNED char *error = systemctl("start", units, START_MS);
+    unlink(path);
+    if (error != NULL) {
+        return cau_sentence("the cluster stack could not be started again: %s", error);
+    }
+    await_membership();
+    return NULL;
+}
+
+void stack_install(struct node_job *job)
+{
+    node_plugin_between(job, stop_stack, start_stack);
+}
+
+void stack_recover(void)
+{
+    const struct node_job job = {.request = &(struct wire_request){0}};
+    if (!node_has(STACK_MARKER) || !node_busy_begin(&job, "StartStack")) {
+        return;
+    }
+    pid_t pid = node_has(STACK_MARKER) ? fork() : -1; /* its job may just have ended */
+    if (pid == 0) {                                   /* it goes on when the session ends */
+        unsigned busy = (unsigned)node_busy_fd();
+        close_range(3, busy - 1, 0);
+        close_range(busy + 1, ~0u, 0);
+        setsid();
+        CAU_OWNED char *error = start_stack();
+        node_note(error != NULL ? error
+                                : "the cluster stack was started again after an installation that "
+                                  "was interrupted");
+        _exit(0);
+    }
+    node_busy_end();
+}

@@ -1,0 +1,135 @@
+#!/bin/bash
+# test_replication.sh - what the helper reports of a real PostgreSQL primary and its standby. The two talk through
+# sockets in the test's folder; Pacemaker's real tools read the resources from a file.
+set -euo pipefail
+helper=$CAUCUS_BUILD/bin/caucus-node
+bin=$(find /usr/lib/postgresql -mindepth 2 -maxdepth 2 -name bin 2>/dev/null | sort -V | tail -n 1 || true)
+if [ "$(id -u)" != 0 ] || [ ! -x "$helper" ] || [ ! -x "$bin/initdb" ] || ! command -v crm_resource >/dev/null; then
+    echo "cannot run here: needs root, caucus-node, postgresql and pacemaker-cli-utils"
+    exit 77
+fi
+work=$(mktemp -d /tmp/caucus-pg.XXXXXX) # a socket's path must be short
+frozen=()
+as_owner() { setpriv --reuid nobody --regid "$(id -g nobody)" --clear-groups env -C / HOME= "$@"; }
+clean_up() {
+    [ ${#frozen[@]} = 0 ] || kill -CONT "${frozen[@]}"
+    for data in primary standby; do as_owner "$bin/pg_ctl" -D "$work/$data" -m immediate stop >/dev/null 2>&1 || true; done
+    rm -rf "$work"
+}
+trap clean_up EXIT
+fail() { echo "FAILED  $*"; exit 1; }
+start() { as_owner "$bin/pg_ctl" -D "$work/$1" -o "-p $2" -l "$work/$1.log" -w -t 600 start >/dev/null; }
+sql() { as_owner "$bin/psql" -qAt -h "$work" -p "$1" -d postgres -c "$2"; }
+write_mb() { sql 5440 "insert into t select repeat('x', 1048576) from generate_series(1, $1)"; }
+freeze() { frozen=("$@"); kill -STOP "$@"; }
+thaw() { kill -CONT "${frozen[@]}"; frozen=(); }
+
+# ---- the node: its files, its processes, its tools ----
+
+mkdir "$work/bin" "$work/proc"
+for tool in cibadmin crm_resource; do
+    printf '#!/bin/sh\necho "$*" >>%s/asked\nCIB_file=%s/cib.xml exec %s "$@"\n' "$work" "$work" "$(command -v $tool)" \
+        >"$work/bin/$tool"
+done
+for tool in systemctl corosync-cmapctl corosync-quorumtool; do printf '#!/bin/sh\nexit 1\n' >"$work/bin/$tool"; done
+chmod +x "$work"/bin/*
+chown nobody "$work"
+
+pairs() { # ID NAME=VALUE...
+    local id=$1 pair
+    shift
+    echo "<instance_attributes id='$id-p'>"
+    for pair; do echo "<nvpair id='$id-${pair%%=*}' name='${pair%%=*}' value='${pair#*=}'/>"; done
+    echo "</instance_attributes>"
+}
+resource() { # ID TYPE NAME=VALUE...
+    echo "<primitive id='$1' class='ocf' provider='heartbeat' type='$2'>$(pairs "$1" "${@:3}")</primitive>"
+}
+history() { echo "<lrm_resource id='$1' class='ocf' provider='heartbeat' type='$2'/>"; }
+cat >"$work/cib.xml" <<END
+<cib validate-with="pacemaker-3.0" epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/>
+<nodes><node id="1" uname="node1"/></nodes><resources>
+<template id="paf-base" class="ocf" provider="heartbeat" type="pgsqlms">
+$(pairs paf-base system_user=nobody bindir="$bin" pghost="$work")</template>
+<clone id="paf-clone"><primitive id="paf" template="paf-base">$(pairs paf pgdata=/etc/pg datadir=/primary pgport=5440)</primitive></clone>
+$(resource old pgsql pgdba=nobody psql="$bin/psql" socketdir="$work" pgdata=/primary pgport=5440)
+$(resource demoted pgsqlms system_user=nobody bindir="$bin" pghost="$work" pgdata=/standby pgport=5441)
+$(resource wrong pgsql pgdba=nobody psql="$bin/psql" pghost="$work" pgdata=/primary pgport=5440 pgdb=none \
+    monitor_user=m monitor_password=secret)
+$(resource elsewhere pgsql pgdata=/missing pghost="$work")
+</resources><constraints/></configuration><status><node_state id="1" uname="node1"><lrm id="1"><lrm_resources>
+$(history paf:0 pgsqlms; history old pgsql; history demoted pgsqlms; history wrong pgsql; history elsewhere pgsql)
+</lrm_resources></lrm></node_state></status></cib>
+END
+
+coproc session { CAUCUS_NODE_ROOT=$work PATH=$work/bin:$PATH "$helper" session; }
+n=1
+echo '{"n":1,"verb":"Watch"}' >&"${session[1]}"
+next_report() { # JQ-CONDITION of a look; sets report
+    local line
+    while read -r -t 300 line <&"${session[0]}"; do
+        if report=$(jq -er "select(.kind == \"Look\") | .look | select($1) | .node.replication // \"\"" <<<"$line"); then
+            return
+        fi
+    done
+    fail "no look with $1"
+}
+look() {
+    n=$((n + 1))
+    echo "{\"n\":$n,\"verb\":\"Look\"}" >&"${session[1]}"
+    next_report ".asked == $n"
+}
+has() { grep -qxP "$1\t\Q$2\E\t$3" <<<"$report"; } # SERVICE STANDBY PATTERN
+reports() { # WHAT SERVICE STANDBY PATTERN: sooner or later
+    local limit=$((SECONDS + 300))
+    until look && has "${@:2}"; do
+        [ $SECONDS -lt $limit ] || fail "$1: $report"
+        sleep 0.2
+    done
+    echo "ok      $1"
+}
+
+look
+if [ -n "$report" ] || [ -e "$work/asked" ]; then fail "a node without PostgreSQL ran a tool, or reports: $report"; fi
+echo "ok      a node without PostgreSQL runs no tool"
+
+as_owner "$bin/initdb" -A peer -N -D "$work/primary" >/dev/null
+printf '%s\n' "listen_addresses = ''" "unix_socket_directories = '$work'" "fsync = off" "wal_keep_size = 512MB" \
+    "shared_buffers = 8MB" "wal_sender_timeout = 0" "wal_receiver_status_interval = 1" >>"$work/primary/postgresql.conf"
+start primary 5440
+postmaster=$(head -n 1 "$work/primary/postmaster.pid")
+ln -s "/proc/$postmaster" "$work/proc/"
+sql 5440 'create table t (pad text); alter table t alter pad set storage external'
+reports "no standby is connected" paf '*' 'is not connected to the primary'
+has wrong '*' 'cannot be checked: .*database "none" does not exist' || fail "the cause is missing: $report"
+! grep -E 'secret|^elsewhere' <<<"$report" || fail "a secret, or an instance of other nodes"
+
+as_owner "$bin/pg_basebackup" -c fast -N -R -D "$work/standby" -d "host=$work port=5440 application_name=node2"
+start standby 5441
+reports "in sync under PAF" paf node2 ''
+reports "in sync under pgsql" old node2 ''
+reports "a standby does not pass for the primary" demoted '*' 'cannot be checked: .* in recovery'
+
+freeze "$(sql 5441 'select pid from pg_stat_wal_receiver')"
+write_mb 5
+look
+! has paf node2 '' || fail "a look that was asked for gave an old answer"
+reports "a standby that receives nothing is behind" paf node2 'is catching up, over 4 MB behind'
+thaw
+next_report '.node.replication // "" | test("paf\tnode2\t\n")'
+echo "ok      that it has caught up is reported unasked"
+
+sql 5441 'select pg_wal_replay_pause()' >/dev/null
+write_mb 70
+reports "a standby that does not replay is behind" paf node2 'has over 64 MB left to replay'
+sql 5441 'select pg_wal_replay_resume()' >/dev/null
+reports "in sync again" paf node2 ''
+
+freeze "$postmaster"
+look
+has '\*' '*' 'cannot be checked: the primary does not answer in time' || fail "a primary that hangs: $report"
+thaw
+reports "a primary that hangs blocks no look" paf node2 ''
+
+as_owner "$bin/pg_ctl" -D "$work/primary" -m fast -w -t 600 stop >/dev/null
+reports "a primary that is gone" paf '*' 'cannot be checked: the primary is not running'
