@@ -5,6 +5,7 @@
 #include "real-backend/node/base/distribution.h"
 #include "real-backend/node/confine.h"
 #include "real-backend/node/packages/packages.h"
+#include "real-backend/node/replication/postgres.h"
 
 #include <dirent.h>
 #include <inttypes.h>
@@ -243,6 +244,24 @@ static void devices_up(const struct probe *probe)
     }
 }
 
+static void exists(const struct probe *probe)
+{
+    if (node_has("%s", probe->operand)) {
+        node_say_note(probe->job, probe->rule, probe->operand);
+    }
+}
+
+static void replication(const struct probe *probe)
+{
+    struct postgres postgres = {0};
+    CAU_TEXT(report);
+    if (postgres_is_running()) {
+        postgres_report(&postgres, &report);
+    }
+    node_say_note(probe->job, probe->rule, report.data);
+    postgres_clear(&postgres);
+}
+
 static const struct {
     const char *name; /* of its notes; "/PART" may follow */
     probe_fn *run;
@@ -265,6 +284,8 @@ static const struct {
     {"room", probe_room},
     {"fences", fences},
     {"devices-up", devices_up},
+    {"exists", exists},
+    {"replication", replication},
 };
 
 void node_check(struct node_job *job)

@@ -22,7 +22,9 @@ bool check_heard(const struct check *check, uint32_t node)
 
 void check_ask(struct check *check, const char *probe, const char *operand)
 {
-    check->failed |= !run_pairs_add(&check->probes, probe, operand);
+    if (!run_pairs_have(&check->probes, probe, operand)) {
+        check->failed |= !run_pairs_add(&check->probes, probe, operand);
+    }
 }
 
 char *check_command(const char *before, const char *word)

@@ -19,6 +19,7 @@ enum check_trait {
     CHECK_QUICK = 1u << 1,     /* a run looks at it too; never what warn.c says */
     CHECK_SEVERAL = 1u << 2,   /* only where there are several nodes */
     CHECK_WITH_ROLE = 1u << 3, /* only where the self-updating role is configured */
+    CHECK_NOTE = 1u << 4, /* worth knowing of a healthy cluster: it leaves the exit code alone */
 };
 
 struct check_rule {
@@ -81,5 +82,13 @@ bool check_heard(const struct check *check, uint32_t node);
 
 /* said.c: the nodes have said what is wrong; or what they have, which should be the same. */
 check_step check_said, check_same_settings, check_same_files;
+
+/* services.c: the state of the services. */
+check_step check_services_down, check_ask_replication, check_services_degraded,
+    check_services_unmanaged, check_bans;
+
+/* agents.c: the traps of particular agents. */
+check_step check_ask_storage_probe, check_score_only, check_hana_register, check_pgsql_switchover,
+    check_ask_pgsql_lock, check_pgsql_lock, check_dlm, check_tickets;
 
 #endif

@@ -7,9 +7,18 @@
 #include <fnmatch.h>
 #include <unistd.h>
 
-static bool is_error(const struct check_finding *finding)
+struct severity {
+    const char *text, *json;
+    int exit_code;
+};
+
+static const struct severity *severity_of(const struct check_finding *finding)
 {
-    return (finding->rule->traits & CHECK_ERROR) != 0;
+    static const struct severity error = {"error", "Error", CAU_EXIT_FAILED},
+                                 warning = {"warning", "Warning", CAU_EXIT_PARTIALLY_FAILED},
+                                 note = {"note", "Note", 0};
+    unsigned traits = finding->rule->traits;
+    return (traits & CHECK_ERROR) != 0 ? &error : (traits & CHECK_NOTE) != 0 ? &note : &warning;
 }
 
 /* A command of ours, unless it is about the cluster that a node calls "local". */
@@ -27,8 +36,8 @@ static void print_text(const struct check *check)
         if (nodes == NULL) {
             continue;
         }
-        printf("%s: %s%s%s [%s]\n", is_error(finding) ? "error" : "warning", nodes,
-               *nodes != '\0' ? ": " : "", finding->text, finding->rule->name);
+        printf("%s: %s%s%s [%s]\n", severity_of(finding)->text, nodes, *nodes != '\0' ? ": " : "",
+               finding->text, finding->rule->name);
         if (is_for_here(finding)) {
             printf("    here: %s\n", finding->remedy);
         } else {
@@ -50,7 +59,7 @@ static void print_json(struct check *check)
     for (uint32_t i = 0; i < check->finding_count; i++) {
         const struct check_finding *finding = &check->findings[i];
         cau_text_printf(&text, "%s{\"Rule\":\"%s\",\"Severity\":\"%s\"", i > 0 ? "," : "",
-                        finding->rule->name, is_error(finding) ? "Error" : "Warning");
+                        finding->rule->name, severity_of(finding)->json);
         if (finding->node != NULL) {
             cau_text_say(&text, ",\"Node\":");
             cau_text_quote(&text, finding->node);
@@ -114,7 +123,8 @@ int run_cmd_check(struct run_request *request)
     }
     for (uint32_t i = 0;
          i < check.finding_count && (code == 0 || code == CAU_EXIT_PARTIALLY_FAILED); i++) {
-        code = is_error(&check.findings[i]) ? CAU_EXIT_FAILED : CAU_EXIT_PARTIALLY_FAILED;
+        int own = severity_of(&check.findings[i])->exit_code;
+        code = own != 0 ? own : code;
     }
     if (code != 0 && answer.snapshot.lock.phase != CAU_LOCK_FREE) {
         run_say(request,

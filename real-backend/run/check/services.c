@@ -1,0 +1,238 @@
+/* The rules about the state of the services: down, degraded, unmanaged, banned. */
+#include "real-backend/capture/tree.h"
+#include "real-backend/run/check/check.h"
+#include "real-backend/run/check/resources.h"
+#include "real-backend/seam/xml.h"
+
+#define BAN_PREFIX "cli-ban-" /* of what `crm_resource --ban` and `pcs resource move` leave */
+
+/* ---- down ---- */
+
+static bool is_any_named(const struct services *services, const bool *marked, const char *name)
+{
+    for (uint32_t i = 0; i < services->count; i++) {
+        if (marked[i] && service_is_named(&services->list[i], name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_down(const struct service *service)
+{
+    struct service_counts counts = service_count(service);
+    return counts.running == 0 || (service->promotable && counts.promoted == 0);
+}
+
+/* Does it need one of the marked services: by a constraint, or as a later member of a group? */
+static bool needs_marked(const struct services *services, const bool *marked, uint32_t index)
+{
+    const struct service *service = &services->list[index];
+    bool needs = index > 0 && marked[index - 1] && *service->group != '\0' &&
+                 strcmp(service->group, service[-1].group) == 0;
+    for (uint32_t i = 0; i < services->tie_count && !needs; i++) {
+        needs = service_is_named(service, services->ties[i].dependent) &&
+                is_any_named(services, marked, services->ties[i].base);
+    }
+    return needs;
+}
+
+/* Marks the services that are down on purpose: stopped by an administrator, without their ticket,
+ * or in need of such a one. */
+static void mark_intended(const struct check *check, bool *marked)
+{
+    const struct services *services = &check->snapshot->services;
+    for (bool changed = true; changed;) {
+        changed = false;
+        for (uint32_t i = 0; i < services->count; i++) {
+            const struct service *service = &services->list[i];
+            if (!marked[i] && is_down(service) &&
+                (service->disabled || service->demoted ||
+                 resource_missing_ticket(check, service) != NULL ||
+                 needs_marked(services, marked, i))) {
+                marked[i] = changed = true;
+            }
+        }
+    }
+}
+
+/* Down, and the cluster is not about to change that. */
+static bool stays_down(const struct check *check, const struct service *service)
+{
+    const struct service *planned = services_find(&check->snapshot->planned, service->name);
+    return is_down(service) && (planned == NULL || is_down(planned));
+}
+
+void check_services_down(struct check *check)
+{
+    const struct services *services = &check->snapshot->services;
+    CAU_OWNED bool *intended = calloc((size_t)services->count + 1, sizeof *intended);
+    check->failed |= intended == NULL;
+    if (intended == NULL || !check->snapshot->observer.quorate) {
+        return;
+    }
+    mark_intended(check, intended);
+    for (uint32_t i = 0; i < services->count; i++) {
+        const struct service *service = &services->list[i];
+        if (!service->guarded || !service->managed || intended[i] || !stays_down(check, service)) {
+            continue;
+        }
+        bool failed = *service->failed_on != '\0', stopped = service_count(service).running == 0;
+        CAU_OWNED char *remedy =
+            failed    ? check_command("crm_resource --cleanup --resource", service->parent)
+            : stopped ? check_command("crm_resource --why --resource", service->name)
+                      : cau_sentence("crm_simulate --live-check --show-scores");
+        check_find(check, NULL, remedy, "the service %s %s%s%s", service->name,
+                   stopped ? "runs nowhere" : "has no promoted instance",
+                   failed ? "; it has failed on " : "", service->failed_on);
+    }
+}
+
+/* ---- degraded ---- */
+
+void check_ask_replication(struct check *check)
+{
+    const struct services *services = &check->snapshot->services;
+    for (uint32_t i = 0; i < services->count; i++) {
+        if (services->list[i].promotable && replication_is_probed(services->list[i].agent)) {
+            check_ask(check, "replication", "");
+            return;
+        }
+    }
+}
+
+/* True: a replica was reported. */
+static bool find_lagging(struct check *check, const struct service *service)
+{
+    bool found = false;
+    for (uint32_t i = 0; i < service->instance_count; i++) {
+        const struct service_instance *instance = &service->instances[i];
+        CAU_OWNED char *detail = NULL;
+        if (instance->role == SERVICE_UNPROMOTED &&
+            resource_replication(check, service, instance->host, &detail) == REPLICATION_BEHIND) {
+            check_find(check, NULL, "", "the service %s is degraded: %s", service->name, detail);
+            found = true;
+        }
+    }
+    return found;
+}
+
+static void find_without_spare(struct check *check, const struct service *service)
+{
+    struct service_counts counts = service_count(service);
+    const char *most = resource_value(check, service, "meta_attributes", "clone-max", NULL);
+    bool alone = check->snapshot->node_count == 1 || (most != NULL && strcmp(most, "1") == 0);
+    if (counts.running == 1 && !alone) {
+        check_find(check, NULL, "", "the service %s is degraded: it runs without a replica",
+                   service->name);
+    } else if (counts.running > counts.promoted && counts.promotable == counts.promoted &&
+               !resource_elects_late(check, service)) {
+        check_find(check, NULL, "", "the service %s is degraded: no replica can be promoted",
+                   service->name);
+    }
+}
+
+void check_services_degraded(struct check *check)
+{
+    const struct services *services = &check->snapshot->services;
+    for (uint32_t i = 0; i < services->count; i++) {
+        const struct service *service = &services->list[i];
+        if (!service->guarded || !service->managed || is_down(service)) {
+            continue;
+        }
+        if (*service->failed_on != '\0') {
+            CAU_OWNED char *remedy =
+                check_command("crm_resource --cleanup --resource", service->parent);
+            check_find(check, NULL, remedy,
+                       "the service %s is degraded: its start or promotion has failed on %s",
+                       service->name, service->failed_on);
+        } else if (service->promotable && !find_lagging(check, service)) {
+            find_without_spare(check, service);
+        }
+    }
+}
+
+/* ---- unmanaged ---- */
+
+/* The command that removes what keeps the service unmanaged on that node; malloc'd. */
+static char *manage_command(const struct check *check, const struct service *service,
+                            const char *node)
+{
+    static const struct {
+        const char *name;
+        bool unmanages;
+    } settings[] = {{"maintenance", true}, {"is-managed", false}};
+    const xmlNode *defaults = xml_child(check->config, "rsc_defaults");
+    for (size_t i = 0; i < sizeof settings / sizeof *settings; i++) {
+        const char *name = settings[i].name, *owner = NULL;
+        const char *own = resource_value(check, service, "meta_attributes", name, &owner);
+        const char *value = own != NULL ? own : tree_value_of(defaults, "meta_attributes", name);
+        if (value == NULL || tree_is_true(value) != settings[i].unmanages) {
+            continue;
+        }
+        CAU_OWNED char *command =
+            cau_sentence("crm_resource --meta --delete-parameter %s --resource", name);
+        return own != NULL
+                   ? check_command(command, owner)
+                   : check_command("crm_attribute --type rsc_defaults --delete --name", name);
+    }
+    const struct snapshot_node *at = snapshot_find_node(check->snapshot, node);
+    return at != NULL && at->facts.maintenance
+               ? check_command("crm_attribute --delete --name maintenance --node", node)
+               : check_command("crm_resource --cleanup --resource", service->parent);
+}
+
+static bool is_updated(const struct check *check, const char *node)
+{
+    const struct snapshot_node *at = snapshot_find_node(check->snapshot, node);
+    return at != NULL && check_covers(check, (uint32_t)(at - check->snapshot->nodes));
+}
+
+void check_services_unmanaged(struct check *check)
+{
+    const struct services *services = &check->snapshot->services;
+    for (uint32_t i = 0; i < services->count && !check->snapshot->maintenance; i++) {
+        const struct service *service = &services->list[i];
+        for (uint32_t k = 0; service->guarded && k < service->instance_count; k++) {
+            const struct service_instance *instance = &service->instances[k];
+            if ((instance->managed && !instance->blocked) || !is_updated(check, instance->host)) {
+                continue;
+            }
+            CAU_OWNED char *remedy = manage_command(check, service, instance->host);
+            check_find(check, instance->host, remedy, "cannot be drained: the resource %s is %s",
+                       service->name, instance->blocked ? "blocked" : "unmanaged");
+        }
+    }
+}
+
+/* ---- bans ---- */
+
+static bool is_guarded(const struct services *services, const char *name)
+{
+    for (uint32_t i = 0; i < services->count; i++) {
+        if (services->list[i].guarded && service_is_named(&services->list[i], name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void check_bans(struct check *check)
+{
+    const struct services *services = &check->snapshot->services;
+    for (uint32_t i = 0; i < services->ban_count; i++) {
+        const struct service_ban *ban = &services->bans[i];
+        CAU_OWNED char *listed =
+            cau_sentence("<ban id=\"%s\"", ban->id); /* not if it has expired */
+        if (strncmp(ban->id, BAN_PREFIX, strlen(BAN_PREFIX)) != 0 ||
+            !is_guarded(services, ban->resource) ||
+            strstr(wire_text(check->answer->look.cluster.mon), listed) == NULL) {
+            continue;
+        }
+        CAU_OWNED char *clear = check_command("crm_resource --clear --resource", ban->resource);
+        CAU_OWNED char *node = check_command("--node", ban->node);
+        CAU_OWNED char *remedy = cau_sentence("%s %s", clear, node);
+        check_find(check, NULL, remedy, "the constraint %s keeps %s off %s", ban->id, ban->resource,
+                   ban->node);
+    }
+}
