@@ -78,6 +78,31 @@ static char *check_plugins(const struct scenario *scenario, const struct cau_opt
     return NULL;
 }
 
+static char *check_services(const struct scenario *scenario, const char *option, char *const *names,
+                            uint32_t count)
+{
+    if (count == 0) {
+        return NULL;
+    }
+    const char **known = calloc(scenario_service_names(scenario, NULL) + 1, sizeof *known);
+    uint32_t known_count = known ? scenario_service_names(scenario, known) : 0;
+    char *why = known ? NULL : cau_sentence("%s: out of memory", option);
+
+    for (uint32_t i = 0; i < count && !why; i++) {
+        uint32_t k = 0;
+
+        while (k < known_count && strcmp(known[k], names[i]) != 0) {
+            k++;
+        }
+        if (k == known_count) {
+            why = cau_sentence("%s: there is no service, group, clone or bundle \"%s\"", option,
+                               names[i]);
+        }
+    }
+    free(known);
+    return why;
+}
+
 static char *check_rest(const struct scenario *scenario, const struct cau_options *options)
 {
     char *why = NULL;
@@ -128,6 +153,11 @@ int scn_check_options(const struct scenario *scenario, const struct cau_options 
                               scenario->sites, scenario->site_count, sizeof *scenario->sites);
         }
     }
+    why = why ? why
+              : check_services(scenario, "may_stop", options->may_stop, options->may_stop_count);
+    why = why ? why
+              : check_services(scenario, "elects_late", options->elects_late,
+                               options->elects_late_count);
     why = why ? why : check_rest(scenario, options);
     *reterr_why = why ? why : *reterr_why;
     return why ? -EINVAL : 0;

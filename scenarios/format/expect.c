@@ -147,6 +147,29 @@ static void compare_duration(const struct scenario_expect *expect, const struct 
     }
 }
 
+static void compare_downtime(const struct scenario *scenario, const struct scenario_expect *expect,
+                             const struct scn_json *cluster, struct scenario_differences *to)
+{
+    const struct scn_json *list = scn_json_get(cluster, "Services");
+    for (uint32_t i = 0; i < expect->max_downtime_count; i++) {
+        const char *name = scenario->services[expect->max_downtime[i].of].name;
+        const struct scn_json *one = list != NULL ? scn_json_first(list) : NULL;
+        char wanted[CAU_UNIT_MAX], found[CAU_UNIT_MAX];
+        int64_t is = 0;
+        while (one != NULL && strcmp(text_of(one, "Name", ""), name) != 0) {
+            one = scn_json_next(one);
+        }
+        cau_duration_read(text_of(one, "DownDuration", "0s"), false, &is);
+        if (one == NULL) {
+            scenario_differ(to, "downtime of %s: the report has none", name);
+        } else if (is > expect->max_downtime[i].span) {
+            scenario_differ(to, "downtime of %s: expected at most %s, is %s", name,
+                            cau_duration_write(expect->max_downtime[i].span, wanted),
+                            cau_duration_write(is, found));
+        }
+    }
+}
+
 void scenario_expect_report(const struct scenario *scenario, const struct scenario_expect *expect,
                             const char *report, struct scenario_differences *to)
 {
@@ -156,7 +179,8 @@ void scenario_expect_report(const struct scenario *scenario, const struct scenar
     if (cluster == NULL) {
         bool wanted = expect->node_count > 0 || expect->attempt_count > 0 ||
                       expect->error_count > 0 || expect->owed != NULL ||
-                      expect->notes != UINT32_MAX || expect->min_duration > 0;
+                      expect->notes != UINT32_MAX || expect->min_duration > 0 ||
+                      expect->max_downtime_count > 0;
         if (wanted) {
             scenario_differ(to, "there is no report");
         }
@@ -169,6 +193,7 @@ void scenario_expect_report(const struct scenario *scenario, const struct scenar
             compare_notes(expect, cluster, to);
         }
         compare_duration(expect, cluster, to);
+        compare_downtime(scenario, expect, cluster, to);
     }
     scn_json_free(root);
     free(why);
@@ -183,6 +208,17 @@ void scenario_expect_roles(const struct scenario *scenario, const struct scenari
             scenario_differ(to, "role %s: expected on %s, is on %s", scenario->roles[role].name,
                             wanted != CAU_NO_NODE ? scenario->nodes[wanted].name : "no node",
                             at[role] != CAU_NO_NODE ? scenario->nodes[at[role]].name : "no node");
+        }
+    }
+    for (uint32_t i = 0; i < expect->instance_count; i++) {
+        const struct scenario_service *service = &scenario->services[expect->instances[i].of];
+        uint32_t running = 0;
+        for (uint32_t k = 0; k < service->role_count; k++) {
+            running += at[service->roles[k]] != CAU_NO_NODE;
+        }
+        if (running != expect->instances[i].value) {
+            scenario_differ(to, "instances of %s: expected %u, are %u", service->name,
+                            expect->instances[i].value, running);
         }
     }
 }

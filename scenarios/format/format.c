@@ -189,6 +189,7 @@ static const struct scn_table places = {ROWS("place", place_rows, scenario_place
 static const struct scn_row move_rows[] = {
     KEY(scenario_move, from, INT, NULL, .max = UINT16_MAX, .required = ALWAYS),
     SEVERAL(scenario_move, out, out_count, NODES),
+    {"restarts", UNLESS("[]", 0), .type = SCN_ROLES, ARRAY(scenario_move, restarts, restart_count)},
     KEY(scenario_move, failback, NODE, OR_NONE(CAU_NO_NODE)),
     KEY(scenario_move, to, INT, NULL, .max = UINT16_MAX, .required = ALWAYS),
 };

@@ -42,6 +42,7 @@ enum scn_type {
     SCN_SITES, /* uint32_t *, count beside */
     SCN_NODES,
     SCN_UPDATES,
+    SCN_ROLES,
     SCN_SERVICES,
     SCN_PAIR,    /* uint32_t[2]: two sites */
     SCN_RESULTS, /* struct scenario_expect_result *, count beside: an object, by names of

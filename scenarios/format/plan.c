@@ -47,6 +47,48 @@ static uint64_t hash_table(uint64_t hash, const struct cau_table *table)
     return hash_text(hash, "");
 }
 
+static uint64_t hash_option(uint64_t hash, const struct cau_options *options,
+                            const struct cau_option *option)
+{
+    char buf[CAU_UNIT_MAX];
+    struct cau_value value = cau_option_get(options, option, buf);
+
+    hash = hash_text(hash, option->name);
+    if (value.kind == CAU_VALUE_BOOL) {
+        value.text = value.truth ? "true" : "false";
+    } else if (value.kind == CAU_VALUE_NUMBER) {
+        snprintf(buf, sizeof buf, "%.17g", value.number);
+    }
+    for (size_t n = 0; n < value.count && value.kind == CAU_VALUE_NAMES; n++) {
+        hash = hash_text(hash, value.names[n]);
+    }
+    for (size_t n = 0; n < value.count && value.kind == CAU_VALUE_TABLES; n++) {
+        hash = hash_table(hash, &value.tables[n]);
+    }
+    hash = hash_text(hash, value.text ? value.text : value.kind == CAU_VALUE_NUMBER ? buf : "");
+    return hash;
+}
+
+/* The options of the service guard count only where they are not at their defaults. */
+static uint64_t hash_guard(uint64_t hash, const struct cau_options *options)
+{
+    static const char *const names[] = {"may_stop", "elects_late", "recover_limit",
+                                        "stop_cluster_stack"};
+    struct cau_options usual;
+
+    if (cau_options_init(&usual) < 0) {
+        return hash;
+    }
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        const struct cau_option *option = cau_option_find(names[i]);
+
+        hash =
+            cau_option_equal(options, &usual, option) ? hash : hash_option(hash, options, option);
+    }
+    cau_options_done(&usual);
+    return hash;
+}
+
 /* What a run does is decided by the options of a run; that somebody is asked, or why, is not. The
  * options from `window` on count only in a run that uses them: digests of earlier versions stand in
  * clusters. */
@@ -57,28 +99,11 @@ static uint64_t digest(const struct cau_options *options)
     uint64_t hash = SCENARIO_HASH;
 
     for (const struct cau_option *option = cau_option_table; option < end; option++) {
-        char buf[CAU_UNIT_MAX];
-        struct cau_value value;
-
-        if (option->sets != CAU_SET_RUN && option->type != CAU_OPTION_PAUSE) {
-            continue;
+        if (option->sets == CAU_SET_RUN || option->type == CAU_OPTION_PAUSE) {
+            hash = hash_option(hash, options, option);
         }
-        value = cau_option_get(options, option, buf);
-        hash = hash_text(hash, option->name);
-        if (value.kind == CAU_VALUE_BOOL) {
-            value.text = value.truth ? "true" : "false";
-        } else if (value.kind == CAU_VALUE_NUMBER) {
-            snprintf(buf, sizeof buf, "%.17g", value.number);
-        }
-        for (size_t n = 0; n < value.count && value.kind == CAU_VALUE_NAMES; n++) {
-            hash = hash_text(hash, value.names[n]);
-        }
-        for (size_t n = 0; n < value.count && value.kind == CAU_VALUE_TABLES; n++) {
-            hash = hash_table(hash, &value.tables[n]);
-        }
-        hash = hash_text(hash, value.text ? value.text : value.kind == CAU_VALUE_NUMBER ? buf : "");
     }
-    return hash;
+    return hash_guard(hash, options);
 }
 
 /* ---- nodes ------------------------------------------------------------------------------- */
@@ -345,6 +370,18 @@ int scenario_plan_windows(struct cau_plan *plan, const struct cau_options *optio
     return -EINVAL;
 }
 
+static cau_msec longest_move(const struct scenario *scenario)
+{
+    sim_nsec longest = 0;
+
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
+        sim_nsec one = scenario_role_timeout(&scenario->roles[i]);
+
+        longest = one > longest ? one : longest;
+    }
+    return (longest + 999999) / 1000000;
+}
+
 static void plan_rest(struct scenario_plan *ret, const struct scenario_coordinator *coordinator,
                       const struct cau_options *options, uint64_t seed)
 {
@@ -375,6 +412,8 @@ static void plan_rest(struct scenario_plan *ret, const struct scenario_coordinat
         .nodes = ret->node_names,
         .plugins = (const char *const *)ret->plugin_names,
         .stuck = (const char *const *)ret->stuck,
+        .services = ret->service_names,
+        .service_count = scenario_service_names(scenario, ret->service_names),
         .pause = options->policy.pause,
         .node_count = scenario->node_count,
         .plugin_count = plan->plugin_count,
@@ -399,10 +438,14 @@ static int make(struct scenario_plan *ret, const struct scenario *scenario, uint
     r = r == 0 ? plan_plugins(ret, &options) : r;
     r = r == 0 ? plan_updates(ret, reterr_why) : r;
     r = r == 0 ? plan_stuck(ret) : r;
+    ret->service_names =
+        calloc(scenario_service_names(scenario, NULL) + 1, sizeof *ret->service_names);
+    r = r == 0 && !ret->service_names ? -ENOMEM : r;
     r = r == 0 ? scenario_plan_windows(&ret->plan, &options, scenario->start_ms, reterr_why) : r;
     if (r == 0) {
-        plan_rest(ret, one, &options, seed);
         ret->plan.policy_digest = with_digest ? digest(&options) : 0;
+        cau_options_fit_limits(&options, longest_move(scenario));
+        plan_rest(ret, one, &options, seed);
     } else {
         scenario_plan_done(ret);
     }
@@ -436,6 +479,7 @@ void scenario_plan_done(struct scenario_plan *plan)
     free(plan->stuck);
     free(plan->nodes);
     free(plan->node_names);
+    free(plan->service_names);
     free(plan->updates);
     memset(plan, 0, sizeof *plan);
 }

@@ -17,6 +17,7 @@ struct scenario_plan {
     struct cau_plan_node *nodes;
     const char **node_names;
     char **stuck;                         /* by node: roles that cannot leave it */
+    const char **service_names;           /* all that may_stop may name */
     char **plugin_names;                  /* of the plan's plug-ins: the second "X" is "X (2)" */
     uint32_t plugin_of[CAU_PLUGINS_MAX];  /* the plan's plug-in to that of the scenario */
     struct scenario_plan_update *updates; /* by rising id */

@@ -14,6 +14,7 @@ const struct scn_reference scn_references[] = {
     [SCN_ROLE] = {SCN_REF_ROLE, "role"},
     [SCN_PLUGIN] = {SCN_REF_PLUGIN, "plug-in"},
     [SCN_UPDATES] = {SCN_REF_UPDATE, "update"},
+    [SCN_ROLES] = {SCN_REF_ROLE, "role"},
     [SCN_SERVICES] = {SCN_REF_SERVICE, "service"},
     [SCN_COORDINATOR] = {SCN_REF_COORDINATOR, "coordinator"},
 };

@@ -287,6 +287,7 @@ static scn_read_function *const readers[] = {
     [SCN_SITES] = scn_read_references,
     [SCN_NODES] = scn_read_references,
     [SCN_UPDATES] = scn_read_references,
+    [SCN_ROLES] = scn_read_references,
     [SCN_SERVICES] = scn_read_references,
     [SCN_PAIR] = scn_read_pair,
     [SCN_TRIGGER] = scn_read_trigger,

@@ -68,7 +68,8 @@ static void free_row(const struct scn_row *row, void *base)
         scn_texts_done(place, count);
     } else if (row->type == SCN_NAME || row->type == SCN_TEXT || row->type == SCN_JSON ||
                row->type == SCN_SITES || row->type == SCN_NODES || row->type == SCN_UPDATES ||
-               row->type == SCN_SERVICES || row->type == SCN_LIST || row->type == SCN_RESULTS) {
+               row->type == SCN_ROLES || row->type == SCN_SERVICES || row->type == SCN_LIST ||
+               row->type == SCN_RESULTS) {
         array = *(void **)place;
     }
     for (uint32_t i = 0; row->type == SCN_LIST && i < *count; i++) { /* others have no count */

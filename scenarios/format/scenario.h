@@ -131,6 +131,7 @@ struct scenario_role {
 /* Made by the reader from the roles, in the order of their first roles. */
 struct scenario_service {
     char *name;
+    uint32_t id;             /* cau_service_id() */
     uint32_t *roles;         /* its instances, in ascending order */
     uint32_t role_count;     /* at least 1 */
     uint32_t promoted_count; /* at the start; more than 0: it is up only while one is promoted */
@@ -153,6 +154,8 @@ struct scenario_move {
     uint32_t from, to;
     uint32_t *out;
     uint32_t out_count;
+    uint32_t *restarts; /* roles that it restarts in place */
+    uint32_t restart_count;
     uint32_t failback; /* the default failback to this node, or CAU_NO_NODE: the usual move */
 };
 
@@ -423,6 +426,10 @@ const struct scenario_plugin *scenario_restarter(const struct scenario *scenario
 /* Is the service, its parent or one of its members among the names? */
 bool scenario_service_is_named(const struct scenario *scenario, uint32_t service,
                                char *const *names, uint32_t count);
+
+/* Every name that may_stop and elects_late accept, some more than once: those of services, parents,
+ * members and other_services. Returns their number; `ret` may be NULL. */
+uint32_t scenario_service_names(const struct scenario *scenario, const char **ret);
 
 /* True when two bulk flows can ever share a link, so that the engines may differ. */
 bool scenario_contended(const struct scenario *scenario, const char **ret_why);

@@ -45,6 +45,7 @@ static const char *const forms[SCN_POLICY + 1] = {
     [SCN_SITES] = LIST(STRING, ""),
     [SCN_NODES] = LIST(STRING, ""),
     [SCN_UPDATES] = LIST(STRING, ""),
+    [SCN_ROLES] = LIST(STRING, ""),
     [SCN_SERVICES] = LIST(STRING, ""),
     [SCN_PAIR] = LIST(STRING, ",'minItems':2,'maxItems':2"),
     [SCN_TRIGGER] = REF("trigger"),

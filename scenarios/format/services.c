@@ -18,15 +18,12 @@ bool scenario_role_may_run(const struct scenario_role *role, uint32_t node)
 sim_nsec scenario_role_timeout(const struct scenario_role *role)
 {
     sim_nsec restart = role->stop + role->start;
+    sim_nsec more = role->promotable ? role->demote + role->promote : role->migrate;
 
     if (role->timeout > 0) {
         return role->timeout;
     }
-    if (!role->promotable) {
-        return restart + role->migrate;
-    }
-    sim_nsec change = role->demote + role->promote;
-    return restart > NS_MAX - change ? NS_MAX : restart + change;
+    return restart > NS_MAX - more ? NS_MAX : restart + more;
 }
 
 bool scenario_service_is_named(const struct scenario *scenario, uint32_t service,
@@ -41,6 +38,28 @@ bool scenario_service_is_named(const struct scenario *scenario, uint32_t service
         named = scn_place_of(names, count, role->members[i]) != CAU_NO_NODE;
     }
     return named;
+}
+
+static uint32_t append(const char **ret, uint32_t count, char *const *names, uint32_t more)
+{
+    for (uint32_t i = 0; ret != NULL && i < more; i++) {
+        ret[count + i] = names[i];
+    }
+    return count + more;
+}
+
+uint32_t scenario_service_names(const struct scenario *scenario, const char **ret)
+{
+    uint32_t count = append(ret, 0, scenario->other_services, scenario->other_service_count);
+
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        const struct scenario_role *role = &scenario->roles[scenario->services[i].roles[0]];
+
+        count = append(ret, count, &scenario->services[i].name, 1);
+        count = append(ret, count, &role->parent, *role->parent != '\0');
+        count = append(ret, count, role->members, role->member_count);
+    }
+    return count;
 }
 
 void scn_check_role(struct scn_reader *reader, const struct scn_at *at, void *element)
@@ -132,6 +151,7 @@ static void describe_service(struct scn_reader *reader, const struct scn_at *at,
         declared |= *role->service_name != '\0' || role->promotable;
         service->promoted_count += role->promoted;
     }
+    service->id = cau_service_id(service->name);
     service->promotable = first->promotable;
     /* A lone clone stands for instances that the file does not list. */
     service->guarded = first->guarded && (!first->clone || declared || scenario->captured);

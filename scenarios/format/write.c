@@ -399,6 +399,7 @@ static void write_value(struct out *out, const struct scn_row *row, const void *
     case SCN_SITES:
     case SCN_NODES:
     case SCN_UPDATES:
+    case SCN_ROLES:
     case SCN_SERVICES:
         write_names(out, row->type, *array, count);
         break;

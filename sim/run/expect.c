@@ -128,6 +128,22 @@ static void compare_order(const struct scenario *scenario, const struct scenario
     }
 }
 
+static void compare_never_drained(const struct scenario *scenario,
+                                  const struct scenario_expect *expect,
+                                  const struct sim_outcome *outcome, struct scenario_differences *d)
+{
+    for (uint32_t i = 0; i < expect->never_drained_count; i++) {
+        bool drained = false;
+        for (uint32_t k = 0; k < outcome->suspend_count; k++) {
+            drained |= outcome->suspends[k] == expect->never_drained[i];
+        }
+        if (drained) {
+            scenario_differ(d, "never_drained: %s was drained",
+                            scenario->nodes[expect->never_drained[i]].name);
+        }
+    }
+}
+
 uint32_t sim_expect(const struct scenario *scenario, const char *engine,
                     const struct sim_outcome *outcome,
                     void (*tell)(void *ctx, const char *sentence), void *ctx)
@@ -159,6 +175,7 @@ uint32_t sim_expect(const struct scenario *scenario, const char *engine,
     if (expect->order_count > 0) {
         compare_order(scenario, expect, outcome, &d);
     }
+    compare_never_drained(scenario, expect, outcome, &d);
     compare_coordinators(scenario, expect, outcome, &d);
     char *why = NULL, *report = sim_report_of(outcome, sim_principal(outcome), &why);
     scenario_expect_report(scenario, expect, report, &d);

@@ -253,7 +253,7 @@ static void prepare(struct sim_host *h)
                                     .backend = &h->backend.base,
                                     .on_action = on_action,
                                     .on_action_ctx = h};
-    if (h->driver.ops != &cau_decider_core) {
+    if (strcmp(h->driver.ops->name, cau_decider_core.name) != 0) {
         sim_world_set_rival(h->play->stage.world, h->index);
     }
 }

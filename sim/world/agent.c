@@ -107,6 +107,17 @@ static bool is_hindered(const struct sim_world *w, const struct op *o)
            (o->kind == CAU_ACT_INSTALL && full);
 }
 
+/* A stack that was stopped is started again, whatever has become of the installation. */
+static void end_install(struct sim_world *w, uint32_t op, enum cau_result_code code)
+{
+    if (ops(w)[op].stack_stopped) {
+        ops(w)[op].code = (uint8_t)code;
+        sim_op_after(w, op, w->scenario->join);
+    } else {
+        finish(w, op, code);
+    }
+}
+
 static void next_update(struct sim_world *w, uint32_t op)
 {
     struct op *o = &ops(w)[op];
@@ -117,17 +128,33 @@ static void next_update(struct sim_world *w, uint32_t op)
                 sim_op_outcomes(w, op)[u] = DONE_CANCELED;
             }
         }
-        finish(w, op, CAU_RC_CANCELED);
+        end_install(w, op, CAU_RC_CANCELED);
         return;
     }
     sim_nsec work = sim_updates_next(w, op);
     if (work < 0) {
-        finish(w, op, CAU_RC_OK);
+        end_install(w, op, CAU_RC_OK);
         return;
     }
     o->hindered = is_hindered(w, o);
     o->work = sim_work_id(w, op, false);
     w->ports->engine->ops->job(w->ports->engine, o->work, o->node, work);
+}
+
+static void begin_install(struct sim_world *w, uint32_t op)
+{
+    struct op *o = &ops(w)[op];
+
+    if (!sim_updates_install(w, op)) {
+        finish(w, op, CAU_RC_OK);
+        return;
+    }
+    if (o->mode == CAU_INSTALL_STACK_STOPPED && nodes(w)[o->node].running) {
+        o->stack_stopped = true;
+        sim_power_stop_stack(w, o->node);
+        sim_happen_op(w, SIM_STACK_STOPPED, o, 0, 0);
+    }
+    next_update(w, op);
 }
 
 /* A download over a way that is cut stalls; the transport gives up after its timeout. */
@@ -323,10 +350,8 @@ static void begin(struct sim_world *w, uint32_t op)
         begin_stage(w, op);
     } else if (o->kind == CAU_ACT_RESTART) {
         restart(w, op);
-    } else if (o->kind == CAU_ACT_INSTALL && sim_updates_install(w, op)) {
-        next_update(w, op);
     } else if (o->kind == CAU_ACT_INSTALL) {
-        finish(w, op, CAU_RC_OK);
+        begin_install(w, op);
     } else {
         begin_script(w, op);
     }
@@ -386,7 +411,11 @@ void sim_agent_step(struct sim_world *w, uint32_t op)
     struct op *o = &ops(w)[op];
     enum cau_result_code code = CAU_RC_OK;
 
-    if (o->kind == CAU_ACT_STAGE) {
+    if (o->kind == CAU_ACT_INSTALL) {
+        sim_happen_op(w, SIM_STACK_STARTED, o, 0, 0);
+        sim_power_join(w, o->node);
+        code = o->code;
+    } else if (o->kind == CAU_ACT_STAGE) {
         stop_work(w, o); /* the transport's timeout */
         code = CAU_RC_FAILED;
     } else if (o->kind == CAU_ACT_SCAN) {

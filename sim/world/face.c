@@ -36,7 +36,11 @@ void sim_world_role(const struct sim_world *w, uint32_t role, struct sim_role_tr
 {
     const struct role *r = &roles(w)[role];
 
-    *ret = (struct sim_role_truth){.node = r->node, .target = r->target, .state = r->state};
+    *ret = (struct sim_role_truth){.node = r->node,
+                                   .target = r->target,
+                                   .state = r->state,
+                                   .promoted = (r->counted & COUNTS_PROMOTED) != 0,
+                                   .in_sync = r->in_sync};
 }
 
 /* Does node `a`, if it runs, see more than `b` (or NONE) does: quorum, votes, members? */

@@ -29,7 +29,12 @@ void sim_offer(struct sim_world *w, uint32_t node)
     uint32_t now = sim_eligible(w, node) ? nodes(w)[node].roles + nodes(w)[node].planned : NONE;
 
     offers(w)[node] = now;
-    w->roles_dirty |= w->scenario->place_count > 0 && (before == NONE) != (now == NONE);
+    if ((before == NONE) != (now == NONE)) {
+        w->roles_dirty |= w->scenario->place_count > 0;
+        if (w->counted_services > 0) {
+            sim_baseline_node_changed(w, node, now != NONE);
+        }
+    }
     if (now <= *least) {
         *least = now;
     } else if (before == *least) {

@@ -181,8 +181,8 @@ void sim_observe_whole(struct sim_world *w, uint32_t coordinator)
 }
 
 /* One node's facts as `observer` (NONE: nobody) and the coordinator's own contact with it tell. */
-static void take_facts(const struct sim_world *w, uint32_t coordinator, uint32_t observer,
-                       uint32_t node, struct cau_node_facts *ret)
+static void take_facts(struct sim_world *w, uint32_t coordinator, uint32_t observer, uint32_t node,
+                       struct cau_node_facts *ret)
 {
     const struct node *n = &nodes(w)[node];
     const struct scenario_node *s = &w->scenario->nodes[node];
@@ -206,6 +206,9 @@ static void take_facts(const struct sim_world *w, uint32_t coordinator, uint32_t
         ret->storage_ok = sim_storage_ok(w, node);
         ret->fenced_at = n->fenced_at;
         ret->feature_set = ret->member ? n->feature_set : 0;
+        if (!coords(w)[coordinator].is_rival) {
+            sim_baseline_facts(w, coordinator, ret);
+        }
     }
     if (reachable) {
         ret->boot_id = n->boot_id;

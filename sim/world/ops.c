@@ -265,7 +265,8 @@ static uint32_t list_updates(struct sim_world *w, uint32_t op)
             .restart_required =
                 s->restart && (how == OFFERED || (how == DONE_OK && o->kind == CAU_ACT_INSTALL)),
             .long_restart_hint = s->long_restart_hint,
-            .feature_set = s->feature_set != 0};
+            .feature_set = s->feature_set != 0,
+            .cluster_stack = s->cluster_stack};
     }
     return count;
 }
@@ -285,6 +286,7 @@ static void answer(struct sim_world *w, uint32_t op, enum cau_result_code code, 
                              .code = (uint8_t)code,
                              .error = known ? o->error : 0,
                              .why = known ? o->why : CAU_WHY_NONE,
+                             .service = known ? o->service : 0,
                              .boot = known ? o->boot : CAU_BOOT_UNKNOWN,
                              .soft = known ? o->soft : CAU_SOFT_UNKNOWN};
     if (known) {

@@ -28,15 +28,17 @@ static uint32_t distance(const struct sim_world *w, uint32_t place)
     return apart;
 }
 
-/* The move that begins nearest to where everything is, of those with the same nodes out. */
-static const struct scenario_move *nearest(const struct sim_world *w, uint32_t *ret_distance)
+/* The move that begins nearest to where everything is, of those with the same nodes out and the
+ * same `failback`. */
+static const struct scenario_move *nearest(const struct sim_world *w, uint32_t failback,
+                                           uint32_t *ret_distance)
 {
     const struct scenario_move *best = NULL;
 
     *ret_distance = UINT32_MAX;
     for (uint32_t i = 0; i < w->scenario->move_count && *ret_distance != 0; i++) {
         const struct scenario_move *move = &w->scenario->moves[i];
-        bool fits = move->out_count == w->absent_count && move->failback == CAU_NO_NODE;
+        bool fits = move->out_count == w->absent_count && move->failback == failback;
 
         for (uint32_t k = 0; k < move->out_count && fits; k++) {
             fits = sim_set_has(absent(w), move->out[k]);
@@ -70,7 +72,7 @@ static uint32_t guess(const struct sim_world *w, uint32_t role)
         const struct scenario_move *move = &w->scenario->moves[i];
         uint32_t node = w->scenario->places[move->to].at[role], known = covers(w, move);
 
-        if (known == NONE || known < most ||
+        if (known == NONE || known < most || move->failback != CAU_NO_NODE ||
             (node < w->scenario->node_count && sim_set_has(absent(w), node))) {
             continue;
         }
@@ -85,26 +87,47 @@ static uint32_t guess(const struct sim_world *w, uint32_t role)
     return best;
 }
 
-static void wish_for(struct sim_world *w, uint32_t role, uint32_t node)
+/* By the move if it fits exactly, else (NULL) by a guess. The scheduler was not asked about a start
+ * that has failed. */
+static uint32_t next_wish(const struct sim_world *w, const struct scenario_move *move,
+                          uint32_t role)
 {
-    if (wishes(w)[role] != node) {
-        wishes(w)[role] = node;
-        sim_set_add(restless(w), role);
+    uint32_t is = wishes(w)[role];
+    bool stays = is < w->scenario->node_count && !sim_set_has(absent(w), is);
+    uint32_t to = move != NULL ? w->scenario->places[move->to].at[role]
+                  : stays      ? is
+                               : guess(w, role);
+
+    return to < w->scenario->node_count && !w->scenario->roles[role].clone &&
+                   !sim_role_allowed(w, role, to)
+               ? SIM_ANYWHERE
+               : to;
+}
+
+static void follow(struct sim_world *w, const struct scenario_move *move)
+{
+    for (uint32_t i = 0; i < w->scenario->role_count; i++) {
+        uint32_t node = next_wish(w, move, i);
+
+        if (wishes(w)[i] != node) {
+            wishes(w)[i] = node;
+            sim_set_add(restless(w), i);
+        }
+    }
+    for (uint32_t i = 0; move != NULL && i < move->restart_count; i++) {
+        struct role *r = &roles(w)[move->restarts[i]];
+
+        r->restart |= r->state == SIM_ROLE_RUNNING;
+        sim_set_add(restless(w), move->restarts[i]);
     }
 }
 
 static void decide(struct sim_world *w)
 {
     uint32_t apart;
-    const struct scenario_move *move = nearest(w, &apart);
-    const uint32_t *then = move == NULL ? NULL : w->scenario->places[move->to].at;
+    const struct scenario_move *move = nearest(w, CAU_NO_NODE, &apart);
 
-    for (uint32_t i = 0; i < w->scenario->role_count; i++) {
-        uint32_t is = wishes(w)[i];
-        bool stays = is < w->scenario->node_count && !sim_set_has(absent(w), is);
-
-        wish_for(w, i, apart == 0 && then != NULL ? then[i] : stays ? is : guess(w, i));
-    }
+    follow(w, apart == 0 ? move : NULL);
     if (apart > 0) {
         sim_happen(w, (struct sim_event){.kind = SIM_PLACEMENT_GUESSED,
                                          .node = CAU_NO_NODE,
@@ -113,21 +136,53 @@ static void decide(struct sim_world *w)
     }
 }
 
-bool sim_placement_moves(struct sim_world *w, uint32_t role, uint32_t node)
+static void set_absent(struct sim_world *w, uint32_t node, bool out)
 {
-    bool is_absent = sim_set_has(absent(w), node);
-    uint32_t to = wishes(w)[role], apart;
-
-    if (!is_absent) {
+    w->absent_count += (uint32_t)out - (uint32_t)sim_set_has(absent(w), node);
+    if (out) {
         sim_set_add(absent(w), node);
-        w->absent_count++;
-        const struct scenario_move *move = nearest(w, &apart);
-
-        to = move != NULL && apart == 0 ? w->scenario->places[move->to].at[role] : guess(w, role);
-        w->absent_count--;
+    } else {
         sim_set_drop(absent(w), node);
     }
-    return to != NONE && to != node;
+}
+
+void sim_placement_suppose(struct sim_world *w, uint32_t node, bool out)
+{
+    if (w->scenario->place_count == 0) {
+        return;
+    }
+    if (node == NONE || sim_set_has(absent(w), node) == out) {
+        memcpy(supposed(w), wishes(w), w->scenario->role_count * sizeof *supposed(w));
+        return;
+    }
+    uint32_t apart;
+
+    set_absent(w, node, out);
+    const struct scenario_move *move = nearest(w, CAU_NO_NODE, &apart);
+
+    for (uint32_t i = 0; i < w->scenario->role_count; i++) {
+        supposed(w)[i] = next_wish(w, apart == 0 ? move : NULL, i);
+    }
+    set_absent(w, node, !out);
+}
+
+bool sim_placement_moves(struct sim_world *w, uint32_t role, uint32_t node)
+{
+    sim_placement_suppose(w, node, true);
+    return supposed(w)[role] != NONE && supposed(w)[role] != node;
+}
+
+bool sim_placement_fail_back(struct sim_world *w, uint32_t node)
+{
+    uint32_t apart;
+
+    sim_placement_renew(w);
+    const struct scenario_move *move = nearest(w, node, &apart);
+
+    if (apart == 0) {
+        follow(w, move);
+    }
+    return apart == 0;
 }
 
 void sim_placement_init(struct sim_world *w)
@@ -143,12 +198,7 @@ void sim_placement_renew(struct sim_world *w)
 
     for (uint32_t i = 0; w->scenario->place_count > 0 && i < w->scenario->node_count; i++) {
         if (is_out(w, i) != sim_set_has(absent(w), i)) {
-            w->absent_count += is_out(w, i) ? 1u : UINT32_MAX;
-            if (is_out(w, i)) {
-                sim_set_add(absent(w), i);
-            } else {
-                sim_set_drop(absent(w), i);
-            }
+            set_absent(w, i, is_out(w, i));
             changed = true;
         }
     }

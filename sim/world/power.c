@@ -24,8 +24,11 @@ static void stack_ends(struct sim_world *w, uint32_t node, bool orderly)
 
     sim_timer_drop(w, &n->timer_join);
     sim_timer_drop(w, &n->timer_flag);
-    n->startup_done = false;
-    sim_timer_drop(w, &n->timer_startup);
+    sim_failures_clear(w, node);
+    if (n->power != SIM_ON) {
+        n->startup_done = false;
+        sim_timer_drop(w, &n->timer_startup);
+    }
     if (!n->running) {
         return;
     }
@@ -35,6 +38,13 @@ static void stack_ends(struct sim_world *w, uint32_t node, bool orderly)
     cau_quorum_stop(quorum(w), node);
     sim_stack_changed(w, node);
     sim_settle_in(w, orderly ? 0 : w->scenario->detection);
+}
+
+void sim_power_stop_stack(struct sim_world *w, uint32_t node)
+{
+    sim_roles_of_node_leaving(w, node);
+    stack_ends(w, node, true);
+    sim_touch(w, node);
 }
 
 static void down(struct sim_world *w, uint32_t node)

@@ -48,17 +48,24 @@ static void put_on(struct sim_world *w, uint32_t role, uint32_t node)
     *at = role;
 }
 
+static bool is_nowhere(uint8_t state)
+{
+    return state == SIM_ROLE_OFF || state == SIM_ROLE_LOST;
+}
+
 static void turn(struct sim_world *w, uint32_t role, enum sim_role_state state)
 {
+    w->roles_nowhere += (uint32_t)is_nowhere(state) - (uint32_t)is_nowhere(roles(w)[role].state);
     roles(w)[role].state = (uint8_t)state;
     roles(w)[role].restart = false;
     sim_service_recount(w, role);
     disturb(w, role);
 }
 
+/* Wherever it runs; replicas are promotion.c's business. */
 static bool promoted(const struct sim_world *w, uint32_t role)
 {
-    return w->scenario->roles[role].promoted;
+    return w->scenario->roles[role].promoted && !w->scenario->roles[role].promotable;
 }
 
 /* Counts a role on a node, or off it. */
@@ -74,7 +81,7 @@ static void count(struct sim_world *w, uint32_t role, uint32_t node, bool on)
     sim_touch(w, node);
 }
 
-static void set_away(struct sim_world *w, uint32_t role, uint32_t from)
+void sim_role_set_away(struct sim_world *w, uint32_t role, uint32_t from)
 {
     struct role *r = &roles(w)[role];
 
@@ -109,13 +116,22 @@ static void acting(struct sim_world *w, uint32_t a, uint32_t b, bool on)
 
 static void place(struct sim_world *w, uint32_t role, uint32_t node)
 {
+    const struct scenario_role *s = &w->scenario->roles[role];
+    const struct scenario_service *service = &w->scenario->services[s->service];
+
     put_on(w, role, node);
     turn(w, role, SIM_ROLE_RUNNING);
-    if (roles(w)[role].away_from == node) {
-        set_away(w, role, NONE);
+    roles(w)[role].was_primary = roles(w)[role].replaced = false;
+    if (!s->promotable) { /* a primary is back when it is promoted */
+        if (roles(w)[role].away_from == node) {
+            sim_role_set_away(w, role, NONE);
+        }
+        roles(w)[role].go_home &= s->node != node;
     }
-    if (w->scenario->roles[role].node == node) {
-        roles(w)[role].go_home = false;
+    for (uint32_t i = 0; !s->clone && service->role_count > 1 && i < service->role_count; i++) {
+        if (roles(w)[service->roles[i]].away_from == node) { /* its place is taken */
+            sim_role_set_away(w, service->roles[i], NONE);
+        }
     }
     sim_happen_node(w, SIM_ROLE_STARTED, node, role);
 }
@@ -130,7 +146,12 @@ void sim_roles_init(struct sim_world *w)
                                     .away_from = NONE,
                                     .note = NONE,
                                     .timer_policy = NONE,
+                                    .timer_sync = NONE,
+                                    .timer_score = NONE,
+                                    .leader = sim_role_find_leader(w->scenario, i),
                                     .state = SIM_ROLE_OFF};
+        w->has_unmanaged |= !w->scenario->roles[i].managed;
+        w->roles_nowhere += !sim_quorate(w, node);
         if (sim_quorate(w, node)) {
             put_on(w, i, node);
             roles(w)[i].state = SIM_ROLE_RUNNING;
@@ -142,21 +163,25 @@ void sim_roles_init(struct sim_world *w)
     w->roles_dirty = true;
 }
 
-static bool free_hands(const struct sim_world *w, uint32_t node)
+bool sim_role_may_act(const struct sim_world *w, uint32_t node)
 {
     return nodes(w)[node].acting < SCENARIO_ROLE_ACTIONS;
 }
 
-static void start_on(struct sim_world *w, uint32_t role, uint32_t node)
+void sim_role_begin(struct sim_world *w, uint32_t role, sim_nsec takes)
 {
     struct role *r = &roles(w)[role];
 
+    acting(w, r->node, r->target, true);
+    r->note = sim_timer_put(w, sim_later(w->now, takes), TIMER_ROLE, role, r->node, 0);
+}
+
+static void start_on(struct sim_world *w, uint32_t role, uint32_t node)
+{
     put_on(w, role, node);
     turn(w, role, SIM_ROLE_STARTING);
     count(w, role, node, true);
-    acting(w, node, NONE, true);
-    r->note = sim_timer_put(w, sim_later(w->now, w->scenario->roles[role].start), TIMER_ROLE, role,
-                            node, 0);
+    sim_role_begin(w, role, w->scenario->roles[role].start);
 }
 
 /* A migration over a way that is cut stalls; the transport gives up after its timeout. */
@@ -164,7 +189,7 @@ void sim_role_flow_check(struct sim_world *w, uint32_t role)
 {
     struct role *r = &roles(w)[role];
 
-    if (r->state != SIM_ROLE_MIGRATING) {
+    if (r->state != SIM_ROLE_MIGRATING || r->work == 0) {
         return;
     }
     if (sim_connected(w, r->node, r->target)) {
@@ -181,28 +206,31 @@ static void stop_for(struct sim_world *w, uint32_t role, uint32_t target)
 
     turn(w, role, SIM_ROLE_STOPPING);
     r->target = target;
-    acting(w, r->node, target, true);
     if (target != NONE) {
         sim_plan_role(w, target, 1);
     }
-    r->note = sim_timer_put(w, sim_later(w->now, w->scenario->roles[role].stop), TIMER_ROLE, role,
-                            r->node, 0);
+    sim_role_begin(w, role, w->scenario->roles[role].stop);
 }
 
 static void move_to(struct sim_world *w, uint32_t role, uint32_t target)
 {
     struct role *r = &roles(w)[role];
     uint64_t size = w->scenario->roles[role].size;
+    sim_nsec migrate = w->scenario->roles[role].migrate;
 
-    if (size == 0 || target == r->node) {
+    if ((size == 0 && migrate == 0) || target == r->node) {
         stop_for(w, role, target);
         return;
     }
     turn(w, role, SIM_ROLE_MIGRATING);
     r->target = target;
+    sim_plan_role(w, target, 1);
+    if (size == 0) {
+        sim_role_begin(w, role, migrate);
+        return;
+    }
     r->work = sim_work_id(w, role, true);
     acting(w, r->node, target, true);
-    sim_plan_role(w, target, 1);
     w->ports->engine->ops->flow(w->ports->engine, r->work, r->node, target, size);
     sim_role_flow_check(w, role);
 }
@@ -230,7 +258,11 @@ static void take_off(struct sim_world *w, uint32_t role, enum sim_role_state sta
 
     count(w, role, r->node, false);
     sim_happen_node(w, SIM_ROLE_STOPPED, r->node, role);
+    if (r->phase != REPLICA_UNPROMOTED) {
+        sim_promotion_set(w, role, REPLICA_UNPROMOTED);
+    }
     turn(w, role, state);
+    r->broken_off = false;
     if (state == SIM_ROLE_OFF) {
         put_on(w, role, NONE);
     }
@@ -240,7 +272,9 @@ static void take_off(struct sim_world *w, uint32_t role, enum sim_role_state sta
 /* An instance of a clone goes by the placement alone, if there is one: no failback can name it. */
 static bool is_brought_back(const struct sim_world *w, uint32_t role)
 {
-    return !w->scenario->roles[role].clone || promoted(w, role) || wishes(w)[role] == SIM_ANYWHERE;
+    const struct scenario_role *s = &w->scenario->roles[role];
+
+    return !s->promotable && (!s->clone || s->promoted || wishes(w)[role] == SIM_ANYWHERE);
 }
 
 static void run_running(struct sim_world *w, uint32_t role)
@@ -249,14 +283,15 @@ static void run_running(struct sim_world *w, uint32_t role)
     uint32_t from = r->node, target;
     bool stop;
 
-    if (!sim_quorate(w, from) || sim_part(w, from) == NONE || !free_hands(w, from)) {
+    if (r->phase != REPLICA_UNPROMOTED || !sim_quorate(w, from) || sim_part(w, from) == NONE ||
+        !sim_role_may_act(w, from)) {
         return;
     }
     target = sim_role_wish(w, role, &stop);
-    if ((stop || (target != NONE && free_hands(w, target))) && sim_order_may_stop(w, role)) {
+    if ((stop || (target != NONE && sim_role_may_act(w, target))) && sim_order_may_stop(w, role)) {
         if (nodes(w)[from].standby == CAU_STANDBY_OURS && r->away_from == NONE &&
             is_brought_back(w, role)) {
-            set_away(w, role, from);
+            sim_role_set_away(w, role, from);
         }
         if (stop) {
             stop_for(w, role, NONE);
@@ -268,32 +303,9 @@ static void run_running(struct sim_world *w, uint32_t role)
 
 static void run_off(struct sim_world *w, uint32_t role)
 {
-    struct role *r = &roles(w)[role];
-    const struct scenario_role *s = &w->scenario->roles[role];
-    uint32_t target = sim_role_leader_place(w, role);
+    uint32_t target = sim_role_start_node(w, role);
 
-    if (wishes(w)[role] != SIM_ANYWHERE || s->clone) {
-        target = wishes(w)[role] != SIM_ANYWHERE ? wishes(w)[role] : s->node;
-        if (target == NONE || !sim_eligible(w, target)) {
-            return;
-        }
-    }
-    if (target != NONE && !sim_eligible(w, target)) {
-        return; /* until that one has gone elsewhere */
-    }
-    if (target != NONE) {
-        /* there */
-    } else if (r->away_from != NONE && sim_eligible(w, r->away_from) &&
-               (s->movable || r->away_from == s->node)) {
-        target = r->away_from;
-    } else if (r->away_from != NONE && nodes(w)[r->away_from].maintenance) {
-        return; /* unmanaged there: nobody starts it elsewhere */
-    } else if (sim_eligible(w, s->node)) {
-        target = s->node;
-    } else if (s->movable) {
-        target = sim_least_loaded(w, NONE);
-    }
-    if (target != NONE && free_hands(w, target) && sim_order_may_start(w, role)) {
+    if (target != NONE && sim_role_may_act(w, target) && sim_order_may_start(w, role)) {
         start_on(w, role, target);
     }
 }
@@ -309,7 +321,7 @@ static void look_at(struct sim_world *w, uint32_t role)
             return;
         }
         if (n->maintenance) {
-            set_away(w, role, r->node);
+            sim_role_set_away(w, role, r->node);
         }
         turn(w, role, SIM_ROLE_OFF);
         put_on(w, role, NONE);
@@ -348,6 +360,11 @@ void sim_roles_run(struct sim_world *w)
 
     if (w->quorate) {
         sim_placement_renew(w);
+    }
+    if (w->has_replicas) {
+        sim_promotion_run(w, false);
+    }
+    if (w->quorate) {
         sim_order_restart(w);
     }
     for (uint32_t i = 0; w->quorate && (i = sim_set_next(restless(w), all, i)) < all; i++) {
@@ -356,47 +373,99 @@ void sim_roles_run(struct sim_world *w)
             sim_set_drop(restless(w), i);
         }
     }
+    if (w->has_replicas) {
+        sim_promotion_run(w, w->quorate);
+    }
     w->roles_dirty = false; /* what waits for free hands waits for an action's end */
 }
 
-void sim_role_note(struct sim_world *w, uint32_t role)
+/* The node is no place for it, nor for what goes with it: no failback waits for them. */
+static void give_up(struct sim_world *w, uint32_t role, uint32_t node)
 {
-    struct role *r = &roles(w)[role];
-    uint32_t target = r->target;
-    enum sim_role_state was = r->state;
+    const struct scenario_role *s = &w->scenario->roles[role];
 
-    r->note = NONE;
-    release(w, role);
-    if (was == SIM_ROLE_MIGRATING) {
-        turn(w, role, SIM_ROLE_RUNNING); /* the transport's timeout: it stayed where it was */
-        return;
+    for (uint32_t i = 0; i < w->scenario->role_count; i++) {
+        bool follows = roles(w)[i].leader == role || sim_role_followed(w, i) == s->service;
+
+        if ((i == role || follows) && roles(w)[i].away_from == node) {
+            sim_role_set_away(w, i, NONE);
+        }
     }
-    if (was == SIM_ROLE_STARTING) {
-        place(w, role, r->node);
-        return;
-    }
-    take_off(w, role, SIM_ROLE_OFF);
-    if (target != NONE && sim_eligible(w, target) && sim_order_may_start(w, role)) {
-        start_on(w, role, target);
+    if (!s->clone) {
+        wishes(w)[role] = SIM_ANYWHERE;
     }
 }
 
-void sim_role_flow_ended(struct sim_world *w, uint32_t role, bool ok)
+static void start_ended(struct sim_world *w, uint32_t role)
+{
+    uint32_t node = roles(w)[role].node;
+
+    if (!sim_start_fails(w, role, node)) {
+        place(w, role, node);
+        return;
+    }
+    count(w, role, node, false);
+    turn(w, role, SIM_ROLE_OFF);
+    put_on(w, role, NONE);
+    give_up(w, role, node);
+}
+
+static void migration_ended(struct sim_world *w, uint32_t role, bool ok)
 {
     struct role *r = &roles(w)[role];
     uint32_t from = r->node, target = r->target;
 
-    r->work = 0;
     release(w, role);
     turn(w, role, SIM_ROLE_RUNNING);
     if (!ok || !nodes(w)[target].running) {
         return; /* it stayed where it was; the next look tries again */
+    }
+    if (sim_start_fails(w, role, target)) {
+        give_up(w, role, target);
+        return;
     }
     count(w, role, from, false);
     sim_happen_node(w, SIM_ROLE_STOPPED, from, role);
     count(w, role, target, true);
     place(w, role, target);
     sim_happen_node(w, SIM_SERVICE_CHANGED, target, w->scenario->roles[role].service);
+}
+
+void sim_role_note(struct sim_world *w, uint32_t role)
+{
+    struct role *r = &roles(w)[role];
+    uint32_t target = r->target;
+
+    r->note = NONE;
+    if (r->state == SIM_ROLE_MIGRATING) { /* with a transfer under way: the transport's timeout */
+        migration_ended(w, role, r->work == 0 && sim_connected(w, r->node, target));
+        return;
+    }
+    release(w, role);
+    if (r->state == SIM_ROLE_RUNNING) {
+        sim_promotion_action_ended(w, role);
+    } else if (r->state == SIM_ROLE_STARTING) {
+        start_ended(w, role);
+    } else {
+        take_off(w, role, SIM_ROLE_OFF);
+        if (target != NONE && sim_role_fits(w, role, target) && sim_order_may_start(w, role)) {
+            start_on(w, role, target);
+        }
+    }
+}
+
+void sim_role_flow_ended(struct sim_world *w, uint32_t role, bool ok)
+{
+    struct role *r = &roles(w)[role];
+    sim_nsec rest = w->scenario->roles[role].migrate;
+
+    r->work = 0;
+    if (!ok || rest == 0) {
+        migration_ended(w, role, ok);
+        return;
+    }
+    sim_timer_drop(w, &r->note);
+    r->note = sim_timer_put(w, sim_later(w->now, rest), TIMER_ROLE, role, r->node, 0);
 }
 
 void sim_role_policy(struct sim_world *w, uint32_t role)
@@ -419,9 +488,9 @@ static void break_off(struct sim_world *w, uint32_t role, uint32_t node)
         sim_plan_role(w, node, UINT32_MAX);
         nodes(w)[node].acting--;
         r->target = NONE;
-    } else if ((r->state == SIM_ROLE_STOPPING || r->state == SIM_ROLE_STARTING) &&
-               r->node == node) {
+    } else if (r->note != NONE && r->node == node) { /* a stop, start, promotion or demotion */
         release(w, role);
+        r->broken_off = r->state != SIM_ROLE_RUNNING;
         turn(w, role, SIM_ROLE_RUNNING);
     }
 }
@@ -458,7 +527,7 @@ void sim_roles_of_node_leaving(struct sim_world *w, uint32_t node)
             continue;
         }
         if (nodes(w)[node].maintenance) {
-            set_away(w, i, node);
+            sim_role_set_away(w, i, node);
         }
         take_off(w, i, SIM_ROLE_OFF);
     }
@@ -479,12 +548,13 @@ void sim_roles_release(struct sim_world *w, uint32_t node, uint8_t failback)
     for (uint32_t i = 0; nodes(w)[node].away > 0 && i < w->scenario->role_count; i++) {
         struct role *r = &roles(w)[i];
 
-        bool keep = promoted(w, i) || sim_role_leader(w, i) != NONE;
+        bool keep = promoted(w, i) || w->scenario->roles[i].promotable || r->leader != NONE;
+        bool gentle = failback == CAU_FAILBACK_KEEP_PROMOTED || failback == CAU_FAILBACK_LATER;
 
-        if (r->away_from != node || (failback == CAU_FAILBACK_KEEP_PROMOTED && !keep)) {
+        if (r->away_from != node || (gentle && !keep)) {
             continue;
         }
-        set_away(w, i, NONE);
+        sim_role_set_away(w, i, NONE);
         if (failback == CAU_FAILBACK_POLICY) {
             sim_timer_drop(w, &r->timer_policy);
             r->timer_policy =

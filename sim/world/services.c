@@ -1,16 +1,28 @@
-/* How many instances of each service run, are promoted, and could be. The counts follow each change
- * of a role, so that nothing is counted anew for a view. */
+/* How many instances of each service run, are promoted, and could be; and which starts have failed.
+ * The counts follow each change of a role, so that nothing is counted anew for a view. */
 #include "sim/world/truth.h"
 
-static uint8_t counts_as(const struct sim_world *w, uint32_t role)
+static uint8_t counts_as(const struct role *r, const struct scenario_role *s)
 {
-    const struct role *r = &roles(w)[role];
-    const struct scenario_role *s = &w->scenario->roles[role];
+    const uint8_t serves = COUNTS_RUNNING | COUNTS_READY | COUNTS_CURRENT;
 
-    if (r->state != SIM_ROLE_RUNNING && r->state != SIM_ROLE_MIGRATING) {
+    if ((r->state != SIM_ROLE_RUNNING && r->state != SIM_ROLE_MIGRATING) || r->broken_off) {
         return 0;
     }
-    return COUNTS_RUNNING | COUNTS_READY | COUNTS_CURRENT | (s->promoted ? COUNTS_PROMOTED : 0);
+    if (s->promotable ? r->phase == REPLICA_PROMOTED : s->promoted) {
+        return serves | COUNTS_PROMOTED;
+    }
+    if (!s->promotable) {
+        return serves;
+    }
+    if (s->score < 0) {
+        return COUNTS_RUNNING;
+    }
+    /* Where the score comes only with an election, nothing but the probe tells readiness. */
+    bool ready = s->elects_late ? s->probed && r->in_sync : r->scored && (r->in_sync || !s->probed);
+
+    return COUNTS_RUNNING | (ready && r->phase != REPLICA_PROMOTING ? COUNTS_READY : 0) |
+           (r->in_sync ? COUNTS_CURRENT : 0);
 }
 
 static uint32_t change(uint8_t before, uint8_t now, uint8_t bit)
@@ -28,20 +40,28 @@ bool sim_service_up(const struct sim_world *w, uint32_t service)
 void sim_service_recount(struct sim_world *w, uint32_t role)
 {
     struct role *r = &roles(w)[role];
-    uint32_t index = w->scenario->roles[role].service;
-    struct service *service = &services(w)[index];
-    uint8_t before = r->counted, now = counts_as(w, role);
+    const struct scenario_role *s = &w->scenario->roles[role];
+    struct service *service = &services(w)[s->service];
+    uint8_t before = r->counted, now = counts_as(r, s);
 
     if (now == before) {
         return;
     }
+    bool was_up = sim_service_up(w, s->service);
+
     r->counted = now;
     service->now.running += change(before, now, COUNTS_RUNNING);
     service->now.promoted += change(before, now, COUNTS_PROMOTED);
     service->now.ready += change(before, now, COUNTS_READY);
     service->current += change(before, now, COUNTS_CURRENT);
-    service->failed = !sim_service_up(w, index) && (service->failed || r->state == SIM_ROLE_LOST);
-    sim_happen_node(w, SIM_SERVICE_CHANGED, r->node, index);
+    if (sim_service_up(w, s->service)) {
+        service->failed = false;
+    } else {
+        service->failed |= r->state == SIM_ROLE_LOST || nodes(w)[r->node].power != SIM_ON;
+        service->down_at = was_up ? ++w->sequence : service->down_at;
+    }
+    sim_baseline_touch(w, s->service);
+    sim_happen_node(w, SIM_SERVICE_CHANGED, r->node, s->service);
 }
 
 void sim_world_service(const struct sim_world *w, uint32_t index, struct sim_service_truth *ret)
@@ -63,4 +83,78 @@ void sim_world_service(const struct sim_world *w, uint32_t index, struct sim_ser
             ret->node = roles(w)[s->roles[i]].node;
         }
     }
+}
+
+bool sim_service_may_stop(const struct sim_world *w, uint32_t coordinator, uint32_t service)
+{
+    const struct cau_options *options = &w->scenario->coordinators[coordinator].options;
+
+    return options->may_stop_count > 0 &&
+           scenario_service_is_named(w->scenario, service, options->may_stop,
+                                     options->may_stop_count);
+}
+
+bool sim_service_elects_late(const struct sim_world *w, uint32_t coordinator, uint32_t service)
+{
+    const struct scenario *s = w->scenario;
+    const struct cau_options *options = &s->coordinators[coordinator].options;
+
+    return s->roles[s->services[service].roles[0]].known_to_elect_late ||
+           scenario_service_is_named(s, service, options->elects_late, options->elects_late_count);
+}
+
+/* ---- failed starts ---- */
+
+bool sim_starts_can_fail(const struct scenario *s)
+{
+    bool can = false;
+
+    for (uint32_t i = 0; i < s->update_count && !can; i++) {
+        can = s->updates[i].break_count > 0;
+    }
+    for (uint32_t i = 0; i < s->role_count && !can; i++) {
+        can = s->roles[i].promotable && !s->roles[i].rejoins;
+    }
+    return can;
+}
+
+static bool is_broken_on(const struct sim_world *w, uint32_t service, uint32_t node)
+{
+    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+        const struct scenario_update *update = &w->scenario->updates[u];
+
+        for (uint32_t i = 0; i < update->break_count; i++) {
+            if (update->breaks[i] == service && sim_world_update_installed(w, node, u)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+bool sim_start_fails(struct sim_world *w, uint32_t role, uint32_t node)
+{
+    const struct scenario_role *s = &w->scenario->roles[role];
+
+    if (!w->starts_can_fail ||
+        !((roles(w)[role].replaced && !s->rejoins) || is_broken_on(w, s->service, node))) {
+        return false;
+    }
+    sim_failures_of(w, node)[s->service] |= START_FAILED;
+    nodes(w)[node].has_failures = true;
+    sim_touch(w, node);
+    sim_happen_node(w, SIM_START_FAILED, node, role);
+    if (!sim_service_up(w, s->service)) {
+        services(w)[s->service].failed = true;
+        sim_happen_node(w, SIM_SERVICE_CHANGED, node, s->service);
+    }
+    return true;
+}
+
+void sim_failures_clear(struct sim_world *w, uint32_t node)
+{
+    for (uint32_t i = 0; nodes(w)[node].has_failures && i < w->scenario->service_count; i++) {
+        sim_failures_of(w, node)[i] &= (uint8_t)~START_FAILED;
+    }
+    nodes(w)[node].has_failures = false;
 }

@@ -248,6 +248,7 @@ static void lock_write(struct sim_world *w, uint32_t op)
                                      .epoch = o->epoch,
                                      .code = o->kind});
     write_all(w, o->contact, &value);
+    sim_baseline_lock_written(w, o);
     sim_op_finish(w, op, CAU_RC_OK);
     tell(w);
 }

@@ -34,23 +34,45 @@ static void accepted(struct sim_world *w, uint32_t op, enum sim_event_kind kind)
     sim_happen_op(w, kind, o, o->mode, 0);
 }
 
+/* Pacemaker is asked beforehand who moves where. */
+static bool is_refused(struct sim_world *w, struct op *o)
+{
+    uint32_t service;
+
+    if (coords(w)[o->coordinator].is_rival) {
+        return o->mode != CAU_PAUSE_NO_DRAIN && sim_role_stuck(w, o->node);
+    }
+    sim_what_if_affected(w, o->node);
+    if (o->mode != CAU_PAUSE_AUTO || w->scenario->node_count == 1) {
+        return false;
+    }
+    o->why = (uint8_t)sim_what_if_out(w, o->coordinator, o->node, &service);
+    o->service = o->why != CAU_WHY_NONE ? w->scenario->services[service].id : 0;
+    return o->why != CAU_WHY_NONE;
+}
+
 static void suspend(struct sim_world *w, uint32_t op)
 {
-    const struct op *o = &ops(w)[op];
+    struct op *o = &ops(w)[op];
     struct node *n = &nodes(w)[o->node];
+    bool guarded = !coords(w)[o->coordinator].is_rival;
 
     if (w->storage_bad > 0) {
         sim_op_finish(w, op, CAU_RC_DEGRADED);
         return;
     }
-    n->force_stop = o->mode == CAU_PAUSE_AND_DRAIN || o->mode == CAU_PAUSE_DRAIN_AND_REBOOT;
-    if (o->mode != CAU_PAUSE_NO_DRAIN && n->standby == CAU_STANDBY_NO &&
-        sim_role_stuck(w, o->node)) {
-        sim_op_finish(w, op, CAU_RC_REFUSED); /* Pacemaker is asked beforehand who moves where */
+    n->force_stop = o->mode == CAU_PAUSE_AND_DRAIN || o->mode == CAU_PAUSE_DRAIN_AND_REBOOT ||
+                    (guarded && w->scenario->node_count == 1);
+    n->drained_by = guarded ? o->coordinator : NONE;
+    if (n->standby == CAU_STANDBY_NO && is_refused(w, o)) {
+        sim_op_finish(w, op, CAU_RC_REFUSED);
         return;
     }
     n->failback = false;
     if (n->standby == CAU_STANDBY_NO) {
+        if (guarded) {
+            sim_baseline_write(w, o);
+        }
         n->standby = CAU_STANDBY_OURS;
         sim_count_out(w, o->node);
         w->membership++;
@@ -81,6 +103,12 @@ static void resume(struct sim_world *w, uint32_t op)
     n->failback = o->mode == CAU_FAILBACK_IMMEDIATE || o->mode == CAU_FAILBACK_KEEP_PROMOTED;
     if (o->mode != CAU_FAILBACK_IMMEDIATE) {
         sim_roles_release(w, o->node, o->mode);
+    }
+    if (o->mode == CAU_FAILBACK_KEEP_PROMOTED && sim_placement_fail_back(w, o->node)) {
+        sim_roles_release(w, o->node, CAU_FAILBACK_NONE);
+    }
+    if (n->failback && n->away > 0) {
+        sim_happen_op(w, SIM_FAILBACK, o, o->mode, 0);
     }
     watch(w, op);
 }
@@ -117,6 +145,10 @@ static enum cau_result_code verdict(struct sim_world *w, const struct op *o)
     if (!n->running || w->acting > 0) {
         return o->kind == CAU_ACT_SUSPEND && n->maintenance && n->running ? CAU_RC_OK
                                                                           : CAU_RC_KINDS;
+    }
+    if (o->kind == CAU_ACT_RESUME && o->mode == CAU_FAILBACK_KEEP_PROMOTED) {
+        sim_roles_release(w, o->node, CAU_FAILBACK_NONE); /* what has not come stays away */
+        return CAU_RC_OK;
     }
     if (o->kind == CAU_ACT_RESUME) {
         return n->failback && n->away > 0 && n->standby == CAU_STANDBY_NO ? CAU_RC_KINDS

@@ -8,6 +8,9 @@
  *     updates.c  what a node lacks  agent.c    operations on a node
  *     store.c    lock replicas      ops.c      messages, results, deadlines
  *     observe.c  views              faults.c   faults, triggers, requests
+ *     services.c counts, failures   promotion.c  replicas and their primaries
+ *     baseline.c counts before a drain, and the facts on services
+ *     what_if.c  the scheduler's answers about services
  *     world.c    the block, the dispatcher, the read-only face
  */
 #ifndef SIM_TRUTH_H
@@ -50,6 +53,8 @@ enum timer_kind {
     TIMER_FENCE,    /* node: power off */
     TIMER_ROLE,     /* subject = role: stop or start done */
     TIMER_POLICY,   /* subject = role: may go home */
+    TIMER_SYNC,     /* subject = role: the replica has caught up */
+    TIMER_SCORE,    /* subject = role: its promotion score follows */
     TIMER_REQUEST,  /* subject = request */
     TIMER_OP,       /* subject = operation: arrives, or its next step */
     TIMER_DEADLINE, /* subject = operation */
@@ -86,6 +91,11 @@ struct node {
     struct cau_guid known_owner;
     sim_nsec slow;      /* the next boot takes so much longer */
     cau_msec fenced_at; /* last, by the cluster's clock; 0: never */
+    uint64_t noted_at;  /* the world's `sequence` when its baseline was written; 0: it has none */
+    uint64_t left_at;   /* the same when it went out of service; 0: it is in service */
+    uint32_t
+        monitored; /* the promotable service in its baseline with the longest interval, or NONE */
+    uint32_t drained_by; /* the coordinator whose may_stop counts here, or NONE */
     uint32_t roles, promoted, away, planned, acting;
     uint32_t ops;        /* first operation here, in order of arrival; linked by node_next */
     uint32_t copy;       /* of the store, while it is in no partition */
@@ -110,6 +120,7 @@ struct node {
     bool startup_done, resyncing, maintenance, restart_needed;
     bool drained; /* reported */
     bool failback, force_stop;
+    bool has_failures; /* failed starts */
     bool no_return, startup_fails, broken;
     bool stays_off;       /* shut down by somebody: does not boot by itself */
     bool firmware_needed; /* the restart that is needed has to go through the firmware */
@@ -152,12 +163,20 @@ struct slot {
     uint32_t refs, size;
 };
 
+enum replica_phase { REPLICA_UNPROMOTED, REPLICA_PROMOTING, REPLICA_PROMOTED, REPLICA_DEMOTING };
+
 struct role {
     uint64_t work;
     uint32_t node, target;
     uint32_t next;      /* on the same node */
     uint32_t away_from; /* drained from there by us and not yet back */
-    uint32_t note, timer_policy;
+    uint32_t leader;    /* the promoted role that it began with and goes with, or NONE */
+    uint32_t note, timer_policy, timer_sync, timer_score;
+    uint8_t phase; /* enum replica_phase */
+    bool in_sync, scored;
+    bool was_primary, replaced; /* since its last start; and another one has been promoted since */
+    bool broken_off; /* its node went down during its start or stop, and is not missed yet */
+    bool yields;     /* a primary, to the failback of another one */
     uint8_t state;
     uint8_t counted; /* COUNTS_*: as its service has it */
     bool go_home;
@@ -171,10 +190,15 @@ struct instances {
 };
 
 struct service {
+    uint64_t down_at; /* the world's `sequence` when it last went down */
     struct instances now;
+    uint32_t noted;   /* in the baselines of so many nodes */
+    uint32_t row;     /* in noted_counts, or NONE */
     uint32_t current; /* instances that could really serve, whatever their scores say */
     bool failed;
 };
+
+enum { START_FAILED = 1, FAILURE_EXCUSED = 2 };
 
 enum op_state {
     OP_FREE,
@@ -198,12 +222,14 @@ struct op {
     uint32_t node_next; /* on the same node, or in the same waiting list */
     uint32_t slot;      /* progress, or NONE */
     uint32_t current;   /* INSTALL: update under way */
+    uint32_t service;   /* SUSPEND: the id of the one that `why` is about */
     int32_t error;
     uint8_t kind, plugin, mode, state, code;
     uint8_t why; /* enum cau_reason: the cause of its failure, where there is one to be told */
     uint8_t boot, soft; /* RESTART: what it began */
     bool cancel, answered;
-    bool hindered; /* a full disk or a broken repository: this piece of work fails */
+    bool stack_stopped; /* INSTALL: by this operation, which starts it again */
+    bool hindered;      /* a full disk or a broken repository: this piece of work fails */
 };
 
 /* What has become of one update within one operation. */
@@ -268,7 +294,8 @@ struct sim_world {
         at_restless, at_wishes, at_absent, at_ops, at_outcomes, at_hash, at_notes, at_heap,
         at_coords, at_flying, at_known, at_list, at_touched, at_taken, at_unmarked, at_faults,
         at_fault_nodes, at_asked, at_sites, at_have, at_tries, at_scans, at_updates, at_scratch,
-        at_left, at_ids, at_services, at_summary;
+        at_left, at_ids, at_services, at_promotable, at_affected, at_stranded, at_supposed,
+        at_noted_services, at_noted_nodes, at_noted_counts, at_failures, at_summary;
     uint32_t note_capacity, notes_used, note_free, note_count; /* used: at most, so far */
     struct queued front[FRONT + 1]; /* the latest first, from 1; 0 is never due */
     uint32_t front_count;           /* 0 only if the heap is empty too */
@@ -291,6 +318,12 @@ struct sim_world {
     uint32_t obstacles; /* what can be in a coordinator's way: active faults, and nodes that do not
                            let everybody in */
     bool roles_dirty, idle, look_dirty;
+    struct cau_guid noted_run; /* whose baselines the nodes have, */
+    bool notes_count;          /* and whether that run holds the lock or rests */
+    uint64_t sequence;         /* orders baselines, outages and departures of nodes */
+    uint32_t counted_services; /* rows of noted_counts */
+    uint32_t roles_nowhere;    /* OFF or LOST */
+    bool has_replicas, has_unmanaged, starts_can_fail, any_stranded;
 };
 
 #define TABLE(name, type)                                                                          \
@@ -315,6 +348,14 @@ TABLE(slots, struct slot)
 TABLE(blobs, unsigned char)
 TABLE(roles, struct role)
 TABLE(services, struct service)
+TABLE(promotable, uint64_t) /* set of services */
+TABLE(affected, uint64_t)   /* set of services that the drain in question touches */
+TABLE(stranded, uint64_t)   /* set of guarded services that are down, with an instance nowhere */
+TABLE(supposed, uint32_t)   /* per role: its wish in a what-if; only with a placement */
+TABLE(noted_services, uint64_t)       /* per node, the set of services in its baseline; */
+TABLE(noted_nodes, uint64_t)          /* the same per service */
+TABLE(noted_counts, struct instances) /* per (row of a service, node) */
+TABLE(failures, uint8_t)  /* per (node, service), if starts can fail: START_FAILED, .. */
 TABLE(asked, bool)        /* per request that waits for a state: it has come */
 TABLE(restless, uint64_t) /* set of roles that may want something */
 TABLE(wishes, uint32_t)   /* per role: where the placement has it, NONE nowhere, or SIM_ANYWHERE */
@@ -364,212 +405,32 @@ static inline uint64_t sim_ring(const struct sim_world *w, uint32_t node)
     return in == NONE ? 0 : parts(w)[in].ring;
 }
 
+static inline uint8_t *sim_failures_of(const struct sim_world *w, uint32_t node)
+{
+    return failures(w) + (size_t)node * w->scenario->service_count;
+}
+
+/* Neither its constraints nor a failed start keep the role off the node. */
+static inline bool sim_role_allowed(const struct sim_world *w, uint32_t role, uint32_t node)
+{
+    const struct scenario_role *s = &w->scenario->roles[role];
+
+    return (s->node_count == 0 || scenario_role_may_run(s, node)) &&
+           !(nodes(w)[node].has_failures && (sim_failures_of(w, node)[s->service] & START_FAILED));
+}
+
+/* The promotable service whose primary the role goes with, or NONE. */
+static inline uint32_t sim_role_followed(const struct sim_world *w, uint32_t role)
+{
+    uint32_t leader = roles(w)[role].leader;
+
+    return leader != NONE && w->scenario->roles[leader].promotable
+               ? w->scenario->roles[leader].service
+               : NONE;
+}
+
 enum { HAVE_STAGED = 1, HAVE_INSTALLED = 2, HAVE_WANTED = 4, HAVE_HALF = 8 /* installed */ };
 
-/* queue.c */
-/* Puts a note in; returns its handle, for note_drop. */
-uint32_t sim_timer_put(struct sim_world *w, sim_nsec at, enum timer_kind kind, uint32_t subject,
-                       uint32_t node, uint64_t arg);
-/* Takes it out if it is still there, and forgets the handle. */
-void sim_timer_drop(struct sim_world *w, uint32_t *handle);
-/* Puts it elsewhere in time, as if it were dropped and put in anew. */
-void sim_timer_move(struct sim_world *w, uint32_t handle, sim_nsec at);
-/* The same of a coordinator; SIM_NEVER takes it out. */
-void sim_due_set(struct sim_world *w, uint32_t coordinator, enum timer_kind kind, sim_nsec at);
-bool sim_due(const struct sim_world *w, uint32_t coordinator, enum timer_kind kind);
-/* Takes the first note that is due at `now` or earlier out. */
-bool sim_timer_take(struct sim_world *w, sim_nsec now, sim_nsec *ret_at, struct note *ret);
-
-/* world.c */
-void sim_count_out(struct sim_world *w, uint32_t node); /* is it one of those that are out? */
-void sim_happen(struct sim_world *w, struct sim_event what);
-void sim_happen_node(struct sim_world *w, enum sim_event_kind kind, uint32_t node, uint32_t value);
-/* By an operation, on its node. */
-void sim_happen_op(struct sim_world *w, enum sim_event_kind kind, const struct op *o,
-                   uint32_t value, uint8_t code);
-sim_nsec sim_later(sim_nsec at, sim_nsec delay); /* saturating */
-cau_msec sim_core_time(const struct sim_world *w);
-sim_nsec sim_draw_node(struct sim_world *w, uint32_t node, const struct scenario_dist *dist,
-                       enum sim_purpose purpose);
-/* Work for the engine; owner is an operation, or a role when `role`. The id is never 0. */
-uint64_t sim_work_id(struct sim_world *w, uint32_t owner, bool role);
-
-/* power.c */
-void sim_power_crash(struct sim_world *w, uint32_t node, enum sim_event_kind why);
-void sim_power_hang(struct sim_world *w, uint32_t node);
-void sim_power_boot(struct sim_world *w, uint32_t node);
-void sim_power_off(struct sim_world *w, uint32_t node);
-void sim_power_restart(struct sim_world *w, uint32_t node);
-void sim_power_step(struct sim_world *w, uint32_t node);
-/* The cluster software as installed is in effect from now on. */
-void sim_feature_set(struct sim_world *w, uint32_t node);
-void sim_power_join(struct sim_world *w, uint32_t node);
-void sim_power_fence(struct sim_world *w, uint32_t node);
-void sim_power_repair(struct sim_world *w, uint32_t node);
-void sim_power_resynced(struct sim_world *w, uint32_t node);
-void sim_storage_changed(struct sim_world *w, uint32_t node);
-bool sim_storage_ok(const struct sim_world *w, uint32_t node);
-
-/* restart.c */
-/* The kind that was asked for, where it can be had; the operation and the node remember it. */
-void sim_restart_choose(struct sim_world *w, struct op *o);
-/* How long the boot that begins now takes; the next one is a full one again. */
-sim_nsec sim_restart_boot(struct sim_world *w, uint32_t node);
-
-/* reach.c */
-void sim_reach_init(struct sim_world *w);
-bool sim_connected(const struct sim_world *w, uint32_t a, uint32_t b);
-bool sim_has_way(const struct sim_world *w, uint32_t coordinator, uint32_t node);
-/* Can a coordinator reach a node's network? Mostly, as nothing is in anybody's way. */
-static inline bool sim_connected_place(const struct sim_world *w, uint32_t coordinator,
-                                       uint32_t node)
-{
-    return w->obstacles == 0 || sim_has_way(w, coordinator, node);
-}
-sim_nsec sim_latency(const struct sim_world *w, uint32_t site_a, uint32_t site_b);
-/* What slow links add to it, one way. */
-sim_nsec sim_slow(const struct sim_world *w, uint32_t site_a, uint32_t site_b);
-void sim_sites_update(struct sim_world *w); /* after a partition began or ended */
-
-/* quorum.c */
-void sim_quorum_changed(struct sim_world *w, bool all); /* of all, or only in what has changed */
-void sim_member_window(struct sim_world *w);
-void sim_member_flag(struct sim_world *w, uint32_t node);
-
-/* member.c */
-void sim_settle_in(struct sim_world *w, sim_nsec delay);
-void sim_settle(struct sim_world *w);
-void sim_member_start_all(struct sim_world *w);
-void sim_stack_changed(struct sim_world *w, uint32_t node); /* it has just begun or ended */
-bool sim_ring_broken(const struct sim_world *w,
-                     uint32_t node); /* somebody is gone, not yet missed */
-bool sim_quorate(const struct sim_world *w, uint32_t node);
-
-/* placement.c */
-#define SIM_ANYWHERE (UINT32_MAX - 1) /* the world's own simple rule decides */
-/* Does a role leave its node when that one is out, or would be? */
-bool sim_placement_moves(struct sim_world *w, uint32_t role, uint32_t node);
-void sim_placement_init(struct sim_world *w);
-void sim_placement_renew(struct sim_world *w); /* before roles are looked at */
-
-/* wish.c */
-/* The promoted role that this one goes with; the node where that is or goes. NONE: there is none.
- */
-uint32_t sim_role_leader(const struct sim_world *w, uint32_t role);
-uint32_t sim_role_leader_place(const struct sim_world *w, uint32_t role);
-/* Where a running role should go, or NONE to let it be, unless it is to stop. */
-uint32_t sim_role_wish(struct sim_world *w, uint32_t role, bool *ret_stop);
-bool sim_role_stuck(struct sim_world *w, uint32_t node); /* some role there cannot leave */
-
-/* order.c */
-void sim_order_restart(struct sim_world *w); /* marks the roles that have to */
-bool sim_order_may_stop(struct sim_world *w, uint32_t role);
-bool sim_order_may_start(struct sim_world *w, uint32_t role);
-
-/* load.c */
-bool sim_eligible(const struct sim_world *w, uint32_t node); /* it may be given something to run */
-void sim_offer(struct sim_world *w, uint32_t node); /* who may be given roles has changed here */
-/* One role more (1), or less (UINT32_MAX), is on its way to the node. */
-void sim_plan_role(struct sim_world *w, uint32_t node, uint32_t one);
-/* Of partition `in`, or (NONE) of any; NONE: nobody may take one. */
-uint32_t sim_least_loaded(const struct sim_world *w, uint32_t in);
-
-/* roles.c */
-void sim_roles_init(struct sim_world *w);
-void sim_roles_run(struct sim_world *w); /* start what can be started now */
-void sim_roles_disturb(struct sim_world *w,
-                       uint32_t node); /* those on it may want something else */
-void sim_role_note(struct sim_world *w, uint32_t role);
-void sim_role_policy(struct sim_world *w, uint32_t role);
-void sim_role_flow_check(struct sim_world *w, uint32_t role); /* is its way cut, or no more? */
-void sim_role_flow_ended(struct sim_world *w, uint32_t role, bool ok);
-void sim_roles_of_node_down(struct sim_world *w, uint32_t node);    /* power lost or hung */
-void sim_roles_of_node_missed(struct sim_world *w, uint32_t node);  /* its loss was noticed */
-void sim_roles_of_node_leaving(struct sim_world *w, uint32_t node); /* orderly shutdown */
-void sim_roles_stop_inquorate(struct sim_world *w, uint32_t node);
-/* What was drained from there stays away; `failback`: enum cau_failback, not IMMEDIATE. */
-void sim_roles_release(struct sim_world *w, uint32_t node, uint8_t failback);
-
-/* services.c */
-bool sim_service_up(const struct sim_world *w, uint32_t service);
-void sim_service_recount(struct sim_world *w, uint32_t role); /* after any change of the role */
-
-/* suspend.c */
-void sim_suspend_arrives(struct sim_world *w, uint32_t op);
-void sim_suspend_check(struct sim_world *w); /* watched operations: done? */
-
-/* updates.c */
-void sim_updates_init(struct sim_world *w);
-bool sim_update_offered(const struct sim_world *w, uint32_t node, uint32_t update);
-void sim_updates_scan(struct sim_world *w, uint32_t op);
-/* Begins; the bytes to fetch. */
-uint64_t sim_updates_stage(struct sim_world *w, uint32_t op);
-void sim_updates_staged(struct sim_world *w, uint32_t op);
-bool sim_updates_install(struct sim_world *w, uint32_t op); /* false: no update at all */
-/* Begins the next one and returns its work in ns; -1: none is left. */
-sim_nsec sim_updates_next(struct sim_world *w, uint32_t op);
-void sim_updates_installed(struct sim_world *w, uint32_t op); /* the current one ended */
-/* Has an installation failed there that is not made good yet? */
-bool sim_updates_half_done(const struct sim_world *w, uint32_t node);
-
-/* agent.c */
-void sim_agent_arrives(struct sim_world *w, uint32_t op);
-void sim_agent_step(struct sim_world *w, uint32_t op); /* its timer fired */
-void sim_agent_work_ended(struct sim_world *w, uint32_t op, bool ok);
-void sim_agent_flow_check(struct sim_world *w, uint32_t op);
-void sim_agent_cancel(struct sim_world *w, uint32_t op);
-void sim_agent_hinder(struct sim_world *w); /* a disk is full, or the repository broken */
-void sim_agent_node_down(struct sim_world *w, uint32_t node);
-bool sim_agent_busy(const struct sim_world *w, uint32_t node);
-
-/* store.c */
-void sim_store_init(struct sim_world *w);
-void sim_store_arrives(struct sim_world *w, uint32_t op);
-/* Is it of another run, or of an older claim, than its contact's store knows? */
-bool sim_store_stale(const struct sim_world *w, const struct op *o);
-void sim_store_settled(struct sim_world *w); /* try the blocked ones again */
-/* What a node's own copy of it says. */
-const struct replica *sim_store_at(const struct sim_world *w, uint32_t node);
-uint32_t sim_store_take(struct sim_world *w, uint32_t replica); /* one more holds it, */
-void sim_store_drop(struct sim_world *w, uint32_t replica);     /* or one less */
-/* The progress of a lock write, until nobody holds it; NONE: there is none, or no room. */
-uint32_t sim_store_keep(struct sim_world *w, uint32_t coordinator, const struct cau_action *a);
-void sim_store_unref(struct sim_world *w, uint32_t slot);
-bool sim_guid_equal(struct cau_guid a, struct cau_guid b);
-
-/* ops.c */
-void sim_ops_init(struct sim_world *w);
-void sim_op_note(struct sim_world *w, uint32_t op);
-void sim_op_deadline(struct sim_world *w, uint32_t op);
-void sim_op_finish(struct sim_world *w, uint32_t op, enum cau_result_code code);
-void sim_op_lose(struct sim_world *w, uint32_t op); /* nothing will ever come of it */
-void sim_op_after(struct sim_world *w, uint32_t op, sim_nsec delay); /* its next step */
-uint8_t *sim_op_outcomes(const struct sim_world *w, uint32_t op);
-void sim_ops_of_dead(struct sim_world *w, uint32_t coordinator);
-uint32_t sim_op_find(const struct sim_world *w, uint32_t coordinator, uint64_t id);
-
-/* observe.c */
-void sim_touch(struct sim_world *w, uint32_t node); /* a view of this node changes, */
-void sim_touch_all(struct sim_world *w);            /* of every node, */
-void sim_touch_cluster(struct sim_world *w);        /* of none, but of the cluster as a whole; */
-void sim_touch_marks(struct sim_world *w); /* the lock marks, where somebody asks for them */
-void sim_observe_init(struct sim_world *w);
-void sim_observe_changed(struct sim_world *w); /* look again, soon */
-void sim_observe_whole(struct sim_world *w, uint32_t coordinator);
-void sim_observe_look(struct sim_world *w, uint32_t coordinator);
-void sim_observe_arrives(struct sim_world *w, uint32_t coordinator);
-uint32_t sim_observe_contact(const struct sim_world *w, uint32_t coordinator);
-uint32_t sim_coord_site(const struct sim_world *w, uint32_t coordinator);
-
-/* faults.c */
-void sim_faults_init(struct sim_world *w);
-void sim_fault_strikes(struct sim_world *w, uint32_t fault, uint32_t node);
-void sim_fault_heals(struct sim_world *w, uint32_t fault, uint32_t node);
-void sim_fault_bites(struct sim_world *w, enum scenario_fault_kind kind, uint32_t node);
-
-/* gates.c */
-bool sim_gates_ask_outside(const struct sim_world *w, const struct op *o);
-bool sim_gates_closed(const struct sim_world *w, const struct op *o);
-void sim_gates_node_back(struct sim_world *w, uint32_t node);
+#include "sim/world/parts.h"
 
 #endif

@@ -1,11 +1,11 @@
 /* Where a role wants to be; roles.c takes it there. */
 #include "sim/world/truth.h"
 
-uint32_t sim_role_leader(const struct sim_world *w, uint32_t role)
+uint32_t sim_role_find_leader(const struct scenario *scenario, uint32_t role)
 {
-    const struct scenario_role *all = w->scenario->roles;
+    const struct scenario_role *all = scenario->roles;
 
-    for (uint32_t i = 0; all[role].with_promoted && i < w->scenario->role_count; i++) {
+    for (uint32_t i = 0; all[role].with_promoted && i < scenario->role_count; i++) {
         if (all[i].promoted && all[i].node == all[role].node) {
             return i;
         }
@@ -13,15 +13,62 @@ uint32_t sim_role_leader(const struct sim_world *w, uint32_t role)
     return NONE;
 }
 
-uint32_t sim_role_leader_place(const struct sim_world *w, uint32_t role)
+static uint32_t leader_place(const struct sim_world *w, uint32_t role)
 {
-    uint32_t first = sim_role_leader(w, role);
+    uint32_t first = roles(w)[role].leader;
     const struct role *r = first == NONE ? NULL : &roles(w)[first];
 
     if (r == NULL || r->state == SIM_ROLE_OFF || r->state == SIM_ROLE_LOST) {
         return NONE;
     }
     return r->target != NONE ? r->target : r->node;
+}
+
+bool sim_role_has_sibling(const struct sim_world *w, uint32_t role, uint32_t node)
+{
+    const struct scenario_service *s = &w->scenario->services[w->scenario->roles[role].service];
+
+    for (uint32_t i = 0; s->role_count > 1 && i < s->role_count; i++) {
+        const struct role *other = &roles(w)[s->roles[i]];
+
+        if (s->roles[i] != role && (other->node == node || other->target == node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool may_take(const struct sim_world *w, uint32_t role, uint32_t node)
+{
+    return sim_role_fits(w, role, node) && !sim_role_has_sibling(w, role, node);
+}
+
+/* The least loaded node that may take the role, of partition `in` or (NONE) of any; or NONE. */
+static uint32_t best_node(const struct sim_world *w, uint32_t role, uint32_t in)
+{
+    uint32_t best = sim_least_loaded(w, in);
+
+    if (best == NONE || may_take(w, role, best)) {
+        return best;
+    }
+    best = NONE;
+    for (uint32_t n = 0; n < w->scenario->node_count; n++) {
+        if (offers(w)[n] < (best == NONE ? NONE : offers(w)[best]) &&
+            (in == NONE || part_of(w)[n] == in) && may_take(w, role, n)) {
+            best = n;
+        }
+    }
+    return best;
+}
+
+/* Does it stop when it has no other place than this node in standby? Otherwise the drain fails. */
+static bool is_dispensable(const struct sim_world *w, uint32_t role, const struct node *n)
+{
+    const struct scenario_role *s = &w->scenario->roles[role];
+    const struct scenario_service *service = &w->scenario->services[s->service];
+
+    return n->force_stop || s->clone || !service->guarded || service->role_count > 1 ||
+           (n->drained_by != NONE && sim_service_may_stop(w, n->drained_by, s->service));
 }
 
 /* Where Pacemaker has been asked: as it said, and back to where a drain took it from. */
@@ -31,17 +78,29 @@ static uint32_t wish_by_placement(struct sim_world *w, uint32_t role, bool *ret_
     const struct node *n = &nodes(w)[r->node];
     uint32_t back = r->away_from;
 
-    if (n->maintenance) {
-        return NONE;
-    }
-    if (back != NONE && nodes(w)[back].failback && sim_eligible(w, back)) {
+    if (back != NONE && nodes(w)[back].failback && sim_role_fits(w, role, back)) {
         wishes(w)[role] = back;
     }
-    *ret_stop = wishes(w)[role] == NONE &&
-                (w->scenario->roles[role].clone || n->force_stop || n->standby == CAU_STANDBY_NO);
+    *ret_stop =
+        wishes(w)[role] == NONE && (n->standby == CAU_STANDBY_NO || is_dispensable(w, role, n));
     return (wishes(w)[role] != r->node || r->restart) && wishes(w)[role] != NONE &&
-                   sim_eligible(w, wishes(w)[role])
+                   sim_role_fits(w, role, wishes(w)[role])
                ? wishes(w)[role]
+               : NONE;
+}
+
+static uint32_t way_back(const struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+    uint32_t home = w->scenario->roles[role].node, target = NONE;
+
+    if (r->away_from != NONE && nodes(w)[r->away_from].failback) {
+        target = r->away_from;
+    } else if (r->go_home && home != r->node) {
+        target = home;
+    }
+    return target != NONE && may_take(w, role, target) && part_of(w)[target] == part_of(w)[r->node]
+               ? target
                : NONE;
 }
 
@@ -50,54 +109,77 @@ uint32_t sim_role_wish(struct sim_world *w, uint32_t role, bool *ret_stop)
     struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
     const struct node *n = &nodes(w)[r->node];
-    uint32_t home = s->node, target = sim_role_leader_place(w, role);
+    uint32_t target = leader_place(w, role), followed = sim_role_followed(w, role);
 
     *ret_stop = false;
+    if (!s->managed || n->maintenance) {
+        return NONE;
+    }
+    if (followed != NONE) {
+        *ret_stop = r->restart || sim_primary_node(w, followed, r->node) != r->node;
+        return NONE;
+    }
     if (wishes(w)[role] != SIM_ANYWHERE) {
         return wish_by_placement(w, role, ret_stop);
     }
     if (s->clone) { /* each node has its own */
-        *ret_stop = n->standby != CAU_STANDBY_NO && !n->maintenance;
+        *ret_stop = n->standby != CAU_STANDBY_NO;
         return NONE;
     }
-    if (target != NONE) { /* it follows; while that one stays, so does this one */
+    if (target != NONE && sim_role_allowed(w, role, target)) {
+        /* It follows; while that one stays, so does this one. */
         return target != r->node && sim_eligible(w, target) ? target : NONE;
     }
-    if (n->standby != CAU_STANDBY_NO && !n->maintenance) {
-        if (s->movable) {
-            target = sim_least_loaded(w, part_of(w)[r->node]); /* not itself: it is in standby */
-        }
-        *ret_stop = target == NONE && n->force_stop;
+    if (n->standby != CAU_STANDBY_NO) {
+        target = s->movable ? best_node(w, role, part_of(w)[r->node]) : NONE;
+        *ret_stop = target == NONE && is_dispensable(w, role, n);
         return target;
     }
-    if (!s->movable || n->maintenance) {
+    return s->movable ? way_back(w, role) : NONE;
+}
+
+uint32_t sim_role_start_node(struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+    const struct scenario_role *s = &w->scenario->roles[role];
+    uint32_t target = leader_place(w, role), followed = sim_role_followed(w, role);
+
+    if (!s->managed) {
         return NONE;
     }
-    if (r->away_from != NONE && nodes(w)[r->away_from].failback) {
-        target = r->away_from;
-    } else if (r->go_home && home != r->node) {
-        target = home;
+    if (followed != NONE) {
+        target = sim_primary_node(w, followed, NONE);
+    } else if (wishes(w)[role] != SIM_ANYWHERE) {
+        target = wishes(w)[role];
+    } else if (s->clone) {
+        target = s->node;
+    } else if (target != NONE && sim_role_allowed(w, role, target)) {
+        /* there, or nowhere until that one has gone elsewhere */
+    } else if (r->away_from != NONE && may_take(w, role, r->away_from) &&
+               (s->movable || r->away_from == s->node)) {
+        return r->away_from;
+    } else if (r->away_from != NONE && nodes(w)[r->away_from].maintenance) {
+        return NONE; /* unmanaged there: nobody starts it elsewhere */
+    } else {
+        return may_take(w, role, s->node) ? s->node : s->movable ? best_node(w, role, NONE) : NONE;
     }
-    if (target == NONE || !sim_eligible(w, target) || part_of(w)[target] != part_of(w)[r->node]) {
-        return NONE;
-    }
-    return target;
+    return target != NONE && sim_role_fits(w, role, target) ? target : NONE;
 }
 
 bool sim_role_stuck(struct sim_world *w, uint32_t node)
 {
     const struct node *n = &nodes(w)[node];
 
-    if (n->force_stop) {
-        return false;
-    }
     for (uint32_t i = n->first_role; i != NONE; i = roles(w)[i].next) {
         const struct scenario_role *role = &w->scenario->roles[i];
-        bool leaves = wishes(w)[i] == SIM_ANYWHERE
-                          ? role->movable && sim_least_loaded(w, part_of(w)[node]) != NONE
-                          : sim_placement_moves(w, i, node);
 
-        if (roles(w)[i].state == SIM_ROLE_RUNNING && !role->clone && !leaves) {
+        if (roles(w)[i].state != SIM_ROLE_RUNNING || !role->managed ||
+            sim_role_followed(w, i) != NONE || is_dispensable(w, i, n)) {
+            continue;
+        }
+        if (wishes(w)[i] == SIM_ANYWHERE
+                ? !role->movable || best_node(w, i, part_of(w)[node]) == NONE
+                : !sim_placement_moves(w, i, node)) {
             return true;
         }
     }

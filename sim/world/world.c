@@ -13,6 +13,25 @@ static size_t reserve(size_t *size, size_t count, size_t each)
     return at;
 }
 
+static void lay_out_services(struct sim_world *w, const struct scenario *s, size_t *size)
+{
+    size_t n = s->node_count, all = s->service_count, counted = 0;
+
+    for (size_t i = 0; i < all; i++) {
+        counted += sim_baseline_has_counts(&s->services[i]);
+    }
+    w->starts_can_fail = sim_starts_can_fail(s);
+    w->at_services = reserve(size, all, sizeof(struct service));
+    w->at_promotable = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));
+    w->at_affected = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));
+    w->at_stranded = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));
+    w->at_supposed = reserve(size, s->place_count > 0 ? s->role_count : 0, sizeof(uint32_t));
+    w->at_noted_services = reserve(size, n * SIM_SET_WORDS(all), sizeof(uint64_t));
+    w->at_noted_nodes = reserve(size, all * SIM_SET_WORDS(n), sizeof(uint64_t));
+    w->at_noted_counts = reserve(size, counted * n, sizeof(struct instances));
+    w->at_failures = reserve(size, w->starts_can_fail ? n * all : 0, sizeof(uint8_t));
+}
+
 /* Where everything lies. Called on a zeroed head; the same setup gives the same layout. */
 static void lay_out(struct sim_world *w, const struct sim_setup *setup)
 {
@@ -46,7 +65,7 @@ static void lay_out(struct sim_world *w, const struct sim_setup *setup)
     w->at_slots = reserve(&size, PROGRESS_SLOTS, sizeof(struct slot));
     w->at_blobs = reserve(&size, PROGRESS_SLOTS, setup->progress_max);
     w->at_roles = reserve(&size, s->role_count, sizeof(struct role));
-    w->at_services = reserve(&size, s->service_count, sizeof(struct service));
+    lay_out_services(w, s, &size);
     w->at_restless = reserve(&size, SIM_SET_WORDS(s->role_count), sizeof(uint64_t));
     w->at_wishes = reserve(&size, s->role_count, sizeof(uint32_t));
     w->at_absent = reserve(&size, SIM_SET_WORDS(n), sizeof(uint64_t));
@@ -93,6 +112,8 @@ static void init_node(struct sim_world *w, uint32_t node)
     *n = (struct node){.boot_id = ((uint64_t)node + 1) << 20,
                        .ops = NONE,
                        .first_role = NONE,
+                       .monitored = NONE,
+                       .drained_by = NONE,
                        .timer_power = NONE,
                        .timer_startup = NONE,
                        .timer_join = NONE,
@@ -152,7 +173,9 @@ void sim_world_init(struct sim_world *w, const struct sim_setup *setup)
     sim_member_start_all(w);
     sim_updates_init(w);
     sim_placement_init(w);
+    sim_baseline_init(w);
     sim_roles_init(w);
+    sim_promotion_init(w);
     for (uint32_t n = 0; n < s->node_count; n++) {
         degrade_at_start(w, n);
     }
@@ -366,6 +389,10 @@ static void dispatch(struct sim_world *w, const struct note *n)
     case TIMER_POLICY:
         sim_role_policy(w, n->subject);
         break;
+    case TIMER_SYNC:
+    case TIMER_SCORE:
+        sim_promotion_timer(w, n->subject, n->kind);
+        break;
     case TIMER_REQUEST:
         post_request(w, n->subject);
         break;
@@ -398,6 +425,9 @@ static void follow_up(struct sim_world *w)
     if (w->roles_dirty) {
         sim_roles_run(w);
         sim_suspend_check(w);
+        if (w->roles_nowhere > 0 || w->any_stranded) {
+            sim_what_if_renew(w);
+        }
     }
     bool idle = w->acting == 0 && w->fencing == 0;
     if (idle != w->idle) {

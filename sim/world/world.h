@@ -53,7 +53,11 @@ enum sim_event_kind {
     SIM_COORDINATOR_ENDED,
     SIM_PLACEMENT_GUESSED = 45, /* value = nodes out: nobody asked the scheduler about them */
     SIM_SERVICE_CHANGED = 56, /* value = service: its truth may differ; by its instance on `node` */
-    SIM_EVENTS = 64           /* no number reaches it */
+    SIM_START_FAILED,         /* value = role; on `node` */
+    SIM_STACK_STOPPED,        /* for an installation; owner, epoch */
+    SIM_STACK_STARTED,        /* after it; whether it is let in follows */
+    SIM_FAILBACK,   /* roles that are away are drawn to `node`; value = enum cau_failback */
+    SIM_EVENTS = 64 /* no number reaches it */
 };
 
 struct sim_event {
@@ -123,7 +127,8 @@ sim_work_ended sim_world_work_ended;
 cau_msec sim_world_clock(const struct sim_world *world, uint32_t coordinator, sim_nsec at);
 sim_nsec sim_world_moment(const struct sim_world *world, uint32_t coordinator, cau_msec at);
 
-/* Before it starts: a rival's restarts are not those of Caucus' helper, which refuses some. */
+/* Before it starts: a rival's restarts are not those of Caucus' helper, which refuses some, and
+ * nobody guards services for it. */
 void sim_world_set_rival(struct sim_world *world, uint32_t coordinator);
 /* The coordinator lives from now on: views are pushed to it. */
 void sim_world_started(struct sim_world *world, uint32_t coordinator);
@@ -173,6 +178,8 @@ struct sim_node_truth {
 struct sim_role_truth {
     uint32_t node, target; /* or CAU_NO_NODE */
     uint8_t state;         /* enum sim_role_state */
+    bool promoted;         /* now */
+    bool in_sync;          /* of a replica */
 };
 
 /* An instance counts from the end of its start or promotion to the beginning of its stop or

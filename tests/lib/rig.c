@@ -92,8 +92,12 @@ struct scenario_role *rig_role(struct rig *rig, uint32_t node)
                                    .stop = SEC(1),
                                    .start = SEC(2)};
     rig->service_roles[index] = index;
-    rig->services[rig->scenario.service_count++] = (struct scenario_service){
-        .name = "r", .roles = &rig->service_roles[index], .role_count = 1, .guarded = true};
+    rig->services[rig->scenario.service_count++] =
+        (struct scenario_service){.name = "r",
+                                  .roles = &rig->service_roles[index],
+                                  .id = index + 1,
+                                  .role_count = 1,
+                                  .guarded = true};
     return role;
 }
 

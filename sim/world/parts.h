@@ -1,0 +1,277 @@
+/* What the files of the world offer each other. The state that they work on is in truth.h, which
+ * includes this. */
+#ifndef SIM_PARTS_H
+#define SIM_PARTS_H
+
+/* queue.c */
+/* Puts a note in; returns its handle, for note_drop. */
+uint32_t sim_timer_put(struct sim_world *w, sim_nsec at, enum timer_kind kind, uint32_t subject,
+                       uint32_t node, uint64_t arg);
+/* Takes it out if it is still there, and forgets the handle. */
+void sim_timer_drop(struct sim_world *w, uint32_t *handle);
+/* Puts it elsewhere in time, as if it were dropped and put in anew. */
+void sim_timer_move(struct sim_world *w, uint32_t handle, sim_nsec at);
+/* The same of a coordinator; SIM_NEVER takes it out. */
+void sim_due_set(struct sim_world *w, uint32_t coordinator, enum timer_kind kind, sim_nsec at);
+bool sim_due(const struct sim_world *w, uint32_t coordinator, enum timer_kind kind);
+/* Takes the first note that is due at `now` or earlier out. */
+bool sim_timer_take(struct sim_world *w, sim_nsec now, sim_nsec *ret_at, struct note *ret);
+
+/* world.c */
+void sim_count_out(struct sim_world *w, uint32_t node); /* is it one of those that are out? */
+void sim_happen(struct sim_world *w, struct sim_event what);
+void sim_happen_node(struct sim_world *w, enum sim_event_kind kind, uint32_t node, uint32_t value);
+/* By an operation, on its node. */
+void sim_happen_op(struct sim_world *w, enum sim_event_kind kind, const struct op *o,
+                   uint32_t value, uint8_t code);
+sim_nsec sim_later(sim_nsec at, sim_nsec delay); /* saturating */
+cau_msec sim_core_time(const struct sim_world *w);
+sim_nsec sim_draw_node(struct sim_world *w, uint32_t node, const struct scenario_dist *dist,
+                       enum sim_purpose purpose);
+/* Work for the engine; owner is an operation, or a role when `role`. The id is never 0. */
+uint64_t sim_work_id(struct sim_world *w, uint32_t owner, bool role);
+
+/* power.c */
+void sim_power_crash(struct sim_world *w, uint32_t node, enum sim_event_kind why);
+void sim_power_hang(struct sim_world *w, uint32_t node);
+void sim_power_boot(struct sim_world *w, uint32_t node);
+void sim_power_off(struct sim_world *w, uint32_t node);
+void sim_power_restart(struct sim_world *w, uint32_t node);
+void sim_power_step(struct sim_world *w, uint32_t node);
+/* The cluster software as installed is in effect from now on. */
+void sim_feature_set(struct sim_world *w, uint32_t node);
+void sim_power_join(struct sim_world *w, uint32_t node);
+/* For an installation: the cluster software leaves in an orderly way, and the node stays up.
+ * sim_power_join starts it again. */
+void sim_power_stop_stack(struct sim_world *w, uint32_t node);
+void sim_power_fence(struct sim_world *w, uint32_t node);
+void sim_power_repair(struct sim_world *w, uint32_t node);
+void sim_power_resynced(struct sim_world *w, uint32_t node);
+void sim_storage_changed(struct sim_world *w, uint32_t node);
+bool sim_storage_ok(const struct sim_world *w, uint32_t node);
+
+/* restart.c */
+/* The kind that was asked for, where it can be had; the operation and the node remember it. */
+void sim_restart_choose(struct sim_world *w, struct op *o);
+/* How long the boot that begins now takes; the next one is a full one again. */
+sim_nsec sim_restart_boot(struct sim_world *w, uint32_t node);
+
+/* reach.c */
+void sim_reach_init(struct sim_world *w);
+bool sim_connected(const struct sim_world *w, uint32_t a, uint32_t b);
+bool sim_has_way(const struct sim_world *w, uint32_t coordinator, uint32_t node);
+/* Can a coordinator reach a node's network? Mostly, as nothing is in anybody's way. */
+static inline bool sim_connected_place(const struct sim_world *w, uint32_t coordinator,
+                                       uint32_t node)
+{
+    return w->obstacles == 0 || sim_has_way(w, coordinator, node);
+}
+sim_nsec sim_latency(const struct sim_world *w, uint32_t site_a, uint32_t site_b);
+/* What slow links add to it, one way. */
+sim_nsec sim_slow(const struct sim_world *w, uint32_t site_a, uint32_t site_b);
+void sim_sites_update(struct sim_world *w); /* after a partition began or ended */
+
+/* quorum.c */
+void sim_quorum_changed(struct sim_world *w, bool all); /* of all, or only in what has changed */
+void sim_member_window(struct sim_world *w);
+void sim_member_flag(struct sim_world *w, uint32_t node);
+
+/* member.c */
+void sim_settle_in(struct sim_world *w, sim_nsec delay);
+void sim_settle(struct sim_world *w);
+void sim_member_start_all(struct sim_world *w);
+void sim_stack_changed(struct sim_world *w, uint32_t node); /* it has just begun or ended */
+bool sim_ring_broken(const struct sim_world *w,
+                     uint32_t node); /* somebody is gone, not yet missed */
+bool sim_quorate(const struct sim_world *w, uint32_t node);
+
+/* placement.c */
+#define SIM_ANYWHERE (UINT32_MAX - 1) /* the world's own simple rule decides */
+/* Does a role leave its node when that one is out, or would be? */
+bool sim_placement_moves(struct sim_world *w, uint32_t role, uint32_t node);
+/* Fills `supposed` as if the node (NONE: none) were out, or back. */
+void sim_placement_suppose(struct sim_world *w, uint32_t node, bool out);
+/* Follows the scheduler's answer to the default failback; false: the scenario has none. */
+bool sim_placement_fail_back(struct sim_world *w, uint32_t node);
+void sim_placement_init(struct sim_world *w);
+void sim_placement_renew(struct sim_world *w); /* before roles are looked at */
+
+/* wish.c */
+/* The promoted role that this one goes with, or NONE. */
+uint32_t sim_role_find_leader(const struct scenario *scenario, uint32_t role);
+/* Is another instance of its service on the node, or on its way there? */
+bool sim_role_has_sibling(const struct sim_world *w, uint32_t role, uint32_t node);
+/* Where a role that runs nowhere should start, or NONE. */
+uint32_t sim_role_start_node(struct sim_world *w, uint32_t role);
+/* Where a running role should go, or NONE to let it be, unless it is to stop. */
+uint32_t sim_role_wish(struct sim_world *w, uint32_t role, bool *ret_stop);
+bool sim_role_stuck(struct sim_world *w, uint32_t node); /* some role there cannot leave */
+
+/* order.c */
+void sim_order_restart(struct sim_world *w); /* marks the roles that have to */
+bool sim_order_may_stop(struct sim_world *w, uint32_t role);
+bool sim_order_may_start(struct sim_world *w, uint32_t role);
+
+/* load.c */
+bool sim_eligible(const struct sim_world *w, uint32_t node); /* it may be given something to run */
+static inline bool sim_role_fits(const struct sim_world *w, uint32_t role, uint32_t node)
+{
+    return sim_eligible(w, node) && sim_role_allowed(w, role, node);
+}
+void sim_offer(struct sim_world *w, uint32_t node); /* who may be given roles has changed here */
+/* One role more (1), or less (UINT32_MAX), is on its way to the node. */
+void sim_plan_role(struct sim_world *w, uint32_t node, uint32_t one);
+/* Of partition `in`, or (NONE) of any; NONE: nobody may take one. */
+uint32_t sim_least_loaded(const struct sim_world *w, uint32_t in);
+
+/* roles.c */
+void sim_roles_init(struct sim_world *w);
+void sim_roles_run(struct sim_world *w); /* start what can be started now */
+void sim_roles_disturb(struct sim_world *w,
+                       uint32_t node); /* those on it may want something else */
+bool sim_role_may_act(const struct sim_world *w, uint32_t node); /* one more action at once */
+/* An action of the role on its node begins; sim_role_note ends it. */
+void sim_role_begin(struct sim_world *w, uint32_t role, sim_nsec takes);
+void sim_role_set_away(struct sim_world *w, uint32_t role, uint32_t from); /* NONE: no longer */
+void sim_role_note(struct sim_world *w, uint32_t role);
+void sim_role_policy(struct sim_world *w, uint32_t role);
+void sim_role_flow_check(struct sim_world *w, uint32_t role); /* is its way cut, or no more? */
+void sim_role_flow_ended(struct sim_world *w, uint32_t role, bool ok);
+void sim_roles_of_node_down(struct sim_world *w, uint32_t node);    /* power lost or hung */
+void sim_roles_of_node_missed(struct sim_world *w, uint32_t node);  /* its loss was noticed */
+void sim_roles_of_node_leaving(struct sim_world *w, uint32_t node); /* orderly shutdown */
+void sim_roles_stop_inquorate(struct sim_world *w, uint32_t node);
+/* What was drained from there stays away; `failback`: enum cau_failback, not IMMEDIATE. */
+void sim_roles_release(struct sim_world *w, uint32_t node, uint8_t failback);
+
+/* services.c */
+bool sim_service_up(const struct sim_world *w, uint32_t service);
+void sim_service_recount(struct sim_world *w, uint32_t role); /* after any change of the role */
+/* By the coordinator's options. */
+bool sim_service_may_stop(const struct sim_world *w, uint32_t coordinator, uint32_t service);
+bool sim_service_elects_late(const struct sim_world *w, uint32_t coordinator, uint32_t service);
+bool sim_starts_can_fail(const struct scenario *scenario);
+/* At the end of a start. A failure bans the service from the node until sim_failures_clear. */
+bool sim_start_fails(struct sim_world *w, uint32_t role, uint32_t node);
+void sim_failures_clear(struct sim_world *w, uint32_t node);
+
+/* promotion.c */
+void sim_promotion_init(struct sim_world *w);
+/* Brings replication and scores up to date; with `act` it begins what can be begun now. */
+void sim_promotion_run(struct sim_world *w, bool act);
+void sim_promotion_set(struct sim_world *w, uint32_t role, enum replica_phase phase);
+void sim_promotion_action_ended(struct sim_world *w, uint32_t role);
+void sim_promotion_timer(struct sim_world *w, uint32_t role, enum timer_kind kind);
+/* Would replica `a` be promoted rather than `b`, which may be NONE? */
+bool sim_promotion_prefers(const struct sim_world *w, uint32_t a, uint32_t b);
+/* No primary stays, and a replica can take over. */
+bool sim_promotion_is_due(struct sim_world *w, uint32_t service);
+/* Of a primary that stays: `preferred` if it has one, else the first; or NONE. */
+uint32_t sim_primary_node(struct sim_world *w, uint32_t service, uint32_t preferred);
+uint32_t sim_replica_rank(const struct sim_world *w, uint32_t node);
+
+/* what_if.c */
+/* Fills `affected`, for sim_what_if_out and sim_baseline_write. */
+void sim_what_if_affected(struct sim_world *w, uint32_t node);
+/* Why the node must not be drained now, and for which service; or CAU_WHY_NONE. */
+enum cau_reason sim_what_if_out(struct sim_world *w, uint32_t coordinator, uint32_t node,
+                                uint32_t *ret_service);
+/* The first service that is down and would run with the node in service, or NONE. */
+uint32_t sim_what_if_in(struct sim_world *w, uint32_t coordinator, uint32_t node);
+void sim_what_if_renew(struct sim_world *w); /* after the roles were looked at */
+
+/* baseline.c */
+bool sim_baseline_has_counts(const struct scenario_service *service);
+void sim_baseline_init(struct sim_world *w);
+void sim_baseline_write(struct sim_world *w, const struct op *o);
+void sim_baseline_lock_written(struct sim_world *w, const struct op *o);
+void sim_baseline_touch(struct sim_world *w, uint32_t service); /* its counts have changed */
+void sim_baseline_node_changed(struct sim_world *w, uint32_t node, bool in_service);
+/* Raises `most` to what the baselines of nodes in standby have of the service. */
+void sim_baseline_of_nodes_out(const struct sim_world *w, uint32_t service, struct instances *most);
+/* Is the service in a baseline, or did it run when this node was drained? */
+bool sim_baseline_guards(const struct sim_world *w, uint32_t service, uint32_t node);
+/* The first unmanaged service that runs on the node, or NONE. */
+uint32_t sim_fixed_service(const struct sim_world *w, uint32_t node);
+/* Adds the facts on services to those of ret->node. */
+void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *ret);
+
+/* suspend.c */
+void sim_suspend_arrives(struct sim_world *w, uint32_t op);
+void sim_suspend_check(struct sim_world *w); /* watched operations: done? */
+
+/* updates.c */
+void sim_updates_init(struct sim_world *w);
+bool sim_update_offered(const struct sim_world *w, uint32_t node, uint32_t update);
+void sim_updates_scan(struct sim_world *w, uint32_t op);
+/* Begins; the bytes to fetch. */
+uint64_t sim_updates_stage(struct sim_world *w, uint32_t op);
+void sim_updates_staged(struct sim_world *w, uint32_t op);
+bool sim_updates_install(struct sim_world *w, uint32_t op); /* false: no update at all */
+/* Begins the next one and returns its work in ns; -1: none is left. */
+sim_nsec sim_updates_next(struct sim_world *w, uint32_t op);
+void sim_updates_installed(struct sim_world *w, uint32_t op); /* the current one ended */
+/* Has an installation failed there that is not made good yet? */
+bool sim_updates_half_done(const struct sim_world *w, uint32_t node);
+
+/* agent.c */
+void sim_agent_arrives(struct sim_world *w, uint32_t op);
+void sim_agent_step(struct sim_world *w, uint32_t op); /* its timer fired */
+void sim_agent_work_ended(struct sim_world *w, uint32_t op, bool ok);
+void sim_agent_flow_check(struct sim_world *w, uint32_t op);
+void sim_agent_cancel(struct sim_world *w, uint32_t op);
+void sim_agent_hinder(struct sim_world *w); /* a disk is full, or the repository broken */
+void sim_agent_node_down(struct sim_world *w, uint32_t node);
+bool sim_agent_busy(const struct sim_world *w, uint32_t node);
+
+/* store.c */
+void sim_store_init(struct sim_world *w);
+void sim_store_arrives(struct sim_world *w, uint32_t op);
+/* Is it of another run, or of an older claim, than its contact's store knows? */
+bool sim_store_stale(const struct sim_world *w, const struct op *o);
+void sim_store_settled(struct sim_world *w); /* try the blocked ones again */
+/* What a node's own copy of it says. */
+const struct replica *sim_store_at(const struct sim_world *w, uint32_t node);
+uint32_t sim_store_take(struct sim_world *w, uint32_t replica); /* one more holds it, */
+void sim_store_drop(struct sim_world *w, uint32_t replica);     /* or one less */
+/* The progress of a lock write, until nobody holds it; NONE: there is none, or no room. */
+uint32_t sim_store_keep(struct sim_world *w, uint32_t coordinator, const struct cau_action *a);
+void sim_store_unref(struct sim_world *w, uint32_t slot);
+bool sim_guid_equal(struct cau_guid a, struct cau_guid b);
+
+/* ops.c */
+void sim_ops_init(struct sim_world *w);
+void sim_op_note(struct sim_world *w, uint32_t op);
+void sim_op_deadline(struct sim_world *w, uint32_t op);
+void sim_op_finish(struct sim_world *w, uint32_t op, enum cau_result_code code);
+void sim_op_lose(struct sim_world *w, uint32_t op); /* nothing will ever come of it */
+void sim_op_after(struct sim_world *w, uint32_t op, sim_nsec delay); /* its next step */
+uint8_t *sim_op_outcomes(const struct sim_world *w, uint32_t op);
+void sim_ops_of_dead(struct sim_world *w, uint32_t coordinator);
+uint32_t sim_op_find(const struct sim_world *w, uint32_t coordinator, uint64_t id);
+
+/* observe.c */
+void sim_touch(struct sim_world *w, uint32_t node); /* a view of this node changes, */
+void sim_touch_all(struct sim_world *w);            /* of every node, */
+void sim_touch_cluster(struct sim_world *w);        /* of none, but of the cluster as a whole; */
+void sim_touch_marks(struct sim_world *w); /* the lock marks, where somebody asks for them */
+void sim_observe_init(struct sim_world *w);
+void sim_observe_changed(struct sim_world *w); /* look again, soon */
+void sim_observe_whole(struct sim_world *w, uint32_t coordinator);
+void sim_observe_look(struct sim_world *w, uint32_t coordinator);
+void sim_observe_arrives(struct sim_world *w, uint32_t coordinator);
+uint32_t sim_observe_contact(const struct sim_world *w, uint32_t coordinator);
+uint32_t sim_coord_site(const struct sim_world *w, uint32_t coordinator);
+
+/* faults.c */
+void sim_faults_init(struct sim_world *w);
+void sim_fault_strikes(struct sim_world *w, uint32_t fault, uint32_t node);
+void sim_fault_heals(struct sim_world *w, uint32_t fault, uint32_t node);
+void sim_fault_bites(struct sim_world *w, enum scenario_fault_kind kind, uint32_t node);
+
+/* gates.c */
+bool sim_gates_ask_outside(const struct sim_world *w, const struct op *o);
+bool sim_gates_closed(const struct sim_world *w, const struct op *o);
+void sim_gates_node_back(struct sim_world *w, uint32_t node);
+
+#endif

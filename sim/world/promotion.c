@@ -1,0 +1,339 @@
+/* Promotable services: which replicas are in sync, what their scores say, and who is promoted.
+ *
+ *     UNPROMOTED ──► PROMOTING ──► PROMOTED ──► DEMOTING ──► UNPROMOTED
+ *
+ * A replica is RUNNING in all four phases, and is stopped in the first one only. A switchover is:
+ * the followers stop, the primary is demoted and stops, a replica is promoted, the followers start.
+ */
+#include "sim/world/truth.h"
+
+static const struct scenario_service *service_at(const struct sim_world *w, uint32_t service)
+{
+    return &w->scenario->services[service];
+}
+
+static bool is_primary(const struct role *r)
+{
+    return r->phase == REPLICA_PROMOTED || r->phase == REPLICA_DEMOTING;
+}
+
+void sim_promotion_set(struct sim_world *w, uint32_t role, enum replica_phase phase)
+{
+    struct role *r = &roles(w)[role];
+
+    nodes(w)[r->node].promoted -= is_primary(r);
+    r->phase = (uint8_t)phase;
+    nodes(w)[r->node].promoted += is_primary(r);
+    r->was_primary |= phase == REPLICA_PROMOTED;
+    r->in_sync |= phase == REPLICA_PROMOTED; /* what it lacked is lost */
+    r->yields = false;
+    sim_set_add(restless(w), role);
+    sim_touch(w, r->node);
+    w->roles_dirty = true;
+}
+
+/* ---- replication and scores ---- */
+
+static void keep_timer(struct sim_world *w, uint32_t *timer, bool wanted, sim_nsec delay,
+                       enum timer_kind kind, uint32_t role)
+{
+    if (!wanted || delay == SIM_NEVER) {
+        sim_timer_drop(w, timer);
+    } else if (*timer == NONE) {
+        *timer = sim_timer_put(w, sim_later(w->now, delay), kind, role, CAU_NO_NODE, 0);
+    }
+}
+
+/* What its agent would set if it ran now. */
+static bool deserves_score(const struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+    const struct scenario_role *s = &w->scenario->roles[role];
+
+    if (r->state != SIM_ROLE_RUNNING || r->phase != REPLICA_UNPROMOTED) {
+        return r->state == SIM_ROLE_RUNNING;
+    }
+    return (r->in_sync || s->probed) &&
+           !(s->elects_late && services(w)[s->service].now.promoted > 0);
+}
+
+static void renew_replica(struct sim_world *w, uint32_t role)
+{
+    struct role *r = &roles(w)[role];
+    const struct scenario_role *s = &w->scenario->roles[role];
+    bool running = r->state == SIM_ROLE_RUNNING;
+    bool has_primary = services(w)[s->service].now.promoted > 0;
+    bool has_source = has_primary || service_at(w, s->service)->promoted_count == 0;
+
+    if (has_source && !running) {
+        r->in_sync = false;
+        r->replaced |= r->was_primary;
+    }
+    if (r->scored && r->phase == REPLICA_UNPROMOTED &&
+        (r->state == SIM_ROLE_LOST || (s->elects_late && has_primary))) {
+        r->scored = false;
+    }
+    keep_timer(w, &r->timer_sync, running && has_source && !r->in_sync, s->catch_up, TIMER_SYNC,
+               role);
+    keep_timer(w, &r->timer_score, deserves_score(w, role) != r->scored, s->monitor, TIMER_SCORE,
+               role);
+}
+
+void sim_promotion_timer(struct sim_world *w, uint32_t role, enum timer_kind kind)
+{
+    struct role *r = &roles(w)[role];
+
+    if (kind == TIMER_SYNC) {
+        r->timer_sync = NONE;
+        r->in_sync = true;
+    } else {
+        r->timer_score = NONE;
+        r->scored = deserves_score(w, role);
+    }
+    if (r->node != NONE) {
+        sim_service_recount(w, role);
+        sim_touch(w, r->node);
+    }
+    w->roles_dirty = true;
+}
+
+void sim_promotion_init(struct sim_world *w)
+{
+    const struct scenario *s = w->scenario;
+
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        struct role *r = &roles(w)[i];
+
+        if (!s->roles[i].promotable) {
+            continue;
+        }
+        sim_set_add(promotable(w), s->roles[i].service);
+        w->has_replicas = true;
+        r->in_sync = s->roles[i].in_sync;
+        if (r->state == SIM_ROLE_RUNNING && s->roles[i].promoted) {
+            sim_promotion_set(w, i, REPLICA_PROMOTED);
+            sim_service_recount(w, i);
+        }
+    }
+    for (uint32_t i = 0; w->has_replicas && i < s->role_count; i++) {
+        if (s->roles[i].promotable) {
+            roles(w)[i].scored = deserves_score(w, i);
+            sim_service_recount(w, i);
+            renew_replica(w, i);
+        }
+    }
+}
+
+uint32_t sim_replica_rank(const struct sim_world *w, uint32_t node)
+{
+    uint32_t best = 0;
+
+    for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
+        const struct role *r = &roles(w)[i];
+        const struct scenario_role *s = &w->scenario->roles[i];
+        uint32_t rank = cau_replica_rank(r->scored || s->score < 0 ? s->score : -1);
+
+        if (s->promotable && r->state == SIM_ROLE_RUNNING && !is_primary(r) && rank > best) {
+            best = rank;
+        }
+    }
+    return best;
+}
+
+/* ---- who is promoted ---- */
+
+/* Does this running replica have to stop? */
+static bool is_leaving(struct sim_world *w, uint32_t role)
+{
+    bool stop;
+
+    return sim_role_wish(w, role, &stop) != NONE || stop;
+}
+
+static bool is_candidate(struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+    const struct scenario_role *s = &w->scenario->roles[role];
+
+    return r->state == SIM_ROLE_RUNNING && r->phase == REPLICA_UNPROMOTED && r->scored &&
+           s->score >= 0 && s->managed && sim_eligible(w, r->node) && !is_leaving(w, role);
+}
+
+/* A failback asks for its promotion. */
+static bool is_called_back(const struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+
+    return r->go_home || (r->away_from == r->node && nodes(w)[r->node].failback);
+}
+
+bool sim_promotion_prefers(const struct sim_world *w, uint32_t a, uint32_t b)
+{
+    if (b == NONE || is_called_back(w, a) != is_called_back(w, b)) {
+        return b == NONE || is_called_back(w, a);
+    }
+    return w->scenario->roles[a].score > w->scenario->roles[b].score;
+}
+
+static uint32_t best_candidate(struct sim_world *w, const struct scenario_service *service)
+{
+    uint32_t best = NONE;
+
+    for (uint32_t i = 0; i < service->role_count; i++) {
+        if (is_candidate(w, service->roles[i]) &&
+            sim_promotion_prefers(w, service->roles[i], best)) {
+            best = service->roles[i];
+        }
+    }
+    return best;
+}
+
+static bool stays_promoted(struct sim_world *w, uint32_t role)
+{
+    return roles(w)[role].phase == REPLICA_PROMOTED && !roles(w)[role].yields &&
+           !is_leaving(w, role);
+}
+
+uint32_t sim_primary_node(struct sim_world *w, uint32_t service, uint32_t preferred)
+{
+    const struct scenario_service *s = service_at(w, service);
+    uint32_t found = NONE;
+
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        uint32_t node = roles(w)[s->roles[i]].node;
+
+        if (stays_promoted(w, s->roles[i]) && (found == NONE || node == preferred)) {
+            found = node;
+        }
+    }
+    return found;
+}
+
+bool sim_promotion_is_due(struct sim_world *w, uint32_t service)
+{
+    const struct scenario_service *s = service_at(w, service);
+    bool promoting = false;
+
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        promoting |= roles(w)[s->roles[i]].phase == REPLICA_PROMOTING;
+    }
+    return sim_primary_node(w, service, NONE) == NONE &&
+           (promoting || best_candidate(w, s) != NONE);
+}
+
+/* Have all roles stopped that go with the primary there, or are ordered after the promotion? */
+static bool may_demote(struct sim_world *w, uint32_t role)
+{
+    uint32_t service = w->scenario->roles[role].service, node = roles(w)[role].node;
+    const struct scenario_service *s = service_at(w, service);
+
+    for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
+        if (sim_role_followed(w, i) == service && w->scenario->roles[i].managed) {
+            return false;
+        }
+    }
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        if (w->scenario->roles[s->roles[i]].promoted && !sim_order_may_stop(w, s->roles[i])) {
+            return false;
+        }
+    }
+    return sim_quorate(w, node) && sim_role_may_act(w, node);
+}
+
+static void begin(struct sim_world *w, uint32_t role, enum replica_phase phase)
+{
+    const struct scenario_role *s = &w->scenario->roles[role];
+
+    sim_promotion_set(w, role, phase);
+    sim_service_recount(w, role);
+    sim_role_begin(w, role, phase == REPLICA_PROMOTING ? s->promote : s->demote);
+}
+
+static void demote(struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+
+    if (r->phase != REPLICA_PROMOTED || stays_promoted(w, role) || !may_demote(w, role)) {
+        return;
+    }
+    if (nodes(w)[r->node].standby == CAU_STANDBY_OURS) {
+        sim_role_set_away(w, role, r->node);
+    }
+    begin(w, role, REPLICA_DEMOTING);
+}
+
+static void elect(struct sim_world *w, const struct scenario_service *service)
+{
+    for (;;) {
+        uint32_t taken = 0, best = best_candidate(w, service);
+
+        for (uint32_t i = 0; i < service->role_count; i++) {
+            const struct role *r = &roles(w)[service->roles[i]];
+            bool going = r->state == SIM_ROLE_STOPPING || r->state == SIM_ROLE_LOST ||
+                         (r->state == SIM_ROLE_RUNNING && is_leaving(w, service->roles[i]));
+
+            taken += r->phase != REPLICA_UNPROMOTED || (going && r->was_primary && !r->replaced);
+        }
+        if (best == NONE || taken >= service->promoted_count ||
+            !sim_role_may_act(w, roles(w)[best].node)) {
+            return;
+        }
+        begin(w, best, REPLICA_PROMOTING);
+    }
+}
+
+/* A failback makes one primary give way, if all places are taken. */
+static void choose_who_yields(struct sim_world *w, const struct scenario_service *service)
+{
+    uint32_t best = best_candidate(w, service), last = NONE, staying = 0;
+
+    for (uint32_t i = 0; i < service->role_count; i++) {
+        struct role *r = &roles(w)[service->roles[i]];
+
+        r->yields = false;
+        if (stays_promoted(w, service->roles[i])) {
+            staying++;
+            last = sim_eligible(w, r->node) && w->scenario->roles[service->roles[i]].managed
+                       ? service->roles[i]
+                       : last;
+        }
+    }
+    if (best != NONE && last != NONE && is_called_back(w, best) &&
+        staying >= service->promoted_count) {
+        roles(w)[last].yields = true;
+    }
+}
+
+void sim_promotion_run(struct sim_world *w, bool act)
+{
+    uint32_t all = w->scenario->service_count;
+
+    for (uint32_t i = 0; (i = sim_set_next(promotable(w), all, i)) < all; i++) {
+        const struct scenario_service *service = service_at(w, i);
+
+        choose_who_yields(w, service);
+        for (uint32_t k = 0; act && k < service->role_count; k++) {
+            demote(w, service->roles[k]);
+        }
+        if (act) {
+            elect(w, service);
+        }
+        for (uint32_t k = 0; k < service->role_count; k++) {
+            renew_replica(w, service->roles[k]);
+            sim_service_recount(w, service->roles[k]);
+        }
+    }
+}
+
+void sim_promotion_action_ended(struct sim_world *w, uint32_t role)
+{
+    struct role *r = &roles(w)[role];
+    bool promoted = r->phase == REPLICA_PROMOTING;
+
+    sim_promotion_set(w, role, promoted ? REPLICA_PROMOTED : REPLICA_UNPROMOTED);
+    if (promoted) {
+        r->go_home = r->replaced = false;
+        sim_role_set_away(w, role, NONE);
+    }
+    sim_service_recount(w, role);
+}
