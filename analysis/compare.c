@@ -53,10 +53,10 @@ static const struct cau_flags flags = {.command = COMMAND,
 
 static void help(void)
 {
-    puts(
-        "usage: caucus compare A B [--picture FILE]\n\n"
-        "Compares two runs, simulated or real, by their directories: what was decided for each\n"
-        "node and how that ended, the order of what cannot be taken back, and how long it took.\n");
+    puts("usage: caucus compare A B [--picture FILE]\n\n"
+         "Compares two runs, simulated or real, by their directories: what was decided for each\n"
+         "node and how that ended, the order of what cannot be taken back, how long it took, and\n"
+         "how long each service was down.\n");
     cau_flags_help(stdout, &flags);
     puts("\nExit code: 0 the decisions are the same, 1 they differ; 64 wrong use; 65 a directory\n"
          "cannot be read.");
@@ -179,6 +179,54 @@ static void print_times(const struct run *a, const struct run *b)
     }
 }
 
+static const struct run_service *find_service(const struct run *run, const char *name)
+{
+    for (size_t i = 0; i < run->service_count; i++) {
+        if (strcmp(run->services[i].name, name) == 0) {
+            return &run->services[i];
+        }
+    }
+    return NULL;
+}
+
+static const char *duration_or_dash(int64_t ms, char buf[32])
+{
+    return ms != RUN_NO_TIME ? run_word_duration(ms, buf) : "-";
+}
+
+/* One of the two may be NULL. */
+static void print_service(const struct run_service *a, const struct run_service *b)
+{
+    static const struct run_service absent = {.down_ms = RUN_NO_TIME, .no_spare_ms = RUN_NO_TIME};
+    const char *name = a != NULL ? a->name : b->name;
+    char text[4][32];
+    a = a != NULL ? a : &absent;
+    b = b != NULL ? b : &absent;
+    printf("%-20s %14s %14s %14s %14s%s%s%s\n", name, duration_or_dash(a->down_ms, text[0]),
+           duration_or_dash(b->down_ms, text[1]), duration_or_dash(a->no_spare_ms, text[2]),
+           duration_or_dash(b->no_spare_ms, text[3]),
+           a->unexpected || b->unexpected ? "  unexpected in" : "", a->unexpected ? " A" : "",
+           b->unexpected ? " B" : "");
+}
+
+/* Those that were down or without their spare copy in either run. */
+static void print_services(const struct run *a, const struct run *b)
+{
+    if (a->affected_count + b->affected_count > 0) {
+        printf("\n%-20s %14s %14s %14s %14s\n", "Service", "down in A", "down in B",
+               "no spare in A", "no spare in B");
+    }
+    for (size_t i = 0; i < a->affected_count; i++) {
+        print_service(&a->services[i], find_service(b, a->services[i].name));
+    }
+    for (size_t i = 0; i < b->affected_count; i++) {
+        const struct run_service *other = find_service(a, b->services[i].name);
+        if (other == NULL || other >= a->services + a->affected_count) {
+            print_service(other, &b->services[i]);
+        }
+    }
+}
+
 /* ---- the picture ---- */
 
 static int height_of(const char *dir)
@@ -290,6 +338,7 @@ static int compare(const struct request *request, struct side sides[2])
     bool same = compare_nodes(&sides[0], &sides[1]);
     same = compare_order(&sides[0], &sides[1]) && same;
     print_times(sides[0].run, sides[1].run);
+    print_services(sides[0].run, sides[1].run);
     if (request->picture != NULL && draw(sides, request->picture, &why) != 0) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }

@@ -5,6 +5,7 @@
 #include "analysis/html.h"
 #include "analysis/markup.h"
 #include "analysis/quorum.h"
+#include "analysis/services.h"
 #include "analysis/timeline.h"
 #include "core/cli/talk.h"
 #include "core/shell/text.h"
@@ -54,7 +55,9 @@ static void say_outcome(FILE *to, const struct run *run)
                *run->cluster ? run->cluster : "an unnamed cluster");
     fputs(run->simulated ? " <small>(simulated)</small></h1>\n" : "</h1>\n", to);
     fputs("<p class=\"outcome\">", to);
-    say_status(to, "strong", run->status);
+    markup_say(to, "<strong class=\"%s\">%s%s</strong>", services_status_class(run),
+               *run->status ? run->status : "no result",
+               run->unexpected_count ? ", with unexpected downtime" : "");
     if (run->node_count == 0) {
         fputs(". No node took part.", to);
     } else {
@@ -75,6 +78,9 @@ static void say_outcome(FILE *to, const struct run *run)
         markup_say(to, "<p class=\"outcome\"><strong class=\"Failed\">%s</strong></p>\n",
                    quorum ? quorum : "");
         free(quorum);
+    }
+    if (run->unexpected_count) {
+        markup_say(to, "<p class=\"Failed\"><strong>Warning:</strong> %s.</p>\n", run->warning);
     }
     if (*run->why) {
         markup_say(to, "<p>The run ended because %s.</p>\n", run->why);
@@ -105,6 +111,7 @@ static void say_summary(FILE *to, const struct run *run)
         markup_say(to, "<dt>Took</dt><dd>%s</dd>\n",
                    run_word_duration(run->end_ms - run->start_ms, text));
     }
+    services_html_summary(to, run);
     markup_say(to, "<dt>Nodes out of service</dt><dd>%s in all</dd>\n",
                run_word_duration(out_ms, text));
     fprintf(to, "<dt>Restarts</dt><dd>%" PRIu64 "</dd>\n", restarts);
@@ -391,7 +398,7 @@ static void say_faults(FILE *to, const struct run *run)
 static void say_roles(FILE *to, const struct run *run)
 {
     char text[32];
-    if (run->role_count == 0) {
+    if (run->role_count == 0 || !run->simulated) { /* a real run's are its services */
         return;
     }
     markup_begin_table(to, "Roles",
@@ -451,6 +458,7 @@ static int say_page(FILE *to, const struct run *run, const char *missing, const 
     int error = say_pictures(to, run, missing, dir);
     say_nodes(to, run);
     say_waits(to, run);
+    services_html_tables(to, run);
     say_updates(to, run);
     say_roles(to, run);
     say_faults(to, run);

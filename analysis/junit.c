@@ -3,6 +3,8 @@
 #include "analysis/junit.h"
 
 #include "analysis/markup.h"
+#include "analysis/services.h"
+#include "core/shell/owned.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -90,18 +92,32 @@ static void begin_case(FILE *to, const struct run *run, const char *name, int64_
     fputs(">\n", to);
 }
 
+/* Its time is the downtime. */
+static void write_service(FILE *to, const struct run *run, const struct run_service *service)
+{
+    CAU_OWNED char *name = cau_sentence("service %s", service->name);
+    CAU_OWNED char *times = services_describe(service);
+    begin_case(to, run, name, service->down_ms);
+    if (service->unexpected) {
+        say_verdict(to, "Failed", "UnexpectedDowntime", service->message);
+    }
+    markup_say(to, "      <system-out>%s</system-out>\n    </testcase>\n", times);
+}
+
 void junit_write(FILE *to, const struct run *run)
 {
     size_t counts[] = {0, 0, 0, 0};
     char stamp[32];
     counts[verdict_of(run->status)]++;
+    counts[FAILED] += run->unexpected_count;
     for (size_t i = 0; i < run->node_count; i++) {
         counts[verdict_of(run->nodes[i].status)]++;
     }
     fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n  <testsuite", to);
     attribute(to, "name", *run->scenario ? run->scenario : run->cluster);
     fprintf(to, " tests=\"%zu\" failures=\"%zu\" errors=\"%zu\" skipped=\"%zu\"",
-            run->node_count + 1, counts[FAILED], counts[ERROR], counts[SKIPPED]);
+            run->node_count + run->service_count + 1, counts[FAILED], counts[ERROR],
+            counts[SKIPPED]);
     seconds(to, "time", run->end_ms - run->start_ms);
     run_word_stamp(run, run->start_ms, stamp);
     stamp[strcspn(stamp, ".Z")] = '\0'; /* this dialect's times have neither */
@@ -120,6 +136,9 @@ void junit_write(FILE *to, const struct run *run)
         say_verdict(to, node->status, node->reason, node->why);
         say_node_words(to, run, node);
         fputs("    </testcase>\n", to);
+    }
+    for (size_t i = 0; i < run->service_count; i++) {
+        write_service(to, run, &run->services[i]);
     }
     fputs("  </testsuite>\n</testsuites>\n", to);
 }

@@ -5,6 +5,8 @@
 #include <errno.h>
 #include <string.h>
 
+#define DRAIN_RETRY_MS 10000 /* the core's pause between two tries */
+
 /* What a state's word means for the lane of a node. */
 enum effect {
     KEEP, /* in or out of service as before */
@@ -176,6 +178,42 @@ static bool take_notice(struct reader *reader, const struct run_node *node, cons
     return true;
 }
 
+/* A failed drain is tried again after DRAIN_RETRY_MS, and no record says so. Unless the next record
+ * is about the same failure, that try got further, and does not keep the reason of the last one. */
+static void split_retried_drain(struct reader *reader, struct run_node *node, const char *reason,
+                                int64_t at)
+{
+    struct run_span *last = node->span_count ? &node->spans[node->span_count - 1] : NULL;
+    bool failed = last && last->to_ms == RUN_NO_TIME &&
+                  (is_reason(last->reason, CAU_WHY_SUSPEND_NOT_BEGUN) ||
+                   is_reason(last->reason, CAU_WHY_SUSPEND_FAILED));
+    if (!failed || strcmp(last->state, cau_word_node_state(CAU_NODE_SUSPENDING)) != 0 ||
+        strcmp(last->reason, reason) == 0 || at <= last->from_ms + DRAIN_RETRY_MS) {
+        return;
+    }
+    last->to_ms = last->from_ms + DRAIN_RETRY_MS;
+    struct run_span drain = {.from_ms = last->to_ms,
+                             .to_ms = RUN_NO_TIME,
+                             .state = last->state,
+                             .reason = "",
+                             .why = "",
+                             .attempt = last->attempt,
+                             .phase = RUN_PHASE_SUSPEND,
+                             .out = true};
+    struct run_span *kept = span_add(reader, node);
+    if (kept) {
+        *kept = drain;
+    }
+}
+
+/* While the service guard refuses a drain, and while it waits after the return, the node is in
+ * service. */
+static bool waits_in_service(const struct run_span *span)
+{
+    int why = cau_word_value(&cau_words_reason, span->reason);
+    return why >= CAU_WHY_ROLE_FIXED && why <= CAU_WHY_SERVICE_RECOVERING;
+}
+
 /* A wait has a Reason, a failed attempt an Error. */
 static int take_status(struct reader *reader, const cJSON *object, int64_t at)
 {
@@ -186,6 +224,7 @@ static int take_status(struct reader *reader, const cJSON *object, int64_t at)
     if (take_notice(reader, node, json_text(reader, object, "Reason"), at)) {
         return run_memory_ok(reader->run->memory) ? 0 : -ENOMEM;
     }
+    split_retried_drain(reader, node, json_text(reader, object, "Reason"), at);
     const char *word = json_text(reader, object, "Status");
     struct state state = state_of(word);
     const struct run_span *last = node->span_count ? &node->spans[node->span_count - 1] : NULL;
@@ -211,6 +250,12 @@ static int take_status(struct reader *reader, const cJSON *object, int64_t at)
                               !is_reason(error.reason, CAU_WHY_SUSPEND_FAILED)
                         : state.phase >= RUN_PHASE_SUSPEND && state.phase <= RUN_PHASE_RESUME;
     span.out = state.effect == OUT ? !held || was_out : state.effect == KEEP && was_out;
+    if (waits_in_service(&span)) {
+        span.out = false;
+        if (last && last->phase == RUN_PHASE_SUSPEND) { /* that was only the what-if */
+            node->spans[node->span_count - 1].out = false;
+        }
+    }
     span_close(node, at);
     attempt_see(reader, node, span.attempt, at);
     if (span.phase == RUN_PHASE_RESTART && !(last && last->phase == RUN_PHASE_RESTART)) {
@@ -513,6 +558,7 @@ int reader_report(struct reader *reader)
             take_result_fields(reader, node, known);
         }
     }
+    reader_services(reader, result);
     const cJSON *parameters = cJSON_GetObjectItemCaseSensitive(result, "RunParameters");
     if (cJSON_IsObject(parameters)) {
         reader->run->parameters = (struct run_facts){0};

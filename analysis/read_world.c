@@ -28,6 +28,9 @@ static const struct {
     {"suspended", "suspended", RUN_MARK_OTHER, ROUTINE},
     {"drained", "drained", RUN_MARK_OTHER, ROUTINE},
     {"resumed", "resumed", RUN_MARK_OTHER, ROUTINE},
+    {"stack_stopped", "stack stopped", RUN_MARK_OTHER, ROUTINE},
+    {"stack_started", "stack started", RUN_MARK_OTHER, ROUTINE},
+    {"start_failed", "failed start", RUN_MARK_OTHER, FAULT},
     {"quorum_lost", "quorum lost", RUN_MARK_CUT, FAULT},
     {"quorum_back", "quorum back", RUN_MARK_UP, FAULT},
     {"feature_set", "new feature set", RUN_MARK_OTHER, ROUTINE},
@@ -149,6 +152,10 @@ static int take_event(struct reader *reader, const cJSON *object)
     mark->kind = kind;
     mark->who = who;
     mark->text = json_text(reader, object, "Text");
+    const char *role = json_text(reader, object, "Role");
+    if (*role) {
+        mark->label = run_memory_textf(reader->run->memory, "%s of %s", label, role);
+    }
     mark->coordinator = coordinator;
     for (size_t i = 0; i < reader->run->node_count && !coordinator; i++) {
         if (strcmp(reader->run->nodes[i].name, who) == 0) {

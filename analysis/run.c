@@ -270,6 +270,7 @@ static void zero_set(struct run *run, struct reader *reader)
         qsort(run->marks, run->mark_count, sizeof(*run->marks), mark_order);
     }
     bands_find(run);
+    reader_services_complete(run);
 }
 
 static struct run *load(const char *dir, bool watching, int64_t now_utc_ms, char **reterr_why)
@@ -292,6 +293,7 @@ static struct run *load(const char *dir, bool watching, int64_t now_utc_ms, char
                         .reason = "",
                         .why = "",
                         .zero = "",
+                        .warning = "",
                         .zero_utc_ms = RUN_NO_TIME,
                         .start_ms = RUN_NO_TIME,
                         .memory = memory};

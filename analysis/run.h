@@ -115,7 +115,29 @@ struct run_node {
     bool restart_pending, left_suspended, details_missing, excluded;
 };
 
-/* What the cluster runs, as the world saw it. */
+/* A time in which a service was down; or had no spare copy, and then only the times count. */
+struct run_outage {
+    int64_t from_ms, to_ms;
+    const char *node, *to_node; /* where it stopped and where it came back, or "" */
+    const char *cause;          /* the report's word */
+    bool planned, ended;
+};
+
+/* See core/shell/downtime.h. */
+struct run_service {
+    const char *name;
+    const char *message;                /* why its downtime was unexpected, or "" */
+    const char *forecast;               /* in words, or "" */
+    const char *first_node, *last_node; /* "" = nowhere */
+    struct run_outage *outages, *no_spare;
+    size_t outage_count, no_spare_count;
+    int64_t down_ms, longest_ms;
+    int64_t no_spare_ms, forecast_ms, forecast_most_ms; /* or RUN_NO_TIME */
+    uint32_t moves;
+    bool unexpected;
+};
+
+/* What the cluster runs, as the world saw it; in a real run, its services. */
 struct run_role {
     const char *name, *home; /* the node where it was at first */
     const char *node;        /* the last one that it ran on */
@@ -161,7 +183,12 @@ struct run {
     struct run_rest *rests; /* by time */
     size_t rest_count;
     struct run_update *updates;
-    struct run_role *roles; /* none unless the world told of them */
+    struct run_role *roles;
+    struct run_service *services; /* the worst first; none in the runs of earlier versions */
+    size_t service_count;
+    size_t affected_count;   /* the first so many were down or without their spare copy */
+    size_t unexpected_count; /* the first so many */
+    const char *warning;     /* about those, or "" */
     struct run_votes *votes;
     const char **notes; /* sentences */
     struct run_facts parameters, versions;

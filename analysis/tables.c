@@ -18,6 +18,8 @@ struct row {
     const struct run_error *error;
     const struct run_mark *mark;
     const struct run_role *role;
+    const struct run_service *service;
+    const struct run_outage *outage;
     const struct run_votes *votes;
     size_t outer, inner; /* of the next row */
 };
@@ -91,6 +93,7 @@ NUMBER(run_exposed, with_votes(row->run, run_exposed_ms(row->run)))
 NUMBER(run_last_place, with_votes(row->run, run_last_place_ms(row->run)))
 NUMBER(run_margin, least_margin(row->run))
 NUMBER(run_simulated, row->run->simulated)
+NUMBER(run_unexpected, row->run->service_count ? (int64_t)row->run->unexpected_count : RUN_NO_TIME)
 
 TEXT(node_name, row->node->name)
 TEXT(node_status, row->node->status)
@@ -142,6 +145,23 @@ NUMBER(role_stops, row->role->stops)
 NUMBER(role_down, row->role->down_ms)
 NUMBER(role_longest, row->role->longest_ms)
 
+TEXT(service_name, row->service->name)
+NUMBER(service_down, row->service->down_ms)
+NUMBER(service_outages, row->service->outage_count)
+NUMBER(service_longest, row->service->longest_ms)
+NUMBER(service_no_spare, row->service->no_spare_ms)
+NUMBER(service_forecast, row->service->forecast_ms)
+NUMBER(service_forecast_most, row->service->forecast_most_ms)
+NUMBER(service_unexpected, row->service->unexpected)
+
+NUMBER(outage_from, row->outage->from_ms)
+NUMBER(outage_length, row->outage->to_ms - row->outage->from_ms)
+TEXT(outage_node, row->outage->node)
+TEXT(outage_to_node, row->outage->to_node)
+TEXT(outage_cause, row->outage->cause)
+NUMBER(outage_planned, row->outage->planned)
+NUMBER(outage_ended, row->outage->ended)
+
 NUMBER(votes_at, row->votes->at_ms)
 NUMBER(votes_expected, row->votes->expected)
 NUMBER(votes_total, row->votes->total)
@@ -178,6 +198,8 @@ static const struct column run_columns[] = {
     {"least_margin", TYPE_COUNT,
      "Smallest number of votes above what quorum needs; may be negative.", run_margin},
     {"simulated", TYPE_TRUTH, "Whether the cluster was simulated.", run_simulated},
+    {"unexpected_services", TYPE_COUNT,
+     "Services with unexpected downtime; empty: the report has no services.", run_unexpected},
 };
 
 static const struct column node_columns[] = {
@@ -247,6 +269,33 @@ static const struct column role_columns[] = {
     {"stops", TYPE_COUNT, "Times it ran nowhere.", role_stops},
     {"down_s", TYPE_SECONDS, "Time in which it ran nowhere.", role_down},
     {"longest_down_s", TYPE_SECONDS, "The longest such time.", role_longest},
+};
+
+static const struct column service_columns[] = {
+    {"service", TYPE_TEXT, "Name of the service.", service_name},
+    {"down_s", TYPE_SECONDS, "Time without a running instance, or without a promoted one.",
+     service_down},
+    {"outages", TYPE_COUNT, "Times it was down.", service_outages},
+    {"longest_down_s", TYPE_SECONDS, "The longest of them.", service_longest},
+    {"no_spare_s", TYPE_SECONDS, "Time without a spare copy; empty: it never had one.",
+     service_no_spare},
+    {"forecast_down_s", TYPE_SECONDS, "Downtime that was forecast; empty: unknown.",
+     service_forecast},
+    {"forecast_most_s", TYPE_SECONDS, "The most that was forecast; empty: no forecast.",
+     service_forecast_most},
+    {"unexpected", TYPE_TRUTH,
+     "An outage was not planned, or it was down far longer than forecast.", service_unexpected},
+};
+
+static const struct column outage_columns[] = {
+    {"service", TYPE_TEXT, "Name of the service.", service_name},
+    {"from_s", TYPE_SECONDS, "Begin, since the zero of time.", outage_from},
+    {"length_s", TYPE_SECONDS, "From begin to end.", outage_length},
+    {"node", TYPE_TEXT, "Node that it stopped on.", outage_node},
+    {"to_node", TYPE_TEXT, "Node that it came back on, or empty.", outage_to_node},
+    {"cause", TYPE_TEXT, "Drain, Failback, MayStop, Failure, NotMoved or Other.", outage_cause},
+    {"planned", TYPE_TRUTH, "The cause is one of the first three.", outage_planned},
+    {"ended", TYPE_TRUTH, "False: it was still down when last seen.", outage_ended},
 };
 
 static const struct column votes_columns[] = {
@@ -337,6 +386,25 @@ static bool next_role(struct row *row)
     return more;
 }
 
+static bool next_service(struct row *row)
+{
+    bool more = row->outer < row->run->service_count;
+    row->service = more ? &row->run->services[row->outer++] : NULL;
+    return more;
+}
+
+static bool next_outage(struct row *row)
+{
+    while (!row->service || row->inner == row->service->outage_count) {
+        row->inner = 0;
+        if (!next_service(row)) {
+            return false;
+        }
+    }
+    row->outage = &row->service->outages[row->inner++];
+    return true;
+}
+
 static bool next_votes(struct row *row)
 {
     bool more = row->outer < row->run->vote_count;
@@ -350,13 +418,14 @@ static bool next_votes(struct row *row)
     }
 
 static const struct table tables[] = {
-    TABLE("nodes", node_columns, next_node),    TABLE("run", run_columns, next_run),
-    TABLE("states", span_columns, next_span),   TABLE("updates", update_columns, next_update),
-    TABLE("errors", error_columns, next_error), TABLE("events", event_columns, next_mark),
-    TABLE("votes", votes_columns, next_votes),  TABLE("roles", role_columns, next_role),
+    TABLE("nodes", node_columns, next_node),          TABLE("run", run_columns, next_run),
+    TABLE("states", span_columns, next_span),         TABLE("updates", update_columns, next_update),
+    TABLE("errors", error_columns, next_error),       TABLE("events", event_columns, next_mark),
+    TABLE("votes", votes_columns, next_votes),        TABLE("roles", role_columns, next_role),
+    TABLE("services", service_columns, next_service), TABLE("outages", outage_columns, next_outage),
 };
-const char *const tables_names[] = {"nodes",  "run",   "states", "updates", "errors",
-                                    "events", "votes", "roles",  NULL};
+const char *const tables_names[] = {"nodes", "run",   "states",   "updates", "errors", "events",
+                                    "votes", "roles", "services", "outages", NULL};
 _Static_assert(COUNT(tables_names) == COUNT(tables) + 1, "a name for each table");
 
 /* ---- writing ---- */

@@ -2,6 +2,7 @@
 #include "analysis/text.h"
 
 #include "analysis/quorum.h"
+#include "analysis/services.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -12,6 +13,9 @@ static void say_outcome(FILE *to, const struct run *run)
     char length[32], start[32];
     fprintf(to, "%s: %s", run->cluster, *run->status ? run->status : "has not ended");
     fprintf(to, "%s%s\n", *run->why ? ": " : "", run->why);
+    if (run->unexpected_count > 0) {
+        fprintf(to, "WARNING: %s\n", run->warning);
+    }
     fprintf(to, "Run %s, from %s, %s\n", *run->run_id ? run->run_id : "without an id",
             run_word_time(run, run->start_ms, start),
             run_word_duration(run->end_ms - run->start_ms, length));
@@ -141,7 +145,10 @@ void text_write(FILE *to, const struct run *run)
         fprintf(to, "Times below count from %s.\n", run->zero);
     }
     say_events(to, run);
-    say_roles(to, run);
+    services_text(to, run);
+    if (run->simulated) { /* a real run's roles are its services */
+        say_roles(to, run);
+    }
     for (size_t i = 0; i < run->node_count; i++) {
         say_node(to, run, &run->nodes[i]);
     }

@@ -3,6 +3,7 @@
 #include "analysis/plot.h"
 #include "analysis/quorum.h"
 #include "analysis/rests.h"
+#include "analysis/services.h"
 #include "core/shell/text.h"
 
 #include <inttypes.h>
@@ -13,11 +14,13 @@ enum { WIDTH = 1200, LEFT = 160, RIGHT = 260, TOP = 62, AXIS = 50, LEGEND_ROW = 
 enum { LEGEND_COLUMNS = 6, LABEL_ROWS = 2, TEXT_MAX = 110 };
 enum { LABEL_MAX = 60, LABEL_LEAST = 8 }; /* characters of a label, and of one that is cut */
 #define GROUP_WIDE 60.0                   /* px */
+#define SERVICE_PX 20.0                   /* height of a service's lane */
 #define LETTER     0.54                   /* width of a letter, in terms of its font */
 
-/* How everything looks: phases, then bands, then marks. Neighbours in a node's life differ in
+/* How everything looks: phases, services, bands, then marks. Neighbours in a node's life differ in
  * lightness or hatch, so that the picture also reads without colours. */
-enum { BANDS = RUN_PHASES, MARKS = BANDS + RUN_BANDS, LOOKS = MARKS + RUN_MARK_KINDS, SOLID = -1 };
+enum { SERVICES = RUN_PHASES, BANDS = SERVICES + SERVICE_BARS };
+enum { MARKS = BANDS + RUN_BANDS, LOOKS = MARKS + RUN_MARK_KINDS, SOLID = -1 };
 static const struct timeline_look looks[LOOKS] = {
     [RUN_PHASE_TURN] = {"#9a9a9a", "waiting", SOLID},
     [RUN_PHASE_HELD] = {"#c2410c", "held back", 1},
@@ -33,6 +36,10 @@ static const struct timeline_look looks[LOOKS] = {
     [RUN_PHASE_SOAK] = {"#d9efd9", "soak (watched)", SOLID},
     [RUN_PHASE_DRIVE] = {"#6b7280", "coordinator at work", SOLID},
     [RUN_PHASE_OTHER] = {"#f0d9a8", "other", SOLID},
+    [SERVICES + SERVICE_BAR_UP] = {"#15803d", "service up", SOLID},
+    [SERVICES + SERVICE_BAR_NO_SPARE] = {"#fcd34d", "no spare copy", SOLID},
+    [SERVICES + SERVICE_BAR_DOWN] = {"#6d28d9", "service down, planned", SOLID},
+    [SERVICES + SERVICE_BAR_UNEXPECTED] = {"#dc2626", "service down, unexpected", SOLID},
     [BANDS + RUN_BAND_NO_COORDINATOR] = {"#e3e3e3", "no coordinator", SOLID},
     [BANDS + RUN_BAND_CUT] = {"#fdf0c8", "network cut", SOLID},
     [BANDS + RUN_BAND_NO_QUORUM] = {"#f8c9c9", "no quorum", SOLID},
@@ -58,6 +65,7 @@ struct drawing {
     uint32_t nodes[TIMELINE_LANES_MAX];    /* index of each node lane's node */
     size_t node_lanes, lanes, first_lane;  /* first_lane: of the first node */
     size_t coordinator_lane, cluster_lane; /* SIZE_MAX: none */
+    struct service_lanes services;         /* below all those */
     double *mark_y;                        /* per mark: its row within its lane */
     double lane_px, font_px;
     double bar_y, bar_half; /* in lanes: centre and half the height of a tall bar */
@@ -122,12 +130,22 @@ static void find_looks(struct drawing *drawing)
             drawing->occurs[node->spans[k].phase] = true;
         }
     }
+    for (enum service_bar i = 0; i < SERVICE_BARS; i++) {
+        drawing->occurs[SERVICES + i] =
+            services_bars(NULL, run, &drawing->axis, &drawing->services, i) > 0;
+    }
     for (size_t i = 0; i < run->band_count; i++) {
         drawing->occurs[BANDS + run->bands[i].kind] = true;
     }
     for (size_t i = 0; i < run->mark_count; i++) {
         drawing->occurs[MARKS + run->marks[i].kind] = true;
     }
+}
+
+/* In lanes of nodes. */
+static double depth(const struct drawing *drawing)
+{
+    return (double)drawing->lanes + (double)drawing->services.count * drawing->services.height;
 }
 
 static void layout(struct drawing *drawing)
@@ -158,7 +176,13 @@ static void layout(struct drawing *drawing)
     if (drawing->lanes == 0) {
         drawing->lanes = 1;
     }
-    drawing->legend_top = TOP + (int)(drawing->lane_px * (double)drawing->lanes) + AXIS;
+    drawing->services = (struct service_lanes){
+        .count =
+            run->affected_count < TIMELINE_LANES_MAX ? run->affected_count : TIMELINE_LANES_MAX,
+        .top = (double)drawing->lanes,
+        .height = SERVICE_PX / drawing->lane_px,
+        .least_width = 3 * drawing->axis.end / (WIDTH - LEFT - RIGHT)};
+    drawing->legend_top = TOP + (int)(drawing->lane_px * depth(drawing) + 0.5) + AXIS;
 }
 
 /* Lists what occurs, and only that: a grid reads better than a running text. */
@@ -183,7 +207,8 @@ static void legend(const struct drawing *drawing)
                      "fillstyle %s %d border linecolor rgb '%s' fillcolor rgb '%s' linewidth 0.7",
                      look->form < 0 ? "solid" : "pattern", look->form < 0 ? 1 : look->form,
                      look->form < 0 ? "#808080" : look->colour, look->colour);
-            plot_box(drawing->settings, x, y, i == RUN_PHASE_TURN ? 1.5 : i < BANDS ? 6 : 8, style);
+            bool line = i == RUN_PHASE_TURN || i == SERVICES + SERVICE_BAR_UP;
+            plot_box(drawing->settings, x, y, line ? 1.5 : i < BANDS ? 6 : 8, style);
         }
         plot_label(drawing->settings, x + PLOT_SAMPLE + 6, y, look->legend, TEXT_MAX, "left");
         entry++;
@@ -298,6 +323,9 @@ static void blocks_write(struct drawing *drawing, const char *name, int from, in
             marks_block(drawing, (enum run_mark_kind)(i - MARKS));
         } else if (i >= BANDS) {
             bands_block(drawing, (enum run_band_kind)(i - BANDS));
+        } else if (i >= SERVICES) {
+            services_bars(drawing->data, drawing->run, &drawing->axis, &drawing->services,
+                          (enum service_bar)(i - SERVICES));
         } else {
             bars_block(drawing, (enum run_phase)i);
         }
@@ -451,15 +479,40 @@ static void lanes_settings(struct drawing *drawing)
     }
 }
 
+static void service_labels(const struct drawing *drawing)
+{
+    if (drawing->services.count > 0) {
+        fprintf(
+            drawing->settings,
+            "set arrow from screen %d./width, first %zu to screen 1-%d./width, first %zu nohead "
+            "linewidth 0.8 linecolor rgb '#808080'\n",
+            MARGIN, drawing->lanes, MARGIN, drawing->lanes);
+    }
+    for (size_t i = 0; i < drawing->services.count; i++) {
+        const struct run_service *service = &drawing->run->services[i];
+        double y = TOP + drawing->lane_px * (double)drawing->lanes + ((double)i + 0.5) * SERVICE_PX;
+        char text[100], down[32], no_spare[32];
+        bool lost_spare = service->no_spare_ms > 0;
+        snprintf(text, sizeof(text), "down %s%s%s", run_word_duration(service->down_ms, down),
+                 lost_spare ? ", no spare " : "",
+                 lost_spare ? run_word_duration(service->no_spare_ms, no_spare) : "");
+        plot_label(drawing->settings, LEFT - 10, y, service->name, 23,
+                   "right font 'DejaVu Sans,10'");
+        plot_label(drawing->settings, WIDTH - RIGHT + 10, y, text, 46,
+                   service->unexpected ? "left textcolor rgb '#b91c1c' font 'DejaVu Sans,10'"
+                                       : "left textcolor rgb '#333333' font 'DejaVu Sans,10'");
+    }
+}
+
 char *timeline_headline(const struct run *run)
 {
     char duration[32];
     run_word_duration(run->end_ms - run->start_ms, duration);
-    return cau_sentence("%s%s: %s, %s%s", *run->cluster ? run->cluster : "(unnamed cluster)",
-                        run->simulated ? " (simulated)" : "",
-                        *run->status ? run->status : "no result",
-                        *run->zero ? duration : "nothing was recorded",
-                        quorum_was_lost(run) ? ", quorum lost" : "");
+    return cau_sentence(
+        "%s%s: %s, %s%s%s", *run->cluster ? run->cluster : "(unnamed cluster)",
+        run->simulated ? " (simulated)" : "", *run->status ? run->status : "no result",
+        *run->zero ? duration : "nothing was recorded", quorum_was_lost(run) ? ", quorum lost" : "",
+        run->unexpected_count ? ", unexpected downtime" : "");
 }
 
 static void titles(const struct drawing *drawing)
@@ -470,11 +523,15 @@ static void titles(const struct drawing *drawing)
         snprintf(some, sizeof(some), "%zu of %zu nodes are shown, those with a story first. ",
                  drawing->node_lanes, run->node_count);
     }
+    if (drawing->services.count < run->affected_count) {
+        snprintf(some + strlen(some), sizeof(some) - strlen(some),
+                 "The worst %zu of %zu services. ", drawing->services.count, run->affected_count);
+    }
     char *under =
         cau_sentence("%sThin line: waits. Low bar: in service. Tall bar: out of service.", some);
     plot_label(drawing->settings, MARGIN, 20, headline ? headline : "", TEXT_MAX,
                "left font 'DejaVu Sans,15'");
-    plot_label(drawing->settings, MARGIN, 42, under ? under : "", TEXT_MAX + 20,
+    plot_label(drawing->settings, MARGIN, 42, under ? under : "", TEXT_MAX + 60,
                "left textcolor rgb '#555555'");
     if (run->node_count == 0) {
         plot_label(drawing->settings, LEFT + 12, TOP + 18, "no node did anything in this run",
@@ -490,24 +547,25 @@ static void drawing_write(FILE *settings, FILE *data, void *of)
     int entries = 0;
     drawing->settings = settings;
     drawing->data = data;
+    const struct run *run = drawing->run;
+    int64_t end_ms = rests_fold(run, run->end_ms);
+    drawing->axis = plot_axis_for(run->axis_ms > end_ms ? run->axis_ms : end_ms);
     lanes_choose(drawing);
     layout(drawing);
     find_looks(drawing);
     for (int i = 0; i < LOOKS; i++) {
         entries += drawing->occurs[i];
     }
-    const struct run *run = drawing->run;
-    int64_t end_ms = rests_fold(run, run->end_ms);
-    drawing->axis = plot_axis_for(run->axis_ms > end_ms ? run->axis_ms : end_ms);
     drawing->height = drawing->legend_top + MARGIN +
                       LEGEND_ROW * ((entries + LEGEND_COLUMNS - 1) / LEGEND_COLUMNS);
     plot_axis_settings(settings, &drawing->axis, run);
     fprintf(settings,
-            "width = %d\nheight = %d\nlanes = %zu\nmark_size = %.2f\nplot_left = %d./width\n"
+            "width = %d\nheight = %d\nlanes = %g\nmark_size = %.2f\nplot_left = %d./width\n"
             "plot_right = 1-%d./width\nplot_top = 1-%d./height\nplot_bottom = 1-%d./height\n",
-            WIDTH, drawing->height, drawing->lanes, drawing->lane_px >= 32 ? 0.9 : 0.6, LEFT, RIGHT,
+            WIDTH, drawing->height, depth(drawing), drawing->lane_px >= 32 ? 0.9 : 0.6, LEFT, RIGHT,
             TOP, drawing->legend_top - AXIS);
     lanes_settings(drawing);
+    service_labels(drawing);
     blocks_write(drawing, "band", BANDS, MARKS, true);
     blocks_write(drawing, "solid", 0, BANDS, true);
     blocks_write(drawing, "hatch", 0, BANDS, false);

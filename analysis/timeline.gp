@@ -1,6 +1,7 @@
 # What each node of the cluster did from the beginning of the run to its end: a lane for each node, time
 # to the right. A thin line waits, a low bar is work on a node in service, a tall bar is a node out of
-# service. Marks show what failed and what came back.
+# service. Marks show what failed and what came back. Below the nodes is a lane for each service that was
+# down or without its spare copy.
 #
 # What holds a node back is hatched, and a node that is down an empty frame, so that waiting never looks
 # like work. Called with the directory of settings.gp (lanes, labels, legend, colours) and data.txt

@@ -3,6 +3,7 @@
 #include "analysis/serve/page.h"
 #include "analysis/markup.h"
 #include "analysis/quorum.h"
+#include "analysis/services.h"
 #include "core/shell/owned.h"
 
 #include <inttypes.h>
@@ -95,7 +96,7 @@ static void say_why(FILE *to, const struct sight *sight, const struct tally *tal
 {
     const struct run *run = sight->run;
     bool orphan = !sight->live && !*run->status, waits = tally->held || *sight->why || orphan;
-    bool told = waits || *run->why || run->note_count;
+    bool told = waits || *run->why || run->note_count || *run->warning || *sight->down;
     markup_say(to, "<section id=\"why\" class=\"card %s\"><h2>%s</h2>\n", told ? "attention" : "",
                *run->status ? "How it ended"
                : waits      ? "Why it waits"
@@ -107,7 +108,9 @@ static void say_why(FILE *to, const struct sight *sight, const struct tally *tal
     }
     say_sentence(to, sight->why);
     say_waits(to, run, 0);
+    say_sentence(to, sight->down);
     say_sentence(to, run->why);
+    say_sentence(to, run->warning);
     for (size_t i = 0; i < run->note_count; i++) {
         say_sentence(to, run->notes[i]);
     }
@@ -235,13 +238,18 @@ static void say_run(FILE *to, const struct sight *sight)
     markup_say(to,
                "<h1><bdi>%s</bdi> <span class=\"badge %s\">%s</span></h1>\n"
                "<p class=\"soft\">%s of %s</p>\n<div class=\"cards\">\n",
-               name_of(run), sight->live ? "live" : markup_status_class(run->status),
-               state_of(sight), run->simulated ? "Simulated run" : "Run",
+               name_of(run), sight->live ? "live" : services_status_class(run), state_of(sight),
+               run->simulated ? "Simulated run" : "Run",
                sight_clock(run, run->start_ms, "%a %d %b %Y, %H:%M %Z", began));
     say_nodes(to, &tally);
     say_votes(to, sight);
     say_end(to, sight, &tally);
     say_why(to, sight, &tally);
+    if (run->service_count > 0) {
+        fputs("<section id=\"services\" class=\"card\"><h2>Services</h2><dl>\n", to);
+        services_html_summary(to, run);
+        fputs("</dl></section>\n", to);
+    }
     fputs("</div>\n", to);
     serve_lanes(to, run);
     markup_say(to,

@@ -2,6 +2,8 @@
 #include "analysis/serve/sight.h"
 #include "analysis/memory.h"
 #include "core/cli/runs_home.h"
+#include "core/shell/downtime.h"
+#include "core/shell/downtime_summary.h"
 #include "core/shell/owned.h"
 #include "core/shell/words.h"
 
@@ -109,6 +111,53 @@ static void read_state(struct sight *sight, const char *dir)
     }
 }
 
+/* The trace has no names of services: the error of a node that stopped the run has. */
+static void name_stop_service(struct sight *sight)
+{
+    const struct run *run = sight->run;
+    for (size_t i = 0; i < run->node_count; i++) {
+        for (size_t k = 0; k < run->nodes[i].error_count; k++) {
+            const struct run_error *error = &run->nodes[i].errors[k];
+            int why = cau_word_value(&cau_words_reason, error->reason);
+            if (why > 0 && cau_why_names_service((uint8_t)why) &&
+                strcmp(cau_sentence_reason((uint8_t)why), sight->why) == 0) {
+                sight->why = error->why;
+            }
+        }
+    }
+}
+
+/* report.json is renewed only when a node is done. What never ran is no news. */
+static void read_down(struct sight *sight, const char *dir)
+{
+    CAU_OWNED char *text = text_in(dir, CAU_SERVICES_FILE);
+    CAU_AT_END(cau_service_log_clear) struct cau_service_log log = {0};
+    CAU_TEXT(names);
+    size_t count = 0;
+    bool was_up = false, down = false;
+    if (!text || cau_service_log_parse(&log, text) != 0) {
+        return;
+    }
+    for (size_t i = 0; i < log.count; i++) {
+        const struct cau_service_change *change = &log.changes[i];
+        if (!change->operation) {
+            was_up = was_up || change->state >= CAU_SERVICE_UP;
+            down = was_up && change->state == CAU_SERVICE_DOWN;
+        }
+        if (i + 1 < log.count && strcmp(change[1].service, change->service) == 0) {
+            continue;
+        }
+        if (down && count++ < CAU_SERVICES_LISTED) {
+            cau_text_printf(&names, "%s%s", count > 1 ? ", " : "down right now: ", change->service);
+        }
+        was_up = down = false;
+    }
+    if (count > CAU_SERVICES_LISTED) {
+        cau_text_printf(&names, " and %zu more", count - CAU_SERVICES_LISTED);
+    }
+    sight->down = run_memory_text(sight->run->memory, names.data);
+}
+
 static struct run_courses read_courses(const char *dir)
 {
     CAU_OWNED char *text = text_in(dir, "expected.json");
@@ -149,7 +198,7 @@ bool sight_take(struct sight *ret, const char *dir, char **reterr_why)
     CAU_OWNED char *locks = text_in("/proc", "locks");
     CAU_OWNED char *newest = dir ? NULL : find_newest(locks, reterr_why);
     struct timespec now;
-    *ret = (struct sight){.state = "Starting", .why = ""};
+    *ret = (struct sight){.state = "Starting", .why = "", .down = ""};
     dir = dir ? dir : newest;
     if (!dir) {
         return false;
@@ -160,6 +209,8 @@ bool sight_take(struct sight *ret, const char *dir, char **reterr_why)
     ret->live = driven && ret->run && !*ret->run->status;
     if (ret->live) {
         read_state(ret, dir);
+        name_stop_service(ret);
+        read_down(ret, dir);
         foresee(ret, dir);
     }
     return ret->run != NULL;

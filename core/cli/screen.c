@@ -298,7 +298,9 @@ static void explain(const struct cau_screen *screen, const struct cau_status_nod
         say_held_up(screen, node->why, ret);
     }
     if (ret->size == 0) {
-        cau_text_say(ret, cau_sentence_reason(node->why));
+        char sentence[CAU_SENTENCE_MAX];
+        cau_text_say(
+            ret, cau_sentence_node(screen->names, CAU_NO_NODE, node->why, node->service, sentence));
     }
 }
 
@@ -314,14 +316,15 @@ static void put_why(struct line *line, const struct cau_status_node *node, const
     }
     char *cause = strndup(why, strcspn(why, ";"));
     if (cause != NULL && cau_columns(why) > line->left) {
-        bool word = cau_columns(cause) > line->left && line->left < WHY_LEAST;
+        bool word = cau_columns(cause) > line->left && line->left < WHY_LEAST && node->service == 0;
         why = word ? cau_word_reason(node->why) : cause;
     }
     put(line, why, line->left, false);
     free(cause);
 }
 
-static void draw_node(const struct cau_screen *screen, uint32_t index, cau_msec now,
+/* Returns whether its sentence was shown whole. */
+static bool draw_node(const struct cau_screen *screen, uint32_t index, cau_msec now,
                       const struct widths *w, struct cau_text *ret)
 {
     const struct cau_status_node *node = &screen->nodes[index];
@@ -346,8 +349,35 @@ static void draw_node(const struct cau_screen *screen, uint32_t index, cau_msec 
     }
     CAU_TEXT(why);
     explain(screen, node, now, &why);
+    bool whole = cau_columns(why.data) <= line.left;
     put_why(&line, node, why.data);
-    cau_text_done(&why);
+    end(&line, begin);
+    return whole;
+}
+
+/* The sentence of the service guard for a node, with its remedy, broken at blanks into at most
+ * `height` lines. */
+static void draw_advice(const struct cau_screen *screen, uint32_t index, uint32_t width,
+                        uint32_t height, struct cau_text *ret)
+{
+    const struct cau_status_node *node = &screen->nodes[index];
+    char sentence[CAU_SENTENCE_MAX];
+    CAU_OWNED char *text =
+        cau_sentence("%s: %s", screen->names->nodes[index],
+                     cau_sentence_node(screen->names, index, node->why, node->service, sentence));
+    struct line line = {ret, width};
+    size_t begin = ret->size;
+    for (char *rest = text, *word; (word = strsep(&rest, " ")) != NULL;) {
+        if (line.left < width && cau_columns(word) > line.left) {
+            if (--height == 0) {
+                break;
+            }
+            end(&line, begin);
+            line.left = width;
+            begin = ret->size;
+        }
+        put(&line, word, cau_columns(word) + 1, false);
+    }
     end(&line, begin);
 }
 
@@ -386,10 +416,16 @@ void cau_screen_draw(const struct cau_screen *screen, cau_msec now, uint32_t wid
     for (uint32_t i = 0; i < nodes; i++) {
         rest[screen->nodes[i].state]++;
     }
+    uint32_t cut = CAU_NO_NODE; /* the most urgent node whose service's sentence did not fit */
     for (int rank = 0; rank < (all ? 1 : RANKS); rank++) {
         for (uint32_t i = 0; i < nodes && left > 0; i++) {
             if (all || rank_of(&screen->nodes[i]) == (enum rank)rank) {
-                draw_node(screen, i, now, &w, ret);
+                bool whole = draw_node(screen, i, now, &w, ret);
+                if (!whole && screen->nodes[i].service != 0 &&
+                    (cut == CAU_NO_NODE ||
+                     rank_of(&screen->nodes[i]) < rank_of(&screen->nodes[cut]))) {
+                    cut = i;
+                }
                 rest[screen->nodes[i].state]--;
                 left--;
             }
@@ -397,5 +433,8 @@ void cau_screen_draw(const struct cau_screen *screen, cau_msec now, uint32_t wid
     }
     if (!all && room > 0) {
         draw_rest(rest, width, ret);
+    } else if (cut != CAU_NO_NODE && nodes + 2 < room) {
+        cau_text_say(ret, "\n");
+        draw_advice(screen, cut, width, room - nodes - 2, ret);
     }
 }

@@ -48,7 +48,8 @@ void cau_screen_note(struct cau_screen_quorum *quorum, const struct cau_view *vi
 
 /* Adds at most `height` lines of at most `width` (> 0) columns as of `now` (core time), each with
  * its end. Where nodes do not all fit, those stand first that are in their turn, that wait with a
- * reason and that failed; the last line counts the rest. */
+ * reason and that failed; the last line counts the rest. Where they do, and a sentence about a
+ * service is too long for its line, it follows in full. */
 void cau_screen_draw(const struct cau_screen *screen, cau_msec now, uint32_t width, uint32_t height,
                      struct cau_text *ret);
 

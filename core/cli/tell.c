@@ -47,6 +47,33 @@ static int width_of(const struct cau_names *names)
     return (int)width;
 }
 
+/* What follows an error. Not all of them are retried: some stop the run, some are only reported. */
+static const char *consequence_of(uint8_t why)
+{
+    switch (why) {
+    case CAU_WHY_DRAIN_LOST_SERVICE:
+    case CAU_WHY_DRAIN_FENCED:
+    case CAU_WHY_SERVICE_FAILED:
+    case CAU_WHY_SERVICE_NOT_RECOVERED:
+    case CAU_WHY_GATE_STOPPED:
+        return "; the run stops";
+    default:
+        return cau_why_names_service(why) || why == CAU_WHY_FAILBACK_INCOMPLETE
+                   ? ""
+                   : "; will be retried";
+    }
+}
+
+/* A node that the service guard holds back is not doing what its state says. */
+static const char *activity_of(uint8_t state, const struct cau_record *record)
+{
+    bool refused = record->why >= CAU_WHY_ROLE_FIXED && record->why <= CAU_WHY_SERVICE_RECOVERING;
+    if (refused && state == CAU_NODE_SUSPENDING) {
+        return record->transient ? "is not drained" : "waits in service";
+    }
+    return refused && state == CAU_NODE_RESUMING ? "is back in service" : cau_tell_state(state);
+}
+
 static void tell_node(FILE *file, const struct cau_names *names, const struct cau_record *record,
                       uint8_t state, const char *clock)
 {
@@ -54,12 +81,12 @@ static void tell_node(FILE *file, const struct cau_names *names, const struct ca
     const char *why =
         cau_sentence_node(names, record->node, record->why, record->service, sentence);
     fprintf(file, "%s  %-*s  %s", clock, width_of(names), cau_name_node(names, record->node),
-            cau_tell_state(state));
+            activity_of(state, record));
     if (record->attempt > 1) {
         fprintf(file, " (attempt %u)", record->attempt);
     }
     fprintf(file, "%s%s%s\n", *why != '\0' ? ": " : "", why,
-            record->transient ? "; will be retried" : "");
+            record->transient ? consequence_of(record->why) : "");
 }
 
 void cau_tell(FILE *file, const struct cau_names *names, const struct cau_record *record,

@@ -9,6 +9,10 @@ groups:
         expr: caucus_run_unsuccessful == 1 and caucus_run:latest
         labels: {severity: warning}
         annotations: {summary: "The last update of {{ $labels.cluster }} did not succeed."}
+      - alert: CaucusUnexpectedDowntime
+        expr: caucus_service_unexpected_downtime == 1 and ignoring (service) caucus_run:latest
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.service }} went down by surprise in the update of {{ $labels.cluster }}."}
       - alert: CaucusRunNeedsAttention
         expr: caucus_run_needs_attention == 1 and caucus_run:latest
         labels: {severity: warning}

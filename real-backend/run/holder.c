@@ -35,6 +35,20 @@ static void say_nodes(struct cau_text *text, const struct run_holder *holder)
     cau_text_say(text, "]");
 }
 
+static void append_waits(struct cau_text *text, const struct run_holder *holder)
+{
+    for (uint32_t i = 0; i < holder->wait_count; i++) {
+        const struct run_holder_wait *wait = &holder->waits[i];
+        cau_text_say(text, i > 0 ? ",{\"node\":" : ",\"waits\":[{\"node\":");
+        cau_text_quote(text, wait->node);
+        cau_text_printf(text, ",\"reason\":\"%s\",\"service\":", wait->reason);
+        cau_text_quote(text, wait->service);
+        cau_text_say(text, ",\"message\":");
+        cau_text_quote(text, wait->message);
+        cau_text_say(text, i + 1 < holder->wait_count ? "}" : "}]");
+    }
+}
+
 char *run_holder_write(const struct run_holder *holder)
 {
     struct cau_text text;
@@ -49,6 +63,7 @@ char *run_holder_write(const struct run_holder *holder)
     if (!holder->by_hand) {
         cau_text_say(&text, holder->by_role ? ",\"role\":1" : "");
         say_nodes(&text, holder);
+        append_waits(&text, holder);
         run_ends_say(&holder->ends, &text);
     }
     cau_text_say(&text, "}");
@@ -120,6 +135,27 @@ static bool read_nodes(struct run_holder *ret, const struct scn_json *json)
     return true;
 }
 
+static bool read_waits(struct run_holder *ret, const struct scn_json *json)
+{
+    const struct scn_json *list = json != NULL ? scn_json_get(json, "waits") : NULL;
+    if (list == NULL || scn_json_kind(list) != SCN_JSON_LIST) {
+        return true;
+    }
+    ret->waits = calloc(scn_json_count(list) + 1, sizeof *ret->waits);
+    bool whole = ret->waits != NULL;
+    for (const struct scn_json *at = scn_json_first(list); whole && at != NULL;
+         at = scn_json_next(at)) {
+        if (scn_json_kind(at) == SCN_JSON_OBJECT) {
+            struct run_holder_wait wait = {text_of(at, "node"), text_of(at, "reason"),
+                                           text_of(at, "service"), text_of(at, "message")};
+            ret->waits[ret->wait_count++] = wait;
+            whole = wait.node != NULL && wait.reason != NULL && wait.service != NULL &&
+                    wait.message != NULL;
+        }
+    }
+    return whole;
+}
+
 bool run_holder_read(struct run_holder *ret, const struct snapshot *snapshot)
 {
     struct scn_json *beside = read_object(snapshot->holder);
@@ -134,7 +170,8 @@ bool run_holder_read(struct run_holder *ret, const struct snapshot *snapshot)
                                .by_role = number_of(json, "role") != 0,
                                .patience = number_of(json, "patience"),
                                .ends = run_ends_read(json)};
-    bool whole = read_nodes(ret, json) && ret->who != NULL && ret->why != NULL;
+    bool whole =
+        read_nodes(ret, json) && read_waits(ret, json) && ret->who != NULL && ret->why != NULL;
     void *progress = wire_base64_read(wire_text(snapshot->progress), &size);
     cau_msec began;
     if (!ret->by_hand && cau_progress_began(progress, size, &began)) {
@@ -173,8 +210,30 @@ const struct run_holder_node *run_holder_node(const struct run_holder *holder, c
     return NULL;
 }
 
+const struct run_holder_wait *run_holder_wait(const struct run_holder *holder, const char *name)
+{
+    for (uint32_t i = 0; i < holder->wait_count; i++) {
+        if (strcmp(holder->waits[i].node, name) == 0) {
+            return &holder->waits[i];
+        }
+    }
+    return NULL;
+}
+
+void run_holder_clear_waits(struct run_holder *holder)
+{
+    for (uint32_t i = 0; i < holder->wait_count; i++) {
+        free(holder->waits[i].node);
+        free(holder->waits[i].reason);
+        free(holder->waits[i].service);
+        free(holder->waits[i].message);
+    }
+    free(holder->waits);
+}
+
 void run_holder_done(struct run_holder *holder)
 {
+    run_holder_clear_waits(holder);
     for (uint32_t i = 0; i < holder->node_count; i++) {
         free(holder->nodes[i].name);
     }

@@ -18,6 +18,11 @@ struct run_holder_node {
     uint8_t state;  /* enum cau_node_state */
 };
 
+/* A node that the service guard holds back, or has refused. */
+struct run_holder_wait {
+    char *node, *reason, *service, *message;
+};
+
 struct run_holder {
     char *who;      /* "root@node1"; "" = not known */
     char *why;      /* "" = no reason was given */
@@ -29,7 +34,8 @@ struct run_holder {
     cau_msec patience;    /* how long a node is waited for that is gone; 0 = not known */
     struct run_ends ends; /* when it will */
     struct run_holder_node *nodes;
-    uint32_t node_count;
+    struct run_holder_wait *waits;
+    uint32_t node_count, wait_count;
 };
 
 /* Was its owner not heard of for longer than a living one would be? */
@@ -47,9 +53,14 @@ char *run_holder_write(const struct run_holder *holder);
 /* Of a lock that is not free. False: no memory. run_holder_done is due in any case. */
 bool run_holder_read(struct run_holder *ret, const struct snapshot *snapshot);
 void run_holder_done(struct run_holder *holder);
+/* Frees only the waits and their texts. */
+void run_holder_clear_waits(struct run_holder *holder);
 
 /* The node's row, or NULL: it is not in its turn. */
 const struct run_holder_node *run_holder_node(const struct run_holder *holder, const char *name);
+
+/* What the service guard says of the node, or NULL. */
+const struct run_holder_wait *run_holder_wait(const struct run_holder *holder, const char *name);
 
 /* Adds ,"Who":..,"Why":..,"Since":.. to an object. */
 void run_holder_say(const struct run_holder *holder, struct cau_text *text);

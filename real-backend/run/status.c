@@ -79,6 +79,14 @@ static void print_end(const struct snapshot *snapshot, const struct run_holder *
     }
 }
 
+static void print_waits(const struct run_holder *holder)
+{
+    for (uint32_t i = 0; i < holder->wait_count; i++) {
+        printf("%-9s %s: %s\n", i == 0 ? "Guard" : "", holder->waits[i].node,
+               holder->waits[i].message);
+    }
+}
+
 static void print_lock(const struct snapshot *snapshot, const struct run_holder *holder)
 {
     const struct cau_lock *lock = &snapshot->lock;
@@ -116,6 +124,7 @@ static void print_lock(const struct snapshot *snapshot, const struct run_holder 
     }
     print_end(snapshot, holder);
     print_heard_of(snapshot, holder);
+    print_waits(holder);
 }
 
 /* ---- nodes ---------------------------------------------------------------------------------- */
@@ -321,6 +330,15 @@ static void say_node(struct cau_text *text, const struct shown *shown)
                     cau_word(&cau_words_standby, facts->standby), truth(facts->maintenance));
     cau_text_printf(text, ",\"Roles\":%" PRIu32 ",\"RolesAway\":%" PRIu32, facts->roles,
                     facts->roles_away);
+    const struct run_holder_wait *wait = run_holder_wait(shown->holder, node->name);
+    if (wait != NULL && is_run(&shown->snapshot->lock)) {
+        cau_text_say(text, ",\"Reason\":");
+        cau_text_quote(text, wait->reason);
+        cau_text_say(text, ",\"Service\":");
+        cau_text_quote(text, wait->service);
+        cau_text_say(text, ",\"Message\":");
+        cau_text_quote(text, wait->message);
+    }
     cau_text_printf(text, ",\"UpdatingSuspended\":%s,\"RestartNeeded\":%s}",
                     truth(node->updating_suspended), truth(facts->restart_needed));
 }

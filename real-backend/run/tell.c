@@ -12,7 +12,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#define AGAIN_MS 100 /* turns come in bursts */
+#define AGAIN_MS  100 /* turns come in bursts */
+#define WAITS_MAX 16  /* beside the lock, which must stay small */
 
 int run_view_open(struct run *run)
 {
@@ -83,6 +84,24 @@ static bool is_in_turn(uint8_t state)
     return state > CAU_NODE_STAGING && state < CAU_NODE_EXCLUDED;
 }
 
+static void add_waits(const struct run *run, struct run_holder *holder)
+{
+    holder->waits = calloc(WAITS_MAX, sizeof *holder->waits);
+    for (uint32_t i = 0; holder->waits != NULL && i < run->plan.node_count; i++) {
+        struct cau_status_node node;
+        char sentence[CAU_SENTENCE_MAX];
+        cau_status_of_node(run->driver.state, i, &node);
+        if (cau_why_names_service(node.why) && holder->wait_count < WAITS_MAX) {
+            holder->waits[holder->wait_count++] = (struct run_holder_wait){
+                cau_sentence("%s", run->names.nodes[i]),
+                cau_sentence("%s", cau_word_reason(node.why)),
+                cau_sentence("%s", wire_text(cau_name_service(&run->names, node.service))),
+                cau_sentence("%s",
+                             cau_sentence_node(&run->names, i, node.why, node.service, sentence))};
+        }
+    }
+}
+
 char *run_tell_holder(void *ctx)
 {
     const struct run *run = ctx;
@@ -106,7 +125,9 @@ char *run_tell_holder(void *ctx)
                                          .state = node.state};
         }
     }
+    add_waits(run, &holder);
     char *text = run_holder_write(&holder);
+    run_holder_clear_waits(&holder);
     free(holder.nodes);
     return text;
 }

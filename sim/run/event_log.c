@@ -33,6 +33,9 @@ static const struct {
                                "nobody has asked Pacemaker where roles go now"},
     [SIM_ROLE_STARTED] = {"role_started", "it runs here"},
     [SIM_ROLE_STOPPED] = {"role_stopped", "it no longer runs here"},
+    [SIM_START_FAILED] = {"start_failed", "a role failed to start here"},
+    [SIM_STACK_STOPPED] = {"stack_stopped", "the run has stopped its Pacemaker and Corosync"},
+    [SIM_STACK_STARTED] = {"stack_started", "its Corosync and Pacemaker run again"},
     [SIM_SUSPENDED] = {"suspended", "the run has put it on standby"},
     [SIM_DRAINED] = {"drained", "all roles have left it"},
     [SIM_RESUMED] = {"resumed", "the run has ended its standby"},
@@ -181,7 +184,7 @@ static void say_name(struct cau_text *text, const char *key, const char *name)
 
 static bool has_role(uint8_t kind)
 {
-    return kind == SIM_ROLE_STARTED || kind == SIM_ROLE_STOPPED;
+    return kind == SIM_ROLE_STARTED || kind == SIM_ROLE_STOPPED || kind == SIM_START_FAILED;
 }
 
 static void say_event(struct cau_text *text, const struct scenario *s, const struct sim_event *what)

@@ -221,6 +221,7 @@ static void merge(struct history_run *run, const struct snapshot *snapshot)
     CAU_OWNED char *folded = fold(run->records);
     offer_report(run, wire_text(folded));
     count_nodes(run);
+    cau_downtime_parse(&run->downtime, run->report);
 
     const struct scn_json *result = result_of(run->tree);
     struct scn_json *first = parse(run->records, strcspn(run->records, "\n"));
@@ -271,6 +272,7 @@ void history_done(struct history *history)
         run_pairs_done(&run->damaged);
         history_records_done(&run->files);
         scn_json_free(run->tree);
+        cau_downtime_clear(&run->downtime);
         free(run->records);
         free(run->report);
     }

@@ -2,6 +2,7 @@
 #ifndef HISTORY_H
 #define HISTORY_H
 
+#include "core/shell/downtime_summary.h"
 #include "core/shell/owned.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/history/records.h"
@@ -15,6 +16,7 @@ struct history_run {
     char id[37];
     char start[32], duration[32], status[32]; /* "": not known */
     unsigned succeeded, failed, updates;      /* nodes, nodes, installed updates */
+    struct cau_downtime downtime;             /* of the report */
     struct run_pairs copies, damaged;         /* node -> "", node -> file */
     struct history_records files;
     char *records, *report; /* report: NULL if nothing can be read */

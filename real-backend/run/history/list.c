@@ -1,5 +1,8 @@
 /* The list of runs, in each of its formats. */
 #include "core/shell/csv.h"
+#include "core/shell/plain.h"
+#include "core/shell/times.h"
+#include "core/shell/words.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/run/history/history.h"
 
@@ -16,10 +19,36 @@ static const struct column {
     {"InstalledUpdates", "installed_updates", "Installed updates", true},
     {"Copies", "copies", "Copies", true},
     {"DamagedFiles", "damaged_files", "Damaged files", false},
+    {"LongestDownService", "longest_down_service", "Service down longest", false},
+    {"LongestDownDuration", "longest_down_duration", "Its downtime", false},
+    {"UnexpectedDowntime", "unexpected_downtime", "Unexpected downtime", false},
 };
 #define COLUMNS (sizeof columns / sizeof *columns)
 
 typedef void add_cell(struct cau_text *ret, const struct column *column, const char *value);
+
+/* NULL: the report has no services. */
+static const struct cau_service_result *longest_down(const struct cau_downtime *downtime)
+{
+    const struct cau_service_result *longest = downtime->services;
+    for (size_t i = 1; i < downtime->count; i++) {
+        longest =
+            downtime->services[i].down_ms > longest->down_ms ? &downtime->services[i] : longest;
+    }
+    return longest;
+}
+
+/* "db web and 12 more" */
+static void append_unexpected(struct cau_text *ret, const struct cau_downtime *downtime)
+{
+    for (size_t i = 0; i < downtime->unexpected && i < CAU_SERVICES_LISTED; i++) {
+        cau_text_printf(ret, "%s%s", i > 0 ? " " : "", downtime->services[i].name);
+    }
+    if (downtime->unexpected > CAU_SERVICES_LISTED) {
+        cau_text_printf(ret, " and %zu more", downtime->unexpected - CAU_SERVICES_LISTED);
+    }
+    cau_plain_line(ret->data);
+}
 
 static void add_row(struct cau_text *ret, const struct history_run *run, add_cell *add)
 {
@@ -33,9 +62,23 @@ static void add_row(struct cau_text *ret, const struct history_run *run, add_cel
         const struct wire_pair *file = &run->damaged.list[i];
         cau_text_printf(&damaged, "%s%s:%s", i > 0 ? " " : "", file->name, file->value);
     }
-    const char *const cells[COLUMNS] = {run->id,     run->start, run->duration,
-                                        run->status, numbers[0], numbers[1],
-                                        numbers[2],  numbers[3], damaged.data};
+    const struct cau_service_result *longest = longest_down(&run->downtime);
+    char down[32];
+    CAU_TEXT(unexpected);
+    append_unexpected(&unexpected, &run->downtime);
+    const char *const cells[COLUMNS] = {
+        run->id,
+        run->start,
+        run->duration,
+        run->status,
+        numbers[0],
+        numbers[1],
+        numbers[2],
+        numbers[3],
+        damaged.data,
+        longest != NULL && longest->down_ms > 0 ? longest->name : "",
+        longest != NULL ? cau_word_duration(longest->down_ms, down) : "",
+        unexpected.data};
     for (size_t i = 0; i < COLUMNS; i++) {
         add(ret, &columns[i], cells[i]);
     }
@@ -48,13 +91,20 @@ static void as_text(struct cau_text *ret, const struct history *history, const c
         return;
     }
     cau_text_say(ret, "Run       Began (UTC)           Took  Status           Nodes ok  Failed  "
-                      "Updates  Copies\n");
+                      "Updates  Copies  Longest down\n");
     for (const struct history_run *run = history->runs; run < history->runs + history->count;
          run++) {
-        cau_text_printf(ret, "%.8s  %-10.10s %-5.5s %9.*s  %-15s  %8u  %6u  %7u  %6u\n", run->id,
-                        run->start, strlen(run->start) > 11 ? run->start + 11 : "",
+        const struct cau_service_result *longest = longest_down(&run->downtime);
+        char down[32];
+        cau_text_printf(ret, "%.8s  %-10.10s %-5.5s %9.*s  %-15s  %8u  %6u  %7u  %6u  %12s",
+                        run->id, run->start, strlen(run->start) > 11 ? run->start + 11 : "",
                         (int)strcspn(run->duration, "."), run->duration, run->status,
-                        run->succeeded, run->failed, run->updates, run->copies.count);
+                        run->succeeded, run->failed, run->updates, run->copies.count,
+                        longest != NULL ? cau_format_duration(longest->down_ms, down) : "-");
+        cau_text_say(ret, run->downtime.unexpected > 0 ? "  UNEXPECTED: " : "");
+        CAU_TEXT(unexpected);
+        append_unexpected(&unexpected, &run->downtime);
+        cau_text_printf(ret, "%s\n", unexpected.data);
     }
 }
 
@@ -99,8 +149,8 @@ static void as_csv(struct cau_text *ret, const struct history *history, const ch
 
 static void html_cell(struct cau_text *ret, const struct column *column, const char *value)
 {
-    (void)column;
-    cau_text_say(ret, "<td>");
+    bool alarm = column == &columns[COLUMNS - 1] && *value != '\0';
+    cau_text_say(ret, alarm ? "<td class=\"bad\">" : "<td>");
     cib_escape(ret, value);
 }
 
@@ -108,14 +158,14 @@ static void as_html(struct cau_text *ret, const struct history *history, const c
 {
     CAU_TEXT(name);
     cib_escape(&name, cluster);
-    cau_text_printf(
-        ret,
-        "<!DOCTYPE html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n"
-        "<title>Runs of cluster %s</title>\n"
-        "<style>body{font-family:sans-serif} table{border-collapse:collapse}\n"
-        "th,td{padding:.3em .8em;text-align:left;border-bottom:1px solid #ccc}</style>\n"
-        "<main>\n<h1>Runs of cluster %s</h1>\n<table>\n<tr>",
-        name.data, name.data);
+    cau_text_printf(ret,
+                    "<!DOCTYPE html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n"
+                    "<title>Runs of cluster %s</title>\n"
+                    "<style>body{font-family:sans-serif} table{border-collapse:collapse}\n"
+                    "th,td{padding:.3em .8em;text-align:left;border-bottom:1px solid #ccc}\n"
+                    ".bad{color:#b91c1c;font-weight:bold}</style>\n"
+                    "<main>\n<h1>Runs of cluster %s</h1>\n<table>\n<tr>",
+                    name.data, name.data);
     for (size_t i = 0; i < COLUMNS; i++) {
         cau_text_printf(ret, "<th>%s", columns[i].title);
     }

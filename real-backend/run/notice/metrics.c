@@ -1,14 +1,58 @@
 /* How the run stands, as a file for the textfile collector of Prometheus' node exporter. */
+#include "core/cli/talk.h"
+#include "core/shell/downtime_summary.h"
 #include "core/shell/file.h"
 #include "core/shell/owned.h"
+#include "core/shell/plain.h"
 #include "real-backend/run/notice/receiver.h"
 
 #include <inttypes.h>
+
+enum service_gauge { DOWN, NO_SPARE, UNEXPECTED, SERVICE_GAUGES };
+
+static void append_service(struct cau_text *text, const char *gauge, const char *cluster,
+                           const char *service, cau_msec thousandths)
+{
+    CAU_OWNED char *label = cau_plain_line(cau_sentence("%s", service));
+    cau_text_printf(text, "caucus_service_%s{cluster=", gauge);
+    cau_text_quote(text, cluster);
+    cau_text_say(text, ",service=");
+    cau_text_quote(text, label);
+    cau_text_printf(text, "} %.15g\n", (double)thousandths / 1000);
+}
+
+static void append_services(struct cau_text *text, const char *cluster,
+                            const struct cau_downtime *downtime)
+{
+    static const struct {
+        const char *name, *help;
+    } gauges[SERVICE_GAUGES] = {
+        [DOWN] = {"down_seconds", "How long the service was down in the run."},
+        [NO_SPARE] = {"no_spare_seconds", "How long it was without its spare copy."},
+        [UNEXPECTED] = {"unexpected_downtime", "1 if it was down by surprise."},
+    };
+    for (size_t k = 0; k < SERVICE_GAUGES && downtime->count > 0; k++) {
+        cau_text_printf(text, "# HELP caucus_service_%s %s\n# TYPE caucus_service_%s gauge\n",
+                        gauges[k].name, gauges[k].help, gauges[k].name);
+        for (size_t i = 0; i < downtime->count; i++) {
+            const struct cau_service_result *service = &downtime->services[i];
+            const cau_msec values[SERVICE_GAUGES] = {service->down_ms, service->no_spare_ms,
+                                                     service->message != NULL ? 1000 : 0};
+            if (values[k] != CAU_NO_DURATION) {
+                append_service(text, gauges[k].name, cluster, service->name, values[k]);
+            }
+        }
+    }
+}
 
 char *receiver_metrics(const char *folder, const struct notice *notice)
 {
     const struct cau_status_run *run = &notice->run;
     bool ended = notice->event == NOTICE_END;
+    CAU_OWNED char *why = NULL;
+    CAU_OWNED char *report = cau_read_file(notice->report, &(size_t){0}, &why);
+    CAU_AT_END(cau_downtime_clear) struct cau_downtime downtime;
+    cau_downtime_parse(&downtime, report);
     const struct {
         const char *name, *help;
         int64_t value;
@@ -16,8 +60,11 @@ char *receiver_metrics(const char *folder, const struct notice *notice)
         {"active", "1 while a coordinator is at work.", !ended && run->rests_until == 0},
         {"resting", "1 while the run waits for a window or its next coordinator.",
          !ended && run->rests_until != 0},
-        {"unsuccessful", "1 if the run has ended, and not as Succeeded.",
-         ended && run->status != CAU_STATUS_SUCCEEDED},
+        {"unsuccessful",
+         "1 if the run has ended, and not as Succeeded or with unexpected downtime.",
+         ended && (run->status != CAU_STATUS_SUCCEEDED || notice->unexpected_downtime)},
+        {"services_unexpected", "Services that were down by surprise.",
+         (int64_t)downtime.unexpected},
         {"needs_attention", "1 while the run waits for somebody.", notice->needs_somebody},
         {"nodes", "Nodes of the cluster.", notice->nodes},
         {"nodes_done", "Nodes that have a result.", run->nodes_done},
@@ -35,6 +82,7 @@ char *receiver_metrics(const char *folder, const struct notice *notice)
         cau_text_quote(&text, notice->cluster);
         cau_text_printf(&text, "} %" PRId64 "\n", gauges[i].value);
     }
+    append_services(&text, notice->cluster, &downtime);
     CAU_OWNED char *path = cau_sentence("%s/caucus-%s.prom", folder, notice->cluster);
     for (char *at = path + strlen(folder) + 1; (at = strchr(at, '/')) != NULL;) {
         *at = '_';

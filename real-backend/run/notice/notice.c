@@ -2,6 +2,7 @@
 #include "real-backend/run/notice/notice.h"
 
 #include "core/cli/tell.h"
+#include "core/shell/downtime_summary.h"
 #include "core/shell/exit.h"
 #include "core/shell/owned.h"
 #include "core/shell/plain.h"
@@ -26,6 +27,7 @@ struct receiver {
 
 struct watched {
     cau_msec held_since; /* 0: it is not held up */
+    uint32_t service;    /* that the service guard named last, or 0 */
     uint8_t held_by;     /* enum cau_reason */
     uint8_t error;       /* of its attempt, not told yet */
     bool seen, failed;
@@ -36,6 +38,8 @@ struct notices {
     bool told[CAU_WHYS]; /* that somebody is needed for this reason, as long as that lasts */
     bool needs_somebody, resting, locked;
     cau_msec progress_at;
+    uint32_t service; /* that the run's result names, or 0 */
+    char *unexpected; /* at the end: the worst service with unexpected downtime, or NULL */
     uint32_t count;
     struct receiver receivers[];
 };
@@ -104,6 +108,21 @@ static struct cau_status_run status_of(const struct run *run)
     return status;
 }
 
+/* The id of the service that a reason of a node, or of the run, is about; or 0. */
+static uint32_t service_id_of(const struct run *run, uint32_t node, uint8_t why)
+{
+    if (!cau_why_names_service(why)) {
+        return 0;
+    }
+    return node != CAU_NO_NODE ? run->notices->nodes[node].service : run->notices->service;
+}
+
+static const char *service_of(const struct run *run, uint32_t node, uint8_t why)
+{
+    const char *name = cau_name_service(&run->names, service_id_of(run, node, why));
+    return name != NULL ? name : run->notices->unexpected;
+}
+
 /* Frees the text. Metrics are of runs that took the lock: one that was refused would hide another.
  */
 static void post(struct run *run, enum notice_event event, uint32_t node, uint8_t why, char *text)
@@ -114,11 +133,17 @@ static void post(struct run *run, enum notice_event event, uint32_t node, uint8_
                             .at = run_now(),
                             .nodes = run->plan.node_count,
                             .why = why,
-                            .needs_somebody = all->needs_somebody};
+                            .needs_somebody = all->needs_somebody,
+                            .unexpected_downtime = all->unexpected != NULL};
     snprintf(notice.cluster, sizeof notice.cluster, "%s",
              wire_text(run->names.cluster != NULL ? run->names.cluster : run->request->cluster));
     snprintf(notice.node, sizeof notice.node, "%s",
              node != CAU_NO_NODE ? run->names.nodes[node] : "");
+    snprintf(notice.service, sizeof notice.service, "%s", wire_text(service_of(run, node, why)));
+    if (run->live_open) {
+        snprintf(notice.report, sizeof notice.report, "%s/report.json", run->live.path);
+    }
+    cau_plain_line(notice.service);
     snprintf(notice.text, sizeof notice.text, "%s", wire_text(text));
     cau_plain_line(notice.cluster);
     size_t size = offsetof(struct notice, text) + strlen(notice.text) + 1;
@@ -146,16 +171,17 @@ static void post_node(struct run *run, enum notice_event event, uint32_t node, u
     const char *cause, *log;
     real_texts_failure(&run->names, node, 0, &cause, &log);
     post(run, event, node, why,
-         cau_sentence("%s %s: %s%s%s%s", run->names.nodes[node], does,
-                      cau_sentence_node(&run->names, node, why, 0, sentence),
-                      *cause != '\0' ? " (" : "", cause, *cause != '\0' ? ")" : ""));
+         cau_sentence(
+             "%s %s: %s%s%s%s", run->names.nodes[node], does,
+             cau_sentence_node(&run->names, node, why, service_id_of(run, node, why), sentence),
+             *cause != '\0' ? " (" : "", cause, *cause != '\0' ? ")" : ""));
 }
 
 /* Is it a reason to wait that the run cannot remove by itself? */
 static bool holds_up(uint8_t why)
 {
     return (why >= CAU_WHY_NO_VIEW && why <= CAU_WHY_STORAGE_DEGRADED) || why == CAU_WHY_NOT_NOW ||
-           why == CAU_WHY_GATE_CLOSED;
+           why == CAU_WHY_GATE_CLOSED || cau_why_names_service(why);
 }
 
 static void watch_status(struct run *run, struct watched *node, const struct cau_record *record)
@@ -184,6 +210,10 @@ static void watch_node(struct run *run, const struct cau_record *record)
 {
     struct watched *node = &run->notices->nodes[record->node];
     uint8_t state = record->type == CAU_REC_NODE_RESULT ? cau_tell_final(record) : record->state;
+    node->service = record->service != 0 ? record->service : node->service;
+    if (state == CAU_NODE_SUCCEEDED && record->why == CAU_WHY_SERVICE_FAILED) {
+        post_node(run, NOTICE_FAILURE, record->node, record->why, "was done, and needs a look");
+    }
     if (state < CAU_NODE_EXCLUDED) {
         node->seen = true;
         watch_status(run, node, record);
@@ -220,6 +250,8 @@ void notice_record(struct run *run, const struct cau_record *record)
                           reason != NULL ? ": " : "", wire_text(reason)));
     } else if (record->type == CAU_REC_NODE_STATUS || record->type == CAU_REC_NODE_RESULT) {
         watch_node(run, record);
+    } else if (record->type == CAU_REC_CLUSTER_RESULT) {
+        all->service = record->service;
     }
 }
 
@@ -277,7 +309,7 @@ void notice_tick(struct run *run)
 }
 
 /* Its result, and the summary that the terminal gets. */
-static char *say_end(const struct run *run, const struct cau_status_run *status)
+static char *say_end(struct run *run, const struct cau_status_run *status)
 {
     char *text = NULL;
     size_t size;
@@ -288,8 +320,19 @@ static char *say_end(const struct run *run, const struct cau_status_run *status)
     if (file == NULL) {
         return NULL;
     }
-    fprintf(file, "the update has ended as %s%s%s", cau_word_status(status->status),
-            status->why != CAU_WHY_NONE ? ": " : "", cau_sentence_reason(status->why));
+    char sentence[CAU_SENTENCE_MAX];
+    CAU_AT_END(cau_downtime_clear) struct cau_downtime downtime;
+    cau_downtime_parse(&downtime, report);
+    fprintf(
+        file, "the update has ended as %s%s%s%s", cau_word_status(status->status),
+        downtime.unexpected > 0 ? ", WITH UNEXPECTED DOWNTIME" : "",
+        status->why != CAU_WHY_NONE ? ": " : "",
+        cau_sentence_node(&run->names, CAU_NO_NODE, status->why, run->notices->service, sentence));
+    if (downtime.unexpected > 0) {
+        CAU_OWNED char *warning = cau_downtime_warning(downtime.services, downtime.unexpected - 1);
+        fprintf(file, "%s %s", status->why != CAU_WHY_NONE ? ";" : ":", warning);
+        run->notices->unexpected = cau_sentence("%s", downtime.services->name);
+    }
     if (report != NULL) {
         fputs("\n\n", file);
         cau_summary_print(file, report);
@@ -342,6 +385,7 @@ static void let_go(struct run *run)
         }
     }
     free(all->nodes);
+    free(all->unexpected);
     free(all);
     run->notices = NULL;
 }

@@ -15,7 +15,7 @@
 
 #define LIMIT_MS       30000
 #define JOURNAL_SOCKET "/run/systemd/journal/socket"
-#define FIELDS         6
+#define FIELDS         7
 
 /* What every receiver gets beside the text: in JSON by `key`, elsewhere by `variable`. */
 struct fields {
@@ -36,8 +36,11 @@ static struct fields fields_of(const struct notice *notice, char run[37])
         {"RunId", "CAUCUS_RUN", notice->run.touched ? cau_word_guid(notice->run.run, run) : ""},
         {"Node", "CAUCUS_NODE", notice->node},
         {"Reason", "CAUCUS_REASON",
-         notice->why != CAU_WHY_NONE ? cau_word_reason(notice->why) : ""},
+         notice->why != CAU_WHY_NONE   ? cau_word_reason(notice->why)
+         : notice->unexpected_downtime ? "UnexpectedDowntime"
+                                       : ""},
         {"Status", "CAUCUS_STATUS", status != CAU_STATUS_NONE ? cau_word_status(status) : ""},
+        {"Service", "CAUCUS_SERVICE", notice->service},
     }};
 }
 
@@ -128,7 +131,7 @@ static char *to_journal(const char *nothing, const struct notice *notice)
     const struct timeval limit = {.tv_sec = LIMIT_MS / 1000};
     char run[37];
     const struct fields fields = fields_of(notice, run);
-    bool bad = notice->event == NOTICE_FAILURE ||
+    bool bad = notice->event == NOTICE_FAILURE || notice->unexpected_downtime ||
                (notice->event == NOTICE_END && notice->run.status != CAU_STATUS_SUCCEEDED);
     CAU_OWNED char *text = headline(notice);
     CAU_TEXT(entry);

@@ -5,6 +5,8 @@
 #include "core/caucus.h"
 #include "core/cli/hooks.h"
 
+#include <limits.h>
+
 enum notice_event {
     NOTICE_BEGIN,
     NOTICE_FAILURE,
@@ -23,8 +25,10 @@ struct notice {
     uint32_t nodes;
     uint8_t why; /* enum cau_reason */
     bool needs_somebody;
-    char cluster[256], node[256];
-    char text[16384]; /* a line that says it all; details may follow */
+    bool unexpected_downtime; /* at the end, of `service` and perhaps others */
+    char cluster[256], node[256], service[256];
+    char report[PATH_MAX]; /* the path of its report.json, or "" */
+    char text[16384];      /* a line that says it all; details may follow */
 };
 
 /* Blocks. Returns NULL, or why it failed (malloc'd). */
