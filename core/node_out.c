@@ -180,7 +180,7 @@ void cau_out_suspend(struct cau_core *core, struct cau_node *node, struct cau_ac
     }
     if (node->refused_since != CAU_NEVER && node->facts.standby == CAU_STANDBY_OURS) {
         node->refused_since = CAU_NEVER;
-        cau_node_tell(core, node, CAU_WHY_NONE, ret);
+        cau_service_wait(core, node, CAU_WHY_NONE, 0, ret);
     }
     switch ((enum cau_phase)node->phase) {
     case CAU_PHASE_PAUSE:

@@ -228,7 +228,7 @@ caucus_test_long(report.accessibility report
                  "${CMAKE_CURRENT_SOURCE_DIR}/report/accessibility.sh")
 caucus_test_long(report.serve report "${CMAKE_CURRENT_SOURCE_DIR}/report/serve.sh")
 foreach(script IN ITEMS twelve conformance kill stale races hour gaps left commands moves forecast access
-                        architectures packages upgrade role windows receivers check stack postgres)
+                        architectures packages upgrade role windows receivers check stack postgres services)
     caucus_test_long(real.${script} real "${CMAKE_CURRENT_SOURCE_DIR}/real/${script}.sh")
 endforeach()
 caucus_test_long(vm.machines vm "${CMAKE_CURRENT_SOURCE_DIR}/vm/machines.sh")
