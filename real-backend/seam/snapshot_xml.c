@@ -5,7 +5,7 @@
 #include "real-backend/seam/snapshot_xml.h"
 
 #include "real-backend/node/cluster/store.h"
-#include "real-backend/seam/services_xml.h"
+#include "real-backend/seam/services/services_xml.h"
 #include "real-backend/seam/snapshot_ties.h"
 
 #include <errno.h>

@@ -1,6 +1,6 @@
 /* Adds to the services what only the CIB has: timeouts, stickiness and constraints from its
  * configuration, promotion scores and failures from its status. */
-#include "real-backend/seam/services_xml.h"
+#include "real-backend/seam/services/services_xml.h"
 
 #include "core/shell/owned.h"
 #include "real-backend/seam/snapshot_xml.h"

@@ -1,5 +1,5 @@
 /* Reads services and their instances from a cluster status of crm_mon or crm_simulate. */
-#include "real-backend/seam/services_xml.h"
+#include "real-backend/seam/services/services_xml.h"
 
 #include "core/shell/owned.h"
 #include "real-backend/node/cluster/role.h"
@@ -127,7 +127,7 @@ static void add_instances(struct services_reader *reader, struct service *servic
                          (service->kind != SERVICE_PLAIN && describes_node(service->agent));
     service->guarded =
         !service->orphan && !service->auxiliary && strcmp(service->name, ROLE_ID) != 0;
-    service->managed = service->managed || is_true(resource, "managed");
+    service->managed = service->managed || !xml_attribute_is(resource, "managed", "false");
     service->disabled = service->disabled || strcasecmp(target, "Stopped") == 0;
     service->demoted = service->demoted || strcasecmp(target, "Unpromoted") == 0 ||
                        strcasecmp(target, "Slave") == 0;
@@ -136,13 +136,13 @@ static void add_instances(struct services_reader *reader, struct service *servic
         struct service_instance *instance = services_append(
             reader, &service->instances, &service->instance_count, sizeof *instance);
         if (instance != NULL) {
-            *instance =
-                (struct service_instance){.id = services_copy(reader, text_of(resource, "id")),
-                                          .node = services_copy(reader, text_of(node, "name")),
-                                          .score = SERVICE_NO_SCORE,
-                                          .role = (uint8_t)role_of(resource),
-                                          .managed = is_true(resource, "managed"),
-                                          .blocked = is_true(resource, "blocked")};
+            *instance = (struct service_instance){
+                .id = services_copy(reader, text_of(resource, "id")),
+                .node = services_copy(reader, text_of(node, "name")),
+                .score = SERVICE_NO_SCORE,
+                .role = (uint8_t)role_of(resource),
+                .managed = !xml_attribute_is(resource, "managed", "false"),
+                .blocked = is_true(resource, "blocked")};
             service->promotable = service->promotable || instance->role == SERVICE_PROMOTED;
         }
     }

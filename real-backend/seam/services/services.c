@@ -1,5 +1,5 @@
 /* Looks up and counts services: see services.h. */
-#include "real-backend/seam/services_xml.h"
+#include "real-backend/seam/services/services_xml.h"
 
 #include <stdlib.h>
 #include <string.h>
