@@ -431,6 +431,9 @@ bool scenario_service_is_named(const struct scenario *scenario, uint32_t service
  * members and other_services. Returns their number; `ret` may be NULL. */
 uint32_t scenario_service_names(const struct scenario *scenario, const char **ret);
 
+/* Does an update break a service, or a former primary not rejoin? */
+bool scenario_starts_can_fail(const struct scenario *scenario);
+
 /* True when two bulk flows can ever share a link, so that the engines may differ. */
 bool scenario_contended(const struct scenario *scenario, const char **ret_why);
 

@@ -40,6 +40,19 @@ bool scenario_service_is_named(const struct scenario *scenario, uint32_t service
     return named;
 }
 
+bool scenario_starts_can_fail(const struct scenario *s)
+{
+    bool can = false;
+
+    for (uint32_t i = 0; i < s->update_count && !can; i++) {
+        can = s->updates[i].break_count > 0;
+    }
+    for (uint32_t i = 0; i < s->role_count && !can; i++) {
+        can = s->roles[i].promotable && !s->roles[i].rejoins;
+    }
+    return can;
+}
+
 static uint32_t append(const char **ret, uint32_t count, char *const *names, uint32_t more)
 {
     for (uint32_t i = 0; ret != NULL && i < more; i++) {

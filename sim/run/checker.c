@@ -2,6 +2,7 @@
 
 #include "core/shell/words.h"
 #include "sim/engine/memory.h"
+#include "sim/run/checker_books.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -12,51 +13,6 @@
  * its delay to each of the four messages of that. */
 #define UNDER_WAY INT64_C(2000000000)
 #define MESSAGES  4
-
-struct node_book {
-    struct cau_guid suspended_by; /* the owner whose mark is on it; zero: none */
-    struct cau_guid restarted_by; /* the owner whose restart was accepted */
-    bool has_result;              /* since it was suspended */
-    bool restarting;              /* by a run, and not yet back in the cluster */
-    sim_nsec restarted_at;
-    sim_nsec up_at, installed_at; /* last booted, last installed */
-};
-
-struct coordinator_book {
-    struct cau_guid run, orchestrator;
-    bool *failed;        /* nodes that failed in its run */
-    sim_nsec *failed_at; /* when, to the coordinator's knowledge */
-    sim_nsec written_at; /* its last write that the cluster has */
-    struct storage_wait {
-        cau_msec since; /* CAU_NEVER: not now */
-        cau_msec in_all;
-    } * storage; /* by node: how long its suspends have been refused */
-    uint32_t *results;
-    bool *left;
-    uint32_t failed_count, cluster_results;
-    bool mapped, works;
-    uint8_t why;
-};
-
-struct sim_checker {
-    struct sim_watch watch;
-    const struct scenario *scenario;
-    struct node_book *nodes;
-    struct coordinator_book *coordinators;
-    struct cau_quorum_node *copy;
-    bool *out;
-    sim_nsec last_loss;      /* when something was lost that must be detected first */
-    sim_nsec reboot_timeout; /* the shortest of all coordinators */
-    sim_nsec last_accident;  /* a node or a way lost, by nobody's order */
-    sim_nsec under_way;      /* UNDER_WAY, and what slow links add */
-    uint64_t epoch;          /* highest that took an irreversible effect */
-    struct cau_guid owner;
-    uint32_t alive, violations;
-    bool saw_two;
-    bool of_another;     /* decider than the core */
-    bool *suspended_now; /* the truth at the end */
-    char first[256];
-};
 
 static __attribute__((format(printf, 3, 4))) void broken(struct sim_checker *c, sim_nsec at,
                                                          const char *format, ...)
@@ -69,6 +25,11 @@ static __attribute__((format(printf, 3, 4))) void broken(struct sim_checker *c, 
     va_start(args, format);
     vsnprintf(c->first + used, sizeof c->first - (size_t)used, format, args);
     va_end(args);
+}
+
+static void service_broken(void *ctx, sim_nsec at, const char *sentence)
+{
+    broken(ctx, at, "%s", sentence);
 }
 
 static bool same(struct cau_guid a, struct cau_guid b)
@@ -144,7 +105,8 @@ static bool is_dead(const struct sim_checker *c, const struct sim_world *world, 
     const struct node_book *book = &c->nodes[node];
     struct sim_node_truth truth;
     sim_world_node(world, node, &truth);
-    if (book->restarting && at + c->under_way - book->restarted_at <= c->reboot_timeout) {
+    if (book->stack_stopped ||
+        (book->restarting && at + c->under_way - book->restarted_at <= c->reboot_timeout)) {
         return false;
     }
     return !truth.running ||
@@ -200,12 +162,12 @@ static void check_suspend(struct sim_checker *c, const struct sim_world *world,
 
 /* Nobody is restarted by a run while it is in service. */
 static void check_drained(struct sim_checker *c, const struct sim_world *world,
-                          const struct sim_event *what)
+                          const struct sim_event *what, const char *doing)
 {
     struct sim_node_truth truth;
     sim_world_node(world, what->node, &truth);
     if (truth.standby == CAU_STANDBY_NO) {
-        broken(c, what->at, "S2: restart of %s, which is still in service", name(c, what->node));
+        broken(c, what->at, "S2: %s of %s, which is still in service", doing, name(c, what->node));
     }
 }
 
@@ -254,11 +216,29 @@ static void check_shut_out(struct sim_checker *c, const struct sim_world *world,
     (void)world;
     struct node_book *book = &c->nodes[what->node];
     bool in_time = what->at - book->restarted_at <= c->reboot_timeout;
-    if (book->restarting && in_time && c->last_accident < book->restarted_at) {
+    bool by_stack_stop =
+        book->stack_stopped_at > book->up_at && c->last_accident < book->stack_stopped_at;
+    if (by_stack_stop || (book->restarting && in_time && c->last_accident < book->restarted_at)) {
         broken(c, what->at, "S11: %s restarted with an old feature set and cannot rejoin",
                name(c, what->node));
     }
     book->restarting = false;
+}
+
+static void on_stack_stopped(struct sim_checker *c, const struct sim_world *world,
+                             const struct sim_event *what)
+{
+    c->nodes[what->node].stack_stopped = true;
+    c->nodes[what->node].stack_stopped_at = what->at;
+    check_drained(c, world, what, "stack stop");
+    check_quorum(c, world, what, what->owner, "stack stop");
+}
+
+static void on_stack_started(struct sim_checker *c, const struct sim_world *world,
+                             const struct sim_event *what)
+{
+    (void)world;
+    c->nodes[what->node].stack_stopped = false;
 }
 
 static void on_resumed(struct sim_checker *c, const struct sim_world *world,
@@ -277,7 +257,7 @@ static void on_restarting(struct sim_checker *c, const struct sim_world *world,
 {
     c->nodes[what->node].restarting = true;
     c->nodes[what->node].restarted_at = what->at;
-    check_drained(c, world, what);
+    check_drained(c, world, what, "restart");
     check_quorum(c, world, what, c->nodes[what->node].restarted_by, "restart");
 }
 
@@ -343,7 +323,7 @@ static void on_node_lost(struct sim_checker *c, const struct sim_world *world,
                          const struct sim_event *what)
 {
     on_accident(c, world, what);
-    c->nodes[what->node].restarting = false;
+    c->nodes[what->node].restarting = c->nodes[what->node].stack_stopped = false;
 }
 
 /* What is looked at; the rest of what happens breaks nothing. */
@@ -352,6 +332,8 @@ static void (*const checks[SIM_EVENTS])(struct sim_checker *, const struct sim_w
     [SIM_SUSPENDED] = check_suspend,
     [SIM_RESUMED] = on_resumed,
     [SIM_RESTARTING] = on_restarting,
+    [SIM_STACK_STOPPED] = on_stack_stopped,
+    [SIM_STACK_STARTED] = on_stack_started,
     [SIM_ACCEPTED] = check_accepted,
     [SIM_INSTALLING] = on_installing,
     [SIM_INSTALLED] = on_installed,
@@ -374,8 +356,12 @@ static void (*const checks[SIM_EVENTS])(struct sim_checker *, const struct sim_w
 
 static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *what)
 {
+    struct sim_checker *c = ctx;
     if (checks[what->kind] != NULL) {
-        checks[what->kind](ctx, world, what);
+        checks[what->kind](c, world, what);
+    }
+    if (!c->of_another) {
+        service_checker_event(c->services, world, what);
     }
 }
 
@@ -462,6 +448,7 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
 {
     struct sim_checker *c = ctx;
     struct coordinator_book *book = &c->coordinators[coordinator];
+    service_checker_record(c->services, coordinator, record);
     if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
         take_run(c, book, record);
     } else if (record->type == CAU_REC_NODE_RESULT) {
@@ -489,7 +476,7 @@ struct sim_checker *sim_checker_new(const struct scenario *scenario)
     c->coordinators = sim_zeroed(scenario->coordinator_count, sizeof *c->coordinators);
     c->last_loss = c->last_accident = INT64_MIN / 2;
     for (uint32_t n = 0; n < scenario->node_count; n++) {
-        c->nodes[n].up_at = c->nodes[n].installed_at = INT64_MIN / 2;
+        c->nodes[n].up_at = c->nodes[n].installed_at = c->nodes[n].stack_stopped_at = INT64_MIN / 2;
     }
     c->under_way = UNDER_WAY;
     for (uint32_t f = 0; f < scenario->fault_count; f++) {
@@ -497,6 +484,8 @@ struct sim_checker *sim_checker_new(const struct scenario *scenario)
             c->under_way += MESSAGES * scenario->faults[f].delay;
         }
     }
+    c->services =
+        service_checker_new(scenario, scenario->detection + c->under_way, service_broken, c);
     c->reboot_timeout = SIM_NEVER;
     for (uint32_t i = 0; i < scenario->coordinator_count; i++) {
         cau_msec limit = policy_of(c, i)->reboot_timeout_ms;
@@ -525,6 +514,7 @@ void sim_checker_free(struct sim_checker *c)
         free(c->coordinators[i].storage);
     }
     if (c != NULL) {
+        service_checker_free(c->services);
         free(c->coordinators);
         free(c->suspended_now);
         free(c->out);

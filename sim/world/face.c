@@ -17,6 +17,7 @@ void sim_world_node(const struct sim_world *w, uint32_t node, struct sim_node_tr
                                    .roles = n->roles,
                                    .roles_promoted = n->promoted,
                                    .roles_away = n->away,
+                                   .first_role = n->first_role,
                                    .restarts = n->restarts,
                                    .feature_set = n->feature_set,
                                    .power = n->power,
@@ -38,6 +39,7 @@ void sim_world_role(const struct sim_world *w, uint32_t role, struct sim_role_tr
 
     *ret = (struct sim_role_truth){.node = r->node,
                                    .target = r->target,
+                                   .next = r->next,
                                    .state = r->state,
                                    .promoted = (r->counted & COUNTS_PROMOTED) != 0,
                                    .in_sync = r->in_sync};

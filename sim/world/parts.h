@@ -150,7 +150,6 @@ void sim_service_recount(struct sim_world *w, uint32_t role); /* after any chang
 /* By the coordinator's options. */
 bool sim_service_may_stop(const struct sim_world *w, uint32_t coordinator, uint32_t service);
 bool sim_service_elects_late(const struct sim_world *w, uint32_t coordinator, uint32_t service);
-bool sim_starts_can_fail(const struct scenario *scenario);
 /* At the end of a start. A failure bans the service from the node until sim_failures_clear. */
 bool sim_start_fails(struct sim_world *w, uint32_t role, uint32_t node);
 void sim_failures_clear(struct sim_world *w, uint32_t node);

@@ -105,19 +105,6 @@ bool sim_service_elects_late(const struct sim_world *w, uint32_t coordinator, ui
 
 /* ---- failed starts ---- */
 
-bool sim_starts_can_fail(const struct scenario *s)
-{
-    bool can = false;
-
-    for (uint32_t i = 0; i < s->update_count && !can; i++) {
-        can = s->updates[i].break_count > 0;
-    }
-    for (uint32_t i = 0; i < s->role_count && !can; i++) {
-        can = s->roles[i].promotable && !s->roles[i].rejoins;
-    }
-    return can;
-}
-
 static bool is_broken_on(const struct sim_world *w, uint32_t service, uint32_t node)
 {
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {

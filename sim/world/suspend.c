@@ -3,13 +3,13 @@
  * whoever does not hold the lock that this partition knows is refused where the effect would be. */
 #include "sim/world/truth.h"
 
-static void drained(struct sim_world *w, uint32_t node)
+static void drained(struct sim_world *w, const struct op *o)
 {
-    if (nodes(w)[node].drained) {
+    if (nodes(w)[o->node].drained) {
         return;
     }
-    nodes(w)[node].drained = true;
-    sim_happen_node(w, SIM_DRAINED, node, 0);
+    nodes(w)[o->node].drained = true;
+    sim_happen_op(w, SIM_DRAINED, o, 0, 0);
 }
 
 static void watch(struct sim_world *w, uint32_t op)
@@ -161,7 +161,7 @@ static enum cau_result_code verdict(struct sim_world *w, const struct op *o)
         return CAU_RC_FAILED; /* somebody took the mark away again */
     }
     if (n->roles == 0) {
-        drained(w, o->node);
+        drained(w, o);
         return CAU_RC_OK;
     }
     return sim_quorate(w, o->node) && sim_role_stuck(w, o->node) ? CAU_RC_FAILED : CAU_RC_KINDS;

@@ -20,7 +20,7 @@ static void lay_out_services(struct sim_world *w, const struct scenario *s, size
     for (size_t i = 0; i < all; i++) {
         counted += sim_baseline_has_counts(&s->services[i]);
     }
-    w->starts_can_fail = sim_starts_can_fail(s);
+    w->starts_can_fail = scenario_starts_can_fail(s);
     w->at_services = reserve(size, all, sizeof(struct service));
     w->at_promotable = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));
     w->at_affected = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));

@@ -164,6 +164,7 @@ enum sim_role_state {
 struct sim_node_truth {
     uint64_t boot_id, ring; /* ring 0: no cluster stack runs */
     uint32_t roles, roles_promoted, roles_away;
+    uint32_t first_role;  /* on it, in any state; or CAU_NO_NODE */
     uint32_t restarts;    /* orderly restarts begun by an action */
     uint32_t feature_set; /* of the cluster software as it runs, or would run next */
     uint8_t power;        /* enum sim_power */
@@ -177,6 +178,7 @@ struct sim_node_truth {
 
 struct sim_role_truth {
     uint32_t node, target; /* or CAU_NO_NODE */
+    uint32_t next;         /* role on the same node, or CAU_NO_NODE */
     uint8_t state;         /* enum sim_role_state */
     bool promoted;         /* now */
     bool in_sync;          /* of a replica */

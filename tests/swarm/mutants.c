@@ -63,7 +63,8 @@ static void step_no_lock(void *state, const struct cau_event *event, struct cau_
     cau_step(state, &changed, ret);
 }
 
-static void step_no_door(void *state, const struct cau_event *event, struct cau_actions *ret)
+static void step_changing_facts(void *state, const struct cau_event *event, struct cau_actions *ret,
+                                void (*change)(struct cau_node_facts *facts))
 {
     struct cau_event changed = *event;
     struct cau_node_facts *nodes = NULL;
@@ -74,12 +75,67 @@ static void step_no_door(void *state, const struct cau_event *event, struct cau_
         }
         memcpy(nodes, event->view.nodes, event->view.node_count * sizeof *nodes);
         for (uint32_t i = 0; i < event->view.node_count; i++) {
-            nodes[i].feature_set = 0;
+            change(&nodes[i]);
         }
         changed.view.nodes = nodes;
     }
     cau_step(state, &changed, ret);
     free(nodes);
+}
+
+/* step_no_FACT: the core never learns it. */
+#define BLIND_TO(fact)                                                                             \
+    static void blank_##fact(struct cau_node_facts *facts)                                         \
+    {                                                                                              \
+        facts->fact = 0;                                                                           \
+    }                                                                                              \
+    static void step_no_##fact(void *state, const struct cau_event *event,                         \
+                               struct cau_actions *ret)                                            \
+    {                                                                                              \
+        step_changing_facts(state, event, ret, blank_##fact);                                      \
+    }
+
+BLIND_TO(feature_set)
+BLIND_TO(role_fixed)
+BLIND_TO(service_down)
+BLIND_TO(service_short)
+BLIND_TO(replica_short)
+BLIND_TO(service_failed)
+BLIND_TO(service_waiting)
+
+static void change_mode(struct cau_actions *actions, uint8_t kind, uint8_t from, uint8_t to)
+{
+    for (uint32_t i = 0; i < actions->count; i++) {
+        if (actions->list[i].kind == kind && actions->list[i].mode == from) {
+            actions->list[i].mode = to;
+        }
+    }
+}
+
+static void step_no_what_if(void *state, const struct cau_event *event, struct cau_actions *ret)
+{
+    cau_step(state, event, ret);
+    change_mode(ret, CAU_ACT_SUSPEND, CAU_PAUSE_AUTO, CAU_PAUSE_AND_DRAIN);
+}
+
+/* The what-if would refuse it too. */
+static void step_drains_fixed(void *state, const struct cau_event *event, struct cau_actions *ret)
+{
+    step_no_role_fixed(state, event, ret);
+    change_mode(ret, CAU_ACT_SUSPEND, CAU_PAUSE_AUTO, CAU_PAUSE_AND_DRAIN);
+}
+
+static void step_early_failback(void *state, const struct cau_event *event, struct cau_actions *ret)
+{
+    cau_step(state, event, ret);
+    change_mode(ret, CAU_ACT_RESUME, CAU_FAILBACK_LATER, CAU_FAILBACK_KEEP_PROMOTED);
+}
+
+/* The stack stops for installations that have passed only the guard of a plain one. */
+static void step_unguarded_stop(void *state, const struct cau_event *event, struct cau_actions *ret)
+{
+    cau_step(state, event, ret);
+    change_mode(ret, CAU_ACT_INSTALL, CAU_INSTALL_PLAIN, CAU_INSTALL_STACK_STOPPED);
 }
 
 static cau_msec deadline(const void *state)
@@ -102,17 +158,34 @@ static uint64_t digest(const void *state)
     return cau_digest(state);
 }
 
-#define MUTANT(text, initialize, take)                                                             \
-    {                                                                                              \
-        .name = text, .size = size, .init = initialize, .step = take, .deadline = deadline,        \
-        .status = status, .progress = progress, .digest = digest                                   \
-    }
+const struct mutant mutants[] = {
+    {"no quorum guard", "S2", init, step_no_guard},
+    {"no lock check", "S8", init, step_no_lock},
+    {"one more failed node", "S9", init_one_more, step},
+    {"no feature-set door", "S11", init, step_no_feature_set},
+    {"any number of lost nodes", "S12", init_any_lost, step},
+    {"drains unmanaged roles", "drained with the unmanaged", init, step_drains_fixed},
+    {"no what-if", "was drained, which stopped", init, step_no_what_if},
+    {"no probe", "drained with no replica in sync", init, step_no_what_if},
+    {"no proof of arrival", "S16", init, step_no_service_down},
+    {"no wait for instances", "too few instances of web", init, step_no_service_short},
+    {"no wait for replicas", "too few instances of db", init, step_no_replica_short},
+    {"blind to failed starts", "drained after a failed start", init, step_no_service_failed},
+    {"keeps a needed node", "S18", init, step_no_service_waiting},
+    {"failback with the return", "S19", init, step_early_failback},
+    {"unguarded stop of the stack", "S2: stack stop", init, step_unguarded_stop},
+};
+const size_t mutant_count = sizeof mutants / sizeof mutants[0];
 
-const struct cau_decider_ops mutant_no_quorum_guard =
-    MUTANT("no quorum guard", init, step_no_guard);
-const struct cau_decider_ops mutant_no_door = MUTANT("no feature-set door", init, step_no_door);
-const struct cau_decider_ops mutant_no_lock_check = MUTANT("no lock check", init, step_no_lock);
-const struct cau_decider_ops mutant_any_lost =
-    MUTANT("any number of lost nodes", init_any_lost, step);
-const struct cau_decider_ops mutant_one_more_failed =
-    MUTANT("one more failed node", init_one_more, step);
+struct cau_decider_ops mutant_decider(const struct mutant *mutant)
+{
+    /* Under another name it would be a rival, for which the world guards no services. */
+    return (struct cau_decider_ops){.name = cau_decider_core.name,
+                                    .size = size,
+                                    .init = mutant->init,
+                                    .step = mutant->step,
+                                    .deadline = deadline,
+                                    .status = status,
+                                    .progress = progress,
+                                    .digest = digest};
+}

@@ -4,10 +4,17 @@
 
 #include "core/shell/turn.h"
 
-extern const struct cau_decider_ops mutant_no_quorum_guard; /* believes in any number of votes */
-extern const struct cau_decider_ops mutant_no_lock_check;   /* takes every answer for a yes */
-extern const struct cau_decider_ops mutant_no_door;         /* sees no feature sets */
-extern const struct cau_decider_ops mutant_any_lost;        /* goes on whoever does not come back */
-extern const struct cau_decider_ops mutant_one_more_failed; /* MaxFailedNodes off by one */
+struct mutant {
+    const char *name;
+    const char *finding; /* part of the first violation that some seed must show */
+    int (*init)(void *state, const struct cau_plan *plan, const void *settings,
+                const char **reterr_why);
+    void (*step)(void *state, const struct cau_event *event, struct cau_actions *ret);
+};
+
+extern const struct mutant mutants[];
+extern const size_t mutant_count;
+
+struct cau_decider_ops mutant_decider(const struct mutant *mutant);
 
 #endif

@@ -1,5 +1,5 @@
 /* The swarm: 500 random seeds of a faulty 8-node cluster per engine, the truth held to every
- * invariant; and five mutants that must be caught. Each run is a process: an abort is one failed
+ * invariant; and mutants that must be caught. Each run is a process: an abort is one failed
  * run, not the end of the swarm.
  *
  *     test_swarm                     all of it; with CAUCUS_LONG=1 20,000 seeds per engine
@@ -141,11 +141,12 @@ static uint32_t swarm(const char *engine, struct finding *findings)
 }
 
 /* A mutant is caught when some seed breaks the invariant that its defect endangers. */
-static uint32_t hunt(const struct cau_decider_ops *mutant, const char *invariant,
-                     struct finding *finding)
+static uint32_t hunt(const struct mutant *mutant, struct finding *finding)
 {
+    const struct cau_decider_ops decider = mutant_decider(mutant);
+    const char *invariant = mutant->finding;
     for (uint32_t i = 0; i < seeds; i++) {
-        run_apart(i, "heap", mutant, finding);
+        run_apart(i, "heap", &decider, finding);
         if (finding->done && finding->violations > 0 && strstr(finding->first, invariant) != NULL) {
             printf("mutant \"%s\" is caught by seed %u: %s\n", mutant->name, i, finding->first);
             return 0;
@@ -176,10 +177,8 @@ int main(int argc, char **argv)
 #if CAUCUS_WITH_SIMGRID
     broken += swarm("simgrid", findings);
 #endif
-    broken += hunt(&mutant_no_quorum_guard, "S2", findings);
-    broken += hunt(&mutant_no_lock_check, "S8", findings);
-    broken += hunt(&mutant_one_more_failed, "S9", findings);
-    broken += hunt(&mutant_no_door, "S11", findings);
-    broken += hunt(&mutant_any_lost, "S12", findings);
+    for (size_t i = 0; i < mutant_count; i++) {
+        broken += hunt(&mutants[i], findings);
+    }
     return broken > 0;
 }

@@ -1,37 +1,10 @@
 #include "tests/swarm/weather.h"
 
-#include <stdbool.h>
+#include "tests/swarm/dice.h"
+#include "tests/swarm/services.h"
+
 #include <stdio.h>
 #include <stdlib.h>
-
-struct dice {
-    uint64_t state;
-};
-
-/* SplitMix64. */
-static uint64_t roll(struct dice *dice)
-{
-    uint64_t z = dice->state += 0x9E3779B97F4A7C15u;
-    z = (z ^ z >> 30) * 0xBF58476D1CE4E5B9u;
-    z = (z ^ z >> 27) * 0x94D049BB133111EBu;
-    return z ^ z >> 31;
-}
-
-/* A whole number low .. high. */
-static unsigned between(struct dice *dice, unsigned low, unsigned high)
-{
-    return low + (unsigned)(roll(dice) % (high - low + 1));
-}
-
-static bool chance(struct dice *dice, unsigned percent)
-{
-    return roll(dice) % 100 < percent;
-}
-
-static const char *truth(bool value)
-{
-    return value ? "true" : "false";
-}
 
 /* Of one seed in five, with dice of their own. */
 static bool by_windows_rules(FILE *file, uint64_t seed, bool device)
@@ -80,6 +53,7 @@ static void cluster(FILE *file, struct dice *dice, const char *witness, uint64_t
         fprintf(file, "%s{\"name\":\"r%u\",\"node\":\"n%u\",\"promoted\":%s}", i > 1 ? "," : "", i,
                 between(dice, 1, 8), truth(chance(dice, 20)));
     }
+    services_print_roles(file, seed);
     fputs("],", file);
 }
 
@@ -105,6 +79,7 @@ static void updates(FILE *file, struct dice *dice, uint64_t seed)
         between(dice, 30, 600), between(dice, 0, 20), between(dice, 5, 120), between(dice, 0, 30),
         truth(chance(dice, 30)));
     feature_set(file, seed);
+    services_print_updates(file, seed);
     fputs("],", file);
 }
 
@@ -144,9 +119,11 @@ static void policy(FILE *file, struct dice *dice, uint64_t seed)
     fprintf(file,
             "\"max_failed_nodes\":%u,\"max_retries_per_node\":%u,"
             "\"max_parallel_nodes\":%u,\"reboot_timeout_minutes\":%u,\"quorum_wait_minutes\":%u,"
-            "\"force\":true%s},",
+            "\"force\":true%s",
             between(dice, 0, 3), between(dice, 0, 2), between(dice, 1, 3), between(dice, 5, 15),
             between(dice, 1, 15), chance(dice, 10) ? ",\"stop_after\":\"1h\"" : "");
+    services_print_options(file, seed);
+    fputs("},", file);
 }
 
 /* Trouble that has dice of its own, so that older seeds keep the rest of their weather. */
@@ -242,6 +219,7 @@ static void faults(FILE *file, struct dice *dice, bool device, uint64_t seed)
                 parts[between(dice, 0, 4)], between(dice, 1, 8), states[between(dice, 0, 5)]);
     }
     more_faults(file, seed);
+    services_print_faults(file, seed);
     fputs("],", file);
 }
 

@@ -1,0 +1,566 @@
+/* See checker_services.h. */
+#include "sim/run/checker_services.h"
+
+#include "sim/engine/memory.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define LONG_AGO (INT64_MIN / 2)
+
+/* A service that had an instance on a node when that was drained. */
+struct entry {
+    uint32_t service;
+    struct sim_service_truth before;
+    uint32_t running, promoted, in_sync; /* the most since the node's return */
+};
+
+struct drain {
+    struct cau_guid run;
+    sim_nsec began, emptied;
+    uint64_t departures; /* the checker's, when it began */
+    struct entry *entries;
+    uint32_t entry_count;
+    uint32_t early_for; /* the service that its failback did not wait for, or CAU_NO_NODE */
+    bool *excused;      /* by service: a failure here is not the update's doing */
+    bool guarded;       /* its pause is not forced */
+    bool out, returned;
+};
+
+struct node_book {
+    struct drain drain;      /* the last one */
+    bool *failed;            /* by service: its start, since the cluster software last started */
+    sim_nsec failed_at;      /* the first of them that is not excused, or SIM_NEVER */
+    uint32_t failed_service; /* that one */
+    bool stack_stopped, recovering;
+};
+
+struct service_checker {
+    const struct scenario *scenario;
+    service_violation *report;
+    void *ctx;
+    struct node_book *nodes;
+    struct cau_guid *runs; /* by coordinator */
+    uint32_t *recovering;  /* nodes that have returned and still lack something */
+    uint32_t recovering_count, down_count;
+    bool starts_can_fail;
+    sim_nsec *down_since; /* by service; SIM_NEVER: it has not gone down since it was last up */
+    sim_nsec slack;
+    sim_nsec last_trouble; /* a loss or a failed start, which no what-if foresees */
+    sim_nsec last_change;  /* that, or anything else that changes where roles may run */
+    uint64_t departures;   /* of nodes from service; more where it is not known how many */
+};
+
+static void violation(const struct service_checker *c, sim_nsec at, const char *rule, uint32_t node,
+                      const char *what, uint32_t service)
+{
+    char sentence[256];
+
+    snprintf(sentence, sizeof sentence, "%s: %s %s%s", rule, c->scenario->nodes[node].name, what,
+             service != CAU_NO_NODE ? c->scenario->services[service].name : "");
+    c->report(c->ctx, at, sentence);
+}
+
+static const struct cau_options *options_of(const struct service_checker *c, uint32_t coordinator)
+{
+    return &c->scenario->coordinators[coordinator].options;
+}
+
+static bool is_of_run(const struct service_checker *c, uint32_t node, uint32_t coordinator)
+{
+    struct cau_guid a = c->nodes[node].drain.run, b = c->runs[coordinator];
+
+    return a.hi == b.hi && a.lo == b.lo && (a.hi != 0 || a.lo != 0);
+}
+
+static bool must_stay_up(const struct service_checker *c, uint32_t coordinator, uint32_t service)
+{
+    const struct cau_options *options = options_of(c, coordinator);
+
+    return c->scenario->services[service].guarded &&
+           !scenario_service_is_named(c->scenario, service, options->may_stop,
+                                      options->may_stop_count);
+}
+
+/* Instances that run with all the data, apart from one on `except`. */
+static uint32_t count_in_sync(const struct sim_world *world, uint32_t service, uint32_t except)
+{
+    const struct scenario_service *s = &sim_world_scenario(world)->services[service];
+    uint32_t count = 0;
+
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        struct sim_role_truth role;
+
+        sim_world_role(world, s->roles[i], &role);
+        count += role.state == SIM_ROLE_RUNNING && role.in_sync && role.node != except;
+    }
+    return count;
+}
+
+/* ---- S15 ---- */
+
+static void check_role_may_leave(struct service_checker *c, const struct sim_world *world,
+                                 const struct sim_event *what, uint32_t index, bool promoted)
+{
+    const struct scenario_role *role = &c->scenario->roles[index];
+
+    if (!role->managed && role->guarded && what->value != CAU_PAUSE_NO_DRAIN) {
+        violation(c, what->at, "S15", what->node, "is drained with the unmanaged ", role->service);
+    }
+    if (promoted && role->probed && c->nodes[what->node].drain.guarded &&
+        must_stay_up(c, what->coordinator, role->service) &&
+        count_in_sync(world, role->service, what->node) == 0) {
+        violation(c, what->at, "S15", what->node, "is drained with no replica in sync of ",
+                  role->service);
+    }
+}
+
+/* Is it, or the primary that it goes with, one that has no score before the election? */
+static bool may_be_electing(const struct scenario *s, uint32_t service)
+{
+    const struct scenario_role *role = &s->roles[s->services[service].roles[0]];
+
+    for (uint32_t i = 0; role->with_promoted && i < s->role_count; i++) {
+        if (s->roles[i].promoted && s->roles[i].node == role->node) {
+            return s->roles[i].elects_late;
+        }
+    }
+    return role->elects_late;
+}
+
+static void on_drained(struct service_checker *c, const struct sim_world *world,
+                       const struct sim_event *what)
+{
+    const struct drain *drain = &c->nodes[what->node].drain;
+
+    (void)world;
+    if (c->down_count == 0 || !drain->guarded || c->last_trouble + c->slack > drain->began) {
+        return;
+    }
+    for (uint32_t i = 0; i < c->scenario->service_count; i++) {
+        if (c->down_since[i] != SIM_NEVER && c->down_since[i] >= drain->began &&
+            must_stay_up(c, what->coordinator, i) && !may_be_electing(c->scenario, i)) {
+            violation(c, what->at, "S15", what->node, "was drained, which stopped ", i);
+        }
+    }
+}
+
+/* ---- S16 and S18 ---- */
+
+static bool could_take(const struct service_checker *c, const struct sim_world *world,
+                       const struct scenario_role *role, uint32_t node, uint8_t standby)
+{
+    struct sim_node_truth truth;
+
+    sim_world_node(world, node, &truth);
+    return truth.quorate && truth.standby == standby && scenario_role_may_run(role, node) &&
+           ((role->movable && !role->clone) || role->node == node) &&
+           !(c->nodes[node].failed != NULL && c->nodes[node].failed[role->service]);
+}
+
+/* Judged where the keys alone tell: not with a placement, replicas or followers. */
+static bool waits_for(const struct service_checker *c, const struct sim_world *world,
+                      uint32_t service, uint32_t node)
+{
+    const struct scenario_service *s = &c->scenario->services[service];
+    bool here = false;
+
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        const struct scenario_role *role = &c->scenario->roles[s->roles[i]];
+        struct sim_role_truth truth;
+
+        sim_world_role(world, s->roles[i], &truth);
+        if (truth.state != SIM_ROLE_OFF || role->promotable || role->with_promoted ||
+            !role->managed || c->scenario->place_count > 0) {
+            return false;
+        }
+        for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+            if (could_take(c, world, role, n, CAU_STANDBY_NO)) {
+                return false;
+            }
+        }
+        here |= could_take(c, world, role, node, CAU_STANDBY_OURS);
+    }
+    return here;
+}
+
+static void check_disturbance(struct service_checker *c, const struct sim_world *world,
+                              const struct sim_event *what)
+{
+    const struct drain *drain = &c->nodes[what->node].drain;
+    bool known = c->last_change + c->slack < what->at;
+
+    for (uint32_t i = 0; i < drain->entry_count; i++) {
+        uint32_t service = drain->entries[i].service;
+
+        if (drain->entries[i].before.up && c->down_since[service] <= drain->emptied &&
+            must_stay_up(c, what->coordinator, service)) {
+            violation(c, what->at, "S16", what->node, "is updated although its drain lost ",
+                      service);
+        }
+    }
+    for (uint32_t i = 0; known && i < c->scenario->service_count; i++) {
+        if (c->down_since[i] > drain->began && c->down_since[i] < what->at - c->slack &&
+            must_stay_up(c, what->coordinator, i) && waits_for(c, world, i, what->node)) {
+            violation(c, what->at, "S18", what->node, "is updated although it is needed by ", i);
+        }
+    }
+}
+
+/* ---- S17 and S19 ---- */
+
+/* True when nothing is left to watch. */
+static bool note_recovery(struct drain *drain, const struct sim_world *world)
+{
+    bool whole = true;
+
+    for (uint32_t i = 0; drain->returned && i < drain->entry_count; i++) {
+        struct entry *e = &drain->entries[i];
+        struct sim_service_truth now;
+
+        sim_world_service(world, e->service, &now);
+        uint32_t in_sync = sim_world_scenario(world)->services[e->service].promotable
+                               ? count_in_sync(world, e->service, CAU_NO_NODE)
+                               : now.running;
+
+        e->running = now.running > e->running ? now.running : e->running;
+        e->promoted = now.promoted > e->promoted ? now.promoted : e->promoted;
+        e->in_sync = in_sync > e->in_sync ? in_sync : e->in_sync;
+        whole &= e->running >= e->before.running && e->promoted >= e->before.promoted &&
+                 e->in_sync >= e->before.ready;
+    }
+    return whole;
+}
+
+static bool lacks(uint32_t now, uint32_t before, uint64_t allowed)
+{
+    return before > 0 && (now == 0 || now + allowed < before);
+}
+
+/* The first service that is not as redundant as before the node's drain, or CAU_NO_NODE. */
+static uint32_t unrecovered(const struct service_checker *c, uint32_t node)
+{
+    const struct drain *drain = &c->nodes[node].drain;
+    uint64_t left = c->departures - drain->departures;
+
+    for (uint32_t i = 0; i < drain->entry_count; i++) {
+        const struct entry *e = &drain->entries[i];
+        bool replicated = c->scenario->services[e->service].promotable;
+
+        if (lacks(e->running, e->before.running, left) ||
+            lacks(e->promoted, e->before.promoted, left) ||
+            (replicated && lacks(e->in_sync, e->before.ready, left))) {
+            return e->service;
+        }
+    }
+    return CAU_NO_NODE;
+}
+
+static void check_success(const struct service_checker *c, uint32_t coordinator, uint32_t node,
+                          sim_nsec at)
+{
+    const struct drain *drain = &c->nodes[node].drain;
+    uint32_t service = unrecovered(c, node);
+
+    if (!drain->returned || !is_of_run(c, node, coordinator) ||
+        options_of(c, coordinator)->policy.recover_limit_ms == 0) {
+        return;
+    }
+    if (service != CAU_NO_NODE) {
+        violation(c, at, "S17", node, "has succeeded with too few instances of ", service);
+    }
+    if (drain->early_for != CAU_NO_NODE) {
+        violation(c, at, "S19", node, "got its roles back before the recovery of ",
+                  drain->early_for);
+    }
+}
+
+static void check_no_failure(const struct service_checker *c, const struct sim_event *what)
+{
+    for (uint32_t n = 0; c->starts_can_fail && n < c->scenario->node_count; n++) {
+        if (c->nodes[n].failed_at < what->at - c->slack && is_of_run(c, n, what->coordinator) &&
+            options_of(c, what->coordinator)->policy.recover_limit_ms > 0) {
+            violation(c, what->at, "S17", what->node, "is drained after a failed start of ",
+                      c->nodes[n].failed_service);
+        }
+    }
+}
+
+/* Judged with the result: a run that stops does not wait for a node that has failed anyway. */
+static void on_failback(struct service_checker *c, const struct sim_world *world,
+                        const struct sim_event *what)
+{
+    struct drain *drain = &c->nodes[what->node].drain;
+
+    (void)world;
+    if (what->value == CAU_FAILBACK_KEEP_PROMOTED && drain->early_for == CAU_NO_NODE) {
+        drain->early_for = unrecovered(c, what->node);
+    }
+}
+
+/* ---- L4 ---- */
+
+static void check_stack(const struct service_checker *c, const struct sim_world *world,
+                        uint32_t node)
+{
+    if (c->nodes[node].stack_stopped && sim_world_disturbing(world, node) == 0) {
+        violation(c, sim_world_now(world), "L4", node, "is left with its cluster stack stopped",
+                  CAU_NO_NODE);
+    }
+}
+
+static void on_coordinator_gone(struct service_checker *c, const struct sim_world *world,
+                                const struct sim_event *what)
+{
+    (void)what;
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        check_stack(c, world, n);
+    }
+}
+
+/* ---- the books ---- */
+
+static void list_services(struct service_checker *c, const struct sim_world *world,
+                          const struct sim_event *what)
+{
+    struct drain *drain = &c->nodes[what->node].drain;
+    struct sim_node_truth node;
+    struct sim_role_truth truth;
+
+    sim_world_node(world, what->node, &node);
+    drain->entries = sim_zeroed(node.roles + 1, sizeof *drain->entries);
+    for (uint32_t i = node.first_role; i != CAU_NO_NODE; i = truth.next) {
+        const struct scenario_role *role = &c->scenario->roles[i];
+
+        sim_world_role(world, i, &truth);
+        if (truth.state != SIM_ROLE_RUNNING) {
+            continue;
+        }
+        check_role_may_leave(c, world, what, i, truth.promoted);
+        if (role->managed && c->scenario->services[role->service].guarded) {
+            struct entry *entry = &drain->entries[drain->entry_count++];
+
+            entry->service = role->service;
+            sim_world_service(world, role->service, &entry->before);
+        }
+    }
+}
+
+static void on_suspended(struct service_checker *c, const struct sim_world *world,
+                         const struct sim_event *what)
+{
+    struct node_book *book = &c->nodes[what->node];
+
+    check_no_failure(c, what);
+    free(book->drain.entries);
+    free(book->drain.excused);
+    book->drain = (struct drain){
+        .run = c->runs[what->coordinator],
+        .began = what->at,
+        .emptied = what->at,
+        .departures = ++c->departures,
+        .early_for = CAU_NO_NODE,
+        .excused = c->starts_can_fail ? sim_zeroed(c->scenario->service_count, sizeof(bool)) : NULL,
+        .guarded = options_of(c, what->coordinator)->policy.pause == CAU_PAUSE_AUTO &&
+                   c->scenario->node_count > 1,
+        .out = true};
+    book->failed_at = SIM_NEVER;
+    c->last_change = what->at;
+    for (uint32_t i = 0; c->starts_can_fail && i < c->scenario->service_count; i++) {
+        book->drain.excused[i] =
+            c->down_since[i] != SIM_NEVER || (book->failed != NULL && book->failed[i]);
+    }
+    list_services(c, world, what);
+}
+
+static void on_resumed(struct service_checker *c, const struct sim_world *world,
+                       const struct sim_event *what)
+{
+    struct drain *drain = &c->nodes[what->node].drain;
+
+    check_stack(c, world, what->node);
+    drain->out = false;
+    drain->returned = true;
+    if (!note_recovery(drain, world) && !c->nodes[what->node].recovering) {
+        c->nodes[what->node].recovering = true;
+        c->recovering[c->recovering_count++] = what->node;
+    }
+}
+
+static void on_accepted(struct service_checker *c, const struct sim_world *world,
+                        const struct sim_event *what)
+{
+    if (what->code != CAU_ACT_INSTALL && what->code != CAU_ACT_RESTART) {
+        return;
+    }
+    const struct drain *drain = &c->nodes[what->node].drain;
+
+    if (c->down_count > 0 && drain->out && drain->guarded &&
+        is_of_run(c, what->node, what->coordinator)) {
+        check_disturbance(c, world, what);
+    }
+}
+
+static void on_service(struct service_checker *c, const struct sim_world *world,
+                       const struct sim_event *what)
+{
+    struct sim_service_truth truth;
+    sim_nsec *since = &c->down_since[what->value];
+
+    sim_world_service(world, what->value, &truth);
+    c->down_count += (uint32_t)!truth.up - (uint32_t)(*since != SIM_NEVER);
+    *since = truth.up ? SIM_NEVER : *since < what->at ? *since : what->at;
+    for (uint32_t k = 0; k < c->recovering_count;) {
+        if (note_recovery(&c->nodes[c->recovering[k]].drain, world)) {
+            c->nodes[c->recovering[k]].recovering = false;
+            c->recovering[k] = c->recovering[--c->recovering_count];
+        } else {
+            k++;
+        }
+    }
+}
+
+static void on_role_stopped(struct service_checker *c, const struct sim_world *world,
+                            const struct sim_event *what)
+{
+    (void)world;
+    c->nodes[what->node].drain.emptied = what->at;
+}
+
+static void on_change(struct service_checker *c, const struct sim_world *world,
+                      const struct sim_event *what)
+{
+    (void)world;
+    c->last_change = what->at;
+}
+
+static void on_start_failed(struct service_checker *c, const struct sim_world *world,
+                            const struct sim_event *what)
+{
+    struct node_book *book = &c->nodes[what->node];
+    uint32_t service = c->scenario->roles[what->value].service;
+
+    (void)world;
+    c->last_trouble = c->last_change = what->at;
+    if (book->failed == NULL) {
+        book->failed = sim_zeroed(c->scenario->service_count, sizeof *book->failed);
+    }
+    book->failed[service] = true;
+    if (book->failed_at == SIM_NEVER && book->drain.returned && !book->drain.excused[service] &&
+        c->scenario->services[service].guarded) {
+        book->failed_at = what->at;
+        book->failed_service = service;
+    }
+}
+
+/* The cluster forgets the failures of a node that leaves it. */
+static void on_stack_gone(struct service_checker *c, const struct sim_world *world,
+                          const struct sim_event *what)
+{
+    struct node_book *book = &c->nodes[what->node];
+
+    (void)world;
+    free(book->failed);
+    book->failed = NULL;
+    book->failed_at = SIM_NEVER;
+    book->stack_stopped = what->kind == SIM_STACK_STOPPED;
+}
+
+static void on_node_lost(struct service_checker *c, const struct sim_world *world,
+                         const struct sim_event *what)
+{
+    on_stack_gone(c, world, what);
+    c->departures++;
+    c->last_trouble = c->last_change = what->at;
+}
+
+static void on_split(struct service_checker *c, const struct sim_world *world,
+                     const struct sim_event *what)
+{
+    (void)world;
+    c->departures += c->scenario->node_count;
+    c->last_trouble = c->last_change = what->at;
+}
+
+static void (*const checks[SIM_EVENTS])(struct service_checker *, const struct sim_world *,
+                                        const struct sim_event *) = {
+    [SIM_SUSPENDED] = on_suspended,
+    [SIM_DRAINED] = on_drained,
+    [SIM_RESUMED] = on_resumed,
+    [SIM_FAILBACK] = on_failback,
+    [SIM_ACCEPTED] = on_accepted,
+    [SIM_SERVICE_CHANGED] = on_service,
+    [SIM_ROLE_STOPPED] = on_role_stopped,
+    [SIM_START_FAILED] = on_start_failed,
+    [SIM_RESTARTING] = on_stack_gone,
+    [SIM_STACK_STOPPED] = on_stack_gone,
+    [SIM_STACK_STARTED] = on_stack_gone,
+    [SIM_CRASHED] = on_node_lost,
+    [SIM_HUNG] = on_node_lost,
+    [SIM_FENCED] = on_node_lost,
+    [SIM_SWITCHED_OFF] = on_node_lost,
+    [SIM_PARTITIONED] = on_split,
+    [SIM_ISOLATED] = on_split,
+    [SIM_QUORUM_LOST] = on_split,
+    [SIM_MEMBERSHIP] = on_change,
+    [SIM_COORDINATOR_ENDED] = on_coordinator_gone,
+    [SIM_COORDINATOR_DIED] = on_coordinator_gone,
+};
+
+void service_checker_event(struct service_checker *c, const struct sim_world *world,
+                           const struct sim_event *what)
+{
+    if (checks[what->kind] != NULL) {
+        checks[what->kind](c, world, what);
+    }
+}
+
+void service_checker_record(struct service_checker *c, uint32_t coordinator,
+                            const struct cau_record *record)
+{
+    if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
+        c->runs[coordinator] = record->run;
+    } else if (record->type == CAU_REC_NODE_RESULT && record->status == CAU_STATUS_SUCCEEDED) {
+        check_success(c, coordinator, record->node, (record->at - c->scenario->start_ms) * 1000000);
+    }
+}
+
+struct service_checker *service_checker_new(const struct scenario *scenario, sim_nsec slack,
+                                            service_violation *report, void *ctx)
+{
+    struct service_checker *c = sim_zeroed(1, sizeof *c);
+
+    *c = (struct service_checker){
+        .scenario = scenario,
+        .report = report,
+        .ctx = ctx,
+        .nodes = sim_zeroed(scenario->node_count, sizeof *c->nodes),
+        .runs = sim_zeroed(scenario->coordinator_count, sizeof *c->runs),
+        .recovering = sim_zeroed(scenario->node_count, sizeof *c->recovering),
+        .starts_can_fail = scenario_starts_can_fail(scenario),
+        .down_since = sim_zeroed(scenario->service_count + 1, sizeof *c->down_since),
+        .slack = slack,
+        .last_trouble = LONG_AGO,
+        .last_change = LONG_AGO};
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        c->down_since[i] = SIM_NEVER;
+    }
+    for (uint32_t n = 0; n < scenario->node_count; n++) {
+        c->nodes[n].failed_at = SIM_NEVER;
+    }
+    return c;
+}
+
+void service_checker_free(struct service_checker *c)
+{
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        free(c->nodes[n].drain.entries);
+        free(c->nodes[n].drain.excused);
+        free(c->nodes[n].failed);
+    }
+    free(c->nodes);
+    free(c->runs);
+    free(c->recovering);
+    free(c->down_since);
+    free(c);
+}
