@@ -167,7 +167,7 @@ static void describe_service(struct scn_reader *reader, const struct scn_at *at,
     service->id = cau_service_id(service->name);
     service->promotable = first->promotable;
     /* A lone clone stands for instances that the file does not list. */
-    service->guarded = first->guarded && (!first->clone || declared || scenario->captured);
+    service->guarded = first->guarded && (!first->clone || declared || service->role_count > 1);
 }
 
 void scn_check_roles(struct scn_reader *reader, const struct scn_at *at, void *element)

@@ -105,11 +105,12 @@ static bool is_dead(const struct sim_checker *c, const struct sim_world *world, 
     const struct node_book *book = &c->nodes[node];
     struct sim_node_truth truth;
     sim_world_node(world, node, &truth);
-    if (book->stack_stopped ||
+    if ((book->stack_stopped && c->last_accident < book->stack_stopped_at) ||
         (book->restarting && at + c->under_way - book->restarted_at <= c->reboot_timeout)) {
         return false;
     }
-    return !truth.running ||
+    bool joined_alone = book->stack_stopped_at > book->up_at && !truth.quorate; /* not fenced */
+    return !truth.running || joined_alone ||
            at < book->up_at + c->scenario->join + c->scenario->detection + c->under_way;
 }
 

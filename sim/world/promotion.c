@@ -164,7 +164,7 @@ static bool is_called_back(const struct sim_world *w, uint32_t role)
 {
     const struct role *r = &roles(w)[role];
 
-    return r->go_home || (r->away_from == r->node && nodes(w)[r->node].failback);
+    return r->go_home || (r->node != NONE && r->away_from == r->node && nodes(w)[r->node].failback);
 }
 
 bool sim_promotion_prefers(const struct sim_world *w, uint32_t a, uint32_t b)

@@ -119,13 +119,14 @@ void services_print_options(FILE *file, uint64_t seed)
     if (chance(&dice, 40)) {
         fprintf(file, ",\"recover_limit\":%u", between(&dice, 0, 10));
     }
-    if (chance(&dice, 25)) {
+    bool forced = chance(&dice, 8);
+    if (!forced && chance(&dice, 25)) {
         fprintf(file, ",\"stop_cluster_stack\":\"%s\"", chance(&dice, 70) ? "Always" : "Never");
     }
     if (chance(&dice, 30)) {
         fprintf(file, ",\"failback_mode\":\"%s\"", failbacks[between(&dice, 0, 2)]);
     }
-    if (chance(&dice, 8)) {
+    if (forced) {
         fprintf(file, ",\"force_pause_%s\":true", pauses[between(&dice, 0, 2)]);
     }
 }

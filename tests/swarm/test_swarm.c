@@ -145,7 +145,7 @@ static uint32_t hunt(const struct mutant *mutant, struct finding *finding)
 {
     const struct cau_decider_ops decider = mutant_decider(mutant);
     const char *invariant = mutant->finding;
-    for (uint32_t i = 0; i < seeds; i++) {
+    for (uint32_t i = 0; i < SEEDS_MAX; i++) {
         run_apart(i, "heap", &decider, finding);
         if (finding->done && finding->violations > 0 && strstr(finding->first, invariant) != NULL) {
             printf("mutant \"%s\" is caught by seed %u: %s\n", mutant->name, i, finding->first);
