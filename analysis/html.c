@@ -398,7 +398,7 @@ static void say_faults(FILE *to, const struct run *run)
 static void say_roles(FILE *to, const struct run *run)
 {
     char text[32];
-    if (run->role_count == 0 || !run->simulated) { /* a real run's are its services */
+    if (run->role_count == 0 || run->service_count > 0) { /* those say the same, better */
         return;
     }
     markup_begin_table(to, "Roles",

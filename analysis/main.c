@@ -40,10 +40,11 @@ static const struct cau_flag flag_list[] = {
      "html: draw timeline.svg and quorum.svg and write report.html in DIR anew, from its records "
      "alone (the default); text: in words, to stdout: the outcome, and of each node what, when and "
      "why; csv: one table, to stdout, see --table and --dictionary; junit: JUnit XML, to stdout: "
-     "the run and each node are a test case",
+     "the run, each node and each service is a test case",
      CAU_FLAG_WORD, AT(format)},
     {"--table", "NAME",
-     "of csv: nodes (the default), run, states, updates, errors, events, votes or roles",
+     "of csv: nodes (the default), run, states, updates, errors, events, votes, roles, services or "
+     "outages",
      CAU_FLAG_TEXT, AT(table)},
     {"--dictionary", NULL, "what each column of each table means, as csv", CAU_FLAG_TRUTH,
      AT(dictionary)},
@@ -114,7 +115,8 @@ static const char *check(const struct request *request)
         return "--table: goes with --format csv only";
     }
     if (request->table && !has_table(request->table)) {
-        return "--table: must be nodes, run, states, updates, errors, events, votes or roles";
+        return "--table: must be nodes, run, states, updates, errors, events, votes, roles, "
+               "services or outages";
     }
     if (request->dictionary && (request->dir || strcmp(request->format, "html") != 0)) {
         return "--dictionary: goes with nothing else";

@@ -59,7 +59,7 @@ static void print_list(FILE *to, const struct run *run,
             longest_left = cau_msec_max(longest_left, time_of(service));
             continue;
         }
-        markup_say(to, "%s<span class=\"%s\"><b>%s</b> %s", count > 1 ? ", " : "",
+        markup_say(to, "%s<span class=\"%s\"><b>%s</b>&nbsp;%s", count > 1 ? ", " : "",
                    down && service->unexpected ? "Failed" : "", service->name,
                    run_word_duration(time_of(service), text));
         markup_say(to, down && *service->forecast ? " (forecast %s)</span>" : "</span>",
@@ -101,10 +101,10 @@ static void print_services(FILE *to, const struct run *run)
     for (size_t i = 0; i < run->service_count; i++) {
         forecasts = forecasts || *run->services[i].forecast;
     }
-    markup_begin_table(to, "Services",
-                       forecasts
-                           ? "Service|#Down|#Forecast|#Outages|#Longest|#No spare copy|Remarks"
-                           : "Service|#Down|#Outages|#Longest|#No spare copy|Remarks");
+    markup_begin_table(
+        to, "Services",
+        forecasts ? "Service|#Down|#Forecast|#Outages|#Longest|#No spare copy|Ran on|Remarks"
+                  : "Service|#Down|#Outages|#Longest|#No spare copy|Ran on|Remarks");
     for (size_t i = 0; i < run->service_count; i++) {
         const struct run_service *service = &run->services[i];
         markup_say(to, "<tr><th scope=\"row\"><bdi>%s</bdi></th>", service->name);
@@ -115,11 +115,16 @@ static void print_services(FILE *to, const struct run *run)
         fprintf(to, "<td class=\"n\">%zu</td>", service->outage_count);
         print_duration_cell(to, service->outage_count ? service->longest_ms : RUN_NO_TIME);
         print_duration_cell(to, service->no_spare_ms);
-        if (service->unexpected) {
-            markup_say(to, "<td class=\"s Failed\">Unexpected: %s.</td></tr>\n", service->message);
-        } else {
-            fprintf(to, "<td>%s</td></tr>\n", *service->first_node ? "" : "It never ran.");
-        }
+        markup_say(to,
+                   strcmp(service->first_node, service->last_node) == 0
+                       ? "<td>%s</td>"
+                       : "<td>%s, at the end %s</td>",
+                   *service->first_node ? service->first_node : "no node",
+                   *service->last_node ? service->last_node : "nowhere");
+        markup_say(to,
+                   service->unexpected ? "<td class=\"s Failed\">Unexpected: %s.</td></tr>\n"
+                                       : "<td></td></tr>\n",
+                   service->message);
     }
     markup_end_table(to);
 }

@@ -146,7 +146,7 @@ void text_write(FILE *to, const struct run *run)
     }
     say_events(to, run);
     services_text(to, run);
-    if (run->simulated) { /* a real run's roles are its services */
+    if (run->service_count == 0) { /* those say the same, better */
         say_roles(to, run);
     }
     for (size_t i = 0; i < run->node_count; i++) {

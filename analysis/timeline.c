@@ -15,6 +15,7 @@ enum { LEGEND_COLUMNS = 6, LABEL_ROWS = 2, TEXT_MAX = 110 };
 enum { LABEL_MAX = 60, LABEL_LEAST = 8 }; /* characters of a label, and of one that is cut */
 #define GROUP_WIDE 60.0                   /* px */
 #define SERVICE_PX 20.0                   /* height of a service's lane */
+#define GAP_PX     5.0                    /* on each side of the line above the services */
 #define LETTER     0.54                   /* width of a letter, in terms of its font */
 
 /* How everything looks: phases, services, bands, then marks. Neighbours in a node's life differ in
@@ -145,7 +146,7 @@ static void find_looks(struct drawing *drawing)
 /* In lanes of nodes. */
 static double depth(const struct drawing *drawing)
 {
-    return (double)drawing->lanes + (double)drawing->services.count * drawing->services.height;
+    return drawing->services.top + (double)drawing->services.count * drawing->services.height;
 }
 
 static void layout(struct drawing *drawing)
@@ -179,7 +180,7 @@ static void layout(struct drawing *drawing)
     drawing->services = (struct service_lanes){
         .count =
             run->affected_count < TIMELINE_LANES_MAX ? run->affected_count : TIMELINE_LANES_MAX,
-        .top = (double)drawing->lanes,
+        .top = (double)drawing->lanes + (run->affected_count ? 2 * GAP_PX / drawing->lane_px : 0),
         .height = SERVICE_PX / drawing->lane_px,
         .least_width = 3 * drawing->axis.end / (WIDTH - LEFT - RIGHT)};
     drawing->legend_top = TOP + (int)(drawing->lane_px * depth(drawing) + 0.5) + AXIS;
@@ -481,16 +482,16 @@ static void lanes_settings(struct drawing *drawing)
 
 static void service_labels(const struct drawing *drawing)
 {
+    double line = (double)drawing->lanes + GAP_PX / drawing->lane_px;
     if (drawing->services.count > 0) {
-        fprintf(
-            drawing->settings,
-            "set arrow from screen %d./width, first %zu to screen 1-%d./width, first %zu nohead "
-            "linewidth 0.8 linecolor rgb '#808080'\n",
-            MARGIN, drawing->lanes, MARGIN, drawing->lanes);
+        fprintf(drawing->settings,
+                "set arrow from screen %d./width, first %g to screen 1-%d./width, first %g nohead "
+                "linewidth 0.8 linecolor rgb '#808080'\n",
+                MARGIN, line, MARGIN, line);
     }
     for (size_t i = 0; i < drawing->services.count; i++) {
         const struct run_service *service = &drawing->run->services[i];
-        double y = TOP + drawing->lane_px * (double)drawing->lanes + ((double)i + 0.5) * SERVICE_PX;
+        double y = TOP + drawing->lane_px * drawing->services.top + ((double)i + 0.5) * SERVICE_PX;
         char text[100], down[32], no_spare[32];
         bool lost_spare = service->no_spare_ms > 0;
         snprintf(text, sizeof(text), "down %s%s%s", run_word_duration(service->down_ms, down),

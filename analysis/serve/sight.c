@@ -140,7 +140,7 @@ static void read_down(struct sight *sight, const char *dir)
     }
     for (size_t i = 0; i < log.count; i++) {
         const struct cau_service_change *change = &log.changes[i];
-        if (!change->operation) {
+        if (!change->operation && !change->via) {
             was_up = was_up || change->state >= CAU_SERVICE_UP;
             down = was_up && change->state == CAU_SERVICE_DOWN;
         }

@@ -27,6 +27,10 @@ int cau_service_change_write(struct cau_sink *sink, const struct cau_service_cha
         cau_text_say(&line, ",\"Node\":");
         cau_text_quote(&line, change->node);
     }
+    if (change->address_of != NULL) {
+        cau_text_say(&line, ",\"AddressOf\":");
+        cau_text_quote(&line, change->address_of);
+    }
     cau_text_say(&line, change->failed ? ",\"Failed\":true" : "");
     cau_text_say(&line, change->may_stop ? ",\"MayStop\":true}\n" : "}\n");
     return line.failed ? -ENOMEM : sink->write(sink, line.data, line.size);
@@ -37,6 +41,7 @@ static bool parse_change(const cJSON *line, struct cau_service_change *ret)
     int state = cau_word_value(&states, cau_member_text(line, "State", ""));
     *ret = (struct cau_service_change){.service = cau_member_text(line, "Service", NULL),
                                        .node = cau_member_text(line, "Node", NULL),
+                                       .address_of = cau_member_text(line, "AddressOf", NULL),
                                        .state = (uint8_t)state,
                                        .failed = cau_member_is_true(line, "Failed"),
                                        .may_stop = cau_member_is_true(line, "MayStop"),
@@ -72,16 +77,24 @@ int cau_service_log_parse(struct cau_service_log *ret, const char *text)
     for (const char *at = text; (at = strchr(at, '\n')) != NULL; at++) {
         lines++;
     }
-    CAU_OWNED struct numbered *sorted = calloc(lines, sizeof *sorted);
-    *ret = (struct cau_service_log){.changes = calloc(lines, sizeof *ret->changes),
+    CAU_OWNED struct numbered *sorted = calloc(2 * lines, sizeof *sorted);
+    *ret = (struct cau_service_log){.changes = calloc(2 * lines, sizeof *ret->changes),
                                     .lines = cJSON_CreateArray()};
     if (sorted == NULL || ret->changes == NULL || ret->lines == NULL) {
         return -ENOMEM;
     }
     for (const char *end; (end = strchr(text, '\n')) != NULL; text = end + 1) {
         cJSON *line = cJSON_ParseWithLength(text, (size_t)(end - text));
-        if (cJSON_AddItemToArray(ret->lines, line) && parse_change(line, &sorted[count].change)) {
-            sorted[count].line = count;
+        struct cau_service_change change;
+        if (!cJSON_AddItemToArray(ret->lines, line) || !parse_change(line, &change)) {
+            continue;
+        }
+        sorted[count] = (struct numbered){change, count};
+        count++;
+        if (change.address_of != NULL && change.operation == NULL) {
+            change.via = change.service;
+            change.service = change.address_of;
+            sorted[count] = (struct numbered){change, count};
             count++;
         }
     }

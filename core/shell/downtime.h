@@ -6,6 +6,7 @@
  *     {"Timestamp":T,"Service":"db","State":"Redundant","Node":"n1"}       and "MayStop":true
  *     {"Timestamp":T,"Service":"db","State":"Down","Node":"n1"}            and "Failed":true
  *     {"Timestamp":T,"Service":"db","State":"Up","Node":"n2"}
+ *     {"Timestamp":T,"Service":"ip","State":"Up","Node":"n2","AddressOf":"db"}
  *     {"Timestamp":T,"Service":"db","Operation":"promote","Node":"n2","Duration":D}   real runs
  *
  * report.json gains a list beside "NodeResults", unless the run has no such lines:
@@ -25,6 +26,8 @@
  *             "Ended": true}],                 false: it was still down when last seen
  *         "NoSpare": [{"StartTimestamp": T, "Duration": "00:04:10.000"}],
  *         "Operations": [{"StartTimestamp": T, "Duration": D, "Operation": "promote", "Node": N}]}]
+ *
+ * Clients cannot reach a service while its floating address is down, so it is down then, too.
  *
  * Time before the run, after it and in its rests does not count. A service that is down when the
  * run begins or continues counts from the moment it is up. */
@@ -49,10 +52,12 @@ enum cau_service_state {
 struct cau_service_change {
     cau_msec at; /* UTC */
     const char *service;
-    const char *node; /* where it stopped, or where it runs; or NULL */
-    uint8_t state;    /* enum cau_service_state */
-    bool failed;      /* down by a failure; may be repeated while it is down to report one */
-    bool may_stop;    /* the options allow it to stay down while its node is updated */
+    const char *node;       /* where it stopped, or where it runs; or NULL */
+    const char *address_of; /* the service that clients reach by this one, or NULL */
+    const char *via;        /* in a parsed log: not its own change, but a copy of this address's */
+    uint8_t state;          /* enum cau_service_state */
+    bool failed;            /* down by a failure; may be repeated while it is down to report one */
+    bool may_stop;          /* the options allow it to stay down while its node is updated */
     /* Instead of a state: an operation that began at `at` and succeeded, for `calibrate`. */
     const char *operation;
     cau_msec duration;
@@ -61,7 +66,8 @@ struct cau_service_change {
 /* Appends one line of services.ndjson. Returns 0 or -errno. */
 int cau_service_change_write(struct cau_sink *sink, const struct cau_service_change *change);
 
-/* The lines of a services.ndjson, by service and then by time. */
+/* The lines of a services.ndjson, by service and then by time. The change of an address is also
+ * listed for the service behind it. */
 struct cau_service_log {
     struct cau_service_change *changes;
     size_t count;

@@ -17,6 +17,8 @@
 #define FORECAST_FACTOR    2
 #define FORECAST_MARGIN_MS 30000
 
+#define ADDRESSES_MAX 16 /* of one service, that are down at once */
+
 enum cause { DRAIN, FAILBACK, MAY_STOP, FAILURE, NOT_MOVED, OTHER };
 
 static const struct {
@@ -40,6 +42,9 @@ struct outage {
 struct service {
     const struct cau_course *course;
     cJSON *outages, *no_spare, *operations;
+    const struct cau_service_change *own; /* its last one, or NULL */
+    const char *addresses_down[ADDRESSES_MAX];
+    size_t addresses_down_count;
     struct outage outage;    /* from is NONE while there is none */
     cau_msec no_spare_since; /* or NONE */
     cau_msec down_ms, no_spare_ms;
@@ -196,6 +201,38 @@ static void apply(struct service *service, const struct cau_service_change *chan
     }
 }
 
+static void remember(struct service *service, const struct cau_service_change *change)
+{
+    size_t kept = 0;
+    if (change->via == NULL) {
+        service->own = change;
+        return;
+    }
+    for (size_t i = 0; i < service->addresses_down_count; i++) {
+        if (strcmp(service->addresses_down[i], change->via) != 0) {
+            service->addresses_down[kept++] = service->addresses_down[i];
+        }
+    }
+    if (change->state == CAU_SERVICE_DOWN && kept < ADDRESSES_MAX) {
+        service->addresses_down[kept++] = change->via;
+    }
+    service->addresses_down_count = kept;
+}
+
+/* Its own state, unless an address of it is down. */
+static void apply_state(struct service *service, cau_msec at, bool failed)
+{
+    if (service->own == NULL) {
+        return;
+    }
+    struct cau_service_change seen = *service->own;
+    if (seen.state != CAU_SERVICE_IGNORED && service->addresses_down_count > 0) {
+        seen.state = CAU_SERVICE_DOWN;
+    }
+    seen.failed = failed;
+    apply(service, &seen, at);
+}
+
 static void add_operation(struct service *service, const struct cau_service_change *change)
 {
     cJSON *item =
@@ -208,20 +245,22 @@ static void add_operation(struct service *service, const struct cau_service_chan
 static void sweep(struct service *service, const struct cau_service_change *changes, size_t count,
                   const struct cau_period *active)
 {
-    const struct cau_service_change *before = NULL;
     size_t i = 0;
+    service->own = NULL;
+    service->addresses_down_count = 0;
     for (; i < count && changes[i].at <= active->from; i++) {
-        before = changes[i].operation == NULL ? &changes[i] : before;
+        if (changes[i].operation == NULL) {
+            remember(service, &changes[i]);
+        }
     }
     service->state = CAU_SERVICE_IGNORED;
-    if (before != NULL) {
-        apply(service, before, active->from);
-    }
+    apply_state(service, active->from, false);
     for (; i < count && changes[i].at <= active->to; i++) {
         if (changes[i].operation != NULL) {
             add_operation(service, &changes[i]);
         } else {
-            apply(service, &changes[i], changes[i].at);
+            remember(service, &changes[i]);
+            apply_state(service, changes[i].at, changes[i].failed);
         }
     }
     end_outage(service, active->to, NULL, false);

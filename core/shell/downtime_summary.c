@@ -6,7 +6,7 @@
 #include "core/shell/plain.h"
 #include "core/shell/times.h"
 
-#define NAME_COLUMNS 40 /* a longer name shifts only its own row */
+#define NAME_COLUMNS 60 /* a longer name shifts only its own row */
 
 static cau_msec duration_of(const cJSON *object, const char *name)
 {

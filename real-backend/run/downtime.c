@@ -54,6 +54,8 @@ void run_downtime_look(void *ctx, const struct snapshot *snapshot, const char *c
     }
     bool first = !downtime->loaded;
     int rc = first ? load(run) : 0;
+    cau_msec noticed_at;
+    real_backend_votes_at(run->backend, &downtime->tracker.regrouped_at, &noticed_at);
     off_t size = ftello(file);
     if (rc == 0) {
         rc = service_tracker_update(&downtime->tracker, snapshot, cib, seen_at, run_now());

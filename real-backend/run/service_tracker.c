@@ -3,6 +3,7 @@
 
 #include "core/shell/downtime.h"
 #include "core/shell/owned.h"
+#include "real-backend/seam/snapshot_xml.h"
 
 #include <errno.h>
 
@@ -23,6 +24,7 @@ struct servers {
 
 struct tracked_service {
     char *name;
+    char *address_of; /* the promotable service that clients reach by it, or NULL */
     struct servers servers;
     cau_msec changed_at; /* of its last line */
     cau_msec seen_at;    /* it was still as that line says */
@@ -229,11 +231,14 @@ static void write_state(struct update *update, uint8_t state, cau_msec at, const
     struct tracked_service *tracked = update->tracked;
     at = cau_msec_min(cau_msec_max(at, tracked->seen_at), update->now);
     tracked->changed_at = cau_msec_max(at, tracked->changed_at);
+    /* An address that never ran keeps nobody from its service. */
+    bool counts = state != CAU_SERVICE_DOWN || tracked->state >= CAU_SERVICE_UP;
     tracked->state = state;
     tracked->failed = failed;
     write_line(update, (struct cau_service_change){
                            .at = tracked->changed_at,
                            .node = host,
+                           .address_of = counts ? tracked->address_of : NULL,
                            .state = state,
                            .failed = failed,
                            .may_stop = update->service != NULL &&
@@ -261,6 +266,40 @@ static void write_operations(struct update *update)
 
 /* ---- one service ---- */
 
+static bool is_address(const struct service *service)
+{
+    static const char *const agents[] = {":IPaddr",  ":IPv6addr",      ":aws-vpc-move-ip",
+                                         ":awsvip",  ":gcp-vpc-move-", ":aliyun-vpc-move-ip",
+                                         ":azure-lb"};
+    for (size_t i = 0; i < sizeof agents / sizeof agents[0]; i++) {
+        if (strstr(service->agent, agents[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The promotable service whose promoted instance this address must follow, or NULL. */
+static const struct service *find_addressed(const struct snapshot *snapshot,
+                                            const struct service *address)
+{
+    const struct services *services = &snapshot->services;
+    if (!is_address(address) || !snapshot_has_word(snapshot->with_promoted, address->parent)) {
+        return NULL;
+    }
+    for (uint32_t i = 0; i < services->tie_count; i++) {
+        const struct service_tie *tie = &services->ties[i];
+        for (uint32_t k = 0; service_is_named(address, tie->dependent) && k < services->count;
+             k++) {
+            const struct service *base = &services->list[k];
+            if (base->promotable && base->guarded && service_is_named(base, tie->base)) {
+                return base;
+            }
+        }
+    }
+    return NULL;
+}
+
 /* Writes the beginning of an outage since the last snapshot, even of one that is over. */
 static void write_outage(struct update *update, struct servers *now)
 {
@@ -274,8 +313,12 @@ static void write_outage(struct update *update, struct servers *now)
     if (left.incomplete || live || (now->count > 0 && arrival == NULL)) {
         return;
     }
-    /* Of a lost node nobody knows more than when it was missed. */
-    cau_msec at = left.at != UNKNOWN ? left.at : update->seen_at;
+    cau_msec at = left.at;
+    if (at == UNKNOWN) { /* of a lost node nobody knows more than when it was missed */
+        cau_msec regrouped_at = update->tracker->regrouped_at;
+        bool lost = left.host != NULL && !is_member(update, left.host);
+        at = lost && regrouped_at != 0 ? regrouped_at : update->seen_at;
+    }
     if (arrival != NULL) {
         cau_msec begin = begin_of(update, arrival);
         bool overlaps = update->service->kind != SERVICE_PLAIN && !update->by_promotion;
@@ -294,6 +337,11 @@ static void update_service(struct update *update)
     uint32_t spares;
     bool live = false;
     struct servers now = find_servers(update, &spares);
+    const struct service *addressed =
+        tracked->address_of == NULL ? find_addressed(update->snapshot, update->service) : NULL;
+    if (addressed != NULL) {
+        tracked->address_of = cau_sentence("%s", addressed->name);
+    }
     if (tracked->state >= CAU_SERVICE_UP) {
         write_outage(update, &now);
     }
@@ -346,12 +394,15 @@ int service_tracker_load(struct service_tracker *tracker, const char *text)
     service_tracker_clear(tracker);
     for (size_t i = 0; rc == 0 && i < log.count; i++) {
         const struct cau_service_change *change = &log.changes[i];
-        if (change->operation != NULL) {
+        if (change->operation != NULL || change->via != NULL) {
             continue;
         }
         struct tracked_service *tracked = track(tracker, change->service, tracker->count - 1);
         if (tracked == NULL) {
             return -ENOMEM;
+        }
+        if (change->address_of != NULL) {
+            cau_replace(&tracked->address_of, cau_sentence("%s", change->address_of));
         }
         tracked->state = change->state;
         tracked->failed = change->failed;
@@ -424,6 +475,7 @@ void service_tracker_clear(struct service_tracker *tracker)
 {
     for (size_t i = 0; i < tracker->count; i++) {
         free(tracker->services[i].name);
+        free(tracker->services[i].address_of);
         servers_clear(&tracker->services[i].servers);
     }
     free(tracker->services);

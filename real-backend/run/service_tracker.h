@@ -13,12 +13,13 @@
 
 struct tracked_service;
 
-/* The first four members are the caller's; the rest begins as zero. */
+/* The first five members are the caller's; the rest begins as zero. */
 struct service_tracker {
     struct cau_sink *sink;
     void *ctx;
     cau_msec (*clock_ahead)(void *ctx, const char *node); /* of ours */
     bool (*may_stop)(void *ctx, const struct service *service);
+    cau_msec regrouped_at; /* the membership was another one until then */
     struct tracked_service *services;
     size_t count;
     struct operations operations; /* of the last snapshot */

@@ -147,6 +147,18 @@ static void pass_sentences(struct link *link, const struct wire_node *node)
     pass_note(link, wire_text(node->note));
 }
 
+/* Each snapshot of the speaker once, also the one that it had before it became the speaker. */
+static void pass_snapshot(struct real_backend *backend)
+{
+    const struct snapshot *snapshot = real_view_snapshot(backend->view);
+    struct link *link = snapshot != NULL ? &backend->links[real_view_speaker(backend->view)] : NULL;
+    if (link != NULL && link->cib != NULL && backend->options.looked != NULL &&
+        link->cib_at == real_view_snapshot_at(backend->view)) {
+        backend->options.looked(backend->options.ctx, snapshot, link->cib, link->cib_at);
+        cau_replace(&link->cib, NULL);
+    }
+}
+
 static void take_look(struct link *link, const struct wire_look *look)
 {
     struct real_backend *backend = link->backend;
@@ -163,11 +175,10 @@ static void take_look(struct link *link, const struct wire_look *look)
     cau_msec seen_at = taken_at(link, look, now);
     real_view_look(backend->view, link->node, look, seen_at, now);
     backend->dirty = true;
-    if (backend->options.looked != NULL && look->has_cluster &&
-        real_view_speaker(backend->view) == link->node &&
-        real_view_snapshot_at(backend->view) == seen_at) {
-        backend->options.looked(backend->options.ctx, real_view_snapshot(backend->view),
-                                wire_text(look->cluster.cib), seen_at);
+    if (look->has_cluster) {
+        cau_replace(&link->cib, strdup(wire_text(look->cluster.cib)));
+        link->cib_at = seen_at;
+        pass_snapshot(backend);
     }
 }
 
@@ -255,6 +266,7 @@ static bool take_view(struct real_backend *backend, cau_msec now, struct cau_eve
         backend->observe_at = CAU_NEVER;
     }
     bool news = real_view_take(backend->view, whole, now, &ret->view);
+    pass_snapshot(backend);
     needed_move(backend);
     uint32_t speaker = real_view_speaker(backend->view);
     if (real_view_behind(backend->view) && backend->links[speaker].look_n == 0) {
@@ -460,6 +472,7 @@ void real_backend_free(struct real_backend *backend)
     for (uint32_t i = 0; i < backend->link_count; i++) {
         free(backend->links[i].said);
         free(backend->links[i].note);
+        free(backend->links[i].cib);
         free(backend->links[i].node_state);
         free(backend->links[i].node_state_told);
         free(backend->links[i].away);

@@ -76,6 +76,8 @@ struct link {
     char *node_state, *node_state_told; /* state to tell, and as it was told last; NULL = never */
     char *away; /* roles of its last SUSPEND: until the snapshot shows them */
     struct needed needed;
+    char *cib; /* of its last look, taken at `cib_at`, until options.looked has had it */
+    cau_msec cib_at;
     uint64_t look_n;
     cau_msec look_sent;
     cau_msec floor;  /* no later look of this session is older than this, by our clock */

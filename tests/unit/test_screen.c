@@ -435,6 +435,58 @@ static void test_tell(void)
     CU_ASSERT_EQUAL(cau_tell_final(&excluded), CAU_NODE_EXCLUDED);
 }
 
+static const char *const service_names[] = {"db"};
+
+/* The remedy is never lost for lack of columns. */
+static void test_service_wait(void)
+{
+    char sentence[CAU_SENTENCE_MAX];
+    begin(2);
+    names.services = service_names;
+    names.service_count = 1;
+    node(1, CAU_NODE_SUSPENDING, 0, CAU_WHY_REPLICA_BEHIND, 1);
+    nodes[1].service = cau_service_id("db");
+    const char *whole = cau_sentence_node(&names, 1, nodes[1].why, nodes[1].service, sentence);
+    CU_ASSERT_PTR_NOT_NULL(strstr(whole, "service db "));
+    for (uint32_t width = 45; width < 200; width += 7) {
+        struct cau_text text;
+        cau_text_init(&text);
+        cau_screen_draw(&screen, START, width, 24, &text);
+        for (char *line = text.data, *end; (end = strchr(line, '\n')) != NULL; line = end + 1) {
+            CU_ASSERT_TRUE(end - line <= (long)width);
+            *end = ' ';
+        }
+        const char *found = strstr(text.data, whole);
+        CU_ASSERT_TRUE(found != NULL && strstr(found + 1, whole) == NULL);
+        cau_text_done(&text);
+    }
+}
+
+static void test_only_retries_are_promised(void)
+{
+    static const struct {
+        uint8_t why;
+        const char *end;
+    } cases[] = {{CAU_WHY_SUSPEND_FAILED, "; will be retried\n"},
+                 {CAU_WHY_SERVICE_FAILED, "; the run stops\n"},
+                 {CAU_WHY_DRAIN_LOST_SERVICE, "; the run stops\n"},
+                 {CAU_WHY_DRAIN_FENCED, "; the run stops\n"},
+                 {CAU_WHY_SERVICE_WOULD_STOP, "may_stop\n"},
+                 {CAU_WHY_FAILBACK_INCOMPLETE, "by hand\n"}};
+    begin(1);
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        char line[1000] = "";
+        FILE *file = fmemopen(line, sizeof line, "w");
+        const struct cau_record record = {.type = CAU_REC_NODE_STATUS,
+                                          .state = CAU_NODE_SUSPENDING,
+                                          .why = cases[i].why,
+                                          .transient = true};
+        cau_tell(file, &names, &record, false);
+        fclose(file);
+        CU_ASSERT_PTR_NOT_NULL(strstr(line, cases[i].end));
+    }
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
@@ -450,6 +502,8 @@ int main(void)
         {"cutting", test_cut},
         {"a core in a run", test_core},
         {"plain lines", test_tell},
+        {"a wait for a service", test_service_wait},
+        {"only retries are promised", test_only_retries_are_promised},
     };
     return UNIT_MAIN("screen", tests);
 }

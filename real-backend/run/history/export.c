@@ -22,6 +22,7 @@ struct form {
 static const struct form of_run[] = {{"html", NULL, NULL},
                                      {"csv", "nodes", "nodes.csv"},
                                      {"csv", "updates", "updates.csv"},
+                                     {"csv", "services", "services.csv"},
                                      {"junit", NULL, "junit.xml"}};
 static const struct form of_list[] = {
     {"html", NULL, "index.html"}, {"csv", NULL, "runs.csv"}, {"json", NULL, "runs.json"}};

@@ -5,7 +5,6 @@
 #include "real-backend/seam/xml.h"
 
 #include <errno.h>
-#include <libxml/parser.h>
 
 #define STATUS_PENDING (-1)
 #define NUMBER_MAX     (INT64_C(1) << 40) /* more is no time, and would overflow in milliseconds */
@@ -107,11 +106,10 @@ static int by_service(const void *a, const void *b)
 
 int operations_parse(struct operations *ret, const char *cib, const struct services *services)
 {
-    int options = XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_NONET | XML_PARSE_COMPACT;
-    xmlDoc *doc = xmlReadDoc((const xmlChar *)cib, NULL, NULL, options);
+    xmlDoc *doc = xml_parse(cib);
     int rc = doc != NULL ? 0 : -EAGAIN;
     *ret = (struct operations){0};
-    EACH(state, xml_child(doc != NULL ? xmlDocGetRootElement(doc) : NULL, "status"), "node_state")
+    EACH(state, xml_child(xml_root(doc), "status"), "node_state")
     {
         rc = rc == 0 && !add_node(ret, state, services) ? -ENOMEM : rc;
     }

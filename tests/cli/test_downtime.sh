@@ -1,0 +1,86 @@
+#!/bin/sh
+# The downtime of services in each form of a run's report: planned, unexpected, and with odd names.
+. tests/golden/rig.sh
+cd "$tmp" || exit 1
+has() { want "$1 must have '$2': $(head -c 3000 "$1")" grep -Eq -- "$2" "$1"; }
+lacks() { want "$1 must not have '$2'" [ "$(grep -Ec -- "$2" "$1")" = 0 ]; }
+
+cat >calm.json <<'END'
+{"caucus": 1, "cluster": {"name": "shop"}, "nodes": 3, "plugins": [{"name": "apt"}],
+ "updates": [{"id": "kernel", "install": "60s", "restart": true}],
+ "roles": [
+  {"name": "db1", "service": "db", "node": "node1", "promotable": true, "promoted": true, "nodes": ["node1"]},
+  {"name": "db2", "service": "db", "node": "node2", "promotable": true, "promote": "4s", "nodes": ["node2"]},
+  {"name": "web", "node": "node3", "start": "20s", "stop": "2s"},
+  {"name": "vm", "node": "node2", "migrate": "30s"}]}
+END
+jq '.faults = [{kind: "crash", nodes: ["node3"], repair: "1m", when: {node: "node2", state: "Suspending"}}]' \
+    calm.json >crash.json
+
+# Planned moves are measured, and alarm nobody. A live migration is no outage.
+ends 0 simulate calm.json --engine heap --out calm
+has out '^web +44 s +2 +-$'
+lacks out 'WARNING|^vm '
+want "the report has each service" jq -e '.ClusterResult.Services | INDEX(.Name) |
+    (.web.Outages | map(.Cause)) == ["Drain", "Failback"] and .db.Outages[0].ToNode == "node2" and
+    .db.NoSpareDuration > "00:05" and .vm.Outages == [] and .vm.Moves > 0 and all(.Unexpected | not)' calm/report.json
+has calm/report.html 'class="Succeeded">Succeeded</strong>\. Of'
+has calm/report.html '<dt>Services down</dt><dd>.*<b>web</b>&nbsp;44 s'
+has calm/report.html '<dt>Without a spare copy</dt><dd>.*<b>db</b>'
+ends 0 report calm --format junit
+has out 'failures="0"'
+has out 'name="service web" time="44.000"'
+ends 0 report calm --format csv --table services
+has out '^web,44.000,2,22.000,,,,false$'
+ends 0 report calm --format csv --table outages
+has out '^web,[0-9.]+,22.000,node3,node.,Drain,true,true$'
+
+# All nodes succeed, but a crash took a service down.
+ends 0 simulate crash.json --engine heap --out crash
+has out '^WARNING +service web was down unexpectedly'
+has crash/report.html 'class="PartiallyFailed">Succeeded, with unexpected downtime'
+ends 0 report crash --format junit
+has out 'type="UnexpectedDowntime"'
+lacks out 'failures="0"'
+ends 0 report crash --format text
+has out '^WARNING: service web'
+ends 1 compare calm crash
+has out '^web +44 s .* unexpected in B$'
+
+# A real run has no world.ndjson: its roles are its services. Their names stay text.
+cp -R crash odd
+rm odd/world.ndjson odd/manifest.json
+# shellcheck disable=SC2016 # gnuplot would run what is in backquotes
+name='=<i>&"`touch ran`'
+jq --arg name "$name" '(.ClusterResult.Services[] | select(.Name == "web")).Name = $name' crash/report.json >odd/report.json
+ends 0 report odd --format csv --table roles
+has out '^"'"'"'=<i>&""`touch ran`",node3,'
+ends 0 report odd
+lacks odd/report.html '<i>'
+has odd/report.html '<b>=&lt;i&gt;&amp;&quot;'
+ends 0 report odd --format junit
+want "the JUnit file is XML" python3 -c 'import xml.dom.minidom as m; m.parse("out")'
+if command -v gnuplot >/dev/null; then
+    want "no name is run" [ -z "$(find . -name ran)" ]
+    has odd/timeline.svg 'service down, unexpected'
+    has calm/timeline.svg '>down 44 s<'
+    lacks calm/timeline.svg 'unexpected|>vm<'
+fi
+
+# The drain that follows a refused one is drawn as a drain.
+mkdir again
+state() { # TIME STATE [REASON]
+    jq -cn --arg t "2030-01-01T$1Z" --arg s "$2" --arg r "${3-}" '{Type: "NodeStatusNotification", Timestamp: $t,
+        Node: "n1", Status: $s, Attempt: 1} + if $r == "" then {} else {Reason: $r} end'
+}
+{
+    state 00:00:00 Suspending
+    state 00:00:01 Suspending SuspendNotBegun
+    state 00:00:12 Suspending SuspendNotBegun
+    state 00:02:00 Installing
+    state 00:03:00 Resuming
+} >again/records.ndjson
+ends 0 report again --format csv --table states
+has out '^n1,1.000,22.000,21.000,Suspending,SuspendNotBegun,'
+has out '^n1,22.000,120.000,98.000,Suspending,,1,true$'
+finish "each report has the downtime of services"
