@@ -67,7 +67,7 @@ downtime() {
             "$caucus" capture testbed --out "$work/captured$i.json" 2>"$work/assumed"
             "$caucus" forecast "$work/captured$i.json" --profile "$work/bed/profile.json" --format json >"$work/forecast$i.json"
             jq -e '.BasedOn.Runs == 5' "$work/forecast$i.json" >/dev/null || fail "the forecast is not based on five runs"
-            forecast=$(jq -e 'FORECAST' "$work/forecast$i.json") ||
+            forecast=$(jq -e '.Services[] | select(.Name == "db") | .DownSeconds' "$work/forecast$i.json") ||
                 fail "the forecast has no downtime of the database"
         fi
         client_start
