@@ -27,6 +27,16 @@ static const struct measure the_length = {offsetof(struct comparison, length), L
                                           true};
 static const struct measure role_down = {AT_MEAN(SUMMARY_ROLE_DOWN_S), LONG, "seconds a run", 1,
                                          false};
+static const struct measure service_down = {AT_MEAN(SUMMARY_SERVICE_DOWN_S), LONG, "seconds a run",
+                                            1, false};
+static const struct measure services_lost = {AT_MEAN(SUMMARY_SERVICES_LOST), OFTEN, "in 100 runs",
+                                             100, false};
+
+bool report_has_services(const struct report *report)
+{
+    return report->cell_count > 0 &&
+           !isnan(report->cells[0].summary.means[SUMMARY_SERVICE_DOWN_S].value);
+}
 
 static struct measure event_measure(enum summary_event event)
 {
@@ -208,7 +218,12 @@ char *report_change(const struct report *report, size_t policy)
     }
     say_ends(to, report, policy, risk.less + fails.less > 0);
     say_harm(to, report, policy, summary_event_phrases[SUMMARY_LEFT_SUSPENDED], &leaving);
-    say_harm(to, report, policy, "roles are down", &role_down);
+    if (report_has_services(report)) {
+        say_harm(to, report, policy, "services are down", &service_down);
+        say_harm(to, report, policy, "a service stays down", &services_lost);
+    } else {
+        say_harm(to, report, policy, "roles are down", &role_down);
+    }
     fputc('.', to);
     return fclose(to) == 0 ? text : NULL;
 }
@@ -252,8 +267,12 @@ struct report_verdict report_verdict(const struct report *report, size_t policy)
         }
     }
     ret.harm_count = ret.event_harms;
-    if (extent_of(report, policy, &role_down).more > 0) {
-        ret.harms[ret.harm_count++] = "roles are down longer";
+    bool services = report_has_services(report);
+    if (services && extent_of(report, policy, &services_lost).more > 0) {
+        ret.harms[ret.harm_count++] = "services stay down";
+    } else if (extent_of(report, policy, services ? &service_down : &role_down).more > 0) {
+        ret.harms[ret.harm_count++] =
+            services ? "services are down longer" : "roles are down longer";
     }
     if (breaks_rules(report, policy)) {
         ret.harms[ret.harm_count++] = "invariants are violated";

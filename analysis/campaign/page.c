@@ -133,11 +133,12 @@ static void say_interval(FILE *to, const struct stats_interval *interval, double
 
 static void say_cells(FILE *to, const struct report *report)
 {
+    bool services = report_has_services(report);
     char *columns =
         run_sentence("Cell|#Runs|#Half end within, min|#Nine in ten end within, min|#%s, "
-                     "%%|#Nodes out of service, min|#Roles down, s|#One vote from "
+                     "%%|#Nodes out of service, min|#%s down, s|#One vote from "
                      "losing quorum, min",
-                     summary_event_phrases[report->risk]);
+                     summary_event_phrases[report->risk], services ? "Services" : "Roles");
     markup_begin_table(to, "Cells", columns == NULL ? "" : columns);
     free(columns);
     for (size_t i = 0; i < report->cell_count; i++) {
@@ -149,7 +150,8 @@ static void say_cells(FILE *to, const struct report *report)
         say_interval(to, &s->length[SUMMARY_P90], 1, "%.1f", "never");
         say_interval(to, &s->events[report->risk], 100, "%.3g", "&ndash;");
         say_interval(to, &s->means[SUMMARY_SUSPENDED_MIN], 1, "%.1f", "&ndash;");
-        say_interval(to, &s->means[SUMMARY_ROLE_DOWN_S], 1, "%.1f", "&ndash;");
+        say_interval(to, &s->means[services ? SUMMARY_SERVICE_DOWN_S : SUMMARY_ROLE_DOWN_S], 1,
+                     "%.1f", "&ndash;");
         say_interval(to, &s->means[SUMMARY_EXPOSED_MIN], 1, "%.2g", "&ndash;");
         fputs("</tr>\n", to);
         free(name);

@@ -98,6 +98,9 @@ struct report_verdict {
 };
 struct report_verdict report_verdict(const struct report *report, size_t policy);
 
+/* False for the results of earlier versions, which measured only the downtime of single roles. */
+bool report_has_services(const struct report *report);
+
 /* Sentences, one after the other: what the numbers say. Each ends with a full stop. */
 void report_findings(const struct report *report, void (*each)(void *ctx, const char *sentence),
                      void *ctx);

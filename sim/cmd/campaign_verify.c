@@ -73,6 +73,9 @@ static bool took(void *ctx, uint32_t cell, uint64_t run, const struct result *is
         return false;
     }
     check->count++;
+    for (size_t i = RESULT_SERVICE_DOWN; is != NULL && i < RESULT_COLUMNS; i++) {
+        was.of[i] = was.of[i] == RESULT_NONE ? is->of[i] : was.of[i]; /* not measured then */
+    }
     if (is != NULL && memcmp(&was, is, sizeof was) == 0) {
         return true;
     }

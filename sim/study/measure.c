@@ -7,6 +7,7 @@
 #include "sim/run/checker.h"
 #include "sim/run/expect.h"
 #include "sim/run/turns.h"
+#include "sim/study/service_meter.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,6 +31,7 @@ struct meter {
         sim_nsec since; /* it runs nowhere; SIM_NEVER: it runs */
         uint32_t node;  /* where it runs, or ran last */
     } * roles;
+    struct service_meter services;
     const struct sim_play *play;
     struct sim_turn *turns; /* by node */
     cau_msec window;        /* the end of the last one that was used */
@@ -121,6 +123,7 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     mix(&m->digest, (uint64_t)what->kind << 56 | (uint64_t)what->code << 48 | what->node);
     mix(&m->digest, (uint64_t)what->value << 32 | what->coordinator);
     sum_up(m, what->at);
+    service_meter_event(&m->services, world, what);
     if (what->kind == SIM_COORDINATOR_STARTED && m->begin == SIM_NEVER) {
         m->begin = what->at;
     } else if (what->kind == SIM_SUSPENDED || what->kind == SIM_RESUMED) {
@@ -179,6 +182,7 @@ static struct meter *meter_new(const struct sim_measure_options *options)
     m->node_out = sim_zeroed(scenario->node_count, sizeof *m->node_out);
     m->roles = sim_zeroed(scenario->role_count, sizeof *m->roles);
     m->turns = sim_zeroed(scenario->node_count, sizeof *m->turns);
+    service_meter_init(&m->services, scenario);
     return m;
 }
 
@@ -188,6 +192,7 @@ static void meter_free(struct meter *m)
     free(m->node_out);
     free(m->roles);
     free(m->turns);
+    service_meter_clear(&m->services);
     free(m);
 }
 
@@ -255,6 +260,11 @@ static void meter_end(struct meter *m, const struct sim_outcome *outcome, struct
     ret->of[RESULT_WINDOWS] = m->windows;
     ret->of[RESULT_BEGUN] = m->begun;
     ret->of[RESULT_LATE] = m->late;
+    service_meter_end(&m->services, outcome->end);
+    for (uint32_t i = 0; i < m->scenario->service_count; i++) {
+        ret->of[RESULT_SERVICE_DOWN] += m->services.services[i].total / MSEC;
+        ret->of[RESULT_SERVICES_LOST] += m->services.services[i].down;
+    }
 }
 
 bool sim_measure_refuse(void *ret, char *why)

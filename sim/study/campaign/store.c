@@ -62,7 +62,8 @@ static int make_tables(struct store *store, char **reterr_why)
     return rc;
 }
 
-/* A store of an earlier version lacks the last columns; its runs had nothing to count in them. */
+/* A store of an earlier version lacks the last columns. Its runs had no windows to count; what
+ * became of their services is not known. */
 static int add_columns(struct store *store, char **reterr_why)
 {
     sqlite3_stmt *select = NULL;
@@ -70,8 +71,8 @@ static int add_columns(struct store *store, char **reterr_why)
     int there = sqlite3_column_count(select) - 2;
     sqlite3_finalize(select);
     for (int i = there; rc == 0 && there > RESULT_DIGEST && i < RESULT_COLUMNS; i++) {
-        char *sql =
-            cau_sentence("ALTER TABLE runs ADD %s INTEGER DEFAULT 0", result_columns[i].name);
+        char *sql = cau_sentence("ALTER TABLE runs ADD %s INTEGER DEFAULT %s",
+                                 result_columns[i].name, i < RESULT_SERVICE_DOWN ? "0" : "NULL");
         rc = execute(store, sql, reterr_why);
         free(sql);
     }

@@ -33,7 +33,7 @@
       "how often a role began to run on another node")                                             \
     X(ROLE_STOPS, "role_stops", "", NUMBER, NULL, 1, "how often a role did not run for a while")   \
     X(ROLE_DOWN, "role_down_ms", "ms", NUMBER, "role_down_s", RESULT_SECOND,                       \
-      "that roles did not run, all roles together")                                                \
+      "that roles did not run, all roles together; each instance of a clone counts")               \
     X(QUORUM_LOSSES, "quorum_losses", "", NUMBER, NULL, 1,                                         \
       "how often no partition was quorate, planned or not")                                        \
     X(NO_QUORUM, "no_quorum_ms", "ms", NUMBER, "no_quorum_s", RESULT_SECOND,                       \
@@ -56,7 +56,12 @@
     X(WINDOWS, "windows", "", NUMBER, NULL, 1, "windows in which nodes were begun")                \
     X(BEGUN, "begun_in_window", "nodes", NUMBER, NULL, 1,                                          \
       "that were begun in a window, further attempts included")                                    \
-    X(LATE, "ended_outside", "nodes", NUMBER, NULL, 1, "those of them that ended after it closed")
+    X(LATE, "ended_outside", "nodes", NUMBER, NULL, 1, "those of them that ended after it closed") \
+    X(SERVICE_DOWN, "service_down_ms", "ms", NUMBER, "service_down_s", RESULT_SECOND,              \
+      "that services had no running instance, or no promoted one, all services together; "         \
+      "empty: made by a version that did not measure it")                                          \
+    X(SERVICES_LOST, "services_lost", "services", NUMBER, "services_lost", 1,                      \
+      "that were up at some time and are down at the end; empty as for service_down_ms")
 /* clang-format on */
 
 #define RESULT_ID(id, name, unit, type, mean, per, what) RESULT_##id,

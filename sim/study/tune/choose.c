@@ -72,7 +72,7 @@ static bool is_worse(const struct tune_verdict *v, const struct tune_trial *tria
     }
     ret->is_later = is_later(v, trial, best, &ret->later);
     ret->exposed = is_more(trial, best, RESULT_EXPOSED, &ret->exposure);
-    ret->downed = is_more(trial, best, RESULT_ROLE_DOWN, &ret->downtime);
+    ret->downed = is_more(trial, best, RESULT_SERVICE_DOWN, &ret->downtime);
     return ret->is_later || ret->limit != NULL || ret->exposed || ret->downed;
 }
 

@@ -25,7 +25,7 @@ void tune_say_settings(struct cau_text *text, const struct tune_space *space,
 
 /* ---- the front ---- */
 
-enum { LENGTH, RISK, EXPOSED, ROLES_DOWN, GOODS };
+enum { LENGTH, RISK, EXPOSED, DOWNTIME, GOODS };
 
 /* What is to be small. Risk: how often some limit's event happens, all limits together. */
 static void goods_of(const struct tune_trial *trial, const struct tune_goal *goal, double *ret)
@@ -37,7 +37,7 @@ static void goods_of(const struct tune_trial *trial, const struct tune_goal *goa
     ret[LENGTH] = tune_objective(trial, goal->quantile).value;
     ret[RISK] = hits / (trial->runs > 0 ? trial->runs : 1);
     ret[EXPOSED] = tune_mean_of(trial, RESULT_EXPOSED);
-    ret[ROLES_DOWN] = tune_mean_of(trial, RESULT_ROLE_DOWN);
+    ret[DOWNTIME] = tune_mean_of(trial, RESULT_SERVICE_DOWN);
 }
 
 static bool beats(const double *a, const double *b)
@@ -153,7 +153,7 @@ void tune_say_front(struct cau_text *text, const struct tune_trials *trials,
                   "end and keep the\n          limits as far as that shows: those that no other "
                   "beats in all of these; alike ones once.\n          Risk: how often what is "
                   "limited happens, all limits together\n"
-                  "   length     risk  exposed  roles down  policy (* the recommended one, "
+                  "   length     risk  exposed    downtime  policy (* the recommended one, "
                   "in any case)\n");
     }
     for (uint32_t i = 0, many = 1; count > 1 && i < count; i += many) {
@@ -164,7 +164,7 @@ void tune_say_front(struct cau_text *text, const struct tune_trials *trials,
         }
         cau_text_printf(text, "%c %5.1f min  %5.2f %%  %3.2f min    %3.2f min  ",
                         places[i].index == best ? '*' : ' ', goods[LENGTH], 100 * goods[RISK],
-                        goods[EXPOSED], goods[ROLES_DOWN]);
+                        goods[EXPOSED], goods[DOWNTIME]);
         tune_say_settings(text, trials->space, &trials->list[places[i].index].candidate);
         cau_text_say(text, "\n");
     }
@@ -210,6 +210,7 @@ static void say_candidate(struct cau_text *text, const struct tune_trials *trial
                         (double)tune_hits(trial, &goal->limits[k]) /
                             (trial->runs > 0 ? trial->runs : 1));
     }
+    say_number(text, tune_mean_of(trial, RESULT_SERVICE_DOWN));
     cau_text_printf(text, ",%s\n", trial->why);
 }
 
@@ -221,7 +222,7 @@ void tune_say_candidates(struct cau_text *text, const struct tune_trials *trials
     for (uint32_t i = 0; i < goal->limit_count; i++) {
         cau_text_printf(text, ",\"%s\"", goal->limits[i].text);
     }
-    cau_text_say(text, ",why_out\n");
+    cau_text_say(text, ",service_down_min,why_out\n");
     for (uint32_t i = 0; i < trials->count; i++) {
         say_candidate(text, trials, goal, i, best);
     }

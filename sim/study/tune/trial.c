@@ -259,7 +259,7 @@ struct stats_interval tune_later(const struct tune_trial *a, const struct tune_t
 uint32_t tune_unlike(const struct tune_trial *a, const struct tune_trial *b)
 {
     static const enum result_column judged[] = {RESULT_OUTCOME, RESULT_LENGTH, RESULT_EXPOSED,
-                                                RESULT_SUSPENDED, RESULT_ROLE_DOWN};
+                                                RESULT_SUSPENDED, RESULT_SERVICE_DOWN};
     uint32_t count = 0;
     for (uint32_t i = 0; i < pairs_of(a, b); i++) {
         bool same = result_events(&a->rows[i]) == result_events(&b->rows[i]);

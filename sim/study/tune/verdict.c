@@ -146,7 +146,7 @@ static void say_reasons(struct cau_text *text, const struct tune_verdict *v)
             say_part(text, &between, "exposed", 7, &reason->exposure, "min");
         }
         if (reason->downed) {
-            say_part(text, &between, "roles down", 10, &reason->downtime, "min");
+            say_part(text, &between, "downtime", 10, &reason->downtime, "min");
         }
         cau_text_say(text, "\n");
         told = true;
@@ -207,8 +207,9 @@ static void say_held_out(struct cau_text *text, const struct tune_verdict *v)
     }
     cau_text_printf(text, "\n  exposed       %.2f min as it is, %.2f recommended, on average\n",
                     tune_mean_of(own, RESULT_EXPOSED), tune_mean_of(best, RESULT_EXPOSED));
-    cau_text_printf(text, "  roles down    %.2f min as it is, %.2f recommended, on average\n",
-                    tune_mean_of(own, RESULT_ROLE_DOWN), tune_mean_of(best, RESULT_ROLE_DOWN));
+    cau_text_printf(text, "  downtime      %.2f min as it is, %.2f recommended, on average\n",
+                    tune_mean_of(own, RESULT_SERVICE_DOWN),
+                    tune_mean_of(best, RESULT_SERVICE_DOWN));
     if (isinf(v->difference.high) || isinf(b.high)) {
         cau_text_say(text, "  inf: a run that fails or gives up has no length, and here there may "
                            "be too many of them\n");
