@@ -63,8 +63,9 @@ static void help(void)
     puts(
         "usage: caucus forecast SCENARIO [OPTION]...\n\n"
         "Simulates many runs and says in a few lines what the next one will be like: the order of\n"
-        "nodes, how long it takes, which roles are interrupted, when quorum is tightest, and what\n"
-        "may go wrong. `caucus capture` makes a scenario of your own cluster.\n");
+        "nodes, how long it takes, which services are interrupted, what the run waits for, when\n"
+        "quorum is tightest, and what may go wrong.\n"
+        "`caucus capture` makes a scenario of your own cluster.\n");
     cau_flags_help(stdout, &flags);
     puts("\nOptions of a run (`caucus policy explain`) work here, too: --max-failed-nodes 1.\n\n"
          "Exit code: 0, or 64 wrong use, 65 bad scenario or profile, 70 internal.");
@@ -75,6 +76,7 @@ static void help(void)
 struct answer {
     const struct scenario *scenario;
     const struct forecast *forecast;
+    const struct cau_names *names;
     uint64_t seed;
 };
 
@@ -104,6 +106,18 @@ static const char *node_name(const struct answer *answer, uint32_t node)
     return node == CAU_NO_NODE ? NULL : answer->scenario->nodes[node].name;
 }
 
+/* Nothing unless the reason names a service. */
+static void append_service(struct cau_text *text, const struct answer *answer, uint32_t node,
+                           uint8_t why, uint32_t service)
+{
+    char message[CAU_SENTENCE_MAX];
+    if (cau_why_names_service(why)) {
+        say_text(text, ",\"Service\":", cau_name_service(answer->names, service));
+        say_text(text,
+                 ",\"Message\":", cau_sentence_node(answer->names, node, why, service, message));
+    }
+}
+
 static void say_nodes(struct cau_text *text, const struct answer *answer)
 {
     const struct forecast *forecast = answer->forecast;
@@ -118,6 +132,7 @@ static void say_nodes(struct cau_text *text, const struct answer *answer)
             cau_text_say(text, between);
             say_text(text, "{\"Node\":", node_name(answer, i));
             say_text(text, ",\"Error\":", cau_word_reason(forecast->errors[i]));
+            append_service(text, answer, i, forecast->errors[i], forecast->error_services[i]);
             cau_text_say(text, "}");
             between = ",";
         }
@@ -125,15 +140,72 @@ static void say_nodes(struct cau_text *text, const struct answer *answer)
     cau_text_say(text, "]");
 }
 
+/* The role that stands for a service: its promoted instance, or else its first. */
+static const char *role_name(const struct scenario *scenario, uint32_t index)
+{
+    const struct scenario_service *service = &scenario->services[index];
+    for (uint32_t i = 0; i < service->role_count; i++) {
+        if (scenario->roles[service->roles[i]].promoted) {
+            return scenario->roles[service->roles[i]].name;
+        }
+    }
+    return scenario->roles[service->roles[0]].name;
+}
+
 static void say_roles(struct cau_text *text, const struct answer *answer)
 {
     const char *between = "";
     cau_text_say(text, ",\"Roles\":[");
-    for (uint32_t i = 0; i < answer->scenario->role_count; i++) {
-        if (answer->forecast->role_down[i] > 0) {
+    for (uint32_t i = 0; i < answer->scenario->service_count; i++) {
+        if (answer->forecast->services[i].until_end > 0) {
             cau_text_say(text, between);
-            say_text(text, "{\"Role\":", answer->scenario->roles[i].name);
-            say_seconds(text, ",\"DownSeconds\":", answer->forecast->role_down[i]);
+            say_text(text, "{\"Role\":", role_name(answer->scenario, i));
+            say_seconds(text, ",\"DownSeconds\":", answer->forecast->services[i].until_end);
+            cau_text_say(text, "}");
+            between = ",";
+        }
+    }
+    cau_text_say(text, "]");
+}
+
+/* Under the names that a real run's report has: each member of a group with the group's figures. */
+static void append_services(struct cau_text *text, const struct answer *answer)
+{
+    const struct scenario *scenario = answer->scenario;
+    const char *between = "";
+    cau_text_say(text, ",\"Services\":[");
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        const struct scenario_service *service = &scenario->services[i];
+        const struct scenario_role *role = &scenario->roles[service->roles[0]];
+        const struct forecast_service *own = &answer->forecast->services[i];
+        uint32_t members = role->clone ? 0 : role->member_count;
+        for (uint32_t k = 0; service->guarded && (k == 0 || k < members); k++) {
+            cau_text_say(text, between);
+            say_text(text, "{\"Name\":", members > 0 ? role->members[k] : service->name);
+            say_text(text, ",\"Group\":", members > 0 ? service->name : NULL);
+            say_seconds(text, ",\"DownSeconds\":", own->down);
+            say_seconds(text, ",\"DownSecondsAtMost\":", own->at_most);
+            cau_text_printf(text, ",\"Unknown\":%s,\"Outages\":%" PRIu32 ",\"RestartsInPlace\":%s}",
+                            own->at_most > own->down ? "true" : "false", own->outages,
+                            own->restarts_in_place ? "true" : "false");
+            between = ",";
+        }
+    }
+    cau_text_say(text, "]");
+}
+
+static void append_waits(struct cau_text *text, const struct answer *answer)
+{
+    const char *between = "";
+    cau_text_say(text, ",\"Waits\":[");
+    for (uint32_t i = 0; i < answer->scenario->node_count; i++) {
+        const struct forecast_wait *wait = &answer->forecast->waits[i];
+        if (wait->length > 0) {
+            cau_text_say(text, between);
+            say_text(text, "{\"Node\":", node_name(answer, i));
+            say_seconds(text, ",\"Seconds\":", wait->length);
+            say_text(text, ",\"Reason\":", cau_word_reason(wait->why));
+            append_service(text, answer, i, wait->why, wait->service);
             cau_text_say(text, "}");
             between = ",";
         }
@@ -157,7 +229,9 @@ static void say_risk(struct cau_text *text, const struct answer *answer)
         say_text(text, ",\"While\":", node_name(answer, loss->out));
         cau_text_printf(text, ",\"QuorumLost\":%s", loss->quorum_lost ? "true" : "false");
         say_text(text,
-                 ",\"Role\":", loss->down > 0 ? answer->scenario->roles[loss->role].name : NULL);
+                 ",\"Role\":", loss->down > 0 ? role_name(answer->scenario, loss->service) : NULL);
+        say_text(text, ",\"Service\":",
+                 loss->down > 0 ? answer->scenario->services[loss->service].name : NULL);
         say_seconds(text, ",\"DownSeconds\":", loss->down);
         cau_text_say(text, "}");
     }
@@ -228,6 +302,8 @@ static void say_json(struct cau_text *ret, const struct answer *answer, const ch
              ",\"Error\":", forecast->why == CAU_WHY_NONE ? NULL : cau_word_reason(forecast->why));
     say_nodes(ret, answer);
     say_roles(ret, answer);
+    append_services(ret, answer);
+    append_waits(ret, answer);
     say_text(ret, ",\"TightestQuorum\":{\"While\":",
              forecast->tightest_count == 0
                  ? NULL
@@ -261,7 +337,6 @@ static int forecast(const struct request *request)
         scenario_free(scenario);
         return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }
-    scenario_plan_done(&plan);
     const struct forecast_options options = {.scenario = scenario,
                                              .seed = request->seed_given ? request->seed
                                                                          : scenario->seed,
@@ -270,11 +345,11 @@ static int forecast(const struct request *request)
     struct forecast made;
     int code = 0;
     if (forecast_make(&made, &options, &why) == 0) {
-        const struct answer answer = {scenario, &made, options.seed};
+        const struct answer answer = {scenario, &made, &plan.names, options.seed};
         struct cau_text text, json;
         cau_text_init(&text);
         cau_text_init(&json);
-        forecast_text(&text, scenario, &made);
+        forecast_text(&text, scenario, &made, &plan.names);
         if (request->json) {
             say_json(&json, &answer, text.data);
         }
@@ -286,6 +361,7 @@ static int forecast(const struct request *request)
         code = cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
     }
     forecast_done(&made);
+    scenario_plan_done(&plan);
     scenario_free(scenario);
     return code;
 }

@@ -1,11 +1,13 @@
-/* See forecast_text.h. Who reads it wants to go home: each line says one thing, and there are never
- * more than twelve: six of the run, two of nodes that are not updated, four of risks. */
+/* See forecast_text.h. Who reads it wants to go home: each line says one thing, and there are few:
+ * six of the run, two of nodes that are not updated, four of risks, and those of forecast_guard.h.
+ */
 #include "sim/cmd/forecast_text.h"
 
 #include "core/cli/calendar.h"
 #include "core/cli/units.h"
 #include "core/shell/words.h"
 #include "scenarios/format/plan.h"
+#include "sim/cmd/forecast_guard.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -14,19 +16,17 @@
 #include <time.h>
 
 #define NAMES_MAX   8 /* in a list; more are counted */
-#define ROLES_MAX   4
 #define REASONS_MAX 2u
-#define MORE        "           "          /* a line that goes on with the one above */
 #define START_MS    INT64_C(1893456000000) /* of a scenario that names no time */
 
 struct answer {
     struct cau_text *text;
     const struct scenario *scenario;
     const struct forecast *forecast;
+    const struct cau_names *names;
 };
 
-/* "6m30s", without what is too fine to be foretold. */
-static const char *say_span(sim_nsec span, char buf[CAU_UNIT_MAX])
+const char *forecast_span(sim_nsec span, char buf[CAU_UNIT_MAX])
 {
     const sim_nsec second = 1000000000, unit = span >= 600 * second ? 60 * second : second;
     return span == SIM_NEVER ? "never" : cau_duration_write((span + unit / 2) / unit * unit, buf);
@@ -74,16 +74,16 @@ static void say_usual(const struct answer *answer, bool measured)
     const char *between = " (";
     char span[CAU_UNIT_MAX];
     if ((from->restarts > 0) == measured) {
-        cau_text_printf(answer->text, "%srestart %s", between, say_span(usual.restart, span));
+        cau_text_printf(answer->text, "%srestart %s", between, forecast_span(usual.restart, span));
         between = ", ";
     }
     if ((from->installs > 0) == measured && usual.install != SIM_NEVER) {
-        cau_text_printf(answer->text, "%supdate %s", between, say_span(usual.install, span));
+        cau_text_printf(answer->text, "%supdate %s", between, forecast_span(usual.install, span));
         between = ", ";
     }
     const struct scenario_dist *resync = &answer->scenario->storage_resync;
     if (!measured && resync->law == LAW_FIXED && resync->a > 0) {
-        cau_text_printf(answer->text, "%sresync %s", between, say_span(resync->a, span));
+        cau_text_printf(answer->text, "%sresync %s", between, forecast_span(resync->a, span));
         between = ", ";
     }
     cau_text_say(answer->text, *between == ',' ? ")" : "");
@@ -135,7 +135,7 @@ static void say_order(const struct answer *answer)
     if (canaries > 0 && canaries < forecast->order_count) {
         cau_text_printf(text, "; %" PRIu32 " %s watched for %s first", canaries,
                         canaries == 1 ? "canary is" : "canaries are",
-                        say_span(options->policy.canary_soak_ms * 1000000, span));
+                        forecast_span(options->policy.canary_soak_ms * 1000000, span));
     }
     bool unknown = options->gate_count > 0 && answer->scenario->captured;
     cau_text_say(text, unknown ? "; a gate that closes adds to the time\n" : "\n");
@@ -176,8 +176,8 @@ static void say_length(const struct answer *answer)
         say_windows(answer);
         return;
     }
-    say_span(forecast->half, half);
-    say_span(forecast->most, most);
+    forecast_span(forecast->half, half);
+    forecast_span(forecast->most, most);
     say_clock(answer->scenario, forecast->half, then);
     say_clock(answer->scenario, forecast->most, later);
     bool same = strcmp(half, most) == 0;
@@ -192,55 +192,15 @@ static void say_length(const struct answer *answer)
     cau_text_say(answer->text, "\n");
 }
 
-/* Its name; a capture numbers the instances of a clone, as in "pg@2", which nobody needs here. */
-static void say_role(const struct answer *answer, uint32_t role)
+static void append_slower(const struct answer *answer)
 {
-    const char *name = answer->scenario->roles[role].name;
-    bool numbered = answer->scenario->captured && answer->scenario->roles[role].clone;
-    cau_text_add(answer->text, name, numbered ? strcspn(name, "@") : strlen(name));
-}
-
-/* After `than` (CAU_NO_NODE: none) the role that is down longest; of equals the next. */
-static uint32_t next_role(const struct answer *answer, uint32_t than)
-{
-    const sim_nsec *down = answer->forecast->role_down;
-    uint32_t best = CAU_NO_NODE;
-    for (uint32_t i = 0; i < answer->scenario->role_count; i++) {
-        bool after =
-            than == CAU_NO_NODE || down[i] < down[than] || (down[i] == down[than] && i > than);
-        if (down[i] > 0 && after && (best == CAU_NO_NODE || down[i] > down[best])) {
-            best = i;
-        }
-    }
-    return best;
-}
-
-static void say_roles(const struct answer *answer)
-{
-    const sim_nsec *down = answer->forecast->role_down;
-    struct cau_text *text = answer->text;
     char span[CAU_UNIT_MAX];
-    uint32_t shown = 0, brief = 0, more = 0;
-    cau_text_say(text, "Downtime   ");
-    for (uint32_t i = next_role(answer, CAU_NO_NODE); i != CAU_NO_NODE; i = next_role(answer, i)) {
-        if (down[i] < 1000000000) {
-            brief++;
-        } else if (shown == ROLES_MAX) {
-            more++;
-        } else {
-            cau_text_say(text, shown++ > 0 ? ", " : "");
-            say_role(answer, i);
-            cau_text_printf(text, " for %s", say_span(down[i], span));
-        }
+    if (answer->forecast->slower >= 1000000000 && answer->scenario->options.window_count == 0) {
+        cau_text_printf(answer->text,
+                        FORECAST_INDENT "plus at most %s: some operations have no time on record, "
+                                        "only a timeout\n",
+                        forecast_span(answer->forecast->slower, span));
     }
-    if (more > 0) {
-        cau_text_printf(text, ", and %" PRIu32 " more for at most %s", more, span);
-    }
-    if (brief > 0) {
-        cau_text_printf(text, "%sunder 1s for %" PRIu32 " role%s", shown > 0 ? ", " : "", brief,
-                        brief == 1 ? "" : "s");
-    }
-    cau_text_say(text, shown + brief == 0 ? "none\n" : "\n");
 }
 
 static void say_quorum(const struct answer *answer)
@@ -266,18 +226,14 @@ static void say_quorum(const struct answer *answer)
 /* As the report will have it, which names roles that cannot move: those of the first node. */
 static void say_reason(const struct answer *answer, uint32_t node, bool several, uint8_t why)
 {
-    const char *general = cau_sentence_reason(why), *sentence = general;
-    char own[CAU_SENTENCE_MAX], *wrong = NULL;
-    struct scenario_plan plan;
-    if (scenario_plan_init(&plan, answer->scenario, 0, 0, &wrong) == 0) {
-        sentence = cau_sentence_node(&plan.names, node, why, 0, own);
-        scenario_plan_done(&plan);
-    }
+    char own[CAU_SENTENCE_MAX];
+    const char *general = cau_sentence_reason(why);
+    const char *sentence =
+        cau_sentence_node(answer->names, node, why, answer->forecast->error_services[node], own);
     if (several && sentence != general) {
         cau_text_printf(answer->text, "; %s for example", answer->scenario->nodes[node].name);
     }
     cau_text_printf(answer->text, ": %s", sentence);
-    free(wrong);
 }
 
 /* A line for each reason why nodes fail, then for each why they are skipped; the last line counts
@@ -368,13 +324,13 @@ static void say_risks(const struct answer *answer)
 static void say_worst(const struct answer *answer, const struct forecast_loss *worst)
 {
     char span[CAU_UNIT_MAX];
-    cau_text_say(answer->text, MORE);
-    say_role(answer, worst->role);
+    cau_text_printf(answer->text, FORECAST_INDENT "%s",
+                    answer->scenario->services[worst->service].name);
     if (worst->down == SIM_NEVER) {
         cau_text_say(answer->text, " would stay down");
     } else {
         cau_text_printf(answer->text, " would be down longest, for %s,",
-                        say_span(worst->down, span));
+                        forecast_span(worst->down, span));
     }
     cau_text_printf(answer->text, " if %s failed while %s is out\n",
                     answer->scenario->nodes[worst->node].name,
@@ -391,15 +347,17 @@ static void say_losses(const struct answer *answer, bool first)
         if (loss->quorum_lost) {
             nodes[count++] = i;
         }
-        if (loss->down > 0 && (worst == NULL || loss->down > worst->down)) {
+        if (loss->down > 0 &&
+            (worst == NULL || forecast_is_down_longer(answer->scenario, loss, worst))) {
             worst = loss;
         }
     }
     cau_text_printf(answer->text,
                     "%show often your nodes fail is not known; if one lost power at the worst "
                     "moment:\n",
-                    first ? "Risk       " : MORE);
-    cau_text_say(answer->text, count == 0 ? MORE "quorum would hold" : MORE "quorum would be lost");
+                    first ? "Risk       " : FORECAST_INDENT);
+    cau_text_say(answer->text, count == 0 ? FORECAST_INDENT "quorum would hold"
+                                          : FORECAST_INDENT "quorum would be lost");
     cau_text_say(answer->text, count == 0   ? ""
                                : count == 1 ? " if it were "
                                             : " if it were any of ");
@@ -414,18 +372,21 @@ static void say_losses(const struct answer *answer, bool first)
 /* ---- all of it ---- */
 
 void forecast_text(struct cau_text *ret, const struct scenario *scenario,
-                   const struct forecast *forecast)
+                   const struct forecast *forecast, const struct cau_names *names)
 {
-    const struct answer answer = {ret, scenario, forecast};
+    const struct answer answer = {ret, scenario, forecast, names};
     bool rates = scenario->fault_count > 0 || knows_rates(scenario);
     cau_text_printf(ret, "Forecast   from %" PRIu32 " simulated runs of cluster %s\n",
                     forecast->runs, scenario->cluster);
     say_source(&answer, rates);
     say_order(&answer);
     say_length(&answer);
-    say_roles(&answer);
+    append_slower(&answer);
+    forecast_append_downtime(ret, scenario, forecast);
     say_quorum(&answer);
+    forecast_append_waits(ret, scenario, forecast, names);
     say_errors(&answer);
+    forecast_append_caveats(ret, scenario, forecast);
     if (rates) {
         say_risks(&answer);
     }

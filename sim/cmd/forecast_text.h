@@ -2,8 +2,15 @@
 #ifndef SIM_CMD_FORECAST_TEXT_H
 #define SIM_CMD_FORECAST_TEXT_H
 
+#include "core/cli/units.h"
 #include "core/shell/text.h"
+#include "core/shell/words.h"
 #include "sim/study/forecast.h"
+
+#define FORECAST_INDENT "           " /* a line that goes on with the one above */
+
+/* "6m30s", without what is too fine to be foretold. */
+const char *forecast_span(sim_nsec span, char buf[CAU_UNIT_MAX]);
 
 /* Durations that stand for the others; SIM_NEVER: there is none. */
 struct forecast_usual {
@@ -12,6 +19,6 @@ struct forecast_usual {
 struct forecast_usual forecast_usual(const struct scenario *scenario);
 
 void forecast_text(struct cau_text *ret, const struct scenario *scenario,
-                   const struct forecast *forecast);
+                   const struct forecast *forecast, const struct cau_names *names);
 
 #endif

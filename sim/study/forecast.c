@@ -4,6 +4,7 @@
 #include "core/shell/text.h"
 #include "sim/engine/memory.h"
 #include "sim/run/run.h"
+#include "sim/study/forecast_services.h"
 #include "sim/study/measure.h"
 #include "sim/study/pool.h"
 #include "sim/study/stats/stats.h"
@@ -220,81 +221,44 @@ static int make_many(struct forecast *ret, const struct forecast_options *option
 
 /* ---- one run, closely ---- */
 
-static void note_error(void *ctx, uint32_t coordinator, const struct cau_record *record)
+struct watcher {
+    struct forecast_watch services;
+    struct forecast *forecast; /* gets the errors; or NULL */
+};
+
+static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *record)
 {
-    struct forecast *forecast = ctx;
+    struct watcher *watcher = ctx;
+    struct forecast *forecast = watcher->forecast;
     (void)coordinator;
-    if (record->type == CAU_REC_NODE_RESULT) {
+    forecast_watch_record(&watcher->services, record);
+    if (forecast != NULL && record->type == CAU_REC_NODE_RESULT) {
         forecast->errors[record->node] = record->why;
+        forecast->error_services[record->node] = record->service;
         forecast->skipped[record->node] = record->status == CAU_STATUS_CANCELED;
-    } else if (record->type == CAU_REC_CLUSTER_RESULT) {
+    } else if (forecast != NULL && record->type == CAU_REC_CLUSTER_RESULT) {
         forecast->why = record->why;
     }
 }
 
-static void ignore(void *ctx, const struct sim_world *world, const struct sim_event *what)
+static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *what)
 {
-    (void)ctx;
-    (void)world;
-    (void)what;
+    forecast_watch_event(&((struct watcher *)ctx)->services, world, what);
 }
 
-/* The role that stands for this one, or CAU_NO_NODE. Instances of a clone are alike, and one less
- * is no loss: the first stands for all, unless one is promoted. A capture calls them "pg", "pg@2".
- */
-static uint32_t service_of(const struct scenario *scenario, uint32_t index)
+/* Plays that run of the scenario. The watcher's `services` are to be cleared in any case. */
+static int watch_run(struct watcher *watcher, const struct scenario *scenario, uint64_t seed,
+                     uint64_t number, struct sim_outcome *ret, char **reterr_why)
 {
-    const struct scenario_role *role = &scenario->roles[index];
-    size_t size = strcspn(role->name, "@");
-    uint32_t first = CAU_NO_NODE;
-    if (!role->clone || role->promoted) {
-        return index;
+    const struct sim_watch watch = {.ctx = watcher, .event = on_event, .record = on_record};
+    const struct sim_run_options run = {
+        .scenario = scenario, .seed = seed, .run = number, .engine = ENGINE, .watch = &watch};
+    forecast_watch_init(&watcher->services, scenario);
+    int rc = sim_run(&run, ret, reterr_why);
+    if (rc == 0) {
+        forecast_watch_end(&watcher->services, ret->end);
     }
-    for (uint32_t i = scenario->role_count; scenario->captured && i-- > 0;) {
-        const struct scenario_role *other = &scenario->roles[i];
-        if (strncmp(other->name, role->name, size) == 0 && strcspn(other->name, "@") == size) {
-            if (other->promoted) {
-                return CAU_NO_NODE;
-            }
-            first = i;
-        }
-    }
-    return first;
-}
-
-/* For how long each role ran nowhere; `ret_off`: whether it does not run in the end. One that moves
- * alive stops and starts in the same moment. */
-static void time_roles(const struct sim_outcome *outcome, const struct scenario *scenario,
-                       sim_nsec *ret_down, bool *ret_off)
-{
-    struct {
-        sim_nsec since;
-        uint32_t service, running; /* of those that it stands for */
-        bool stopped;
-    } *all = sim_zeroed(scenario->role_count, sizeof *all);
-    for (uint32_t i = 0; i < scenario->role_count; i++) {
-        all[i].service = service_of(scenario, i);
-        if (all[i].service != CAU_NO_NODE) {
-            all[all[i].service].running++;
-        }
-    }
-    for (size_t i = 0; i < outcome->event_log.count; i++) {
-        const struct sim_event *event = &outcome->event_log.events[i];
-        bool stops = event->kind == SIM_ROLE_STOPPED;
-        if ((!stops && event->kind != SIM_ROLE_STARTED) || all[event->value].stopped == stops ||
-            all[event->value].service == CAU_NO_NODE) {
-            continue;
-        }
-        uint32_t service = all[event->value].service;
-        all[event->value].stopped = stops;
-        ret_down[service] += ret_off[service] ? event->at - all[service].since : 0;
-        all[service].since = event->at;
-        ret_off[service] = (stops ? --all[service].running : ++all[service].running) == 0;
-    }
-    for (uint32_t i = 0; i < scenario->role_count; i++) {
-        ret_down[i] += ret_off[i] ? outcome->end - all[i].since : 0;
-    }
-    free(all);
+    return rc;
 }
 
 static int64_t to_spare(const struct sim_best *votes)
@@ -367,40 +331,6 @@ static void find_moments(const struct sim_event_log *log, sim_nsec *ret_at)
     }
 }
 
-static int look_closely(struct forecast *ret, const struct forecast_options *options,
-                        char **reterr_why)
-{
-    const struct scenario *scenario = options->scenario;
-    bool *off = sim_zeroed(scenario->role_count, sizeof *off);
-    ret->tightest_out = sim_zeroed(scenario->node_count, sizeof *ret->tightest_out);
-    ret->errors = sim_zeroed(scenario->node_count, sizeof *ret->errors);
-    ret->skipped = sim_zeroed(scenario->node_count, sizeof *ret->skipped);
-    ret->out_at = sim_zeroed(scenario->node_count, sizeof *ret->out_at);
-    ret->role_down = sim_zeroed(scenario->role_count, sizeof *ret->role_down);
-    const struct sim_watch watch = {.ctx = ret, .event = ignore, .record = note_error};
-    const struct sim_run_options run = {.scenario = scenario,
-                                        .seed = options->seed,
-                                        .run = ret->typical,
-                                        .engine = ENGINE,
-                                        .watch = &watch};
-    struct sim_outcome outcome;
-    int rc = sim_run(&run, &outcome, reterr_why);
-    if (rc == 0) {
-        time_roles(&outcome, scenario, ret->role_down, off);
-        find_tightest(ret, &outcome.event_log);
-        list_order(ret, &outcome, scenario->node_count);
-        if (ret->at_once > scenario->options.policy.max_parallel_nodes) {
-            ret->at_once = scenario->options.policy.max_parallel_nodes; /* the others were lost */
-        }
-        find_moments(&outcome.event_log, ret->out_at);
-        sim_outcome_done(&outcome);
-    }
-    free(off);
-    return rc;
-}
-
-/* ---- losses ---- */
-
 /* Another one, to be changed. */
 static struct scenario *copy_of(const struct scenario *scenario, char **reterr_why)
 {
@@ -408,8 +338,66 @@ static struct scenario *copy_of(const struct scenario *scenario, char **reterr_w
     struct scenario *copy =
         text == NULL ? NULL : scenario_read(text, strlen(text), NULL, reterr_why);
     free(text);
+    for (uint32_t i = 0; copy != NULL && i < copy->node_count; i++) { /* no new estimate */
+        copy->nodes[i].turn_ms = scenario->nodes[i].turn_ms;
+        copy->nodes[i].turn_policy = scenario->nodes[i].turn_policy;
+    }
     return copy;
 }
+
+/* The typical run, which ended at `end`, again with timeouts in place of unknown durations. */
+static int find_bounds(struct forecast *ret, const struct forecast_options *options, sim_nsec end,
+                       char **reterr_why)
+{
+    struct scenario *slow = copy_of(options->scenario, reterr_why);
+    struct watcher watcher = {0};
+    struct sim_outcome outcome;
+    int rc = slow == NULL ? -1 : 0;
+    if (slow != NULL && forecast_assume_timeouts(slow) &&
+        (rc = watch_run(&watcher, slow, options->seed, ret->typical, &outcome, reterr_why)) == 0) {
+        for (uint32_t i = 0; i < slow->service_count; i++) {
+            sim_nsec down = watcher.services.services[i].down;
+            ret->services[i].at_most = down > ret->services[i].down ? down : ret->services[i].down;
+        }
+        ret->slower = outcome.end > end ? outcome.end - end : 0;
+        sim_outcome_done(&outcome);
+    }
+    forecast_watch_clear(&watcher.services);
+    scenario_free(slow);
+    return rc;
+}
+
+static int look_closely(struct forecast *ret, const struct forecast_options *options,
+                        char **reterr_why)
+{
+    const struct scenario *scenario = options->scenario;
+    ret->tightest_out = sim_zeroed(scenario->node_count, sizeof *ret->tightest_out);
+    ret->errors = sim_zeroed(scenario->node_count, sizeof *ret->errors);
+    ret->error_services = sim_zeroed(scenario->node_count, sizeof *ret->error_services);
+    ret->skipped = sim_zeroed(scenario->node_count, sizeof *ret->skipped);
+    ret->out_at = sim_zeroed(scenario->node_count, sizeof *ret->out_at);
+    struct watcher watcher = {.forecast = ret};
+    struct sim_outcome outcome;
+    int rc = watch_run(&watcher, scenario, options->seed, ret->typical, &outcome, reterr_why);
+    ret->services = watcher.services.services;
+    ret->waits = watcher.services.waits;
+    watcher.services.services = NULL;
+    watcher.services.waits = NULL;
+    forecast_watch_clear(&watcher.services);
+    if (rc == 0) {
+        find_tightest(ret, &outcome.event_log);
+        list_order(ret, &outcome, scenario->node_count);
+        if (ret->at_once > scenario->options.policy.max_parallel_nodes) {
+            ret->at_once = scenario->options.policy.max_parallel_nodes; /* the others were lost */
+        }
+        find_moments(&outcome.event_log, ret->out_at);
+        rc = find_bounds(ret, options, outcome.end, reterr_why);
+        sim_outcome_done(&outcome);
+    }
+    return rc;
+}
+
+/* ---- losses ---- */
 
 /* A scenario of its own in which `node` loses its power for good at that moment. */
 static struct scenario *with_loss(const struct forecast_options *options, uint32_t node,
@@ -418,10 +406,6 @@ static struct scenario *with_loss(const struct forecast_options *options, uint32
     struct scenario *scenario = copy_of(options->scenario, reterr_why);
     if (scenario == NULL) {
         return NULL;
-    }
-    for (uint32_t i = 0; i < scenario->node_count; i++) { /* these need no new estimate */
-        scenario->nodes[i].turn_ms = options->scenario->nodes[i].turn_ms;
-        scenario->nodes[i].turn_policy = options->scenario->nodes[i].turn_policy;
     }
     scenario->faults = sim_zeroed(1, sizeof *scenario->faults);
     scenario->fault_count = 1;
@@ -443,36 +427,42 @@ static int try_loss(struct forecast_loss *ret, const struct forecast_options *op
 {
     sim_nsec at = forecast->out_at[ret->out];
     struct scenario *scenario = with_loss(options, ret->node, at, reterr_why);
+    struct watcher watcher = {0};
     struct sim_outcome outcome;
-    const struct sim_run_options run = {
-        .scenario = scenario, .seed = options->seed, .run = forecast->typical, .engine = ENGINE};
-    if (scenario == NULL || sim_run(&run, &outcome, reterr_why) != 0) {
-        scenario_free(scenario);
-        return -1;
-    }
-    bool *off = sim_zeroed(scenario->role_count, sizeof *off);
-    sim_nsec *down = sim_zeroed(scenario->role_count, sizeof *down);
-    time_roles(&outcome, scenario, down, off);
-    for (size_t i = 0; i < outcome.event_log.count; i++) {
+    int rc = scenario == NULL ? -1
+                              : watch_run(&watcher, scenario, options->seed, forecast->typical,
+                                          &outcome, reterr_why);
+    for (size_t i = 0; rc == 0 && i < outcome.event_log.count; i++) {
         ret->quorum_lost |= outcome.event_log.events[i].kind == SIM_QUORUM_LOST;
     }
-    for (uint32_t i = 0; i < scenario->role_count; i++) {
-        sim_nsec length = off[i] ? SIM_NEVER : down[i];
-        if (length > ret->down) {
-            ret->role = i;
-            ret->down = length;
+    for (uint32_t i = 0; rc == 0 && i < scenario->service_count; i++) {
+        const struct forecast_loss own = {.service = i, .down = watcher.services.services[i].down};
+        if (forecast_is_down_longer(scenario, &own, ret)) {
+            ret->service = i;
+            ret->down = own.down;
         }
     }
-    free(off);
-    free(down);
-    sim_outcome_done(&outcome);
+    if (rc == 0) {
+        sim_outcome_done(&outcome);
+    }
+    forecast_watch_clear(&watcher.services);
     scenario_free(scenario);
-    return 0;
+    return rc;
 }
 
-static bool is_worse(const struct forecast_loss *a, const struct forecast_loss *b)
+bool forecast_is_down_longer(const struct scenario *scenario, const struct forecast_loss *a,
+                             const struct forecast_loss *b)
 {
-    return a->quorum_lost != b->quorum_lost ? a->quorum_lost : a->down > b->down;
+    return a->down != b->down
+               ? a->down > b->down
+               : a->down > 0 && forecast_matters_more(scenario, a->service, b->service);
+}
+
+static bool is_worse(const struct scenario *scenario, const struct forecast_loss *a,
+                     const struct forecast_loss *b)
+{
+    return a->quorum_lost != b->quorum_lost ? a->quorum_lost
+                                            : forecast_is_down_longer(scenario, a, b);
 }
 
 /* Each node, while each other one is out. */
@@ -493,7 +483,7 @@ static int try_losses(struct forecast *ret, const struct forecast_options *optio
             if (loss.out != node && try_loss(&loss, options, ret, reterr_why) != 0) {
                 return -1;
             }
-            if (is_worse(&loss, &ret->losses[node])) {
+            if (is_worse(options->scenario, &loss, &ret->losses[node])) {
                 ret->losses[node] = loss;
             }
         }
@@ -520,6 +510,8 @@ void forecast_done(struct forecast *forecast)
     free(forecast->errors);
     free(forecast->skipped);
     free(forecast->out_at);
-    free(forecast->role_down);
+    free(forecast->error_services);
+    free(forecast->services);
+    free(forecast->waits);
     free(forecast->losses);
 }

@@ -22,9 +22,24 @@ struct forecast_event {
 /* `node` loses its power, for good, while `out` is out of service. */
 struct forecast_loss {
     uint32_t node, out; /* out CAU_NO_NODE: nothing comes of it at any moment */
-    uint32_t role; /* the one that is down longest, and for how long; SIM_NEVER: it stays down */
+    uint32_t service; /* the one that is down longest, and for how long; SIM_NEVER: it stays down */
     sim_nsec down;
     bool quorum_lost;
+};
+
+struct forecast_service {
+    sim_nsec until_end; /* its downtime in the run */
+    sim_nsec down;      /* the same; SIM_NEVER: it is still down at the end */
+    sim_nsec at_most;   /* if each operation of unknown duration took its timeout */
+    uint32_t outages;
+    bool migrates, restarts_in_place;
+};
+
+/* How long the service guard holds a node up in all, and the main cause. */
+struct forecast_wait {
+    sim_nsec length;
+    uint32_t service; /* its id */
+    uint8_t why;      /* enum cau_reason */
 };
 
 struct forecast {
@@ -48,9 +63,12 @@ struct forecast {
     bool *skipped;                 /* by node: it does not fail, the run ends before its turn */
     uint8_t why;                   /* that of the run */
     sim_nsec *out_at;              /* by node: a moment at which it is out; 0: none */
-    sim_nsec *role_down;           /* by role; of a clone its promoted or first instance has it */
-    struct sim_best tightest;      /* the votes when fewest could be spared */
-    uint32_t *tightest_out;        /* the nodes that are out then, the latest last */
+    uint32_t *error_services;      /* by node: the id of the service that its error names, or 0 */
+    struct forecast_service *services; /* by service */
+    struct forecast_wait *waits;       /* by node */
+    sim_nsec slower;          /* what the run would take longer, if services were down `at_most` */
+    struct sim_best tightest; /* the votes when fewest could be spared */
+    uint32_t *tightest_out;   /* the nodes that are out then, the latest last */
     uint32_t tightest_count;
     /* Where nothing says how often nodes fail; else, or if no node is taken out, there are none. */
     struct forecast_loss *losses; /* by node */
@@ -66,5 +84,9 @@ struct forecast_options {
 /* Returns 0, or < 0 with a sentence (malloc'd). forecast_done is due in any case. */
 int forecast_make(struct forecast *ret, const struct forecast_options *options, char **reterr_why);
 void forecast_done(struct forecast *forecast);
+
+/* Is the service of `a` down longer than that of `b`, or as long and of more importance? */
+bool forecast_is_down_longer(const struct scenario *scenario, const struct forecast_loss *a,
+                             const struct forecast_loss *b);
 
 #endif

@@ -1,0 +1,305 @@
+/* See forecast_guard.h. */
+#include "sim/cmd/forecast_guard.h"
+
+#include "core/shell/owned.h"
+#include "sim/cmd/forecast_text.h"
+#include "sim/study/forecast_services.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define SECOND       INT64_C(1000000000)
+#define SERVICES_MAX 4u /* in a list; more are counted */
+#define WAITS_MAX    2u
+#define WAIT_LEAST   (5 * SECOND) /* a shorter one is not worth a line */
+
+/* Names in a sentence. */
+struct name_list {
+    struct cau_text text;
+    uint32_t count;
+};
+
+static void list_add(struct name_list *list, const char *name)
+{
+    if (list->count == 0) {
+        cau_text_init(&list->text);
+    }
+    if (list->count++ < SERVICES_MAX) {
+        cau_text_printf(&list->text, "%s%s", list->count > 1 ? ", " : "", name);
+    }
+}
+
+/* Appends the names between two texts, unless there are none, and frees them. */
+static void list_finish(struct name_list *list, struct cau_text *text, const char *before,
+                        const char *after)
+{
+    if (list->count == 0) {
+        return;
+    }
+    cau_text_printf(text, "%s%s", before, list->text.data);
+    if (list->count > SERVICES_MAX) {
+        cau_text_printf(text, " and %" PRIu32 " more", list->count - SERVICES_MAX);
+    }
+    cau_text_say(text, after);
+    cau_text_done(&list->text);
+}
+
+/* ---- downtime ---- */
+
+/* Of the services that are not `listed`, the one that may be down longest; or CAU_NO_NODE. */
+static uint32_t longest_down(const struct scenario *scenario, const struct forecast *forecast,
+                             const bool *listed)
+{
+    uint32_t best = CAU_NO_NODE;
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        sim_nsec own = forecast->services[i].at_most;
+        sim_nsec other = best == CAU_NO_NODE ? 0 : forecast->services[best].at_most;
+        if (!listed[i] && own >= SECOND &&
+            (own > other || (own == other && forecast_matters_more(scenario, i, best)))) {
+            best = i;
+        }
+    }
+    return best;
+}
+
+static void append_outage(struct cau_text *text, const char *name,
+                          const struct forecast_service *service)
+{
+    char span[CAU_UNIT_MAX];
+    if (service->down == SIM_NEVER) {
+        cau_text_printf(text, "%s stays down", name);
+    } else if (service->at_most == SIM_NEVER) {
+        cau_text_printf(text, "%s unknown", name);
+    } else {
+        cau_text_printf(text,
+                        service->at_most > service->down ? "%s unknown, at most %s" : "%s for %s",
+                        name, forecast_span(service->at_most, span));
+    }
+}
+
+static void append_interrupted(struct cau_text *text, const struct scenario *scenario,
+                               const struct forecast *forecast)
+{
+    CAU_OWNED bool *listed = calloc(scenario->service_count + 1, sizeof *listed);
+    const char *between = ", ";
+    uint32_t shown = 0, long_ones = 0, brief = 0, next;
+    char span[CAU_UNIT_MAX];
+    if (listed == NULL) {
+        text->failed = true;
+        return;
+    }
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        const struct forecast_service *service = &forecast->services[i];
+        long_ones += service->at_most >= SECOND;
+        brief += service->at_most > 0 && service->at_most < SECOND;
+        between = service->at_most > service->down ? "; " : between;
+    }
+    while ((next = longest_down(scenario, forecast, listed)) != CAU_NO_NODE &&
+           shown < SERVICES_MAX) {
+        cau_text_say(text, shown++ > 0 ? between : "");
+        append_outage(text, scenario->services[next].name, &forecast->services[next]);
+        listed[next] = true;
+    }
+    if (next != CAU_NO_NODE) {
+        sim_nsec longest = forecast->services[next].at_most;
+        cau_text_printf(text, "%sand %" PRIu32 " more%s%s", between, long_ones - shown,
+                        longest == SIM_NEVER ? "" : " for at most ",
+                        longest == SIM_NEVER ? "" : forecast_span(longest, span));
+    }
+    if (brief > 0) {
+        cau_text_printf(text, "%sunder 1s for %" PRIu32 " service%s", shown > 0 ? between : "",
+                        brief, brief == 1 ? "" : "s");
+    }
+    cau_text_say(text, shown + brief == 0 ? "none" : "");
+}
+
+void forecast_append_downtime(struct cau_text *text, const struct scenario *scenario,
+                              const struct forecast *forecast)
+{
+    struct name_list live = {0}, restarted = {0};
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        const struct forecast_service *service = &forecast->services[i];
+        if (service->migrates && service->at_most == 0) {
+            list_add(&live, scenario->services[i].name);
+        }
+        if (service->restarts_in_place) {
+            list_add(&restarted, scenario->services[i].name);
+        }
+    }
+    cau_text_say(text, "Downtime   ");
+    append_interrupted(text, scenario, forecast);
+    list_finish(&live, text, "; ", live.count == 1 ? " migrates live" : " migrate live");
+    cau_text_say(text, "\n");
+    list_finish(&restarted, text, "Restarts   ",
+                ": also on nodes that stay in service, for an order constraint or a clone without "
+                "interleave\n");
+}
+
+/* ---- waits ---- */
+
+static bool is_alike(const struct forecast_wait *a, const struct forecast_wait *b)
+{
+    return a->why == b->why && a->service == b->service;
+}
+
+/* One line for all nodes that wait for the same as `node`. A node that fails for it has the cause
+ * in its own line. */
+static void append_wait(struct cau_text *text, const struct scenario *scenario,
+                        const struct forecast *forecast, const struct cau_names *names,
+                        uint32_t node, bool *listed)
+{
+    const struct forecast_wait *wait = &forecast->waits[node];
+    const char *name = cau_name_service(names, wait->service);
+    struct name_list nodes = {0};
+    char span[CAU_UNIT_MAX], message[CAU_SENTENCE_MAX];
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        if (is_alike(&forecast->waits[i], wait)) {
+            list_add(&nodes, scenario->nodes[i].name);
+            listed[i] = true;
+        }
+    }
+    list_finish(&nodes, text, "", nodes.count > 1 ? " for up to " : " for ");
+    cau_text_say(text, forecast_span(wait->length, span));
+    if (nodes.count == 1 && forecast->errors[node] == wait->why) {
+        cau_text_say(text, ", in vain\n");
+    } else if (wait->why == CAU_WHY_SERVICE_RECOVERING && name != NULL) {
+        cau_text_printf(text, ", until %s is as redundant as before\n", name);
+    } else {
+        cau_text_printf(text, ": %s\n",
+                        cau_sentence_node(names, node, wait->why, wait->service, message));
+    }
+}
+
+void forecast_append_waits(struct cau_text *text, const struct scenario *scenario,
+                           const struct forecast *forecast, const struct cau_names *names)
+{
+    CAU_OWNED bool *listed = calloc(scenario->node_count, sizeof *listed);
+    text->failed |= listed == NULL;
+    for (uint32_t line = 0; listed != NULL && line < WAITS_MAX; line++) {
+        uint32_t node = CAU_NO_NODE;
+        sim_nsec longest = WAIT_LEAST - 1;
+        for (uint32_t i = 0; i < scenario->node_count; i++) {
+            if (!listed[i] && forecast->waits[i].length > longest) {
+                longest = forecast->waits[i].length;
+                node = i;
+            }
+        }
+        if (node != CAU_NO_NODE) {
+            cau_text_say(text, line == 0 ? "Waits      " : FORECAST_INDENT);
+            append_wait(text, scenario, forecast, names, node, listed);
+        }
+    }
+}
+
+/* ---- what a simulation cannot know ---- */
+
+struct subject {
+    const struct scenario *scenario;
+    const struct scenario_service *service;
+    const struct scenario_role *role; /* its first */
+    const struct forecast_service *forecast;
+};
+
+/* `agent` is a list of CLASS:PROVIDER:TYPE. */
+static bool uses_agent(const struct subject *subject, const char *type)
+{
+    const char *agents = subject->role->agent;
+    for (const char *at = agents; (at = strstr(at, type)) != NULL; at++) {
+        if ((at == agents || strchr(": ", at[-1]) != NULL) &&
+            strchr(" ", at[strlen(type)]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Where all instances are promoted, as with Galera, the promotion itself proves the state. */
+static bool has_replicas(const struct subject *subject)
+{
+    return subject->service->promotable &&
+           subject->service->promoted_count < subject->service->role_count;
+}
+
+static bool has_only_score(const struct subject *subject)
+{
+    return has_replicas(subject) && !subject->role->probed && !uses_agent(subject, "drbd");
+}
+
+static bool has_unknown_catch_up(const struct subject *subject)
+{
+    return has_replicas(subject) && subject->scenario->captured && subject->role->catch_up == 0 &&
+           subject->scenario->measured.runs == 0;
+}
+
+static bool leaves_lock_file(const struct subject *subject)
+{
+    return !subject->role->rejoins && uses_agent(subject, "pgsql");
+}
+
+static bool needs_registering(const struct subject *subject)
+{
+    return !subject->role->rejoins &&
+           (uses_agent(subject, "SAPHana") || uses_agent(subject, "SAPHanaController"));
+}
+
+static bool moves_nfs_server(const struct subject *subject)
+{
+    return subject->forecast->outages > 0 && uses_agent(subject, "nfsserver");
+}
+
+static bool moves_lustre_target(const struct subject *subject)
+{
+    return subject->forecast->outages > 0 && uses_agent(subject, "Lustre");
+}
+
+static bool is_booth_site(const struct subject *subject)
+{
+    return uses_agent(subject, "booth-site");
+}
+
+static bool keeps_dlm_running(const struct subject *subject)
+{
+    return subject->scenario->options.policy.pause == CAU_PAUSE_NO_DRAIN &&
+           uses_agent(subject, "controld");
+}
+
+static const struct {
+    bool (*applies)(const struct subject *subject);
+    const char *message;
+} caveats[] = {
+    {keeps_dlm_running, ": a node that restarts while dlm runs on it is fenced; leave out "
+                        "force_pause_no_drain\n"},
+    {needs_registering, ": with AUTOMATED_REGISTER=false a former primary does not start until "
+                        "somebody registers it as the secondary\n"},
+    {leaves_lock_file, ": a former primary does not start until somebody has checked its data and "
+                       "removed PGSQL.lock\n"},
+    {has_only_score, ": only the promotion score is known, which does not prove that a replica is "
+                     "in sync; a probe in /etc/caucus/storage-probe can ask\n"},
+    {has_unknown_catch_up, ": how long a replica takes to catch up is not known; the run waits for "
+                           "that, up to recover_limit\n"},
+    {moves_nfs_server, ": after each move, clients also wait out the NFS server's grace period\n"},
+    {moves_lustre_target,
+     ": clients recover for minutes after each move; wait for that with --soak "
+     "or a gate, and save a move with --failback-mode NoFailback\n"},
+    {is_booth_site, ": each Booth site has its own lock, so do not update another site at the same "
+                    "time\n"},
+};
+
+void forecast_append_caveats(struct cau_text *text, const struct scenario *scenario,
+                             const struct forecast *forecast)
+{
+    const char *label = "Note       ";
+    for (size_t k = 0; k < sizeof caveats / sizeof *caveats; k++) {
+        struct name_list names = {0};
+        for (uint32_t i = 0; forecast->order_count > 0 && i < scenario->service_count; i++) {
+            const struct scenario_service *service = &scenario->services[i];
+            const struct subject subject = {scenario, service, &scenario->roles[service->roles[0]],
+                                            &forecast->services[i]};
+            if (service->guarded && caveats[k].applies(&subject)) {
+                list_add(&names, service->name);
+            }
+        }
+        list_finish(&names, text, label, caveats[k].message);
+        label = names.count > 0 ? FORECAST_INDENT : label;
+    }
+}
