@@ -7,7 +7,7 @@
 #include "core/shell/exit.h"
 #include "core/shell/file.h"
 #include "real-backend/capture/fit.h"
-#include "real-backend/capture/measured.h"
+#include "real-backend/capture/measured_services.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -64,7 +64,9 @@ static void help(void)
         "Measures how long updates and restarts took in real runs. With --on it writes a copy of\n"
         "SCENARIO that takes as long: it draws from a log-normal distribution where one fits, and\n"
         "else from the measured times. D is the Kolmogorov-Smirnov distance of the fit; 0 is\n"
-        "perfect. What was measured fewer than %u times stays as it is.\n\n",
+        "perfect. What was measured fewer than %u times stays as it is.\n"
+        "Each service is made to be down as long as it was when it moved, and each replica to\n"
+        "catch up as long. In a captured scenario one measurement is enough for that.\n\n",
         MEASURED_LEAST);
     cau_flags_help(stdout, &flags);
     puts("\nExit code: 0, or 64 wrong use, 65 bad run directory or scenario.");
@@ -109,6 +111,32 @@ static void print_table(const struct measured *measured)
                                                : "");
 }
 
+/* Medians. A live migration is shown as the part that runs on the old node. */
+static void print_services(const struct measured *measured)
+{
+    static const struct {
+        const char *head;
+        int kind;
+    } columns[] = {{"Downtime", MEASURED_OUTAGE},   {"Stop", SERVICE_OP_STOP},
+                   {"Start", SERVICE_OP_START},     {"Demote", SERVICE_OP_DEMOTE},
+                   {"Promote", SERVICE_OP_PROMOTE}, {"Migrate", SERVICE_OP_MIGRATE_TO},
+                   {"Catch up", MEASURED_CATCH_UP}};
+    printf("\n%-20s %5s", "Service (medians)", "Moves");
+    for (size_t k = 0; k < sizeof columns / sizeof *columns; k++) {
+        printf(" %8s", columns[k].head);
+    }
+    for (uint32_t i = 0; i < measured->service_count; i++) {
+        const struct measured_service *service = &measured->services[i];
+        printf("\n%-20s %5u", service->name, service->sets[MEASURED_OUTAGE].count);
+        for (size_t k = 0; k < sizeof columns / sizeof *columns; k++) {
+            const struct measured_set *set = &service->sets[columns[k].kind];
+            char median[CAU_UNIT_MAX];
+            printf(" %8s", set->count == 0 ? "-" : say(measured_median(set), median));
+        }
+    }
+    putchar('\n');
+}
+
 static int write_scenario(const struct request *request, const struct measured *measured)
 {
     char *why = NULL, *text = NULL;
@@ -147,6 +175,9 @@ static int calibrate(const struct request *request)
     if (code == 0) {
         measured_end(&measured);
         print_table(&measured);
+        if (measured.service_count > 0) {
+            print_services(&measured);
+        }
         code = request->scenario != NULL ? write_scenario(request, &measured) : 0;
     }
     measured_done(&measured);

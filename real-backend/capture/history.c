@@ -2,7 +2,7 @@
 #include "real-backend/capture/history.h"
 
 #include "core/shell/owned.h"
-#include "real-backend/capture/measured.h"
+#include "real-backend/capture/measured_services.h"
 
 #include <dirent.h>
 #include <string.h>
@@ -17,12 +17,24 @@ static void on_said(void *measured, const struct wire_said *said)
     }
 }
 
+static void on_report(void *measured, const struct wire_said *said)
+{
+    if (said->kind == WIRE_NOTE && said->text != NULL) {
+        measured_add_report(measured, said->text, strlen(said->text));
+    }
+}
+
 static void add_from_node(struct measured *measured, const struct capture_subject *subject)
 {
     CAU_OWNED char *why = NULL;
     struct wire_request request = {.verb = WIRE_FETCH, .name = "journal-"};
     real_ask(subject->cluster, wire_text(subject->answer->contact), &request, PATIENCE_MS, on_said,
              measured, &why);
+    if (measured->runs > 0 && why == NULL) {
+        request.name = "report.json";
+        real_ask(subject->cluster, wire_text(subject->answer->contact), &request, PATIENCE_MS,
+                 on_report, measured, &why);
+    }
 }
 
 /* They are called CLUSTER-TIME-RUN, so the order of their names is that of their times. */

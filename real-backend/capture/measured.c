@@ -6,6 +6,7 @@
 #include "core/shell/journal.h"
 #include "core/shell/owned.h"
 #include "real-backend/capture/fit.h"
+#include "real-backend/capture/measured_services.h"
 
 #include <errno.h>
 #include <math.h>
@@ -13,18 +14,22 @@
 #include <string.h>
 
 #define MSEC  INT64_C(1000000) /* ns */
-#define OURS  (100 * MSEC)     /* what a simulated coordinator takes for a drain, or for the lock */
 #define DRIFT 0.04 /* two series of runs on an idle testbed took 108 and 115 s on average */
 
 /* A node as its last record left it. */
 struct place {
     cau_msec since;
+    cau_msec waits_since; /* for the service guard, after its return; 0: it does not */
+    cau_msec waited;      /* for that, in this state */
+    cau_msec behind;      /* the same, up to the last time that a replica was behind */
+    uint32_t service;     /* that it waited for */
+    uint8_t why;
     uint32_t updates; /* installed since then, or tried */
     uint8_t state;
     bool smooth; /* nothing was in the way */
 };
 
-static bool add(struct measured_set *set, sim_nsec value)
+bool measured_set_add(struct measured_set *set, sim_nsec value)
 {
     if ((set->count & (set->count - 1)) == 0) { /* full at each power of two */
         sim_nsec *longer =
@@ -57,16 +62,16 @@ static bool leave(struct measured *measured, const struct place *place,
         {CAU_NODE_RESUMING, CAU_NODE_SOAKING, MEASURED_RETURN},
         {CAU_NODE_RESUMING, CAU_NODE_POST_SCRIPT, MEASURED_RETURN},
     };
-    sim_nsec length = (next->at - place->since) * MSEC;
+    sim_nsec length = (next->at - place->since - place->waited) * MSEC;
     for (size_t i = 0; place->smooth && i < sizeof passages / sizeof passages[0]; i++) {
         if (passages[i].state != place->state || passages[i].next != next->state) {
             continue;
         }
         if (passages[i].what != MEASURED_INSTALL) {
-            return add(&measured->sets[passages[i].what], length);
+            return measured_set_add(&measured->sets[passages[i].what], length);
         }
         for (uint32_t k = 0; k < place->updates; k++) { /* each its share */
-            if (!add(&measured->sets[MEASURED_INSTALL], length / place->updates)) {
+            if (!measured_set_add(&measured->sets[MEASURED_INSTALL], length / place->updates)) {
                 return false;
             }
         }
@@ -74,10 +79,45 @@ static bool leave(struct measured *measured, const struct place *place,
     return true;
 }
 
-/* Roles that are still on the move are part of any run. */
+static bool waits_for_recovery(const struct cau_record *record)
+{
+    return record->type == CAU_REC_NODE_STATUS && record->state == CAU_NODE_RESUMING &&
+           (record->why == CAU_WHY_SERVICE_RECOVERING || record->why == CAU_WHY_REPLICA_BEHIND);
+}
+
+/* Keeps the guard's waits apart: the simulation has them from monitor intervals and the time to
+ * catch up, which is measured here. */
+static bool track_waits(struct measured *measured, const struct cau_names *names,
+                        struct place *place, const struct cau_record *record)
+{
+    if (record->type != CAU_REC_NODE_STATUS && record->type != CAU_REC_NODE_RESULT) {
+        return true;
+    }
+    if (place->waits_since != 0) {
+        place->waited += record->at - place->waits_since;
+        place->behind = place->why == CAU_WHY_REPLICA_BEHIND ? place->waited : place->behind;
+    }
+    place->waits_since = waits_for_recovery(record) ? record->at : 0;
+    place->why = record->why;
+    if (place->waits_since != 0 && (place->behind == 0 || record->why == CAU_WHY_REPLICA_BEHIND)) {
+        place->service = record->service;
+    }
+    bool over = record->type == CAU_REC_NODE_RESULT || record->state != CAU_NODE_RESUMING;
+    const char *name = over ? cau_name_service(names, place->service) : NULL;
+    place->service = over ? 0 : place->service;
+    if (name == NULL || record->why != CAU_WHY_NONE) {
+        return true;
+    }
+    struct measured_service *service = measured_service(measured, name);
+    return service != NULL &&
+           measured_set_add(&service->sets[MEASURED_CATCH_UP], place->behind * MSEC);
+}
+
+/* Roles that are still on the move are part of any run, and so is the wait for their recovery. */
 static bool is_usual(const struct cau_record *record)
 {
-    return record->why == CAU_WHY_NONE || record->why == CAU_WHY_NOT_IDLE;
+    return record->why == CAU_WHY_NONE || record->why == CAU_WHY_NOT_IDLE ||
+           waits_for_recovery(record);
 }
 
 static bool take(struct measured *measured, struct place *places, const struct cau_record *record)
@@ -90,7 +130,8 @@ static bool take(struct measured *measured, struct place *places, const struct c
         measured->failures += record->outcome == CAU_UPDATE_FAILED;
     } else if (record->type == CAU_REC_NODE_RESULT) {
         if (place->smooth && place->state == CAU_NODE_RESUMING) {
-            fine = add(&measured->sets[MEASURED_RETURN], (record->at - place->since) * MSEC);
+            fine = measured_set_add(&measured->sets[MEASURED_RETURN],
+                                    (record->at - place->since - place->waited) * MSEC);
         }
         place->smooth = false;
     } else if (record->type == CAU_REC_NODE_STATUS && record->state == place->state) {
@@ -125,7 +166,9 @@ static int read_all(struct measured *measured, struct cau_journal_reader *reader
             if (early && places[action->record.node].state == CAU_NODE_SCANNING) {
                 scanned = action->record.at;
             }
-            fine = take(measured, places, &action->record);
+            fine = track_waits(measured, cau_journal_names(reader), &places[action->record.node],
+                               &action->record) &&
+                   take(measured, places, &action->record);
         }
     }
     if (scanned > 0) {
@@ -178,7 +221,11 @@ int measured_add(struct measured *measured, const char *dir, char **reterr_why)
     if (why != NULL) {
         *reterr_why = cau_sentence("%s: %s", path, why);
     }
-    return rc;
+    CAU_OWNED char *missing = NULL;
+    CAU_OWNED char *report_path = rc != 0 ? NULL : cau_sentence("%s/report.json", dir);
+    CAU_OWNED char *report =
+        report_path == NULL ? NULL : cau_read_file(report_path, &size, &missing);
+    return report == NULL || measured_add_report(measured, report, size) ? rc : -ENOMEM;
 }
 
 static int rising(const void *a, const void *b)
@@ -187,12 +234,20 @@ static int rising(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
+static void sort_sets(struct measured_set *sets, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (sets[i].count > 0) {
+            qsort(sets[i].values, sets[i].count, sizeof(sim_nsec), rising);
+        }
+    }
+}
+
 void measured_end(struct measured *measured)
 {
-    for (size_t i = 0; i < MEASURED_KINDS; i++) {
-        if (measured->sets[i].count > 0) {
-            qsort(measured->sets[i].values, measured->sets[i].count, sizeof(sim_nsec), rising);
-        }
+    sort_sets(measured->sets, MEASURED_KINDS);
+    for (uint32_t i = 0; i < measured->service_count; i++) {
+        sort_sets(measured->services[i].sets, MEASURED_SERVICE_KINDS);
     }
 }
 
@@ -211,35 +266,7 @@ static bool draw_from(const struct measured_set *set, struct scenario *scenario,
     return scenario_set_values(scenario, dist, set->values, set->count) == 0;
 }
 
-/* How long the roles of a node take to leave it, with those that wait for them, if each took `more`
- * than the scenario says; clones stop with it. */
-static sim_nsec longest_move(const struct scenario *scenario, uint32_t node, sim_nsec more)
-{
-    CAU_OWNED sim_nsec *wait = calloc(scenario->role_count + 1, sizeof *wait);
-    sim_nsec longest = 0;
-    for (bool grown = wait != NULL; grown;) {
-        grown = false;
-        for (uint32_t i = 0; i < scenario->role_count; i++) {
-            const struct scenario_role *role = &scenario->roles[i];
-            if (wait[i] == 0 && (role->node != node || role->clone)) {
-                continue;
-            }
-            sim_nsec end = wait[i] + role->stop + role->start + (role->clone ? 0 : more);
-            longest = end > longest ? end : longest;
-            for (uint32_t k = 0; k < scenario->order_count; k++) {
-                const struct scenario_order *order = &scenario->order[k];
-                bool follows = order->restarts || scenario->roles[order->then].node == node;
-                if (order->first == i && follows && wait[order->then] < end) {
-                    wait[order->then] = end;
-                    grown = true;
-                }
-            }
-        }
-    }
-    return longest;
-}
-
-static sim_nsec mean(const struct measured_set *set)
+sim_nsec measured_mean(const struct measured_set *set)
 {
     sim_nsec sum = 0;
     for (uint32_t i = 0; i < set->count; i++) {
@@ -248,57 +275,10 @@ static sim_nsec mean(const struct measured_set *set)
     return set->count == 0 ? 0 : sum / set->count;
 }
 
-/* The same if no role waited for another, but for the node, which stops or starts only a few at a
- * time: clones too. `back`: they come to it. */
-static sim_nsec queued_move(const struct scenario *scenario, uint32_t node, sim_nsec more,
-                            bool back)
+sim_nsec measured_median(const struct measured_set *set)
 {
-    sim_nsec free_at[SCENARIO_ROLE_ACTIONS] = {0}, longest = 0;
-    for (uint32_t i = 0; i < scenario->role_count; i++) {
-        const struct scenario_role *role = &scenario->roles[i];
-        if (role->node != node) {
-            continue;
-        }
-        qsort(free_at, SCENARIO_ROLE_ACTIONS, sizeof *free_at, rising);
-        sim_nsec here = back ? role->start : role->stop, there = back ? role->stop : role->start;
-        free_at[0] += here + (role->clone ? 0 : more / 2);
-        sim_nsec end = free_at[0] + (role->clone ? 0 : there + more / 2);
-        longest = end > longest && !(back && role->clone) ? end : longest;
-    }
-    return longest;
-}
-
-/* All nodes together, away and back. */
-static sim_nsec all_moves(const struct scenario *scenario, sim_nsec more)
-{
-    sim_nsec all = 0;
-    for (uint32_t i = 0; i < scenario->node_count; i++) {
-        sim_nsec chain = longest_move(scenario, i, more);
-        sim_nsec away = queued_move(scenario, i, more, false),
-                 back = queued_move(scenario, i, more, true);
-        all += (away > chain ? away : chain) + (back > chain ? back : chain);
-    }
-    return all;
-}
-
-/* Roles leave a node and come back to it. What that took longer than the roles themselves is the
- * cluster's part, the same each time; where they took less, all are quicker by the same factor. */
-static void set_moves(const struct measured *measured, struct scenario *scenario)
-{
-    const struct measured_set *drains = &measured->sets[MEASURED_DRAIN];
-    const struct measured_set *returns = &measured->sets[MEASURED_RETURN];
-    sim_nsec took = mean(drains) + mean(returns->count > 0 ? returns : drains) - 2 * OURS;
-    sim_nsec wanted = took > 0 ? took * scenario->node_count : 0, all = all_moves(scenario, 0);
-    double factor = all > wanted ? (double)wanted / (double)all : 1;
-    sim_nsec more = 0;
-    for (sim_nsec step = wanted / 2; all < wanted && step >= MSEC; step /= 2) {
-        more += all_moves(scenario, more + step) <= wanted ? step : 0;
-    }
-    for (uint32_t i = 0; i < scenario->role_count; i++) {
-        struct scenario_role *role = &scenario->roles[i];
-        role->stop = (sim_nsec)((double)role->stop * factor) + (role->clone ? 0 : more / 2);
-        role->start = (sim_nsec)((double)role->start * factor) + (role->clone ? 0 : more / 2);
-    }
+    return set->count == 0 ? 0
+                           : (set->values[(set->count - 1) / 2] + set->values[set->count / 2]) / 2;
 }
 
 /* What real runs need for their connections, the lock and fresh package lists, beyond simulated
@@ -306,7 +286,7 @@ static void set_moves(const struct measured *measured, struct scenario *scenario
 static sim_nsec lead_of(const struct measured *measured)
 {
     sim_nsec lead = measured->leads == 0 ? 0 : measured->lead / measured->leads;
-    lead -= mean(&measured->sets[MEASURED_SCAN]) + OURS;
+    lead -= measured_mean(&measured->sets[MEASURED_SCAN]) + MEASURED_OURS;
     return lead > 0 && measured->sets[MEASURED_SCAN].count >= MEASURED_LEAST ? lead / MSEC * MSEC
                                                                              : 0;
 }
@@ -322,7 +302,7 @@ static double spread_of(const struct measured *measured)
         double took = 0, usual = 0;
         for (size_t kind = 0; kind < MEASURED_KINDS; kind++) {
             took += (double)run->sum[kind];
-            usual += (double)mean(&measured->sets[kind]) * run->count[kind];
+            usual += (double)measured_mean(&measured->sets[kind]) * run->count[kind];
         }
         if (took > 0 && usual > 0) {
             sum += log(took / usual);
@@ -344,6 +324,11 @@ bool measured_apply(const struct measured *measured, struct scenario *scenario)
 {
     const struct measured_set *sets = measured->sets;
     struct scenario_node *nodes = scenario->nodes;
+    CAU_OWNED bool *fixed = calloc(scenario->role_count + 1, sizeof *fixed);
+    if (fixed == NULL) {
+        return false;
+    }
+    measured_apply_services(measured, scenario, fixed);
     scenario->captured = true;
     scenario->measured =
         (struct scenario_measured){.runs = measured->runs,
@@ -366,7 +351,7 @@ bool measured_apply(const struct measured *measured, struct scenario *scenario)
         }
     }
     if (sets[MEASURED_DRAIN].count >= MEASURED_LEAST) {
-        set_moves(measured, scenario);
+        scenario->measured.lead += measured_apply_moves(measured, scenario, fixed);
     }
     for (uint32_t i = 0; fine && i < scenario->plugin_count; i++) {
         fine = draw_from(&sets[MEASURED_SCAN], scenario, &scenario->plugins[i].scan);
@@ -385,6 +370,13 @@ void measured_done(struct measured *measured)
     for (size_t i = 0; i < MEASURED_KINDS; i++) {
         free(measured->sets[i].values);
     }
+    for (uint32_t i = 0; i < measured->service_count; i++) {
+        for (size_t kind = 0; kind < MEASURED_SERVICE_KINDS; kind++) {
+            free(measured->services[i].sets[kind].values);
+        }
+        free(measured->services[i].name);
+    }
+    free(measured->services);
     free(measured->each);
     *measured = (struct measured){0};
 }

@@ -6,13 +6,16 @@
 
 #define MEASURED_LEAST 5u /* fewer say nothing: the scenario's own value stays */
 
+/* What a simulated coordinator takes for a drain, or for the lock: 100 ms. */
+#define MEASURED_OURS INT64_C(100000000)
+
 enum measured_what {
     MEASURED_SCAN,    /* looking for updates again, in a node's turn */
     MEASURED_INSTALL, /* one update */
     MEASURED_RESTART, /* from the order to the node being back in the cluster */
     MEASURED_STARTUP, /* from there until it is fully up, and a member again */
     MEASURED_DRAIN,   /* until its roles have left */
-    MEASURED_RETURN,  /* until they are back */
+    MEASURED_RETURN,  /* until they are back, without the service guard's waits */
     MEASURED_KINDS
 };
 
@@ -20,6 +23,13 @@ struct measured_set {
     sim_nsec *values; /* rising, once measured_end was called */
     uint32_t count;
 };
+
+/* False: no memory. */
+bool measured_set_add(struct measured_set *set, sim_nsec value);
+
+/* 0 of an empty set. The median needs rising values. */
+sim_nsec measured_mean(const struct measured_set *set);
+sim_nsec measured_median(const struct measured_set *set);
 
 /* How long all took in one run, by what it was. */
 struct measured_run {
@@ -30,6 +40,8 @@ struct measured_run {
 struct measured {
     struct measured_run *each; /* `runs` of them */
     struct measured_set sets[MEASURED_KINDS];
+    struct measured_service *services; /* see measured_services.h */
+    uint32_t service_count;
     sim_nsec lead;  /* from the start to the end of the first scans, summed up */
     uint32_t leads; /* over so many runs */
     uint32_t runs, installations, failures; /* of updates */
@@ -38,15 +50,15 @@ struct measured {
 /* Adds a run by its directory. Returns 0, or < 0 with a sentence (malloc'd). */
 int measured_add(struct measured *measured, const char *dir, char **reterr_why);
 
-/* The same by the text of its journal. */
+/* The same by the text of its journal; measured_add_report adds the rest. */
 int measured_add_journal(struct measured *measured, const char *text, size_t size,
                          char **reterr_why);
 
 /* Once, when all are added. */
 void measured_end(struct measured *measured);
 
-/* Makes the scenario's nodes, plug-ins and updates take as long, as far as enough was measured.
- * False: no memory. */
+/* Makes the scenario's nodes, roles, plug-ins and updates take as long, as far as enough was
+ * measured. False: no memory. */
 bool measured_apply(const struct measured *measured, struct scenario *scenario);
 
 void measured_done(struct measured *measured);

@@ -351,7 +351,7 @@ static uint32_t take_turn(struct table *table, uint32_t place, uint32_t member)
 }
 
 struct activity {
-    uint32_t member, roles, promoted;
+    uint32_t member, roles, promoted, replica_rank;
     const char *name;
 };
 
@@ -361,6 +361,9 @@ static int by_activity(const void *a, const void *b)
     const struct activity *x = a, *y = b;
     if ((x->promoted > 0) != (y->promoted > 0)) {
         return x->promoted > 0 ? 1 : -1;
+    }
+    if (x->replica_rank != y->replica_rank) {
+        return x->replica_rank > y->replica_rank ? 1 : -1;
     }
     return x->roles != y->roles ? (x->roles > y->roles) - (x->roles < y->roles)
                                 : strcmp(x->name, y->name);
@@ -373,7 +376,7 @@ static void follow_run(struct table *table)
         const struct cau_node_facts *facts =
             &snapshot_find_node(table->snapshot, table->up[i])->facts;
         order[i] = (struct activity){i, facts->roles + facts->roles_promoted, facts->roles_promoted,
-                                     table->up[i]};
+                                     facts->replica_rank, table->up[i]};
     }
     if (order != NULL) {
         qsort(order, table->up_count, sizeof *order, by_activity);

@@ -93,7 +93,7 @@ static void append_move(struct cau_text *text, const struct table *table, uint32
         cau_text_printf(text, ", \"failback\": \"%s\"",
                         table->snapshot->nodes[move->failback].name);
     }
-    if (move->restarts != NULL && /*TMP*/ getenv("RESTARTS")) {
+    if (move->restarts != NULL) {
         append_restarts(text, table, move);
     }
     cau_text_say(text, "}");

@@ -8,20 +8,27 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void parse_history(const xmlNode *history, cau_msec *longest)
+int capture_parse_operation(const char *name)
 {
     static const char *const names[SERVICE_OPS] = {
         [SERVICE_OP_START] = "start",           [SERVICE_OP_STOP] = "stop",
         [SERVICE_OP_PROMOTE] = "promote",       [SERVICE_OP_DEMOTE] = "demote",
         [SERVICE_OP_MIGRATE_TO] = "migrate_to", [SERVICE_OP_MIGRATE_FROM] = "migrate_from"};
+    int op = 0;
+    while (op < SERVICE_OPS && strcmp(names[op], name) != 0) {
+        op++;
+    }
+    return op;
+}
+
+static void parse_history(const xmlNode *history, cau_msec *longest)
+{
     EACH(entry, history, "lrm_rsc_op")
     {
-        cau_msec took = (cau_msec)strtoul(wire_text(xml_attribute(entry, "exec-time")), NULL, 10);
-        for (int op = 0; op < SERVICE_OPS; op++) {
-            if (xml_attribute_is(entry, "operation", names[op]) &&
-                xml_attribute_is(entry, "rc-code", "0") && took <= INT32_MAX) {
-                longest[op] = cau_msec_max(longest[op], took);
-            }
+        unsigned long took = strtoul(wire_text(xml_attribute(entry, "exec-time")), NULL, 10);
+        int op = capture_parse_operation(wire_text(xml_attribute(entry, "operation")));
+        if (op < SERVICE_OPS && xml_attribute_is(entry, "rc-code", "0") && took <= INT32_MAX) {
+            longest[op] = cau_msec_max(longest[op], (cau_msec)took);
         }
     }
 }

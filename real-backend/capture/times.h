@@ -12,6 +12,9 @@ struct capture_times {
     cau_msec container[SERVICE_OPS]; /* of a bundle with a primitive inside */
 };
 
+/* The operation of that name, as enum service_op; SERVICE_OPS: it is none of them. */
+int capture_parse_operation(const char *name);
+
 /* One entry for each of the services; `cib` may be NULL. malloc'd; NULL: no memory. */
 struct capture_times *capture_times(const struct services *services, const xmlNode *cib);
 

@@ -1,0 +1,229 @@
+/* See measured_services.h. An outage is longer than its operations: the scheduler runs between
+ * them, and a poll may miss a quick one. So operations give the proportions, and outages the sum.
+ */
+#include "real-backend/capture/measured_services.h"
+
+#include "core/shell/owned.h"
+#include "core/shell/times.h"
+#include "scenarios/format/json.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define MSEC INT64_C(1000000) /* ns */
+
+/* ---- reports ---- */
+
+static struct measured_service *find(const struct measured *measured, const char *name)
+{
+    for (uint32_t i = 0; i < measured->service_count; i++) {
+        if (strcmp(measured->services[i].name, name) == 0) {
+            return &measured->services[i];
+        }
+    }
+    return NULL;
+}
+
+struct measured_service *measured_service(struct measured *measured, const char *name)
+{
+    struct measured_service *service = find(measured, name);
+    if (service != NULL) {
+        return service;
+    }
+    service = realloc(measured->services, (measured->service_count + 1) * sizeof *service);
+    if (service == NULL) {
+        return NULL;
+    }
+    measured->services = service;
+    service += measured->service_count;
+    *service = (struct measured_service){.name = strdup(name)};
+    measured->service_count += service->name != NULL;
+    return service->name == NULL ? NULL : service;
+}
+
+/* NULL unless the object has a member of that kind. */
+static const struct scn_json *member(const struct scn_json *object, const char *key,
+                                     enum scn_json_kind kind)
+{
+    const struct scn_json *value = object == NULL ? NULL : scn_json_get(object, key);
+    return value != NULL && scn_json_kind(value) == kind ? value : NULL;
+}
+
+static const char *text_of(const struct scn_json *object, const char *key)
+{
+    const struct scn_json *value = member(object, key, SCN_JSON_TEXT);
+    return value == NULL ? "" : scn_json_text(value);
+}
+
+static const struct scn_json *first_of(const struct scn_json *object, const char *key)
+{
+    const struct scn_json *list = member(object, key, SCN_JSON_LIST);
+    return list == NULL ? NULL : scn_json_first(list);
+}
+
+static bool add_duration(struct measured *measured, const struct scn_json *of, int kind,
+                         const struct scn_json *entry)
+{
+    const cau_msec week = INT64_C(7) * 24 * 3600 * 1000;
+    cau_msec ms;
+    if (!cau_parse_duration(text_of(entry, "Duration"), &ms) || ms < 0 || ms > week) {
+        return true;
+    }
+    struct measured_service *service = measured_service(measured, text_of(of, "Name"));
+    return service != NULL && measured_set_add(&service->sets[kind], ms * MSEC);
+}
+
+static bool parse_service(struct measured *measured, const struct scn_json *service)
+{
+    bool fine = true;
+    for (const struct scn_json *at = first_of(service, "Outages"); at; at = scn_json_next(at)) {
+        const struct scn_json *ended = member(at, "Ended", SCN_JSON_BOOL);
+        const char *cause = text_of(at, "Cause");
+        if (ended != NULL && scn_json_truth(ended) &&
+            (strcmp(cause, "Drain") == 0 || strcmp(cause, "Failback") == 0)) {
+            fine = fine && add_duration(measured, service, MEASURED_OUTAGE, at);
+        }
+    }
+    for (const struct scn_json *at = first_of(service, "Operations"); at; at = scn_json_next(at)) {
+        int op = capture_parse_operation(text_of(at, "Operation"));
+        fine = fine && (op == SERVICE_OPS || add_duration(measured, service, op, at));
+    }
+    return fine;
+}
+
+bool measured_add_report(struct measured *measured, const char *text, size_t size)
+{
+    CAU_OWNED char *why = NULL;
+    struct scn_json *report = scn_json_parse(text, size, &why);
+    const struct scn_json *result = member(report, "ClusterResult", SCN_JSON_OBJECT);
+    bool fine = true;
+    for (const struct scn_json *at = first_of(result, "Services"); at; at = scn_json_next(at)) {
+        fine = fine && parse_service(measured, at);
+    }
+    scn_json_free(report);
+    return fine;
+}
+
+/* ---- roles ---- */
+
+struct calibration {
+    const struct measured *measured;
+    struct scenario *scenario;
+};
+
+/* The median of a role's service; of a group the sum over its members, or the longest outage. -1:
+ * too few were measured. A single time is better than a guess, but not than what somebody wrote. */
+static sim_nsec median_of(const struct calibration *calibration, const struct scenario_role *role,
+                          int kind)
+{
+    uint32_t members = role->clone ? 0 : role->member_count;
+    uint32_t least = calibration->scenario->captured ? 1 : MEASURED_LEAST;
+    sim_nsec all = 0;
+    for (uint32_t i = 0; i == 0 || i < members; i++) {
+        const struct measured_service *service = find(
+            calibration->measured,
+            members > 0 ? role->members[i] : calibration->scenario->services[role->service].name);
+        const struct measured_set *set = service == NULL ? NULL : &service->sets[kind];
+        if (set != NULL && set->count >= least) {
+            sim_nsec median = measured_median(set);
+            all = kind != MEASURED_OUTAGE ? all + median : median > all ? median : all;
+        } else if (kind != MEASURED_OUTAGE || i + 1 >= members) {
+            return kind == MEASURED_OUTAGE && all > 0 ? all : -1;
+        }
+    }
+    return all;
+}
+
+static void learn(sim_nsec *duration, sim_nsec *timeout_if_unknown, sim_nsec measured)
+{
+    if (measured >= 0) {
+        *duration = measured > MSEC ? measured : MSEC;
+        *timeout_if_unknown = 0;
+    }
+}
+
+static void learn_operations(const struct calibration *calibration, struct scenario_role *role)
+{
+    learn(&role->stop, &role->unknown.stop, median_of(calibration, role, SERVICE_OP_STOP));
+    learn(&role->start, &role->unknown.start, median_of(calibration, role, SERVICE_OP_START));
+    if (role->migrate > 0) {
+        sim_nsec to = median_of(calibration, role, SERVICE_OP_MIGRATE_TO);
+        sim_nsec from = median_of(calibration, role, SERVICE_OP_MIGRATE_FROM);
+        learn(&role->migrate, &role->unknown.migrate, to >= 0 && from > 0 ? to + from : to);
+    }
+    if (!role->promotable) {
+        return;
+    }
+    learn(&role->demote, &role->unknown.demote, median_of(calibration, role, SERVICE_OP_DEMOTE));
+    learn(&role->promote, &role->unknown.promote, median_of(calibration, role, SERVICE_OP_PROMOTE));
+    sim_nsec seen = median_of(calibration, role, MEASURED_CATCH_UP);
+    sim_nsec lag = role->probed ? 0 : role->monitor; /* the simulation adds that itself */
+    if (seen >= 0) {
+        role->catch_up = seen > lag ? seen - lag : 0;
+    }
+}
+
+const struct scenario_role *measured_leader(const struct scenario *scenario,
+                                            const struct scenario_role *role)
+{
+    for (uint32_t i = 0; role->with_promoted && i < scenario->role_count; i++) {
+        if (scenario->roles[i].promoted && scenario->roles[i].node == role->node) {
+            return &scenario->roles[i];
+        }
+    }
+    return NULL;
+}
+
+/* A role is also down while those move that it stops before and starts after: the longest outage
+ * among them. */
+static sim_nsec awaited_outage(const struct calibration *calibration,
+                               const struct scenario_role *role)
+{
+    const struct scenario *scenario = calibration->scenario;
+    const struct scenario_role *leader = measured_leader(scenario, role);
+    sim_nsec longest =
+        leader == NULL || !leader->promotable ? 0 : median_of(calibration, leader, MEASURED_OUTAGE);
+    for (uint32_t i = 0; i < scenario->order_count; i++) {
+        const struct scenario_order *order = &scenario->order[i];
+        const struct scenario_role *first = &scenario->roles[order->first];
+        if (&scenario->roles[order->then] == role &&
+            (order->restarts || first->node == role->node)) {
+            sim_nsec outage = median_of(calibration, first, MEASURED_OUTAGE);
+            longest = outage > longest ? outage : longest;
+        }
+    }
+    return longest > 0 ? longest : 0;
+}
+
+/* Stretches the operations in an outage so that they fill it. False: it was not measured. */
+static bool learn_outage(const struct calibration *calibration, struct scenario_role *role)
+{
+    sim_nsec outage = median_of(calibration, role, MEASURED_OUTAGE);
+    if (outage < 0 || role->migrate > 0 || role->size > 0) {
+        return false;
+    }
+    sim_nsec *parts[] = {&role->stop, role->promotable ? &role->promote : &role->start,
+                         role->promotable ? &role->demote : NULL};
+    sim_nsec own = outage - awaited_outage(calibration, role), sum = 0;
+    for (size_t i = 0; i < 3 && parts[i] != NULL; i++) {
+        *parts[i] = *parts[i] > MSEC ? *parts[i] : MSEC;
+        sum += *parts[i];
+    }
+    for (size_t i = 0; i < 3 && parts[i] != NULL; i++) {
+        sim_nsec share = (sim_nsec)((double)*parts[i] / (double)sum * (double)own) / MSEC * MSEC;
+        *parts[i] = share > MSEC ? share : MSEC;
+    }
+    role->unknown = (struct scenario_unknown){.given = role->unknown.given,
+                                              .start = role->promotable ? role->unknown.start : 0};
+    return true;
+}
+
+void measured_apply_services(const struct measured *measured, struct scenario *scenario,
+                             bool *ret_fixed)
+{
+    const struct calibration calibration = {measured, scenario};
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
+        learn_operations(&calibration, &scenario->roles[i]);
+        ret_fixed[i] = learn_outage(&calibration, &scenario->roles[i]);
+    }
+}
