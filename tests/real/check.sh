@@ -18,6 +18,7 @@ finds() { # RULE NODES OPTION...; its severity is the one in the manual
     local rule=$1 where=$2 code=0 want=2
     shift 2
     ! grep -q "\`$rule\` | error" "$real/../../real-backend/CHECK.md" || want=1
+    ! grep -q "\`$rule\` | note" "$real/../../real-backend/CHECK.md" || want=0
     "$caucus" check testbed --format json "$@" >"$work/found" || code=$?
     jq -e --arg rule "$rule" --arg where "$where" '.Findings | all(.Rule == $rule and .Remedy != "") and
         (map(.Node // "-") | unique | join(" ")) == $where' "$work/found" >/dev/null ||
@@ -35,6 +36,8 @@ fault() { # RULE NODE PLANT [UNDO]
 }
 
 bed_up "$real/three.json"
+finds score-only -
+everywhere 'install -D /bin/true /etc/caucus/storage-probe'
 healthy --profile "$work/bed/profile.json"
 
 fault available - 'crm_attribute -n maintenance-mode -v true'
@@ -52,7 +55,7 @@ fault proxy node3 'echo "Acquire::http::Proxy \"http://me:secret/a?b@proxy.inval
 fault room node2 'mount -t tmpfs -o size=10m tmpfs /boot; head -c 6000000 /dev/zero >/boot/vmlinuz-1' 'umount /boot'
 
 finds plugins "${nodes[*]}" --cau-plugin-name card
-everywhere 'install -D /bin/true /usr/local/lib/caucus/plugins/card; install /bin/true /etc/caucus/storage-probe'
+everywhere 'install -D /bin/true /usr/local/lib/caucus/plugins/card'
 fault same-plugins node2 'echo >>/usr/local/lib/caucus/plugins/card'
 fault same-scripts node3 'rm /etc/caucus/storage-probe'
 finds options - --node-order node1,node9
@@ -61,6 +64,58 @@ echo '#!/usr/bin/env rare' >"$work/pre"
 for node in node1 node2; do at $node 'ln -s /bin/sh /usr/bin/rare'; done
 finds scripts node3 --pre-update-script "$work/pre"
 healthy --pre-update-script "$work/pre" --exclude node3 --cau-plugin-name card
+
+# Services. The vendors' agents are Pacemaker's Stateful under their names; it does not start where /run/no-NAME exists.
+everywhere 'cd /usr/lib/ocf/resource.d; mkdir demo
+    for type in app SAPHana pgsql controld; do
+        sed "1a [ \$1 != start ] || [ ! -e /run/no-$type ] || exit 1" pacemaker/Stateful >demo/$type; chmod +x demo/$type
+    done'
+create() { on node1 cibadmin -C -o "$1" -X "$2" && settle; }
+primitive() { echo "<primitive id='$1' class='ocf' provider='demo' type='$1'/>"; }
+promotable() {
+    create resources "<clone id='$1-all'>$(primitive "$1")<meta_attributes id='$1-m'>
+        <nvpair id='$1-p' name='promotable' value='true'/></meta_attributes></clone>"
+}
+remove() { # ID KIND
+    at node1 "crm_resource -r $1 --meta -p target-role -v Stopped; crm_resource --wait; crm_resource -r $1 -D -t $2"
+    settle
+}
+everywhere 'touch /run/no-app'
+create resources "$(primitive app)"
+finds down -
+everywhere 'rm /run/no-app'
+mend && settle
+at node1 'crm_resource -r app --meta -p is-managed -v false'
+finds unmanaged "$(on node1 crm_resource -r app --locate -Q)"
+mend
+fault bans - 'crm_resource -Q -r app --ban -N node3; crm_resource --wait'
+create constraints '<rsc_ticket id="app-ticket" rsc="app" ticket="site"/>'
+finds tickets -
+on node1 cibadmin -D -X '<rsc_ticket id="app-ticket"/>'
+remove app primitive
+at node3 'touch /run/no-app'
+promotable app
+finds degraded -
+at node3 'rm /run/no-app'
+mend && settle
+healthy
+remove app-all clone
+promotable SAPHana
+finds hana-register -
+mend && settle
+healthy
+remove SAPHana-all clone
+promotable pgsql
+finds pgsql-switchover -
+replica=$(places | awk '$1 == "pgsql" && $2 !~ /^(Promoted|Master)$/ { node = $3 } END { print node }')
+at "$replica" 'mkdir -p /var/lib/pgsql/tmp; touch /var/lib/pgsql/tmp/PGSQL.lock'
+finds pgsql-lock "$replica" --skip pgsql-switchover
+mend && settle
+healthy --skip pgsql-switchover
+remove pgsql-all clone
+create resources "$(primitive controld)"
+finds dlm - --force-pause-no-drain
+remove controld primitive
 
 fence_list() { at node1 "crm_resource -r fence -p pcmk_host_list -v '$1'" && settle; }
 fault fencing - 'crm_attribute -n stonith-enabled -v false'

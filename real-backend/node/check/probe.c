@@ -5,7 +5,6 @@
 #include "real-backend/node/base/distribution.h"
 #include "real-backend/node/confine.h"
 #include "real-backend/node/packages/packages.h"
-#include "real-backend/node/replication/postgres.h"
 
 #include <dirent.h>
 #include <inttypes.h>
@@ -251,17 +250,6 @@ static void exists(const struct probe *probe)
     }
 }
 
-static void replication(const struct probe *probe)
-{
-    struct postgres postgres = {0};
-    CAU_TEXT(report);
-    if (postgres_is_running()) {
-        postgres_report(&postgres, &report);
-    }
-    node_say_note(probe->job, probe->rule, report.data);
-    postgres_clear(&postgres);
-}
-
 static const struct {
     const char *name; /* of its notes; "/PART" may follow */
     probe_fn *run;
@@ -285,7 +273,6 @@ static const struct {
     {"fences", fences},
     {"devices-up", devices_up},
     {"exists", exists},
-    {"replication", replication},
 };
 
 void node_check(struct node_job *job)

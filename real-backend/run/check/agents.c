@@ -22,7 +22,6 @@ static bool node_has_file(const struct check *check, uint32_t node, const char *
 void check_ask_storage_probe(struct check *check)
 {
     check_ask(check, "exists", STORAGE_PROBE);
-    check_ask_replication(check);
 }
 
 void check_score_only(struct check *check)

@@ -84,8 +84,7 @@ bool check_heard(const struct check *check, uint32_t node);
 check_step check_said, check_same_settings, check_same_files;
 
 /* services.c: the state of the services. */
-check_step check_services_down, check_ask_replication, check_services_degraded,
-    check_services_unmanaged, check_bans;
+check_step check_services_down, check_services_degraded, check_services_unmanaged, check_bans;
 
 /* agents.c: the traps of particular agents. */
 check_step check_ask_storage_probe, check_score_only, check_hana_register, check_pgsql_switchover,

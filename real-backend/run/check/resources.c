@@ -100,11 +100,8 @@ enum replication_state resource_replication(const struct check *check,
          i++) {
         const struct service_instance *instance =
             service_instance_on(service, check->snapshot->nodes[i].name);
-        const struct run_pairs *notes = &check->told[i].notes;
-        for (uint32_t k = 0;
-             instance != NULL && instance->role == SERVICE_PROMOTED && k < notes->count; k++) {
-            report =
-                strcmp(notes->list[k].name, "replication") == 0 ? notes->list[k].value : report;
+        if (instance != NULL && instance->role == SERVICE_PROMOTED) {
+            report = check->told[i].replication;
         }
     }
     return replication_of(report, service->primitive, node, ret_detail);

@@ -344,7 +344,7 @@ const struct check_rule check_rules[] = {
      "crm_mon --one-shot --inactive --failcounts"},
     {"clocks", CHECK_WARNING, NULL, clocks, "timedatectl set-ntp true"},
     {"down", CHECK_WARNING, NULL, check_services_down, NULL},
-    {"degraded", CHECK_WARNING, check_ask_replication, check_services_degraded,
+    {"degraded", CHECK_WARNING, NULL, check_services_degraded,
      "crm_mon --one-shot --inactive --show-node-attributes"},
     {"unmanaged", CHECK_ERROR | CHECK_SEVERAL, NULL, check_services_unmanaged, NULL},
     {"bans", CHECK_WARNING | CHECK_QUICK, NULL, check_bans, NULL},

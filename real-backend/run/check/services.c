@@ -90,17 +90,6 @@ void check_services_down(struct check *check)
 
 /* ---- degraded ---- */
 
-void check_ask_replication(struct check *check)
-{
-    const struct services *services = &check->snapshot->services;
-    for (uint32_t i = 0; i < services->count; i++) {
-        if (services->list[i].promotable && replication_is_probed(services->list[i].agent)) {
-            check_ask(check, "replication", "");
-            return;
-        }
-    }
-}
-
 /* True: a replica was reported. */
 static bool find_lagging(struct check *check, const struct service *service)
 {
@@ -174,7 +163,8 @@ static char *manage_command(const struct check *check, const struct service *ser
             cau_sentence("crm_resource --meta --delete-parameter %s --resource", name);
         return own != NULL
                    ? check_command(command, owner)
-                   : check_command("crm_attribute --type rsc_defaults --delete --name", name);
+                   : cau_sentence(
+                         "cibadmin --delete --xpath '//rsc_defaults//nvpair[@name=\"%s\"]'", name);
     }
     const struct snapshot_node *at = snapshot_find_node(check->snapshot, node);
     return at != NULL && at->facts.maintenance
@@ -217,16 +207,23 @@ static bool is_guarded(const struct services *services, const char *name)
     return false;
 }
 
+/* crm_mon does not list a ban that has expired. One with a lifetime it may list by its rule's id.
+ */
+static bool is_in_effect(const struct check *check, const struct service_ban *ban)
+{
+    const char *mon = wire_text(check->answer->look.cluster.mon);
+    CAU_OWNED char *plain = cau_sentence("<ban id=\"%s\"", ban->id);
+    CAU_OWNED char *rule = cau_sentence("<ban id=\"%s-rule\"", ban->id);
+    return strstr(mon, plain) != NULL || strstr(mon, rule) != NULL;
+}
+
 void check_bans(struct check *check)
 {
     const struct services *services = &check->snapshot->services;
     for (uint32_t i = 0; i < services->ban_count; i++) {
         const struct service_ban *ban = &services->bans[i];
-        CAU_OWNED char *listed =
-            cau_sentence("<ban id=\"%s\"", ban->id); /* not if it has expired */
         if (strncmp(ban->id, BAN_PREFIX, strlen(BAN_PREFIX)) != 0 ||
-            !is_guarded(services, ban->resource) ||
-            strstr(wire_text(check->answer->look.cluster.mon), listed) == NULL) {
+            !is_guarded(services, ban->resource) || !is_in_effect(check, ban)) {
             continue;
         }
         CAU_OWNED char *clear = check_command("crm_resource --clear --resource", ban->resource);
