@@ -108,6 +108,19 @@ static bool ends(const char *line, const char *with)
     return size >= tail && strcmp(line + size - tail, with) == 0;
 }
 
+/* Which waits for services a returning node shows depends on when the cluster is polled. So does
+ * the plain "Resuming" that ends such a wait, which is the one after the node's return. */
+static bool is_service_wait(const struct decisions_of_node *node, const char *line)
+{
+    const char *last = node->count > 0 ? node->lines[node->count - 1] : "";
+    if (strcmp(line, "Resuming") == 0) {
+        return begins(last, "-> Resume failback=Later") ||
+               begins(last, "Resuming why=ServiceFailed");
+    }
+    return begins(line, "Resuming why=ServiceRecovering") ||
+           begins(line, "Resuming why=ReplicaBehind");
+}
+
 /* Not what a moment's chance decides: whether an operation's end or what it did is seen first, and
  * whether roles are still on the move, or members have yet to agree. Of what concerns the whole
  * cluster only the result: the lock is renewed as time passes. */
@@ -116,7 +129,8 @@ static bool counts(const struct decisions_of_node *node, const char *place, cons
     bool is_last = node->count > 0 && strcmp(node->lines[node->count - 1], line) == 0;
     bool well = begins(line, "<-") && ends(line, " OK");
     return strcmp(node->name, place) == 0 && !is_last && !well && !ends(line, " why=NotIdle") &&
-           !ends(line, " why=Unsettled") && (strcmp(place, CLUSTER) != 0 || begins(line, "result"));
+           !ends(line, " why=Unsettled") && !is_service_wait(node, line) &&
+           (strcmp(place, CLUSTER) != 0 || begins(line, "result"));
 }
 
 /* Of an update, or of what one that failed has come to. */

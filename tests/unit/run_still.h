@@ -550,6 +550,13 @@ void real_backend_votes_at(const struct real_backend *backend, cau_msec *ret_bef
     *ret_before = *ret_after = world->now;
 }
 
+cau_msec real_backend_clock_ahead(const struct real_backend *backend, const char *node)
+{
+    (void)backend;
+    (void)node;
+    return 0;
+}
+
 bool real_backend_hurries(const struct real_backend *backend)
 {
     (void)backend;
