@@ -476,8 +476,9 @@ void real_backend_free(struct real_backend *backend)
         free(backend->links[i].node_state);
         free(backend->links[i].node_state_told);
         free(backend->links[i].away);
-        free(backend->links[i].needed.explained);
+        free(backend->links[i].needed.detail);
     }
+    free(backend->explained);
     op_free_all(backend);
     real_view_free(backend->view);
     free(backend->links);

@@ -61,10 +61,10 @@ struct op {
 struct needed {
     uint64_t n;           /* the what-if under way, or 0 */
     cau_msec snapshot_at; /* of the snapshot for which it was asked last */
-    cau_msec explain_at;  /* nothing more is logged before then */
-    char *explained;      /* what was logged last */
+    char *detail;         /* what the guard gave last as the detail of the node's error */
     uint32_t asked;       /* the node that answers */
-    bool recovering;      /* it is the node's turn, or was last */
+    bool explains;        /* that detail is a shortage, and ends with it */
+    bool failed;          /* a failed start has been logged */
 };
 
 /* One node's session and what is known through it. */
@@ -110,6 +110,8 @@ struct real_backend {
     char key[WIRE_KEY];  /* of the lock as it was written last; "" = never */
     cau_msec last;       /* time of the last event */
     cau_msec born;
+    cau_msec explain_at; /* needed.c logs no further shortage before then */
+    char *explained;     /* ... and logged this one last */
     cau_msec observe_at; /* the look under way was asked for then; CAU_NEVER = none */
     uint64_t ack, ack_n; /* the newest request taken up */
     uint64_t ask_n;
@@ -185,6 +187,8 @@ bool drain_refuses_to_leave(struct real_backend *backend, struct op *op);
 void needed_move(struct real_backend *backend);
 /* False: the reply is to none of its requests. */
 bool needed_on_reply(struct real_backend *backend, uint32_t from, const struct wire_said *reply);
+/* Makes it the detail of the node's error, should it fail; "" takes the last one back. */
+void needed_set_detail(struct real_backend *backend, struct link *link, const char *detail);
 void needed_on_broken(struct real_backend *backend, uint32_t node);
 
 /* ---- request_plugin.c: SCAN, STAGE, INSTALL ---- */

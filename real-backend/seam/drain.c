@@ -108,9 +108,9 @@ static bool judge_and_send(struct real_backend *backend, struct op *op,
     guard_init(&guard, real_view_rules(backend->view), snapshot);
     struct guard_verdict verdict =
         is_guarded(op, node) ? guard_judge(&guard, node, after) : (struct guard_verdict){0};
+    needed_set_detail(backend, link, wire_text(verdict.message));
     if (verdict.why != CAU_WHY_NONE) {
         CAU_OWNED char *message = verdict.message;
-        real_texts_failed(backend->options.texts, link->node, 0, wire_text(message), NULL);
         backend_say(backend, link->node, cau_sentence("is not suspended: %s", wire_text(message)));
         op->result.why = verdict.why;
         op->result.service = verdict.service;

@@ -23,27 +23,51 @@ static void ask(struct real_backend *backend, struct link *link, const struct sn
     }
 }
 
+void needed_set_detail(struct real_backend *backend, struct link *link, const char *detail)
+{
+    const char *before = wire_text(link->needed.detail), *cause, *log;
+    if (strcmp(before, detail) == 0) {
+        return;
+    }
+    real_texts_failure(&(struct cau_names){.data = backend->options.texts}, link->node, 0, &cause,
+                       &log);
+    if (*detail != '\0' || strcmp(cause, before) == 0) { /* another failure's cause stays */
+        real_texts_failed(backend->options.texts, link->node, 0, detail, NULL);
+    }
+    cau_replace(&link->needed.detail, strdup(detail));
+}
+
+/* Only a settled cluster is worth describing. Several notes may lack the same: it is logged once.
+ */
 static void explain(struct real_backend *backend, struct link *link, const struct guard *guard,
                     const struct snapshot_node *node)
 {
     struct cau_node_facts facts = {0};
     CAU_TEXT(text);
     guard_facts(guard, node, NULL, &facts);
-    bool settled = guard->snapshot->idle && node->facts.member;
-    bool returned = node->facts.standby == CAU_STANDBY_NO && link->needed.recovering;
-    link->needed.recovering = link->needed.recovering || node->facts.standby == CAU_STANDBY_OURS;
-    if (facts.service_failed != 0 || (settled && (returned || facts.service_down != 0))) {
-        guard_explain(guard, node, &text);
-    }
-    if (text.size == 0 || strcmp(text.data, wire_text(link->needed.explained)) == 0) {
+    bool judged = node->facts.standby == CAU_STANDBY_NO || facts.service_down != 0;
+    if (facts.service_failed == 0 && !(guard->snapshot->idle && node->facts.member && judged)) {
         return;
     }
-    if (backend->last >= link->needed.explain_at || facts.service_failed != 0) {
-        link->needed.explain_at = backend->last + EXPLAIN_MS;
-        cau_replace(&link->needed.explained, strdup(text.data));
-        real_texts_failed(backend->options.texts, link->node, 0, text.data, NULL);
-        backend_say(backend, link->node, strdup(text.data));
+    guard_explain(guard, node, &text);
+    if (text.size == 0) {
+        if (link->needed.explains) {
+            needed_set_detail(backend, link, "");
+        }
+        link->needed.explains = false;
+        return;
     }
+    bool news = strcmp(text.data, wire_text(backend->explained)) != 0;
+    if (news && (backend->last >= backend->explain_at || facts.service_failed != 0) &&
+        !link->needed.failed) {
+        backend->explain_at = backend->last + EXPLAIN_MS;
+        cau_replace(&backend->explained, strdup(text.data));
+        backend_say(backend, CAU_NO_NODE, strdup(text.data));
+    }
+    link->needed.failed = facts.service_failed != 0;
+    cau_text_say(&text, "; repair that (see `crm_mon -1rf`), then run again");
+    needed_set_detail(backend, link, text.data);
+    link->needed.explains = facts.service_down == 0; /* an outage remains the cause of the stop */
 }
 
 void needed_move(struct real_backend *backend)

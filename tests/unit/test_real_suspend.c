@@ -112,8 +112,48 @@ static void test_failback_modes(void)
     struct cau_action keep = on(CAU_ACT_RESUME, 0);
     keep.mode = CAU_FAILBACK_KEEP_PROMOTED;
     CU_ASSERT_EQUAL(do_it(on(CAU_ACT_SUSPEND, 0)), CAU_RC_OK);
+    UNTIL(rig.facts[0].roles_away == 1);
     CU_ASSERT_EQUAL(do_it(keep), CAU_RC_OK);
     CU_ASSERT_STRING_EQUAL(rig.fake->last_away, "r1"); /* it was not promoted */
+    end();
+}
+
+/* The second half of the default failback is not sent before the first has ended. */
+static void test_resumes_keep_their_order(void)
+{
+    begin_locked(2);
+    CU_ASSERT_EQUAL(do_it(on(CAU_ACT_SUSPEND, 0)), CAU_RC_OK);
+    fake_lock();
+    rig.fake->hold_resume = true;
+    fake_unlock();
+    struct cau_action later = on(CAU_ACT_RESUME, 0), second = later;
+    later.mode = CAU_FAILBACK_LATER;
+    second.mode = CAU_FAILBACK_NONE;
+    submit(later);
+    uint64_t id = submit(second);
+    UNTIL(rig.facts[0].standby == CAU_STANDBY_NO);
+    observe();
+    CU_ASSERT_EQUAL(rig.fake->served[WIRE_RESUME], 1);
+    CU_ASSERT_STRING_EQUAL(rig.fake->last_away, "r1");
+    fake_lock();
+    rig.fake->hold_resume = false;
+    fake_unlock();
+    CU_ASSERT_EQUAL(result_of(id).code, CAU_RC_OK);
+    CU_ASSERT_EQUAL(rig.fake->served[WIRE_RESUME], 2);
+    end();
+}
+
+/* No second what-if is asked while the first has no answer. */
+static void test_one_what_if_at_a_time(void)
+{
+    begin_locked(3);
+    fake_lock(); /* nobody answers meanwhile */
+    uint64_t first = submit(on(CAU_ACT_SUSPEND, 0)), second = submit(on(CAU_ACT_SUSPEND, 1));
+    CU_ASSERT_EQUAL(rig.backend->ops->step, OP_WHAT_IF);
+    CU_ASSERT_EQUAL(rig.backend->ops->next->step, OP_QUEUED);
+    fake_unlock();
+    CU_ASSERT_EQUAL(result_of(first).code, CAU_RC_OK);
+    CU_ASSERT_EQUAL(result_of(second).code, CAU_RC_OK);
     end();
 }
 
@@ -126,7 +166,10 @@ static void test_a_role_without_a_place(void)
     observe();
     CU_ASSERT_EQUAL(do_it(on(CAU_ACT_SUSPEND, 0)), CAU_RC_REFUSED);
     CU_ASSERT_EQUAL(rig.fake->served[WIRE_SUSPEND], 0);
-    said_once("n1: is not suspended: there is no other place for r1\n");
+    said_once("n1: is not suspended: there is no other place for r1; make room, or accept the "
+              "outage with --may-stop r1\n");
+    CU_ASSERT_EQUAL(rig.results[rig.result_count - 1].why, CAU_WHY_SERVICE_WOULD_STOP);
+    CU_ASSERT_EQUAL(rig.results[rig.result_count - 1].service, cau_service_id("r1"));
     struct cau_action forced = on(CAU_ACT_SUSPEND, 0);
     forced.mode = CAU_PAUSE_AND_DRAIN; /* stops what cannot move */
     CU_ASSERT_EQUAL(do_it(forced), CAU_RC_OK);
@@ -377,6 +420,8 @@ static const struct unit_test tests[] = {
     {"guests of a returning node", test_guests_of_a_returning_node},
     {"unlock waits for a resume", test_unlock_waits_for_a_resume},
     {"failback modes", test_failback_modes},
+    {"resumes keep their order", test_resumes_keep_their_order},
+    {"one what-if at a time", test_one_what_if_at_a_time},
     {"a role without a place", test_a_role_without_a_place},
     {"without draining", test_without_draining},
     {"suspends refused", test_suspends_refused},

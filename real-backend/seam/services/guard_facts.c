@@ -98,9 +98,10 @@ static bool would_return(const struct service *service, const struct services *i
 
 /* ---- the facts ---- */
 
-static void keep_first(uint32_t *fact, bool applies, const struct service *service)
+/* An address is down because its database is, so a promotable service is named before others. */
+static void name_in(uint32_t *fact, bool applies, const struct service *service)
 {
-    if (applies && *fact == 0) {
+    if (applies && (*fact == 0 || service->promotable)) {
         *fact = cau_service_id(service->name);
     }
 }
@@ -113,13 +114,13 @@ void guard_facts(const struct guard *guard, const struct snapshot_node *node,
     for (uint32_t i = 0; note_of(guard, node)->services != NULL && i < services->count; i++) {
         const struct service *service = &services->list[i];
         struct comparison c = compare(guard, node, i);
-        keep_first(&facts->service_down, c.down, service);
-        keep_first(&facts->service_short, c.short_of_instances, service);
-        keep_first(&facts->replica_short, c.short_of_replicas, service);
-        keep_first(&facts->service_failed, c.failed, service);
-        keep_first(&facts->service_waiting,
-                   may_wait && is_stranded(guard, node, i) && would_return(service, in_service),
-                   service);
+        name_in(&facts->service_down, c.down, service);
+        name_in(&facts->service_short, c.short_of_instances, service);
+        name_in(&facts->replica_short, c.short_of_replicas, service);
+        name_in(&facts->service_failed, c.failed, service);
+        name_in(&facts->service_waiting,
+                may_wait && is_stranded(guard, node, i) && would_return(service, in_service),
+                service);
         all_electing = all_electing && (!c.down || (guard->marks[i] & GUARD_ELECTING) != 0);
         if (c.expected.running > 0 && service->monitor_ms > facts->monitor_ms) {
             facts->monitor_ms = (uint32_t)service->monitor_ms;

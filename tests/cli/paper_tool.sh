@@ -1,0 +1,93 @@
+#!/bin/sh
+# The programs of a paper cluster (see paper.sh), chosen by the name of the link to this file. The links are in
+# PAPER/bin. Pacemaker's own programs, in PAPER/real, do the work on the file PAPER/cib.
+set -eu
+paper=$(dirname "$(dirname "$0")")
+
+real() {
+    real_name=$1
+    shift
+    CIB_file=${CIB_file:-$paper/cib} "$paper/real/$real_name" "$@"
+}
+
+locked() {
+    exec 9>"$paper/lock"
+    flock 9
+}
+
+# Carries out what the scheduler wants until it rests, and appends each placement to PAPER/history as one line of
+# words RESOURCE@NODE, RESOURCE*NODE (promoted) and standby@NODE. Its arguments go to the first transition.
+converge() {
+    for _ in 1 2 3 4 5 6; do
+        # shellcheck disable=SC2046 # one word for each start that fails
+        real crm_simulate -x "$paper/cib" -S -O "$paper/next" --output-as=xml $(cat "$paper/broken") "$@" \
+            >"$paper/answer" 2>"$paper/warnings"
+        set --
+        sed '/<cib /s/ execution-date="[0-9]*"//' "$paper/next" >"$paper/cib"
+        sed -n '/<revised_cluster_status/,$p' "$paper/answer" | awk -F'"' '
+            /<node .* standby="true"/ { printf " standby@%s", $2 }
+            /<resource / { id = / failed="true"/ ? "" : $2; sign = / role="(Promoted|Master)"/ ? "*" : "@" }
+            /<node .* cached=/ && id != "" { printf " %s%s%s", id, sign, $2 }
+            END { print " " }' >>"$paper/history"
+        [ ! -e "$paper/agent" ] || sh "$paper/agent"
+        ! grep -q '<actions/>' "$paper/answer" || break
+    done
+}
+
+node_id() {
+    grep -nx "$(uname -n)" "$paper/nodes" | cut -d: -f1
+}
+
+case $(basename "$0") in
+ssh)
+    while [ "$1" != -- ]; do shift; done
+    node=${2#*@}
+    echo "$node" >>"$paper/logins"
+    grep -qx "$node" "$paper/members" || { echo "ssh: $node: No route to host" >&2 && exit 255; }
+    echo $$ >>"$paper/$node/sessions"
+    # shellcheck disable=SC2016 # for the inner shell
+    CAUCUS_NODE_ROOT=$paper/$node exec unshare --uts sh -c 'hostname "$1" && exec "$2" session' - "$node" "$paper/real/caucus-node"
+    ;;
+cibadmin)
+    locked
+    real cibadmin "$@"
+    case $* in *--query* | */configuration/crm_config*) ;; *) converge ;; esac
+    ;;
+crm_mon | crm_resource | crm_attribute)
+    [ -n "${CIB_file:-}" ] || locked
+    real "$(basename "$0")" "$@"
+    ;;
+converge) # for tests: the cluster reacts to what they changed
+    locked
+    converge "$@"
+    real cibadmin --bump
+    ;;
+update) # the one update; a test's PAPER/installer runs meanwhile
+    uname -n >>"$paper/updated"
+    [ ! -e "$paper/installer" ] || sh "$paper/installer" "$(uname -n)"
+    ;;
+corosync-cmapctl)
+    case $1 in
+    nodelist.)
+        echo "nodelist.local_node_pos (u32) = $(($(node_id) - 1))"
+        awk '{ key = "nodelist.node." NR - 1; print key ".name (str) = " $1; print key ".nodeid (u32) = " NR }' "$paper/nodes"
+        ;;
+    quorum.) [ "$(wc -l <"$paper/nodes")" != 2 ] || echo 'quorum.two_node (u8) = 1' ;;
+    esac
+    ;;
+corosync-quorumtool)
+    awk -v self="$(node_id)" '
+        NR == FNR { id[$1] = NR; all = NR; next }
+        { table = table id[$1] " 1 " $1 "\n"; present++ }
+        END { printf "Nodes: %d\nNode ID: %d\nRing ID: 1.%d\nQuorate: Yes\n", present, self, 1 + all - present
+              printf "Expected votes: %d\nHighest expected: %d\nTotal votes: %d\n", all, all, present
+              printf "Quorum: %d\nFlags: %sQuorate\n\n%s", all == 2 ? 1 : all / 2 + 1, all == 2 ? "2Node " : "", table }
+    ' "$paper/nodes" "$paper/members"
+    ;;
+systemctl)
+    echo "$(uname -n) $*" >>"$paper/systemctl"
+    case $1 in is-system-running) echo running ;; is-enabled) echo enabled ;; is-active) echo active ;; esac
+    ;;
+stonith_admin) echo '<pacemaker-result><item name="device">power</item></pacemaker-result>' ;;
+attrd_updater) ;;
+esac

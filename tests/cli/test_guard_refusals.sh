@@ -1,0 +1,74 @@
+#!/bin/sh
+# The service guard before a drain, with Pacemaker's scheduler: what it refuses, and what holds nobody up
+# [SPEC 9.1, 9.2, 9.7].
+. tests/cli/paper.sh
+
+echo "a leftover ban"
+cluster 2 "$(primitive web)" "$(location web n2 -INFINITY)"
+start --what-if
+exits 0
+has_logged 'n1 cannot be drained: there is no other place for web; constraint web-on-n2 bans it from n2; .*--may-stop web'
+start --may-stop wbe
+exits 64
+has_logged wbe
+start --nodes n1
+exits 1
+error_of n1 ServiceWouldStop
+want "the report must name the constraint" grep -q web-on-n2 "$tmp"/runs/*/report.json
+never standby@
+start --nodes n1 --may-stop web
+exits 0
+updated n1
+want "--may-stop must silence the warning" [ "$(grep -c 'cannot be drained' "$tmp/log")" = 0 ]
+is_placed web@n1
+
+echo "a service on another node that would be pushed out"
+cluster 2 "$(primitive big Dummy priority=10)$(primitive small)" \
+    "$(location big n1 10)<rsc_colocation id='apart' rsc='small' with-rsc='big' score='-INFINITY'/>"
+start --what-if
+exits 0
+has_logged 'n1 cannot be drained: there is no other place for small;'
+
+echo "an unmanaged service is refused; an unmanaged ping clone and a banned fencing device are not"
+cluster 2 "$(primitive web)$(clone gateway ping)" "$(location web n1 10)$(location power n1 -INFINITY)"
+for resource in web gateway-clone; do
+    crm_resource --resource "$resource" --meta --set-parameter is-managed --parameter-value false >/dev/null
+done
+converge
+start
+exits 1
+has_logged 'n1 cannot be drained: Pacemaker will not move web (unmanaged'
+error_of n1 RoleFixed
+updated n2
+never standby@n1
+
+echo "the guest nodes of a bundle"
+cluster 2 "<bundle id='shop'><podman image='shop' replicas='2'/><network control-port='3121'/>$(primitive cart)</bundle>"
+want "the bundle must run" grep -q ' cart@shop-1 ' "$paper/history"
+start --nodes n1
+exits 0
+always ' cart@'
+want "they have no result" jq -e '[.ClusterResult.NodeResults[].Node] == ["n1", "n2"]' "$tmp"/runs/*/report.json >/dev/null
+start --what-if
+exits 0
+start --what-if --exclude shop-0,shop-1
+exits 0
+want "nobody logs in there" [ "$(grep -c shop "$paper/logins")" = 0 ]
+
+echo "dlm without a drain"
+cluster 2 "$(clone dlm controld)"
+echo 'exit 194' >"$paper/installer" # a restart is needed
+start --nodes n1 --force-pause-no-drain --max-retries-per-node 0
+exits 1
+has_logged 'n1 cannot restart without a drain: dlm'
+has_logged 'n1: dlm (dlm) is active there'
+want "the node must not restart" [ "$(grep -c 'reboot\|kexec' "$paper/systemctl")" = 0 ]
+
+echo "a single node"
+cluster 1 "$(primitive web)"
+start
+exits 0
+has_logged 'only one node; .* the service guard allows any drain'
+updated n1
+
+finish "the guard refuses what it must, and nothing else"

@@ -1,0 +1,454 @@
+/* The services of a snapshot, and the service guard's verdicts, notes and facts [SPEC 9].
+ *
+ * The clusters have the nodes n1 to n3. Their status is written here in crm_mon's form; the tests
+ * cli.guard_* run the guard with Pacemaker's own tools. */
+#include "core/record.h"
+#include "core/shell/owned.h"
+#include "core/shell/words.h"
+#include "real-backend/seam/guard.h"
+#include "tests/lib/unit.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define AGENT(id, agent, role, node, more)                                                         \
+    "<resource id='" id "' resource_agent='" agent "' role='" role "' active='true' " more ">"     \
+    "<node name='" node "'/></resource>"
+#define ON(id, role, node)  AGENT(id, "ocf:x:Y", role, node, "")
+#define RUNS(id, node)      ON(id, "Started", node)
+#define STOPPED(id, more)   "<resource id='" id "' resource_agent='ocf:x:Y' active='false' " more "/>"
+#define CLONE(id, inside)   "<clone id='" id "-clone'>" inside "</clone>"
+#define DB(inside)          "<clone id='db-clone' multi_state='true'>" inside "</clone>"
+#define PRIMARY(node)       AGENT("db", "ocf:heartbeat:pgsqlms", "Promoted", node, "")
+#define REPLICA(node)       AGENT("db", "ocf:heartbeat:pgsqlms", "Unpromoted", node, "")
+#define PAIR(name, value)   "<nvpair name='" name "' value='" value "'/>"
+#define META(pairs)         "<meta_attributes>" pairs "</meta_attributes>"
+#define STATE(node, inside) "<node_state uname='" node "'>" inside "</node_state>"
+#define ATTRIBUTES(pairs)                                                                          \
+    "<transient_attributes><instance_attributes>" pairs                                            \
+    "</instance_attributes></transient_attributes>"
+#define SCORE(node, value) STATE(node, ATTRIBUTES(PAIR("master-db", value)))
+#define FAILURE(node, id, op)                                                                      \
+    STATE(node, "<lrm><lrm_resources><lrm_resource id='" id "'><lrm_rsc_op id='" id                \
+                "_last_failure_0' operation='" op "'/></lrm_resource></lrm_resources></lrm>")
+#define FOLLOWS                                                                                    \
+    "<constraints><rsc_colocation rsc='ip' with-rsc='db-clone' score='INFINITY'/></constraints>"
+#define RUN "00000000-0000-0001-0000-000000000002"
+
+struct cluster {
+    const char *now, *planned; /* resources; planned is as now unless given */
+    const char *config, *status, *guests;
+    const char *notes[3]; /* without the run */
+    bool out[3], dead[3];
+};
+
+static struct snapshot snapshot;
+static struct guard guard;
+static struct cau_options options;
+static struct guard_rules rules;
+
+static char *what_if_xml(const char *resources)
+{
+    return cau_sentence("<r><actions/><revised_cluster_status><resources>%s</resources>"
+                        "</revised_cluster_status></r>",
+                        resources);
+}
+
+static void unload(void)
+{
+    guard_clear(&guard);
+    snapshot_done(&snapshot);
+}
+
+static void load(struct cluster c)
+{
+    CAU_TEXT(nodes);
+    CAU_TEXT(states);
+    for (int i = 0; i < 3; i++) {
+        cau_text_printf(&nodes, "<node id='%d' uname='n%d'><instance_attributes>", i + 1, i + 1);
+        cau_text_say(&nodes, c.out[i] ? PAIR("standby", "on") PAIR("caucus-by", "us") : "");
+        if (c.notes[i] != NULL) {
+            cau_text_printf(&nodes, PAIR("caucus-services", RUN " %s"), c.notes[i]);
+        }
+        cau_text_say(&nodes, "</instance_attributes></node>");
+        cau_text_printf(&states, "<node name='n%d' type='member' online='%s' pending='false'/>",
+                        i + 1, c.dead[i] ? "false" : "true");
+    }
+    CAU_OWNED char *cib = cau_sentence(
+        "<cib><configuration><nodes>%s</nodes>%s</configuration><status>%s</status></cib>",
+        nodes.data, wire_text(c.config), wire_text(c.status));
+    CAU_OWNED char *mon = cau_sentence("<r><nodes>%s%s</nodes><resources>%s</resources></r>",
+                                       states.data, wire_text(c.guests), c.now);
+    CAU_OWNED char *planned = what_if_xml(c.planned != NULL ? c.planned : c.now);
+    unload();
+    const struct wire_cluster texts = {.cib = cib, .mon = mon, .simulate = planned};
+    CU_ASSERT_EQUAL_FATAL(snapshot_read_file(&snapshot, &texts), 0);
+    snapshot.observer.quorate = true;
+    options = (struct cau_options){0};
+    rules = (struct guard_rules){.options = &options, .run = {1, 2}};
+    guard_init(&guard, &rules, &snapshot);
+}
+
+static const struct service *service(const char *name)
+{
+    const struct service *found = services_find(&snapshot.services, name);
+    CU_ASSERT_PTR_NOT_NULL_FATAL(found);
+    return found;
+}
+
+/* Names one service in may_stop or elects_late. */
+static void escape(char ***list, uint32_t *count, char **name)
+{
+    *list = name;
+    *count = 1;
+    guard_clear(&guard);
+    guard_init(&guard, &rules, &snapshot);
+}
+
+static void parse_what_if(struct services *ret, const char *resources)
+{
+    CAU_OWNED char *xml = what_if_xml(resources);
+    CU_ASSERT_EQUAL_FATAL(services_parse_what_if(ret, xml), 0);
+}
+
+/* Is this the verdict on n1's drain, if these resources are the scheduler's answer? */
+static bool verdict_is(const char *after, enum cau_reason why, const char *name)
+{
+    CAU_AT_END(services_clear) struct services what_if;
+    parse_what_if(&what_if, after);
+    struct guard_verdict verdict = guard_judge(&guard, &snapshot.nodes[0], &what_if);
+    CAU_OWNED char *message = verdict.message;
+    return verdict.why == why && (name == NULL ? message == NULL
+                                               : verdict.service == cau_service_id(name) &&
+                                                     strstr(message, name) != NULL);
+}
+
+/* n1's facts; `in_service` are the resources of the what-if for R4. */
+static struct cau_node_facts facts(const char *in_service)
+{
+    CAU_AT_END(services_clear) struct services what_if;
+    struct cau_node_facts all = snapshot.nodes[0].facts;
+    parse_what_if(&what_if, in_service);
+    guard_facts(&guard, &snapshot.nodes[0], &what_if, &all);
+    return all;
+}
+
+/* ---- the reader ---- */
+
+static void test_what_is_a_service(void)
+{
+    load((struct cluster){
+        .now = AGENT("power", "stonith:fence_x", "Started", "n1", "managed='false'") CLONE(
+            "net", AGENT("net", "ocf::pacemaker:ping", "Started", "n1", "managed='false'"))
+            AGENT("old", "ocf:x:Y", "Started", "n2", "orphaned='true'") RUNS("caucus-role", "n2")
+                CLONE("g", "<group id='g:0'>" RUNS("a:0", "n2")
+                               RUNS("ab:0", "n2") "</group>"
+                                                  "<group id='g:1'>" RUNS("a:1", "n3")
+                                                      STOPPED("ab:1", "") "</group>")});
+    CU_ASSERT_EQUAL(snapshot.services.count, 6);
+    CU_ASSERT(!service("power")->guarded && !service("net")->guarded);
+    CU_ASSERT(!service("old")->guarded && !service("caucus-role")->guarded);
+    CU_ASSERT_STRING_EQUAL(service("net")->agent, "ocf:pacemaker:ping");
+    CU_ASSERT(service("a:7")->guarded && service("a:7") == service("a"));
+    CU_ASSERT_EQUAL(service_count(service("a")).running, 2);
+    CU_ASSERT_EQUAL(service_count(service("ab")).running, 1);
+    CU_ASSERT(service_is_named(service("a"), "g") && service_is_named(service("a"), "g-clone"));
+    CU_ASSERT_PTR_NULL(services_find(&snapshot.services, "abc"));
+    CU_ASSERT(snapshot.nodes[0].facts.roles == 0 && snapshot.nodes[0].facts.role_fixed == 0);
+    CU_ASSERT_EQUAL(services_parse_what_if(&(struct services){0}, "<r/>"), -EAGAIN);
+}
+
+static void test_pending_and_failed_instances(void)
+{
+    load((struct cluster){
+        .now = CLONE("a", ON("a", "Starting", "n1") ON("a", "Stopping", "n2")
+                              AGENT("a", "ocf:x:Y", "Started", "n3", "failed='true'"))
+            DB(ON("db", "Promoting", "n1") ON("db", "Master", "n2") ON("db", "Slave", "n3"))});
+    CU_ASSERT_EQUAL(service_count(service("a")).running, 0);
+    CU_ASSERT_EQUAL(service_count(service("db")).running, 3);
+    CU_ASSERT_EQUAL(service_count(service("db")).promoted, 1);
+}
+
+static void test_bundles_and_guests(void)
+{
+    load((struct cluster){
+        .now = "<bundle id='b'><replica>" RUNS("b-ip-10.0.0.1", "n1")
+            ON("b-db", "Unpromoted", "b-0") RUNS("b-podman-0", "n1")
+                RUNS("b-0", "n1") "</replica></bundle>" RUNS("vm", "n2") DB(PRIMARY("guest")),
+        .guests = "<node name='b-0' id_as_resource='b-podman-0'/>"
+                  "<node name='guest' id_as_resource='vm'/>",
+        .config = "<resources><bundle id='b'><podman promoted-max='1'/><primitive id='b-db'/>"
+                  "</bundle></resources>",
+        .status = STATE("n1", ATTRIBUTES(PAIR("master-b-db", "7")))
+            FAILURE("n3", "b-podman-0", "start")});
+    const struct service *bundle = service("b");
+    CU_ASSERT(bundle == service("b-db") && bundle->promotable && bundle->instance_count == 1);
+    CU_ASSERT_STRING_EQUAL(bundle->instances[0].host, "n1");
+    CU_ASSERT_STRING_EQUAL(bundle->failed_on, "n3");
+    CU_ASSERT_EQUAL(snapshot.nodes[0].facts.replica_rank, cau_replica_rank(7));
+    CU_ASSERT_EQUAL(snapshot.nodes[1].facts.roles_promoted, 1);
+    CU_ASSERT_PTR_NULL(snapshot_find_node(&snapshot, "b-0"));
+    CU_ASSERT_PTR_NOT_NULL(snapshot_find_node(&snapshot, "guest"));
+}
+
+static void test_scores(void)
+{
+    load((struct cluster){.now = DB(REPLICA("n1") REPLICA("n2") REPLICA("n3")),
+                          .status = STATE("n1", ATTRIBUTES(PAIR("master-db:1", "0")))
+                              SCORE("n2", "-INFINITY")});
+    CU_ASSERT_EQUAL(service_count(service("db")).promotable, 1);
+    CU_ASSERT_EQUAL(snapshot.nodes[0].facts.replica_rank, cau_replica_rank(0));
+    CU_ASSERT_EQUAL(snapshot.nodes[1].facts.replica_rank, 1);
+    CU_ASSERT_EQUAL(snapshot.nodes[2].facts.replica_rank, cau_replica_rank(-1));
+}
+
+static void test_times_and_stickiness(void)
+{
+    load((
+        struct cluster){.now = "<group id='g'>" RUNS("a", "n1") RUNS("b", "n1") "</group>" DB(
+                            AGENT("db", "ocf:heartbeat:pgsql", "Promoted", "n1", "")),
+                        .config =
+                            "<resources><template id='t'><operations><op name='stop' "
+                            "timeout='1h'/></operations>"
+                            "</template><group id='g'>" META(
+                                PAIR("resource-stickiness",
+                                     "7")) "<primitive id='a' template='t'/><primitive "
+                                           "id='b'>" META(PAIR("resource-stickiness",
+                                                               "INFINITY")) "<operations><op "
+                                                                            "name='start' "
+                                                                            "timeout='1500ms'/></"
+                                                                            "operations></"
+                                                                            "primitive></group>"
+                                                                            "<master "
+                                                                            "id='db-clone'><"
+                                                                            "primitive "
+                                                                            "id='db'><instance_"
+                                                                            "attributes>" PAIR(
+                                                                                "rep_mode",
+                                                                                "async") "</"
+                                                                                         "instance_"
+                                                                                         "attribute"
+                                                                                         "s><"
+                                                                                         "operation"
+                                                                                         "s>"
+                                                                                         "<op "
+                                                                                         "name='"
+                                                                                         "monitor' "
+                                                                                         "interval="
+                                                                                         "'PT1M5S'/"
+                                                                                         "><op "
+                                                                                         "name='"
+                                                                                         "monitor' "
+                                                                                         "interval="
+                                                                                         "'300'/>"
+                                                                                         "<op "
+                                                                                         "name='"
+                                                                                         "monitor' "
+                                                                                         "interval="
+                                                                                         "'9s' "
+                                                                                         "role='"
+                                                                                         "Master'/>"
+                                                                                         "<op "
+                                                                                         "name='"
+                                                                                         "monitor' "
+                                                                                         "interval="
+                                                                                         "'1s' "
+                                                                                         "enabled='"
+                                                                                         "false'/"
+                                                                                         "></"
+                                                                                         "operation"
+                                                                                         "s></"
+                                                                                         "primitive"
+                                                                                         "></"
+                                                                                         "master>"
+                                                                                         "</"
+                                                                                         "resources"
+                                                                                         "><op_"
+                                                                                         "defaults"
+                                                                                         ">" META(PAIR(
+                                                                                             "timeo"
+                                                                                             "ut",
+                                                                                             "2mi"
+                                                                                             "n")) "</op_defaults>"});
+    CU_ASSERT_EQUAL(services_longest_move(&snapshot.services), 3600000 + 2 * 120000 + 1500);
+    CU_ASSERT_EQUAL(service("a")->stickiness, 7);
+    CU_ASSERT_EQUAL(service("b")->stickiness, SERVICE_INFINITY);
+    CU_ASSERT_EQUAL(service("db")->monitor_ms, 65000);
+    CU_ASSERT_EQUAL(service("db")->timeout_ms[SERVICE_OP_PROMOTE], 120000);
+    CU_ASSERT(service("db")->elects_late);
+}
+
+/* ---- before a drain ---- */
+
+static void test_last_instances(void)
+{
+    static char group[] = "g", *names[] = {group};
+    load((struct cluster){.now = "<group id='g'>" RUNS("a", "n2") "</group>" STOPPED("never", "")});
+    CU_ASSERT(verdict_is(RUNS("a", "n3") STOPPED("never", ""), CAU_WHY_NONE, NULL));
+    CU_ASSERT(verdict_is(STOPPED("a", ""), CAU_WHY_SERVICE_WOULD_STOP, "a"));
+    escape(&options.may_stop, &options.may_stop_count, names);
+    CU_ASSERT(verdict_is(STOPPED("a", ""), CAU_WHY_NONE, NULL));
+    /* on its way from a node that is out */
+    load((struct cluster){.now = STOPPED("a", ""), .out[1] = true, .notes[1] = "a/1/0/0"});
+    CU_ASSERT(verdict_is(STOPPED("a", ""), CAU_WHY_SERVICE_WOULD_STOP, "a"));
+    load((struct cluster){.now = RUNS("caucus-role", "n1")});
+    CU_ASSERT(verdict_is(STOPPED("caucus-role", ""), CAU_WHY_SERVICE_WOULD_STOP, "caucus-role"));
+    load((struct cluster){.now = AGENT("a", "ocf:x:Y", "Started", "n1", "blocked='true'")});
+    CU_ASSERT(verdict_is(RUNS("a", "n2"), CAU_WHY_ROLE_FIXED, "a"));
+}
+
+static void test_promotions(void)
+{
+    static char name[] = "db", *names[] = {name};
+    static const char *const unelected = STOPPED("ip", "") DB(REPLICA("n2"));
+    struct cluster c = {.now = RUNS("ip", "n1") DB(PRIMARY("n1") REPLICA("n2")), .config = FOLLOWS};
+    load(c);
+    CU_ASSERT(verdict_is(unelected, CAU_WHY_NOTHING_TO_PROMOTE, "db"));
+    escape(&options.elects_late, &options.elects_late_count, names);
+    CU_ASSERT(verdict_is(unelected, CAU_WHY_NONE, NULL));
+    CU_ASSERT(verdict_is(RUNS("ip", "n2") DB(STOPPED("db", "")), CAU_WHY_SERVICE_WOULD_STOP, "db"));
+    c.config = NULL; /* the address stops for a reason of its own */
+    load(c);
+    escape(&options.elects_late, &options.elects_late_count, names);
+    CU_ASSERT(verdict_is(unelected, CAU_WHY_SERVICE_WOULD_STOP, "ip"));
+    c.status = SCORE("n2", "5"); /* a constraint forbids it: waiting does not help */
+    load(c);
+    CU_ASSERT(verdict_is(RUNS("ip", "n2") DB(REPLICA("n2")), CAU_WHY_SERVICE_WOULD_STOP, "db"));
+}
+
+static const char *report_of(const void *ctx, const char *node)
+{
+    CU_ASSERT_STRING_EQUAL(node, "n1");
+    return ctx;
+}
+
+static void test_replication(void)
+{
+    load((struct cluster){.now = DB(PRIMARY("n1") REPLICA("n2") REPLICA("n3")),
+                          .status = SCORE("n2", "5") SCORE("n3", "5"),
+                          .notes[0] = "db/3/1/3"});
+    rules.replication = report_of;
+    rules.ctx = "db\tn2\t\ndb\t*\tis not connected\n";
+    CU_ASSERT(verdict_is(DB(PRIMARY("n2") REPLICA("n3")), CAU_WHY_NONE, NULL));
+    CU_ASSERT(verdict_is(DB(REPLICA("n2") PRIMARY("n3")), CAU_WHY_REPLICA_BEHIND, "db"));
+    CU_ASSERT(facts("").replica_short == cau_service_id("db") && facts("").service_short == 0);
+    rules.ctx = NULL; /* the primary's node does not answer */
+    CU_ASSERT(verdict_is(DB(PRIMARY("n2") REPLICA("n3")), CAU_WHY_REPLICA_BEHIND, "db"));
+    rules.ctx = ""; /* nothing to ask there: the scores count */
+    CU_ASSERT(verdict_is(DB(REPLICA("n2") PRIMARY("n3")), CAU_WHY_NONE, NULL));
+    CU_ASSERT_EQUAL(facts("").replica_short, 0);
+}
+
+static void test_the_note(void)
+{
+    CAU_AT_END(services_clear) struct services after;
+    load((struct cluster){.now = RUNS("aside", "n1") RUNS("pushed", "n4") RUNS("still", "n4")
+                              STOPPED("off", "") CLONE("c", RUNS("c", "n1")),
+                          .status = FAILURE("n1", "still", "start") FAILURE("n1", "c", "monitor"),
+                          .notes[1] = "c/3/0/0",
+                          .out[1] = true,
+                          .dead[2] = true});
+    parse_what_if(&after, RUNS("pushed", "n5") RUNS("still", "n4") STOPPED("off", ""));
+    CAU_OWNED char *note = guard_note_print(&guard, &snapshot.nodes[0], &after);
+    CU_ASSERT_STRING_EQUAL(note, RUN " aside/1/0/0 pushed/1/0/0 !still -off c/2/0/0 @n3");
+}
+
+/* ---- afterwards ---- */
+
+static void test_redundancy(void)
+{
+    const uint32_t id = cau_service_id("c");
+    struct cluster c = {.now = CLONE("c", RUNS("c", "n2") RUNS("c", "n1")),
+                        .notes[0] = "removed/1/0/0 c/3/0/0 / x/ - !"}; /* and some nonsense */
+    load(c);
+    CU_ASSERT(facts("").service_short == id && facts("").service_down == 0);
+    rules.run.lo = 3; /* another run's note */
+    guard_clear(&guard);
+    guard_init(&guard, &rules, &snapshot);
+    CU_ASSERT_EQUAL(facts("").service_short, 0);
+    c.dead[2] = true;
+    load(c);
+    CU_ASSERT_EQUAL(facts("").service_short, 0);
+    c.notes[0] = "c/3/0/0 @n3"; /* it was gone already */
+    load(c);
+    CU_ASSERT_EQUAL(facts("").service_short, id);
+    load((struct cluster){.now = STOPPED("c", ""), .notes[0] = "c/1/0/0", .dead[2] = true});
+    CU_ASSERT(facts("").service_short == id && facts("").service_down == id);
+}
+
+static void test_what_an_administrator_stops(void)
+{
+    load((struct cluster){.now = DB(STOPPED("db", "target_role='Stopped'")) STOPPED("ip", "")
+                              STOPPED("manual", "managed='false'"),
+                          .config = FOLLOWS,
+                          .notes[0] = "db/2/1/2 ip/1/0/0 manual/1/0/0"});
+    CU_ASSERT(facts("").service_short == 0 && facts("").service_down == 0);
+}
+
+static void test_failures(void)
+{
+    static const struct {
+        const char *note;
+        bool counts;
+    } cases[] = {{"", true}, {"!b", true}, {"!a", false}, {"-a", false}, {NULL, false}};
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        load((struct cluster){.now = RUNS("a", "n2") RUNS("b", "n2"),
+                              .status = FAILURE("n1", "a", "start") FAILURE("n2", "b", "promote"),
+                              .notes[0] = cases[i].note});
+        CU_ASSERT_EQUAL(facts("").service_failed, cases[i].counts ? cau_service_id("a") : 0);
+    }
+}
+
+static void test_elections(void)
+{
+    static char name[] = "db-clone", *names[] = {name};
+    load((struct cluster){.now = STOPPED("ip", "") DB(REPLICA("n2")),
+                          .config = FOLLOWS,
+                          .notes[0] = "ip/1/0/0 db/2/1/1",
+                          .out[0] = true});
+    CU_ASSERT(facts("").service_down != 0 && !facts("").electing);
+    CU_ASSERT(guard_wants_what_if(&guard, &snapshot.nodes[0]));
+    escape(&options.elects_late, &options.elects_late_count, names);
+    CU_ASSERT(facts("").electing && !guard_wants_what_if(&guard, &snapshot.nodes[0]));
+}
+
+static void test_giving_back(void)
+{
+    struct cluster c = {.now = STOPPED("a", ""), .notes[0] = "", .out[0] = true, .dead[1] = true};
+    load(c);
+    CU_ASSERT_EQUAL(facts(RUNS("a", "n1")).service_waiting, cau_service_id("a"));
+    CU_ASSERT_EQUAL(facts(STOPPED("a", "")).service_waiting, 0);
+    snapshot.observer.quorate = false;
+    CU_ASSERT_EQUAL(facts(RUNS("a", "n1")).service_waiting, 0);
+    c.planned = RUNS("a", "n3");
+    load(c);
+    CU_ASSERT(!guard_wants_what_if(&guard, &snapshot.nodes[0]));
+    c.planned = NULL;
+    c.notes[0] = "-a";
+    load(c);
+    CU_ASSERT(!guard_wants_what_if(&guard, &snapshot.nodes[0]));
+    unload();
+}
+
+static const struct unit_test tests[] = {
+    {"what is a service", test_what_is_a_service},
+    {"pending and failed instances", test_pending_and_failed_instances},
+    {"bundles and guests", test_bundles_and_guests},
+    {"scores", test_scores},
+    {"times and stickiness", test_times_and_stickiness},
+    {"last instances", test_last_instances},
+    {"promotions", test_promotions},
+    {"replication", test_replication},
+    {"the note", test_the_note},
+    {"redundancy", test_redundancy},
+    {"what an administrator stops", test_what_an_administrator_stops},
+    {"failures", test_failures},
+    {"elections", test_elections},
+    {"giving back", test_giving_back},
+};
+
+int main(void)
+{
+    return UNIT_MAIN("the service guard of a real cluster", tests);
+}
