@@ -123,7 +123,7 @@ struct run_outage {
     bool planned, ended;
 };
 
-/* See core/shell/downtime.h. */
+/* See core/shell/report/downtime.h. */
 struct run_service {
     const char *name;
     const char *message;                /* why its downtime was unexpected, or "" */

@@ -2,8 +2,8 @@
 #include "analysis/services.h"
 
 #include "analysis/markup.h"
-#include "core/shell/downtime_summary.h"
 #include "core/shell/owned.h"
+#include "core/shell/report/downtime_summary.h"
 
 #include <inttypes.h>
 

@@ -2,9 +2,9 @@
 #include "analysis/serve/sight.h"
 #include "analysis/memory.h"
 #include "core/cli/runs_home.h"
-#include "core/shell/downtime.h"
-#include "core/shell/downtime_summary.h"
 #include "core/shell/owned.h"
+#include "core/shell/report/downtime.h"
+#include "core/shell/report/downtime_summary.h"
 #include "core/shell/words.h"
 
 #include <cjson/cJSON.h>

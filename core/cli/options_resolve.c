@@ -2,7 +2,7 @@
 #include "core/cli/options.h"
 #include "core/cli/talk.h"
 #include "core/shell/owned.h"
-#include "core/shell/summary.h"
+#include "core/shell/report/summary.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 #include "core/shell/log_writer.h"
 
 #include "core/shell/journal.h"
-#include "core/shell/report.h"
+#include "core/shell/report/report.h"
 #include "core/shell/trace.h"
 
 int cau_log_writer_begin(struct cau_log_writer *writer, const struct cau_plan *plan)

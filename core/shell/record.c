@@ -15,7 +15,7 @@
  * ErrorLog the last lines of what its installer printed. Reason is the same id:
  * why a node waits or, with Transient and Error (an ErrorRecordData), why an attempt failed that a
  * retry may still repair. Waits and errors of the service guard name their Service. */
-#include "core/shell/report.h"
+#include "core/shell/report/report.h"
 
 #include "core/shell/owned.h"
 

@@ -11,7 +11,7 @@
 #include "core/cli/talk.h"
 #include "core/cli/tell.h"
 #include "core/shell/exit.h"
-#include "core/shell/report.h"
+#include "core/shell/report/report.h"
 #include "core/shell/text.h"
 
 #include <errno.h>

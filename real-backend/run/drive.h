@@ -6,7 +6,7 @@
 #include "core/cli/screen.h"
 #include "core/shell/journal.h"
 #include "real-backend/run/command.h"
-#include "real-backend/run/downtime.h"
+#include "real-backend/run/downtime/downtime.h"
 #include "real-backend/run/ends.h"
 #include "real-backend/run/live.h"
 #include "scenarios/format/plan.h"

@@ -1,7 +1,7 @@
 /* The records of predecessors elsewhere: they saved theirs on the cluster's nodes, as
  * records-EPOCH.ndjson, whenever a node was done. A successor puts them before its own, so that the
  * report is whole, and says what it could not get. */
-#include "core/shell/downtime.h"
+#include "core/shell/report/downtime.h"
 #include "core/shell/text.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/history/records.h"

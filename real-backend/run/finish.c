@@ -2,7 +2,7 @@
 #include "core/shell/exit.h"
 #include "core/shell/file.h"
 #include "core/shell/owned.h"
-#include "core/shell/summary.h"
+#include "core/shell/report/summary.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/forecast.h"
 

@@ -3,11 +3,11 @@
 #include "real-backend/run/live.h"
 
 #include "core/cli/talk.h"
-#include "core/shell/downtime.h"
 #include "core/shell/exit.h"
 #include "core/shell/file.h"
 #include "core/shell/owned.h"
-#include "core/shell/report.h"
+#include "core/shell/report/downtime.h"
+#include "core/shell/report/report.h"
 #include "core/shell/rundir.h"
 #include "core/shell/text.h"
 #include "real-backend/run/manifest.h"

@@ -3,7 +3,7 @@
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
 #include "core/shell/plain.h"
-#include "core/shell/report.h"
+#include "core/shell/report/report.h"
 #include "core/shell/text.h"
 #include "real-backend/node/plugin/plugin.h"
 #include "real-backend/run/drive.h"

@@ -1,5 +1,5 @@
 /* What became of each service in a simulated run, kept as data until somebody asks for its
- * services.ndjson (core/shell/downtime.h). */
+ * services.ndjson (core/shell/report/downtime.h). */
 #ifndef SIM_SERVICE_LOG_H
 #define SIM_SERVICE_LOG_H
 

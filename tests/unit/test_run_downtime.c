@@ -1,7 +1,7 @@
 /* The outages of a real service, from snapshots that come late and from Pacemaker's history. */
-#include "core/shell/downtime.h"
 #include "core/shell/owned.h"
-#include "real-backend/run/service_tracker.h"
+#include "core/shell/report/downtime.h"
+#include "real-backend/run/downtime/service_tracker.h"
 #include "tests/lib/unit.h"
 
 #define T0 1893456000 /* seconds */

@@ -6,7 +6,7 @@
  * is freed. The cluster has a clock of its own and is never waited for. */
 #include "core/shell/exit.h"
 #include "core/shell/journal.h"
-#include "core/shell/summary.h"
+#include "core/shell/report/summary.h"
 #include "core/shell/text.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/live.h"

@@ -1,10 +1,10 @@
 /* From the changes of services and a run's records to the report's outages and their causes. */
-#include "core/shell/downtime.h"
-#include "core/shell/downtime_summary.h"
 #include "core/shell/members.h"
 #include "core/shell/owned.h"
-#include "core/shell/report.h"
-#include "core/shell/summary.h"
+#include "core/shell/report/downtime.h"
+#include "core/shell/report/downtime_summary.h"
+#include "core/shell/report/report.h"
+#include "core/shell/report/summary.h"
 #include "core/shell/times.h"
 #include "tests/lib/unit.h"
 

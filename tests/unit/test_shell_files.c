@@ -2,7 +2,7 @@
 #ifndef _GNU_SOURCE
 #define _GNU_SOURCE 1 /* nftw */
 #endif
-#include "core/shell/report.h"
+#include "core/shell/report/report.h"
 #include "core/shell/rundir.h"
 #include "tests/lib/unit.h"
 

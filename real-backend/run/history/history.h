@@ -2,8 +2,8 @@
 #ifndef HISTORY_H
 #define HISTORY_H
 
-#include "core/shell/downtime_summary.h"
 #include "core/shell/owned.h"
+#include "core/shell/report/downtime_summary.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/history/records.h"
 #include "real-backend/run/nodes.h"

@@ -1,9 +1,9 @@
 /* How the run stands, as a file for the textfile collector of Prometheus' node exporter. */
 #include "core/cli/talk.h"
-#include "core/shell/downtime_summary.h"
 #include "core/shell/file.h"
 #include "core/shell/owned.h"
 #include "core/shell/plain.h"
+#include "core/shell/report/downtime_summary.h"
 #include "real-backend/run/notice/receiver.h"
 
 #include <inttypes.h>

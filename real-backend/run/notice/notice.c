@@ -2,11 +2,11 @@
 #include "real-backend/run/notice/notice.h"
 
 #include "core/cli/tell.h"
-#include "core/shell/downtime_summary.h"
 #include "core/shell/exit.h"
 #include "core/shell/owned.h"
 #include "core/shell/plain.h"
-#include "core/shell/summary.h"
+#include "core/shell/report/downtime_summary.h"
+#include "core/shell/report/summary.h"
 #include "real-backend/run/notice/receiver.h"
 #include "real-backend/run/rest.h"
 #include "real-backend/seam/outside.h"

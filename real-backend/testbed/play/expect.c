@@ -6,7 +6,7 @@
 #include "real-backend/testbed/play/play.h"
 
 #include "core/cli/talk.h"
-#include "core/shell/report.h"
+#include "core/shell/report/report.h"
 #include "core/shell/words.h"
 #include "scenarios/format/expect.h"
 #include "scenarios/format/json.h"

@@ -8,7 +8,7 @@
 #include "real-backend/testbed/testbed.h"
 
 #include "core/record.h"
-#include "core/shell/summary.h"
+#include "core/shell/report/summary.h"
 #include "scenarios/format/json.h"
 
 #include <limits.h>

@@ -5,7 +5,7 @@
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
-#include "core/shell/summary.h"
+#include "core/shell/report/summary.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/base/tree.h"
 #include "real-backend/testbed/testbed.h"

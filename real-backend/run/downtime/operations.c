@@ -1,5 +1,5 @@
 /* See operations.h. */
-#include "real-backend/seam/operations.h"
+#include "real-backend/run/downtime/operations.h"
 
 #include "core/shell/owned.h"
 #include "real-backend/seam/xml.h"

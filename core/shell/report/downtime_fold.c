@@ -1,9 +1,9 @@
 /* Turns the changes of each service into outages, and judges them by the course of the run. */
-#include "core/shell/downtime_fold.h"
+#include "core/shell/report/downtime_fold.h"
 
-#include "core/shell/downtime.h"
 #include "core/shell/members.h"
 #include "core/shell/owned.h"
+#include "core/shell/report/downtime.h"
 #include "core/shell/times.h"
 #include "core/shell/words.h"
 

@@ -1,5 +1,5 @@
 /* Writes and parses services.ndjson; see downtime.h. */
-#include "core/shell/downtime.h"
+#include "core/shell/report/downtime.h"
 
 #include "core/shell/members.h"
 #include "core/shell/owned.h"

@@ -1,5 +1,5 @@
 /* See downtime_summary.h. */
-#include "core/shell/downtime_summary.h"
+#include "core/shell/report/downtime_summary.h"
 
 #include "core/shell/members.h"
 #include "core/shell/owned.h"

@@ -1,5 +1,5 @@
 /* See course.h. */
-#include "core/shell/course.h"
+#include "core/shell/report/course.h"
 
 #include "core/shell/members.h"
 #include "core/shell/times.h"

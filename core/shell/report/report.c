@@ -12,9 +12,9 @@
  * over, the details of the predecessor's records win over a successor's result that lacks them. */
 #define _GNU_SOURCE 1 /* tdestroy */
 
-#include "core/shell/report.h"
+#include "core/shell/report/report.h"
 
-#include "core/shell/downtime_fold.h"
+#include "core/shell/report/downtime_fold.h"
 #include "core/shell/text.h"
 
 #include <cjson/cJSON.h>

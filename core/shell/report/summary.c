@@ -1,7 +1,7 @@
-#include "core/shell/summary.h"
+#include "core/shell/report/summary.h"
 
-#include "core/shell/downtime_summary.h"
 #include "core/shell/owned.h"
+#include "core/shell/report/downtime_summary.h"
 #include "core/shell/words.h"
 
 #include <cjson/cJSON.h>

@@ -2,7 +2,7 @@
 #ifndef CAU_DOWNTIME_FOLD_H
 #define CAU_DOWNTIME_FOLD_H
 
-#include "core/shell/course.h"
+#include "core/shell/report/course.h"
 
 /* Adds them to a ClusterResult, from the texts of services.ndjson and expected.json (or NULL).
  * Finishes the course. False: out of memory. */

@@ -1,8 +1,8 @@
 /* See downtime.h. */
-#include "real-backend/run/downtime.h"
+#include "real-backend/run/downtime/downtime.h"
 
-#include "core/shell/downtime.h"
 #include "core/shell/owned.h"
+#include "core/shell/report/downtime.h"
 #include "real-backend/run/drive.h"
 
 static cau_msec clock_ahead(void *ctx, const char *node)

@@ -3,7 +3,7 @@
 #ifndef RUN_DOWNTIME_H
 #define RUN_DOWNTIME_H
 
-#include "real-backend/run/service_tracker.h"
+#include "real-backend/run/downtime/service_tracker.h"
 
 struct run;
 
