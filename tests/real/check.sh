@@ -9,7 +9,7 @@ set -euo pipefail
 
 at() { on "$1" sh -ec "$2" >/dev/null; }
 everywhere() { for node in "${nodes[@]}"; do at "$node" "$1"; done; }
-settle() { at node1 'crm_resource --wait'; }
+settle() { at node1 'crm_resource --wait --timeout 300s'; }
 healthy() { # OPTION...
     "$caucus" check testbed "$@" >"$work/said" 2>&1 || fail "a healthy cluster: exit code $?: $(cat "$work/said")"
     [ ! -s "$work/said" ] || fail "check is not silent: $(cat "$work/said")"
@@ -101,6 +101,7 @@ mend && settle
 healthy
 remove app-all clone
 promotable SAPHana
+at node1 'crm_resource -r SAPHana-all --meta -p target-role -v Stopped' && settle
 finds hana-register -
 mend && settle
 healthy

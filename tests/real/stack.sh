@@ -14,7 +14,7 @@ for node in "${nodes[@]}"; do
     on "$node" sh -e <<'END'
 cat >/usr/local/sbin/before-dpkg <<'HOOK'
 #!/bin/sh
-echo "$(pgrep -c -x 'corosync|pacemakerd')" >>/var/tmp/daemons
+pidof corosync pacemakerd | wc -w >>/var/tmp/daemons
 while [ -e /var/tmp/hold ]; do : >/var/tmp/held; sleep 0.1; done
 HOOK
 chmod +x /usr/local/sbin/before-dpkg
@@ -75,7 +75,7 @@ kill_while_stopped() { # NAME: the coordinator dies while dpkg is about to begin
     kill -KILL "$pid"
     run_wait "$pid" 2>/dev/null
 }
-is_stack_down() { ! on node2 pgrep -x 'corosync|pacemakerd' >/dev/null; }
+is_stack_down() { ! on node2 pidof corosync pacemakerd >/dev/null; }
 
 publish
 run_start plain
@@ -92,7 +92,7 @@ check_updated resumed
 kill_while_stopped killed
 on node2 sh -c 'kill -KILL $(pgrep -f "[c]aucus-node-[0-9a-f]* session")'
 on node2 rm /var/tmp/hold
-until_true 300 "the installer does not end" on node2 sh -c '! pgrep "caucus-node|apt-get|dpkg" >/dev/null'
+until_true 300 "the installer does not end" on node2 sh -c '! pgrep caucus-node >/dev/null && ! pgrep "apt|dpkg" >/dev/null'
 is_stack_down || fail "the helper was not killed in time"
 run_start taken --take-over
 check_updated taken
