@@ -23,12 +23,15 @@ skip() {
     exit 77
 }
 
-# Ends what this test has started, by its process id, and the testbed.
+# Ends what this test has started, by its process id, and the testbed. The id of a child that has ended may be
+# another process's by now.
 started=()
 finish() {
     local code=$? pid
     trap - EXIT
-    for pid in "${started[@]}"; do kill -KILL "$pid" 2>/dev/null && kill -CONT "$pid" 2>/dev/null; done
+    for pid in "${started[@]}"; do
+        ! grep -qsx "PPid:.$$" "/proc/$pid/status" || kill -KILL "$pid" 2>/dev/null || true
+    done
     [ ! -e "$work/bed" ] || "$caucus" testbed down >/dev/null 2>&1 || true
     if [ -n "${CAUCUS_KEEP-}" ]; then echo "$me: everything is in $work"; else rm -rf "$work"; fi
     exit "$code"
