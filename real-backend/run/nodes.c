@@ -177,15 +177,51 @@ char *run_nodes_plugin(const struct real_answer *answer, const struct run_told *
     return strdup(plugin);
 }
 
+struct replies {
+    const struct snapshot *snapshot;
+    const struct run_told *told;
+};
+
+static const char *replication_at(const void *ctx, const char *name)
+{
+    const struct replies *replies = ctx;
+    const struct snapshot_node *node = snapshot_find_node(replies->snapshot, name);
+    return node == NULL ? NULL : replies->told[node->facts.node].replication;
+}
+
+struct guard_verdict run_nodes_judge(const struct snapshot *snapshot, const struct run_told *told,
+                                     const struct cau_options *options,
+                                     const struct snapshot_node *node)
+{
+    const struct replies replies = {snapshot, told};
+    const struct guard_rules rules = {
+        .options = options, .replication = told == NULL ? NULL : replication_at, .ctx = &replies};
+    CAU_AT_END(guard_clear) struct guard guard;
+    guard_init(&guard, &rules, snapshot);
+    return guard_judge(&guard, node, told == NULL ? NULL : &told[node->facts.node].drained);
+}
+
+/* Roles without a place are no obstacle if they may stop, or only wait for a replica. */
+static bool is_obstructed(const struct snapshot *snapshot, const struct run_told *told,
+                          const struct cau_options *options, const struct snapshot_node *node)
+{
+    struct guard_verdict verdict = run_nodes_judge(snapshot, told, options, node);
+    free(verdict.message);
+    return options->policy.pause != CAU_PAUSE_AUTO || verdict.why == CAU_WHY_SERVICE_WOULD_STOP;
+}
+
 void run_nodes_mark_roles(struct scenario *scenario, const struct snapshot *snapshot,
                           const struct run_told *told)
 {
     for (uint32_t i = 0; i < scenario->role_count; i++) {
-        struct scenario_role *role = &scenario->roles[i];
-        const char *node = scenario->nodes[role->node].name;
-        role->movable = true; /* an instance of a clone stops, and is missed by nobody */
-        for (uint32_t k = 0; told != NULL && k < snapshot->node_count; k++) {
-            if (strcmp(snapshot->nodes[k].name, node) == 0) {
+        scenario->roles[i].movable = true;
+    }
+    for (uint32_t k = 0; told != NULL && k < snapshot->node_count; k++) {
+        const struct snapshot_node *node = &snapshot->nodes[k];
+        bool obstructed = is_obstructed(snapshot, told, &scenario->options, node);
+        for (uint32_t i = 0; obstructed && i < scenario->role_count; i++) {
+            struct scenario_role *role = &scenario->roles[i];
+            if (strcmp(scenario->nodes[role->node].name, node->name) == 0) {
                 role->movable = !snapshot_has_word(told[k].stuck, role->name);
             }
         }

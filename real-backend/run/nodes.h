@@ -2,6 +2,7 @@
 #ifndef RUN_NODES_H
 #define RUN_NODES_H
 
+#include "real-backend/seam/guard.h"
 #include "real-backend/seam/real.h"
 #include "scenarios/format/scenario.h"
 
@@ -42,6 +43,11 @@ bool run_takes_part(const struct snapshot_node *node, const struct cau_options *
  * sentence if they have different ones. `told` may be NULL. */
 char *run_nodes_plugin(const struct real_answer *answer, const struct run_told *told,
                        const struct cau_options *options, char **reterr_why);
+
+/* What the service guard would say to a node's drain now. `told` may be NULL. */
+struct guard_verdict run_nodes_judge(const struct snapshot *snapshot, const struct run_told *told,
+                                     const struct cau_options *options,
+                                     const struct snapshot_node *node);
 
 /* Which roles can leave their node is known only now. */
 void run_nodes_mark_roles(struct scenario *scenario, const struct snapshot *snapshot,

@@ -1,12 +1,11 @@
 /* What an operator should know before a run: CAU's analyser, as far as one look at the cluster
  * tells. Nothing here refuses; what must be refused the core's preflight refuses. */
 #include "core/quorum/quorum.h"
-#include "core/shell/owned.h"
+#include "core/shell/text.h"
 #include "core/shell/words.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/nodes.h"
-#include "real-backend/seam/guard.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -166,30 +165,11 @@ static void warn_boot(const struct run *run, const struct snapshot *snapshot,
 
 /* ---- its services ---- */
 
-struct replies {
-    const struct snapshot *snapshot;
-    const struct run_told *told; /* may be NULL */
-};
-
-static const char *replication_at(const void *ctx, const char *name)
-{
-    const struct replies *replies = ctx;
-    const struct snapshot_node *node = snapshot_find_node(replies->snapshot, name);
-    return node == NULL || replies->told == NULL ? NULL
-                                                 : replies->told[node->facts.node].replication;
-}
-
 /* What the service guard would say to the node's drain now. */
-static void warn_guard(const struct run *run, const struct replies *replies,
-                       const struct snapshot_node *node)
+static void warn_guard(const struct run *run, const struct snapshot *snapshot,
+                       const struct run_told *told, const struct snapshot_node *node)
 {
-    const struct guard_rules rules = {
-        .options = &run->scenario->options, .replication = replication_at, .ctx = replies};
-    const struct services *drained =
-        replies->told == NULL ? NULL : &replies->told[node->facts.node].drained;
-    CAU_AT_END(guard_clear) struct guard guard;
-    guard_init(&guard, &rules, replies->snapshot);
-    struct guard_verdict verdict = guard_judge(&guard, node, drained);
+    struct guard_verdict verdict = run_nodes_judge(snapshot, told, &run->scenario->options, node);
     bool may_pass =
         verdict.why == CAU_WHY_NOTHING_TO_PROMOTE || verdict.why == CAU_WHY_REPLICA_BEHIND;
     if (verdict.message != NULL) {
@@ -200,20 +180,21 @@ static void warn_guard(const struct run *run, const struct replies *replies,
 }
 
 /* What the plan would say; a run that was only asked for it prints that itself. */
-static void warn_planned(const struct run *run, const struct replies *replies,
-                         const struct snapshot_node *node, uint32_t index)
+static void warn_planned(const struct run *run, const struct snapshot *snapshot,
+                         const struct run_told *told, const struct snapshot_node *node,
+                         uint32_t index)
 {
     char sentence[CAU_SENTENCE_MAX];
     const char *drain = cau_sentence_drain(&run->names, index, sentence);
-    const struct service *dlm = services_dlm_on(&replies->snapshot->services, node->name);
+    const struct service *dlm = services_dlm_on(&snapshot->services, node->name);
     uint8_t pause = run->plan.policy.pause;
     if (run->request->command->which != RUN_RUN || run->plan.mode == CAU_MODE_RECOVER) {
         return;
     }
     if (pause == CAU_PAUSE_AUTO && node->facts.standby == CAU_STANDBY_NO) {
-        warn_guard(run, replies, node);
+        warn_guard(run, snapshot, told, node);
     }
-    if (pause == CAU_PAUSE_NO_DRAIN && dlm != NULL && !guard_is_single(replies->snapshot)) {
+    if (pause == CAU_PAUSE_NO_DRAIN && dlm != NULL && !guard_is_single(snapshot)) {
         run_say(run->request,
                 "note: node %s cannot restart without a drain: dlm (%s) is active there, so it "
                 "would be fenced; run without --force-pause-no-drain",
@@ -239,7 +220,7 @@ void run_warn(const struct run *run, const struct real_answer *answer, const str
         uint32_t index = planned(run, snapshot->nodes[i].name);
         if (index != CAU_NO_NODE) {
             warn_node(run, snapshot, &snapshot->nodes[i]);
-            warn_planned(run, &(struct replies){snapshot, told}, &snapshot->nodes[i], index);
+            warn_planned(run, snapshot, told, &snapshot->nodes[i], index);
         }
     }
     if (told != NULL) {

@@ -9,10 +9,14 @@ if [ -z "${CAUCUS_PAPER:-}" ]; then
     command -v crm_simulate >/dev/null || { echo "Pacemaker's command-line tools are missing" && exit 77; }
     # shellcheck disable=SC2086 # a list of options
     unshare $namespaces true || { echo "namespaces cannot be created here" && exit 77; }
+    outer=$(mktemp -d)
+    trap 'rm -rf "$outer"' EXIT # only now is no helper left that writes there
     # shellcheck disable=SC2086
-    exec unshare $namespaces sh "$0"
+    TMPDIR=$outer unshare $namespaces sh "$0"
+    exit
 fi
 . tests/golden/rig.sh
+trap - EXIT
 hostname desk
 paper=$tmp/paper
 mkdir "$paper" "$paper/bin" "$paper/real"
@@ -64,7 +68,8 @@ location() {
 
 # cluster COUNT RESOURCES [CONSTRAINTS]: a new one, of the nodes n1, n2, ... Stickiness is 100, and one failure bans.
 cluster() {
-    rm -rf "$paper"/n[0-9] "$paper/agent" "$paper/installer" "$tmp/runs"
+    [ ! -e "$paper/n1" ] || mv "$paper"/n[0-9] "$(mktemp -d)" # a helper may still be ending
+    rm -rf "$paper/installer" "$tmp/runs"
     for name in broken history updated logins systemctl; do : >"$paper/$name"; done
     seq -f 'n%g' "$1" | tee "$paper/nodes" >"$paper/members"
     xargs -I NODE mkdir "$paper/NODE" <"$paper/nodes"

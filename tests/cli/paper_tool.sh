@@ -29,7 +29,6 @@ converge() {
             /<resource / { id = / failed="true"/ ? "" : $2; sign = / role="(Promoted|Master)"/ ? "*" : "@" }
             /<node .* cached=/ && id != "" { printf " %s%s%s", id, sign, $2 }
             END { print " " }' >>"$paper/history"
-        [ ! -e "$paper/agent" ] || sh "$paper/agent"
         ! grep -q '<actions/>' "$paper/answer" || break
     done
 }
@@ -60,7 +59,7 @@ crm_mon | crm_resource | crm_attribute)
 converge) # for tests: the cluster reacts to what they changed
     locked
     converge "$@"
-    real cibadmin --bump
+    real cibadmin --bump 2>"$paper/warnings"
     ;;
 update) # the one update; a test's PAPER/installer runs meanwhile
     uname -n >>"$paper/updated"

@@ -8,6 +8,9 @@ cluster 2 "$(primitive web)" "$(location web n2 -INFINITY)"
 start --what-if
 exits 0
 has_logged 'n1 cannot be drained: there is no other place for web; constraint web-on-n2 bans it from n2; .*--may-stop web'
+start --what-if --may-stop web
+exits 0
+want "--may-stop must silence the warning" [ "$(grep -c 'cannot be drained\|will fail' "$tmp/log")" = 0 ]
 start --may-stop wbe
 exits 64
 has_logged wbe
@@ -19,7 +22,6 @@ never standby@
 start --nodes n1 --may-stop web
 exits 0
 updated n1
-want "--may-stop must silence the warning" [ "$(grep -c 'cannot be drained' "$tmp/log")" = 0 ]
 is_placed web@n1
 
 echo "a service on another node that would be pushed out"

@@ -8,7 +8,7 @@
 #define RUN_STILL_H
 
 #include "core/shell/exit.h"
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
 #include "real-backend/run/command.h"
 #include "real-backend/seam/ask_each.h"
 #include "tests/lib/unit.h"
@@ -159,6 +159,8 @@ int real_ask_cluster(const struct real_cluster *cluster, cau_msec patience_ms,
                                   .roles = calloc(NODES, sizeof *snapshot->roles),
                                   .role_count = NODES,
                                   .idle = true};
+    CAU_TEXT(status);
+    cau_text_say(&status, "<r><revised_cluster_status><resources>");
     for (uint32_t i = 0; i < NODES; i++) {
         char id[8];
         snprintf(id, sizeof id, "%u", i + 1);
@@ -166,6 +168,7 @@ int real_ask_cluster(const struct real_cluster *cluster, cau_msec patience_ms,
                                                     .id = strdup(id),
                                                     .site = strdup(""),
                                                     .away = strdup(""),
+                                                    .note = strdup(""),
                                                     .mark = strdup(""),
                                                     .node_state = strdup(world->node_state[i]),
                                                     .facts = facts_of(i)};
@@ -174,31 +177,16 @@ int real_ask_cluster(const struct real_cluster *cluster, cau_msec patience_ms,
                                                     .node = strdup(names[i]),
                                                     .home = cau_sentence("r%u", i + 1),
                                                     .movable = true};
+        cau_text_printf(&status, "<resource id='r%u' active='true'><node name='%s'/></resource>",
+                        i + 1, names[i]);
     }
-    return 0;
+    cau_text_say(&status, "</resources></revised_cluster_status></r>");
+    return services_parse_what_if(&snapshot->services, status.data);
 }
 
 void real_answer_done(struct real_answer *answer)
 {
-    for (uint32_t i = 0; i < answer->snapshot.node_count; i++) {
-        struct snapshot_node *node = &answer->snapshot.nodes[i];
-        char *texts[] = {node->name, node->id,   node->site,
-                         node->away, node->mark, node->node_state};
-        for (size_t j = 0; j < sizeof texts / sizeof texts[0]; j++) {
-            free(texts[j]);
-        }
-    }
-    for (uint32_t i = 0; i < answer->snapshot.role_count; i++) {
-        free(answer->snapshot.roles[i].id);
-        free(answer->snapshot.roles[i].node);
-        free(answer->snapshot.roles[i].home);
-    }
-    free(answer->snapshot.roles);
-    free(answer->snapshot.holder);
-    free(answer->snapshot.nodes);
-    free(answer->snapshot.cluster_name);
-    free(answer->snapshot.lock_text);
-    free(answer->snapshot.progress);
+    snapshot_done(&answer->snapshot);
     free(answer->nodelist);
     free(answer->quorum);
     free(answer->totem);

@@ -19,6 +19,7 @@
 #define RUNS(id, node)      ON(id, "Started", node)
 #define STOPPED(id, more)   "<resource id='" id "' resource_agent='ocf:x:Y' active='false' " more "/>"
 #define CLONE(id, inside)   "<clone id='" id "-clone'>" inside "</clone>"
+#define GROUP(id, inside)   "<group id='" id "'>" inside "</group>"
 #define DB(inside)          "<clone id='db-clone' multi_state='true'>" inside "</clone>"
 #define PRIMARY(node)       AGENT("db", "ocf:heartbeat:pgsqlms", "Promoted", node, "")
 #define REPLICA(node)       AGENT("db", "ocf:heartbeat:pgsqlms", "Unpromoted", node, "")
@@ -138,14 +139,15 @@ static struct cau_node_facts facts(const char *in_service)
 
 static void test_what_is_a_service(void)
 {
-    load((struct cluster){
-        .now = AGENT("power", "stonith:fence_x", "Started", "n1", "managed='false'") CLONE(
-            "net", AGENT("net", "ocf::pacemaker:ping", "Started", "n1", "managed='false'"))
-            AGENT("old", "ocf:x:Y", "Started", "n2", "orphaned='true'") RUNS("caucus-role", "n2")
-                CLONE("g", "<group id='g:0'>" RUNS("a:0", "n2")
-                               RUNS("ab:0", "n2") "</group>"
-                                                  "<group id='g:1'>" RUNS("a:1", "n3")
-                                                      STOPPED("ab:1", "") "</group>")});
+    CAU_TEXT(now);
+    cau_text_say(&now, AGENT("power", "stonith:fence_x", "Started", "n1", "managed='false'"));
+    cau_text_say(&now, CLONE("net", AGENT("net", "ocf::pacemaker:ping", "Started", "n1",
+                                          "managed='false'")));
+    cau_text_say(&now, AGENT("old", "ocf:x:Y", "Started", "n2", "orphaned='true'"));
+    cau_text_say(&now, RUNS("caucus-role", "n2") "<clone id='g-clone'>");
+    cau_text_say(&now, GROUP("g:0", RUNS("a:0", "n2") RUNS("ab:0", "n2")));
+    cau_text_say(&now, GROUP("g:1", RUNS("a:1", "n3") STOPPED("ab:1", "")) "</clone>");
+    load((struct cluster){.now = now.data});
     CU_ASSERT_EQUAL(snapshot.services.count, 6);
     CU_ASSERT(!service("power")->guarded && !service("net")->guarded);
     CU_ASSERT(!service("old")->guarded && !service("caucus-role")->guarded);
@@ -205,72 +207,71 @@ static void test_scores(void)
 
 static void test_times_and_stickiness(void)
 {
-    load((
-        struct cluster){.now = "<group id='g'>" RUNS("a", "n1") RUNS("b", "n1") "</group>" DB(
-                            AGENT("db", "ocf:heartbeat:pgsql", "Promoted", "n1", "")),
-                        .config =
-                            "<resources><template id='t'><operations><op name='stop' "
-                            "timeout='1h'/></operations>"
-                            "</template><group id='g'>" META(
-                                PAIR("resource-stickiness",
-                                     "7")) "<primitive id='a' template='t'/><primitive "
-                                           "id='b'>" META(PAIR("resource-stickiness",
-                                                               "INFINITY")) "<operations><op "
-                                                                            "name='start' "
-                                                                            "timeout='1500ms'/></"
-                                                                            "operations></"
-                                                                            "primitive></group>"
-                                                                            "<master "
-                                                                            "id='db-clone'><"
-                                                                            "primitive "
-                                                                            "id='db'><instance_"
-                                                                            "attributes>" PAIR(
-                                                                                "rep_mode",
-                                                                                "async") "</"
-                                                                                         "instance_"
-                                                                                         "attribute"
-                                                                                         "s><"
-                                                                                         "operation"
-                                                                                         "s>"
-                                                                                         "<op "
-                                                                                         "name='"
-                                                                                         "monitor' "
-                                                                                         "interval="
-                                                                                         "'PT1M5S'/"
-                                                                                         "><op "
-                                                                                         "name='"
-                                                                                         "monitor' "
-                                                                                         "interval="
-                                                                                         "'300'/>"
-                                                                                         "<op "
-                                                                                         "name='"
-                                                                                         "monitor' "
-                                                                                         "interval="
-                                                                                         "'9s' "
-                                                                                         "role='"
-                                                                                         "Master'/>"
-                                                                                         "<op "
-                                                                                         "name='"
-                                                                                         "monitor' "
-                                                                                         "interval="
-                                                                                         "'1s' "
-                                                                                         "enabled='"
-                                                                                         "false'/"
-                                                                                         "></"
-                                                                                         "operation"
-                                                                                         "s></"
-                                                                                         "primitive"
-                                                                                         "></"
-                                                                                         "master>"
-                                                                                         "</"
-                                                                                         "resources"
-                                                                                         "><op_"
-                                                                                         "defaults"
-                                                                                         ">" META(PAIR(
-                                                                                             "timeo"
-                                                                                             "ut",
-                                                                                             "2mi"
-                                                                                             "n")) "</op_defaults>"});
+    load((struct cluster){
+        .now = "<group id='g'>" RUNS("a", "n1")
+            RUNS("b", "n1") "</group>" DB(AGENT("db", "ocf:heartbeat:pgsql", "Promoted", "n1", "")),
+        .config = "<resources><template id='t'><operations><op name='stop' "
+                  "timeout='1h'/></operations>"
+                  "</template><group id='g'>" META(PAIR(
+                      "resource-stickiness",
+                      "7")) "<primitive id='a' template='t'/><primitive "
+                            "id='b'>" META(PAIR(
+                                "resource-stickiness",
+                                "INFINITY")) "<operations><op "
+                                             "name='start' "
+                                             "timeout='1500ms'/></"
+                                             "operations></"
+                                             "primitive></group>"
+                                             "<master "
+                                             "id='db-clone'><"
+                                             "primitive "
+                                             "id='db'><instance_"
+                                             "attributes>" PAIR(
+                                                 "rep_mode",
+                                                 "async") "</"
+                                                          "instance_"
+                                                          "attribute"
+                                                          "s><"
+                                                          "operation"
+                                                          "s>"
+                                                          "<op "
+                                                          "name='"
+                                                          "monitor' "
+                                                          "interval="
+                                                          "'PT1M5S'/"
+                                                          "><op "
+                                                          "name='"
+                                                          "monitor' "
+                                                          "interval="
+                                                          "'300'/>"
+                                                          "<op "
+                                                          "name='"
+                                                          "monitor' "
+                                                          "interval="
+                                                          "'9s' "
+                                                          "role='"
+                                                          "Master'/>"
+                                                          "<op "
+                                                          "name='"
+                                                          "monitor' "
+                                                          "interval="
+                                                          "'1s' "
+                                                          "enabled='"
+                                                          "false'/"
+                                                          "></"
+                                                          "operation"
+                                                          "s></"
+                                                          "primitive"
+                                                          "></"
+                                                          "master>"
+                                                          "</"
+                                                          "resources"
+                                                          "><op_"
+                                                          "defaults"
+                                                          ">" META(PAIR("timeo"
+                                                                        "ut",
+                                                                        "2mi"
+                                                                        "n")) "</op_defaults>"});
     CU_ASSERT_EQUAL(services_longest_move(&snapshot.services), 3600000 + 2 * 120000 + 1500);
     CU_ASSERT_EQUAL(service("a")->stickiness, 7);
     CU_ASSERT_EQUAL(service("b")->stickiness, SERVICE_INFINITY);

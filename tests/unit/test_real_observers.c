@@ -231,6 +231,34 @@ static void test_a_mute_observer_is_replaced(void)
     end();
 }
 
+/* Its session stays up while Pacemaker and Corosync are stopped there. */
+static void test_a_stopped_stack_does_not_observe(void)
+{
+    struct cau_view view;
+    struct wire_look told;
+    begin_whole(2, &view);
+    real_view_stack_stopped(rig.view, 0, true);
+    choose();
+    CU_ASSERT_FATAL(take(&view));
+    CU_ASSERT(view.observer_count == 1 && view.observers[0].node == 1);
+    real_view_stack_stopped(rig.view, 0, false);
+    choose();
+    all_look();
+    CU_ASSERT(take(&view) && view.observer_count == 2);
+    fake_look(&rig.cluster, 1, true, &told); /* a successor has only the look to go by */
+    told.node.busy = "Install";
+    told.cluster = (struct wire_cluster){0};
+    real_view_look(rig.view, 1, &told, rig.now, rig.now);
+    choose();
+    CU_ASSERT_FATAL(take(&view));
+    CU_ASSERT(view.observer_count == 1 && view.observers[0].node == 0);
+    CU_ASSERT(real_view_complete(rig.view));
+    all_look();
+    choose();
+    CU_ASSERT(watch_exactly(0, 1));
+    end();
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
@@ -244,6 +272,7 @@ int main(void)
         {"two nodes have no choice", test_two_nodes_have_no_choice},
         {"the quorate side speaks", test_the_quorate_side_speaks},
         {"the strictest votes", test_the_strictest_votes},
+        {"a stopped stack does not observe", test_a_stopped_stack_does_not_observe},
         {"a mute observer is replaced", test_a_mute_observer_is_replaced},
     };
     return UNIT_MAIN("observers of views", tests);

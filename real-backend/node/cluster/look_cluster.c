@@ -403,10 +403,10 @@ void look_cluster_done(struct look_cluster *cluster)
 /* What is blocked will not be done. */
 static bool any_action(const char *simulated)
 {
-    for (const char *at = simulated; (at = strstr(at, "_action")) != NULL; at++) {
-        size_t size = strcspn(at, ">");
-        bool tag = at[7] == ' ' || at[7] == '/';
-        if (tag && memmem(at, size, " blocked=\"true\"", 15) == NULL) {
+    static const char blocked[] = " blocked=\"true\"";
+    const char *at = strstr(simulated, "<actions>"), *end = strstr(simulated, "</actions>");
+    while (at != NULL && end != NULL && (at = strchr(at + 1, '<')) < end) {
+        if (memmem(at, strcspn(at, ">"), blocked, strlen(blocked)) == NULL) {
             return true;
         }
     }
