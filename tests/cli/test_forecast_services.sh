@@ -1,0 +1,115 @@
+#!/bin/sh
+# From a CIB to its forecast: what becomes of the services, and what the service guard does about them.
+. tests/golden/rig.sh
+. tests/cli/capture/services.sh
+cd "$tmp" || exit 1
+
+# forecast [OPTION]...: of cib.xml. The scenario is in c.json, capture's notes in assumed, the lines in out.
+forecast() {
+    ends 0 capture --cib cib.xml --out c.json
+    mv err assumed
+    again "$@"
+}
+again() {
+    ends 0 forecast c.json --runs 10 --format json "$@"
+    mv out forecast.json
+    jq -r .Text forecast.json >out
+}
+has() { want "a line like '$1' in: $(cat out)" grep -q "$1" out; }
+lacks() { want "no line like '$1' in: $(cat out)" [ "$(grep -c "$1" out)" = 0 ]; }
+holds() { want "$1: $2" jq -e "$2" "$1" >/dev/null; }
+
+# A primary, a replica that can take over, one that cannot, and a helper clone listed before them.
+helper="<clone id=\"helpers\">$(resource helper heartbeat:Dummy)</clone><clone id=\"pings\">$(resource ping pacemaker:ping)</clone>"
+running 'a=20 b=10 c=-INFINITY' "$helper$(database example:sql)" "$with_primary" >cib.xml
+forecast
+holds c.json '[.roles[] | select(.service == "db") | [.node, .promoted, .score, .monitor, .probed]] | sort ==
+    [["a", true, 10, "25000ms", null], ["b", false, 10, "25000ms", null], ["c", false, -1000000, "25000ms", null]]'
+holds c.json '[.roles[] | select(.guarded == false) | .service] | unique == ["ping"]'
+has '^Order      c, b, a$'
+has '^Downtime   address unknown, at most 3m30s; db unknown, at most 2m50s$'
+has '^Waits      a, b, c for up to 3[0-9]s, until db is as redundant as before$'
+has '^Note       db: only the promotion score is known.*/etc/caucus/storage-probe'
+has '^           db would '
+holds forecast.json '.Services | map([.Name, .Unknown, .DownSecondsAtMost]) ==
+    [["helper", false, 0], ["db", true, 170], ["address", true, 210]]'
+
+# PostgreSQL is probed. Its replica does not replicate, so the primary waits and stays.
+running 'a=1001 b=-1000' "$(database heartbeat:pgsqlms)" "$with_primary" >cib.xml
+forecast
+has '^Order      b$'
+has '^Downtime   none$'
+has '^Waits      a for 30m, in vain$'
+has '^Fails      a: service db has no other instance that can be promoted; '
+lacks 'force_pause\|only the promotion score'
+holds forecast.json '.NotDone[0] | .Error == "NothingToPromote" and .Service == "db"'
+again --may-stop db-clone,address
+has '^Order      b, a$'
+
+# A constraint bars a promotion whatever the score is.
+running 'a=20 b=10' "$(database linbit:drbd)" \
+    "$with_primary"'<rsc_location id="l" rsc="db-clone" role="Promoted" node="b" score="-INFINITY"/>' >cib.xml
+forecast
+has '^Fails      a: service db has no other instance'
+lacks 'only the promotion score'
+
+# Former primaries that need a person, and an agent that elects late.
+backup 'a b' "$(database suse:SAPHana)" "$with_primary" >cib.xml
+forecast
+has '^Fails      .: service db failed to start'
+has '^Note       db: with AUTOMATED_REGISTER=false'
+holds c.json '[.roles[] | select(.promotable) | .monitor] == ["25000ms", "25000ms"]'
+backup 'a b' "$(database suse:SAPHana AUTOMATED_REGISTER=true)" "$with_primary" >cib.xml
+forecast
+lacks '^Fails\|AUTOMATED_REGISTER'
+running 'a=1000 b=-INFINITY c=-INFINITY' "$(database heartbeat:pgsql rep_mode=async 'node_list=a b c')" "$with_primary" >cib.xml
+forecast
+has '^Order      b, c, a$'
+has '^Note       db: .* removed PGSQL.lock$'
+
+# A guest migrates live, unless it has to wait for a group that cannot. A time on record is no guess.
+guest() { resource "$1" heartbeat:VirtualDomain "$(pairs meta_attributes "$1-m" allow-migrate=true)"; }
+running 'a b c' "$(guest free)$(guest tied)<group id=\"disks\">$(resource fs heartbeat:Filesystem)$(resource nfs heartbeat:nfsserver)</group>" \
+    '<rsc_order id="order" first="disks" then="tied"/><rsc_colocation id="c" rsc="tied" with-rsc="disks" score="INFINITY"/>
+     <rsc_location id="l" rsc="disks" node="c" score="-INFINITY"/>' |
+    sed '/operation_key="\(fs\|nfs\)_start_0"/s/exec-time="0"/exec-time="4000"/' >cib.xml
+forecast
+has '^Downtime   tied unknown, .*; disks unknown, .*; free migrates live$'
+has "^Note       disks: .* grace period$"
+holds c.json '.roles[] | select(.name == "disks") | .nodes == ["a", "b"] and .start == "8000ms" and .unknown == {stop: "40000ms"}'
+holds c.json '.roles[] | select(.name == "tied") | .nodes == null and .migrate == null'
+holds forecast.json '[.Services[] | select(.Group == "disks") | .Name] == ["fs", "nfs"]'
+
+# Without interleave, a clone restarts everywhere when the one below it loses an instance.
+clones() {
+    backup 'a b c' "<clone id=\"lower\">$(resource locks pacemaker:controld)</clone>
+        <clone id=\"upper\">$(pairs meta_attributes m "interleave=$1")$(resource files heartbeat:Filesystem)</clone>" \
+        '<rsc_order id="order" first="lower" then="upper"/>' >cib.xml
+    forecast
+}
+clones false
+has '^Restarts   files: '
+has '^Downtime   files unknown'
+clones true
+lacks '^Restarts'
+has '^Downtime   none$'
+
+# A bundle is one clone on its hosts.
+backup 'a b c' "<bundle id=\"box\"><podman image=\"i\" replicas=\"3\"/><network control-port=\"3121\"/>$(resource web heartbeat:apache)</bundle>" >cib.xml
+forecast
+holds c.json '[.roles[] | [.service, .node, .members]] | sort == [["box", "a", ["web"]], ["box", "b", ["web"]], ["box", "c", ["web"]]]'
+has '^Downtime   none$'
+lacks '^Fails'
+
+# A backup has no tickets. What runs nowhere even so is named, and what is unmanaged bars its node.
+backup 'a b' "$(resource ledger heartbeat:Dummy)$(resource old heartbeat:Dummy "$(pairs meta_attributes m target-role=Stopped)")" \
+    '<rsc_ticket id="t" rsc="ledger" ticket="books"/>' >cib.xml
+forecast --may-stop old
+has '^Downtime   ledger unknown'
+want "the ticket is an assumption" grep -q 'assumed: ticket books: granted' assumed
+want "a stopped resource is named" grep -q 'assumed: resource old runs nowhere (it is disabled)' assumed
+running 'a b' "$(resource ledger heartbeat:Dummy "$(pairs meta_attributes m is-managed=true)")" |
+    sed 's/name="is-managed" value="true"/name="is-managed" value="false"/' >cib.xml
+forecast
+has '^Fails      a: service ledger is unmanaged'
+finish "forecasts know services"
