@@ -53,6 +53,26 @@ real=$(length clones.json)
 known=$(length quick.json)
 want "with clones too: $known, not $real" [ "$(jq -n "($known / $real - 1) | fabs < 0.02")" = true ]
 
+# A switchover and the replica's catching up are learned, and the wait for the replica is not taken for a slow move.
+jq '.roles = [range(1; 3) as $n | {name: "db\($n)", service: "db", node: "node\($n)", promotable: true,
+    promoted: ($n == 1), probed: true, demote: "6s", stop: "3s", promote: "5s", catch_up: "2m"}] +
+    [{name: "address", node: "node1", with_promoted: true, stop: "1s", start: "2s"},
+     {name: "web", node: "node3", stop: "4s", start: "7s"}]' real.json >db.json
+run db db.json --engine heap
+jq '.measured = {} | .roles[] |= (del(.demote, .stop, .start, .promote, .catch_up) | .unknown = {stop: "1h", start: "1h"})' \
+    db.json >db-guess.json
+ends 0 calibrate db --on db-guess.json --out db-known.json
+want "the service's line: $(cat out)" grep -Eq '^db +1 +14s( +-){5} +2m$' out
+downtime() { "$CAUCUS" forecast "$1" --runs 10 --format json | jq -c '[.Services[] | [.Name, .Unknown, (.DownSeconds | round)]]'; }
+want "nothing is known before" [ "$(downtime db-guess.json)" = '[["db",true,6],["address",true,11],["web",true,10]]' ]
+want "the downtime is learned" [ "$(downtime db-known.json)" = '[["db",false,14],["address",false,17],["web",false,22]]' ]
+real=$(length db.json)
+known=$(length db-known.json)
+want "with replicas too: $known, not $real" [ "$(jq -n "($known / $real - 1) | fabs < 0.02")" = true ]
+echo '{"ClusterResult": {"Services": [7, {"Name": "db", "Outages": [{"Duration": 3}]}]}}' >db/report.json
+ends 0 calibrate db
+want "a damaged report adds nothing" grep -Eq '^db +0( +-){6} +2m$' out
+
 # A log-normal time is found again; one with two peaks is not forced into that shape.
 jq '.nodes = 60 | .node_defaults = {shutdown: "0s", boot: {lognormal: {median: "100s", sigma: 0.3}},
     startup: {empirical: ["5s", "50s"]}}' real.json >varied.json

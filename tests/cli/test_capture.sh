@@ -13,7 +13,7 @@ want "nothing is printed beside the file" [ ! -s out ]
 cat >want <<'END'
 caucus capture: assumed: it has no status, as backups have none: all its members are taken to be online, and each role to be where Pacemaker would start it
 caucus capture: assumed: updates: one for each node, which restarts it
-caucus capture: assumed: roles: 2s to stop and 3s to start, where no time is on record
+caucus capture: assumed: roles: an operation that has no time on record takes a few seconds, and at most its timeout
 END
 want "what is assumed is told" diff -u want err
 ends 0 scenario check shop.json
@@ -61,8 +61,8 @@ role_started app cora
 END
 want "the order of a drain is Pacemaker's" diff -u want now
 ends 0 forecast ordered.json --runs 10
-want "a clone that runs nowhere is down" grep -q '^Downtime   app for 1[36]s, shop for 6s' out
-want "the role that cannot move is named" grep -q '^Fails      cora: its role licence cannot move' out
+want "a clone that runs nowhere is down" grep -q '^Downtime   app unknown, at most .*; shop unknown, ' out
+want "the role that cannot move is named" grep -q '^Fails      cora: service licence would stop' out
 jq '.placement.order += [{first: "app", then: "shop"}]' ordered.json >circle.json
 ends 65 scenario check circle.json
 want "a circle is refused" grep -q 'placement.order: roles must not wait for each other in a circle' err
@@ -72,10 +72,11 @@ crm_simulate --simulate --quorum true --node-up anna --node-up bert --node-up co
     --save-output ordered.xml >/dev/null
 sed '/operation_key="pg_start_0"/s/exec-time="0"/exec-time="900"/
     0,/operation_key="pg_start_0"/s/"pg_start_0" operation="start"\(.*\)"900"/"pg_promote_0" operation="promote"\1"7000"/
+    s|<nvpair id="bert-site"|<nvpair id="r" name="master-pg" value="5"/>&|
     s|<nvpair id="anna-site"|<nvpair id="m" name="master-pg" value="9"/><nvpair id="s" name="caucus-storage" value="degraded"/>&|' \
     ordered.xml | "$CAUCUS" capture --cib - --out timed.json 2>err
-want "times of starts and promotions" jq -e '[.roles[] | select(.clone) | [.promoted, .start]] | unique ==
-    [[false, "900ms"], [true, "7000ms"]]' timed.json
+want "times of starts and promotions" jq -e '[.roles[] | select(.clone) | [.start, .promote]] | unique ==
+    [["900ms", "7000ms"]]' timed.json
 ends 0 forecast timed.json --runs 10
 want "the resync is an assumption" grep -q '^Based on .*, resync 5m)' out
 want "and bars nobody" grep -q '^Order .*anna' out

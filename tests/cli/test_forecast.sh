@@ -14,13 +14,16 @@ cat >want <<'END'
 Forecast   from 200 simulated runs of cluster shop
 Based on   usual durations (restart 2m, update 1m); no earlier run of this cluster is on record
 Order      anna, bert
-Duration   about 6m31s
-Downtime   shop for 6s, pg for 3s
+Duration   about 6m35s
+           plus at most 4m21s: some operations have no time on record, only a timeout
+Downtime   shop unknown, at most 2m40s; pg unknown, at most 1m40s
 Quorum     holds, with no vote to spare while anna is out
+Waits      anna for 5s, until shop is as redundant as before
 Fails      cora: the cluster would lose quorum without this node; bring back missing voters or add a witness
+Note       pg: how long a replica takes to catch up is not known; the run waits for that, up to recover_limit
 Risk       how often your nodes fail is not known; if one lost power at the worst moment:
            quorum would be lost if it were any of anna, bert, cora
-           shop would stay down if cora failed while anna is out
+           pg would stay down if cora failed while anna is out
 END
 want "the forecast of a captured cluster" diff -u want out
 
@@ -41,7 +44,7 @@ sed -n '/^Risk/,$p' out >risk
 cat >want <<'END'
 Risk       how often your nodes fail is not known; if one lost power at the worst moment:
            quorum would hold
-           disk would be down longest, for 1m59s, if node2 failed while node1 is out
+           disk would be down longest, for 1m56s, if node2 failed while node1 is out
 END
 want "a role without a place" diff -u want risk
 
@@ -54,7 +57,7 @@ ends 0 forecast measured.json
 want "measured durations" grep -q '^Based on   3 earlier runs of this cluster (restart 1m20s) and usual durations (update 1m)$' out
 want "the expected end" grep -q '^Duration   about 5m[0-9]*s, in nine of ten runs at most .*; begun at 22:00, it ends at 22:0' out
 want "failing updates" grep -Eq '^Risk       .* in [0-9.]+ % of the runs, by failing updates$' out
-want "a dozen lines at most" [ "$(wc -l <out)" -le 12 ]
+want "a dozen lines, and two about services" [ "$(wc -l <out)" -le 14 ]
 
 # What bars the run is told, and that nothing then is at risk.
 printf '%s' '{"caucus": 1, "cluster": {"name": "three"}, "updates": [{"id": "kernel", "restart": true}],
@@ -78,7 +81,7 @@ cat >want <<'END'
 ["anna","bert"]
 [{"Node":"cora","Error":"QuorumWouldBeLost"}]
 true
-{"Role":"shop","DownSeconds":6}
+{"Role":"shop","DownSeconds":10}
 {"While":"anna","Out":["anna"],"Held":true,"Votes":3,"Needed":3}
 [true,true,true]
 0
@@ -101,9 +104,19 @@ want "nor do those whose turn never comes" grep -q '^Skipped    node3: ' out
 ends 0 forecast "$scenarios/kernel-on-trial.json"
 want "not even for the reason that another one fails for" grep -q '^Fails      node1: a new kernel' out
 ends 2 simulate "$scenarios/real-12-unmovable.json" --engine heap --out stuck
-want "the summary names the role" grep -q "^node.: its role .* cannot move" out
+want "the summary names the role" grep -q "^node.: service licence would stop" out
 ends 0 report stuck --format csv --table states
-want "a node that is never drained is never out" [ "$(grep SuspendNotBegun out | cut -d , -f 8 | sort -u)" = false ]
+want "a node that is never drained is never out" [ "$(grep ServiceWouldStop out | cut -d , -f 8 | sort -u)" = false ]
+
+# With windows, a node is begun only if the wait for its replica fits in as well.
+turn() {
+    jq --arg span "$1" '.roles[0, 1].catch_up = $span' "$scenarios/campaigns/guard/cluster.json" >replica.json
+    ends 0 forecast replica.json --runs 10 --window 'Sat 02:00-06:00' --format json
+    jq '.TurnSeconds.node2 | round' out
+}
+quick=$(turn 20s) slow=$(turn 620s)
+want "a turn takes 600 s longer: $quick, $slow" [ $((slow - quick)) -eq 600 ]
+
 ends 64 forecast
 ends 64 forecast shop.json --runs 9
 ends 65 forecast missing.json
