@@ -19,15 +19,28 @@
 /* A node as its last record left it. */
 struct place {
     cau_msec since;
-    cau_msec waits_since; /* for the service guard, after its return; 0: it does not */
+    cau_msec waits_since; /* for the service guard, by the clock of idle time */
     cau_msec waited;      /* for that, in this state */
     cau_msec behind;      /* the same, up to the last time that a replica was behind */
     uint32_t service;     /* that it waited for */
-    uint8_t why;
-    uint32_t updates; /* installed since then, or tried */
+    uint8_t waits_for;    /* enum cau_reason */
+    uint32_t updates;     /* installed since then, or tried */
     uint8_t state;
     bool smooth; /* nothing was in the way */
 };
+
+/* Runs only while the cluster is idle: until then roles are starting, which is no wait. */
+struct idle_clock {
+    cau_msec time, read_at;
+    bool runs;
+};
+
+static void advance(struct idle_clock *clock, const struct cau_event *event)
+{
+    clock->time += clock->runs ? event->at - clock->read_at : 0;
+    clock->read_at = event->at;
+    clock->runs = event->kind == CAU_EV_VIEW ? event->view.idle : clock->runs;
+}
 
 bool measured_set_add(struct measured_set *set, sim_nsec value)
 {
@@ -88,18 +101,19 @@ static bool waits_for_recovery(const struct cau_record *record)
 /* Keeps the guard's waits apart: the simulation has them from monitor intervals and the time to
  * catch up, which is measured here. */
 static bool track_waits(struct measured *measured, const struct cau_names *names,
-                        struct place *place, const struct cau_record *record)
+                        cau_msec idle_time, struct place *place, const struct cau_record *record)
 {
     if (record->type != CAU_REC_NODE_STATUS && record->type != CAU_REC_NODE_RESULT) {
         return true;
     }
-    if (place->waits_since != 0) {
-        place->waited += record->at - place->waits_since;
-        place->behind = place->why == CAU_WHY_REPLICA_BEHIND ? place->waited : place->behind;
+    if (place->waits_for != CAU_WHY_NONE) {
+        place->waited += idle_time - place->waits_since;
+        place->behind = place->waits_for == CAU_WHY_REPLICA_BEHIND ? place->waited : place->behind;
     }
-    place->waits_since = waits_for_recovery(record) ? record->at : 0;
-    place->why = record->why;
-    if (place->waits_since != 0 && (place->behind == 0 || record->why == CAU_WHY_REPLICA_BEHIND)) {
+    place->waits_since = idle_time;
+    place->waits_for = waits_for_recovery(record) ? record->why : CAU_WHY_NONE;
+    if (waits_for_recovery(record) &&
+        (place->behind == 0 || record->why == CAU_WHY_REPLICA_BEHIND)) {
         place->service = record->service;
     }
     bool over = record->type == CAU_REC_NODE_RESULT || record->state != CAU_NODE_RESUMING;
@@ -154,6 +168,7 @@ static int read_all(struct measured *measured, struct cau_journal_reader *reader
     uint32_t nodes = cau_journal_names(reader)->node_count;
     struct place *places = calloc(nodes + 1, sizeof *places);
     cau_msec began = 0, scanned = 0; /* the first event; the end of the first scans */
+    struct idle_clock idle = {0};
     bool early = cau_journal_plan(reader)->window_count == 0 &&
                  cau_journal_plan(reader)->takeover == CAU_TAKEOVER_REFUSE;
     while (places != NULL && fine && entry > CAU_JOURNAL_END) {
@@ -161,13 +176,16 @@ static int read_all(struct measured *measured, struct cau_journal_reader *reader
         const struct cau_action *action =
             entry == CAU_JOURNAL_ACTION ? cau_journal_action_of(reader) : NULL;
         began = began == 0 && entry == CAU_JOURNAL_EVENT ? event->at : began;
+        if (entry == CAU_JOURNAL_EVENT) {
+            advance(&idle, event);
+        }
         if (action != NULL && action->kind == CAU_ACT_RECORD && action->record.node < nodes) {
             early = early && action->record.attempt == 0;
             if (early && places[action->record.node].state == CAU_NODE_SCANNING) {
                 scanned = action->record.at;
             }
-            fine = track_waits(measured, cau_journal_names(reader), &places[action->record.node],
-                               &action->record) &&
+            fine = track_waits(measured, cau_journal_names(reader), idle.time,
+                               &places[action->record.node], &action->record) &&
                    take(measured, places, &action->record);
         }
     }

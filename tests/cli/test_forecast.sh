@@ -106,7 +106,7 @@ want "not even for the reason that another one fails for" grep -q '^Fails      n
 ends 2 simulate "$scenarios/real-12-unmovable.json" --engine heap --out stuck
 want "the summary names the role" grep -q "^node.: service licence would stop" out
 ends 0 report stuck --format csv --table states
-want "a node that is never drained is never out" [ "$(grep ServiceWouldStop out | cut -d , -f 8 | sort -u)" = false ]
+want "a node that is never drained is never out" [ "$(grep ^node2, out | cut -d , -f 8 | sort -u)" = false ]
 
 # With windows, a node is begun only if the wait for its replica fits in as well.
 turn() {

@@ -165,4 +165,17 @@ want "no copies" grep -q "^caucus policy: --decider: only the core's runs are co
 ends 64 tune "$night" --out tuned --decider mco
 want "nothing to tune" grep -q "^caucus tune: --decider: the core's options are what is tuned; " err
 want "nothing half-done" [ ! -e tuned ]
+
+# ---- what the service guard is worth
+
+jq --arg scenario "$scenarios/campaigns/guard/cluster.json" '.runs = 5 | .scenario = $scenario' \
+    "$scenarios/campaigns/guard.json" >guard.json
+rm -r whole
+call 0 guard.json --out whole
+want "one switchover in each of five good runs: $(total caucus service_down_ms)" [ "$(total caucus service_down_ms)" = 85000 ]
+want "no service is lost" [ "$(total caucus services_lost)" = 0 ]
+want "the bad update costs a playbook its web server" [ "$(total ansible services_lost)" = 5 ]
+want "and it does not wait for the replica" [ "$(total ansible service_down_ms)" -gt 3000000 ]
+call 0 report whole
+want "the report has it: $(cat out)" grep -q '^ansible compared with caucus: .*services are down longer.*a service stays down more often' out
 finish "rivals: $checks checks"
