@@ -166,6 +166,9 @@ bool capture_bring_up(xmlNode *config, xmlNode *status, struct cau_text *notes)
     capture_stop_probes(config);
     cau_text_say(notes, "it has no status, as backups have none: all its members are taken to be "
                         "online, and each role to be where Pacemaker would start it\n");
+    if (scores > 0) {
+        cau_text_say(notes, "replicas: all are in sync, and any may be the primary\n");
+    }
     grant_tickets(tree_child(config, "constraints"), status, notes);
     for (size_t i = scores; i < all.count; i++) {
         cau_text_printf(notes, "node attribute %s, which a rule asks for: 1000 on all nodes\n",

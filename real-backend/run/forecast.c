@@ -71,6 +71,21 @@ static void take(struct run *run, const char *answer)
     free(why);
 }
 
+/* The replicas of such a service have no score now, which does not mean that they never will. */
+static void assume_late_elections(struct scenario *scenario)
+{
+    const struct cau_options *options = &scenario->options;
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
+        struct scenario_role *role = &scenario->roles[i];
+        if (role->promotable &&
+            scenario_service_is_named(scenario, role->service, options->elects_late,
+                                      options->elects_late_count)) {
+            role->elects_late = true;
+            role->score = role->score < 0 ? 0 : role->score;
+        }
+    }
+}
+
 /* The text again, with the durations of earlier runs and the options of this one. */
 static char *with_options(const struct run *run, const struct capture_subject *subject,
                           const char *text, char **reterr_why)
@@ -80,6 +95,7 @@ static char *with_options(const struct run *run, const struct capture_subject *s
     CAU_OWNED char *home = run_live_home();
     if (scenario != NULL && capture_history(subject, home, scenario) &&
         run_set_options(&run->request->options, &subject->answer->snapshot, scenario) == 0) {
+        assume_late_elections(scenario);
         scenario->start_ms = run_now();
         scenario->options.what_if = scenario->coordinators[0].options.what_if = false;
         whole = scenario_write(scenario);

@@ -19,6 +19,7 @@ struct check {
     uint32_t cell, end, step; /* the next one, where to stop, and how far to go on */
     uint64_t run;             /* of the one cell that was asked for */
     bool one;                 /* only that one */
+    bool earlier;             /* the rows are from before the service guard */
     uint64_t count, differing;
     void (*differs)(struct check *check, uint32_t cell, uint64_t run, const char *what);
     char *first;                  /* a sentence about the first that differs; for a sample */
@@ -73,9 +74,7 @@ static bool took(void *ctx, uint32_t cell, uint64_t run, const struct result *is
         return false;
     }
     check->count++;
-    for (size_t i = RESULT_SERVICE_DOWN; is != NULL && i < RESULT_COLUMNS; i++) {
-        was.of[i] = was.of[i] == RESULT_NONE ? is->of[i] : was.of[i]; /* not measured then */
-    }
+    check->earlier |= was.of[RESULT_SERVICE_DOWN] == RESULT_NONE;
     if (is != NULL && memcmp(&was, is, sizeof was) == 0) {
         return true;
     }
@@ -123,6 +122,11 @@ static int finish(struct check *check, const char *dir)
     }
     if (rc > 0) {
         printf("%s/results.csv is not what results.db says\n", dir);
+    }
+    if (check->differing > 0 && check->earlier) {
+        printf("an earlier version made these runs, without the service guard; only it can make "
+               "them again%s\n",
+               rc == 0 && !check->one ? ". results.csv is what results.db says" : "");
     }
     if (check->differing > 0 || rc > 0) {
         return 1;

@@ -267,8 +267,8 @@ static const struct {
     bool (*applies)(const struct subject *subject);
     const char *message;
 } caveats[] = {
-    {keeps_dlm_running, ": a node that restarts while dlm runs on it is fenced; leave out "
-                        "force_pause_no_drain\n"},
+    {keeps_dlm_running, ": a node would be fenced if it restarted with dlm active, so a real run "
+                        "refuses that; leave out force_pause_no_drain\n"},
     {needs_registering, ": with AUTOMATED_REGISTER=false a former primary does not start until "
                         "somebody registers it as the secondary\n"},
     {leaves_lock_file, ": a former primary does not start until somebody has checked its data and "

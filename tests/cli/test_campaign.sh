@@ -111,6 +111,11 @@ need 1 "stops of roles" "$(total 5 1)"
 want "outcome" [ "$(field row.csv outcome)" = "$(field run.csv status)" ]
 want "restarts" [ "$(field row.csv restarts)" = "$("$CAUCUS" report one --format csv --table nodes | awk -F, 'NR > 1 { n += $7 } END { print n }')" ]
 
+# An earlier version's campaign knows no services, and its runs were decided differently.
+cp -r "$scenarios/../tests/released/d4bfd33/campaign" earlier
+call 1 verify earlier
+want "an earlier version is named" grep -q '^an earlier version made these runs.* results.csv is what results.db says$' out
+
 # ---- what the table says, of the table alone
 
 mkdir alone

@@ -12,6 +12,7 @@ ends 0 capture --cib "$cluster" --corosync-conf "$corosync" --out shop.json
 want "nothing is printed beside the file" [ ! -s out ]
 cat >want <<'END'
 caucus capture: assumed: it has no status, as backups have none: all its members are taken to be online, and each role to be where Pacemaker would start it
+caucus capture: assumed: replicas: all are in sync, and any may be the primary
 caucus capture: assumed: updates: one for each node, which restarts it
 caucus capture: assumed: roles: an operation that has no time on record takes a few seconds, and at most its timeout
 END

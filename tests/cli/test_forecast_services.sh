@@ -93,6 +93,8 @@ has '^Downtime   files unknown'
 clones true
 lacks '^Restarts'
 has '^Downtime   none$'
+again --force-pause-no-drain
+has '^Note       locks: .* fenced .* dlm active'
 
 # A bundle is one clone on its hosts.
 backup 'a b c' "<bundle id=\"box\"><podman image=\"i\" replicas=\"3\"/><network control-port=\"3121\"/>$(resource web heartbeat:apache)</bundle>" >cib.xml
