@@ -81,7 +81,7 @@ static void test_other_version(void)
     FILE *file = fopen(path, "r+");
     CU_ASSERT_PTR_NOT_NULL_FATAL(file);
     CU_ASSERT_EQUAL(fseek(file, core - journal + 7, SEEK_SET), 0);
-    fputc('1', file);
+    fputc(core[7] == '1' ? '2' : '1', file); /* the version's first digit */
     fclose(file);
     CU_ASSERT_EQUAL(COMMAND("run", "--resume", dir, "--force"), CAU_EXIT_INPUT);
     CU_ASSERT_TRUE(said("`caucus run c1 --take-over` continues this run"));
