@@ -141,6 +141,24 @@ static void fit(struct change *change, sim_nsec wanted, bool may_add)
     }
 }
 
+/* A node without roles that the runs left out must not add a drain of average length. */
+static uint32_t turns_of_run(const struct measured *measured, const struct scenario *scenario)
+{
+    uint32_t turns = 0;
+    for (uint32_t node = 0; node < scenario->node_count; node++) {
+        bool has_role = false;
+        for (uint32_t i = 0; i < scenario->role_count; i++) {
+            has_role = has_role || scenario->roles[i].node == node;
+        }
+        turns += has_role;
+    }
+    for (uint32_t i = 0; i < measured->runs; i++) {
+        uint32_t drains = measured->each[i].count[MEASURED_DRAIN];
+        turns = drains > turns ? drains : turns;
+    }
+    return turns < scenario->node_count ? turns : scenario->node_count;
+}
+
 sim_nsec measured_apply_moves(const struct measured *measured, struct scenario *scenario,
                               const bool *fixed)
 {
@@ -148,7 +166,7 @@ sim_nsec measured_apply_moves(const struct measured *measured, struct scenario *
     const struct measured_set *returns = &measured->sets[MEASURED_RETURN];
     sim_nsec took = measured_mean(drains) + measured_mean(returns->count > 0 ? returns : drains) -
                     2 * MEASURED_OURS;
-    sim_nsec wanted = took > 0 ? took * scenario->node_count : 0;
+    sim_nsec wanted = took > 0 ? took * turns_of_run(measured, scenario) : 0;
     struct change change = {.scenario = scenario, .fixed = fixed, .factor = 1};
     bool any_fixed = false;
     for (uint32_t i = 0; i < scenario->role_count; i++) {
