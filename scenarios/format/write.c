@@ -113,6 +113,11 @@ static int64_t load(const struct scn_row *row, const void *place)
     }
 }
 
+static bool is_true(const struct scn_row *row, const void *place)
+{
+    return load(row, place) == (row->type == SCN_BOOL ? 1 : CAU_QUORUM_ON);
+}
+
 /* Need the row not be written? */
 static bool hidden(const struct scn_table *table, const struct scn_row *row, const void *base)
 {
@@ -354,6 +359,7 @@ static void write_value(struct out *out, const struct scn_row *row, const void *
 {
     const void *place = (const char *)base + row->offset;
     const void *const *array = place;
+    const struct scenario_when *when = place;
     uint32_t count = *scn_count(row, base);
     char buf[CAU_UNIT_MAX];
     const char *text = text_of(out, row, place, buf);
@@ -364,8 +370,7 @@ static void write_value(struct out *out, const struct scn_row *row, const void *
         break;
     case SCN_BOOL:
     case SCN_SWITCH:
-        text = load(row, place) == (row->type == SCN_BOOL ? 1 : CAU_QUORUM_ON) ? "true" : "false";
-        cau_text_say(&out->text, text);
+        cau_text_say(&out->text, is_true(row, place) ? "true" : "false");
         break;
     case SCN_INT:
         cau_text_int(&out->text, load(row, place));
@@ -382,10 +387,8 @@ static void write_value(struct out *out, const struct scn_row *row, const void *
         write_span(out, *(const int64_t *)place * (row->type == SCN_MSEC ? 1000000 : 1));
         break;
     case SCN_DIST:
-        write_dist(out, place);
-        break;
     case SCN_EVERY:
-        write_dist(out, &((const struct scenario_when *)place)->every);
+        write_dist(out, row->type == SCN_DIST ? place : &when->every);
         break;
     case SCN_BITS:
         write_bits(out, *(const uint32_t *)place, row->words);

@@ -12,13 +12,14 @@
 struct entry {
     uint32_t service;
     struct sim_service_truth before;
+    uint32_t *hosts; /* the other nodes that had an instance; NULL: it has only one */
+    uint32_t host_count;
     uint32_t running, promoted, in_sync; /* the most since the node's return */
 };
 
 struct drain {
     struct cau_guid run;
     sim_nsec began, emptied;
-    uint64_t departures; /* the checker's, when it began */
     struct entry *entries;
     uint32_t entry_count;
     uint32_t early_for; /* the service that its failback did not wait for, or CAU_NO_NODE */
@@ -32,6 +33,7 @@ struct node_book {
     bool *failed;            /* by service: its start, since the cluster software last started */
     sim_nsec failed_at;      /* the first of them that is not excused, or SIM_NEVER */
     uint32_t failed_service; /* that one */
+    sim_nsec away_at;        /* when it was last lost, or last returned from a drain */
     bool stack_stopped, recovering;
 };
 
@@ -48,7 +50,7 @@ struct service_checker {
     sim_nsec slack;
     sim_nsec last_trouble; /* a loss or a failed start, which no what-if foresees */
     sim_nsec last_change;  /* that, or anything else that changes where roles may run */
-    uint64_t departures;   /* of nodes from service; more where it is not known how many */
+    sim_nsec last_split;   /* any node may have lost its instances then */
 };
 
 static void violation(const struct service_checker *c, sim_nsec at, const char *rule, uint32_t node,
@@ -232,7 +234,7 @@ static bool note_recovery(struct drain *drain, const struct sim_world *world)
     return whole;
 }
 
-static bool lacks(uint32_t now, uint32_t before, uint64_t allowed)
+static bool lacks(uint32_t now, uint32_t before, uint32_t allowed)
 {
     return before > 0 && (now == 0 || now + allowed < before);
 }
@@ -241,11 +243,18 @@ static bool lacks(uint32_t now, uint32_t before, uint64_t allowed)
 static uint32_t unrecovered(const struct service_checker *c, uint32_t node)
 {
     const struct drain *drain = &c->nodes[node].drain;
-    uint64_t left = c->departures - drain->departures;
 
     for (uint32_t i = 0; i < drain->entry_count; i++) {
         const struct entry *e = &drain->entries[i];
         bool replicated = c->scenario->services[e->service].promotable;
+        uint32_t left = 0;
+
+        for (uint32_t k = 0; k < e->host_count; k++) {
+            const struct node_book *host = &c->nodes[e->hosts[k]];
+
+            left +=
+                host->drain.out || host->away_at >= drain->began || c->last_split >= drain->began;
+        }
 
         if (lacks(e->running, e->before.running, left) ||
             lacks(e->promoted, e->before.promoted, left) ||
@@ -320,6 +329,30 @@ static void on_coordinator_gone(struct service_checker *c, const struct sim_worl
 
 /* ---- the books ---- */
 
+static void drain_done(struct drain *drain)
+{
+    for (uint32_t i = 0; i < drain->entry_count; i++) {
+        free(drain->entries[i].hosts);
+    }
+    free(drain->entries);
+    free(drain->excused);
+}
+
+static void list_hosts(struct entry *entry, const struct sim_world *world, uint32_t node)
+{
+    const struct scenario_service *s = &sim_world_scenario(world)->services[entry->service];
+
+    entry->hosts = s->role_count > 1 ? sim_zeroed(s->role_count, sizeof *entry->hosts) : NULL;
+    for (uint32_t i = 0; entry->hosts != NULL && i < s->role_count; i++) {
+        struct sim_role_truth role;
+
+        sim_world_role(world, s->roles[i], &role);
+        if (role.node != CAU_NO_NODE && role.node != node) {
+            entry->hosts[entry->host_count++] = role.node;
+        }
+    }
+}
+
 static void list_services(struct service_checker *c, const struct sim_world *world,
                           const struct sim_event *what)
 {
@@ -342,6 +375,7 @@ static void list_services(struct service_checker *c, const struct sim_world *wor
 
             entry->service = role->service;
             sim_world_service(world, role->service, &entry->before);
+            list_hosts(entry, world, what->node);
         }
     }
 }
@@ -352,13 +386,12 @@ static void on_suspended(struct service_checker *c, const struct sim_world *worl
     struct node_book *book = &c->nodes[what->node];
 
     check_no_failure(c, what);
-    free(book->drain.entries);
-    free(book->drain.excused);
+    drain_done(&book->drain);
     book->drain = (struct drain){
         .run = c->runs[what->coordinator],
         .began = what->at,
         .emptied = what->at,
-        .departures = ++c->departures,
+
         .early_for = CAU_NO_NODE,
         .excused = c->starts_can_fail ? sim_zeroed(c->scenario->service_count, sizeof(bool)) : NULL,
         .guarded = options_of(c, what->coordinator)->policy.pause == CAU_PAUSE_AUTO &&
@@ -379,6 +412,7 @@ static void on_resumed(struct service_checker *c, const struct sim_world *world,
     struct drain *drain = &c->nodes[what->node].drain;
 
     check_stack(c, world, what->node);
+    c->nodes[what->node].away_at = what->at;
     drain->out = false;
     drain->returned = true;
     if (!note_recovery(drain, world) && !c->nodes[what->node].recovering) {
@@ -420,20 +454,6 @@ static void on_service(struct service_checker *c, const struct sim_world *world,
     }
 }
 
-static void on_role_stopped(struct service_checker *c, const struct sim_world *world,
-                            const struct sim_event *what)
-{
-    (void)world;
-    c->nodes[what->node].drain.emptied = what->at;
-}
-
-static void on_change(struct service_checker *c, const struct sim_world *world,
-                      const struct sim_event *what)
-{
-    (void)world;
-    c->last_change = what->at;
-}
-
 static void on_start_failed(struct service_checker *c, const struct sim_world *world,
                             const struct sim_event *what)
 {
@@ -470,7 +490,7 @@ static void on_node_lost(struct service_checker *c, const struct sim_world *worl
                          const struct sim_event *what)
 {
     on_stack_gone(c, world, what);
-    c->departures++;
+    c->nodes[what->node].away_at = what->at;
     c->last_trouble = c->last_change = what->at;
 }
 
@@ -478,7 +498,7 @@ static void on_split(struct service_checker *c, const struct sim_world *world,
                      const struct sim_event *what)
 {
     (void)world;
-    c->departures += c->scenario->node_count;
+    c->last_split = what->at;
     c->last_trouble = c->last_change = what->at;
 }
 
@@ -490,7 +510,6 @@ static void (*const checks[SIM_EVENTS])(struct service_checker *, const struct s
     [SIM_FAILBACK] = on_failback,
     [SIM_ACCEPTED] = on_accepted,
     [SIM_SERVICE_CHANGED] = on_service,
-    [SIM_ROLE_STOPPED] = on_role_stopped,
     [SIM_START_FAILED] = on_start_failed,
     [SIM_RESTARTING] = on_stack_gone,
     [SIM_STACK_STOPPED] = on_stack_gone,
@@ -502,7 +521,6 @@ static void (*const checks[SIM_EVENTS])(struct service_checker *, const struct s
     [SIM_PARTITIONED] = on_split,
     [SIM_ISOLATED] = on_split,
     [SIM_QUORUM_LOST] = on_split,
-    [SIM_MEMBERSHIP] = on_change,
     [SIM_COORDINATOR_ENDED] = on_coordinator_gone,
     [SIM_COORDINATOR_DIED] = on_coordinator_gone,
 };
@@ -510,7 +528,11 @@ static void (*const checks[SIM_EVENTS])(struct service_checker *, const struct s
 void service_checker_event(struct service_checker *c, const struct sim_world *world,
                            const struct sim_event *what)
 {
-    if (checks[what->kind] != NULL) {
+    if (what->kind == SIM_ROLE_STOPPED) {
+        c->nodes[what->node].drain.emptied = what->at;
+    } else if (what->kind == SIM_MEMBERSHIP) {
+        c->last_change = what->at;
+    } else if (checks[what->kind] != NULL) {
         checks[what->kind](c, world, what);
     }
 }
@@ -540,6 +562,7 @@ struct service_checker *service_checker_new(const struct scenario *scenario, sim
         .starts_can_fail = scenario_starts_can_fail(scenario),
         .down_since = sim_zeroed(scenario->service_count + 1, sizeof *c->down_since),
         .slack = slack,
+        .last_split = LONG_AGO,
         .last_trouble = LONG_AGO,
         .last_change = LONG_AGO};
     for (uint32_t i = 0; i < scenario->service_count; i++) {
@@ -547,6 +570,7 @@ struct service_checker *service_checker_new(const struct scenario *scenario, sim
     }
     for (uint32_t n = 0; n < scenario->node_count; n++) {
         c->nodes[n].failed_at = SIM_NEVER;
+        c->nodes[n].away_at = LONG_AGO;
     }
     return c;
 }
@@ -554,8 +578,7 @@ struct service_checker *service_checker_new(const struct scenario *scenario, sim
 void service_checker_free(struct service_checker *c)
 {
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        free(c->nodes[n].drain.entries);
-        free(c->nodes[n].drain.excused);
+        drain_done(&c->nodes[n].drain);
         free(c->nodes[n].failed);
     }
     free(c->nodes);

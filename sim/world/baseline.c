@@ -26,6 +26,13 @@ static struct instances *counts_of(const struct sim_world *w, uint32_t service, 
     return &noted_counts(w)[(size_t)services(w)[service].row * w->scenario->node_count + node];
 }
 
+static uint64_t *hosts_of(const struct sim_world *w, uint32_t service, uint32_t node)
+{
+    size_t all = w->scenario->node_count;
+
+    return noted_hosts(w) + (services(w)[service].row * all + node) * SIM_SET_WORDS(all);
+}
+
 static struct instances noted(const struct sim_world *w, uint32_t service, uint32_t node)
 {
     return services(w)[service].row == NONE ? (struct instances){.running = 1}
@@ -135,6 +142,19 @@ static sim_nsec monitor_of(const struct sim_world *w, uint32_t service)
     return longest;
 }
 
+static void note_instances(struct sim_world *w, uint32_t service, uint32_t node)
+{
+    const struct scenario_service *s = &w->scenario->services[service];
+
+    *counts_of(w, service, node) = services(w)[service].now;
+    sim_set_clear(hosts_of(w, service, node), w->scenario->node_count);
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        if (roles(w)[s->roles[i]].counted != 0) {
+            sim_set_add(hosts_of(w, service, node), roles(w)[s->roles[i]].node);
+        }
+    }
+}
+
 static void note_service(struct sim_world *w, uint32_t service, uint32_t node)
 {
     const struct scenario_service *s = &w->scenario->services[service];
@@ -148,7 +168,7 @@ static void note_service(struct sim_world *w, uint32_t service, uint32_t node)
     sim_set_add(nodes_of(w, service), node);
     services(w)[service].noted++;
     if (services(w)[service].row != NONE) {
-        *counts_of(w, service, node) = services(w)[service].now;
+        note_instances(w, service, node);
     }
     if (s->promotable &&
         (n->monitored == NONE || monitor_of(w, service) > monitor_of(w, n->monitored))) {
@@ -192,9 +212,8 @@ void sim_baseline_write(struct sim_world *w, const struct op *o)
 
 /* ---- facts ---- */
 
-void sim_baseline_node_changed(struct sim_world *w, uint32_t node, bool in_service)
+void sim_baseline_touch_all(struct sim_world *w)
 {
-    nodes(w)[node].left_at = in_service ? 0 : ++w->sequence;
     for (uint32_t n = 0; n < w->scenario->node_count; n++) {
         if (nodes(w)[n].noted_at != 0) {
             sim_touch(w, n);
@@ -202,11 +221,16 @@ void sim_baseline_node_changed(struct sim_world *w, uint32_t node, bool in_servi
     }
 }
 
-/* One fewer is allowed for each other node that has left since, but never none. */
-static bool is_short(const struct sim_world *w, uint32_t node, uint32_t now, uint32_t then)
+/* One fewer is allowed for each other node that had an instance and is out now, but never none. */
+static bool is_short(const struct sim_world *w, uint32_t service, uint32_t node, uint32_t now,
+                     uint32_t then)
 {
-    for (uint32_t n = 0; now < then && then > 1 && n < w->scenario->node_count; n++) {
-        then -= n != node && nodes(w)[n].left_at > nodes(w)[node].noted_at;
+    uint32_t all = w->scenario->node_count;
+
+    for (uint32_t n = 0;
+         now < then && then > 1 && (n = sim_set_next(hosts_of(w, service, node), all, n)) < all;
+         n++) {
+        then -= n != node && !sim_eligible(w, n);
     }
     return now < then;
 }
@@ -232,11 +256,12 @@ static void compare(const struct sim_world *w, uint32_t coordinator, uint32_t se
             (ret->service_down == 0 || ret->electing) && is_electing(w, coordinator, service);
         ret->service_down = ret->service_down != 0 ? ret->service_down : s->id;
     }
-    if (ret->service_short == 0 && (is_short(w, ret->node, now.running, then.running) ||
-                                    is_short(w, ret->node, now.promoted, then.promoted))) {
+    if (ret->service_short == 0 && (is_short(w, service, ret->node, now.running, then.running) ||
+                                    is_short(w, service, ret->node, now.promoted, then.promoted))) {
         ret->service_short = s->id;
     }
-    if (ret->replica_short == 0 && s->promotable && is_short(w, ret->node, now.ready, then.ready)) {
+    if (ret->replica_short == 0 && s->promotable &&
+        is_short(w, service, ret->node, now.ready, then.ready)) {
         ret->replica_short = s->id;
     }
 }

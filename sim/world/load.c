@@ -30,9 +30,9 @@ void sim_offer(struct sim_world *w, uint32_t node)
 
     offers(w)[node] = now;
     if ((before == NONE) != (now == NONE)) {
-        w->roles_dirty |= w->scenario->place_count > 0;
+        w->roles_dirty |= w->scenario->place_count > 0 || w->any_stranded;
         if (w->counted_services > 0) {
-            sim_baseline_node_changed(w, node, now != NONE);
+            sim_baseline_touch_all(w);
         }
     }
     if (now <= *least) {

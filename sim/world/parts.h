@@ -49,8 +49,6 @@ void sim_power_repair(struct sim_world *w, uint32_t node);
 void sim_power_resynced(struct sim_world *w, uint32_t node);
 void sim_storage_changed(struct sim_world *w, uint32_t node);
 bool sim_storage_ok(const struct sim_world *w, uint32_t node);
-
-/* restart.c */
 /* The kind that was asked for, where it can be had; the operation and the node remember it. */
 void sim_restart_choose(struct sim_world *w, struct op *o);
 /* How long the boot that begins now takes; the next one is a full one again. */
@@ -185,7 +183,7 @@ void sim_baseline_init(struct sim_world *w);
 void sim_baseline_write(struct sim_world *w, const struct op *o);
 void sim_baseline_lock_written(struct sim_world *w, const struct op *o);
 void sim_baseline_touch(struct sim_world *w, uint32_t service); /* its counts have changed */
-void sim_baseline_node_changed(struct sim_world *w, uint32_t node, bool in_service);
+void sim_baseline_touch_all(struct sim_world *w); /* a node has left service, or returned */
 /* Raises `most` to what the baselines of nodes in standby have of the service. */
 void sim_baseline_of_nodes_out(const struct sim_world *w, uint32_t service, struct instances *most);
 /* Is the service in a baseline, or did it run when this node was drained? */

@@ -72,6 +72,7 @@ static void renew_replica(struct sim_world *w, uint32_t role)
     if (r->scored && r->phase == REPLICA_UNPROMOTED &&
         (r->state == SIM_ROLE_LOST || (s->elects_late && has_primary))) {
         r->scored = false;
+        sim_touch(w, r->node != NONE ? r->node : s->node);
     }
     keep_timer(w, &r->timer_sync, running && has_source && !r->in_sync, s->catch_up, TIMER_SYNC,
                role);
@@ -133,7 +134,7 @@ uint32_t sim_replica_rank(const struct sim_world *w, uint32_t node)
         const struct scenario_role *s = &w->scenario->roles[i];
         uint32_t rank = cau_replica_rank(r->scored || s->score < 0 ? s->score : -1);
 
-        if (s->promotable && r->state == SIM_ROLE_RUNNING && !is_primary(r) && rank > best) {
+        if (s->promotable && r->counted != 0 && !is_primary(r) && rank > best) {
             best = rank;
         }
     }

@@ -269,12 +269,14 @@ static void take_off(struct sim_world *w, uint32_t role, enum sim_role_state sta
     w->roles_dirty = true;
 }
 
-/* An instance of a clone goes by the placement alone, if there is one: no failback can name it. */
+/* No failback can name an instance of a clone, unless it is a lone one without a placement. */
 static bool is_brought_back(const struct sim_world *w, uint32_t role)
 {
     const struct scenario_role *s = &w->scenario->roles[role];
 
-    return !s->promotable && (!s->clone || s->promoted || wishes(w)[role] == SIM_ANYWHERE);
+    bool lone = !w->scenario->services[s->service].guarded && wishes(w)[role] == SIM_ANYWHERE;
+
+    return !s->promotable && (!s->clone || s->promoted || lone);
 }
 
 static void run_running(struct sim_world *w, uint32_t role)

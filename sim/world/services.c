@@ -60,6 +60,9 @@ void sim_service_recount(struct sim_world *w, uint32_t role)
         service->failed |= r->state == SIM_ROLE_LOST || nodes(w)[r->node].power != SIM_ON;
         service->down_at = was_up ? ++w->sequence : service->down_at;
     }
+    if (s->promotable || !s->managed) {
+        sim_touch(w, r->node); /* its replica_rank, or role_fixed */
+    }
     sim_baseline_touch(w, s->service);
     sim_happen_node(w, SIM_SERVICE_CHANGED, r->node, s->service);
 }

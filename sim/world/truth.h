@@ -2,7 +2,6 @@
  * by offsets. Who owns which part:
  *
  *     queue.c    notes              power.c    boot, shutdown, crash, fencing
- *     restart.c  kinds of restart
  *     reach.c    connectivity             member.c   membership, quorum, witness
  *     roles.c    placement          suspend.c  standby marks and their operations
  *     updates.c  what a node lacks  agent.c    operations on a node
@@ -92,7 +91,6 @@ struct node {
     sim_nsec slow;      /* the next boot takes so much longer */
     cau_msec fenced_at; /* last, by the cluster's clock; 0: never */
     uint64_t noted_at;  /* the world's `sequence` when its baseline was written; 0: it has none */
-    uint64_t left_at;   /* the same when it went out of service; 0: it is in service */
     uint32_t
         monitored; /* the promotable service in its baseline with the longest interval, or NONE */
     uint32_t drained_by; /* the coordinator whose may_stop counts here, or NONE */
@@ -295,7 +293,7 @@ struct sim_world {
         at_coords, at_flying, at_known, at_list, at_touched, at_taken, at_unmarked, at_faults,
         at_fault_nodes, at_asked, at_sites, at_have, at_tries, at_scans, at_updates, at_scratch,
         at_left, at_ids, at_services, at_promotable, at_affected, at_stranded, at_supposed,
-        at_noted_services, at_noted_nodes, at_noted_counts, at_failures, at_summary;
+        at_noted_services, at_noted_nodes, at_noted_counts, at_noted_hosts, at_failures, at_summary;
     uint32_t note_capacity, notes_used, note_free, note_count; /* used: at most, so far */
     struct queued front[FRONT + 1]; /* the latest first, from 1; 0 is never due */
     uint32_t front_count;           /* 0 only if the heap is empty too */
@@ -320,7 +318,7 @@ struct sim_world {
     bool roles_dirty, idle, look_dirty;
     struct cau_guid noted_run; /* whose baselines the nodes have, */
     bool notes_count;          /* and whether that run holds the lock or rests */
-    uint64_t sequence;         /* orders baselines, outages and departures of nodes */
+    uint64_t sequence;         /* orders baselines and outages */
     uint32_t counted_services; /* rows of noted_counts */
     uint32_t roles_nowhere;    /* OFF or LOST */
     bool has_replicas, has_unmanaged, starts_can_fail, any_stranded;
@@ -355,6 +353,7 @@ TABLE(supposed, uint32_t)   /* per role: its wish in a what-if; only with a plac
 TABLE(noted_services, uint64_t)       /* per node, the set of services in its baseline; */
 TABLE(noted_nodes, uint64_t)          /* the same per service */
 TABLE(noted_counts, struct instances) /* per (row of a service, node) */
+TABLE(noted_hosts, uint64_t)          /* likewise: the set of nodes that had an instance */
 TABLE(failures, uint8_t)  /* per (node, service), if starts can fail: START_FAILED, .. */
 TABLE(asked, bool)        /* per request that waits for a state: it has come */
 TABLE(restless, uint64_t) /* set of roles that may want something */

@@ -29,6 +29,7 @@ static void lay_out_services(struct sim_world *w, const struct scenario *s, size
     w->at_noted_services = reserve(size, n * SIM_SET_WORDS(all), sizeof(uint64_t));
     w->at_noted_nodes = reserve(size, all * SIM_SET_WORDS(n), sizeof(uint64_t));
     w->at_noted_counts = reserve(size, counted * n, sizeof(struct instances));
+    w->at_noted_hosts = reserve(size, counted * n * SIM_SET_WORDS(n), sizeof(uint64_t));
     w->at_failures = reserve(size, w->starts_can_fail ? n * all : 0, sizeof(uint8_t));
 }
 
@@ -344,6 +345,17 @@ static void post_request(struct sim_world *w, uint32_t request)
     sim_touch_cluster(w);
 }
 
+static void role_note(struct sim_world *w, uint32_t role, enum timer_kind kind)
+{
+    if (kind == TIMER_ROLE) {
+        sim_role_note(w, role);
+    } else if (kind == TIMER_POLICY) {
+        sim_role_policy(w, role);
+    } else {
+        sim_promotion_timer(w, role, kind);
+    }
+}
+
 static void dispatch(struct sim_world *w, const struct note *n)
 {
     switch ((enum timer_kind)n->kind) {
@@ -384,14 +396,10 @@ static void dispatch(struct sim_world *w, const struct note *n)
         sim_power_fence(w, n->node);
         break;
     case TIMER_ROLE:
-        sim_role_note(w, n->subject);
-        break;
     case TIMER_POLICY:
-        sim_role_policy(w, n->subject);
-        break;
     case TIMER_SYNC:
     case TIMER_SCORE:
-        sim_promotion_timer(w, n->subject, n->kind);
+        role_note(w, n->subject, n->kind);
         break;
     case TIMER_REQUEST:
         post_request(w, n->subject);

@@ -136,6 +136,12 @@ static void judge_node(struct audit *a, const struct cau_node_facts *facts, bool
         audit_broken(a, SUITE_FACTS, "node %u: kind %u, standby %u, %u of %u roles promoted",
                      facts->node, facts->kind, facts->standby, facts->roles_promoted, facts->roles);
     }
+    if ((facts->electing && facts->service_down == 0) ||
+        (facts->monitor_ms > 0 && facts->service_monitored == 0) ||
+        (facts->service_waiting != 0 && facts->standby != CAU_STANDBY_OURS)) {
+        audit_broken(a, SUITE_FACTS, "node %u: the facts on services contradict each other",
+                     facts->node);
+    }
     a->facts[facts->node] = *facts;
     a->told[facts->node] = true;
 }

@@ -243,6 +243,55 @@ static void expect_standby(struct audit *a, enum suite_rule rule, uint32_t node,
     }
 }
 
+/* For what is done nowhere else: a fault at that one moment must not leave it untested. */
+static void do_until_ok(struct audit *a, struct cau_action action, const char *what)
+{
+    uint8_t code = do_and_wait(a, action);
+
+    for (int i = 0; i < 10 && a->subject->faulty && code != CAU_RC_OK; i++) {
+        audit_until(a, a->now + a->subject->patience_ms / 4);
+        code = do_and_wait(a, action);
+    }
+    expect_ok(a, code, what);
+}
+
+/* A cluster stack that was stopped for an installation runs again. */
+static void expect_member(struct audit *a, uint32_t node)
+{
+    cau_msec end = a->now + a->subject->patience_ms;
+
+    must_look(a);
+    while (!a->subject->faulty && !a->facts[node].member) {
+        if (!audit_wait(a, end)) {
+            audit_broken(a, SUITE_WORK, "node %u is no member after an installation", node);
+            return;
+        }
+    }
+}
+
+/* The default failback: the first step ends the standby, the second empties the list of roles. */
+static void fail_back_in_two_steps(struct audit *a, uint32_t node)
+{
+    struct cau_action resume = on_node(CAU_ACT_RESUME, node);
+
+    resume.mode = CAU_FAILBACK_LATER;
+    expect_ok(a, do_and_wait(a, resume), "a resume without failback");
+    expect_standby(a, SUITE_WORK, node, CAU_STANDBY_NO, "a resume without failback");
+    uint32_t away = a->facts[node].roles_away;
+
+    expect_ok(a, do_and_wait(a, resume), "a second resume without failback");
+    must_look(a);
+    if (!a->subject->faulty && a->facts[node].roles_away != away) {
+        audit_broken(a, SUITE_AGAIN, "a second resume changes node %u's roles that are away", node);
+    }
+    resume.mode = CAU_FAILBACK_KEEP_PROMOTED;
+    expect_ok(a, do_and_wait(a, resume), "a failback");
+    must_look(a);
+    if (!a->subject->faulty && a->facts[node].roles_away != 0) {
+        audit_broken(a, SUITE_WORK, "after its failback node %u still has roles away", node);
+    }
+}
+
 /* Everything once, suspend and resume twice: the second time must change nothing. */
 static void chapter_work(struct audit *a)
 {
@@ -265,7 +314,12 @@ static void chapter_work(struct audit *a)
             struct cau_action install = on_node(CAU_ACT_INSTALL, n);
 
             install.plugin = p;
+            install.mode = n == 1 ? CAU_INSTALL_STACK_STOPPED : CAU_INSTALL_PLAIN;
             expect_ok(a, do_and_wait(a, install), "an installation");
+            expect_member(a, n);
+        }
+        if (n % 2 == 0) {
+            fail_back_in_two_steps(a, n);
         }
         expect_ok(a, do_and_wait(a, on_node(CAU_ACT_RESUME, n)), "a resume");
         expect_standby(a, SUITE_WORK, n, CAU_STANDBY_NO, "a resume");
@@ -274,8 +328,8 @@ static void chapter_work(struct audit *a)
         expect_ok(a, do_and_wait(a, on_node(CAU_ACT_POST_SCRIPT, n)), "the post script");
         expect_ok(a, do_and_wait(a, on_node(CAU_ACT_GATE, n)), "the gates");
     }
-    expect_ok(a, do_and_wait(a, on_node(CAU_ACT_RAISE_LEVEL, CAU_NO_NODE)), "raising the level");
-    expect_ok(a, do_and_wait(a, on_node(CAU_ACT_SAVE_REPORT, CAU_NO_NODE)), "storing the report");
+    do_until_ok(a, on_node(CAU_ACT_RAISE_LEVEL, CAU_NO_NODE), "raising the level");
+    do_until_ok(a, on_node(CAU_ACT_SAVE_REPORT, CAU_NO_NODE), "storing the report");
 }
 
 /* Until the node is up in another boot than this. */
@@ -420,6 +474,11 @@ static void throw_in(struct audit *a, uint64_t *chance, struct cau_action *ret)
                    kind < ON_NODES ? draw(chance, a->subject->node_count) : CAU_NO_NODE);
     ret->plugin = (uint8_t)draw(chance, a->subject->plugin_count);
     ret->deadline = a->now + ahead[draw(chance, 8)];
+    if (ret->kind == CAU_ACT_INSTALL || ret->kind == CAU_ACT_RESUME) {
+        ret->mode =
+            (uint8_t)draw(chance, ret->kind == CAU_ACT_INSTALL ? CAU_INSTALL_STACK_STOPPED + 1
+                                                               : CAU_FAILBACK_LATER + 1);
+    }
     if (ret->kind == CAU_ACT_RESTART) {
         ret->boot_id = draw(chance, 3) > 0 ? a->facts[ret->node].boot_id : 99;
     }

@@ -169,6 +169,9 @@ static void must_conform(const struct weather *weather, const char *engine,
     CU_ASSERT(report->operations > 700);
     CU_ASSERT(report->events > 3000);
     for (uint32_t k = CAU_ACT_LOCK_READ; k < CAU_ACT_KINDS; k++) {
+        if (report->done[k] == 0) {
+            printf("\n    %s, %s: no action of kind %u succeeded", engine, weather->name, k);
+        }
         CU_ASSERT(report->done[k] > 0); /* in bad weather too, something succeeds */
     }
 }

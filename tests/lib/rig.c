@@ -84,7 +84,7 @@ struct scenario_role *rig_role(struct rig *rig, uint32_t node)
 
     *role = (struct scenario_role){.name = "r",
                                    .node = node,
-                                   .service = index,
+                                   .service = rig->scenario.service_count,
                                    .parent = "",
                                    .movable = true,
                                    .managed = true,
@@ -99,6 +99,24 @@ struct scenario_role *rig_role(struct rig *rig, uint32_t node)
                                   .role_count = 1,
                                   .guarded = true};
     return role;
+}
+
+void rig_instances(struct rig *rig, uint32_t count, bool promotable)
+{
+    struct scenario_service *service = &rig->services[rig->scenario.service_count - 1];
+    struct scenario_role like = rig->roles[--rig->scenario.role_count];
+
+    like.clone = like.in_sync = like.rejoins = true;
+    like.promotable = service->promotable = promotable;
+    like.promote = like.demote = SEC(1);
+    like.monitor = SEC(10);
+    service->role_count = count;
+    service->promoted_count = promotable;
+    for (uint32_t i = 0; i < count; i++, like.node++) {
+        like.promoted = promotable && i == 0;
+        service->roles[i] = rig->scenario.role_count;
+        rig->roles[rig->scenario.role_count++] = like;
+    }
 }
 
 struct scenario_update *rig_update(struct rig *rig, char *id, uint64_t size, bool restart)

@@ -51,6 +51,9 @@ struct rig {
 void rig_init(struct rig *rig, uint32_t nodes);
 void rig_site(struct rig *rig, uint32_t site, uint32_t first_node, uint32_t count);
 struct scenario_role *rig_role(struct rig *rig, uint32_t node);
+/* Makes the last role, `count` times, the instances of one service on the nodes from its own on. As
+ * replicas the first is promoted, with 1 s to promote and to demote and a monitor of 10 s. */
+void rig_instances(struct rig *rig, uint32_t count, bool promotable);
 struct scenario_update *rig_update(struct rig *rig, char *id, uint64_t size, bool restart);
 struct scenario_fault *rig_fault(struct rig *rig, enum scenario_fault_kind kind, sim_nsec at,
                                  uint32_t *nodes, uint32_t node_count);

@@ -162,12 +162,49 @@ static void test_contended(void)
     }
 }
 
+/* [SPEC 9.9] */
+static void test_services(void)
+{
+    struct scenario *s = must_read(
+        "{" SMALL ", \"measured\": {}, \"other_services\": [\"idle\"], \"roles\": ["
+        "{\"name\": \"pg\", \"node\": \"node1\", \"clone\": true, \"promoted\": true},"
+        "{\"name\": \"lone\", \"node\": \"node1\", \"clone\": true},"
+        "{\"name\": \"pg@2\", \"node\": \"node2\", \"clone\": true},"
+        "{\"name\": \"g\", \"node\": \"node3\", \"members\": [\"ip\"], \"timeout\": \"3h\"}],"
+        " \"policy\": {\"resume_limit\": \"7m\", \"may_stop\": [\"ip\", \"idle\"]}}");
+    struct scenario_plan p;
+    char *why = NULL;
+
+    CU_ASSERT_EQUAL_FATAL(s->service_count, 3);
+    CU_ASSERT(s->services[0].role_count == 2 && s->services[0].guarded && s->roles[2].service == 0);
+    CU_ASSERT_FALSE(s->services[1].guarded);
+    CU_ASSERT(scenario_service_is_named(s, 2, s->options.may_stop, s->options.may_stop_count));
+    CU_ASSERT_EQUAL_FATAL(scenario_plan_init(&p, s, 0, 1, &why), 0);
+    CU_ASSERT_STRING_EQUAL(cau_name_service(&p.names, cau_service_id("ip")), "ip");
+    CU_ASSERT_EQUAL(p.plan.policy.drain_limit_ms, 3 * 3600000);
+    CU_ASSERT_EQUAL(p.plan.policy.recover_limit_ms, 3 * 3600000);
+    CU_ASSERT_EQUAL(p.plan.policy.resume_limit_ms, 7 * 60000);
+    uint64_t digest = p.plan.policy_digest;
+
+    scenario_plan_done(&p);
+    s->roles[3].timeout = 0; /* the cluster's timeouts are no part of the policy */
+    CU_ASSERT_EQUAL_FATAL(scenario_plan_init(&p, s, 0, 1, &why), 0);
+    CU_ASSERT_EQUAL(p.plan.policy_digest, digest);
+    scenario_plan_done(&p);
+    s->coordinators[0].options.policy.stop_stack = CAU_STOP_STACK_NEVER;
+    CU_ASSERT_EQUAL_FATAL(scenario_plan_init(&p, s, 0, 1, &why), 0);
+    CU_ASSERT_NOT_EQUAL(p.plan.policy_digest, digest);
+    scenario_plan_done(&p);
+    scenario_free(s);
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
         {"plan", test_plan},
         {"ids", test_ids},
         {"policy digest", test_policy_digest},
+        {"services", test_services},
         {"contended", test_contended},
     };
     return UNIT_MAIN("plans of scenarios", tests);

@@ -355,8 +355,20 @@ static void lay_out(uint32_t seed)
         rig.nodes[n].boot.a = SEC(draw(6));
         rig.nodes[n].shutdown.a = SEC(draw(3));
     }
-    for (uint32_t i = 0; i < 12; i++) {
-        rig_role(&rig, draw(nodes))->movable = draw(5) > 0;
+    for (uint32_t i = 0; i < 11; i++) {
+        struct scenario_role *role = rig_role(&rig, draw(nodes));
+
+        role->movable = draw(5) > 0;
+        role->managed = draw(30) > 0;
+        role->with_promoted = draw(5) == 0;
+    }
+    for (int promotable = 0; promotable < 2; promotable++) {
+        struct scenario_role *role = rig_role(&rig, draw(nodes - 1));
+
+        role->catch_up = SEC(draw(20));
+        role->probed = draw(2) == 0;
+        role->elects_late = draw(4) == 0;
+        rig_instances(&rig, 2, promotable);
     }
     rig.coordinators[1] = (struct scenario_coordinator){.name = "d", .node = draw(nodes)};
     rig.scenario.coordinator_count = 2;
