@@ -14,7 +14,8 @@ as_owner() { setpriv --reuid nobody --regid "$(id -g nobody)" --clear-groups env
 clean_up() {
     [ ${#frozen[@]} = 0 ] || kill -CONT "${frozen[@]}"
     for data in primary standby; do as_owner "$bin/pg_ctl" -D "$work/$data" -m immediate stop >/dev/null 2>&1 || true; done
-    rm -rf "$work"
+    mv "$work" "$work.old" # the helper's tools may still write to it by its path
+    rm -rf "$work.old"
 }
 trap clean_up EXIT
 fail() { echo "FAILED  $*"; exit 1; }
@@ -52,13 +53,15 @@ cat >"$work/cib.xml" <<END
 <template id="paf-base" class="ocf" provider="heartbeat" type="pgsqlms">
 $(pairs paf-base system_user=nobody bindir="$bin" pghost="$work")</template>
 <clone id="paf-clone"><primitive id="paf" template="paf-base">$(pairs paf pgdata=/etc/pg datadir=/primary pgport=5440)</primitive></clone>
-$(resource old pgsql pgdba=nobody psql="$bin/psql" socketdir="$work" pgdata=/primary pgport=5440)
+$(resource old pgsql rep_mode=async pgdba=nobody psql="$bin/psql" socketdir="$work" pgdata=/primary pgport=5440)
 $(resource demoted pgsqlms system_user=nobody bindir="$bin" pghost="$work" pgdata=/standby pgport=5441)
-$(resource wrong pgsql pgdba=nobody psql="$bin/psql" pghost="$work" pgdata=/primary pgport=5440 pgdb=none \
-    monitor_user=m monitor_password=secret)
-$(resource elsewhere pgsql pgdata=/missing pghost="$work")
+$(resource wrong pgsql rep_mode=async pgdba=nobody psql="$bin/psql" pghost="$work" pgdata=/primary pgport=5440 \
+    pgdb=none monitor_user=m monitor_password=secret)
+$(resource elsewhere pgsql rep_mode=async pgdata=/missing pghost="$work")
+$(resource alone pgsql pgdba=nobody psql="$bin/psql" pghost="$work" pgdata=/primary pgport=5440)
 </resources><constraints/></configuration><status><node_state id="1" uname="node1"><lrm id="1"><lrm_resources>
 $(history paf:0 pgsqlms; history old pgsql; history demoted pgsqlms; history wrong pgsql; history elsewhere pgsql)
+$(history alone pgsql)
 </lrm_resources></lrm></node_state></status></cib>
 END
 
@@ -102,7 +105,7 @@ ln -s "/proc/$postmaster" "$work/proc/"
 sql 5440 'create table t (pad text); alter table t alter pad set storage external'
 reports "no standby is connected" paf '*' 'is not connected to the primary'
 has wrong '*' 'cannot be checked: .*database "none" does not exist' || fail "the cause is missing: $report"
-! grep -E 'secret|^elsewhere' <<<"$report" || fail "a secret, or an instance of other nodes"
+! grep -E 'secret|^elsewhere|^alone' <<<"$report" || fail "a secret, or an instance that has no replicas here"
 
 as_owner "$bin/pg_basebackup" -c fast -N -R -D "$work/standby" -d "host=$work port=5440 application_name=node2"
 start standby 5441

@@ -9,7 +9,20 @@
 #define TOOL_MS  10000
 #define NO_MATCH 105 /* Pacemaker's exit code for "no such object" */
 
-enum { USER, PGDATA, DATADIR, PROGRAM, HOST, SOCKETS, PORT, DATABASE, PASSWORD, LIBS, PARAMETERS };
+enum {
+    USER,
+    PGDATA,
+    DATADIR,
+    PROGRAM,
+    HOST,
+    SOCKETS,
+    PORT,
+    DATABASE,
+    PASSWORD,
+    LIBS,
+    MODE,
+    PARAMETERS
+};
 
 /* Names and defaults as in PAF 2.3 and resource-agents 4. No name: that agent has no such one. */
 static const struct parameter {
@@ -34,6 +47,7 @@ static const struct parameter pgsql[PARAMETERS] = {
     [DATABASE] = {"pgdb", "template1"},
     [PASSWORD] = {"monitor_password", ""},
     [LIBS] = {"pglibs", ""},
+    [MODE] = {"rep_mode", "none"},
 };
 
 static void add_instance(struct pg_instances *instances, const char *service, bool is_paf)
@@ -92,6 +106,7 @@ static void set_parameters(struct pg_instance *instance, char *const values[PARA
     cau_replace(&instance->database, strdup(values[DATABASE]));
     cau_replace(&instance->password, strdup(values[PASSWORD]));
     cau_replace(&instance->libs, strdup(values[LIBS]));
+    instance->replicates = strcmp(values[MODE], "none") != 0;
     instance->loaded = true;
 }
 

@@ -11,11 +11,12 @@ struct pg_instance {
     char *psql;    /* the program */
     char *host;    /* "": psql's default */
     char *port, *database;
-    char *password; /* "": none */
-    char *libs;     /* for LD_LIBRARY_PATH, or "" */
-    bool paf;       /* under pgsqlms, else under pgsql */
-    bool loaded;    /* the parameters above are known */
-    bool answered;  /* the last query with them succeeded */
+    char *password;  /* "": none */
+    char *libs;      /* for LD_LIBRARY_PATH, or "" */
+    bool paf;        /* under pgsqlms, else under pgsql */
+    bool replicates; /* else it is alone, on shared storage */
+    bool loaded;     /* the parameters above are known */
+    bool answered;   /* the last query with them succeeded */
 };
 
 struct pg_instances {

@@ -210,10 +210,10 @@ void postgres_report(struct postgres *postgres, struct cau_text *report)
         if (!instance->loaded || (discovered && !instance->answered)) {
             pg_instance_load(instance); /* its parameters may have changed */
         }
-        if (instance->loaded) {
-            append_instance(report, instance);
-        } else {
+        if (!instance->loaded) {
             append_unknown(report, instance->service, "crm_resource does not show its parameters");
+        } else if (instance->replicates) {
+            append_instance(report, instance);
         }
     }
 }
