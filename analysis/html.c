@@ -85,6 +85,13 @@ static void say_outcome(FILE *to, const struct run *run)
     if (*run->why) {
         markup_say(to, "<p>The run ended because %s.</p>\n", run->why);
     }
+    for (size_t i = 0, count = 0; i < run->node_count && count < 4; i++) {
+        if (run->nodes[i].service_failure) {
+            markup_say(to, "<p class=\"Failed\">On <strong>%s</strong>: %s.</p>\n",
+                       run->nodes[i].name, run->nodes[i].service_failure);
+            count++;
+        }
+    }
     for (size_t i = 0; i < run->note_count; i++) {
         markup_say(to, "<p><strong>Note:</strong> %s.</p>\n", run->notes[i]);
     }
@@ -179,7 +186,11 @@ static bool say_errors(FILE *to, const struct run_node *node)
         }
         same = last + 1 == node->error_count && strcmp(node->errors[i].reason, node->reason) == 0;
         fputs(i > 0 ? " " : "", to);
-        say_attempts(to, node, i, last);
+        if (node->ended_ms != RUN_NO_TIME && node->errors[i].at_ms > node->ended_ms) {
+            fputs("After its turn: ", to);
+        } else {
+            say_attempts(to, node, i, last);
+        }
         markup_say(to, same ? "%s (<code>%s</code>)." : "%s.", node->errors[i].why, node->reason);
     }
     return same;
@@ -251,7 +262,9 @@ static void say_nodes(FILE *to, const struct run *run)
     for (size_t i = 0; i < run->node_count; i++) {
         const struct run_node *node = &run->nodes[i];
         markup_say(to, "<tr><th scope=\"row\"><bdi>%s</bdi></th><td>", node->name);
-        say_status(to, "strong", node->status);
+        markup_say(to, "<strong class=\"%s\">%s</strong>",
+                   markup_status_class(run_node_verdict(node)),
+                   *node->status ? node->status : "no result");
         fprintf(to,
                 "</td><td class=\"n\">%" PRIu32 "</td><td class=\"n\">%" PRIu32
                 "</td><td class=\"n\">%s</td><td class=\"n\">%" PRIu32

@@ -111,7 +111,7 @@ void junit_write(FILE *to, const struct run *run)
     counts[verdict_of(run->status)]++;
     counts[FAILED] += run->unexpected_count;
     for (size_t i = 0; i < run->node_count; i++) {
-        counts[verdict_of(run->nodes[i].status)]++;
+        counts[verdict_of(run_node_verdict(&run->nodes[i]))]++;
     }
     fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n  <testsuite", to);
     attribute(to, "name", *run->scenario ? run->scenario : run->cluster);
@@ -133,7 +133,11 @@ void junit_write(FILE *to, const struct run *run)
     for (size_t i = 0; i < run->node_count; i++) {
         const struct run_node *node = &run->nodes[i];
         begin_case(to, run, node->name, node->suspended_ms == RUN_NO_TIME ? 0 : node->suspended_ms);
-        say_verdict(to, node->status, node->reason, node->why);
+        if (node->service_failure && !*node->reason) {
+            say_verdict(to, run_node_verdict(node), "ServiceFailed", node->service_failure);
+        } else {
+            say_verdict(to, node->status, node->reason, node->why);
+        }
         say_node_words(to, run, node);
         fputs("    </testcase>\n", to);
     }

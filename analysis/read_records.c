@@ -241,6 +241,9 @@ static int take_status(struct reader *reader, const cJSON *object, int64_t at)
     if (*error.reason && error_add(reader, node, &error) < 0) {
         return -ENOMEM;
     }
+    if (is_reason(error.reason, CAU_WHY_SERVICE_FAILED)) {
+        node->service_failure = error.why;
+    }
     if (*error.reason && strcmp(error.reason, span.reason) == 0) {
         span.why = error.why; /* it has this node's own words */
     }

@@ -445,6 +445,12 @@ char *run_word_time(const struct run *run, int64_t at_ms, char buf[32])
     return buf;
 }
 
+const char *run_node_verdict(const struct run_node *node)
+{
+    bool spoiled = node->service_failure && strcmp(node->status, "Succeeded") == 0;
+    return spoiled ? "PartiallyFailed" : node->status;
+}
+
 /* An installation outlives its coordinator, and the successor's scan finds nothing left to do. */
 const char *run_update_result(const struct run_node *node, const struct run_update *update)
 {

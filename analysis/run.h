@@ -100,9 +100,10 @@ struct run_error {
 
 struct run_node {
     const char *name;
-    const char *status; /* "" while it has no result */
-    const char *reason; /* the record's word of its terminal error, or "" */
-    const char *why;    /* the same as a sentence, or "" */
+    const char *status;          /* "" while it has no result */
+    const char *reason;          /* the record's word of its terminal error, or "" */
+    const char *why;             /* the same as a sentence, or "" */
+    const char *service_failure; /* a service failed on it, perhaps after its result; or NULL */
     struct run_span *spans;
     struct run_error *errors;
     size_t span_count, error_count;
@@ -234,6 +235,9 @@ char *run_word_stamp(const struct run *run, int64_t at_ms, char buf[32]);
 
 /* "2030-01-01 00:12:30 UTC" of a time since the zero point: buf of 32 bytes. Returns buf. */
 char *run_word_time(const struct run *run, int64_t at_ms, char buf[32]);
+
+/* Its status for choosing a colour: PartiallyFailed if it succeeded and a service failed on it. */
+const char *run_node_verdict(const struct run_node *node);
 
 /* What became of an update, in words. */
 const char *run_update_result(const struct run_node *node, const struct run_update *update);

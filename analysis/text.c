@@ -92,6 +92,9 @@ static void say_node(FILE *to, const struct run *run, const struct run_node *nod
     char out[32];
     fprintf(to, "\n%s: %s", node->name, *node->status ? node->status : "no result");
     fprintf(to, "%s%s\n", *node->why ? ": " : "", node->why);
+    if (node->service_failure && strcmp(node->service_failure, node->why) != 0) {
+        fprintf(to, "  WARNING: %s\n", node->service_failure);
+    }
     fprintf(to, "  attempts %" PRIu32 ", restarts %" PRIu32 ", out of service %s%s%s\n",
             node->attempts, node->restarts,
             run_word_duration(node->suspended_ms == RUN_NO_TIME ? 0 : node->suspended_ms, out),

@@ -110,7 +110,8 @@ static void lanes_choose(struct drawing *drawing)
     for (int pass = 0; pass < 2; pass++) {
         size_t room = stories < TIMELINE_LANES_MAX ? TIMELINE_LANES_MAX - stories : 0;
         for (uint32_t i = 0; i < run->node_count; i++) {
-            bool story = strcmp(run->nodes[i].status, "Succeeded") != 0 || has_mark(run, i);
+            bool story =
+                strcmp(run_node_verdict(&run->nodes[i]), "Succeeded") != 0 || has_mark(run, i);
             if (pass == 0) {
                 stories += story;
             } else if (drawing->node_lanes < TIMELINE_LANES_MAX && (story || plain < room)) {
@@ -440,6 +441,9 @@ static void lane_outcome(const struct drawing *drawing, size_t lane, const struc
 {
     char text[160], duration[32], style[80];
     int used = snprintf(text, sizeof(text), "%.40s", *node->status ? node->status : "no result");
+    if (node->service_failure && used > 0) {
+        used += snprintf(text + used, sizeof(text) - (size_t)used, ", broke a service");
+    }
     if (node->attempts > 1 && used > 0) {
         used += snprintf(text + used, sizeof(text) - (size_t)used, ", %" PRIu32 " attempts",
                          node->attempts);
@@ -448,7 +452,7 @@ static void lane_outcome(const struct drawing *drawing, size_t lane, const struc
         snprintf(text + used, sizeof(text) - (size_t)used, ", out %s",
                  run_word_duration(node->suspended_ms, duration));
     }
-    bool good = strcmp(node->status, "Succeeded") == 0;
+    bool good = strcmp(run_node_verdict(node), "Succeeded") == 0;
     snprintf(style, sizeof(style), "textcolor rgb '%s' font 'DejaVu Sans,%s'",
              good ? "#333333" : "#b91c1c", drawing->lane_px >= 32 ? "10" : "9");
     lane_text(drawing, lane, true, text, 46, style);

@@ -81,8 +81,12 @@ static void say_node(FILE *to, const struct run *run, const struct run_node *nod
                         : *node->status  ? node->status
                                          : "No result";
     markup_say(to, "<details><summary><bdi>%s</bdi> <span class=\"state %s\">%s</span>", node->name,
-               now && now->phase != RUN_PHASE_TURN ? "live" : markup_status_class(state), state);
-    markup_say(to, " <span class=\"note sentence\">%s%s</span>", node->why,
+               now && now->phase != RUN_PHASE_TURN
+                   ? "live"
+                   : markup_status_class(now || node->excluded ? state : run_node_verdict(node)),
+               state);
+    markup_say(to, " <span class=\"note sentence\">%s%s</span>",
+               !*node->why && node->service_failure ? node->service_failure : node->why,
                node->left_suspended ? ". It is still out of service" : "");
     fputs("<span class=\"track\" aria-hidden=\"true\">", to);
     for (size_t i = 0; i < node->span_count; i++) {

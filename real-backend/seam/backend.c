@@ -147,15 +147,17 @@ static void pass_sentences(struct link *link, const struct wire_node *node)
     pass_note(link, wire_text(node->note));
 }
 
-/* Each snapshot of the speaker once, also the one that it had before it became the speaker. */
-static void pass_snapshot(struct real_backend *backend)
+/* Each snapshot of the speaker, also the one that it had before it became the speaker. */
+static void pass_snapshot(struct real_backend *backend, bool again)
 {
     const struct snapshot *snapshot = real_view_snapshot(backend->view);
     struct link *link = snapshot != NULL ? &backend->links[real_view_speaker(backend->view)] : NULL;
     if (link != NULL && link->cib != NULL && backend->options.looked != NULL &&
-        link->cib_at == real_view_snapshot_at(backend->view)) {
-        backend->options.looked(backend->options.ctx, snapshot, link->cib, link->cib_at);
-        cau_replace(&link->cib, NULL);
+        link->cib_at == real_view_snapshot_at(backend->view) && (again || !link->cib_passed)) {
+        CAU_AT_END(guard_clear) struct guard guard;
+        guard_init(&guard, real_view_rules(backend->view), snapshot);
+        backend->options.looked(backend->options.ctx, &guard, link->cib, link->cib_at);
+        link->cib_passed = true;
     }
 }
 
@@ -173,12 +175,13 @@ static void take_look(struct link *link, const struct wire_look *look)
     }
     pass_sentences(link, &look->node);
     cau_msec seen_at = taken_at(link, look, now);
+    pass_snapshot(backend, false); /* this look may replace it */
     real_view_look(backend->view, link->node, look, seen_at, now);
     backend->dirty = true;
     if (look->has_cluster) {
         cau_replace(&link->cib, strdup(wire_text(look->cluster.cib)));
         link->cib_at = seen_at;
-        pass_snapshot(backend);
+        link->cib_passed = false;
     }
 }
 
@@ -266,7 +269,7 @@ static bool take_view(struct real_backend *backend, cau_msec now, struct cau_eve
         backend->observe_at = CAU_NEVER;
     }
     bool news = real_view_take(backend->view, whole, now, &ret->view);
-    pass_snapshot(backend);
+    pass_snapshot(backend, news);
     needed_move(backend);
     uint32_t speaker = real_view_speaker(backend->view);
     if (real_view_behind(backend->view) && backend->links[speaker].look_n == 0) {

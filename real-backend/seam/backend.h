@@ -76,7 +76,7 @@ struct link {
     char *node_state, *node_state_told; /* state to tell, and as it was told last; NULL = never */
     char *away; /* roles of its last SUSPEND: until the snapshot shows them */
     struct needed needed;
-    char *cib; /* of its last look, taken at `cib_at`, until options.looked has had it */
+    char *cib; /* of its last look, taken at `cib_at` */
     cau_msec cib_at;
     uint64_t look_n;
     cau_msec look_sent;
@@ -85,6 +85,7 @@ struct link {
     cau_msec ahead;  /* see real_backend_clock_ahead */
     uint32_t node, node_state_at; /* node_state_at: who was told it */
     bool watches;                 /* as it was told */
+    bool cib_passed;              /* to options.looked */
     bool wrong;                   /* another machine answers there */
     bool down_said;               /* it was said that it cannot be reached */
     bool restarting;              /* we told it to: that it goes away is no news */

@@ -11,6 +11,7 @@
 #include "core/backend.h"
 #include "core/cli/options.h"
 #include "real-backend/seam/cluster.h"
+#include "real-backend/seam/guard.h"
 #include "real-backend/seam/snapshot.h"
 #include "real-backend/seam/texts.h"
 
@@ -45,8 +46,9 @@ struct real_options {
     void (*say)(void *ctx, const char *sentence);
     /* Called once a second while the seam's `wait` waits; NULL: never. For a view's clock. */
     void (*beat)(void *ctx);
-    /* Called with each new snapshot of the member that answers for the cluster; or NULL. */
-    void (*looked)(void *ctx, const struct snapshot *snapshot, const char *cib, cau_msec seen_at);
+    /* Called with each snapshot of the member that answers for the cluster, and again when the
+     * view of it has changed; or NULL. */
+    void (*looked)(void *ctx, const struct guard *guard, const char *cib, cau_msec seen_at);
     void *ctx;
     cau_msec (*clock)(void); /* NULL: the real one; tests move it */
 };

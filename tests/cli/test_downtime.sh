@@ -47,6 +47,16 @@ has out '^WARNING: service web'
 ends 1 compare calm crash
 has out '^web +44 s .* unexpected in B$'
 
+# An update breaks a service that reaches the updated nodes only after their results.
+jq '.roles = [{name: "web", node: "node1"}] | .updates[0].breaks = ["web"]' calm.json >broken.json
+ends 1 simulate broken.json --engine heap --out broken
+has out '^node2 +Succeeded .* ServiceFailed$'
+has out '^node2: service web failed to start'
+has broken/report.html 'On <strong>node2</strong>: service web'
+has broken/report.html 'node2</bdi></th><td><strong class="PartiallyFailed">Succeeded.*After its turn: service web'
+ends 0 report broken --format junit
+want "node2's test case fails" [ "$(grep -A1 'name="node2"' out | grep -c 'type="ServiceFailed"')" = 1 ]
+
 # A real run has no world.ndjson: its roles are its services. Their names stay text.
 cp -R crash odd
 rm odd/world.ndjson odd/manifest.json

@@ -84,7 +84,8 @@ static size_t rows_of(const char *table)
            : strcmp(table, "updates") == 0 ? run->update_count
            : strcmp(table, "events") == 0  ? run->mark_count
            : strcmp(table, "roles") == 0   ? run->role_count
-                                           : run->vote_count;
+           : strcmp(table, "votes") == 0   ? run->vote_count
+                                           : 0;
 }
 
 /* Each table has the columns that the dictionary says, in its order, and all rows. */
@@ -112,7 +113,8 @@ static void test_tables(void)
             rows++;
         }
         CU_ASSERT_EQUAL(rows, rows_of(wanted));
-        CU_ASSERT(rows > 0);
+        /* The sample is of a version without services; tests/cli/test_downtime.sh has some. */
+        CU_ASSERT(rows > 0 || strcmp(names[0], "service") == 0);
         CU_ASSERT(met_hostile == (has_node && strcmp(wanted, "errors") != 0));
         free(text);
     }

@@ -23,6 +23,14 @@ static struct service_tracker tracker;
 static enum kind kind;
 static cau_msec n2_ahead;
 static bool disabled;
+static const char *replication; /* as the primary's node reports it */
+
+static const char *replication_at(const void *ctx, const char *node)
+{
+    (void)ctx;
+    (void)node;
+    return replication;
+}
 
 static cau_msec clock_ahead(void *ctx, const char *node)
 {
@@ -45,6 +53,7 @@ static void begin(enum kind of_db)
     kind = of_db;
     n2_ahead = 0;
     disabled = false;
+    replication = "";
 }
 
 static void append_history(struct cau_text *cib, int id, const struct on_node *on)
@@ -75,12 +84,12 @@ static void append_history(struct cau_text *cib, int id, const struct on_node *o
 
 static void append_instance(struct cau_text *mon, int id, const struct on_node *on)
 {
-    cau_text_printf(
-        mon,
-        "<resource id='db' resource_agent='ocf:x:db' role='%s' active='%s' managed='true' "
-        "target_role='%s'><node name='n%d'/></resource>",
-        on->role != NULL ? on->role : "Stopped", on->role != NULL ? "true" : "false",
-        disabled ? "Stopped" : "Started", id);
+    cau_text_printf(mon,
+                    "<resource id='db' resource_agent='ocf:heartbeat:pgsqlms' role='%s' "
+                    "active='%s' managed='true' "
+                    "target_role='%s'><node name='n%d'/></resource>",
+                    on->role != NULL ? on->role : "Stopped", on->role != NULL ? "true" : "false",
+                    disabled ? "Stopped" : "Started", id);
 }
 
 static void look(int at, struct on_node n1, struct on_node n2)
@@ -114,7 +123,11 @@ static void look(int at, struct on_node n1, struct on_node n2)
         .cib = cib.data, .mon = mon.data, .simulate = "<r><actions/></r>"};
     cau_msec ms = (T0 + (cau_msec)at) * 1000;
     CU_ASSERT_EQUAL_FATAL(snapshot_read_file(&snapshot, &cluster), 0);
-    CU_ASSERT_EQUAL(service_tracker_update(&tracker, &snapshot, cib.data, ms, ms + 900), 0);
+    const struct guard_rules rules = {.replication = replication_at};
+    struct guard guard;
+    guard_init(&guard, &rules, &snapshot);
+    CU_ASSERT_EQUAL(service_tracker_update(&tracker, &guard, cib.data, ms, ms + 900), 0);
+    guard_clear(&guard);
     snapshot_done(&snapshot);
 }
 
@@ -192,6 +205,17 @@ static void overwritten_demotion(void)
     look(22, PROMOTED, REPLICA);
     look(30, ON(NULL, "stop", 24, 500), ON("Promoted", "promote", 25, 2000));
     expect("22.0 Redundant n1, 23.2 Down n1, 27.5 Up n2");
+}
+
+static void replica_behind(void)
+{
+    begin(PROMOTABLE);
+    look(0, PROMOTED, REPLICA);
+    replication = "db\tn2\tis 30 MB behind\n";
+    look(10, PROMOTED, REPLICA);
+    replication = "db\tn2\t\n";
+    look(10, PROMOTED, REPLICA);
+    expect("0.0 Redundant n1, 10.0 Up n1, 10.9 Redundant n1");
 }
 
 static void live_migration(void)
@@ -278,6 +302,7 @@ int main(void)
         {"a move between two looks", move_between_two_looks},
         {"a switchover", switchover},
         {"a demotion that was overwritten", overwritten_demotion},
+        {"a replica that is behind despite its score", replica_behind},
         {"a live migration", live_migration},
         {"a clone loses one instance", clone_loses_one_instance},
         {"restarts in place", restarts_in_place},

@@ -198,7 +198,7 @@ static bool fold_status(struct fold *fold, const cJSON *record)
     if (error == NULL) {
         return true;
     }
-    static const char *const what[] = {"FullyQualifiedErrorId", "Message", "?Detail"};
+    static const char *const what[] = {"FullyQualifiedErrorId", "Message", "?Service", "?Detail"};
     static const char *const when[] = {"Attempt", "Timestamp"};
     return append_members(fold, node->errors, error, what, COUNT(what)) &&
            add_members(fold, cJSON_GetArrayItem(node->errors, cJSON_GetArraySize(node->errors) - 1),

@@ -40,9 +40,26 @@ static int width_of(const cJSON *nodes)
     return (int)width;
 }
 
+/* A service may fail on a node after that node's result, which then does not mention it. */
+static const cJSON *service_failure_of(const cJSON *node)
+{
+    const cJSON *error;
+    cJSON_ArrayForEach(error, cJSON_GetObjectItemCaseSensitive(node, "TransientInstallErrors"))
+    {
+        if (strcmp(text_of(error, "FullyQualifiedErrorId"),
+                   cau_word_reason(CAU_WHY_SERVICE_FAILED)) == 0) {
+            return error;
+        }
+    }
+    return NULL;
+}
+
 static void print_node(FILE *file, const cJSON *node, int width)
 {
     const char *error = error_of(node, "FullyQualifiedErrorId");
+    if (*error == '\0' && service_failure_of(node) != NULL) {
+        error = cau_word_reason(CAU_WHY_SERVICE_FAILED);
+    }
     bool left = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(node, "LeftSuspended"));
     bool owed = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(node, "RestartPending"));
     fprintf(file, "%-*s  %-15s  %8d  %8d  %4d  %6d  %-12s", width, text_of(node, "Node"),
@@ -115,7 +132,12 @@ int cau_summary_print(FILE *file, const char *report)
     const char *before = "\n";
     cJSON_ArrayForEach(node, nodes)
     {
+        const cJSON *failure = service_failure_of(node);
         const char *more = particulars_of(node);
+        if (failure != NULL && (more == NULL || strcmp(more, text_of(failure, "Message")) != 0)) {
+            fprintf(file, "%s%s: %s\n", before, text_of(node, "Node"), text_of(failure, "Message"));
+            before = "";
+        }
         if (more != NULL) {
             fprintf(file, "%s%s: %s\n", before, text_of(node, "Node"), more);
             before = "";

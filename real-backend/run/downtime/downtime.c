@@ -42,8 +42,7 @@ static int load(struct run *run)
     return service_tracker_load(tracker, wire_text(text));
 }
 
-void run_downtime_look(void *ctx, const struct snapshot *snapshot, const char *cib,
-                       cau_msec seen_at)
+void run_downtime_look(void *ctx, const struct guard *guard, const char *cib, cau_msec seen_at)
 {
     struct run *run = ctx;
     struct run_downtime *downtime = &run->downtime;
@@ -58,7 +57,7 @@ void run_downtime_look(void *ctx, const struct snapshot *snapshot, const char *c
     real_backend_votes_at(run->backend, &downtime->tracker.regrouped_at, &noticed_at);
     off_t size = ftello(file);
     if (rc == 0) {
-        rc = service_tracker_update(&downtime->tracker, snapshot, cib, seen_at, run_now());
+        rc = service_tracker_update(&downtime->tracker, guard, cib, seen_at, run_now());
     }
     if (rc == 0) {
         rc = run->live.services.sink.sync(&run->live.services.sink);

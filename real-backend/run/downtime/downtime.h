@@ -16,8 +16,7 @@ struct run_downtime {
 };
 
 /* For each new snapshot; `ctx` is the run. */
-void run_downtime_look(void *ctx, const struct snapshot *snapshot, const char *cib,
-                       cau_msec seen_at);
+void run_downtime_look(void *ctx, const struct guard *guard, const char *cib, cau_msec seen_at);
 
 /* Sends the file to the nodes, if it has changed. */
 void run_downtime_save(struct run *run);

@@ -36,6 +36,7 @@ struct tracked_service {
 /* One service in one snapshot. */
 struct update {
     struct service_tracker *tracker;
+    const struct guard *guard;
     const struct snapshot *snapshot;
     const struct service *service;
     struct tracked_service *tracked;
@@ -107,7 +108,8 @@ static struct servers find_servers(struct update *update, uint32_t *ret_spares)
             continue;
         }
         if (update->by_promotion && instance->role != SERVICE_PROMOTED) {
-            *ret_spares += instance->score >= 0;
+            *ret_spares += (instance->score >= 0 || guard_elects_late(update->guard, service)) &&
+                           !guard_is_behind(update->guard, service, instance->node, NULL);
         } else if (!servers_add(&servers, instance->node, instance->host,
                                 last != NULL ? last->call : 0)) {
             update->rc = -ENOMEM;
@@ -360,7 +362,8 @@ static void update_service(struct update *update)
                     now.list[0].host, false);
     } else if (now.count > 0 && (state != tracked->state || tracked->servers.count == 0 ||
                                  strcmp(now.list[0].host, tracked->servers.list[0].host) != 0)) {
-        write_state(update, state, update->seen_at, now.list[0].host, false);
+        bool again = update->seen_at == update->tracker->seen_at;
+        write_state(update, state, again ? update->now : update->seen_at, now.list[0].host, false);
     }
     servers_clear(&tracked->servers);
     tracked->servers = now;
@@ -450,9 +453,10 @@ static int update_services(struct update update, const struct operations *operat
     return update.rc;
 }
 
-int service_tracker_update(struct service_tracker *tracker, const struct snapshot *snapshot,
+int service_tracker_update(struct service_tracker *tracker, const struct guard *guard,
                            const char *cib, cau_msec seen_at, cau_msec now)
 {
+    const struct snapshot *snapshot = guard->snapshot;
     struct operations operations = {0};
     if (seen_at < tracker->seen_at || (snapshot->services.count == 0 && tracker->count == 0)) {
         return 0;
@@ -462,9 +466,12 @@ int service_tracker_update(struct service_tracker *tracker, const struct snapsho
         operations_clear(&operations);
         return rc == -EAGAIN ? 0 : rc;
     }
-    rc = update_services(
-        (struct update){.tracker = tracker, .snapshot = snapshot, .seen_at = seen_at, .now = now},
-        &operations);
+    rc = update_services((struct update){.tracker = tracker,
+                                         .guard = guard,
+                                         .snapshot = snapshot,
+                                         .seen_at = seen_at,
+                                         .now = now},
+                         &operations);
     operations_clear(&tracker->operations);
     tracker->operations = operations;
     tracker->seen_at = seen_at;

@@ -9,7 +9,7 @@
 
 #include "core/shell/sink.h"
 #include "real-backend/run/downtime/operations.h"
-#include "real-backend/seam/snapshot.h"
+#include "real-backend/seam/guard.h"
 
 struct tracked_service;
 
@@ -29,9 +29,9 @@ struct service_tracker {
 /* Continues from the text of a services.ndjson that earlier coordinators wrote. 0 or -ENOMEM. */
 int service_tracker_load(struct service_tracker *tracker, const char *text);
 
-/* The next snapshot, taken between `seen_at` and `now`, and the CIB that it was made of. Returns 0
- * or -errno. */
-int service_tracker_update(struct service_tracker *tracker, const struct snapshot *snapshot,
+/* The next snapshot, taken between `seen_at` and `now`, and the CIB that it was made of. The same
+ * one may come again, with other answers about replication. Returns 0 or -errno. */
+int service_tracker_update(struct service_tracker *tracker, const struct guard *guard,
                            const char *cib, cau_msec seen_at, cau_msec now);
 
 void service_tracker_clear(struct service_tracker *tracker);

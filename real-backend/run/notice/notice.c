@@ -31,6 +31,7 @@ struct watched {
     uint8_t held_by;     /* enum cau_reason */
     uint8_t error;       /* of its attempt, not told yet */
     bool seen, failed;
+    bool broke_service; /* one failed to start on it */
 };
 
 struct notices {
@@ -211,6 +212,7 @@ static void watch_node(struct run *run, const struct cau_record *record)
     struct watched *node = &run->notices->nodes[record->node];
     uint8_t state = record->type == CAU_REC_NODE_RESULT ? cau_tell_final(record) : record->state;
     node->service = record->service != 0 ? record->service : node->service;
+    node->broke_service |= record->why == CAU_WHY_SERVICE_FAILED && record->transient;
     if (state == CAU_NODE_SUCCEEDED && record->why == CAU_WHY_SERVICE_FAILED) {
         post_node(run, NOTICE_FAILURE, record->node, record->why, "was done, and needs a look");
     }
@@ -308,6 +310,20 @@ void notice_tick(struct run *run)
     }
 }
 
+/* " (failed on node2, node3)" */
+static void print_broken_nodes(FILE *file, const struct run *run)
+{
+    const struct watched *nodes = run->notices->nodes;
+    bool any = false;
+    for (uint32_t i = 0; nodes != NULL && i < run->plan.node_count; i++) {
+        if (nodes[i].broke_service) {
+            fprintf(file, "%s%s", any ? ", " : " (failed on ", run->names.nodes[i]);
+            any = true;
+        }
+    }
+    fputs(any ? ")" : "", file);
+}
+
 /* Its result, and the summary that the terminal gets. */
 static char *say_end(struct run *run, const struct cau_status_run *status)
 {
@@ -328,6 +344,7 @@ static char *say_end(struct run *run, const struct cau_status_run *status)
         downtime.unexpected > 0 ? ", WITH UNEXPECTED DOWNTIME" : "",
         status->why != CAU_WHY_NONE ? ": " : "",
         cau_sentence_node(&run->names, CAU_NO_NODE, status->why, run->notices->service, sentence));
+    print_broken_nodes(file, run);
     if (downtime.unexpected > 0) {
         CAU_OWNED char *warning = cau_downtime_warning(downtime.services, downtime.unexpected - 1);
         fprintf(file, "%s %s", status->why != CAU_WHY_NONE ? ";" : ":", warning);

@@ -1,0 +1,53 @@
+#!/bin/sh
+# Downtime and the guard's waits as a real run shows them, with Pacemaker's scheduler: status, notices, metrics
+# and the history on the nodes. Transitions take no time here; tests/real/postgres.sh measures them.
+. tests/cli/paper.sh
+has() { want "$1 must have '$2': $(cat "$1")" grep -Eq -- "$2" "$1"; }
+has_change() { grep -qs "$1" "$tmp"/runs/*/services.ndjson; }
+is_saved() { grep -qs '"mail"' "$paper"/n2/var/lib/caucus/runs/*/services.ndjson; }
+shows_wait() { "$CAUCUS" status root@n2 >"$tmp/status" 2>&1 && grep -q '^Guard' "$tmp/status"; }
+
+echo "a wait names its service and the remedy on other machines"
+cluster 2 "$(clone db Stateful promotable=true)"
+score db n1 100
+start --nodes n1
+await shows_wait
+has "$tmp/status" '^Guard +n1: service db has no .*elects_late'
+ends 0 status root@n2 --format json
+has "$tmp/out" '"Reason":"NothingToPromote","Service":"db"'
+has_logged 'n1  waits in service: service db '
+score db n2 100
+exits 0
+want "its switchover is planned" jq -e '.ClusterResult.Services[0] |
+    .Name == "db" and .LastNode == "n2" and .Moves == 1 and .NoSpare != [] and (.Unexpected | not)' "$tmp"/runs/*/report.json
+
+echo "a failure under a dead coordinator's successor, which is elsewhere"
+cluster 3 "$(primitive web)$(primitive mail)" "$(location web n1 1)$(location mail n3 1)$(location mail n2 -INFINITY)"
+cat >"$paper/installer" <<END
+while [ ! -e "$tmp/go" ]; do sleep 0.2; done
+END
+start --nodes n1 --failback-mode NoFailback
+await test -s "$paper/updated"
+await is_saved
+kill -9 "$coordinator"
+rm -r "$tmp/runs"
+start --failback-mode NoFailback --take-over --notify "metrics=$tmp" --notify "command=cat >>$tmp/notices"
+await has_change '"web","State":"Up","Node":"n[23]"'
+converge --op-inject mail_monitor_10000@n3=7
+await has_change '"mail","State":"Down".*"Failed":true'
+cibadmin --delete --xml-text "$(location mail n2 -INFINITY)"
+await has_change '"mail","State":"Up","Node":"n2"'
+touch "$tmp/go"
+exits 0
+has_logged '^WARNING  *service mail was down unexpectedly'
+want "the first coordinator's part is there" jq -e '.ClusterResult.Services[] | select(.Name == "web") |
+    .FirstNode == "n1" and .Moves == 1 and (.Unexpected | not)' "$tmp"/runs/*/report.json
+has "$tmp/caucus-paper.prom" '^caucus_run_unsuccessful.* 1$'
+has "$tmp/caucus-paper.prom" '^caucus_service_unexpected_downtime.cluster="paper",service="mail". 1$'
+has "$tmp/caucus-paper.prom" '^caucus_service_unexpected_downtime.cluster="paper",service="web". 0$'
+has "$tmp/notices" '"Reason":"UnexpectedDowntime","Status":"Succeeded","Service":"mail".*WITH UNEXPECTED DOWNTIME'
+ends 0 report list root@n2
+has "$tmp/out" 'Succeeded .* UNEXPECTED: mail$'
+ends 0 report show root@n2 --format csv --table roles
+has "$tmp/out" '^web,n1,n[23],1,'
+finish "real runs show waits and downtime"
