@@ -29,17 +29,19 @@ places_in() { # XML
 # The same of a simulated run, at the end of each drain: FOLDER/NODE.
 foresee() { # SCENARIO RUN-DIRECTORY FOLDER
     mkdir -p "$3"
-    { jq -r '.roles[] | "role \(.name) \(.node) \(.promoted)"' "$1"
-      jq -r 'select(.Event | IN("role_started", "role_stopped", "suspended", "resumed")) | "\(.Event) \(.Role // "-") \(.Node)"' \
-          "$2/world.ndjson"; } |
+    { jq -r '.roles[] | "role \(.name) \(.node) \(if .promotable then .service // .name else "-" end)"' "$1"
+      jq -r -s 'sort_by(.Timestamp)[] | if .State == "Up" or .State == "Redundant" then "serves \(.Service) \(.Node)"
+          else "\(.Event) \(.Role // "-") \(.Node)" end' "$2/services.ndjson" "$2/world.ndjson"; } |
         awk -v folder="$3" '
-            $1 == "role" { at[$2] = $3; plain[$2] = $2; sub(/@[0-9]+$/, "", plain[$2]); if ($4 == "true") plain[$2] = plain[$2] "/promoted" }
+            $1 == "role" { at[$2] = $3; plain[$2] = $2; sub(/@[0-9]+$/, "", plain[$2]); replica_of[$2] = $4 }
+            $1 == "serves" { primary[$2] = $3 }
             $1 == "role_started" { at[$2] = $3 }
             $1 == "role_stopped" { at[$2] = "" }
             $1 == "resumed" {
                 file = folder "/" $3
                 printf "" >file
-                for (role in at) if (at[role] != "") print plain[role], at[role] | ("sort -u >" file)
+                for (role in at) if (at[role] != "")
+                    print plain[role] (primary[replica_of[role]] == at[role] ? "/promoted" : ""), at[role] | ("sort -u >" file)
                 close("sort -u >" file)
             }'
 }
