@@ -132,7 +132,7 @@ await() {
     done
     ! "$@" || return 0
     fail "waited in vain for $*: $(cat "$tmp/log")"
-    finish
+    exit 1
 }
 
 # ---- what happened ----
