@@ -48,7 +48,8 @@ static const char *role_id(const struct services *services, const char *primitiv
     return *service->group != '\0' ? service->group : service->name;
 }
 
-/* A promoted role starts with its promotion. */
+/* A promoted role starts with its promotion. If it restarts in place, that may be left to a later
+ * transition, so its start counts too. */
 static uint32_t role_started(const struct graph *graph, const xmlNode *action)
 {
     const struct snapshot *snapshot = graph->table->snapshot;
@@ -59,8 +60,10 @@ static uint32_t role_started(const struct graph *graph, const xmlNode *action)
     const char *id = role_id(&snapshot->services, wire_text(xml_attribute(primitive, "id")));
     for (uint32_t i = 0; i < snapshot->role_count; i++) {
         const struct snapshot_role *role = &snapshot->roles[i];
-        if (graph->after[i] != NOWHERE && strcmp(role->id, id) == 0 &&
-            xml_attribute_is(action, "operation", role->promoted ? "promote" : "start") &&
+        bool starts = xml_attribute_is(action, "operation", "start")
+                          ? !role->promoted || graph->before[i] == graph->after[i]
+                          : role->promoted && xml_attribute_is(action, "operation", "promote");
+        if (starts && graph->after[i] != NOWHERE && strcmp(role->id, id) == 0 &&
             xml_attribute_is(action, "on_node", snapshot->nodes[graph->after[i]].name)) {
             return i;
         }

@@ -96,6 +96,14 @@ has '^Downtime   none$'
 again --force-pause-no-drain
 has '^Note       locks: .* fenced .* dlm active'
 
+# So does a primary when what it is ordered after moves between other nodes.
+backup 'a b c' "$(resource disk heartbeat:Filesystem)$(database example:sql)" "$with_primary"'
+    <rsc_order id="order" first="disk" then="db-clone"/><rsc_location id="l" rsc="disk" node="a" score="500"/>
+    <rsc_location id="not" rsc="db-clone" node="a" score="-INFINITY"/>' >cib.xml
+forecast --nodes a
+has '^Downtime   .*db unknown'
+has '^Restarts   db'
+
 # A bundle is one clone on its hosts.
 backup 'a b c' "<bundle id=\"box\"><podman image=\"i\" replicas=\"3\"/><network control-port=\"3121\"/>$(resource web heartbeat:apache)</bundle>" >cib.xml
 forecast
