@@ -205,7 +205,7 @@ static const struct operation *find_arrival(const struct update *update,
     for (size_t i = 0; i < servers->count; i++) {
         const struct operation *last = operations_last(&update->operations, servers->list[i].node);
         *ret_live |= last != NULL && last->kind == SERVICE_OP_MIGRATE_FROM;
-        if (is_arrival(update, last) &&
+        if (last != NULL && is_arrival(update, last) &&
             (first == NULL ||
              begin_of(update, last) + last->duration < begin_of(update, first) + first->duration)) {
             first = last;
