@@ -109,8 +109,7 @@ static bool is_dead(const struct sim_checker *c, const struct sim_world *world, 
         (book->restarting && at + c->under_way - book->restarted_at <= c->reboot_timeout)) {
         return false;
     }
-    bool joined_alone = book->stack_stopped_at > book->up_at && !truth.quorate; /* not fenced */
-    return !truth.running || joined_alone ||
+    return !truth.quorate || /* cut off, it may well be running */
            at < book->up_at + c->scenario->join + c->scenario->detection + c->under_way;
 }
 
@@ -217,8 +216,8 @@ static void check_shut_out(struct sim_checker *c, const struct sim_world *world,
     (void)world;
     struct node_book *book = &c->nodes[what->node];
     bool in_time = what->at - book->restarted_at <= c->reboot_timeout;
-    bool by_stack_stop =
-        book->stack_stopped_at > book->up_at && c->last_accident < book->stack_stopped_at;
+    bool by_stack_stop = !book->install_failed && book->stack_stopped_at > book->up_at &&
+                         c->last_accident < book->stack_stopped_at;
     if (by_stack_stop || (book->restarting && in_time && c->last_accident < book->restarted_at)) {
         broken(c, what->at, "S11: %s restarted with an old feature set and cannot rejoin",
                name(c, what->node));
@@ -230,6 +229,7 @@ static void on_stack_stopped(struct sim_checker *c, const struct sim_world *worl
                              const struct sim_event *what)
 {
     c->nodes[what->node].stack_stopped = true;
+    c->nodes[what->node].install_failed = false;
     c->nodes[what->node].stack_stopped_at = what->at;
     check_drained(c, world, what, "stack stop");
     check_quorum(c, world, what, what->owner, "stack stop");
@@ -240,6 +240,7 @@ static void on_stack_started(struct sim_checker *c, const struct sim_world *worl
 {
     (void)world;
     c->nodes[what->node].stack_stopped = false;
+    c->nodes[what->node].install_failed |= what->code != CAU_RC_OK;
 }
 
 static void on_resumed(struct sim_checker *c, const struct sim_world *world,
@@ -276,6 +277,7 @@ static void on_installed(struct sim_checker *c, const struct sim_world *world,
 {
     (void)world;
     c->nodes[what->node].installed_at = what->at;
+    c->nodes[what->node].install_failed |= what->code != CAU_UPDATE_SUCCEEDED;
 }
 
 static void on_up(struct sim_checker *c, const struct sim_world *world,
@@ -433,12 +435,14 @@ static void take_status(struct sim_checker *c, struct coordinator_book *book, ui
 }
 
 /* Who has booted since its last installation owes no restart, as far as its coordinator sees it. */
-static void check_owed(struct sim_checker *c, const struct cau_record *record)
+static void check_owed(struct sim_checker *c, uint32_t coordinator, const struct cau_record *record)
 {
     const struct node_book *book = &c->nodes[record->node];
     sim_nsec at = (record->at - c->scenario->start_ms) * 1000000;
     bool blind = c->of_another || record->why == CAU_WHY_LOCK_LOST;
-    if (!blind && record->restart_pending && book->up_at > book->installed_at &&
+    bool by_option = policy_of(c, coordinator)->pause == CAU_PAUSE_DRAIN_AND_REBOOT &&
+                     book->restarted_at == 0; /* it asks for one of the run's own */
+    if (!blind && !by_option && record->restart_pending && book->up_at > book->installed_at &&
         at > book->up_at + c->scenario->join + c->scenario->detection + c->under_way) {
         broken(c, at, "S14: %s has restarted, but its result says that it still has to",
                name(c, record->node));
@@ -454,7 +458,7 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
         take_run(c, book, record);
     } else if (record->type == CAU_REC_NODE_RESULT) {
         take_result(c, book, coordinator, record);
-        check_owed(c, record);
+        check_owed(c, coordinator, record);
     } else if (record->type == CAU_REC_NODE_STATUS) {
         take_status(c, book, coordinator, record);
         /* decided; the record waits for a late resume */

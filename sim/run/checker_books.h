@@ -11,6 +11,7 @@ struct node_book {
     bool has_result;              /* since it was suspended */
     bool restarting;              /* by a run, and not yet back in the cluster */
     bool stack_stopped;           /* for an installation */
+    bool install_failed; /* or was canceled: the risk that the last old member has to take */
     sim_nsec restarted_at, stack_stopped_at;
     sim_nsec up_at, installed_at; /* last booted, last installed */
 };

@@ -412,7 +412,7 @@ void sim_agent_step(struct sim_world *w, uint32_t op)
     enum cau_result_code code = CAU_RC_OK;
 
     if (o->kind == CAU_ACT_INSTALL) {
-        sim_happen_op(w, SIM_STACK_STARTED, o, 0, 0);
+        sim_happen_op(w, SIM_STACK_STARTED, o, 0, o->code);
         sim_power_join(w, o->node);
         code = o->code;
     } else if (o->kind == CAU_ACT_STAGE) {

@@ -55,7 +55,7 @@ enum sim_event_kind {
     SIM_SERVICE_CHANGED = 56, /* value = service: its truth may differ; by its instance on `node` */
     SIM_START_FAILED,         /* value = role; on `node` */
     SIM_STACK_STOPPED,        /* for an installation; owner, epoch */
-    SIM_STACK_STARTED,        /* after it; whether it is let in follows */
+    SIM_STACK_STARTED,        /* after it, with its result as code; it may yet be shut out */
     SIM_FAILBACK,   /* roles that are away are drawn to `node`; value = enum cau_failback */
     SIM_EVENTS = 64 /* no number reaches it */
 };

@@ -3,7 +3,9 @@
  * run, not the end of the swarm.
  *
  *     test_swarm                     all of it; with CAUCUS_LONG=1 20,000 seeds per engine
- *     test_swarm SEED [ENGINE]       one seed: prints its scenario, then what was found */
+ *     test_swarm SEED [ENGINE]       one seed: prints its scenario, then what was found
+ *     test_swarm FIRST..LAST         these seeds on the heap engine, in one process: the quickest
+ */
 #include "sim/run/checker.h"
 #include "sim/run/run.h"
 #include "tests/swarm/mutants.h"
@@ -156,6 +158,22 @@ static uint32_t hunt(const struct mutant *mutant, struct finding *finding)
     return 1;
 }
 
+static int run_range(uint64_t first, uint64_t last)
+{
+    uint64_t broken = 0;
+    for (uint64_t seed = first; seed <= last; seed++) {
+        struct finding finding = {0};
+        run_one(seed, "heap", &cau_decider_core, &finding);
+        if (finding.violations > 0 || !finding.done) {
+            printf("seed %llu: %s\n", (unsigned long long)seed, finding.first);
+            fflush(stdout);
+            broken++;
+        }
+    }
+    printf("%llu broken\n", (unsigned long long)broken);
+    return broken > 0;
+}
+
 int main(int argc, char **argv)
 {
     struct finding *findings = mmap(NULL, SEEDS_MAX * sizeof *findings, PROT_READ | PROT_WRITE,
@@ -165,6 +183,10 @@ int main(int argc, char **argv)
     }
     if (getenv("CAUCUS_LONG") != NULL) {
         seeds = SEEDS_MAX;
+    }
+    if (argc > 1 && strstr(argv[1], "..") != NULL) {
+        return run_range(strtoull(argv[1], NULL, 10),
+                         strtoull(strstr(argv[1], "..") + 2, NULL, 10));
     }
     if (argc > 1) {
         uint64_t seed = strtoull(argv[1], NULL, 10);
