@@ -148,7 +148,8 @@ static void read_down(struct sight *sight, const char *dir)
             continue;
         }
         if (down && count++ < CAU_SERVICES_LISTED) {
-            cau_text_printf(&names, "%s%s", count > 1 ? ", " : "services that are down: ", change->service);
+            cau_text_printf(&names, "%s%s",
+                            count > 1 ? ", " : "services that are down: ", change->service);
         }
         was_up = down = false;
     }

@@ -253,13 +253,15 @@ static void test_status(void)
     world->owes_restart[1] = true;
     CU_ASSERT_EQUAL(COMMAND("status", "c1"), 0);
     CU_ASSERT_TRUE(printed("has to restart because of an earlier update, DRBD r0 is not in sync"));
-    new_world();
-    world->die_at = 30;
-    CU_ASSERT_EQUAL(COMMAND("run", "c1", "--force"), DIED);
-    CU_ASSERT_EQUAL(COMMAND("status", "c1"), 0);
+    for (long at = 30; at == 30 || !printed("taken out of service by a run"); at++) {
+        new_world(); /* dies at the first event from there on at which a node is out */
+        remove_directory(getenv("CAUCUS_RUNS"));
+        world->die_at = at;
+        CU_ASSERT_EQUAL_FATAL(COMMAND("run", "c1", "--force"), DIED);
+        CU_ASSERT_EQUAL(COMMAND("status", "c1"), 0);
+    }
     CU_ASSERT_TRUE(printed("epoch 1"));
     CU_ASSERT_TRUE(printed("Since     20"));
-    CU_ASSERT_TRUE(printed("taken out of service by a run"));
     CU_ASSERT_EQUAL(COMMAND("status", "c1", "--format", "json"), 0);
     CU_ASSERT_TRUE(printed("\"RunState\":\"RunInProgress\""));
     CU_ASSERT_TRUE(printed("\"Standby\":\"Ours\""));
