@@ -41,4 +41,15 @@ error_of n2 ServiceNotRecovered
 has_logged 'db has 1 of 2 promotable instances (the replica on n2 has no usable promotion score)'
 always ' db\*n1 '
 
+echo "a former primary does not start again"
+cluster 2 "$(clone db Stateful promotable=true)"
+score db n1 100
+score db n2 50
+fails_to_start db n1
+echo 'crm_attribute --node n1 --lifetime reboot --name master-db --update=-1' >"$paper/installer"
+start --nodes n1
+exits 1
+error_of n1 ServiceFailed
+always ' db\*'
+
 finish "a bad update costs one node"

@@ -17,7 +17,7 @@
     "<node name='" node "'/></resource>"
 #define ON(id, role, node)  AGENT(id, "ocf:x:Y", role, node, "")
 #define RUNS(id, node)      ON(id, "Started", node)
-#define STOPPED(id, more)   "<resource id='" id "' resource_agent='ocf:x:Y' active='false' " more "/>"
+#define STOPPED(id, more)   "<resource id='" id "' active='false' " more "/>"
 #define CLONE(id, inside)   "<clone id='" id "-clone'>" inside "</clone>"
 #define GROUP(id, inside)   "<group id='" id "'>" inside "</group>"
 #define DB(inside)          "<clone id='db-clone' multi_state='true'>" inside "</clone>"
@@ -207,71 +207,23 @@ static void test_scores(void)
 
 static void test_times_and_stickiness(void)
 {
-    load((struct cluster){
-        .now = "<group id='g'>" RUNS("a", "n1")
-            RUNS("b", "n1") "</group>" DB(AGENT("db", "ocf:heartbeat:pgsql", "Promoted", "n1", "")),
-        .config = "<resources><template id='t'><operations><op name='stop' "
-                  "timeout='1h'/></operations>"
-                  "</template><group id='g'>" META(PAIR(
-                      "resource-stickiness",
-                      "7")) "<primitive id='a' template='t'/><primitive "
-                            "id='b'>" META(PAIR(
-                                "resource-stickiness",
-                                "INFINITY")) "<operations><op "
-                                             "name='start' "
-                                             "timeout='1500ms'/></"
-                                             "operations></"
-                                             "primitive></group>"
-                                             "<master "
-                                             "id='db-clone'><"
-                                             "primitive "
-                                             "id='db'><instance_"
-                                             "attributes>" PAIR(
-                                                 "rep_mode",
-                                                 "async") "</"
-                                                          "instance_"
-                                                          "attribute"
-                                                          "s><"
-                                                          "operation"
-                                                          "s>"
-                                                          "<op "
-                                                          "name='"
-                                                          "monitor' "
-                                                          "interval="
-                                                          "'PT1M5S'/"
-                                                          "><op "
-                                                          "name='"
-                                                          "monitor' "
-                                                          "interval="
-                                                          "'300'/>"
-                                                          "<op "
-                                                          "name='"
-                                                          "monitor' "
-                                                          "interval="
-                                                          "'9s' "
-                                                          "role='"
-                                                          "Master'/>"
-                                                          "<op "
-                                                          "name='"
-                                                          "monitor' "
-                                                          "interval="
-                                                          "'1s' "
-                                                          "enabled='"
-                                                          "false'/"
-                                                          "></"
-                                                          "operation"
-                                                          "s></"
-                                                          "primitive"
-                                                          "></"
-                                                          "master>"
-                                                          "</"
-                                                          "resources"
-                                                          "><op_"
-                                                          "defaults"
-                                                          ">" META(PAIR("timeo"
-                                                                        "ut",
-                                                                        "2mi"
-                                                                        "n")) "</op_defaults>"});
+    CAU_TEXT(now);
+    CAU_TEXT(config);
+    cau_text_say(&now, GROUP("g", RUNS("a", "n1") RUNS("b", "n1")));
+    cau_text_say(&now, DB(AGENT("db", "ocf:heartbeat:pgsql", "Promoted", "n1", "")));
+    cau_text_printf(
+        &config,
+        "<resources><template id='t'><operations><op name='stop' timeout='1h'/></operations>"
+        "</template><group id='g'>%s<primitive id='a' template='t'/><primitive id='b'>%s"
+        "<operations><op name='start' timeout='1500ms'/></operations></primitive></group>"
+        "<master id='db-clone'><primitive id='db'><instance_attributes>%s</instance_attributes>"
+        "<operations><op name='monitor' interval='PT1M5S'/><op name='monitor' interval='300'/>"
+        "<op name='monitor' interval='9s' role='Master'/>"
+        "<op name='monitor' interval='1s' enabled='false'/></operations></primitive></master>"
+        "</resources><op_defaults>%s</op_defaults>",
+        META(PAIR("resource-stickiness", "7")), META(PAIR("resource-stickiness", "INFINITY")),
+        PAIR("rep_mode", "async"), META(PAIR("timeout", "2min")));
+    load((struct cluster){.now = now.data, .config = config.data});
     CU_ASSERT_EQUAL(services_longest_move(&snapshot.services), 3600000 + 2 * 120000 + 1500);
     CU_ASSERT_EQUAL(service("a")->stickiness, 7);
     CU_ASSERT_EQUAL(service("b")->stickiness, SERVICE_INFINITY);
