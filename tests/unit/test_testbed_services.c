@@ -110,7 +110,7 @@ static void plain_roles_need_no_agent(void)
     CAU_OWNED char *package = tb_package(&s->updates[0]);
     CU_ASSERT_FALSE(tb_plays_services(s));
     CU_ASSERT_PTR_NULL(tb_check(s));
-    CU_ASSERT_STRING_EQUAL(package, "pacemaker-libs");
+    CU_ASSERT_STRING_EQUAL(package, "libcorosync-libs");
     scenario_free(s);
 }
 

@@ -4,8 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The apt plug-in knows the cluster stack by the names of its packages. */
-#define STACK_PREFIX "pacemaker-"
+/* The apt plug-in knows the cluster stack by the names of its packages. Unlike "pacemaker-", this
+ * one does not also announce a new feature set. */
+#define STACK_PREFIX "libcorosync-"
 
 char *tb_package(const struct scenario_update *update)
 {
