@@ -98,10 +98,21 @@ static void step_changing_facts(void *state, const struct cau_event *event, stru
 BLIND_TO(feature_set)
 BLIND_TO(role_fixed)
 BLIND_TO(service_down)
-BLIND_TO(service_short)
 BLIND_TO(replica_short)
 BLIND_TO(service_failed)
 BLIND_TO(service_waiting)
+
+/* An instance that an idle cluster lacks has mostly failed, which would stop the run too. */
+static void blank_shortage(struct cau_node_facts *facts)
+{
+    facts->service_short = facts->service_failed = 0;
+}
+
+static void step_no_service_short(void *state, const struct cau_event *event,
+                                  struct cau_actions *ret)
+{
+    step_changing_facts(state, event, ret, blank_shortage);
+}
 
 static void change_mode(struct cau_actions *actions, uint8_t kind, uint8_t from, uint8_t to)
 {
@@ -159,28 +170,28 @@ static uint64_t digest(const void *state)
 }
 
 const struct mutant mutants[] = {
-    {"no quorum guard", "S2", init, step_no_guard},
-    {"no lock check", "S8", init, step_no_lock},
-    {"one more failed node", "S9", init_one_more, step},
-    {"no feature-set door", "S11", init, step_no_feature_set},
-    {"any number of lost nodes", "S12", init_any_lost, step},
-    {"drains unmanaged roles", "drained with the unmanaged", init, step_drains_fixed},
-    {"no what-if", "was drained, which stopped", init, step_no_what_if},
-    {"no probe", "drained with no replica in sync", init, step_no_what_if},
-    {"no proof of arrival", "S16", init, step_no_service_down},
-    {"no wait for instances", "too few instances of web", init, step_no_service_short},
-    {"no wait for replicas", "too few instances of db", init, step_no_replica_short},
-    {"blind to failed starts", "drained after a failed start", init, step_no_service_failed},
-    {"keeps a needed node", "S18", init, step_no_service_waiting},
-    {"failback with the return", "S19", init, step_early_failback},
-    {"unguarded stop of the stack", "S2: stack stop", init, step_unguarded_stop},
+    {"no quorum guard", "S2", init, step_no_guard, false},
+    {"no lock check", "S8", init, step_no_lock, false},
+    {"one more failed node", "S9", init_one_more, step, false},
+    {"no feature-set door", "S11", init, step_no_feature_set, true},
+    {"any number of lost nodes", "S12", init_any_lost, step, false},
+    {"drains unmanaged roles", "drained with the unmanaged", init, step_drains_fixed, false},
+    {"no what-if", "was drained, which stopped", init, step_no_what_if, false},
+    {"no probe", "drained with no replica in sync", init, step_no_what_if, false},
+    {"no proof of arrival", "S16", init, step_no_service_down, false},
+    {"no wait for instances", "too few instances of web", init, step_no_service_short, false},
+    {"no wait for replicas", "too few instances of db", init, step_no_replica_short, false},
+    {"blind to failed starts", "drained after a failed start", init, step_no_service_failed, false},
+    {"keeps a needed node", "S18", init, step_no_service_waiting, false},
+    {"failback with the return", "S19", init, step_early_failback, false},
+    {"unguarded stop of the stack", "S2: stack stop", init, step_unguarded_stop, false},
 };
 const size_t mutant_count = sizeof mutants / sizeof mutants[0];
 
 struct cau_decider_ops mutant_decider(const struct mutant *mutant)
 {
-    /* Under another name it would be a rival, for which the world guards no services. */
-    return (struct cau_decider_ops){.name = cau_decider_core.name,
+    /* The world tells a rival by its name. */
+    return (struct cau_decider_ops){.name = mutant->as_rival ? mutant->name : cau_decider_core.name,
                                     .size = size,
                                     .init = mutant->init,
                                     .step = mutant->step,

@@ -10,6 +10,7 @@ struct mutant {
     int (*init)(void *state, const struct cau_plan *plan, const void *settings,
                 const char **reterr_why);
     void (*step)(void *state, const struct cau_event *event, struct cau_actions *ret);
+    bool as_rival; /* no helper of Caucus covers for it, by refusing a restart or a drain */
 };
 
 extern const struct mutant mutants[];

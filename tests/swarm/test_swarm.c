@@ -4,6 +4,7 @@
  *
  *     test_swarm                     all of it; with CAUCUS_LONG=1 20,000 seeds per engine
  *     test_swarm SEED [ENGINE]       one seed: prints its scenario, then what was found
+ *     test_swarm mutants             only those
  *     test_swarm FIRST..LAST         these seeds on the heap engine, in one process: the quickest
  */
 #include "sim/run/checker.h"
@@ -158,6 +159,15 @@ static uint32_t hunt(const struct mutant *mutant, struct finding *finding)
     return 1;
 }
 
+static uint32_t hunt_all(struct finding *finding)
+{
+    uint32_t missed = 0;
+    for (size_t i = 0; i < mutant_count; i++) {
+        missed += hunt(&mutants[i], finding);
+    }
+    return missed;
+}
+
 static int run_range(uint64_t first, uint64_t last)
 {
     uint64_t broken = 0;
@@ -184,6 +194,9 @@ int main(int argc, char **argv)
     if (getenv("CAUCUS_LONG") != NULL) {
         seeds = SEEDS_MAX;
     }
+    if (argc > 1 && strcmp(argv[1], "mutants") == 0) {
+        return hunt_all(findings) > 0;
+    }
     if (argc > 1 && strstr(argv[1], "..") != NULL) {
         return run_range(strtoull(argv[1], NULL, 10),
                          strtoull(strstr(argv[1], "..") + 2, NULL, 10));
@@ -199,8 +212,5 @@ int main(int argc, char **argv)
 #if CAUCUS_WITH_SIMGRID
     broken += swarm("simgrid", findings);
 #endif
-    for (size_t i = 0; i < mutant_count; i++) {
-        broken += hunt(&mutants[i], findings);
-    }
-    return broken > 0;
+    return broken + hunt_all(findings) > 0;
 }
