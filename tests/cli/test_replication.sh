@@ -13,6 +13,10 @@ frozen=()
 as_owner() { setpriv --reuid nobody --regid "$(id -g nobody)" --clear-groups env -C / HOME= "$@"; }
 clean_up() {
     [ ${#frozen[@]} = 0 ] || kill -CONT "${frozen[@]}"
+    if [ -n "${session_PID-}" ]; then
+        kill "$session_PID" # and its watcher ends with its pipe
+        wait "$session_PID" || true
+    fi
     for data in primary standby; do as_owner "$bin/pg_ctl" -D "$work/$data" -m immediate stop >/dev/null 2>&1 || true; done
     mv "$work" "$work.old" # the helper's tools may still write to it by its path
     rm -rf "$work.old"

@@ -188,7 +188,9 @@ at node1 'cd /var/lib/caucus/runs/*; rm report.json; sed -i 9q records-*'
 at node2 'cd /var/lib/caucus/runs/*; truncate -s 99 report.json'
 at node3 'rm -rf /var/lib/caucus/runs'
 "$caucus" report export testbed --out "$work/audit" 2>"$work/said"
-for file in report.json records.ndjson; do cmp "$work"/audit/*/$file "$work/one/run/$file"; done
+cmp "$work"/audit/*/records.ndjson "$work/one/run/records.ndjson"
+# No copy of the report is whole, so it is made again from the records, which do not hold the services' downtime.
+diff <(jq 'del(.ClusterResult.Services)' "$work"/audit/*/report.json) <(jq 'del(.ClusterResult.Services)' "$work/one/run/report.json")
 grep -q 'report.json is damaged on node2' "$work/said" || fail "the damage is not named: $(cat "$work/said")"
 
 at node3 'crm_attribute -N node3 -n standby -v on; crm_attribute -N node3 -n caucus-by -v earlier'
