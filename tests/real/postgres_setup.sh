@@ -61,8 +61,8 @@ listen_addresses = '*'
 unix_socket_directories = '/srv/sockets'
 primary_conninfo = 'host=$pg_address application_name=$node connect_timeout=2'
 wal_retrieve_retry_interval = 1s
-# A stop waits this long for a connection that was half open when the address left; the default is a minute.
-authentication_timeout = 2s
+# The replica may reconnect to the demoted primary before the address leaves it. The stop then waits this long.
+wal_sender_timeout = 5s
 wal_keep_size = 256MB
 shared_buffers = 8MB
 logging_collector = on
