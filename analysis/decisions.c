@@ -108,7 +108,7 @@ static bool ends(const char *line, const char *with)
     return size >= tail && strcmp(line + size - tail, with) == 0;
 }
 
-/* Which waits for services a returning node shows depends on when the cluster is polled. So does
+/* Which waits for services a node shows depends on when the cluster is polled. So does
  * the plain "Resuming" that ends such a wait, which is the one after the node's return. */
 static bool is_service_wait(const struct decisions_of_node *node, const char *line)
 {
@@ -118,7 +118,20 @@ static bool is_service_wait(const struct decisions_of_node *node, const char *li
                begins(last, "Resuming why=ServiceFailed");
     }
     return begins(line, "Resuming why=ServiceRecovering") ||
-           begins(line, "Resuming why=ReplicaBehind");
+           begins(line, "Resuming why=ReplicaBehind") ||
+           begins(line, "Suspending why=ServiceElecting");
+}
+
+/* After an installation with the stack stopped, a view may or may not show the node rejoining. */
+static bool is_rejoining(const struct decisions_of_node *node, const char *line)
+{
+    bool stopped = false;
+    for (size_t i = 0; i < node->count; i++) {
+        stopped = stopped || ends(node->lines[i], " stack-stopped");
+    }
+    return stopped &&
+           (ends(line, " why=NodeNotMember") ||
+            (strcmp(line, "Rescanning") == 0 && begins(node->lines[node->count - 1], "-> Scan")));
 }
 
 /* Not what a moment's chance decides: whether an operation's end or what it did is seen first, and
@@ -130,7 +143,7 @@ static bool counts(const struct decisions_of_node *node, const char *place, cons
     bool well = begins(line, "<-") && ends(line, " OK");
     return strcmp(node->name, place) == 0 && !is_last && !well && !ends(line, " why=NotIdle") &&
            !ends(line, " why=Unsettled") && !is_service_wait(node, line) &&
-           (strcmp(place, CLUSTER) != 0 || begins(line, "result"));
+           !is_rejoining(node, line) && (strcmp(place, CLUSTER) != 0 || begins(line, "result"));
 }
 
 /* Of an update, or of what one that failed has come to. */

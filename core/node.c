@@ -331,7 +331,9 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
         node->stopped = cau_work_left(core, node);
         break;
     case CAU_NODE_INSTALLING:
-        if (node->op != 0 && !node->stopped) {
+        /* with its old feature set, a node that has left the cluster may not be let in again */
+        if (node->op != 0 && !node->stopped &&
+            !(node->stack_stopped && cau_misses_feature(core, node))) {
             cau_emit_cancel(core, ret, cau_index(core, node), node->op);
         }
         node->stopped = true;
@@ -363,6 +365,7 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
             cau_node_finish(core, node, status, (enum cau_reason)core->stop_why, ret);
             return;
         }
+        cau_service_drain_stopped(core, node, ret);
         node->stopped = true;
         break;
     case CAU_NODE_EXCLUDED:

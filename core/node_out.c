@@ -105,8 +105,10 @@ static void suspend(struct cau_core *core, struct cau_node *node, struct cau_act
     }
     if (!node->suspended && !node->installed_any && node->error == CAU_WHY_NONE &&
         cau_rest_is_due(core)) {
-        node->error = CAU_WHY_WINDOW_CLOSED; /* it was held up, and is untouched [SPEC 2.10] */
-        cau_node_wind_down(core, node, ret);
+        if (!cau_service_refused_again(core, node, ret)) {
+            node->error = CAU_WHY_WINDOW_CLOSED; /* it was held up, and is untouched [SPEC 2.10] */
+            cau_node_wind_down(core, node, ret);
+        }
         return;
     }
     if (!cau_node_barrier(core, node, cau_guard_suspend, CAU_INTENT_SUSPEND, ret)) {

@@ -83,13 +83,21 @@ void cau_make_order(struct cau_core *core)
     }
 }
 
-void cau_order_last(struct cau_core *core, const struct cau_node *node)
+bool cau_order_is_free(const struct cau_core *core, const struct cau_node *a,
+                       const struct cau_node *b)
 {
-    uint32_t *order = cau_order(core), index = cau_index(core, node), kept = 0;
-    for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        if (order[i] != index) {
-            order[kept++] = order[i];
+    const struct cau_plan_node *pa = cau_plan_node_at(core, cau_index(core, a));
+    const struct cau_plan_node *pb = cau_plan_node_at(core, cau_index(core, b));
+    return pa->site_order == pb->site_order && pa->order == pb->order;
+}
+
+void cau_order_defer(struct cau_core *core, const struct cau_node *node)
+{
+    uint32_t *order = cau_order(core), index = cau_index(core, node);
+    for (uint32_t i = 0; i + 1 < core->plan.node_count; i++) {
+        if (order[i] == index && cau_order_is_free(core, node, cau_node_at(core, order[i + 1]))) {
+            order[i] = order[i + 1];
+            order[i + 1] = index;
         }
     }
-    order[kept] = index;
 }

@@ -162,7 +162,7 @@ enum cau_reason {
     CAU_WHY_SERVICE_ELECTING,      /* after a drain: no new primary yet */
     CAU_WHY_SERVICE_NEEDS_NODE,    /* it is down because the node is in standby */
     CAU_WHY_DRAIN_LOST_SERVICE,    /* what left the node did not arrive */
-    CAU_WHY_SERVICE_FAILED,        /* a new failed start or promotion on an updated node */
+    CAU_WHY_SERVICE_FAILED,        /* a new failure on an updated node */
     CAU_WHY_SERVICE_NOT_RECOVERED, /* still less redundant than before at the end of the wait */
     CAU_WHY_DRAIN_FENCED,          /* the node was fenced during its drain; names no service */
     CAU_WHYS

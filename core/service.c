@@ -57,17 +57,19 @@ bool cau_service_fixed(const struct cau_core *core, const struct cau_node *node)
            core->plan.policy.pause != CAU_PAUSE_NO_DRAIN;
 }
 
+/* By the facts: a suspend that was only sent may be refused as well. */
 static bool is_out_or_returning(const struct cau_node *node)
 {
-    return node->turn && (node->suspended || node->intent == CAU_INTENT_RESUME);
+    return node->turn &&
+           (node->facts.standby == CAU_STANDBY_OURS || node->intent == CAU_INTENT_RESUME);
 }
 
 uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_node *node)
 {
     for (uint32_t i = 0; i < core->active_count && node->facts.roles_promoted > 0; i++) {
         const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
-        if (other != node && is_out_or_returning(other) && other->facts.service_monitored != 0 &&
-            guards_drains(core)) {
+        bool out = other->turn && (other->suspended || other->intent == CAU_INTENT_RESUME);
+        if (other != node && out && other->facts.service_monitored != 0 && guards_drains(core)) {
             return other->facts.service_monitored;
         }
     }
@@ -107,7 +109,8 @@ static bool should_defer(const struct cau_core *core, const struct cau_node *nod
     }
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         const struct cau_node *other = cau_node_at(core, i);
-        if (other->state == CAU_NODE_WAITING && !other->deferred && !cau_work_none(core, other)) {
+        if (other->state == CAU_NODE_WAITING && !other->deferred &&
+            cau_order_is_free(core, node, other) && !cau_work_none(core, other)) {
             return true;
         }
     }
@@ -119,6 +122,7 @@ void cau_service_refused(struct cau_core *core, struct cau_node *node,
 {
     enum cau_reason why = (enum cau_reason)result->why;
     bool others_out = node->others_were_out || cau_service_others_out(core, node);
+    node->refusal = result->why;
     if (node->refused_since == CAU_NEVER || others_out) {
         node->refused_since = core->now; /* our own nodes have limits of their own */
     }
@@ -134,7 +138,7 @@ void cau_service_refused(struct cau_core *core, struct cau_node *node,
     if (should_defer(core, node)) {
         node->deferred = true;
         node->error = (uint8_t)why; /* see cau_node_was_put_off() */
-        cau_order_last(core, node);
+        cau_order_defer(core, node);
         cau_node_wind_down(core, node, ret);
         return;
     }
@@ -144,7 +148,31 @@ void cau_service_refused(struct cau_core *core, struct cau_node *node,
                   (others_out ? CAU_SUSPEND_POLL_MS / 2 : cau_msec_min(delay, CAU_SUSPEND_POLL_MS));
 }
 
+bool cau_service_refused_again(struct cau_core *core, struct cau_node *node,
+                               struct cau_actions *ret)
+{
+    if (node->refused_since == CAU_NEVER) {
+        return false;
+    }
+    if (!node->refused_at_close) {
+        node->refused_at_close = true;
+        return false;
+    }
+    node->final = true;
+    cau_node_fail_attempt(core, node, (enum cau_reason)node->refusal, ret);
+    return true;
+}
+
 /* ---- after a drain ---- */
+
+void cau_service_drain_stopped(struct cau_core *core, struct cau_node *node,
+                               struct cau_actions *ret)
+{
+    if (core->stop_why == CAU_WHY_SERVICE_FAILED && node->facts.service_down != 0) {
+        node->service = node->facts.service_down;
+        cau_node_error(core, node, CAU_WHY_DRAIN_LOST_SERVICE, ret);
+    }
+}
 
 bool cau_service_arrived(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
@@ -205,19 +233,14 @@ static void check_failed_start(struct cau_core *core, struct cau_node *node,
 /* Neither an installer nor a restart is under way, and the drain has been judged. */
 static bool can_return_early(const struct cau_core *core, const struct cau_node *node)
 {
-    switch (node->state) {
-    case CAU_NODE_INSTALLING:
+    if (node->state == CAU_NODE_INSTALLING) {
         return node->op == 0 && (!node->unsure || node->plugin < core->plan.plugin_count);
-    case CAU_NODE_RESTARTING:
-        return !node->restart_given;
-    case CAU_NODE_SCANNING:
-    case CAU_NODE_RESCANNING:
-        return !node->unsure; /* else the scan tells how the installation ended */
-    case CAU_NODE_STAGING:
-        return true;
-    default:
-        return false;
     }
+    if (node->state == CAU_NODE_SCANNING || node->state == CAU_NODE_RESCANNING) {
+        return !node->unsure; /* else the scan tells how the installation ended */
+    }
+    return node->state == CAU_NODE_STAGING ||
+           (node->state == CAU_NODE_RESTARTING && !node->restart_given);
 }
 
 static void return_early(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)

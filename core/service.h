@@ -22,7 +22,13 @@ bool cau_service_others_out(const struct cau_core *core, const struct cau_node *
 /* The what-if has refused the drain: the node waits, lets others go first, or fails. */
 void cau_service_refused(struct cau_core *core, struct cau_node *node,
                          const struct cau_result *result, struct cau_actions *ret);
+/* The window has closed. True: for the second time on a refusal, so the node has failed. */
+bool cau_service_refused_again(struct cau_core *core, struct cau_node *node,
+                               struct cau_actions *ret);
 
+/* The run stops during its drain: if what it gave away failed elsewhere, that is its reason. */
+void cau_service_drain_stopped(struct cau_core *core, struct cau_node *node,
+                               struct cau_actions *ret);
 /* The node is empty and the cluster idle. False: its services have not arrived, and it waits until
  * its limit or has failed. */
 bool cau_service_arrived(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);

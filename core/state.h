@@ -139,7 +139,9 @@ struct cau_node {
     uint8_t failback_tries;
     bool failure_reported; /* a service has newly failed on it */
     bool unrecovered;      /* its services did not come back in time */
-    uint8_t reserved[1];
+    uint8_t refusal;       /* enum cau_reason: the what-if's last */
+    bool refused_at_close; /* a window has closed on such a refusal */
+    uint8_t reserved[7];
 };
 
 enum cau_lock_step {
@@ -415,7 +417,11 @@ void cau_level_conclude(struct cau_core *core);
 
 /* ---- order.c ---- */
 void cau_make_order(struct cau_core *core);
-void cau_order_last(struct cau_core *core, const struct cau_node *node);
+/* Do node_order and the order of sites leave open which of the two goes first? */
+bool cau_order_is_free(const struct cau_core *core, const struct cau_node *a,
+                       const struct cau_node *b);
+/* Moves the node behind all those. */
+void cau_order_defer(struct cau_core *core, const struct cau_node *node);
 
 /* ---- view.c ---- */
 void cau_take_view(struct cau_core *core, const struct cau_view *view);

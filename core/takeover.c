@@ -33,6 +33,7 @@ enum {
     NODE_RESTART_OWED = 1u << 9,
     NODE_RESTARTED = 1u << 10,
     NODE_LOST = 1u << 11,
+    NODE_REFUSED_AT_CLOSE = 1u << 12,
 };
 
 /* Does this machine write its numbers as the record does? The compiler knows. */
@@ -91,7 +92,8 @@ static void put_node(uint8_t *at, const struct cau_core *core, const struct cau_
         (node->restart_pending ? NODE_RESTART_PENDING : 0u) |
         (node->restart_given ? NODE_RESTART_GIVEN : 0u) | (node->left ? NODE_LEFT : 0u) |
         (node->renewed ? NODE_RENEWED : 0u) | (node->restart_owed ? NODE_RESTART_OWED : 0u) |
-        (node->restarted ? NODE_RESTARTED : 0u) | (node->lost ? NODE_LOST : 0u);
+        (node->restarted ? NODE_RESTARTED : 0u) | (node->lost ? NODE_LOST : 0u) |
+        (node->refused_at_close ? NODE_REFUSED_AT_CLOSE : 0u);
     put(&at, cau_final(node->state) ? CLASS_DONE : out ? CLASS_OUT : CLASS_WAITING, 1);
     put(&at, node->intent, 1);
     put(&at, node->status, 1);
@@ -203,6 +205,7 @@ static void take_node(struct cau_node *node, const uint8_t **at, uint8_t *ret_cl
     node->restart_owed = (flags & NODE_RESTART_OWED) != 0;
     node->restarted = (flags & NODE_RESTARTED) != 0;
     node->lost = (flags & NODE_LOST) != 0;
+    node->refused_at_close = (flags & NODE_REFUSED_AT_CLOSE) != 0;
     node->details_missing = node->taken_succeeded + node->taken_failed > 0;
 }
 

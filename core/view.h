@@ -33,12 +33,12 @@ struct cau_node_facts {
                               * major * 10^6 + minor * 10^3 + patch; 0 = not known */
     /* Services [SPEC 9]. Each service_* is the id of the first service of which it is true, or 0.
      * "Its note" is what the services looked like just before this run drained the node. */
-    uint32_t role_fixed;     /* unmanaged or blocked, and active on it */
-    uint32_t service_down;   /* in its note, and runs nowhere or has lost its promoted instance */
-    uint32_t service_short;  /* has fewer running or promoted instances than in its note */
-    uint32_t replica_short;  /* has fewer that could be promoted */
-    uint32_t service_failed; /* failed to start or to be promoted on it, which is not in its note */
-    uint32_t service_waiting;   /* is down, and would run if we ended the node's standby */
+    uint32_t role_fixed;      /* unmanaged or blocked, and active on it */
+    uint32_t service_down;    /* in its note, and runs nowhere or has lost its promoted instance */
+    uint32_t service_short;   /* has fewer running or promoted instances than in its note */
+    uint32_t replica_short;   /* has fewer that could be promoted */
+    uint32_t service_failed;  /* has failed on it, which is not in its note */
+    uint32_t service_waiting; /* is down, and would run if we ended the node's standby */
     uint32_t service_monitored; /* promotable and in its note, with the longest monitor interval: */
     uint32_t monitor_ms;        /* its promotion scores may be this old */
     uint32_t replica_rank;      /* cau_replica_rank() of its best unpromoted replica; 0 = none */

@@ -288,7 +288,7 @@ if [ -x "$(dirname "$CAUCUS")/caucus-report" ]; then
     row "report rundir --format" 64 "caucus report: --format: expected a value"
     row "report rundir --table nodes" 64 "caucus report: --table: goes with --format csv only"
     row "report rundir --format csv --table node" 64 \
-        "caucus report: --table: must be nodes, run, states, updates, errors, events, votes or roles"
+        "caucus report: --table: must be nodes, run, states, updates, errors, events, votes, roles, services or outages"
     row "report rundir --dictionary" 64 "caucus report: --dictionary: goes with nothing else"
     row "report rundir --colour" 64 "caucus report: --colour: no such option; see \`caucus report --help\`"
     row "report missing --format csv" 65 "caucus report: missing/records.ndjson: No such file or directory"

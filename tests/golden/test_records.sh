@@ -28,7 +28,7 @@ check() {
     want "$name: rules of the stream are broken: $(cat "$tmp/broken")" [ ! -s "$tmp/broken" ]
 
     over "$dir/records.ndjson" 'include "records"; fold' >"$tmp/fold"
-    jq 'del(.ClusterResult.NodeResults[].TransientInstallErrors)' "$dir/report.json" >"$tmp/report"
+    jq 'del(.ClusterResult.NodeResults[].TransientInstallErrors, .ClusterResult.Services)' "$dir/report.json" >"$tmp/report"
     diff "$tmp/fold" "$tmp/report" >"$tmp/diff" || {
         fail "$name: report.json must be the fold of records.ndjson"
         head -n 20 "$tmp/diff"

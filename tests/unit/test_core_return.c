@@ -100,14 +100,16 @@ static void failed_start_in_a_later_turn(void)
     for (int death = 0; death < 3; death++) {
         run_to_return(2);
         run_until("suspend1");
-        p.facts[0].service_failed = WEB;
+        p.facts[0].service_failed = p.facts[1].service_down = WEB;
         if (death > 0) {
             take_over(death == 1);
         }
         CU_ASSERT(ends_as(CAU_STATUS_FAILED, CAU_WHY_SERVICE_FAILED, WEB));
         CU_ASSERT_PTR_NULL(strstr(rig.log, "install1"));
         CU_ASSERT_EQUAL(p.facts[1].standby, CAU_STANDBY_NO);
-        CU_ASSERT_EQUAL(p.results[1].why, CAU_WHY_SERVICE_FAILED);
+        /* a successor finds that the suspend has had no effect yet */
+        CU_ASSERT_EQUAL(p.results[1].why,
+                        death > 0 ? CAU_WHY_SERVICE_FAILED : CAU_WHY_DRAIN_LOST_SERVICE);
     }
 }
 

@@ -106,8 +106,65 @@ static void waits_for_our_other_node(void)
     run_until("resume0");
     rig.refuse = 0;
     CU_ASSERT(ends_as(CAU_STATUS_SUCCEEDED, CAU_WHY_NONE, 0));
-    CU_ASSERT(logged("suspend0 install0 restart0 resume0 suspend1 0:Succeeded install1 restart1 "
-                     "resume1 1:Succeeded "));
+    CU_ASSERT(logged(TURN(0) TURN(1)));
+}
+
+/* SPEC 9.2 */
+static void refused_nodes_do_not_wait_for_each_other(void)
+{
+    prepare(5, 2);
+    refuse(0, CAU_WHY_SERVICE_WOULD_STOP);
+    refuse(1, CAU_WHY_SERVICE_WOULD_STOP);
+    p.plan.policy.max_parallel_nodes = 2;
+    start();
+    run_for(2 * MINUTE);
+    CU_ASSERT(logged("1:Failed,ServiceWouldStop 0:Failed,ServiceWouldStop "));
+    CU_ASSERT(ends_as(CAU_STATUS_FAILED, CAU_WHY_NONE, 0));
+}
+
+/* SPEC 9.2, SPEC 6.3 */
+static void only_its_own_site_goes_first(void)
+{
+    prepare(5, 3);
+    refuse(0, CAU_WHY_NOTHING_TO_PROMOTE);
+    rig.refusals_to_succeed = 5;
+    p.plan_nodes[0].site_order = p.plan_nodes[1].site_order = 0;
+    start();
+    CU_ASSERT(ends_as(CAU_STATUS_SUCCEEDED, CAU_WHY_NONE, 0));
+    CU_ASSERT(logged(TURN(1) TURN(0) TURN(2)));
+}
+
+/* SPEC 9.2 */
+static void refusal_outlasts_one_window_only(void)
+{
+    prepare(3, 1);
+    refuse(0, CAU_WHY_NOTHING_TO_PROMOTE);
+    for (cau_msec i = 0; i < 4; i++) {
+        cau_msec opens = p.now + i * 60 * MINUTE;
+        p.plan.windows[p.plan.window_count++] = (struct cau_window){opens, opens + 10 * MINUTE};
+    }
+    start();
+    run_for(65 * MINUTE);
+    take_over(false);
+    CU_ASSERT(logged(""));
+    run_for(10 * MINUTE);
+    CU_ASSERT(logged("0:Failed,NothingToPromote "));
+    CU_ASSERT(ends_as(CAU_STATUS_FAILED, CAU_WHY_NONE, 0));
+}
+
+/* SPEC 9.8 */
+static void stop_lets_a_new_feature_set_be_installed(void)
+{
+    for (int renews = 0; renews < 2; renews++) {
+        prepare(3, 1);
+        p.updates[0][0].stack = true;
+        p.updates[0][0].brings = renews ? 3019000 : 0;
+        start();
+        run_until("install0");
+        p.request = (struct cau_request){1, CAU_REQUEST_STOP};
+        CU_ASSERT(ends_as(CAU_STATUS_CANCELED, CAU_WHY_STOP_REQUESTED, 0));
+        CU_ASSERT_EQUAL(p.actions[CAU_ACT_CANCEL], renews ? 0 : 1);
+    }
 }
 
 /* SPEC 9.2 */
@@ -309,6 +366,10 @@ int main(void)
         {"others go first, then it waits", others_go_first_then_it_waits},
         {"the wait for a replica is bounded", wait_for_a_replica_is_bounded},
         {"it waits for our other node", waits_for_our_other_node},
+        {"refused nodes do not wait for each other", refused_nodes_do_not_wait_for_each_other},
+        {"only its own site goes first", only_its_own_site_goes_first},
+        {"a refusal outlasts one window only", refusal_outlasts_one_window_only},
+        {"a stop lets a new feature set be installed", stop_lets_a_new_feature_set_be_installed},
         {"a primary waits for a recovering replica", primary_waits_for_a_recovering_replica},
         {"a drain that loses a service", drain_that_loses_a_service},
         {"a late election is waited for", late_election_is_waited_for},
