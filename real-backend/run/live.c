@@ -373,8 +373,20 @@ static void close_file(FILE *file)
     }
 }
 
+/* Opening creates the file. A directory of an earlier version that cannot be resumed has none, and
+ * must stay as it was. */
+static void remove_empty_services(struct run_live *live)
+{
+    FILE *file = live->services.file;
+    if (file != NULL && fseeko(file, 0, SEEK_END) == 0 && ftello(file) == 0) {
+        CAU_OWNED char *path = file_of(live, CAU_SERVICES_FILE);
+        unlink(path != NULL ? path : "");
+    }
+}
+
 void run_live_close(struct run_live *live)
 {
+    remove_empty_services(live);
     close_file(live->journal.file);
     close_file(live->trace.file);
     close_file(live->records.file);

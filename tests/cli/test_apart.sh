@@ -47,6 +47,8 @@ want "n2 and n5 must not be out together" eval '! together apart'
 want "the disk is always where it can be" \
     [ "$(jq -r 'select(.Event == "role_started") | .Node' apart/world.ndjson | sort -u | tr '\n' ' ')" = "n2 n5 " ]
 jq 'del(.nodes[].conflict_groups)' seven.json >free.json
-run free free.json "$@"
-want "without the groups they would be" together free
+run guarded free.json "$@"
+want "without the groups the service guard keeps them apart" eval '! together guarded'
+run free free.json "$@" --may-stop disk
+want "without both they would be out together" together free
 finish "nodes that a role needs are not out together"
