@@ -20,14 +20,14 @@ struct guard_rules {
 /* What a note records of one service. */
 struct guard_noted {
     struct service_counts counts; /* all zero: the drain did not touch it */
-    bool had_failed;              /* on the note's node */
+    uint32_t left;                /* nodes that had an instance, and are out of service now */
+    uint32_t lost;                /* those of them that this run did not drain */
+    bool ran_here, had_failed, had_crashed; /* on the note's node */
     bool was_down;
 };
 
 struct guard_note {
     struct guard_noted *services; /* as in snapshot.services; NULL: no note of this run */
-    uint32_t left;                /* nodes that have gone out of service since */
-    uint32_t lost;                /* those of them that this run did not drain */
 };
 
 enum guard_mark {

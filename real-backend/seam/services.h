@@ -38,12 +38,13 @@ struct service_instance {
 };
 
 struct service {
-    char *name;      /* the primitive's id, or the bundle's */
-    char *primitive; /* the name; of a bundle the primitive inside, or "" */
-    char *group;     /* the group that it is a member of, or "" */
-    char *parent;    /* the outermost resource: its clone, bundle or group, or itself */
-    char *agent;     /* "ocf:heartbeat:pgsql"; one colon in all versions of Pacemaker */
-    char *failed_on; /* hosts with a failed start or promotion on record, separated by blanks */
+    char *name;       /* the primitive's id, or the bundle's */
+    char *primitive;  /* the name; of a bundle the primitive inside, or "" */
+    char *group;      /* the group that it is a member of, or "" */
+    char *parent;     /* the outermost resource: its clone, bundle or group, or itself */
+    char *agent;      /* "ocf:heartbeat:pgsql"; one colon in all versions of Pacemaker */
+    char *failed_on;  /* hosts with a failed start or promotion on record, separated by blanks */
+    char *crashed_on; /* likewise, with a failed recurring monitor */
     struct service_instance *instances;
     uint32_t instance_count;
     uint8_t kind;   /* enum service_kind */

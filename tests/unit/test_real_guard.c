@@ -30,9 +30,12 @@
     "<transient_attributes><instance_attributes>" pairs                                            \
     "</instance_attributes></transient_attributes>"
 #define SCORE(node, value) STATE(node, ATTRIBUTES(PAIR("master-db", value)))
-#define FAILURE(node, id, op)                                                                      \
-    STATE(node, "<lrm><lrm_resources><lrm_resource id='" id "'><lrm_rsc_op id='" id                \
-                "_last_failure_0' operation='" op "'/></lrm_resource></lrm_resources></lrm>")
+#define FAILED(node, id, op, more)                                                                 \
+    STATE(node,                                                                                    \
+          "<lrm><lrm_resources><lrm_resource id='" id "'><lrm_rsc_op id='" id                      \
+          "_last_failure_0' operation='" op "' " more "/></lrm_resource></lrm_resources></lrm>")
+#define FAILURE(node, id, op) FAILED(node, id, op, "interval='0'")
+#define CRASH(node, id)       FAILED(node, id, "monitor", "interval='10000' rc-code='7'")
 #define FOLLOWS                                                                                    \
     "<constraints><rsc_colocation rsc='ip' with-rsc='db-clone' score='INFINITY'/></constraints>"
 #define RUN "00000000-0000-0001-0000-000000000002"
@@ -298,13 +301,14 @@ static void test_the_note(void)
     CAU_AT_END(services_clear) struct services after;
     load((struct cluster){.now = RUNS("aside", "n1") RUNS("pushed", "n4") RUNS("still", "n4")
                               STOPPED("off", "") CLONE("c", RUNS("c", "n1")),
-                          .status = FAILURE("n1", "still", "start") FAILURE("n1", "c", "monitor"),
-                          .notes[1] = "c/3/0/0",
+                          .status = FAILURE("n1", "still", "start") FAILURE("n1", "c", "monitor")
+                              CRASH("n1", "aside"),
+                          .notes[1] = "c/3/0/0/n1,n2,n3",
                           .out[1] = true,
                           .dead[2] = true});
     parse_what_if(&after, RUNS("pushed", "n5") RUNS("still", "n4") STOPPED("off", ""));
     CAU_OWNED char *note = guard_note_print(&guard, &snapshot.nodes[0], &after);
-    CU_ASSERT_STRING_EQUAL(note, RUN " aside/1/0/0 pushed/1/0/0 !still -off c/2/0/0 @n3");
+    CU_ASSERT_STRING_EQUAL(note, RUN " aside/1/0/0 ~aside pushed/1/0/0 !still -off c/2/0/0/n1,n2");
 }
 
 /* ---- afterwards ---- */
@@ -313,7 +317,8 @@ static void test_redundancy(void)
 {
     const uint32_t id = cau_service_id("c");
     struct cluster c = {.now = CLONE("c", RUNS("c", "n2") RUNS("c", "n1")),
-                        .notes[0] = "removed/1/0/0 c/3/0/0 / x/ - !"}; /* and some nonsense */
+                        .notes[0] =
+                            "removed/1/0/0 c/3/0/0/n1,n2,n3 / x/ - !"}; /* and some nonsense */
     load(c);
     CU_ASSERT(facts("").service_short == id && facts("").service_down == 0);
     rules.run.lo = 3; /* another run's note */
@@ -323,11 +328,95 @@ static void test_redundancy(void)
     c.dead[2] = true;
     load(c);
     CU_ASSERT_EQUAL(facts("").service_short, 0);
-    c.notes[0] = "c/3/0/0 @n3"; /* it was gone already */
+    c.notes[0] = "c/3/0/0/n1,n2"; /* n3 had no instance */
     load(c);
     CU_ASSERT_EQUAL(facts("").service_short, id);
     load((struct cluster){.now = STOPPED("c", ""), .notes[0] = "c/1/0/0", .dead[2] = true});
     CU_ASSERT(facts("").service_short == id && facts("").service_down == id);
+}
+
+static void test_a_dead_voter_excuses_nothing(void)
+{
+    struct cluster c = {.now = DB(PRIMARY("n2")) CLONE("c", RUNS("c", "n1") RUNS("c", "n2")),
+                        .notes[0] = "db/2/1/2/n1,n2 c/3/0/0/n1,n2,n3",
+                        .dead[2] = true};
+    load(c);
+    CU_ASSERT_EQUAL(facts("").service_short, cau_service_id("db"));
+    c.out[0] = true; /* nor does it lower the baseline of the next drain */
+    load(c);
+    CU_ASSERT_EQUAL(guard_baseline(&guard, service("db")).running, 2);
+    CU_ASSERT_EQUAL(guard_baseline(&guard, service("c")).running, 2);
+}
+
+/* For each of a, b, c and d: what stops with it under two sets, (a b) and (c d). The answers are
+ * those of crm_simulate 2.1.5. */
+static void test_sets(void)
+{
+    static const struct {
+        const char *constraint, *options, *stopped;
+    } rows[] = {
+        {"colocation", "", "ab b abcd abd "},
+        {"colocation", "sequential='false'", "a b abc abd "},
+        {"colocation", "ordering='listed'", "a ab c acd "},
+        {"order", "", "abcd bcd cd d "},
+        {"order", "sequential='false'", "acd bcd c d "},
+        {"order", "sequential='false' require-all='false'", "a b c d "},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        CAU_OWNED char *config = cau_sentence(
+            "<constraints><rsc_%s score='INFINITY'>"
+            "<resource_set %s><resource_ref id='a'/><resource_ref id='b'/></resource_set>"
+            "<resource_set %s><resource_ref id='c'/><resource_ref id='d'/></resource_set>"
+            "</rsc_%s></constraints>",
+            rows[i].constraint, rows[i].options, rows[i].options, rows[i].constraint);
+        load(
+            (struct cluster){.now = RUNS("a", "n1") RUNS("b", "n1") RUNS("c", "n1") RUNS("d", "n1"),
+                             .config = config});
+        CAU_TEXT(stopped);
+        for (uint32_t base = 0; base < 4; base++) {
+            uint8_t marks[4] = {0};
+            guard_mark_with_dependents(&snapshot.services, base, marks, GUARD_FORGOTTEN);
+            for (uint32_t k = 0; k < 4; k++) {
+                cau_text_say(&stopped, marks[k] != 0 ? snapshot.services.list[k].name : "");
+            }
+            cau_text_say(&stopped, " ");
+        }
+        CU_ASSERT_STRING_EQUAL(stopped.data, rows[i].stopped);
+    }
+}
+
+static void test_what_was_stopped_before(void)
+{
+    struct cluster c = {.now = DB(STOPPED("db", "target_role='Stopped'")) STOPPED("ip", ""),
+                        .config = FOLLOWS,
+                        .notes[0] = "-db ip/1/0/0"};
+    load(c);
+    CU_ASSERT_EQUAL(facts("").service_down, cau_service_id("ip"));
+    c.notes[1] = ""; /* it still ran at another drain of this run */
+    load(c);
+    CU_ASSERT_EQUAL(facts("").service_down, 0);
+}
+
+static void test_crashes(void)
+{
+    static const struct {
+        const char *status, *note;
+        bool counts;
+    } rows[] = {
+        {CRASH("n1", "a"), "", true},
+        {CRASH("n2", "a"), "", false},
+        {CRASH("n1", "a"), "~a", false},
+        {CRASH("n1", "a"), "!a", false},
+        {CRASH("n1", "a"), "-a", false},
+        {FAILURE("n1", "a", "start"), "~a", true},
+        {FAILURE("n1", "a", "monitor"), "", false}, /* a probe */
+        {FAILED("n1", "a", "monitor", "interval='10000' rc-code='190'"), "", false},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        load((struct cluster){
+            .now = RUNS("a", "n1"), .status = rows[i].status, .notes[0] = rows[i].note});
+        CU_ASSERT_EQUAL(facts("").service_failed, rows[i].counts ? cau_service_id("a") : 0);
+    }
 }
 
 static void test_what_an_administrator_stops(void)
@@ -395,6 +484,10 @@ static const struct unit_test tests[] = {
     {"replication", test_replication},
     {"the note", test_the_note},
     {"redundancy", test_redundancy},
+    {"a dead voter excuses nothing", test_a_dead_voter_excuses_nothing},
+    {"sets", test_sets},
+    {"what was stopped before", test_what_was_stopped_before},
+    {"crashes", test_crashes},
     {"what an administrator stops", test_what_an_administrator_stops},
     {"failures", test_failures},
     {"elections", test_elections},

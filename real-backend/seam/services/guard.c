@@ -98,13 +98,29 @@ void guard_mark_with_dependents(const struct services *services, uint32_t index,
     }
 }
 
+/* Was it down before each drain of this run? Then nothing that is guarded needs it. */
+static bool was_always_down(const struct guard *guard, uint32_t index)
+{
+    bool down = false;
+    for (uint32_t i = 0; i < guard->snapshot->node_count; i++) {
+        const struct guard_noted *noted = guard->notes[i].services;
+        if (noted != NULL && !noted[index].was_down) {
+            return false;
+        }
+        down = down || noted != NULL;
+    }
+    return down;
+}
+
 static void mark_services(struct guard *guard)
 {
     const struct services *services = &guard->snapshot->services;
     for (uint32_t i = 0; i < services->count; i++) {
         const struct service *service = &services->list[i];
         struct service_counts now = service_count(service);
-        if (service->disabled || service->demoted) {
+        if (service->disabled && was_always_down(guard, i)) {
+            guard->marks[i] |= GUARD_FORGOTTEN;
+        } else if (service->disabled || service->demoted) {
             guard_mark_with_dependents(services, i, guard->marks, GUARD_FORGOTTEN);
         } else if (now.running > 0 && now.promoted == 0 && guard_elects_late(guard, service)) {
             guard_mark_with_dependents(services, i, guard->marks, GUARD_ELECTING);

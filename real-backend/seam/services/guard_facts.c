@@ -10,7 +10,7 @@
 /* One service, against one note. */
 struct comparison {
     struct service_counts now, expected;
-    bool down, short_of_instances, short_of_replicas, failed;
+    bool down, short_of_instances, short_of_replicas, failed, crashed;
 };
 
 static const struct guard_note *note_of(const struct guard *guard, const struct snapshot_node *node)
@@ -22,19 +22,20 @@ static struct comparison compare(const struct guard *guard, const struct snapsho
                                  uint32_t index)
 {
     const struct service *service = &guard->snapshot->services.list[index];
-    const struct guard_note *note = note_of(guard, node);
-    const struct guard_noted *noted = &note->services[index];
+    const struct guard_noted *noted = &note_of(guard, node)->services[index];
     struct comparison c = {0};
     if (!guard_covers(guard, service)) {
         return c;
     }
-    c.failed =
-        !noted->had_failed && !noted->was_down && snapshot_has_word(service->failed_on, node->name);
+    if (!noted->had_failed && !noted->was_down) {
+        c.failed = snapshot_has_word(service->failed_on, node->name);
+        c.crashed = !noted->had_crashed && snapshot_has_word(service->crashed_on, node->name);
+    }
     if (noted->counts.running == 0) {
         return c;
     }
     c.now = guard_count(guard, service);
-    c.expected = guard_expected(noted->counts, note->left);
+    c.expected = guard_expected(noted->counts, noted->left);
     if (service->demoted) {
         c.expected.promoted = c.expected.promotable = 0;
     }
@@ -117,7 +118,7 @@ void guard_facts(const struct guard *guard, const struct snapshot_node *node,
         name_in(&facts->service_down, c.down, service);
         name_in(&facts->service_short, c.short_of_instances, service);
         name_in(&facts->replica_short, c.short_of_replicas, service);
-        name_in(&facts->service_failed, c.failed, service);
+        name_in(&facts->service_failed, c.failed || c.crashed, service);
         name_in(&facts->service_waiting,
                 may_wait && is_stranded(guard, node, i) && would_return(service, in_service),
                 service);
@@ -157,12 +158,14 @@ void guard_explain(const struct guard *guard, const struct snapshot_node *node,
     for (uint32_t i = 0; note_of(guard, node)->services != NULL && i < services->count; i++) {
         const struct service *service = &services->list[i];
         struct comparison c = compare(guard, node, i);
-        if (!c.failed && !c.short_of_instances && !c.short_of_replicas) {
+        if (!c.failed && !c.crashed && !c.short_of_instances && !c.short_of_replicas) {
             continue;
         }
         cau_text_printf(text, "%s%s ", text->size > 0 ? "; " : "", service->name);
         if (c.failed) {
             cau_text_printf(text, "failed to start or to be promoted on %s", node->name);
+        } else if (c.crashed) {
+            cau_text_printf(text, "started on %s, but then failed its monitor", node->name);
         } else if (c.now.running < c.expected.running) {
             cau_text_printf(text, "has %u of %u running instances", c.now.running,
                             c.expected.running);

@@ -1,11 +1,12 @@
 /* The note that a drain leaves on its node: how the services were just before. It is a node
  * attribute, so a successor finds it. Its words are separated by blanks:
  *
- *     RUNID        first: the run that wrote it
- *     NAME/R/P/C   a service that the drain touches: running, promoted and promotable instances
- *     !NAME        it had failed on this node already
- *     -NAME        it was down
- *     @NODE        that node was out of service, and not by this run */
+ *     RUNID              first: the run that wrote it
+ *     NAME/R/P/C/HOSTS   a service that the drain touches: running, promoted and promotable
+ *                        instances and, if there are several, their hosts, separated by commas
+ *     !NAME              it had failed to start on this node already
+ *     ~NAME              its monitor had failed on this node already
+ *     -NAME              it was down */
 #include "real-backend/seam/guard.h"
 
 #include "core/caucus.h"
@@ -17,13 +18,6 @@
 #include <string.h>
 
 /* ---- nodes ---- */
-
-/* A guest's instances count for its host, so the guest itself is never missed. */
-static bool is_absent(const struct snapshot *snapshot, const struct snapshot_node *node)
-{
-    return (!node->facts.member || node->facts.standby != CAU_STANDBY_NO) &&
-           services_find_guest(&snapshot->services, node->name) == NULL;
-}
 
 static bool is_drained(const struct guard *guard, uint32_t node)
 {
@@ -55,9 +49,9 @@ struct service_counts guard_baseline(const struct guard *guard, const struct ser
     struct service_counts counts = guard_count(guard, service);
     for (uint32_t i = 0; i < guard->snapshot->node_count; i++) {
         if (is_drained(guard, i)) {
-            const struct guard_note *note = &guard->notes[i];
-            struct service_counts noted = guard_expected(
-                note->services[service - guard->snapshot->services.list].counts, note->lost);
+            const struct guard_noted *then =
+                &guard->notes[i].services[service - guard->snapshot->services.list];
+            struct service_counts noted = guard_expected(then->counts, then->lost);
             raise_to(&counts.running, noted.running);
             raise_to(&counts.promoted, noted.promoted);
             raise_to(&counts.promotable, noted.promotable);
@@ -87,6 +81,31 @@ static bool is_touched(const struct guard *guard, const struct service *service,
                              services_find(after, service->name)));
 }
 
+/* Does the node's instance count in the baseline? That of a drained node does by its own note. */
+static bool is_host(const struct guard *guard, const struct service *service, uint32_t node)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    const struct service_instance *now = service_instance_on(service, snapshot->nodes[node].name);
+    return (now != NULL && now->role != SERVICE_INACTIVE) ||
+           (is_drained(guard, node) &&
+            guard->notes[node].services[service - snapshot->services.list].ran_here);
+}
+
+/* No allowance applies to a single instance, so its host is left out. */
+static void print_counts(const struct guard *guard, const struct service *service,
+                         struct service_counts counts, struct cau_text *text)
+{
+    char separator = '/';
+    cau_text_printf(text, " %s/%u/%u/%u", service->name, counts.running, counts.promoted,
+                    counts.promotable);
+    for (uint32_t i = 0; counts.running > 1 && i < guard->snapshot->node_count; i++) {
+        if (is_host(guard, service, i)) {
+            cau_text_printf(text, "%c%s", separator, guard->snapshot->nodes[i].name);
+            separator = ',';
+        }
+    }
+}
+
 char *guard_note_print(const struct guard *guard, const struct snapshot_node *node,
                        const struct services *after)
 {
@@ -101,18 +120,14 @@ char *guard_note_print(const struct guard *guard, const struct snapshot_node *no
         }
         struct service_counts counts = guard_baseline(guard, service);
         if (counts.running > 0 && is_touched(guard, service, node->name, after)) {
-            cau_text_printf(&text, " %s/%u/%u/%u", service->name, counts.running, counts.promoted,
-                            counts.promotable);
+            print_counts(guard, service, counts, &text);
         }
         if (!service_is_up(service, counts)) {
             cau_text_printf(&text, " -%s", service->name);
         } else if (snapshot_has_word(service->failed_on, node->name)) {
             cau_text_printf(&text, " !%s", service->name);
-        }
-    }
-    for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        if (is_absent(snapshot, &snapshot->nodes[i]) && !is_drained(guard, i)) {
-            cau_text_printf(&text, " @%s", snapshot->nodes[i].name);
+        } else if (snapshot_has_word(service->crashed_on, node->name)) {
+            cau_text_printf(&text, " ~%s", service->name);
         }
     }
     return cau_text_take(&text);
@@ -147,63 +162,68 @@ static uint32_t parse_count(char **rest)
     return count < UINT16_MAX ? (uint32_t)count : UINT16_MAX;
 }
 
-/* A word about a service that has been removed since is skipped. */
-static void parse_word(const struct services *services, char *word, struct guard_noted *ret)
+static void parse_hosts(const struct guard *guard, uint32_t node, char *hosts,
+                        struct guard_noted *noted)
 {
+    const struct snapshot *snapshot = guard->snapshot;
+    for (const char *name; (name = strsep(&hosts, ",")) != NULL;) {
+        const struct snapshot_node *host = snapshot_find_node(snapshot, name);
+        bool left = host == NULL || !host->facts.member || host->facts.standby != CAU_STANDBY_NO;
+        noted->left += left;
+        noted->lost +=
+            left && (host == NULL || !is_drained(guard, (uint32_t)(host - snapshot->nodes)));
+        noted->ran_here = noted->ran_here || host == &snapshot->nodes[node];
+    }
+}
+
+/* A word about a service that has been removed since is skipped. */
+static void parse_word(struct guard *guard, uint32_t node, char *word)
+{
+    const struct services *services = &guard->snapshot->services;
     char sign = *word;
-    word += sign == '!' || sign == '-';
+    word += sign == '!' || sign == '~' || sign == '-';
     const struct service *service = services_find(services, strsep(&word, "/"));
     if (service == NULL) {
         return;
     }
-    struct guard_noted *noted = &ret[service - services->list];
+    struct guard_noted *noted = &guard->notes[node].services[service - services->list];
     noted->had_failed = noted->had_failed || sign == '!';
+    noted->had_crashed = noted->had_crashed || sign == '~';
     noted->was_down = noted->was_down || sign == '-';
     if (word != NULL) {
         noted->counts.running = parse_count(&word);
         noted->counts.promoted = parse_count(&word);
         noted->counts.promotable = parse_count(&word);
+        parse_hosts(guard, node, word, noted);
     }
 }
 
-static bool parse_note(const struct snapshot *snapshot, const char *text, struct guard_note *ret)
+static bool parse_note(struct guard *guard, uint32_t node)
 {
+    const char *text = guard->snapshot->nodes[node].note;
     CAU_OWNED char *words = strdup(text + strcspn(text, " "));
-    ret->services = calloc(snapshot->services.count + 1, sizeof *ret->services);
-    if (words == NULL || ret->services == NULL) {
-        return false;
-    }
     for (char *rest = words, *word; (word = strsep(&rest, " ")) != NULL;) {
-        parse_word(&snapshot->services, word, ret->services);
+        parse_word(guard, node, word);
     }
-    return true;
-}
-
-static void count_left(const struct guard *guard, const char *text, struct guard_note *note)
-{
-    const struct snapshot *snapshot = guard->snapshot;
-    for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        if (is_absent(snapshot, &snapshot->nodes[i])) {
-            CAU_OWNED char *word = cau_sentence("@%s", snapshot->nodes[i].name);
-            bool left = !snapshot_has_word(text, wire_text(word));
-            note->left += left;
-            note->lost += left && !is_drained(guard, i);
-        }
-    }
+    return words != NULL;
 }
 
 bool guard_notes_parse(struct guard *guard)
 {
     const struct snapshot *snapshot = guard->snapshot;
+    /* In two passes, since parse_hosts() asks which other nodes have a note. */
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        const char *text = snapshot->nodes[i].note;
-        if (is_of_this_run(guard, text) && !parse_note(snapshot, text, &guard->notes[i])) {
-            return false;
+        struct guard_note *note = &guard->notes[i];
+        if (is_of_this_run(guard, snapshot->nodes[i].note)) {
+            note->services = calloc(snapshot->services.count + 1, sizeof *note->services);
+            if (note->services == NULL) {
+                return false;
+            }
         }
     }
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        if (guard->notes[i].services != NULL) {
-            count_left(guard, snapshot->nodes[i].note, &guard->notes[i]);
+        if (guard->notes[i].services != NULL && !parse_note(guard, i)) {
+            return false;
         }
     }
     return true;

@@ -192,6 +192,7 @@ static void service_clear(struct service *service)
     free(service->parent);
     free(service->agent);
     free(service->failed_on);
+    free(service->crashed_on);
 }
 
 void services_clear(struct services *services)

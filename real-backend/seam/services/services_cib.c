@@ -309,20 +309,71 @@ static void add_tie(struct services_reader *reader, const char *dependent, const
     }
 }
 
-/* In sets each resource depends on the one before. In a colocation's the direction differs
- * within and between sets, so both count. */
-static void add_set_ties(struct services_reader *reader, const xmlNode *constraint, bool both_ways)
+static bool is_set_to_no(const xmlNode *set, const char *name)
+{
+    return xml_attribute(set, name) != NULL && !is_yes(xml_attribute(set, name));
+}
+
+/* In a sequential set each resource depends on the one before, or with `reversed` on the next. */
+static void tie_within(struct services_reader *reader, const xmlNode *set, bool reversed)
 {
     const char *before = NULL;
-    EACH(set, constraint, "resource_set")
+    EACH(ref, is_set_to_no(set, "sequential") ? NULL : set, "resource_ref")
     {
-        EACH(ref, set, "resource_ref")
+        const char *id = xml_attribute(ref, "id");
+        add_tie(reader, reversed ? before : id, reversed ? id : before);
+        before = id;
+    }
+}
+
+/* One set depends on another. Of a sequential one, only the first resource is tied as a dependent
+ * and only the last as a base. */
+static void tie_between(struct services_reader *reader, const xmlNode *dependents,
+                        const xmlNode *bases)
+{
+    EACH(dependent, dependents, "resource_ref")
+    {
+        const char *id = xml_attribute(dependent, "id"), *last = NULL;
+        EACH(base, bases, "resource_ref")
         {
-            const char *id = xml_attribute(ref, "id");
-            add_tie(reader, id, before);
-            add_tie(reader, both_ways ? before : NULL, id);
-            before = id;
+            add_tie(reader, id, is_set_to_no(bases, "sequential") ? last : NULL);
+            last = xml_attribute(base, "id");
         }
+        add_tie(reader, id, last);
+        if (!is_set_to_no(dependents, "sequential")) {
+            return;
+        }
+    }
+}
+
+/* A colocation's set depends on the next one. Within a set, the set's own score holds. */
+static void parse_colocation(struct services_reader *reader, const xmlNode *colocation)
+{
+    int32_t score = services_parse_score(xml_attribute(colocation, "score"), 0);
+    const xmlNode *before = NULL;
+    if (score == SERVICE_INFINITY) {
+        add_tie(reader, xml_attribute(colocation, "rsc"), xml_attribute(colocation, "with-rsc"));
+    }
+    EACH(set, colocation, "resource_set")
+    {
+        if (services_parse_score(xml_attribute(set, "score"), score) == SERVICE_INFINITY) {
+            tie_within(reader, set, xml_attribute_is(set, "ordering", "listed"));
+        }
+        tie_between(reader, score == SERVICE_INFINITY ? before : NULL, set);
+        before = set;
+    }
+}
+
+/* An order's set depends on the one before, unless any one resource of that is enough. */
+static void parse_order(struct services_reader *reader, const xmlNode *order)
+{
+    const xmlNode *before = NULL;
+    add_tie(reader, xml_attribute(order, "then"), xml_attribute(order, "first"));
+    EACH(set, order, "resource_set")
+    {
+        tie_within(reader, set, false);
+        tie_between(reader, set, before);
+        before = is_set_to_no(set, "require-all") ? NULL : set;
     }
 }
 
@@ -330,10 +381,7 @@ static void parse_ties(struct services_reader *reader, const xmlNode *constraint
 {
     EACH(at, constraints, "rsc_colocation")
     {
-        if (services_parse_score(xml_attribute(at, "score"), 0) == SERVICE_INFINITY) {
-            add_tie(reader, xml_attribute(at, "rsc"), xml_attribute(at, "with-rsc"));
-            add_set_ties(reader, at, true);
-        }
+        parse_colocation(reader, at);
     }
     EACH(at, constraints, "rsc_order")
     {
@@ -341,8 +389,7 @@ static void parse_ties(struct services_reader *reader, const xmlNode *constraint
                              ? xml_attribute_is(at, "kind", "Mandatory")
                              : services_parse_score(xml_attribute(at, "score"), 1) != 0;
         if (mandatory) {
-            add_tie(reader, xml_attribute(at, "then"), xml_attribute(at, "first"));
-            add_set_ties(reader, at, false);
+            parse_order(reader, at);
         }
     }
 }
@@ -395,17 +442,30 @@ static void parse_scores(struct services *services, const xmlNode *nodes, const 
 }
 
 /* Pacemaker keeps the last failure of each resource on each node in an entry of its own. */
-static bool failed_to_start(const xmlNode *history)
+static const xmlNode *last_failure(const xmlNode *history)
 {
     EACH(op, history, "lrm_rsc_op")
     {
-        if (strstr(wire_text(xml_attribute(op, "id")), "_last_failure_") != NULL &&
-            (xml_attribute_is(op, "operation", "start") ||
-             xml_attribute_is(op, "operation", "promote"))) {
-            return true;
+        if (strstr(wire_text(xml_attribute(op, "id")), "_last_failure_") != NULL) {
+            return op;
         }
     }
-    return false;
+    return NULL;
+}
+
+/* The service's list of hosts that this failure belongs in, or NULL. A probe has no interval, and
+ * the codes 190 and 191 mean "degraded": the service still runs. */
+static char **hosts_for(struct service *service, const xmlNode *failure)
+{
+    if (xml_attribute_is(failure, "operation", "start") ||
+        xml_attribute_is(failure, "operation", "promote")) {
+        return &service->failed_on;
+    }
+    bool crashed = xml_attribute_is(failure, "operation", "monitor") &&
+                   parse_duration(xml_attribute(failure, "interval")) > 0 &&
+                   !xml_attribute_is(failure, "rc-code", "190") &&
+                   !xml_attribute_is(failure, "rc-code", "191");
+    return crashed ? &service->crashed_on : NULL;
 }
 
 static void parse_failures(struct services_reader *reader, const xmlNode *state)
@@ -415,10 +475,11 @@ static void parse_failures(struct services_reader *reader, const xmlNode *state)
     const char *host = guest != NULL && *guest->host != '\0' ? guest->host : node;
     EACH(history, xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource")
     {
+        const xmlNode *failure = last_failure(history);
         struct service *service =
-            failed_to_start(history) ? services_edit(reader->services, xml_attribute(history, "id"))
-                                     : NULL;
-        if (service != NULL && !snapshot_add_word(&service->failed_on, host)) {
+            failure == NULL ? NULL : services_edit(reader->services, xml_attribute(history, "id"));
+        char **hosts = service == NULL ? NULL : hosts_for(service, failure);
+        if (hosts != NULL && !snapshot_add_word(hosts, host)) {
             reader->failed = true;
         }
     }

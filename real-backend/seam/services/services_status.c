@@ -110,6 +110,7 @@ static struct service *service_for(struct services_reader *reader, const struct 
                                     .parent = services_copy(reader, scope->parent),
                                     .agent = copy_agent(reader, resource),
                                     .failed_on = services_copy(reader, ""),
+                                    .crashed_on = services_copy(reader, ""),
                                     .kind = scope->kind,
                                     .promotable = scope->promotable,
                                     .orphan = true};
