@@ -12,7 +12,9 @@
 #include "real-backend/node/packages/packages.h"
 
 #include <poll.h>
+#include <sys/stat.h>
 #include <sys/utsname.h>
+#include <time.h>
 #include <unistd.h>
 
 #define QUERY_MS 30000
@@ -20,6 +22,7 @@
 #define START_MS ((cau_msec)10 * 60000) /* sbd may delay it */
 #define JOIN_MS  120000
 #define POLL_MS  250
+#define RETRY_S  300
 
 /* In the order of starting. Those between go down with Corosync, and do not come back with it. */
 static const char *const stack_units[] = {"corosync", "corosync-qdevice", "corosync-notifyd", "dlm",
@@ -66,6 +69,8 @@ static char *stop_stack(void)
         return cau_sentence("the cluster stack was not stopped: %s: %s", STACK_MARKER,
                             strerror(-rc));
     }
+    CAU_OWNED char *failed = node_path(STACK_FAILED);
+    unlink(wire_text(failed)); /* an earlier installation's */
     for (uint32_t i = active.count; i-- > 0;) {
         CAU_OWNED char *error = systemctl("stop", active.list[i], STOP_MS);
         if (error != NULL) {
@@ -90,7 +95,8 @@ static void await_membership(void)
     }
 }
 
-/* Starts what the marker lists, if there is one, and then removes it. NULL, or what went wrong. */
+/* Starts what the marker lists, if there is one, and removes it if that worked. NULL, or what went
+ * wrong. */
 static char *start_stack(void)
 {
     CAU_OWNED char *units = node_read(STACK_MARKER), *path = node_path(STACK_MARKER);
@@ -99,10 +105,11 @@ static char *start_stack(void)
     }
     free(systemctl("unmask --runtime", units, QUERY_MS));
     CAU_OWNED char *error = systemctl("start", units, START_MS);
-    unlink(path);
     if (error != NULL) {
+        node_write(STACK_FAILED, error);
         return cau_sentence("the cluster stack could not be started again: %s", error);
     }
+    unlink(path);
     await_membership();
     return NULL;
 }
@@ -112,22 +119,33 @@ void stack_install(struct node_job *job)
     node_plugin_between(job, stop_stack, start_stack);
 }
 
+static bool is_start_due(void)
+{
+    if (!node_has(STACK_MARKER)) {
+        return false;
+    }
+    CAU_OWNED char *path = node_path(STACK_FAILED);
+    struct stat failed;
+    return path == NULL || stat(path, &failed) != 0 ||
+           llabs(time(NULL) - failed.st_mtime) >= RETRY_S; /* the clock may have been set back */
+}
+
 void stack_recover(void)
 {
     const struct node_job job = {.request = &(struct wire_request){0}};
-    if (!node_has(STACK_MARKER) || !node_busy_begin(&job, "StartStack")) {
+    if (!is_start_due() || !node_busy_begin(&job, "StartStack")) {
         return;
     }
-    pid_t pid = node_has(STACK_MARKER) ? fork() : -1; /* its job may just have ended */
-    if (pid == 0) {                                   /* it goes on when the session ends */
+    pid_t pid = is_start_due() ? fork() : -1; /* its job may just have ended */
+    if (pid == 0) {                           /* it goes on when the session ends */
         unsigned busy = (unsigned)node_busy_fd();
         close_range(3, busy - 1, 0);
         close_range(busy + 1, ~0u, 0);
         setsid();
         CAU_OWNED char *error = start_stack();
         node_note(error != NULL ? error
-                                : "the cluster stack was started again after an installation that "
-                                  "was interrupted");
+                                : "the cluster stack was started again after an installation had "
+                                  "left it stopped");
         _exit(0);
     }
     node_busy_end();

@@ -11,8 +11,11 @@
  * node is busy until the stack runs again. */
 node_verb stack_install;
 
-/* If an installation has died with the stack stopped, starts it: once, in the background, and with
- * a note. The node is busy from this call until that is done. */
+/* Exists after a failed start; its age limits the retries. A boot removes it. */
+#define STACK_FAILED NODE_RUN "/stack-failed"
+
+/* If an installation has left the stack stopped, starts it in the background, with a note; after a
+ * failed start only every five minutes. The node is busy from this call until that is done. */
 void stack_recover(void);
 
 #endif

@@ -6,6 +6,7 @@
 #include "tests/unit/node_rig.h"
 
 #include <poll.h>
+#include <utime.h>
 
 #define UNITS "corosync corosync-qdevice pacemaker\n"
 #define STOPS "stop pacemaker\nstop corosync-qdevice\nstop corosync\nmask --runtime " UNITS
@@ -140,7 +141,6 @@ static void test_failures(void)
     } rows[] = {
         {"fail.install", STOPS "install\n" START, "install went wrong", CAU_RC_FAILED},
         {"fail.stop", "stop pacemaker\n" START, "could not be stopped", CAU_RC_FAILED},
-        {"fail.start", STOPS "install\n" START, "could not be started again", CAU_RC_FAILED},
         {"fail.mask", STOPS "install\n" START, "", CAU_RC_OK},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
@@ -153,6 +153,35 @@ static void test_failures(void)
         drop(rows[i].file);
         talk_end(&talk);
     }
+}
+
+/* A new session looks at the node; returns when whatever that started has ended. */
+static void watch_once(void)
+{
+    struct talk talk;
+    talk_begin(&talk, false);
+    ask(&talk, (struct wire_request){.verb = WIRE_WATCH});
+    look_of(&talk);
+    talk_end(&talk);
+    await_idle();
+}
+
+static void test_start_fails(void)
+{
+    struct talk talk;
+    begin(&talk);
+    put("fail.start", "", 0600);
+    CU_ASSERT_EQUAL(end_of(&talk, install(&talk, "demo", KEY_2)), CAU_RC_FAILED);
+    CU_ASSERT_PTR_NOT_NULL(strstr(wire_text(talk.said.text), "could not be started again"));
+    talk_end(&talk);
+    drop("fail.start");
+    await_idle();
+    watch_once(); /* too early for a retry */
+    CU_ASSERT_TRUE(node_has(STACK_MARKER));
+    CAU_OWNED char *failed = node_path(STACK_FAILED);
+    CU_ASSERT_EQUAL(utime(failed, &(struct utimbuf){0}), 0);
+    watch_once();
+    expect_log(STOPS "install\n" START START);
 }
 
 static void test_cancel(void)
@@ -229,6 +258,7 @@ static const struct unit_test tests[] = {
     {"stop, install, start", test_order},
     {"nothing is stopped in vain", test_nothing_is_stopped_in_vain},
     {"a step fails", test_failures},
+    {"the start fails", test_start_fails},
     {"a cancel", test_cancel},
     {"the session ends", test_session_ends},
     {"the job is killed", test_job_is_killed},
