@@ -61,11 +61,12 @@ $(resource old pgsql rep_mode=async pgdba=nobody psql="$bin/psql" socketdir="$wo
 $(resource demoted pgsqlms system_user=nobody bindir="$bin" pghost="$work" pgdata=/standby pgport=5441)
 $(resource wrong pgsql rep_mode=async pgdba=nobody psql="$bin/psql" pghost="$work" pgdata=/primary pgport=5440 \
     pgdb=none monitor_user=m monitor_password=secret)
+$(resource plain pgsqlms system_user=nobody bindir="$bin" pgdata=/primary pgport=5440)
 $(resource elsewhere pgsql rep_mode=async pgdata=/missing pghost="$work")
 $(resource alone pgsql pgdba=nobody psql="$bin/psql" pghost="$work" pgdata=/primary pgport=5440)
 </resources><constraints/></configuration><status><node_state id="1" uname="node1"><lrm id="1"><lrm_resources>
 $(history paf:0 pgsqlms; history old pgsql; history demoted pgsqlms; history wrong pgsql; history elsewhere pgsql)
-$(history alone pgsql)
+$(history alone pgsql; history plain pgsqlms)
 </lrm_resources></lrm></node_state></status></cib>
 END
 
@@ -115,6 +116,12 @@ as_owner "$bin/pg_basebackup" -c fast -N -R -D "$work/standby" -d "host=$work po
 start standby 5441
 reports "in sync under PAF" paf node2 ''
 reports "in sync under pgsql" old node2 ''
+ln -s "$work" "$work/tmp"
+reports "without pghost, a socket in /tmp is found" plain node2 ''
+mkdir -p "$work/var/run"
+mv "$work/tmp" "$work/var/run/postgresql"
+reports "and one in /var/run/postgresql" plain node2 ''
+rm "$work/var/run/postgresql" # each instance with a lagging standby adds a second to a look
 reports "a standby does not pass for the primary" demoted '*' 'cannot be checked: .* in recovery'
 
 freeze "$(sql 5441 'select pid from pg_stat_wal_receiver')"

@@ -32,7 +32,7 @@ static const struct parameter {
     [PGDATA] = {"pgdata", "/var/lib/pgsql/data"},
     [DATADIR] = {"datadir", ""},
     [PROGRAM] = {"bindir", "/usr/bin"},
-    [HOST] = {"pghost", "/var/run/postgresql"},
+    [HOST] = {"pghost", ""},
     [PORT] = {"pgport", "5432"},
     [DATABASE] = {NULL, "postgres"},
 };
@@ -136,6 +136,19 @@ void pg_instance_load(struct pg_instance *instance)
     for (size_t i = 0; i < PARAMETERS; i++) {
         free(values[i]);
     }
+}
+
+char *pg_instance_host(const struct pg_instance *instance)
+{
+    /* PAF's default depends on its version. Anybody can write to /tmp, so that comes last. */
+    static const char *const defaults[] = {"/var/run/postgresql", "/tmp"};
+    for (size_t i = 0;
+         instance->paf && *instance->host == '\0' && i < sizeof defaults / sizeof *defaults; i++) {
+        if (node_has("%s/.s.PGSQL.%s", defaults[i], instance->port)) {
+            return node_path("%s", defaults[i]);
+        }
+    }
+    return strdup(instance->host);
 }
 
 void pg_instances_clear(struct pg_instances *instances)

@@ -9,7 +9,7 @@ struct pg_instance {
     char *user;    /* of the system, and of the database */
     char *data;    /* the data directory */
     char *psql;    /* the program */
-    char *host;    /* "": psql's default */
+    char *host;    /* "": see pg_instance_host() */
     char *port, *database;
     char *password;  /* "": none */
     char *libs;      /* for LD_LIBRARY_PATH, or "" */
@@ -30,6 +30,9 @@ bool pg_instances_discover(struct pg_instances *instances);
 
 /* Reads the resource's parameters, and sets `loaded` if Pacemaker answers. */
 void pg_instance_load(struct pg_instance *instance);
+
+/* Where to connect now, malloc'd; "": psql's default. */
+char *pg_instance_host(const struct pg_instance *instance);
 
 void pg_instances_clear(struct pg_instances *instances);
 

@@ -62,6 +62,7 @@ static char *run_query(const struct pg_instance *instance, gid_t group, const ch
     CAU_OWNED char *gid = cau_sentence("%u", (unsigned)group);
     CAU_OWNED char *password = cau_sentence("PGPASSWORD=%s", instance->password);
     CAU_OWNED char *libs = cau_sentence("LD_LIBRARY_PATH=%s", instance->libs);
+    CAU_OWNED char *host = pg_instance_host(instance);
     const char *const env[] = {"PGCONNECT_TIMEOUT=5", "PGAPPNAME=caucus", password, NULL};
     const char *const argv[] = {"setpriv",
                                 "--reuid",
@@ -77,7 +78,7 @@ static char *run_query(const struct pg_instance *instance, gid_t group, const ch
                                 "-F\t",
                                 "--set=ON_ERROR_STOP=1",
                                 "--host",
-                                instance->host,
+                                wire_text(host),
                                 "--port",
                                 instance->port,
                                 "--username",
