@@ -1,0 +1,31 @@
+#!/bin/sh
+# The service guard's notes outlast a rest between two windows, with Pacemaker's scheduler [SPEC 9.4].
+. tests/cli/paper.sh
+
+cluster 2 "$(clone web)"
+echo "until [ -e $tmp/go ]; do sleep 0.2; done" >"$paper/installer"
+start --node-order n1,n2
+await grep -q n1 "$paper/updated"
+kill -KILL "$coordinator"
+wait "$coordinator" || :
+touch "$tmp/go"
+
+# hours FROM TO: a daily window, in hours from now.
+hours() {
+    echo "$(date -u -d "$1 hours" +%H:%M)-$(date -u -d "$2 hours" +%H:%M) UTC"
+}
+
+echo "a successor finishes the first node, and rests as the second does not fit"
+start --node-order n1,n2 --take-over --no-wait --turn-time 3h --window "$(hours -1 1)" --window "$(hours 3 9)"
+exits 5
+updated n1
+
+echo "a service crashes on the first node meanwhile"
+converge --op-inject web_monitor_10000@n1=7
+start --node-order n1,n2
+exits 1
+has_logged 'web started on n1, but then failed its monitor'
+updated n1
+cib_lacks caucus-services
+
+finish "the notes outlast a rest"
