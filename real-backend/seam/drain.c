@@ -225,19 +225,23 @@ static char *roles_to_return(const struct snapshot *snapshot, const char *away, 
     return strdup("");
 }
 
-/* One point more than the role's stickiness. 0: it is at home, or no score would move it. */
+/* One point more than the role's stickiness; without that point if it follows a node attribute,
+ * which then decides. 0: it is at home, or no score would move it. */
 static int64_t score_to_return(const struct services *services, const char *role, const char *node)
 {
     int64_t stickiness = 0;
-    bool away = false;
+    bool away = false, follows = false;
     for (uint32_t i = 0; i < services->count; i++) {
         const struct service *service = &services->list[i];
         if (strcmp(service->parent, role) == 0 && service->instance_count > 0) {
             stickiness += service->stickiness;
+            follows = follows || service->follows_attribute;
             away = away || strcmp(service->instances[0].node, node) != 0;
         }
     }
-    return !away || stickiness >= SERVICE_INFINITY - 1 ? 0 : stickiness < 0 ? 1 : stickiness + 1;
+    return !away || stickiness >= SERVICE_INFINITY - 1
+               ? 0
+               : (stickiness < 0 ? 0 : stickiness) + !follows;
 }
 
 /* Keeps in op->away the roles that are worth drawing, and returns their scores in the same order,

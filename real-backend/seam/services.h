@@ -57,9 +57,10 @@ struct service {
     bool demoted;  /* by target-role=Unpromoted */
 
     /* From the configuration; zero in a what-if. */
-    bool elects_late;    /* its agent scores a successor only when the primary is gone */
-    int32_t stickiness;  /* of a plain one; a guest's includes its connection's */
-    cau_msec monitor_ms; /* promotable: each role's shortest monitor interval, then the longer */
+    bool elects_late;       /* its agent scores a successor only when the primary is gone */
+    bool follows_attribute; /* a location rule prefers the nodes with some value of an attribute */
+    int32_t stickiness;     /* of a plain one; a guest's includes its connection's */
+    cau_msec monitor_ms;    /* promotable: each role's shortest monitor interval, then the longer */
     cau_msec timeout_ms[SERVICE_OPS]; /* 0 where it cannot be promoted or cannot migrate */
 };
 

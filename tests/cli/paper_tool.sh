@@ -17,6 +17,7 @@ locked() {
 
 # Carries out what the scheduler wants until it rests, and appends each placement to PAPER/history as one line of
 # words RESOURCE@NODE, RESOURCE*NODE (promoted) and standby@NODE. Its arguments go to the first transition.
+# A test's PAPER/agent gets each placement, and may set node attributes as a resource agent would.
 converge() {
     for _ in 1 2 3 4 5 6; do
         # shellcheck disable=SC2046 # one word for each start that fails
@@ -29,6 +30,7 @@ converge() {
             /<resource / { id = / failed="true"/ ? "" : $2; sign = / role="(Promoted|Master)"/ ? "*" : "@" }
             /<node .* cached=/ && id != "" { printf " %s%s%s", id, sign, $2 }
             END { print " " }' >>"$paper/history"
+        [ ! -e "$paper/agent" ] || CIB_file=$paper/cib PATH=$paper/real:$PATH sh "$paper/agent" "$(tail -n 1 "$paper/history")"
         ! grep -q '<actions/>' "$paper/answer" || break
     done
 }

@@ -296,6 +296,34 @@ static void parse_bans(struct services_reader *reader, const xmlNode *constraint
     }
 }
 
+/* An agent may set such an attribute to show where its partner runs, as SAP's ERS does. */
+static bool prefers_attribute(const xmlNode *location)
+{
+    EACH(rule, location, "rule")
+    {
+        bool prefers = services_parse_score(xml_attribute(rule, "score"), 0) > 0;
+        EACH(expression, prefers ? rule : NULL, "expression")
+        {
+            if (xml_attribute_is(expression, "operation", "eq") &&
+                *wire_text(xml_attribute(expression, "attribute")) != '#') {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static void parse_preferences(struct services *services, const xmlNode *constraints)
+{
+    EACH(location, constraints, "rsc_location")
+    {
+        const char *resource = prefers_attribute(location) ? xml_attribute(location, "rsc") : NULL;
+        for (uint32_t i = 0; resource != NULL && i < services->count; i++) {
+            services->list[i].follows_attribute |= service_is_named(&services->list[i], resource);
+        }
+    }
+}
+
 static void add_tie(struct services_reader *reader, const char *dependent, const char *base)
 {
     struct services *services = reader->services;
@@ -501,6 +529,7 @@ bool services_parse_cib(struct services *services, const xmlNode *cib)
     parse_resources(&config, config.resources);
     parse_bans(&config.reader, xml_child(configuration, "constraints"));
     parse_ties(&config.reader, xml_child(configuration, "constraints"));
+    parse_preferences(services, xml_child(configuration, "constraints"));
     parse_scores(services, nodes, status);
     EACH(state, status, "node_state")
     {
