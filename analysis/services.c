@@ -62,6 +62,10 @@ static void print_list(FILE *to, const struct run *run,
         markup_say(to, "%s<span class=\"%s\"><b>%s</b>&nbsp;%s", count > 1 ? ", " : "",
                    down && service->unexpected ? "Failed" : "", service->name,
                    run_word_duration(time_of(service), text));
+        if (down && service->outage_count > 0 &&
+            !service->outages[service->outage_count - 1].ended) {
+            fputs(", and still down", to);
+        }
         markup_say(to, down && *service->forecast ? " (forecast %s)</span>" : "</span>",
                    service->forecast);
     }

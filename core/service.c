@@ -126,7 +126,10 @@ void cau_service_refused(struct cau_core *core, struct cau_node *node,
     if (node->refused_since == CAU_NEVER || others_out) {
         node->refused_since = core->now; /* our own nodes have limits of their own */
     }
-    cau_msec end = cau_msec_add(node->refused_since, core->plan.policy.recover_limit_ms);
+    const struct cau_policy *policy = &core->plan.policy;
+    cau_msec limit =
+        policy->recover_limit_ms > 0 ? policy->recover_limit_ms : policy->quorum_wait_ms;
+    cau_msec end = cau_msec_add(node->refused_since, limit);
     bool may_pass = why != CAU_WHY_SERVICE_WOULD_STOP || !core->idle || awaits_node(core, node);
     if (why == CAU_WHY_ROLE_FIXED || !(others_out || (may_pass && core->now < end))) {
         node->final = true;

@@ -34,8 +34,8 @@ want "a forced drain stops them" grep -q '(its roles db, log cannot move: they s
 
 without_pictures
 run "$tmp/run" "$tmp/stuck.json"
-want "the failure must name them" \
+want "the failure must name the service" \
     jq -e '.ClusterResult.NodeResults[] | select(.Node == "node1") | .ErrorRecordData |
-        .FullyQualifiedErrorId == "SuspendNotBegun" and (.Message | startswith("its roles db, log cannot move,"))' \
+        .FullyQualifiedErrorId == "ServiceWouldStop" and (.Message | startswith("service db would stop"))' \
     "$tmp/run/report.json"
 finish "the plan says who restarts, and what cannot move"

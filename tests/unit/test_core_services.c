@@ -85,14 +85,17 @@ static void others_go_first_then_it_waits(void)
 /* SPEC 9.2 */
 static void wait_for_a_replica_is_bounded(void)
 {
-    prepare(3, 1);
-    refuse(0, CAU_WHY_REPLICA_BEHIND);
-    start();
-    run_for(30 * MINUTE);
-    CU_ASSERT(logged(""));
-    run_for(2 * MINUTE);
-    CU_ASSERT(logged("0:Failed,ReplicaBehind "));
-    CU_ASSERT(ends_as(CAU_STATUS_FAILED, CAU_WHY_NONE, 0));
+    for (cau_msec limit = 0; limit <= 30 * MINUTE; limit += 30 * MINUTE) {
+        prepare(3, 1);
+        p.plan.policy.recover_limit_ms = limit;
+        refuse(0, CAU_WHY_REPLICA_BEHIND);
+        start();
+        run_for(limit > 0 ? limit : p.plan.policy.quorum_wait_ms);
+        CU_ASSERT(logged(""));
+        run_for(2 * MINUTE);
+        CU_ASSERT(logged("0:Failed,ReplicaBehind "));
+        CU_ASSERT(ends_as(CAU_STATUS_FAILED, CAU_WHY_NONE, 0));
+    }
 }
 
 /* SPEC 9.2 */
