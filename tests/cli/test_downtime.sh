@@ -51,7 +51,7 @@ has out '^web +44 s .* unexpected in B$'
 jq '.roles = [{name: "web", node: "node1"}] | .updates[0].breaks = ["web"]' calm.json >broken.json
 ends 1 simulate broken.json --engine heap --out broken
 has out '^node2 +Succeeded .* ServiceFailed$'
-has out '^node2: service web failed to start'
+has out '^node2: service web failed on an updated node'
 has broken/report.html 'On <strong>node2</strong>: service web'
 has broken/report.html 'node2</bdi></th><td><strong class="PartiallyFailed">Succeeded.*After its turn: service web'
 ends 0 report broken --format junit

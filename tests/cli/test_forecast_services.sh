@@ -56,7 +56,7 @@ lacks 'only the promotion score'
 # Former primaries that need a person, and an agent that elects late.
 backup 'a b' "$(database suse:SAPHana)" "$with_primary" >cib.xml
 forecast
-has '^Fails      .: service db failed to start'
+has '^Fails      .: service db failed on an updated node'
 has '^Note       db: with AUTOMATED_REGISTER=false'
 holds c.json '[.roles[] | select(.promotable) | .monitor] == ["25000ms", "25000ms"]'
 backup 'a b' "$(database suse:SAPHana AUTOMATED_REGISTER=true)" "$with_primary" >cib.xml
