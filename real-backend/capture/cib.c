@@ -121,10 +121,12 @@ static void make_readable(xmlNode *cib, const char *feature_set, struct cau_text
 char *capture_cib_prepare(const char *text, const char *feature_set, struct cau_text *notes,
                           char **reterr_why)
 {
-    xmlDoc *doc = tree_parse(text);
+    xmlDoc *doc = xml_read(text, XML_PARSE_NOBLANKS, reterr_why);
     xmlNode *cib = doc == NULL ? NULL : xmlDocGetRootElement(doc);
     xmlNode *config = cib == NULL ? NULL : tree_child(cib, "configuration");
-    *reterr_why = NULL;
+    if (*reterr_why != NULL) {
+        return NULL;
+    }
     if (doc == NULL) {
         const xmlError *wrong = xmlGetLastError();
         const char *message =

@@ -13,10 +13,7 @@
 
 xmlDoc *tree_parse(const char *text)
 {
-    int options = XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_NONET | XML_PARSE_COMPACT |
-                  XML_PARSE_HUGE | XML_PARSE_NOBLANKS;
-    size_t size = strlen(text);
-    return size > INT32_MAX ? NULL : xmlReadMemory(text, (int)size, NULL, NULL, options);
+    return xml_read(text, XML_PARSE_NOBLANKS, NULL);
 }
 
 char *tree_print(xmlDoc *doc)

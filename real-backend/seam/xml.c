@@ -1,16 +1,94 @@
 /* See xml.h. */
 #include "real-backend/seam/xml.h"
 
+#include "core/shell/text.h"
+
+#include <libxml/SAX2.h>
 #include <libxml/parser.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
+
+/* A large CIB needs XML_PARSE_HUGE, which also lifts libxml2's limits on nesting and on the
+ * expansion of entities. These callbacks enforce ours instead. */
+struct limits {
+    size_t items;
+    char *error;
+};
+
+static void stop_parser(xmlParserCtxt *parser, char *error)
+{
+    struct limits *limits = parser->_private;
+    free(limits->error);
+    limits->error = error;
+    xmlStopParser(parser);
+}
+
+static void on_element(void *ctx, const xmlChar *name, const xmlChar *prefix, const xmlChar *uri,
+                       int namespace_count, const xmlChar **namespaces, int attribute_count,
+                       int defaulted_count, const xmlChar **attributes)
+{
+    xmlParserCtxt *parser = ctx;
+    struct limits *limits = parser->_private;
+    limits->items += 1 + (size_t)attribute_count;
+    if (parser->nodeNr > XML_DEPTH_MAX) {
+        stop_parser(parser, cau_sentence("line %d: elements are nested deeper than the limit of %d "
+                                         "levels",
+                                         xmlSAX2GetLineNumber(ctx), XML_DEPTH_MAX));
+    } else if (limits->items > XML_ITEMS_MAX) {
+        stop_parser(parser, cau_sentence("has more than the limit of %d elements and attributes",
+                                         XML_ITEMS_MAX));
+    } else {
+        xmlSAX2StartElementNs(ctx, name, prefix, uri, namespace_count, namespaces, attribute_count,
+                              defaulted_count, attributes);
+    }
+}
+
+/* NOLINTNEXTLINE(readability-non-const-parameter): libxml2 defines the signature */
+static void on_entity(void *ctx, const xmlChar *name, int type, const xmlChar *public_id,
+                      const xmlChar *system_id, xmlChar *content)
+{
+    (void)name;
+    (void)type;
+    (void)public_id;
+    (void)system_id;
+    (void)content;
+    stop_parser(ctx, cau_sentence("line %d: its DOCTYPE declares an entity; the limit is 0 "
+                                  "entities, since a CIB has none",
+                                  xmlSAX2GetLineNumber(ctx)));
+}
+
+xmlDoc *xml_read(const char *text, int options, char **reterr_why)
+{
+    size_t size = text == NULL ? 0 : strlen(text);
+    xmlParserCtxt *parser = size == 0 || size > INT32_MAX ? NULL : xmlNewParserCtxt();
+    struct limits limits = {0};
+    xmlDoc *doc = NULL;
+    xmlResetLastError();
+    if (parser != NULL) {
+        parser->_private = &limits;
+        parser->sax->startElementNs = on_element;
+        parser->sax->entityDecl = on_entity;
+        options |= XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_NONET | XML_PARSE_COMPACT |
+                   XML_PARSE_HUGE;
+        doc = xmlCtxtReadMemory(parser, text, (int)size, NULL, NULL, options);
+        xmlFreeParserCtxt(parser);
+    }
+    if (limits.error != NULL) {
+        xmlFreeDoc(doc);
+        doc = NULL;
+    }
+    if (reterr_why != NULL) {
+        *reterr_why = limits.error;
+    } else {
+        free(limits.error);
+    }
+    return doc;
+}
 
 xmlDoc *xml_parse(const char *text)
 {
-    size_t size = text == NULL ? 0 : strlen(text);
-    int options = XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_NONET | XML_PARSE_COMPACT;
-    return size == 0 || size > INT32_MAX ? NULL
-                                         : xmlReadMemory(text, (int)size, NULL, NULL, options);
+    return xml_read(text, 0, NULL);
 }
 
 const xmlNode *xml_root(xmlDoc *doc)

@@ -5,8 +5,15 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
-/* NULL: it is no XML. Free it with xmlFreeDoc. */
+#define XML_DEPTH_MAX 256     /* levels below the root, as in Pacemaker's own parser */
+#define XML_ITEMS_MAX 5000000 /* elements and attributes: about 1 GB of memory */
+
+/* NULL: it is no XML, or beyond a limit. Free it with xmlFreeDoc. */
 xmlDoc *xml_parse(const char *text);
+
+/* The same with further XML_PARSE_ options. `reterr_why`, unless NULL, gets a malloc'd message if a
+ * limit was exceeded, and else NULL: xmlGetLastError() describes errors of syntax. */
+xmlDoc *xml_read(const char *text, int options, char **reterr_why);
 const xmlNode *xml_root(xmlDoc *doc);
 
 bool xml_is(const xmlNode *node, const char *name);
