@@ -32,6 +32,7 @@ struct session {
     uint64_t *looks; /* LOOKs that the watcher was asked for and has not answered */
     size_t look_count;
     struct lines in, out;
+    size_t out_sent; /* bytes at the front of `out` that have been written */
     struct pollfd *fds;
     uint64_t last_n;
     cau_msec watcher_at; /* no watcher before */
@@ -253,11 +254,16 @@ static bool read_requests(struct session *session)
 /* False: nobody reads any more. */
 static bool write_lines(struct session *session)
 {
-    ssize_t written = write(STDOUT_FILENO, session->out.data, session->out.size);
+    ssize_t written = write(STDOUT_FILENO, session->out.data + session->out_sent,
+                            session->out.size - session->out_sent);
     if (written < 0) {
         return errno == EAGAIN || errno == EINTR;
     }
-    lines_drop(&session->out, (size_t)written);
+    session->out_sent += (size_t)written;
+    if (session->out_sent >= session->out.size / 2) { /* else a long line takes quadratic time */
+        lines_drop(&session->out, session->out_sent);
+        session->out_sent = 0;
+    }
     return true;
 }
 
@@ -275,7 +281,7 @@ static bool turn(struct session *session)
 {
     struct pollfd *fds = session->fds;
     size_t count = session->child_count;
-    bool full = session->out.size > QUEUE_MAX;
+    bool full = session->out.size - session->out_sent > QUEUE_MAX;
     fds[0] = (struct pollfd){.fd = STDIN_FILENO, .events = POLLIN};
     fds[1] = (struct pollfd){.fd = session->out.size > 0 ? STDOUT_FILENO : -1, .events = POLLOUT};
     for (size_t i = 0; i < count; i++) {

@@ -8,6 +8,8 @@
  *
  * A node of another architecture says so instead of hello; STARTING is repeated with its helper.
  *
+ * Login scripts may print before the helper starts. That is skipped, and quoted if no hello comes.
+ *
  * A child has ended when its process is gone and its output is read to the end. A connection shared
  * with others (ControlMaster) can keep the output open longer than the process: after a moment it
  * is not waited for. The child gets a session of its own, so that an interrupt from the terminal
@@ -17,6 +19,7 @@
 #include "core/shell/owned.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/seam/session_command.h"
+#include "real-backend/seam/session_text.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -27,9 +30,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define LINE_MAX_SIZE (16u << 20)
-#define WORDS_KEPT    1024u /* of what the child says on standard error */
-#define START_MS      30000 /* until the helper says hello */
+#define LINE_MAX_SIZE (256u << 20)          /* a look holds the CIB and two views of it */
+#define HELLO_START   "{\"kind\":\"Hello\"" /* as wire.c writes it */
+#define START_MS      30000                 /* until the helper says hello */
 #define COPY_MS       120000
 #define LINGER_MS     300  /* output after the process has gone */
 #define STOP_MS       1000 /* after its input was closed, before it is killed */
@@ -50,9 +53,9 @@ struct real_session {
     struct cau_pool pool; /* of the line being told */
     char *line;           /* what came of the next line */
     size_t line_size, line_capacity;
-    char words[WORDS_KEPT + 1];
-    size_t words_size;
-    char *why; /* why we end the child ourselves, or NULL */
+    struct session_text text;
+    char *why;     /* why we end the child ourselves, or NULL */
+    char *machine; /* the architecture named by the last line before the hello, or NULL */
     struct real_helper helper;
     uint64_t n;
     uint64_t rest_ms;
@@ -61,7 +64,7 @@ struct real_session {
     enum state state;
     unsigned handles; /* of the child, that are open */
     bool exited, out_ended, copied, process_open;
-    bool chosen, start_again; /* the helper was changed: in this try; by this child's answer */
+    bool chosen; /* the helper was changed in this try */
 };
 
 static void begin(struct real_session *session);
@@ -69,36 +72,9 @@ static void ended(struct real_session *session);
 
 /* ---- ends ---- */
 
-/* Behind a jump host ssh ends with these lines, whatever went wrong. */
-static bool says_nothing(const char *line)
-{
-    return strstr(line, "by UNKNOWN port 65535") != NULL ||
-           strstr(line, "_exchange_identification: Connection closed") != NULL ||
-           strcmp(line, "stdio forwarding failed") == 0;
-}
-
-/* The last useful line that the child said on standard error, without its end; "" if there is none.
- */
-static const char *last_words(struct real_session *session)
-{
-    char *words = session->words;
-    size_t size = session->words_size;
-    for (;;) {
-        while (size > 0 && strchr(" \r\n\t", words[size - 1]) != NULL) {
-            size--;
-        }
-        words[size] = '\0';
-        char *line = strrchr(words, '\n');
-        if (line == NULL || !says_nothing(line + 1)) {
-            return line == NULL ? words : line + 1;
-        }
-        size = (size_t)(line - words);
-    }
-}
-
 static char *why_it_ended(struct real_session *session)
 {
-    const char *words = last_words(session);
+    const char *words = session_text_last_error(&session->text);
     if (session->why != NULL) {
         char *why = session->why;
         session->why = NULL;
@@ -123,6 +99,7 @@ static void free_session(struct real_session *session)
     cau_pool_done(&session->pool);
     free(session->line);
     free(session->why);
+    free(session->machine);
     free(session->destination);
     free(session);
 }
@@ -214,23 +191,21 @@ static void greeted(struct real_session *session, const struct wire_said *said)
     }
     uv_timer_stop(&session->timer);
     session->state = UP;
+    session->text.banner_size = 0;
     session->copied = false;
     session->rest_ms = REST_MIN_MS;
     session->calls->up(session->ctx, said);
 }
 
-/* False: the line does not name the node's architecture. */
-static bool take_machine(struct real_session *session, const char *line, size_t size)
+/* The architecture that the line ends with, malloc'd, or NULL. */
+static char *machine_in(const char *line, size_t size)
 {
-    size_t before = strlen(SESSION_OTHER_MACHINE);
-    if (size < before || memcmp(line, SESSION_OTHER_MACHINE, before) != 0) {
-        return false;
-    }
-    CAU_OWNED char *machine = strndup(line + before, size - before);
-    session->chosen = true;
-    session->start_again = real_helper_choose(&session->helper, session->cluster->helper,
-                                              wire_text(machine), &session->why);
-    return true;
+    const char *blank = memrchr(line, ' ', size);
+    size_t marker = strlen(SESSION_OTHER_MACHINE);
+    size_t before = blank == NULL ? 0 : (size_t)(blank - line) + 1;
+    return before >= marker && memcmp(line + before - marker, SESSION_OTHER_MACHINE, marker) == 0
+               ? strndup(line + before, size - before)
+               : NULL;
 }
 
 static void take_line(struct real_session *session, const char *line, size_t size)
@@ -240,8 +215,16 @@ static void take_line(struct real_session *session, const char *line, size_t siz
     if (session->why != NULL || (session->state != STARTING && session->state != UP)) {
         return;
     }
-    if (session->state == STARTING && !session->chosen && take_machine(session, line, size)) {
-        return;
+    if (session->state == STARTING) {
+        /* a banner need not end with a line break */
+        const char *hello = memmem(line, size, HELLO_START, strlen(HELLO_START));
+        if (hello == NULL) {
+            cau_replace(&session->machine, machine_in(line, size));
+            session_text_add_banner(&session->text, line, size);
+            return;
+        }
+        size -= (size_t)(hello - line);
+        line = hello;
     }
     if (!wire_read_said(line, size, &said, &session->pool, &why)) {
         end_child(session, cau_sentence("not a line of the helper's: %s", why == NULL ? "" : why));
@@ -264,7 +247,7 @@ static bool keep(struct real_session *session, const char *data, size_t size)
         return false;
     }
     if (needed > session->line_capacity) {
-        size_t capacity = 2 * needed;
+        size_t capacity = needed < LINE_MAX_SIZE / 2 ? 2 * needed : LINE_MAX_SIZE;
         char *longer = realloc(session->line, capacity);
         if (longer == NULL) {
             return false;
@@ -285,7 +268,7 @@ static void take_output(struct real_session *session, const char *data, size_t s
         if (session->line_size == 0 && stop != NULL && length <= LINE_MAX_SIZE) {
             take_line(session, data, length); /* whole: no need to keep it */
         } else if (!keep(session, data, length)) {
-            end_child(session, cau_sentence("a line of the helper's is longer than %u MiB",
+            end_child(session, cau_sentence("the node sent a message above the limit of %u MiB",
                                             LINE_MAX_SIZE >> 20));
         } else if (stop != NULL) {
             size_t whole = session->line_size;
@@ -296,20 +279,6 @@ static void take_output(struct real_session *session, const char *data, size_t s
         data += length;
         size -= length;
     }
-}
-
-static void take_words(struct real_session *session, const char *data, size_t size)
-{
-    if (size > WORDS_KEPT) {
-        data += size - WORDS_KEPT;
-        size = WORDS_KEPT;
-    }
-    size_t over =
-        session->words_size + size > WORDS_KEPT ? session->words_size + size - WORDS_KEPT : 0;
-    memmove(session->words, session->words + over, session->words_size - over);
-    memcpy(session->words + session->words_size - over, data, size);
-    session->words_size = session->words_size - over + size;
-    session->words[session->words_size] = '\0';
 }
 
 static void give_room(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
@@ -326,7 +295,7 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buf)
     if (got > 0 && out) {
         take_output(session, buf->base, (size_t)got);
     } else if (got > 0) {
-        take_words(session, buf->base, (size_t)got);
+        session_text_add_errors(&session->text, buf->base, (size_t)got);
     } else if (got < 0) {
         uv_read_stop(stream);
         session->out_ended = session->out_ended || out;
@@ -416,9 +385,10 @@ static void start(struct real_session *session, char *command, uint64_t limit_ms
         uv_pipe_init(session->loop, pipes[i], 0);
         pipes[i]->data = session;
     }
-    session->exited = session->out_ended = session->start_again = false;
-    session->line_size = session->words_size = 0;
-    session->words[0] = '\0';
+    session->exited = session->out_ended = false;
+    cau_replace(&session->machine, NULL);
+    session->line_size = 0;
+    session->text = (struct session_text){0};
     session->exit_status = session->term_signal = 0;
     session->process.data = session;
     int rc = spawn(session, command);
@@ -463,7 +433,10 @@ static void begin_copy(struct real_session *session)
 
 static void go_down(struct real_session *session)
 {
-    CAU_OWNED char *why = why_it_ended(session);
+    if (session->state == STARTING) {
+        session_text_add_banner(&session->text, session->line, session->line_size);
+    }
+    CAU_OWNED char *why = session_text_quote_banner(&session->text, why_it_ended(session));
     session->state = RESTING;
     session->chosen = false;
     uv_timer_start(&session->timer, on_timer, session->rest_ms, 0);
@@ -479,13 +452,25 @@ static bool lacks_helper(const struct real_session *session)
            (session->exit_status == 0 && session->term_signal == 0);
 }
 
+/* Has the node asked for the helper of another architecture, and is there one? */
+static bool change_helper(struct real_session *session)
+{
+    if (session->chosen || session->machine == NULL || session->exit_status != 1) {
+        return false;
+    }
+    session->chosen = true;
+    session->text.banner_size = 0;
+    return real_helper_choose(&session->helper, session->cluster->helper, session->machine,
+                              &session->why);
+}
+
 /* The child is gone, all its handles are closed. */
 static void ended(struct real_session *session)
 {
     uv_timer_stop(&session->timer);
     if (session->state == STOPPING) {
         uv_close((uv_handle_t *)&session->timer, timer_closed);
-    } else if (session->state == STARTING && session->why == NULL && session->start_again) {
+    } else if (session->state == STARTING && session->why == NULL && change_helper(session)) {
         begin(session);
     } else if (session->state == STARTING && session->why == NULL && lacks_helper(session) &&
                !session->copied && *session->destination != '\0') {

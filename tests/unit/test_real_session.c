@@ -72,7 +72,7 @@ static int flood(void)
     static char much[1 << 20];
     hello(WIRE_VERSION);
     memset(much, 'x', sizeof much);
-    for (int i = 0; i < 17; i++) {
+    for (int i = 0; i < 257; i++) {
         fwrite(much, 1, sizeof much, stdout);
     }
     fflush(stdout);
@@ -115,7 +115,18 @@ static int play(const char *destination, const char *command)
                         "kex_exchange_identification: Connection closed by remote host\r\n"
                         "Connection closed by UNKNOWN port 65535\r\n");
         return 255;
+    } else if (strcmp(destination, "banner") == 0) {
+        printf("Welcome!\r\n\nmachine room\n{\"motd\":1}\n\033[0m");
+    } else if (strcmp(destination, "nologin") == 0) {
+        printf("\033[1mLog in as\r\n\n   \"admin\" instead.");
+        return 142;
+    } else if (strcmp(destination, "chatty") == 0) {
+        for (int i = 0; i < 10000; i++) {
+            printf("0123456789012345678901234567890123456789012345678\n");
+        }
+        return 1;
     } else if (strcmp(destination, "nonsense") == 0) {
+        hello(WIRE_VERSION);
         printf("Welcome to this machine!\n");
         fflush(stdout);
         return answer();
@@ -262,7 +273,7 @@ static void test_lines(void)
 static void test_long_lines(void)
 {
     struct rig rig;
-    size_t size = 5 << 20;
+    size_t size = 40 << 20;
     char *text = malloc(size + 1);
     CU_ASSERT_PTR_NOT_NULL_FATAL(text);
     memset(text, 'y', size);
@@ -318,7 +329,9 @@ static void test_what_cannot_be(void)
         {"newer", "down the helper there speaks version 9 of the protocol, not 1\n"},
         {"mute", "copied \ndown no helper answered (exit status 0)\n"},
         {"readonly", "down sh: cannot create: Read-only file system\n"},
-        {"flood", "up fake\ndown a line of the helper's is longer than 16 MiB\n"},
+        {"flood", "up fake\ndown the node sent a message above the limit of 256 MiB\n"},
+        {"nologin", "down no helper answered (exit status 142); the login printed "
+                    "\"\\u001b[1mLog in as \"admin\" instead.\"\n"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct rig rig;
@@ -331,10 +344,27 @@ static void test_what_cannot_be(void)
     }
     struct rig rig;
     begin(&rig, "nonsense");
-    run(&rig, 1);
-    CU_ASSERT_NSTRING_EQUAL(rig.log, "down not a line of the helper's: ", 33);
-    run(&rig, 1); /* tries again */
+    run(&rig, 2);
+    CU_ASSERT_NSTRING_EQUAL(rig.log, "up fake\ndown not a line of the helper's: ", 41);
+    run(&rig, 2); /* tries again */
     CU_ASSERT_EQUAL(rig.downs, 2);
+    end(&rig);
+}
+
+static void test_login_banners(void)
+{
+    struct rig rig;
+    struct wire_request die = {.verb = WIRE_ASK, .name = "die"};
+    begin(&rig, "banner");
+    run(&rig, 1);
+    real_session_send(rig.session, &die);
+    run(&rig, 1);
+    is_log(&rig, "up fake\ndown last words\n");
+    end(&rig);
+    begin(&rig, "chatty");
+    run(&rig, 1);
+    CU_ASSERT_PTR_NOT_NULL(strstr(rig.log, "678...\"\n"));
+    CU_ASSERT(strlen(rig.log) < 300);
     end(&rig);
 }
 
@@ -482,6 +512,7 @@ static const struct unit_test tests[] = {
     {"the helper on this machine", test_the_helper_here},
     {"it begins anew", test_it_begins_anew},
     {"what cannot be is told in a sentence", test_what_cannot_be},
+    {"login banners", test_login_banners},
     {"no ssh at all", test_no_ssh_at_all},
     {"the helper is copied", test_the_helper_is_copied},
     {"the copy is synced before it gets its name", test_the_copy_is_synced},
