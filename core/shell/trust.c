@@ -3,6 +3,7 @@
  */
 #include "core/shell/trust.h"
 
+#include "core/shell/file.h"
 #include "core/shell/owned.h"
 
 #include <errno.h>
@@ -11,6 +12,7 @@
 #include <limits.h>
 #include <pwd.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -63,7 +65,8 @@ static bool is_trusted(enum cau_trust whom, uid_t owner)
 static char *name_of(uid_t user)
 {
     const struct passwd *entry = getpwuid(user);
-    return entry != NULL ? strdup(entry->pw_name) : cau_sentence("%lu", (unsigned long)user);
+    return entry != NULL ? cau_sentence("%s", entry->pw_name)
+                         : cau_sentence("%lu", (unsigned long)user);
 }
 
 /* Many systems give each user a group of their own, which may write what they make. */
@@ -99,14 +102,23 @@ static bool others_may_write(const struct walk *walk)
 static char *remedy(const struct walk *walk, const char *reached, bool last, bool owned)
 {
     bool root = walk->whom == CAU_TRUST_ROOT;
-    if ((walk->about.st_mode & S_ISVTX) != 0 || (!owned && !last)) {
-        return cau_sentence("use a directory owned by %s", root ? "root" : "you");
+    const char *whose = root ? "root" : "you";
+    if ((walk->about.st_mode & S_ISVTX) != 0) {
+        return cau_sentence("use a directory owned by %s", whose);
     }
     if (owned) {
         return cau_sentence("fix it with `chmod go-w %s`", reached);
     }
     CAU_OWNED char *self = name_of(root ? 0 : geteuid());
-    return self != NULL ? cau_sentence("fix it with `chown %s %s`", self, reached) : NULL;
+    if (S_ISLNK(walk->about.st_mode)) {
+        return cau_sentence("fix it with `chown -h %s %s`", self, reached);
+    }
+    if (!last) {
+        return cau_sentence("use a directory owned by %s, or `chown %s %s`", whose, self, reached);
+    }
+    return others_may_write(walk)
+               ? cau_sentence("fix it with `chown %s %s && chmod go-w %s`", self, reached, reached)
+               : cau_sentence("fix it with `chown %s %s`", self, reached);
 }
 
 /* 0, or -EPERM with the sentence. */
@@ -242,4 +254,56 @@ int cau_trust_open(const char *path, enum cau_trust whom, char **ret_path, char 
     }
     *reterr_why = walk.why;
     return rc;
+}
+
+static bool is_inherited(const char *path)
+{
+    static const char *const directories[] = {"/dev/fd/", "/proc/self/fd/"};
+    for (size_t i = 0; i < sizeof directories / sizeof *directories; i++) {
+        size_t size = strlen(directories[i]);
+        if (strncmp(path, directories[i], size) == 0) {
+            return path[size + strspn(path + size, "0123456789")] == '\0';
+        }
+    }
+    return strcmp(path, "/dev/stdin") == 0 || strcmp(path, "/dev/null") == 0;
+}
+
+char *cau_trust_check(const char *path, enum cau_trust whom)
+{
+    struct walk walk = {.path = path, .whom = whom, .fd = -1};
+    if (!is_inherited(path) && begin(&walk, path) == 0) {
+        go(&walk);
+    }
+    if (walk.fd >= 0) {
+        close(walk.fd);
+    }
+    return walk.why;
+}
+
+char *cau_trust_read(const char *path, size_t *ret_size, char **reterr_why)
+{
+    *reterr_why = cau_trust_check(path, CAU_TRUST_CALLER);
+    if (*reterr_why != NULL) {
+        return NULL;
+    }
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    char *data = fd < 0 ? NULL : cau_read_all(fd, PTRDIFF_MAX / 4, ret_size);
+    if (data == NULL) {
+        *reterr_why = cau_sentence("%s: cannot be read: %s", path, strerror(errno));
+    }
+    if (fd >= 0) {
+        close(fd);
+    }
+    return data;
+}
+
+char *cau_trust_check_command(const char *command)
+{
+    static const char ends[] = " \t\n;&|<>()";
+    const char *word = command + strspn(command, " \t\n");
+    bool quoted = *word == '\'' || *word == '"';
+    size_t size = quoted ? strcspn(word + 1, (char[]){*word, '\0'}) : strcspn(word, ends);
+    CAU_OWNED char *path = cau_sentence("%.*s", (int)size, word + quoted);
+    bool is_file = strchr(path, '/') != NULL && access(path, F_OK) == 0;
+    return is_file ? cau_trust_check(path, CAU_TRUST_CALLER) : NULL;
 }

@@ -20,4 +20,16 @@ uid_t cau_trust_caller(void);
  * a sentence; -EPERM: others could change it, and the sentence says what mends that. */
 int cau_trust_open(const char *path, enum cau_trust whom, char **ret_path, char **reterr_why);
 
+/* The same check for a file that the caller then reads or runs by name. Standard input, an
+ * inherited descriptor (/dev/fd/N) and /dev/null pass: whoever started this process chose them.
+ * Returns NULL, or a message (malloc'd). */
+char *cau_trust_check(const char *path, enum cau_trust whom);
+
+/* Checks the program of a shell command, if the command begins with its path. NULL, or a message.
+ */
+char *cau_trust_check_command(const char *command);
+
+/* Reads a whole file that passes cau_trust_check for CAU_TRUST_CALLER. NULL with a message. */
+char *cau_trust_read(const char *path, size_t *ret_size, char **reterr_why);
+
 #endif

@@ -3,6 +3,7 @@
 
 #include "core/shell/rows.h"
 #include "real-backend/node/base/job.h"
+#include "real-backend/node/base/owner.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -104,10 +105,7 @@ int confine_read(const char *name, struct confine *ret, char **reterr_why)
     if (path == NULL || access(path, F_OK) != 0) {
         *reterr_why = cau_sentence("there is no configuration \"%s\" in " FOLDER, name);
         rc = -ENOENT;
-    } else if (!node_is_roots(path)) {
-        *reterr_why = cau_sentence("%s must be a regular file that belongs to root and is writable "
-                                   "by nobody else",
-                                   path);
+    } else if ((*reterr_why = node_check_file(path)) != NULL) {
         rc = -EINVAL;
     } else if ((text = node_read_file(path, &size)) == NULL) {
         *reterr_why = cau_sentence("%s: %s", path, strerror(errno));

@@ -8,6 +8,7 @@
 #include "real-backend/node/storage.h"
 
 #include "core/shell/file.h"
+#include "real-backend/node/base/owner.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -55,10 +56,9 @@ static char *run_probe(const char *path)
 {
     const char *const argv[] = {path, NULL};
     NODE_TOOL tool = {.argv = argv, .limit_ms = PROBE_MS};
-    if (!node_is_roots(path)) {
-        return cau_sentence("%s must be a regular file that belongs to root and is writable by "
-                            "nobody else",
-                            STORAGE_PROBE);
+    char *unsafe = node_check_file(path);
+    if (unsafe != NULL) {
+        return unsafe;
     }
     int rc = node_tool_run(&tool);
     if (rc != 0) {

@@ -1,8 +1,8 @@
 /* See outside.h. */
 #include "real-backend/seam/outside.h"
 
-#include "core/cli/talk.h"
 #include "core/shell/plain.h"
+#include "core/shell/trust.h"
 #include "real-backend/node/base/job.h"
 
 #include <fcntl.h>
@@ -11,7 +11,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define HTTP_MS 20000
+#define HTTP_MS        20000
+#define NOT_EXECUTABLE 126 /* as the shell exits */
 
 /* ---- children ---- */
 
@@ -95,6 +96,11 @@ char *real_outside_find(const char *program)
 
 struct real_said real_outside_run(const char *const *argv, const char *input, cau_msec limit_ms)
 {
+    bool shell = strcmp(argv[0], "sh") == 0 && strcmp(argv[1], "-c") == 0;
+    char *unsafe = shell ? cau_trust_check_command(argv[2]) : NULL;
+    if (unsafe != NULL) {
+        return (struct real_said){.status = NOT_EXECUTABLE, .why = unsafe};
+    }
     CAU_OWNED char *program = real_outside_find(argv[0]);
     NODE_TOOL tool = {
         .argv = argv, .program = program, .inherits = true, .input = input, .limit_ms = limit_ms};
@@ -124,7 +130,8 @@ static bool is_url(const char *text)
 static char *say_address(struct cau_text *config, const char *where, const char *path)
 {
     char *why = NULL;
-    CAU_OWNED char *text = is_url(where) ? strdup(where) : cau_read_file(where, &(size_t){0}, &why);
+    CAU_OWNED char *text =
+        is_url(where) ? strdup(where) : cau_trust_read(where, &(size_t){0}, &why);
     char *rest = text != NULL && strncmp(text, "\xef\xbb\xbf", 3) == 0 ? text + 3 : text;
     bool found = false;
     for (char *line; (line = strsep(&rest, "\r\n")) != NULL;) {

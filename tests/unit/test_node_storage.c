@@ -104,8 +104,10 @@ static void probes(void)
     put(STORAGE_PROBE, "#!/bin/sh\necho no ceph\nexit 7\n", 0700);
     says(STORAGE_PROBE " failed with exit code 7: no ceph");
     put(STORAGE_PROBE, "#!/bin/sh\nexit 0\n", 0722);
-    says(STORAGE_PROBE " must be a regular file that belongs to root and is writable by nobody "
-                       "else");
+    CAU_OWNED char *unsafe = cau_sentence("%s/storage-probe must belong to root and be writable by "
+                                          "nobody else; fix it with `chmod go-w %s/storage-probe`",
+                                          folder, folder);
+    says(unsafe);
     put(STORAGE_PROBE, "#!/bin/sh\nexit 0\n", 0600);
     says(STORAGE_PROBE " cannot be run: Permission denied");
     put("bin/drbdsetup",

@@ -91,19 +91,6 @@ int node_write(const char *where, const char *text)
     return path == NULL ? rc : cau_file_replace(path, 0600, text, strlen(text));
 }
 
-bool node_is_of_root(const struct stat *about)
-{
-    bool test = getenv("CAUCUS_NODE_ROOT") != NULL;
-    return (about->st_uid == 0 || (test && about->st_uid == geteuid())) &&
-           (about->st_mode & (S_IWGRP | S_IWOTH)) == 0;
-}
-
-bool node_is_roots(const char *path)
-{
-    struct stat about;
-    return lstat(path, &about) == 0 && S_ISREG(about.st_mode) && node_is_of_root(&about);
-}
-
 bool node_is_name(const char *name, size_t max)
 {
     static const char letters[] =

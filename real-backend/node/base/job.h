@@ -72,6 +72,8 @@ bool node_canceled(void);
 /* Until the next boot: the restart that is needed has to go through the firmware. */
 #define NODE_FIRMWARE NODE_RUN "/firmware-required"
 
+#define NODE_OUTPUT_MAX (64u << 20) /* of a tool's standard output, and so of a CIB */
+
 /* A program, run to its end: no shell, argv as it is, standard error kept apart. */
 struct node_tool {
     const char *const *argv; /* NULL-ended */
@@ -86,10 +88,11 @@ struct node_tool {
     /* given each whole line of standard output when set, instead of collecting it */
     void (*line)(void *ctx, const char *line, size_t size);
     void *ctx;
-    char *output, *errors; /* malloc'd, NUL-ended, at most 16 MiB and 64 KiB; of node_tool_end */
+    char *output, *errors; /* malloc'd, NUL-ended, at most 64 MiB and 64 KiB; of node_tool_end */
     size_t output_size;
     int status; /* exit code; 128 + signal; 127 not found, or no answer */
     bool timed_out;
+    bool output_truncated;     /* it reached NODE_OUTPUT_MAX, and was ended */
     cau_msec took_ms;          /* from its beginning to its end, or until that was noticed */
     struct node_tool_run *run; /* from its beginning to its end */
     int error;                 /* -errno: it could not begin */
@@ -116,11 +119,6 @@ char *node_path(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /* Is there something at "ROOT" + `format`? */
 bool node_has(const char *format, ...) __attribute__((format(printf, 1, 2)));
-
-/* May only root have put it there? In a test, who tests. And is it a regular file besides? */
-struct stat;
-bool node_is_of_root(const struct stat *about);
-bool node_is_roots(const char *path);
 
 /* A name of letters, digits, ".", "_" and "-", of which it begins with no dot or minus? */
 bool node_is_name(const char *name, size_t max);

@@ -1,9 +1,4 @@
-/* Can only root change a file, and the way to it? core/shell/trust.h looks users up by name, which
- * a static program cannot do on another distribution. */
-#ifndef NODE_HOTFIX_OWNER_H
-#define NODE_HOTFIX_OWNER_H
+/* The check of hotfixes' owners. */
+#include "real-backend/node/base/owner.h"
 
-/* Of an absolute path. NULL, or a sentence. */
-char *hotfix_check_owner(const char *path);
-
-#endif
+#define hotfix_check_owner node_check_owner

@@ -5,6 +5,7 @@
  * nonsense is ended, but not in an installation: half of one is worse than a wrong report of a
  * whole one. A flood is ended in any case. */
 #include "real-backend/node/base/job.h"
+#include "real-backend/node/base/owner.h"
 #include "real-backend/node/plugin/plugin.h"
 
 #include <errno.h>
@@ -46,20 +47,16 @@ static const char *const folders[] = {PLUGIN_PACKAGED, PLUGIN_LOCAL};
 /* The program in one folder; NULL without a sentence when it is not there. */
 static char *find_in(const char *folder, const char *name, char **reterr_why)
 {
-    struct stat about, above;
-    CAU_OWNED char *dir = node_path("%s", folder), *path = node_path("%s/%s", folder, name);
-    if (dir == NULL || path == NULL) {
+    struct stat about;
+    CAU_OWNED char *path = node_path("%s/%s", folder, name), *unsafe = NULL;
+    if (path == NULL) {
         *reterr_why = cau_sentence("plug-in %s: no memory", name);
-    } else if (lstat(path, &about) < 0 || stat(dir, &above) < 0) {
+    } else if (lstat(path, &about) < 0) {
         if (errno != ENOENT && errno != ENOTDIR) {
             *reterr_why = cau_sentence("plug-in %s: %s: %s", name, path, strerror(errno));
         }
-    } else if (!S_ISREG(about.st_mode)) {
-        *reterr_why = cau_sentence("plug-in %s: %s must be a regular file", name, path);
-    } else if (!node_is_of_root(&about) || !node_is_of_root(&above)) {
-        *reterr_why = cau_sentence("plug-in %s: %s must belong to root and be writable by nobody "
-                                   "else",
-                                   name, node_is_of_root(&about) ? dir : path);
+    } else if ((unsafe = node_check_file(path)) != NULL) {
+        *reterr_why = cau_sentence("plug-in %s: %s", name, unsafe);
     } else if ((about.st_mode & S_IXUSR) == 0) {
         *reterr_why = cau_sentence("plug-in %s: %s must be executable", name, path);
     } else {
@@ -379,6 +376,9 @@ static cau_msec grace_of(const struct plugin_order *order)
 static void run_it(struct ear *ear, const char *path, const char *input)
 {
     const char *argv[] = {path, NULL, NULL, NULL};
+    const char *sudo = getenv("SUDO_UID");
+    CAU_OWNED char *caller = sudo != NULL ? cau_sentence("SUDO_UID=%s", sudo) : NULL;
+    const char *env[] = {caller, NULL}; /* for node_check_program */
     struct node_tool tool = {
         .argv = argv,
         .input = input,
@@ -389,6 +389,7 @@ static void run_it(struct ear *ear, const char *path, const char *input)
     };
     if (strcmp(path, PLUGIN_SELF) == 0) {
         tool.holds_busy = true;
+        tool.env = env;
         argv[1] = "plugin";
         argv[2] = ear->order->name;
     }

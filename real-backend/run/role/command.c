@@ -7,6 +7,7 @@
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/role/role.h"
+#include "real-backend/run/trusted.h"
 #include "scenarios/format/profile.h"
 
 #include <inttypes.h>
@@ -237,6 +238,22 @@ static void note_zone(const struct run_request *request, const char *what, char 
     }
 }
 
+static void note_secrets(const struct run_request *request)
+{
+    const struct cau_options *options = &request->options;
+    bool arguments = options->plugin_argument_count > 0;
+    bool commands = run_has_command(options->gates, options->gate_count) ||
+                    run_has_command(options->receivers, options->receiver_count);
+    if (arguments || commands) {
+        run_say(
+            request,
+            "note: %s%s%s go into the cluster's configuration and Pacemaker's log; keep secrets "
+            "out of them",
+            arguments ? "the arguments of plug-ins" : "", arguments && commands ? " and " : "",
+            commands ? "the commands of gates and notices" : "");
+    }
+}
+
 static int set(struct task *task)
 {
     struct run_request *request = task->request;
@@ -250,10 +267,7 @@ static int set(struct task *task)
     if (profile == NULL) {
         return code != 0 ? code : run_say_why(request, NULL, CAU_EXIT_INTERNAL);
     }
-    if (request->options.plugin_argument_count > 0) {
-        run_say(request, "note: the arguments of plug-ins go into the cluster's configuration and "
-                         "Pacemaker's log; keep secrets out of them");
-    }
+    note_secrets(request);
     note_zone(request, "schedule", request->schedule, request->rule_count);
     note_zone(request, "window", request->options.windows, request->options.window_count);
     CAU_OWNED char *coded = wire_base64(profile, strlen(profile));
@@ -404,6 +418,7 @@ int run_cmd_role(struct run_request *request)
         return CAU_EXIT_USAGE;
     }
     if (verb->on_node != NULL) {
+        unsetenv("SUDO_UID"); /* the role acts for nobody but root, whoever started Pacemaker */
         return verb->on_node(request);
     }
     struct real_cluster cluster;

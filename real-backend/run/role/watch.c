@@ -1,9 +1,9 @@
 /* The role at work on its node: waits for the schedule, starts `caucus run`, and moves on when that
  * hands the run over. All it remembers stands in the cluster, so it may be killed at any moment. */
 #include "core/cli/calendar.h"
-#include "core/cli/talk.h"
 #include "core/shell/exit.h"
 #include "core/shell/owned.h"
+#include "core/shell/trust.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/notice/notice.h"
@@ -35,7 +35,7 @@ static char *check_files(const struct cau_options *options)
     const char *scripts[] = {options->pre_script, options->post_script};
     char *why = notice_check(options);
     for (size_t i = 0; i < 2 && why == NULL; i++) {
-        free(scripts[i] != NULL ? cau_read_file(scripts[i], &(size_t){0}, &why) : NULL);
+        free(scripts[i] != NULL ? cau_trust_read(scripts[i], &(size_t){0}, &why) : NULL);
     }
     return why;
 }
