@@ -41,6 +41,7 @@ static const char *const verbs[] = {
     [WIRE_CHECK] = "Check",
     [WIRE_HISTORY] = "History",
     [WIRE_KEEP] = "Keep",
+    [WIRE_DEDUPLICATE] = "Deduplicate",
 };
 _Static_assert(COUNT(verbs) == WIRE_VERBS, "a word for each verb");
 const struct cau_words wire_words_verb = {"verb", verbs, COUNT(verbs)};
@@ -136,6 +137,10 @@ static const struct cau_field request_rows[] = {
     PLAIN(struct wire_request, skip_checks, BOOL),
     PLAIN(struct wire_request, lock, BOOL),
     PLAIN(struct wire_request, stop_stack, BOOL),
+    PLAIN(struct wire_request, offset, UINT),
+    PLAIN(struct wire_request, append, BOOL),
+    PLAIN(struct wire_request, more, BOOL),
+    PLAIN(struct wire_request, pieces, BOOL),
 };
 const struct cau_fields wire_fields_request = FIELDS(struct wire_request, "request", request_rows);
 
@@ -156,6 +161,7 @@ static const struct cau_field cluster_rows[] = {
     PLAIN(struct wire_cluster, simulate, TEXT),      PLAIN(struct wire_cluster, store, TEXT),
     PLAIN(struct wire_cluster, quorum_before, MSEC), PLAIN(struct wire_cluster, quorum_after, MSEC),
     PLAIN(struct wire_cluster, holder, TEXT),        PLAIN(struct wire_cluster, fencing, TEXT),
+    PLAIN(struct wire_cluster, too_large, BOOL),
 };
 static const struct cau_fields cluster = FIELDS(struct wire_cluster, "cluster", cluster_rows);
 
@@ -182,6 +188,8 @@ static const struct cau_field said_rows[] = {
     PART(struct wire_said, update, wire_fields_update),
     WORD(struct wire_said, boot, boot),
     WORD(struct wire_said, soft, soft_boot),
+    PLAIN(struct wire_said, offset, UINT),
+    PLAIN(struct wire_said, more, BOOL),
 };
 const struct cau_fields wire_fields_said = FIELDS(struct wire_said, "line", said_rows);
 
@@ -227,6 +235,33 @@ bool wire_read_said(const char *line, size_t size, struct wire_said *ret, struct
 const char *wire_text(const char *text)
 {
     return text == NULL ? "" : text;
+}
+
+/* ---- files ---- */
+
+size_t wire_piece_size(const char *text, size_t size)
+{
+    if (size <= WIRE_PIECE) {
+        return size;
+    }
+    const char *last = memrchr(text, '\n', WIRE_PIECE);
+    if (last != NULL) {
+        return (size_t)(last - text) + 1;
+    }
+    for (size = WIRE_PIECE; size > WIRE_PIECE - 3 && ((uint8_t)text[size] & 0xc0) == 0x80;) {
+        size--;
+    }
+    return size;
+}
+
+char *wire_digest(const char *text, size_t size, char ret[WIRE_DIGEST])
+{
+    uint64_t hash = UINT64_C(0xcbf29ce484222325); /* FNV-1a */
+    for (size_t i = 0; i < size; i++) {
+        hash = (hash ^ (uint8_t)text[i]) * UINT64_C(0x100000001b3);
+    }
+    snprintf(ret, WIRE_DIGEST, "%zu:%016" PRIx64, size, hash);
+    return ret;
 }
 
 /* ---- the lock ---- */

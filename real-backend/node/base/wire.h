@@ -19,6 +19,10 @@
 #define WIRE_KEY     64  /* bytes of a key, and its NUL */
 #define WIRE_LOCK    160 /* bytes of a lock's value, and its NUL */
 
+#define WIRE_PIECE    ((size_t)1 << 20)   /* bytes of a run's file in one line */
+#define WIRE_FILE_MAX ((size_t)256 << 20) /* bytes of such a file */
+#define WIRE_DIGEST   40                  /* bytes of wire_digest, and its NUL */
+
 #define WIRE_LATEST_RUNS 20u /* older runs say little about a cluster of today */
 
 /* The names of the self-updating role's run directories, for fnmatch, and their ending. */
@@ -28,40 +32,44 @@
 #define WIRE_ROLE_CLUSTER "/etc/caucus/cluster.json"
 
 enum wire_verb {
-    WIRE_WATCH,      /* from now on tell looks: of the node, and with `cluster` of all of it */
-    WIRE_LOOK,       /* look once more, now: the next look has `asked` = n */
-    WIRE_CONFIG,     /* how the cluster is configured: notes "nodelist", "quorum", "totem" */
-    WIRE_LOCK_READ,  /* end: lock (may be empty), progress */
-    WIRE_LOCK_WRITE, /* expect ("" = none was ever written) -> want, progress, holder; end as
-                        LOCK_READ */
-    WIRE_WHAT_IF,    /* note "simulate": crm_simulate's XML with `node` in standby, or with name
- WIRE_IN_SERVICE out of it */
-    WIRE_SETTLE,     /* text: a CIB, name: "scores" or none; notes "cib" and "simulate": what
-                        Pacemaker would make of it until it is at rest */
-    WIRE_SUSPEND,    /* key, node, node_id, mode, away, text: the note on its services */
-    WIRE_RESUME,     /* key, node, node_id, mode, away: those to bring back (none: leave them);
-                        failback, limit_s */
-    WIRE_RESTART,    /* key, boot: only while this is the boot id; restart, bypass, plugin, run */
-    WIRE_ABLE,       /* plugin: note "live" if its updates may be installed while roles run */
-    WIRE_SCAN,       /* key, run (may be "": a scan outside a run), plugin, arguments, pins */
-    WIRE_STAGE,      /* key, run, plugin, arguments, updates */
-    WIRE_INSTALL,    /* key, run, plugin, arguments, updates */
-    WIRE_SCRIPT,     /* key, name ("pre" or "post"), text; run by its #! line, or by /bin/sh */
-    WIRE_SAVE,       /* key, run, name, text: a file of the run's folder on this node */
-    WIRE_FETCH,      /* run: a note for each file saved there; or name: for those of the latest
-                        runs whose names begin so */
-    WIRE_ACK,        /* request `target` was taken up */
-    WIRE_RAISE,      /* key: the newest schema of the CIB; cannot be undone */
-    WIRE_ASK,        /* a request of an operator: name (Stop, Pause, Resume), text (who) */
-    WIRE_UPDATING,   /* node, node_id, text: "suspended", or "" = taken into runs again */
-    WIRE_NODE_STATE, /* node, text: the per-node state attribute; text "" removes it */
-    WIRE_ROLE,       /* name: see cluster/role.h */
-    WIRE_CANCEL,     /* ask request `target` to end early; its own end still comes */
-    WIRE_MANAGE,     /* name (an action of `caucus plugin`), plugin, arguments, text (base64) */
-    WIRE_CHECK,      /* node, arguments (probe -> operand): notes, see check/probe.h */
-    WIRE_HISTORY,    /* run, or none for all runs in brief: notes "RUN/FILE" with what can be read
-                        of reports and records, and "damaged" with such a name */
-    WIRE_KEEP,       /* text: how many runs to keep, or none; the end tells the number */
+    WIRE_WATCH,       /* from now on tell looks: of the node, and with `cluster` of all of it */
+    WIRE_LOOK,        /* look once more, now: the next look has `asked` = n */
+    WIRE_CONFIG,      /* how the cluster is configured: notes "nodelist", "quorum", "totem" */
+    WIRE_LOCK_READ,   /* end: lock (may be empty), progress */
+    WIRE_LOCK_WRITE,  /* expect ("" = none was ever written) -> want, progress, holder; end as
+                         LOCK_READ */
+    WIRE_WHAT_IF,     /* note "simulate": crm_simulate's XML with `node` in standby, or with name
+  WIRE_IN_SERVICE out of it */
+    WIRE_SETTLE,      /* text: a CIB, name: "scores" or none; notes "cib" and "simulate": what
+                         Pacemaker would make of it until it is at rest */
+    WIRE_SUSPEND,     /* key, node, node_id, mode, away, text: the note on its services */
+    WIRE_RESUME,      /* key, node, node_id, mode, away: those to bring back (none: leave them);
+                         failback, limit_s */
+    WIRE_RESTART,     /* key, boot: only while this is the boot id; restart, bypass, plugin, run */
+    WIRE_ABLE,        /* plugin: note "live" if its updates may be installed while roles run */
+    WIRE_SCAN,        /* key, run (may be "": a scan outside a run), plugin, arguments, pins */
+    WIRE_STAGE,       /* key, run, plugin, arguments, updates */
+    WIRE_INSTALL,     /* key, run, plugin, arguments, updates */
+    WIRE_SCRIPT,      /* key, name ("pre" or "post"), text; run by its #! line, or by /bin/sh */
+    WIRE_SAVE,        /* key, run, name, text: a file of the run's folder on this node. `text` goes
+                         to `offset`: with `append` of the file itself, else of a replacement that
+                         takes its place unless `more`. Error ESPIPE: bytes before it are missing */
+    WIRE_FETCH,       /* run: a note for each file saved there; or name: for those of the latest
+                         runs whose names begin so */
+    WIRE_ACK,         /* request `target` was taken up */
+    WIRE_RAISE,       /* key: the newest schema of the CIB; cannot be undone */
+    WIRE_ASK,         /* a request of an operator: name (Stop, Pause, Resume), text (who) */
+    WIRE_UPDATING,    /* node, node_id, text: "suspended", or "" = taken into runs again */
+    WIRE_NODE_STATE,  /* node, text: the per-node state attribute; text "" removes it */
+    WIRE_ROLE,        /* name: see cluster/role.h */
+    WIRE_CANCEL,      /* ask request `target` to end early; its own end still comes */
+    WIRE_MANAGE,      /* name (an action of `caucus plugin`), plugin, arguments, text (base64) */
+    WIRE_CHECK,       /* node, arguments (probe -> operand): notes, see check/probe.h */
+    WIRE_HISTORY,     /* run, or none for all runs in brief: notes "RUN/FILE" with what can be read
+                         of reports and records, and "damaged" with such a name */
+    WIRE_KEEP,        /* text: how many runs to keep, or none; the end tells the number */
+    WIRE_DEDUPLICATE, /* expect: the lock as it must be; away: ids of nvpairs, of which the first
+                         gets the value `text` and the others are deleted */
     WIRE_VERBS
 };
 
@@ -105,6 +113,7 @@ struct wire_update {
 struct wire_request {
     uint64_t n;      /* rises, from 1 */
     uint64_t target; /* ACK: id of an operator's request; CANCEL: n of one of ours */
+    uint64_t offset; /* SAVE */
     const char *key, *node, *node_id, *boot, *plugin, *run, *name, *text;
     const char *expect, *want, *progress; /* locks as text; base64 */
     const char *holder;                   /* LOCK_WRITE: who has it, base64; NULL = as it was */
@@ -122,6 +131,9 @@ struct wire_request {
     bool bypass;      /* RESTART: the node wants no soft one */
     bool clear; /* SAVE: drop damaged reports first; LOCK_WRITE: remove the nodes' notes afterwards;
                    RESUME: constraints of ours are left over */
+    bool append, more; /* SAVE */
+    bool pieces; /* FETCH, HISTORY: a file may come as several notes, and without a beginning whose
+                    wire_digest is in `arguments` under the note's name */
     bool cluster;
     bool skip_checks; /* SCAN: of packages and space */
     bool lock;        /* LOOK: tell also the lock in this node's own copy of the CIB */
@@ -163,6 +175,7 @@ struct wire_cluster {
     const char *fencing;  /* stonith_admin's history: the last fencing of each node that worked */
     const char *store;    /* without Pacemaker: the node's own store, see store.h; else "" */
     const char *holder;   /* likewise: who has its lock */
+    bool too_large;       /* the CIB or a tool's output exceeds NODE_OUTPUT_MAX, and is left out */
 };
 
 struct wire_look {
@@ -180,6 +193,7 @@ extern const struct cau_words wire_words_kind; /* "Hello" .. */
 /* One line of the helper's. */
 struct wire_said {
     uint64_t n;       /* the request it is about; 0 = none */
+    uint64_t offset;  /* NOTE: of this piece in its file */
     uint64_t version; /* HELLO: WIRE_VERSION */
     cau_msec at;      /* HELLO: the node's clock */
     const char *name; /* HELLO: the helper's version; NOTE: what the text is */
@@ -192,6 +206,7 @@ struct wire_said {
     uint8_t code;  /* END: enum cau_result_code */
     uint8_t why;   /* END of FAILED: enum cau_reason, a cause that is known, as in cau_result */
     uint8_t boot, soft; /* END of RESTART: enum cau_boot, cau_soft_boot, as in cau_result */
+    bool more;          /* NOTE: another piece of the file follows */
 };
 
 extern const struct cau_fields wire_fields_request, wire_fields_said, wire_fields_update;
@@ -217,6 +232,12 @@ bool wire_lock_scan(const char *text, struct cau_lock *ret);
 
 /* The same text, or "" for NULL. */
 const char *wire_text(const char *text);
+
+/* How many of these bytes make the next piece: whole lines if possible, else whole characters. */
+size_t wire_piece_size(const char *text, size_t size);
+
+/* "SIZE:HASH", to recognize a copy. It does not resist forgery. */
+char *wire_digest(const char *text, size_t size, char ret[WIRE_DIGEST]);
 
 /* Bytes as base64, one line, malloc'd (NULL: no memory), and back (NULL also for anything else). */
 char *wire_base64(const void *data, size_t size);
