@@ -3,6 +3,7 @@
 #include "core/cli/talk.h"
 #include "core/cli/units.h"
 #include "core/shell/exit.h"
+#include "core/shell/owned.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -183,9 +184,20 @@ static int refuse(const struct cau_flags *flags, const char *name)
     return code;
 }
 
+/* `previous` is the value that this flag had so far, or NULL. */
+static void note_repeated(const struct cau_flags *flags, const struct cau_flag *flag,
+                          const char **previous, const char *text)
+{
+    if (*previous != NULL && strcmp(*previous, text) != 0 && strstr(flag->value, "...") == NULL) {
+        CAU_OWNED char *command = strndup(flags->command, strcspn(flags->command, " "));
+        cau_say(command != NULL ? command : "", CAU_FLAG_REPEATED, flag->name, text, *previous);
+    }
+    *previous = *text != '\0' ? text : NULL;
+}
+
 /* Takes a word that begins with a dash, and its value. Returns how many words that are, or an exit
- * code below 0. */
-static int take_dashed(const struct cau_flags *flags, void *into, char **argv)
+ * code below 0. `values` has the latest value of each flag. */
+static int take_dashed(const struct cau_flags *flags, void *into, char **argv, const char **values)
 {
     const char *equals = strchr(argv[0], '='), *value = equals != NULL ? equals + 1 : NULL;
     const char *next = argv[1];
@@ -218,6 +230,9 @@ static int take_dashed(const struct cau_flags *flags, void *into, char **argv)
     }
     int code = flag != NULL ? take_flag(flags, into, flag, value)
                             : cau_flags_option(flags, into, option, value != NULL ? value : "true");
+    if (code == 0 && flag != NULL && !truth) {
+        note_repeated(flags, flag, &values[flag - flags->list], value != NULL ? value : "");
+    }
     return code != 0 ? -code : words;
 }
 
@@ -228,10 +243,14 @@ int cau_flags_read(const struct cau_flags *flags, void *into, char **argv)
             return CAU_FLAGS_HELP;
         }
     }
+    CAU_OWNED const char **values = calloc(flags->count + 1, sizeof *values);
+    if (values == NULL) {
+        return cau_say_why("", NULL, CAU_EXIT_INTERNAL);
+    }
     while (*argv != NULL) {
         int taken = 1, code = 0;
         if (argv[0][0] == '-' && argv[0][1] != '\0') {
-            taken = take_dashed(flags, into, argv);
+            taken = take_dashed(flags, into, argv, values);
             code = taken < 0 ? -taken : 0;
         } else {
             code = flags->word != NULL

@@ -1,6 +1,9 @@
 /* Command lines: each command has a table of its flags, by which its line is read and its --help is
  * written. `--flag VALUE` and `--flag=VALUE` are the same; the options of a run are flags as well
- * where a command takes them. */
+ * where a command takes them.
+ *
+ * A flag whose `value` ends in "..." is a list, and its `take` collects the values. Any other flag
+ * keeps its last value, with a note if that replaces a different one. */
 #ifndef CAU_FLAGS_H
 #define CAU_FLAGS_H
 
@@ -51,6 +54,9 @@ struct cau_flags {
 };
 
 #define CAU_FLAGS_HELP (-1)
+
+/* The note about a flag, its new value and its old one. */
+#define CAU_FLAG_REPEATED "note: %s: given more than once; \"%s\" replaces \"%s\""
 
 /* Reads the words from `argv` to the NULL at its end. Returns 0, CAU_FLAGS_HELP when --help is
  * among them, or CAU_EXIT_USAGE (or what a function above returned) after a sentence. */

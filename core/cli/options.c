@@ -321,24 +321,41 @@ static char *trimmed(char *text)
     return text;
 }
 
-/* "a,b, c" as a list of names; an empty text is an empty list. */
-static int set_split(struct cau_options *options, const struct cau_option *option, const char *text,
-                     char **reterr_why)
+static bool has_name(char *const *names, size_t count, const char *name)
 {
-    struct cau_value value = {.kind = CAU_VALUE_NAMES};
-    char *copy = strdup(text), **names = calloc(strlen(text) + 1, sizeof *names), *rest = copy;
-    int r = -ENOMEM;
-
-    if (copy && names) {
-        while (*text && rest) {
-            names[value.count++] = trimmed(strsep(&rest, ","));
+    for (size_t i = 0; i < count; i++) {
+        if (strcmp(names[i], name) == 0) {
+            return true;
         }
-        value.names = names;
-        r = cau_option_set(options, option, &value, reterr_why);
     }
-    free(names);
-    free(copy);
-    return r;
+    return false;
+}
+
+/* Appends to the list of this layer; the layer's first flag replaces the list below. The text is
+ * one rule, or names such as "a,b, c". An empty text, or the rule "none", empties the list. */
+static int set_list(struct cau_options *options, const struct cau_option *option, const char *text,
+                    char **reterr_why)
+{
+    bool empties = !*text || (option->check && strcmp(text, "none") == 0);
+    size_t kept = cau_option_is_given(options, option) && !empties ? *count_of(options, option) : 0;
+    CAU_OWNED char *copy = strdup(text);
+    CAU_OWNED char **names = calloc(kept + strlen(text) + 1, sizeof *names);
+    struct cau_value value = {.kind = CAU_VALUE_NAMES, .names = names, .count = kept};
+
+    if (!copy || !names) {
+        return -ENOMEM;
+    }
+    for (size_t i = 0; i < kept; i++) {
+        names[i] = (*(char ***)place(options, option))[i];
+    }
+    for (char *rest = empties ? NULL : copy; rest;) {
+        char *name = option->check ? strsep(&rest, "") : trimmed(strsep(&rest, ","));
+
+        if (option->check || option->ordered || !has_name(names, kept, name)) {
+            names[value.count++] = name;
+        }
+    }
+    return cau_option_set(options, option, &value, reterr_why);
 }
 
 /* One table more, or the first one of this layer, which replaces those of the layer below. */
@@ -368,26 +385,6 @@ static int set_table(struct cau_options *options, const struct cau_option *optio
     return r;
 }
 
-/* Likewise one rule more; "none" takes all away. */
-static int set_rule(struct cau_options *options, const struct cau_option *option, const char *text,
-                    char **reterr_why)
-{
-    bool given = cau_option_is_given(options, option);
-    size_t before = given ? *count_of(options, option) : 0;
-    CAU_OWNED char **rules = calloc(before + 1, sizeof *rules);
-    struct cau_value value = {.kind = CAU_VALUE_NAMES, .names = rules};
-
-    if (!rules) {
-        return -ENOMEM;
-    }
-    for (size_t i = 0; i < before; i++) {
-        rules[i] = (*(char ***)place(options, option))[i];
-    }
-    rules[before] = (char *)(uintptr_t)text;
-    value.count = *text && strcmp(text, "none") != 0 ? before + 1 : 0;
-    return cau_option_set(options, option, &value, reterr_why);
-}
-
 int cau_option_set_text(struct cau_options *options, const struct cau_option *option,
                         const char *text, char **reterr_why)
 {
@@ -397,7 +394,7 @@ int cau_option_set_text(struct cau_options *options, const struct cau_option *op
     char *end;
 
     if (option->type == CAU_OPTION_NAMES) {
-        return (option->check ? set_rule : set_split)(options, option, text, reterr_why);
+        return set_list(options, option, text, reterr_why);
     }
     if (option->type == CAU_OPTION_TABLES) {
         return set_table(options, option, text, reterr_why);

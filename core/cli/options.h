@@ -109,6 +109,7 @@ struct cau_option {
     size_t offset, count_offset; /* in struct cau_options */
     uint8_t type;                /* enum cau_option_type */
     uint8_t sets;                /* of enum cau_option_set */
+    bool ordered; /* NAMES: a sequence; in a set, a name that a later flag repeats counts once */
 };
 
 extern const struct cau_option cau_option_table[];
@@ -176,9 +177,8 @@ void cau_options_done(struct cau_options *options);
 int cau_option_set(struct cau_options *options, const struct cau_option *option,
                    const struct cau_value *value, char **reterr_why);
 
-/* The same from the command line: names are separated by commas, a switch is true or false. Of
- * tables one is written; the next one of the same layer (see `given`) is that of the next plug-in.
- */
+/* The same from the command line: names are separated by commas, a switch is true or false. Within
+ * a layer (see `given`) lists accumulate, and each table is that of the next plug-in. */
 int cau_option_set_text(struct cau_options *options, const struct cau_option *option,
                         const char *text, char **reterr_why);
 
@@ -220,9 +220,9 @@ size_t cau_options_warnings(const struct cau_options *options, uint32_t plugin_c
 
 /* The table as text: everything about one option or about all of them (option NULL), the lines of
  * --help for some parameter sets (the options used most, then the others), the OPTIONS section of a
- * man page. */
+ * man page. `omit` is an option whose name the command uses for a flag of its own, or NULL. */
 void cau_options_explain(FILE *file, const struct cau_option *option);
-void cau_options_help(FILE *file, unsigned sets);
+void cau_options_help(FILE *file, unsigned sets, const struct cau_option *omit);
 void cau_options_help_more(FILE *file, unsigned sets);
 void cau_options_man(FILE *file);
 

@@ -67,7 +67,7 @@ static void print_range(FILE *file, const struct cau_option *option)
         break;
     case CAU_OPTION_NAMES:
         fputs(option->check ? "a list; on the command line one to a flag, or none"
-                            : "names, separated by commas on the command line",
+                            : "names; on the command line separated by commas, or one to a flag",
               file);
         break;
     case CAU_OPTION_PROBABILITY:
@@ -196,8 +196,9 @@ static void print_short(FILE *file, const struct cau_option *option)
     cau_flags_row(file, flag_of(option, flag), value, what);
 }
 
-/* The topics from `first` to before `end`, of these sets. */
-static void print_topics(FILE *file, size_t first, size_t end, unsigned sets)
+/* The topics from `first` to before `end`, of these sets, without the option `omit` (or NULL). */
+static void print_topics(FILE *file, size_t first, size_t end, unsigned sets,
+                         const struct cau_option *omit)
 {
     for (size_t t = first; t < end; t++) {
         const char *title = topics[t].title;
@@ -205,7 +206,7 @@ static void print_topics(FILE *file, size_t first, size_t end, unsigned sets)
         for (const char *const *name = topics[t].names; *name; name++) {
             const struct cau_option *option = cau_option_find(*name);
 
-            if (option->sets & sets) {
+            if ((option->sets & sets) && option != omit) {
                 if (title) {
                     fprintf(file, "\n%s:\n", title);
                 }
@@ -216,16 +217,16 @@ static void print_topics(FILE *file, size_t first, size_t end, unsigned sets)
     }
 }
 
-void cau_options_help(FILE *file, unsigned sets)
+void cau_options_help(FILE *file, unsigned sets, const struct cau_option *omit)
 {
-    print_topics(file, 0, 1, sets);
+    print_topics(file, 0, 1, sets, omit);
     fprintf(file, "\nMINUTES is a number or a duration: 90s, 1h30m, 01:30:00. "
-                  "--NAME=VALUE works too.\n");
+                  "--NAME=VALUE works too.\nRepeat a flag with ... to add to its list.\n");
 }
 
 void cau_options_help_more(FILE *file, unsigned sets)
 {
-    print_topics(file, 1, TOPICS, sets);
+    print_topics(file, 1, TOPICS, sets, NULL);
     fprintf(file, "\nOne option in detail: `caucus policy explain NAME`; all of them: "
                   "`caucus help options`.\n");
 }
@@ -238,8 +239,10 @@ void cau_help_options(FILE *file)
         file,
         "The options of an updating run, for `caucus run` and for simulations. In profiles and\n"
         "scenarios they have underscores: max_failed_nodes. The default is in [brackets].\n\n"
-        "NAME,... is a list: n1,n2 or \"n1, n2\". MINUTES is a number of minutes or a duration:\n"
-        "90s, 1h30m, \"30 min\", 01:30:00 or PT30M.\n");
+        "NAME,... is a list: n1,n2 or \"n1, n2\". Repeat a flag with ... to add to its list. That\n"
+        "list replaces a profile's, and a note names what is dropped. Any other flag keeps its\n"
+        "last value, with a note. MINUTES is a number of minutes or a duration: 90s, 1h30m,\n"
+        "\"30 min\", 01:30:00 or PT30M.\n");
     for (size_t t = 0; t < TOPICS; t++) {
         fprintf(file, "\n%s:\n", topics[t].title);
         for (const char *const *name = topics[t].names; *name; name++) {

@@ -55,7 +55,7 @@ struct run_request {
     const char *word;    /* of `lock` and `plugin`: what to do */
     const char *operand; /* of `plugin`: what follows CLUSTER, or NULL */
     const char *profile, *out, *resume_dir;
-    const char *skip; /* `check`: rules, apart by commas; or NULL */
+    char *skip;       /* `check`: rules, apart by commas; or NULL */
     cau_msec wait_ms; /* `lock take`, `status`: for somebody else's lock */
     bool json, progress, quiet, resume, take_over, when_expired, if_any, clusterless, help,
         no_forecast;

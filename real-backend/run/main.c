@@ -73,7 +73,7 @@ static void help(const struct run_command *command)
                     : command->which == RUN_RECOVER ? CAU_SET_RECOVER
                                                     : 0;
     if (sets != 0) {
-        cau_options_help(stdout, sets);
+        cau_options_help(stdout, sets, NULL);
     }
     run_request_help(command);
     if (sets != 0) {

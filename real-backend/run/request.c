@@ -1,9 +1,10 @@
 /* Command lines: see command.h. */
 #include "core/cli/calendar.h"
 #include "core/cli/flags.h"
+#include "core/cli/options_notes.h"
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/history/wait.h"
@@ -24,6 +25,7 @@ static int take_resume(void *into, const struct cau_flag *flag, const char *text
 static bool is_resumed(const void *into, const char *next);
 static int take_set(void *into, const struct cau_flag *flag, const char *text);
 static int take_schedule(void *into, const struct cau_flag *flag, const char *text);
+static int take_skip(void *into, const struct cau_flag *flag, const char *text);
 
 #define AT(member) CAU_FLAG_AT(run_request, member)
 
@@ -31,8 +33,8 @@ static const struct cau_flag flags[] = {
     {.what = "Options from a file"},
     {"--profile", "FILE", "read options from a JSON file or from CAU's XML; flags override them",
      CAU_FLAG_TEXT, RUN_RUN | RUN_SCAN | RUN_CHECK | RUN_ROLE, AT(profile)},
-    {"--set", "NAME=VALUE", "the same as --NAME VALUE; policy.NAME=VALUE works too", CAU_FLAG_CALL,
-     RUN_RUN | RUN_SCAN | RUN_CHECK | RUN_ROLE, .take = take_set},
+    {"--set", "NAME=VALUE...", "the same as --NAME VALUE; policy.NAME=VALUE works too",
+     CAU_FLAG_CALL, RUN_RUN | RUN_SCAN | RUN_CHECK | RUN_ROLE, .take = take_set},
     {.what = "Output"},
     {"--out", "DIR", "the run directory [a new one among the runs of this host]", CAU_FLAG_TEXT,
      RUN_RUN | RUN_RECOVER, AT(out)},
@@ -45,7 +47,7 @@ static const struct cau_flag flags[] = {
     {"--quiet", NULL, "print nothing, only set the exit code", CAU_FLAG_TRUTH,
      RUN_STATUS | RUN_LOCK, AT(quiet)},
     {.what = "Rules"},
-    {"--skip", "RULE,...", "leave these rules out", CAU_FLAG_TEXT, RUN_CHECK, AT(skip)},
+    {"--skip", "RULE,...", "leave these rules out", CAU_FLAG_CALL, RUN_CHECK, .take = take_skip},
     {.what = "Continuing a run"},
     {"--resume", "[DIR]", "continue an interrupted run of this host: the latest, or the one in DIR",
      CAU_FLAG_CALL, RUN_RUN, .take = take_resume, .follows = is_resumed},
@@ -261,6 +263,17 @@ static int take_schedule(void *into, const struct cau_flag *flag, const char *te
     return 0;
 }
 
+static int take_skip(void *into, const struct cau_flag *flag, const char *text)
+{
+    struct run_request *request = into;
+    if (*text == '\0') {
+        return wrong(request, flag->name, "the value is empty");
+    }
+    cau_replace(&request->skip, cau_sentence("%s%s%s", wire_text(request->skip),
+                                             request->skip != NULL ? "," : "", text));
+    return 0;
+}
+
 /* Behind --resume: no CLUSTER is a directory. */
 static bool is_resumed(const void *into, const char *next)
 {
@@ -312,9 +325,14 @@ static int take_words(struct run_request *request)
 static int take_options(struct run_request *request)
 {
     struct cau_options *options = &request->options;
+    const char *command = request->command->name;
     char *why = NULL;
     if (request->profile != NULL && scenario_profile_read(request->profile, options, &why) != 0) {
         return run_say_why(request, why, CAU_EXIT_INPUT);
+    }
+    CAU_AT_END(cau_options_done) struct cau_options profile = {0};
+    if (cau_options_copy(&profile, options) != 0) {
+        return run_say_why(request, NULL, CAU_EXIT_INTERNAL);
     }
     cau_options_begin_layer(options);
     if (request->command->which == RUN_RECOVER) {
@@ -325,10 +343,11 @@ static int take_options(struct run_request *request)
     }
     for (size_t i = 0; i < request->setting_count; i++) {
         const struct run_setting *setting = &request->settings[i];
-        if (cau_option_set_text(options, setting->option, setting->text, &why) != 0) {
+        if (cau_option_set_flag(command, options, setting->option, setting->text, &why) != 0) {
             return run_say_why(request, why, CAU_EXIT_USAGE);
         }
     }
+    cau_options_note_dropped(command, &profile, options, "the profile");
     if (cau_options_check_sets(options, &why) != 0) {
         return run_say_why(request, why, CAU_EXIT_USAGE);
     }
@@ -397,6 +416,7 @@ int run_request_read(struct run_request *ret, const struct run_command *command,
 void run_request_done(struct run_request *request)
 {
     cau_options_done(&request->options);
+    free(request->skip);
 }
 
 /* Those that every command takes, or those that only some do. */

@@ -373,6 +373,10 @@ static int put_factors(const struct campaign *campaign, char *const *values, str
     for (uint32_t i = 0; i < campaign->factor_count && rc == 0; i++) {
         const char *path = campaign->factors[i].path;
         if (strncmp(path, "policy.", 7) == 0) {
+            const struct cau_option *option = cau_option_find_any(path + 7);
+            if (option != NULL && option->type == CAU_OPTION_NAMES && option->check == NULL) {
+                settings[(*setting_count)++] = setting_of(path, ""); /* it replaces the names */
+            }
             settings[*setting_count] = setting_of(path, values[i]);
             rc = settings[(*setting_count)++] != NULL ? 0 : -ENOMEM;
         } else if (strncmp(path, CAMPAIGN_SETTINGS, strlen(CAMPAIGN_SETTINGS)) != 0) {
@@ -387,7 +391,7 @@ struct scenario *campaign_cell(const struct campaign *campaign, uint32_t policy,
 {
     const struct campaign_policy *p = &campaign->policies[policy];
     size_t own = p->setting_count, count = own;
-    char **settings = calloc(own + campaign->factor_count + 1, sizeof *settings);
+    char **settings = calloc(own + 2 * (size_t)campaign->factor_count + 1, sizeof *settings);
     char *profile = campaign_profile_path(campaign, policy), *text = NULL;
     struct scenario *scenario = NULL;
     struct scn_json *root =
@@ -401,7 +405,7 @@ struct scenario *campaign_cell(const struct campaign *campaign, uint32_t policy,
         }
     }
     if (text != NULL) {
-        const struct scenario_over over = {profile, (const char *const *)settings, count};
+        const struct scenario_over over = {profile, (const char *const *)settings, count, NULL};
         scenario = scenario_read(text, strlen(text), &over, reterr_why);
     }
     if (scenario != NULL) {

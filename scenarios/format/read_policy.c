@@ -1,4 +1,5 @@
 /* The policy in a scenario: options, by the option table. */
+#include "core/cli/options_notes.h"
 #include "scenarios/format/read.h"
 
 #include "scenarios/format/profile.h"
@@ -166,7 +167,7 @@ static void apply_setting(struct scn_reader *reader, const char *setting,
                  option ? option->name : "");
     } else if (!option) {
         refuse_option(reader, &policy, "unknown option", name);
-    } else if (cau_option_set_text(options, option, equals + 1, &why) < 0) {
+    } else if (cau_option_set_flag(reader->over.command, options, option, equals + 1, &why) < 0) {
         scn_fail_with(reader, &policy, why);
     }
 }
@@ -182,6 +183,21 @@ static void apply_settings(struct scn_reader *reader, struct cau_options *option
         apply_setting(reader, reader->over.settings[i], options);
     }
     cau_option_rows_add(&reader->over_given, &options->given);
+}
+
+/* Applies one layer, with a note about the list entries from `source` that it drops. */
+static void apply_layer(struct scn_reader *reader, struct cau_options *options,
+                        void (*apply)(struct scn_reader *, struct cau_options *),
+                        const char *source)
+{
+    struct cau_options below = {0};
+
+    reader->failed |= reader->over.command && cau_options_copy(&below, options) < 0;
+    apply(reader, options);
+    if (!reader->failed) {
+        cau_options_note_dropped(reader->over.command, &below, options, source);
+    }
+    cau_options_done(&below);
 }
 
 /* What is said over the scenario's policy wins over a coordinator's changes of it as well. */
@@ -281,8 +297,9 @@ void scn_read_policy(struct scn_reader *reader, const struct scn_at *at, const s
     cau_options_begin_layer(ret);
     scn_read_options(reader, at, ret);
     if (own) {
-        apply_profile(reader, ret);
-        apply_settings(reader, ret);
+        apply_layer(reader, ret, apply_profile, "the scenario");
+        apply_layer(reader, ret, apply_settings,
+                    reader->over.profile ? "the profile or the scenario" : "the scenario");
     } else {
         apply_over(reader, ret);
     }

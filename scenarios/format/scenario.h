@@ -391,6 +391,7 @@ struct scenario_over {
     const char *profile;         /* the path of a file of options (profile.h), or NULL */
     const char *const *settings; /* each "policy.NAME=VALUE" */
     size_t setting_count;
+    const char *command; /* prints notes about replaced values in this name; NULL: none */
 };
 
 /* Reads a scenario. On failure returns NULL and one sentence (malloc'd) that begins with the JSON

@@ -328,7 +328,7 @@ static void say_json(struct cau_text *ret, const struct answer *answer, const ch
 
 static int forecast(const struct request *request)
 {
-    const struct scenario_over over = sim_over_of(&request->over);
+    const struct scenario_over over = sim_over_of(&request->over, COMMAND);
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
     char *why = NULL;
     struct scenario *scenario = scenario_read_file(request->scenario, &over, &why);

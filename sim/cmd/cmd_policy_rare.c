@@ -19,6 +19,7 @@
 
 struct request {
     struct sim_over over;
+    const char *profile_argument; /* PROFILE, which a later --profile replaces */
     const char *scenario;
     struct sim_rare_options rare;
     bool required, seed_given, ladder_given, json;
@@ -95,7 +96,7 @@ static int take_profile(void *into, const char *word)
     if (request->over.profile != NULL) {
         return wrong(word, "one profile is enough");
     }
-    request->over.profile = word;
+    request->over.profile = request->profile_argument = word;
     return 0;
 }
 
@@ -303,7 +304,11 @@ static int answer_with(struct request *request, const struct scenario *scenario)
 static int estimate(struct request *request)
 {
     char *why = NULL;
-    const struct scenario_over over = sim_over_of(&request->over);
+    const char *first = request->profile_argument;
+    if (first != NULL && strcmp(first, request->over.profile) != 0) {
+        cau_say("policy", CAU_FLAG_REPEATED, "--profile", request->over.profile, first);
+    }
+    const struct scenario_over over = sim_over_of(&request->over, "policy");
     struct scenario *scenario = scenario_read_file(request->scenario, &over, &why);
     if (scenario == NULL) {
         return cau_say_why("policy", why, CAU_EXIT_INPUT);

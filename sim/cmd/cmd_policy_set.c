@@ -1,10 +1,11 @@
 /* caucus policy set: changes or creates a profile. */
 #define _GNU_SOURCE 1
 #include "core/cli/help.h"
+#include "core/cli/options_notes.h"
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
 #include "core/shell/file.h"
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
 #include "scenarios/format/clixml.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/profile.h"
@@ -53,9 +54,10 @@ static int set_one(struct cau_options *options, struct cau_option_rows *taken_ou
     }
     taken_out->has[option - cau_option_table] = equals[1] == '\0';
     if (equals[1] == '\0') {
+        options->given.has[option - cau_option_table] = false; /* a list starts afresh */
         return 0;
     }
-    return cau_option_set_text(options, option, equals + 1, &why) == 0
+    return cau_option_set_flag("policy", options, option, equals + 1, &why) == 0
                ? 0
                : cau_say_why("policy", why, CAU_EXIT_INPUT);
 }
@@ -133,7 +135,7 @@ static int check_names(const struct cau_options *options)
 static int set(const char *path, char **words, struct cau_options *options)
 {
     struct stat status;
-    struct cau_option_rows before, taken_out = {0};
+    struct cau_option_rows taken_out = {0};
     char *why = NULL;
     bool input = strcmp(path, "-") == 0, there = !input && stat(path, &status) == 0;
     if (there && is_xml(path)) {
@@ -145,7 +147,10 @@ static int set(const char *path, char **words, struct cau_options *options)
     if ((there || input || errno != ENOENT) && scenario_profile_read(path, options, &why) != 0) {
         return cau_say_why("policy", why, CAU_EXIT_INPUT);
     }
-    before = options->given;
+    CAU_AT_END(cau_options_done) struct cau_options before = {0};
+    if (cau_options_copy(&before, options) != 0) {
+        return cau_say_why("policy", NULL, CAU_EXIT_INTERNAL);
+    }
     cau_options_begin_layer(options);
     while (*words != NULL) {
         char *pair = pair_of(&words);
@@ -157,12 +162,13 @@ static int set(const char *path, char **words, struct cau_options *options)
         }
     }
     for (size_t i = 0; i < cau_option_count; i++) {
-        options->given.has[i] = (options->given.has[i] || before.has[i]) && !taken_out.has[i];
+        options->given.has[i] = (options->given.has[i] || before.given.has[i]) && !taken_out.has[i];
     }
     if (cau_options_check_sets(options, &why) < 0) {
         return cau_say_why("policy", why, CAU_EXIT_INPUT);
     }
     int code = check_names(options);
+    cau_options_note_dropped(code == 0 ? "policy" : NULL, &before, options, "the profile");
     return code != 0 ? code : save(path, options, there ? status.st_mode & 0777 : 0600);
 }
 

@@ -30,6 +30,7 @@
 
 struct request {
     struct sim_over over;
+    const char *profile_argument; /* PROFILE, which a later --profile replaces */
     const char *scenario, *engine, *decider;
     struct rival_decider who;
     struct sim_requirement requirements[REQUIRES_MAX];
@@ -69,7 +70,7 @@ static int take_profile(void *into, const char *word)
     if (request->over.profile != NULL) {
         return wrong(word, "one profile is enough");
     }
-    request->over.profile = word;
+    request->over.profile = request->profile_argument = word;
     return 0;
 }
 
@@ -77,7 +78,7 @@ static int take_profile(void *into, const char *word)
 
 static const struct cau_flag flag_list[] = {
     {"--on", "SCENARIO", "the cluster, and what may happen to it", CAU_FLAG_TEXT, AT(scenario)},
-    {"--require", "'P(EVENT)<X'",
+    {"--require", "'P(EVENT)<X'...",
      "what must be shown, as often as needed; X is a probability, 1e-6 at least, like 1e-4 or 0.1%",
      CAU_FLAG_CALL, .take = take_requirement},
     SIM_OVER_FLAGS,
@@ -477,7 +478,11 @@ static int run_all(struct answer *answer)
 
 static int validate(const struct request *request)
 {
-    const struct scenario_over over = sim_over_of(&request->over);
+    const char *first = request->profile_argument;
+    if (first != NULL && strcmp(first, request->over.profile) != 0) {
+        cau_say("policy", CAU_FLAG_REPEATED, "--profile", request->over.profile, first);
+    }
+    const struct scenario_over over = sim_over_of(&request->over, "policy");
     char *why = NULL;
     struct scenario *scenario = scenario_read_file(request->scenario, &over, &why);
     if (scenario == NULL) {

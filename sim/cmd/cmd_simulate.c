@@ -102,7 +102,7 @@ static void help(void)
          "file SCENARIO describes; - is standard input.\n");
     cau_flags_help(stdout, &flags);
     puts("\nThe options below change the policy of the scenario.");
-    cau_options_help(stdout, CAU_SET_RUN);
+    cau_options_help(stdout, CAU_SET_RUN, cau_option_find("force"));
     cau_options_help_more(stdout, CAU_SET_RUN);
     putchar('\n');
     cau_help_exit_codes(stdout);
@@ -509,7 +509,7 @@ static int simulate(const struct request *r, const struct scenario *scenario)
 static int read_and_simulate(struct request *r)
 {
     char *why = NULL;
-    const struct scenario_over over = sim_over_of(&r->over);
+    const struct scenario_over over = sim_over_of(&r->over, "simulate");
     struct scenario *scenario = scenario_read_file(r->path, &over, &why);
     if (scenario == NULL) {
         return cau_say_why("simulate", why, CAU_EXIT_INPUT);

@@ -105,6 +105,11 @@ static int take_vary(void *into, const struct cau_flag *flag, const char *value)
     if (words->varied_count == 2 * TUNE_KNOBS_MAX) {
         return wrong(flag->name, "at most 32 times");
     }
+    for (size_t i = 0; i < words->varied_count && strchr(value, '=') != NULL; i++) {
+        if (strncmp(words->varied[i], value, strcspn(value, "=") + 1) == 0) {
+            cau_say("tune", CAU_FLAG_REPEATED, flag->name, value, words->varied[i]);
+        }
+    }
     words->holds[words->varied_count] = strcmp(flag->name, "--hold") == 0;
     words->varied[words->varied_count++] = value;
     return 0;
@@ -136,16 +141,16 @@ static const struct cau_flag flag_list[] = {
      "which duration to shorten: the one that nine in ten runs do not exceed (p90, the default), "
      "half of them, 99 in 100, or the mean",
      CAU_FLAG_CALL, .take = take_objective},
-    {"--subject-to", "'P(EVENT)<X'",
+    {"--subject-to", "'P(EVENT)<X'...",
      "a limit, as --require of `caucus policy validate` has it. 'P(EVENT)<=own' means: no more "
      "probable than with the present policy, give or take one run in 100. This holds for each "
      "event without a limit",
      CAU_FLAG_CALL, .take = take_limit},
     SIM_OVER_FLAGS,
-    {"--vary", "NAME=FROM..TO",
+    {"--vary", "NAME=FROM..TO...",
      "also vary this option, or within these bounds: reboot_timeout_minutes=5m..40m", CAU_FLAG_CALL,
      .take = take_vary},
-    {"--hold", "NAME", "leave this option as it is", CAU_FLAG_CALL, .take = take_vary},
+    {"--hold", "NAME...", "leave this option as it is", CAU_FLAG_CALL, .take = take_vary},
     {"--candidates", "N", "how many policies the search starts with [48]",
      CAU_FLAG_NUMBER(words, goal.candidates, 1, 10000)},
     {"--runs", "N", "runs of each policy in the last round, at least 64 [1024]",
@@ -222,7 +227,7 @@ static int hold_given(const struct sim_over *over, struct tune_space *space, cha
 
 static int prepare(const struct words *words, struct tune_space *space, uint64_t *ret_seed)
 {
-    const struct scenario_over over = sim_over_of(&words->over);
+    const struct scenario_over over = sim_over_of(&words->over, "tune");
     char *why = NULL;
     size_t size = 0;
     struct scenario *scenario = scenario_read_file(words->scenario, &over, &why);

@@ -24,7 +24,7 @@ int sim_over_option(void *into, const struct cau_option *option, const char *tex
     {"--profile", "FILE", "a file of options, as `caucus run` takes it, over the scenario's",      \
      CAU_FLAG_TEXT, .offset = offsetof(struct sim_over, profile)},                                 \
     {                                                                                              \
-        "--set", "NAME=VALUE",                                                                     \
+        "--set", "NAME=VALUE...",                                                                  \
             "the same as --NAME VALUE; start=2027-01-09 sets the day on which it begins",          \
             CAU_FLAG_CALL, .take = sim_over_set                                                    \
     }
@@ -32,7 +32,8 @@ int sim_over_option(void *into, const struct cau_option *option, const char *tex
 /* What a summary calls the policy. */
 const char *sim_over_name(const struct sim_over *over);
 
-struct scenario_over sim_over_of(const struct sim_over *over);
+/* Reading a scenario with the result prints notes about replaced values, as `command`. */
+struct scenario_over sim_over_of(const struct sim_over *over, const char *command);
 void sim_over_done(struct sim_over *over);
 
 #endif

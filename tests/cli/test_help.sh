@@ -6,7 +6,7 @@ table=$tmp/table
 cat core/cli/options_cau.def core/cli/options_own.def >"$table"
 
 # ask WHAT ARGUMENT...: into $tmp/out; exit code 0, nothing on stderr, something on stdout, no line
-# that is too wide for a terminal or ends with blanks.
+# that is too wide for a terminal or ends with blanks, no flag twice.
 ask() {
     ask_wide=$1
     shift
@@ -20,6 +20,8 @@ ask() {
     awk -v width="$ask_wide" 'length > width' "$tmp/out" >"$tmp/wide"
     want "caucus $*: no line may be wider than $ask_wide: $(head -n 1 "$tmp/wide")" \
         [ ! -s "$tmp/wide" ]
+    ask_twice=$(grep -o '^  --[a-z-]*' "$tmp/out" | sort | uniq -d | xargs)
+    want "caucus $*: no flag may be listed twice: $ask_twice" [ -z "$ask_twice" ]
 }
 
 says() {
@@ -48,6 +50,7 @@ ask 100 policy set --help
 ask 100 policy validate --help
 ask 100 policy rare --help
 ask 100 campaign report --help
+ask 100 tune report --help
 for command in run recover "report list" "report show" "report export" "report keep"; do
     # shellcheck disable=SC2086 # two words
     ask 100 $command --help

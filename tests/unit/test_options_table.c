@@ -184,7 +184,7 @@ static char *text_of(enum kind kind, const struct cau_option *option)
     if (kind == EXPLAIN) {
         cau_options_explain(file, option);
     } else if (kind == HELP) {
-        cau_options_help(file, CAU_SET_RUN);
+        cau_options_help(file, CAU_SET_RUN, NULL);
         cau_options_help_more(file, CAU_SET_RUN);
     } else {
         cau_options_man(file);
