@@ -72,21 +72,44 @@ static struct tm date_of(int32_t day)
     return date;
 }
 
-static bool names_day(const struct cau_calendar_rule *rule, int32_t day)
+static bool has_weekday(uint8_t weekdays, int32_t day)
 {
     const int thursday = 4; /* 1970-01-01 */
-    if (day < rule->first_day || day > rule->last_day ||
-        (rule->every > 0 && (day - rule->first_day) % rule->every >= rule->period) ||
-        (rule->weekdays != 0 && (rule->weekdays >> (day + thursday) % 7 & 1) == 0)) {
+    return weekdays == 0 || (weekdays >> (day % 7 + 7 + thursday) % 7 & 1) != 0;
+}
+
+/* The rule's weekdays, months and days of the month, without its "after". */
+static bool matches_day(const struct cau_calendar_rule *rule, int32_t day)
+{
+    if (!has_weekday(rule->weekdays, day)) {
         return false;
     }
-    if (rule->places == 0) {
+    if (rule->places == 0 && rule->month_days == 0 && rule->months == 0) {
         return true;
     }
     int step = rule->weekdays != 0 ? 7 : 1;
     struct tm date = date_of(day);
-    return (rule->places >> ((date.tm_mday - 1) / step + 1) & 1) != 0 ||
+    if ((rule->months != 0 && (rule->months >> date.tm_mon & 1) == 0) ||
+        (rule->month_days != 0 && (rule->month_days >> date.tm_mday & 1) == 0)) {
+        return false;
+    }
+    return rule->places == 0 || (rule->places >> ((date.tm_mday - 1) / step + 1) & 1) != 0 ||
            ((rule->places & CAU_LAST_PLACE) != 0 && date_of(day + step).tm_mon != date.tm_mon);
+}
+
+static bool names_day(const struct cau_calendar_rule *rule, int32_t day)
+{
+    if (day < rule->first_day || day > rule->last_day ||
+        (rule->every > 0 && (day - rule->first_day) % rule->every >= rule->period) ||
+        !has_weekday(rule->weekdays_after, day)) {
+        return false;
+    }
+    for (int later = 1; later <= CAU_DAYS_AFTER_MAX && rule->days_after != 0; later++) {
+        if ((rule->days_after >> later & 1) != 0 && matches_day(rule, day - later)) {
+            return true;
+        }
+    }
+    return rule->days_after == 0 && matches_day(rule, day);
 }
 
 /* ---- all rules together ---- */

@@ -1,4 +1,5 @@
 /* Whether options go together, and with the cluster: see options.h. */
+#include "core/cli/calendar.h"
 #include "core/cli/options.h"
 #include "core/cli/units.h"
 
@@ -143,6 +144,9 @@ size_t cau_options_warnings(const struct cau_options *options, uint32_t plugin_c
         bool applies;
         const char *said;
     } all[] = {
+        {cau_calendar_has_equal_ends(options->windows, options->window_count),
+         "window: a range whose ends are equal lasts 24 hours; to stop updates for a while, add a "
+         "rule such as 'except 2027-01-07..2027-01-14'"},
         {policy->run_plugins_serially && plugin_count == 1,
          "run_plugins_serially: has no effect with one plug-in"},
         {policy->separate_reboots && plugin_count == 1,

@@ -93,3 +93,14 @@ int cau_option_set_flag(const char *command, struct cau_options *options,
     }
     return rc;
 }
+
+void cau_options_note_warnings(const char *command, const struct cau_options *options,
+                               uint32_t plugin_count)
+{
+    const char *warnings[16];
+    size_t count =
+        cau_options_warnings(options, plugin_count, warnings, sizeof warnings / sizeof *warnings);
+    for (size_t i = 0; command != NULL && i < count; i++) {
+        cau_say(command, "note: %s", warnings[i]);
+    }
+}

@@ -18,4 +18,8 @@ void cau_note_dropped(const char *command, const char *name, const struct cau_va
 void cau_options_note_dropped(const char *command, const struct cau_options *before,
                               const struct cau_options *after, const char *source);
 
+/* Prints cau_options_warnings(). */
+void cau_options_note_warnings(const char *command, const struct cau_options *options,
+                               uint32_t plugin_count);
+
 #endif

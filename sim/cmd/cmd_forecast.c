@@ -1,6 +1,7 @@
 /* `caucus forecast`: what the next run will be like, in a dozen lines. `caucus run` shows the same
  * before it asks whether to begin. */
 #include "core/cli/flags.h"
+#include "core/cli/options_notes.h"
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
 #include "core/shell/text.h"
@@ -347,6 +348,7 @@ static int forecast(const struct request *request)
     if (forecast_make(&made, &options, &why) == 0) {
         const struct answer answer = {scenario, &made, &plan.names, options.seed};
         struct cau_text text, json;
+        cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
         cau_text_init(&text);
         cau_text_init(&json);
         forecast_text(&text, scenario, &made, &plan.names);

@@ -2,6 +2,7 @@
 #include "core/caucus.h"
 #include "core/cli/flags.h"
 #include "core/cli/help.h"
+#include "core/cli/options_notes.h"
 #include "core/cli/talk.h"
 #include "core/cli/units.h"
 #include "core/shell/exit.h"
@@ -410,11 +411,7 @@ static void warn(const struct request *r, const struct scenario *scenario)
         cau_say("simulate", "note: %s", room);
     }
     free(room);
-    const char *sentences[8];
-    size_t count = cau_options_warnings(&scenario->options, scenario->plugin_count, sentences, 8);
-    for (size_t i = 0; i < count; i++) {
-        cau_say("simulate", "note: %s", sentences[i]);
-    }
+    cau_options_note_warnings("simulate", &scenario->options, scenario->plugin_count);
 }
 
 /* Runs it, watched where that is wanted; ends the process when a signal gave it up. */

@@ -44,7 +44,8 @@ start --exclude n1 --exclude n3 --exclude n1
 wait "$coordinator" || fail "the run must succeed: $(cat "$tmp/log")"
 want "only n2 may be updated: $(cat "$paper/updated")" [ "$(cut -d' ' -f1 "$paper/updated")" = n2 ]
 ends 0 scan root@n1 --nodes n1 --nodes n3 --cau-plugin-name exec --cau-plugin-arguments Command=/bin/true
-want "scan must ask both nodes: $(cat "$tmp/out")" [ "$(grep -o '\<n[123]\>' "$tmp/out" | sort -u | xargs)" = 'n1 n3' ]
+want "scan must ask both nodes: $(cat "$tmp/out")" [ "$(grep -c '^n[13]: 1 update' "$tmp/out")" = 2 ]
+ends 64 scan root@n1 --cau-plugin-name exec --cau-plugin-arguments Command=/bin/true --cau-plugin-arguments Id=second
 ends 64 check root@n1 --skip no-such-rule --skip available
 want "check must see the first --skip" grep -q no-such-rule "$tmp/err"
 ends 64 role add root@n1 --schedule 'Sat 22:00 UTC' --exclude n1 --exclude n2 --exclude n3

@@ -40,6 +40,12 @@ goes "$down" 'CanaryFailed 1T01:0 1T01:1 Canceled Canceled' --window "$night" --
 goes '' 'Succeeded 9T00:0 9T00:1 9T00:2 9T00:3' --window '2027-01-09 UTC' --set start=2027-01-01
 ends 65 forecast "$tmp/s.json" --window 2027-01-09
 ends 65 forecast "$tmp/s.json" --set start=2027-02-30
+goes 'start: "2027-01-01T00:00:00Z"' 'Succeeded 6T22:0 6T22:1 6T22:2 6T22:3' --window 'Sat after 2nd Tue 22:00-04:00 UTC'
+goes '' 'Succeeded 1T03:0 1T03:1 1T03:2 1T03:3' --window 'Tue 03:00-03:00 UTC'
+ends 0 simulate "$tmp/s.json" --engine heap --window 'Tue 03:00-03:00 UTC'
+want "simulate warns of equal ends" grep -q 'note: window: .* lasts 24 hours.*except' "$tmp/err"
+ends 0 forecast "$tmp/s.json" --runs 10 --window 'Tue 03:00-03:00 UTC'
+want "forecast warns of equal ends" grep -q 'note: window: .* lasts 24 hours' "$tmp/err"
 
 gate=command=true
 goes 'scripts: {gate: {not_now: {nodes: ["node1"], until: "20m"}}}' 'Succeeded 1T00:2 1T00:0 1T00:1 1T00:3' --gate $gate

@@ -56,6 +56,32 @@ static void windows(void)
          {"except 2026-12-24..2027-01-02", "Sat 22:00-04:00 Europe/Berlin"},
          "01-02 23:00-03:00 01-09 21:00-03:00 "},
         {"2026-12-24", {"except daily 08:00-18:00 UTC"}, "12-23 18:00-08:00 12-24 18:00-08:00 "},
+        /* January 2027 begins on a Friday, so its 2nd Saturday is before its 2nd Tuesday */
+        {"2026-12-24",
+         {"Sat after 2nd Tue 22:00-04:00 UTC"},
+         "01-16 22:00-04:00 02-13 22:00-04:00 "},
+        {"2026-12-24", {"Sat 12th-18th 22:00-04:00 UTC"}, "01-16 22:00-04:00 02-13 22:00-04:00 "},
+        {"2026-12-24",
+         {"4 days after the second Tuesday 22:00 UTC"},
+         "01-16 22:00-22:00 02-13 22:00-22:00 "},
+        {"2026-12-24", {"Tue after 2nd Tue 22:00 UTC"}, "01-19 22:00-22:00 02-16 22:00-22:00 "},
+        {"2027-01-01", {"3rd Sat after 2nd Tue 22:00 UTC"}, "01-30 22:00-22:00 02-27 22:00-22:00 "},
+        {"2026-12-24",
+         {"Sat after last Tue of Dec 22:00 UTC"},
+         "01-02 22:00-22:00 01-01 22:00-22:00 "},
+        {"2026-12-24", {"Sun after 15th 02:00 UTC"}, "01-17 02:00-02:00 02-21 02:00-02:00 "},
+        {"2026-12-24",
+         {"Feb,May,Aug,Nov 1st Sun 01:00-05:00 UTC"},
+         "02-07 01:00-05:00 05-02 01:00-05:00 "},
+        {"2027-02-02", {"Nov-Feb 1st 01:00 UTC"}, "11-01 01:00-01:00 12-01 01:00-01:00 "},
+        {"2027-01-10", {"2nd-3rd Sat 01:00 UTC"}, "01-16 01:00-01:00 02-13 01:00-01:00 "},
+        {"2027-02-01", {"28th-31st 01:00 UTC"}, "02-28 01:00-01:00 03-28 01:00-01:00 "},
+        {"2026-12-24",
+         {"01:00-02:00 UTC", "except Dec 24th-26th"},
+         "12-27 01:00-02:00 12-28 01:00-02:00 "},
+        {"2026-12-24",
+         {"Sat 01:00-02:00 UTC", "except Dec-Jan"},
+         "02-06 01:00-02:00 02-13 01:00-02:00 "},
         {"2026-12-24", {"every day 10:00-11:00"}, "12-24 01:00-02:00 12-25 01:00-02:00 "},
     };
     setenv("TZ", "Asia/Tokyo", 1);
@@ -90,6 +116,15 @@ static void refusals(void)
         {"Sat 22:00-04:00, Sun 01:00-02:00", "cannot read \"01:00-02:00\""},
         {"Sat 22:00-Mon 04:00", "cannot read"},
         {"1st Sat, 3rd Sun", "cannot read \"3rd\""},
+        {"1st Sat, 2nd-3rd Sun", "cannot read \"2nd-3rd\""},
+        {"Sat 1st-7th, Sun 8th-14th", "cannot read \"Sun\""},
+        {"Dec 24th, Jan 1st", "cannot read \"Jan\""},
+        {"2nd-last", "cannot read"},
+        {"18th-12th", "cannot read"},
+        {"after 2nd Tue", "cannot read \"after\""},
+        {"last Sat after 2nd Tue", "cannot read \"after\""},
+        {"29 days after 1st", "cannot read"},
+        {"Sat after Tue", "needs a day of the month"},
         {"6th Sat", "five times"},
         {"2027-02-30", "cannot read"},
         {"Sat every 2 weeks", "needs its first day"},
@@ -104,8 +139,19 @@ static void refusals(void)
     }
 }
 
+static void equal_ends(void)
+{
+    char *rules[] = {"Thu 00:00-24:00", "Thu 03:00-Fri 03:00", "Thu", "Thu 03:00-03:00"};
+    struct cau_window window;
+    CU_ASSERT_FALSE(cau_calendar_has_equal_ends(rules, 3));
+    CU_ASSERT_TRUE(cau_calendar_has_equal_ends(rules, 4));
+    CU_ASSERT_EQUAL_FATAL(cau_calendar_windows(rules + 3, 1, 0, &window, 1), 1);
+    CU_ASSERT_EQUAL(window.closes - window.opens, CAU_DAY_S * 1000);
+}
+
 int main(void)
 {
-    static const struct unit_test tests[] = {{"windows", windows}, {"refusals", refusals}};
+    static const struct unit_test tests[] = {
+        {"windows", windows}, {"refusals", refusals}, {"equal ends", equal_ends}};
     return UNIT_MAIN("calendar", tests);
 }
