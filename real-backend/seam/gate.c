@@ -1,6 +1,8 @@
 /* The gates of a run [SPEC 2.11]. Those about the cluster read its snapshot. If they are open, a
  * child asks the others in their order, and the first that is not open answers for all. */
-#include "core/cli/hooks.h"
+#include "real-backend/seam/gate.h"
+
+#include "real-backend/seam/alert_query.h"
 #include "real-backend/seam/backend.h"
 
 #include <cjson/cJSON.h>
@@ -10,11 +12,6 @@
 #include <sysexits.h>
 
 #define POLL_MS 100
-
-/* Not those that always fire. */
-#define USUAL_ALERTS "{alertname!=\"Watchdog\",severity!=\"none\"}"
-/* Never our own, or a run that waits would keep itself waiting. */
-#define FIRING       "{alertstate=\"firing\",alertname!~\"Caucus.*\"}"
 
 struct verdict {
     enum cau_result_code code;
@@ -96,9 +93,8 @@ static struct verdict ask_prometheus(struct cau_hook gate)
 {
     size_t size = strcspn(gate.value, "{");
     CAU_OWNED char *where = strndup(gate.value, size);
-    CAU_OWNED char *query =
-        cau_sentence("query=count by (alertname) (ALERTS%s and ALERTS" FIRING ")",
-                     gate.value[size] != '\0' ? gate.value + size : USUAL_ALERTS);
+    CAU_OWNED char *alerts = alert_query(gate.value + size);
+    CAU_OWNED char *query = cau_sentence("query=%s", alerts);
     CAU_TEXT(more);
     cau_text_say(&more, "get\ndata-urlencode = ");
     cau_text_quote(&more, query);
@@ -128,6 +124,17 @@ static const struct {
     [CAU_HOOK_PROMETHEUS] = {.outside = ask_prometheus},
     [CAU_HOOK_COMMAND] = {.outside = ask_command},
 };
+
+char *gate_test(struct cau_hook gate)
+{
+    if (kinds[gate.kind].outside == NULL) {
+        return NULL;
+    }
+    struct verdict verdict = kinds[gate.kind].outside(gate);
+    bool closed = verdict.code == CAU_RC_REFUSED &&
+                  (gate.kind == CAU_HOOK_COMMAND || strstr(verdict.why, ": firing:") != NULL);
+    return verdict.code == CAU_RC_OK || closed ? NULL : cau_sentence("%s", verdict.why);
+}
 
 struct question {
     const struct real_backend *backend;
