@@ -55,6 +55,7 @@ struct run_request {
     const char *word;    /* of `lock` and `plugin`: what to do */
     const char *operand; /* of `plugin`: what follows CLUSTER, or NULL */
     const char *profile, *out, *resume_dir;
+    bool send_notice; /* `check`: a real one to each receiver */
     char *skip;       /* `check`: rules, apart by commas; or NULL */
     cau_msec wait_ms; /* `lock take`, `status`: for somebody else's lock */
     bool json, progress, quiet, resume, take_over, when_expired, if_any, clusterless, help,

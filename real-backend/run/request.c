@@ -8,7 +8,7 @@
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/history/wait.h"
-#include "scenarios/format/profile.h"
+#include "real-backend/run/trusted.h"
 
 #include <errno.h>
 #include <pwd.h>
@@ -48,6 +48,8 @@ static const struct cau_flag flags[] = {
      RUN_STATUS | RUN_LOCK, AT(quiet)},
     {.what = "Rules"},
     {"--skip", "RULE,...", "leave these rules out", CAU_FLAG_CALL, RUN_CHECK, .take = take_skip},
+    {"--send-notice", NULL, "send a real notice to each receiver, instead of only looking for it",
+     CAU_FLAG_TRUTH, RUN_CHECK, AT(send_notice)},
     {.what = "Continuing a run"},
     {"--resume", "[DIR]", "continue an interrupted run of this host: the latest, or the one in DIR",
      CAU_FLAG_CALL, RUN_RUN, .take = take_resume, .follows = is_resumed},
@@ -62,9 +64,9 @@ static const struct cau_flag flags[] = {
      RUN_RUN, AT(no_wait)},
     {.what = "Self-updating"},
     {"--schedule", "RULE...",
-     "add, set: when runs begin, as in 'Sat 22:00 Europe/Berlin', '3rd Tue 03:00', '1st,15th "
-     "03:00', 'Sun 02:00 every 2 weeks from 2027-01-03', '2027-01-09 22:00' or 'except "
-     "2026-12-24..2027-01-02'",
+     "add, set: when runs begin, as in 'Sat 22:00 Europe/Berlin', 'Sat after 2nd Tue 22:00', "
+     "'Feb,Aug 1st Sun 03:00', '1st,15th 03:00', 'Sun 02:00 every 2 weeks from 2027-01-03', "
+     "'2027-01-09 22:00' or 'except 2026-12-24..2027-01-02'",
      CAU_FLAG_CALL, RUN_ROLE, .take = take_schedule},
     {"--as-role", "NODE", NULL, CAU_FLAG_TEXT, RUN_RUN | RUN_ROLE, AT(as_role)},
     {.what = "The lock"},
@@ -327,7 +329,7 @@ static int take_options(struct run_request *request)
     struct cau_options *options = &request->options;
     const char *command = request->command->name;
     char *why = NULL;
-    if (request->profile != NULL && scenario_profile_read(request->profile, options, &why) != 0) {
+    if (request->profile != NULL && run_trusted_profile(request, &why) != 0) {
         return run_say_why(request, why, CAU_EXIT_INPUT);
     }
     CAU_AT_END(cau_options_done) struct cau_options profile = {0};
