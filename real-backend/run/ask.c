@@ -6,6 +6,7 @@
 #include "real-backend/capture/scenario.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/run/holder.h"
+#include "real-backend/run/waiting.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -75,22 +76,44 @@ static int wait_for_it(const struct run_request *request, const struct real_clus
     return 0;
 }
 
+/* The runs are canceled already. The request only wakes their coordinators, which may be dead. */
+static int wait_for_waiting_runs(const struct real_cluster *cluster)
+{
+    cau_msec limit = run_now() + PATIENCE_MS;
+    for (bool pending = true; pending;) {
+        CAU_AT_END(real_answer_done) struct real_answer answer = {0};
+        CAU_OWNED char *why = NULL;
+        nanosleep(&(struct timespec){.tv_nsec = PAUSE_MS * 1000000L}, NULL);
+        pending = real_ask_cluster(cluster, RUN_ASK_MS, &answer, &why) == 0 &&
+                  answer.snapshot.request.id != 0;
+        if (pending && run_now() >= limit) {
+            run_waiting_acknowledge(cluster, &answer);
+            break;
+        }
+    }
+    puts("the run that was waiting to begin is canceled");
+    return 0;
+}
+
 static int ask(const struct run_request *request, const struct real_cluster *cluster,
                const struct real_answer *answer, size_t kind)
 {
+    bool rests = run_rests(&answer->snapshot, NULL), waited = false;
+    bool stop = strcmp(kinds[kind].command, "stop") == 0;
+    int code = stop && !run_has_begun(&answer->snapshot)
+                   ? run_waiting_cancel(request, cluster, answer, &waited)
+                   : 0;
+    if (code != 0) {
+        return code;
+    }
+    if (answer->snapshot.lock.phase == CAU_LOCK_FREE && !rests && !waited) {
+        run_say(request, "there is no run in progress on cluster %s", capture_name(answer));
+        return CAU_EXIT_REFUSED;
+    }
     char *who = run_who(), *why = NULL;
     struct answered answered = {.code = CAU_RC_UNKNOWN};
     struct wire_request ask = {.verb = WIRE_ASK, .name = kinds[kind].word, .text = who};
-    bool rests = run_rests(&answer->snapshot, NULL);
-    if (answer->snapshot.lock.phase == CAU_LOCK_FREE && !rests) {
-        free(who);
-        run_say(request,
-                "there is no run in progress on cluster %s; one that waits for its first window "
-                "ends with its command, or with `caucus role disable`",
-                capture_name(answer));
-        return CAU_EXIT_REFUSED;
-    }
-    int code = real_ask(cluster, answer->contact, &ask, RUN_ASK_MS, take_end, &answered, &why);
+    code = real_ask(cluster, answer->contact, &ask, RUN_ASK_MS, take_end, &answered, &why);
     uint8_t result = answered.code;
     free(answered.text);
     free(who);
@@ -108,7 +131,7 @@ static int ask(const struct run_request *request, const struct real_cluster *clu
                kinds[kind].late);
         return 0;
     }
-    return wait_for_it(request, cluster, kind);
+    return waited ? wait_for_waiting_runs(cluster) : wait_for_it(request, cluster, kind);
 }
 
 int run_cmd_ask(struct run_request *request)

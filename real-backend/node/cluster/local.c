@@ -3,6 +3,7 @@
 #include "real-backend/node/base/say.h"
 
 #include "real-backend/node/cluster/store.h"
+#include "real-backend/node/cluster/waiting.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -168,6 +169,9 @@ void local_ask(struct node_job *job)
     struct file file;
     CAU_OWNED char *text = NULL;
     uint64_t id = 0;
+    if (node_waiting(job)) {
+        return;
+    }
     if (cau_word_value(&cau_words_request, word) <= CAU_REQUEST_NONE) {
         node_say_end(job, CAU_RC_FAILED, 0, "Ask: name must be Stop, Pause or Resume, is \"%s\"",
                      word);

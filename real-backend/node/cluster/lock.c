@@ -4,6 +4,7 @@
  * seconds after Corosync has lost it, hence Corosync is asked after each write. */
 #include "real-backend/node/base/say.h"
 #include "real-backend/node/cluster/store.h"
+#include "real-backend/node/cluster/waiting.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -293,6 +294,9 @@ void node_ask(struct node_job *job)
     const char *word = wire_text(request->name);
     enum cib_answer answer = CIB_NO_PLACE;
     char *text = NULL, *why = NULL;
+    if (node_waiting(job)) {
+        return;
+    }
     if (cau_word_value(&cau_words_request, word) <= CAU_REQUEST_NONE) {
         node_say_end(job, CAU_RC_FAILED, 0, "Ask: name must be Stop, Pause or Resume, is \"%s\"",
                      word);

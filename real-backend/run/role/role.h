@@ -13,7 +13,7 @@
 #define ROLE_OPTIONS  "caucus-options"  /* a profile, base64 */
 #define ROLE_SINCE    "caucus-since"    /* earlier moments of the schedule are over and done with */
 #define ROLE_DUE      "caucus-due"      /* of the run that has not ended yet; 0: there is none */
-#define ROLE_BEGUN    "caucus-begun"    /* the same, once the cluster has known of that run */
+#define ROLE_BEGUN    "caucus-begun"    /* the same, from just before that run claims the lock */
 #define ROLE_LAST     "caucus-last"     /* "TIME EXIT-CODE" of the last one that has ended */
 #define ROLE_TARGET   "target-role"
 
@@ -48,6 +48,8 @@ int role_ask(const struct role_place *place, struct wire_request request);
 int role_write(const struct role_place *place, const char *action, const struct wire_pair *pairs);
 /* Notes that the run which is due has begun, so that it is never begun again. */
 int role_mark_begun(const struct role *role, const struct role_place *place);
+/* Notes that it has ended, with this exit code. */
+int role_mark_ended(const struct role_place *place, int code);
 /* Sets in `options` what the role says. */
 int role_options(const struct role *role, const struct role_place *place,
                  struct cau_options *options);

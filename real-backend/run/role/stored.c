@@ -67,6 +67,14 @@ int role_mark_begun(const struct role *role, const struct role_place *place)
     return role->begun ? 0 : role_write(place, "set", (struct wire_pair[]){{ROLE_BEGUN, due}, {0}});
 }
 
+int role_mark_ended(const struct role_place *place, int code)
+{
+    CAU_OWNED char *now = cau_sentence("%" PRId64, run_now() / 1000);
+    CAU_OWNED char *last = cau_sentence("%s %d", now, code);
+    const struct wire_pair over[] = {{ROLE_DUE, "0"}, {ROLE_SINCE, now}, {ROLE_LAST, last}, {0}};
+    return role_write(place, "set", over);
+}
+
 static const char *value_of(const xmlNode *primitive, const char *name)
 {
     EACH(set, primitive, "meta_attributes")

@@ -94,7 +94,7 @@ static bool is_rest(enum standing standing)
     return standing > NO_RUN && standing < OURS;
 }
 
-/* The first time that the cluster knows of the run, it is marked as begun. */
+/* A run that the role has found, rather than begun, is marked as begun here. */
 static enum standing follow(const struct role *role, const struct role_place *place)
 {
     CAU_AT_END(real_answer_done) struct real_answer answer = {0};
@@ -114,22 +114,23 @@ static enum standing follow(const struct role *role, const struct role_place *pl
 }
 
 /* Until the coordinator ends. One that waits for a window may do so for weeks, and is ended if the
- * role gets other options, or its run is cleared or continued by somebody else. */
-static int attend(const struct role *role, const struct role_place *place, pid_t child)
+ * role gets other options, or its run is stopped, dropped or continued by somebody else. */
+static int attend(const struct role *role, const struct role_place *place, pid_t child,
+                  enum standing standing)
 {
-    enum standing seen[3] = {UNKNOWN, UNKNOWN, UNKNOWN}; /* the latest first */
+    bool rested = is_rest(standing); /* when the run was last seen */
     int status = 0, code = CAU_EXIT_INTERNAL;
-    for (unsigned seconds = 1; waitpid(child, &status, WNOHANG) == 0; seconds++) {
+    for (unsigned seconds = 1, missing = 0; waitpid(child, &status, WNOHANG) == 0; seconds++) {
         CAU_AT_END(role_done) struct role now = {0};
         sleep(1);
         if (seconds % (3 * LOOK_S) != 0 || role_read(&now, place) != 0) {
             continue;
         }
-        memmove(seen + 1, seen, 2 * sizeof *seen);
-        seen[0] = follow(&now, place);
-        bool none = seen[0] == NO_RUN && seen[1] == NO_RUN;
-        bool gone = none && is_rest(seen[2]);
-        bool waits = none || is_rest(seen[0]);
+        standing = follow(&now, place);
+        missing = standing == NO_RUN ? missing + 1 : 0;
+        rested = standing > NO_RUN ? is_rest(standing) : rested;
+        bool gone = missing >= 2 && (rested || now.due != role->due);
+        bool waits = missing >= 2 || is_rest(standing);
         if (gone || (waits && strcmp(wire_text(now.profile), role->profile) != 0)) {
             code = gone ? ROLE_ELSEWHERE : AGAIN;
             kill(child, SIGKILL);
@@ -139,7 +140,8 @@ static int attend(const struct role *role, const struct role_place *place, pid_t
 }
 
 /* The Caucus that is installed now, which may be newer than this one. Returns its exit code. */
-static int coordinate(const struct role *role, const struct role_place *place)
+static int coordinate(const struct role *role, const struct role_place *place,
+                      enum standing standing)
 {
     char path[ROLE_PATH];
     int fd = role_profile_file(role, path);
@@ -152,7 +154,7 @@ static int coordinate(const struct role *role, const struct role_place *place)
         _exit(CAU_EXIT_INTERNAL);
     }
     close(fd);
-    return child > 0 ? attend(role, place, child) : CAU_EXIT_INTERNAL;
+    return child > 0 ? attend(role, place, child, standing) : CAU_EXIT_INTERNAL;
 }
 
 static bool can_host(const struct snapshot_node *node, const char *self)
@@ -199,26 +201,32 @@ struct effort {
 
 /* Each of the following returns how many seconds may pass until the next look. */
 
-static cau_msec end_run(const struct role_place *place, struct effort *effort, int code)
+static cau_msec forget_run(struct effort *effort)
 {
-    CAU_OWNED char *now = cau_sentence("%" PRId64, run_now() / 1000);
-    CAU_OWNED char *last = cau_sentence("%s %d", now, code);
-    const struct wire_pair over[] = {{ROLE_DUE, "0"}, {ROLE_SINCE, now}, {ROLE_LAST, last}, {0}};
-    while (role_write(place, "set", over) != 0) {
-        sleep(LOOK_S);
-    }
     free(effort->stuck_with);
     *effort = (struct effort){0};
     return 0;
 }
 
+static cau_msec end_run(const struct role_place *place, struct effort *effort, int code)
+{
+    while (role_mark_ended(place, code) != 0) {
+        sleep(LOOK_S);
+    }
+    return forget_run(effort);
+}
+
 /* A run that has begun is never given up. */
 static cau_msec try_run(const struct role *role, const struct role_place *place,
-                        struct effort *effort)
+                        enum standing standing, struct effort *effort)
 {
     log_line(place, "starting a coordinator", "");
-    int code = coordinate(role, place);
-    enum standing standing = follow(role, place);
+    int code = coordinate(role, place, standing);
+    CAU_AT_END(role_done) struct role now = {0};
+    if (role_read(&now, place) == 0 && now.due != role->due) {
+        return forget_run(effort); /* `caucus stop` has ended it, and the next may be due */
+    }
+    standing = follow(role, place);
     bool broke = code == CAU_EXIT_INTERNAL || code == CAU_EXIT_UNREACHABLE;
     if (code == AGAIN) {
         return 0;
@@ -257,7 +265,7 @@ static cau_msec pursue(const struct role *role, const struct role_place *place,
         move_on(place);
         return LOOK_S;
     }
-    return try_run(role, place, effort);
+    return try_run(role, place, standing, effort);
 }
 
 static cau_msec look(const struct role_place *place, struct effort *effort)
