@@ -3,6 +3,7 @@
  * Each text from outside passes through markup_escape(); the markup is written by the functions
  * here and by gnuplot only. A section that would be empty says so in a sentence or is left out. */
 #include "analysis/html.h"
+#include "analysis/left_out.h"
 #include "analysis/markup.h"
 #include "analysis/quorum.h"
 #include "analysis/services.h"
@@ -55,9 +56,10 @@ static void say_outcome(FILE *to, const struct run *run)
                *run->cluster ? run->cluster : "an unnamed cluster");
     fputs(run->simulated ? " <small>(simulated)</small></h1>\n" : "</h1>\n", to);
     fputs("<p class=\"outcome\">", to);
-    markup_say(to, "<strong class=\"%s\">%s%s</strong>", services_status_class(run),
+    markup_say(to, "<strong class=\"%s\">%s%s%s</strong>", services_status_class(run),
                *run->status ? run->status : "no result",
-               run->unexpected_count ? ", with unexpected downtime" : "");
+               run->unexpected_count ? ", with unexpected downtime" : "",
+               left_out_nodes(run) ? ", with omissions" : "");
     if (run->node_count == 0) {
         fputs(". No node took part.", to);
     } else {
@@ -226,6 +228,7 @@ static void say_story(FILE *to, const struct run_node *node)
 {
     const char *const more[] = {
         restart_said(node),
+        node->omission_count ? "Something was left out: see above." : "",
         node->restart_pending ? "An update waits for a restart that is still owed." : "",
         node->left_suspended ? "It is still suspended; resume it when it is repaired." : "",
         node->details_missing ? "A predecessor did this; its details are missing here." : "",
@@ -242,6 +245,11 @@ static void say_story(FILE *to, const struct run_node *node)
             fprintf(to, "%s%s", before, more[i]);
         }
         before = *more[i] ? " " : before;
+    }
+    if (node->trial_detail) {
+        markup_say(to, "%s%s: %s.", before, node->trial_boot ? "Trial boot" : "No trial boot",
+                   node->trial_detail);
+        before = " ";
     }
     if (!*before) {
         fputs(strcmp(node->status, "Succeeded") == 0 ? "Nothing to report." : "&ndash;", to);
@@ -262,8 +270,9 @@ static void say_nodes(FILE *to, const struct run *run)
     for (size_t i = 0; i < run->node_count; i++) {
         const struct run_node *node = &run->nodes[i];
         markup_say(to, "<tr><th scope=\"row\"><bdi>%s</bdi></th><td>", node->name);
+        bool incomplete = node->omission_count > 0 && strcmp(node->status, "Succeeded") == 0;
         markup_say(to, "<strong class=\"%s\">%s</strong>",
-                   markup_status_class(run_node_verdict(node)),
+                   markup_status_class(incomplete ? "PartiallyFailed" : run_node_verdict(node)),
                    *node->status ? node->status : "no result");
         fprintf(to,
                 "</td><td class=\"n\">%" PRIu32 "</td><td class=\"n\">%" PRIu32
@@ -468,6 +477,7 @@ static int say_page(FILE *to, const struct run *run, const char *missing, const 
     free(headline);
     say_outcome(to, run);
     say_summary(to, run);
+    left_out_html(to, run);
     int error = say_pictures(to, run, missing, dir);
     say_nodes(to, run);
     say_waits(to, run);

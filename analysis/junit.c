@@ -104,19 +104,33 @@ static void write_service(FILE *to, const struct run *run, const struct run_serv
     markup_say(to, "      <system-out>%s</system-out>\n    </testcase>\n", times);
 }
 
+/* Skipped, not failed: a run fails here when it fails by its exit code. */
+static void write_omission(FILE *to, const struct run *run, const struct run_node *node,
+                           size_t index)
+{
+    const struct run_omission *omission = &node->omissions[index];
+    CAU_OWNED char *name =
+        cau_sentence("left out on %s: %s (%zu)", node->name, omission->kind, index + 1);
+    begin_case(to, run, name, 0);
+    say_verdict(to, "Canceled", "", omission->message);
+    fputs("    </testcase>\n", to);
+}
+
 void junit_write(FILE *to, const struct run *run)
 {
-    size_t counts[] = {0, 0, 0, 0};
+    size_t counts[] = {0, 0, 0, 0}, omissions = 0;
     char stamp[32];
     counts[verdict_of(run->status)]++;
     counts[FAILED] += run->unexpected_count;
     for (size_t i = 0; i < run->node_count; i++) {
         counts[verdict_of(run_node_verdict(&run->nodes[i]))]++;
+        omissions += run->nodes[i].omission_count;
     }
+    counts[SKIPPED] += omissions;
     fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n  <testsuite", to);
     attribute(to, "name", *run->scenario ? run->scenario : run->cluster);
     fprintf(to, " tests=\"%zu\" failures=\"%zu\" errors=\"%zu\" skipped=\"%zu\"",
-            run->node_count + run->service_count + 1, counts[FAILED], counts[ERROR],
+            run->node_count + run->service_count + omissions + 1, counts[FAILED], counts[ERROR],
             counts[SKIPPED]);
     seconds(to, "time", run->end_ms - run->start_ms);
     run_word_stamp(run, run->start_ms, stamp);
@@ -140,6 +154,9 @@ void junit_write(FILE *to, const struct run *run)
         }
         say_node_words(to, run, node);
         fputs("    </testcase>\n", to);
+        for (size_t k = 0; k < node->omission_count; k++) {
+            write_omission(to, run, node, k);
+        }
     }
     for (size_t i = 0; i < run->service_count; i++) {
         write_service(to, run, &run->services[i]);

@@ -291,6 +291,7 @@ static void take_result_fields(struct reader *reader, const cJSON *object, struc
     node->rebooted = json_text(reader, reboot, "RebootSummaryResult");
     node->boot = json_text(reader, reboot, "BootType");
     node->soft = json_text(reader, reboot, "SoftBootStatus");
+    reader_left_out(reader, object, node);
     node->excluded = is_reason(node->reason, CAU_WHY_EXCLUDED);
     node->restart_pending = json_true(object, "RestartPending");
     node->left_suspended = json_true(object, "LeftSuspended");

@@ -35,6 +35,9 @@ int reader_manifest(struct reader *reader);
 void reader_services(struct reader *reader, const struct cJSON *result);
 void reader_services_complete(struct run *run);
 
+/* LeftOut and TrialBoot of a NodeResult. What it lacks stays as an earlier one said. */
+void reader_left_out(struct reader *reader, const struct cJSON *result, struct run_node *node);
+
 /* Index of the node of that name, made when it is new. */
 uint32_t reader_node(struct reader *reader, const char *name);
 

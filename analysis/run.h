@@ -98,6 +98,11 @@ struct run_error {
     const char *state, *reason, *why;
 };
 
+/* See core/shell/report/left_out.h. */
+struct run_omission {
+    const char *kind, *message;
+};
+
 struct run_node {
     const char *name;
     const char *status;          /* "" while it has no result */
@@ -113,6 +118,10 @@ struct run_node {
     uint32_t attempts, restarts;
     uint32_t succeeded, failed;         /* updates */
     const char *rebooted, *boot, *soft; /* NodeRebootResult, of its last restart, or "" */
+    const char *trial_detail;           /* of its restart into a new kernel; NULL: there was none */
+    bool trial_boot;
+    struct run_omission *omissions; /* what was left out on it */
+    size_t omission_count;
     bool restart_pending, left_suspended, details_missing, excluded;
 };
 

@@ -1,6 +1,7 @@
 /* See services.h. */
 #include "analysis/services.h"
 
+#include "analysis/left_out.h"
 #include "analysis/markup.h"
 #include "core/shell/owned.h"
 #include "core/shell/report/downtime_summary.h"
@@ -9,7 +10,8 @@
 
 const char *services_status_class(const struct run *run)
 {
-    bool spoiled = run->unexpected_count > 0 && strcmp(run->status, "Succeeded") == 0;
+    bool spoiled = (run->unexpected_count > 0 || left_out_nodes(run) > 0) &&
+                   strcmp(run->status, "Succeeded") == 0;
     return markup_status_class(spoiled ? "PartiallyFailed" : run->status);
 }
 

@@ -108,6 +108,8 @@ NUMBER(node_succeeded, row->node->succeeded)
 NUMBER(node_failed, row->node->failed)
 NUMBER(node_pending, row->node->restart_pending)
 NUMBER(node_left, row->node->left_suspended)
+NUMBER(node_omissions, row->node->omission_count)
+NUMBER(node_trial, row->node->trial_detail ? row->node->trial_boot : RUN_NO_TIME)
 
 NUMBER(span_from, row->span->from_ms)
 NUMBER(span_to, row->span->to_ms)
@@ -219,6 +221,10 @@ static const struct column node_columns[] = {
     {"updates_failed", TYPE_COUNT, "Updates whose installation failed last.", node_failed},
     {"restart_pending", TYPE_TRUTH, "A restart is still owed.", node_pending},
     {"left_suspended", TYPE_TRUTH, "The run left it out of service.", node_left},
+    {"omissions", TYPE_COUNT, "Entries of LeftOut: what was not installed, or is not in effect.",
+     node_omissions},
+    {"trial_boot", TYPE_TRUTH, "Its new kernel was booted on trial; empty: it got none.",
+     node_trial},
 };
 
 static const struct column span_columns[] = {

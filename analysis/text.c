@@ -1,6 +1,7 @@
 /* See text.h. */
 #include "analysis/text.h"
 
+#include "analysis/left_out.h"
 #include "analysis/quorum.h"
 #include "analysis/services.h"
 
@@ -12,6 +13,7 @@ static void say_outcome(FILE *to, const struct run *run)
 {
     char length[32], start[32];
     fprintf(to, "%s: %s", run->cluster, *run->status ? run->status : "has not ended");
+    fputs(left_out_nodes(run) > 0 ? ", with omissions" : "", to);
     fprintf(to, "%s%s\n", *run->why ? ": " : "", run->why);
     if (run->unexpected_count > 0) {
         fprintf(to, "WARNING: %s\n", run->warning);
@@ -102,6 +104,13 @@ static void say_node(FILE *to, const struct run *run, const struct run_node *nod
             node->left_suspended ? ", LEFT SUSPENDED" : "");
     if (*node->soft && strcmp(node->soft, "NotEnabled") != 0) {
         fprintf(to, "  restarted by %s, soft restart %s\n", node->boot, node->soft);
+    }
+    if (node->trial_detail) {
+        fprintf(to, "  %s: %s\n", node->trial_boot ? "trial boot" : "no trial boot",
+                node->trial_detail);
+    }
+    for (size_t i = 0; i < node->omission_count; i++) {
+        fprintf(to, "  LEFT OUT (%s): %s\n", node->omissions[i].kind, node->omissions[i].message);
     }
     say_spans(to, node);
     say_updates(to, run, node);

@@ -1,5 +1,6 @@
 /* The timeline: everything that needs to know what a run is. How it is drawn is in timeline.gp. */
 #include "analysis/timeline.h"
+#include "analysis/left_out.h"
 #include "analysis/plot.h"
 #include "analysis/quorum.h"
 #include "analysis/rests.h"
@@ -514,10 +515,11 @@ char *timeline_headline(const struct run *run)
     char duration[32];
     run_word_duration(run->end_ms - run->start_ms, duration);
     return cau_sentence(
-        "%s%s: %s, %s%s%s", *run->cluster ? run->cluster : "(unnamed cluster)",
+        "%s%s: %s, %s%s%s%s", *run->cluster ? run->cluster : "(unnamed cluster)",
         run->simulated ? " (simulated)" : "", *run->status ? run->status : "no result",
         *run->zero ? duration : "nothing was recorded", quorum_was_lost(run) ? ", quorum lost" : "",
-        run->unexpected_count ? ", unexpected downtime" : "");
+        run->unexpected_count ? ", unexpected downtime" : "",
+        left_out_nodes(run) ? ", omissions" : "");
 }
 
 static void titles(const struct drawing *drawing)

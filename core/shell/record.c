@@ -5,7 +5,7 @@
  *     UpdateInfo              NodeName UpdateId UpdateTitle UpdateDescription Plugin [FeatureSet]
  *     UpdateStagingResult     the same, UpdateResultCode ErrorCode UpdateTimestamp
  *     UpdateInstallResult     the same, and RebootRequired LongRebootHint
- *     NodeResult              Node Status ErrorRecordData NumberOfSucceededUpdates ...
+ *     NodeResult              Node Status ErrorRecordData NumberOfSucceededUpdates ... [LeftOut]
  *     ClusterResult           RunId ClusterName Status StartTimestamp RunDuration ErrorRecordData
  * Notes
  *
@@ -217,6 +217,9 @@ static void say_node_result(struct cau_text *text, const struct cau_record *reco
     say_bool(text, "RestartPending", record->restart_pending);
     say_bool(text, "LeftSuspended", record->left_suspended);
     say_bool(text, "DetailsMissing", record->details_missing);
+    if (names->result_members != NULL) {
+        cau_text_say(text, names->result_members[record->node]);
+    }
 }
 
 static void say_cluster_result(struct cau_text *text, const struct cau_record *record,

@@ -22,6 +22,8 @@ struct cau_names {
     void (*failure)(const struct cau_names *self, uint32_t node, uint64_t id,
                     const char **ret_cause, const char **ret_log);
     const void *data;
+    /* By node: further members of its NodeResult, as JSON that begins with a comma; or NULL. */
+    const char *const *result_members;
     /* By node: its roles that have no other place, "db, web", or ""; NULL: not known. */
     const char *const *stuck;
     uint8_t pause; /* enum cau_pause: what a drain does with them */

@@ -13,6 +13,15 @@ groups:
         expr: caucus_service_unexpected_downtime == 1 and ignoring (service) caucus_run:latest
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.service }} went down by surprise in the update of {{ $labels.cluster }}."}
+      # Holds and exclusions are somebody's decision, and so only for information.
+      - alert: CaucusUpdatesLeftOut
+        expr: caucus_run_nodes_left_out{kind!~"held|excluded"} > 0 and ignoring (kind) caucus_run:latest
+        labels: {severity: warning}
+        annotations: {summary: "The last update of {{ $labels.cluster }} left something out ({{ $labels.kind }}); see caucus status."}
+      - alert: CaucusUpdatesHeldBack
+        expr: caucus_run_nodes_left_out{kind=~"held|excluded"} > 0 and ignoring (kind) caucus_run:latest
+        labels: {severity: info}
+        annotations: {summary: "The last update of {{ $labels.cluster }} skipped {{ $labels.kind }} packages; see caucus status."}
       - alert: CaucusRunNeedsAttention
         expr: caucus_run_needs_attention == 1 and caucus_run:latest
         labels: {severity: warning}

@@ -10,6 +10,7 @@
 #include "core/shell/report/report.h"
 #include "core/shell/rundir.h"
 #include "core/shell/text.h"
+#include "real-backend/run/left_out.h"
 #include "real-backend/run/manifest.h"
 #include "real-backend/seam/cluster.h"
 
@@ -408,10 +409,10 @@ void run_live_close(struct run_live *live)
 void run_live_remove(struct run_live *live)
 {
     static const char *const names[] = {
-        "journal.ndjson", "trace.txt",      "records.ndjson",  "updates.ndjson",
-        "report.json",    "cmd.sh",         "scenario.json",   RUN_LIVE_PRE,
-        RUN_LIVE_POST,    RUN_LIVE_EARLIER, RUN_LIVE_FORECAST, RUN_LIVE_EXPECTED,
-        RUN_LIVE_WENT,    "votes.csv",      CAU_SERVICES_FILE, CAU_RUNDIR_MARK};
+        "journal.ndjson",  "trace.txt",       "records.ndjson", "updates.ndjson", "report.json",
+        "cmd.sh",          "scenario.json",   RUN_LIVE_PRE,     RUN_LIVE_POST,    RUN_LIVE_EARLIER,
+        RUN_LIVE_FORECAST, RUN_LIVE_EXPECTED, RUN_LIVE_WENT,    "votes.csv",      CAU_SERVICES_FILE,
+        RUN_LEFT_OUT_FILE, CAU_RUNDIR_MARK};
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         char *path = file_of(live, names[i]);
         if (path != NULL) {

@@ -85,8 +85,10 @@ static void take(void *ctx, const struct wire_said *said)
     }
 }
 
-struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapshot *snapshot,
-                               bool roles, const struct run_pairs *probes, cau_msec patience_ms)
+/* `extra` (or NULL) is a further request, whose notes are collected. */
+static struct run_told *ask_nodes(const struct real_cluster *cluster, struct snapshot *snapshot,
+                                  bool roles, const struct wire_request *extra,
+                                  cau_msec patience_ms)
 {
     uint32_t count = 0;
     struct run_told *told = calloc(snapshot->node_count + 1, sizeof *told);
@@ -106,11 +108,9 @@ struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapsh
             .since = run_now(),
             .requests = {{.verb = WIRE_LOOK}, {.verb = WIRE_WHAT_IF, .node = node->name}}};
         uint32_t requests = roles && !cluster->clusterless ? 2 : 1;
-        if (probes != NULL) {
-            asking[i].requests[requests++] = (struct wire_request){.verb = WIRE_CHECK,
-                                                                   .node = node->name,
-                                                                   .arguments = probes->list,
-                                                                   .argument_count = probes->count};
+        if (extra != NULL) {
+            asking[i].requests[requests] = *extra;
+            asking[i].requests[requests++].node = node->name;
         }
         asked[count++] =
             (struct real_asked){.destination = real_cluster_destination(cluster, node->name),
@@ -135,6 +135,24 @@ struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapsh
     free(asked);
     free(asking);
     return told;
+}
+
+struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapshot *snapshot,
+                               bool roles, const struct run_pairs *probes, cau_msec patience_ms)
+{
+    if (probes == NULL) {
+        return ask_nodes(cluster, snapshot, roles, NULL, patience_ms);
+    }
+    const struct wire_request check = {
+        .verb = WIRE_CHECK, .arguments = probes->list, .argument_count = probes->count};
+    return ask_nodes(cluster, snapshot, roles, &check, patience_ms);
+}
+
+struct run_told *run_nodes_fetch(const struct real_cluster *cluster, struct snapshot *snapshot,
+                                 const char *file, cau_msec patience_ms)
+{
+    const struct wire_request fetch = {.verb = WIRE_FETCH, .name = file};
+    return ask_nodes(cluster, snapshot, false, &fetch, patience_ms);
 }
 
 static bool is_among(const char *name, char *const *names, uint32_t count)

@@ -36,6 +36,10 @@ struct run_told {
 struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapshot *snapshot,
                                bool roles, const struct run_pairs *probes, cau_msec patience_ms);
 
+/* The same without roles and probes; the notes are the copies of `file` from the latest runs. */
+struct run_told *run_nodes_fetch(const struct real_cluster *cluster, struct snapshot *snapshot,
+                                 const char *file, cau_msec patience_ms);
+
 /* Is it neither excluded by these options nor left out of all runs? */
 bool run_takes_part(const struct snapshot_node *node, const struct cau_options *options);
 

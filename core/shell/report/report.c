@@ -1,8 +1,9 @@
 /* The report: the fold of a run's records into one object that a person or a script can read whole.
  *
  *     {"ClusterResult": {RunId, ClusterName, Status, StartTimestamp, RunDuration, ErrorRecordData,
- *         "Notes": [{Id, Message}], "Services": [see downtime.h],
+ *         "Notes": [{Id, Message}], [NodesWithOmissions,] "Services": [see downtime.h],
  *         "NodeResults": [{Node, Status, ErrorRecordData, NumberOfSucceededUpdates, ...,
+ *             [LeftOut, TrialBoot, TrialBootDetail: see left_out.h,]
  *             "InstallResults": [...], "TransientInstallErrors": [...],
  *             "TimingBreakdownUTC": [{State, Timestamp}]}]}}
  *
@@ -29,6 +30,7 @@
 struct node {
     const char *name; /* its own */
     cJSON *result;
+    cJSON *noted; /* the last LeftOut, TrialBoot and TrialBootDetail of any of its results */
     cJSON *installs, *errors, *timing;
     const char *state; /* last of `timing` */
 };
@@ -65,6 +67,7 @@ static void node_free(struct node *node)
 {
     if (node != NULL) {
         cJSON_Delete(node->result);
+        cJSON_Delete(node->noted);
         cJSON_Delete(node->installs);
         cJSON_Delete(node->errors);
         cJSON_Delete(node->timing);
@@ -80,11 +83,12 @@ static struct node *node_new(const char *name)
         return NULL;
     }
     node->name = strdup(name);
+    node->noted = cJSON_CreateObject();
     node->installs = cJSON_CreateArray();
     node->errors = cJSON_CreateArray();
     node->timing = cJSON_CreateArray();
-    if (node->name == NULL || node->installs == NULL || node->errors == NULL ||
-        node->timing == NULL) {
+    if (node->name == NULL || node->noted == NULL || node->installs == NULL ||
+        node->errors == NULL || node->timing == NULL) {
         node_free(node);
         return NULL;
     }
@@ -256,10 +260,21 @@ static bool fold_install(struct fold *fold, const cJSON *record)
            append_members(fold, node->installs, record, members, COUNT(members));
 }
 
+/* A successor repeats a result without them. */
+static const char *const noted_members[] = {"?LeftOut", "?TrialBoot", "?TrialBootDetail"};
+
 static bool fold_node_result(struct fold *fold, cJSON *record)
 {
     struct node *node = node_of(fold, record, "Node");
     if (node == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < COUNT(noted_members); i++) {
+        if (cJSON_HasObjectItem(record, noted_members[i] + 1)) {
+            cJSON_DeleteItemFromObjectCaseSensitive(node->noted, noted_members[i] + 1);
+        }
+    }
+    if (!add_members(fold, node->noted, record, noted_members, COUNT(noted_members))) {
         return false;
     }
     bool bare = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(record, "DetailsMissing"));
@@ -375,10 +390,21 @@ static bool finish_node(struct fold *fold, struct node *node, cJSON *results)
     }
     return (cJSON_AddStringToObject(object, "Node", node->name) != NULL &&
             add_members(fold, object, node->result, members, COUNT(members)) &&
+            add_members(fold, object, node->noted, noted_members, COUNT(noted_members)) &&
             move_into(object, "InstallResults", &node->installs) &&
             move_into(object, "TransientInstallErrors", &node->errors) &&
             move_into(object, "TimingBreakdownUTC", &node->timing)) ||
            fail(fold, "", "out of memory");
+}
+
+static bool add_omission_count(const struct fold *fold, cJSON *cluster)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < fold->node_count; i++) {
+        count += cJSON_GetArraySize(cJSON_GetObjectItem(fold->nodes[i]->noted, "LeftOut")) > 0;
+    }
+    return count == 0 ||
+           cJSON_AddNumberToObject(cluster, "NodesWithOmissions", (double)count) != NULL;
 }
 
 static char *finish(struct fold *fold)
@@ -395,6 +421,7 @@ static char *finish(struct fold *fold)
         good = run == NULL ||
                cJSON_ReplaceItemInObjectCaseSensitive(cluster, "RunId", cJSON_Duplicate(run, true));
     }
+    good = good && add_omission_count(fold, cluster);
     if (good && fold->services != NULL) {
         good = cau_downtime_fold(cluster, &fold->course, fold->services, fold->forecast);
     }

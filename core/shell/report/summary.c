@@ -2,6 +2,7 @@
 
 #include "core/shell/owned.h"
 #include "core/shell/report/downtime_summary.h"
+#include "core/shell/report/left_out.h"
 #include "core/shell/words.h"
 
 #include <cjson/cJSON.h>
@@ -9,6 +10,8 @@
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
+
+#define OMISSIONS_LISTED 20
 
 static const char *text_of(const cJSON *object, const char *name)
 {
@@ -66,8 +69,9 @@ static void print_node(FILE *file, const cJSON *node, int width)
             text_of(node, "Status"), number_of(node, "Attempts"), number_of(node, "Restarts"),
             number_of(node, "NumberOfSucceededUpdates"), number_of(node, "NumberOfFailedUpdates"),
             text_of(node, "NodeSuspendedDuration"));
-    fprintf(file, "%s%s%s%s\n", *error != '\0' ? "  " : "", error,
-            owed ? "  (still has to restart)" : "", left ? "  (left out of service)" : "");
+    fprintf(file, "%s%s%s%s%s\n", *error != '\0' ? "  " : "", error,
+            owed ? "  (still has to restart)" : "", left ? "  (left out of service)" : "",
+            cJSON_IsFalse(cJSON_GetObjectItem(node, "TrialBoot")) ? "  (no trial boot)" : "");
 }
 
 /* What the name of its error does not tell, or NULL. */
@@ -82,6 +86,22 @@ static const char *particulars_of(const cJSON *node)
     return names_roles ? error_of(node, "Message") : NULL;
 }
 
+static void print_status(FILE *file, const cJSON *cluster)
+{
+    CAU_AT_END(cau_left_out_clear) struct cau_left_out left_out;
+    CAU_TEXT(lines);
+    cau_left_out_read(&left_out, cJSON_GetObjectItemCaseSensitive(cluster, "NodeResults"));
+    cau_left_out_append(&lines, &left_out, OMISSIONS_LISTED);
+    fprintf(file, "Cluster   %s\nRun       %s\nStatus    %s%s\n", text_of(cluster, "ClusterName"),
+            text_of(cluster, "RunId"), text_of(cluster, "Status"),
+            left_out.count > 0 ? ", with omissions" : "");
+    if (*error_of(cluster, "FullyQualifiedErrorId") != '\0') {
+        fprintf(file, "Because   %s: %s\n", error_of(cluster, "FullyQualifiedErrorId"),
+                error_of(cluster, "Message"));
+    }
+    fputs(lines.data, file);
+}
+
 int cau_summary_print(FILE *file, const char *report)
 {
     cJSON *root = cJSON_Parse(report);
@@ -94,12 +114,7 @@ int cau_summary_print(FILE *file, const char *report)
     int width = width_of(nodes);
     CAU_AT_END(cau_downtime_clear) struct cau_downtime downtime;
     cau_downtime_read(&downtime, cluster);
-    fprintf(file, "Cluster   %s\nRun       %s\nStatus    %s\n", text_of(cluster, "ClusterName"),
-            text_of(cluster, "RunId"), text_of(cluster, "Status"));
-    if (*error_of(cluster, "FullyQualifiedErrorId") != '\0') {
-        fprintf(file, "Because   %s: %s\n", error_of(cluster, "FullyQualifiedErrorId"),
-                error_of(cluster, "Message"));
-    }
+    print_status(file, cluster);
     if (downtime.unexpected > 0) {
         CAU_OWNED char *warning = cau_downtime_warning(downtime.services, downtime.unexpected - 1);
         fprintf(file, "WARNING   %s\n", warning);

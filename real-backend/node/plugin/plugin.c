@@ -4,6 +4,7 @@
 
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/base/kernel.h"
+#include "real-backend/node/base/modules.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -205,6 +206,9 @@ static void carry_out(struct node_job *job, const struct plugin_order *order, pl
         }
         if (end.firmware) {
             node_write(NODE_FIRMWARE, order->name);
+        }
+        if (verb != PLUGIN_STAGE && !node_canceled()) {
+            modules_report(job);
         }
         say_end(job, &end);
     }

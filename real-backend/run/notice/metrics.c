@@ -4,6 +4,7 @@
 #include "core/shell/owned.h"
 #include "core/shell/plain.h"
 #include "core/shell/report/downtime_summary.h"
+#include "core/shell/report/left_out.h"
 #include "real-backend/run/notice/receiver.h"
 
 #include <inttypes.h>
@@ -45,6 +46,20 @@ static void append_services(struct cau_text *text, const char *cluster,
     }
 }
 
+static void append_omissions(struct cau_text *text, const char *cluster, const char *report)
+{
+    CAU_AT_END(cau_left_out_clear) struct cau_left_out left_out;
+    cau_left_out_parse(&left_out, report);
+    cau_text_say(text, "# HELP caucus_run_nodes_left_out Nodes on which something of this kind was "
+                       "left out.\n# TYPE caucus_run_nodes_left_out gauge\n");
+    for (uint32_t kind = 0; kind < CAU_OMISSION_KINDS; kind++) {
+        cau_text_say(text, "caucus_run_nodes_left_out{cluster=");
+        cau_text_quote(text, cluster);
+        cau_text_printf(text, ",kind=\"%s\"} %zu\n", cau_word(&cau_words_omission, kind),
+                        left_out.nodes_by_kind[kind]);
+    }
+}
+
 char *receiver_metrics(const char *folder, const struct notice *notice)
 {
     const struct cau_status_run *run = &notice->run;
@@ -82,6 +97,7 @@ char *receiver_metrics(const char *folder, const struct notice *notice)
         cau_text_quote(&text, notice->cluster);
         cau_text_printf(&text, "} %" PRId64 "\n", gauges[i].value);
     }
+    append_omissions(&text, notice->cluster, report);
     append_services(&text, notice->cluster, &downtime);
     CAU_OWNED char *path = cau_sentence("%s/caucus-%s.prom", folder, notice->cluster);
     for (char *at = path + strlen(folder) + 1; (at = strchr(at, '/')) != NULL;) {

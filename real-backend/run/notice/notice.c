@@ -6,6 +6,7 @@
 #include "core/shell/owned.h"
 #include "core/shell/plain.h"
 #include "core/shell/report/downtime_summary.h"
+#include "core/shell/report/left_out.h"
 #include "core/shell/report/summary.h"
 #include "real-backend/run/notice/receiver.h"
 #include "real-backend/run/rest.h"
@@ -38,6 +39,7 @@ struct notices {
     struct watched *nodes;
     bool told[CAU_WHYS]; /* that somebody is needed for this reason, as long as that lasts */
     bool needs_somebody, resting, locked;
+    bool omissions; /* at the end: something was left out */
     cau_msec progress_at;
     uint32_t service; /* that the run's result names, or 0 */
     char *unexpected; /* at the end: the worst service with unexpected downtime, or NULL */
@@ -135,7 +137,8 @@ static void post(struct run *run, enum notice_event event, uint32_t node, uint8_
                             .nodes = run->plan.node_count,
                             .why = why,
                             .needs_somebody = all->needs_somebody,
-                            .unexpected_downtime = all->unexpected != NULL};
+                            .unexpected_downtime = all->unexpected != NULL,
+                            .omissions = all->omissions};
     snprintf(notice.cluster, sizeof notice.cluster, "%s",
              wire_text(run->names.cluster != NULL ? run->names.cluster : run->request->cluster));
     snprintf(notice.node, sizeof notice.node, "%s",
@@ -339,9 +342,16 @@ static char *say_end(struct run *run, const struct cau_status_run *status)
     char sentence[CAU_SENTENCE_MAX];
     CAU_AT_END(cau_downtime_clear) struct cau_downtime downtime;
     cau_downtime_parse(&downtime, report);
+    CAU_AT_END(cau_left_out_clear) struct cau_left_out left_out;
+    cau_left_out_parse(&left_out, report);
+    CAU_OWNED char *brief = cau_left_out_brief(&left_out);
+    run->notices->omissions = left_out.count > 0;
+    fprintf(file, "the update has ended as %s", cau_word_status(status->status));
+    if (left_out.count > 0) {
+        fprintf(file, ", WITH OMISSIONS (%s)", brief);
+    }
     fprintf(
-        file, "the update has ended as %s%s%s%s", cau_word_status(status->status),
-        downtime.unexpected > 0 ? ", WITH UNEXPECTED DOWNTIME" : "",
+        file, "%s%s%s", downtime.unexpected > 0 ? ", WITH UNEXPECTED DOWNTIME" : "",
         status->why != CAU_WHY_NONE ? ": " : "",
         cau_sentence_node(&run->names, CAU_NO_NODE, status->why, run->notices->service, sentence));
     print_broken_nodes(file, run);
@@ -349,6 +359,10 @@ static char *say_end(struct run *run, const struct cau_status_run *status)
         CAU_OWNED char *warning = cau_downtime_warning(downtime.services, downtime.unexpected - 1);
         fprintf(file, "%s %s", status->why != CAU_WHY_NONE ? ";" : ":", warning);
         run->notices->unexpected = cau_sentence("%s", downtime.services->name);
+    }
+    if (left_out.count > 0) { /* most receivers get this line only */
+        fprintf(file, "%s %s%s", status->why != CAU_WHY_NONE || downtime.unexpected > 0 ? ";" : ":",
+                left_out.list[0].message, left_out.count > 1 ? "; more in the report" : "");
     }
     if (report != NULL) {
         fputs("\n\n", file);

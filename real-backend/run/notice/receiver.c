@@ -2,6 +2,8 @@
 #include "real-backend/run/notice/receiver.h"
 
 #include "core/shell/owned.h"
+#include "core/shell/plain.h"
+#include "core/shell/trust.h"
 #include "core/shell/words.h"
 #include "real-backend/run/notice/notice.h"
 #include "real-backend/seam/outside.h"
@@ -38,6 +40,7 @@ static struct fields fields_of(const struct notice *notice, char run[37])
         {"Reason", "CAUCUS_REASON",
          notice->why != CAU_WHY_NONE   ? cau_word_reason(notice->why)
          : notice->unexpected_downtime ? "UnexpectedDowntime"
+         : notice->omissions           ? "LeftOut"
                                        : ""},
         {"Status", "CAUCUS_STATUS", status != CAU_STATUS_NONE ? cau_word_status(status) : ""},
         {"Service", "CAUCUS_SERVICE", notice->service},
@@ -104,8 +107,10 @@ static char *to_mailer(const char *address, const struct notice *notice)
     cau_text_printf(
         &mail,
         "To: %s\nSubject: [caucus] %.200s\nAuto-Submitted: auto-generated\nMIME-Version: 1.0\n"
-        "Content-Type: text/plain; charset=utf-8\nContent-Transfer-Encoding: 8bit\n\n%s\n\n",
-        address, subject, notice->text);
+        "Content-Type: text/plain; charset=utf-8\nContent-Transfer-Encoding: 8bit\n\n",
+        address, subject);
+    cau_plain_add(&mail, notice->text, strlen(notice->text));
+    cau_text_say(&mail, "\n\n");
     for (size_t i = 0; i < FIELDS; i++) {
         if (*fields.of[i].value != '\0') {
             cau_text_printf(&mail, "%-10s%s\n", fields.of[i].key, fields.of[i].value);
@@ -137,9 +142,9 @@ static char *to_journal(const char *nothing, const struct notice *notice)
     CAU_TEXT(entry);
     (void)nothing;
     cau_text_printf(&entry, "SYSLOG_IDENTIFIER=caucus\nPRIORITY=%d\nMESSAGE=%s\n",
-                    bad                                 ? LOG_ERR
-                    : notice->event == NOTICE_ATTENTION ? LOG_WARNING
-                                                        : LOG_NOTICE,
+                    bad                                                      ? LOG_ERR
+                    : notice->event == NOTICE_ATTENTION || notice->omissions ? LOG_WARNING
+                                                                             : LOG_NOTICE,
                     text);
     for (size_t i = 0; i < FIELDS; i++) {
         if (*fields.of[i].value != '\0') {
@@ -187,7 +192,7 @@ static const struct {
     char *(*check)(const char *value);
 } kinds[CAU_HOOK_KINDS] = {
     [CAU_HOOK_PROMETHEUS] = {NULL, check_prometheus},
-    [CAU_HOOK_COMMAND] = {to_command, NULL},
+    [CAU_HOOK_COMMAND] = {to_command, cau_trust_check_command},
     [CAU_HOOK_MAIL] = {to_mailer, check_mailer},
     [CAU_HOOK_WEBHOOK] = {to_webhook, real_outside_check_http},
     [CAU_HOOK_METRICS] = {receiver_metrics, check_folder},

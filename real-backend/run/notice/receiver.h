@@ -26,6 +26,7 @@ struct notice {
     uint8_t why; /* enum cau_reason */
     bool needs_somebody;
     bool unexpected_downtime; /* at the end, of `service` and perhaps others */
+    bool omissions;           /* at the end: something was left out */
     char cluster[256], node[256], service[256];
     char report[PATH_MAX]; /* the path of its report.json, or "" */
     char text[16384];      /* a line that says it all; details may follow */

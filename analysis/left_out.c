@@ -1,0 +1,84 @@
+/* See left_out.h. */
+#include "analysis/left_out.h"
+
+#include "analysis/markup.h"
+#include "analysis/read_json.h"
+
+#include <string.h>
+
+void reader_left_out(struct reader *reader, const cJSON *result, struct run_node *node)
+{
+    const cJSON *list = cJSON_GetObjectItemCaseSensitive(result, "LeftOut"), *item;
+    if (cJSON_HasObjectItem(result, "TrialBoot")) {
+        node->trial_boot = json_true(result, "TrialBoot");
+        node->trial_detail = json_text(reader, result, "TrialBootDetail");
+    }
+    if (!cJSON_IsArray(list)) {
+        return;
+    }
+    size_t count = (size_t)cJSON_GetArraySize(list);
+    node->omission_count = 0;
+    node->omissions = run_memory_get(reader->run->memory, (count + 1) * sizeof *node->omissions);
+    cJSON_ArrayForEach(item, list)
+    {
+        if (node->omissions) {
+            node->omissions[node->omission_count++] = (struct run_omission){
+                json_text(reader, item, "Kind"), json_text(reader, item, "Message")};
+        }
+    }
+}
+
+size_t left_out_nodes(const struct run *run)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < run->node_count; i++) {
+        count += run->nodes[i].omission_count > 0;
+    }
+    return count;
+}
+
+/* Is it among the first `count` omissions of the node? */
+static bool is_among(const struct run_omission *omission, const struct run_node *node, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (strcmp(node->omissions[i].message, omission->message) == 0 &&
+            strcmp(node->omissions[i].kind, omission->kind) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Writes nothing if an earlier row has covered it. */
+static void write_row(FILE *to, const struct run *run, size_t first_node, size_t index)
+{
+    const struct run_omission *omission = &run->nodes[first_node].omissions[index];
+    for (size_t i = 0; i <= first_node; i++) {
+        const struct run_node *node = &run->nodes[i];
+        if (is_among(omission, node, i < first_node ? node->omission_count : index)) {
+            return;
+        }
+    }
+    markup_say(to, "<tr><td class=\"PartiallyFailed\">%s</td><td>%s</td><td>", omission->kind,
+               omission->message);
+    for (size_t i = first_node; i < run->node_count; i++) {
+        if (is_among(omission, &run->nodes[i], run->nodes[i].omission_count)) {
+            markup_say(to, i > first_node ? ", %s" : "%s", run->nodes[i].name);
+        }
+    }
+    fputs("</td></tr>\n", to);
+}
+
+void left_out_html(FILE *to, const struct run *run)
+{
+    if (left_out_nodes(run) == 0) {
+        return;
+    }
+    markup_begin_table(to, "Left out", "Kind|What|Nodes");
+    for (size_t i = 0; i < run->node_count; i++) {
+        for (size_t k = 0; k < run->nodes[i].omission_count; k++) {
+            write_row(to, run, i, k);
+        }
+    }
+    markup_end_table(to);
+}

@@ -1,0 +1,22 @@
+/* Keeps secrets out of reports, notices and the other files that people pass on. */
+#ifndef CAU_SHELL_REDACT_H
+#define CAU_SHELL_REDACT_H
+
+#include <stdbool.h>
+
+/* Stands in place of a secret. */
+#define CAU_REDACTED "(hidden)"
+
+/* Does the name end in a word like Token, Password or Key? `Monkey` does not. */
+bool cau_is_secret_name(const char *name);
+
+/* A malloc'd copy of free text, such as a tool's output, without what can be recognized as a
+ * secret: the user and the query of a URL, the value after a name such as `token=` or `--password`,
+ * and the credentials of an Authorization header. */
+char *cau_redact(const char *text);
+
+/* A malloc'd copy without any occurrence of `secret`. Secrets of under four bytes stay, because
+ * they would match ordinary words. */
+char *cau_redact_value(const char *text, const char *secret);
+
+#endif
