@@ -1,6 +1,6 @@
 # The Debian packages: `caucus` has everything but SimGrid's engine, `caucus-simgrid` adds that.
 
-if(NOT TARGET caucus-sim OR NOT TARGET caucus-run OR NOT have_simgrid OR NOT HTTPD_FOUND)
+if(NOT have_simgrid OR NOT HTTPD_FOUND)
     message(FATAL_ERROR "The packages need every part; the lines \"Left out\" above say what is missing.")
 endif()
 
@@ -20,7 +20,10 @@ install(FILES "${CMAKE_BINARY_DIR}/man1/caucus-sim.1.gz" DESTINATION ${CMAKE_INS
 set(CPACK_PACKAGE_CONTACT "Caucus maintainers <maintainers@caucus.invalid>" CACHE STRING "Who answers for the packages")
 string(TIMESTAMP today "%a, %d %b %Y %H:%M:%S +0000" UTC)
 configure_file("${dist}/debian/changelog.in" debian/changelog @ONLY)
-execute_process(COMMAND gzip -9nfk "${CMAKE_BINARY_DIR}/debian/changelog" COMMAND_ERROR_IS_FATAL ANY)
+execute_process(COMMAND gzip -9nfk "${CMAKE_BINARY_DIR}/debian/changelog" RESULT_VARIABLE status)
+if(NOT status EQUAL 0)
+    message(FATAL_ERROR "gzip could not compress the package's changelog: ${status}")
+endif()
 foreach(package IN ITEMS caucus caucus-simgrid)
     install(FILES "${dist}/debian/copyright" "${CMAKE_BINARY_DIR}/debian/changelog.gz"
             DESTINATION share/doc/${package} COMPONENT ${package})

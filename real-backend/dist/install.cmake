@@ -25,7 +25,6 @@ if(CMAKE_CROSSCOMPILING OR CAUCUS_SANITIZE)
     return()
 endif()
 set(programs caucus caucus-run caucus-sim caucus-report caucus-testbed)
-list(TRANSFORM programs REPLACE ".+" "$<TARGET_NAME_IF_EXISTS:\\0>")
 add_custom_command(OUTPUT man1/caucus.1.gz VERBATIM COMMENT "Manual pages"
                    COMMAND sh "${dist}/manual.sh" "$<TARGET_FILE:caucus>" man1
                    DEPENDS ${programs} "${dist}/manual.sh" "${dist}/manual.awk")

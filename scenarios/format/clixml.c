@@ -8,6 +8,8 @@
 #include "core/shell/utf8.h"
 
 #include <inttypes.h>
+#include <libxml/parser.h>
+#include <libxml/tree.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,11 +23,6 @@ bool scn_is_xml(const char *text, size_t size)
     }
     return i < size && (text[i] == '<' || (text[i] == '\0' && i + 1 < size && text[i + 1] == '<'));
 }
-
-#if CAUCUS_WITH_LIBXML
-
-#include <libxml/parser.h>
-#include <libxml/tree.h>
 
 struct translation {
     struct cau_text json;
@@ -297,15 +294,3 @@ char *scn_clixml_to_json(const char *text, size_t size, char **reterr_why)
     }
     return cau_text_take(&t.json);
 }
-
-#else
-
-char *scn_clixml_to_json(const char *text, size_t size, char **reterr_why)
-{
-    (void)text;
-    (void)size;
-    *reterr_why = cau_sentence("this program is built without libxml2, and cannot read XML");
-    return NULL;
-}
-
-#endif

@@ -186,7 +186,9 @@ static void excuse(struct sim_world *w, uint32_t node)
 
         sim_baseline_of_nodes_out(w, i, &known);
         row[i] &= START_FAILED;
-        row[i] |= row[i] != 0 || known.running == 0 ? FAILURE_EXCUSED : 0;
+        if (row[i] != 0 || known.running == 0) {
+            row[i] |= FAILURE_EXCUSED;
+        }
     }
 }
 

@@ -21,8 +21,8 @@ static uint8_t counts_as(const struct role *r, const struct scenario_role *s)
     /* Where the score comes only with an election, nothing but the probe tells readiness. */
     bool ready = s->elects_late ? s->probed && r->in_sync : r->scored && (r->in_sync || !s->probed);
 
-    return COUNTS_RUNNING | (ready && r->phase != REPLICA_PROMOTING ? COUNTS_READY : 0) |
-           (r->in_sync ? COUNTS_CURRENT : 0);
+    return (uint8_t)(COUNTS_RUNNING | (ready && r->phase != REPLICA_PROMOTING ? COUNTS_READY : 0) |
+                     (r->in_sync ? COUNTS_CURRENT : 0));
 }
 
 static uint32_t change(uint8_t before, uint8_t now, uint8_t bit)
