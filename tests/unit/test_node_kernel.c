@@ -142,6 +142,22 @@ static void built_anew(void)
     waits("");
 }
 
+/* As in the uncompressed images of arm64 and POWER. */
+static void several_texts(void)
+{
+    clear();
+    put("boot/vmlinux-6.1.0-17-powerpc64le",
+        "Linux version %s\n"
+        "Linux version 6.1.0-17-powerpc64le (a@b) # SMP Debian 6.1.76-1\n"
+        "Linux version 6.1.0-17-powerpc64le (a@b) #1 SMP Debian 6.1.76-1\n"
+        "Linux version ",
+        0600);
+    runs("6.1.0-17-powerpc64le", "#1 SMP Debian 6.1.76-1");
+    waits("");
+    runs("6.1.0-17-powerpc64le", "#1 SMP Debian 6.1.69-1");
+    waits("6.1.0-17-powerpc64le (a@b) #1 SMP Debian 6.1.76-1");
+}
+
 static void containers(void)
 {
     static const char *const marks[] = {"run/systemd/container", ".dockerenv", "run/.containerenv"};
@@ -222,6 +238,7 @@ static const struct unit_test tests[] = {
     {"newest of the flavour", newest_of_the_flavour},
     {"complete ones", complete_ones},
     {"built anew", built_anew},
+    {"an image with several version texts", several_texts},
     {"containers", containers},
     {"not taken by the boot loader", not_taken},
     {"told by a look", told_by_a_look},

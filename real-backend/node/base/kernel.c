@@ -125,20 +125,43 @@ static bool same_flavour(const char *a, const char *b)
 
 /* ---- images ---- */
 
-/* Where an image has its own text, "RELEASE (WHO@WHERE) VERSION"; NULL: nowhere. */
-static const char *find_text(const char *image, size_t size)
+/* The version text "RELEASE (WHO@WHERE) VERSION" at this offset; NULL if there is none. */
+static char *version_at(const char *image, size_t size, size_t offset)
+{
+    if (offset >= size || !isdigit((unsigned char)image[offset])) {
+        return NULL;
+    }
+    char *text = strndup(image + offset, size - offset < 400 ? size - offset : 400);
+    if (text != NULL) {
+        text[strcspn(text, "\n")] = '\0';
+    }
+    return text;
+}
+
+/* An uncompressed image may hold several version texts: since Linux 6.1 a placeholder without the
+ * build number precedes the real one. Returns the one that has `version`, or else the last. */
+static char *find_version(const char *image, size_t size, const char *version)
 {
     static const char banner[] = "Linux version ";
     if (size > 0x210 && memcmp(image + 0x202, "HdrS", 4) == 0) { /* x86 boot protocol */
-        size_t at = 0x200u + (unsigned char)image[0x20e] + 256u * (unsigned char)image[0x20f];
-        return at > 0x200 && at < size ? image + at : NULL;
+        size_t offset = (unsigned char)image[0x20e] + 256u * (unsigned char)image[0x20f];
+        return offset > 0 ? version_at(image, size, 0x200 + offset) : NULL;
     }
-    const char *at = memmem(image, size, banner, strlen(banner));
-    return at == NULL ? NULL : at + strlen(banner);
+    char *found = NULL;
+    for (const char *at = image, *end = image + size;
+         (found == NULL || strstr(found, version) == NULL) &&
+         (at = memmem(at, (size_t)(end - at), banner, strlen(banner))) != NULL;) {
+        at += strlen(banner);
+        char *text = version_at(image, size, (size_t)(at - image));
+        if (text != NULL) {
+            cau_replace(&found, text);
+        }
+    }
+    return found;
 }
 
 /* malloc'd; NULL: it does not tell. */
-static char *text_of(const char *path)
+static char *text_of(const char *path, const char *version)
 {
     struct stat about;
     char *text = NULL;
@@ -146,20 +169,13 @@ static char *text_of(const char *path)
     if (fd >= 0 && fstat(fd, &about) == 0 && about.st_size > 0) {
         size_t size = (size_t)about.st_size;
         char *image = mmap(NULL, size, PROT_READ, MAP_PRIVATE, fd, 0);
-        const char *at = image == MAP_FAILED ? NULL : find_text(image, size);
-        if (at != NULL) {
-            size_t left = size - (size_t)(at - image);
-            text = strndup(at, left < 400 ? left : 400);
-        }
         if (image != MAP_FAILED) {
+            text = find_version(image, size, version);
             munmap(image, size);
         }
     }
     if (fd >= 0) {
         close(fd);
-    }
-    if (text != NULL) {
-        text[strcspn(text, "\n")] = '\0';
     }
     return text;
 }
@@ -229,9 +245,8 @@ char *kernel_waiting(const struct utsname *running)
         return image == NULL ? NULL : strdup(release_of(image));
     }
     CAU_OWNED char *path = node_path("/boot/%s", image),
-                   *text = path == NULL ? NULL : text_of(path);
-    bool tells = text != NULL && isdigit((unsigned char)*text);
-    return tells && strstr(text, running->version) == NULL ? strdup(text) : NULL;
+                   *text = path == NULL ? NULL : text_of(path, running->version);
+    return text != NULL && strstr(text, running->version) == NULL ? strdup(text) : NULL;
 }
 
 /* ---- what the boot loader made of it ---- */
