@@ -65,19 +65,35 @@ static char *order(const char *what, bool *ret_hung, int *ret_status)
                                            rc != 0 ? strerror(-rc) : wire_text(tool.errors));
 }
 
-static char *order_full(bool *ret_hung, int *ret_status)
+static char *order_full(struct node_job *job, bool *ret_hung, int *ret_status)
+{
+    struct utsname running;
+    uname(&running);
+    CAU_OWNED char *waiting = kernel_waiting(&running), *message = NULL;
+    enum trial_result trial =
+        waiting == NULL ? TRIAL_UNAVAILABLE : trial_prepare(waiting, running.release, &message);
+    if (trial == TRIAL_ERROR) {
+        return strdup(message);
+    }
+    char *why = order("reboot", ret_hung, ret_status);
+    if (*ret_status != 0 && !*ret_hung) {
+        trial_cancel();
+    } else if (message != NULL) {
+        node_say_note(job, trial == TRIAL_ARMED ? "trial" : "no-trial", message);
+    }
+    return why;
+}
+
+/* For restarts that Caucus does not order through GRUB. */
+static void note_no_trial(struct node_job *job, const char *reason)
 {
     struct utsname running;
     uname(&running);
     CAU_OWNED char *waiting = kernel_waiting(&running);
     if (waiting != NULL) {
-        trial_prepare(waiting, running.release);
+        CAU_OWNED char *message = cau_sentence("kernel %s has no trial boot: %s", waiting, reason);
+        node_say_note(job, "no-trial", message);
     }
-    char *why = order("reboot", ret_hung, ret_status);
-    if (*ret_status != 0 && !*ret_hung) {
-        trial_cancel();
-    }
-    return why;
 }
 
 static unsigned limit_of(const struct node_job *job)
@@ -157,10 +173,12 @@ static void by_systemd(struct node_job *job)
     enum cau_soft_boot soft = wanted ? prepare_soft(job->request, &loaded) : CAU_SOFT_NOT_ENABLED;
     enum cau_boot boot = loaded ? CAU_BOOT_SOFT : CAU_BOOT_FULL;
     int status = 0;
-    CAU_OWNED char *why = loaded ? order("kexec", &hung, &status) : order_full(&hung, &status);
+    CAU_OWNED char *why = loaded ? order("kexec", &hung, &status) : order_full(job, &hung, &status);
     if (loaded && *wire_text(why) != '\0' && !hung) {
-        cau_replace(&why, order_full(&hung, &status));
+        cau_replace(&why, order_full(job, &hung, &status));
         boot = CAU_BOOT_FULL;
+    } else if (loaded) {
+        note_no_trial(job, "a soft restart bypasses GRUB");
     }
     if (why != NULL && *why == '\0') {
         go(job, boot, soft);
@@ -195,6 +213,7 @@ static void by_plugin(struct node_job *job)
     CAU_AT_END(plugin_end_done) struct plugin_end end = {0};
     plugin_order_run(&order, &end);
     if (end.code == CAU_RC_OK) {
+        note_no_trial(job, "a plug-in restarts the node");
         go(job, CAU_BOOT_CUSTOM, CAU_SOFT_NOT_ENABLED);
     } else {
         service_forget();

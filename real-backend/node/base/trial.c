@@ -12,6 +12,7 @@
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/base/note.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <sys/stat.h>
 
@@ -104,9 +105,6 @@ static char *with_script(char *config, const char *waiting, const char *running)
     if (end != NULL) {
         memmove(begin, end + strlen(END), strlen(end + strlen(END)) + 1);
     }
-    if (strstr(config, "set partuuid=") != NULL) {
-        return NULL; /* Ubuntu first tries without an initrd, and counts on a second boot */
-    }
     const char *first = find(config, "menuentry"), *old = first;
     while (*old != '\0' && !loads(old, running)) {
         old = find(next_line(old), "menuentry");
@@ -122,28 +120,45 @@ static char *with_script(char *config, const char *waiting, const char *running)
     return cau_text_take(&text);
 }
 
-static bool succeeds(const char *const *argv, const char *input)
+/* Returns NULL if the program succeeds, or else a message. */
+static char *run_tool(const char *const *argv, const char *input)
 {
     NODE_TOOL tool = {.argv = argv, .input = input, .limit_ms = TOOL_MS, .steady = true};
-    return node_tool_run(&tool) == 0 && tool.status == 0;
-}
-
-/* A link, and a file that is signed, are not ours to replace. */
-static bool write_config(const char *text)
-{
-    CAU_OWNED char *path = node_path(CONFIG);
-    struct stat about;
-    return lstat(path, &about) == 0 && S_ISREG(about.st_mode) && !node_has(CONFIG ".sig") &&
-           succeeds((const char *const[]){"grub-script-check", NULL}, text) &&
-           cau_file_replace(path, about.st_mode & 0777, text, strlen(text)) == 0;
+    int rc = node_tool_run(&tool);
+    if (rc < 0) {
+        return cau_sentence("%s: %s", argv[0], strerror(-rc));
+    }
+    return tool.status == 0 ? NULL
+                            : cau_sentence("%s exited with status %d: %.*s", argv[0], tool.status,
+                                           (int)strcspn(tool.errors, "\n"), tool.errors);
 }
 
 /* ---- the environment block ---- */
 
-static void edit(const char *verb, const char *first, const char *second)
+static char *edit(const char *verb, const char *first, const char *second)
 {
     CAU_OWNED char *path = node_path(ENVIRONMENT);
-    succeeds((const char *const[]){"grub-editenv", path, verb, first, second, NULL}, NULL);
+    return run_tool((const char *const[]){"grub-editenv", path, verb, first, second, NULL}, NULL);
+}
+
+/* Does grub-probe find one of these words (NULL-ended) for GRUB's directory? */
+static bool probe_finds(const char *target, const char *const *words)
+{
+    CAU_OWNED char *path = node_path("/boot/grub");
+    NODE_TOOL tool = {.argv = (const char *const[]){"grub-probe", target, path, NULL},
+                      .limit_ms = TOOL_MS,
+                      .steady = true};
+    bool found = false;
+    for (node_tool_run(&tool); tool.status == 0 && *words != NULL; words++) {
+        found = found || strstr(tool.output, *words) != NULL;
+    }
+    return found;
+}
+
+static bool grub_cannot_write(void)
+{
+    return probe_finds("--target=abstraction", (const char *const[]){"lvm", "diskfilter", NULL}) ||
+           probe_finds("--target=fs", (const char *const[]){"btrfs", "zfs", NULL});
 }
 
 static bool is(const char *block, const char *name, const char *value)
@@ -154,7 +169,12 @@ static bool is(const char *block, const char *name, const char *value)
 
 static void end_trial(void)
 {
-    edit("unset", "caucus_trial", "caucus_kernel");
+    CAU_OWNED char *error = edit("unset", "caucus_trial", "caucus_kernel");
+    if (error != NULL) {
+        CAU_OWNED char *note = cau_sentence(
+            "the trial boot could not be ended, so GRUB may start the old kernel: %s", error);
+        node_note(note);
+    }
 }
 
 /* ---- before and after ---- */
@@ -165,14 +185,88 @@ bool trial_has_failed(void)
     return is(block, "trial", "failed") && strstr(wire_text(config), BEGIN) != NULL;
 }
 
-void trial_prepare(const char *waiting, const char *running)
+/* Why this machine has no trial boot, or NULL. `config` is NULL if there is no such file. */
+static const char *obstacle(const char *config, const struct stat *about)
 {
-    CAU_OWNED char *config = node_has(OPT_OUT) || trial_has_failed() ? NULL : node_read(CONFIG);
-    CAU_OWNED char *text = config == NULL ? NULL : with_script(config, waiting, running);
-    CAU_OWNED char *kernel = cau_sentence("caucus_kernel=%s", waiting);
-    if (text != NULL && node_write(PREPARED, "") == 0 && write_config(text)) {
-        edit("set", "caucus_trial=due", kernel);
+    if (node_has(OPT_OUT)) {
+        return OPT_OUT " exists";
     }
+    if (config == NULL) {
+        return "there is no " CONFIG;
+    }
+    if (trial_has_failed()) {
+        return "an earlier trial failed, so GRUB starts the old kernel";
+    }
+    if (!S_ISREG(about->st_mode) || node_has(CONFIG ".sig")) {
+        return CONFIG " is a link or is signed";
+    }
+    if (strstr(config, "set partuuid=") != NULL) { /* Ubuntu counts on a second boot */
+        return "the machine first tries to boot without an initrd";
+    }
+    return grub_cannot_write() ? "GRUB cannot write to /boot (LVM, RAID, btrfs or ZFS)" : NULL;
+}
+
+/* Returns NULL, or a message. */
+static char *arm(const char *path, mode_t mode, const char *text, const char *waiting)
+{
+    int rc = node_write(PREPARED, "");
+    if (rc < 0) {
+        return cau_sentence(PREPARED ": %s", strerror(-rc));
+    }
+    rc = cau_file_replace(path, mode & 0777, text, strlen(text));
+    if (rc < 0) {
+        return cau_sentence(CONFIG ": %s", strerror(-rc));
+    }
+    CAU_OWNED char *kernel = cau_sentence("caucus_kernel=%s", waiting);
+    return edit("set", "caucus_trial=due", kernel);
+}
+
+static enum trial_result unavailable(const char *waiting, const char *reason, char **ret_message)
+{
+    *ret_message = cau_sentence("kernel %s has no trial boot: %s", waiting, reason);
+    return TRIAL_UNAVAILABLE;
+}
+
+static enum trial_result failure(const char *waiting, const char *reason, char **ret_message)
+{
+    *ret_message =
+        cau_sentence("not restarted, because the trial boot of kernel %s could not be "
+                     "set up: %s; fix that, or create " OPT_OUT " to restart without a fallback",
+                     waiting, reason);
+    return TRIAL_ERROR;
+}
+
+enum trial_result trial_prepare(const char *waiting, const char *running, char **ret_message)
+{
+    struct stat about = {0};
+    CAU_OWNED char *path = node_path(CONFIG);
+    CAU_OWNED char *config = lstat(path, &about) == 0 ? node_read_file(path, NULL) : NULL;
+    int read_error = config == NULL ? errno : 0;
+    if (read_error != 0 && read_error != ENOENT && !node_has(OPT_OUT)) {
+        CAU_OWNED char *error = cau_sentence(CONFIG ": %s", strerror(read_error));
+        return failure(waiting, error, ret_message);
+    }
+    const char *reason = obstacle(config, &about);
+    if (reason != NULL) {
+        return unavailable(waiting, reason, ret_message);
+    }
+    CAU_OWNED char *text = with_script(config, waiting, running);
+    if (text == NULL) {
+        return unavailable(waiting,
+                           "it is not the first entry of " CONFIG
+                           ", or the running kernel has no entry of its own",
+                           ret_message);
+    }
+    CAU_OWNED char *error = run_tool((const char *const[]){"grub-script-check", NULL}, text);
+    if (error != NULL) {
+        return unavailable(waiting, error, ret_message);
+    }
+    error = arm(path, about.st_mode, text, waiting);
+    if (error != NULL) {
+        return failure(waiting, error, ret_message);
+    }
+    *ret_message = cau_sentence("kernel %s is booted on trial", waiting);
+    return TRIAL_ARMED;
 }
 
 void trial_cancel(void)
@@ -191,7 +285,7 @@ bool trial_judge(const char *running)
         node_write(FELL_BACK, "");
         node_note("the new kernel did not boot; GRUB starts the old one until update-grub is run, "
                   "so remove or repair the new one first");
-        edit("set", "caucus_trial=failed", NULL);
+        free(edit("set", "caucus_trial=failed", NULL)); /* "begun" has the same effect on GRUB */
     }
     return node_has(FELL_BACK);
 }

@@ -4,8 +4,15 @@
 
 #include <stdbool.h>
 
-/* Before a full restart; both are releases, as `uname -r` prints them. */
-void trial_prepare(const char *waiting, const char *running);
+enum trial_result {
+    TRIAL_ARMED,
+    TRIAL_UNAVAILABLE, /* this machine has no trial boots: restart without one */
+    TRIAL_ERROR,       /* it should have had one: do not restart */
+};
+
+/* Before a full restart; both are releases, as `uname -r` prints them. `*ret_message` (malloc'd)
+ * describes the result. */
+enum trial_result trial_prepare(const char *waiting, const char *running, char **ret_message);
 
 /* The restart will not happen. */
 void trial_cancel(void);
