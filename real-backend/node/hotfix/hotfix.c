@@ -5,6 +5,8 @@
 #include "real-backend/node/hotfix/owner.h"
 #include "real-backend/node/hotfix/rules.h"
 #include "real-backend/node/packages/packages.h"
+#include "real-backend/node/plugin/exec.h"
+#include "real-backend/node/plugin/ledger.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -16,7 +18,7 @@
 #include <unistd.h>
 
 #define FOR_ALL "CAUHotfix_All"
-#define DONE    NODE_STATE "/hotfix-done" /* an id a line */
+#define DONE    "hotfix-done" /* the ledger: an id a line */
 
 enum { ROOT, CONFIG, TIMEOUT, UNCHECKED, ARGUMENTS };
 
@@ -180,12 +182,13 @@ static char *read_all(struct task *task)
     uname(&host);
     const char *node = wire_text(task->request->node), *line;
     const char *const folders[] = {FOR_ALL, *node != '\0' ? node : host.nodename};
-    CAU_OWNED char *done = node_read(DONE);
+    CAU_OWNED char *done = NULL;
+    char *why = ledger_read(DONE, &done);
     size_t size;
     for (const char *rest = wire_text(done); pkg_line(&rest, &line, &size);) {
         pkg_words_add(&task->done, line, size);
     }
-    char *why = read_arguments(task);
+    why = why != NULL ? why : read_arguments(task);
     why = why != NULL ? why : read_rules(task);
     for (size_t i = 0; why == NULL && i < sizeof folders / sizeof *folders; i++) {
         CAU_OWNED char *path = cau_sentence("%s/%s", task->given[ROOT], folders[i]);
@@ -226,15 +229,15 @@ static char *install_fix(struct task *task, const struct fix *fix)
         {"Timeout", task->given[TIMEOUT]},
     };
     hotfix_conditions(pairs, fix->rule);
-    if (!plugin_exec_run(pairs, sizeof pairs / sizeof *pairs, fix->rule->always_reboot)) {
-        return NULL;
+    CAU_OWNED char *before = pkg_words_join(&task->done, "\n");
+    CAU_OWNED char *after =
+        cau_sentence("%s%s%s", wire_text(before), task->done.count > 0 ? "\n" : "", fix->id);
+    char *error;
+    if (exec_run(pairs, sizeof pairs / sizeof *pairs, fix->rule->always_reboot, DONE, after,
+                 &error)) {
+        pkg_words_say(&task->done, "%s", fix->id);
     }
-    pkg_words_say(&task->done, "%s", fix->id);
-    CAU_OWNED char *text = pkg_words_join(&task->done, "\n");
-    int rc = text == NULL ? -ENOMEM : node_write(DONE, text);
-    return rc == 0 ? NULL
-                   : cau_sentence("%s is installed, but that cannot be remembered: %s", fix->path,
-                                  strerror(-rc));
+    return error;
 }
 
 /* Of an update that is not run now; `otherwise` is the cause if it has not been installed. */

@@ -4,10 +4,12 @@
  * this run is not offered again in it, also after a restart. What an exit code means is said as in
  * CAU's hotfix plug-in. Linux has codes from 0 to 255; a larger one in a list means what
  * comes of a script that ends with it, the remainder by 256 (3010 is 194). */
-#include "real-backend/node/plugin/plugin.h"
+#include "real-backend/node/plugin/exec.h"
 
 #include "core/shell/json.h"
 #include "real-backend/node/base/job.h"
+#include "real-backend/node/plugin/ledger.h"
+#include "real-backend/node/plugin/plugin.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -19,7 +21,7 @@
 #define GRACE_MS  8000 /* between SIGTERM and SIGKILL; less than the plug-in itself is given */
 #define CHECK_MS  600000
 #define TIMEOUT   "30m"
-#define DONE      NODE_STATE "/exec-done"
+#define DONE      "exec-done"
 
 static const struct plugin_argument arguments[] = {
     {"Command", NULL,
@@ -202,41 +204,41 @@ static void task_done(struct task *task)
     free(task->id);
 }
 
-/* ---- what was done in this run: a file, its first line the run, then an id a line ---- */
+/* ---- what was done in this run ----
+ *
+ * The ledger's first line is the run. Each command that succeeded adds two: its id, for scans, and
+ * a digest of its arguments, because two instances of the plug-in may share an id. */
 
-/* The file's text when it is about this run, malloc'd, else NULL. */
-static char *read_done(const struct task *task)
+/* The ledger's text for this run; "" outside a run. Returns NULL, or a message. */
+static char *read_done(const struct task *task, char **ret_text)
 {
-    char *text = node_read("%s", DONE);
-    size_t run = strlen(task->request->run);
-    if (text != NULL &&
-        (run == 0 || strncmp(text, task->request->run, run) != 0 || text[run] != '\n')) {
-        cau_replace(&text, NULL);
+    const char *run = task->request->run;
+    if (*run == '\0') {
+        *ret_text = strdup("");
+        return NULL;
     }
-    return text;
+    char *error = ledger_read(DONE, ret_text);
+    size_t size = strlen(run);
+    if (error == NULL && (strncmp(*ret_text, run, size) != 0 || (*ret_text)[size] != '\n')) {
+        cau_replace(ret_text, cau_sentence("%s\n", run));
+    }
+    return error;
 }
 
-static bool is_done(const struct task *task)
+static bool has_line(const char *text, const char *line)
 {
-    CAU_OWNED char *text = read_done(task);
-    size_t size = strlen(task->id);
-    bool found = false;
-    for (char *line = text; line != NULL && !found; line = strchr(line + 1, '\n')) {
-        found = *line == '\n' && strncmp(line + 1, task->id, size) == 0 && line[1 + size] == '\n';
-    }
-    return found;
+    CAU_OWNED char *whole = cau_sentence("\n%s\n", line);
+    return strstr(text, whole) != NULL;
 }
 
-/* Returns 0, or -errno. */
-static int remember(const struct task *task)
+static char *arguments_digest(const struct plugin_request *request)
 {
-    if (*task->request->run == '\0' || is_done(task)) {
-        return 0;
+    CAU_TEXT(text);
+    for (uint32_t i = 0; i < request->argument_count; i++) {
+        cau_text_quote(&text, request->arguments[i].name);
+        cau_text_quote(&text, wire_text(request->arguments[i].value));
     }
-    CAU_OWNED char *text = read_done(task);
-    CAU_OWNED char *more = text != NULL ? cau_sentence("%s%s\n", text, task->id)
-                                        : cau_sentence("%s\n%s\n", task->request->run, task->id);
-    return more == NULL ? -ENOMEM : node_write(DONE, more);
+    return cau_sentence("\t%016" PRIx64, plugin_digest(wire_text(text.data)));
 }
 
 /* ---- running ---- */
@@ -252,9 +254,11 @@ static void on_line(void *ctx, const char *line, size_t size)
 /* Is there something to do? Returns NULL, or a sentence. */
 static char *look(struct task *task, bool *ret_due)
 {
-    *ret_due = !is_done(task);
-    if (task->check.count == 0) {
-        return NULL;
+    CAU_OWNED char *done = NULL;
+    char *error = read_done(task, &done);
+    *ret_due = error == NULL && !has_line(done, task->id);
+    if (error != NULL || task->check.count == 0) {
+        return error;
     }
     NODE_TOOL tool = {.argv = (const char *const *)task->check.words,
                       .input = plugin_argument(task->request, "Input", NULL),
@@ -326,9 +330,25 @@ static char *judge(const struct task *task, const struct node_tool *tool, int rc
     return text;
 }
 
-/* Runs the command and says the update. `*ret_kept`: 0, or -errno if it cannot be remembered. */
-static enum cau_update_outcome run_command(struct task *task, int *ret_kept)
+static void report_not_run(const struct task *task, uint8_t outcome, const char *reason)
 {
+    plugin_say_update(&(struct wire_update){.id = task->id,
+                                            .name = task->id,
+                                            .title = task->title,
+                                            .outcome = outcome,
+                                            .description = reason});
+}
+
+/* Runs the command and says the update. If it succeeds, `done` becomes the content of the ledger
+ * (NULL: none); `*ret_error` is set if that fails. */
+static enum cau_update_outcome run_command(struct task *task, const char *ledger, const char *done,
+                                           char **ret_error)
+{
+    CAU_OWNED char *refusal = ledger == NULL ? NULL : ledger_reserve(ledger, done);
+    if (refusal != NULL) {
+        report_not_run(task, CAU_UPDATE_FAILED, refusal);
+        return CAU_UPDATE_FAILED;
+    }
     struct cau_text said; /* on standard output, and then on standard error */
     NODE_TOOL tool = {.argv = (const char *const *)task->command.words,
                       .input = plugin_argument(task->request, "Input", NULL),
@@ -339,14 +359,15 @@ static enum cau_update_outcome run_command(struct task *task, int *ret_kept)
     struct wire_update update = {.id = task->id, .name = task->id, .title = task->title};
     cau_text_init(&said);
     int rc = node_tool_run(&tool);
-    *ret_kept = 0;
     cau_text_say(&said, rc < 0 ? "" : tool.errors);
     CAU_OWNED char *log = plugin_log(said.data, said.size);
     update.log = log;
     CAU_OWNED char *text = judge(task, &tool, rc, &update);
     if (update.outcome == CAU_UPDATE_SUCCEEDED) {
-        *ret_kept = remember(task);
+        *ret_error = ledger == NULL ? NULL : ledger_commit(ledger, done);
         update.log = NULL;
+    } else if (ledger != NULL) {
+        ledger_cancel(ledger);
     }
     update.description = text;
     plugin_say_update(&update);
@@ -356,11 +377,17 @@ static enum cau_update_outcome run_command(struct task *task, int *ret_kept)
 
 static void install(struct task *task)
 {
-    int kept;
-    enum cau_update_outcome outcome = run_command(task, &kept);
-    if (kept < 0) {
-        plugin_say_failed(-kept, "the command succeeded, but that cannot be remembered: %s",
-                          strerror(-kept));
+    CAU_OWNED char *done = NULL, *digest = arguments_digest(task->request);
+    CAU_OWNED char *error = read_done(task, &done);
+    enum cau_update_outcome outcome = CAU_UPDATE_SUCCEEDED;
+    if (error == NULL && has_line(done, digest)) {
+        report_not_run(task, CAU_UPDATE_SUCCEEDED, "it has already succeeded in this run");
+    } else if (error == NULL) {
+        cau_replace(&done, cau_sentence("%s%s\n%s\n", done, task->id, digest));
+        outcome = run_command(task, *task->request->run == '\0' ? NULL : DONE, done, &error);
+    }
+    if (error != NULL) {
+        plugin_say_failed(EIO, "%s", error);
     } else if (outcome == CAU_UPDATE_CANCELED) {
         plugin_say_failed(ECANCELED, "it was ended before it was done");
     } else {
@@ -368,19 +395,20 @@ static void install(struct task *task)
     }
 }
 
-bool plugin_exec_run(const struct wire_pair *given, uint32_t count, bool always_restart)
+bool exec_run(const struct wire_pair *given, uint32_t count, bool always_restart,
+              const char *ledger, const char *done, char **ret_error)
 {
     const struct plugin_request request = {.run = "", .arguments = given, .argument_count = count};
     CAU_AT_END(task_done) struct task task = {0};
     CAU_OWNED char *why = task_init(&task, &request);
-    int kept;
     task.always_restart = always_restart;
+    *ret_error = NULL;
     if (why != NULL) {
         plugin_say_update(&(struct wire_update){.id = plugin_argument(&request, "Id", ""),
                                                 .outcome = CAU_UPDATE_FAILED,
                                                 .description = why});
     }
-    return why == NULL && run_command(&task, &kept) == CAU_UPDATE_SUCCEEDED;
+    return why == NULL && run_command(&task, ledger, done, ret_error) == CAU_UPDATE_SUCCEEDED;
 }
 
 /* Is it done? For whoever wants to know after a restart. */
