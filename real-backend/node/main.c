@@ -2,10 +2,12 @@
  * what it is told in lines of JSON (wire.h), and leaves nothing running but work under way. */
 #include "real-backend/node/base/busy.h"
 #include "real-backend/node/base/job.h"
+#include "real-backend/node/base/self.h"
 #include "real-backend/node/plugin/plugin.h"
 #include "real-backend/node/session.h"
 
 #include <fcntl.h>
+#include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,11 +21,12 @@
 static const char help[] =
     "usage: caucus-node session [--clusterless]   carry out a coordinator's requests\n"
     "       caucus-node plugin NAME [--describe | --try VERB ...]\n"
-    "       caucus-node --version | --help\n"
+    "       caucus-node --version | --hash | --help\n"
     "\n"
     "The helper of Caucus on a cluster's node. A session reads requests from standard input and\n"
     "writes what it finds and does to standard output, one JSON object a line. With\n"
-    "--clusterless this machine is alone, without Pacemaker.\n";
+    "--clusterless this machine is alone, without Pacemaker. --hash prints the checksum by which\n"
+    "a coordinator recognizes its own build of the helper.\n";
 
 static bool is_helper(const char *name)
 {
@@ -74,6 +77,7 @@ int main(int argc, char **argv)
             open("/dev/null", O_RDWR);
         }
     }
+    node_complete_path();
     for (size_t i = 0; argc > 1 && i < sizeof commands / sizeof *commands; i++) {
         if (strcmp(argv[1], commands[i].name) == 0) {
             return commands[i].run(argc, argv);
@@ -81,6 +85,10 @@ int main(int argc, char **argv)
     }
     if (argc == 2 && strcmp(argv[1], "--version") == 0) {
         printf("caucus-node %s\n", CAUCUS_VERSION);
+        return 0;
+    }
+    if (argc == 2 && strcmp(argv[1], "--hash") == 0) {
+        printf("%016" PRIx64 "\n", node_hash_file(PLUGIN_SELF));
         return 0;
     }
     if (argc == 2 && strcmp(argv[1], "--help") == 0) {

@@ -1,7 +1,8 @@
 /* The program that is copied to nodes: see helper.h. */
 #include "real-backend/seam/helper.h"
 
-#include "real-backend/node/base/job.h"
+#include "core/shell/owned.h"
+#include "real-backend/node/base/self.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -10,13 +11,7 @@
 
 uint64_t real_helper_hash(const char *path)
 {
-    size_t size;
-    CAU_OWNED char *bytes = node_read_file(path, &size);
-    uint64_t hash = UINT64_C(0xcbf29ce484222325);
-    for (size_t i = 0; bytes != NULL && i < size; i++) {
-        hash = (hash ^ (uint8_t)bytes[i]) * UINT64_C(0x100000001b3);
-    }
-    return bytes == NULL ? 0 : hash;
+    return node_hash_file(path);
 }
 
 static void describe(struct real_helper *ret, const char *path, const char *machine)

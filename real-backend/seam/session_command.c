@@ -9,8 +9,24 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define HELPERS "/var/lib/caucus/bin"
-#define HELPER  HELPERS "/caucus-node-%016" PRIx64
+#define HELPERS  "/var/lib/caucus/bin"
+#define HELPER   HELPERS "/caucus-node-%016" PRIx64
+#define PACKAGED "/usr/libexec/caucus/caucus-node"
+#define LOCAL    "/usr/local/libexec/caucus/caucus-node"
+
+/* The shell function `safe PATH` succeeds if only root can change PATH and the directories above
+ * it, as far as they exist, before and after links are resolved. Otherwise $fix has the commands
+ * that make it so. The rules are those of core/shell/trust.h: a sticky directory will do, and so
+ * will write access for root's own group, unless there is an ACL. */
+#define SAFE_FUNCTION                                                                              \
+    "walk() { p=$1; while test -n \"$p\"; do set -- $(ls -ldn \"$p\" 2>/dev/null); "               \
+    "case $1:$4 in :*|l*|d????????[tT]*|?????w??[-]?:0|?????w??[-]?.:0) ;; "                       \
+    "?????w*|????????w*) need \"chmod go-w $p\";; esac; "                                          \
+    "test ${3:-0} = 0 || need \"chown -h root $p\"; "                                              \
+    "case $p in */*) p=${p%%/*};; *) p=;; esac; done; }; "                                         \
+    "need() { case \"$fix \" in *\"$1 \"*) ;; *) fix=$1${fix:+ && $fix};; esac; }; "               \
+    "safe() { fix=; walk $1; r=$(readlink -m $1); test \"$r\" = $1 || walk \"$r\"; "               \
+    "test -z \"$fix\"; }; "
 
 /* Runs `script` on a machine that the helper fits: directly for root and for a user who was given
  * the helpers' folder, otherwise through sudo. If sudo refuses, the script runs without it where
@@ -33,13 +49,31 @@ static char *as_root(const struct real_helper *helper, const char *script, const
                         helper->machines, unprivileged, script);
 }
 
+/* An installed helper is preferred if it is the same program: hardened nodes run no other. */
 char *session_start_command(const struct real_helper *helper, bool clusterless)
 {
-    CAU_OWNED char *script = cau_sentence("exec " HELPER " session%s", helper->hash,
-                                          clusterless ? " --clusterless" : "");
+    const char *option = clusterless ? " --clusterless" : "";
+    CAU_OWNED char *script = cau_sentence(
+        SAFE_FUNCTION
+        "v=%016" PRIx64 "; h=" HELPER "; other=; "
+        "for i in " PACKAGED " " LOCAL " " LOCAL "-$v; do test -x $i || continue; "
+        "if safe $i; then test \"$($i --hash 2>/dev/null </dev/null)\" = $v && exec $i session%s; "
+        "other=\"$other; $i is another build\"; "
+        "else other=\"$other; $i is unsafe without $fix\"; fi; done; "
+        "test $(id -u) -gt 0 || safe $h || { echo \"root does not start the helper, because "
+        "another account could change it (delete $h if you do not trust that "
+        "account)" SESSION_REMEDY "$fix\" >&2; exit 1; }; "
+        "test -x $h || case $(ls -ld $h 2>/dev/null) in -rwxr-xr-x*) "
+        "echo \"the helper cannot be executed, because " HELPERS " is mounted noexec$other; "
+        "install the same Caucus package there, or move the helper" SESSION_REMEDY
+        "install -D $h " LOCAL "-$v\" >&2; exit 1;; esac; "
+        "test -e $h || exit 127; exec " HELPER " session%s",
+        helper->hash, helper->hash, option, helper->hash, option);
     /* Looking needs no root: Pacemaker answers the group haclient, too. */
-    CAU_OWNED char *may_look = cau_sentence("test -x " HELPER "%s", helper->hash,
-                                            clusterless ? "" : " && id -Gn | grep -qw haclient");
+    CAU_OWNED char *may_look = cau_sentence(
+        "{ test -x " HELPER " || test -x " PACKAGED " || test -x " LOCAL " || test -x " LOCAL
+        "-%016" PRIx64 "; }%s",
+        helper->hash, helper->hash, clusterless ? "" : " && id -Gn | grep -qw haclient");
     return as_root(helper, script, may_look);
 }
 

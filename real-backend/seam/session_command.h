@@ -1,4 +1,4 @@
-/* The commands that a session runs, each malloc'd. Private to session*.c. */
+/* The commands that a session runs, each malloc'd. */
 #ifndef REAL_SESSION_COMMAND_H
 #define REAL_SESSION_COMMAND_H
 
@@ -7,6 +7,9 @@
 
 /* A node that the helper does not fit does nothing but print this, followed by its `uname -m`. */
 #define SESSION_OTHER_MACHINE "machine "
+
+/* In the reason why a helper was not started, this precedes a command that fixes the cause. */
+#define SESSION_REMEDY "; fix it with: "
 
 /* Starts the helper. Exit status 126 or 127: it is not there. */
 char *session_start_command(const struct real_helper *helper, bool clusterless);

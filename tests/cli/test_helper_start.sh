@@ -1,0 +1,94 @@
+#!/bin/sh
+# Which helper is started on a hardened node, and which one root refuses. The node is this machine, with a /var/lib and
+# a /usr/local of its own; an ssh of the test's runs the commands.
+if [ -z "${CAUCUS_INSIDE:-}" ]; then
+    if [ "$(id -u)" != 0 ] || ! unshare --mount --pid --fork true; then
+        echo "needs root and namespaces"
+        exit 77
+    fi
+    CAUCUS_INSIDE=1 exec unshare --mount --pid --fork --kill-child --mount-proc "$0"
+fi
+. tests/golden/rig.sh
+umask 022
+mkdir "$tmp/bin" "$tmp/node"
+cp "$CAUCUS" "$(dirname "$CAUCUS")/caucus-run" "$(dirname "$CAUCUS")/caucus-node" "$tmp/bin/"
+CAUCUS=$tmp/bin/caucus
+for directory in /var/lib /usr/local; do mount -t tmpfs -o mode=755 tmpfs $directory; done
+[ ! -e /usr/libexec/caucus ] || mount -t tmpfs -o mode=755 tmpfs /usr/libexec/caucus
+cat >"$tmp/bin/ssh" <<'END'
+#!/bin/sh
+for command; do :; done
+exec "$LOGIN_SHELL" -c "$command"
+END
+chmod 755 "$tmp/bin/ssh"
+export PATH="$tmp/bin:$PATH" CAUCUS_NODE_ROOT="$tmp/node" LOGIN_SHELL=sh
+helpers=/var/lib/caucus/bin
+copy=$helpers/caucus-node-$(caucus-node --hash)
+installed=/usr/local/libexec/caucus/caucus-node
+
+works() { ends 0 status n1 --backend local; }
+refused() { # WORDS
+    ends 69 status n1 --backend local
+    want "the message must have '$1': $(cat "$tmp/err")" grep -qF -e "$1" "$tmp/err"
+}
+apply_remedy() { sh -ec "$(sed -n 's/.*; fix it with: //p' "$tmp/err")"; }
+
+works
+want "the copy must be named by its hash" [ -x "$copy" ]
+for LOGIN_SHELL in $(command -v tcsh) $(command -v fish) bash; do works; done
+
+# ---- what another account can change ----
+printf '#!/bin/sh\ntouch "%s/hijacked"\n' "$tmp" >"$copy"
+chown 1234 "$copy"
+refused "chown -h root $copy"
+want "root must not run another account's helper" [ ! -e "$tmp/hijacked" ]
+rm "$copy"
+chown 1234 $helpers
+chmod 777 /var/lib/caucus
+refused "chmod go-w /var/lib/caucus && chown -h root $helpers"
+want "root must not write into another account's directory" [ ! -e "$copy" ]
+apply_remedy
+works
+chmod g+w $helpers # root's own group
+works
+chgrp 1234 $helpers
+refused "chmod go-w $helpers"
+apply_remedy
+mkdir -m 777 /var/lib/data
+mv /var/lib/caucus /var/lib/data/
+ln -s data/caucus /var/lib/caucus
+refused "chmod go-w /var/lib/data"
+chmod +t /var/lib/data
+works
+
+# ---- noexec ----
+mount -o remount,bind,noexec /var/lib
+refused "$helpers is mounted noexec"
+apply_remedy
+works
+rm -r /usr/local/libexec "$copy"
+install -D "$tmp/bin/caucus-node" $installed
+works
+want "with an installed helper nothing is copied" [ ! -e "$copy" ]
+chown 1234 $installed
+refused "$installed is unsafe without chown -h root $installed"
+chown root $installed
+echo >>$installed
+refused "$installed is another build"
+mount -o remount,bind,exec /var/lib
+works
+
+# ---- sudo's secure_path lacks /usr/local ----
+mkdir -p "$tmp/node/usr/local/bin"
+printf '#!/bin/sh\necho "found in /usr/local" >&2\nexit 1\n' >"$tmp/node/usr/local/bin/caucus"
+chmod 755 "$tmp/node/usr/local/bin/caucus"
+mkfifo "$tmp/requests" "$tmp/replies"
+env PATH=/nowhere "$tmp/bin/caucus-node" session <"$tmp/requests" >"$tmp/replies" &
+exec 3>"$tmp/requests" 4<"$tmp/replies"
+echo '{"n":1,"verb":"Role","name":"prepare","node":"n1"}' >&3
+reply=$(grep -m 1 '"kind":"End"' <&4)
+exec 3>&-
+wait
+want "the helper must find programs in /usr/local: $reply" [ -z "${reply##*found in /usr/local*}" ]
+
+finish "$checks checks"
