@@ -2,7 +2,7 @@
  * CAU's HotfixPlugin. An update is called by its path and a digest of its content, and is installed
  * once on each node. The plug-in exec runs the installers. See real-backend/UPDATES.md. */
 #include "real-backend/node/base/job.h"
-#include "real-backend/node/hotfix/owner.h"
+#include "real-backend/node/base/owner.h"
 #include "real-backend/node/hotfix/rules.h"
 #include "real-backend/node/packages/packages.h"
 #include "real-backend/node/plugin/exec.h"
@@ -53,7 +53,7 @@ struct task {
 
 static char *check_owner(const struct task *task, const char *path)
 {
-    return strcasecmp(task->given[UNCHECKED], "true") == 0 ? NULL : hotfix_check_owner(path);
+    return strcasecmp(task->given[UNCHECKED], "true") == 0 ? NULL : node_check_owner(path);
 }
 
 /* FNV-1a: it tells one edition of a file from the next, and is no defence against forgery. */

@@ -8,6 +8,7 @@
 
 #include "core/shell/json.h"
 #include "real-backend/node/base/job.h"
+#include "real-backend/node/base/owner.h"
 #include "real-backend/node/plugin/ledger.h"
 #include "real-backend/node/plugin/plugin.h"
 
@@ -439,6 +440,8 @@ static void answer(const struct plugin_request *request)
 {
     struct task task;
     CAU_OWNED char *why = task_init(&task, request);
+    why = why == NULL ? node_check_program(task.command.words[0]) : why;
+    why = why == NULL && task.check.count > 0 ? node_check_program(task.check.words[0]) : why;
     if (why != NULL) {
         plugin_say_failed(EINVAL, "%s", why);
     } else if (!is_asked(&task)) {
