@@ -86,6 +86,7 @@ int cau_init(struct cau_core *core, const struct cau_plan *plan, const char **re
     core->stop_at = CAU_NEVER;
     core->recover_at = CAU_NEVER;
     core->lock.at = CAU_NEVER;
+    core->lock.tell_at = CAU_NEVER;
     return 0;
 }
 

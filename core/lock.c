@@ -11,6 +11,8 @@
 
 #include <assert.h>
 
+#define TELL_LATER_MS 10000
+
 void cau_copy_lock(struct cau_lock *to, const struct cau_lock *from)
 {
     to->owner = from->owner;
@@ -66,6 +68,7 @@ static void write_store(struct cau_core *core, enum cau_lock_phase phase, struct
     cau_copy_lock(&action->lock_want, &want);
     core->lock.op = action->id;
     core->lock.at = CAU_NEVER;
+    core->lock.tell_at = CAU_NEVER;
     core->request_told = core->request_owed;
     core->tally.written = true;
 }
@@ -435,10 +438,22 @@ void cau_lock_release(struct cau_core *core)
     step(core, CAU_LOCKS_RELEASING, core->now);
 }
 
+/* For progress that only `caucus status` reads, and that is usually out of date within seconds.
+ * Each write interrupts the cluster's transition, and so delays the recovery that it reports. */
+void cau_lock_tell_later(struct cau_core *core)
+{
+    core->lock.tell_at = cau_msec_min(core->lock.tell_at, core->now + TELL_LATER_MS);
+}
+
+static cau_msec next_write_at(const struct cau_core *core)
+{
+    return cau_msec_min(core->lock.tell_at,
+                        cau_msec_add(core->lock.confirmed, core->plan.lock_heartbeat_ms));
+}
+
 static void advance_owned(struct cau_core *core, struct cau_actions *ret)
 {
-    bool due = core->now >= core->lock.at ||
-               core->now >= cau_msec_add(core->lock.confirmed, core->plan.lock_heartbeat_ms);
+    bool due = core->now >= core->lock.at || core->now >= next_write_at(core);
     if (core->lock.at != CAU_NEVER && core->now < core->lock.at) {
         return; /* waiting to try again */
     }
@@ -524,9 +539,7 @@ cau_msec cau_lock_deadline(const struct cau_core *core)
         if (lock->at != CAU_NEVER) {
             return lock->at;
         }
-        return lock->wanted || lock->tell
-                   ? core->now
-                   : cau_msec_add(lock->confirmed, core->plan.lock_heartbeat_ms);
+        return lock->wanted || lock->tell ? core->now : next_write_at(core);
     }
     return lock->at;
 }

@@ -26,7 +26,13 @@ uint32_t cau_service_of(const struct cau_core *core, const struct cau_node *node
 void cau_service_wait(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                       uint32_t service, struct cau_actions *ret)
 {
-    core->lock.tell |= node->why != why || node->service != service; /* for `caucus status` */
+    if (node->why != why || node->service != service) { /* for `caucus status` */
+        if (why == CAU_WHY_SERVICE_RECOVERING) {
+            cau_lock_tell_later(core);
+        } else {
+            core->lock.tell = true;
+        }
+    }
     if (node->service != service && cau_why_names_service(node->why)) {
         node->why = CAU_WHY_NONE; /* report the new service even if the reason is the same */
     }

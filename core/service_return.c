@@ -143,7 +143,9 @@ static bool fail_back(struct cau_core *core, struct cau_node *node, struct cau_a
     if (!cau_lock_held(core)) {
         return true;
     }
-    core->lock.tell |= away && node->why != CAU_WHY_NONE;
+    if (away && node->why != CAU_WHY_NONE) {
+        cau_lock_tell_later(core);
+    }
     cau_node_tell(core, node, CAU_WHY_NONE, ret);
     struct cau_action *action = cau_emit(core, ret, CAU_ACT_RESUME, cau_index(core, node),
                                          core->plan.policy.resume_limit_ms);

@@ -164,6 +164,7 @@ struct cau_lock_state {
     cau_msec at;           /* when to act next, or CAU_NEVER */
     cau_msec since;        /* when this effort began */
     cau_msec confirmed;    /* our last write that succeeded */
+    cau_msec tell_at;      /* a write is due then, unless another comes first; or CAU_NEVER */
     uint64_t op;
     uint64_t epoch; /* ours, once claimed */
     uint8_t step;
@@ -432,6 +433,7 @@ void cau_lock_result(struct cau_core *core, const struct cau_result *result,
                      struct cau_actions *ret);
 void cau_lock_advance(struct cau_core *core, struct cau_actions *ret);
 void cau_lock_release(struct cau_core *core);
+void cau_lock_tell_later(struct cau_core *core);
 cau_msec cau_lock_deadline(const struct cau_core *core);
 bool cau_lock_held(const struct cau_core *core);
 void cau_copy_lock(struct cau_lock *to, const struct cau_lock *from);

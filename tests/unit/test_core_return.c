@@ -38,6 +38,23 @@ static void turn_lasts_until_recovery(void)
 }
 
 /* SPEC 9.4 */
+static void short_recovery_writes_nothing(void)
+{
+    run_to_return(1);
+    p.facts[0].service_short = WEB;
+    run_for(1000);
+    CU_ASSERT_EQUAL(rig.waits[CAU_WHY_SERVICE_RECOVERING], WEB);
+    cau_msec written = p.lock.stamp;
+    CU_ASSERT(written <= p.now - 1000);
+    run_for(8000);
+    CU_ASSERT_EQUAL(p.lock.stamp, written);
+    run_for(2000); /* a longer one is stored, for `caucus status` */
+    CU_ASSERT(p.lock.stamp > written);
+    p.facts[0].service_short = 0;
+    CU_ASSERT(ends_as(CAU_STATUS_SUCCEEDED, CAU_WHY_NONE, 0));
+}
+
+/* SPEC 9.4 */
 static void old_score_is_not_trusted(void)
 {
     run_to_return(1);
@@ -137,6 +154,7 @@ int main(void)
 {
     static const struct unit_test tests[] = {
         {"the turn lasts until recovery", turn_lasts_until_recovery},
+        {"a short recovery writes nothing", short_recovery_writes_nothing},
         {"an old score is not trusted", old_score_is_not_trusted},
         {"the last node is judged too", last_node_is_judged_too},
         {"a stop does not wait for a replica", stop_does_not_wait_for_a_replica},
