@@ -32,6 +32,7 @@ static const struct {
     [WIRE_SETTLE] = {node_rest, local_nothing},
     [WIRE_SUSPEND] = {node_suspend, local_suspend},
     [WIRE_RESUME] = {node_resume, local_resume},
+    [WIRE_DEMOTING] = {node_demoting, local_nothing},
     [WIRE_RESTART] = {node_restart, node_restart},
     [WIRE_ABLE] = {node_able, node_able},
     [WIRE_MANAGE] = {node_manage, node_manage},

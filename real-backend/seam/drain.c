@@ -98,6 +98,25 @@ static bool is_guarded(const struct op *op, const struct snapshot_node *node)
     return op->action.mode == CAU_PAUSE_AUTO && node->facts.standby == CAU_STANDBY_NO;
 }
 
+static bool has_probed_primary(const struct snapshot *snapshot, const char *name)
+{
+    for (uint32_t i = 0; i < snapshot->services.count; i++) {
+        const struct service *service = &snapshot->services.list[i];
+        const struct service_instance *primary = service_primary(service);
+        if (primary != NULL && strcmp(primary->node, name) == 0 &&
+            replication_is_probed(service->agent)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* For a request's limit_s: at least one second. */
+static uint32_t limit_seconds(cau_msec time)
+{
+    return (uint32_t)cau_msec_min(cau_msec_max(time / 1000, 1), UINT32_MAX);
+}
+
 /* Asks the guard, then writes standby and note. `after` is the what-if, or NULL. */
 static bool judge_and_send(struct real_backend *backend, struct op *op,
                            const struct snapshot_node *node, const struct services *after)
@@ -121,6 +140,11 @@ static bool judge_and_send(struct real_backend *backend, struct op *op,
     link->undrained = op->action.mode == CAU_PAUSE_NO_DRAIN;
     cau_replace(&op->away, roles_to_drain(snapshot, node));
     cau_replace(&link->away, strdup(wire_text(op->away)));
+    if (!link->undrained && has_probed_primary(snapshot, node->name)) {
+        cau_msec left = op->action.deadline - backend_now(backend);
+        struct wire_request request = {.verb = WIRE_DEMOTING, .limit_s = limit_seconds(left)};
+        link_send(link, &request); /* nobody waits for it: the drain is only slower without */
+    }
     return note != NULL &&
            send_in_or_out(
                backend, op,
@@ -175,18 +199,13 @@ bool drain_suspend(struct real_backend *backend, struct op *op)
 static bool probe_replication(struct real_backend *backend, struct op *op,
                               const struct snapshot *snapshot, const char *name)
 {
-    for (uint32_t i = 0; !op->probed && i < snapshot->services.count; i++) {
-        const struct service *service = &snapshot->services.list[i];
-        const struct service_instance *primary = service_primary(service);
-        if (primary != NULL && strcmp(primary->node, name) == 0 &&
-            replication_is_probed(service->agent)) {
-            struct wire_request look = {.verb = WIRE_LOOK,
-                                        .cluster = backend->links[op->action.node].watches};
-            op->probed = true;
-            return request_send_to(backend, op, op->action.node, &look, OP_WHAT_IF);
-        }
+    if (op->probed || !has_probed_primary(snapshot, name)) {
+        return false;
     }
-    return false;
+    struct wire_request look = {.verb = WIRE_LOOK,
+                                .cluster = backend->links[op->action.node].watches};
+    op->probed = true;
+    return request_send_to(backend, op, op->action.node, &look, OP_WHAT_IF);
 }
 
 void drain_on_what_if(struct real_backend *backend, struct op *op, const struct wire_said *reply)
@@ -307,7 +326,7 @@ bool drain_resume(struct real_backend *backend, struct op *op)
                                                             : WIRE_FAILBACK_FORCED,
         .text = scores,
         .clear = snapshot->constraints_left,
-        .limit_s = (uint32_t)cau_msec_min(cau_msec_max(left / 1000, 1), UINT32_MAX)};
+        .limit_s = limit_seconds(left)};
     if (!send_in_or_out(backend, op, request)) {
         return false;
     }

@@ -60,9 +60,8 @@ END
 listen_addresses = '*'
 unix_socket_directories = '/srv/sockets'
 primary_conninfo = 'host=$pg_address application_name=$node connect_timeout=2'
-wal_retrieve_retry_interval = 1s
-# The replica may reconnect to the demoted primary before the address leaves it. The stop then waits this long.
-wal_sender_timeout = 5s
+# So the replica always reconnects to the demoted primary before the address leaves it, which is the worst case.
+wal_retrieve_retry_interval = 100ms
 wal_keep_size = 256MB
 shared_buffers = 8MB
 logging_collector = on

@@ -24,6 +24,7 @@ node_verb node_config, node_lock_read, node_lock_write, node_what_if, node_rest,
 node_verb node_plugin;                          /* SCAN, STAGE, INSTALL: plugin.c */
 node_verb node_able;                            /* ABLE: likewise */
 node_verb node_manage;                          /* MANAGE: manage.c */
+node_verb node_demoting;                        /* DEMOTING: senders.c */
 node_verb node_check;                           /* CHECK: probe.c */
 node_verb node_history, node_keep;              /* save.c */
 

@@ -41,6 +41,7 @@ static const char *const verbs[] = {
     [WIRE_CHECK] = "Check",
     [WIRE_HISTORY] = "History",
     [WIRE_KEEP] = "Keep",
+    [WIRE_DEMOTING] = "Demoting",
     [WIRE_DEDUPLICATE] = "Deduplicate",
 };
 _Static_assert(COUNT(verbs) == WIRE_VERBS, "a word for each verb");

@@ -70,6 +70,8 @@ enum wire_verb {
     WIRE_KEEP,        /* text: how many runs to keep, or none; the end tells the number */
     WIRE_DEDUPLICATE, /* expect: the lock as it must be; away: ids of nvpairs, of which the first
                          gets the value `text` and the others are deleted */
+    WIRE_DEMOTING,    /* limit_s: this node's PostgreSQL primary is being drained; see
+                         replication/senders.h */
     WIRE_VERBS
 };
 

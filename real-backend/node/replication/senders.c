@@ -1,0 +1,170 @@
+/* See senders.h. A server that is shutting down accepts no query, so everything is read in /proc.
+ */
+#include "real-backend/node/replication/senders.h"
+
+#include "real-backend/node/base/job.h"
+#include "real-backend/node/replication/instances.h"
+
+#include <arpa/inet.h>
+#include <glob.h>
+#include <ifaddrs.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define PERIOD_MS  250
+#define STOPPED_MS 15000 /* longer than the pause between a demotion's stop and start */
+
+/* ---- sockets ---- */
+
+/* `hex` is an address of /proc/net/tcp or tcp6: one or four words in the machine's byte order. */
+static bool is_local(const char *hex, const struct ifaddrs *interfaces)
+{
+    struct in6_addr address = {0};
+    size_t size = strlen(hex) / 2;
+    for (size_t i = 0; i < size / 4; i++) {
+        char word[9];
+        snprintf(word, sizeof word, "%.8s", hex + 8 * i);
+        address.s6_addr32[i] = (uint32_t)strtoul(word, NULL, 16);
+    }
+    bool v4 = size == 4;
+    if (v4 ? address.s6_addr[0] == IN_LOOPBACKNET : IN6_IS_ADDR_V4MAPPED(&address)) {
+        return true; /* no interface lists these */
+    }
+    for (const struct ifaddrs *at = interfaces; at != NULL; at = at->ifa_next) {
+        if (at->ifa_addr == NULL || at->ifa_addr->sa_family != (v4 ? AF_INET : AF_INET6)) {
+            continue;
+        }
+        const void *socket_address = at->ifa_addr;
+        const struct sockaddr_in *in = socket_address;
+        const struct sockaddr_in6 *in6 = socket_address;
+        if (memcmp(v4 ? (const void *)&in->sin_addr : &in6->sin6_addr, &address, size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_socket(const glob_t *descriptors, const char *inode)
+{
+    for (size_t i = 0; i < descriptors->gl_pathc; i++) {
+        struct stat about;
+        if (stat(descriptors->gl_pathv[i], &about) == 0 && S_ISSOCK(about.st_mode) &&
+            about.st_ino == strtoull(inode, NULL, 10)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool table_has_stranded(const char *path, const glob_t *descriptors,
+                               const struct ifaddrs *interfaces)
+{
+    FILE *table = fopen(path, "re");
+    char line[512], address[33], inode[21];
+    bool found = false;
+    while (table != NULL && !found && fgets(line, sizeof line, table) != NULL) {
+        found = sscanf(line, "%*s %32[0-9A-F]:%*s %*s %*s %*s %*s %*s %*s %*s %20s", address,
+                       inode) == 2 &&
+                !is_local(address, interfaces) && has_socket(descriptors, inode);
+    }
+    if (table != NULL) {
+        fclose(table);
+    }
+    return found;
+}
+
+static bool is_stranded(pid_t pid)
+{
+    char pattern[32];
+    glob_t descriptors;
+    struct ifaddrs *interfaces = NULL;
+    snprintf(pattern, sizeof pattern, "/proc/%d/fd/*", (int)pid);
+    bool stranded = glob(pattern, 0, NULL, &descriptors) == 0 && getifaddrs(&interfaces) == 0 &&
+                    (table_has_stranded("/proc/net/tcp", &descriptors, interfaces) ||
+                     table_has_stranded("/proc/net/tcp6", &descriptors, interfaces));
+    if (interfaces != NULL) {
+        freeifaddrs(interfaces);
+    }
+    globfree(&descriptors);
+    return stranded;
+}
+
+/* ---- processes ---- */
+
+/* A server's processes work in its data directory, and show their kind in their title. */
+static bool is_sender(pid_t pid, const struct stat *data)
+{
+    char path[32], title[256] = "";
+    struct stat cwd;
+    snprintf(path, sizeof path, "/proc/%d/cwd", (int)pid);
+    if (stat(path, &cwd) < 0 || cwd.st_dev != data->st_dev || cwd.st_ino != data->st_ino) {
+        return false;
+    }
+    snprintf(path, sizeof path, "/proc/%d/cmdline", (int)pid);
+    FILE *file = fopen(path, "re");
+    if (file == NULL) {
+        return false;
+    }
+    bool titled = fgets(title, sizeof title, file) != NULL;
+    fclose(file);
+    return titled && (strstr(title, ": walsender ") != NULL ||
+                      strstr(title, ": wal sender ") != NULL); /* before version 11 */
+}
+
+unsigned pg_end_stranded_senders(const char *data)
+{
+    CAU_OWNED char *path = node_path("%s", data);
+    struct stat about;
+    if (path == NULL || stat(path, &about) < 0 ||
+        !(node_has("%s/standby.signal", data) || node_has("%s/recovery.conf", data))) {
+        return 0;
+    }
+    glob_t processes;
+    unsigned count = 0;
+    bool listed = glob("/proc/[1-9]*", GLOB_NOSORT, NULL, &processes) == 0;
+    for (size_t i = 0; listed && i < processes.gl_pathc; i++) {
+        pid_t pid = (pid_t)strtol(processes.gl_pathv[i] + strlen("/proc/"), NULL, 10);
+        count += is_sender(pid, &about) && is_stranded(pid) && kill(pid, SIGTERM) == 0;
+    }
+    globfree(&processes);
+    return count;
+}
+
+/* ---- the request ---- */
+
+/* False: none of the instances is running. */
+static bool watch_instances(const struct pg_instances *instances)
+{
+    bool running = false;
+    for (uint32_t i = 0; i < instances->count; i++) {
+        const struct pg_instance *instance = &instances->list[i];
+        if (instance->loaded && node_has("%s/postmaster.pid", instance->data)) {
+            pg_end_stranded_senders(instance->data);
+            running = true;
+        }
+    }
+    return running;
+}
+
+/* Goes on until the instances have stopped, also if the coordinator dies. */
+void node_demoting(struct node_job *job)
+{
+    CAU_AT_END(pg_instances_clear) struct pg_instances instances = {0};
+    cau_msec limit = node_now() + (cau_msec)job->request->limit_s * 1000;
+    cau_msec stopped_at = node_now() + STOPPED_MS;
+    pg_instances_discover(&instances);
+    for (uint32_t i = 0; i < instances.count; i++) {
+        pg_instance_load(&instances.list[i]);
+    }
+    while (node_now() < cau_msec_min(limit, stopped_at) && !node_canceled()) {
+        if (watch_instances(&instances)) {
+            stopped_at = node_now() + STOPPED_MS;
+        }
+        poll(NULL, 0, PERIOD_MS);
+    }
+    node_say_end(job, CAU_RC_OK, 0, "%s", "");
+}
