@@ -13,7 +13,7 @@ endfunction()
 
 caucus_install_tree(${CMAKE_INSTALL_DATADIR}/caucus scenarios/*.json scenarios/*/*.json scenarios/*/*/*.json)
 caucus_install_tree(${CMAKE_INSTALL_DOCDIR} README.md CHANGELOG.md tests/RESULTS.md real-backend/dist/sudoers
-                    real-backend/dist/alerts.yml real-backend/dist/dashboard.json)
+                    real-backend/dist/sudoers-rs real-backend/dist/alerts.yml real-backend/dist/dashboard.json)
 foreach(folder IN ITEMS analysis core real-backend scenarios sim)
     caucus_install_tree(${CMAKE_INSTALL_DOCDIR} ${folder}/*.md ${folder}/*/*.md ${folder}/*.svg)
 endforeach()

@@ -52,6 +52,18 @@ static void mount_new(const struct firmware *f, const char *type, const char *be
     }
 }
 
+/* mount_setattr(2), for which glibc has neither a wrapper nor a struct before 2.36. */
+static long make_read_only(const char *path)
+{
+#ifndef SYS_mount_setattr
+#define SYS_mount_setattr 442
+#endif
+    struct {
+        uint64_t set, clear, propagation, userns_fd;
+    } attributes = {.set = 1 /* MOUNT_ATTR_RDONLY */};
+    return syscall(SYS_mount_setattr, AT_FDCWD, path, AT_RECURSIVE, &attributes, sizeof attributes);
+}
+
 static void bind(const struct firmware *f, const char *from, const char *below, bool read_only)
 {
     char to[256];
@@ -59,8 +71,7 @@ static void bind(const struct firmware *f, const char *from, const char *below, 
     if (mount(from, to, NULL, MS_BIND | MS_REC, NULL) < 0) {
         broken(f->boot->name, to);
     }
-    struct mount_attr attr = {.attr_set = MOUNT_ATTR_RDONLY};
-    if (read_only && mount_setattr(AT_FDCWD, to, AT_RECURSIVE, &attr, sizeof attr) < 0) {
+    if (read_only && make_read_only(to) < 0) {
         broken(f->boot->name, to);
     }
 }
