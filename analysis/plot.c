@@ -67,15 +67,16 @@ static char *first_line(const char *work)
     return copy;
 }
 
-/* Starts gnuplot on the template with the directory as its argument and waits for it. Returns its
- * exit status, or -errno when it could not be started. */
+/* Starts gnuplot on the template and waits for it. It runs inside the directory and never sees its
+ * name, which it would take for a command if it began with < or |. Returns its exit status, or
+ * -errno when it could not be started. */
 static int gnuplot_run(const char *gnuplot, const char *work)
 {
     static char settings_option[] = "-d", call_option[] = "-c", locale[] = "LC_ALL=C.UTF-8";
-    char *script = cau_sentence("%s/%s", work, file_names[TEMPLATE]);
+    char *script = strdup(file_names[TEMPLATE]);
     char *errors = cau_sentence("%s/%s", work, file_names[ERRORS]);
     char *path = cau_sentence("PATH=%s", getenv("PATH") ? getenv("PATH") : "/usr/bin:/bin");
-    char *program = strdup(gnuplot), *argument = strdup(work);
+    char *program = strdup(gnuplot), *argument = strdup(".");
     char *arguments[] = {program, settings_option, call_option, script, argument, NULL};
     char *environment[] = {locale, path, NULL};
     posix_spawn_file_actions_t actions;
@@ -92,6 +93,9 @@ static int gnuplot_run(const char *gnuplot, const char *work)
         if (!error) {
             error = posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, errors,
                                                      O_WRONLY | O_CREAT | O_TRUNC, 0600);
+        }
+        if (!error) {
+            error = posix_spawn_file_actions_addchdir_np(&actions, work);
         }
         if (!error) {
             error = posix_spawnp(&child, gnuplot, &actions, NULL, arguments, environment);

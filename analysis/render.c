@@ -15,24 +15,18 @@ int analysis_render_with(const char *rundir, const char *gnuplot, char **reterr_
     if (!run) {
         return -1;
     }
-    int error = timeline_draw(run, gnuplot, rundir, false, reterr_why);
-    if (error == 0) {
-        error = quorum_draw(run, gnuplot, rundir, reterr_why);
+    int drawn = timeline_draw(run, gnuplot, rundir, false, &missing);
+    if (drawn == 0) {
+        drawn = quorum_draw(run, gnuplot, rundir, &missing);
     }
-    if (error == PLOT_NO_GNUPLOT) {
-        missing = *reterr_why;
-        error = 0;
-    }
-    if (error == 0) {
-        error = html_write(run, missing, rundir, reterr_why);
-    }
+    int error = html_write(run, missing, rundir, reterr_why);
     run_free(run);
-    if (error < 0 || !missing) {
+    if (error < 0) {
         free(missing);
         return error;
     }
     *reterr_why = missing;
-    return ANALYSIS_NO_PICTURES;
+    return drawn == PLOT_NO_GNUPLOT ? ANALYSIS_NO_PICTURES : drawn;
 }
 
 int analysis_render(const char *rundir, char **reterr_why)

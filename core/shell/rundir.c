@@ -15,6 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -105,7 +106,8 @@ static int check_place(const char *path, bool force, char **reterr_why)
 static char *place_of(const char *path)
 {
     char *real = realpath(path, NULL);
-    char *place = real != NULL ? real : strdup(path);
+    /* other programs get the name as an argument, and must not read an option */
+    char *place = real != NULL ? real : cau_sentence("%s%s", *path == '-' ? "./" : "", path);
     for (size_t size = place == NULL ? 0 : strlen(place); size > 1 && place[size - 1] == '/';) {
         place[--size] = '\0';
     }
@@ -134,17 +136,81 @@ static int make_beside(const char *path, const char *what, char **ret)
     return -EEXIST;
 }
 
+/* A stage holds this file until it is committed, locked by the process that fills it. The file is
+ * empty until it is locked. */
+#define STAGE_MARK ".unfinished"
+
+static void mark_stage(struct cau_rundir *dir)
+{
+    CAU_OWNED char *path = cau_sentence("%s/" STAGE_MARK, dir->stage);
+    dir->mark = fopen(path, "wxe");
+    if (dir->mark != NULL && flock(fileno(dir->mark), LOCK_EX) == 0) {
+        fputc('\n', dir->mark);
+        fflush(dir->mark);
+    }
+}
+
+static void unmark_stage(struct cau_rundir *dir)
+{
+    if (dir->mark != NULL) {
+        CAU_OWNED char *path = cau_sentence("%s/" STAGE_MARK, dir->stage);
+        unlink(path);
+        fclose(dir->mark);
+        dir->mark = NULL;
+    }
+}
+
+static void remove_if_abandoned(const char *stage)
+{
+    CAU_OWNED char *path = cau_sentence("%s/" STAGE_MARK, stage);
+    struct stat folder, mark;
+    if (lstat(stage, &folder) != 0 || !S_ISDIR(folder.st_mode) || folder.st_uid != geteuid()) {
+        return;
+    }
+    int fd = open(path, O_RDWR | O_NOFOLLOW | O_CLOEXEC);
+    if (fd < 0) {
+        return;
+    }
+    bool abandoned = flock(fd, LOCK_EX | LOCK_NB) == 0 && fstat(fd, &mark) == 0 &&
+                     mark.st_size > 0 && mark.st_nlink > 0;
+    close(fd);
+    if (abandoned) {
+        remove_tree(stage);
+    }
+}
+
+/* Removes the stages that killed processes left beside `path`. The name alone proves nothing: the
+ * process may be on another host, and a user may have chosen such a name. */
+static void remove_abandoned_stages(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    int size = slash != NULL ? (int)(slash - path) + 1 : 0;
+    CAU_OWNED char *parent = cau_sentence("%.*s.", size, path);
+    CAU_OWNED char *prefix = cau_sentence("%s.part-", path + size);
+    DIR *dir = opendir(parent);
+    if (dir == NULL) {
+        return;
+    }
+    for (const struct dirent *entry; (entry = readdir(dir)) != NULL;) {
+        if (strncmp(entry->d_name, prefix, strlen(prefix)) == 0) {
+            CAU_OWNED char *stage = cau_sentence("%s/%s", parent, entry->d_name);
+            remove_if_abandoned(stage);
+        }
+    }
+    closedir(dir);
+}
+
 static void forget(struct cau_rundir *dir)
 {
     free(dir->path);
     free(dir->stage);
-    *dir = (struct cau_rundir){NULL, NULL};
+    *dir = (struct cau_rundir){0};
 }
 
 int cau_rundir_open(struct cau_rundir *dir, const char *path, int force, char **reterr_why)
 {
     *reterr_why = NULL;
-    *dir = (struct cau_rundir){NULL, NULL};
+    *dir = (struct cau_rundir){0};
     if (path[0] == '\0') {
         return refuse(reterr_why, "run directory", "must have a name", EINVAL);
     }
@@ -152,9 +218,12 @@ int cau_rundir_open(struct cau_rundir *dir, const char *path, int force, char **
     int rc = dir->path == NULL ? refuse(reterr_why, path, "run directory", ENOMEM)
                                : check_place(dir->path, force != 0, reterr_why);
     if (rc == 0) {
+        remove_abandoned_stages(dir->path);
         rc = make_beside(dir->path, "part", &dir->stage);
         if (rc < 0) {
             refuse(reterr_why, path, "a run directory cannot be created there", -rc);
+        } else {
+            mark_stage(dir);
         }
     }
     if (rc < 0) {
@@ -258,6 +327,7 @@ static int replace(const struct cau_rundir *dir)
 int cau_rundir_commit(struct cau_rundir *dir, char **reterr_why)
 {
     *reterr_why = NULL;
+    unmark_stage(dir);
     int rc = nftw(dir->stage, sync_one, 16, FTW_PHYS);
     if (rc == 0) {
         int is = cau_rundir_is_free(dir->path);
@@ -281,6 +351,7 @@ int cau_rundir_commit(struct cau_rundir *dir, char **reterr_why)
 void cau_rundir_abandon(struct cau_rundir *dir)
 {
     if (dir->stage != NULL) {
+        unmark_stage(dir);
         remove_tree(dir->stage);
     }
     forget(dir);

@@ -1,15 +1,18 @@
 /* A run directory appears complete or not at all: it is written under a temporary name beside its
  * place and renamed when all is in it and synced.
  *
- * The temporary name is "PATH.part-PID"; what a killed process left there may be removed. */
+ * The temporary name is "PATH.part-PID"; what a killed process left there is removed by the next
+ * one that writes to PATH. */
 #ifndef CAU_RUNDIR_H
 #define CAU_RUNDIR_H
 
 #include <stddef.h>
+#include <stdio.h>
 
 struct cau_rundir {
     char *path;  /* where it will stand */
     char *stage; /* where it is written */
+    FILE *mark;  /* locked while it is */
 };
 
 /* The file by which a directory is known as a run's: no other is replaced, even by force. */

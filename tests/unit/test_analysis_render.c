@@ -134,7 +134,7 @@ static void test_gnuplot_fails(void)
     CU_ASSERT(analysis_render_with(dir, program, &why) < 0);
     CU_ASSERT(holds(why, "no whole picture"));
     free(why);
-    CU_ASSERT_EQUAL(dir_free(dir), 7);
+    CU_ASSERT_EQUAL(dir_free(dir), 8); /* the page, without pictures */
 }
 
 static void test_empty(void)
