@@ -20,6 +20,7 @@
 #define HELD_UP_MS  300000 /* what lasts so long will hardly mend itself */
 #define PROGRESS_MS 60000
 #define LINGER_MS   5000
+#define UNDELIVERED "undelivered.txt"
 
 struct receiver {
     struct cau_hook hook;
@@ -49,6 +50,25 @@ struct notices {
 
 /* ---- receivers ---- */
 
+/* The run may have ended by now, and then nobody else hears of it. */
+static void log_undelivered(const struct cau_hook *hook, const struct notice *notice,
+                            const char *why)
+{
+    const char *slash = strrchr(notice->report, '/');
+    if (slash == NULL || notice->event == NOTICE_PROGRESS || !notice->run.touched) {
+        return;
+    }
+    CAU_OWNED char *path =
+        cau_sentence("%.*s/" UNDELIVERED, (int)(slash - notice->report), notice->report);
+    FILE *file = fopen(path, "ae");
+    char when[32];
+    if (file != NULL) {
+        fprintf(file, "%s %s: %s: %.*s\n", cau_word_time(notice->at, when), hook->name, why,
+                (int)strcspn(notice->text, "\n"), notice->text);
+        fclose(file);
+    }
+}
+
 static void serve(const void *ctx, int socket)
 {
     const struct cau_hook *hook = ctx;
@@ -59,6 +79,7 @@ static void serve(const void *ctx, int socket)
            (size < 0 && errno == ECONNRESET)) {
         CAU_OWNED char *why = size > 0 ? receiver_deliver(*hook, &notice) : NULL;
         if (why != NULL) {
+            log_undelivered(hook, &notice, why);
             send(socket, why, strlen(why), MSG_NOSIGNAL | MSG_DONTWAIT);
         }
     }
@@ -73,14 +94,20 @@ static void complain(const struct run *run, const struct receiver *receiver, con
 static bool listen_to(const struct run *run, const struct receiver *receiver, cau_msec until)
 {
     struct pollfd socket = {.fd = receiver->child.socket, .events = POLLIN};
-    while (poll(&socket, 1, (int)cau_msec_max(0, until - run_now())) > 0) {
+    for (;;) {
         char why[400] = "";
+        int ready = poll(&socket, 1, (int)cau_msec_max(0, until - run_now()));
+        if (ready < 0 && errno == EINTR) {
+            continue; /* by the end of another receiver's process, for one */
+        }
+        if (ready <= 0) {
+            return false;
+        }
         if (recv(socket.fd, why, sizeof why - 1, 0) <= 0) {
             return true;
         }
         complain(run, receiver, why);
     }
-    return false;
 }
 
 void notice_open(struct run *run, const struct cau_options *options)
@@ -410,8 +437,9 @@ static void let_go(struct run *run)
         if (listen_to(run, receiver, until)) {
             real_child_end(&receiver->child);
         } else {
-            run_say(run->request, "note: notices by %s are still on their way",
-                    receiver->hook.name);
+            run_say(run->request, "note: notices by %s are still on their way%s",
+                    receiver->hook.name,
+                    run->live_open ? "; any that fail are listed in the run's " UNDELIVERED : "");
             close(receiver->child.socket);
         }
     }

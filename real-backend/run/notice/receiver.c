@@ -3,6 +3,7 @@
 
 #include "core/shell/owned.h"
 #include "core/shell/plain.h"
+#include "core/shell/redact.h"
 #include "core/shell/trust.h"
 #include "core/shell/words.h"
 #include "real-backend/run/notice/notice.h"
@@ -73,7 +74,7 @@ static void say_json(struct cau_text *json, const struct notice *notice)
 
 static char *failure_of(struct real_said said)
 {
-    char *why = said.status != 0 ? strdup(said.why) : NULL;
+    char *why = said.status != 0 ? cau_redact(said.why) : NULL;
     real_said_done(&said);
     return why;
 }
