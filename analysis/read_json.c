@@ -1,6 +1,9 @@
 /* The only file of this folder, beside the readers, that knows how JSON is parsed. */
 #include "analysis/read_json.h"
 
+#include "core/shell/owned.h"
+#include "core/shell/redact.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
@@ -20,6 +23,12 @@ const char *json_text(struct reader *reader, const cJSON *object, const char *na
         return run_memory_textf(reader->run->memory, "%.15g", item->valuedouble);
     }
     return "";
+}
+
+const char *json_redacted(struct reader *reader, const cJSON *item)
+{
+    CAU_OWNED char *text = cau_redact(cJSON_IsString(item) ? item->valuestring : "");
+    return run_memory_text(reader->run->memory, text);
 }
 
 int64_t json_number(const cJSON *object, const char *name, int64_t otherwise)
@@ -150,7 +159,30 @@ static void facts_add(struct reader *reader, const cJSON *object, const char *pr
     }
 }
 
+/* Hides the values in and below `item`: of plug-in arguments, the nearest of which is `argument`,
+ * or else of gates and receivers. */
+static void redact_values(cJSON *item, const char *argument)
+{
+    cJSON *child;
+    if (cJSON_IsString(item)) {
+        CAU_OWNED char *text = argument ? cau_redact_argument(argument, item->valuestring)
+                                        : cau_redact_hook(item->valuestring);
+        if (!cJSON_SetValuestring(item, text)) {
+            *item->valuestring = '\0';
+        }
+    }
+    cJSON_ArrayForEach(child, item)
+    {
+        redact_values(child, argument && child->string ? child->string : argument);
+    }
+}
+
 void json_facts(struct reader *reader, const cJSON *object, struct run_facts *facts)
 {
-    facts_add(reader, object, "", 0, facts);
+    cJSON *copy = cJSON_Duplicate(object, true); /* earlier versions wrote the options in full */
+    redact_values(cJSON_GetObjectItem(copy, "cau_plugin_arguments"), "");
+    redact_values(cJSON_GetObjectItem(copy, "gate"), NULL);
+    redact_values(cJSON_GetObjectItem(copy, "notify"), NULL);
+    facts_add(reader, copy, "", 0, facts);
+    cJSON_Delete(copy);
 }

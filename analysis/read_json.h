@@ -27,4 +27,8 @@ int json_file(struct reader *reader, const char *file, cJSON **ret);
  * deeper ones as "outer.inner". */
 void json_facts(struct reader *reader, const cJSON *object, struct run_facts *facts);
 
+/* A string that a program on a node printed, without the secrets that can be recognized; else "".
+ */
+const char *json_redacted(struct reader *reader, const cJSON *item);
+
 #endif

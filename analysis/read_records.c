@@ -101,7 +101,7 @@ static void error_of(struct reader *reader, const cJSON *object, const char *nam
     const char *why = json_text(reader, data, "Message");
     *ret_word = json_text(reader, data, "FullyQualifiedErrorId");
     *ret_why = *why ? why : reader_reason(*ret_word);
-    const char *detail = json_text(reader, data, "Detail");
+    const char *detail = json_redacted(reader, cJSON_GetObjectItem(data, "Detail"));
     if (*detail && !reader->watching) {
         *ret_why = run_memory_textf(reader->run->memory, "%s: %s", *ret_why, detail);
     }
@@ -355,13 +355,13 @@ static void take_cause(struct reader *reader, struct run_update *update, const c
     const cJSON *lines = cJSON_GetObjectItemCaseSensitive(object, "ErrorLog"), *line = NULL;
     struct run_memory *memory = reader->run->memory;
     int count = cJSON_GetArraySize(lines);
-    update->cause = json_text(reader, object, "ErrorText");
+    update->cause = json_redacted(reader, cJSON_GetObjectItem(object, "ErrorText"));
     update->log_count = 0;
     update->log = count > 0 ? run_memory_get(memory, (size_t)count * sizeof(*update->log)) : NULL;
     cJSON_ArrayForEach(line, lines)
     {
         if (update->log) {
-            update->log[update->log_count++] = run_memory_text(memory, cJSON_GetStringValue(line));
+            update->log[update->log_count++] = json_redacted(reader, line);
         }
     }
 }

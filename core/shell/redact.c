@@ -19,6 +19,9 @@ static bool ends_in_secret_word(const char *name, size_t size)
 {
     static const char *const words[] = {"token",  "secret", "password",   "passphrase", "pass",
                                         "apikey", "key",    "credential", "credentials"};
+    if (size == strlen("Input") && strncmp(name, "Input", size) == 0) {
+        return true;
+    }
     for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
         size_t length = strlen(words[i]);
         if (size < length || strncasecmp(name + size - length, words[i], length) != 0) {
@@ -42,7 +45,9 @@ bool cau_is_secret_name(const char *name)
 static const char *append_hidden_value(struct cau_text *out, const char *value)
 {
     size_t size = strcspn(value, BLANKS ";&\"'");
-    if (*value == '"' || *value == '\'') {
+    if (strncmp(value, CAU_REDACTED, strlen(CAU_REDACTED)) == 0) {
+        size = strlen(CAU_REDACTED);
+    } else if (*value == '"' || *value == '\'') {
         size = 1 + strcspn(value + 1, *value == '"' ? "\"\n" : "'\n");
         size += value[size] == *value;
     }
@@ -81,9 +86,12 @@ static const char *append_word(struct cau_text *out, const char *word)
         return end + strcspn(end, "\n\"';");
     }
     bool is_option = strncmp(word, "--", 2) == 0 && *end == ' ' && end[1] != '-';
-    if ((*end == '=' || is_option) && ends_in_secret_word(word, size)) {
-        cau_text_add(out, end, 1);
-        return append_hidden_value(out, end + 1);
+    size_t separator = *end == '=' || is_option      ? 1
+                       : strncmp(end, "\":", 2) == 0 ? 2 + strspn(end + 2, " ")
+                                                     : 0;
+    if (separator > 0 && ends_in_secret_word(word, size)) {
+        cau_text_add(out, end, separator);
+        return append_hidden_value(out, end + separator);
     }
     return end;
 }
@@ -114,4 +122,23 @@ char *cau_redact_value(const char *text, const char *secret)
         text = at + size;
     }
     return cau_sentence("%s%s", out.data, text);
+}
+
+char *cau_redact_argument(const char *name, const char *value)
+{
+    static const char *const shown[] = {
+        "Select",     "Severity",    "Advisory",  "Query",    "Exclude", "Release", "AllowRemove",
+        "DeadSource", "NeedRestart", "Conffiles", "LockWait", "Id",      "Title",   "Timeout"};
+    for (size_t i = 0; i < sizeof shown / sizeof *shown; i++) {
+        if (strcmp(name, shown[i]) == 0) {
+            return cau_redact(value);
+        }
+    }
+    return cau_sentence(CAU_REDACTED);
+}
+
+char *cau_redact_hook(const char *hook)
+{
+    return strncmp(hook, "command", strlen("command")) == 0 ? cau_sentence("command=" CAU_REDACTED)
+                                                            : cau_redact(hook);
 }

@@ -8,6 +8,7 @@
 #include "real-backend/capture/history.h"
 #include "real-backend/node/base/job.h"
 #include "scenarios/format/json.h"
+#include "scenarios/format/write.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -98,7 +99,7 @@ static char *with_options(const struct run *run, const struct capture_subject *s
         assume_late_elections(scenario);
         scenario->start_ms = run_now();
         scenario->options.what_if = scenario->coordinators[0].options.what_if = false;
-        whole = scenario_write(scenario);
+        whole = scenario_write_redacted(scenario);
     }
     scenario_free(scenario);
     return whole;

@@ -6,6 +6,7 @@
 #include "core/shell/exit.h"
 #include "core/shell/file.h"
 #include "core/shell/owned.h"
+#include "core/shell/redact.h"
 #include "core/shell/report/downtime.h"
 #include "core/shell/report/report.h"
 #include "core/shell/rundir.h"
@@ -13,6 +14,7 @@
 #include "real-backend/run/left_out.h"
 #include "real-backend/run/manifest.h"
 #include "real-backend/seam/cluster.h"
+#include "scenarios/format/write.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -147,7 +149,7 @@ int run_live_open(struct run_live *ret, const char *path, char **reterr_why)
     if (run_manifest_read(&manifest, path, reterr_why) != 0) {
         return CAU_EXIT_INPUT;
     }
-    ret->path = strdup(path);
+    ret->path = cau_sentence("%s%s", *path == '-' ? "./" : "", path); /* no option for others */
     ret->cluster = manifest.cluster;
     ret->spelled = manifest.spelled;
     ret->credential = manifest.credential;
@@ -166,6 +168,7 @@ int run_live_open(struct run_live *ret, const char *path, char **reterr_why)
 
 /* ---- making --------------------------------------------------------------------------------- */
 
+/* A word with a recognizable secret is read from a variable instead. */
 static char *command_text(const struct run_live_new *what)
 {
     struct cau_text text;
@@ -173,8 +176,14 @@ static char *command_text(const struct run_live_new *what)
     cau_text_say(&text, "#!/bin/sh\n# The command of this run. Set CAUCUS to use another "
                         "program.\nexec \"${CAUCUS:-caucus}\"");
     for (int i = 0; i < what->argc; i++) {
+        CAU_OWNED char *redacted = cau_redact(what->argv[i]);
         cau_text_say(&text, " ");
-        cau_text_word(&text, what->argv[i]);
+        if (strcmp(redacted, what->argv[i]) == 0) {
+            cau_text_word(&text, what->argv[i]);
+        } else {
+            cau_text_printf(&text, "\"${CAUCUS_ARG%d:?must be set: this argument held a secret}\"",
+                            i);
+        }
     }
     cau_text_say(&text, " \"$@\"\n");
     return cau_text_take(&text);
@@ -185,11 +194,21 @@ static int put(struct cau_rundir *dir, const char *name, const char *data, char 
     return cau_rundir_put(dir, name, data, strlen(data), reterr_why);
 }
 
+/* Only a resumed run needs what scenario.json hides. */
+static int put_private(struct cau_rundir *dir, const struct scenario *scenario, char **reterr_why)
+{
+    CAU_OWNED char *text = scenario_write(scenario);
+    mode_t mask = umask(077);
+    int rc = text != NULL ? put(dir, RUN_LIVE_PRIVATE, text, reterr_why) : -ENOMEM;
+    umask(mask);
+    return rc;
+}
+
 static int put_all(struct cau_rundir *dir, const struct run_live_new *what,
                    const struct run_manifest *manifest, char **reterr_why)
 {
     char *command = command_text(what), *text = run_manifest_text(manifest);
-    char *scenario = scenario_write(what->scenario), *report = NULL;
+    char *scenario = scenario_write_redacted(what->scenario), *report = NULL;
     int rc = cau_report_fold("", 0, &report, reterr_why);
     const struct {
         const char *name, *data; /* NULL: no such file */
@@ -211,6 +230,9 @@ static int put_all(struct cau_rundir *dir, const struct run_live_new *what,
         } else if (files[i].needed) {
             rc = -ENOMEM;
         }
+    }
+    if (rc == 0 && scenario != NULL && strstr(scenario, CAU_REDACTED) != NULL) {
+        rc = put_private(dir, what->scenario, reterr_why);
     }
     free(command);
     free(text);
@@ -363,6 +385,10 @@ int run_live_end(struct run_live *live, int exit_code, char **reterr_why)
     char *text = run_manifest_text(&manifest);
     int rc = text == NULL ? -ENOMEM
                           : run_live_write(live, CAU_RUNDIR_MARK, text, strlen(text), reterr_why);
+    CAU_OWNED char *private = file_of(live, RUN_LIVE_PRIVATE);
+    if (rc == 0 && unlink(private) != 0 && errno != ENOENT) {
+        rc = refuse(reterr_why, -1, private, "holds secrets and cannot be removed", errno);
+    }
     free(text);
     return rc == 0 ? 0 : CAU_EXIT_INTERNAL;
 }
@@ -412,7 +438,7 @@ void run_live_remove(struct run_live *live)
         "journal.ndjson",  "trace.txt",       "records.ndjson", "updates.ndjson", "report.json",
         "cmd.sh",          "scenario.json",   RUN_LIVE_PRE,     RUN_LIVE_POST,    RUN_LIVE_EARLIER,
         RUN_LIVE_FORECAST, RUN_LIVE_EXPECTED, RUN_LIVE_WENT,    "votes.csv",      CAU_SERVICES_FILE,
-        RUN_LEFT_OUT_FILE, CAU_RUNDIR_MARK};
+        RUN_LEFT_OUT_FILE, RUN_LIVE_PRIVATE,  CAU_RUNDIR_MARK};
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         char *path = file_of(live, names[i]);
         if (path != NULL) {

@@ -50,6 +50,7 @@ struct run_live_new {
 #define RUN_LIVE_EARLIER  "earlier.ndjson"
 #define RUN_LIVE_FORECAST "forecast.json"
 #define RUN_LIVE_EXPECTED "expected.json"
+#define RUN_LIVE_PRIVATE  "private.json" /* scenario.json with its secrets, until the run ends */
 #define RUN_LIVE_WENT     "forecast.txt"
 
 /* ---- runs.c: the runs of this host ---- */

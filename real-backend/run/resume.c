@@ -5,7 +5,8 @@
  * rest is appended, so that no byte a person has seen changes. Only the journal was synced at each
  * turn: where trace or records differ, or go on beyond it, they are cut off. */
 #include "core/shell/exit.h"
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
+#include "core/shell/redact.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/forecast.h"
 #include "real-backend/run/holder.h"
@@ -127,9 +128,17 @@ static int open_directory(struct run *run, bool *ret_none)
 
 static int read_scenario(struct run *run)
 {
-    char *why = NULL, *path = cau_sentence("%s/scenario.json", run->live.path);
-    run->scenario = path != NULL ? scenario_read_file(path, NULL, &why) : NULL;
-    free(path);
+    char *why = NULL;
+    CAU_OWNED char *unread = NULL;
+    CAU_OWNED char *text = run_live_read(&run->live, "scenario.json", &(size_t){0}, &unread);
+    bool hides = strstr(wire_text(text), CAU_REDACTED) != NULL;
+    CAU_OWNED char *path =
+        cau_sentence("%s/%s", run->live.path, hides ? RUN_LIVE_PRIVATE : "scenario.json");
+    run->scenario = scenario_read_file(path, NULL, &why);
+    if (run->scenario == NULL && hides) {
+        cau_replace(&why,
+                    cau_sentence("%s; without the run's options, use --take-over", wire_text(why)));
+    }
     return run->scenario != NULL ? 0 : run_say_why(run->request, why, CAU_EXIT_INPUT);
 }
 

@@ -2,32 +2,18 @@
 #include "real-backend/seam/reply.h"
 
 #include "core/shell/owned.h"
-#include "core/shell/redact.h"
+#include "real-backend/node/base/secrets.h"
 #include "real-backend/node/plugin/plugin.h"
 
 static char *redact(const struct real_options *options, const char *original)
 {
-    if (original == NULL) {
-        return NULL;
+    char *text = NULL;
+    uint32_t plugins = options->arguments != NULL ? options->plan->plugin_count : 0;
+    for (uint32_t i = 0; i < plugins; i++) {
+        cau_replace(&text, secrets_remove(i == 0 ? original : text, options->arguments[i],
+                                          options->argument_counts[i], PLUGIN_TEXT_MAX));
     }
-    char *text = cau_sentence("%s", original);
-    for (uint32_t i = 0; options->arguments != NULL && i < options->plan->plugin_count; i++) {
-        for (uint32_t k = 0; k < options->argument_counts[i]; k++) {
-            const struct wire_pair *argument = &options->arguments[i][k];
-            if (cau_is_secret_name(argument->name)) {
-                cau_replace(&text, cau_redact_value(text, argument->value));
-            }
-        }
-    }
-    cau_replace(&text, cau_redact(text));
-    size_t size = PLUGIN_TEXT_MAX;
-    if (strlen(original) <= size && strlen(text) > size) { /* it must still pass for a valid one */
-        while (((uint8_t)text[size] & 0xc0) == 0x80) {
-            size--;
-        }
-        text[size] = '\0';
-    }
-    return text;
+    return plugins > 0 ? text : secrets_remove(original, NULL, 0, PLUGIN_TEXT_MAX);
 }
 
 void real_reply_redact(struct real_reply *ret, const struct real_options *options,

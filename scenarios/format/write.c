@@ -3,11 +3,13 @@
  * What fits on one line stands on one line, so that a node is a row and a file can be read: first
  * all is written flat, with a mark wherever the line may be broken. Numbers and durations are
  * written in the one form that reads back as the same value. */
+#include "scenarios/format/write.h"
 #include "scenarios/format/format.h"
 #include "scenarios/format/profile.h"
 
 #include "core/cli/units.h"
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
+#include "core/shell/redact.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -24,6 +26,7 @@
 struct out {
     struct cau_text text;
     const struct scenario *scenario;
+    bool redact;
 };
 
 /* Between members: OPEN before the first one. */
@@ -237,8 +240,10 @@ static void write_pair(struct out *out, const struct cau_table *table, uint32_t 
     cau_text_say(&out->text, same > 1 ? ": [" : ": ");
     for (uint32_t i = index; i < table->count; i++) {
         if (strcmp(table->pairs[i].name, name) == 0) {
+            const char *value = table->pairs[i].value;
+            CAU_OWNED char *shown = out->redact ? cau_redact_argument(name, value) : NULL;
             comma(out, written++);
-            cau_text_quote(&out->text, table->pairs[i].value);
+            cau_text_quote(&out->text, out->redact ? shown : value);
         }
     }
     cau_text_say(&out->text, same > 1 ? "]" : "");
@@ -254,6 +259,17 @@ static void write_tables(struct out *out, const struct cau_table *tables, size_t
             write_pair(out, &tables[i], j);
         }
         cau_text_say(&out->text, "}");
+    }
+    cau_text_say(&out->text, "]");
+}
+
+static void write_redacted_hooks(struct out *out, char *const *hooks, size_t count)
+{
+    cau_text_say(&out->text, "[");
+    for (uint32_t i = 0; i < count; i++) {
+        CAU_OWNED char *shown = cau_redact_hook(hooks[i]);
+        comma(out, i);
+        cau_text_quote(&out->text, shown);
     }
     cau_text_say(&out->text, "]");
 }
@@ -281,6 +297,9 @@ static void write_options(struct out *out, const struct cau_options *options,
             write_real(out, value.number);
         } else if (value.kind == CAU_VALUE_TEXT) {
             cau_text_quote(&out->text, value.text);
+        } else if (value.kind == CAU_VALUE_NAMES && out->redact &&
+                   (value.names == options->gates || value.names == options->receivers)) {
+            write_redacted_hooks(out, value.names, value.count);
         } else if (value.kind == CAU_VALUE_NAMES) {
             write_texts(out, value.names, value.count);
         } else if (value.kind == CAU_VALUE_TABLES) {
@@ -505,11 +524,21 @@ char *scenario_profile_write(const struct cau_options *options)
     return lay_out(&out.text);
 }
 
-char *scenario_write(const struct scenario *scenario)
+static char *write_scenario(const struct scenario *scenario, bool redact)
 {
-    struct out out = {.scenario = scenario};
+    struct out out = {.scenario = scenario, .redact = redact};
 
     cau_text_init(&out.text);
     write_rows(&out, &scn_root, scenario);
     return lay_out(&out.text);
+}
+
+char *scenario_write(const struct scenario *scenario)
+{
+    return write_scenario(scenario, false);
+}
+
+char *scenario_write_redacted(const struct scenario *scenario)
+{
+    return write_scenario(scenario, true);
 }

@@ -5,6 +5,7 @@
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/base/kernel.h"
 #include "real-backend/node/base/modules.h"
+#include "real-backend/node/base/secrets.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -125,7 +126,14 @@ static void keep_update(void *ctx, const struct wire_update *update)
 {
     struct talk *talk = ctx;
     struct node_job *job = talk->job;
+    const struct wire_request *request = job->request;
     struct wire_update kept = *update;
+    CAU_OWNED char *cause = secrets_remove(update->description, request->arguments,
+                                           request->argument_count, PLUGIN_TEXT_MAX);
+    CAU_OWNED char *log =
+        secrets_remove(update->log, request->arguments, request->argument_count, PLUGIN_TEXT_MAX);
+    kept.description = cause;
+    kept.log = log;
     if (kept.outcome == CAU_UPDATE_SUCCEEDED) {
         kept.restart = kept.restart || brings_kernel(talk);
     }
