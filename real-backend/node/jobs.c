@@ -4,6 +4,7 @@
 #include "real-backend/node/jobs.h"
 
 #include "real-backend/node/base/job.h"
+#include "real-backend/node/cluster/attributes.h"
 #include "real-backend/node/cluster/role.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/node/look.h"
@@ -50,6 +51,7 @@ static const struct {
     [WIRE_ASK] = {node_ask, local_ask},
     [WIRE_ROLE] = {node_role, local_nothing},
     [WIRE_UPDATING] = {node_updating, local_nothing},
+    [WIRE_DEDUPLICATE] = {node_deduplicate, local_nothing},
     [WIRE_NODE_STATE] = {node_tell_state, local_nothing},
 };
 

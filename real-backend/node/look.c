@@ -275,7 +275,8 @@ static void tell(struct watch *watch, cau_msec at, cau_msec age, uint64_t asked)
                                                   .simulate = wire_text(cluster->simulate),
                                                   .fencing = wire_text(cluster->fencing),
                                                   .store = wire_text(watch->store),
-                                                  .holder = wire_text(watch->holder)};
+                                                  .holder = wire_text(watch->holder),
+                                                  .too_large = cluster->too_large};
     }
     node_say(watch->out, &said);
 }

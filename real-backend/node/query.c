@@ -4,6 +4,7 @@
 #include "real-backend/node/cluster/patience.h"
 
 #include "real-backend/node/base/settle.h"
+#include "real-backend/node/cluster/attributes.h"
 #include "real-backend/node/cluster/simulate.h"
 #include "real-backend/node/cluster/store.h"
 
@@ -88,6 +89,7 @@ void node_what_if(struct node_job *job)
     }
     if (fd >= 0) {
         close(fd);
+        attributes_erase(cib, node, "standby"); /* duplicates and transient ones would interfere */
         if (cau_file_replace(copy, 0600, cib, strlen(cib)) == 0 &&
             stand_by(copy, node, out ? "on" : "off")) {
             simulated = simulate(copy);

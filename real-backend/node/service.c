@@ -9,6 +9,7 @@
 #include "real-backend/node/base/note.h"
 #include "real-backend/node/stack.h"
 
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,28 +38,55 @@ static bool says(const char *verb, const char *unit, const char *word)
     return said != NULL && strcmp(said, word) == 0;
 }
 
-/* Disabled, it may still be wanted by another unit, or by a drop-in of one. */
-static bool is_wanted(const char *unit)
+/* The units that a property of this one lists; malloc'd. */
+static char *related_units(const char *property, const char *unit)
 {
-    const char *const argv[] = {"systemctl", "show", "--property=WantedBy", "--value", unit, NULL};
+    CAU_OWNED char *flag = cau_sentence("--property=%s", property);
+    const char *const argv[] = {"systemctl", "show", flag, "--value", unit, NULL};
     NODE_TOOL tool = {.argv = argv, .limit_ms = TOOL_MS};
-    return node_tool_run(&tool) == 0 && tool.status == 0 && *tool.output != '\n' &&
-           *tool.output != '\0';
+    const char *list = node_tool_run(&tool) == 0 && tool.status == 0 ? tool.output : "";
+    return cau_sentence("%.*s", (int)strcspn(list, "\n"), list);
 }
 
-char *service_not_at_boot(void)
+/* A timer is the usual way to keep a fenced node from coming back too early. */
+static bool has_timer(const char *unit)
+{
+    CAU_OWNED char *triggers = related_units("TriggeredBy", unit);
+    for (char *rest = triggers, *name; (name = strsep(&rest, " ")) != NULL;) {
+        if (fnmatch("*.timer", name, 0) == 0 && !says("is-enabled", name, "disabled")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Disabled, it may still be wanted by another unit, or by a drop-in of one. */
+static bool is_wanted(const char *unit, bool timers_count)
+{
+    CAU_OWNED char *wanting = related_units("WantedBy", unit);
+    return *wanting != '\0' || (timers_count && has_timer(unit));
+}
+
+/* Caucus itself does not wait for timers: after its own restart there is no reason for a delay. */
+static char *list_disabled(bool timers_count)
 {
     CAU_TEXT(text);
-    bool comes = !says("is-enabled", pacemaker, "disabled") || is_wanted(pacemaker);
+    bool comes = !says("is-enabled", pacemaker, "disabled") || is_wanted(pacemaker, timers_count);
     for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
         bool with_it = units[i] == corosync || units[i] == pacemaker;
         if (!(comes && with_it) && says("is-enabled", units[i], "disabled") &&
-            (units[i] == corosync || !is_wanted(units[i])) &&
+            (units[i] == corosync ? !(timers_count && has_timer(corosync))
+                                  : !is_wanted(units[i], timers_count)) &&
             says("is-active", units[i], "active")) {
             cau_text_printf(&text, "%s%s", text.size == 0 ? "" : " ", units[i]);
         }
     }
     return cau_text_take(&text);
+}
+
+char *service_not_at_boot(void)
+{
+    return list_disabled(true);
 }
 
 /* ---- over a restart ---- */
@@ -77,7 +105,7 @@ void service_forget(void)
 
 void service_expect(const char *boot, cau_msec limit_ms)
 {
-    CAU_OWNED char *list = service_not_at_boot();
+    CAU_OWNED char *list = list_disabled(false);
     CAU_OWNED char *text =
         list == NULL || *list == '\0'
             ? NULL
@@ -133,9 +161,9 @@ void service_install(struct node_job *job)
         stack_install(job);
         return;
     }
-    CAU_OWNED char *before = service_not_at_boot();
+    CAU_OWNED char *before = list_disabled(false);
     node_plugin(job);
-    CAU_OWNED char *after = *before == '\0' ? NULL : service_not_at_boot();
+    CAU_OWNED char *after = *before == '\0' ? NULL : list_disabled(false);
     if (after != NULL && strcmp(before, after) != 0) {
         CAU_OWNED char *unfinished = node_packages_unfinished();
         if (unfinished == NULL) {

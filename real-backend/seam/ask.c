@@ -148,6 +148,9 @@ static void take_look(struct asking *asking, const struct wire_look *look)
     if (rc == 0 && keep_look(answer, look)) {
         answer->ahead = real_clock_ahead(look, asking->since, wall());
         asking->looked = true;
+    } else if (rc == -EFBIG) {
+        blame(asking, cau_sentence("%s", answer->snapshot.refusal));
+        give_up(asking);
     } else if (rc == -ENOTSUP) {
         blame(asking, cau_sentence("Corosync there counts no votes; corosync.conf must have "
                                    "\"provider: corosync_votequorum\" in its section quorum"));

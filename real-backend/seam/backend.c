@@ -177,6 +177,10 @@ static void take_look(struct link *link, const struct wire_look *look)
     cau_msec seen_at = taken_at(link, look, now);
     pass_snapshot(backend, false); /* this look may replace it */
     real_view_look(backend->view, link->node, look, seen_at, now);
+    const char *refusal = real_view_refusal(backend->view, link->node);
+    if (refusal != NULL) {
+        backend_say(backend, link->node, cau_sentence("cannot show the cluster: %s", refusal));
+    }
     backend->dirty = true;
     if (look->has_cluster) {
         cau_replace(&link->cib, strdup(wire_text(look->cluster.cib)));

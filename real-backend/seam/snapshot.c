@@ -205,6 +205,7 @@ void snapshot_done(struct snapshot *snapshot)
     free(snapshot->holder);
     free(snapshot->with_promoted);
     free(snapshot->unwell);
+    free(snapshot->refusal);
     free(snapshot->fail_counts);
     *snapshot = (struct snapshot){0};
 }

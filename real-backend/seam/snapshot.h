@@ -28,6 +28,7 @@ struct snapshot_node {
     struct cau_node_facts facts; /* what only the node itself knows is zero */
     bool bypasses_soft_reboot;   /* somebody wants it to restart as a whole */
     bool undrained;              /* ours by maintenance instead of standby */
+    bool unlisted;               /* a member that Corosync's nodelist lacks: it has no votes */
 };
 
 struct snapshot {
@@ -51,11 +52,13 @@ struct snapshot {
     char *with_promoted;     /* roles that must stand where a promoted one does, apart by blanks */
     char *unwell;      /* resources that have failed or should run and do not, likewise; or NULL */
     char *fail_counts; /* "RESOURCE@NODE" of those that have one, likewise */
+    char *refusal;     /* the limit that the CIB exceeds, for people; or NULL */
 };
 
 /* Reads what one member's tools printed. Returns 0, -EAGAIN when it is not whole (a tool did not
  * answer, or the membership changed meanwhile), -ENOTSUP when Corosync there counts no votes,
- * -ENOMEM. After any return snapshot_done is allowed. */
+ * -EFBIG with `refusal` when the CIB exceeds a limit, -ENOMEM. After any return snapshot_done is
+ * allowed. */
 int snapshot_read(struct snapshot *ret, const struct wire_cluster *cluster);
 void snapshot_done(struct snapshot *snapshot);
 

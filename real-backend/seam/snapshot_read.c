@@ -9,8 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define NO_RING     1 /* of a machine without Pacemaker: one membership for ever */
-#define NODES_KNOWN 256u
+#define NO_RING 1 /* of a machine without Pacemaker: one membership for ever */
 
 /* ---- corosync ---- */
 
@@ -99,9 +98,6 @@ static struct member *member_at(struct member *members, uint32_t *count, uint32_
             return &members[i];
         }
     }
-    if (*count == NODES_KNOWN) {
-        return NULL;
-    }
     members[*count] = (struct member){.place = place, .votes = 1};
     return &members[(*count)++];
 }
@@ -122,9 +118,6 @@ static uint32_t read_members(struct member *members, const char *nodelist)
         struct member *member = member_at(members, &count, place);
         const char *text = line + value;
         size_t size = strcspn(text, "\n");
-        if (member == NULL) {
-            continue;
-        }
         if (strcmp(key, "name") == 0 && size < sizeof member->name) {
             memcpy(member->name, text, size);
             member->name[size] = '\0';
@@ -148,7 +141,11 @@ static bool is_member(const struct member *member, const struct snapshot_node *n
  */
 static bool read_nodelist(struct snapshot *snapshot, const char *nodelist, const char *quorum)
 {
-    CAU_OWNED struct member *members = calloc(NODES_KNOWN, sizeof *members);
+    size_t lines = 1; /* each names at most one more member */
+    for (const char *at = nodelist; (at = strchr(at, '\n')) != NULL; at++) {
+        lines++;
+    }
+    CAU_OWNED struct member *members = calloc(lines, sizeof *members);
     uint32_t count = members == NULL ? 0 : read_members(members, nodelist);
     uint32_t reporter = number_after(quorum, "Node ID");
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
@@ -156,8 +153,12 @@ static bool read_nodelist(struct snapshot *snapshot, const char *nodelist, const
         uint32_t id = (uint32_t)strtoul(node->id, NULL, 10);
         bool voter = node->facts.kind == CAU_KIND_MEMBER && id != 0;
         uint32_t votes = voter && count == 0;
+        node->unlisted = node->facts.kind == CAU_KIND_MEMBER && count > 0;
         for (uint32_t k = 0; k < count; k++) {
-            votes = is_member(&members[k], node) ? members[k].votes : votes;
+            if (is_member(&members[k], node)) {
+                votes = members[k].votes;
+                node->unlisted = false;
+            }
         }
         if (voter) {
             present_votes(quorum, id, &votes);
@@ -231,6 +232,11 @@ static bool counts_votes(const char *quorum)
 static int read_cluster(struct snapshot *ret, const struct wire_cluster *cluster)
 {
     const char *quorum = wire_text(cluster->quorum);
+    if (cluster->too_large) {
+        ret->refusal = cau_sentence("the CIB with its status exceeds the limit of %u MiB",
+                                    NODE_OUTPUT_MAX >> 20);
+        return -EFBIG;
+    }
     if (!counts_votes(quorum)) {
         return -ENOTSUP;
     }

@@ -5,6 +5,7 @@
 #include "real-backend/seam/snapshot_xml.h"
 
 #include "real-backend/node/cluster/store.h"
+#include "real-backend/seam/nvpair.h"
 #include "real-backend/seam/services/services_xml.h"
 #include "real-backend/seam/snapshot_ties.h"
 
@@ -17,27 +18,31 @@
 
 /* ---- XML ---- */
 
-/* The value of the nvpair of that name in one of the sets below `parent`, or NULL. */
+/* A permanent or transient attribute of a node, or NULL. */
 static const char *nvpair(const xmlNode *parent, const char *name)
 {
-    for (const xmlNode *set = parent == NULL ? NULL : parent->children; set; set = set->next) {
-        if (set->type != XML_ELEMENT_NODE) {
-            continue;
-        }
+    return nvpair_value(parent, "instance_attributes", name);
+}
+
+static bool nvpair_is(const xmlNode *parent, const char *name, const char *wanted)
+{
+    return strcmp(wire_text(nvpair(parent, name)), wanted) == 0;
+}
+
+/* The lock and the requests are found by id, like the helper's conditional writes do. A copy that a
+ * tool has restored under other ids is not theirs. */
+static const char *stored_value(const xmlNode *options, const char *id)
+{
+    EACH(set, options, "cluster_property_set")
+    {
         EACH(pair, set, "nvpair")
         {
-            if (xml_attribute_is(pair, "name", name)) {
+            if (xml_attribute_is(pair, "id", id)) {
                 return xml_attribute(pair, "value");
             }
         }
     }
     return NULL;
-}
-
-static bool nvpair_is(const xmlNode *parent, const char *name, const char *wanted)
-{
-    const char *value = nvpair(parent, name);
-    return value != NULL && strcmp(value, wanted) == 0;
 }
 
 /* A copy of the text, "" for NULL; no memory is told in *ret_failed. */
@@ -65,13 +70,16 @@ static uint32_t feature_set(const char *text)
 }
 
 /* The mark says whose standby it is, the node's own attributes whether it still is one. A node
- * taken out without draining is in maintenance instead. */
+ * taken out without draining is in maintenance instead; if somebody has added the other of the
+ * two, STORE_UNDRAINED says which is ours. */
 static void read_attributes(struct snapshot_node *node, const xmlNode *from_node, bool *ret_failed)
 {
     const char *mark = wire_text(nvpair(from_node, STORE_BY));
     bool marked = *mark != '\0';
-    node->undrained = marked && nvpair_is(from_node, "maintenance", "true");
-    if (node->undrained || (marked && nvpair_is(from_node, "standby", "on"))) {
+    bool standby = nvpair_is_true(nvpair(from_node, "standby"));
+    node->undrained = marked && nvpair_is_true(nvpair(from_node, "maintenance")) &&
+                      (!standby || nvpair_is_true(nvpair(from_node, STORE_UNDRAINED)));
+    if (node->undrained || (marked && standby)) {
         node->facts.standby = CAU_STANDBY_OURS;
     }
     node->facts.storage_ok = !nvpair_is(from_node, "caucus-storage", "degraded");
@@ -79,7 +87,7 @@ static void read_attributes(struct snapshot_node *node, const xmlNode *from_node
     replace(&node->away, nvpair(from_node, STORE_AWAY), ret_failed);
     replace(&node->note, nvpair(from_node, STORE_SERVICES), ret_failed);
     node->updating_suspended = nvpair_is(from_node, STORE_UPDATING, STORE_SUSPENDED);
-    node->bypasses_soft_reboot = nvpair_is(from_node, STORE_BYPASS, "true");
+    node->bypasses_soft_reboot = nvpair_is_true(nvpair(from_node, STORE_BYPASS));
     replace(&node->site, nvpair(from_node, "site"), ret_failed);
 }
 
@@ -330,13 +338,15 @@ static void count_away(const struct snapshot *snapshot, struct snapshot_node *no
 static void read_config(struct snapshot *snapshot, const xmlNode *config, bool *ret_failed)
 {
     const xmlNode *options = xml_child(config, "crm_config");
-    replace(&snapshot->cluster_name, nvpair(options, "cluster-name"), ret_failed);
-    snapshot->enable_soft_reboot = nvpair_is(options, STORE_ENABLE_SOFT, "true");
-    replace(&snapshot->lock_text, nvpair(options, STORE_LOCK), ret_failed);
-    replace(&snapshot->progress, nvpair(options, STORE_PROGRESS), ret_failed);
-    replace(&snapshot->holder, nvpair(options, STORE_HOLDER), ret_failed);
-    snapshot_read_request(&snapshot->request, nvpair(options, STORE_REQUEST),
-                          nvpair(options, STORE_ACK));
+    replace(&snapshot->cluster_name, nvpair_value(options, "cluster_property_set", "cluster-name"),
+            ret_failed);
+    snapshot->enable_soft_reboot =
+        nvpair_is_true(nvpair_value(options, "cluster_property_set", STORE_ENABLE_SOFT));
+    replace(&snapshot->lock_text, stored_value(options, STORE_LOCK_ID), ret_failed);
+    replace(&snapshot->progress, stored_value(options, STORE_PROGRESS_ID), ret_failed);
+    replace(&snapshot->holder, stored_value(options, STORE_HOLDER_ID), ret_failed);
+    snapshot_read_request(&snapshot->request, stored_value(options, STORE_REQUEST_ID),
+                          stored_value(options, STORE_ACK_ID));
     EACH(at, xml_child(config, "constraints"), "rsc_location")
     {
         const char *id = xml_attribute(at, "id");
@@ -462,12 +472,16 @@ static bool read_trees(struct snapshot *ret, const xmlNode *cib, const xmlNode *
 
 int snapshot_xml_read(struct snapshot *ret, const struct wire_cluster *cluster)
 {
-    xmlDoc *cib = xml_parse(cluster->cib), *mon = xml_parse(cluster->mon);
+    CAU_OWNED char *why = NULL;
+    xmlDoc *cib = xml_read(cluster->cib, 0, &why), *mon = xml_parse(cluster->mon);
     xmlDoc *simulate = xml_parse(cluster->simulate), *fencing = xml_parse(cluster->fencing);
     int rc = -EAGAIN;
-    if (xml_child(xml_child(xml_root(cib), "configuration"), "nodes") != NULL &&
-        xml_child(xml_root(mon), "nodes") != NULL &&
-        xml_child(xml_root(simulate), "actions") != NULL) {
+    if (why != NULL) {
+        ret->refusal = cau_sentence("the CIB: %s", why);
+        rc = -EFBIG;
+    } else if (xml_child(xml_child(xml_root(cib), "configuration"), "nodes") != NULL &&
+               xml_child(xml_root(mon), "nodes") != NULL &&
+               xml_child(xml_root(simulate), "actions") != NULL) {
         rc = read_trees(ret, xml_root(cib), xml_root(mon), xml_root(simulate)) ? 0 : -ENOMEM;
         read_fencing(ret, xml_root(fencing));
     }

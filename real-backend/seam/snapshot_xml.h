@@ -6,7 +6,7 @@
 #include "real-backend/seam/snapshot.h"
 
 /* Nodes, roles, options, lock, request: from `cib`, `mon` and `simulate`. Returns 0, -EAGAIN when
- * one of them is no such XML, -ENOMEM. */
+ * one of them is no such XML, -EFBIG as snapshot_read, -ENOMEM. */
 int snapshot_xml_read(struct snapshot *ret, const struct wire_cluster *cluster);
 
 /* The node of that name, added at the end when it is not there; NULL: no memory. */

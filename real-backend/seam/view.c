@@ -4,6 +4,7 @@
 #include "core/shell/owned.h"
 #include "real-backend/seam/snapshot_xml.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,6 +21,8 @@ struct seen {
     cau_msec look_ms;                   /* how long its last look at the cluster took */
     cau_msec bad_since;         /* without a snapshot although it watches; CAU_NEVER: it is fine */
     char *boot, *failed_first;  /* units that had failed when this coordinator first looked */
+    char *refusal;              /* why its last snapshot was refused, or NULL */
+    cau_msec starting_since;    /* systemd is starting units since then; CAU_NEVER: it is not */
     char *storage;              /* what it says is wrong with its storage */
     char *replication;          /* what it says of the replicas of its databases */
     struct services in_service; /* what would run if its standby ended; empty: not asked */
@@ -94,6 +97,7 @@ void real_view_free(struct real_view *view)
         drop_snapshot(&view->seen[i]);
         free(view->seen[i].boot);
         free(view->seen[i].failed_first);
+        free(view->seen[i].refusal);
         free(view->seen[i].storage);
         free(view->seen[i].replication);
         services_clear(&view->seen[i].in_service);
@@ -158,7 +162,7 @@ static bool failed_before(const char *failed, const char *first)
     return all;
 }
 
-static void take_node(struct seen *seen, const struct wire_node *node)
+static void take_node(struct seen *seen, const struct wire_node *node, cau_msec now)
 {
     const char *startup = wire_text(node->startup);
     uint64_t boot_id = snapshot_boot(wire_text(node->boot));
@@ -171,6 +175,11 @@ static void take_node(struct seen *seen, const struct wire_node *node)
             strcmp(startup, "running") == 0 ||
             strcmp(startup, "offline") == 0 || /* no systemd: no units to wait for */
             (strcmp(startup, "degraded") == 0 && failed_before(node->failed, seen->failed_first));
+        bool starting = *startup == '\0' || strcmp(startup, "initializing") == 0 ||
+                        strcmp(startup, "starting") == 0;
+        seen->starting_since = !starting   ? CAU_NEVER
+                               : same_boot ? cau_msec_min(seen->starting_since, now)
+                                           : now;
     }
     free(seen->boot);
     free(seen->storage);
@@ -194,7 +203,7 @@ void real_view_look(struct real_view *view, uint32_t node, const struct wire_loo
     if (!seen->up) {
         return;
     }
-    take_node(seen, &look->node);
+    take_node(seen, &look->node, now);
     struct cau_lock lock;
     if (*wire_text(look->node.lock) != '\0' && wire_lock_scan(look->node.lock, &lock)) {
         seen->lock_mark = cau_lock_mark(&lock);
@@ -210,7 +219,9 @@ void real_view_look(struct real_view *view, uint32_t node, const struct wire_loo
         return;
     }
     seen->look_ms = look->age_ms;
-    if (snapshot_read_look(&snapshot, look, view->clusterless) < 0) {
+    int rc = snapshot_read_look(&snapshot, look, view->clusterless);
+    cau_replace(&seen->refusal, rc == -EFBIG ? strdup(snapshot.refusal) : NULL);
+    if (rc < 0) {
         snapshot_done(&snapshot);
         seen->bad_since = cau_msec_min(seen->bad_since, now);
         return;
@@ -564,6 +575,16 @@ const char *real_view_storage(const struct real_view *view, uint32_t node)
 bool real_view_reachable(const struct real_view *view, uint32_t node)
 {
     return view->seen[node].up && view->seen[node].looked;
+}
+
+cau_msec real_view_starting_since(const struct real_view *view, uint32_t node)
+{
+    return real_view_reachable(view, node) ? view->seen[node].starting_since : CAU_NEVER;
+}
+
+const char *real_view_refusal(const struct real_view *view, uint32_t node)
+{
+    return view->seen[node].refusal;
 }
 
 bool real_view_busy(const struct real_view *view, uint32_t node)

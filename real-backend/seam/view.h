@@ -82,4 +82,10 @@ const char *real_view_storage(const struct real_view *view, uint32_t node); /* w
 bool real_view_reachable(const struct real_view *view, uint32_t node);
 bool real_view_busy(const struct real_view *view, uint32_t node);
 
+/* Since when systemd has been seen starting units there; CAU_NEVER if it is not. */
+cau_msec real_view_starting_since(const struct real_view *view, uint32_t node);
+
+/* The limit that the CIB in the node's last look exceeded, for people; or NULL. */
+const char *real_view_refusal(const struct real_view *view, uint32_t node);
+
 #endif

@@ -198,13 +198,14 @@ static void say_mon(struct cau_text *text, const struct fake_cluster *fake)
 
 static void say_cib(struct cau_text *text, const struct fake_cluster *fake)
 {
-    cau_text_printf(text,
-                    "<cib><configuration><crm_config><set><nvpair name=\"cluster-name\" "
-                    "value=\"fake\"/><nvpair name=\"%s\" value=\"%s\"/><nvpair name=\"%s\" "
-                    "value=\"%s\"/><nvpair name=\"%s\" value=\"%s\"/><nvpair name=\"%s\" "
-                    "value=\"%" PRIu64 "\"/></set></crm_config><nodes>",
-                    STORE_LOCK, fake->lock, STORE_PROGRESS, fake->progress, STORE_REQUEST,
-                    fake->request, STORE_ACK, fake->ack);
+    cau_text_printf(
+        text,
+        "<cib><configuration><crm_config><cluster_property_set><nvpair name=\"cluster-name\" "
+        "value=\"fake\"/><nvpair id=\"%s\" value=\"%s\"/><nvpair id=\"%s\" "
+        "value=\"%s\"/><nvpair id=\"%s\" value=\"%s\"/><nvpair id=\"%s\" "
+        "value=\"%" PRIu64 "\"/></cluster_property_set></crm_config><nodes>",
+        STORE_LOCK_ID, fake->lock, STORE_PROGRESS_ID, fake->progress, STORE_REQUEST_ID,
+        fake->request, STORE_ACK_ID, fake->ack);
     for (uint32_t i = 0; i < fake->node_count; i++) {
         const struct fake_node *node = &fake->nodes[i];
         cau_text_printf(text,

@@ -13,7 +13,7 @@ static void begin(void)
     put("bin/systemctl",
         "#!/bin/sh\ncd $CAUCUS_NODE_ROOT\necho \"$*\" >>asked\ncase $1 in\n"
         "is-enabled) sed -n 1p unit.$2 ;;\nis-active) sed -n 2p unit.$2 ;;\n"
-        "show) for unit; do :; done; sed -n 3p unit.$unit ;;\n"
+        "show) case $2 in *WantedBy) sed -n 3p unit.$4 ;; *) cat triggers.$4 ;; esac ;;\n"
         "start) [ ! -e broken ] || { echo 'Job for x failed.' >&2; exit 1; } ;;\nesac\n",
         0700);
 }
@@ -49,6 +49,20 @@ static void named(void)
         CU_ASSERT_STRING_EQUAL(names, rows[i].names);
         free(names);
     }
+}
+
+static void timer(void)
+{
+    unit("corosync", "disabled", "active", "");
+    unit("pacemaker", "disabled", "active", "");
+    put("triggers.pacemaker", "other.path late.timer\n", 0600);
+    unit("late.timer", "disabled", "active", "");
+    CAU_OWNED char *without = service_not_at_boot();
+    CU_ASSERT_STRING_EQUAL(without, "corosync pacemaker");
+    unit("late.timer", "enabled", "active", "");
+    CAU_OWNED char *with = service_not_at_boot();
+    CU_ASSERT_STRING_EQUAL(with, "");
+    put("triggers.pacemaker", "\n", 0600);
 }
 
 /* How often they were started, once it is told. */
@@ -107,6 +121,7 @@ static void told_by_a_look(void)
 static const struct unit_test tests[] = {
     {"the stand-ins", begin},
     {"named", named},
+    {"a timer", timer},
     {"started again", started_again},
     {"told by a look", told_by_a_look},
 };

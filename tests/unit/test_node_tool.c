@@ -93,9 +93,13 @@ static void test_input(void)
 static void test_flood(void)
 {
     struct node_tool tool = {0};
-    CU_ASSERT_EQUAL(run(&tool, "yes | head -c 20000000"), 0);
-    CU_ASSERT(tool.output_size <= (16u << 20));
-    CU_ASSERT(tool.output_size >= (15u << 20));
+    CU_ASSERT_EQUAL(run(&tool, "exec yes"), 0);
+    CU_ASSERT(tool.output_truncated && !tool.timed_out);
+    CU_ASSERT_EQUAL(tool.output_size, NODE_OUTPUT_MAX - 1);
+    CU_ASSERT_PTR_NULL(node_tool_take(&tool));
+    tool.steady = true; /* it changes something, and is not ended for that */
+    CU_ASSERT_EQUAL(run(&tool, "yes | head -c 70000000"), 0);
+    CU_ASSERT(tool.output_truncated);
     CU_ASSERT_EQUAL(tool.status, 0);
     node_tool_done(&tool);
     CU_ASSERT_EQUAL(run(&tool, "{ yes | head -c 1000000; echo last; } >&2"), 0);

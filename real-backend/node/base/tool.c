@@ -23,7 +23,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define OUTPUT_MAX (16u << 20)
 #define ERRORS_MAX (64u << 10)
 #define LINGER_MS  200 /* how long what is still in a pipe is waited for after the child ended */
 #define PATH       "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -188,6 +187,8 @@ static bool take(struct node_tool_run *run, int which)
         if (which == OUT && run->tool->line != NULL) {
             give_lines(run, stream, false);
         }
+    } else if (which == OUT) {
+        run->tool->output_truncated = true;
     }
     return true;
 }
@@ -205,11 +206,19 @@ static bool feed(struct node_tool_run *run)
     return input[run->fed] != '\0';
 }
 
+/* A query whose answer was cut has failed. What changes something, such as an installer or a user's
+ * command, runs to its end however much it prints. */
+static bool is_useless(const struct node_tool *tool)
+{
+    return tool->output_truncated && !tool->steady && !tool->holds_busy && !tool->inherits &&
+           tool->grace_ms == 0;
+}
+
 static void end_early(struct node_tool_run *run, cau_msec now)
 {
     struct node_tool *tool = run->tool;
     bool over = tool->limit_ms > 0 && now >= run->begun + tool->limit_ms;
-    if (!run->termed && (over || (node_canceled() && !tool->steady))) {
+    if (!run->termed && (over || is_useless(tool) || (node_canceled() && !tool->steady))) {
         tool->timed_out = over;
         run->termed = true;
         run->kill_at = now + tool->grace_ms;
@@ -403,8 +412,9 @@ int node_tool_begin(struct node_tool *tool)
         return tool->error;
     }
     *run = (struct node_tool_run){.tool = tool, .fds = {-1, -1, -1}, .started = node_now()};
-    run->streams[OUT].max = OUTPUT_MAX;
-    run->streams[ERR].max = ERRORS_MAX;
+    run->streams[OUT].max = NODE_OUTPUT_MAX;
+    /* An installer, whose output is read by lines, may name a failure long before it ends. */
+    run->streams[ERR].max = tool->line != NULL ? NODE_OUTPUT_MAX : ERRORS_MAX;
     signals_take();
     tool->error = start(run);
     if (tool->error != 0) {
@@ -420,7 +430,7 @@ int node_tool_end(struct node_tool *tool)
 {
     struct node_tool_run *run = tool->run;
     tool->output = tool->errors = NULL;
-    tool->timed_out = false;
+    tool->timed_out = tool->output_truncated = false;
     tool->took_ms = 0;
     tool->status = 127;
     if (run == NULL) {
@@ -439,6 +449,9 @@ int node_tool_end(struct node_tool *tool)
     tool->errors = text_of(&run->streams[ERR]);
     tool->status = WIFSIGNALED(run->wait_status) ? 128 + WTERMSIG(run->wait_status)
                                                  : WEXITSTATUS(run->wait_status);
+    if (is_useless(tool) && tool->status == 0) { /* it ended before it could be killed */
+        tool->status = 128 + SIGKILL;
+    }
     tool->run = NULL;
     free(run);
     if (tool->output == NULL || tool->errors == NULL) {

@@ -132,8 +132,7 @@ static const char *attribute(const char *tag, const char *end, const char *name,
     return NULL;
 }
 
-/* Where the tag at `tag` ends: a '>' within a value does not end it. */
-static const char *end_of_tag(const char *tag)
+const char *cib_tag_end(const char *tag)
 {
     char quote = '\0';
     for (; *tag != '\0' && (quote != '\0' || *tag != '>'); tag++) {
@@ -176,10 +175,17 @@ static char *unescaped(const char *value, size_t size)
     return text;
 }
 
+char *cib_attribute(const char *tag, const char *name)
+{
+    size_t size;
+    const char *value = attribute(tag, cib_tag_end(tag), name, &size);
+    return value == NULL ? NULL : unescaped(value, size);
+}
+
 char *cib_value(const char *xml, const char *id)
 {
     for (const char *tag = xml; (tag = strstr(tag, "<nvpair ")) != NULL;) {
-        const char *end = end_of_tag(tag);
+        const char *end = cib_tag_end(tag);
         size_t id_size, size;
         if (*end == '\0') {
             return NULL; /* torn */

@@ -72,16 +72,20 @@ static char *keys_of(const char *const *argv, bool *hung)
     return strdup("\n");
 }
 
-static char *read_cib(bool *hung)
+static char *read_cib(bool *hung, bool *ret_too_large)
 {
     static const char *const argv[] = {"cibadmin", "--query", "--local", NULL};
-    return output_of(argv, hung);
+    struct node_tool tool = {.argv = argv, .limit_ms = patience_ms(TOOL_MS)};
+    begin(&tool, *hung);
+    char *cib = answer_of(&tool, hung);
+    patience_learn(&tool);
+    *ret_too_large = tool.output_truncated;
+    return cib;
 }
 
 char *look_cib(void)
 {
-    bool hung = false;
-    return read_cib(&hung);
+    return read_cib(&(bool){false}, &(bool){false});
 }
 
 static struct node_tool quorum_tool(void)
@@ -353,7 +357,7 @@ bool look_cluster_renew(struct look_cluster *cluster, cau_msec waited)
     if (sure) {
         begin(&beside, hung);
     }
-    char *cib = read_cib(&hung);
+    char *cib = read_cib(&hung, &cluster->too_large);
     bool keep = cluster->mon != NULL && cluster->simulate != NULL &&
                 node_now() - cluster->read_at < KEEP_MS && look_same_but_ours(cib, cluster->cib);
     if ((waited < OURS_MS && keep) || (waited < BUSY_MS && any_pending(cib))) {

@@ -8,6 +8,7 @@
 struct look_cluster {
     char *quorum, *nodelist, *cib, *mon, *simulate, *fencing;
     cau_msec read_at; /* monotonic: when mon and simulate were made */
+    bool too_large;   /* the CIB exceeds NODE_OUTPUT_MAX */
 };
 
 /* Looks again: what cannot have changed since the last look is kept from it. Begins with zeroes.

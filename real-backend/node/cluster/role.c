@@ -2,6 +2,7 @@
 #include "real-backend/node/cluster/role.h"
 
 #include "core/shell/file.h"
+#include "real-backend/node/cluster/attributes.h"
 #include "real-backend/node/cluster/store.h"
 
 #include <sys/stat.h>
@@ -129,10 +130,19 @@ static void create(struct node_job *job)
 
 static void set(struct node_job *job)
 {
+    CAU_OWNED char *role = NULL;
+    enum cib_answer answer = cib_query(PRIMITIVE, &role);
+    if (answer != CIB_DONE) {
+        end(job, answer, NULL);
+        return;
+    }
+    struct attribute_sets sets =
+        attributes_find(role, "primitive", "id", ROLE_ID, "meta_attributes");
     CAU_TEXT(xml);
-    cau_text_say(&xml, "<primitive id='" ROLE_ID "'><meta_attributes id='" META "'>");
-    say_pairs(&xml, job->request->arguments, job->request->argument_count);
-    cau_text_say(&xml, "</meta_attributes></primitive>");
+    cau_text_say(&xml, "<primitive id='" ROLE_ID "'>");
+    attributes_append_update(&xml, &sets, META, job->request->arguments,
+                             job->request->argument_count);
+    cau_text_say(&xml, "</primitive>");
     modify(job, PRIMITIVE, &xml);
 }
 

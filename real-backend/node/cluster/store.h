@@ -11,9 +11,10 @@
  *       cluster_property_set "caucus-request"
  *         caucus-request         ID:WHO:WHAT of the newest request; WHO may hold a colon
  *         caucus-request-ack     the id that was taken up last
- *     nodes/node/instance_attributes "nodes-ID"
+ *     nodes/node/instance_attributes, under any ids (attributes.h)
  *         standby on|off, maintenance true|false
  *         caucus-by              key of whoever suspended the node; "" = nobody of us
+ *         caucus-undrained       true: that was by maintenance; else by standby
  *         caucus-away            roles that ran there before, apart by blanks; CLONE/Promoted for a
  *                                promoted instance of a clone
  *         caucus-services        the services just before its drain (seam/guard_note.c); removed
@@ -45,6 +46,7 @@
 #define STORE_ACK           "caucus-request-ack"
 #define STORE_ACK_ID        "caucus-request-ack"
 #define STORE_BY            "caucus-by"
+#define STORE_UNDRAINED     "caucus-undrained"
 #define STORE_AWAY          "caucus-away"
 #define STORE_SERVICES      "caucus-services"
 #define STORE_UPDATING      "caucus-updating"
@@ -125,6 +127,12 @@ bool cib_quorate(void);
 
 /* The value of the nvpair of this id in a piece of XML, malloc'd; NULL: it is not there. */
 char *cib_value(const char *xml, const char *id);
+
+/* Where the tag at `tag` ends: a '>' within a value does not end it. */
+const char *cib_tag_end(const char *tag);
+
+/* An XML attribute of that tag, malloc'd; NULL: it has none. */
+char *cib_attribute(const char *tag, const char *name);
 
 /* The text of an attribute or element, escaped. */
 void cib_escape(struct cau_text *text, const char *value);

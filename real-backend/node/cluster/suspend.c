@@ -6,6 +6,7 @@
  * write, and with it come constraints that draw the roles home; they are removed once the roles
  * are there, or will not come, and are void by themselves should nobody be left to remove them.
  * The default failback makes two requests of that: see enum wire_failback. */
+#include "real-backend/node/cluster/attributes.h"
 #include "real-backend/node/cluster/look_cluster.h"
 #include "real-backend/node/cluster/store.h"
 
@@ -18,7 +19,8 @@
 #define LOCKED                                                                                     \
     "crm_config/cluster_property_set[@id='" STORE_SET_LOCK "']/nvpair[@id='" STORE_LOCK_ID         \
     "'][starts-with(@value,'%s:')]"
-#define YES         "[@value='on' or @value='true' or @value='yes' or @value='y' or @value='1']"
+#define IS_TRUE                                                                                    \
+    "contains(' on true yes y 1 ',concat(' ',translate(@value,'ENORSTUY','enorstuy'),' '))"
 #define BACK_MS     60000 /* how long roles are waited for, unless the request says */
 #define POLL_MS     50
 #define STILL_POLLS 20 /* so often nothing is under way: they will not come */
@@ -83,41 +85,41 @@ static void say_out(struct cau_text *xpath, const struct wire_request *request)
 {
     const char *name = modes[request->mode].name, *id = request->node_id;
     cau_text_printf(xpath,
-                    "nodes/node[@id='%s']/instance_attributes/nvpair[@name='%s']" YES
+                    "nodes/node[@id='%s']/instance_attributes/nvpair[@name='%s'][" IS_TRUE "]"
                     " or ../status/node_state[@id='%s']/transient_attributes/instance_attributes/"
-                    "nvpair[@name='%s']" YES,
+                    "nvpair[@name='%s'][" IS_TRUE "]",
                     id, name, id, name);
 }
 
-static void say_pair(struct cau_text *xml, const char *node_id, const char *name, const char *value)
+/* The roles that are away, separated by blanks; malloc'd. */
+static char *away_list(const struct wire_request *request)
 {
-    cau_text_printf(xml, "<nvpair id=\"nodes-%s-%s\" name=\"%s\" value=\"", node_id, name, name);
-    cib_escape(xml, value);
-    cau_text_say(xml, "\"/>");
-}
-
-static void say_away(struct cau_text *xml, const struct wire_request *request)
-{
-    cau_text_printf(xml, "<nvpair id=\"nodes-%s-" STORE_AWAY "\" name=\"" STORE_AWAY "\" value=\"",
-                    request->node_id);
+    CAU_TEXT(list);
     for (uint32_t i = 0; i < request->away_count; i++) {
-        cau_text_say(xml, i == 0 ? "" : " ");
-        cib_escape(xml, request->away[i]);
+        cau_text_printf(&list, "%s%s", i == 0 ? "" : " ", request->away[i]);
     }
-    cau_text_say(xml, "\"/>");
+    return cau_text_take(&list);
 }
 
-static void begin_node(struct cau_text *xml, const struct wire_request *request)
+/* Sets attributes of the node where `xpath` finds a configuration. `more` is further XML for the
+ * same write. */
+static enum cib_answer write_node(const struct wire_request *request, const struct cau_text *xpath,
+                                  const struct wire_pair *pairs, size_t count, const char *more,
+                                  char **ret_why)
 {
-    cau_text_printf(xml,
-                    "<configuration><nodes><node id=\"%s\" uname=\"%s\">"
-                    "<instance_attributes id=\"nodes-%s\">",
-                    request->node_id, request->node, request->node_id);
-}
-
-static void end_node(struct cau_text *xml)
-{
-    cau_text_say(xml, "</instance_attributes></node></nodes>");
+    CAU_OWNED char *nodes = NULL;
+    if (cib_query("/cib/configuration/nodes", &nodes) == CIB_SILENT) {
+        return CIB_SILENT;
+    }
+    struct attribute_sets sets =
+        attributes_find(nodes, "node", "id", request->node_id, "instance_attributes");
+    CAU_OWNED char *new_set = cau_sentence("nodes-%s", request->node_id);
+    CAU_TEXT(xml);
+    cau_text_printf(&xml, "<configuration><nodes><node id=\"%s\" uname=\"%s\">", request->node_id,
+                    request->node);
+    attributes_append_update(&xml, &sets, new_set, pairs, count);
+    cau_text_printf(&xml, "</node></nodes>%s</configuration>", more);
+    return cib_modify(xpath, &xml, ret_why);
 }
 
 /* ---- what became of it ---- */
@@ -176,7 +178,6 @@ static bool refused_at_once(struct node_job *job)
 static enum cib_answer suspend(const struct wire_request *request, bool again, char **ret_why)
 {
     CAU_TEXT(xpath);
-    CAU_TEXT(xml);
     say_place(&xpath, request);
     cau_text_say(&xpath, again ? "[" : "[not(");
     say_ours(&xpath, request);
@@ -186,16 +187,39 @@ static enum cib_answer suspend(const struct wire_request *request, bool again, c
         cau_text_say(&xpath, ")");
     }
     cau_text_say(&xpath, "]");
-    begin_node(&xml, request);
-    say_pair(&xml, request->node_id, modes[request->mode].name, modes[request->mode].out);
-    say_pair(&xml, request->node_id, STORE_BY, request->key);
-    if (!again) {
-        say_away(&xml, request);
-        say_pair(&xml, request->node_id, STORE_SERVICES, wire_text(request->text));
+    CAU_OWNED char *away = away_list(request);
+    struct wire_pair pairs[5] = {{modes[request->mode].name, modes[request->mode].out},
+                                 {STORE_BY, request->key}};
+    size_t count = 2;
+    if (request->mode == WIRE_MAINTENANCE) {
+        pairs[count++] = (struct wire_pair){STORE_UNDRAINED, "true"};
     }
-    end_node(&xml);
-    cau_text_say(&xml, "</configuration>");
-    return cib_modify(&xpath, &xml, ret_why);
+    if (!again) {
+        pairs[count++] = (struct wire_pair){STORE_AWAY, away};
+        pairs[count++] = (struct wire_pair){STORE_SERVICES, request->text};
+    }
+    return write_node(request, &xpath, pairs, count, "", ret_why);
+}
+
+/* A transient "off", as `crm node online` leaves after a standby until reboot, overrides the
+ * permanent attribute. It is removed from the attribute manager, which would write it again, and
+ * from the CIB, where crmsh puts it directly. */
+static void remove_transient_off(const struct wire_request *request)
+{
+    const char *name = modes[request->mode].name;
+    CAU_OWNED char *found = NULL;
+    CAU_TEXT(xpath);
+    say_place(&xpath, request);
+    cau_text_printf(&xpath,
+                    "/../status/node_state[@id='%s']/transient_attributes/instance_attributes/"
+                    "nvpair[@name='%s'][not(" IS_TRUE ")]",
+                    request->node_id, name);
+    if (!xpath.failed && cib_query(xpath.data, &found) == CIB_DONE) {
+        const char *const argv[] = {"attrd_updater", "-N", request->node, "-n", name, "-D", NULL};
+        NODE_TOOL tool = {.argv = argv, .limit_ms = 10000};
+        node_tool_run(&tool);
+        cib_delete_all(xpath.data);
+    }
 }
 
 void node_suspend(struct node_job *job)
@@ -208,8 +232,13 @@ void node_suspend(struct node_job *job)
     if (answer == CIB_NO_PLACE) {
         answer = suspend(job->request, true, &why);
     }
+    if (answer == CIB_DONE) {
+        remove_transient_off(job->request);
+    }
     if (!say_written(job, answer, why)) {
-        say_refused(job, "%s is out already by somebody else, or is no node of this cluster: it is "
+        say_refused(job, "%s is out already by somebody else, has a standby or maintenance "
+                         "attribute that a rule "
+                         "or a restart would put into effect, or is no node of this cluster: it is "
                          "left as it is");
     }
 }
@@ -227,15 +256,11 @@ void node_updating(struct node_job *job)
         return;
     }
     CAU_TEXT(xpath);
-    CAU_TEXT(xml);
     cau_text_printf(&xpath,
                     "/cib[@have-quorum='1']/configuration[nodes/node[@id='%s'][@uname='%s']]",
                     request->node_id, request->node);
-    begin_node(&xml, request);
-    say_pair(&xml, request->node_id, STORE_UPDATING, text);
-    end_node(&xml);
-    cau_text_say(&xml, "</configuration>");
-    enum cib_answer answer = cib_modify(&xpath, &xml, &why);
+    enum cib_answer answer =
+        write_node(request, &xpath, &(struct wire_pair){STORE_UPDATING, text}, 1, "", &why);
     if (answer == CIB_DONE && cib_quorate()) {
         node_say_end(job, CAU_RC_OK, 0, "%s", "");
     } else {
@@ -321,16 +346,14 @@ static enum cib_answer resume(const struct wire_request *request, bool out, char
     cau_text_say(&xpath, out ? "[(" : "[not(");
     say_ours(&xpath, request);
     cau_text_say(&xpath, ")]");
-    begin_node(&xml, request);
-    if (out) {
-        say_pair(&xml, request->node_id, modes[request->mode].name, modes[request->mode].in);
-        say_pair(&xml, request->node_id, STORE_BY, "");
-    }
-    say_away(&xml, request); /* what is not brought back is not away any more */
-    end_node(&xml);
+    CAU_OWNED char *away = away_list(request); /* what is not brought back is not away any more */
+    const struct wire_pair pairs[] = {{STORE_AWAY, away},
+                                      {modes[request->mode].name, modes[request->mode].in},
+                                      {STORE_BY, ""},
+                                      {STORE_UNDRAINED, "false"}};
+    size_t count = !out ? 1 : request->mode == WIRE_MAINTENANCE ? 4 : 3;
     append_constraints(&xml, request);
-    cau_text_say(&xml, "</configuration>");
-    return cib_modify(&xpath, &xml, ret_why);
+    return xml.failed ? CIB_SILENT : write_node(request, &xpath, pairs, count, xml.data, ret_why);
 }
 
 /* "resource ROLE is running on: NODE", and a word behind it for a promoted one. */
@@ -400,16 +423,11 @@ static void forget_roles(const struct wire_request *request)
 {
     CAU_OWNED char *why = NULL;
     CAU_TEXT(xpath);
-    CAU_TEXT(xml);
     say_place(&xpath, request);
     cau_text_say(&xpath, "[not(");
     say_ours(&xpath, request);
     cau_text_say(&xpath, ")]");
-    begin_node(&xml, request);
-    say_pair(&xml, request->node_id, STORE_AWAY, "");
-    end_node(&xml);
-    cau_text_say(&xml, "</configuration>");
-    cib_modify(&xpath, &xml, &why);
+    write_node(request, &xpath, &(struct wire_pair){STORE_AWAY, ""}, 1, "", &why);
 }
 
 /* Whatever draws roles to this node by our hand, also what an earlier helper left; but nothing of a

@@ -3,6 +3,7 @@
 #include "real-backend/seam/services/services_xml.h"
 
 #include "core/shell/owned.h"
+#include "real-backend/seam/nvpair.h"
 #include "real-backend/seam/snapshot_xml.h"
 
 #include <stdlib.h>
@@ -13,28 +14,6 @@
 #define DURATION_MAX_MS    ((double)30 * 24 * 3600 * 1000)
 
 /* ---- values ---- */
-
-/* The first nvpair of that name in the sets of that kind below `parent`, or NULL. */
-static const char *value_in(const xmlNode *parent, const char *sets, const char *name)
-{
-    EACH(set, parent, sets)
-    {
-        EACH(pair, set, "nvpair")
-        {
-            if (xml_attribute_is(pair, "name", name)) {
-                return xml_attribute(pair, "value");
-            }
-        }
-    }
-    return NULL;
-}
-
-static bool is_yes(const char *text)
-{
-    return text != NULL &&
-           (strcasecmp(text, "true") == 0 || strcasecmp(text, "on") == 0 ||
-            strcasecmp(text, "yes") == 0 || strcasecmp(text, "y") == 0 || strcmp(text, "1") == 0);
-}
 
 /* ISO 8601, "P1DT2H30M", without years and months. */
 static double parse_period(const char *text)
@@ -97,21 +76,21 @@ static struct primitive primitive_of(const struct config *config, const xmlNode 
 
 static const char *parameter(const struct primitive *primitive, const char *name)
 {
-    const char *value = value_in(primitive->own, "instance_attributes", name);
-    return value != NULL ? value : value_in(primitive->template, "instance_attributes", name);
+    const char *value = nvpair_value(primitive->own, "instance_attributes", name);
+    return value != NULL ? value : nvpair_value(primitive->template, "instance_attributes", name);
 }
 
 /* Its own, its template's, that of its group, clone or bundle, or the default. */
 static const char *meta(const struct config *config, const struct primitive *primitive,
                         const char *name)
 {
-    const char *value = value_in(primitive->own, "meta_attributes", name);
-    value = value != NULL ? value : value_in(primitive->template, "meta_attributes", name);
+    const char *value = nvpair_value(primitive->own, "meta_attributes", name);
+    value = value != NULL ? value : nvpair_value(primitive->template, "meta_attributes", name);
     for (const xmlNode *at = primitive->own->parent; value == NULL && at != config->resources;
          at = at->parent) {
-        value = value_in(at, "meta_attributes", name);
+        value = nvpair_value(at, "meta_attributes", name);
     }
-    return value != NULL ? value : value_in(config->rsc_defaults, "meta_attributes", name);
+    return value != NULL ? value : nvpair_value(config->rsc_defaults, "meta_attributes", name);
 }
 
 /* Sets of op_defaults may depend on rules. For a limit the longest of them is the safe one. */
@@ -140,7 +119,7 @@ static cau_msec timeout_in(const xmlNode *element, const char *name)
     {
         if (xml_attribute_is(op, "name", name)) {
             const char *timeout = xml_attribute(op, "timeout");
-            timeout = timeout != NULL ? timeout : value_in(op, "meta_attributes", "timeout");
+            timeout = timeout != NULL ? timeout : nvpair_value(op, "meta_attributes", "timeout");
             longest = cau_msec_max(longest, parse_duration(timeout));
         }
     }
@@ -153,8 +132,8 @@ static void parse_timeouts(const struct config *config, const struct primitive *
     static const char *const names[SERVICE_OPS] = {"start",  "stop",       "promote",
                                                    "demote", "migrate_to", "migrate_from"};
     const char *allowed = meta(config, primitive, "allow-migrate");
-    bool migrates =
-        allowed != NULL ? is_yes(allowed) : strcmp(service->agent, "ocf:pacemaker:remote") == 0;
+    bool migrates = allowed != NULL ? nvpair_is_true(allowed)
+                                    : strcmp(service->agent, "ocf:pacemaker:remote") == 0;
     for (int op = 0; op < SERVICE_OPS; op++) {
         bool used =
             op >= SERVICE_OP_MIGRATE_TO ? migrates : op < SERVICE_OP_PROMOTE || service->promotable;
@@ -175,7 +154,8 @@ static cau_msec monitor_in(const xmlNode *element, bool promoted)
         bool of_promoted =
             xml_attribute_is(op, "role", "Promoted") || xml_attribute_is(op, "role", "Master");
         if (xml_attribute_is(op, "name", "monitor") && of_promoted == promoted && interval > 0 &&
-            !xml_attribute_is(op, "role", "Stopped") && (enabled == NULL || is_yes(enabled))) {
+            !xml_attribute_is(op, "role", "Stopped") &&
+            (enabled == NULL || nvpair_is_true(enabled))) {
             shortest = shortest == 0 ? interval : cau_msec_min(shortest, interval);
         }
     }
@@ -231,9 +211,9 @@ static void parse_primitive(const struct config *config, const xmlNode *element,
     }
     parse_timeouts(config, &primitive, service);
     service->stickiness = services_parse_score(meta(config, &primitive, "resource-stickiness"), 0);
-    if (value_in(element, "meta_attributes", "remote-node") != NULL) {
+    if (nvpair_value(element, "meta_attributes", "remote-node") != NULL) {
         service->stickiness += services_parse_score(
-            value_in(config->rsc_defaults, "meta_attributes", "resource-stickiness"), 0);
+            nvpair_value(config->rsc_defaults, "meta_attributes", "resource-stickiness"), 0);
     }
     if (service->promotable) {
         service->monitor_ms =
@@ -339,7 +319,7 @@ static void add_tie(struct services_reader *reader, const char *dependent, const
 
 static bool is_set_to_no(const xmlNode *set, const char *name)
 {
-    return xml_attribute(set, name) != NULL && !is_yes(xml_attribute(set, name));
+    return xml_attribute(set, name) != NULL && !nvpair_is_true(xml_attribute(set, name));
 }
 
 /* In a sequential set each resource depends on the one before, or with `reversed` on the next. */

@@ -1,12 +1,11 @@
 /* Colocations of the CIB, taken apart: see snapshot_ties.h. */
 #include "real-backend/seam/snapshot_ties.h"
 
+#include "core/shell/owned.h"
 #include "real-backend/seam/snapshot_xml.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-#define TIED_MAX 64 /* resources that one colocation keeps together: more are not looked at */
 
 static bool holds(const xmlNode *resource, const char *id)
 {
@@ -33,8 +32,22 @@ struct tied {
     const char *id, *role;
 };
 
+/* At least as many as tied_by finds. */
+static size_t tied_capacity(const xmlNode *colocation)
+{
+    size_t count = 2;
+    EACH(set, colocation, "resource_set")
+    {
+        EACH(ref, set, "resource_ref")
+        {
+            count++;
+        }
+    }
+    return count;
+}
+
 /* Two are named by attributes, more by resource sets. */
-static uint32_t tied_by(const xmlNode *colocation, struct tied *ret, uint32_t capacity)
+static uint32_t tied_by(const xmlNode *colocation, struct tied *ret)
 {
     uint32_t count = 0;
     const char *rsc = xml_attribute(colocation, "rsc"),
@@ -47,7 +60,7 @@ static uint32_t tied_by(const xmlNode *colocation, struct tied *ret, uint32_t ca
     {
         EACH(ref, set, "resource_ref")
         {
-            if (count < capacity && xml_attribute(ref, "id") != NULL) {
+            if (xml_attribute(ref, "id") != NULL) {
                 ret[count++] = (struct tied){xml_attribute(ref, "id"), xml_attribute(set, "role")};
             }
         }
@@ -60,16 +73,19 @@ static uint32_t tied_by(const xmlNode *colocation, struct tied *ret, uint32_t ca
 static bool add_tied(struct snapshot *snapshot, const xmlNode *config, const xmlNode *colocation,
                      bool *ret_failed)
 {
-    struct tied tied[TIED_MAX];
+    CAU_OWNED struct tied *tied = calloc(tied_capacity(colocation), sizeof *tied);
+    *ret_failed = *ret_failed || tied == NULL;
     const char *score = xml_attribute(colocation, "score");
-    uint32_t count = tied_by(colocation, tied, TIED_MAX);
+    uint32_t count = tied == NULL ? 0 : tied_by(colocation, tied);
     bool follows = false, added = false;
     if (score == NULL || *score == '-' || strcmp(score, "0") == 0) {
         return false;
     }
     for (uint32_t i = 0; i < count; i++) {
         const char *role = wire_text(tied[i].role);
-        const char *id = movable_of(xml_child(config, "resources"), tied[i].id);
+        const char *id = snapshot->with_promoted == NULL
+                             ? NULL
+                             : movable_of(xml_child(config, "resources"), tied[i].id);
         follows = follows || strcmp(role, "Promoted") == 0 || strcmp(role, "Master") == 0 ||
                   (id != NULL && snapshot_has_word(snapshot->with_promoted, id));
     }

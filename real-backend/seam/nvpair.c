@@ -1,0 +1,83 @@
+/* See nvpair.h. The order is that of Pacemaker's source, from 2.0 to 3.0: it prepends each set to a
+ * list, sorts that stably by score, and keeps the first value that it meets. */
+#include "real-backend/seam/nvpair.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define SCORE_INFINITY 1000000L
+
+static const xmlNode *find_by_id(const xmlNode *parent, const char *element, const char *id)
+{
+    const xmlNode *found = NULL;
+    for (const xmlNode *at = parent->children; at != NULL && found == NULL; at = at->next) {
+        if (xml_is(at, element) && xml_attribute_is(at, "id", id)) {
+            found = at;
+        } else if (at->type == XML_ELEMENT_NODE && !xml_is(at, "status")) {
+            found = find_by_id(at, element, id);
+        }
+    }
+    return found;
+}
+
+/* The element itself, or the one that its id-ref names; NULL if that is missing. */
+static const xmlNode *resolve(const xmlNode *element)
+{
+    const char *id = xml_attribute(element, "id-ref");
+    return id == NULL ? element
+                      : find_by_id(xml_root(element->doc), (const char *)element->name, id);
+}
+
+static const char *value_in_set(const xmlNode *set, const char *name)
+{
+    EACH(pair, set, "nvpair")
+    {
+        const xmlNode *target = resolve(pair);
+        const xmlNode *named = xml_attribute(pair, "name") != NULL ? pair : target;
+        if (xml_attribute_is(named, "name", name) && xml_attribute(target, "value") != NULL) {
+            return xml_attribute(target, "value");
+        }
+    }
+    return NULL;
+}
+
+static long priority_of(const xmlNode *set)
+{
+    const char *text = xml_attribute(set, "score");
+    long score = text == NULL ? 0 : strtol(text, NULL, 10);
+    if (text != NULL && (strstr(text, "INFINITY") != NULL || labs(score) > SCORE_INFINITY)) {
+        score = *text == '-' ? -SCORE_INFINITY : SCORE_INFINITY;
+    }
+    if (xml_attribute_is(set, "id", "cib-bootstrap-options")) {
+        score = SCORE_INFINITY + 1;
+    }
+    return xml_child(set, "rule") != NULL ? score - 3 * SCORE_INFINITY : score;
+}
+
+const char *nvpair_value(const xmlNode *parent, const char *sets, const char *name)
+{
+    const char *best = NULL;
+    long highest = 0;
+    EACH(child, parent, sets)
+    {
+        const xmlNode *set = resolve(child);
+        const char *value = value_in_set(set, name);
+        if (value != NULL && (best == NULL || priority_of(set) >= highest)) {
+            best = value;
+            highest = priority_of(set);
+        }
+    }
+    return best;
+}
+
+bool nvpair_is_true(const char *value)
+{
+    static const char *const words[] = {"true", "yes", "on", "1", "y"};
+    for (size_t i = 0; value != NULL && i < sizeof words / sizeof *words; i++) {
+        if (strcasecmp(value, words[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}

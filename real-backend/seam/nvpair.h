@@ -1,0 +1,15 @@
+/* Attributes in the CIB, looked up as Pacemaker does when there are several sets. */
+#ifndef REAL_NVPAIR_H
+#define REAL_NVPAIR_H
+
+#include "real-backend/seam/xml.h"
+
+/* The value in effect among the children of `parent` that are called `sets`; NULL if there is none,
+ * or no parent. The set "cib-bootstrap-options" wins, then the highest score, then the last set.
+ * Rules are not evaluated: a set with one counts only if no other has the attribute. */
+const char *nvpair_value(const xmlNode *parent, const char *sets, const char *name);
+
+/* Any of Pacemaker's spellings of true; NULL is false. */
+bool nvpair_is_true(const char *value);
+
+#endif
