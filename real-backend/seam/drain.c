@@ -12,7 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CLEAN_UP_MS 5000 /* of a RESUME's time, for removing its constraints */
+#define CLEAN_UP_MS 5000                  /* of a RESUME's time, for removing its constraints */
+#define STARTUP_MS  ((cau_msec)5 * 60000) /* how long a RESUME waits for start-up units */
 
 /* ---- the request ---- */
 
@@ -295,6 +296,30 @@ static bool follows_resume(const struct real_backend *backend, const struct op *
     return false;
 }
 
+/* Roles must not return to a node whose mounts or daemons are still coming up. The core waits for
+ * those after a restart that it ordered, but not after a crash or a failed attempt, where they may
+ * never come up. So the wait is bounded here, and leaves the RESUME half of its time. */
+static bool waits_for_startup(struct real_backend *backend, struct op *op)
+{
+    cau_msec now = backend_now(backend);
+    cau_msec since = real_view_starting_since(backend->view, op->action.node);
+    cau_msec until = cau_msec_add(since, cau_msec_min(STARTUP_MS, (op->action.deadline - now) / 2));
+    if (since == CAU_NEVER || now >= until) {
+        return false;
+    }
+    for (const struct op *later = op->next; later != NULL; later = later->next) {
+        if (later->action.kind == CAU_ACT_RESUME && later->action.node == op->action.node) {
+            op_finish(op, CAU_RC_UNKNOWN, 0); /* the core has seen no effect, and sent another */
+        }
+    }
+    backend_say(backend, op->action.node,
+                cau_sentence("is still starting its units; it stays out of service until they are "
+                             "up, for at most %d minutes",
+                             (int)(STARTUP_MS / 60000)));
+    op->wait_until = until;
+    return true;
+}
+
 bool drain_resume(struct real_backend *backend, struct op *op)
 {
     const struct snapshot *snapshot = real_view_snapshot(backend->view);
@@ -313,6 +338,9 @@ bool drain_resume(struct real_backend *backend, struct op *op)
         (draws && !ours && *node->away == '\0' && !snapshot->constraints_left)) {
         op_finish(op, CAU_RC_OK, 0);
         return true;
+    }
+    if (ours && waits_for_startup(backend, op)) {
+        return false;
     }
     const char *away = ours || draws || *node->away != '\0' ? node->away : wire_text(link->away);
     cau_replace(&op->away, roles_to_return(snapshot, away, op->action.mode));
