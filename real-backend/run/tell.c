@@ -5,6 +5,7 @@
  * first; the next turn, or the next second, shows it again below. */
 #include "core/cli/tell.h"
 #include "core/cli/terminal.h"
+#include "real-backend/run/check/duplicates.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"
 
@@ -142,6 +143,7 @@ void run_tell_leftovers(const struct run *run)
         free(why);
         return;
     }
+    duplicates_repair(run->request, &run->cluster, &answer);
     for (uint32_t i = 0; i < answer.snapshot.node_count; i++) {
         const struct snapshot_node *node = &answer.snapshot.nodes[i];
         if (node->facts.standby == CAU_STANDBY_OURS) {

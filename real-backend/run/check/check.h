@@ -86,6 +86,9 @@ check_step check_said, check_same_settings, check_same_files;
 /* services.c: the state of the services. */
 check_step check_services_down, check_services_degraded, check_services_unmanaged, check_bans;
 
+/* hooks.c: gates and receivers of notices work. */
+check_step check_gates, check_receivers;
+
 /* agents.c: the traps of particular agents. */
 check_step check_ask_storage_probe, check_score_only, check_hana_register, check_pgsql_switchover,
     check_ask_pgsql_lock, check_pgsql_lock, check_dlm, check_tickets;

@@ -4,10 +4,15 @@
 #include "real-backend/capture/tree.h"
 #include "real-backend/node/plugin/plugin.h"
 #include "real-backend/run/check/check.h"
+#include "real-backend/run/check/duplicates.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"
+#include "real-backend/seam/nvpair.h"
+#include "real-backend/seam/session_command.h"
 #include "real-backend/seam/snapshot_xml.h"
 #include "real-backend/seam/xml.h"
+
+#include <limits.h>
 
 #define CLOCK_MS 10000 /* by which two clocks may differ */
 
@@ -25,6 +30,22 @@ static void ask(struct check *check)
 
 /* ---- the cluster ---- */
 
+static char *maintenance_remedy(const struct check *check, const struct snapshot_node *node)
+{
+    bool transient = false;
+    EACH(state, xml_child(check->config == NULL ? NULL : check->config->parent, "status"),
+         "node_state")
+    {
+        transient |= xml_attribute_is(state, "uname", node->name) &&
+                     nvpair_is_true(nvpair_value(xml_child(state, "transient_attributes"),
+                                                 "instance_attributes", "maintenance"));
+    }
+    return check_command(transient
+                             ? "crm_attribute --delete --name maintenance --lifetime reboot --node"
+                             : "crm_attribute --delete --name maintenance --node",
+                         node->name);
+}
+
 static void available(struct check *check)
 {
     if (!check->snapshot->observer.quorate) {
@@ -40,7 +61,23 @@ static void available(struct check *check)
         if (check_covers(check, i) && !(facts->member && facts->clean)) {
             check_find(check, name_of(check, i), "systemctl start corosync pacemaker", "is %s",
                        facts->member ? "unclean" : "offline");
+        } else if (check_covers(check, i) && facts->maintenance &&
+                   !check->snapshot->nodes[i].undrained && !check->snapshot->maintenance) {
+            CAU_OWNED char *remedy = maintenance_remedy(check, &check->snapshot->nodes[i]);
+            check_find(check, name_of(check, i), remedy,
+                       "is in maintenance mode, so a run does not update it");
         }
+    }
+}
+
+/* The status section grows with every resource and node, and a run that meets the limit stalls. */
+static void cib_size(struct check *check)
+{
+    size_t size = strlen(wire_text(check->answer->look.cluster.cib));
+    if (size >= (size_t)NODE_OUTPUT_MAX / 4 * 3) {
+        check_find(check, NULL, "",
+                   "the CIB with its status has %zu MiB; Caucus reads at most %u MiB", size >> 20,
+                   NODE_OUTPUT_MAX >> 20);
     }
 }
 
@@ -49,8 +86,11 @@ static void reachable(struct check *check)
     EACH_NODE(i)
     {
         if (check_covers(check, i) && check->told[i].failure != NULL) {
-            check_find(check, name_of(check, i), "journalctl -e -u ssh -u sshd",
-                       "could not be checked: %s", check->told[i].failure);
+            const char *failure = check->told[i].failure, *fix = strstr(failure, SESSION_REMEDY);
+            check_find(check, name_of(check, i),
+                       fix != NULL ? fix + strlen(SESSION_REMEDY) : "journalctl -e -u ssh -u sshd",
+                       "could not be checked: %.*s", fix != NULL ? (int)(fix - failure) : INT_MAX,
+                       failure);
         }
     }
     check_said(check);
@@ -358,5 +398,9 @@ const struct check_rule check_rules[] = {
      "caucus policy explain force_pause_no_drain"},
     {"tickets", CHECK_NOTE | CHECK_QUICK, NULL, check_tickets,
      "caucus lock take OTHER-SITE -- caucus run CLUSTER"},
+    {"duplicates", CHECK_WARNING | CHECK_QUICK, NULL, check_duplicates, "caucus recover CLUSTER"},
+    {"cib-size", CHECK_WARNING | CHECK_QUICK, NULL, cib_size, "cibadmin --query | wc -c"},
+    {"gates", CHECK_ERROR, NULL, check_gates, "caucus policy explain gate"},
+    {"receivers", CHECK_ERROR, NULL, check_receivers, "caucus policy explain notify"},
     {0},
 };
