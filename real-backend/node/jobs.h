@@ -23,10 +23,11 @@ struct child {
     struct lines lines;
     uint64_t n; /* of the request; 0 = the watcher */
     pid_t pid;
-    int fd;     /* it talks there */
-    int asks;   /* the watcher hears there; -1 */
-    bool ended; /* its END has been said: nothing more is to come */
-    bool mute;  /* a watcher that was replaced: not listened to any more */
+    int fd;           /* it talks there */
+    int asks;         /* the watcher hears there; -1 */
+    bool ended;       /* its END has been said: nothing more is to come */
+    bool sends_files; /* it changes nothing, and may wait for the coordinator */
+    bool mute;        /* a watcher that was replaced: not listened to any more */
 };
 
 /* Starts the process of a request. 0 or -errno. */

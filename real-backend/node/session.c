@@ -4,8 +4,8 @@
  *                           the watcher ─┴─ whole lines ──► queue ──► stdout
  *
  * Nothing here waits but poll: a coordinator that stands still fills the queue, which stops the
- * watcher (its looks would be old anyway) and never a job. Does the coordinator go away, the
- * session ends; a job under way then talks to nobody and goes on. */
+ * watcher (its looks would be old anyway) and the sending of files, but no other job. Does the
+ * coordinator go away, the session ends; a job under way then talks to nobody and goes on. */
 #include "real-backend/node/session.h"
 
 #include "real-backend/node/base/job.h"
@@ -208,6 +208,7 @@ static void start_job(struct session *session, const struct wire_request *reques
         say_end(session, request->n, CAU_RC_FAILED, "no process could be started for it");
         return;
     }
+    child->sends_files = request->verb == WIRE_FETCH || request->verb == WIRE_HISTORY;
     session->child_count++;
 }
 
@@ -286,7 +287,7 @@ static bool turn(struct session *session)
     fds[1] = (struct pollfd){.fd = session->out.size > 0 ? STDOUT_FILENO : -1, .events = POLLOUT};
     for (size_t i = 0; i < count; i++) {
         const struct child *child = &session->children[i];
-        bool held = full && child->n == 0 && !child->mute;
+        bool held = full && (child->n == 0 || child->sends_files) && !child->mute;
         fds[2 + i] = (struct pollfd){.fd = held ? -1 : child->fd, .events = POLLIN};
     }
     if (poll(fds, count + 2, patience(session)) < 0 && errno != EINTR) {

@@ -21,8 +21,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#define JOURNAL_MAX ((size_t)8 << 20)
-
 static struct real_backend *volatile asked; /* whom a signal tells */
 static volatile sig_atomic_t signals;
 static volatile sig_atomic_t begun;   /* the lock was asked for: there is a run to stop */
@@ -108,6 +106,17 @@ static void send_states(struct run *run)
     }
 }
 
+static void fetch_due(struct run *run)
+{
+    if (run->earlier_due) {
+        run_fetch_earlier(run);
+        run->report_due = run->records_due = true;
+    } else if (run->pins_due) {
+        run_fetch_pins(run);
+    }
+    run->earlier_due = run->pins_due = false;
+}
+
 static void do_due(struct run *run)
 {
     char *why = NULL;
@@ -118,11 +127,8 @@ static void do_due(struct run *run)
         complain(run, run_rest_sentence(run, &status));
     }
     resting = status.rests_until != 0;
-    if (run->earlier_due) {
-        run->earlier_due = false;
-        run_fetch_earlier(run);
-        run->report_due = run->records_due = true;
-    }
+    fetch_due(run);
+    run_warn_of_pins(run);
     if (run->records_due) {
         run->records_due = false;
         send_records(run);
@@ -141,6 +147,9 @@ static void seam_submit(struct cau_backend *backend, const struct cau_action *ac
 {
     struct run *run = ((struct run_seam *)backend)->run;
     struct cau_backend *inner = real_backend_seam(run->backend);
+    if (action->kind == CAU_ACT_SCAN) {
+        fetch_due(run); /* it needs the pins of predecessors */
+    }
     inner->ops->submit(inner, action);
 }
 
@@ -230,6 +239,8 @@ static void on_record(struct run *run, const struct cau_record *record)
         break;
     case CAU_REC_ACTIVITY_ID_MAP:
         run->earlier_due = run->continues;
+        run->pins_due = run->last_epoch != 0 && record->epoch > run->last_epoch + 1;
+        run->last_epoch = record->epoch;
         run->first_epoch = run->first_epoch != 0 ? run->first_epoch : record->epoch;
         break;
     case CAU_REC_UPDATE_INSTALL_RESULT: /* a successor's scan would not find it any more */
@@ -258,40 +269,30 @@ static void on_update_line(void *ctx, const char *line, size_t size)
     run->updates_due = true;
 }
 
-/* What the nodes keep of this run: report, records, and the journal unless it is very long. */
+/* What the nodes keep of this run: report, records and journal. */
 static char *saved_file(void *ctx, uint32_t index, char **ret_name)
 {
-    static const struct {
-        const char *file, *before, *after;
-        size_t max;
-    } files[] = {{"report.json", "report", ".json", SIZE_MAX},
-                 {"records.ndjson", "records-", ".ndjson", SIZE_MAX},
-                 {"journal.ndjson", "journal-", ".ndjson", JOURNAL_MAX}};
+    enum { REPORT, RECORDS, JOURNAL, FILES };
+    static const char *const files[FILES] = {"report.json", "records.ndjson", "journal.ndjson"};
     struct run *run = ctx;
+    uint64_t epoch = status_of(run).epoch;
     char *why = NULL;
-    size_t size = 0;
-    if (index == 0 && run_live_report(&run->live, &why) != 0) {
-        complain(run, why);
-        return NULL;
-    }
-    if (index == 0) {
+    if (index == REPORT) {
+        *ret_name = cau_sentence("%s", files[REPORT]);
         run_downtime_save(run);
-    }
-    if (index >= sizeof files / sizeof files[0]) {
+    } else if (index == RECORDS) {
+        *ret_name = cau_sentence("records-%" PRIu64 ".ndjson", epoch);
+    } else if (index == JOURNAL) {
+        *ret_name = cau_sentence("journal-%" PRIu64 ".ndjson",
+                                 run->first_epoch != 0 ? run->first_epoch : epoch);
+    } else {
         return NULL;
     }
-    char *text = run_live_read(&run->live, files[index].file, &size, &why);
-    *ret_name = index == 0
-                    ? strdup("report.json")
-                    : cau_sentence("%s%" PRIu64 "%s", files[index].before,
-                                   index == 2 && run->first_epoch != 0 ? run->first_epoch
-                                                                       : status_of(run).epoch,
-                                   files[index].after);
-    if (text == NULL || *ret_name == NULL || size > files[index].max) {
-        free(why);
-        free(text);
-        free(*ret_name);
-        return NULL;
+    char *text = index != REPORT || run_live_report(&run->live, &why) == 0
+                     ? run_live_read(&run->live, files[index], &(size_t){0}, &why)
+                     : NULL;
+    if (text == NULL) {
+        complain(run, why);
     }
     return text;
 }

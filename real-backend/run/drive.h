@@ -61,15 +61,18 @@ struct run {
     bool other_is_silent;    /* ... for longer than a living one would be */
     bool cluster_open, live_open, made_plan;
     uint64_t first_epoch; /* of this process: the nodes keep its journal under that number */
-    bool continues;       /* a run that another coordinator began */
-    bool updates_due;     /* lines of updates.ndjson are not on the disk */
-    bool report_due;      /* a node or the run has a result */
-    bool records_due;     /* the nodes do not have the latest records */
+    uint64_t last_epoch;
+    bool continues;   /* a run that another coordinator began */
+    bool updates_due; /* lines of updates.ndjson are not on the disk */
+    bool report_due;  /* a node or the run has a result */
+    bool records_due; /* the nodes do not have the latest records */
     bool earlier_due; /* the run of another coordinator was taken over: its records are wanted */
-    bool ended;       /* the run's own result is there */
-    bool progress;    /* lines are told */
-    bool view;        /* it is shown on request->terminal */
-    bool step_said;   /* that it is paused after a node */
+    bool pins_due;    /* another coordinator may have pinned versions since this one's last epoch */
+    bool pins_missing; /* a predecessor installed updates, and no node has its pins */
+    bool ended;        /* the run's own result is there */
+    bool progress;     /* lines are told */
+    bool view;         /* it is shown on request->terminal */
+    bool step_said;    /* that it is paused after a node */
     struct cau_screen screen;
     cau_msec shown_at;
     int signals_seen;
@@ -131,9 +134,13 @@ void run_tell_leftovers(const struct run *run);
 void run_step(struct run *run, const struct cau_status_run *status);
 void run_step_done(void);
 
-/* Fetches the records of predecessors from the cluster's nodes into earlier.ndjson; says what is
- * missing. */
+/* Fetches the records of predecessors from the cluster's nodes into earlier.ndjson, and adopts
+ * their pins; says what is missing. */
 void run_fetch_earlier(struct run *run);
+void run_fetch_pins(struct run *run);
+
+/* Warns once if this coordinator has pinned versions without knowing its predecessor's. */
+void run_warn_of_pins(struct run *run);
 
 /* A run that another process of this host left: resume.c. Returns the run's exit code. */
 int run_resume(struct run *run);

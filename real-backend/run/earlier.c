@@ -1,78 +1,163 @@
-/* The records of predecessors elsewhere: they saved theirs on the cluster's nodes, as
- * records-EPOCH.ndjson, whenever a node was done. A successor puts them before its own, so that the
- * report is whole, and says what it could not get. */
+/* What predecessors elsewhere saved on the cluster's nodes. A successor puts their records before
+ * its own, so that the report is whole, adopts their pinned versions, and says what it could not
+ * get. */
+#include "core/shell/owned.h"
 #include "core/shell/report/downtime.h"
-#include "core/shell/text.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/history/records.h"
+#include "real-backend/seam/download.h"
+#include "real-backend/seam/pins.h"
 
 #include <errno.h>
-#include <stdlib.h>
-#include <string.h>
+#include <inttypes.h>
 
-#define PATIENCE_MS 5000
+#define PATIENCE_MS 5000 /* a node is asked again while its answers bring something new */
 
 struct fetch {
     struct run *run;
-    struct history_records *records;
+    struct history_records records;
+    struct download_cache cache;
+    struct download download;
 };
 
 static void on_said(void *ctx, const struct wire_said *said)
 {
-    const struct fetch *fetch = ctx;
-    if (said->kind == WIRE_NOTE && strcmp(wire_text(said->name), CAU_SERVICES_FILE) == 0) {
-        run_downtime_merge(fetch->run, wire_text(said->text));
-    } else if (said->kind == WIRE_NOTE) {
-        history_records_add(fetch->records, wire_text(said->name), wire_text(said->text));
+    struct fetch *fetch = ctx;
+    const struct download *file = &fetch->download;
+    if (!download_add(&fetch->download, &fetch->cache, said) || file->cached) {
+        return;
+    }
+    if (strcmp(file->name, CAU_SERVICES_FILE) == 0) {
+        run_downtime_merge(fetch->run, file->text);
+    }
+    history_records_add(&fetch->records, file->name, file->text);
+    download_cache_put(&fetch->cache, file);
+}
+
+static void fetch_from(struct fetch *fetch, const char *node, const char *guid, const char *prefix)
+{
+    const struct run *run = fetch->run;
+    CAU_OWNED char *why = NULL;
+    size_t had;
+    int code;
+    do {
+        struct wire_request request = {.verb = WIRE_FETCH, .run = guid, .name = prefix};
+        had = fetch->cache.bytes;
+        download_prepare(&request, &fetch->cache);
+        cau_replace(&why, NULL);
+        code = real_ask(&run->cluster, real_cluster_destination(&run->cluster, node), &request,
+                        PATIENCE_MS, on_said, fetch, &why);
+        download_cache_put(&fetch->cache, &fetch->download);
+        download_done(&fetch->download);
+    } while (code != 0 && fetch->cache.bytes > had);
+    if (code != 0) {
+        run_say(run->request,
+                "note: could not get the records of earlier coordinators from node %s: %s", node,
+                why != NULL ? why : "out of memory");
+    }
+}
+
+/* The epoch of a file of pins, or 0. */
+static uint64_t pins_epoch(const char *name)
+{
+    size_t size = strlen(PINS_PREFIX);
+    return strncmp(name, PINS_PREFIX, size) == 0 ? strtoull(name + size, NULL, 10) : 0;
+}
+
+/* Files disagree only if a coordinator could not get its predecessor's. Then the later one counts,
+ * as the earlier one may have been stored on a single node and never used. Returns how many there
+ * are. */
+static uint32_t adopt_pins(struct run *run, const struct download_cache *cache)
+{
+    uint32_t count = 0;
+    for (uint64_t below = UINT64_MAX;; count++) {
+        uint64_t latest = 0;
+        const char *text = NULL;
+        for (uint32_t i = 0; i < cache->count; i++) {
+            uint64_t epoch = pins_epoch(cache->digests[i].name);
+            if (epoch > latest && epoch < below) {
+                latest = epoch;
+                text = cache->texts[i];
+            }
+        }
+        if (text == NULL) {
+            return count;
+        }
+        if (!pins_read(run->texts, &run->names, text)) {
+            run_say(run->request,
+                    "note: " PINS_PREFIX "%" PRIu64 ".ndjson on the nodes is damaged; the "
+                    "remaining nodes may get other versions than those already updated",
+                    latest);
+        }
+        below = latest;
     }
 }
 
 static int write_down(struct run *run, struct history_records *found, char **reterr_why)
 {
-    struct cau_text text;
-    size_t size = 0;
-    char *unread = NULL;
+    CAU_TEXT(text);
+    CAU_OWNED char *unread = NULL;
     fflush(run->live.records.file);
-    char *own = run_live_read(&run->live, "records.ndjson", &size, &unread);
-    cau_text_init(&text);
+    CAU_OWNED char *own = run_live_read(&run->live, "records.ndjson", &(size_t){0}, &unread);
     history_records_join(found, wire_text(own), &text);
-    int rc = text.failed ? -ENOMEM : 0;
-    if (rc == 0 && text.size > 0) {
-        rc = run_live_write(&run->live, RUN_LIVE_EARLIER, text.data, text.size, reterr_why);
+    run->pins_missing &= strstr(text.data, "{\"Type\":\"UpdateInstallResult\"") != NULL;
+    if (text.failed) {
+        return -ENOMEM;
     }
-    cau_text_done(&text);
-    free(own);
-    free(unread);
-    return rc;
+    return text.size > 0
+               ? run_live_write(&run->live, RUN_LIVE_EARLIER, text.data, text.size, reterr_why)
+               : 0;
+}
+
+static void fetch_all(struct fetch *fetch, struct cau_guid run, const char *prefix)
+{
+    char guid[37];
+    cau_word_guid(run, guid);
+    for (uint32_t i = 0; i < fetch->run->plan.node_count; i++) {
+        fetch_from(fetch, fetch->run->names.nodes[i], guid, prefix);
+    }
+}
+
+static void fetch_done(struct fetch *fetch)
+{
+    history_records_done(&fetch->records);
+    download_cache_done(&fetch->cache);
 }
 
 void run_fetch_earlier(struct run *run)
 {
     struct cau_status_run status;
-    struct history_records found = {0};
-    char guid[37], *why = NULL;
+    CAU_OWNED char *why = NULL;
     run->driver.ops->status(run->driver.state, &status);
-    found.before = status.epoch;
-    cau_word_guid(status.run, guid);
-    for (uint32_t i = 0; i < run->plan.node_count; i++) {
-        const char *node = run->names.nodes[i];
-        struct wire_request request = {.verb = WIRE_FETCH, .run = guid};
-        if (real_ask(&run->cluster, real_cluster_destination(&run->cluster, node), &request,
-                     PATIENCE_MS, on_said, &(struct fetch){run, &found}, &why) != 0) {
-            run_say(run->request,
-                    "note: could not get the records of earlier coordinators from node %s: %s",
-                    node, why != NULL ? why : "out of memory");
-            free(why);
-            why = NULL;
-        }
-    }
-    if ((status.notes & CAU_NOTE_TAKEN_OVER) != 0 && found.count == 0) {
+    CAU_AT_END(fetch_done) struct fetch fetch = {.run = run, .records.before = status.epoch};
+    fetch_all(&fetch, status.run, NULL);
+    run->pins_missing = adopt_pins(run, &fetch.cache) == 0;
+    if ((status.notes & CAU_NOTE_TAKEN_OVER) != 0 && fetch.records.count == 0) {
         run_say(run->request, "note: no node has records of the earlier coordinator; only the "
                               "results of its work are known");
     }
-    if (write_down(run, &found, &why) != 0) {
+    if (write_down(run, &fetch.records, &why) != 0) {
         run_say(run->request, "%s", why != NULL ? why : "out of memory");
-        free(why);
     }
-    history_records_done(&found);
+}
+
+void run_fetch_pins(struct run *run)
+{
+    struct cau_status_run status;
+    run->driver.ops->status(run->driver.state, &status);
+    CAU_AT_END(fetch_done) struct fetch fetch = {.run = run};
+    fetch_all(&fetch, status.run, PINS_PREFIX);
+    adopt_pins(run, &fetch.cache);
+}
+
+void run_warn_of_pins(struct run *run)
+{
+    for (uint32_t i = 0; run->pins_missing && i < run->plan.plugin_count; i++) {
+        if (real_texts_pins(run->texts, (uint8_t)i, &(const struct wire_pair *){0}) > 0) {
+            run->pins_missing = false;
+            run_say(run->request,
+                    "note: no node knows which versions the earlier coordinator chose; the "
+                    "remaining nodes may get other versions than those already updated");
+        }
+    }
 }

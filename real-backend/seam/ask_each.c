@@ -98,6 +98,7 @@ void real_ask_each(const struct real_cluster *cluster, struct real_asked *asked,
     }
     for (uint32_t i = 0; i < count; i++) {
         if (!each[i].over) {
+            asked[i].timed_out = true;
             real_session_stop(each[i].session);
         }
     }

@@ -13,8 +13,9 @@ struct real_asked {
     void (*said)(void *ctx, const struct wire_said *said);
     void *ctx;
     uint64_t first; /* number of the first request, from then on */
-    bool answered;  /* each request's END came */
-    char why[300];  /* if not */
+    bool timed_out;
+    bool answered; /* each request's END came */
+    char why[300]; /* if not */
 };
 
 /* Returns when all have answered or failed, after `patience_ms` at the latest. */

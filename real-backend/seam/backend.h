@@ -6,8 +6,8 @@
  *   drain.c      SUSPEND and RESUME, with the service guard's verdict (guard.h)
  *   needed.c     whether a service that is down needs a drained node
  *   gate.c       the one operation that the coordinator carries out itself
- *   background.c     what nobody waits for: node states, acknowledgements, an operator's request,
- * files */
+ *   background.c     what nobody waits for: node states, acknowledgements, an operator's request
+ *   upload.c     the run's files, to all nodes */
 #ifndef REAL_BACKEND_H
 #define REAL_BACKEND_H
 
@@ -15,6 +15,7 @@
 #include "real-backend/seam/outside.h"
 #include "real-backend/seam/real.h"
 #include "real-backend/seam/session.h"
+#include "real-backend/seam/upload.h"
 #include "real-backend/seam/view.h"
 
 #include <stdatomic.h>
@@ -25,7 +26,8 @@ enum op_step {
     OP_QUEUED,  /* not sent: nobody to send it to */
     OP_WHAT_IF, /* SUSPEND: asked what would become of the roles */
     OP_SENT,
-    OP_WATCHED, /* SUSPEND, RESUME: written, and what comes of it is looked at; GATE */
+    OP_WATCHED, /* SUSPEND, RESUME: written, and what comes of it is looked at; GATE; SCAN: its pins
+                   are being stored */
     OP_DONE,    /* its result waits to be taken */
 };
 
@@ -33,7 +35,7 @@ enum op_step {
 struct op_part {
     uint64_t n;
     uint32_t node;
-    bool ended, good;
+    bool ended;
 };
 
 struct op {
@@ -47,7 +49,7 @@ struct op {
     char *away;                /* SUSPEND, RESUME: roles apart by blanks */
     char *simulate;            /* SUSPEND: what would be */
     cau_msec begun;            /* when it was sent last, or its write was done */
-    cau_msec wait_until;       /* how long it may stay queued; RESUME, GATE: or watched */
+    cau_msec wait_until;       /* how long it may stay queued; RESUME, GATE, SCAN: or watched */
     uint32_t part_count, update_count, asked_count;
     struct real_child child; /* GATE: asks Prometheus and commands */
     enum op_step step;
@@ -76,6 +78,7 @@ struct link {
     char *node_state, *node_state_told; /* state to tell, and as it was told last; NULL = never */
     char *away; /* roles of its last SUSPEND: until the snapshot shows them */
     struct needed needed;
+    struct upload_slot upload;
     char *cib; /* of its last look, taken at `cib_at` */
     cau_msec cib_at;
     uint64_t look_n;
@@ -101,6 +104,7 @@ struct real_backend {
     uv_timer_t beat;
     uv_async_t asked; /* an operator's request, perhaps from a signal handler */
     struct real_view *view;
+    struct uploads uploads;
     struct link *links;
     uint32_t link_count;
     struct op *ops;   /* in the order of their submission */
@@ -163,6 +167,8 @@ bool request_send(struct real_backend *backend, struct op *op);
 /* One line of its answer. */
 void request_said(struct real_backend *backend, struct op *op, struct op_part *part,
                   const struct wire_said *said);
+/* Ends a SAVE_REPORT with what the nodes have confirmed so far. */
+void request_report_ended(struct real_backend *backend, struct op *op);
 /* Is it carried out on the action's node itself? */
 bool request_on_node(uint8_t kind);
 /* To one node; the earlier parts (of a scan that is repeated, a question before) are over. */

@@ -114,14 +114,9 @@ static void send_node_state(struct real_backend *backend, struct link *link)
 
 void real_backend_save(struct real_backend *backend, const char *name, const char *text)
 {
-    char run[37];
-    struct wire_request request = {.verb = WIRE_SAVE,
-                                   .key = backend->key,
-                                   .run = cau_word_guid(backend->run, run),
-                                   .name = name,
-                                   .text = text};
-    for (uint32_t i = 0; *backend->key != '\0' && i < backend->link_count; i++) {
-        link_send(&backend->links[i], &request);
+    if (*backend->key != '\0') {
+        upload_put(backend, backend->key, name, strdup(text));
+        upload_move(backend);
     }
 }
 
@@ -132,6 +127,7 @@ void background_said(struct real_backend *backend, uint32_t node, const struct w
     if (said->kind != WIRE_END) {
         return;
     }
+    upload_on_end(backend, node, said);
     if (node == backend->ask_node && said->n == backend->ask_n) {
         ask_ended(backend, said);
     } else if (node == backend->ack_node && said->n == backend->ack_n) {
@@ -141,6 +137,7 @@ void background_said(struct real_backend *backend, uint32_t node, const struct w
 
 void background_broken(struct real_backend *backend, uint32_t node)
 {
+    upload_on_broken(backend, node);
     backend->ask_n = node == backend->ask_node ? 0 : backend->ask_n;
     backend->ack_n = node == backend->ack_node ? 0 : backend->ack_n;
     for (uint32_t i = 0; i < backend->link_count; i++) { /* perhaps it was not heard: once more */
@@ -155,6 +152,7 @@ void background_move(struct real_backend *backend, cau_msec now)
 {
     send_ask(backend, now);
     repeat_ack(backend);
+    upload_move(backend);
     /* each makes the cluster think anew, which would hold up what the run waits for */
     for (uint32_t i = 0; i < backend->link_count && !real_backend_hurries(backend); i++) {
         send_node_state(backend, &backend->links[i]);

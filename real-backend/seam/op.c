@@ -9,6 +9,7 @@
 #include "real-backend/seam/backend.h"
 
 #include "core/caucus.h"
+#include "real-backend/seam/pins.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -205,17 +206,8 @@ static void part_broken(struct real_backend *backend, struct op *op)
     if (read) { /* changes nothing: somebody else is asked */
         op->step = OP_QUEUED;
         op->part_count = 0;
-    } else if (op->action.kind != CAU_ACT_SAVE_REPORT) {
-        lose(backend, op);
     } else {
-        bool all = true, good = false;
-        for (uint32_t i = 0; i < op->part_count; i++) {
-            all = all && op->parts[i].ended;
-            good = good || op->parts[i].good;
-        }
-        if (all) {
-            op_finish(op, good ? CAU_RC_OK : CAU_RC_UNKNOWN, 0);
-        }
+        lose(backend, op);
     }
 }
 
@@ -265,6 +257,10 @@ static void watch(struct real_backend *backend, struct op *op, cau_msec now)
     const struct snapshot_node *node = real_view_node(backend->view, op->action.node);
     if (op->action.kind == CAU_ACT_GATE) {
         gate_watch(backend, op, now);
+    } else if (op->action.kind == CAU_ACT_SCAN) {
+        if (now >= op->wait_until || !upload_pending(backend, PINS_PREFIX)) {
+            op_finish(op, CAU_RC_OK, 0);
+        }
     } else if (op->action.kind == CAU_ACT_RESUME) {
         watch_return(op, node, now);
     } else if (node != NULL) {
@@ -277,7 +273,11 @@ static void move(struct real_backend *backend, struct op *op, cau_msec now)
     if (op->step == OP_DONE) {
         return;
     }
-    if (now >= op->action.deadline) {
+    if (op->action.kind == CAU_ACT_SAVE_REPORT && op->step == OP_SENT) {
+        if (now >= op->action.deadline || !upload_pending(backend, "")) {
+            request_report_ended(backend, op);
+        }
+    } else if (now >= op->action.deadline) {
         bool useless = op->action.kind == CAU_ACT_SCAN || op->action.kind == CAU_ACT_STAGE;
         if (op->step == OP_SENT && useless) {
             interrupt(backend, op); /* nobody waits for it, and the next one must not meet it */

@@ -39,7 +39,7 @@ struct real_options {
     char *(*holder)(void *ctx);
     struct real_texts *texts;
     /* The files to store on the nodes at SAVE_REPORT, one call each until NULL is returned;
-     * malloc'd both. */
+     * malloc'd both. NULL with a name: that file cannot be read, and the operation fails. */
     char *(*report)(void *ctx, uint32_t index, char **ret_name);
     /* A sentence that an operator should read: drift of versions, a helper that was copied, a node
      * that cannot be reached. */
@@ -66,6 +66,7 @@ void real_backend_tell_state(struct real_backend *backend, uint32_t node, const 
 void real_backend_ask(struct real_backend *backend, enum cau_request_kind what);
 /* Makes the seam's `wait` return -ECANCELED; may be called from a signal handler. */
 void real_backend_give_up(struct real_backend *backend);
+/* Sends only what the nodes lack of it. */
 void real_backend_save(struct real_backend *backend, const char *name, const char *text);
 /* Is something waited for on which the next step of the run depends, so that courtesies had better
  * come later: a look, or a write of the lock that does not free it? */

@@ -176,37 +176,32 @@ static bool send_raise(struct real_backend *backend, struct op *op)
     return request_send_to(backend, op, backend_speaker(backend), &request, OP_SENT);
 }
 
-/* Each file to each node that can be reached. */
+/* Each file to each node that can be reached; op.c waits for the uploads. */
 static bool send_report(struct real_backend *backend, struct op *op)
 {
     const struct real_options *options = &backend->options;
-    char key[WIRE_KEY], run[37], *name = NULL;
-    uint32_t files = 0;
-    op->part_count = 0;
-    for (; options->report != NULL; files++) {
-        CAU_OWNED char *text = options->report(options->ctx, files, &name);
-        if (text == NULL) {
+    char key[WIRE_KEY];
+    if (backend_speaker(backend) == CAU_NO_NODE) {
+        return false;
+    }
+    for (uint32_t i = 0; options->report != NULL; i++) {
+        CAU_OWNED char *name = NULL;
+        char *text = options->report(options->ctx, i, &name);
+        if (name == NULL) {
             break;
         }
-        struct wire_request request = {.verb = WIRE_SAVE,
-                                       .key = request_key(&op->action, key),
-                                       .run = cau_word_guid(backend->run, run),
-                                       .name = name,
-                                       .text = text,
-                                       .clear = op->action.mode != 0 && files == 0};
-        for (uint32_t k = 0; k < backend->link_count; k++) {
-            uint64_t n = link_send(&backend->links[k], &request);
-            if (n != 0) {
-                add_part(op, k, n);
-            }
-        }
-        cau_replace(&name, NULL);
+        upload_put(backend, request_key(&op->action, key), name, text);
     }
-    op->step = op->part_count > 0 ? OP_SENT : OP_QUEUED;
-    if (files == 0) { /* nothing to store */
-        op_finish(op, CAU_RC_OK, 0);
+    for (uint32_t i = 0; i < backend->link_count; i++) {
+        backend->links[i].upload.clear = op->action.mode != 0;
     }
-    return op->step != OP_QUEUED;
+    upload_recheck(backend);
+    upload_move(backend);
+    op->step = OP_SENT;
+    if (!upload_pending(backend, "")) {
+        request_report_ended(backend, op);
+    }
+    return true;
 }
 
 bool request_send(struct real_backend *backend, struct op *op)
@@ -267,24 +262,14 @@ static void take_lock(struct real_backend *backend, struct op *op, const struct 
     op_finish(op, (enum cau_result_code)said->code, said->error);
 }
 
-static void report_ended(struct op *op)
+void request_report_ended(struct real_backend *backend, struct op *op)
 {
-    for (uint32_t i = 0; i < op->part_count; i++) {
-        if (!op->parts[i].ended) {
-            return;
-        }
+    enum cau_result_code code = upload_result(backend);
+    if (code != CAU_RC_OK) {
+        backend_say(backend, CAU_NO_NODE,
+                    cau_sentence("no node has stored the whole report; keep the run directory"));
     }
-    for (uint32_t i = 0; i < op->part_count; i++) { /* a node that has all of it is enough */
-        bool whole = op->parts[i].good;
-        for (uint32_t k = 0; k < op->part_count; k++) {
-            whole = whole && (op->parts[k].node != op->parts[i].node || op->parts[k].good);
-        }
-        if (whole) {
-            op_finish(op, CAU_RC_OK, 0);
-            return;
-        }
-    }
-    op_finish(op, CAU_RC_FAILED, 0);
+    op_finish(op, code, 0);
 }
 
 /* The mark is set or gone; the rest is up to the cluster. */
@@ -303,7 +288,6 @@ static void ended(struct real_backend *backend, struct op *op, struct op_part *p
 {
     enum cau_result_code code = (enum cau_result_code)said->code;
     part->ended = true;
-    part->good = code == CAU_RC_OK;
     if (code == CAU_RC_UNKNOWN && op->action.node != CAU_NO_NODE) {
         backend->links[op->action.node].unheard = true; /* the node may still be at it */
     }
@@ -317,8 +301,6 @@ static void ended(struct real_backend *backend, struct op *op, struct op_part *p
     }
     if (op->step == OP_WHAT_IF) {
         drain_on_what_if(backend, op, said);
-    } else if (op->action.kind == CAU_ACT_SAVE_REPORT) {
-        report_ended(op);
     } else if (op->action.kind == CAU_ACT_LOCK_READ || op->action.kind == CAU_ACT_LOCK_WRITE) {
         take_lock(backend, op, said);
     } else if (op->action.kind == CAU_ACT_SCAN && code == CAU_RC_OK) {

@@ -5,9 +5,13 @@
 #include "real-backend/seam/backend.h"
 
 #include "real-backend/node/plugin/plugin.h"
+#include "real-backend/seam/pins.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+
+#define PINS_WAIT_MS 10000 /* for a node that is slow to store them */
 
 /* What the last scan of this node offered, as its plug-in knows it. False: no memory. */
 static bool collect_asked(struct real_backend *backend, struct op *op)
@@ -169,6 +173,23 @@ static void offer(struct real_backend *backend, const struct op *op,
     real_texts_offer(backend->options.texts, op->action.node, op->action.plugin, ids, count);
 }
 
+/* The core learns of a scan only once the nodes have its pins. So whenever this coordinator dies,
+ * a successor knows the version of everything that may have been installed. Returns true while
+ * the scan has to wait. */
+static bool store_pins(struct real_backend *backend, struct op *op)
+{
+    char key[WIRE_KEY];
+    char *pins =
+        op->action.epoch != 0 ? pins_write(backend->options.texts, backend->options.names) : NULL;
+    if (pins == NULL) {
+        return false;
+    }
+    CAU_OWNED char *name = cau_sentence(PINS_PREFIX "%" PRIu64 ".ndjson", op->action.epoch);
+    upload_put(backend, request_key(&op->action, key), name, pins);
+    op->wait_until = backend_now(backend) + PINS_WAIT_MS;
+    return upload_pending(backend, PINS_PREFIX);
+}
+
 void request_scanned(struct real_backend *backend, struct op *op)
 {
     if (pin_updates(backend, op, op->pinned) && !op->pinned) {
@@ -181,7 +202,11 @@ void request_scanned(struct real_backend *backend, struct op *op)
         return;
     }
     offer(backend, op, CAU_UPDATE_OFFERED);
-    op_finish(op, CAU_RC_OK, 0);
+    if (store_pins(backend, op)) {
+        op->step = OP_WATCHED;
+    } else {
+        op_finish(op, CAU_RC_OK, 0);
+    }
 }
 
 void request_staged(struct real_backend *backend, struct op *op)

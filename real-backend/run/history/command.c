@@ -246,7 +246,7 @@ static int carry_out(const struct verb *verb, char **words)
         return code;
     }
     code = (verb->which == KEEP ? keep : read_runs)(&request, &source);
-    code = code == 0 && source.silent.count > 0 ? CAU_EXIT_PARTIALLY_FAILED : code;
+    code = code == 0 && source.incomplete ? CAU_EXIT_PARTIALLY_FAILED : code;
     run_pairs_done(&source.silent);
     real_answer_done(&source.answer);
     real_cluster_done(&source.cluster);

@@ -27,6 +27,7 @@ static const struct form of_run[] = {{"html", NULL, NULL},
 static const struct form of_list[] = {
     {"html", NULL, "index.html"}, {"csv", NULL, "runs.csv"}, {"json", NULL, "runs.json"}};
 
+/* Returns the exit code of caucus-report, or -1 if it cannot be started. */
 static int render(const struct cau_rundir *dir, const char *run, const struct form *form)
 {
     CAU_OWNED char *program = cau_beside("caucus-report");
@@ -47,7 +48,7 @@ static int render(const struct cau_rundir *dir, const char *run, const struct fo
     posix_spawn_file_actions_destroy(&actions);
     if (error != 0) {
         cau_say("report", "the program caucus-report cannot be started: %s", strerror(error));
-        return CAU_EXIT_INTERNAL;
+        return -1;
     }
     return waitpid(child, &status, 0) == child && WIFEXITED(status) ? WEXITSTATUS(status)
                                                                     : CAU_EXIT_INTERNAL;
@@ -100,6 +101,7 @@ int history_show(struct history_source *source, const char *run, const char *for
     int code = fetch(source, run, &dir);
     if (code == 0 && !json) {
         code = render(&dir, run, &(struct form){format, table, NULL});
+        code = code < 0 ? CAU_EXIT_INTERNAL : code;
     }
     if (code == 0 && (json || strcmp(format, "html") == 0)) {
         code = print_file(&dir, run, format);
@@ -113,12 +115,15 @@ static bool is_wanted(const struct form *form, const char *format)
     return format == NULL || strcmp(form->format, format) == 0;
 }
 
+/* Returns CAU_EXIT_INTERNAL only if no run can be exported. Any other failure concerns this
+ * run alone. */
 static int export_run(struct history_source *source, const char *run, const char *format,
                       struct cau_rundir *dir)
 {
     int code = fetch(source, run, dir);
     for (size_t i = 0; code == 0 && i < sizeof of_run / sizeof *of_run; i++) {
-        code = is_wanted(&of_run[i], format) ? render(dir, run, &of_run[i]) : 0;
+        int status = is_wanted(&of_run[i], format) ? render(dir, run, &of_run[i]) : 0;
+        code = status < 0 ? CAU_EXIT_INTERNAL : status > 0 ? CAU_EXIT_INPUT : 0;
     }
     return code;
 }
@@ -140,7 +145,11 @@ int history_export(struct history_source *source, const struct history *history,
     for (uint32_t i = 0; code == 0 && i < history->count; i++) {
         code = export_run(source, history->runs[i].id, format, &dir);
         count += code == 0;
-        code = code == CAU_EXIT_INPUT ? 0 : code; /* a damaged run does not cost the others */
+        if (code != 0 && code != CAU_EXIT_INTERNAL) {
+            cau_say("report", "run %.8s is not exported", history->runs[i].id);
+            cau_replace(&history->runs[i].report, NULL); /* the index must not link to it */
+            code = 0;
+        }
     }
     for (size_t i = 0; code == 0 && i < sizeof of_list / sizeof *of_list; i++) {
         CAU_TEXT(text);

@@ -5,6 +5,7 @@
 #include "real-backend/run/history/history.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/seam/ask_each.h"
+#include "real-backend/seam/download.h"
 
 #define PATIENCE_MS ((cau_msec)5 * 60000)
 
@@ -27,8 +28,23 @@ static void pass_on(void *ctx, const struct wire_said *said)
     }
 }
 
-int history_ask(struct history_source *source, const struct wire_request *request,
-                history_hear *hear, void *ctx)
+/* A node that fails to send one run is still asked for the others, unless it is not there. */
+static void leave_out(struct history_source *source, const struct real_asked *asked,
+                      const char *node, const char *why)
+{
+    const char *run = asked->requests->run;
+    source->incomplete = true;
+    if (run != NULL && asked->first != 0 && !asked->timed_out) {
+        cau_say("report", "run %.8s: node %s is left out: %s", run, node, why);
+    } else {
+        cau_say("report", "node %s is left out: %s", node, why);
+        run_pairs_add(&source->silent, node, "");
+    }
+}
+
+/* Asks the nodes of the snapshot from `first` to before `end`. */
+static int ask_some(struct history_source *source, uint32_t first, uint32_t end,
+                    const struct wire_request *request, history_hear *hear, void *ctx)
 {
     const struct snapshot *snapshot = &source->answer.snapshot;
     CAU_OWNED struct asking *asking = calloc(snapshot->node_count + 1, sizeof *asking);
@@ -38,7 +54,7 @@ int history_ask(struct history_source *source, const struct wire_request *reques
     if (asking == NULL || asked == NULL) {
         return cau_say_why("report", NULL, CAU_EXIT_INTERNAL);
     }
-    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+    for (uint32_t i = first; i < end; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
         if (node->facts.kind == CAU_KIND_MEMBER &&
             !run_pairs_have(&source->silent, node->name, "")) {
@@ -56,14 +72,19 @@ int history_ask(struct history_source *source, const struct wire_request *reques
     for (uint32_t i = 0; i < count; i++) {
         const char *why = asked[i].answered ? asking[i].failure : asked[i].why;
         if (why != NULL) {
-            cau_say("report", "node %s is left out: %s", asking[i].node, why);
-            run_pairs_add(&source->silent, asking[i].node, "");
+            leave_out(source, &asked[i], asking[i].node, why);
         } else {
             code = 0;
         }
         free(asking[i].failure);
     }
     return code;
+}
+
+int history_ask(struct history_source *source, const struct wire_request *request,
+                history_hear *hear, void *ctx)
+{
+    return ask_some(source, 0, source->answer.snapshot.node_count, request, hear, ctx);
 }
 
 /* ---- reports ---- */
@@ -159,25 +180,45 @@ static struct history_run *run_of(struct history *history, struct cau_guid guid)
     return &more[history->count++];
 }
 
+struct gathering {
+    struct history *history;
+    const struct snapshot *snapshot;
+    struct download *downloads;  /* by node of the snapshot */
+    struct download_cache cache; /* files that were accepted */
+    bool fills_cache;
+};
+
 static void hear_file(void *ctx, const char *node, const struct wire_said *said)
 {
-    bool damaged = strcmp(wire_text(said->name), "damaged") == 0;
-    const char *text = wire_text(said->text), *path = damaged ? text : wire_text(said->name);
+    struct gathering *gathering = ctx;
+    const struct snapshot *snapshot = gathering->snapshot;
+    struct download *download =
+        &gathering->downloads[snapshot_find_node(snapshot, node) - snapshot->nodes];
+    if (!download_add(download, &gathering->cache, said)) {
+        return;
+    }
+    bool damaged = strcmp(download->name, "damaged") == 0;
+    const char *text = download->text, *path = damaged ? text : download->name;
     const char *slash = strchr(path, '/');
     struct cau_guid guid;
     struct history_run *run = slash != NULL && cau_guid_by_word(path, (size_t)(slash - path), &guid)
-                                  ? run_of(ctx, guid)
+                                  ? run_of(gathering->history, guid)
                                   : NULL;
     if (run == NULL) {
         return;
     }
     const char *file = slash + 1;
-    if (!damaged && (strcmp(file, "report.json") == 0 ? offer_report(run, text)
-                                                      : offer_records(run, file, text))) {
-        run_pairs_add(&run->copies, node, "");
-    } else {
+    bool report = strcmp(file, "report.json") == 0;
+    if (damaged || !(download->cached ||
+                     (report ? offer_report(run, text) : offer_records(run, file, text)))) {
         run_pairs_add(&run->damaged, node, file);
+        return;
     }
+    run_pairs_add(&run->copies, node, "");
+    if (gathering->fills_cache) {
+        download_cache_put(&gathering->cache, download);
+    }
+    download_done(download);
 }
 
 /* Has another coordinator begun since the report was written? */
@@ -251,10 +292,33 @@ static int by_start(const void *a, const void *b)
     return order != 0 ? order : strcmp(x->id, y->id);
 }
 
+/* A run in full comes from the first node that has it. The others send only what differs. */
+static int fetch_copies(struct history_source *source, const char *run, struct history *ret)
+{
+    const struct snapshot *snapshot = &source->answer.snapshot;
+    CAU_OWNED struct download *downloads = calloc(snapshot->node_count + 1, sizeof *downloads);
+    struct gathering gathering = {.history = ret, .snapshot = snapshot, .downloads = downloads};
+    struct wire_request request = {.verb = WIRE_HISTORY, .run = run};
+    bool answered = false;
+    if (downloads == NULL) {
+        return cau_say_why("report", NULL, CAU_EXIT_INTERNAL);
+    }
+    for (uint32_t first = 0, end; first < snapshot->node_count; first = end) {
+        gathering.fills_cache = run != NULL && gathering.cache.count == 0;
+        end = gathering.fills_cache ? first + 1 : snapshot->node_count;
+        download_prepare(&request, &gathering.cache);
+        answered |= ask_some(source, first, end, &request, hear_file, &gathering) == 0;
+    }
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        download_done(&downloads[i]);
+    }
+    download_cache_done(&gathering.cache);
+    return answered ? 0 : CAU_EXIT_UNREACHABLE;
+}
+
 int history_gather(struct history_source *source, const char *run, struct history *ret)
 {
-    int code = history_ask(source, &(struct wire_request){.verb = WIRE_HISTORY, .run = run},
-                           hear_file, ret);
+    int code = fetch_copies(source, run, ret);
     for (uint32_t i = 0; i < ret->count; i++) {
         merge(&ret->runs[i], &source->answer.snapshot);
     }

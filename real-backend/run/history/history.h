@@ -32,6 +32,7 @@ struct history_source {
     struct real_cluster cluster;
     struct real_answer answer;
     struct run_pairs silent; /* node -> "": it did not answer, and is not asked again */
+    bool incomplete;         /* some node has failed some request */
 };
 
 /* ---- gather.c ---- */

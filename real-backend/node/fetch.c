@@ -1,0 +1,169 @@
+/* Sends the stored files of runs to a successor, to `caucus capture` and to `caucus report`. */
+#include "core/shell/json.h"
+#include "real-backend/node/base/job.h"
+#include "real-backend/node/base/say.h"
+#include "real-backend/node/save.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* How many bytes at the start of this file the coordinator has already. */
+static size_t known_bytes(const struct wire_request *request, const char *name, const char *text,
+                          size_t size)
+{
+    for (uint32_t i = 0; i < request->argument_count; i++) {
+        const char *digest = wire_text(request->arguments[i].value);
+        size_t known = strtoull(digest, NULL, 10);
+        char ours[WIRE_DIGEST];
+        if (strcmp(wire_text(request->arguments[i].name), name) == 0 && known <= size &&
+            strcmp(digest, wire_digest(text, known, ours)) == 0) {
+            return known;
+        }
+    }
+    return 0;
+}
+
+static void send_file(struct node_job *job, const char *name, const char *text)
+{
+    const struct wire_request *request = job->request;
+    size_t size = strlen(text), at = known_bytes(request, name, text, size);
+    do {
+        size_t length = request->pieces ? wire_piece_size(text + at, size - at) : size - at;
+        CAU_OWNED char *piece = cau_sentence("%.*s", (int)length, text + at);
+        node_say(job->out, &(struct wire_said){.kind = WIRE_NOTE,
+                                               .n = request->n,
+                                               .name = name,
+                                               .text = piece,
+                                               .offset = at,
+                                               .more = at + length < size});
+        at += length;
+    } while (at < size);
+}
+
+static int by_name(const struct dirent **a, const struct dirent **b)
+{
+    return strcmp((*a)->d_name, (*b)->d_name);
+}
+
+static void send_files(void *ctx, const char *folder)
+{
+    struct node_job *job = ctx;
+    const char *prefix = wire_text(job->request->name);
+    CAU_OWNED struct dirent **list = NULL;
+    int count = folder == NULL ? 0 : scandir(folder, &list, NULL, by_name);
+    for (int i = 0; i < count; i++) {
+        const char *name = list[i]->d_name;
+        bool wanted = stored_is_name(name) && strncmp(name, prefix, strlen(prefix)) == 0;
+        /* a successor needs neither the report nor the journals */
+        wanted &= *prefix != '\0' || !job->request->pieces ||
+                  (strcmp(name, "report.json") != 0 && fnmatch("journal-*", name, 0) != 0);
+        CAU_OWNED char *path = wanted ? cau_sentence("%s/%s", folder, name) : NULL;
+        CAU_OWNED char *text = path == NULL ? NULL : stored_read(path, &(size_t){0});
+        if (text != NULL) {
+            send_file(job, name, text);
+        }
+        free(list[i]);
+    }
+}
+
+void node_fetch(struct node_job *job)
+{
+    const char *run = wire_text(job->request->run);
+    if (stored_is_run(run)) {
+        CAU_OWNED char *folder = node_path(NODE_STATE "/runs/%s", run);
+        send_files(job, folder);
+    } else if (*run == '\0' && stored_is_name(wire_text(job->request->name))) {
+        node_latest(NODE_STATE "/runs", stored_is_run, WIRE_LATEST_RUNS, send_files, job);
+    } else {
+        node_say_end(job, CAU_RC_FAILED, 0, "Fetch: run must be a GUID");
+        return;
+    }
+    node_say_end(job, CAU_RC_OK, 0, "%s", "");
+}
+
+/* ---- for `caucus report` ---- */
+
+/* Each adds what can be read of a file, and returns whether that is all of it. In brief, the
+ * results of single updates and the nodes' changes of state are left out. */
+
+static bool add_report(struct cau_text *ret, const char *text, size_t size, bool brief)
+{
+    static const char key[] = "\"InstallResults\":";
+    const char *end = text + size;
+    if (!stored_is_object(text, size)) {
+        return false;
+    }
+    for (const char *at; brief && (at = strstr(text, key)) != NULL;) {
+        struct cau_json json;
+        at += strlen(key);
+        cau_text_printf(ret, "%.*s[]", (int)(at - text), text);
+        cau_json_init(&json, at, (size_t)(end - at));
+        cau_json_skip(&json);
+        text = json.at;
+    }
+    cau_text_say(ret, text);
+    return true;
+}
+
+static bool add_records(struct cau_text *ret, const char *text, size_t size, bool brief)
+{
+    static const char update[] = "{\"Type\":\"Update", state[] = "{\"Type\":\"NodeStatus";
+    const char *line = text;
+    for (const char *end;
+         (end = strchr(line, '\n')) != NULL && stored_is_object(line, (size_t)(end - line));
+         line = end + 1) {
+        if (!brief || (strncmp(line, update, strlen(update)) != 0 &&
+                       strncmp(line, state, strlen(state)) != 0)) {
+            cau_text_add(ret, line, (size_t)(end - line) + 1);
+        }
+    }
+    return size > 0 && line == text + size;
+}
+
+static int is_history(const struct dirent *entry)
+{
+    return strcmp(entry->d_name, "report.json") == 0 ||
+           fnmatch("records-*.ndjson", entry->d_name, 0) == 0;
+}
+
+static void send_history(void *ctx, const char *folder)
+{
+    struct node_job *job = ctx;
+    const char *run = basename(folder), *wanted = job->request->run;
+    CAU_OWNED struct dirent **list = NULL;
+    int count = wanted == NULL || strcmp(run, wanted) == 0
+                    ? scandir(folder, &list, is_history, by_name)
+                    : 0;
+    for (int i = 0; i < count; i++) {
+        const char *file = list[i]->d_name;
+        size_t size = 0;
+        CAU_OWNED char *name = cau_sentence("%s/%s", run, file),
+                       *path = cau_sentence("%s/%s", folder, file);
+        CAU_OWNED char *text = stored_read(path, &size);
+        CAU_TEXT(readable);
+        bool report = strcmp(file, "report.json") == 0;
+        if (text == NULL ||
+            !(report ? add_report : add_records)(&readable, text, size, wanted == NULL)) {
+            node_say_note(job, "damaged", name);
+        }
+        if (readable.size > 0) {
+            send_file(job, name, readable.data);
+        }
+        free(list[i]);
+    }
+}
+
+void node_history(struct node_job *job)
+{
+    CAU_OWNED char *runs = node_path(NODE_STATE "/runs");
+    if (access(wire_text(runs), R_OK | X_OK) != 0 && errno != ENOENT) {
+        node_say_end(job, CAU_RC_FAILED, errno, NODE_STATE "/runs: %s", strerror(errno));
+        return;
+    }
+    node_latest(NODE_STATE "/runs", stored_is_run, SIZE_MAX, send_history, job);
+    node_say_end(job, CAU_RC_OK, 0, "%s", "");
+}

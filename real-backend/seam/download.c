@@ -1,0 +1,106 @@
+/* See download.h. */
+#include "real-backend/seam/download.h"
+
+#include "core/shell/owned.h"
+
+static uint32_t index_of(const struct download_cache *cache, const char *name)
+{
+    uint32_t i = 0;
+    while (i < cache->count && strcmp(cache->digests[i].name, name) != 0) {
+        i++;
+    }
+    return i;
+}
+
+void download_prepare(struct wire_request *request, const struct download_cache *cache)
+{
+    request->pieces = true;
+    request->arguments = cache->digests;
+    request->argument_count = cache->count;
+}
+
+static void append(struct download *download, const char *text, size_t size)
+{
+    char *longer = download->broken || download->size + size > WIRE_FILE_MAX
+                       ? NULL
+                       : realloc(download->text, download->size + size + 1);
+    download->broken = longer == NULL;
+    if (longer != NULL) {
+        memcpy(longer + download->size, text, size);
+        download->size += size;
+        longer[download->size] = '\0';
+        download->text = longer;
+    }
+}
+
+bool download_add(struct download *download, const struct download_cache *cache,
+                  const struct wire_said *note)
+{
+    const char *piece = wire_text(note->text);
+    if (note->kind != WIRE_NOTE) {
+        return false;
+    }
+    if (!download->partial) {
+        download_done(download);
+        download->name = cau_sentence("%s", wire_text(note->name));
+        uint32_t i = index_of(cache, download->name);
+        if (note->offset > 0 && i < cache->count) {
+            append(download, cache->texts[i], strlen(cache->texts[i]));
+            download->cached = *piece == '\0' && !note->more;
+        }
+    }
+    download->broken |= note->offset != download->size;
+    append(download, piece, strlen(piece));
+    download->partial = note->more;
+    return !download->partial && !download->broken;
+}
+
+void download_done(struct download *download)
+{
+    free(download->name);
+    free(download->text);
+    *download = (struct download){0};
+}
+
+static bool add_entry(struct download_cache *cache, const char *name)
+{
+    struct wire_pair *digests = realloc(cache->digests, (cache->count + 1) * sizeof *digests);
+    cache->digests = digests != NULL ? digests : cache->digests;
+    char **texts = realloc(cache->texts, (cache->count + 1) * sizeof *texts);
+    cache->texts = texts != NULL ? texts : cache->texts;
+    if (digests == NULL || texts == NULL) {
+        return false;
+    }
+    digests[cache->count] = (struct wire_pair){.name = cau_sentence("%s", name)};
+    texts[cache->count++] = NULL;
+    return true;
+}
+
+void download_cache_put(struct download_cache *cache, const struct download *download)
+{
+    if (download->size == 0 || download->broken) {
+        return;
+    }
+    uint32_t i = index_of(cache, download->name);
+    size_t had = i < cache->count ? strlen(cache->texts[i]) : 0;
+    if (download->size <= had || (i == cache->count && !add_entry(cache, download->name))) {
+        return;
+    }
+    char digest[WIRE_DIGEST];
+    free((char *)cache->digests[i].value);
+    cache->digests[i].value =
+        cau_sentence("%s", wire_digest(download->text, download->size, digest));
+    cau_replace(&cache->texts[i], cau_sentence("%s", download->text));
+    cache->bytes += download->size - had;
+}
+
+void download_cache_done(struct download_cache *cache)
+{
+    for (uint32_t i = 0; i < cache->count; i++) {
+        free((char *)cache->digests[i].name);
+        free((char *)cache->digests[i].value);
+        free(cache->texts[i]);
+    }
+    free(cache->digests);
+    free(cache->texts);
+}

@@ -1,0 +1,59 @@
+/* See pins.h. */
+#include "real-backend/seam/pins.h"
+
+#include "core/shell/owned.h"
+#include "core/shell/rows.h"
+
+struct pin {
+    const char *plugin, *name, *version;
+};
+
+static const struct cau_field list_pin[] = {
+    NEEDED(struct pin, plugin, TEXT),
+    NEEDED(struct pin, name, TEXT),
+    NEEDED(struct pin, version, TEXT),
+};
+TABLE(static, struct pin, pin);
+
+char *pins_write(const struct real_texts *texts, const struct cau_names *names)
+{
+    CAU_TEXT(file);
+    for (uint32_t plugin = 0; plugin < names->plugin_count; plugin++) {
+        const struct wire_pair *pins;
+        uint32_t count = real_texts_pins(texts, (uint8_t)plugin, &pins);
+        for (uint32_t i = 0; i < count; i++) {
+            const struct pin pin = {names->plugins[plugin], pins[i].name, pins[i].value};
+            cau_fields_write(&file, &cau_fields_pin, &pin);
+            cau_text_say(&file, "\n");
+        }
+    }
+    return file.size > 0 ? cau_text_take(&file) : NULL;
+}
+
+static bool read_pin(struct real_texts *texts, const struct cau_names *names, const char *line,
+                     size_t size)
+{
+    CAU_AT_END(cau_pool_done) struct cau_pool pool = {0};
+    struct cau_json json;
+    struct pin pin;
+    cau_json_init(&json, line, size);
+    if (!cau_fields_read(&json, &cau_fields_pin, &pin, &pool, 1) || !cau_json_end(&json) ||
+        pin.plugin == NULL || pin.name == NULL || pin.version == NULL) {
+        return false;
+    }
+    for (uint32_t plugin = 0; plugin < names->plugin_count; plugin++) {
+        if (strcmp(names->plugins[plugin], pin.plugin) == 0) {
+            real_texts_pin(texts, (uint8_t)plugin, pin.name, pin.version);
+        }
+    }
+    return true;
+}
+
+bool pins_read(struct real_texts *texts, const struct cau_names *names, const char *file)
+{
+    bool intact = true;
+    for (const char *end; (end = strchr(file, '\n')) != NULL; file = end + 1) {
+        intact &= read_pin(texts, names, file, (size_t)(end - file));
+    }
+    return intact && *file == '\0';
+}

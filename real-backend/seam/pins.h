@@ -1,0 +1,20 @@
+/* The pinned versions of a run as a file on the nodes, pins-EPOCH.ndjson, so that a successor
+ * installs the versions that its predecessors did. One line a pin:
+ *
+ *     {"plugin":"apt","name":"openssl","version":"3.0.11-1"}
+ */
+#ifndef REAL_PINS_H
+#define REAL_PINS_H
+
+#include "real-backend/seam/texts.h"
+
+#define PINS_PREFIX "pins-"
+
+/* The file's content, malloc'd; NULL if nothing is pinned. */
+char *pins_write(const struct real_texts *texts, const struct cau_names *names);
+
+/* Pins those versions of a file whose names have no pin yet. Pins of plug-ins that are not in the
+ * plan are ignored. Returns false if a line cannot be read. */
+bool pins_read(struct real_texts *texts, const struct cau_names *names, const char *file);
+
+#endif
