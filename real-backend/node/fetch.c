@@ -49,6 +49,12 @@ static int by_name(const struct dirent **a, const struct dirent **b)
     return strcmp((*a)->d_name, (*b)->d_name);
 }
 
+static bool is_for_successor(const char *name)
+{
+    return strcmp(name, "report.json") != 0 && fnmatch("journal-*", name, 0) != 0 &&
+           fnmatch("installed-*", name, 0) != 0;
+}
+
 static void send_files(void *ctx, const char *folder)
 {
     struct node_job *job = ctx;
@@ -58,9 +64,7 @@ static void send_files(void *ctx, const char *folder)
     for (int i = 0; i < count; i++) {
         const char *name = list[i]->d_name;
         bool wanted = stored_is_name(name) && strncmp(name, prefix, strlen(prefix)) == 0;
-        /* a successor needs neither the report nor the journals */
-        wanted &= *prefix != '\0' || !job->request->pieces ||
-                  (strcmp(name, "report.json") != 0 && fnmatch("journal-*", name, 0) != 0);
+        wanted &= *prefix != '\0' || !job->request->pieces || is_for_successor(name);
         CAU_OWNED char *path = wanted ? cau_sentence("%s/%s", folder, name) : NULL;
         CAU_OWNED char *text = path == NULL ? NULL : stored_read(path, &(size_t){0});
         if (text != NULL) {

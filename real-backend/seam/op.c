@@ -39,6 +39,7 @@ void op_free_all(struct real_backend *backend)
         op_free(backend->given);
         backend->given = NULL;
     }
+    upload_free(backend);
     free(backend->ids);
     backend->ids = NULL;
 }

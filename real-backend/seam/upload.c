@@ -6,12 +6,15 @@
 #include <errno.h>
 #include <stdio.h>
 
+#define BREAKS_MAX 2 /* in a row; a file that breaks the session must not starve the run */
+
 enum copy_state { COPY_DUE, COPY_STORED, COPY_FAILED };
 
 struct copy {
     size_t done; /* bytes that the node has confirmed */
     enum copy_state state;
-    bool in_place; /* they are in the file itself, not in its replacement */
+    unsigned breaks; /* of the session, with a piece of it in flight */
+    bool in_place;   /* they are in the file itself, not in its replacement */
 };
 
 struct upload_file {
@@ -95,6 +98,17 @@ void upload_recheck(struct real_backend *backend)
     }
 }
 
+void upload_stop(struct real_backend *backend)
+{
+    for (struct upload_file *file = backend->uploads.files; file != NULL; file = file->next) {
+        for (uint32_t i = 0; i < backend->link_count; i++) {
+            if (file->copies[i].state == COPY_DUE) {
+                file->copies[i].state = COPY_FAILED;
+            }
+        }
+    }
+}
+
 static bool is_due(const struct upload_file *file, uint32_t node)
 {
     return !file->unusable && file->copies[node].state == COPY_DUE;
@@ -157,6 +171,7 @@ void upload_on_end(struct real_backend *backend, uint32_t node, const struct wir
     struct copy *copy = &slot->file->copies[node];
     if (end->code == CAU_RC_OK) {
         copy->done = slot->end;
+        copy->breaks = 0;
         copy->in_place |= slot->last;
         copy->state = copy->done == slot->file->size ? COPY_STORED : COPY_DUE;
     } else if (copy->in_place && end->error == ESPIPE) { /* the node has lost what it had */
@@ -172,7 +187,11 @@ void upload_on_end(struct real_backend *backend, uint32_t node, const struct wir
 
 void upload_on_broken(struct real_backend *backend, uint32_t node)
 {
-    backend->links[node].upload.n = 0;
+    struct upload_slot *slot = &backend->links[node].upload;
+    if (slot->n != 0 && slot->file != NULL && ++slot->file->copies[node].breaks >= BREAKS_MAX) {
+        slot->file->copies[node].state = COPY_FAILED;
+    }
+    slot->n = 0;
     for (struct upload_file *file = backend->uploads.files; file != NULL; file = file->next) {
         if (!file->copies[node].in_place) { /* a replacement is synced only at its end */
             file->copies[node].done = 0;

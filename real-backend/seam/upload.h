@@ -32,6 +32,9 @@ void upload_put(struct real_backend *backend, const char *key, const char *name,
 /* Tries failed copies again, and has the nodes confirm the stored ones. */
 void upload_recheck(struct real_backend *backend);
 
+/* Gives up the copies that are not stored yet. */
+void upload_stop(struct real_backend *backend);
+
 /* Sends the next piece to each node that is ready for one. */
 void upload_move(struct real_backend *backend);
 void upload_on_end(struct real_backend *backend, uint32_t node, const struct wire_said *end);

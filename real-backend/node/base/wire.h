@@ -135,7 +135,8 @@ struct wire_request {
                    RESUME: constraints of ours are left over */
     bool append, more; /* SAVE */
     bool pieces; /* FETCH, HISTORY: a file may come as several notes, and without a beginning whose
-                    wire_digest is in `arguments` under the note's name */
+                    wire_digest is in `arguments` under the note's name. A FETCH without `name`
+                    gets only what a successor needs */
     bool cluster;
     bool skip_checks; /* SCAN: of packages and space */
     bool lock;        /* LOOK: tell also the lock in this node's own copy of the CIB */
