@@ -13,6 +13,7 @@
 #include "core/shell/exit.h"
 #include "core/shell/report/report.h"
 #include "core/shell/text.h"
+#include "core/shell/trust.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -93,6 +94,7 @@ static void send_records(struct run *run)
     snprintf(name, sizeof name, "records-%" PRIu64 ".ndjson", status.epoch);
     real_backend_save(run->backend, name, records);
     run_downtime_save(run);
+    run_left_out_save(run);
     free(records);
 }
 
@@ -199,7 +201,10 @@ static int seam_wait(struct cau_backend *backend, cau_msec deadline, struct cau_
         run_note_votes(run, &ret->view);
         cau_screen_note(&run->screen.quorum, &ret->view);
     }
-    return rc;
+    if (rc > 0) {
+        run_waiting_on_event(&run->waiting, run, ret);
+    }
+    return run->waiting.exit_code == 0 ? rc : -ECANCELED;
 }
 
 static const struct cau_backend_ops seam_ops = {"real", seam_submit, seam_wait};
@@ -280,6 +285,7 @@ static char *saved_file(void *ctx, uint32_t index, char **ret_name)
     if (index == REPORT) {
         *ret_name = cau_sentence("%s", files[REPORT]);
         run_downtime_save(run);
+        run_left_out_save(run);
     } else if (index == RECORDS) {
         *ret_name = cau_sentence("records-%" PRIu64 ".ndjson", epoch);
     } else if (index == JOURNAL) {
@@ -312,7 +318,7 @@ static int read_script(const struct run *run, const char *path, char **ret)
     if (path == NULL || *ret != NULL) {
         return 0;
     }
-    *ret = cau_read_file(path, &size, &why);
+    *ret = cau_trust_read(path, &size, &why);
     if (*ret == NULL) {
         return run_say_why(run->request, why, CAU_EXIT_INPUT);
     }
@@ -397,6 +403,7 @@ int run_connect(struct run *run)
         .texts = run->texts,
         .report = saved_file,
         .say = say_sentence,
+        .on_reply = run_left_out_on_reply,
         .beat = show,
         .looked = run_downtime_look,
         .ctx = run,
@@ -407,6 +414,7 @@ int run_connect(struct run *run)
         return run_say_why(run->request, why, CAU_EXIT_UNREACHABLE);
     }
     real_texts_on_line(run->texts, on_update_line, run);
+    run_left_out_open(run);
     run->seam = (struct run_seam){{&seam_ops}, run};
     cau_sink_file_init(&run->records_out, stdout, false);
     run->driver = (struct cau_driver){.ops = &cau_decider_core,
@@ -437,13 +445,17 @@ int run_drive(struct run *run, enum cau_event_kind first)
         real_backend_tell_state(run->backend, i, ""); /* of the run that is dead */
     }
     cau_turn(&run->driver, &event);
-    int rc = cau_drive(&run->driver);
-    do_due(run);
+    run_waiting_begin(&run->waiting, run, first == CAU_EV_TAKEOVER);
+    int rc = 0;
+    if (run->waiting.exit_code == 0) {
+        rc = cau_drive(&run->driver);
+        do_due(run);
+    }
     end_view(run);
-    if (signals > 0 && !begun) {
+    if (run->waiting.exit_code != 0 || (signals > 0 && !begun)) {
         run_live_remove(&run->live);
         run->live_open = false;
-        return CAU_EXIT_CANCELED;
+        return run->waiting.exit_code != 0 ? run->waiting.exit_code : CAU_EXIT_CANCELED;
     }
     struct cau_status_run status = status_of(run);
     if (status.state != CAU_RUN_ENDED && (status.rests_until == 0 || rc != 0)) {
@@ -456,6 +468,7 @@ int run_drive(struct run *run, enum cau_event_kind first)
 
 void run_done(struct run *run)
 {
+    run_waiting_end(&run->waiting, run);
     cau_driver_done(&run->driver);
     if (run->backend != NULL) {
         asked = NULL;
@@ -490,5 +503,6 @@ void run_done(struct run *run)
     free(run->out);
     free(run->sites);
     cau_screen_done(&run->screen);
+    run_left_out_clear(&run->left_out);
     service_tracker_clear(&run->downtime.tracker);
 }

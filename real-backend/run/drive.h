@@ -8,7 +8,9 @@
 #include "real-backend/run/command.h"
 #include "real-backend/run/downtime/downtime.h"
 #include "real-backend/run/ends.h"
+#include "real-backend/run/left_out.h"
 #include "real-backend/run/live.h"
+#include "real-backend/run/waiting.h"
 #include "scenarios/format/plan.h"
 
 /* Stands between the driver and the real backend: what is due after a turn is done before the next
@@ -55,7 +57,9 @@ struct run {
     bool *out;            /* by node: suspended by us or not there, as the last view of it said */
     cau_msec *gone_since; /* by node: not in the membership since then; 0 = it is there */
     struct run_votes votes;
+    struct run_waiting waiting;
     struct run_downtime downtime;
+    struct run_left_out left_out;
     bool *states_due;        /* by node: the cluster does not know it yet */
     cau_msec other_heard_at; /* the coordinator that had the lock at first; 0 = nobody had it */
     bool other_is_silent;    /* ... for longer than a living one would be */

@@ -29,6 +29,8 @@ static void on_said(void *ctx, const struct wire_said *said)
     }
     if (strcmp(file->name, CAU_SERVICES_FILE) == 0) {
         run_downtime_merge(fetch->run, file->text);
+    } else if (strcmp(file->name, RUN_LEFT_OUT_FILE) == 0) {
+        run_left_out_merge(fetch->run, file->text);
     }
     history_records_add(&fetch->records, file->name, file->text);
     download_cache_put(&fetch->cache, file);

@@ -5,6 +5,7 @@
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/history/wait.h"
 #include "real-backend/run/holder.h"
+#include "real-backend/run/left_out.h"
 #include "real-backend/run/nodes.h"
 
 #include <inttypes.h>
@@ -306,6 +307,7 @@ static void print_text(const struct known *known)
     }
     CAU_TEXT(owed);
     say_owed(&owed, snapshot, false);
+    run_left_out_status(&owed, snapshot, known->told, false);
     fputs(owed.data, stdout);
     print_nodes(known);
 }
@@ -379,6 +381,7 @@ static char *json_of(const struct known *known)
                         cau_word_time(end.most, when), truth(end.late));
     }
     say_owed(&text, snapshot, true);
+    run_left_out_status(&text, snapshot, known->told, true);
     cau_text_printf(&text, ",\"Resting\":%s", truth(run_rests(snapshot, NULL)));
     cau_text_printf(&text, ",\"Quorate\":%s,\"Idle\":%s,\"Request\":\"%s\",\"Nodes\":[",
                     truth(snapshot->observer.quorate), truth(snapshot->idle),
@@ -418,7 +421,8 @@ int run_cmd_status(struct run_request *request)
     }
     int waited = request->wait_ms > 0 ? run_wait(request, &cluster, &answer) : 0;
     if (!request->quiet && waited != CAU_EXIT_UNREACHABLE) {
-        struct run_told *told = run_nodes_ask(&cluster, &answer.snapshot, false, NULL, NODES_MS);
+        struct run_told *told =
+            run_nodes_fetch(&cluster, &answer.snapshot, RUN_LEFT_OUT_FILE, NODES_MS);
         const struct known known = {&answer, &holder, told};
         code = run_holder_read(&holder, &answer.snapshot)
                    ? show(request, &known)

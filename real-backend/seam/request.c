@@ -1,6 +1,7 @@
 /* From the core's actions to the helper's requests, and from its answers to results: see
  * backend.h. */
 #include "real-backend/seam/backend.h"
+#include "real-backend/seam/reply.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -265,6 +266,7 @@ static void take_lock(struct real_backend *backend, struct op *op, const struct 
 void request_report_ended(struct real_backend *backend, struct op *op)
 {
     enum cau_result_code code = upload_result(backend);
+    upload_stop(backend); /* nothing may delay the release of the lock */
     if (code != CAU_RC_OK) {
         backend_say(backend, CAU_NO_NODE,
                     cau_sentence("no node has stored the whole report; keep the run directory"));
@@ -325,6 +327,14 @@ static void ended(struct real_backend *backend, struct op *op, struct op_part *p
 void request_said(struct real_backend *backend, struct op *op, struct op_part *part,
                   const struct wire_said *said)
 {
+    CAU_AT_END(real_reply_clear) struct real_reply reply = {0};
+    if (request_on_node(op->action.kind)) {
+        real_reply_redact(&reply, &backend->options, said);
+        said = &reply.said;
+        if (backend->options.on_reply != NULL) {
+            backend->options.on_reply(backend->options.ctx, &op->action, said);
+        }
+    }
     switch ((enum wire_kind)said->kind) {
     case WIRE_UPDATE:
         request_plugin_update(backend, op, &said->update);

@@ -263,6 +263,7 @@ static void merge(struct history_run *run, const struct snapshot *snapshot)
     offer_report(run, wire_text(folded));
     count_nodes(run);
     cau_downtime_parse(&run->downtime, run->report);
+    cau_left_out_parse(&run->left_out, run->report);
 
     const struct scn_json *result = result_of(run->tree);
     struct scn_json *first = parse(run->records, strcspn(run->records, "\n"));
@@ -337,6 +338,7 @@ void history_done(struct history *history)
         history_records_done(&run->files);
         scn_json_free(run->tree);
         cau_downtime_clear(&run->downtime);
+        cau_left_out_clear(&run->left_out);
         free(run->records);
         free(run->report);
     }

@@ -4,6 +4,7 @@
 
 #include "core/shell/owned.h"
 #include "core/shell/report/downtime_summary.h"
+#include "core/shell/report/left_out.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/history/records.h"
 #include "real-backend/run/nodes.h"
@@ -17,6 +18,7 @@ struct history_run {
     char start[32], duration[32], status[32]; /* "": not known */
     unsigned succeeded, failed, updates;      /* nodes, nodes, installed updates */
     struct cau_downtime downtime;             /* of the report */
+    struct cau_left_out left_out;             /* likewise */
     struct run_pairs copies, damaged;         /* node -> "", node -> file */
     struct history_records files;
     char *records, *report; /* report: NULL if nothing can be read */

@@ -22,6 +22,7 @@ static const struct column {
     {"LongestDownService", "longest_down_service", "Service down longest", false},
     {"LongestDownDuration", "longest_down_duration", "Its downtime", false},
     {"UnexpectedDowntime", "unexpected_downtime", "Unexpected downtime", false},
+    {"LeftOut", "left_out", "Left out", false},
 };
 #define COLUMNS (sizeof columns / sizeof *columns)
 
@@ -66,6 +67,7 @@ static void add_row(struct cau_text *ret, const struct history_run *run, add_cel
     char down[32];
     CAU_TEXT(unexpected);
     append_unexpected(&unexpected, &run->downtime);
+    CAU_OWNED char *left_out = cau_left_out_brief(&run->left_out);
     const char *const cells[COLUMNS] = {
         run->id,
         run->start,
@@ -78,7 +80,8 @@ static void add_row(struct cau_text *ret, const struct history_run *run, add_cel
         damaged.data,
         longest != NULL && longest->down_ms > 0 ? longest->name : "",
         longest != NULL ? cau_word_duration(longest->down_ms, down) : "",
-        unexpected.data};
+        unexpected.data,
+        left_out};
     for (size_t i = 0; i < COLUMNS; i++) {
         add(ret, &columns[i], cells[i]);
     }
@@ -104,7 +107,9 @@ static void as_text(struct cau_text *ret, const struct history *history, const c
         cau_text_say(ret, run->downtime.unexpected > 0 ? "  UNEXPECTED: " : "");
         CAU_TEXT(unexpected);
         append_unexpected(&unexpected, &run->downtime);
-        cau_text_printf(ret, "%s\n", unexpected.data);
+        CAU_OWNED char *left_out = cau_left_out_brief(&run->left_out);
+        cau_text_printf(ret, "%s%s%s\n", unexpected.data, *left_out != '\0' ? "  LEFT OUT: " : "",
+                        left_out);
     }
 }
 
@@ -149,7 +154,7 @@ static void as_csv(struct cau_text *ret, const struct history *history, const ch
 
 static void html_cell(struct cau_text *ret, const struct column *column, const char *value)
 {
-    bool alarm = column == &columns[COLUMNS - 1] && *value != '\0';
+    bool alarm = column >= &columns[COLUMNS - 2] && *value != '\0';
     cau_text_say(ret, alarm ? "<td class=\"bad\">" : "<td>");
     cib_escape(ret, value);
 }
