@@ -6,6 +6,7 @@
  * whole one. A flood is ended in any case. */
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/base/owner.h"
+#include "real-backend/node/base/self.h"
 #include "real-backend/node/plugin/plugin.h"
 
 #include <errno.h>
@@ -398,8 +399,10 @@ static void run_it(struct ear *ear, const char *path, const char *input)
     if (rc < 0) {
         ear->end->code = CAU_RC_FAILED;
         ear->end->error = -rc;
-        ear->end->text = cau_sentence("plug-in %s: %s cannot be started: %s", ear->order->name,
-                                      path, strerror(-rc));
+        CAU_OWNED char *why = strcmp(path, PLUGIN_SELF) == 0
+                                  ? node_self_exec_error(-rc)
+                                  : cau_sentence("%s cannot be started: %s", path, strerror(-rc));
+        ear->end->text = cau_sentence("plug-in %s: %s", ear->order->name, why);
         report_silence(ear);
         return;
     }

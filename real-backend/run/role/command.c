@@ -1,6 +1,7 @@
 /* `caucus role`: adds, changes, shows and removes the self-updating role. */
 #include "core/cli/calendar.h"
 #include "core/cli/help.h"
+#include "core/cli/options_notes.h"
 #include "core/shell/exit.h"
 #include "core/shell/owned.h"
 #include "real-backend/capture/scenario.h"
@@ -238,6 +239,27 @@ static void note_zone(const struct run_request *request, const char *what, char 
     }
 }
 
+/* Names what the role is about to lose, and what is probably not meant. */
+static void note_changes(const struct task *task)
+{
+    const struct run_request *request = task->request;
+    const struct cau_options *options = &request->options;
+    const struct cau_value old_rules = {
+        .kind = CAU_VALUE_NAMES, .names = task->role.schedule, .count = task->role.rule_count};
+    const struct cau_value new_rules = {
+        .kind = CAU_VALUE_NAMES, .names = request->schedule, .count = request->rule_count};
+    CAU_AT_END(cau_options_done) struct cau_options stored = {0};
+    if (task->role.there && cau_options_init(&stored) == 0 &&
+        role_options(&task->role, NULL, &stored) == 0) {
+        cau_options_note_dropped("role", &stored, options, "the role");
+    }
+    if (request->rule_count > 0) {
+        cau_note_dropped("role", "schedule", &old_rules, &new_rules, "the role");
+    }
+    cau_options_note_warnings("role", options,
+                              options->plugin_name_count > 0 ? options->plugin_name_count : 1);
+}
+
 static void note_secrets(const struct run_request *request)
 {
     const struct cau_options *options = &request->options;
@@ -267,6 +289,7 @@ static int set(struct task *task)
     if (profile == NULL) {
         return code != 0 ? code : run_say_why(request, NULL, CAU_EXIT_INTERNAL);
     }
+    note_changes(task);
     note_secrets(request);
     note_zone(request, "schedule", request->schedule, request->rule_count);
     note_zone(request, "window", request->options.windows, request->options.window_count);

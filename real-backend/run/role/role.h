@@ -50,7 +50,7 @@ int role_write(const struct role_place *place, const char *action, const struct 
 int role_mark_begun(const struct role *role, const struct role_place *place);
 /* Notes that it has ended, with this exit code. */
 int role_mark_ended(const struct role_place *place, int code);
-/* Sets in `options` what the role says. */
+/* Sets in `options` what the role says. Prints nothing if `place` is NULL. */
 int role_options(const struct role *role, const struct role_place *place,
                  struct cau_options *options);
 

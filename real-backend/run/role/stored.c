@@ -163,7 +163,7 @@ int role_options(const struct role *role, const struct role_place *place,
     CAU_OWNED char *why = NULL;
     int fd = role_profile_file(role, path), rc = scenario_profile_read(path, options, &why);
     close(fd);
-    if (rc != 0) {
+    if (rc != 0 && place != NULL) {
         run_say(place->request,
                 "the options in the role%s; `role set --profile FILE` replaces them",
                 why != NULL ? why + strlen(path) : "");
