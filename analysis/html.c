@@ -247,8 +247,7 @@ static void say_story(FILE *to, const struct run_node *node)
         before = *more[i] ? " " : before;
     }
     if (node->trial_detail) {
-        markup_say(to, "%s%s: %s.", before, node->trial_boot ? "Trial boot" : "No trial boot",
-                   node->trial_detail);
+        markup_say(to, "%sRestart: %s.", before, node->trial_detail);
         before = " ";
     }
     if (!*before) {

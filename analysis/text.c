@@ -106,8 +106,7 @@ static void say_node(FILE *to, const struct run *run, const struct run_node *nod
         fprintf(to, "  restarted by %s, soft restart %s\n", node->boot, node->soft);
     }
     if (node->trial_detail) {
-        fprintf(to, "  %s: %s\n", node->trial_boot ? "trial boot" : "no trial boot",
-                node->trial_detail);
+        fprintf(to, "  restart: %s\n", node->trial_detail);
     }
     for (size_t i = 0; i < node->omission_count; i++) {
         fprintf(to, "  LEFT OUT (%s): %s\n", node->omissions[i].kind, node->omissions[i].message);

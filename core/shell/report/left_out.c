@@ -6,6 +6,8 @@
 
 #include <cjson/cJSON.h>
 
+#define LINES_BYTES 4096 /* a mail must have room for the rest of the summary */
+
 static const char *const kinds[CAU_OMISSION_KINDS] = {
     [CAU_OMISSION_HELD] = "held",         [CAU_OMISSION_BLOCKED] = "blocked",
     [CAU_OMISSION_EXCLUDED] = "excluded", [CAU_OMISSION_SOURCE] = "source",
@@ -107,11 +109,13 @@ char *cau_left_out_brief(const struct cau_left_out *left_out)
 
 void cau_left_out_append(struct cau_text *out, const struct cau_left_out *left_out, size_t max)
 {
-    for (size_t i = 0; i < left_out->count && i < max; i++) {
+    size_t i = 0;
+    for (size_t start = out->size;
+         i < left_out->count && i < max && out->size - start < LINES_BYTES; i++) {
         cau_text_printf(out, "%-9s %s: %s\n", i == 0 ? "Left out" : "", left_out->list[i].nodes,
                         left_out->list[i].message);
     }
-    if (left_out->count > max) {
-        cau_text_printf(out, "%-9s and %zu more: see the report\n", "", left_out->count - max);
+    if (left_out->count > i) {
+        cau_text_printf(out, "%-9s and %zu more: see the report\n", "", left_out->count - i);
     }
 }

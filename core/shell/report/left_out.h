@@ -48,7 +48,8 @@ void cau_left_out_clear(struct cau_left_out *left_out);
 /* "held, source on 2 nodes"; "" if nothing was left out. malloc'd. */
 char *cau_left_out_brief(const struct cau_left_out *left_out);
 
-/* A line "Left out  n1, n2: MESSAGE" for each; beyond `max` lines, the number of the others. */
+/* A line "Left out  n1, n2: MESSAGE" for each; beyond `max` lines or 4 KiB, the number of the
+ * others. */
 void cau_left_out_append(struct cau_text *out, const struct cau_left_out *left_out, size_t max);
 
 #endif

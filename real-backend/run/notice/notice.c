@@ -17,10 +17,11 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define HELD_UP_MS  300000 /* what lasts so long will hardly mend itself */
-#define PROGRESS_MS 60000
-#define LINGER_MS   5000
-#define UNDELIVERED "undelivered.txt"
+#define HELD_UP_MS          300000 /* what lasts so long will hardly mend itself */
+#define PROGRESS_MS         60000
+#define LINGER_MS           5000
+#define HEADLINE_DETAIL_MAX 300
+#define UNDELIVERED         "undelivered.txt"
 
 struct receiver {
     struct cau_hook hook;
@@ -387,7 +388,8 @@ static char *say_end(struct run *run, const struct cau_status_run *status)
         fprintf(file, "%s %s", status->why != CAU_WHY_NONE ? ";" : ":", warning);
         run->notices->unexpected = cau_sentence("%s", downtime.services->name);
     }
-    if (left_out.count > 0) { /* most receivers get this line only */
+    /* most receivers get this line only */
+    if (left_out.count > 0 && strlen(left_out.list[0].message) <= HEADLINE_DETAIL_MAX) {
         fprintf(file, "%s %s%s", status->why != CAU_WHY_NONE || downtime.unexpected > 0 ? ";" : ":",
                 left_out.list[0].message, left_out.count > 1 ? "; more in the report" : "");
     }
