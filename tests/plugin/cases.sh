@@ -19,6 +19,7 @@ ask() { # VERB [name=VERSION | Argument=VALUE]...
     for word; do
         shift
         case $word in
+        pending-restart) set -- "$@" --update "$word" ;;
         [a-z]*) set -- "$@" --update "$(id_of "$word")" ;;
         *) set -- "$@" "$word" ;;
         esac
@@ -234,10 +235,14 @@ cases_of_interruptions() {
     offers "after which nothing is left" ""
 }
 
-common_cases() {
+prepare_node() {
     prepare_runs
     mkdir -p "$root/srv/node/etc" "$root/srv/node/var/lib" "$root/var/lib/caucus"
     ln -s /etc/os-release "$root/srv/node/etc"
     ln -s /var/lib/caucus "$root/srv/node/var/lib"
+}
+
+common_cases() {
+    prepare_node
     for topic in choice installing versions conflicts space scripts interruptions; do "cases_of_$topic"; done
 }

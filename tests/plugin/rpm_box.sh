@@ -33,7 +33,7 @@ repository_add() {
         >"$root/etc/yum.repos.d/$1.repo"
 }
 
-build() { # also by variable: header (a line of the spec), posttrans, bytes (of its file)
+build() { # also by variable: header (a line of the spec), posttrans, bytes (of its file), reboot (with fix)
     folder=/${place-usr/share/$1}
     cat >"$root/tmp/spec" <<END
 Name: $1
@@ -66,7 +66,8 @@ END
         -D '_build_name_fmt %{NVRA}.rpm' /tmp/spec
     [ -z "${fix-}" ] || advisories="${advisories-}<update type='security' version='1'><id>FIX-$1</id>
         <title>$1</title><severity>$fix</severity><pkglist><collection>
-        <package name='$1' version='$2' release='1' epoch='0' arch='noarch'/></collection></pkglist></update>"
+        <package name='$1' version='$2' release='1' epoch='0' arch='noarch'>
+        ${reboot:+<reboot_suggested>$reboot</reboot_suggested>}</package></collection></pkglist></update>"
 }
 
 publish() {

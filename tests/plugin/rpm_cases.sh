@@ -24,7 +24,9 @@ cases_of_sources() {
     dead_source on
     ask Scan
     rm -r "$root/srv/dead"
+    echo skip_if_unavailable=1 >>"$root/etc/yum.repos.d/dead.repo"
     ask Scan
+    notes "an optional source that has died is named" source ": dead$"
     offers "a source that has died is left out" "$long=1:0.5 grave=2"
     update "$long=1:0.5" grave=2
     succeeds "and the others are installed: a long name, an epoch"
@@ -33,7 +35,7 @@ cases_of_sources() {
     fails "unless all sources are needed" "cannot be read: dead$"
     dead_source off
     rm -r "$root/srv/updates/repodata"
-    ask Scan
+    ask Scan DeadSource=skip
     fails "no source at all is not the same as no updates" "cannot be read: updates$"
 }
 

@@ -75,7 +75,7 @@ index main Debian stable
 mv "$root/etc/apt/sources.list.d/security.list" "$root/srv"
 apt Scan Select=security
 check "without a security archive there is nothing, and that is told" \
-    "$ids == [] and $result == \"ok\" and any(.[]; .note == \"security\")"
+    "$ids == [] and $result == \"ok\" and any(.[]; .note == \"security\") and any(.[]; .note == \"source\")"
 mv "$root/srv/security.list" "$root/etc/apt/sources.list.d"
 apt Scan "Query=tb-new*,tb-app"
 check "a query, closed over what it needs" \

@@ -96,6 +96,26 @@ touch "$root/run/fixed"
 trixie Install tool=2.1
 says "asks for a restart once dpkg alone has finished it" tool=2.1 .restart
 
+for next in 2.2 2.3; do
+    postinst='test -e /run/fixed' package trixie tool $next-1
+    publish trixie
+    rm "$root/run/fixed"
+    trixie Scan && trixie Stage tool=$next && trixie Install tool=$next
+    touch "$root/run/fixed"
+    if [ $next = 2.2 ]; then
+        inside dpkg --configure -a >/dev/null
+        trixie Scan
+        offers "an upgrade that was finished by hand still owes its restart" pending-restart
+        trixie Install pending-restart
+        says "and gets it" pending-restart .restart
+    else
+        manager=apt ask Install tool=$next
+        says "so does one that the plug-in apt finishes" tool=$next .restart
+    fi
+    trixie Scan
+    offers "but only once" ""
+done
+
 if [ -x "$CAUCUS_BUILD/bin/caucus-run" ]; then
     prepare_runs
     mkdir -p "$root/srv/node/etc" "$root/srv/node/run" "$root/srv/node/var/lib"

@@ -1,15 +1,17 @@
 /* The plug-in apt: its arguments, and which verb does what. See apt.h, real-backend/UPDATES.md. */
 #include "real-backend/node/apt/apt.h"
 
+#include "real-backend/node/packages/restart.h"
+
 static const struct plugin_argument arguments[] = {
     {"Select", "all", "all, or security: only updates that the security archive offers", false},
     {"Query", "", "patterns of package names, separated by commas: only these, and what they need",
      false},
+    {"Exclude", "", PKG_EXCLUDE, false},
     {"Conffiles", "keep", APT_CONFFILES, false},
     {"LockWait", PKG_LOCK_WAIT, APT_LOCK_WAIT, false},
     {"AllowRemove", "false", "true: updates may remove packages", false},
-    {"NeedRestart", "true", "true: ask needrestart, where it is installed, for a needed restart",
-     false},
+    {"NeedRestart", "true", "true: restart the node if services still run replaced files", false},
 };
 
 static const char *const verbs[] = {"Capabilities", "Scan", "Stage", "Install", "Probe"};
@@ -24,12 +26,14 @@ void apt_answer(const struct plugin_request *request, const struct apt_release *
     struct apt_options options = {.release = release};
     bool good = pkg_options_read(&options.common, request) &&
                 pkg_one_of(request, "Conffiles", "keep", "new", "keep", &options.conffiles_new);
-    if (good && request->verb == PLUGIN_PROBE) {
+    if (good && pkg_is_restart_request(request)) {
+        apt_answer_restart(request, &options);
+    } else if (good && request->verb == PLUGIN_PROBE) {
         apt_probe(request);
     } else if (good && pkg_is_root("apt")) {
         answers[request->verb](request, &options);
     }
-    pkg_words_done(&options.common.query);
+    pkg_options_clear(&options.common);
 }
 
 static void answer(const struct plugin_request *request)

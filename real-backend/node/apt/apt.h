@@ -66,6 +66,9 @@ bool apt_parse_madison(const char *output, const char *name, const char *version
 /* Do these origins belong to security updates: Debian's label, or an archive called *-security? */
 bool apt_origin_is_security(const char *origins);
 
+/* Is it a package with a kernel image, not one that only depends on the newest? */
+bool apt_is_kernel(const char *name);
+
 /* Is the package one whose change usually wants a restart? */
 bool apt_name_wants_restart(const char *name);
 
@@ -101,6 +104,8 @@ void apt_failures_done(struct apt_failures *failures);
 
 /* What needrestart -b tells: the reason for a restart, malloc'd, or NULL when there is none. */
 char *apt_parse_needrestart(const char *output);
+/* The same, of services only. */
+char *apt_parse_stale_services(const char *output);
 
 /* ---- the tools (tools.c) ---- */
 
@@ -116,6 +121,8 @@ struct apt_release {
 struct apt_options {
     const struct apt_release *release; /* or NULL */
     struct pkg_options common;
+    struct pkg_words
+        frozen; /* what simulations must not change: NAME=VERSION, or NAME- if absent */
     bool conffiles_new;
     bool prefer_security; /* of two newer versions the one that a security archive has */
 };
@@ -165,6 +172,20 @@ char *apt_sentence(const char *what, const struct apt_run *run);
  * or a sentence with each file system that is too full. */
 char *apt_room_lacks(const struct apt_state *state, const struct apt_changes *changes,
                      const struct pkg_words *repairs);
+
+/* ---- restarts (restart.c) ---- */
+
+/* Why everything just installed needs a restart, going by what runs; malloc'd, or NULL. */
+char *apt_needrestart(const struct apt_options *options);
+
+/* Write and remove APT_BEGUN. It also records whether a release upgrade is unfinished. */
+void apt_mark_begun(const struct apt_options *options);
+void apt_mark_finished(void);
+bool apt_release_begun(const struct apt_options *options);
+
+/* For a scan that has found nothing, and the request that follows: see packages/restart.h. */
+void apt_offer_restart(const struct plugin_request *request, const struct apt_options *options);
+void apt_answer_restart(const struct plugin_request *request, const struct apt_options *options);
 
 /* ---- the verbs ---- */
 

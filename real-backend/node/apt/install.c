@@ -16,8 +16,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#define NEEDRESTART_MS 300000
-
 /* ---- running apt-get ---- */
 
 /* A package whose turn is over: what was printed since it began is kept under its name. */
@@ -108,7 +106,7 @@ static bool is_staged(struct apt_work *work, const struct pkg_words *ids, const 
     bool in_place = false;
     work->why = apt_missing(&missing, &in_place, NULL, work->options, ids);
     if (work->why == NULL && missing.count > 0) {
-        CAU_OWNED char *names = pkg_words_join(&missing, ", ");
+        CAU_OWNED char *names = pkg_name_some(&missing);
         work->why =
             cau_sentence("not downloaded, which an installation does not do: %s", wire_text(names));
     }
@@ -124,12 +122,6 @@ static bool commit(struct apt_work *work)
     return work->why == NULL;
 }
 
-static void note_finished(void)
-{
-    CAU_OWNED char *path = node_path(APT_BEGUN);
-    unlink(path);
-}
-
 static void run_install(struct apt_work *work, const struct pkg_words *ids, const char *how,
                         bool again)
 {
@@ -140,10 +132,10 @@ static void run_install(struct apt_work *work, const struct pkg_words *ids, cons
     /* new packages are only what others need: apt may remove them later, old kernels above all */
     pkg_words_of(&argv, "-oAPT::Get::Mark-Auto=true install");
     apt_add_ids(&argv, ids);
-    node_write(APT_BEGUN, "");
+    apt_mark_begun(work->options);
     apt_call(&run, &argv, work->options, on_line, work);
     if (run.status == 0) {
-        note_finished();
+        apt_mark_finished();
     }
     read_failures(work, run.errors);
     if (run.status != 0 && work->failures.count == 0) {
@@ -173,7 +165,7 @@ static void install_all(struct apt_work *work)
     } else if (work->why == NULL && ids.count == 0 && node_has(APT_BEGUN)) {
         CAU_OWNED char *left = node_packages_unfinished();
         if (left == NULL) { /* the repair has done it all */
-            note_finished();
+            apt_mark_finished();
         }
     }
     pkg_words_done(&ids);
@@ -186,6 +178,7 @@ static void install_all(struct apt_work *work)
 
 struct wish {
     char *required, *packages; /* the two files, or NULL */
+    bool release;              /* a release upgrade is begun or to begin, by whichever plug-in */
 };
 
 static void wish_read(struct wish *ret)
@@ -216,7 +209,7 @@ static bool named_in(const char *packages, const char *name)
 static char *common_reason(const struct apt_work *work, const struct wish *before,
                            const struct wish *after)
 {
-    if (work->options->release != NULL && !node_has(APT_BEGUN)) {
+    if (before->release && !node_has(APT_BEGUN)) {
         return cau_sentence("the node has a new release");
     }
     bool named = false;
@@ -229,20 +222,12 @@ static char *common_reason(const struct apt_work *work, const struct wish *befor
     return NULL;
 }
 
-static char *ask_needrestart(const struct apt_options *options)
-{
-    const char *const argv[] = {"needrestart", "-b", "-r", "l", NULL};
-    NODE_TOOL tool = {.argv = argv, .limit_ms = NEEDRESTART_MS, .steady = true};
-    bool answered = options->common.need_restart && node_tool_run(&tool) == 0 && tool.status == 0;
-    return answered ? apt_parse_needrestart(tool.output) : NULL;
-}
-
 static void report_installed(const struct apt_work *work, const struct wish *before)
 {
     CAU_AT_END(wish_done) struct wish after = {0};
     wish_read(&after);
     CAU_OWNED char *all = common_reason(work, before, &after);
-    all = all != NULL ? all : ask_needrestart(work->options);
+    all = all != NULL ? all : apt_needrestart(work->options);
     if (all != NULL) {
         plugin_say_note("restart", "%s", all);
     }
@@ -270,6 +255,7 @@ void apt_install(const struct plugin_request *request, const struct apt_options 
     struct wish before;
     if (apt_work_init(&work, request, options)) {
         wish_read(&before);
+        before.release = options->release != NULL || apt_release_begun(options);
         install_all(&work);
         work.ended = pkg_asked_to_end();
         report_installed(&work, &before);

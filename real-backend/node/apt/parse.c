@@ -301,6 +301,15 @@ bool apt_origin_is_security(const char *origins)
     return false;
 }
 
+bool apt_is_kernel(const char *name)
+{
+    static const char *const patterns[] = {"linux-image-[0-9]*", "linux-image-unsigned-[0-9]*",
+                                           "pve-kernel-[0-9]*", "proxmox-kernel-[0-9]*",
+                                           "raspberrypi-kernel"};
+    return pkg_fits_one(patterns, sizeof patterns / sizeof *patterns, name) &&
+           strstr(name, "-dbg") == NULL;
+}
+
 bool apt_name_wants_restart(const char *name)
 {
     static const char *const patterns[] = {
@@ -313,7 +322,8 @@ bool apt_name_wants_restart(const char *name)
         "dbus",
         "dbus-daemon",
     };
-    return pkg_fits_one(patterns, sizeof(patterns) / sizeof(patterns[0]), name);
+    return apt_is_kernel(name) ||
+           pkg_fits_one(patterns, sizeof(patterns) / sizeof(patterns[0]), name);
 }
 
 bool apt_id_scan(const char *id, char **ret_name, char **ret_version)

@@ -16,24 +16,11 @@
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/packages/room.h"
 
-#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
 /* ---- what is unpacked ---- */
-
-static bool is_kernel(const char *name)
-{
-    static const char *const patterns[] = {"linux-image-[0-9]*", "linux-image-unsigned-[0-9]*",
-                                           "pve-kernel-[0-9]*", "proxmox-kernel-[0-9]*"};
-    for (size_t i = 0; i < sizeof(patterns) / sizeof(patterns[0]); i++) {
-        if (fnmatch(patterns[i], name, 0) == 0 && strstr(name, "-dbg") == NULL) {
-            return true;
-        }
-    }
-    return false;
-}
 
 static void unpack(struct room *room, const struct apt_change *change, uint64_t before)
 {
@@ -112,7 +99,7 @@ static void unpack_all(struct room *room, const struct apt_state *state,
         const struct apt_change *change = &changes->list[i];
         const struct apt_package *package = apt_state_find(state, change->name);
         uint64_t old = package == NULL || *change->old == '\0' ? 0 : package->installed;
-        if (package == NULL || *change->old == '\0' || is_kernel(change->name)) {
+        if (package == NULL || *change->old == '\0' || apt_is_kernel(change->name)) {
             unpack_to_usr(room, change, old);
         } else {
             pkg_words_say(&argv, "%s", package->full);
@@ -149,11 +136,11 @@ static void boot_all(struct room *room, const struct apt_state *state,
     uint64_t kernels = 0, initrds = 0;
     bool renews = false;
     for (uint32_t i = 0; i < changes->count; i++) {
-        kernels += is_kernel(changes->list[i].name);
+        kernels += apt_is_kernel(changes->list[i].name);
         renews = renews || renews_initrd(state, changes->list[i].name);
     }
     for (uint32_t i = 0; i < repairs->count; i++) {
-        initrds += is_kernel(repairs->list[i]);
+        initrds += apt_is_kernel(repairs->list[i]);
         renews = renews || renews_initrd(state, repairs->list[i]);
     }
     initrds += kernels + (renews ? 1 : 0);

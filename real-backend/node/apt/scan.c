@@ -11,7 +11,6 @@
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/base/job.h"
 
-#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,14 +26,15 @@ struct scan {
     struct pkg_words chosen;    /* NAME=VERSION */
     struct pkg_words repairs;   /* names of what dpkg has begun and not finished */
     struct pkg_words drift;     /* sentences */
+    struct pkg_words lost_pins; /* names that cannot get the run's version */
+    struct pkg_words excluded;  /* names that Exclude fits and apt would change */
     bool narrowed;              /* `chosen` is not simply all of `upgrade` */
 };
 
 static bool is_selected(const struct scan *scan, const struct apt_change *change)
 {
-    const struct pkg_words *query = &scan->options.common.query;
-    bool selected = query->count == 0 || pkg_words_fit(query, change->name);
-    return selected && (!scan->options.common.security || apt_origin_is_security(change->origins));
+    return pkg_is_queried(&scan->options.common, change->name) &&
+           (!scan->options.common.security || apt_origin_is_security(change->origins));
 }
 
 /* The run has another version of it than apt would take, or apt would leave it alone. */
@@ -42,7 +42,7 @@ static void choose_pinned(struct scan *scan, const char *name, const char *pin)
 {
     const struct apt_package *package = apt_state_find(&scan->state, name);
     const char *here = package == NULL ? "" : package->version;
-    if (strcmp(here, pin) == 0) {
+    if (strcmp(here, pin) == 0 || pkg_is_excluded(&scan->options.common, name)) {
         return;
     }
     if (*here != '\0' && !apt_older(here, pin)) {
@@ -55,6 +55,7 @@ static void choose_pinned(struct scan *scan, const char *name, const char *pin)
     } else {
         pkg_words_say(&scan->drift, "%s: the run has %s, which this node cannot get%s%s", name, pin,
                       *here != '\0' ? "; it stays at " : "", here);
+        pkg_words_add_once(&scan->lost_pins, name);
     }
 }
 
@@ -142,34 +143,40 @@ static char *close_set(struct scan *scan)
     return why;
 }
 
-/* A pattern that fits no package is a misspelt one. */
 static void say_unknown(const struct scan *scan)
 {
-    PKG_WORDS unknown = {0};
-    for (uint32_t i = 0; i < scan->options.common.query.count; i++) {
-        const char *pattern = scan->options.common.query.list[i];
-        bool known = false;
-        for (uint32_t k = 0; k < scan->state.count && !known; k++) {
-            known = fnmatch(pattern, scan->state.list[k].name, 0) == 0;
-        }
-        if (!known) {
-            pkg_words_say(&unknown, "%s", pattern);
-        }
+    PKG_WORDS known = {0};
+    for (uint32_t i = 0; i < scan->state.count; i++) {
+        pkg_words_say(&known, "%s", scan->state.list[i].name);
     }
-    pkg_say_names("query", "no package on this node fits Query", &unknown);
+    pkg_words_append(&known, &scan->excluded);
+    pkg_note_unmatched(&scan->options.common, &known);
 }
 
 static void say_held(const struct scan *scan)
 {
+    const struct pkg_options *options = &scan->options.common;
     PKG_WORDS held = {0}, kept = {0};
     for (uint32_t i = 0; i < scan->upgrade.kept.count; i++) {
         const char *name = scan->upgrade.kept.list[i];
         const struct apt_package *package = apt_state_find(&scan->state, name);
         bool hold = package != NULL && strcmp(package->want, "hold") == 0;
-        pkg_words_say(hold ? &held : &kept, "%s", name);
+        if (pkg_is_queried(options, name) && !pkg_words_have(&scan->excluded, name)) {
+            pkg_words_say(hold ? &held : &kept, "%s", name);
+        }
     }
     pkg_say_names("held", "on hold, not updated", &held);
     pkg_say_names("kept", "apt keeps these back", &kept);
+    pkg_say_names("excluded", "excluded from this run", &scan->excluded);
+    pkg_say_names("blocked", "the version of the other nodes is not available", &scan->lost_pins);
+}
+
+/* Does the installed version have a kernel image? Vendors name such packages as they like. */
+static bool has_kernel_image(const struct apt_package *package)
+{
+    CAU_OWNED char *files =
+        package == NULL ? NULL : node_read("/var/lib/dpkg/info/%s.list", package->full);
+    return strstr(wire_text(files), "\n/boot/vmlinu") != NULL;
 }
 
 /* By its name, or because the version that is here asked for one when it was installed. */
@@ -183,7 +190,8 @@ static bool wants_restart(const char *name)
 static void offer_change(const struct scan *scan, const struct apt_change *change)
 {
     const struct apt_package *package = apt_state_find(&scan->state, change->name);
-    bool restart = scan->options.release != NULL || wants_restart(change->name);
+    bool restart =
+        scan->options.release != NULL || wants_restart(change->name) || has_kernel_image(package);
     CAU_OWNED char *id = cau_sentence("%s=%s", change->name, change->version);
     CAU_OWNED char *title = cau_sentence("%s %s", change->name, change->version);
     CAU_OWNED char *description =
@@ -246,6 +254,15 @@ static char *refresh(const struct apt_options *options)
     return run.status == 0 ? NULL : apt_sentence("apt-get update", &run);
 }
 
+static bool has_security_label(const struct apt_options *options)
+{
+    PKG_WORDS argv = {0};
+    CAU_AT_END(apt_run_done) struct apt_run run = {0};
+    pkg_words_of(&argv, "apt-cache policy");
+    apt_call(&run, &argv, options, NULL, NULL);
+    return strstr(run.output, "l=Debian-Security") != NULL;
+}
+
 /* What apt would do. It refuses a preference for archives that its sources do not have; a label
  * may still tell which updates are for security. NULL, or a sentence. */
 static char *upgrade(struct scan *scan)
@@ -258,8 +275,64 @@ static char *upgrade(struct scan *scan)
         scan->options.prefer_security = false;
         plugin_say_note("security", "none of apt's sources is an archive called *-security");
         why = apt_simulate(&scan->upgrade, &scan->options, "dist-upgrade", NULL, false);
+        if (!has_security_label(&scan->options)) {
+            plugin_say_note("source", "apt has no source of security updates");
+        }
     }
     return why;
+}
+
+/* Keeps a package as it is from now on, if Exclude fits it. */
+static void freeze(struct scan *scan, const char *name)
+{
+    if (!pkg_is_excluded(&scan->options.common, name) || pkg_words_have(&scan->excluded, name)) {
+        return;
+    }
+    const struct apt_package *package = apt_state_find(&scan->state, name);
+    if (package == NULL || *package->version == '\0' ||
+        strcmp(package->status, "config-files") == 0) {
+        pkg_words_say(&scan->options.frozen, "%s-", name);
+    } else {
+        pkg_words_say(&scan->options.frozen, "%s=%s", name, package->version);
+    }
+    pkg_words_say(&scan->excluded, "%s", name);
+}
+
+/* True if `changes` touch an excluded package that was not yet frozen. */
+static bool freeze_excluded(struct scan *scan, const struct apt_changes *changes)
+{
+    uint32_t before = scan->excluded.count;
+    for (uint32_t i = 0; i < changes->count; i++) {
+        freeze(scan, changes->list[i].name);
+    }
+    for (uint32_t i = 0; i < changes->removed.count; i++) {
+        freeze(scan, changes->removed.list[i]);
+    }
+    return scan->excluded.count > before;
+}
+
+/* apt itself keeps back what needs a frozen package, or finds another way, which is checked again.
+ */
+static char *upgrade_without_excluded(struct scan *scan)
+{
+    char *why = upgrade(scan);
+    while (why == NULL && freeze_excluded(scan, &scan->upgrade)) {
+        apt_changes_done(&scan->upgrade);
+        why = apt_simulate(&scan->upgrade, &scan->options, "dist-upgrade", NULL, false);
+    }
+    return why;
+}
+
+/* An older, pinned version may need what the newest does not. */
+static char *check_excluded(const struct scan *scan)
+{
+    for (uint32_t i = 0; i < scan->changes.count; i++) {
+        const char *name = scan->changes.list[i].name;
+        if (pkg_is_excluded(&scan->options.common, name)) {
+            return cau_sentence("the selected updates need %s, which Exclude leaves out", name);
+        }
+    }
+    return NULL;
 }
 
 /* All but the offer. NULL, or a sentence. */
@@ -267,7 +340,7 @@ static char *look(struct scan *scan)
 {
     char *why = refresh(&scan->options);
     why = why != NULL ? why : apt_state_read(&scan->state);
-    why = why != NULL ? why : upgrade(scan);
+    why = why != NULL ? why : upgrade_without_excluded(scan);
     if (why == NULL && scan->options.release != NULL) {
         why = scan->options.release->arrives(scan->request, &scan->upgrade);
     }
@@ -281,6 +354,7 @@ static char *look(struct scan *scan)
     for (uint32_t i = 0; i < scan->drift.count; i++) {
         plugin_say_note("drift", "%s", scan->drift.list[i]);
     }
+    why = why != NULL ? why : check_excluded(scan);
     why = why != NULL ? why : pkg_check_removals(&scan->changes.removed, &scan->options.common);
     if (why == NULL && scan->changes.count > 0) {
         struct pkg_words ids = {0}, files = {0};
@@ -315,6 +389,9 @@ void apt_scan(const struct plugin_request *request, const struct apt_options *op
         for (uint32_t i = 0; i < scan.repairs.count; i++) {
             offer_repair(apt_state_find(&scan.state, scan.repairs.list[i]));
         }
+        if (scan.changes.count == 0 && scan.repairs.count == 0) {
+            apt_offer_restart(request, options);
+        }
         plugin_say_ok();
     }
     apt_state_done(&scan.state);
@@ -323,4 +400,7 @@ void apt_scan(const struct plugin_request *request, const struct apt_options *op
     pkg_words_done(&scan.chosen);
     pkg_words_done(&scan.repairs);
     pkg_words_done(&scan.drift);
+    pkg_words_done(&scan.lost_pins);
+    pkg_words_done(&scan.excluded);
+    pkg_words_done(&scan.options.frozen);
 }

@@ -163,6 +163,7 @@ char *apt_simulate(struct apt_changes *ret, const struct apt_options *options, c
     }
     pkg_words_say(&argv, "%s", verb);
     apt_add_ids(&argv, words);
+    apt_add_ids(&argv, &options->frozen);
     run_once(&run, &argv, false, QUERY_MS, NULL, NULL);
     *ret = (struct apt_changes){0};
     if (run.status == 0) {

@@ -1,6 +1,8 @@
 /* What apt, dpkg and needrestart say when something is wrong, taken apart: see apt.h. */
 #include "real-backend/node/apt/apt.h"
 
+#include "real-backend/node/packages/restart.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -127,30 +129,38 @@ void apt_failures_done(struct apt_failures *failures)
     *failures = (struct apt_failures){0};
 }
 
-/* NEEDRESTART-KSTA: 2 and 3 a kernel that is newer than the running one; -UCSTA: 2 new microcode;
- * -SVC: a service that still runs what was replaced. */
+char *apt_parse_stale_services(const char *output)
+{
+    static const char service[] = "NEEDRESTART-SVC: ";
+    PKG_WORDS services = {0};
+    const char *line;
+    size_t size;
+    while (pkg_line(&output, &line, &size)) {
+        if (pkg_begins(line, size, service)) {
+            pkg_words_add(&services, line + sizeof(service) - 1, size - sizeof(service) + 1);
+        }
+    }
+    return pkg_services_reason(&services);
+}
+
+/* NEEDRESTART-KSTA: 2 and 3 a kernel that is newer than the running one; -UCSTA: 2 new microcode.
+ */
 char *apt_parse_needrestart(const char *output)
 {
-    PKG_WORDS services = {0};
+    CAU_OWNED char *services = apt_parse_stale_services(output);
     const char *line, *kernel = NULL;
     size_t size;
-    static const char service[] = "NEEDRESTART-SVC: ";
     while (pkg_line(&output, &line, &size)) {
         if (pkg_begins(line, size, "NEEDRESTART-KSTA: 2") ||
             pkg_begins(line, size, "NEEDRESTART-KSTA: 3")) {
             kernel = "a newer kernel is installed than the one that runs";
         } else if (pkg_begins(line, size, "NEEDRESTART-UCSTA: 2")) {
             kernel = kernel == NULL ? "newer microcode is installed than what runs" : kernel;
-        } else if (pkg_begins(line, size, service)) {
-            pkg_words_add(&services, line + sizeof(service) - 1, size - sizeof(service) + 1);
         }
     }
-    CAU_OWNED char *names = pkg_words_join(&services, ", ");
-    char *reason = NULL;
-    if (services.count > 0 || kernel != NULL) {
-        reason = cau_sentence(
-            "%s%s%s%s", wire_text(kernel), kernel != NULL && services.count > 0 ? "; " : "",
-            services.count > 0 ? "services still run their old version: " : "", wire_text(names));
+    if (kernel == NULL && services == NULL) {
+        return NULL;
     }
-    return reason;
+    return cau_sentence("%s%s%s", wire_text(kernel), kernel != NULL && services != NULL ? "; " : "",
+                        wire_text(services));
 }

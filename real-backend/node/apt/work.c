@@ -83,12 +83,12 @@ bool apt_work_is_exact(struct apt_work *work, const struct pkg_words *ids)
         }
     }
     if (work->why == NULL && extra.count > 0) {
-        CAU_OWNED char *names = pkg_words_join(&extra, ", ");
+        CAU_OWNED char *names = pkg_name_some(&extra);
         work->why =
             cau_sentence("apt would also install what was not asked for: %s", wire_text(names));
     } else if (work->why == NULL && changes.removed.count > 0 &&
                !work->options->common.allow_remove) {
-        CAU_OWNED char *names = pkg_words_join(&changes.removed, ", ");
+        CAU_OWNED char *names = pkg_name_some(&changes.removed);
         work->why = cau_sentence("apt would remove packages, and AllowRemove is false: %s",
                                  wire_text(names));
     }

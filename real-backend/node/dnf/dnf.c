@@ -1,12 +1,19 @@
 /* The plug-in dnf: the commands of dnf 4, and what they print. The rest is in rpm/. */
-#include "real-backend/node/rpm/rpm.h"
+#include "real-backend/node/dnf/advisories.h"
+#include "real-backend/node/packages/restart.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <unistd.h>
 
 #define LOCKED   200
 #define IGNORING "Ignoring repositories: "
-#define IDS      "--qf %{name}.%{arch}=%{epoch}:%{version}-%{release}"
+#define REQUIRED "Failed to download metadata for repo '"
+#define COMMAND                                                                                    \
+    "dnf --color=never --nobest --setopt=exit_on_lock=1 --setopt=zchunk=0 "                        \
+    "--setopt=cachedir=" DNF_CACHE
+#define SKIP_DEAD "--setopt=*.skip_if_unavailable=1"
+#define IDS       "--qf %{name}.%{arch}=%{epoch}:%{version}-%{release}"
 
 /* ---- commands ---- */
 
@@ -14,8 +21,7 @@
 static void call(struct rpm_task *task, const char *words, const struct pkg_words *more)
 {
     PKG_WORDS argv = {0};
-    pkg_words_of(&argv, "dnf --color=never --nobest --setopt=exit_on_lock=1 "
-                        "--setopt=*.skip_if_unavailable=1 --setopt=cachedir=" RPM_CACHE "/dnf");
+    pkg_words_of(&argv, COMMAND " " SKIP_DEAD);
     for (uint32_t i = 0; i < task->dead.count; i++) { /* or their old indexes would count */
         pkg_words_say(&argv, "--disablerepo=%s", task->dead.list[i]);
     }
@@ -24,11 +30,19 @@ static void call(struct rpm_task *task, const char *words, const struct pkg_word
     rpm_call(task, &argv);
 }
 
+static void exclude_frozen(struct pkg_words *argv, const struct rpm_task *task)
+{
+    for (uint32_t i = 0; i < task->frozen.count; i++) {
+        pkg_words_say(argv, "--exclude=%s", task->frozen.list[i]);
+    }
+}
+
 /* -d2 here and below: how much dnf prints must not depend on dnf.conf. */
 static void call_batch(struct rpm_task *task, const char *words, const struct rpm_batch *batch)
 {
     PKG_WORDS more = {0};
     pkg_words_of(&more, "-d2 --setopt=install_weak_deps=0 --setopt=strict=1 --setopt=keepcache=1");
+    exclude_frozen(&more, task);
     pkg_words_of(&more, batch->again ? "reinstall" : "install");
     for (uint32_t i = 0; i < batch->packages.count; i++) {
         const struct rpm_package *package = &batch->packages.list[i];
@@ -95,6 +109,9 @@ static void read_table(struct rpm_plan *ret, const char *text)
         if (row.count == 3 && pkg_begins(line, size, "     replacing ")) {
             CAU_OWNED char *id = cau_sentence("%s=%s", row.list[1], row.list[2]);
             rpm_add_id(&ret->removed, id);
+            if (into->count > 0) {
+                pkg_words_add_once(&ret->replacing, into->list[into->count - 1].name);
+            }
             pkg_words_done(&row);
         } else if (row.count > SIZE) {
             uint64_t bytes = bytes_of(row.list[SIZE], row.list[UNIT]);
@@ -107,16 +124,34 @@ static void read_table(struct rpm_plan *ret, const char *text)
 
 /* ---- the package manager ---- */
 
-static bool refresh(struct rpm_task *task)
+/* dnf gives up at the first repository that it cannot read and may not skip. */
+static bool refresh_failed(struct rpm_task *task)
 {
-    const char *line;
-    size_t size;
-    call(task, "-d2 -y --refresh makecache", NULL);
-    const char *dead = strstr(task->errors, IGNORING);
-    if (task->status != 0 || dead == NULL) {
+    const char *name = strstr(task->errors, REQUIRED);
+    if (name == NULL) {
         return succeeded(task, "dnf makecache");
     }
-    plugin_say_note("source", "%.*s", (int)(dead - task->errors), task->errors);
+    name += strlen(REQUIRED);
+    CAU_OWNED char *what =
+        cau_sentence("the repository %.*s cannot be read, and dnf's configuration requires it "
+                     "(skip_if_unavailable=1 or DeadSource=skip leaves it out)",
+                     (int)strcspn(name, "'"), name);
+    return rpm_fail(task, what, task->errors);
+}
+
+static bool refresh(struct rpm_task *task)
+{
+    PKG_WORDS argv = {0};
+    const char *line;
+    size_t size;
+    pkg_words_of(&argv, COMMAND " -d2 -y --refresh makecache");
+    pkg_words_of(&argv, task->dead_source == RPM_DEAD_AS_CONFIGURED ? "" : SKIP_DEAD);
+    rpm_call(task, &argv);
+    const char *dead = strstr(task->errors, IGNORING);
+    if (task->status != 0 || dead == NULL) {
+        return task->status == 0 || refresh_failed(task);
+    }
+    plugin_say_note("refresh", "%.*s", (int)(dead - task->errors), task->errors);
     for (dead += strlen(IGNORING); (size = strcspn(dead, ",\n")) > 0;
          dead += size + strspn(dead + size, ", ")) {
         pkg_words_add(&task->dead, dead, size);
@@ -133,7 +168,9 @@ static bool refresh(struct rpm_task *task)
 static bool plan(struct rpm_task *task, const struct rpm_batch *batch, struct rpm_plan *ret)
 {
     if (batch == NULL) {
-        call(task, "-d2 -C --assumeno upgrade", NULL);
+        PKG_WORDS more = {0};
+        exclude_frozen(&more, task);
+        call(task, "-d2 -C --assumeno upgrade", &more);
     } else {
         call_batch(task, "-C --assumeno", batch);
     }
@@ -214,12 +251,35 @@ static bool install(struct rpm_task *task, const struct rpm_batch *batch)
     return succeeded(task, "dnf");
 }
 
-/* A node may lack this command, and then the exit code is 1 as well. */
+static void mark_dependencies(struct rpm_task *task, const struct pkg_words *keys)
+{
+    call(task, "-C -q mark remove", keys);
+}
+
+/* A node may lack this command, and then the exit code is 1 as well. -r only knows a few package
+ * names; -s looks at processes, and fails without systemd's bus. */
 static char *restart(struct rpm_task *task)
 {
+    PKG_WORDS services = {0};
+    const char *line;
+    size_t size;
     call(task, "-C needs-restarting -r", NULL);
-    bool needed = task->status == 1 && strstr(task->output.data, "Reboot is required") != NULL;
-    return needed ? cau_sentence("dnf needs-restarting asks for a restart") : NULL;
+    if (task->status == 1 && strstr(task->output.data, "Reboot is required") != NULL) {
+        return cau_sentence("dnf needs-restarting asks for a restart");
+    }
+    if (task->status == 0) {
+        call(task, "-C -q needs-restarting -s", NULL);
+    }
+    if (task->status != 0) {
+        return pkg_find_stale_services();
+    }
+    for (const char *text = task->output.data; pkg_line(&text, &line, &size);) {
+        CAU_OWNED char *name = pkg_copy(line, size);
+        if (fnmatch("*.service", name, 0) == 0) { /* plug-ins print here too */
+            pkg_words_add_once(&services, name);
+        }
+    }
+    return pkg_services_reason(&services);
 }
 
 static const struct rpm_manager manager = {
@@ -231,8 +291,10 @@ static const struct rpm_manager manager = {
     .newer = newer,
     .versions = versions,
     .fixes = fixes,
+    .restart_fixes = dnf_restart_fixes,
     .stage = stage,
     .install = install,
+    .mark_dependencies = mark_dependencies,
     .restart = restart,
 };
 
@@ -251,6 +313,6 @@ const struct plugin_builtin plugin_dnf = {
     .capabilities = {.verbs = rpm_verbs,
                      .verb_count = RPM_VERBS,
                      .arguments = rpm_arguments,
-                     .argument_count = RPM_ARGUMENTS},
+                     .argument_count = RPM_ARGUMENTS - 1},
     .answer = answer,
 };

@@ -1,26 +1,74 @@
 /* What the scans of all package managers say alike: see packages.h. */
 #include "real-backend/node/packages/packages.h"
 
-char *pkg_check_removals(const struct pkg_words *removed, const struct pkg_options *options)
+#include <fnmatch.h>
+
+#define NOTE_BYTES    (PLUGIN_TEXT_MAX - 2 * PLUGIN_WORD_MAX) /* of the names in one note */
+#define MESSAGE_BYTES 1500u                                   /* and in a message */
+
+/* Appends names from `*next` on until there are `bytes`, and moves `*next` past them. */
+static void append_names(struct cau_text *text, const struct pkg_words *names, uint32_t *next,
+                         size_t bytes)
 {
-    CAU_OWNED char *names = pkg_words_join(removed, ", ");
-    char *why = NULL;
-    if (removed->count > 0 && options->allow_remove) {
-        plugin_say_note("removed", "these packages will be removed: %s", wire_text(names));
-    } else if (removed->count > 0) {
-        why = cau_sentence(
-            "the updates would remove packages (set AllowRemove=true to allow that): %s",
-            wire_text(names));
+    for (; *next < names->count && text->size < bytes; (*next)++) {
+        cau_text_printf(text, "%s%s", text->size == 0 ? "" : ", ", names->list[*next]);
     }
-    return why;
 }
 
 void pkg_say_names(const char *note, const char *words, const struct pkg_words *names)
 {
-    CAU_OWNED char *list = pkg_words_join(names, ", ");
-    if (names->count > 0) {
-        plugin_say_note(note, "%s: %s", words, wire_text(list));
+    for (uint32_t next = 0; next < names->count;) {
+        CAU_TEXT(list);
+        append_names(&list, names, &next, NOTE_BYTES);
+        plugin_say_note(note, "%s: %s", words, list.data);
     }
+}
+
+char *pkg_name_some(const struct pkg_words *names)
+{
+    CAU_TEXT(list);
+    uint32_t named = 0;
+    append_names(&list, names, &named, MESSAGE_BYTES);
+    if (named < names->count) {
+        cau_text_printf(&list, " and %u more", names->count - named);
+    }
+    return cau_text_take(&list);
+}
+
+static void note_unmatched(const char *words, const struct pkg_words *patterns,
+                           const struct pkg_words *known)
+{
+    PKG_WORDS unmatched = {0};
+    for (uint32_t i = 0; i < patterns->count; i++) {
+        bool matched = false;
+        for (uint32_t k = 0; k < known->count && !matched; k++) {
+            matched = fnmatch(patterns->list[i], known->list[k], 0) == 0;
+        }
+        if (!matched) {
+            pkg_words_say(&unmatched, "%s", patterns->list[i]);
+        }
+    }
+    pkg_say_names("query", words, &unmatched);
+}
+
+void pkg_note_unmatched(const struct pkg_options *options, const struct pkg_words *known)
+{
+    note_unmatched("no package on this node fits Query", &options->query, known);
+    note_unmatched("no package on this node fits Exclude", &options->exclude, known);
+}
+
+char *pkg_check_removals(const struct pkg_words *removed, const struct pkg_options *options)
+{
+    if (removed->count == 0 || options->allow_remove) {
+        pkg_say_names("removed", "these packages will be removed", removed);
+        return NULL;
+    }
+    CAU_OWNED char *names = pkg_name_some(removed);
+    if (strlen(names) >= MESSAGE_BYTES) { /* the decision needs the whole list */
+        pkg_say_names("removed", "these packages would be removed", removed);
+    }
+    return cau_sentence(
+        "the updates would remove packages (set AllowRemove=true to allow that): %s", names);
 }
 
 /* Bytes of "UPSTREAM" in "EPOCH:UPSTREAM-REVISION", and where it begins. */

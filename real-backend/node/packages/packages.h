@@ -20,6 +20,7 @@ void pkg_words_say(struct pkg_words *words, const char *format, ...)
 void pkg_words_append(struct pkg_words *words, const struct pkg_words *more); /* NULL: none */
 bool pkg_words_have(const struct pkg_words *words, const char *word);
 char *pkg_words_join(const struct pkg_words *words, const char *between); /* malloc'd */
+void pkg_words_add_once(struct pkg_words *words, const char *word);
 /* Does the name fit one of these patterns (fnmatch)? */
 bool pkg_words_fit(const struct pkg_words *patterns, const char *name);
 void pkg_words_done(struct pkg_words *words);
@@ -40,9 +41,11 @@ bool pkg_fits_one(const char *const *patterns, size_t count, const char *name);
 /* ---- the request (request.c) ---- */
 
 #define PKG_LOCK_WAIT "5m"
+#define PKG_EXCLUDE   "patterns of package names, separated by commas: leave these out"
 
 struct pkg_options {
-    struct pkg_words query; /* patterns; none = everything */
+    struct pkg_words query;   /* patterns; none = everything */
+    struct pkg_words exclude; /* patterns */
     cau_msec lock_wait_ms;
     bool security, allow_remove, need_restart;
 };
@@ -52,6 +55,12 @@ bool pkg_options_read(struct pkg_options *ret, const struct plugin_request *requ
 bool pkg_one_of(const struct plugin_request *request, const char *name, const char *no,
                 const char *yes, const char *fallback, bool *ret);
 bool pkg_is_root(const char *tool);
+
+void pkg_options_clear(struct pkg_options *options);
+
+/* Whether Query and Exclude fit a package. Excluding "a" also excludes "a:i386". */
+bool pkg_is_queried(const struct pkg_options *options, const char *name);
+bool pkg_is_excluded(const struct pkg_options *options, const char *name);
 
 /* The values of an argument that is a list, separated by commas or given several times. */
 void pkg_argument_list(struct pkg_words *ret, const struct plugin_request *request,
@@ -64,8 +73,15 @@ const char *pkg_pin(const struct plugin_request *request, const char *name);
 
 #define PKG_LONG_RESTART ((uint64_t)100 << 20) /* bytes to download */
 
-/* A note "WORDS: NAME, NAME", unless there are no names. */
+/* As many notes "WORDS: NAME, NAME" as it takes to name all. */
 void pkg_say_names(const char *note, const char *words, const struct pkg_words *names);
+
+/* "NAME, NAME and 970 more", short enough for a message; malloc'd. */
+char *pkg_name_some(const struct pkg_words *names);
+
+/* Notes the patterns of Query and Exclude that fit none of the `known` names: they may be misspelt.
+ */
+void pkg_note_unmatched(const struct pkg_options *options, const struct pkg_words *known);
 
 /* A sentence if these may not be removed; else NULL, after a note that names them. */
 char *pkg_check_removals(const struct pkg_words *removed, const struct pkg_options *options);

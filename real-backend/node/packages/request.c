@@ -39,18 +39,53 @@ void pkg_argument_list(struct pkg_words *ret, const struct plugin_request *reque
     }
 }
 
+/* Taken as a name, "!name" would select or exclude nothing. */
+static bool read_patterns(struct pkg_words *ret, const struct plugin_request *request,
+                          const char *name)
+{
+    pkg_argument_list(ret, request, name);
+    for (uint32_t i = 0; i < ret->count; i++) {
+        if (*ret->list[i] == '!' || *ret->list[i] == '^' || *ret->list[i] == '-') {
+            plugin_say_failed(EINVAL,
+                              "argument %s: a pattern cannot be negated, as in \"%.40s\"; Query "
+                              "names the packages to update, Exclude those to leave out",
+                              name, ret->list[i]);
+            return false;
+        }
+    }
+    return true;
+}
+
 bool pkg_options_read(struct pkg_options *ret, const struct plugin_request *request)
 {
     *ret = (struct pkg_options){0};
-    pkg_argument_list(&ret->query, request, "Query");
     ret->lock_wait_ms = plugin_duration(plugin_argument(request, "LockWait", PKG_LOCK_WAIT));
     if (ret->lock_wait_ms < 0) {
         plugin_say_failed(EINVAL, "argument LockWait: must be a duration like 90s or 5m");
         return false;
     }
-    return pkg_one_of(request, "Select", "all", "security", "all", &ret->security) &&
+    return read_patterns(&ret->query, request, "Query") &&
+           read_patterns(&ret->exclude, request, "Exclude") &&
+           pkg_one_of(request, "Select", "all", "security", "all", &ret->security) &&
            pkg_one_of(request, "AllowRemove", "false", "true", "false", &ret->allow_remove) &&
            pkg_one_of(request, "NeedRestart", "false", "true", "true", &ret->need_restart);
+}
+
+void pkg_options_clear(struct pkg_options *options)
+{
+    pkg_words_done(&options->query);
+    pkg_words_done(&options->exclude);
+}
+
+bool pkg_is_queried(const struct pkg_options *options, const char *name)
+{
+    return options->query.count == 0 || pkg_words_fit(&options->query, name);
+}
+
+bool pkg_is_excluded(const struct pkg_options *options, const char *name)
+{
+    CAU_OWNED char *plain = pkg_copy(name, strcspn(name, ":"));
+    return pkg_words_fit(&options->exclude, name) || pkg_words_fit(&options->exclude, plain);
 }
 
 const char *pkg_pin(const struct plugin_request *request, const char *name)

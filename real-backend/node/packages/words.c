@@ -85,6 +85,13 @@ bool pkg_words_have(const struct pkg_words *words, const char *word)
     return false;
 }
 
+void pkg_words_add_once(struct pkg_words *words, const char *word)
+{
+    if (!pkg_words_have(words, word)) {
+        pkg_words_add(words, word, strlen(word));
+    }
+}
+
 bool pkg_words_fit(const struct pkg_words *patterns, const char *name)
 {
     return pkg_fits_one((const char *const *)patterns->list, patterns->count, name);

@@ -38,6 +38,12 @@ void plugin_kept_add(const char *run, const char *plugin, const struct wire_upda
     }
 }
 
+bool plugin_kept_any(const char *run, const char *plugin)
+{
+    CAU_OWNED char *place = place_of(run, plugin);
+    return place != NULL && node_has("%s", place);
+}
+
 struct kept {
     struct wire_said *list;
     size_t count;

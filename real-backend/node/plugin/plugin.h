@@ -206,6 +206,7 @@ uint64_t plugin_digest(const char *text);
 
 /* Nothing happens where `run` is no run's id. */
 void plugin_kept_add(const char *run, const char *plugin, const struct wire_update *update);
+bool plugin_kept_any(const char *run, const char *plugin);
 void plugin_kept_say(const char *run, const char *plugin,
                      void (*update)(void *ctx, const struct wire_update *update), void *ctx);
 

@@ -15,13 +15,15 @@ struct work {
     struct rpm_task *task;
     struct rpm_list asked; /* in the order of the request */
     struct rpm_batch batches[BATCHES];
-    char *said; /* by the installations, or NULL */
+    struct rpm_list advised; /* those asked for whose advisory asks for a restart */
+    char *said;              /* by the installations, or NULL */
 };
 #define WORK CAU_AT_END(work_done) struct work
 
 static void work_done(struct work *work)
 {
     rpm_list_done(&work->asked);
+    rpm_list_done(&work->advised);
     rpm_list_done(&work->batches[UPDATES].packages);
     rpm_list_done(&work->batches[REPAIRS].packages);
     free(work->said);
@@ -59,23 +61,22 @@ static bool is_due(const struct work *work, const char *id)
 
 static bool none_of(struct rpm_task *task, const struct pkg_words *names, const char *would)
 {
-    CAU_OWNED char *list = pkg_words_join(names, ", ");
+    CAU_OWNED char *list = pkg_name_some(names);
     return names->count == 0 || rpm_check(task, cau_sentence("%s would %s: %s", task->manager->name,
                                                              would, wire_text(list)));
 }
 
 /* Nothing but what was asked for may be done: the other nodes were not asked for more either. */
-static bool is_exact(struct work *work, const struct rpm_batch *batch)
+static bool is_exact(struct work *work, const struct rpm_batch *batch, struct rpm_plan *plan)
 {
     struct rpm_task *task = work->task;
-    RPM_PLAN plan = {0};
     PKG_WORDS extra = {0}, older = {0}, losses = {0};
-    if (!task->manager->plan(task, batch, &plan)) {
+    if (!task->manager->plan(task, batch, plan)) {
         return false;
     }
-    for (uint32_t i = 0; i < plan.changes.count; i++) {
-        if (!rpm_has(&work->asked, plan.changes.list[i].id)) {
-            pkg_words_say(&extra, "%s", plan.changes.list[i].id);
+    for (uint32_t i = 0; i < plan->changes.count; i++) {
+        if (!rpm_has(&work->asked, plan->changes.list[i].id)) {
+            pkg_words_say(&extra, "%s", plan->changes.list[i].id);
         }
     }
     for (uint32_t i = 0; !batch->again && i < batch->packages.count; i++) {
@@ -85,8 +86,8 @@ static bool is_exact(struct work *work, const struct rpm_batch *batch)
             pkg_words_say(&older, "%s", package->id);
         }
     }
-    rpm_plan_losses(&losses, &plan);
-    bool unstaged = plan.would_download && task->request->verb == PLUGIN_INSTALL;
+    rpm_plan_losses(&losses, plan);
+    bool unstaged = plan->would_download && task->request->verb == PLUGIN_INSTALL;
     return none_of(task, &extra, "also install what was not asked for") &&
            none_of(task, &older, "have to go back to an older version") &&
            (task->options.allow_remove ||
@@ -183,7 +184,8 @@ static void report_state(const struct work *work, bool restart)
         if (whole) {
             report_success(work, i,
                            is_due(work, package->id) &&
-                               (restart || rpm_wants_restart(package->name)));
+                               (restart || rpm_has(&work->advised, package->id) ||
+                                rpm_wants_restart(&work->task->state, package->name)));
         } else {
             report_failure(work, i);
         }
@@ -245,15 +247,62 @@ static bool report_triggers(const char *said)
     return any;
 }
 
+/* Before the installation: afterwards the advisories no longer apply. */
+static bool find_advised(struct work *work, const struct rpm_list *packages)
+{
+    struct rpm_task *task = work->task;
+    RPM_LIST fixes = {0};
+    if (!task->manager->restart_fixes(task, &fixes)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < packages->count; i++) {
+        if (rpm_brings_fix(&packages->list[i], &task->state.installed, &fixes)) {
+            rpm_add_copy(&work->advised, &packages->list[i]);
+        }
+    }
+    return true;
+}
+
+/* The packages that are new on the node because others need them. One that replaces another is
+ * wanted for itself. */
+static void find_dependencies(struct rpm_list *ret, const struct rpm_state *state,
+                              const struct rpm_plan *plan)
+{
+    for (uint32_t i = 0; i < plan->changes.count; i++) {
+        const struct rpm_package *change = &plan->changes.list[i];
+        if (rpm_newest(&state->installed, change) == NULL &&
+            !pkg_words_have(&plan->replacing, change->name)) {
+            rpm_add_copy(ret, change);
+        }
+    }
+}
+
+/* The tool has recorded them as the user's choice, since they were named on its command line. */
+static void mark_dependencies(struct rpm_task *task, const struct rpm_list *dependencies)
+{
+    PKG_WORDS keys = {0};
+    for (uint32_t i = 0; i < dependencies->count; i++) {
+        if (rpm_has(&task->state.installed, dependencies->list[i].id)) {
+            pkg_words_say(&keys, "%s", dependencies->list[i].key);
+        }
+    }
+    if (keys.count > 0 && task->manager->mark_dependencies != NULL) {
+        task->manager->mark_dependencies(task, &keys);
+    }
+}
+
 static void install_batch(struct work *work, const struct rpm_batch *batch)
 {
     struct rpm_task *task = work->task;
     const struct rpm_list *packages = &batch->packages;
-    RPM_LIST open = {0};
-    if (!is_exact(work, batch) || pkg_asked_to_end() || !note_begun(task, packages, packages) ||
+    RPM_LIST open = {0}, dependencies = {0};
+    RPM_PLAN plan = {0};
+    if (!is_exact(work, batch, &plan) || (!batch->again && !find_advised(work, packages)) ||
+        pkg_asked_to_end() || !note_begun(task, packages, packages) ||
         (batch->again && !remove_leftovers(task, packages))) {
         return;
     }
+    find_dependencies(&dependencies, &task->state, &plan);
     CAU_OWNED char *unsatisfied = rpm_dependencies();
     size_t told = strlen(wire_text(work->said));
     bool good = task->manager->install(task, batch);
@@ -266,13 +315,14 @@ static void install_batch(struct work *work, const struct rpm_batch *batch)
     bool doubtful =
         !good && (killed || batch->again || strstr(work->said, "scripts skipped") != NULL);
     for (uint32_t i = 0; i < packages->count; i++) {
-        if (doubtful || (trigger && rpm_is_kernel(packages->list[i].name)) ||
+        if (doubtful || (trigger && rpm_is_kernel(&task->state, packages->list[i].name)) ||
             script_failure(work->said, &packages->list[i]) != NULL) {
             rpm_add_copy(&open, &packages->list[i]);
         }
     }
     note_begun(task, packages, &open);
     rpm_check(task, rpm_state_read(&task->state));
+    mark_dependencies(task, &dependencies);
 }
 
 /* ---- the verbs ---- */
@@ -306,7 +356,8 @@ void rpm_stage(struct rpm_task *task)
     }
     for (int i = 0; i < BATCHES; i++) {
         struct rpm_batch *batch = &work.batches[i];
-        if (batch->packages.count > 0 && is_exact(&work, batch) &&
+        RPM_PLAN plan = {0};
+        if (batch->packages.count > 0 && is_exact(&work, batch, &plan) &&
             task->manager->stage(task, batch)) {
             rpm_list_done(&batch->packages);
         }

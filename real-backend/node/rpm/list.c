@@ -100,10 +100,50 @@ void rpm_list_done(struct rpm_list *packages)
     *packages = (struct rpm_list){0};
 }
 
+bool rpm_brings_fix(const struct rpm_package *package, const struct rpm_list *installed,
+                    const struct rpm_list *fixes)
+{
+    const struct rpm_package *here = rpm_newest(installed, package);
+    for (uint32_t i = 0; here != NULL && i < fixes->count; i++) {
+        const struct rpm_package *fix = &fixes->list[i];
+        if (is_same(fix, package) && rpm_compare(here->version, fix->version) < 0 &&
+            rpm_compare(fix->version, package->version) <= 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Is the package named after the version of a kernel? "kpatch-patch-5_14_0-70_13_1" and
+ * "kmod-zfs-5.14.0-70.13.1.el9_0.x86_64" are both of 5.14.0-70.13.1.el9_0. */
+static bool is_built_for(const char *name, const struct rpm_package *kernel)
+{
+    const char *version = rpm_without_epoch(kernel->version), *tag = strstr(version, ".el");
+    CAU_OWNED char *wanted = cau_sentence(
+        "-%.*s_", (int)(tag == NULL ? strlen(version) : (size_t)(tag - version)), version);
+    CAU_OWNED char *plain = cau_sentence("%s_", name);
+    for (char *dot; (dot = strchr(wanted, '.')) != NULL || (dot = strchr(plain, '.')) != NULL;) {
+        *dot = '_';
+    }
+    return strstr(plain, wanted) != NULL;
+}
+
+static bool makes_way(const struct rpm_plan *plan, const struct rpm_package *removed)
+{
+    for (uint32_t i = 0; i < plan->removed.count; i++) {
+        const struct rpm_package *old = &plan->removed.list[i];
+        if ((old == removed || is_built_for(removed->name, old)) &&
+            rpm_newest(&plan->changes, old) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void rpm_plan_losses(struct pkg_words *ret, const struct rpm_plan *plan)
 {
     for (uint32_t i = 0; i < plan->removed.count; i++) {
-        if (rpm_newest(&plan->changes, &plan->removed.list[i]) == NULL) {
+        if (!makes_way(plan, &plan->removed.list[i])) {
             pkg_words_say(ret, "%s", plan->removed.list[i].name);
         }
     }
@@ -114,6 +154,7 @@ void rpm_plan_done(struct rpm_plan *plan)
     rpm_list_done(&plan->changes);
     rpm_list_done(&plan->removed);
     rpm_list_done(&plan->skipped);
+    pkg_words_done(&plan->replacing);
     *plan = (struct rpm_plan){0};
 }
 
@@ -169,22 +210,4 @@ int rpm_compare(const char *a, const char *b)
         b += b_size;
     }
     return order;
-}
-
-/* ---- names ---- */
-
-bool rpm_is_kernel(const char *name)
-{
-    static const char *const patterns[] = {"kernel",      "kernel*-core",   "kernel-rt",
-                                           "kernel-uek",  "kernel-default", "kernel-default-base",
-                                           "kernel-azure"};
-    return pkg_fits_one(patterns, sizeof patterns / sizeof *patterns, name);
-}
-
-bool rpm_wants_restart(const char *name)
-{
-    static const char *const patterns[] = {"glibc",          "systemd",       "dbus",
-                                           "dbus-1",         "dbus-broker",   "dbus-daemon",
-                                           "linux-firmware", "microcode_ctl", "ucode-*"};
-    return rpm_is_kernel(name) || pkg_fits_one(patterns, sizeof patterns / sizeof *patterns, name);
 }

@@ -12,6 +12,8 @@
 /* Downloads are kept apart from the tools' own caches, which anybody's installation empties. */
 #define RPM_CACHE "/var/cache/caucus"
 
+#define ZYPP_CONF "/etc/zypp/zypp.conf"
+
 /* ---- packages (list.c) ---- */
 
 struct rpm_package {
@@ -45,8 +47,9 @@ int rpm_compare(const char *a, const char *b);
 /* "2-1" of "1:2-1". */
 const char *rpm_without_epoch(const char *version);
 
-bool rpm_is_kernel(const char *name);
-bool rpm_wants_restart(const char *name);
+/* Is a fix of this package among `fixes` that `package` has and `installed` lacks? */
+bool rpm_brings_fix(const struct rpm_package *package, const struct rpm_list *installed,
+                    const struct rpm_list *fixes);
 
 /* ---- what is installed (state.c) ---- */
 
@@ -55,6 +58,7 @@ bool rpm_wants_restart(const char *name);
 
 struct rpm_state {
     struct rpm_list installed;
+    struct rpm_list kernels;    /* those that say that they are a kernel or a part of one */
     struct rpm_list unfinished; /* those in RPM_BEGUN, and those that have a leftover */
     struct rpm_list leftovers;  /* old versions that an interrupted transaction did not remove */
 };
@@ -63,6 +67,13 @@ struct rpm_state {
 char *rpm_state_read(struct rpm_state *state);
 bool rpm_is_whole(const struct rpm_state *state, const char *id);
 void rpm_state_done(struct rpm_state *state);
+
+/* By its name, or by what the installed version provides. */
+bool rpm_is_kernel(const struct rpm_state *state, const char *name);
+bool rpm_wants_restart(const struct rpm_state *state, const char *name);
+
+/* Adds the values of `key` in a file of settings; without a key, all its words. */
+void rpm_read_setting(struct pkg_words *ret, const char *path, const char *key);
 
 /* A sentence if the node must not be restarted because of unfinished packages, else NULL. */
 char *rpm_unfinished(void);
@@ -78,12 +89,19 @@ char *rpm_broken(void);
 
 /* ---- a request under way (task.c) ---- */
 
+/* What a repository that cannot be read does to a scan: the argument DeadSource. */
+enum rpm_dead_source { RPM_DEAD_AS_CONFIGURED, RPM_DEAD_SKIP, RPM_DEAD_FAIL };
+
 struct rpm_task {
     const struct rpm_manager *manager;
     const struct plugin_request *request;
     struct pkg_options options;
     struct pkg_words advisories, severities; /* the arguments; none = any */
-    bool need_all_sources;
+    enum rpm_dead_source dead_source;
+    bool agree_to_licenses;
+    struct pkg_words frozen;      /* names that dry runs must not change */
+    struct pkg_words unlicensed;  /* those of them whose licence nobody has agreed to */
+    const char *variable;         /* NAME=VALUE for the next tools, or NULL */
     struct pkg_words dead, alive; /* repositories, if a refresh has found a dead one */
     struct rpm_state state;
     struct cau_text output; /* of the last tool */
@@ -121,6 +139,8 @@ void rpm_downloads(struct pkg_words *ret, const struct rpm_list *packages);
 
 struct rpm_plan {
     struct rpm_list changes, removed;
+    struct pkg_words
+        replacing;           /* names of changes that obsolete another package, where it says so */
     struct rpm_list skipped; /* for their dependencies, where the tool says so */
     uint64_t download;       /* bytes */
     uint64_t growth;         /* bytes; 0 where the tool does not say */
@@ -129,7 +149,8 @@ struct rpm_plan {
 #define RPM_PLAN CAU_AT_END(rpm_plan_done) struct rpm_plan
 void rpm_plan_done(struct rpm_plan *plan);
 
-/* Names of what a plan removes for good: not old kernels that make way for a new one. */
+/* Names of what a plan removes for good: not old kernels that make way for a new one, nor
+ * the live patches and modules that were built for just those. */
 void rpm_plan_losses(struct pkg_words *ret, const struct rpm_plan *plan);
 
 /* One transaction: exactly these versions. */
@@ -154,10 +175,14 @@ struct rpm_manager {
     bool (*versions)(struct rpm_task *task, const struct pkg_words *names, struct rpm_list *ret);
     /* The versions that the selected advisories ask for. */
     bool (*fixes)(struct rpm_task *task, struct rpm_list *ret);
+    /* The versions that advisories ask for which also ask for a restart. */
+    bool (*restart_fixes)(struct rpm_task *task, struct rpm_list *ret);
     /* Downloads, and has rpm test the transaction for space and conflicts of files. */
     bool (*stage)(struct rpm_task *task, const struct rpm_batch *batch);
     /* True also if a script failed after its package was unpacked. */
     bool (*install)(struct rpm_task *task, const struct rpm_batch *batch);
+    /* Records that these are installed only because others need them. NULL: the tool cannot. */
+    void (*mark_dependencies)(struct rpm_task *task, const struct pkg_words *keys);
     /* Why the node needs a restart, malloc'd, or NULL. */
     char *(*restart)(struct rpm_task *task);
 };
@@ -165,7 +190,7 @@ struct rpm_manager {
 /* ---- the plug-in ---- */
 
 #define RPM_VERBS     5
-#define RPM_ARGUMENTS 8
+#define RPM_ARGUMENTS 10 /* the last one is only for zypper */
 extern const char *const rpm_verbs[RPM_VERBS];
 extern const struct plugin_argument rpm_arguments[RPM_ARGUMENTS];
 

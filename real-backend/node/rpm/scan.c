@@ -6,52 +6,73 @@
  * The second dry run adds what the chosen ones need. */
 #include "real-backend/node/rpm/rpm.h"
 
+#include "real-backend/node/packages/restart.h"
 #include "real-backend/node/packages/room.h"
 
-#include <fnmatch.h>
-
 /* ---- notes ---- */
+
+static bool is_installed(const struct rpm_task *task, const char *name)
+{
+    for (uint32_t i = 0; i < task->state.installed.count; i++) {
+        if (strcmp(task->state.installed.list[i].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
 
 static bool say_held(struct rpm_task *task, const struct rpm_plan *all)
 {
     RPM_LIST newer = {0};
-    PKG_WORDS patterns = {0}, held = {0}, kept = {0};
+    PKG_WORDS patterns = {0}, held = {0}, kept = {0}, excluded = {0}, unlicensed = {0};
     if (!task->manager->newer(task, all, &newer, &patterns)) {
         return false;
     }
     for (uint32_t i = 0; i < newer.count; i++) {
         const struct rpm_package *package = &newer.list[i];
-        struct pkg_words *names = pkg_words_fit(&patterns, package->name) ? &held : &kept;
-        if (rpm_newest(&all->changes, package) == NULL &&
-            rpm_newest(&all->removed, package) == NULL && !pkg_words_have(names, package->name)) {
-            pkg_words_say(names, "%s", package->name);
+        const char *name = package->name;
+        if (rpm_newest(&all->changes, package) != NULL ||
+            rpm_newest(&all->removed, package) != NULL || !pkg_is_queried(&task->options, name) ||
+            pkg_words_have(&task->unlicensed, name)) {
+            continue;
+        }
+        pkg_words_add_once(pkg_is_excluded(&task->options, name) ? &excluded
+                           : pkg_words_fit(&patterns, name)      ? &held
+                                                                 : &kept,
+                           name);
+    }
+    for (uint32_t i = 0; i < task->frozen.count; i++) {
+        const char *name = task->frozen.list[i];
+        bool is_new = !is_installed(task, name); /* so something else needs it */
+        if (pkg_words_have(&task->unlicensed, name)) {
+            if (pkg_is_queried(&task->options, name) || (is_new && kept.count > 0)) {
+                pkg_words_add_once(&unlicensed, name);
+            }
+        } else if (is_new && pkg_is_queried(&task->options, name)) {
+            pkg_words_add_once(&excluded, name);
         }
     }
     pkg_say_names("held", "locked or excluded, not updated", &held);
     pkg_say_names("kept", "kept back by dependencies, vendor or priority", &kept);
+    pkg_say_names("excluded", "excluded from this run", &excluded);
+    pkg_say_names("blocked", "a licence must be agreed to (AgreeToLicenses=true)", &unlicensed);
     return true;
 }
 
-/* A pattern that fits no package is a misspelt one. */
 static void say_unknown(const struct rpm_task *task)
 {
-    PKG_WORDS unknown = {0};
-    for (uint32_t i = 0; i < task->options.query.count; i++) {
-        const char *pattern = task->options.query.list[i];
-        bool known = false;
-        for (uint32_t k = 0; k < task->state.installed.count && !known; k++) {
-            known = fnmatch(pattern, task->state.installed.list[k].name, 0) == 0;
-        }
-        if (!known) {
-            pkg_words_say(&unknown, "%s", pattern);
-        }
+    PKG_WORDS known = {0};
+    for (uint32_t i = 0; i < task->state.installed.count; i++) {
+        pkg_words_say(&known, "%s", task->state.installed.list[i].name);
     }
-    pkg_say_names("query", "no package on this node fits Query", &unknown);
+    pkg_words_append(&known, &task->frozen);
+    pkg_note_unmatched(&task->options, &known);
 }
 
 /* Where this node will not end up with the run's version. */
 static void say_drift(const struct rpm_task *task, const struct rpm_plan *plan)
 {
+    PKG_WORDS lost_pins = {0};
     for (uint32_t i = 0; i < task->state.installed.count; i++) {
         const struct rpm_package *here = &task->state.installed.list[i];
         const char *pin = pkg_pin(task->request, here->key);
@@ -62,8 +83,12 @@ static void say_drift(const struct rpm_task *task, const struct rpm_plan *plan)
                             order > 0 ? "this node already"
                                       : "which this node cannot get; it stays at",
                             here->version);
+            if (order < 0 && !pkg_words_have(&task->frozen, here->name)) {
+                pkg_words_add_once(&lost_pins, here->name);
+            }
         }
     }
+    pkg_say_names("blocked", "the version of the other nodes is not available", &lost_pins);
     for (uint32_t i = 0; i < plan->changes.count; i++) {
         const struct rpm_package *change = &plan->changes.list[i];
         const char *pin = pkg_pin(task->request, change->key);
@@ -88,6 +113,46 @@ static void say_not_replaced(const struct pkg_words *replaced, const struct rpm_
 
 /* ---- choosing ---- */
 
+/* Adds those that Exclude fits to the frozen names. True if one was not among them. */
+static bool freeze_excluded(struct rpm_task *task, const struct rpm_list *packages)
+{
+    uint32_t before = task->frozen.count;
+    for (uint32_t i = 0; i < packages->count; i++) {
+        if (pkg_is_excluded(&task->options, packages->list[i].name)) {
+            pkg_words_add_once(&task->frozen, packages->list[i].name);
+        }
+    }
+    return task->frozen.count > before;
+}
+
+/* All updates but the excluded ones. The tools get names, because each reads patterns in its own
+ * way, and keep back what needs those. Packages that would be new only show in a plan. */
+static bool plan_all(struct rpm_task *task, struct rpm_plan *ret)
+{
+    freeze_excluded(task, &task->state.installed);
+    do {
+        rpm_plan_done(ret);
+        if (!task->manager->plan(task, NULL, ret)) {
+            return false;
+        }
+    } while (freeze_excluded(task, &ret->changes));
+    return true;
+}
+
+/* The tools may still replace an excluded package, and a pinned version may need one. */
+static bool spares_excluded(struct rpm_task *task, const struct rpm_list *touched)
+{
+    for (uint32_t i = 0; i < touched->count; i++) {
+        const char *name = touched->list[i].name;
+        if (pkg_is_excluded(&task->options, name)) {
+            return rpm_check(task, cau_sentence("the selected updates would change %s, which "
+                                                "Exclude leaves out",
+                                                name));
+        }
+    }
+    return true;
+}
+
 static bool goes_by_advisories(const struct rpm_task *task)
 {
     return task->options.security || task->advisories.count > 0;
@@ -102,7 +167,7 @@ static bool is_selected(const struct rpm_task *task, const struct rpm_list *fixe
     const struct rpm_package *fix = rpm_newest(fixes, change);
     const struct pkg_words *query = &task->options.query;
     return (here != NULL || (replaced && (query->count > 0 || fix != NULL))) &&
-           (query->count == 0 || pkg_words_fit(query, change->name)) &&
+           pkg_is_queried(&task->options, change->name) &&
            (!goes_by_advisories(task) ||
             (fix != NULL && (here == NULL || rpm_compare(here->version, fix->version) < 0)));
 }
@@ -164,12 +229,12 @@ static bool narrow(struct rpm_task *task, struct rpm_plan *plan)
 /* ---- the offer ---- */
 
 /* A first estimate: rpm counts exactly when the packages are staged, but for the initrd. */
-static char *room_lacks(const struct rpm_plan *plan)
+static char *room_lacks(const struct rpm_state *state, const struct rpm_plan *plan)
 {
     struct room room = {0};
     bool kernel = false;
     for (uint32_t i = 0; i < plan->changes.count; i++) {
-        kernel = kernel || rpm_is_kernel(plan->changes.list[i].name);
+        kernel = kernel || rpm_is_kernel(state, plan->changes.list[i].name);
     }
     room_begin(&room);
     room_need(&room, "/var/cache", plan->download, ROOM_SPARE);
@@ -179,11 +244,13 @@ static char *room_lacks(const struct rpm_plan *plan)
     return room_end(&room);
 }
 
-static void offer_change(const struct rpm_task *task, const struct rpm_package *change)
+static void offer_change(const struct rpm_task *task, const struct rpm_package *change,
+                         const struct rpm_list *restart_fixes)
 {
     const struct rpm_package *here = rpm_newest(&task->state.installed, change);
     const char *old = here == NULL ? "" : here->version;
-    bool restart = rpm_wants_restart(change->name);
+    bool restart = rpm_wants_restart(&task->state, change->name) ||
+                   rpm_brings_fix(change, &task->state.installed, restart_fixes);
     CAU_OWNED char *title = cau_sentence("%s %s", change->name, change->version);
     CAU_OWNED char *now = cau_sentence("now %s", old);
     plugin_say_update(&(struct wire_update){
@@ -200,7 +267,7 @@ static void offer_change(const struct rpm_task *task, const struct rpm_package *
     });
 }
 
-static void offer_repair(const struct rpm_package *package)
+static void offer_repair(const struct rpm_state *state, const struct rpm_package *package)
 {
     CAU_OWNED char *title = cau_sentence("%s %s: repair", package->name, package->version);
     plugin_say_update(&(struct wire_update){
@@ -209,7 +276,7 @@ static void offer_repair(const struct rpm_package *package)
         .version = package->version,
         .title = title,
         .description = "its installation was interrupted, or one of its scripts failed",
-        .restart = rpm_wants_restart(package->name),
+        .restart = rpm_wants_restart(state, package->name),
         .cluster_stack = pkg_replaces_stack(package->name, package->version),
     });
 }
@@ -218,7 +285,8 @@ static bool look(struct rpm_task *task, struct rpm_plan *ret)
 {
     PKG_WORDS losses = {0};
     if (!rpm_refresh(task) || !rpm_check(task, rpm_state_read(&task->state)) ||
-        !task->manager->plan(task, NULL, ret) || !say_held(task, ret) || !narrow(task, ret)) {
+        !plan_all(task, ret) || !say_held(task, ret) || !narrow(task, ret) ||
+        !spares_excluded(task, &ret->changes) || !spares_excluded(task, &ret->removed)) {
         return false;
     }
     say_unknown(task);
@@ -230,23 +298,31 @@ static bool look(struct rpm_task *task, struct rpm_plan *ret)
 void rpm_scan(struct rpm_task *task)
 {
     RPM_PLAN plan = {0};
-    if (!look(task, &plan)) {
+    RPM_LIST restart_fixes = {0};
+    if (!look(task, &plan) ||
+        (plan.changes.count > 0 && !task->manager->restart_fixes(task, &restart_fixes))) {
         plugin_say_failed(task->error, "%s", task->why);
         return;
     }
-    CAU_OWNED char *unfit =
-        task->request->skip_checks || plan.changes.count == 0 ? NULL : room_lacks(&plan);
+    CAU_OWNED char *unfit = task->request->skip_checks || plan.changes.count == 0
+                                ? NULL
+                                : room_lacks(&task->state, &plan);
     if (unfit != NULL) {
         plugin_say_unfit(unfit);
         return;
     }
     for (uint32_t i = 0; i < plan.changes.count; i++) {
-        offer_change(task, &plan.changes.list[i]);
+        offer_change(task, &plan.changes.list[i], &restart_fixes);
     }
     for (uint32_t i = 0; i < task->state.unfinished.count; i++) {
         if (rpm_newest(&plan.changes, &task->state.unfinished.list[i]) == NULL) {
-            offer_repair(&task->state.unfinished.list[i]);
+            offer_repair(&task->state, &task->state.unfinished.list[i]);
         }
+    }
+    if (plan.changes.count == 0 && task->state.unfinished.count == 0 &&
+        task->options.need_restart && pkg_may_offer_restart(task->request, task->manager->name)) {
+        CAU_OWNED char *reason = task->manager->restart(task);
+        pkg_offer_restart(reason);
     }
     plugin_say_ok();
 }

@@ -27,7 +27,7 @@ bool rpm_refresh(struct rpm_task *task)
     if (!task->manager->refresh(task)) {
         return false;
     }
-    if (task->dead.count > 0 && (task->need_all_sources || task->alive.count == 0)) {
+    if (task->dead.count > 0 && (task->dead_source == RPM_DEAD_FAIL || task->alive.count == 0)) {
         CAU_OWNED char *names = pkg_words_join(&task->dead, ", ");
         return rpm_check(task,
                          cau_sentence("these repositories cannot be read: %s", wire_text(names)));

@@ -33,8 +33,7 @@ static char *query(struct rpm_list *ret, const struct pkg_words *argv)
     return NULL;
 }
 
-/* The values of `key` in a file of settings; without a key, all its words. */
-static void add_setting(struct pkg_words *ret, const char *path, const char *key)
+void rpm_read_setting(struct pkg_words *ret, const char *path, const char *key)
 {
     static const char prefix[] = "provides:", separators[] = " \t,=";
     CAU_OWNED char *text = node_read_file(path, NULL);
@@ -59,18 +58,51 @@ static char *query_multiversion(struct rpm_list *ret)
     pkg_words_of(&argv,
                  QUERY " --whatprovides -- kernel kernel-PAE installonlypkg(kernel) "
                        "installonlypkg(kernel-module) installonlypkg(vm) multiversion(kernel)");
-    add_setting(&argv, "/etc/dnf/dnf.conf", "installonlypkgs");
-    add_setting(&argv, "/etc/zypp/zypp.conf", "multiversion");
+    rpm_read_setting(&argv, "/etc/dnf/dnf.conf", "installonlypkgs");
+    rpm_read_setting(&argv, ZYPP_CONF, "multiversion");
     struct dirent *entry;
     DIR *folder = opendir(MULTIVERSION);
     while (folder != NULL && (entry = readdir(folder)) != NULL) {
         CAU_OWNED char *path = cau_sentence(MULTIVERSION "/%s", entry->d_name);
-        add_setting(&argv, path, NULL);
+        rpm_read_setting(&argv, path, NULL);
     }
     if (folder != NULL) {
         closedir(folder);
     }
     return query(ret, &argv);
+}
+
+static char *query_kernels(struct rpm_list *ret)
+{
+    PKG_WORDS argv = {0};
+    pkg_words_of(&argv, QUERY " --whatprovides -- kernel kernel-uname-r installonlypkg(kernel) "
+                              "multiversion(kernel)");
+    return query(ret, &argv);
+}
+
+bool rpm_is_kernel(const struct rpm_state *state, const char *name)
+{
+    static const char *const known[] = {"kernel",      "kernel*-core",   "kernel-rt",
+                                        "kernel-uek",  "kernel-default", "kernel-default-base",
+                                        "kernel-azure"};
+    /* these provide the same, so that they stay installed beside their kernels */
+    static const char *const companions[] = {"*-devel",      "*-devel-*", "*-source*",  "*-syms*",
+                                             "*-debuginfo*", "*-macros",  "*livepatch*"};
+    for (uint32_t i = 0; i < state->kernels.count; i++) {
+        if (strcmp(state->kernels.list[i].name, name) == 0) {
+            return !pkg_fits_one(companions, sizeof companions / sizeof *companions, name);
+        }
+    }
+    return pkg_fits_one(known, sizeof known / sizeof *known, name);
+}
+
+bool rpm_wants_restart(const struct rpm_state *state, const char *name)
+{
+    static const char *const patterns[] = {"glibc",          "systemd",       "dbus",
+                                           "dbus-1",         "dbus-broker",   "dbus-daemon",
+                                           "linux-firmware", "microcode_ctl", "ucode-*"};
+    return rpm_is_kernel(state, name) ||
+           pkg_fits_one(patterns, sizeof patterns / sizeof *patterns, name);
 }
 
 /* A line for each, with its mode as ls has it; malloc'd, or NULL. */
@@ -106,6 +138,7 @@ char *rpm_state_read(struct rpm_state *state)
     pkg_words_of(&argv, QUERY " -a");
     char *why = query(&state->installed, &argv);
     why = why != NULL ? why : query_multiversion(&multiversion);
+    why = why != NULL ? why : query_kernels(&state->kernels);
     for (uint32_t i = 0; why == NULL && i < state->installed.count; i++) {
         const struct rpm_package *package = &state->installed.list[i];
         const struct rpm_package *newest = rpm_newest(&state->installed, package);
@@ -131,6 +164,7 @@ bool rpm_is_whole(const struct rpm_state *state, const char *id)
 void rpm_state_done(struct rpm_state *state)
 {
     rpm_list_done(&state->installed);
+    rpm_list_done(&state->kernels);
     rpm_list_done(&state->unfinished);
     rpm_list_done(&state->leftovers);
 }

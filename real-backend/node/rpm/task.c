@@ -1,6 +1,8 @@
 /* A request to dnf or zypper: its arguments, and the tools that it runs. See rpm.h. */
 #include "real-backend/node/rpm/rpm.h"
 
+#include "real-backend/node/packages/restart.h"
+
 #include <errno.h>
 #include <fnmatch.h>
 #include <poll.h>
@@ -18,10 +20,13 @@ const struct plugin_argument rpm_arguments[] = {
      false},
     {"Query", "", "patterns of package names, separated by commas: only these, and what they need",
      false},
-    {"DeadSource", "skip", "skip, or fail: what to do if one repository cannot be read", false},
+    {"Exclude", "", PKG_EXCLUDE, false},
+    {"DeadSource", "auto",
+     "skip, fail, or auto (as the node is configured): if one repository cannot be read", false},
     {"LockWait", PKG_LOCK_WAIT, "how long to wait while another program installs packages", false},
     {"AllowRemove", "false", "true: updates may remove packages", false},
     {"NeedRestart", "true", "true: ask the package manager whether the node must restart", false},
+    {"AgreeToLicenses", "false", "true: agree to the licences that updates ask for", false},
 };
 
 /* ---- tools ---- */
@@ -39,7 +44,9 @@ static void on_line(void *ctx, const char *line, size_t size)
 
 static void run_once(struct rpm_task *task, const struct pkg_words *argv)
 {
+    const char *const env[] = {task->variable, NULL};
     NODE_TOOL tool = {.argv = (const char *const *)argv->list,
+                      .env = env,
                       .grace_ms = END_GRACE_MS,
                       .line = on_line,
                       .ctx = task};
@@ -144,6 +151,30 @@ static bool read_severities(struct rpm_task *task)
     return true;
 }
 
+static bool read_dead_source(struct rpm_task *task)
+{
+    static const char *const names[] = {
+        [RPM_DEAD_AS_CONFIGURED] = "auto", [RPM_DEAD_SKIP] = "skip", [RPM_DEAD_FAIL] = "fail"};
+    const char *value = plugin_argument(task->request, "DeadSource", "auto");
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        if (strcmp(value, names[i]) == 0) {
+            task->dead_source = (enum rpm_dead_source)i;
+            return true;
+        }
+    }
+    plugin_say_failed(EINVAL, "argument DeadSource: must be auto, skip or fail, is \"%.40s\"",
+                      value);
+    return false;
+}
+
+static void answer_restart(struct rpm_task *task)
+{
+    bool ask = task->request->verb != PLUGIN_STAGE && task->options.need_restart;
+    rpm_recall_sources(task);
+    CAU_OWNED char *reason = ask ? task->manager->restart(task) : NULL;
+    pkg_answer_restart(task->request, reason);
+}
+
 void rpm_answer(const struct rpm_manager *manager, const struct plugin_request *request)
 {
     static void (*const answers[PLUGIN_VERBS])(struct rpm_task *) = {[PLUGIN_SCAN] = rpm_scan,
@@ -154,11 +185,14 @@ void rpm_answer(const struct rpm_manager *manager, const struct plugin_request *
     cau_text_init(&task.output);
     pkg_argument_list(&task.advisories, request, "Advisory");
     if (pkg_options_read(&task.options, request) && read_severities(&task) &&
-        pkg_one_of(request, "DeadSource", "skip", "fail", "skip", &task.need_all_sources) &&
+        read_dead_source(&task) &&
+        pkg_one_of(request, "AgreeToLicenses", "false", "true", "false", &task.agree_to_licenses) &&
         (request->verb == PLUGIN_PROBE || pkg_is_root(manager->name))) {
-        answers[request->verb](&task);
+        (pkg_is_restart_request(request) ? answer_restart : answers[request->verb])(&task);
     }
-    pkg_words_done(&task.options.query);
+    pkg_options_clear(&task.options);
+    pkg_words_done(&task.frozen);
+    pkg_words_done(&task.unlicensed);
     pkg_words_done(&task.advisories);
     pkg_words_done(&task.severities);
     pkg_words_done(&task.dead);

@@ -37,10 +37,13 @@ bool zypper_next(const char **at, const char *opening)
 
 char *zypper_attribute(const char *at, const char *name)
 {
-    CAU_OWNED char *key = cau_sentence(" %s=\"", name);
+    CAU_OWNED char *key = cau_sentence(" %s=", name);
     const char *blank = at - 1, *found = memmem(blank, strcspn(blank, ">"), key, strlen(key));
-    const char *value = found == NULL ? "" : found + strlen(key);
-    return unescape(value, strcspn(value, "\""));
+    const char *quote = found == NULL ? "" : found + strlen(key);
+    if (*quote != '"' && *quote != '\'') {
+        return unescape("", 0);
+    }
+    return unescape(quote + 1, strcspn(quote + 1, *quote == '"' ? "\"" : "'"));
 }
 
 bool zypper_attribute_is(const char *at, const char *name, const char *value)

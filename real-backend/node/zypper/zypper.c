@@ -1,11 +1,16 @@
 /* The plug-in zypper: its commands, and what they print. The rest is in rpm/. */
-#include "real-backend/node/rpm/rpm.h"
+#include "real-backend/node/packages/restart.h"
+#include "real-backend/node/zypper/locks.h"
 #include "real-backend/node/zypper/xml.h"
 
+#include <errno.h>
+
 #define CACHE RPM_CACHE "/zypper"
+#define AGREE "--auto-agree-with-licenses"
 
 /* Exit codes, see zypper(8). */
 enum {
+    NO_REPOSITORIES = 6,
     LOCKED = 7,
     REBOOT_NEEDED = 102,
     UPDATED_ITSELF = 103,
@@ -43,6 +48,7 @@ static void call_batch(struct rpm_task *task, const char *words, const struct rp
     PKG_WORDS more = {0};
     pkg_words_of(&more, "--no-recommends --no-force-resolution --name");
     pkg_words_of(&more, batch->again ? "--force" : "");
+    pkg_words_of(&more, task->agree_to_licenses ? AGREE : "");
     for (uint32_t i = 0; i < batch->packages.count; i++) {
         pkg_words_say(&more, "%s", batch->packages.list[i].id);
     }
@@ -73,6 +79,35 @@ static char *xml_complaint(const char *at)
     return NULL;
 }
 
+/* The names in "In order to install 'NAME', you must agree", if zypper gave up for a licence. It
+ * asks about one licence, which may be that of several packages. */
+static void read_unlicensed(struct pkg_words *ret, const struct rpm_task *task)
+{
+    const char *at = task->output.data;
+    if (task->status == 0 || strstr(at, "the need for license confirmation") == NULL) {
+        return;
+    }
+    while (zypper_next(&at, "In order to install &apos;")) {
+        pkg_words_add(ret, at, strcspn(at, "&"));
+    }
+}
+
+/* Newer versions print rpm's own complaint on standard output, and only its exit code as an error.
+ */
+static char *text_complaint(const struct rpm_task *task)
+{
+    CAU_TEXT(text);
+    const char *line;
+    size_t size;
+    for (const char *rest = task->output.data; pkg_line(&rest, &line, &size);) {
+        if (pkg_begins(line, size, "error: ")) {
+            cau_text_printf(&text, "%.*s\n", (int)size, line);
+        }
+    }
+    cau_text_say(&text, after_dead(task->errors));
+    return cau_text_take(&text);
+}
+
 static bool succeeded(struct rpm_task *task, const char *what)
 {
     static const int good[] = {0, REBOOT_NEEDED, UPDATED_ITSELF, REPOSITORY_SKIPPED, SCRIPT_FAILED};
@@ -81,9 +116,16 @@ static bool succeeded(struct rpm_task *task, const char *what)
             return true;
         }
     }
-    CAU_OWNED char *complaint = xml_complaint(after_dead(task->output.data));
+    PKG_WORDS unlicensed = {0};
+    read_unlicensed(&unlicensed, task);
+    CAU_OWNED char *names = pkg_name_some(&unlicensed);
+    CAU_OWNED char *complaint =
+        unlicensed.count > 0
+            ? cau_sentence("a licence must be agreed to (AgreeToLicenses=true): %s", names)
+            : xml_complaint(after_dead(task->output.data));
     if (complaint == NULL) {
-        return rpm_fail(task, what, after_dead(task->errors));
+        complaint = text_complaint(task);
+        return rpm_fail(task, what, complaint);
     }
     cau_text_clear(&task->output); /* XML is no log for people */
     cau_text_say(&task->output, complaint);
@@ -160,14 +202,38 @@ static bool is_skipped(const char *errors, const char *repository)
     return strstr(errors, words) != NULL;
 }
 
+/* Services add and move repositories. Not `refresh --services`, which refreshes no repository once
+ * a service has failed. */
+static bool refresh_services(struct rpm_task *task)
+{
+    PKG_WORDS dead = {0};
+    call(task, "refresh-services", NULL);
+    for (const char *at = task->errors; zypper_next(&at, "Skipping service '");) {
+        pkg_words_add(&dead, at, strcspn(at, "'"));
+    }
+    if (dead.count == 0) {
+        return task->status == NO_REPOSITORIES || succeeded(task, "zypper refresh-services");
+    }
+    plugin_say_note("refresh", "%s", task->errors);
+    if (task->dead_source == RPM_DEAD_FAIL) {
+        CAU_OWNED char *names = pkg_name_some(&dead);
+        return rpm_check(task, cau_sentence("these services cannot be read: %s", names));
+    }
+    pkg_say_names("source", "these services cannot be read, so repositories may be missing", &dead);
+    return true;
+}
+
 static bool refresh(struct rpm_task *task)
 {
+    if (!refresh_services(task)) {
+        return false;
+    }
     call(task, "refresh", NULL);
     if (strstr(task->errors, "Skipping repository '") == NULL) {
         return succeeded(task, "zypper refresh");
     }
     CAU_OWNED char *errors = pkg_copy(task->errors, strlen(task->errors));
-    plugin_say_note("source", "%s", errors);
+    plugin_say_note("refresh", "%s", errors);
     call(task, "--no-refresh --xmlout repos", NULL);
     for (const char *at = task->output.data; zypper_next(&at, "<repo ");) {
         CAU_OWNED char *alias = zypper_attribute(at, "alias"), *name = zypper_attribute(at, "name");
@@ -179,13 +245,45 @@ static bool refresh(struct rpm_task *task)
     return succeeded(task, "zypper repos");
 }
 
+static bool dry_run(struct rpm_task *task, const struct rpm_batch *batch)
+{
+    CAU_AT_END(zypper_locks_close) struct zypper_locks locks = {.locks = -1, .configuration = -1};
+    if (task->frozen.count > 0 && !zypper_locks_open(&locks, &task->frozen)) {
+        return rpm_check(task, cau_sentence("cannot lock packages: %s", strerror(errno)));
+    }
+    task->variable = locks.variable;
+    if (batch != NULL) {
+        call_batch(task, "--xmlout install --dry-run", batch);
+    } else if (task->agree_to_licenses) {
+        call_indexed(task, "--xmlout update --dry-run " AGREE, NULL);
+    } else {
+        call_indexed(task, "--xmlout update --dry-run", NULL);
+    }
+    task->variable = NULL;
+    return true;
+}
+
+/* True if the dry run has met a licence of a package that was not yet frozen. */
+static bool freeze_unlicensed(struct rpm_task *task)
+{
+    PKG_WORDS names = {0};
+    uint32_t before = task->frozen.count;
+    read_unlicensed(&names, task);
+    for (uint32_t i = 0; i < names.count; i++) {
+        pkg_words_add_once(&task->frozen, names.list[i]);
+        pkg_words_add_once(&task->unlicensed, names.list[i]);
+    }
+    return task->frozen.count > before;
+}
+
+/* One licence must not keep all other updates from being installed. */
 static bool plan(struct rpm_task *task, const struct rpm_batch *batch, struct rpm_plan *ret)
 {
-    if (batch == NULL) {
-        call_indexed(task, "--xmlout update --dry-run", NULL);
-    } else {
-        call_batch(task, "--xmlout install --dry-run", batch);
-    }
+    do {
+        if (!dry_run(task, batch)) {
+            return false;
+        }
+    } while (batch == NULL && freeze_unlicensed(task));
     read_summary(ret, task->output.data);
     return succeeded(task, "zypper");
 }
@@ -210,15 +308,28 @@ static bool versions(struct rpm_task *task, const struct pkg_words *names, struc
     return task->status == NOT_FOUND || succeeded(task, "zypper search");
 }
 
+/* Both look at the tag <update> of a patch. */
+static bool is_selected(const struct rpm_task *task, const char *at)
+{
+    CAU_OWNED char *id = zypper_attribute(at, "name"), *severity = zypper_attribute(at, "severity");
+    return rpm_selects(task, id, zypper_attribute_is(at, "category", "security"), severity);
+}
+
+static bool asks_for_restart(const struct rpm_task *task, const char *at)
+{
+    (void)task;
+    return zypper_attribute_is(at, "restart", "true"); /* zypper's own restart is "pkgmanager" */
+}
+
 /* Not `zypper patch`, which gives up on all patches if one of them names a locked package. */
-static bool fixes(struct rpm_task *task, struct rpm_list *ret)
+static bool read_patches(struct rpm_task *task, struct rpm_list *ret,
+                         bool (*wanted)(const struct rpm_task *task, const char *at))
 {
     PKG_WORDS patches = {0};
     call_indexed(task, "--xmlout list-patches --with-optional", NULL);
     for (const char *at = task->output.data; zypper_next(&at, "<update ");) {
-        CAU_OWNED char *id = zypper_attribute(at, "name"),
-                       *severity = zypper_attribute(at, "severity");
-        if (rpm_selects(task, id, zypper_attribute_is(at, "category", "security"), severity)) {
+        CAU_OWNED char *id = zypper_attribute(at, "name");
+        if (wanted(task, at)) {
             pkg_words_say(&patches, "patch:%s", id);
         }
     }
@@ -227,6 +338,16 @@ static bool fixes(struct rpm_task *task, struct rpm_list *ret)
         read_conflicts(ret, task->output.data, &task->state.installed);
     }
     return succeeded(task, "zypper");
+}
+
+static bool fixes(struct rpm_task *task, struct rpm_list *ret)
+{
+    return read_patches(task, ret, is_selected);
+}
+
+static bool restart_fixes(struct rpm_task *task, struct rpm_list *ret)
+{
+    return read_patches(task, ret, asks_for_restart);
 }
 
 /* zypper would notice a full disk only in the middle of the installation. */
@@ -263,13 +384,13 @@ static char *restart(struct rpm_task *task)
     }
     PKG_WORDS services = {0};
     call(task, "ps --print service=%s", NULL);
+    if (task->status != 0) { /* it needs lsof */
+        return pkg_find_stale_services();
+    }
     for (const char *at = task->output.data; zypper_next(&at, "service=");) {
         pkg_words_add(&services, at, strcspn(at, "\n"));
     }
-    CAU_OWNED char *names = pkg_words_join(&services, ", ");
-    return services.count == 0
-               ? NULL
-               : cau_sentence("services still run their old version: %s", wire_text(names));
+    return pkg_services_reason(&services);
 }
 
 static const struct rpm_manager manager = {
@@ -281,6 +402,7 @@ static const struct rpm_manager manager = {
     .newer = newer,
     .versions = versions,
     .fixes = fixes,
+    .restart_fixes = restart_fixes,
     .stage = stage,
     .install = install,
     .restart = restart,

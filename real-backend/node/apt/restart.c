@@ -1,0 +1,84 @@
+/* Restarts that no single package asks for: for services that run replaced files, and for a release
+ * upgrade that was interrupted. See apt.h. */
+#include "real-backend/node/packages/restart.h"
+
+#include "real-backend/node/apt/apt.h"
+#include "real-backend/node/apt/dpkg_state.h"
+#include "real-backend/node/base/job.h"
+
+#include <unistd.h>
+
+#define NEEDRESTART_MS 300000
+#define RELEASE_MARK   "release-upgrade\n" /* the content of APT_BEGUN; otherwise it is empty */
+
+static char *ask_needrestart(const struct apt_options *options, char *(*parse)(const char *output))
+{
+    const char *const argv[] = {"needrestart", "-b", "-r", "l", NULL};
+    NODE_TOOL tool = {.argv = argv, .limit_ms = NEEDRESTART_MS, .steady = true};
+    if (!options->common.need_restart) {
+        return NULL;
+    }
+    bool answered = node_tool_run(&tool) == 0 && tool.status == 0;
+    return answered ? parse(tool.output) : pkg_find_stale_services();
+}
+
+char *apt_needrestart(const struct apt_options *options)
+{
+    return ask_needrestart(options, apt_parse_needrestart);
+}
+
+bool apt_release_begun(const struct apt_options *options)
+{
+    CAU_OWNED char *mark = node_read(APT_BEGUN);
+    /* earlier versions left the file empty for both plug-ins */
+    return mark != NULL && (options->release != NULL || strcmp(mark, RELEASE_MARK) == 0);
+}
+
+void apt_mark_begun(const struct apt_options *options)
+{
+    node_write(APT_BEGUN,
+               options->release != NULL || apt_release_begun(options) ? RELEASE_MARK : "");
+}
+
+void apt_mark_finished(void)
+{
+    CAU_OWNED char *path = node_path(APT_BEGUN);
+    unlink(path);
+}
+
+static bool release_finished_by_hand(const struct apt_options *options)
+{
+    if (!apt_release_begun(options)) {
+        return false;
+    }
+    CAU_OWNED char *unfinished = node_packages_unfinished();
+    return unfinished == NULL;
+}
+
+/* Not needrestart's kernel and microcode: where a restart does not bring them, every run would
+ * restart the node again. The helper watches /boot itself. */
+static char *pending_reason(const struct apt_options *options)
+{
+    return release_finished_by_hand(options)
+               ? cau_sentence("an interrupted release upgrade has been finished")
+               : ask_needrestart(options, apt_parse_stale_services);
+}
+
+void apt_offer_restart(const struct plugin_request *request, const struct apt_options *options)
+{
+    /* only an installation removes the mark of an upgrade, so that one is always offered */
+    if (release_finished_by_hand(options) ||
+        pkg_may_offer_restart(request, options->release != NULL ? "release-upgrade" : "apt")) {
+        CAU_OWNED char *reason = pending_reason(options);
+        pkg_offer_restart(reason);
+    }
+}
+
+void apt_answer_restart(const struct plugin_request *request, const struct apt_options *options)
+{
+    CAU_OWNED char *reason = request->verb == PLUGIN_STAGE ? NULL : pending_reason(options);
+    if (request->verb == PLUGIN_INSTALL && release_finished_by_hand(options)) {
+        apt_mark_finished();
+    }
+    pkg_answer_restart(request, reason);
+}

@@ -1,0 +1,108 @@
+/* Advisories that ask for a restart: see advisories.h. */
+#include "real-backend/node/dnf/advisories.h"
+
+#include "real-backend/node/zypper/xml.h"
+
+#include <glob.h>
+
+/* The file may have hundreds of megabytes, so it is parsed one <update> at a time. */
+struct reader {
+    const struct rpm_list *installed;
+    struct rpm_list *fixes;
+    struct cau_text update; /* the text since the last </update> */
+};
+
+/* The element may stand in the advisory or in one of its packages; libsolv makes no difference.
+ * Vendors write "True", "true" or "1". */
+static bool suggests_reboot(const char *at)
+{
+    while (zypper_next(&at, "<reboot_suggested>")) {
+        at += strspn(at, " \t");
+        if (*at == 'T' || *at == 't' || *at == '1') {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_packages(const struct reader *reader, const char *at)
+{
+    while (zypper_next(&at, "<package ")) {
+        CAU_OWNED char *name = zypper_attribute(at, "name"), *arch = zypper_attribute(at, "arch");
+        CAU_OWNED char *epoch = zypper_attribute(at, "epoch");
+        CAU_OWNED char *upstream = zypper_attribute(at, "version");
+        CAU_OWNED char *release = zypper_attribute(at, "release");
+        CAU_OWNED char *version =
+            cau_sentence("%s:%s-%s", *epoch == '\0' ? "0" : epoch, upstream, release);
+        const struct rpm_package *here =
+            rpm_newest(reader->installed, &(struct rpm_package){.name = name, .arch = arch});
+        if (here != NULL && rpm_compare(here->version, version) < 0) {
+            rpm_add(reader->fixes, name, arch, version);
+        }
+    }
+}
+
+static void on_line(void *ctx, const char *line, size_t size)
+{
+    static const char closing[] = "</update>";
+    struct reader *reader = ctx;
+    const char *end = line + size;
+    for (const char *found;
+         (found = memmem(line, (size_t)(end - line), closing, strlen(closing))) != NULL;
+         line = found + strlen(closing)) {
+        cau_text_add(&reader->update, line, (size_t)(found - line));
+        if (suggests_reboot(reader->update.data)) {
+            add_packages(reader, reader->update.data);
+        }
+        cau_text_clear(&reader->update);
+    }
+    cau_text_add(&reader->update, line, (size_t)(end - line));
+    cau_text_say(&reader->update, " ");
+}
+
+/* NULL for the zchunk form, which dnf is told not to fetch. */
+static const char *unpacker(const char *path)
+{
+    static const char *const commands[][2] = {{".xml", "cat"},
+                                              {".gz", "gzip -dc"},
+                                              {".xz", "xz -dc"},
+                                              {".bz2", "bzip2 -dc"},
+                                              {".zst", "zstd -dc"}};
+    for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
+        if (strcmp(strrchr(path, '.'), commands[i][0]) == 0) {
+            return commands[i][1];
+        }
+    }
+    return NULL;
+}
+
+static void read_file(struct reader *reader, const char *path, const char *command)
+{
+    PKG_WORDS argv = {0};
+    pkg_words_of(&argv, command);
+    pkg_words_say(&argv, "%s", path);
+    NODE_TOOL tool = {.argv = (const char *const *)argv.list, .line = on_line, .ctx = reader};
+    cau_text_clear(&reader->update);
+    if (node_tool_run(&tool) != 0 || tool.status != 0) {
+        plugin_say_note("restart",
+                        "cannot tell which advisories ask for a restart: %s is missing, or cannot "
+                        "read %s",
+                        argv.list[0], path);
+    }
+}
+
+bool dnf_restart_fixes(struct rpm_task *task, struct rpm_list *ret)
+{
+    struct reader reader = {.installed = &task->state.installed, .fixes = ret};
+    CAU_AT_END(globfree) glob_t files = {0};
+    cau_text_init(&reader.update);
+    glob(DNF_CACHE "/*/repodata/*updateinfo*.xml*", 0, NULL, &files);
+    for (size_t i = 0; i < files.gl_pathc; i++) {
+        const char *command = unpacker(files.gl_pathv[i]);
+        if (command != NULL) {
+            read_file(&reader, files.gl_pathv[i], command);
+        }
+    }
+    cau_text_done(&reader.update);
+    return true;
+}

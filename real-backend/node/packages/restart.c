@@ -1,0 +1,119 @@
+/* Restarts for updates that are installed but not in effect: see restart.h. */
+#include "real-backend/node/packages/restart.h"
+
+#include "real-backend/node/base/job.h"
+
+#include <ctype.h>
+#include <dirent.h>
+#include <fnmatch.h>
+#include <sys/stat.h>
+
+/* ---- services that run replaced files ---- */
+
+char *pkg_services_reason(const struct pkg_words *services)
+{
+    CAU_OWNED char *names = pkg_name_some(services);
+    return services->count == 0 ? NULL
+                                : cau_sentence("services still run their old version: %s", names);
+}
+
+static char *read_process_file(const char *pid, const char *name)
+{
+    CAU_OWNED char *path = cau_sentence("/proc/%s/%s", pid, name);
+    return node_read_file(path, NULL);
+}
+
+/* The unit in a line like "0::/system.slice/corosync.service", malloc'd; NULL if there is none. */
+static char *service_of(const char *pid)
+{
+    static const char suffix[] = ".service";
+    CAU_OWNED char *groups = read_process_file(pid, "cgroup");
+    for (char *rest = groups, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        char *slice = strstr(line, ":/system.slice/");
+        char *end = slice == NULL ? NULL : strstr(slice, suffix);
+        if (end != NULL) {
+            end[strlen(suffix)] = '\0';
+            return strdup(strrchr(slice, '/') + 1);
+        }
+    }
+    return NULL;
+}
+
+/* The files of a container or a chroot are not those of the node's packages. */
+static bool has_our_root(const char *pid)
+{
+    CAU_OWNED char *path = cau_sentence("/proc/%s/root", pid);
+    struct stat ours, theirs;
+    return stat("/", &ours) == 0 && stat(path, &theirs) == 0 && ours.st_dev == theirs.st_dev &&
+           ours.st_ino == theirs.st_ino;
+}
+
+/* Lines are "ADDRESSES r-xp OFFSET DEVICE INODE PATH (deleted)", see proc(5). Shared memory and
+ * generated code are deleted files too, but do not lie where packages put programs. */
+static bool runs_replaced_code(const char *pid)
+{
+    static const char *const places[] = {"/usr/*", "/lib*", "/bin/*", "/sbin/*", "/opt/*"};
+    CAU_OWNED char *maps = read_process_file(pid, "maps");
+    for (char *rest = maps, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        const char *path = strchr(line, '/');
+        if (path != NULL && fnmatch("* r?x[ps] * (deleted)", line, 0) == 0 &&
+            pkg_fits_one(places, sizeof places / sizeof *places, path)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+char *pkg_find_stale_services(void)
+{
+    PKG_WORDS services = {0};
+    DIR *processes = opendir("/proc");
+    if (processes == NULL) {
+        return NULL;
+    }
+    for (const struct dirent *entry; (entry = readdir(processes)) != NULL;) {
+        const char *pid = entry->d_name;
+        CAU_OWNED char *service = isdigit((unsigned char)*pid) ? service_of(pid) : NULL;
+        if (service != NULL && !pkg_words_have(&services, service) && has_our_root(pid) &&
+            runs_replaced_code(pid)) {
+            pkg_words_say(&services, "%s", service);
+        }
+    }
+    closedir(processes);
+    return pkg_services_reason(&services);
+}
+
+/* ---- the update that stands for a restart ---- */
+
+bool pkg_may_offer_restart(const struct plugin_request *request, const char *plugin)
+{
+    return !node_has("/run/reboot-required") && !node_has("/run/reboot-needed") &&
+           !node_has(NODE_RUN "/restart-required") && !plugin_kept_any(request->run, plugin);
+}
+
+void pkg_offer_restart(const char *reason)
+{
+    if (reason != NULL) {
+        plugin_say_note("restart", "%s", reason);
+        plugin_say_update(&(struct wire_update){.id = PKG_RESTART_ID,
+                                                .title = "restart for updates installed earlier",
+                                                .description = reason,
+                                                .restart = true});
+    }
+}
+
+bool pkg_is_restart_request(const struct plugin_request *request)
+{
+    return request->update_count == 1 && strcmp(request->updates[0].id, PKG_RESTART_ID) == 0;
+}
+
+void pkg_answer_restart(const struct plugin_request *request, const char *reason)
+{
+    bool not_in_effect = request->verb == PLUGIN_PROBE && reason != NULL;
+    plugin_say_update(
+        &(struct wire_update){.id = PKG_RESTART_ID,
+                              .outcome = not_in_effect ? CAU_UPDATE_FAILED : CAU_UPDATE_SUCCEEDED,
+                              .description = reason,
+                              .restart = request->verb == PLUGIN_INSTALL && reason != NULL});
+    plugin_say_ok();
+}

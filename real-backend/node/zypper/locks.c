@@ -1,0 +1,62 @@
+/* Locks for one command: see locks.h, and locks(5) for the format. */
+#include "real-backend/node/zypper/locks.h"
+
+#include "core/shell/file.h"
+
+#include <sys/mman.h>
+#include <unistd.h>
+
+static int memory_file(const struct cau_text *text)
+{
+    int fd = memfd_create("zypp", MFD_CLOEXEC);
+    if (fd >= 0 && cau_write_all(fd, text->data, text->size) < 0) {
+        close(fd);
+        return -1;
+    }
+    return fd;
+}
+
+static void append_file(struct cau_text *text, const char *path)
+{
+    CAU_OWNED char *content = node_read_file(path, NULL);
+    cau_text_printf(text, "%s\n\n", wire_text(content));
+}
+
+bool zypper_locks_open(struct zypper_locks *ret, const struct pkg_words *names)
+{
+    const char *own = access(ZYPP_CONF, F_OK) == 0 ? ZYPP_CONF : "/usr" ZYPP_CONF;
+    PKG_WORDS paths = {0};
+    CAU_TEXT(locks);
+    CAU_TEXT(configuration);
+    pkg_words_of(&paths, "/etc/zypp/locks");
+    rpm_read_setting(&paths, own, "locksfile.path");
+    append_file(&locks, paths.list[paths.count - 1]);
+    for (uint32_t i = 0; i < names->count; i++) {
+        cau_text_printf(&locks,
+                        "type: package\nmatch_type: exact\ncase_sensitive: on\n"
+                        "solvable_name: %s\n\n",
+                        names->list[i]);
+    }
+    *ret = (struct zypper_locks){.locks = memory_file(&locks), .configuration = -1};
+    if (ret->locks < 0) {
+        return false;
+    }
+    append_file(&configuration, own);
+    cau_text_printf(&configuration,
+                    "[main]\nlocksfile.apply = true\nlocksfile.path = /proc/%d/fd/%d\n", getpid(),
+                    ret->locks);
+    ret->configuration = memory_file(&configuration);
+    ret->variable = cau_sentence("ZYPP_CONF=/proc/%d/fd/%d", getpid(), ret->configuration);
+    return ret->configuration >= 0;
+}
+
+void zypper_locks_close(struct zypper_locks *locks)
+{
+    if (locks->locks >= 0) {
+        close(locks->locks);
+    }
+    if (locks->configuration >= 0) {
+        close(locks->configuration);
+    }
+    free(locks->variable);
+}

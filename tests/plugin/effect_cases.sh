@@ -1,0 +1,107 @@
+# shellcheck shell=sh disable=SC2154 # $manager is its reader's, the rest apt_box.sh's
+# effect_cases.sh - what a scan leaves out is named, and what is installed takes effect. Read after cases.sh.
+
+silent() { check "$1" "all(.[]; .note != \"$2\")"; }
+
+cases_of_exclusion() {
+    given editor sql-server sql-idle client plugin held
+    for each in editor sql-server sql-addon held; do build $each 2; done
+    if [ "$manager" = apt ]; then newer='sql-server (>= 2)'; else newer='sql-server >= 2'; fi
+    needs=$newer build client 2
+    needs=sql-addon build plugin 2
+    hold held
+    publish
+    ask Scan 'Exclude=sql*,typo'
+    offers "excluded packages are left out, with what needs them" editor=2
+    notes "those that have an update are named" excluded ": (sql-server, sql-addon|sql-addon, sql-server)$"
+    notes "and those that need them" kept ": client, plugin$"
+    notes "the node's own hold still counts" held ": held$"
+    notes "a pattern that fits nothing is named" query "Exclude: typo$"
+    ask Scan Exclude=editor Exclude=sql-addon 'Query=e*,plugin,client'
+    offers "Exclude accumulates, and wins over Query" "client=2 sql-server=2"
+    silent "a package outside Query is not left out" held
+    ask Scan
+    offers "nothing stays excluded afterwards" "client=2 editor=2 plugin=2 sql-addon=2 sql-server=2"
+    ask Scan 'Query=*,!sql*'
+    fails "a negated pattern is refused" "negated.*Exclude"
+    scan_pinned editor=1.5
+    notes "a version of the other nodes that is gone" blocked ": editor$"
+    update client=2 editor=2 plugin=2 sql-addon=2 sql-server=2
+    succeeds "all are installed in the end"
+}
+
+# A real process whose program is replaced. Only its unit is made up, since no systemd runs here.
+start_service() {
+    cp "$root/usr/bin/sleep" "$root/usr/sbin/daemon"
+    mkfifo "$root/run/pid"
+    inside sh -c 'echo $$ >/run/pid; exec daemon 900' &
+    read -r service <"$root/run/pid"
+    rm "$root/run/pid"
+    echo 0::/system.slice/daemon.service >"$BOX/cgroup"
+    mount --bind "$BOX/cgroup" "$root/proc/$service/cgroup"
+}
+
+cases_of_services() {
+    rm -f "$root/usr/sbin/needrestart" "$root/usr/bin/lsof"
+    given daemon
+    publish
+    start_service
+    ask Scan
+    offers "a service that runs the installed code needs nothing" ""
+    postinst='rm /usr/sbin/daemon' build daemon 2
+    publish
+    ask Scan
+    update daemon=2
+    says "a service that runs replaced code needs a restart" daemon=2 .restart
+    notes "and is named" restart ": daemon.service$"
+    ask Scan
+    says "also if somebody else has installed the update" pending-restart '.restart and (.description | test("daemon"))'
+    ask Scan NeedRestart=false
+    offers "unless that is switched off" ""
+    run owed --max-retries-per-node 0
+    holds "a run restarts the node" grep -q reboot "$root/srv/asked"
+    kill "$service"
+    wait $! 2>/dev/null || true
+    update pending-restart
+    says "but not if draining it has ended the service" pending-restart '.outcome == "Succeeded" and (.restart | not)'
+}
+
+# ---- dnf and zypper ----
+
+cases_of_restart_advisories() {
+    given hba passed calm
+    fix=Important reboot=True build hba 2
+    fix=Low reboot=1 build passed 2
+    build passed 3
+    fix=Low reboot=False build calm 2
+    publish
+    ask Scan
+    check "advisories announce a restart, also for a version that is passed over" \
+        '[.[].update | select(.restart) | .name] | sort == ["hba.noarch", "passed.noarch"]'
+    update hba=2 passed=3 calm=2
+    check "and the installation asks for it" '[.[].update | select(.) | .restart == true] == [true, true, false]'
+    build hba 3
+    publish
+    ask Scan
+    says "an advisory that is installed asks for nothing" hba=3 '.restart | not'
+    update hba=3
+}
+
+cases_of_kernel_names() {
+    withdraw
+    for each in kernel-64k kernel-64k-devel; do
+        for version in 1 2; do
+            place=usr/src/$each/$version header='Provides: installonlypkg(kernel), multiversion(kernel)' build $each $version
+        done
+        by_hand $each 1
+    done
+    publish
+    ask Scan
+    says "a kernel is known by what it provides" kernel-64k=2 .restart
+    says "its headers are none" kernel-64k-devel=2 '.restart | not'
+    mount -o remount,size=15m "$root/boot"
+    head -c 10M /dev/zero >"$root/boot/initramfs-1.img"
+    ask Scan
+    check "it needs room in /boot" "$result == \"unfit\""
+    rm "$root/boot/initramfs-1.img"
+}
