@@ -152,10 +152,6 @@ extern const struct plugin_builtin plugin_apt, plugin_dnf, plugin_zypper, plugin
 extern const struct plugin_builtin *const plugin_builtins[];   /* NULL-ended */
 const struct plugin_builtin *plugin_builtin(const char *name); /* NULL: not one of them */
 
-/* Runs the command that these arguments of exec describe, and says its update but no result. True
- * if it has succeeded. */
-bool plugin_exec_run(const struct wire_pair *given, uint32_t count, bool always_restart);
-
 /* ---- the helper's side ---- */
 
 #define PLUGIN_NAME_MAX 64u
