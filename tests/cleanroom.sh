@@ -52,8 +52,8 @@ mount -t proc proc "$room/proc"
 mount --bind /dev "$room/dev"
 mount --bind /dev/pts "$room/dev/pts"
 
+rm -rf "$room$inside" # of an earlier call
 mkdir -p "$room$inside"
-find "$room$inside" -mindepth 1 -maxdepth 1 ! -name build -exec rm -rf {} + # the sources of an earlier call
 tar -C "$top" --exclude=./.git --exclude='./build*' -cf - . | tar -C "$room$inside" -xf -
 
 in_room() { # USER COMMAND...: in the copy, with nothing of this machine's environment

@@ -61,6 +61,15 @@ refused "chmod go-w /var/lib/data"
 chmod +t /var/lib/data
 works
 
+# An account that was given the directory still uses it.
+chown -R 1234 /var/lib/data/caucus
+printf '#!/bin/sh\nexec setpriv --reuid 1234 --regid 1234 --clear-groups sh "$@"\n' >"$tmp/bin/other-sh"
+chmod 755 "$tmp/bin/other-sh"
+LOGIN_SHELL=other-sh CAUCUS_NODE_ROOT=/var/lib/data
+works
+LOGIN_SHELL=sh CAUCUS_NODE_ROOT=$tmp/node
+chown -R root /var/lib/data/caucus
+
 # ---- noexec ----
 mount -o remount,bind,noexec /var/lib
 refused "$helpers is mounted noexec"

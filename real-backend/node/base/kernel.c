@@ -138,7 +138,7 @@ static char *version_at(const char *image, size_t size, size_t offset)
     return text;
 }
 
-/* An uncompressed image may hold several version texts: since Linux 6.1 a placeholder without the
+/* An uncompressed image may hold several version texts: since Linux 6.1 one without the
  * build number precedes the real one. Returns the one that has `version`, or else the last. */
 static char *find_version(const char *image, size_t size, const char *version)
 {
