@@ -1,6 +1,8 @@
 /* Which members must not be out together: see placement_table.h. */
 #include "real-backend/capture/placement_table.h"
 
+#include "real-backend/capture/describe.h"
+
 #include <stdlib.h>
 
 #define GROUPS_MAX 32
@@ -12,8 +14,9 @@ static const struct move *alone(const struct table *table, uint32_t member)
     return table_find(table, &question);
 }
 
-/* Nodes in one group are never out together: the two join one of which all others bar both, too. */
-static void keep_apart(uint32_t *groups, uint32_t all, const bool *barred, uint32_t a, uint32_t b)
+/* Nodes in one group are never out together: the two join one of which all others bar both, too.
+ * If none is left they join the last one, which keeps more nodes apart than need be: false. */
+static bool keep_apart(uint32_t *groups, uint32_t all, const bool *barred, uint32_t a, uint32_t b)
 {
     for (uint32_t group = 0; group < GROUPS_MAX; group++) {
         bool fits = true;
@@ -25,9 +28,12 @@ static void keep_apart(uint32_t *groups, uint32_t all, const bool *barred, uint3
         if (fits) {
             groups[a] |= 1u << group;
             groups[b] |= 1u << group;
-            return;
+            return true;
         }
     }
+    groups[a] |= 1u << (GROUPS_MAX - 1);
+    groups[b] |= 1u << (GROUPS_MAX - 1);
+    return false;
 }
 
 /* Has a role that must run somewhere no place, though it has one while either of them is there? */
@@ -94,7 +100,7 @@ static bool is_barred(const struct table *table, uint32_t a, uint32_t b)
            loses(table, one->to, other->to, both->to);
 }
 
-uint32_t *table_apart(struct table *table, bool few)
+uint32_t *table_apart(struct table *table, bool few, struct cau_text *notes)
 {
     uint32_t all = table->up_count, *groups = calloc(all + 1, sizeof *groups);
     uint32_t *by_node = calloc(table->snapshot->node_count + 1, sizeof *by_node);
@@ -108,10 +114,18 @@ uint32_t *table_apart(struct table *table, bool few)
         uint32_t a = i / all, b = i % all;
         barred[i] = a != b && (is_barred(table, a, b) || is_barred(table, b, a));
     }
+    bool exact = true;
     for (uint32_t i = 0; fine && i < all * all; i++) {
-        if (barred[i] && i / all < i % all) {
-            keep_apart(groups, all, barred, i / all, i % all);
+        uint32_t a = i / all, b = i % all;
+        if (barred[i] && a < b && (groups[a] & groups[b]) == 0) {
+            exact = keep_apart(groups, all, barred, a, b) && exact;
         }
+    }
+    if (!exact) {
+        cau_text_printf(notes,
+                        CAPTURE_GROUPS_NOTE "more are needed than the limit of %d, so the last one "
+                                            "also keeps nodes apart that could be out together\n",
+                        GROUPS_MAX);
     }
     for (uint32_t i = 0; fine && i < all; i++) {
         by_node[snapshot_find_node(table->snapshot, table->up[i])->facts.node] = groups[i];

@@ -6,8 +6,11 @@
 #include "core/cli/units.h"
 #include "core/shell/exit.h"
 #include "core/shell/file.h"
+#include "core/shell/owned.h"
+#include "core/shell/rundir.h"
 #include "real-backend/capture/fit.h"
 #include "real-backend/capture/measured_services.h"
+#include "scenarios/format/json.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -39,7 +42,7 @@ static int take_run(void *into, const char *word)
         }
     }
     if (request->run_count == RUNS_MAX) {
-        cau_say(COMMAND, "%s: more than %d run directories", word, RUNS_MAX);
+        cau_say(COMMAND, "%s: more than the limit of %d run directories", word, RUNS_MAX);
         return CAU_EXIT_USAGE;
     }
     request->runs[request->run_count++] = word;
@@ -162,6 +165,20 @@ static int write_scenario(const struct request *request, const struct measured *
     return rc < 0 ? CAU_EXIT_INPUT : 0;
 }
 
+static bool is_simulated(const char *dir)
+{
+    size_t size = 0;
+    CAU_OWNED char *unreadable = NULL;
+    CAU_OWNED char *malformed = NULL;
+    CAU_OWNED char *path = cau_sentence("%s/" CAU_RUNDIR_MARK, dir);
+    CAU_OWNED char *text = cau_read_file(path, &size, &unreadable);
+    struct scn_json *manifest = text == NULL ? NULL : scn_json_parse(text, size, &malformed);
+    const struct scn_json *flag = manifest == NULL ? NULL : scn_json_get(manifest, "simulated");
+    bool simulated = flag != NULL && scn_json_truth(flag);
+    scn_json_free(manifest);
+    return simulated;
+}
+
 static int calibrate(const struct request *request)
 {
     struct measured measured = {0};
@@ -170,6 +187,11 @@ static int calibrate(const struct request *request)
     for (size_t i = 0; code == 0 && i < request->run_count; i++) {
         if (measured_add(&measured, request->runs[i], &why) < 0) {
             code = cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
+        } else if (is_simulated(request->runs[i])) {
+            cau_say(COMMAND,
+                    "warning: %s is a simulated run; its durations come from a scenario, not from "
+                    "a cluster",
+                    request->runs[i]);
         }
     }
     if (code == 0) {

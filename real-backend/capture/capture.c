@@ -7,6 +7,7 @@
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
 #include "core/shell/file.h"
+#include "core/shell/owned.h"
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/corosync.h"
 #include "real-backend/capture/describe.h"
@@ -14,6 +15,7 @@
 #include "real-backend/capture/saved.h"
 #include "real-backend/capture/scheduler.h"
 #include "real-backend/capture/sites.h"
+#include "real-backend/node/base/job.h"
 #include "scenarios/format/scenario.h"
 
 #include <errno.h>
@@ -21,15 +23,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define COMMAND   "capture"
-#define ASK_MS    60000
-#define SITES_MAX 256
-#define BETWEEN   ", "
+#define COMMAND       "capture"
+#define ASK_MS        60000
+#define SITES_MAX     256
+#define BETWEEN       ", "
+#define QUESTIONS_MAX 100000
+#define PROGRESS_FROM 200 /* nodes times resources: a smaller cluster is captured in seconds */
 
 struct request {
     const char *cluster, *cib, *corosync, *out, *plugin, *credential;
-    const char *sites[SITES_MAX]; /* "NODE=SITE", up to a comma or a blank */
+    const char *sites[SITES_MAX]; /* "NODE=SITE", see item_size */
     size_t site_count;
+    uint32_t questions;
+    bool questions_given;
 };
 
 /* What becomes of it. */
@@ -44,13 +50,34 @@ struct capture {
 
 /* ---- the command line ---- */
 
+/* The length of the first NODE=SITE of a list. A blank ends it only before the next NODE=, so that
+ * a site may be called "DC West". */
+static size_t item_size(const char *text)
+{
+    size_t size = strcspn(text, BETWEEN);
+    for (;;) {
+        const char *word = text + size + strspn(text + size, " ");
+        size_t length = strcspn(word, BETWEEN);
+        if (length == 0 || memchr(word, '=', length) != NULL) {
+            return size;
+        }
+        size = (size_t)(word - text) + length;
+    }
+}
+
 static int take_site(void *into, const struct cau_flag *flag, const char *text)
 {
     struct request *request = into;
     (void)flag;
     do {
-        size_t size = strcspn(text, BETWEEN);
-        if (memchr(text, '=', size) == NULL || request->site_count == SITES_MAX) {
+        size_t size = item_size(text);
+        if (request->site_count == SITES_MAX) {
+            cau_say(COMMAND,
+                    "--site: more than the limit of %d nodes; use the node attribute \"site\"",
+                    SITES_MAX);
+            return CAU_EXIT_USAGE;
+        }
+        if (memchr(text, '=', size) == NULL) {
             cau_say(COMMAND, "--site: must be NODE=SITE, is \"%s\"", text);
             return CAU_EXIT_USAGE;
         }
@@ -80,8 +107,13 @@ static const struct cau_flag list[] = {
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, cib)},
     {"--corosync-conf", "FILE", "with --cib: the cluster's corosync.conf, for votes and quorum",
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, corosync)},
-    {"--site", "NODE=SITE", "the site of a node that has no node attribute \"site\"", CAU_FLAG_CALL,
-     .take = take_site},
+    {"--site", "NODE=SITE...", "the site of a node that has no node attribute \"site\"",
+     CAU_FLAG_CALL, .take = take_site},
+    {"--questions", "N",
+     "ask the scheduler at most N questions beyond those about the default order of nodes [by the "
+     "size of the cluster]",
+     .given_offset = offsetof(struct request, questions_given),
+     CAU_FLAG_NUMBER(request, questions, 0, QUESTIONS_MAX)},
     {"--plugin", "NAME", "the plug-in to ask for updates [the nodes' package manager]",
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, plugin)},
     {"--credential", "USER[:KEYFILE]", "how nodes are reached, as for a run", CAU_FLAG_TEXT,
@@ -117,6 +149,25 @@ static int check(const struct request *request)
     return 0;
 }
 
+/* ---- the scheduler ---- */
+
+static uint64_t count_of(const char *text, const char *tag)
+{
+    uint64_t count = 0;
+    for (const char *at = text; at != NULL && (at = strstr(at, tag)) != NULL; at++) {
+        count++;
+    }
+    return count;
+}
+
+static struct capture_scheduler asking(const struct request *request, const char *cib)
+{
+    uint64_t size = count_of(cib, "<node ") * count_of(cib, "<primitive ");
+    return (struct capture_scheduler){.budget = request->questions,
+                                      .has_budget = request->questions_given,
+                                      .shows_progress = size >= PROGRESS_FROM};
+}
+
 /* ---- a file ---- */
 
 static int read_conf(struct capture *capture)
@@ -127,13 +178,19 @@ static int read_conf(struct capture *capture)
     if (conf == NULL) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }
-    char *keys = capture_corosync(conf);
+    CAU_OWNED char *malformed = NULL;
+    char *keys = capture_corosync(conf, &malformed);
     free(conf);
     if (keys != NULL && path != NULL && strstr(keys, "totem.") == NULL &&
         strstr(keys, "quorum.") == NULL && strstr(keys, "nodelist.") == NULL) {
         free(keys);
         cau_say(COMMAND, "%s: is not a corosync.conf: it has no section totem, nodelist or quorum",
                 path);
+        return CAU_EXIT_INPUT;
+    }
+    if (malformed != NULL) {
+        free(keys);
+        cau_say(COMMAND, "%s: %s", path, malformed);
         return CAU_EXIT_INPUT;
     }
     struct real_answer *answer = &capture->answer;
@@ -154,6 +211,10 @@ static int from_file(struct capture *capture)
     capture->prepared =
         text == NULL ? NULL : capture_cib_prepare(text, feature_set, &capture->notes, &why);
     free(feature_set);
+    if (capture->prepared != NULL && strlen(capture->prepared) > NODE_OUTPUT_MAX) {
+        why = cau_sentence("the CIB is larger than the limit of %u MiB", NODE_OUTPUT_MAX >> 20);
+        cau_replace(&capture->prepared, NULL);
+    }
     if (text != NULL && why != NULL) {
         char *wrong = why;
         why = cau_sentence("%s: %s", path, wrong);
@@ -166,6 +227,8 @@ static int from_file(struct capture *capture)
         return code;
     }
     struct node_settle home = {.cib = capture->prepared};
+    const struct capture_scheduler scheduler = asking(capture->request, home.cib);
+    capture_progress(&scheduler, "where the resources run");
     node_settle(&home, 1, 1);
     char *mon = home.rest == NULL ? NULL : capture_mon(home.rest);
     const struct wire_cluster cluster = {.cib = home.rest,
@@ -227,13 +290,13 @@ static int set_sites(struct capture *capture)
     for (size_t i = 0; i < capture->request->site_count; i++) {
         const char *text = capture->request->sites[i], *equals = strchr(text, '=');
         char *name = strndup(text, (size_t)(equals - text)),
-             *site = strndup(equals + 1, strcspn(equals + 1, BETWEEN));
+             *site = strndup(equals + 1, (size_t)(text + item_size(text) - equals - 1));
         struct snapshot_node *node = name == NULL ? NULL : snapshot_find_node(snapshot, name);
         free(name);
         if (node == NULL) {
             free(site);
-            cau_say(COMMAND, "--site %.*s: the cluster has no such node",
-                    (int)strcspn(text, BETWEEN), text);
+            cau_say(COMMAND, "--site %.*s: the cluster has no such node", (int)item_size(text),
+                    text);
             return CAU_EXIT_USAGE;
         }
         free(node->site);
@@ -303,7 +366,8 @@ static int write_down(struct capture *capture)
                                                 request->cib == NULL ? &capture->cluster : NULL,
                                             .cib = capture->rest,
                                             .scans = &scan,
-                                            .scan_count = 1};
+                                            .scan_count = 1,
+                                            .asking = asking(request, capture->rest)};
     char *why = NULL, *text = capture_describe(&subject, &capture->notes, &why);
     char *whole = text == NULL ? NULL : calibrate(capture, &subject, text, &why);
     int code = whole == NULL ? cau_say_why(COMMAND, why, CAU_EXIT_INPUT) : deliver(request, whole);

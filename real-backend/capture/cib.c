@@ -195,6 +195,7 @@ char *capture_cib_without(const char *text, const char *const *nodes, uint32_t c
     }
     xmlNode *config = tree_child(xmlDocGetRootElement(doc), "configuration");
     capture_forget_stopped(xmlDocGetRootElement(doc));
+    capture_skip_fail_counts(xmlDocGetRootElement(doc));
     undo(tree_child(config, "constraints"));
     EACH(at, tree_child(config, "nodes"), "node")
     {

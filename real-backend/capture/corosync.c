@@ -43,15 +43,18 @@ static void say(struct cau_text *text, const char *key, const char *name, size_t
     }
 }
 
-char *capture_corosync(const char *conf)
+char *capture_corosync(const char *conf, char **reterr_why)
 {
     struct section sections[DEPTH_MAX];
     struct cau_text text, key;
     int depth = 0;
+    unsigned number = 0;
+    *reterr_why = NULL;
     cau_text_init(&text);
     cau_text_init(&key);
-    for (const char *line = conf; *line != '\0';
+    for (const char *line = conf; *line != '\0' && *reterr_why == NULL;
          line += strcspn(line, "\n"), line += *line == '\n') {
+        number++;
         const char *word = line + strspn(line, " \t\r");
         size_t size = strcspn(word, "\n"), name = strcspn(word, " \t{:\n");
         while (size > 0 && strchr(" \t\r", word[size - 1]) != NULL) {
@@ -61,15 +64,29 @@ char *capture_corosync(const char *conf)
             continue;
         }
         const char *colon = memchr(word, ':', size);
-        if (word[size - 1] == '{' && depth < DEPTH_MAX) {
+        const char *brace = memchr(word, '{', size);
+        bool opens =
+            word[size - 1] == '{' || (brace != NULL && brace[1 + strspn(brace + 1, " \t")] == '#');
+        if (opens && depth == DEPTH_MAX) {
+            *reterr_why =
+                cau_sentence("line %u: sections are nested deeper than the limit of %d levels",
+                             number, DEPTH_MAX);
+        } else if (opens) {
             enter(&key, sections, depth++, word, name);
-        } else if (*word == '}' && depth > 0) {
+        } else if (*word == '}' && depth == 0) {
+            *reterr_why = cau_sentence("line %u: \"}\" closes no section", number);
+        } else if (*word == '}') {
             leave(&key, sections[--depth].key_size);
         } else if (colon != NULL && depth > 0) {
             const char *value = colon + 1 + strspn(colon + 1, " \t");
             say(&text, key.data, word, name, value,
                 value < word + size ? (size_t)(word + size - value) : 0);
         }
+    }
+    if (depth > 0 && *reterr_why == NULL) {
+        *reterr_why =
+            cau_sentence("is cut short: at its end, line %u, the section %.*s lacks its \"}\"",
+                         number, (int)key.size - 1, key.data);
     }
     cau_text_done(&key);
     return cau_text_take(&text);

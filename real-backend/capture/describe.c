@@ -2,6 +2,7 @@
 #include "real-backend/capture/describe.h"
 
 #include "real-backend/capture/cib.h"
+#include "real-backend/capture/names.h"
 #include "real-backend/capture/placement.h"
 #include "real-backend/capture/roles.h"
 #include "real-backend/capture/scenario.h"
@@ -27,9 +28,11 @@ static char *choose(struct capture_scheduler *ret, const struct capture_subject 
     const char *cib = wire_text(subject->answer->look.cluster.cib);
     char *why = NULL, *here = capture_feature_set(&why), *there = capture_cib_feature_set(cib);
     bool asks_here = here != NULL && !capture_is_newer(wire_text(there), here);
-    *ret = asks_here
-               ? (struct capture_scheduler){0}
-               : (struct capture_scheduler){subject->cluster, wire_text(subject->answer->contact)};
+    *ret = subject->asking;
+    if (!asks_here) {
+        ret->cluster = subject->cluster;
+        ret->contact = wire_text(subject->answer->contact);
+    }
     free(why);
     free(asks_here ? there : here);
     return asks_here ? here : there;
@@ -48,6 +51,16 @@ char *capture_cib_of(const struct real_answer *answer, struct cau_text *notes)
     }
     free(feature_set);
     return cib;
+}
+
+static void note_unlisted(const struct snapshot *snapshot, struct cau_text *notes)
+{
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        if (snapshot->nodes[i].unlisted) {
+            cau_text_printf(notes, "node %s has no vote, since Corosync's nodelist lacks it\n",
+                            snapshot->nodes[i].name);
+        }
+    }
 }
 
 /* How long a resync takes, where one is under way; else NULL. */
@@ -74,16 +87,20 @@ char *capture_describe(const struct capture_subject *subject, struct cau_text *n
         plugins[i] = (char *)(uintptr_t)subject->scans[i].plugin;
     }
     struct capture_placement placement = {0};
-    struct capture_scheduler scheduler = {0};
+    struct capture_scheduler scheduler = subject->asking;
     if (subject->cluster != NULL && subject->cib != NULL) {
         free(choose(&scheduler, subject));
     }
     struct snapshot folded;
     bool fine = capture_fold_bundles(&folded, &answer->snapshot, &answer->snapshot.services);
     if (fine && subject->cib != NULL &&
-        !capture_placement(&placement, &folded, subject->cib, &scheduler, &why)) {
+        !capture_placement(&placement, &folded, subject->cib, &scheduler, notes, &why)) {
         move_by_load(notes, why);
     }
+    if (fine) {
+        capture_note_names(&folded, notes);
+    }
+    note_unlisted(&answer->snapshot, notes);
     char *updates = subject->cluster == NULL
                         ? capture_updates_assumed(subject->scans[0].plugin, notes)
                         : capture_updates(subject, notes);
@@ -115,7 +132,8 @@ uint32_t *capture_keep_apart(const struct real_answer *answer, const struct real
     free(choose(&scheduler, &subject));
     struct snapshot folded;
     bool fine = capture_fold_bundles(&folded, &answer->snapshot, &answer->snapshot.services);
-    uint32_t *groups = cib == NULL || !fine ? NULL : capture_apart(&folded, cib, &scheduler, &why);
+    uint32_t *groups =
+        cib == NULL || !fine ? NULL : capture_apart(&folded, cib, &scheduler, notes, &why);
     free(folded.roles);
     if (groups == NULL && cib != NULL) {
         cau_text_printf(notes, "%s\n", why == NULL ? "there is no memory" : why);

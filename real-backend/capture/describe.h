@@ -3,7 +3,10 @@
 #define CAPTURE_DESCRIBE_H
 
 #include "core/shell/text.h"
+#include "real-backend/capture/scheduler.h"
 #include "real-backend/seam/real.h"
+
+#define CAPTURE_GROUPS_NOTE "conflict groups: " /* begins the note that there are too few */
 
 struct capture_subject {
     const struct real_answer *answer;
@@ -12,6 +15,7 @@ struct capture_subject {
         *cib; /* made ready by capture_cib_prepare; NULL: of who moves where nothing is known */
     const struct wire_request *scans; /* for updates, one for each plug-in of the run */
     uint32_t scan_count;              /* at least one */
+    struct capture_scheduler asking;  /* its budget and progress; who is asked is chosen later */
 };
 
 /* malloc'd; NULL with a sentence: the cluster cannot be described. What had to be assumed is added

@@ -1,6 +1,7 @@
 /* See history.h. */
 #include "real-backend/capture/history.h"
 
+#include "core/cli/talk.h"
 #include "core/shell/owned.h"
 #include "real-backend/capture/measured_services.h"
 
@@ -34,6 +35,9 @@ static void add_from_node(struct measured *measured, const struct capture_subjec
         request.name = "report.json";
         real_ask(subject->cluster, wire_text(subject->answer->contact), &request, PATIENCE_MS,
                  on_report, measured, &why);
+    }
+    if (why != NULL) {
+        cau_say("", "note: the durations of earlier runs are incomplete: %s", why);
     }
 }
 

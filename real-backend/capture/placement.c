@@ -1,21 +1,26 @@
 /* See placement.h and placement_table.h.
  *
  * What a run meets is asked for: one member after the other leaves, returns, and is given back its
- * roles, but for those that were promoted and what goes with them. In a small cluster also what
- * other orders, accidents and other modes of failback lead to. */
+ * roles, but for those that were promoted and what goes with them. Within a budget of questions
+ * also what other orders, accidents and other modes of failback lead to. */
 #include "real-backend/capture/placement.h"
 
 #include "core/shell/owned.h"
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/placement_table.h"
 #include "real-backend/capture/roles.h"
+#include "real-backend/capture/transition.h"
 #include "real-backend/seam/snapshot_xml.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define FEW       6  /* members: more are asked about in the order of a run only */
-#define TRIES_MAX 48 /* questions after which no further place is gone on from */
+/* The default budget of further questions is WORK divided by the number of roles, since each role
+ * makes each answer dearer, and none for more than FEW members. */
+#define FEW       6
+#define WORK      8000
+#define TRIES_MAX 48 /* questions after which, by default, no further place is gone on from */
 
 /* ---- places ---- */
 
@@ -249,11 +254,11 @@ void table_ask_each(struct table *table, uint32_t place, bool back)
     free(questions);
 }
 
-/* On from all places that have a CIB, as long as few questions were asked. */
-static void ask_on(struct table *table)
+/* On from all places that have a CIB, until `tries_max` questions were asked. */
+static void ask_on(struct table *table, uint64_t tries_max)
 {
     for (uint32_t i = 0; i < table->place_count && table->why == NULL && !table->failed; i++) {
-        bool few = table->tries + 2 * table->up_count <= TRIES_MAX;
+        bool few = table->tries + 2 * table->up_count <= tries_max;
         if (table->places[i].cib != NULL && !table->places[i].done && few) {
             table_ask_each(table, i, true);
         }
@@ -291,6 +296,40 @@ static char *to_bring(const struct table *table, uint32_t place, uint32_t now, u
     return back;
 }
 
+/* Are all `roles` on `node` at the place `at`, and has no promotion moved since `before`? */
+static bool is_plain_failback(const struct table *table, const uint32_t *before, const uint32_t *at,
+                              uint32_t node, const char *roles)
+{
+    for (uint32_t i = 0; i < table->snapshot->role_count; i++) {
+        const struct snapshot_role *role = &table->snapshot->roles[i];
+        if (role->promoted ? at[i] != before[i]
+                           : at[i] != node && *role->home && snapshot_has_word(roles, role->home)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The usual failback, with which the scheduler is asked less often: the roles go home, and stay
+ * there when they are left alone. Returns the place, malloc'd, and completes `drawn`; NULL: this
+ * failback is not such a one. */
+static uint32_t *try_plain_failback(struct table *table, uint32_t from, struct node_settle *drawn,
+                                    uint32_t node, const char *roles)
+{
+    const char *cib = drawn->cib;
+    bool here = table->scheduler->cluster == NULL && cib != NULL;
+    uint32_t *at = here && capture_settle_released(drawn) ? where(table, drawn) : NULL;
+    if (at != NULL && is_plain_failback(table, table->places[from].at, at, node, roles)) {
+        table->tries++;
+        free((char *)(uintptr_t)cib);
+        return at;
+    }
+    free(at);
+    node_settle_done(drawn);
+    drawn->cib = cib;
+    return NULL;
+}
+
 /* Draws roles to their home as the default failback does, and then leaves them alone. Returns the
  * place that comes of it; NOWHERE: there is no answer. */
 static uint32_t fail_back(struct table *table, uint32_t from, const char *cib, uint32_t node,
@@ -304,9 +343,13 @@ static uint32_t fail_back(struct table *table, uint32_t from, const char *cib, u
     }
     struct node_settle drawn = {
         .cib = capture_cib_drawn(cib, &snapshot->services, roles, snapshot->nodes[node].name)};
-    settle(table, &drawn, 1);
     struct move move = {.from = from, .to = NOWHERE, .failback = node};
-    uint32_t *at = where(table, &drawn);
+    uint32_t *at = try_plain_failback(table, from, &drawn, node, roles);
+    bool stays = at != NULL;
+    if (!stays) {
+        settle(table, &drawn, 1);
+        at = where(table, &drawn);
+    }
     if (at != NULL) {
         hand_on_scores(table, table->places[from].at, at, &drawn.rest);
         move.restarts = table_learn_order(table, drawn.graph, table->places[from].at, at);
@@ -319,6 +362,13 @@ static uint32_t fail_back(struct table *table, uint32_t from, const char *cib, u
         return NOWHERE;
     }
     const struct question alone = {.cib = move.rest, .from = move.to};
+    if (stays && table_find(table, &alone) == NULL) {
+        table->tries++;
+        add_move(table, (struct move){.from = move.to,
+                                      .to = move.to,
+                                      .failback = NOWHERE,
+                                      .rest = strdup(move.rest)});
+    }
     table_ask(table, &alone, 1);
     const struct move *after = table_find(table, &alone);
     if (after != NULL && table->places[after->to].cib == NULL) {
@@ -383,9 +433,11 @@ static void follow_run(struct table *table)
     }
     table->failed = table->failed || order == NULL;
     for (uint32_t i = 0, place = 0; order != NULL && i < table->up_count && place != NOWHERE; i++) {
-        if (table->up_count > FEW) {
+        if (!table->places[0].done) {
             table->left_from[order[i].member] = place;
         }
+        capture_progress(table->scheduler, "node %u of %u, %s", i + 1, table->up_count,
+                         order[i].name);
         place = take_turn(table, place, order[i].member);
         place = place != NOWHERE && table->places[place].cib == NULL ? NOWHERE : place;
     }
@@ -449,6 +501,7 @@ static bool begin(struct table *table, const char *cib)
 static char *ask_locations(struct table *table, const char *cib)
 {
     struct node_settle untied = {.cib = capture_cib_untied(cib), .scores = true};
+    capture_progress(table->scheduler, "where each role may run");
     settle(table, &untied, 1);
     char *scores = untied.answer;
     untied.answer = NULL;
@@ -456,25 +509,49 @@ static char *ask_locations(struct table *table, const char *cib)
     return scores;
 }
 
+/* Further questions come in three steps, each of which is asked as a whole or not at all: each
+ * member leaves first and returns; each two are out together; on from the places that come up. */
+static uint32_t *ask_within_budget(struct table *table, struct cau_text *notes)
+{
+    uint64_t all = table->up_count, singles = 2 * all, pairs = 2 * all * (all - 1);
+    uint64_t budget = table->scheduler->has_budget ? table->scheduler->budget
+                      : all > FEW                  ? 0
+                                                   : WORK / (table->snapshot->role_count + 1);
+    bool each_pair = budget >= singles + pairs;
+    if (budget >= singles) {
+        capture_progress(table->scheduler, "each node as the first");
+        table_ask_each(table, 0, true);
+    }
+    uint32_t before_run = table->tries;
+    follow_run(table);
+    uint32_t for_run = table->tries - before_run;
+    capture_progress(table->scheduler, "nodes that are out together");
+    uint32_t *conflicts = table_apart(table, each_pair, notes);
+    if (each_pair) {
+        uint64_t tries_max = 1 + for_run + budget; /* the first question was about home */
+        allow_returns(table);
+        ask_on(table,
+               table->scheduler->has_budget || tries_max < TRIES_MAX ? tries_max : TRIES_MAX);
+    } else {
+        cau_text_printf(notes,
+                        "who moves where: Pacemaker's answers for the default order, estimates for "
+                        "others; `caucus capture --questions %" PRIu64
+                        "` also asks about each two nodes\n",
+                        singles + pairs);
+    }
+    return conflicts;
+}
+
 bool capture_placement(struct capture_placement *ret, const struct snapshot *snapshot,
                        const char *cib, const struct capture_scheduler *scheduler,
-                       char **reterr_why)
+                       struct cau_text *notes, char **reterr_why)
 {
     *ret = (struct capture_placement){
         .stops_to_move = calloc(snapshot->role_count + 1, sizeof *ret->stops_to_move)};
     struct table table = {
         .snapshot = snapshot, .scheduler = scheduler, .stops_to_move = ret->stops_to_move};
     if (begin(&table, cib)) {
-        bool few = table.up_count <= FEW;
-        if (few) {
-            table_ask_each(&table, 0, true);
-        }
-        follow_run(&table);
-        ret->conflicts = table_apart(&table, few);
-        if (few) {
-            allow_returns(&table);
-            ask_on(&table);
-        }
+        ret->conflicts = ask_within_budget(&table, notes);
     }
     if (table.why == NULL && !table.failed && table.place_count > 0) {
         ret->json = table_json(&table);
@@ -488,13 +565,14 @@ bool capture_placement(struct capture_placement *ret, const struct snapshot *sna
 }
 
 uint32_t *capture_apart(const struct snapshot *snapshot, const char *cib,
-                        const struct capture_scheduler *scheduler, char **reterr_why)
+                        const struct capture_scheduler *scheduler, struct cau_text *notes,
+                        char **reterr_why)
 {
     struct table table = {.snapshot = snapshot, .scheduler = scheduler};
     uint32_t *groups = NULL;
     if (begin(&table, cib)) {
         table_ask_each(&table, 0, false);
-        groups = table_apart(&table, false);
+        groups = table_apart(&table, false, notes);
     }
     table_done(&table);
     *reterr_why = table.why;

@@ -3,6 +3,7 @@
 #ifndef CAPTURE_PLACEMENT_H
 #define CAPTURE_PLACEMENT_H
 
+#include "core/shell/text.h"
 #include "real-backend/capture/scheduler.h"
 #include "real-backend/seam/snapshot.h"
 
@@ -14,18 +15,19 @@ struct capture_placement {
     char *scores;        /* the scheduler's, for locations alone: see capture_may_run; or NULL */
 };
 
-/* Asks the scheduler for each member that is up: what moves when it leaves, and when it is back; on
- * from each new placement, until no new one comes up or there are too many. Then which two of them
- * must not be out together. `cib` is the cluster, as prepared by cib.h, and `snapshot` what runs
- * where in it, with bundles folded (roles.h). Returns false with a sentence when the scheduler does
- * not answer. */
+/* Asks the scheduler for each member that is up, in the default order: what moves when it leaves,
+ * and when it is back; and which two must not be out together. Within the scheduler's budget it
+ * also asks about other orders. What it leaves out goes to `notes`. `cib` is the cluster, as
+ * prepared by cib.h, and `snapshot` what runs where in it, with bundles folded (roles.h). Returns
+ * false with a sentence when the scheduler does not answer. */
 bool capture_placement(struct capture_placement *ret, const struct snapshot *snapshot,
                        const char *cib, const struct capture_scheduler *scheduler,
-                       char **reterr_why);
+                       struct cau_text *notes, char **reterr_why);
 
 /* Only the groups, malloc'd; NULL: as above. */
 uint32_t *capture_apart(const struct snapshot *snapshot, const char *cib,
-                        const struct capture_scheduler *scheduler, char **reterr_why);
+                        const struct capture_scheduler *scheduler, struct cau_text *notes,
+                        char **reterr_why);
 void capture_placement_done(struct capture_placement *placement);
 
 #endif

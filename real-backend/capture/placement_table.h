@@ -6,6 +6,7 @@
 #ifndef CAPTURE_PLACEMENT_TABLE_H
 #define CAPTURE_PLACEMENT_TABLE_H
 
+#include "core/shell/text.h"
 #include "real-backend/capture/scheduler.h"
 #include "real-backend/seam/snapshot.h"
 #include "scenarios/format/scenario.h"
@@ -63,7 +64,7 @@ void table_ask_each(struct table *table, uint32_t place, bool back);
 /* By node of the snapshot a bit for each group of members that must not be out as one, since a role
  * would have no place; malloc'd. Asks about each two of few members, and of many about those that
  * share a role which the scores let run on no other. `few`: all, and the first one returns then. */
-uint32_t *table_apart(struct table *table, bool few);
+uint32_t *table_apart(struct table *table, bool few, struct cau_text *notes);
 
 /* Adds what a transition graph (or NULL) says about the order of roles, which it takes from the
  * nodes `before` to those `after` (or NULL). Returns the `restarts` of that move, malloc'd. */

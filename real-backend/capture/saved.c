@@ -26,8 +26,12 @@ static char *extract(const char *path, const char *member, char **reterr_why)
     const char *const tar[] = {"tar", "--force-local", "-xOjf", path, member, NULL};
     const char *const bzip2[] = {"bzip2", "--decompress", "--stdout", "--", path, NULL};
     struct node_tool tool = {.argv = capture_is_archive(path) ? tar : bzip2, .limit_ms = LIMIT_MS};
-    char *text = node_tool_run(&tool) == 0 && tool.status == 0 ? strdup(tool.output) : NULL;
-    if (text == NULL) {
+    bool whole = node_tool_run(&tool) == 0 && tool.status == 0 && !tool.output_truncated;
+    char *text = whole ? strdup(tool.output) : NULL;
+    if (tool.output_truncated) {
+        *reterr_why = cau_sentence("%s: its %s is larger than the limit of %u MiB", path, member,
+                                   NODE_OUTPUT_MAX >> 20);
+    } else if (text == NULL) {
         const char *errors = wire_text(tool.errors);
         *reterr_why = cau_sentence("%s: cannot read its %s: %.*s", path, member,
                                    (int)strcspn(errors, "\n"), errors);

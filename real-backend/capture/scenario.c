@@ -5,6 +5,7 @@
 
 #include "core/shell/owned.h"
 #include "core/shell/text.h"
+#include "real-backend/capture/names.h"
 #include "real-backend/seam/snapshot_xml.h"
 
 #include <inttypes.h>
@@ -44,27 +45,14 @@ static uint64_t cmap_number(const char *text, const char *key, uint64_t fallback
 
 /* ---- what is refused ------------------------------------------------------------------------ */
 
-static bool is_name(const char *text)
-{
-    static const char legal[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
-                                "._-+~:@";
-    size_t size = strlen(text);
-    return size > 0 && size <= 255 && strspn(text, legal) == size;
-}
-
 static char *refuse_nodes(const struct snapshot *snapshot)
 {
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
-        if (!is_name(node->name)) {
+        if (!capture_is_name(node->name)) {
             return cau_sentence("node \"%s\": its name may only have letters, digits and ._-+~:@, "
                                 "at most 255 characters",
                                 node->name);
-        }
-        if (*node->site != '\0' && !is_name(node->site)) {
-            return cau_sentence(
-                "node %s: its attribute site may only have letters, digits and ._-+~:@, is \"%s\"",
-                node->name, node->site);
         }
     }
     return NULL;
@@ -110,10 +98,8 @@ static char *refuse(const struct real_answer *answer)
     if (snapshot->node_count == 0) {
         return cau_sentence("the cluster has no nodes");
     }
-    if (!is_name(capture_name(answer))) {
-        return cau_sentence("the cluster's name (property cluster-name) may only have letters, "
-                            "digits and ._-+~:@, is \"%s\"",
-                            capture_name(answer));
+    if (*capture_name(answer) == '\0') {
+        return cau_sentence("the cluster has no name; set the property cluster-name");
     }
     char *why = refuse_nodes(snapshot);
     return why != NULL ? why : refuse_quorum(answer->quorum);
@@ -239,7 +225,8 @@ static void say_sites(struct cau_text *text, const struct snapshot *snapshot)
             known |= strcmp(site_of(&snapshot->nodes[i]), site_of(&snapshot->nodes[j])) == 0;
         }
         if (!known) {
-            cau_text_printf(text, "%s{\"name\": \"%s\"}", between, site_of(&snapshot->nodes[i]));
+            CAU_OWNED char *site = capture_site_name(snapshot, site_of(&snapshot->nodes[i]));
+            cau_text_printf(text, "%s{\"name\": \"%s\"}", between, site);
             between = ", ";
         }
     }
@@ -264,13 +251,15 @@ static void say_bits(struct cau_text *text, const char *key, uint32_t bits)
     cau_text_say(text, "]");
 }
 
-static void say_node(struct cau_text *text, const struct snapshot_node *node, uint32_t conflicts)
+static void say_node(struct cau_text *text, const struct snapshot *snapshot,
+                     const struct snapshot_node *node, uint32_t conflicts)
 {
+    CAU_OWNED char *site = capture_site_name(snapshot, site_of(node));
     const struct cau_node_facts *facts = &node->facts;
     bool remote = facts->kind == CAU_KIND_REMOTE; /* what may be done with it a plan decides */
     uint32_t set = facts->feature_set;
     cau_text_printf(text, "{\"name\": \"%s\", \"site\": \"%s\", \"votes\": %u, \"online\": %s",
-                    node->name, site_of(node), remote ? 0 : facts->votes, truth(facts->member));
+                    node->name, site, remote ? 0 : facts->votes, truth(facts->member));
     cau_text_say(text, remote ? ", \"kind\": \"remote\"" : "");
     cau_text_printf(text, ", \"standby\": %s, \"restart_needed\": %s, \"storage_degraded\": %s",
                     truth(facts->standby == CAU_STANDBY_OTHER), truth(facts->restart_needed),
@@ -312,7 +301,7 @@ static bool say_nodes(struct cau_text *text, const struct snapshot *snapshot,
     cau_text_say(text, ",\n\"nodes\": [");
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         cau_text_say(text, i > 0 ? ",\n    " : "\n    ");
-        say_node(text, order[i], conflicts == NULL ? 0 : conflicts[order[i]->facts.node]);
+        say_node(text, snapshot, order[i], conflicts == NULL ? 0 : conflicts[order[i]->facts.node]);
     }
     cau_text_say(text, "]");
     free(order);
@@ -333,10 +322,11 @@ static bool is_named_before(const struct snapshot *snapshot, uint32_t index)
 char *capture_role_name(const struct snapshot *snapshot, uint32_t index)
 {
     const char *id = snapshot->roles[index].id;
-    if (*snapshot->roles[index].node == '\0' || !is_name(id)) {
+    if (*snapshot->roles[index].node == '\0') {
         return NULL;
     }
-    return is_named_before(snapshot, index) ? cau_sentence("%s@%u", id, index) : strdup(id);
+    CAU_OWNED char *name = capture_resource_name(snapshot, id);
+    return is_named_before(snapshot, index) ? cau_sentence("%s@%u", name, index) : strdup(name);
 }
 
 /* The active roles, with no more than a plan needs: it takes its limits from the longest move. */
@@ -369,8 +359,8 @@ static void append_other_services(struct cau_text *text, const struct services *
     cau_text_say(text, ",\n\"other_services\": [");
     for (uint32_t i = 0; i < services->count; i++) {
         const struct service *service = &services->list[i];
-        bool has_role = in_roles && service->guarded && service->instance_count > 0 &&
-                        is_name(service->name) && is_name(service->parent);
+        bool has_role =
+            in_roles && service->guarded && service->instance_count > 0 && *service->parent != '\0';
         const char *names[] = {service->group, service->name, service->primitive, service->parent};
         size_t count = !has_role ? sizeof names / sizeof *names : service->kind == SERVICE_CLONE;
         for (size_t k = 0; k < count; k++) {
@@ -427,15 +417,16 @@ char *capture_text(const struct real_answer *answer, char *const *plugins, uint3
     if (*reterr_why != NULL) {
         return NULL;
     }
+    CAU_OWNED char *name = capture_legal_name(capture_name(answer));
     cau_text_init(&text);
-    cau_text_printf(&text, "{\"caucus\": 1, \"name\": \"%s\",\n", capture_name(answer));
+    cau_text_printf(&text, "{\"caucus\": 1, \"name\": \"%s\",\n", name);
     if (more != NULL && more->note != NULL) {
         cau_text_say(&text, "\"note\": ");
         cau_text_quote(&text, more->note);
         cau_text_say(&text, ",\n");
     }
     cau_text_say(&text, more != NULL ? "\"measured\": {},\n" : "");
-    cau_text_printf(&text, "\"cluster\": {\"name\": \"%s\", ", capture_name(answer));
+    cau_text_printf(&text, "\"cluster\": {\"name\": \"%s\", ", name);
     say_quorum(&text, answer);
     say_times(&text, answer);
     cau_text_say(&text,

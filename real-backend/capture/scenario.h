@@ -28,9 +28,8 @@ struct scenario *capture_scenario(const struct real_answer *answer, char *const 
 char *capture_text(const struct real_answer *answer, char *const *plugins, uint32_t plugin_count,
                    const struct capture_more *more, char **reterr_why);
 
-/* What a scenario calls the role, malloc'd; NULL: it is not told of, since it runs nowhere or its
- * id is none that a scenario can have. Of several with one id, as the instances of a clone have it,
- * all but the first have a number. */
+/* What a scenario calls the role, malloc'd; NULL: it is left out, since it runs nowhere. Of several
+ * with one id, as the instances of a clone have it, all but the first have a number. */
 char *capture_role_name(const struct snapshot *snapshot, uint32_t index);
 
 /* The cluster's name; of a machine without Pacemaker its own. */

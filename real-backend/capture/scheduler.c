@@ -2,9 +2,11 @@
 #define _GNU_SOURCE 1
 #include "real-backend/capture/scheduler.h"
 
+#include "core/cli/talk.h"
 #include "core/shell/file.h"
 #include "core/shell/owned.h"
 #include "core/shell/text.h"
+#include "real-backend/capture/transition.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/seam/ask_each.h"
 
@@ -85,8 +87,21 @@ void capture_settle(const struct capture_scheduler *scheduler, struct node_settl
     if (scheduler->cluster != NULL) {
         settle_there(scheduler, tries, count);
     } else {
-        node_settle(tries, count, 0);
+        capture_settle_here(tries, count);
     }
+}
+
+void capture_progress(const struct capture_scheduler *scheduler, const char *format, ...)
+{
+    if (!scheduler->shows_progress) {
+        return;
+    }
+    char step[320];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(step, sizeof step, format, arguments);
+    va_end(arguments);
+    cau_say("capture", "asking Pacemaker's scheduler: %s", step);
 }
 
 /* ---- other tools ---- */

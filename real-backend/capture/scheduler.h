@@ -5,11 +5,20 @@
 #include "real-backend/node/base/settle.h"
 #include "real-backend/seam/cluster.h"
 
+#include <stdint.h>
+
 /* Who answers. Zeroes: the tools of this machine. */
 struct capture_scheduler {
     const struct real_cluster *cluster;
     const char *contact; /* a destination of it, whose helper is asked */
+    uint32_t budget;     /* questions beyond those about the default order, */
+    bool has_budget;     /* unless the size of the cluster decides */
+    bool shows_progress;
 };
+
+/* Prints what the scheduler is asked about next, if it shows progress. */
+void capture_progress(const struct capture_scheduler *scheduler, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
 
 /* Follows copies of a CIB until the cluster is at rest: see node_settle. */
 void capture_settle(const struct capture_scheduler *scheduler, struct node_settle *tries,

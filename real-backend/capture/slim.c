@@ -55,6 +55,21 @@ static bool is_stopped(const xmlNode *history)
     return stopped;
 }
 
+/* Removes attributes that are only for people. The magic orders the operations of one resource. */
+static void trim_history(xmlNode *history)
+{
+    static const char *const unused[] = {"crm-debug-origin", "exit-reason", "exec-time",
+                                         "queue-time"};
+    for (xmlNode *op = xmlFirstElementChild(history); op != NULL; op = xmlNextElementSibling(op)) {
+        for (size_t i = 0; i < sizeof unused / sizeof *unused; i++) {
+            xmlUnsetProp(op, (const xmlChar *)unused[i]);
+        }
+        if (xmlChildElementCount(history) == 1 && xml_attribute_is(op, "op-status", "0")) {
+            xmlUnsetProp(op, (const xmlChar *)"transition-magic");
+        }
+    }
+}
+
 void capture_forget_stopped(xmlNode *cib)
 {
     xmlNode *config = tree_need(cib, "configuration");
@@ -67,7 +82,43 @@ void capture_forget_stopped(xmlNode *cib)
             if (is_stopped(at) &&
                 is_single(xml_child(config, "resources"), wire_text(xml_attribute(at, "id")))) {
                 tree_drop(at);
+            } else {
+                trim_history(at);
             }
         }
     }
+}
+
+static bool has_fail_count(const xmlNode *parent)
+{
+    for (const xmlNode *at = parent == NULL ? NULL : parent->children; at != NULL; at = at->next) {
+        if (xml_is(at, "nvpair")
+                ? strncmp(wire_text(xml_attribute(at, "name")), "fail-count-", 11) == 0
+                : !xml_is(at, "lrm") && has_fail_count(at)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Unless its migration-threshold is 0, the scheduler compiles two regular expressions for each
+ * resource and node, to find its fail counts. A CIB of an old schema is left as it is. */
+void capture_skip_fail_counts(xmlNode *cib)
+{
+    xmlNode *config = tree_need(cib, "configuration");
+    if (!xml_attribute_is(cib, "validate-with", "none") ||
+        has_fail_count(xml_child(cib, "status")) || has_fail_count(xml_child(config, "nodes"))) {
+        return;
+    }
+    xmlNode *defaults = tree_need(config, "rsc_defaults");
+    EACH(set, defaults, "meta_attributes")
+    {
+        if (xml_attribute_is(set, "id", OURS "-defaults")) {
+            return;
+        }
+    }
+    xmlNode *set = tree_add(defaults, "meta_attributes");
+    tree_set(set, "id", OURS "-defaults");
+    tree_set(set, "score", "INFINITY");
+    tree_add_pair(set, "defaults", "migration-threshold", "0");
 }

@@ -3,6 +3,7 @@
 
 #include "core/shell/text.h"
 #include "real-backend/node/base/wire.h"
+#include "real-backend/seam/nvpair.h"
 #include "real-backend/seam/xml.h"
 
 #include <libxml/parser.h>
@@ -66,25 +67,10 @@ void tree_drop(xmlNode *node)
 
 const char *tree_value_of(const xmlNode *parent, const char *sets, const char *name)
 {
-    EACH(one, parent, sets)
-    {
-        EACH(pair, one, "nvpair")
-        {
-            if (xml_attribute_is(pair, "name", name)) {
-                return xml_attribute(pair, "value");
-            }
-        }
-    }
-    return NULL;
+    return nvpair_value(parent, sets, name);
 }
 
 bool tree_is_true(const char *value)
 {
-    static const char *const words[] = {"true", "yes", "on", "1", "y"};
-    for (size_t i = 0; value != NULL && i < sizeof words / sizeof *words; i++) {
-        if (strcasecmp(value, words[i]) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return nvpair_is_true(value);
 }

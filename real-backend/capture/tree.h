@@ -37,6 +37,9 @@ bool capture_bring_up(xmlNode *config, xmlNode *status, struct cau_text *notes);
 void capture_stop_probes(xmlNode *config);
 void capture_forget_stopped(xmlNode *cib);
 
+/* slim.c: where nothing has failed, the scheduler does not look for failures. */
+void capture_skip_fail_counts(xmlNode *cib);
+
 /* scores.c: an instance that starts anywhere has the score that its agent gives those that are not
  * promoted, as Pacemaker knows before it promotes one. */
 void capture_fill_scores(xmlNode *status);

@@ -1,6 +1,7 @@
 /* See updates.h. An update that several nodes want is one: what it is called says which. */
 #include "real-backend/capture/updates.h"
 
+#include "core/shell/owned.h"
 #include "core/shell/text.h"
 #include "real-backend/seam/ask_each.h"
 
@@ -23,6 +24,7 @@ struct asking {
     struct asking_all *all;
     uint32_t node;
     char *why;
+    char *manager; /* the plug-in of its package manager; NULL: not known */
 };
 
 struct asking_all {
@@ -79,6 +81,8 @@ static void take(void *ctx, const struct wire_said *said)
         if (update != NULL) {
             update->nodes[asking->node] = true;
         }
+    } else if (said->kind == WIRE_LOOKED) {
+        cau_replace(&asking->manager, strdup(wire_usual_plugin(&said->look.node)));
     } else if (said->kind == WIRE_END && said->code != CAU_RC_OK && asking->why == NULL) {
         asking->why = strdup(wire_text(said->text));
     }
@@ -117,6 +121,24 @@ static char *say_updates(struct asking_all *all)
     return cau_text_take(&text);
 }
 
+static void note_mixed(const struct snapshot *snapshot, const struct asking *asking, uint32_t count,
+                       const char *plugin, struct cau_text *notes)
+{
+    const struct asking *first = NULL;
+    for (const struct asking *one = asking; one < asking + count; one++) {
+        first = first == NULL && one->manager != NULL ? one : first;
+        if (one->manager != NULL && strcmp(one->manager, first->manager) != 0) {
+            cau_text_printf(
+                notes,
+                "mixed distributions: %s uses %s and %s uses %s. Only the updates of %s "
+                "are described, and a run must leave one kind out with --exclude\n",
+                snapshot->nodes[first->node].name, first->manager, snapshot->nodes[one->node].name,
+                one->manager, plugin);
+            return;
+        }
+    }
+}
+
 /* What one plug-in finds on the members that are up. */
 static void ask(struct asking_all *all, const struct capture_subject *subject,
                 const struct wire_request *scan, struct cau_text *notes)
@@ -124,6 +146,7 @@ static void ask(struct asking_all *all, const struct capture_subject *subject,
     const struct snapshot *snapshot = all->snapshot;
     struct asking *asking = calloc(snapshot->node_count + 1, sizeof *asking);
     struct real_asked *asked = calloc(snapshot->node_count + 1, sizeof *asked);
+    const struct wire_request requests[] = {*scan, {.verb = WIRE_LOOK}};
     uint32_t count = 0;
     all->plugin = scan->plugin;
     all->failed |= asking == NULL || asked == NULL;
@@ -133,8 +156,8 @@ static void ask(struct asking_all *all, const struct capture_subject *subject,
             asking[count] = (struct asking){.all = all, .node = i};
             asked[count] = (struct real_asked){
                 .destination = real_cluster_destination(subject->cluster, node->name),
-                .requests = scan,
-                .request_count = 1,
+                .requests = requests,
+                .request_count = scan == subject->scans ? 2 : 1,
                 .said = take,
                 .ctx = &asking[count]};
             count++;
@@ -142,6 +165,7 @@ static void ask(struct asking_all *all, const struct capture_subject *subject,
     }
     if (count > 0) {
         real_ask_each(subject->cluster, asked, count, SCAN_MS);
+        note_mixed(snapshot, asking, count, scan->plugin, notes);
     }
     for (uint32_t i = 0; i < count; i++) {
         if (!asked[i].answered || asking[i].why != NULL) {
@@ -151,6 +175,7 @@ static void ask(struct asking_all *all, const struct capture_subject *subject,
                             asking[i].why == NULL ? "" : ")");
         }
         free(asking[i].why);
+        free(asking[i].manager);
     }
     free(asking);
     free(asked);

@@ -45,6 +45,10 @@ void run_keep_apart(struct run *run, const struct real_answer *answer)
     for (uint32_t group = 0; groups != NULL && group < 32; group++) {
         tell(run, group);
     }
+    const char *merged = strstr(notes.data, CAPTURE_GROUPS_NOTE);
+    if (merged != NULL) {
+        run_say(run->request, "note: %.*s", (int)strcspn(merged, "\n"), merged);
+    }
     free(groups);
     cau_text_done(&notes);
 }

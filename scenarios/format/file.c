@@ -2,6 +2,7 @@
 #define _GNU_SOURCE 1
 #include "scenarios/format/file.h"
 
+#include "core/shell/text.h"
 #include "scenarios/format/clixml.h"
 #include "scenarios/format/decode.h"
 #include "scenarios/format/read.h"
@@ -91,8 +92,11 @@ char *scn_read_text(const char *path, size_t *ret_size, char **reterr_why)
         }
     } else if (text) {
         ret = scn_decode(text, *ret_size, ret_size);
-    } else if (asprintf(reterr_why, "%s: %s", scn_file_name(path), strerror(error)) < 0) {
-        *reterr_why = NULL;
+    } else if (error == EFBIG) {
+        *reterr_why = cau_sentence("%s: File too large: exceeds the limit of %zu MiB",
+                                   scn_file_name(path), FILE_MAX >> 20);
+    } else {
+        *reterr_why = cau_sentence("%s: %s", scn_file_name(path), strerror(error));
     }
     free(bytes);
     return ret;

@@ -9,10 +9,12 @@
 
 #include <ctype.h>
 #include <errno.h>
-#include <stdint.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
+#include <unistd.h>
 
 /* "1.000": one here, a thousand where a point separates thousands. */
 static bool is_grouped(const char *number, size_t size)
@@ -93,6 +95,45 @@ static void drop_commas(char *text)
     *to = '\0';
 }
 
+/* The machine's memory in bytes, or the limit of this process if that is lower. */
+static uint64_t memory_limit(void)
+{
+    struct rlimit limit = {.rlim_cur = RLIM_INFINITY};
+    uint64_t machine = (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE);
+
+    getrlimit(RLIMIT_AS, &limit);
+    return limit.rlim_cur < machine ? limit.rlim_cur : machine;
+}
+
+/* A tree takes up to 40 times the memory of its text, which has no comments here. Returns a message
+ * if that cannot fit, and else NULL. */
+static char *check_memory(const char *text)
+{
+    enum { VALUE_BYTES = 80, STRING_BYTES = 32 }; /* with malloc's overhead */
+    uint64_t values = 1, strings = 0;
+    bool quoted = false;
+    const char *at = text;
+
+    for (; *at; at++) {
+        if (quoted && *at == '\\') {
+            at++;
+        } else if (*at == '"') {
+            quoted = !quoted;
+            strings += quoted;
+        } else if (!quoted) {
+            values += *at == ',' || (*at == '[' && at[1] != ']') || (*at == '{' && at[1] != '}');
+        }
+    }
+    uint64_t needed = values * VALUE_BYTES + strings * STRING_BYTES + 2 * (uint64_t)(at - text);
+
+    return needed < (1u << 20) || needed < memory_limit()
+               ? NULL
+               : cau_sentence("its %" PRIu64 " values need %" PRIu64
+                              " MiB of memory, more than the "
+                              "limit of %" PRIu64 " MiB here",
+                              values, needed >> 20, memory_limit() >> 20);
+}
+
 struct scn_json *scn_json_parse(const char *text, size_t size, char **reterr_why)
 {
     char *copy = scn_decode(text, size, &size);
@@ -110,8 +151,9 @@ struct scn_json *scn_json_parse(const char *text, size_t size, char **reterr_why
     } else {
         cJSON_Minify(copy); /* comments go */
         drop_commas(copy);
-        ret = cJSON_Parse(copy);
-        if (strstr(copy, ".000")) {
+        *reterr_why = check_memory(copy);
+        ret = *reterr_why ? NULL : cJSON_Parse(copy);
+        if (ret && strstr(copy, ".000")) {
             keep_written(ret, copy);
         }
     }

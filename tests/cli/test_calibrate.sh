@@ -12,6 +12,7 @@ cat >real.json <<'END'
 END
 run a real.json --engine heap
 ends 0 calibrate a
+want "a simulated run is named as one" grep -q "warning: a is a simulated run" err
 cat >want <<'END'
 Duration                   Samples       5 %    Median      95 %  Log-normal fit
 look for updates                 5        3s        3s        3s  -

@@ -117,7 +117,7 @@ simulate broken.json | 65 | caucus simulate: broken.json: line 2, column 1: expe
 simulate empty.json | 65 | caucus simulate: empty.json: line 1, column 1: expected a value, found the end
 simulate zero.json | 65 | caucus simulate: zero.json: line 1, column 52: expected nothing more, found byte 0x00
 simulate deep.json | 65 | caucus simulate: deep.json: line 1, column 65: expected at most 64 levels, found '['
-simulate /dev/zero | 65 | caucus simulate: /dev/zero: File too large
+simulate /dev/zero | 65 | caucus simulate: /dev/zero: File too large: exceeds the limit of 256 MiB
 simulate policy.json | 65 | caucus simulate: policy.json: policy.max_failed_nodes: must be 0..1 with 2 nodes, is 2
 simulate policy.json --set policy.max_failed_nodes=3 | 65 | caucus simulate: policy.max_failed_nodes: must be 0..1 with 2 nodes, is 3
 

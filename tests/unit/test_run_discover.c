@@ -222,13 +222,12 @@ static void test_refused(void)
                             "._-+~:@, at most 255 characters");
     replace(&snapshot->nodes[1].name, "node2");
     replace(&snapshot->nodes[1].site, "\"north\"");
-    expect_refused(&sample, "node node2: its attribute site may only have letters, digits and "
-                            "._-+~:@, is \"\"north\"\"");
+    struct scenario *quoted = discover(&sample, apt, 1);
+    CU_ASSERT_STRING_EQUAL(quoted->sites[quoted->nodes[1].site].name, "~22north~22");
+    scenario_free(quoted);
     replace(&snapshot->nodes[1].site, "");
     replace(&snapshot->cluster_name, "");
-    expect_refused(&sample,
-                   "the cluster's name (property cluster-name) may only have letters, digits "
-                   "and ._-+~:@, is \"\"");
+    expect_refused(&sample, "the cluster has no name; set the property cluster-name");
     replace(&snapshot->cluster_name, "c1");
     sample.answer.quorum = (char *)(uintptr_t) "quorum.device.model (str) = net\n";
     struct scenario *by_default = discover(&sample, apt, 1);

@@ -21,18 +21,20 @@
 
 struct wave {
     struct node_settle *one;
+    bool plan_only;
     int in, out, graph;
     char paths[3][32];
     const char *argv[11];
     struct node_tool tool;
 };
 
-static void wave_begin(struct wave *wave, struct node_settle *one)
+static void wave_begin(struct wave *wave, struct node_settle *one, bool plan_only)
 {
     /* so that it never falls back on a cluster that is here */
     static const char *const env[] = {"CIB_file=/proc/self/fd/none", NULL};
     const char *cib = one->rest == NULL ? one->cib : one->rest;
     *wave = (struct wave){.one = one,
+                          .plan_only = plan_only,
                           .in = memfd_create("cib", 0),
                           .out = memfd_create("cib-then", 0),
                           .graph = memfd_create("graph", 0)};
@@ -43,18 +45,17 @@ static void wave_begin(struct wave *wave, struct node_settle *one)
     snprintf(wave->paths[0], sizeof wave->paths[0], "/proc/self/fd/%d", wave->in);
     snprintf(wave->paths[1], sizeof wave->paths[1], "/proc/self/fd/%d", wave->out);
     snprintf(wave->paths[2], sizeof wave->paths[2], "/proc/self/fd/%d", wave->graph);
-    const char *const argv[] = {"crm_simulate",
-                                "--simulate",
-                                "--xml-file",
-                                wave->paths[0],
-                                "--save-output",
-                                wave->paths[1],
-                                "--save-graph",
-                                wave->paths[2],
-                                "--output-as=xml",
-                                one->scores ? "--show-scores" : NULL,
-                                NULL};
+    const char *const argv[] = {"crm_simulate",   plan_only ? "--run" : "--simulate",
+                                "--xml-file",     wave->paths[0],
+                                "--save-graph",   wave->paths[2],
+                                "--output-as=xml"};
+    size_t count = sizeof argv / sizeof *argv;
     memcpy(wave->argv, argv, sizeof argv);
+    if (!plan_only) {
+        wave->argv[count++] = "--save-output";
+        wave->argv[count++] = wave->paths[1];
+    }
+    wave->argv[count] = one->scores ? "--show-scores" : NULL;
     wave->tool = (struct node_tool){.argv = wave->argv, .env = env, .limit_ms = LIMIT_MS};
     node_tool_begin(&wave->tool);
 }
@@ -103,8 +104,13 @@ static bool wave_end(struct wave *wave)
     size_t size;
     int rc = wave->argv[0] == NULL ? -1 : node_tool_end(tool);
     bool is_here = rc == 0 && tool->status != 127;
-    char *rest = is_here && tool->status == 0 ? node_read_file(wave->paths[1], &size) : NULL;
-    if (rest != NULL && *rest != '\0') {
+    bool answered = is_here && tool->status == 0;
+    char *rest = answered && !wave->plan_only ? node_read_file(wave->paths[1], &size) : NULL;
+    if (answered && wave->plan_only) {
+        one->graph = node_read_file(wave->paths[2], &size);
+        one->answer = tool->output;
+        tool->output = NULL;
+    } else if (rest != NULL && *rest != '\0') {
         more = !at_rest(one->answer, tool->output);
         if (one->graph == NULL) {
             one->graph = node_read_file(wave->paths[2], &size);
@@ -133,12 +139,12 @@ static bool wave_end(struct wave *wave)
 
 /* One wave each of those that `due` says, `width` at a time. */
 static void next_waves(struct node_settle *tries, size_t count, bool *due, struct wave *waves,
-                       size_t width)
+                       size_t width, bool plan_only)
 {
     for (size_t i = 0, begun; i < count;) {
         for (begun = 0; i < count && begun < width; i++) {
             if (due[i]) {
-                wave_begin(&waves[begun++], &tries[i]);
+                wave_begin(&waves[begun++], &tries[i], plan_only);
             }
         }
         for (size_t k = 0; k < begun; k++) {
@@ -147,7 +153,7 @@ static void next_waves(struct node_settle *tries, size_t count, bool *due, struc
     }
 }
 
-void node_settle(struct node_settle *tries, size_t count, size_t width)
+static void run_all(struct node_settle *tries, size_t count, size_t width, bool plan_only)
 {
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
     width = width > 0 ? width : processors > 0 ? (size_t)processors : 1;
@@ -160,8 +166,18 @@ void node_settle(struct node_settle *tries, size_t count, size_t width)
         }
     }
     for (int wave = 0; wave < WAVES_MAX && due != NULL && waves != NULL; wave++) {
-        next_waves(tries, count, due, waves, width);
+        next_waves(tries, count, due, waves, width, plan_only);
     }
+}
+
+void node_settle(struct node_settle *tries, size_t count, size_t width)
+{
+    run_all(tries, count, width, false);
+}
+
+void node_plan(struct node_settle *tries, size_t count)
+{
+    run_all(tries, count, 0, true);
 }
 
 void node_settle_done(struct node_settle *one)

@@ -19,6 +19,11 @@ struct node_settle {
 
 /* Follows each of them, `width` at once; 0: as many as this machine has processors. */
 void node_settle(struct node_settle *tries, size_t count, size_t width);
+
+/* Only plans the first transition of each, which is much cheaper. Sets `graph` and `answer`, whose
+ * status is that before the transition; both stay NULL if the scheduler gave no answer. */
+void node_plan(struct node_settle *tries, size_t count);
+
 void node_settle_done(struct node_settle *one);
 
 #endif

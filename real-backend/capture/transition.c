@@ -1,0 +1,260 @@
+/* See transition.h. */
+#include "real-backend/capture/transition.h"
+
+#include "core/shell/owned.h"
+#include "real-backend/capture/cib.h"
+#include "real-backend/capture/tree.h"
+#include "real-backend/node/base/wire.h"
+#include "real-backend/seam/xml.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* The operations that change the state of a resource, in the order in which they run on one node,
+ * and how each is recorded. */
+static const struct {
+    const char *name, *recorded;
+} changes[] = {{"demote", "demote"},
+               {"stop", "stop"},
+               {"start", "start"},
+               {"migrate_from", "start"},
+               {"promote", "promote"}};
+
+#define CHANGE_COUNT (sizeof changes / sizeof *changes)
+
+enum effect { EFFECT_NONE, EFFECT_CHANGE, EFFECT_UNKNOWN };
+
+/* ---- the graph ---- */
+
+static const xmlNode *action_of(const xmlNode *synapse)
+{
+    return xmlFirstElementChild(tree_child(synapse, "action_set"));
+}
+
+static enum effect action_effect(const xmlNode *action)
+{
+    const char *operation = wire_text(xml_attribute(action, "operation"));
+    if (action != NULL && xml_is(action, "pseudo_event")) {
+        return strcmp(operation, "stonith") == 0 ? EFFECT_UNKNOWN : EFFECT_NONE;
+    }
+    if (action == NULL || !xml_is(action, "rsc_op")) {
+        return EFFECT_UNKNOWN;
+    }
+    for (size_t i = 0; i < CHANGE_COUNT; i++) {
+        if (strcmp(operation, changes[i].name) == 0) {
+            return EFFECT_CHANGE;
+        }
+    }
+    const char *interval = xml_attribute(xml_child(action, "attributes"), "CRM_meta_interval");
+    bool recurring = interval != NULL && strcmp(interval, "0") != 0; /* a monitor, or its end */
+    return recurring || strcmp(operation, "notify") == 0 || strcmp(operation, "migrate_to") == 0
+               ? EFFECT_NONE
+               : EFFECT_UNKNOWN;
+}
+
+static enum effect graph_effect(xmlDoc *graph)
+{
+    enum effect effect = graph == NULL ? EFFECT_UNKNOWN : EFFECT_NONE;
+    EACH(synapse, xml_root(graph), "synapse")
+    {
+        enum effect own = action_effect(action_of(synapse));
+        effect = own > effect ? own : effect;
+    }
+    return effect;
+}
+
+/* ---- the history ---- */
+
+static xmlNode *find_child(const xmlNode *parent, const char *name, const char *key,
+                           const char *value)
+{
+    EACH(child, parent, name)
+    {
+        if (xml_attribute_is(child, key, value)) {
+            return (xmlNode *)(uintptr_t)child;
+        }
+    }
+    return NULL;
+}
+
+static xmlNode *history_of(const xmlNode *state, const char *resource)
+{
+    return find_child(xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource", "id",
+                      resource);
+}
+
+/* A copy of the resource's last operation on any node. It has the digests of the parameters,
+ * without which the scheduler would restart the resource. NULL: there is none. */
+static xmlNode *copy_last_operation(const xmlNode *status, const char *resource)
+{
+    CAU_OWNED char *id = cau_sentence("%s_last_0", resource);
+    EACH(state, status, "node_state")
+    {
+        xmlNode *last = find_child(history_of(state, resource), "lrm_rsc_op", "id", id);
+        if (xml_attribute(last, "op-digest") != NULL) {
+            return xmlDocCopyNode(last, last->doc, 1);
+        }
+    }
+    return NULL;
+}
+
+static xmlNode *add_history(xmlNode *state, const xmlNode *primitive)
+{
+    static const char *const keys[] = {"id", "class", "provider", "type"};
+    xmlNode *lrm = tree_need(state, "lrm");
+    tree_set(lrm, "id", wire_text(xml_attribute(state, "id")));
+    xmlNode *history = tree_add(tree_need(lrm, "lrm_resources"), "lrm_resource");
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        if (xml_attribute(primitive, keys[i]) != NULL) {
+            tree_set(history, keys[i], xml_attribute(primitive, keys[i]));
+        }
+    }
+    return history;
+}
+
+/* Removes all operations except failures, which can bar the node. Returns the highest call id. */
+static long clear_history(xmlNode *history)
+{
+    long highest = 0;
+    for (xmlNode *op = xmlFirstElementChild(history), *next; op != NULL; op = next) {
+        long call = strtol(wire_text(xml_attribute(op, "call-id")), NULL, 10);
+        highest = call > highest ? call : highest;
+        next = xmlNextElementSibling(op);
+        if (strstr(wire_text(xml_attribute(op, "id")), "_last_failure_0") == NULL) {
+            tree_drop(op);
+        }
+    }
+    return highest;
+}
+
+/* Records the success of an action. False: the CIB lacks what that needs. */
+static bool record(const xmlNode *status, const xmlNode *action, const char *operation)
+{
+    const xmlNode *primitive = xml_child(action, "primitive");
+    const char *resource = wire_text(xml_attribute(primitive, "id"));
+    const char *node = wire_text(xml_attribute(action, "on_node"));
+    xmlNode *state = find_child(status, "node_state", "uname", node);
+    xmlNode *op = state == NULL ? NULL : copy_last_operation(status, resource);
+    if (op == NULL) {
+        return false;
+    }
+    xmlNode *history = history_of(state, resource);
+    history = history != NULL ? history : add_history(state, primitive);
+    CAU_OWNED char *call = cau_sentence("%ld", clear_history(history) + 1);
+    CAU_OWNED char *key = cau_sentence("%s_%s_0", resource, operation);
+    xmlAddChild(history, op);
+    tree_set(op, "operation", operation);
+    tree_set(op, "operation_key", key);
+    xmlUnsetProp(op, (const xmlChar *)"on_node");
+    tree_set(op, "call-id", call);
+    tree_set(op, "rc-code", "0");
+    tree_set(op, "op-status", "0");
+    /* The third field of a key is the expected exit code; the magic begins with the outcome. */
+    tree_set(op, "transition-key", "1:1:0:00000000-0000-0000-0000-000000000000");
+    tree_set(op, "transition-magic", "0:0;1:1:0:00000000-0000-0000-0000-000000000000");
+    return true;
+}
+
+/* The CIB after the transition, malloc'd; NULL: an action could not be recorded. */
+static char *apply(const char *cib, xmlDoc *graph)
+{
+    xmlDoc *doc = tree_parse(cib);
+    const xmlNode *status = xml_child(xml_root(doc), "status");
+    for (size_t i = 0; i < CHANGE_COUNT; i++) {
+        EACH(synapse, xml_root(graph), "synapse")
+        {
+            const xmlNode *action = action_of(synapse);
+            if (xml_is(action, "rsc_op") &&
+                xml_attribute_is(action, "operation", changes[i].name) &&
+                !record(status, action, changes[i].recorded)) {
+                xmlFreeDoc(doc);
+                return NULL;
+            }
+        }
+    }
+    return tree_print(doc);
+}
+
+/* ---- the questions ---- */
+
+/* The answer about a cluster at rest, in the form of --simulate: its status is the revised one. */
+static char *as_revised(const char *answer)
+{
+    const char *open = strstr(answer, "<cluster_status>");
+    const char *close = open == NULL ? NULL : strstr(open, "</cluster_status>");
+    return close == NULL ? NULL
+                         : cau_sentence("%.*s<revised_%.*s</revised_%s", (int)(open - answer),
+                                        answer, (int)(close - open - 1), open + 1, close + 2);
+}
+
+/* Completes `one` if `plan` says that its CIB is at rest. Otherwise returns the CIB after the
+ * planned transition, if that is the first one and can be recorded. */
+static char *handle_plan(struct node_settle *one, struct node_settle *plan)
+{
+    xmlDoc *graph = tree_parse(plan->graph);
+    enum effect effect = graph_effect(graph);
+    char *next = effect == EFFECT_CHANGE && one->graph == NULL ? apply(plan->cib, graph) : NULL;
+    if (one->graph == NULL) {
+        one->graph = plan->graph;
+        plan->graph = NULL;
+    }
+    if (effect == EFFECT_NONE && (one->answer = as_revised(plan->answer)) != NULL) {
+        one->rest = strdup(plan->cib);
+    }
+    xmlFreeDoc(graph);
+    return next;
+}
+
+void capture_settle_here(struct node_settle *tries, size_t count)
+{
+    CAU_OWNED struct node_settle *asked = calloc(count + 1, sizeof *asked);
+    CAU_OWNED char **applied = calloc(count + 1, sizeof *applied);
+    if (asked == NULL || applied == NULL) {
+        node_settle(tries, count, 0);
+        return;
+    }
+    for (size_t i = 0; i < count; i++) {
+        tries[i] = (struct node_settle){.cib = tries[i].cib, .scores = tries[i].scores};
+        asked[i] = tries[i];
+    }
+    for (int step = 0; step < 2; step++) { /* plan, then confirm */
+        node_plan(asked, count);
+        for (size_t i = 0; i < count; i++) {
+            char *next = asked[i].graph == NULL ? NULL : handle_plan(&tries[i], &asked[i]);
+            node_settle_done(&asked[i]);
+            free(applied[i]);
+            applied[i] = next;
+            asked[i] = (struct node_settle){.cib = next, .scores = tries[i].scores};
+        }
+    }
+    for (size_t i = 0; i < count; i++) {
+        asked[i] = (struct node_settle){.cib = tries[i].rest == NULL ? tries[i].cib : NULL,
+                                        .scores = tries[i].scores};
+    }
+    node_settle(asked, count, 0);
+    for (size_t i = 0; i < count; i++) {
+        if (asked[i].cib != NULL) {
+            node_settle_done(&tries[i]);
+            tries[i] = asked[i];
+        }
+    }
+}
+
+bool capture_settle_released(struct node_settle *one)
+{
+    struct node_settle plan = {.cib = one->cib};
+    node_plan(&plan, 1);
+    CAU_OWNED char *moved = plan.graph == NULL ? NULL : handle_plan(one, &plan);
+    CAU_OWNED char *released = moved == NULL ? NULL : capture_cib_without(moved, NULL, 0);
+    node_settle_done(&plan);
+    if (released == NULL) {
+        return false;
+    }
+    plan.cib = released;
+    node_plan(&plan, 1);
+    if (plan.graph != NULL) {
+        free(handle_plan(one, &plan));
+    }
+    node_settle_done(&plan);
+    return one->rest != NULL;
+}

@@ -1,0 +1,43 @@
+#!/bin/sh
+# What `caucus capture` asks Pacemaker's scheduler: its shortcuts change no answer, further questions stay within the
+# budget, and a large cluster shows progress. Calls are counted, so the speed of the machine does not matter.
+. tests/golden/rig.sh
+scheduler=$(PATH=$PATH:/usr/sbin command -v crm_simulate) || { echo "crm_simulate is missing" && exit 77; }
+shop=$PWD/tests/cli/capture/cluster.xml
+sh tests/cli/capture/large.sh 7 30 >"$tmp/large.xml"
+cd "$tmp"
+
+# The real scheduler, with a log of its calls. While the file "slow" exists it refuses to plan without simulating, so
+# that capture takes no shortcut.
+mkdir bin
+cat >bin/crm_simulate <<END
+#!/bin/sh
+echo "\$1" >>"$tmp/calls"
+[ "\$1" != --run ] || [ ! -e "$tmp/slow" ] || exit 1
+exec "$scheduler" "\$@"
+END
+chmod +x bin/crm_simulate
+PATH=$tmp/bin:$PATH
+
+ends 0 capture --cib large.xml --out fast.json
+want "only the first placement is simulated in full" [ "$(grep -c -e --simulate calls)" -le 2 ]
+want "progress names each node" [ "$(grep -c "scheduler: node [1-7] of 7, n0[1-7]\$" err)" = 7 ]
+want "what was not asked is named" grep -q 'default order, estimates for others; .* --questions 98`' err
+: >slow
+ends 0 capture --cib large.xml --out slow.json
+rm slow
+want "the shortcuts change nothing" cmp fast.json slow.json
+
+# Three nodes: 6 questions let each leave first and return, and 12 more are about pairs.
+pairs() { jq '[.placement.moves[] | select(.out | length == 2)] | length' "$1"; }
+first() { jq '[.placement.moves[] | select(.from == 0 and (.out | length == 1))] | length' "$1"; }
+for budget in 0 17 18; do
+    ends 0 capture --cib "$shop" --questions $budget --out $budget.json
+    ends 0 forecast $budget.json --runs 10 --format json
+    jq 'del(.Text, .Losses)' out >$budget.forecast
+done
+want "with 17, each node leaves first, but not each pair" [ "$(first 17.json) $(($(pairs 17.json) < 6))" = "3 1" ]
+want "with 18, each pair is out" [ "$(pairs 18.json)" = 6 ]
+want "the default order has the same forecast" diff -u 18.forecast 0.forecast
+ends 64 capture --cib "$shop" --questions many
+finish "capture asks what a run needs"
