@@ -2,6 +2,7 @@
 #include "core/cli/calendar.h"
 #include "core/shell/exit.h"
 #include "core/shell/text.h"
+#include "real-backend/capture/names.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/drive.h"
@@ -138,6 +139,7 @@ int run_set_options(const struct cau_options *options, const struct snapshot *sn
         copy.credential = NULL;
         cau_options_begin_layer(&copy);
         drop_bundle_guests(&copy, &snapshot->services);
+        capture_map_options(snapshot, &copy);
         cau_options_done(places[i]);
         *places[i] = copy;
     }
