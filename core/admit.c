@@ -68,8 +68,30 @@ static bool must_all_wait(const struct cau_core *core)
            core->plan.window_count == 0 && core->now < cau_begin_until(core);
 }
 
+/* May the node be looked at, once a node before it needs a rest (`resting`)? */
+static bool is_candidate(const struct cau_core *core, const struct cau_node *node, bool resting)
+{
+    bool held = node->not_now_since != CAU_NEVER;
+    return node->state == CAU_NODE_WAITING &&
+           (node->suspended || (!core->gates_owed && (!resting || held)));
+}
+
+/* "Not now" has lasted until the node has to wait for another window [SPEC 2.13]. Returns false if
+ * the node has failed for that. */
+static bool may_wait(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (cau_defer_allowed(core)) {
+        return true;
+    }
+    cau_node_give_up(
+        core, node, node->held_by == CAU_WHY_NOT_NOW ? CAU_WHY_NOT_NOW : CAU_WHY_GATE_TIMEOUT, ret);
+    cau_recount(core, node);
+    return false;
+}
+
 /* The first node that needs a rest of the run keeps all behind it waiting, so that the order holds.
- * Only a node that is out of service already goes on regardless. */
+ * Only a node that is out of service already goes on regardless, and one that was told "not now"
+ * neither keeps others waiting nor waits for them. */
 void cau_admit(struct cau_core *core, struct cau_actions *ret)
 {
     const uint32_t *order = cau_order(core), count = core->plan.node_count;
@@ -86,9 +108,10 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
     if (must_all_wait(core)) {
         return;
     }
+    cau_msec deferred_until = cau_stopping(core) ? CAU_NEVER : cau_defer_admit(core, ret);
     for (uint32_t i = core->order_next; i < count && !cau_stopping(core); i++) {
         struct cau_node *node = cau_node_at(core, order[i]);
-        if (node->state != CAU_NODE_WAITING || (rest != CAU_WHY_NONE && !node->suspended)) {
+        if (!is_candidate(core, node, rest != CAU_WHY_NONE)) {
             continue;
         }
         if (ret->capacity - ret->count < CAU_STEP_HEADROOM) {
@@ -102,6 +125,9 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
             leave_out(core, node, CAU_WHY_NO_WINDOW, ret);
         } else if (taken_out && from >= cau_begin_until(core)) {
             leave_out(core, node, CAU_WHY_BEGIN_UNTIL, ret);
+        } else if (from > core->now && node->not_now_since != CAU_NEVER) {
+            deferred_until =
+                cau_msec_min(deferred_until, may_wait(core, node, ret) ? from : CAU_NEVER);
         } else if (from > core->now) {
             rest = CAU_WHY_WINDOW_CLOSED;
             until = from;
@@ -112,6 +138,10 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
         } else {
             return;
         }
+    }
+    if (deferred_until != CAU_NEVER) {
+        rest = CAU_WHY_WINDOW_CLOSED;
+        until = cau_msec_min(until, deferred_until);
     }
     if (rest != CAU_WHY_NONE && !others_first && !cau_stopping(core)) {
         cau_rest_begin(core, rest, until, ret);

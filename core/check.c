@@ -31,6 +31,9 @@ static const char *check_policy(const struct cau_plan *plan)
     if (policy->suspend_retries_per_node > CAU_RETRIES_MAX) {
         return "suspend_retries_per_node: must be 0..64";
     }
+    if (policy->not_now_windows > CAU_WINDOWS_MAX) {
+        return "not_now_windows: must be 0..64";
+    }
     if (policy->max_parallel_nodes == 0 || policy->max_parallel_nodes > plan->node_count) {
         return "max_parallel_nodes: must be between 1 and the number of nodes";
     }

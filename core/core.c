@@ -189,6 +189,8 @@ void cau_status_of_run(const struct cau_core *core, struct cau_status_run *ret)
     ret->run = core->run;
     ret->began = core->start;
     ret->rests_until = cau_rest_reached(core) ? core->rest_until : 0;
+    ret->rests_for = core->rest_held_by != CAU_WHY_NONE ? core->rest_held_by : core->rest_why;
+    ret->windows_lost = core->windows_lost;
     ret->epoch = core->lock.epoch;
     ret->nodes_done = core->done_count;
     ret->nodes_failed = core->failed_count;

@@ -108,7 +108,7 @@ static void answered_after(struct cau_core *core, struct cau_node *node, bool op
         node->phase = CAU_PHASE_PAUSE;
     } else if (open) {
         cau_node_end_attempt(core, node, ret);
-    } else {
+    } else if (!cau_defer_after(core, node, ret)) {
         stop_run(core, node, CAU_WHY_GATE_TIMEOUT, ret);
     }
 }
@@ -138,6 +138,7 @@ void cau_gate_advance(struct cau_core *core, struct cau_node *node, struct cau_a
     }
     if (cau_node_lost(core, node)) {
         node->not_now_since = CAU_NEVER;
+        node->gates_owed = false; /* a retry asks them in any case */
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
         return;
     }

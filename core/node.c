@@ -357,6 +357,11 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
     case CAU_NODE_PRE_SCRIPT:
     case CAU_NODE_WAITING_FOR_STORAGE:
     case CAU_NODE_SUSPENDING:
+        if (node->gates_owed) { /* as at the gates: judged by what was done */
+            node->attempt++;
+            cau_node_end_attempt(core, node, ret);
+            return;
+        }
         if (node->state == CAU_NODE_WAITING && node->suspended && node->begun) {
             cau_node_give_up(core, node, (enum cau_reason)core->stop_why, ret);
             return; /* between attempts: judged by the last one */

@@ -149,6 +149,7 @@ void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_stat
     }
     core->done_count++;
     core->succeeded_count += status == CAU_STATUS_SUCCEEDED;
+    core->windows_lost = status == CAU_STATUS_SUCCEEDED && node->begun ? 0 : core->windows_lost;
     core->some_success |= why == CAU_WHY_WHAT_IF; /* as far as can be foreseen */
     core->spoiled_count += status != CAU_STATUS_SUCCEEDED && !excluded && why != CAU_WHY_WHAT_IF;
     if (status == CAU_STATUS_FAILED || status == CAU_STATUS_PARTIALLY_FAILED) {

@@ -438,18 +438,20 @@ static void installed(struct cau_core *core, struct cau_node *node, const struct
 void cau_work_put_off(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                       enum cau_reason too_long, struct cau_actions *ret)
 {
-    if (node->not_now_since == CAU_NEVER) {
+    if (node->not_now_since == CAU_NEVER || node->deferred_until != 0) {
         node->not_now_since = core->now;
+        node->deferred_until = 0;
     }
+    node->held_by = (uint8_t)why;
     cau_msec end = cau_msec_add(node->not_now_since, core->plan.policy.not_now_limit_ms);
-    if (core->now >= end) {
+    if (core->now >= end && !cau_defer(core, node)) {
         node->final = true;
         cau_node_fail_attempt(core, node, too_long, ret);
         return;
     }
     node->attempt--;
     cau_node_put_off(core, node, (uint8_t)why, ret);
-    node->limit = cau_msec_min(end, core->now + CAU_NOT_NOW_MS);
+    node->limit = core->now < end ? cau_msec_min(end, core->now + CAU_NOT_NOW_MS) : CAU_NEVER;
 }
 
 void cau_work_result(struct cau_core *core, struct cau_node *node, const struct cau_result *result,

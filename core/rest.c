@@ -5,15 +5,16 @@
  * It goes on as a successor would: it looks, scans afresh and decides. */
 #include "core/state.h"
 
-/* The first moment from now on at which `length` fits into a window; CAU_NEVER: there is none. */
-static cau_msec room_for(const struct cau_core *core, cau_msec length)
+/* The first moment from `earliest` on at which `length` fits into a window; CAU_NEVER: there is
+ * none. */
+static cau_msec room_for(const struct cau_core *core, cau_msec earliest, cau_msec length)
 {
     if (core->plan.window_count == 0) {
         return core->now;
     }
     for (uint32_t i = 0; i < core->plan.window_count; i++) {
         const struct cau_window *window = &core->plan.windows[i];
-        cau_msec from = cau_msec_max(core->now, window->opens);
+        cau_msec from = cau_msec_max(earliest, window->opens);
         if (cau_msec_add(from, length) < window->closes) {
             return from;
         }
@@ -23,12 +24,13 @@ static cau_msec room_for(const struct cau_core *core, cau_msec length)
 
 cau_msec cau_rest_room(const struct cau_core *core, const struct cau_node *node)
 {
-    return room_for(core, cau_plan_node_at(core, cau_index(core, node))->turn_ms);
+    cau_msec turn = node->gates_owed ? 0 : cau_plan_node_at(core, cau_index(core, node))->turn_ms;
+    return room_for(core, cau_msec_max(core->now, node->deferred_until), turn);
 }
 
 bool cau_rest_is_due(const struct cau_core *core)
 {
-    return room_for(core, 0) > core->now;
+    return room_for(core, core->now, 0) > core->now;
 }
 
 static void enter(struct cau_core *core, cau_msec until)
@@ -39,7 +41,7 @@ static void enter(struct cau_core *core, cau_msec until)
 
 bool cau_rest_first(struct cau_core *core)
 {
-    cau_msec opens = room_for(core, 0);
+    cau_msec opens = room_for(core, core->now, 0);
     bool waits = core->plan.mode == CAU_MODE_RUN && core->plan.takeover == CAU_TAKEOVER_REFUSE &&
                  opens > core->now && opens != CAU_NEVER;
     if (waits) {
@@ -69,6 +71,7 @@ void cau_rest_begin(struct cau_core *core, enum cau_reason why, cau_msec until,
     enter(core, until);
     core->rest_why = (uint8_t)why;
     core->rests++;
+    cau_defer_count(core);
     core->let_go = true;
     cau_touch_all(core); /* each says why it waits */
     cau_run_save_report(core, ret);

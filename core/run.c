@@ -190,7 +190,7 @@ static void begin_scanning(struct cau_core *core)
     cau_run_enter(core, CAU_RUN_SCANNING);
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         struct cau_node *node = cau_node_at(core, i);
-        if (node->state == CAU_NODE_WAITING && !node->turn && !node->taken &&
+        if (node->state == CAU_NODE_WAITING && !node->turn && !node->taken && !node->gates_owed &&
             !is_away(core, node)) {
             cau_run_await(core, node);
         }

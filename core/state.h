@@ -69,6 +69,7 @@ struct cau_node {
     cau_msec barrier_at;
     cau_msec fenced_told;    /* the last fencing that was told of, or 0 */
     cau_msec not_now_since;  /* a gate or script has said "not now" since then, or CAU_NEVER */
+    cau_msec deferred_until; /* it waits for a window from then on, for "not now"; or 0 */
     cau_msec degraded_since; /* last suspend of a row that were refused for storage, or CAU_NEVER */
     cau_msec degraded_ms;    /* how long such suspends were repeated, in all attempts */
     cau_msec refused_since;  /* the what-if has refused its drain since then, or CAU_NEVER */
@@ -141,7 +142,9 @@ struct cau_node {
     bool unrecovered;      /* its services did not come back in time */
     uint8_t refusal;       /* enum cau_reason: the what-if's last */
     bool refused_at_close; /* a window has closed on such a refusal */
-    uint8_t reserved[7];
+    uint8_t held_by;       /* enum cau_reason: GateClosed or NotNow, while not_now_since is set */
+    bool gates_owed;       /* it is back in service, and deferred until the gates open */
+    uint8_t reserved[5];
 };
 
 enum cau_lock_step {
@@ -261,9 +264,13 @@ struct cau_core {
     uint8_t taken_why;     /* stop_why of the progress taken in */
     uint8_t level_barrier; /* enum cau_barrier */
     uint8_t level_tries;
-    uint8_t rest_why; /* enum cau_reason */
-    bool let_go;      /* of the lock, for a rest, and has not claimed it since */
-    uint8_t reserved[3];
+    uint8_t rest_why;        /* enum cau_reason */
+    bool let_go;             /* of the lock, for a rest, and has not claimed it since */
+    uint8_t rest_held_by;    /* enum cau_reason: the "not now" behind the latest rest, if any */
+    uint8_t windows_lost;    /* to "not now", in a row */
+    uint8_t lost_window_tag; /* of the latest of them */
+    bool gates_owed;         /* by some node */
+    uint8_t reserved[7];
 };
 
 /* ---- access ---- */
@@ -532,6 +539,15 @@ bool cau_canary_bars(const struct cau_core *core, const struct cau_node *node);
 
 /* ---- admit.c ---- */
 void cau_admit(struct cau_core *core, struct cau_actions *ret);
+
+/* ---- defer.c ---- */
+bool cau_defer_allowed(const struct cau_core *core); /* may the run lose the latest window? */
+/* Each defers the node if it may, before it leaves or after it is back, and says whether it did. */
+bool cau_defer(struct cau_core *core, struct cau_node *node);
+bool cau_defer_after(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+/* Asks the gates that are owed. Returns when the next of the others are due, or CAU_NEVER. */
+cau_msec cau_defer_admit(struct cau_core *core, struct cau_actions *ret);
+void cau_defer_count(struct cau_core *core); /* as a rest begins */
 
 /* ---- rest.c ---- */
 /* From when on the node's turn fits into a window: now, later, or CAU_NEVER. */

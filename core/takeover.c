@@ -6,8 +6,9 @@
  * operations).
  *
  * The record is little-endian, field by field, independent of the machine:
- *     head   "CAUP" version u16, flags u16, RunId 2 x u64, policy digest u64, start i64, nodes u32,
- *            notes u32, stop reason u8, rests u16, a zero, nodes digest u32 (0 in older ones)
+ *     head   "CAUP" version u16, flags u8, tag of the latest lost window u8, RunId 2 x u64, policy
+ *            digest u64, start i64, nodes u32, notes u32, stop reason u8, rests u16, windows lost
+ *            u8, nodes digest u32 (the last two and the tag are 0 in older ones)
  *     node   state class u8, intent u8, status u8, reason u8, error u8, attempt u8, restarts u16,
  *            flags u16, succeeded u16, failed u16, boot kind u8, soft u8, boot id u64, first
  * suspended i64, suspended since i64, suspended for i64 */
@@ -34,6 +35,7 @@ enum {
     NODE_RESTARTED = 1u << 10,
     NODE_LOST = 1u << 11,
     NODE_REFUSED_AT_CLOSE = 1u << 12,
+    NODE_GATES_OWED = 1u << 13,
 };
 
 /* Does this machine write its numbers as the record does? The compiler knows. */
@@ -93,7 +95,8 @@ static void put_node(uint8_t *at, const struct cau_core *core, const struct cau_
         (node->restart_given ? NODE_RESTART_GIVEN : 0u) | (node->left ? NODE_LEFT : 0u) |
         (node->renewed ? NODE_RENEWED : 0u) | (node->restart_owed ? NODE_RESTART_OWED : 0u) |
         (node->restarted ? NODE_RESTARTED : 0u) | (node->lost ? NODE_LOST : 0u) |
-        (node->refused_at_close ? NODE_REFUSED_AT_CLOSE : 0u);
+        (node->refused_at_close ? NODE_REFUSED_AT_CLOSE : 0u) |
+        (node->gates_owed ? NODE_GATES_OWED : 0u);
     put(&at, cau_final(node->state) ? CLASS_DONE : out ? CLASS_OUT : CLASS_WAITING, 1);
     put(&at, node->intent, 1);
     put(&at, node->status, 1);
@@ -127,7 +130,8 @@ static void put_head(uint8_t *at, const struct cau_core *core)
         (core->paused ? HEAD_PAUSED : 0u) | (resting ? HEAD_RESTING : 0u) |
             (resting && core->rest_why == CAU_WHY_HAND_OVER ? HEAD_HANDED_OVER : 0u) |
             (core->some_success ? HEAD_SOME_SUCCESS : 0u),
-        2);
+        1);
+    put(&at, core->lost_window_tag, 1);
     put(&at, core->run.hi, 8);
     put(&at, core->run.lo, 8);
     put(&at, core->plan.policy_digest, 8);
@@ -136,7 +140,7 @@ static void put_head(uint8_t *at, const struct cau_core *core)
     put(&at, core->notes, 4);
     put(&at, core->stop_why, 1);
     put(&at, core->rests, 2);
-    put(&at, 0, 1);
+    put(&at, core->windows_lost, 1);
     put(&at, core->plan.nodes_digest, 4);
 }
 
@@ -206,6 +210,7 @@ static void take_node(struct cau_node *node, const uint8_t **at, uint8_t *ret_cl
     node->restarted = (flags & NODE_RESTARTED) != 0;
     node->lost = (flags & NODE_LOST) != 0;
     node->refused_at_close = (flags & NODE_REFUSED_AT_CLOSE) != 0;
+    node->gates_owed = (flags & NODE_GATES_OWED) != 0;
     node->details_missing = node->taken_succeeded + node->taken_failed > 0;
 }
 
@@ -246,6 +251,7 @@ static void forget_taken(struct cau_core *core)
     core->failed_count = 0;
     core->lost_count = 0;
     core->owed_count = 0;
+    core->windows_lost = 0;
 }
 
 static bool take_all(struct cau_core *core, const void *data, size_t size)
@@ -257,7 +263,8 @@ static bool take_all(struct cau_core *core, const void *data, size_t size)
     }
     at += 4;
     uint64_t version = get(&at, 2);
-    uint64_t flags = get(&at, 2);
+    uint64_t flags = get(&at, 1);
+    uint8_t lost_window_tag = (uint8_t)get(&at, 1);
     at += 16; /* the RunId stands in the lock as well */
     uint64_t digest = get(&at, 8);
     cau_msec start = (cau_msec)get(&at, 8);
@@ -265,12 +272,15 @@ static bool take_all(struct cau_core *core, const void *data, size_t size)
     uint32_t notes = (uint32_t)get(&at, 4);
     uint8_t stop_why = (uint8_t)get(&at, 1);
     uint16_t rests = (uint16_t)get(&at, 2);
-    at += 5; /* a spare byte, and their digest */
+    uint8_t windows_lost = (uint8_t)get(&at, 1);
+    at += 4; /* the digest of the nodes */
     if (version != CAU_PROGRESS_VERSION) {
         return false;
     }
     core->notes |= notes;
     core->rests = rests;
+    core->windows_lost = windows_lost;
+    core->lost_window_tag = lost_window_tag;
     core->stop_why = core->taken_why = stop_why;
     core->paused = (flags & HEAD_PAUSED) != 0;
     core->some_success = (flags & HEAD_SOME_SUCCESS) != 0;
@@ -285,6 +295,7 @@ static bool take_all(struct cau_core *core, const void *data, size_t size)
         uint8_t class;
         take_node(node, &at, &class);
         core->lost_count += node->lost;
+        core->gates_owed |= node->gates_owed;
         if (class == CLASS_DONE) {
             take_done(core, node);
         } else if (class == CLASS_OUT) {
@@ -353,6 +364,7 @@ void cau_forget_in_flight(struct cau_core *core, struct cau_actions *ret)
         node->blocked_since = CAU_NEVER;
         node->limit = CAU_NEVER;
         node->not_now_since = CAU_NEVER;
+        node->deferred_until = 0;
         node->degraded_ms = 0;
         if (out) {
             cau_activate(core, node);

@@ -107,7 +107,7 @@ static const char *const list_sentence[] = {
     [CAU_WHY_KERNEL_FAILED] =
         "a new kernel did not boot, and the old one came back; remove or repair the new one",
     [CAU_WHY_WINDOW_CLOSED] =
-        "too little of the window is left for it; it is updated in a later one",
+        "too little of the window is left, or a gate stayed closed; it waits for a later one",
     [CAU_WHY_NO_WINDOW] = "no window is left that is long enough for the node; add a longer one",
     [CAU_WHY_HAND_OVER] =
         "the coordinator's own node is next; a coordinator on another node continues the run",

@@ -70,6 +70,14 @@ char *run_rest_sentence(const struct run *run, const struct cau_status_run *stat
         return strdup(cau_sentence_reason(CAU_WHY_HAND_OVER));
     }
     cau_calendar_say(options->windows, options->window_count, status->rests_until, until);
+    if (status->rests_for == CAU_WHY_GATE_CLOSED || status->rests_for == CAU_WHY_NOT_NOW) {
+        return cau_sentence("%s still says \"not now\"; %u of %u nodes are done, and the run waits "
+                            "for the window of %s (wait %u of %u)",
+                            status->rests_for == CAU_WHY_NOT_NOW ? "the pre-update script"
+                                                                 : "a gate",
+                            status->nodes_done, run->plan.node_count, until, status->windows_lost,
+                            options->policy.not_now_windows);
+    }
     return !status->touched
                ? cau_sentence("the next window opens on %s", until)
                : cau_sentence("%u of %u nodes are done; the others follow in the window of %s",

@@ -454,6 +454,10 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
     struct sim_checker *c = ctx;
     struct coordinator_book *book = &c->coordinators[coordinator];
     service_checker_record(c->services, coordinator, record);
+    const char *violation = window_book_record(&book->windows, c->scenario, coordinator, record);
+    if (violation != NULL && !c->of_another) {
+        broken(c, (record->at - c->scenario->start_ms) * 1000000, "%s", violation);
+    }
     if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
         take_run(c, book, record);
     } else if (record->type == CAU_REC_NODE_RESULT) {

@@ -3,6 +3,7 @@
 #define SIM_CHECKER_BOOKS_H
 
 #include "sim/run/checker_services.h"
+#include "sim/run/checker_windows.h"
 #include "sim/run/run.h"
 
 struct node_book {
@@ -25,6 +26,7 @@ struct coordinator_book {
         cau_msec since; /* CAU_NEVER: not now */
         cau_msec in_all;
     } * storage; /* by node: how long its suspends have been refused */
+    struct window_book windows;
     uint32_t *results;
     bool *left;
     uint32_t failed_count, cluster_results;

@@ -35,6 +35,28 @@ static int init_any_lost(void *state, const struct cau_plan *plan, const void *s
     return cau_init(state, &changed, reterr_why);
 }
 
+static int init_with_waits(void *state, const struct cau_plan *plan, uint32_t windows,
+                           const char **reterr_why)
+{
+    struct cau_plan changed = *plan;
+    changed.policy.not_now_windows = windows;
+    return cau_init(state, &changed, reterr_why);
+}
+
+static int init_no_wait(void *state, const struct cau_plan *plan, const void *settings,
+                        const char **reterr_why)
+{
+    (void)settings;
+    return init_with_waits(state, plan, 0, reterr_why);
+}
+
+static int init_one_more_wait(void *state, const struct cau_plan *plan, const void *settings,
+                              const char **reterr_why)
+{
+    (void)settings;
+    return init_with_waits(state, plan, plan->policy.not_now_windows + 1, reterr_why);
+}
+
 static void step(void *state, const struct cau_event *event, struct cau_actions *ret)
 {
     cau_step(state, event, ret);
@@ -184,6 +206,8 @@ const struct mutant mutants[] = {
     {"blind to failed starts", "drained after a failed start", init, step_no_service_failed, false},
     {"keeps a needed node", "S18", init, step_no_service_waiting, false},
     {"failback with the return", "S19", init, step_early_failback, false},
+    {"waits for no window", "S20: a node failed", init_no_wait, step, false},
+    {"waits for one more window", "S20: the run waits", init_one_more_wait, step, false},
     {"unguarded stop of the stack", "S2: stack stop", init, step_unguarded_stop, false},
 };
 const size_t mutant_count = sizeof mutants / sizeof mutants[0];

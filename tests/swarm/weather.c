@@ -92,18 +92,43 @@ static void lost_nodes(FILE *file, uint64_t seed)
     }
 }
 
+/* One seed in eight has an alert that may outlast several windows. */
+static bool has_long_alert(uint64_t seed)
+{
+    struct dice dice = {.state = seed * 0xC2B2AE3D27D4EB4Fu + 7};
+    return chance(&dice, 12);
+}
+
+/* It fires from the start, or for a while after each node's return. */
+static void long_alert(FILE *file, uint64_t seed)
+{
+    struct dice dice = {.state = seed * 0x165667B19E3779F9u + 8};
+    if (has_long_alert(seed)) {
+        fprintf(file,
+                "\"scripts\":{\"gate\":{\"not_now\":{\"nodes\":[\"n1\",\"n%u\"],\"until\":\"%um\"},"
+                "\"settle\":\"%um\"}},",
+                between(&dice, 2, 8), between(&dice, 0, 180),
+                chance(&dice, 50) ? between(&dice, 1, 60) : 0);
+    }
+}
+
 /* Windows, gates and canaries, with dice of their own. */
 static void care(FILE *file, uint64_t seed)
 {
     struct dice dice = {.state = seed * 0xE7037ED1A0B428DBu + 6};
-    if (chance(&dice, 25)) {
+    bool alert = has_long_alert(seed);
+    if (chance(&dice, 25) || alert) {
         unsigned opens = between(&dice, 0, 2), closes = between(&dice, 10, 25);
         fprintf(file,
                 "\"window\":[\"00:%02u-00:%02u "
                 "UTC\",\"00:45-01:10\",\"02:00-04:00\"],\"turn_time\":%u,",
                 opens, closes, between(&dice, 1, 12));
     }
-    if (chance(&dice, 20)) {
+    bool gates = chance(&dice, 20);
+    if (alert) {
+        fprintf(file, "\"gate\":[\"command=alerts\"],\"not_now_limit\":%u,\"not_now_windows\":%u,",
+                between(&dice, 2, 30), between(&dice, 0, 3));
+    } else if (gates) {
         fputs("\"gate\":[\"idle\",\"healthy\"],\"not_now_limit\":20,", file);
     }
     if (chance(&dice, 20)) {
@@ -286,6 +311,7 @@ char *weather_scenario(uint64_t seed)
     const char *witness = witnesses[between(&dice, 0, 3)];
     cluster(file, &dice, witness, seed);
     updates(file, &dice, seed);
+    long_alert(file, seed);
     policy(file, &dice, seed);
     faults(file, &dice, witness[0] != 'n', seed);
     coordinators(file, &dice);

@@ -76,6 +76,7 @@ static const char *const ours[] = {
     "install_limit",
     "script_limit",
     "not_now_limit",
+    "not_now_windows",
     "may_stop",
     "elects_late",
     "recover_limit",
