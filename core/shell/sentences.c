@@ -44,8 +44,8 @@ static const char *const list_sentence[] = {
     [CAU_WHY_INSTALL_FAILED] = "the installer itself failed; see the plug-in's log on the node",
     [CAU_WHY_UPDATE_FAILED] = "at least one update failed; see its error code in InstallResults",
     [CAU_WHY_UPDATE_RETURNED] = "an update keeps being offered although it was installed",
-    [CAU_WHY_TOO_MANY_UPDATES] =
-        "more updates are offered than max_updates_per_node allows; raise it",
+    [CAU_WHY_TOO_MANY_UPDATES] = "its plug-ins offer more than the limit of 4096 updates together; "
+                                 "give each a run of its own",
     [CAU_WHY_REBOOT_TIMEOUT] =
         "the node did not come back within reboot_timeout_minutes; check its console",
     [CAU_WHY_RESUME_FAILED] = "the node could not be returned to service; do that by hand",

@@ -70,6 +70,7 @@ struct scenario_node {
     bool online;        /* at the start */
     uint32_t tie_place; /* in auto_tie_breaker_node, from 1; 0: not in it */
     bool standby;       /* by somebody else, before the run */
+    bool maintenance;   /* likewise */
     bool restart_needed;
     bool storage_degraded; /* at the start, until storage.resync is over */
     bool ignores_restart;  /* the command for one succeeds, and nothing happens */
