@@ -2,6 +2,7 @@
  * child asks the others in their order, and the first that is not open answers for all. */
 #include "real-backend/seam/gate.h"
 
+#include "core/shell/redact.h"
 #include "real-backend/seam/alert_query.h"
 #include "real-backend/seam/backend.h"
 
@@ -23,6 +24,7 @@ static struct verdict verdict_of(enum cau_result_code code, struct cau_hook gate
 {
     struct verdict verdict = {.code = why != NULL ? code : CAU_RC_OK};
     if (why != NULL) {
+        cau_replace(&why, cau_redact(why));
         snprintf(verdict.why, sizeof verdict.why, "gate %s says \"%s\": %s", gate.name,
                  code == CAU_RC_FAILED ? "stop" : "not now", why);
     }

@@ -11,6 +11,7 @@
 #include "core/shell/report/downtime.h"
 #include "core/shell/report/summary.h"
 #include "core/shell/rundir.h"
+#include "scenarios/format/write.h"
 #include "sim/cmd/commands.h"
 #include "sim/rivals/rivals.h"
 #include "sim/run/checker.h"
@@ -273,7 +274,7 @@ static int put_rest(struct cau_rundir *dir, const struct request *r,
     fclose(manifest.file);
     write_command(page_open(&command), r);
     fclose(command.file);
-    char *expanded = scenario_write(scenario);
+    char *expanded = scenario_write_redacted(scenario);
     int result = expanded == NULL ? -ENOMEM : 0;
     const struct {
         const char *name, *data;
@@ -335,9 +336,7 @@ static int write_rundir(struct cau_rundir *dir, const struct request *r,
         }
     }
     if (result == 0 && render(dir->stage, ret_pictures) != 0) {
-        cau_say("simulate", "the charts could not be drawn, so nothing was saved");
-        cau_rundir_abandon(dir);
-        return CAU_EXIT_INTERNAL;
+        cau_say("simulate", "note: the run is saved without charts; `caucus report` draws them");
     }
     if (result == 0) {
         result = cau_rundir_commit(dir, &why);
@@ -472,6 +471,9 @@ static int simulate(const struct request *r, const struct scenario *scenario)
     sim_checker_end(checker, &outcome);
     const struct sim_outcome_coordinator *o = &outcome.coordinators[sim_principal(&outcome)];
     int code = sim_paused(&outcome) ? CAU_EXIT_FAILED : o->exit;
+    if (r->out != NULL) {
+        signal(SIGPIPE, SIG_IGN); /* a reader that goes away must not cost the run */
+    }
     if (r->progress) {
         char *trace = sim_outcome_text(&outcome, sim_principal(&outcome), SIM_TEXT_TRACE, NULL);
         fputs(trace, stderr);
