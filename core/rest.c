@@ -95,3 +95,119 @@ void cau_rest_advance(struct cau_core *core, struct cau_actions *ret)
         cau_run_start(core, ret);
     }
 }
+
+/* Deferrals: a node that a gate or its pre script holds up for too long waits for the next window
+ * instead of failing [SPEC 2.13].
+ *
+ * The run counts the windows that it has lost in a row. The count is in the progress record,
+ * together with a tag of the latest one, so that a coordinator that continues the run in the same
+ * window does not count it again. */
+
+/* A prime, so that windows which are whole days or hours apart get different tags. */
+#define WINDOW_TAGS 251
+
+/* The end of the latest window that has opened, or 0. */
+static cau_msec window_end(const struct cau_core *core)
+{
+    cau_msec end = 0;
+    for (uint32_t i = 0; i < core->plan.window_count && core->plan.windows[i].opens <= core->now;
+         i++) {
+        end = core->plan.windows[i].closes;
+    }
+    return end;
+}
+
+static uint8_t window_tag(const struct cau_core *core)
+{
+    return (uint8_t)(window_end(core) / 60000 % WINDOW_TAGS);
+}
+
+/* How many windows in a row are lost if the run gives up on this one. */
+static uint32_t lost_with_this(const struct cau_core *core)
+{
+    bool counted = core->windows_lost > 0 && core->lost_window_tag == window_tag(core);
+    return core->windows_lost + (counted ? 0u : 1u);
+}
+
+bool cau_defer_allowed(const struct cau_core *core)
+{
+    return lost_with_this(core) <= core->plan.policy.not_now_windows;
+}
+
+bool cau_defer(struct cau_core *core, struct cau_node *node)
+{
+    if (core->plan.window_count == 0 || node->suspended || !cau_defer_allowed(core)) {
+        return false;
+    }
+    node->deferred_until = cau_msec_max(window_end(core), core->now);
+    if (cau_rest_room(core, node) >= cau_begin_until(core)) {
+        node->deferred_until = 0;
+        return false;
+    }
+    return true;
+}
+
+bool cau_defer_after(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (cau_canary_is(core, node) || !cau_defer(core, node)) {
+        return false;
+    }
+    node->gates_owed = core->gates_owed = true;
+    node->held_by = CAU_WHY_GATE_CLOSED;
+    node->attempt--;
+    core->lock.tell = true;
+    cau_node_put_off(core, node, CAU_WHY_GATE_CLOSED, ret);
+    return true;
+}
+
+/* The attempt that was deferred goes on where it was. The node may have booted meanwhile. */
+static void ask_again(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    node->turn = true;
+    core->turn_count++;
+    node->attempt++;
+    node->boot_before = node->facts.boot_id;
+    node->not_now_since = CAU_NEVER;
+    node->deferred_until = 0;
+    cau_activate(core, node);
+    cau_node_enter(core, node, CAU_NODE_POST_GATE, CAU_WHY_NONE, ret);
+    cau_recount(core, node);
+}
+
+cau_msec cau_defer_admit(struct cau_core *core, struct cau_actions *ret)
+{
+    cau_msec until = CAU_NEVER;
+    bool any = false;
+    for (uint32_t i = 0; core->gates_owed && i < core->plan.node_count; i++) {
+        struct cau_node *node = cau_node_at(core, i);
+        any |= node->gates_owed && !cau_final(node->state);
+        if (!node->gates_owed || node->state != CAU_NODE_WAITING || core->paused) {
+            continue;
+        }
+        cau_msec from = cau_rest_room(core, node);
+        if (from > core->now && from != CAU_NEVER) {
+            until = cau_msec_min(until, from);
+        } else if (ret->capacity - ret->count < CAU_STEP_HEADROOM) {
+            core->more = true;
+        } else if (core->turn_count < core->plan.policy.max_parallel_nodes) {
+            ask_again(core, node, ret);
+        }
+    }
+    core->gates_owed = any;
+    return until;
+}
+
+void cau_defer_count(struct cau_core *core)
+{
+    core->rest_held_by = CAU_WHY_NONE;
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *node = cau_node_at(core, i);
+        if (node->state == CAU_NODE_WAITING && node->not_now_since != CAU_NEVER) {
+            core->rest_held_by = node->held_by;
+        }
+    }
+    if (core->rest_held_by != CAU_WHY_NONE) {
+        core->windows_lost = (uint8_t)lost_with_this(core);
+        core->lost_window_tag = window_tag(core);
+    }
+}

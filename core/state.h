@@ -540,7 +540,7 @@ bool cau_canary_bars(const struct cau_core *core, const struct cau_node *node);
 /* ---- admit.c ---- */
 void cau_admit(struct cau_core *core, struct cau_actions *ret);
 
-/* ---- defer.c ---- */
+/* ---- rest.c: deferrals ---- */
 bool cau_defer_allowed(const struct cau_core *core); /* may the run lose the latest window? */
 /* Each defers the node if it may, before it leaves or after it is back, and says whether it did. */
 bool cau_defer(struct cau_core *core, struct cau_node *node);
@@ -549,7 +549,7 @@ bool cau_defer_after(struct cau_core *core, struct cau_node *node, struct cau_ac
 cau_msec cau_defer_admit(struct cau_core *core, struct cau_actions *ret);
 void cau_defer_count(struct cau_core *core); /* as a rest begins */
 
-/* ---- rest.c ---- */
+/* ---- rest.c: windows and rests ---- */
 /* From when on the node's turn fits into a window: now, later, or CAU_NEVER. */
 cau_msec cau_rest_room(const struct cau_core *core, const struct cau_node *node);
 /* Is no window open? */

@@ -4,7 +4,7 @@
 
 #include "core/cli/hooks.h"
 
-/* Asks a gate outside the cluster once. Returns NULL if it works, be it open or closed for now;
+/* Asks a gate outside the cluster once. Returns NULL if it works, be it open or closed;
  * else why not, malloc'd. */
 char *gate_test(struct cau_hook gate);
 
