@@ -111,12 +111,10 @@ static void send_states(struct run *run)
 static void fetch_due(struct run *run)
 {
     if (run->earlier_due) {
+        run->earlier_due = false;
         run_fetch_earlier(run);
         run->report_due = run->records_due = true;
-    } else if (run->pins_due) {
-        run_fetch_pins(run);
     }
-    run->earlier_due = run->pins_due = false;
 }
 
 static void do_due(struct run *run)
@@ -244,8 +242,6 @@ static void on_record(struct run *run, const struct cau_record *record)
         break;
     case CAU_REC_ACTIVITY_ID_MAP:
         run->earlier_due = run->continues;
-        run->pins_due = run->last_epoch != 0 && record->epoch > run->last_epoch + 1;
-        run->last_epoch = record->epoch;
         run->first_epoch = run->first_epoch != 0 ? run->first_epoch : record->epoch;
         break;
     case CAU_REC_UPDATE_INSTALL_RESULT: /* a successor's scan would not find it any more */

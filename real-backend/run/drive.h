@@ -65,13 +65,11 @@ struct run {
     bool other_is_silent;    /* ... for longer than a living one would be */
     bool cluster_open, live_open, made_plan;
     uint64_t first_epoch; /* of this process: the nodes keep its journal under that number */
-    uint64_t last_epoch;
-    bool continues;   /* a run that another coordinator began */
-    bool updates_due; /* lines of updates.ndjson are not on the disk */
-    bool report_due;  /* a node or the run has a result */
-    bool records_due; /* the nodes do not have the latest records */
-    bool earlier_due; /* the run of another coordinator was taken over: its records are wanted */
-    bool pins_due;    /* another coordinator may have pinned versions since this one's last epoch */
+    bool continues;       /* a run that another coordinator began */
+    bool updates_due;     /* lines of updates.ndjson are not on the disk */
+    bool report_due;      /* a node or the run has a result */
+    bool records_due;     /* the nodes do not have the latest records */
+    bool earlier_due;  /* the run of another coordinator was taken over: its records are wanted */
     bool pins_missing; /* a predecessor installed updates, and no node has its pins */
     bool ended;        /* the run's own result is there */
     bool progress;     /* lines are told */
@@ -141,7 +139,6 @@ void run_step_done(void);
 /* Fetches the records of predecessors from the cluster's nodes into earlier.ndjson, and adopts
  * their pins; says what is missing. */
 void run_fetch_earlier(struct run *run);
-void run_fetch_pins(struct run *run);
 
 /* Warns once if this coordinator has pinned versions without knowing its predecessor's. */
 void run_warn_of_pins(struct run *run);

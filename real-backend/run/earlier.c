@@ -36,14 +36,14 @@ static void on_said(void *ctx, const struct wire_said *said)
     download_cache_put(&fetch->cache, file);
 }
 
-static void fetch_from(struct fetch *fetch, const char *node, const char *guid, const char *prefix)
+static void fetch_from(struct fetch *fetch, const char *node, const char *guid)
 {
     const struct run *run = fetch->run;
     CAU_OWNED char *why = NULL;
     size_t had;
     int code;
     do {
-        struct wire_request request = {.verb = WIRE_FETCH, .run = guid, .name = prefix};
+        struct wire_request request = {.verb = WIRE_FETCH, .run = guid};
         had = fetch->cache.bytes;
         download_prepare(&request, &fetch->cache);
         cau_replace(&why, NULL);
@@ -111,15 +111,6 @@ static int write_down(struct run *run, struct history_records *found, char **ret
                : 0;
 }
 
-static void fetch_all(struct fetch *fetch, struct cau_guid run, const char *prefix)
-{
-    char guid[37];
-    cau_word_guid(run, guid);
-    for (uint32_t i = 0; i < fetch->run->plan.node_count; i++) {
-        fetch_from(fetch, fetch->run->names.nodes[i], guid, prefix);
-    }
-}
-
 static void fetch_done(struct fetch *fetch)
 {
     history_records_done(&fetch->records);
@@ -132,7 +123,11 @@ void run_fetch_earlier(struct run *run)
     CAU_OWNED char *why = NULL;
     run->driver.ops->status(run->driver.state, &status);
     CAU_AT_END(fetch_done) struct fetch fetch = {.run = run, .records.before = status.epoch};
-    fetch_all(&fetch, status.run, NULL);
+    char guid[37];
+    cau_word_guid(status.run, guid);
+    for (uint32_t i = 0; i < run->plan.node_count; i++) {
+        fetch_from(&fetch, run->names.nodes[i], guid);
+    }
     run->pins_missing = adopt_pins(run, &fetch.cache) == 0;
     if ((status.notes & CAU_NOTE_TAKEN_OVER) != 0 && fetch.records.count == 0) {
         run_say(run->request, "note: no node has records of the earlier coordinator; only the "
@@ -141,15 +136,6 @@ void run_fetch_earlier(struct run *run)
     if (write_down(run, &fetch.records, &why) != 0) {
         run_say(run->request, "%s", why != NULL ? why : "out of memory");
     }
-}
-
-void run_fetch_pins(struct run *run)
-{
-    struct cau_status_run status;
-    run->driver.ops->status(run->driver.state, &status);
-    CAU_AT_END(fetch_done) struct fetch fetch = {.run = run};
-    fetch_all(&fetch, status.run, PINS_PREFIX);
-    adopt_pins(run, &fetch.cache);
 }
 
 void run_warn_of_pins(struct run *run)

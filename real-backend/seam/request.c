@@ -182,8 +182,13 @@ static bool send_report(struct real_backend *backend, struct op *op)
 {
     const struct real_options *options = &backend->options;
     char key[WIRE_KEY];
-    if (backend_speaker(backend) == CAU_NO_NODE) {
+    if (backend_speaker(backend) == CAU_NO_NODE || !backend->started) {
         return false;
+    }
+    const struct snapshot *snapshot = real_view_snapshot(backend->view);
+    if (*backend->key == '\0' && snapshot != NULL && snapshot->lock.epoch == op->action.epoch &&
+        op->action.epoch != 0) {
+        backend->run = snapshot->lock.run; /* resumed: a successor's plan has another RunId */
     }
     for (uint32_t i = 0; options->report != NULL; i++) {
         CAU_OWNED char *name = NULL;

@@ -391,7 +391,7 @@ static void take_line(const char *line, size_t size)
 
 static void read_requests(void)
 {
-    static char buffer[1 << 20];
+    static char buffer[2 * WIRE_PIECE];
     static size_t size;
     ssize_t got = read(STDIN_FILENO, buffer + size, sizeof buffer - size);
     if (got <= 0) {

@@ -1,0 +1,61 @@
+#!/bin/sh
+# One run installs one version of each package, whoever coordinates it.
+. tests/cli/paper_packages.sh
+
+# have NODE VERSIONS
+have() {
+    want "$1 must have $2, has $(xargs <"$paper/$1/installed")" [ "$(sort -u "$paper/$1/installed" | xargs)" = "$2" ]
+}
+
+hours() {
+    echo "$(date -u -d "$1 hours" +%H:%M)-$(date -u -d "$2 hours" +%H:%M) UTC"
+}
+
+echo "a take-over, after the first coordinator died in its first installation"
+cluster_with_repo 2
+echo 'app 2' >"$paper/repo"
+dies_at n1
+echo 'app 3' >"$paper/repo"
+start_repo --take-over
+exits 0
+have n1 app=2
+have n2 app=2
+
+echo "a new run takes the new version; its next window has another coordinator"
+rm "$tmp/go"
+: >"$paper/updated"
+dies_at n1
+start_repo --take-over --no-wait --turn-time 3h --window "$(hours -1 1)" --window "$(hours 3 9)"
+exits 5
+echo 'app 4' >"$paper/repo"
+rm "$paper"/n1/var/lib/caucus/runs/*/pins-* # one copy is enough
+start_repo
+exits 0
+have n1 "app=2 app=3"
+have n2 "app=2 app=3"
+
+echo "the role moves twice, and its second coordinator finds another package"
+cluster_with_repo 3
+echo 'app 2' >"$paper/repo"
+start_repo --as-role n2
+exits 5
+printf 'app 3\nlib 5\n' >"$paper/repo"
+start_repo --as-role n3
+exits 5
+printf 'app 4\nlib 6\n' >"$paper/repo"
+start_repo --as-role n1
+exits 0
+have n1 app=2
+have n2 "app=2 lib=5"
+have n3 "app=2 lib=5"
+
+echo "the successor of a version that stored no pins warns"
+cluster_with_repo 2
+start_repo --as-role n2
+exits 5
+rm "$paper"/n?/var/lib/caucus/runs/*/pins-*
+start_repo --as-role n1
+exits 0
+has_logged 'no node knows which versions the earlier coordinator chose'
+
+finish "$checks checks"
