@@ -40,7 +40,9 @@ static char *check_part(const char *path, bool on_the_way, bool callers_too)
     }
     bool link = S_ISLNK(about.st_mode), sticky = on_the_way && (about.st_mode & S_ISVTX) != 0;
     bool private_group = callers_too && about.st_gid == about.st_uid;
-    bool writable = !link && !sticky && (about.st_mode & (S_IWOTH | (private_group ? 0 : S_IWGRP)));
+    bool writable =
+        !link && !sticky &&
+        (about.st_mode & (private_group ? (mode_t)S_IWOTH : (mode_t)(S_IWOTH | S_IWGRP)));
     bool owned = is_trusted(about.st_uid, callers_too);
     if (owned && !writable) {
         return link ? check_target(path, callers_too) : NULL;

@@ -312,13 +312,14 @@ static char **environment(const char *const *more)
     for (size_t i = 0; more != NULL && more[i] != NULL; i++) {
         count++;
     }
-    const char **list = calloc(count + 4, sizeof *list);
+    const char **list = calloc(count + 5, sizeof *list);
     size_t at = 0;
     if (list == NULL) {
         return NULL;
     }
     list[at++] = root == NULL ? PATH : "LANG=C";
     list[at++] = "LC_ALL=C";
+    list[at++] = "CHARSET=UTF-8"; /* else GLib, and so Pacemaker, refuses non-ASCII arguments */
     list[at++] = "HOME=/root";
     for (char **own = environ; root != NULL && own != NULL && *own != NULL; own++) {
         if (strncmp(*own, "CAUCUS_NODE_", 12) == 0 || strncmp(*own, "PATH=", 5) == 0) {

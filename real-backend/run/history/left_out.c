@@ -14,7 +14,7 @@
 #define MESSAGE_MAX   4096
 #define STATUS_LINES  20
 #define SCAN          "Scan"
-#define DKMS          "dkms" /* the note of the helper's own check, which it repeats with every scan */
+#define DKMS          "dkms" /* the helper's own check, repeated with every scan */
 
 /* Marks the entry of a node whose result this coordinator had repeated before it got the entry. A
  * replay of the journal must write that record again as it was. */

@@ -330,7 +330,7 @@ void notice_tick(struct run *run)
     call_somebody(run, &status);
     if (resting && !all->resting) {
         post(run, NOTICE_REST, CAU_NO_NODE,
-             status.rests_until == CAU_NEVER ? CAU_WHY_HAND_OVER : CAU_WHY_WINDOW_CLOSED,
+             status.rests_until == CAU_NEVER ? CAU_WHY_HAND_OVER : status.rests_for,
              run_rest_sentence(run, &status));
     } else if (!resting && run_now() >= all->progress_at + PROGRESS_MS) {
         post(run, NOTICE_PROGRESS, CAU_NO_NODE, CAU_WHY_NONE, NULL);

@@ -1,0 +1,22 @@
+#!/bin/sh
+# The report says what a new kernel lacks, a DKMS module and a trial boot, even if the node never comes back to be scanned.
+. tests/cli/paper.sh
+
+cluster 2 "$(clone web)"
+old=$(uname -r)
+new=99.${old#*.}
+mkdir -p "$paper/n1/boot" "$paper/n1/lib/modules/$old"
+touch "$paper/n1/boot/vmlinuz-$old"
+echo "touch $paper/n1/boot/vmlinuz-$new; mkdir $paper/n1/lib/modules/$new" >"$paper/installer"
+printf '#!/bin/sh\necho "drbd/9.2.0, %s, x86_64: installed"\n' "$old" >"$paper/bin/dkms"
+chmod +x "$paper/bin/dkms"
+
+start --nodes n1 --reboot-timeout-minutes 10s --max-retries-per-node 0 --out "$tmp/run"
+wait "$coordinator" || :
+has_logged "^Left out  n1: kernel $new lacks DKMS modules .*: drbd"
+has_logged '^n1 .*(no trial boot)'
+want "the report must have both: $(cat "$tmp/run/report.json")" jq -e '.ClusterResult | .NodesWithOmissions == 1 and
+    (.NodeResults[] | select(.Node == "n1") | .TrialBoot == false and .LeftOut[0].Kind == "module")' "$tmp/run/report.json"
+want "so must the page" grep -q "Restart: kernel $new has no trial boot" "$tmp/run/report.html"
+
+finish "what a new kernel lacks is reported"
