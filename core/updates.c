@@ -10,9 +10,53 @@
 /* Returned as often as this after success, an update counts as failed [SPEC 2.6]. */
 #define RETURNS_MAX 2
 
-static struct cau_row *find(const struct cau_core *core, const struct cau_node *node,
-                            uint8_t plugin, uint64_t id)
+#define SLOTS_MAX (2 * CAU_UPDATES_PER_NODE_DEFAULT)
+
+/* A hash table of one plug-in's rows on one node. It lives on the stack while a result is taken in,
+ * so it is no part of the state. */
+struct row_index {
+    uint32_t size; /* a power of two; 0: the rows might not fit, and the list is searched */
+    uint32_t slots[SLOTS_MAX];
+};
+
+/* The slot that has the row with that id, or the empty one where it belongs. */
+static uint32_t *slot_of(const struct cau_core *core, struct row_index *index, uint64_t id)
 {
+    uint32_t at = (uint32_t)(id * UINT64_C(0x9e3779b97f4a7c15) >> 32) & (index->size - 1);
+    while (index->slots[at] != CAU_NONE && cau_row_at(core, index->slots[at])->id != id) {
+        at = (at + 1) & (index->size - 1);
+    }
+    return &index->slots[at];
+}
+
+/* Leaves space for `more` rows. */
+static void index_rows(const struct cau_core *core, const struct cau_node *node, uint8_t plugin,
+                       uint32_t more, struct row_index *ret)
+{
+    uint64_t most = (uint64_t)node->row_count + more;
+    most = most < core->plan.max_updates_per_node ? most : core->plan.max_updates_per_node;
+    ret->size = 0;
+    if (2 * most > SLOTS_MAX) {
+        return;
+    }
+    for (ret->size = 1; ret->size < 2 * most;) {
+        ret->size *= 2;
+    }
+    memset(ret->slots, 0xff, ret->size * sizeof *ret->slots); /* CAU_NONE */
+    for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
+        if (cau_row_at(core, i)->plugin == plugin) {
+            *slot_of(core, ret, cau_row_at(core, i)->id) = i;
+        }
+    }
+}
+
+static struct cau_row *find(const struct cau_core *core, const struct cau_node *node,
+                            struct row_index *index, uint8_t plugin, uint64_t id)
+{
+    if (index->size > 0) {
+        uint32_t found = *slot_of(core, index, id);
+        return found == CAU_NONE ? NULL : cau_row_at(core, found);
+    }
     for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
         struct cau_row *row = cau_row_at(core, i);
         if (row->id == id && row->plugin == plugin) {
@@ -22,20 +66,23 @@ static struct cau_row *find(const struct cau_core *core, const struct cau_node *
     return NULL;
 }
 
-static struct cau_row *add(struct cau_core *core, struct cau_node *node, uint8_t plugin,
-                           uint64_t id)
+static struct cau_row *add(struct cau_core *core, struct cau_node *node, struct row_index *index,
+                           uint8_t plugin, uint64_t id)
 {
     if (core->pool_free == CAU_NONE || node->row_count == core->plan.max_updates_per_node) {
         return NULL;
     }
-    uint32_t index = core->pool_free;
-    struct cau_row *row = cau_row_at(core, index);
+    uint32_t number = core->pool_free;
+    struct cau_row *row = cau_row_at(core, number);
     core->pool_free = row->next;
     memset(row, 0, sizeof *row);
     row->id = id;
     row->plugin = plugin;
     row->next = node->rows;
-    node->rows = index;
+    node->rows = number;
+    if (index->size > 0) {
+        *slot_of(core, index, id) = number;
+    }
     node->row_count++;
     return row;
 }
@@ -85,12 +132,12 @@ static void settle_tried(struct cau_core *core, struct cau_node *node, uint8_t p
 /* How an installation in this run ended, told again by the node. News only to who did not hear it:
  * whoever took the run over has nothing but numbers of its predecessor's, which these lines
  * replace. False: too many. */
-static bool take_known(struct cau_core *core, struct cau_node *node, uint8_t plugin,
-                       const struct cau_update *update, struct cau_actions *ret)
+static bool take_known(struct cau_core *core, struct cau_node *node, struct row_index *index,
+                       uint8_t plugin, const struct cau_update *update, struct cau_actions *ret)
 {
-    struct cau_row *row = find(core, node, plugin, update->id);
+    struct cau_row *row = find(core, node, index, plugin, update->id);
     if (row == NULL) {
-        row = add(core, node, plugin, update->id);
+        row = add(core, node, index, plugin, update->id);
         node->taken_succeeded = 0;
         node->taken_failed = 0;
         node->details_missing = false;
@@ -119,17 +166,19 @@ bool cau_take_scan(struct cau_core *core, struct cau_node *node, uint8_t plugin,
         struct cau_row *row = cau_row_at(core, i);
         row->offered = row->plugin == plugin ? false : row->offered;
     }
+    struct row_index index;
+    index_rows(core, node, plugin, result->update_count, &index);
     for (uint32_t i = 0; i < result->update_count; i++) {
         const struct cau_update *update = &result->updates[i];
         if (update->outcome != CAU_UPDATE_OFFERED) {
-            if (!take_known(core, node, plugin, update, ret)) {
+            if (!take_known(core, node, &index, plugin, update, ret)) {
                 return false;
             }
             continue;
         }
-        struct cau_row *row = find(core, node, plugin, update->id);
+        struct cau_row *row = find(core, node, &index, plugin, update->id);
         if (row == NULL) {
-            row = add(core, node, plugin, update->id);
+            row = add(core, node, &index, plugin, update->id);
             if (row == NULL) {
                 return false;
             }
@@ -151,9 +200,11 @@ bool cau_take_scan(struct cau_core *core, struct cau_node *node, uint8_t plugin,
 void cau_take_outcomes(struct cau_core *core, struct cau_node *node, uint8_t plugin,
                        const struct cau_result *result, bool staging, struct cau_actions *ret)
 {
+    struct row_index index;
+    index_rows(core, node, plugin, 0, &index);
     for (uint32_t i = 0; i < result->update_count; i++) {
         const struct cau_update *update = &result->updates[i];
-        struct cau_row *row = find(core, node, plugin, update->id);
+        struct cau_row *row = find(core, node, &index, plugin, update->id);
         if (row == NULL) {
             continue; /* never offered: not ours to count */
         }

@@ -265,6 +265,9 @@ static void say_node(struct cau_text *text, const struct snapshot *snapshot,
                     truth(facts->standby == CAU_STANDBY_OTHER), truth(facts->restart_needed),
                     truth(!facts->storage_ok));
     cau_text_printf(text, ", \"updating_suspended\": %s", truth(node->updating_suspended));
+    if (facts->maintenance && facts->standby != CAU_STANDBY_OURS) {
+        cau_text_say(text, ", \"maintenance\": true");
+    }
     cau_text_say(text, node->bypasses_soft_reboot ? ", \"soft_reboot\": \"opt_out\"" : "");
     if (set != 0) {
         cau_text_printf(text, ", \"feature_set\": \"%u.%u.%u\"", set / 1000000, set / 1000 % 1000,

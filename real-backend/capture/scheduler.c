@@ -6,6 +6,7 @@
 #include "core/shell/file.h"
 #include "core/shell/owned.h"
 #include "core/shell/text.h"
+#include "core/shell/utf8.h"
 #include "real-backend/capture/transition.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/seam/ask_each.h"
@@ -143,9 +144,26 @@ char *capture_mon(const char *cib)
 
 /* ---- its scores ---- */
 
+/* An id as Pacemaker writes it in XML, where "ö" is "&#xF6;"; malloc'd. */
+static char *escaped_id(const char *id)
+{
+    CAU_TEXT(text);
+    for (const char *at = id, *end = id + strlen(id); at < end;) {
+        uint32_t code;
+        int size = cau_utf8_take(at, (size_t)(end - at), &code);
+        if (size > 1) {
+            cau_text_printf(&text, "&#x%X;", code);
+        } else {
+            cau_text_add(&text, at, 1);
+        }
+        at += size > 1 ? size : 1;
+    }
+    return cau_sentence("%s", text.data);
+}
+
 /* By a line
  * <node_weight function="..." node="n1" score="-INFINITY" id="ROLE:0"/> without that word. */
-bool capture_may_run(const char *scores, const char *role, const char *node)
+static bool has_score(const char *scores, const char *role, const char *node)
 {
     char *where = NULL;
     size_t size = strlen(role);
@@ -163,7 +181,7 @@ bool capture_may_run(const char *scores, const char *role, const char *node)
 }
 
 /* By a line <promotion_score id="ROLE:0" score="-INFINITY" node="n1"/>. */
-bool capture_is_barred_from_promotion(const char *scores, const char *role, const char *node)
+static bool has_negative_promotion_score(const char *scores, const char *role, const char *node)
 {
     CAU_OWNED char *start = cau_sentence("<promotion_score id=\"%s", role);
     CAU_OWNED char *where = cau_sentence(" node=\"%s\"", node);
@@ -175,4 +193,19 @@ bool capture_is_barred_from_promotion(const char *scores, const char *role, cons
         }
     }
     return false;
+}
+
+/* Both spellings are tried: XML allows either. */
+bool capture_may_run(const char *scores, const char *role, const char *node)
+{
+    CAU_OWNED char *escaped = escaped_id(role);
+    return has_score(scores, escaped, node) ||
+           (strcmp(escaped, role) != 0 && has_score(scores, role, node));
+}
+
+bool capture_is_barred_from_promotion(const char *scores, const char *role, const char *node)
+{
+    CAU_OWNED char *escaped = escaped_id(role);
+    return has_negative_promotion_score(scores, escaped, node) ||
+           has_negative_promotion_score(scores, role, node);
 }

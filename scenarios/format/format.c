@@ -115,6 +115,7 @@ static const struct scn_row node_rows[] = {
     KEY(scenario_node, kind, WORD, "\"member\"", .words = &node_kind_words),
     KEY(scenario_node, online, BOOL, "true"),
     KEY(scenario_node, standby, BOOL, "false"),
+    KEY(scenario_node, maintenance, BOOL, "false", .nullable = true),
     KEY(scenario_node, restart_needed, BOOL, "false"),
     KEY(scenario_node, storage_degraded, BOOL, "false"),
     KEY(scenario_node, ignores_restart, BOOL, "false"),

@@ -271,4 +271,13 @@ bool sim_gates_ask_outside(const struct sim_world *w, const struct op *o);
 bool sim_gates_closed(const struct sim_world *w, const struct op *o);
 void sim_gates_node_back(struct sim_world *w, uint32_t node);
 
+/* ---- wish.c: roles that wait for a node ---- */
+
+/* Before the restless roles are looked at in ascending order, and after each of them. */
+void sim_waiting_begin(struct sim_world *w);
+void sim_waiting_looked_at(struct sim_world *w, uint32_t role);
+
+/* Makes the set of restless roles complete. */
+void sim_waiting_wake_all(struct sim_world *w);
+
 #endif

@@ -29,23 +29,27 @@ void sim_roles_disturb(struct sim_world *w, uint32_t node)
 static void put_on(struct sim_world *w, uint32_t role, uint32_t node)
 {
     struct role *r = &roles(w)[role];
-    uint32_t *at;
 
     if (r->node != NONE) {
-        for (at = &nodes(w)[r->node].first_role; *at != role;) {
-            at = &roles(w)[*at].next;
-        }
-        *at = r->next;
+        struct node *n = &nodes(w)[r->node];
+
+        *(r->previous == NONE ? &n->first_role : &roles(w)[r->previous].next) = r->next;
+        *(r->next == NONE ? &n->last_role : &roles(w)[r->next].previous) = r->previous;
     }
     r->node = node;
     if (node == NONE) {
         return;
     }
-    for (at = &nodes(w)[node].first_role; *at != NONE && *at < role;) {
-        at = &roles(w)[*at].next;
+    struct node *n = &nodes(w)[node];
+
+    r->next = NONE;
+    r->previous = n->first_role == NONE ? NONE : n->last_role; /* they mostly arrive in order */
+    while (r->previous != NONE && r->previous > role) {
+        r->next = r->previous;
+        r->previous = roles(w)[r->previous].previous;
     }
-    r->next = *at;
-    *at = role;
+    *(r->previous == NONE ? &n->first_role : &roles(w)[r->previous].next) = role;
+    *(r->next == NONE ? &n->last_role : &roles(w)[r->next].previous) = role;
 }
 
 static bool is_nowhere(uint8_t state)
@@ -368,12 +372,14 @@ void sim_roles_run(struct sim_world *w)
     }
     if (w->quorate) {
         sim_order_restart(w);
+        sim_waiting_begin(w);
     }
     for (uint32_t i = 0; w->quorate && (i = sim_set_next(restless(w), all, i)) < all; i++) {
         look_at(w, i);
         if (!is_restless(w, i)) {
             sim_set_drop(restless(w), i);
         }
+        sim_waiting_looked_at(w, i);
     }
     if (w->has_replicas) {
         sim_promotion_run(w, w->quorate);

@@ -84,7 +84,13 @@ struct due {     /* a note of a coordinator */
     uint64_t rank;
 };
 
+struct role_queue { /* see wish.c */
+    uint32_t first, last, count;
+};
+
 struct node {
+    struct role_queue queues[2];
+    uint32_t last_role; /* if it has a first one */
     uint64_t boot_id;
     uint64_t known_epoch;
     struct cau_guid known_owner;
@@ -164,6 +170,9 @@ struct slot {
 enum replica_phase { REPLICA_UNPROMOTED, REPLICA_PROMOTING, REPLICA_PROMOTED, REPLICA_DEMOTING };
 
 struct role {
+    uint32_t queue, queue_before, queue_behind; /* see wish.c */
+    uint32_t previous;                          /* on its node */
+    bool queued, wakes_next;
     uint64_t work;
     uint32_t node, target;
     uint32_t next;      /* on the same node */
@@ -220,6 +229,7 @@ struct op {
     uint32_t node_next; /* on the same node, or in the same waiting list */
     uint32_t slot;      /* progress, or NONE */
     uint32_t current;   /* INSTALL: update under way */
+    uint32_t begun;     /* INSTALL: no update before this one is still to do */
     uint32_t service;   /* SUSPEND: the id of the one that `why` is about */
     int32_t error;
     uint8_t kind, plugin, mode, state, code;
@@ -321,6 +331,7 @@ struct sim_world {
     uint64_t sequence;         /* orders baselines and outages */
     uint32_t counted_services; /* rows of noted_counts */
     uint32_t roles_nowhere;    /* OFF or LOST */
+    uint32_t roles_queued;
     bool has_replicas, has_unmanaged, starts_can_fail, any_stranded;
 };
 

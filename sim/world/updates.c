@@ -116,6 +116,7 @@ bool sim_updates_install(struct sim_world *w, uint32_t op)
     const struct op *o = &ops(w)[op];
     bool any = false;
 
+    ops(w)[op].begun = 0;
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
         if (mine(w, o, u) && (have(w)[row(w, o->node) + u] & HAVE_STAGED)) {
             sim_op_outcomes(w, op)[u] = TO_DO;
@@ -129,11 +130,11 @@ sim_nsec sim_updates_next(struct sim_world *w, uint32_t op)
 {
     struct op *o = &ops(w)[op];
 
-    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+    for (uint32_t u = o->begun; u < w->scenario->update_count; u++) {
         if (sim_op_outcomes(w, op)[u] != TO_DO) {
             continue;
         }
-        o->current = u;
+        o->current = o->begun = u;
         sim_happen_op(w, SIM_INSTALLING, o, u, 0);
         return sim_chance_draw(&w->chance, &w->scenario->updates[u].install, o->node,
                                SIM_FOR_INSTALL, u, (*installs(w, o->node, u))++);

@@ -197,6 +197,7 @@ enum cau_reason sim_what_if_out(struct sim_world *w, uint32_t coordinator, uint3
         judge(w, &q, i, &refusal);
     }
     /* What still has to leave another node, or runs nowhere, may have counted on this one. */
+    sim_waiting_wake_all(w);
     for (uint32_t i = 0; (i = sim_set_next(restless(w), s->role_count, i)) < s->role_count; i++) {
         const struct role *r = &roles(w)[i];
 

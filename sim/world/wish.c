@@ -185,3 +185,128 @@ bool sim_role_stuck(struct sim_world *w, uint32_t node)
     }
     return false;
 }
+
+/* ---- waiting ---- */
+
+/* Roles that can only wait for a node: to run fewer actions, or to begin its failback.
+ *
+ * Looking at all of them after each action would make a drain quadratic. So they leave the set of
+ * restless roles and queue at that node, in ascending order. While a queue is open, its roles
+ * return to the set one by one, in time to be looked at in the usual order. A role that is
+ * disturbed meanwhile is restless and queued at once, which does no harm. */
+
+#define ROLES_PER_NODE_LEAST 4 /* with fewer, to check all queues costs more than it saves */
+
+/* Queues are numbered 2 * node + kind. */
+enum { QUEUE_LEAVING, QUEUE_RETURNING };
+
+static struct role_queue *queue_at(const struct sim_world *w, uint32_t number)
+{
+    return &nodes(w)[number / 2].queues[number % 2];
+}
+
+static bool is_open(const struct sim_world *w, uint32_t number)
+{
+    return sim_role_may_act(w, number / 2) &&
+           (number % 2 == QUEUE_LEAVING || nodes(w)[number / 2].failback);
+}
+
+/* The closed queue that keeps the role from doing anything; NONE: there is none. */
+static uint32_t blocking_queue(const struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+
+    if (r->state != SIM_ROLE_RUNNING) {
+        return NONE;
+    }
+    bool only_returns = r->away_from != NONE && !r->restart && !r->go_home && r->leader == NONE &&
+                        wishes(w)[role] == SIM_ANYWHERE && sim_role_followed(w, role) == NONE &&
+                        nodes(w)[r->node].standby == CAU_STANDBY_NO;
+
+    if (only_returns && !is_open(w, 2 * r->away_from + QUEUE_RETURNING)) {
+        return 2 * r->away_from + QUEUE_RETURNING;
+    }
+    return sim_role_may_act(w, r->node) ? NONE : 2 * r->node + QUEUE_LEAVING;
+}
+
+static void enqueue(struct sim_world *w, uint32_t number, uint32_t role)
+{
+    struct role_queue *queue = queue_at(w, number);
+    struct role *r = &roles(w)[role];
+    uint32_t before = queue->count == 0 ? NONE : queue->last, behind = NONE;
+
+    while (before != NONE && before > role) {
+        behind = before;
+        before = roles(w)[before].queue_before;
+    }
+    r->queue = number;
+    r->queue_before = before;
+    r->queue_behind = behind;
+    *(before == NONE ? &queue->first : &roles(w)[before].queue_behind) = role;
+    *(behind == NONE ? &queue->last : &roles(w)[behind].queue_before) = role;
+    r->queued = true;
+    queue->count++;
+    w->roles_queued++;
+}
+
+static void wake_first(struct sim_world *w, struct role_queue *queue)
+{
+    struct role *r = &roles(w)[queue->first];
+
+    sim_set_add(restless(w), queue->first);
+    r->queued = false;
+    queue->first = r->queue_behind;
+    if (--queue->count > 0) {
+        roles(w)[queue->first].queue_before = NONE;
+    }
+    w->roles_queued--;
+}
+
+static void advance(struct sim_world *w, uint32_t number)
+{
+    struct role_queue *queue = queue_at(w, number);
+
+    if (queue->count > 0 && is_open(w, number)) {
+        roles(w)[queue->first].wakes_next = true;
+        wake_first(w, queue);
+    }
+}
+
+void sim_waiting_begin(struct sim_world *w)
+{
+    for (uint32_t i = 0; w->roles_queued > 0 && i < 2 * w->scenario->node_count; i++) {
+        advance(w, i);
+    }
+}
+
+void sim_waiting_looked_at(struct sim_world *w, uint32_t role)
+{
+    struct role *r = &roles(w)[role];
+
+    if (w->scenario->role_count / ROLES_PER_NODE_LEAST < w->scenario->node_count) {
+        return;
+    }
+    if (r->wakes_next) {
+        r->wakes_next = false;
+        advance(w, r->queue);
+    }
+    uint32_t number = sim_set_has(restless(w), role) ? blocking_queue(w, role) : NONE;
+
+    if (number != NONE && !r->queued) {
+        enqueue(w, number, role);
+    }
+    if (number != NONE && r->queue == number) {
+        sim_set_drop(restless(w), role);
+    }
+}
+
+void sim_waiting_wake_all(struct sim_world *w)
+{
+    for (uint32_t i = 0; w->roles_queued > 0 && i < w->scenario->node_count; i++) {
+        for (int kind = 0; kind < 2; kind++) {
+            while (nodes(w)[i].queues[kind].count > 0) {
+                wake_first(w, &nodes(w)[i].queues[kind]);
+            }
+        }
+    }
+}

@@ -124,6 +124,7 @@ static void init_node(struct sim_world *w, uint32_t node)
                        .timer_repair = NONE,
                        .power = s->online ? SIM_ON : SIM_OFF,
                        .standby = s->standby ? CAU_STANDBY_OTHER : CAU_STANDBY_NO,
+                       .maintenance = s->maintenance,
                        .left_clean = !s->online || s->kind != CAU_KIND_MEMBER,
                        .startup_done = s->online,
                        .restart_needed = s->restart_needed,
