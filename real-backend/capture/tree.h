@@ -32,15 +32,15 @@ bool tree_is_true(const char *value);
 /* backup.c: all members are online, and nothing runs yet: the scheduler will place everything. */
 bool capture_bring_up(xmlNode *config, xmlNode *status, struct cau_text *notes);
 
-/* slim.c: the scheduler does not look for resources where it knows nothing of them; and with that,
+/* cib.c: the scheduler does not look for resources where it knows nothing of them; and with that,
  * the CIB no longer says where they are stopped. */
 void capture_stop_probes(xmlNode *config);
 void capture_forget_stopped(xmlNode *cib);
 
-/* slim.c: where nothing has failed, the scheduler does not look for failures. */
+/* cib.c: where nothing has failed, the scheduler does not look for failures. */
 void capture_skip_fail_counts(xmlNode *cib);
 
-/* scores.c: an instance that starts anywhere has the score that its agent gives those that are not
+/* backup.c: an instance that starts anywhere has the score that its agent gives those that are not
  * promoted, as Pacemaker knows before it promotes one. */
 void capture_fill_scores(xmlNode *status);
 
