@@ -140,7 +140,7 @@ bool cau_defer(struct cau_core *core, struct cau_node *node)
         return false;
     }
     node->deferred_until = cau_msec_max(window_end(core), core->now);
-    if (cau_rest_room(core, node) >= cau_begin_until(core)) {
+    if (cau_rest_room(core, node) >= cau_msec_min(cau_begin_until(core), core->stop_at)) {
         node->deferred_until = 0;
         return false;
     }

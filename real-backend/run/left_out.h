@@ -16,7 +16,7 @@ struct cJSON;
 struct run;
 
 struct run_left_out {
-    struct cJSON *nodes; /* [{Node, Timestamp, LeftOut, TrialBoot, TrialBootDetail}] */
+    struct cJSON *nodes; /* [{Node, Timestamp, Scanned, LeftOut, TrialBoot, TrialBootDetail}] */
     struct cJSON *scans; /* the omissions of scans that have not ended, by request */
     char **members;      /* for cau_names.result_members */
     uint32_t member_count;

@@ -33,7 +33,7 @@ static bool failed_too_early(const struct window_book *book, const struct scenar
 {
     const struct cau_policy *policy = &options->policy;
     if (cau_options_need_estimate(options) || record->left_suspended ||
-        policy->begin_until_ms != CAU_NEVER ||
+        policy->begin_until_ms != CAU_NEVER || policy->stop_after_ms != CAU_NEVER ||
         (record->suspended_at != CAU_NEVER && book->worked_on < policy->canary)) {
         return false;
     }

@@ -52,6 +52,7 @@ simulates "$after, $(succeeded_by 10h 12h refuse)" 'Succeeded 4 1 2 3' --max-ret
 simulates "scripts: {gate: {settle: \"30d\"}}, $(succeeded_by 10h 12h refuse)" 'GateTimeout 4 PartiallyFailed Canceled Canceled' \
     --node-order node1
 simulates "$after" 'GateTimeout 1 PartiallyFailed Canceled Canceled' --canary 1
+simulates "$after" 'GateTimeout 1 PartiallyFailed Canceled Canceled' --stop-after 12h
 simulates "$after, requests: [{at: \"9h\", kind: \"stop\"}]" 'StopRequested 1 1 Canceled Canceled'
 simulates "$after, faults: [{kind: \"crash\", nodes: [\"node1\"], at: \"9h\", repair: \"1h\"}]" 'Succeeded 4 1 2 3'
 

@@ -77,6 +77,11 @@ has "$tmp/out" '^ *n1: cannot be installed: ssl'
 ends 0 status root@n2 --format json
 want "status must list four" jq -e '.LeftOut | map(.Node) == ["n1", "n1", "n2", "n2"]' "$tmp/out"
 
+echo "a run with another plug-in does not clear it"
+ends 0 run root@n1 --force --no-forecast --nodes n2 --cau-plugin-name exec --cau-plugin-arguments 'Id=other;Command=/bin/true'
+ends 0 status root@n2 --format json
+want "status must still list four" jq -e '.LeftOut | map(.Node) == ["n1", "n1", "n2", "n2"]' "$tmp/out"
+
 echo "it survives a resume"
 : >"$paper/n2/notes"
 kill_at n2

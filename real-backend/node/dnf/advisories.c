@@ -84,7 +84,7 @@ static void read_file(struct reader *reader, const char *path, const char *comma
     NODE_TOOL tool = {.argv = (const char *const *)argv.list, .line = on_line, .ctx = reader};
     cau_text_clear(&reader->update);
     if (node_tool_run(&tool) != 0 || tool.status != 0) {
-        plugin_say_note("restart",
+        plugin_say_note("source",
                         "cannot tell which advisories ask for a restart: %s is missing, or cannot "
                         "read %s",
                         argv.list[0], path);

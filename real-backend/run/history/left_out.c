@@ -14,7 +14,8 @@
 #define MESSAGE_MAX   4096
 #define STATUS_LINES  20
 #define SCAN          "Scan"
-#define DKMS          "dkms" /* the helper's own check, repeated with every scan */
+#define SCANNED       "Scanned" /* in a node's entry: the plug-ins that have scanned it */
+#define DKMS          "dkms"    /* the helper's own check, repeated with every scan */
 
 /* Marks the entry of a node whose result this coordinator had repeated before it got the entry. A
  * replay of the journal must write that record again as it was. */
@@ -43,6 +44,20 @@ static cJSON *get_list(cJSON *object, const char *name)
 {
     return cJSON_IsArray(get(object, name)) ? get(object, name)
                                             : set(object, name, cJSON_CreateArray());
+}
+
+/* Returns false if the list has the name already. */
+static bool add_name(cJSON *list, const char *name)
+{
+    const cJSON *known;
+    cJSON_ArrayForEach(known, list)
+    {
+        if (strcmp(wire_text(cJSON_GetStringValue(known)), name) == 0) {
+            return false;
+        }
+    }
+    cJSON_AddItemToArray(list, cJSON_CreateString(name));
+    return true;
 }
 
 static cJSON *find_node(const cJSON *nodes, const char *name)
@@ -243,7 +258,8 @@ static cJSON *new_omission(const struct run *run, const struct cau_action *actio
 static void replace_scan(struct run *run, const struct cau_action *action, const cJSON *found)
 {
     const char *plugin = cau_name_plugin(&run->names, action->plugin);
-    cJSON *list = get_list(begin_change(run, action->node), "LeftOut");
+    cJSON *node = begin_change(run, action->node), *list = get_list(node, "LeftOut");
+    add_name(get_list(node, SCANNED), plugin);
     for (cJSON *old = list->child, *next; old != NULL; old = next) {
         next = old->next;
         if (strcmp(get_string(old, "Step"), SCAN) == 0 &&
@@ -290,28 +306,69 @@ void run_left_out_on_reply(void *ctx, const struct cau_action *action,
 
 /* ---- caucus status ---- */
 
-/* The newest entry of each node that left something out, in the order of the nodes. */
+/* The newest entry of a node in any of the `copies`, older than `before` unless that is NULL. */
+static const cJSON *newest_entry(const cJSON *copies, const char *name, const cJSON *before)
+{
+    const cJSON *copy, *newest = NULL;
+    cJSON_ArrayForEach(copy, copies)
+    {
+        const cJSON *entry = find_node(copy, name);
+        const char *time = get_string(entry, "Timestamp");
+        if (strcmp(time, get_string(newest, "Timestamp")) > 0 &&
+            (before == NULL || strcmp(time, get_string(before, "Timestamp")) < 0)) {
+            newest = entry;
+        }
+    }
+    return newest;
+}
+
+/* Adds an older entry's omissions of those plug-ins that have not scanned the node since. */
+static void merge_older(cJSON *merged, const cJSON *older)
+{
+    const cJSON *plugin, *omission;
+    cJSON_ArrayForEach(plugin, get(older, SCANNED))
+    {
+        const char *name = wire_text(cJSON_GetStringValue(plugin));
+        if (!add_name(get_list(merged, SCANNED), name)) {
+            continue;
+        }
+        cJSON_ArrayForEach(omission, get(older, "LeftOut"))
+        {
+            if (strcmp(get_string(omission, "Plugin"), name) == 0) {
+                cJSON *kept = cJSON_Duplicate(omission, true);
+                set(kept, "Timestamp", cJSON_CreateString(get_string(older, "Timestamp")));
+                cJSON_AddItemToArray(get_list(merged, "LeftOut"), kept);
+            }
+        }
+    }
+}
+
+/* What each plug-in's latest scan left out, in the order of the nodes. */
 static cJSON *newest_entries(const struct snapshot *snapshot, const struct run_told *told)
 {
-    cJSON *newest = cJSON_CreateArray(), *ordered = cJSON_CreateArray();
+    cJSON *copies = cJSON_CreateArray(), *ordered = cJSON_CreateArray();
     for (uint32_t i = 0; told != NULL && i < snapshot->node_count; i++) {
         for (uint32_t k = 0; k < told[i].notes.count; k++) {
             const struct wire_pair *file = &told[i].notes.list[k];
-            cJSON *copy =
-                strcmp(file->name, RUN_LEFT_OUT_FILE) == 0 ? cJSON_Parse(file->value) : NULL;
-            for (uint32_t n = 0; n < snapshot->node_count; n++) {
-                adopt_newer(newest, copy, snapshot->nodes[n].name);
+            if (strcmp(file->name, RUN_LEFT_OUT_FILE) == 0) {
+                cJSON_AddItemToArray(copies, cJSON_Parse(file->value));
             }
-            cJSON_Delete(copy);
         }
     }
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        cJSON *node = find_node(newest, snapshot->nodes[i].name);
-        if (cJSON_GetArraySize(get(node, "LeftOut")) > 0) {
-            cJSON_AddItemToArray(ordered, cJSON_DetachItemViaPointer(newest, node));
+        const char *name = snapshot->nodes[i].name;
+        const cJSON *entry = newest_entry(copies, name, NULL);
+        cJSON *merged = cJSON_Duplicate(entry, true);
+        while (merged != NULL && (entry = newest_entry(copies, name, entry)) != NULL) {
+            merge_older(merged, entry);
+        }
+        if (cJSON_GetArraySize(get(merged, "LeftOut")) > 0) {
+            cJSON_AddItemToArray(ordered, merged);
+        } else {
+            cJSON_Delete(merged);
         }
     }
-    cJSON_Delete(newest);
+    cJSON_Delete(copies);
     return ordered;
 }
 
@@ -325,7 +382,9 @@ static void append_json(struct cau_text *out, const cJSON *nodes)
         {
             cJSON *row = cJSON_Duplicate(omission, true);
             cJSON_AddStringToObject(row, "Node", get_string(node, "Node"));
-            cJSON_AddStringToObject(row, "Timestamp", get_string(node, "Timestamp"));
+            if (get(row, "Timestamp") == NULL) {
+                cJSON_AddStringToObject(row, "Timestamp", get_string(node, "Timestamp"));
+            }
             cJSON_AddItemToArray(list, row);
         }
     }
