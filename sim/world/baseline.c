@@ -44,6 +44,7 @@ void sim_baseline_init(struct sim_world *w)
     for (uint32_t i = 0; i < w->scenario->service_count; i++) {
         services(w)[i].row =
             sim_baseline_has_counts(&w->scenario->services[i]) ? w->counted_services++ : NONE;
+        sim_set_add(compared(w), i);
     }
 }
 
@@ -52,6 +53,11 @@ void sim_baseline_touch(struct sim_world *w, uint32_t service)
     const uint64_t *set = nodes_of(w, service);
     uint32_t all = w->scenario->node_count;
 
+    if (services(w)[service].row != NONE || services(w)[service].now.running == 0) {
+        sim_set_add(compared(w), service);
+    } else {
+        sim_set_drop(compared(w), service);
+    }
     for (uint32_t n = 0; services(w)[service].noted > 0 && (n = sim_set_next(set, all, n)) < all;
          n++) {
         sim_touch(w, n);
@@ -311,8 +317,8 @@ void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_no
     if (n->noted_at == 0 || !w->notes_count) {
         return;
     }
-    for (uint32_t i = 0; (i = sim_set_next(set, all, i)) < all; i++) {
-        if (services(w)[i].row != NONE || services(w)[i].now.running == 0) {
+    for (uint32_t i = 0; (i = sim_set_next(compared(w), all, i)) < all; i++) {
+        if (sim_set_has(set, i)) {
             compare(w, coordinator, i, ret);
         }
     }

@@ -302,8 +302,9 @@ struct sim_world {
         at_restless, at_wishes, at_absent, at_ops, at_outcomes, at_hash, at_notes, at_heap,
         at_coords, at_flying, at_known, at_list, at_touched, at_taken, at_unmarked, at_faults,
         at_fault_nodes, at_asked, at_sites, at_have, at_tries, at_scans, at_updates, at_scratch,
-        at_left, at_ids, at_services, at_promotable, at_affected, at_stranded, at_supposed,
-        at_noted_services, at_noted_nodes, at_noted_counts, at_noted_hosts, at_failures, at_summary;
+        at_left, at_ids, at_services, at_promotable, at_affected, at_compared, at_stranded,
+        at_supposed, at_noted_services, at_noted_nodes, at_noted_counts, at_noted_hosts,
+        at_failures, at_summary;
     uint32_t note_capacity, notes_used, note_free, note_count; /* used: at most, so far */
     struct queued front[FRONT + 1]; /* the latest first, from 1; 0 is never due */
     uint32_t front_count;           /* 0 only if the heap is empty too */
@@ -358,6 +359,7 @@ TABLE(blobs, unsigned char)
 TABLE(roles, struct role)
 TABLE(services, struct service)
 TABLE(promotable, uint64_t) /* set of services */
+TABLE(compared, uint64_t)   /* set of services that can differ from a baseline */
 TABLE(affected, uint64_t)   /* set of services that the drain in question touches */
 TABLE(stranded, uint64_t)   /* set of guarded services that are down, with an instance nowhere */
 TABLE(supposed, uint32_t)   /* per role: its wish in a what-if; only with a placement */

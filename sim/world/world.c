@@ -23,6 +23,7 @@ static void lay_out_services(struct sim_world *w, const struct scenario *s, size
     w->starts_can_fail = scenario_starts_can_fail(s);
     w->at_services = reserve(size, all, sizeof(struct service));
     w->at_promotable = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));
+    w->at_compared = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));
     w->at_affected = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));
     w->at_stranded = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));
     w->at_supposed = reserve(size, s->place_count > 0 ? s->role_count : 0, sizeof(uint32_t));
