@@ -35,6 +35,7 @@ start --failback-mode NoFailback --take-over --notify "metrics=$tmp" --notify "c
 await has_change '"web","State":"Up","Node":"n[23]"'
 converge --op-inject mail_monitor_10000@n3=7
 await has_change '"mail","State":"Down".*"Failed":true'
+sleep 1 # Pacemaker records whole seconds, and an outage within one has no length
 cibadmin --delete --xml-text "$(location mail n2 -INFINITY)"
 await has_change '"mail","State":"Up","Node":"n2"'
 touch "$tmp/go"
