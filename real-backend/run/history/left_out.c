@@ -199,8 +199,11 @@ static cJSON *begin_change(struct run *run, uint32_t index)
 
 static void end_change(struct run *run, uint32_t index)
 {
+    const cJSON *node = find_node(run->left_out.nodes, run->names.nodes[index]);
     update_members(run, index);
     write_state(run);
+    /* a successor may finish the node without scanning it again */
+    run->records_due |= cJSON_GetArraySize(get(node, "LeftOut")) > 0;
 }
 
 /* Takes ownership of `omission`. The last one that fits says that there were more. */
