@@ -36,7 +36,7 @@ static void index_rows(const struct cau_core *core, const struct cau_node *node,
     uint64_t most = (uint64_t)node->row_count + more;
     most = most < core->plan.max_updates_per_node ? most : core->plan.max_updates_per_node;
     ret->size = 0;
-    if (2 * most > SLOTS_MAX) {
+    if (most > SLOTS_MAX / 2) {
         return;
     }
     for (ret->size = 1; ret->size < 2 * most;) {

@@ -45,7 +45,7 @@ static void say(struct cau_text *text, const char *key, const char *name, size_t
 
 char *capture_corosync(const char *conf, char **reterr_why)
 {
-    struct section sections[DEPTH_MAX];
+    struct section sections[DEPTH_MAX] = {0};
     struct cau_text text, key;
     int depth = 0;
     unsigned number = 0;
