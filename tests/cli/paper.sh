@@ -72,7 +72,7 @@ cluster() {
     rm -rf "$paper/installer" "$paper/agent" "$tmp/runs"
     for name in broken history updated logins systemctl; do : >"$paper/$name"; done
     seq -f 'n%g' "$1" | tee "$paper/nodes" >"$paper/members"
-    xargs -I NODE mkdir "$paper/NODE" <"$paper/nodes"
+    xargs -I NODE mkdir -p "$paper/NODE" <"$paper/nodes"
     cat >"$paper/cib" <<END
 <cib validate-with="none" crm_feature_set="3.10.0" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="1">
 <configuration><crm_config>$(pairs cluster_property_set options cluster-name=paper)</crm_config>
