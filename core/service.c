@@ -183,6 +183,27 @@ void cau_service_drain_stopped(struct cau_core *core, struct cau_node *node,
     }
 }
 
+static bool judges_failed_start(const struct cau_core *core, const struct cau_node *node)
+{
+    return node->begun && !node->failure_reported && core->plan.policy.recover_limit_ms > 0 &&
+           cau_lock_held(core) && core->state > CAU_RUN_RECOVERING &&
+           core->state < CAU_RUN_REPORTING && core->state != CAU_RUN_RESTING;
+}
+
+/* One view may show both the end of the drain and the failed start that explains it. The run then
+ * stops for that cause, whichever node is looked at first. */
+static void stop_for_lost_service(struct cau_core *core, uint32_t service)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *other = cau_node_at(core, i);
+        if (other->facts.service_failed != 0 && judges_failed_start(core, other)) {
+            cau_service_stop_run(core, CAU_WHY_SERVICE_FAILED, other->facts.service_failed);
+            return;
+        }
+    }
+    cau_service_stop_run(core, CAU_WHY_DRAIN_LOST_SERVICE, service);
+}
+
 bool cau_service_arrived(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     const struct cau_node_facts *facts = &node->facts;
@@ -203,7 +224,7 @@ bool cau_service_arrived(struct cau_core *core, struct cau_node *node, struct ca
     }
     if (core->now >= node->limit) {
         node->service = facts->service_down;
-        cau_service_stop_run(core, CAU_WHY_DRAIN_LOST_SERVICE, facts->service_down);
+        stop_for_lost_service(core, facts->service_down);
         cau_node_fail_attempt(core, node, CAU_WHY_DRAIN_LOST_SERVICE, ret);
     }
     return false;
@@ -223,10 +244,7 @@ bool cau_service_drain_fenced(const struct cau_core *core, const struct cau_node
 static void check_failed_start(struct cau_core *core, struct cau_node *node,
                                struct cau_actions *ret)
 {
-    bool judged = node->begun && core->plan.policy.recover_limit_ms > 0 && cau_lock_held(core) &&
-                  core->state > CAU_RUN_RECOVERING && core->state < CAU_RUN_REPORTING &&
-                  core->state != CAU_RUN_RESTING;
-    if (!judged || node->failure_reported) {
+    if (!judges_failed_start(core, node)) {
         return;
     }
     node->failure_reported = true;

@@ -112,6 +112,23 @@ static void failed_start_stops_the_run(void)
 }
 
 /* SPEC 9.4 */
+static void failed_start_seen_with_the_end_of_the_drain(void)
+{
+    prepare(3, 2);
+    p.plan_nodes[0].name_rank = 1;
+    p.plan_nodes[1].name_rank = 0;
+    start();
+    run_until("suspend0");
+    CU_ASSERT_PTR_NOT_NULL(strstr(rig.log, "1:Succeeded"));
+    run_for(1000);
+    p.facts[0].roles = 0;
+    p.facts[0].standby = CAU_STANDBY_OURS;
+    p.facts[1].service_failed = p.facts[0].service_down = WEB;
+    CU_ASSERT(ends_as(CAU_STATUS_FAILED, CAU_WHY_SERVICE_FAILED, WEB));
+    CU_ASSERT_EQUAL(p.results[0].why, CAU_WHY_DRAIN_LOST_SERVICE);
+}
+
+/* SPEC 9.4 */
 static void failed_start_in_a_later_turn(void)
 {
     for (int death = 0; death < 3; death++) {
@@ -159,6 +176,7 @@ int main(void)
         {"the last node is judged too", last_node_is_judged_too},
         {"a stop does not wait for a replica", stop_does_not_wait_for_a_replica},
         {"a failed start stops the run", failed_start_stops_the_run},
+        {"a failed start seen with a drain's end", failed_start_seen_with_the_end_of_the_drain},
         {"a failed start in a later turn", failed_start_in_a_later_turn},
         {"a limit of zero judges nothing", limit_of_zero_judges_nothing},
         {"a lost failback is repeated", lost_failback_is_repeated},
