@@ -114,6 +114,35 @@ bool sim_play_on(struct sim_play *play)
     return finished(play) || play->outcome.did_not_end || !halted(play);
 }
 
+struct stretch {
+    struct sim_world *world;
+    sim_nsec until;
+};
+
+static sim_nsec next_within(void *ctx)
+{
+    const struct stretch *stretch = ctx;
+    sim_nsec at = sim_world_next(stretch->world);
+
+    if (at <= stretch->until) {
+        return at;
+    }
+    return sim_world_now(stretch->world) < stretch->until ? stretch->until : SIM_STOP;
+}
+
+static void step_within(void *ctx, sim_nsec now)
+{
+    sim_world_step(((struct stretch *)ctx)->world, now);
+}
+
+void sim_play_until(struct sim_play *play, sim_nsec until)
+{
+    struct stretch stretch = {play->stage.world, until};
+    struct sim_loop loop = {.ctx = &stretch, .next = next_within, .step = step_within};
+
+    sim_stage_run(&play->stage, &loop);
+}
+
 struct sim_world *sim_play_world(const struct sim_play *play)
 {
     return play->stage.world;

@@ -85,6 +85,8 @@ struct sim_play;
 struct sim_play *sim_play_begin(const struct sim_run_options *options, char **reterr_why);
 /* Lets time pass until it is over (true) or its watch halts it. */
 bool sim_play_on(struct sim_play *play);
+/* Lets time pass up to and including `until`, whether or not a coordinator is still at work. */
+void sim_play_until(struct sim_play *play, sim_nsec until);
 /* Of a quiet one without an onlooker. What was lent to the original is lent to the copy. */
 struct sim_play *sim_play_copy(const struct sim_play *play, const struct sim_watch *watch);
 struct sim_world *sim_play_world(const struct sim_play *play);

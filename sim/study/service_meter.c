@@ -12,6 +12,12 @@ void service_meter_init(struct service_meter *ret, const struct scenario *scenar
                                       sim_zeroed(scenario->service_count, sizeof *ret->services)};
 }
 
+void service_meter_copy(struct service_meter *ret, const struct service_meter *from)
+{
+    *ret = *from;
+    ret->services = sim_same(from->services, from->scenario->service_count, sizeof *ret->services);
+}
+
 void service_meter_clear(struct service_meter *meter)
 {
     free(meter->services);
@@ -44,16 +50,21 @@ static void poll_service(struct service_meter *meter, const struct sim_world *wo
     }
 }
 
+void service_meter_start(struct service_meter *meter, const struct sim_world *world)
+{
+    meter->started = true;
+    for (uint32_t i = 0; i < meter->scenario->service_count; i++) {
+        poll_service(meter, world, i, sim_world_now(world));
+    }
+}
+
 void service_meter_event(struct service_meter *meter, const struct sim_world *world,
                          const struct sim_event *event)
 {
     if (event->kind == SIM_SERVICE_CHANGED && meter->started) {
         poll_service(meter, world, event->value, event->at);
     } else if (event->kind == SIM_COORDINATOR_STARTED && !meter->started) {
-        meter->started = true;
-        for (uint32_t i = 0; i < meter->scenario->service_count; i++) {
-            poll_service(meter, world, i, event->at);
-        }
+        service_meter_start(meter, world);
     }
 }
 

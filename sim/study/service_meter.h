@@ -21,6 +21,12 @@ struct service_meter {
 void service_meter_init(struct service_meter *ret, const struct scenario *scenario);
 void service_meter_clear(struct service_meter *meter);
 
+/* Makes `ret` a meter of its own that goes on from where `from` stands. */
+void service_meter_copy(struct service_meter *ret, const struct service_meter *from);
+
+/* Begins to measure without waiting for a coordinator. */
+void service_meter_start(struct service_meter *meter, const struct sim_world *world);
+
 /* For every event of the world. */
 void service_meter_event(struct service_meter *meter, const struct sim_world *world,
                          const struct sim_event *event);

@@ -48,28 +48,40 @@ static bool by_state(const struct scenario_when *when)
     return when->at == SIM_NEVER && !when->repeats;
 }
 
+void sim_world_schedule_fault(struct sim_world *w, uint32_t fault)
+{
+    const struct scenario_fault *f = &w->scenario->faults[fault];
+
+    faults(w)[fault].armed = by_state(&f->when);
+    for (uint32_t i = 0; i < targets(f); i++) {
+        if (f->when.repeats) {
+            again(w, fault, target(f, i));
+        } else if (f->when.at != SIM_NEVER) {
+            sim_timer_put(w, sim_later(f->when.at, f->when.after), TIMER_FAULT, fault, target(f, i),
+                          0);
+        }
+    }
+}
+
+void sim_world_schedule_request(struct sim_world *w, uint32_t request)
+{
+    sim_nsec at = w->scenario->requests[request].at;
+
+    if (at != SIM_NEVER) {
+        sim_timer_put(w, at, TIMER_REQUEST, request, CAU_NO_NODE, 0);
+    }
+}
+
 void sim_faults_init(struct sim_world *w)
 {
     const struct scenario *s = w->scenario;
 
     w->witness_up = true;
     for (uint32_t f = 0; f < s->fault_count; f++) {
-        const struct scenario_when *when = &s->faults[f].when;
-
-        faults(w)[f].armed = by_state(when);
-        for (uint32_t i = 0; i < targets(&s->faults[f]); i++) {
-            if (when->repeats) {
-                again(w, f, target(&s->faults[f], i));
-            } else if (when->at != SIM_NEVER) {
-                sim_timer_put(w, sim_later(when->at, when->after), TIMER_FAULT, f,
-                              target(&s->faults[f], i), 0);
-            }
-        }
+        sim_world_schedule_fault(w, f);
     }
     for (uint32_t r = 0; r < s->request_count; r++) {
-        if (s->requests[r].at != SIM_NEVER) {
-            sim_timer_put(w, s->requests[r].at, TIMER_REQUEST, r, CAU_NO_NODE, 0);
-        }
+        sim_world_schedule_request(w, r);
     }
     for (uint32_t c = 0; c < s->coordinator_count; c++) {
         sim_due_set(w, c, TIMER_START, s->coordinators[c].start);

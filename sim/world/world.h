@@ -101,6 +101,10 @@ void sim_world_bind(struct sim_world *world, const struct sim_ports *ports);
  * for each (level, copy); faults by a rate and repairs that are still to come are drawn again, as
  * what is known by now leaves them. What else is under way goes on. */
 void sim_world_branch(struct sim_world *world, uint32_t level, uint64_t copy);
+/* For a search: the caller has filled in an entry of the scenario that was inert so far, with a
+ * time that is still to come. */
+void sim_world_schedule_fault(struct sim_world *world, uint32_t fault);
+void sim_world_schedule_request(struct sim_world *world, uint32_t request);
 /* Tells the engine which hosts are off. Once, after the first bind of a fresh world. */
 void sim_world_begin(struct sim_world *world);
 
