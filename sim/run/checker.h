@@ -12,6 +12,8 @@ struct sim_checker;
 
 /* For one run of a scenario. */
 struct sim_checker *sim_checker_new(const struct scenario *scenario);
+/* As it stands, to go on with a sim_play_copy of its run. It has a watch of its own. */
+struct sim_checker *sim_checker_copy(const struct sim_checker *checker);
 void sim_checker_free(struct sim_checker *checker);
 
 /* To be given to sim_run as its watch. */

@@ -2,11 +2,9 @@
 #include "sim/run/checker_services.h"
 
 #include "sim/engine/memory.h"
+#include "sim/run/checker_books.h"
 
-#include <stdio.h>
 #include <stdlib.h>
-
-#define LONG_AGO (INT64_MIN / 2)
 
 /* A service that had an instance on a node when that was drained. */
 struct entry {
@@ -23,31 +21,28 @@ struct drain {
     struct entry *entries;
     uint32_t entry_count;
     uint32_t early_for; /* the service that its failback did not wait for, or CAU_NO_NODE */
-    bool *excused;      /* by service: a failure here is not the update's doing */
+    bool *excused;      /* by service: a failure here is not the update's doing; or NULL */
     bool guarded;       /* its pause is not forced */
     bool out, returned;
 };
 
-struct node_book {
+struct host_book {
     struct drain drain;      /* the last one */
     bool *failed;            /* by service: its start, since the cluster software last started */
     sim_nsec failed_at;      /* the first of them that is not excused, or SIM_NEVER */
     uint32_t failed_service; /* that one */
     sim_nsec away_at;        /* when it was last lost, or last returned from a drain */
-    bool stack_stopped, recovering;
+    bool recovering;
 };
 
 struct service_checker {
     const struct scenario *scenario;
-    service_violation *report;
-    void *ctx;
-    struct node_book *nodes;
-    struct cau_guid *runs; /* by coordinator */
-    uint32_t *recovering;  /* nodes that have returned and still lack something */
+    struct sim_checker *parent;
+    struct host_book *nodes;
+    uint32_t *recovering; /* nodes that have returned and still lack something */
     uint32_t recovering_count, down_count;
-    bool starts_can_fail;
-    sim_nsec *down_since; /* by service; SIM_NEVER: it has not gone down since it was last up */
-    sim_nsec slack;
+    bool start_failed;     /* anywhere, so far */
+    sim_nsec *down_since;  /* by service; SIM_NEVER: it has not gone down since it was last up */
     sim_nsec last_trouble; /* a loss or a failed start, which no what-if foresees */
     sim_nsec last_change;  /* that, or anything else that changes where roles may run */
     sim_nsec last_split;   /* any node may have lost its instances then */
@@ -56,11 +51,8 @@ struct service_checker {
 static void violation(const struct service_checker *c, sim_nsec at, const char *rule, uint32_t node,
                       const char *what, uint32_t service)
 {
-    char sentence[256];
-
-    snprintf(sentence, sizeof sentence, "%s: %s %s%s", rule, c->scenario->nodes[node].name, what,
-             service != CAU_NO_NODE ? c->scenario->services[service].name : "");
-    c->report(c->ctx, at, sentence);
+    checker_report(c->parent, at, "%s: %s %s%s", rule, c->scenario->nodes[node].name, what,
+                   service != CAU_NO_NODE ? c->scenario->services[service].name : "");
 }
 
 static const struct cau_options *options_of(const struct service_checker *c, uint32_t coordinator)
@@ -70,7 +62,7 @@ static const struct cau_options *options_of(const struct service_checker *c, uin
 
 static bool is_of_run(const struct service_checker *c, uint32_t node, uint32_t coordinator)
 {
-    struct cau_guid a = c->nodes[node].drain.run, b = c->runs[coordinator];
+    struct cau_guid a = c->nodes[node].drain.run, b = c->parent->coordinators[coordinator].run;
 
     return a.hi == b.hi && a.lo == b.lo && (a.hi != 0 || a.lo != 0);
 }
@@ -136,7 +128,8 @@ static void on_drained(struct service_checker *c, const struct sim_world *world,
     const struct drain *drain = &c->nodes[what->node].drain;
 
     (void)world;
-    if (c->down_count == 0 || !drain->guarded || c->last_trouble + c->slack > drain->began) {
+    if (c->down_count == 0 || !drain->guarded ||
+        c->last_trouble + checker_slack(c->parent) > drain->began) {
         return;
     }
     for (uint32_t i = 0; i < c->scenario->service_count; i++) {
@@ -190,7 +183,7 @@ static void check_disturbance(struct service_checker *c, const struct sim_world 
                               const struct sim_event *what)
 {
     const struct drain *drain = &c->nodes[what->node].drain;
-    bool known = c->last_change + c->slack < what->at;
+    bool known = c->last_change + checker_slack(c->parent) < what->at;
 
     for (uint32_t i = 0; i < drain->entry_count; i++) {
         uint32_t service = drain->entries[i].service;
@@ -202,7 +195,8 @@ static void check_disturbance(struct service_checker *c, const struct sim_world 
         }
     }
     for (uint32_t i = 0; known && i < c->scenario->service_count; i++) {
-        if (c->down_since[i] > drain->began && c->down_since[i] < what->at - c->slack &&
+        if (c->down_since[i] > drain->began &&
+            c->down_since[i] < what->at - checker_slack(c->parent) &&
             must_stay_up(c, what->coordinator, i) && waits_for(c, world, i, what->node)) {
             violation(c, what->at, "S18", what->node, "is updated although it is needed by ", i);
         }
@@ -250,7 +244,7 @@ static uint32_t unrecovered(const struct service_checker *c, uint32_t node)
         uint32_t left = 0;
 
         for (uint32_t k = 0; k < e->host_count; k++) {
-            const struct node_book *host = &c->nodes[e->hosts[k]];
+            const struct host_book *host = &c->nodes[e->hosts[k]];
 
             left +=
                 host->drain.out || host->away_at >= drain->began || c->last_split >= drain->began;
@@ -286,8 +280,9 @@ static void check_success(const struct service_checker *c, uint32_t coordinator,
 
 static void check_no_failure(const struct service_checker *c, const struct sim_event *what)
 {
-    for (uint32_t n = 0; c->starts_can_fail && n < c->scenario->node_count; n++) {
-        if (c->nodes[n].failed_at < what->at - c->slack && is_of_run(c, n, what->coordinator) &&
+    for (uint32_t n = 0; c->start_failed && n < c->scenario->node_count; n++) {
+        if (c->nodes[n].failed_at < what->at - checker_slack(c->parent) &&
+            is_of_run(c, n, what->coordinator) &&
             options_of(c, what->coordinator)->policy.recover_limit_ms > 0) {
             violation(c, what->at, "S17", what->node, "is drained after a failed start of ",
                       c->nodes[n].failed_service);
@@ -304,26 +299,6 @@ static void on_failback(struct service_checker *c, const struct sim_world *world
     (void)world;
     if (what->value == CAU_FAILBACK_KEEP_PROMOTED && drain->early_for == CAU_NO_NODE) {
         drain->early_for = unrecovered(c, what->node);
-    }
-}
-
-/* ---- L4 ---- */
-
-static void check_stack(const struct service_checker *c, const struct sim_world *world,
-                        uint32_t node)
-{
-    if (c->nodes[node].stack_stopped && sim_world_disturbing(world, node) == 0) {
-        violation(c, sim_world_now(world), "L4", node, "is left with its cluster stack stopped",
-                  CAU_NO_NODE);
-    }
-}
-
-static void on_coordinator_gone(struct service_checker *c, const struct sim_world *world,
-                                const struct sim_event *what)
-{
-    (void)what;
-    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        check_stack(c, world, n);
     }
 }
 
@@ -383,23 +358,23 @@ static void list_services(struct service_checker *c, const struct sim_world *wor
 static void on_suspended(struct service_checker *c, const struct sim_world *world,
                          const struct sim_event *what)
 {
-    struct node_book *book = &c->nodes[what->node];
+    struct host_book *book = &c->nodes[what->node];
+    bool ailing = c->down_count > 0 || book->failed != NULL;
 
     check_no_failure(c, what);
     drain_done(&book->drain);
     book->drain = (struct drain){
-        .run = c->runs[what->coordinator],
+        .run = c->parent->coordinators[what->coordinator].run,
         .began = what->at,
         .emptied = what->at,
-
         .early_for = CAU_NO_NODE,
-        .excused = c->starts_can_fail ? sim_zeroed(c->scenario->service_count, sizeof(bool)) : NULL,
+        .excused = ailing ? sim_zeroed(c->scenario->service_count, sizeof(bool)) : NULL,
         .guarded = options_of(c, what->coordinator)->policy.pause == CAU_PAUSE_AUTO &&
                    c->scenario->node_count > 1,
         .out = true};
     book->failed_at = SIM_NEVER;
     c->last_change = what->at;
-    for (uint32_t i = 0; c->starts_can_fail && i < c->scenario->service_count; i++) {
+    for (uint32_t i = 0; ailing && i < c->scenario->service_count; i++) {
         book->drain.excused[i] =
             c->down_since[i] != SIM_NEVER || (book->failed != NULL && book->failed[i]);
     }
@@ -411,7 +386,6 @@ static void on_resumed(struct service_checker *c, const struct sim_world *world,
 {
     struct drain *drain = &c->nodes[what->node].drain;
 
-    check_stack(c, world, what->node);
     c->nodes[what->node].away_at = what->at;
     drain->out = false;
     drain->returned = true;
@@ -457,7 +431,7 @@ static void on_service(struct service_checker *c, const struct sim_world *world,
 static void on_start_failed(struct service_checker *c, const struct sim_world *world,
                             const struct sim_event *what)
 {
-    struct node_book *book = &c->nodes[what->node];
+    struct host_book *book = &c->nodes[what->node];
     uint32_t service = c->scenario->roles[what->value].service;
 
     (void)world;
@@ -465,8 +439,9 @@ static void on_start_failed(struct service_checker *c, const struct sim_world *w
     if (book->failed == NULL) {
         book->failed = sim_zeroed(c->scenario->service_count, sizeof *book->failed);
     }
-    book->failed[service] = true;
-    if (book->failed_at == SIM_NEVER && book->drain.returned && !book->drain.excused[service] &&
+    book->failed[service] = c->start_failed = true;
+    if (book->failed_at == SIM_NEVER && book->drain.returned &&
+        (book->drain.excused == NULL || !book->drain.excused[service]) &&
         c->scenario->services[service].guarded) {
         book->failed_at = what->at;
         book->failed_service = service;
@@ -477,13 +452,12 @@ static void on_start_failed(struct service_checker *c, const struct sim_world *w
 static void on_stack_gone(struct service_checker *c, const struct sim_world *world,
                           const struct sim_event *what)
 {
-    struct node_book *book = &c->nodes[what->node];
+    struct host_book *book = &c->nodes[what->node];
 
     (void)world;
     free(book->failed);
     book->failed = NULL;
     book->failed_at = SIM_NEVER;
-    book->stack_stopped = what->kind == SIM_STACK_STOPPED;
 }
 
 static void on_node_lost(struct service_checker *c, const struct sim_world *world,
@@ -504,25 +478,15 @@ static void on_split(struct service_checker *c, const struct sim_world *world,
 
 static void (*const checks[SIM_EVENTS])(struct service_checker *, const struct sim_world *,
                                         const struct sim_event *) = {
-    [SIM_SUSPENDED] = on_suspended,
-    [SIM_DRAINED] = on_drained,
-    [SIM_RESUMED] = on_resumed,
-    [SIM_FAILBACK] = on_failback,
-    [SIM_ACCEPTED] = on_accepted,
-    [SIM_SERVICE_CHANGED] = on_service,
-    [SIM_START_FAILED] = on_start_failed,
-    [SIM_RESTARTING] = on_stack_gone,
-    [SIM_STACK_STOPPED] = on_stack_gone,
-    [SIM_STACK_STARTED] = on_stack_gone,
-    [SIM_CRASHED] = on_node_lost,
-    [SIM_HUNG] = on_node_lost,
-    [SIM_FENCED] = on_node_lost,
-    [SIM_SWITCHED_OFF] = on_node_lost,
-    [SIM_PARTITIONED] = on_split,
-    [SIM_ISOLATED] = on_split,
+    [SIM_SUSPENDED] = on_suspended,       [SIM_DRAINED] = on_drained,
+    [SIM_RESUMED] = on_resumed,           [SIM_FAILBACK] = on_failback,
+    [SIM_ACCEPTED] = on_accepted,         [SIM_SERVICE_CHANGED] = on_service,
+    [SIM_START_FAILED] = on_start_failed, [SIM_RESTARTING] = on_stack_gone,
+    [SIM_STACK_STOPPED] = on_stack_gone,  [SIM_STACK_STARTED] = on_stack_gone,
+    [SIM_CRASHED] = on_node_lost,         [SIM_HUNG] = on_node_lost,
+    [SIM_FENCED] = on_node_lost,          [SIM_SWITCHED_OFF] = on_node_lost,
+    [SIM_PARTITIONED] = on_split,         [SIM_ISOLATED] = on_split,
     [SIM_QUORUM_LOST] = on_split,
-    [SIM_COORDINATOR_ENDED] = on_coordinator_gone,
-    [SIM_COORDINATOR_DIED] = on_coordinator_gone,
 };
 
 void service_checker_event(struct service_checker *c, const struct sim_world *world,
@@ -540,28 +504,22 @@ void service_checker_event(struct service_checker *c, const struct sim_world *wo
 void service_checker_record(struct service_checker *c, uint32_t coordinator,
                             const struct cau_record *record)
 {
-    if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
-        c->runs[coordinator] = record->run;
-    } else if (record->type == CAU_REC_NODE_RESULT && record->status == CAU_STATUS_SUCCEEDED) {
-        check_success(c, coordinator, record->node, (record->at - c->scenario->start_ms) * 1000000);
+    if (record->type == CAU_REC_NODE_RESULT && record->status == CAU_STATUS_SUCCEEDED) {
+        check_success(c, coordinator, record->node, checker_now(c->parent));
     }
 }
 
-struct service_checker *service_checker_new(const struct scenario *scenario, sim_nsec slack,
-                                            service_violation *report, void *ctx)
+struct service_checker *service_checker_new(struct sim_checker *parent)
 {
+    const struct scenario *scenario = parent->scenario;
     struct service_checker *c = sim_zeroed(1, sizeof *c);
 
     *c = (struct service_checker){
         .scenario = scenario,
-        .report = report,
-        .ctx = ctx,
+        .parent = parent,
         .nodes = sim_zeroed(scenario->node_count, sizeof *c->nodes),
-        .runs = sim_zeroed(scenario->coordinator_count, sizeof *c->runs),
         .recovering = sim_zeroed(scenario->node_count, sizeof *c->recovering),
-        .starts_can_fail = scenario_starts_can_fail(scenario),
         .down_since = sim_zeroed(scenario->service_count + 1, sizeof *c->down_since),
-        .slack = slack,
         .last_split = LONG_AGO,
         .last_trouble = LONG_AGO,
         .last_change = LONG_AGO};
@@ -575,6 +533,36 @@ struct service_checker *service_checker_new(const struct scenario *scenario, sim
     return c;
 }
 
+static void *copy_of(const void *data, size_t count, size_t size)
+{
+    return data != NULL ? sim_same(data, count, size) : NULL;
+}
+
+struct service_checker *service_checker_copy(const struct service_checker *from,
+                                             struct sim_checker *parent)
+{
+    const struct scenario *s = from->scenario;
+    struct service_checker *c = sim_same(from, 1, sizeof *c);
+
+    c->parent = parent;
+    c->nodes = sim_same(c->nodes, s->node_count, sizeof *c->nodes);
+    c->recovering = sim_same(c->recovering, s->node_count, sizeof *c->recovering);
+    c->down_since = sim_same(c->down_since, s->service_count, sizeof *c->down_since);
+    for (uint32_t n = 0; n < s->node_count; n++) {
+        struct drain *drain = &c->nodes[n].drain;
+
+        c->nodes[n].failed = copy_of(c->nodes[n].failed, s->service_count, sizeof(bool));
+        drain->excused = copy_of(drain->excused, s->service_count, sizeof(bool));
+        drain->entries = copy_of(drain->entries, drain->entry_count, sizeof *drain->entries);
+        for (uint32_t i = 0; i < drain->entry_count; i++) {
+            struct entry *e = &drain->entries[i];
+
+            e->hosts = copy_of(e->hosts, e->host_count, sizeof *e->hosts);
+        }
+    }
+    return c;
+}
+
 void service_checker_free(struct service_checker *c)
 {
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
@@ -582,7 +570,6 @@ void service_checker_free(struct service_checker *c)
         free(c->nodes[n].failed);
     }
     free(c->nodes);
-    free(c->runs);
     free(c->recovering);
     free(c->down_since);
     free(c);

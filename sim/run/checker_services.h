@@ -1,4 +1,4 @@
-/* The checker's part for the service guard: S15 to S19 and L4 of SPEC 15.1. It reads the world's
+/* The checker's part for the service guard: S15 to S19 of SPEC 15.1. It reads the world's
  * roles and nodes and keeps its own books; it uses neither the what-if nor the facts that the core
  * gets. */
 #ifndef SIM_CHECKER_SERVICES_H
@@ -7,12 +7,12 @@
 #include "sim/world/world.h"
 
 struct service_checker;
+struct sim_checker;
 
-typedef void service_violation(void *ctx, sim_nsec at, const char *sentence);
-
-/* `slack`: for how long a coordinator may not know of a change. */
-struct service_checker *service_checker_new(const struct scenario *scenario, sim_nsec slack,
-                                            service_violation *report, void *ctx);
+/* `parent` gets the violations. */
+struct service_checker *service_checker_new(struct sim_checker *parent);
+struct service_checker *service_checker_copy(const struct service_checker *checker,
+                                             struct sim_checker *parent);
 void service_checker_free(struct service_checker *checker);
 
 void service_checker_event(struct service_checker *checker, const struct sim_world *world,

@@ -47,8 +47,16 @@ static void schedule(struct sim_world *w, uint32_t node);
 
 static void finish(struct sim_world *w, uint32_t op, enum cau_result_code code)
 {
-    uint32_t node = ops(w)[op].node;
+    const struct op *o = &ops(w)[op];
+    uint32_t node = o->node;
 
+    if (o->kind == CAU_ACT_GATE || o->kind == CAU_ACT_PRE_SCRIPT) {
+        enum sim_question question = o->kind == CAU_ACT_PRE_SCRIPT ? SIM_PRE_SCRIPT
+                                     : o->mode == 0                ? SIM_GATE_BEFORE
+                                                                   : SIM_GATE_AFTER;
+
+        nodes(w)[node].answers[question] = (struct sim_answer){w->now, (uint8_t)code};
+    }
     leave(w, op);
     sim_op_finish(w, op, code);
     schedule(w, node);

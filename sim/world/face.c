@@ -33,6 +33,17 @@ void sim_world_node(const struct sim_world *w, uint32_t node, struct sim_node_tr
                                    .isolated = n->isolated > 0};
 }
 
+bool sim_world_update_offered(const struct sim_world *w, uint32_t node, uint32_t update)
+{
+    return sim_update_offered(w, node, update);
+}
+
+struct sim_answer sim_world_answer(const struct sim_world *w, uint32_t node,
+                                   enum sim_question question)
+{
+    return nodes(w)[node].answers[question];
+}
+
 void sim_world_role(const struct sim_world *w, uint32_t role, struct sim_role_truth *ret)
 {
     const struct role *r = &roles(w)[role];

@@ -114,6 +114,7 @@ static uint32_t op_new(struct sim_world *w, uint32_t coordinator, const struct c
                      .epoch = a->epoch,
                      .id = a->id,
                      .lot = a->id != 0 ? a->id : UINT64_MAX - w->unnumbered++,
+                     .sent_at = w->now,
                      .target = a->target,
                      .boot_id = a->boot_id,
                      .coordinator = coordinator,

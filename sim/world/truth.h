@@ -113,6 +113,7 @@ struct node {
     uint32_t timer_power, timer_startup, timer_join, timer_resync, timer_flag, timer_fence,
         timer_repair;
     uint32_t draws[SIM_PURPOSES];
+    struct sim_answer answers[SIM_QUESTIONS];
     uint8_t power, standby;
     bool running;    /* the cluster stack, and not hung */
     bool left_clean; /* not running, and known to hold nothing */
@@ -223,6 +224,7 @@ struct op {
     struct cau_lock expect, want; /* want: afterwards the value read */
     uint64_t epoch, id, target, boot_id, work, ticket;
     uint64_t lot; /* what tells its chances from those of others */
+    sim_nsec sent_at;
     uint32_t coordinator, node, contact;
     uint32_t note, timer_deadline;
     uint32_t chain;     /* same hash bucket, or the next free one */

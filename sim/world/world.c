@@ -278,6 +278,7 @@ void sim_happen_op(struct sim_world *w, enum sim_event_kind kind, const struct o
                    uint32_t value, uint8_t code)
 {
     sim_happen(w, (struct sim_event){.kind = (uint8_t)kind,
+                                     .sent_at = o->sent_at,
                                      .node = o->node,
                                      .coordinator = o->coordinator,
                                      .owner = o->owner,

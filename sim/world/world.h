@@ -62,6 +62,7 @@ enum sim_event_kind {
 
 struct sim_event {
     sim_nsec at;
+    sim_nsec sent_at; /* of an operation's effect: when its coordinator submitted it */
     struct cau_guid owner;
     uint64_t epoch;
     uint32_t value;
@@ -226,6 +227,16 @@ bool sim_world_survives(const struct sim_world *world, uint32_t node, const bool
 /* The lock in the best partition; false when none is quorate. */
 bool sim_world_lock(const struct sim_world *world, struct cau_lock *ret);
 bool sim_world_update_installed(const struct sim_world *world, uint32_t node, uint32_t update);
+/* Would a scan find it now? */
+bool sim_world_update_offered(const struct sim_world *world, uint32_t node, uint32_t update);
+/* The last answer that the gates or the pre script gave on a node, whether or not it arrived. */
+enum sim_question { SIM_GATE_BEFORE, SIM_GATE_AFTER, SIM_PRE_SCRIPT, SIM_QUESTIONS };
+struct sim_answer {
+    sim_nsec at;  /* 0: it was never asked */
+    uint8_t code; /* enum cau_result_code */
+};
+struct sim_answer sim_world_answer(const struct sim_world *world, uint32_t node,
+                                   enum sim_question question);
 /* Disturbing operations (install, script, restart) under way on a node. */
 uint32_t sim_world_disturbing(const struct sim_world *world, uint32_t node);
 /* How often a fault happened so far. */

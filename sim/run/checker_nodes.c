@@ -1,0 +1,474 @@
+/* The invariants about taking nodes out, S1 to S14 and L4, and the books that they need. */
+#include "core/shell/words.h"
+#include "sim/run/checker_books.h"
+
+/* A slow link adds its delay to each of the messages that `under_way` allows for. */
+#define MESSAGES 4
+
+/* Nodes that are out by this owner and have no result yet. */
+static bool is_out(const struct sim_checker *c, uint32_t node, struct cau_guid owner)
+{
+    return same_guid(c->nodes[node].suspended_by, owner) && !c->nodes[node].has_result;
+}
+
+static void check_quorum(struct sim_checker *c, const struct sim_world *world,
+                         const struct sim_event *what, struct cau_guid owner, const char *doing)
+{
+    const struct scenario *s = c->scenario;
+    if (s->node_count == 1 || what->at < c->last_loss + s->detection + c->under_way) {
+        return;
+    }
+    for (uint32_t n = 0; n < s->node_count; n++) {
+        struct sim_node_truth truth;
+        sim_world_node(world, n, &truth);
+        c->out[n] = n != what->node && truth.standby == CAU_STANDBY_OURS && is_out(c, n, owner);
+    }
+    if (!sim_world_survives(world, what->node, c->out, c->copy)) {
+        checker_report(c, what->at, "S2: %s of %s although the cluster loses quorum by it", doing,
+                       node_name(c, what->node));
+    }
+}
+
+/* Nodes that had failed when the suspend was sent. The store may hold it back for a long time. */
+static uint32_t failed_before(const struct sim_checker *c, const struct sim_event *what)
+{
+    uint32_t count = 0;
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        const struct result_book *result = result_of(c, what->coordinator, n);
+        count += result->failed && result->failed_at < what->sent_at;
+    }
+    return count;
+}
+
+/* Not back from a restart of this owner although the time for it is over. */
+static bool is_lost(const struct sim_checker *c, const struct sim_world *world, uint32_t node,
+                    const struct sim_event *what)
+{
+    const struct node_book *book = &c->nodes[node];
+    if (!book->restarting || !same_guid(book->restarted_by, what->owner)) {
+        return false;
+    }
+    cau_msec limit = policy_of(c, what->coordinator)->reboot_timeout_ms;
+    struct sim_node_truth truth;
+    sim_world_node(world, node, &truth);
+    return limit < (what->sent_at - book->restarted_at - c->under_way) / 1000000 &&
+           !(truth.running && truth.startup_done);
+}
+
+/* Down, or back so lately that the coordinator cannot know: it is out, and in nobody's way. A
+ * restart has its time. */
+static bool is_dead(const struct sim_checker *c, const struct sim_world *world, uint32_t node,
+                    sim_nsec at)
+{
+    const struct node_book *book = &c->nodes[node];
+    struct sim_node_truth truth;
+    sim_world_node(world, node, &truth);
+    if ((book->stack_stopped && c->last_accident < book->stack_stopped_at) ||
+        (book->restarting && at + c->under_way - book->restarted_at <= c->reboot_timeout)) {
+        return false;
+    }
+    sim_nsec back_at = book->up_at > c->last_heal ? book->up_at : c->last_heal;
+    return !truth.quorate || /* cut off, it may well be running */
+           at < back_at + c->scenario->join + checker_slack(c);
+}
+
+static void check_lost(struct sim_checker *c, const struct sim_world *world,
+                       const struct sim_event *what)
+{
+    uint32_t lost = 0;
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        lost += is_lost(c, world, n, what);
+    }
+    if (lost > policy_of(c, what->coordinator)->max_lost_nodes) {
+        checker_report(c, what->at,
+                       "S12: %s is started although %u nodes are not back from a restart",
+                       node_name(c, what->node), lost);
+    }
+}
+
+static void check_suspend(struct sim_checker *c, const struct sim_world *world,
+                          const struct sim_event *what)
+{
+    const struct scenario *s = c->scenario;
+    struct coordinator_book *book = &c->coordinators[what->coordinator];
+    uint32_t count = 0;
+    for (uint32_t n = 0; n < s->node_count; n++) {
+        if (n == what->node || !is_out(c, n, what->owner)) {
+            continue;
+        }
+        count += !is_dead(c, world, n, what->at);
+        if ((s->nodes[n].conflict_groups & s->nodes[what->node].conflict_groups) != 0) {
+            checker_report(c, what->at, "S3: %s and %s are out of service at the same time",
+                           node_name(c, n), node_name(c, what->node));
+        }
+    }
+    if (!c->of_another && count + 1 > policy_of(c, what->coordinator)->max_parallel_nodes) {
+        checker_report(c, what->at, "S1: %u nodes are out of service at the same time", count + 1);
+    }
+    uint32_t may_fail = policy_of(c, what->coordinator)->max_failed_nodes;
+    if (!c->of_another && book->failed_count > may_fail && failed_before(c, what) > may_fail) {
+        checker_report(c, what->at, "S9: %s is started after %u nodes have failed",
+                       node_name(c, what->node), book->failed_count);
+    }
+    if (!c->of_another) {
+        check_lost(c, world, what);
+    }
+    c->nodes[what->node].suspended_by = what->owner;
+    c->nodes[what->node].suspended_in = book->run;
+    c->nodes[what->node].has_result = false;
+    c->nodes[what->node].suspended = true;
+    check_quorum(c, world, what, what->owner, "suspend");
+}
+
+/* Nobody is restarted by a run while it is in service. */
+static void check_drained(struct sim_checker *c, const struct sim_world *world,
+                          const struct sim_event *what, const char *doing)
+{
+    struct sim_node_truth truth;
+    sim_world_node(world, what->node, &truth);
+    if (truth.standby == CAU_STANDBY_NO) {
+        checker_report(c, what->at, "S2: %s of %s, which is still in service", doing,
+                       node_name(c, what->node));
+    }
+}
+
+static void check_epoch(struct sim_checker *c, const struct sim_event *what, const char *on)
+{
+    if (what->epoch < c->epoch || (what->epoch == c->epoch && !same_guid(what->owner, c->owner))) {
+        checker_report(c, what->at, "S8: epoch %llu acts on %s after epoch %llu",
+                       (unsigned long long)what->epoch, on, (unsigned long long)c->epoch);
+    }
+    c->epoch = what->epoch;
+    c->owner = what->owner;
+}
+
+static void check_level(struct sim_checker *c, const struct sim_world *world,
+                        const struct sim_event *what)
+{
+    (void)world;
+    check_epoch(c, what, "the cluster's feature level");
+}
+
+static void check_accepted(struct sim_checker *c, const struct sim_world *world,
+                           const struct sim_event *what)
+{
+    bool irreversible = what->code == CAU_ACT_SUSPEND || what->code == CAU_ACT_INSTALL ||
+                        what->code == CAU_ACT_RESTART;
+    if (!irreversible) {
+        return;
+    }
+    check_epoch(c, what, node_name(c, what->node));
+    if (what->code == CAU_ACT_RESTART) {
+        c->nodes[what->node].restarted_by = what->owner;
+    }
+    struct sim_node_truth truth;
+    sim_world_node(world, what->node, &truth);
+    if (!truth.clean && what->at >= c->last_loss + c->scenario->detection + c->under_way) {
+        checker_report(c, what->at, "S4: %s on %s, which is unclean",
+                       cau_word(&cau_words_action, what->code), node_name(c, what->node));
+    }
+}
+
+/* No restart by a run locks the node itself out, if it is back in time and nothing else was lost
+ * meanwhile that had let old nodes join. */
+static void check_shut_out(struct sim_checker *c, const struct sim_world *world,
+                           const struct sim_event *what)
+{
+    (void)world;
+    struct node_book *book = &c->nodes[what->node];
+    bool in_time = what->at - book->restarted_at <= c->reboot_timeout;
+    bool by_stack_stop = !book->install_failed && book->stack_stopped_at > book->up_at &&
+                         c->last_accident < book->stack_stopped_at;
+    if (by_stack_stop || (book->restarting && in_time && c->last_accident < book->restarted_at)) {
+        checker_report(c, what->at, "S11: %s restarted with an old feature set and cannot rejoin",
+                       node_name(c, what->node));
+    }
+    book->restarting = false;
+}
+
+static void on_stack_stopped(struct sim_checker *c, const struct sim_world *world,
+                             const struct sim_event *what)
+{
+    c->nodes[what->node].stack_stopped = true;
+    c->nodes[what->node].install_failed = false;
+    c->nodes[what->node].stack_stopped_at = what->at;
+    check_drained(c, world, what, "stack stop");
+    check_quorum(c, world, what, what->owner, "stack stop");
+}
+
+static void on_stack_started(struct sim_checker *c, const struct sim_world *world,
+                             const struct sim_event *what)
+{
+    (void)world;
+    c->nodes[what->node].stack_stopped = false;
+    c->nodes[what->node].install_failed |= what->code != CAU_RC_OK;
+}
+
+static void check_stack(struct sim_checker *c, const struct sim_world *world, uint32_t node)
+{
+    if (!c->of_another && c->nodes[node].stack_stopped && sim_world_disturbing(world, node) == 0) {
+        checker_report(c, sim_world_now(world), "L4: %s is left with its cluster stack stopped",
+                       node_name(c, node));
+    }
+}
+
+static void on_resumed(struct sim_checker *c, const struct sim_world *world,
+                       const struct sim_event *what)
+{
+    if (sim_world_disturbing(world, what->node) > 0) {
+        checker_report(c, what->at, "S5: %s returns to service while its installer is running",
+                       node_name(c, what->node));
+    }
+    check_stack(c, world, what->node);
+    c->nodes[what->node].suspended_by = (struct cau_guid){0, 0};
+    c->nodes[what->node].suspended = false;
+}
+
+static void on_restarting(struct sim_checker *c, const struct sim_world *world,
+                          const struct sim_event *what)
+{
+    c->nodes[what->node].restarting = true;
+    c->nodes[what->node].restarted_at = what->at;
+    check_drained(c, world, what, "restart");
+    check_quorum(c, world, what, c->nodes[what->node].restarted_by, "restart");
+}
+
+static void on_installing(struct sim_checker *c, const struct sim_world *world,
+                          const struct sim_event *what)
+{
+    if (sim_world_disturbing(world, what->node) > 1) {
+        checker_report(c, what->at, "S5: two disruptive operations on %s at the same time",
+                       node_name(c, what->node));
+    }
+}
+
+static void on_installed(struct sim_checker *c, const struct sim_world *world,
+                         const struct sim_event *what)
+{
+    (void)world;
+    c->nodes[what->node].installed_at = what->at;
+    c->nodes[what->node].install_failed |= what->code != CAU_UPDATE_SUCCEEDED;
+}
+
+static void on_up(struct sim_checker *c, const struct sim_world *world,
+                  const struct sim_event *what)
+{
+    (void)world;
+    c->nodes[what->node].up_at = what->at;
+}
+
+static void on_lock_changed(struct sim_checker *c, const struct sim_world *world,
+                            const struct sim_event *what)
+{
+    (void)world;
+    for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
+        struct coordinator_book *book = &c->coordinators[i];
+        if (book->works && book->mapped && same_guid(book->orchestrator, what->owner)) {
+            book->written_at = what->at; /* else quorum has brought back what it wrote before */
+        }
+    }
+}
+
+static void on_coordinator(struct sim_checker *c, const struct sim_world *world,
+                           const struct sim_event *what)
+{
+    for (uint32_t n = 0; what->kind != SIM_COORDINATOR_STARTED && n < c->scenario->node_count;
+         n++) {
+        check_stack(c, world, n);
+    }
+    c->coordinators[what->coordinator].works = what->kind == SIM_COORDINATOR_STARTED;
+    c->alive += what->kind == SIM_COORDINATOR_STARTED ? 1u : UINT32_MAX;
+    c->saw_two |= c->alive > 1;
+    const struct scenario_coordinator *who = &c->scenario->coordinators[what->coordinator];
+    if (what->kind == SIM_COORDINATOR_STARTED && who->resumes) { /* it has read the journal */
+        c->coordinators[what->coordinator] = c->coordinators[who->predecessor];
+        c->coordinators[what->coordinator].works = true;
+        for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+            *result_of(c, what->coordinator, n) = *result_of(c, who->predecessor, n);
+        }
+    }
+}
+
+static void on_loss(struct sim_checker *c, const struct sim_world *world,
+                    const struct sim_event *what)
+{
+    (void)world;
+    c->last_loss = what->at;
+}
+
+static void on_accident(struct sim_checker *c, const struct sim_world *world,
+                        const struct sim_event *what)
+{
+    on_loss(c, world, what);
+    c->last_accident = what->at;
+}
+
+static void on_node_lost(struct sim_checker *c, const struct sim_world *world,
+                         const struct sim_event *what)
+{
+    on_accident(c, world, what);
+    c->nodes[what->node].restarting = c->nodes[what->node].stack_stopped = false;
+}
+
+static void on_heal(struct sim_checker *c, const struct sim_world *world,
+                    const struct sim_event *what)
+{
+    (void)world;
+    c->last_heal = what->at;
+}
+
+static void on_slowed(struct sim_checker *c, const struct sim_world *world,
+                      const struct sim_event *what)
+{
+    sim_nsec more = MESSAGES * sim_world_scenario(world)->faults[what->value].delay;
+    c->slowed_by += what->kind == SIM_SLOWED ? more : -more;
+    if (c->under_way < UNDER_WAY + c->slowed_by) { /* for good: slow messages may be under way */
+        c->under_way = UNDER_WAY + c->slowed_by;
+    }
+}
+
+/* What is looked at; the rest of what happens breaks nothing. */
+static void (*const checks[SIM_EVENTS])(struct sim_checker *, const struct sim_world *,
+                                        const struct sim_event *) = {
+    [SIM_SUSPENDED] = check_suspend,
+    [SIM_RESUMED] = on_resumed,
+    [SIM_RESTARTING] = on_restarting,
+    [SIM_STACK_STOPPED] = on_stack_stopped,
+    [SIM_STACK_STARTED] = on_stack_started,
+    [SIM_ACCEPTED] = check_accepted,
+    [SIM_INSTALLING] = on_installing,
+    [SIM_INSTALLED] = on_installed,
+    [SIM_UP] = on_up,
+    [SIM_LEVEL_RAISED] = check_level,
+    [SIM_LOCK_CHANGED] = on_lock_changed,
+    [SIM_SHUT_OUT] = check_shut_out,
+    [SIM_COORDINATOR_STARTED] = on_coordinator,
+    [SIM_COORDINATOR_ENDED] = on_coordinator,
+    [SIM_COORDINATOR_DIED] = on_coordinator,
+    [SIM_CRASHED] = on_node_lost,
+    [SIM_HUNG] = on_node_lost,
+    [SIM_FENCED] = on_node_lost,
+    [SIM_SWITCHED_OFF] = on_node_lost,
+    [SIM_PARTITIONED] = on_accident,
+    [SIM_ISOLATED] = on_accident,
+    [SIM_HEALED] = on_heal,
+    [SIM_UNISOLATED] = on_heal,
+    [SIM_QUORUM_BACK] = on_heal,
+    [SIM_SLOWED] = on_slowed,
+    [SIM_UNSLOWED] = on_slowed,
+    [SIM_WITNESS_LOST] = on_loss,
+    [SIM_MEMBERSHIP] = on_loss,
+};
+
+void checker_nodes_event(struct sim_checker *c, const struct sim_world *world,
+                         const struct sim_event *what)
+{
+    if (checks[what->kind] != NULL) {
+        checks[what->kind](c, world, what);
+    }
+}
+
+/* A run that goes on under another coordinator keeps its failed nodes, as far as they had been
+ * written down: what a coordinator decides while it is cut off, or in its last moment, nobody can
+ * know. */
+static void take_run(struct sim_checker *c, uint32_t coordinator, const struct cau_record *record)
+{
+    struct coordinator_book *book = &c->coordinators[coordinator];
+    struct cau_guid run = record->run;
+    book->orchestrator = record->orchestrator;
+    book->mapped = true;
+    book->run = run;
+    book->epoch = record->epoch;
+    for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
+        const struct coordinator_book *other = &c->coordinators[i];
+        if (other == book || !other->mapped || !same_guid(other->run, run)) {
+            continue;
+        }
+        for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+            const struct result_book *theirs = result_of(c, i, n);
+            struct result_book *ours = result_of(c, coordinator, n);
+            bool known = theirs->failed && theirs->failed_at + c->under_way < other->written_at;
+            book->failed_count += known && !ours->failed;
+            ours->failed |= known;
+        }
+    }
+}
+
+static void take_result(struct sim_checker *c, uint32_t coordinator,
+                        const struct cau_record *record)
+{
+    struct result_book *result = result_of(c, coordinator, record->node);
+    bool failed =
+        record->status == CAU_STATUS_FAILED || record->status == CAU_STATUS_PARTIALLY_FAILED;
+    if (record->why == CAU_WHY_LOCK_LOST) {
+        failed = false; /* the run goes on under another coordinator, or was recovered */
+    }
+    c->nodes[record->node].has_result = true;
+    result->count++;
+    result->left_suspended = record->left_suspended;
+    if (failed && !result->failed) {
+        result->failed = true;
+        result->failed_at = checker_now(c);
+        c->coordinators[coordinator].failed_count++;
+    }
+    if (!c->of_another && record->attempt > 1 + policy_of(c, coordinator)->max_retries_per_node) {
+        checker_report(c, checker_now(c), "S10: %s had %u attempts", node_name(c, record->node),
+                       record->attempt);
+    }
+}
+
+/* Suspends that storage refuses are repeated for one time in all, a pause and a few messages more.
+ */
+static void take_status(struct sim_checker *c, uint32_t coordinator,
+                        const struct cau_record *record)
+{
+    const cau_msec slack = 60000 + c->under_way / 1000000;
+    struct storage_wait *wait = &result_of(c, coordinator, record->node)->storage;
+    if (record->transient) {
+        return;
+    }
+    if (wait->since != CAU_NEVER) {
+        wait->in_all += record->at - wait->since;
+    }
+    bool waits = record->state == CAU_NODE_SUSPENDING && record->why == CAU_WHY_STORAGE_DEGRADED;
+    wait->since = waits ? record->at : CAU_NEVER;
+    if (!c->of_another && wait->in_all > slack &&
+        wait->in_all - slack > policy_of(c, coordinator)->suspend_timeout_ms) {
+        checker_report(c, checker_now(c), "S13: storage held up suspends of %s for %lld s",
+                       node_name(c, record->node), (long long)(wait->in_all / 1000));
+    }
+}
+
+/* Who has booted since its last installation owes no restart, as far as its coordinator sees it. */
+static void check_owed(struct sim_checker *c, uint32_t coordinator, const struct cau_record *record)
+{
+    const struct node_book *book = &c->nodes[record->node];
+    sim_nsec at = checker_now(c);
+    bool blind = c->of_another || record->why == CAU_WHY_LOCK_LOST;
+    bool by_option = policy_of(c, coordinator)->pause == CAU_PAUSE_DRAIN_AND_REBOOT &&
+                     book->restarted_at == 0; /* it asks for one of the run's own */
+    if (!blind && !by_option && record->restart_pending && book->up_at > book->installed_at &&
+        at > book->up_at + c->scenario->join + c->scenario->detection + c->under_way) {
+        checker_report(c, at, "S14: %s has restarted, but its result says that it still has to",
+                       node_name(c, record->node));
+    }
+}
+
+void checker_nodes_record(struct sim_checker *c, uint32_t coordinator,
+                          const struct cau_record *record)
+{
+    struct coordinator_book *book = &c->coordinators[coordinator];
+    if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
+        take_run(c, coordinator, record);
+    } else if (record->type == CAU_REC_NODE_RESULT) {
+        take_result(c, coordinator, record);
+        check_owed(c, coordinator, record);
+    } else if (record->type == CAU_REC_NODE_STATUS) {
+        take_status(c, coordinator, record);
+        /* decided; the record waits for a late resume */
+        c->nodes[record->node].has_result |= record->state >= CAU_NODE_EXCLUDED;
+    } else if (record->type == CAU_REC_CLUSTER_RESULT) {
+        book->cluster_results++;
+        book->why = record->why;
+    }
+}
