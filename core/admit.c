@@ -4,7 +4,8 @@
 /* Refused for the whole cluster: no other node would fare better. */
 static bool is_for_all(enum cau_reason why)
 {
-    return why < CAU_WHY_NODE_MAINTENANCE || why == CAU_WHY_OTHER_NODE_UNCLEAN;
+    return (why < CAU_WHY_NODE_MAINTENANCE && why != CAU_WHY_CONFLICT) ||
+           why == CAU_WHY_OTHER_NODE_UNCLEAN;
 }
 
 /* It will not be begun any more, or not again. */
@@ -38,8 +39,8 @@ static bool offer_turn(struct cau_core *core, struct cau_node *node, bool taken_
     if ((why == CAU_WHY_QUORUM_WOULD_BE_LOST || why == CAU_WHY_ROLE_FIXED) && !taken_out) {
         why = CAU_WHY_NONE;
     }
-    if (why == CAU_WHY_CONFLICT || why == CAU_WHY_PARALLEL_LIMIT ||
-        (why == CAU_WHY_QUORUM_WOULD_BE_LOST && core->turn_count > 0) ||
+    bool may_pass = why == CAU_WHY_CONFLICT || why == CAU_WHY_QUORUM_WOULD_BE_LOST;
+    if (why == CAU_WHY_PARALLEL_LIMIT || (may_pass && core->turn_count > 0) ||
         (taken_out && cau_canary_bars(core, node))) {
         /* our own nodes are in the way, and they come back: that costs no patience */
         node->blocked_since = CAU_NEVER;

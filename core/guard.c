@@ -123,9 +123,13 @@ static enum cau_reason guard_out(const struct cau_core *core, const struct cau_n
 }
 
 /* Slots in use: nodes in their turn, and those that wait for a retry while they are still out. One
- * that is dead keeps none, as long as so many nodes may fail [SPEC 5.11]. */
+ * that is dead keeps none, as long as so many nodes may fail [SPEC 5.11]. Nodes that are out
+ * already do not block each other: none of them would ever get its retry or its result. */
 static uint32_t slots_without(const struct cau_core *core, const struct cau_node *candidate)
 {
+    if (candidate->listed) {
+        return core->turn_count;
+    }
     uint32_t dead = cau_tally_between(core, candidate, false);
     bool spared = core->failed_count + dead <= core->plan.policy.max_failed_nodes;
     return core->turn_count + cau_tally_between(core, candidate, true) + (spared ? 0u : dead);
