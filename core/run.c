@@ -446,8 +446,8 @@ static void update(struct cau_core *core, struct cau_actions *ret)
 void cau_run_advance(struct cau_core *core, struct cau_actions *ret)
 {
     /* A run that was taken over may have to stop: then its lock is needed all the more. */
-    bool lock_idle =
-        core->lock.step <= CAU_LOCKS_WATCHING && !core->lock.took_over && !core->let_go;
+    bool continues = core->lock.took_over || core->after_replay || core->let_go;
+    bool lock_idle = core->lock.step <= CAU_LOCKS_WATCHING && !continues;
     switch ((enum cau_run_state)core->state) {
     case CAU_RUN_NEW:
     case CAU_RUN_ENDED:
