@@ -207,14 +207,14 @@ void cau_node_fail_attempt(struct cau_core *core, struct cau_node *node, enum ca
 void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     const struct cau_policy *policy = &core->plan.policy;
-    node->intent = CAU_INTENT_NONE;
+    node->intent = node->suspended ? CAU_INTENT_RESUME : CAU_INTENT_NONE;
     if (node->suspended && cau_down_now(core, node)) {
         node->dropped = true;
+        core->lock.tell = true;
         cau_node_end_attempt(core, node, ret);
         return;
     }
     if (node->suspended && node->state != CAU_NODE_RESUMING) {
-        node->intent = CAU_INTENT_RESUME;
         core->lock.tell = true;
         cau_node_enter(core, node, CAU_NODE_RESUMING, CAU_WHY_NONE, ret);
         return;
@@ -238,6 +238,7 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
 static void new_attempt(struct cau_core *core, struct cau_node *node)
 {
     node->attempt++;
+    node->intent = CAU_INTENT_NONE;
     node->error = CAU_WHY_NONE;
     node->plugins_failed = 0;
     node->plugins_broken = 0;

@@ -38,7 +38,7 @@ bool cau_work_left(const struct cau_core *core, const struct cau_node *node)
 /* The scan or staging before its turn came to nothing: that was the node's first attempt. */
 static void fail_early(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    node->attempt = 1;
+    node->attempt += node->attempt == 0; /* a successor keeps its predecessor's count */
     if (core->plan.policy.max_retries_per_node == 0) {
         cau_node_finish(core, node, CAU_STATUS_FAILED, (enum cau_reason)node->error, ret);
         return;

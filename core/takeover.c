@@ -350,6 +350,9 @@ void cau_forget_in_flight(struct cau_core *core, struct cau_actions *ret)
         node->returned = false;
         node->stack_stopped = false;
         node->deferred = false;
+        node->dropped = false; /* its intent leads to the same resume */
+        node->drains_first = false;
+        node->plugins_failed = node->plugins_broken = 0;
         node->failure_reported = false;
         cau_set_timer(core, node, CAU_NEVER);
         if (cau_final(node->state)) {
