@@ -207,7 +207,8 @@ void cau_node_fail_attempt(struct cau_core *core, struct cau_node *node, enum ca
 void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     const struct cau_policy *policy = &core->plan.policy;
-    node->intent = node->suspended ? CAU_INTENT_RESUME : CAU_INTENT_NONE;
+    /* Until the attempt has ended, a successor goes on from the resume. */
+    node->intent = node->suspended || node->begun ? CAU_INTENT_RESUME : CAU_INTENT_NONE;
     if (node->suspended && cau_down_now(core, node)) {
         node->dropped = true;
         core->lock.tell = true;
@@ -219,7 +220,7 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
         cau_node_enter(core, node, CAU_NODE_RESUMING, CAU_WHY_NONE, ret);
         return;
     }
-    bool soak = policy->soak_ms > 0 && node->error == CAU_WHY_NONE && node->begun;
+    bool soak = policy->soak_ms > 0 && node->error == CAU_WHY_NONE && node->begun && node->pre_done;
     if (soak && node->state == CAU_NODE_RESUMING && !cau_stopping(core)) {
         cau_node_enter(core, node, CAU_NODE_SOAKING, CAU_WHY_NONE, ret);
         return;

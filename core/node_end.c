@@ -9,6 +9,7 @@ static void leave_turn(struct cau_core *core, struct cau_node *node)
         core->turn_count--;
     }
     if (!node->suspended) {
+        node->intent = CAU_INTENT_NONE;
         cau_deactivate(core, node);
     }
 }

@@ -473,6 +473,7 @@ void cau_work_result(struct cau_core *core, struct cau_node *node, const struct 
         }
     } else {
         assert(node->state == CAU_NODE_POST_SCRIPT);
+        node->pre_done = false; /* a successor does not run it again */
         if (result->code != CAU_RC_OK) {
             cau_node_error(core, node, cau_cause(result, CAU_WHY_POST_SCRIPT_FAILED), ret);
         }

@@ -67,14 +67,14 @@ bool cau_service_fixed(const struct cau_core *core, const struct cau_node *node)
 static bool is_out_or_returning(const struct cau_node *node)
 {
     return node->turn &&
-           (node->facts.standby == CAU_STANDBY_OURS || node->intent == CAU_INTENT_RESUME);
+           (node->facts.standby == CAU_STANDBY_OURS || node->state == CAU_NODE_RESUMING);
 }
 
 uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_node *node)
 {
     for (uint32_t i = 0; i < core->active_count && node->facts.roles_promoted > 0; i++) {
         const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
-        bool out = other->turn && (other->suspended || other->intent == CAU_INTENT_RESUME);
+        bool out = other->turn && (other->suspended || other->state == CAU_NODE_RESUMING);
         if (other != node && out && other->facts.service_monitored != 0 && guards_drains(core)) {
             return other->facts.service_monitored;
         }

@@ -96,13 +96,13 @@ struct cau_node {
     uint8_t plugins_failed; /* bit per plug-in, this attempt */
     bool known;             /* facts were seen */
     bool dirty;
-    bool yields;        /* to the others that are to be looked at in this step */
-    bool turn;          /* admitted: its process is under way */
-    bool scanned;       /* scanned and staged for the coming or present attempt */
-    bool begun;         /* in any attempt: something was suspended or installed */
-    bool suspended;     /* by us, in this run, and not yet resumed */
-    bool was_standby;   /* by somebody else before: left so */
-    bool pre_done;      /* the pre script of this attempt succeeded (or there is none) */
+    bool yields;      /* to the others that are to be looked at in this step */
+    bool turn;        /* admitted: its process is under way */
+    bool scanned;     /* scanned and staged for the coming or present attempt */
+    bool begun;       /* in any attempt: something was suspended or installed */
+    bool suspended;   /* by us, in this run, and not yet resumed */
+    bool was_standby; /* by somebody else before: left so */
+    bool pre_done;    /* the pre script succeeded (or there is none), the post script is to come */
     bool installed_any; /* in this pass something may have been installed */
     bool restart_wanted;
     bool restart_given; /* RESTART was submitted and is not yet proved */

@@ -420,6 +420,14 @@ static void continue_work(struct cau_core *core, struct cau_node *node, struct c
     }
 }
 
+static bool was_changed(const struct cau_core *core, const struct cau_node *node)
+{
+    uint32_t succeeded, failed;
+    bool retryable;
+    cau_count_rows(core, node, &succeeded, &failed, &retryable);
+    return node->begun && (node->suspended_ms > 0 || succeeded + failed > 0);
+}
+
 /* One node that was out when its coordinator was lost: what is true now, and so what comes next. */
 void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
@@ -430,6 +438,7 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
     if (node->intent == CAU_INTENT_SUSPEND && there && !suspended) {
         node->suspended = false; /* it never took effect */
         node->suspended_at = CAU_NEVER;
+        node->begun = was_changed(core, node);
         node->intent = CAU_INTENT_NONE;
         node->attempt -= node->attempt > 0;
         cau_deactivate(core, node);
@@ -446,9 +455,12 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
         node->suspended = true;
         node->suspended_at = core->now;
     }
+    /* The record is written before the act, so an intent may be all that it shows of the work. */
+    node->begun |= node->intent == CAU_INTENT_INSTALL || node->intent == CAU_INTENT_RESTART;
     node->turn = true;
     core->turn_count++;
     if (node->intent == CAU_INTENT_RESTART) {
+        node->plugin = (uint8_t)core->plan.plugin_count; /* a scan finds what is left afterwards */
         cau_node_enter(core, node, CAU_NODE_RESTARTING, CAU_WHY_NONE, ret);
         bool counted = node->restart_given;
         bool unknown = there && facts->boot_id == 0;
