@@ -74,7 +74,7 @@ static bool is_candidate(const struct cau_core *core, const struct cau_node *nod
 {
     bool held = node->not_now_since != CAU_NEVER;
     return node->state == CAU_NODE_WAITING &&
-           (node->suspended || (!core->gates_owed && (!resting || held)));
+           (node->suspended || node->dropped || (!core->gates_owed && (!resting || held)));
 }
 
 /* "Not now" has lasted until the node has to wait for another window [SPEC 2.13]. Returns false if
@@ -120,7 +120,7 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
             return;
         }
         bool taken_out = !cau_work_none(core, node); /* [SPEC 2.2] */
-        bool leaves = taken_out && !node->suspended;
+        bool leaves = taken_out && !node->suspended && !node->dropped;
         cau_msec from = leaves ? cau_rest_room(core, node) : core->now;
         if (from == CAU_NEVER) {
             leave_out(core, node, CAU_WHY_NO_WINDOW, ret);

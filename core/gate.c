@@ -142,6 +142,10 @@ void cau_gate_advance(struct cau_core *core, struct cau_node *node, struct cau_a
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
         return;
     }
+    if (after && node->gone_since != CAU_NEVER) {
+        node->limit = CAU_NEVER; /* it either returns or is lost */
+        return;
+    }
     if (node->op != 0 || cau_stopping(core) ||
         (node->phase == CAU_PHASE_PAUSE && core->now < node->limit)) {
         return;

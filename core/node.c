@@ -209,7 +209,11 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
     const struct cau_policy *policy = &core->plan.policy;
     /* Until the attempt has ended, a successor goes on from the resume. */
     node->intent = node->suspended || node->begun ? CAU_INTENT_RESUME : CAU_INTENT_NONE;
-    if (node->suspended && cau_down_now(core, node)) {
+    bool worked_on = node->begun && !cau_node_was_put_off(node);
+    if ((node->suspended || worked_on) && cau_down_now(core, node)) {
+        if (node->error == CAU_WHY_NONE && !node->stopped) {
+            cau_node_error(core, node, CAU_WHY_NODE_LOST, ret);
+        }
         node->dropped = true;
         core->lock.tell = true;
         cau_node_end_attempt(core, node, ret);
@@ -231,6 +235,8 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
         } else if (node->facts.reachable) {
             cau_node_enter(core, node, CAU_NODE_POST_SCRIPT, CAU_WHY_NONE, ret);
             return;
+        } else if (node->error == CAU_WHY_NONE) {
+            cau_node_error(core, node, CAU_WHY_NODE_LOST, ret);
         }
     }
     cau_node_end_attempt(core, node, ret);
@@ -364,7 +370,7 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
             cau_node_end_attempt(core, node, ret);
             return;
         }
-        if (node->state == CAU_NODE_WAITING && node->suspended && node->begun) {
+        if (node->state == CAU_NODE_WAITING && (node->suspended || node->dropped) && node->begun) {
             cau_node_give_up(core, node, (enum cau_reason)core->stop_why, ret);
             return; /* between attempts: judged by the last one */
         }
@@ -428,6 +434,18 @@ static void set_timer(struct cau_core *core, struct cau_node *node)
     cau_set_timer(core, node, idle && !(node->left && node->owed) ? CAU_NEVER : at);
 }
 
+/* The soak does not end while the node is gone: it either returns or is lost. */
+static void soak(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    cau_msec end = cau_msec_add(node->since, core->plan.policy.soak_ms);
+    node->limit = node->gone_since == CAU_NEVER ? end : CAU_NEVER;
+    if (cau_node_lost(core, node)) {
+        cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
+    } else if (core->now >= node->limit) {
+        cau_node_wind_down(core, node, ret);
+    }
+}
+
 static void advance_state(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     switch ((enum cau_node_state)node->state) {
@@ -477,10 +495,7 @@ static void advance_state(struct cau_core *core, struct cau_node *node, struct c
         cau_out_resume(core, node, ret);
         break;
     case CAU_NODE_SOAKING:
-        node->limit = cau_msec_add(node->since, core->plan.policy.soak_ms);
-        if (core->now >= node->limit) {
-            cau_node_wind_down(core, node, ret);
-        }
+        soak(core, node, ret);
         break;
     case CAU_NODE_EXCLUDED:
     case CAU_NODE_SUCCEEDED:

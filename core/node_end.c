@@ -8,7 +8,7 @@ static void leave_turn(struct cau_core *core, struct cau_node *node)
         node->turn = false;
         core->turn_count--;
     }
-    if (!node->suspended) {
+    if (!node->suspended && !node->dropped) {
         node->intent = CAU_INTENT_NONE;
         cau_deactivate(core, node);
     }
@@ -138,6 +138,7 @@ void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_stat
 {
     cau_node_cancel(core, node, ret);
     core->paused |= core->plan.policy.step && node->turn;
+    node->dropped = false;
     leave_turn(core, node);
     bool excluded = why == CAU_WHY_EXCLUDED;
     cau_node_enter(core, node, excluded ? CAU_NODE_EXCLUDED : state_of(status), (uint8_t)why, ret);
