@@ -36,6 +36,8 @@ enum {
     NODE_LOST = 1u << 11,
     NODE_REFUSED_AT_CLOSE = 1u << 12,
     NODE_GATES_OWED = 1u << 13,
+    NODE_STOPPED = 1u << 14,
+    NODE_FINAL = 1u << 15,
 };
 
 /* Does this machine write its numbers as the record does? The compiler knows. */
@@ -96,7 +98,8 @@ static void put_node(uint8_t *at, const struct cau_core *core, const struct cau_
         (node->renewed ? NODE_RENEWED : 0u) | (node->restart_owed ? NODE_RESTART_OWED : 0u) |
         (node->restarted ? NODE_RESTARTED : 0u) | (node->lost ? NODE_LOST : 0u) |
         (node->refused_at_close ? NODE_REFUSED_AT_CLOSE : 0u) |
-        (node->gates_owed ? NODE_GATES_OWED : 0u);
+        (node->gates_owed ? NODE_GATES_OWED : 0u) | (node->stopped ? NODE_STOPPED : 0u) |
+        (node->final ? NODE_FINAL : 0u);
     put(&at, cau_final(node->state) ? CLASS_DONE : out ? CLASS_OUT : CLASS_WAITING, 1);
     put(&at, node->intent, 1);
     put(&at, node->status, 1);
@@ -211,6 +214,9 @@ static void take_node(struct cau_node *node, const uint8_t **at, uint8_t *ret_cl
     node->lost = (flags & NODE_LOST) != 0;
     node->refused_at_close = (flags & NODE_REFUSED_AT_CLOSE) != 0;
     node->gates_owed = (flags & NODE_GATES_OWED) != 0;
+    node->stopped = (flags & NODE_STOPPED) != 0;
+    node->final = (flags & NODE_FINAL) != 0;
+    node->unrecovered = node->error == CAU_WHY_SERVICE_NOT_RECOVERED;
     node->details_missing = node->taken_succeeded + node->taken_failed > 0;
 }
 
