@@ -208,6 +208,8 @@ if(TARGET caucus)
     add_dependencies(tests_sanitized caucus)
 endif()
 
+include(fuzz/targets.cmake OPTIONAL)
+
 # What takes minutes and root, lives by the wall clock, and needs packages that nobody wants installed
 # in passing: only on request, by tests/run.sh --long testbed, quorum, real or report. A further label, long,
 # keeps them out of the everyday run.
