@@ -125,7 +125,7 @@ else()
     set(have_simgrid TRUE)
 endif()
 caucus_library(rivals sim/rivals LINK caucus_cli caucus_shell)
-set(simulated sim/engine sim/world sim/run sim/study)
+set(simulated sim/engine sim/world sim/run sim/study sim/study/verify)
 if(have_simgrid)
     caucus_library(sim ${simulated} LINK caucus_rivals caucus_stats caucus_scenarios
                    PkgConfig::SIMGRID PkgConfig::GSL ${MATH_LIBRARY})
@@ -135,7 +135,7 @@ else()
 endif()
 caucus_library(tune sim/study/tune LINK caucus_sim)
 caucus_library(campaign sim/study/campaign LINK caucus_sim PkgConfig::SQLITE)
-caucus_library(commands sim/cmd LINK caucus_tune caucus_campaign)
+caucus_library(commands sim/cmd sim/cmd/verify LINK caucus_tune caucus_campaign)
 
 caucus_library(node real-backend/node real-backend/node/* LINK caucus_shell)
 # Static where possible, so that a coordinator copied to a node runs there without GSL. A package depends on it.

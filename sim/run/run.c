@@ -86,7 +86,7 @@ static sim_nsec next(void *ctx)
     sim_nsec at = sim_world_next(play->stage.world);
 
     if (finished(play)) {
-        return SIM_NEVER;
+        return halted(play) ? SIM_STOP : SIM_NEVER; /* which lets all transfers end */
     }
     if (at - play->rested > play->options.limit || play->stuck) {
         play->outcome.did_not_end = true;

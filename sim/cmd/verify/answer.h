@@ -1,0 +1,36 @@
+/* The answer of `caucus verify`, as text, as JSON and as files. */
+#ifndef VERIFY_ANSWER_H
+#define VERIFY_ANSWER_H
+
+#include "sim/study/verify/cases.h"
+
+#include <stdio.h>
+
+struct verify_answer {
+    const struct verify_search *search;
+    const struct verify_findings *findings;
+    const struct verify_cases *cases;
+    const char *out; /* the directory of the files, or NULL */
+};
+
+/* text.c */
+void verify_print(FILE *to, const struct verify_answer *answer);
+/* The first line of that, malloc'd. */
+char *verify_headline(const struct verify_answer *answer);
+
+/* json.c; malloc'd, NULL without memory. */
+char *verify_json(const struct verify_answer *answer);
+
+/* files.c */
+#define VERIFY_JSON_FILE "verify.json"
+#define VERIFY_FILE_MAX  32
+/* "case-01.json"; returns buf. */
+const char *verify_case_file(uint32_t index, char buf[VERIFY_FILE_MAX]);
+/* The scenario of a case, with its description as the note; malloc'd, NULL without memory. */
+char *verify_case_scenario(const struct verify_answer *answer, uint32_t index);
+/* Creates the directory, or accepts one that is empty or holds an earlier answer. These two return
+ * 0, or an exit code after a message. */
+int verify_out_prepare(const char *dir);
+int verify_out_write(const struct verify_answer *answer);
+
+#endif

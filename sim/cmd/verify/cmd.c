@@ -1,0 +1,284 @@
+/* `caucus verify`: every fault at every moment of the next run, and the worst that comes of it. */
+#include "core/cli/options_notes.h"
+#include "core/cli/pace.h"
+#include "core/cli/talk.h"
+#include "core/shell/exit.h"
+#include "core/shell/owned.h"
+#include "core/shell/text.h"
+#include "sim/cmd/commands.h"
+#include "sim/cmd/verify/answer.h"
+#include "sim/study/over.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <unistd.h>
+
+#define COMMAND    "verify"
+#define BUDGET     20000
+#define BUDGET_MAX UINT64_C(1000000000000)
+
+struct request {
+    struct sim_over over; /* must be first */
+    const char *scenario, *out;
+    const char *requirements[VERIFY_REQUIREMENTS_MAX];
+    uint32_t requirement_count;
+    uint32_t faults, jobs, kinds;
+    uint64_t budget, seed;
+    bool faults_given, seed_given, json;
+};
+
+static int parse_subject(void *into, const char *word)
+{
+    struct request *request = into;
+    if (request->scenario != NULL) {
+        cau_say(COMMAND, "%s: only one scenario or cluster can be given", word);
+        return CAU_EXIT_USAGE;
+    }
+    request->scenario = word;
+    return 0;
+}
+
+static int add_requirement(void *into, const struct cau_flag *flag, const char *text)
+{
+    struct request *request = into;
+    if (request->requirement_count == VERIFY_REQUIREMENTS_MAX) {
+        cau_say(COMMAND, "%s: more than the limit of %u", flag->name, VERIFY_REQUIREMENTS_MAX);
+        return CAU_EXIT_USAGE;
+    }
+    request->requirements[request->requirement_count++] = text;
+    return 0;
+}
+
+static void append_kind_words(struct cau_text *text)
+{
+    for (uint32_t kind = 0; kind < VERIFY_KINDS; kind++) {
+        cau_text_printf(text, "%s%s", kind == 0 ? "" : ", ", verify_kinds[kind].word);
+    }
+}
+
+static int add_kinds(void *into, const struct cau_flag *flag, const char *text)
+{
+    struct request *request = into;
+    do {
+        size_t size = strcspn(text, ", ");
+        uint32_t kind = 0;
+        while (kind < VERIFY_KINDS && (strlen(verify_kinds[kind].word) != size ||
+                                       strncmp(verify_kinds[kind].word, text, size) != 0)) {
+            kind++;
+        }
+        if (kind == VERIFY_KINDS) {
+            CAU_TEXT(words);
+            append_kind_words(&words);
+            cau_say(COMMAND, "%s: \"%.*s\" must be one of %s", flag->name, (int)size, text,
+                    words.data);
+            return CAU_EXIT_USAGE;
+        }
+        request->kinds |= 1u << kind;
+        text += size + strspn(text + size, ", ");
+    } while (*text != '\0');
+    return 0;
+}
+
+static const struct cau_flag flag_list[] = {
+    SIM_OVER_FLAGS,
+    {"--faults", "K",
+     "at most K faults in one run, 1 to 3 [2]. If given, requirements apply to all of these runs; "
+     "otherwise to single faults",
+     .given_offset = offsetof(struct request, faults_given),
+     CAU_FLAG_NUMBER(request, faults, 1, VERIFY_FAULTS_MAX)},
+    {"--budget", "N", "how many pairs of faults are tried, and as many triples [20000]",
+     CAU_FLAG_NUMBER(request, budget, 1, BUDGET_MAX)},
+    {"--fault-kinds", "KIND,...", "only these kinds of fault [all]", CAU_FLAG_CALL,
+     .take = add_kinds},
+    {"--require", "TEXT...",
+     "what must hold: quorum (it is never lost), down:SERVICE<=2m, down<=2m (each service), or "
+     "out<=1 (nodes out of service afterwards)",
+     CAU_FLAG_CALL, .take = add_requirement},
+    {"--seed", "N", "selects the durations that vary, and the pairs [the scenario's]",
+     .given_offset = offsetof(struct request, seed_given),
+     CAU_FLAG_NUMBER(request, seed, 0, UINT64_MAX)},
+    {"--jobs", "N", "processes; the answer does not depend on it [one for each processor]",
+     CAU_FLAG_NUMBER(request, jobs, 1, 1024)},
+    {"--format", "text|json", "what to print on stdout", CAU_FLAG_SECOND,
+     CAU_FLAG_AT(request, json)},
+    {"--out", "DIR", "write each case as a scenario that `caucus simulate` replays", CAU_FLAG_TEXT,
+     CAU_FLAG_AT(request, out)},
+};
+static const struct cau_flags flags = {.command = COMMAND,
+                                       .list = flag_list,
+                                       .count = sizeof flag_list / sizeof flag_list[0],
+                                       .word = parse_subject,
+                                       .option = sim_over_option};
+
+static void help(void)
+{
+    CAU_TEXT(kinds);
+    puts("usage: caucus verify SCENARIO|CLUSTER [OPTION]...\n\n"
+         "Simulates the next run with every single fault at every moment, then with a sample of\n"
+         "pairs. Prints the worst cases, what the same faults would cost without a run, and what\n"
+         "was covered. It needs no failure rates.\n");
+    cau_flags_help(stdout, &flags);
+    cau_text_say(&kinds, "Kinds of fault: ");
+    append_kind_words(&kinds);
+    cau_text_say(&kinds, ".");
+    putchar('\n');
+    cau_wrap(stdout, kinds.data, 0, 0);
+    puts("\nOptions of a run (`caucus policy explain`) work here, too: --max-parallel-nodes 2.\n\n"
+         "Exit code: 0 all requirements hold, 1 one does not, 70 a defect of Caucus was found;\n"
+         "64 wrong use, 65 bad scenario or profile, 69 cluster unreachable.");
+}
+
+struct progress {
+    int64_t began, due; /* by the real clock */
+    bool terminal, shown;
+};
+
+/* After the first second: five times a second on a terminal, elsewhere a line every 30 seconds. */
+static void show_progress(void *ctx, const struct verify_row *row, uint64_t done, uint64_t total)
+{
+    struct progress *progress = ctx;
+    int64_t now = cau_clock_real.now(cau_clock_real.ctx);
+    (void)row;
+    if (now < progress->due) {
+        return;
+    }
+    double spent = (double)(now - progress->began) / 1e9;
+    double left = spent * (double)(total - done) / (double)done;
+    char estimate[64] = "";
+    if (spent >= 5) { /* the first runs are no guide */
+        snprintf(estimate, sizeof estimate, ", about %.0f %s left",
+                 left < 120 ? left + 1 : left / 60, left < 120 ? "s" : "min");
+    }
+    dprintf(STDERR_FILENO, "%s%" PRIu64 " of %" PRIu64 " runs%s%s",
+            progress->terminal ? "\r" : "caucus " COMMAND ": ", done, total, estimate,
+            progress->terminal ? "\033[K" : "\n");
+    progress->due = now + (progress->terminal ? VERIFY_SECOND / 5 : 30 * VERIFY_SECOND);
+    progress->shown = true;
+}
+
+static int run_search(struct verify_search search, struct verify_findings *findings)
+{
+    int64_t now = cau_clock_real.now(cau_clock_real.ctx);
+    struct progress progress = {now, now + VERIFY_SECOND, isatty(STDERR_FILENO) == 1, false};
+    char *why = NULL;
+    search.ctx = &progress;
+    search.report = show_progress;
+    int rc = verify_search_run(&search, findings, &why);
+    if (progress.shown && progress.terminal) {
+        dprintf(STDERR_FILENO, "\r\033[K");
+    }
+    return rc == 0 ? 0 : cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
+}
+
+static int verdict(const struct verify_cases *cases)
+{
+    int code = 0;
+    for (uint32_t i = 0; i < cases->count; i++) {
+        if (cases->list[i].result.harm == VERIFY_DEFECT) {
+            return CAU_EXIT_INTERNAL;
+        }
+        code = cases->list[i].requirement != UINT32_MAX ? CAU_EXIT_FAILED : code;
+    }
+    return code;
+}
+
+static int give_answer(const struct request *request, const struct verify_search *search,
+                       const struct verify_findings *findings)
+{
+    struct verify_cases cases;
+    const struct verify_answer answer = {search, findings, &cases, request->out};
+    char *why = NULL;
+    if (verify_cases_make(search, findings, &cases, &why) != 0) {
+        free(cases.list);
+        return cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
+    }
+    int code = 0;
+    if (request->json) {
+        CAU_OWNED char *json = verify_json(&answer);
+        code = json != NULL ? 0 : cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL);
+        fputs(json != NULL ? json : "", stdout);
+    } else {
+        verify_print(stdout, &answer);
+    }
+    code = code == 0 && request->out != NULL ? verify_out_write(&answer) : code;
+    code = code == 0 ? verdict(&cases) : code;
+    free(cases.list);
+    return code;
+}
+
+static int parse_requirements(const struct request *request, const struct scenario *scenario,
+                              struct verify_requirement *ret)
+{
+    for (uint32_t i = 0; i < request->requirement_count; i++) {
+        CAU_OWNED char *why = NULL;
+        if (!verify_requirement_parse(request->requirements[i], scenario, &ret[i], &why)) {
+            cau_say(COMMAND, "--require '%s': %s", request->requirements[i], why);
+            return CAU_EXIT_USAGE;
+        }
+    }
+    return 0;
+}
+
+static int verify(const struct request *request, const struct scenario *scenario)
+{
+    struct verify_requirement requirements[VERIFY_REQUIREMENTS_MAX];
+    struct verify_space space;
+    const struct verify_space_options options = {
+        .seed = request->seed_given ? request->seed : scenario->seed,
+        .kinds = request->kinds != 0 ? request->kinds : VERIFY_ALL_KINDS};
+    const struct verify_search search = {.space = &space,
+                                         .faults = request->faults,
+                                         .budget = request->budget,
+                                         .jobs = request->jobs,
+                                         .requirements = requirements,
+                                         .requirement_count = request->requirement_count,
+                                         .required_faults =
+                                             request->faults_given ? request->faults : 1};
+    char *why = NULL;
+    int code = parse_requirements(request, scenario, requirements);
+    if (code != 0) {
+        return code;
+    }
+    if (!verify_space_init(&space, scenario, &options, &why)) {
+        return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
+    }
+    struct verify_findings *findings = verify_findings_new(&space);
+    if (space.catalog.count == 0) {
+        cau_say(COMMAND, "--fault-kinds: none of these faults can happen in this cluster");
+        code = CAU_EXIT_USAGE;
+    }
+    code = code == 0 && request->out != NULL ? verify_out_prepare(request->out) : code;
+    if (code == 0) {
+        cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
+        code = run_search(search, findings);
+    }
+    code = code == 0 ? give_answer(request, &search, findings) : code;
+    free(findings);
+    verify_space_done(&space);
+    return code;
+}
+
+int sim_cmd_verify(int argc, char **argv)
+{
+    long processors = sysconf(_SC_NPROCESSORS_ONLN);
+    struct request request = {
+        .faults = 2, .budget = BUDGET, .jobs = processors > 0 ? (uint32_t)processors : 1};
+    (void)argc;
+    int code = cau_flags_read(&flags, &request, argv + 1);
+    if (code == CAU_FLAGS_HELP) {
+        help();
+        code = 0;
+    } else if (code == 0 && request.scenario == NULL) {
+        cau_say(COMMAND, "a scenario or a cluster must be given; see `caucus verify --help`");
+        code = CAU_EXIT_USAGE;
+    } else if (code == 0) {
+        const struct scenario_over over = sim_over_of(&request.over, COMMAND);
+        char *why = NULL;
+        struct scenario *scenario = scenario_read_file(request.scenario, &over, &why);
+        code = scenario != NULL ? verify(&request, scenario)
+                                : cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
+        scenario_free(scenario);
+    }
+    sim_over_done(&request.over);
+    return code;
+}

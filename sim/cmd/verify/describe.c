@@ -1,0 +1,269 @@
+/* See describe.h. */
+#include "sim/cmd/verify/describe.h"
+
+#include "core/cli/units.h"
+#include "sim/cmd/forecast_text.h"
+
+#include <inttypes.h>
+
+static void append_duration(struct cau_text *text, sim_nsec duration)
+{
+    char span[CAU_UNIT_MAX];
+    if (duration < VERIFY_SECOND) {
+        cau_text_say(text, " for less than 1s");
+    } else {
+        cau_text_printf(text, " for %s",
+                        duration == SIM_NEVER ? "good" : forecast_span(duration, span));
+    }
+}
+
+static void append_moment(struct cau_text *text, const struct scenario *scenario,
+                          const struct verify_when *when)
+{
+    static const char *const doing[CAU_NODE_STATES] = {
+        [CAU_NODE_SCANNING] = "is scanned",
+        [CAU_NODE_STAGING] = "downloads updates",
+        [CAU_NODE_PRE_GATE] = "waits for the gates",
+        [CAU_NODE_PRE_SCRIPT] = "runs the pre-update script",
+        [CAU_NODE_WAITING_FOR_STORAGE] = "waits for storage",
+        [CAU_NODE_SUSPENDING] = "is drained",
+        [CAU_NODE_INSTALLING] = "installs updates",
+        [CAU_NODE_RESTARTING] = "restarts",
+        [CAU_NODE_VERIFYING] = "rejoins after its restart",
+        [CAU_NODE_RESCANNING] = "is scanned again",
+        [CAU_NODE_RESUMING] = "returns to service",
+        [CAU_NODE_SOAKING] = "is watched after its update",
+        [CAU_NODE_POST_SCRIPT] = "runs the post-update script",
+        [CAU_NODE_POST_GATE] = "waits for the gates after its update"};
+    if (when->node == CAU_NO_NODE) {
+        cau_text_say(text, " as the run begins");
+    } else if (doing[when->state] != NULL) {
+        cau_text_printf(text, " while %s %s", scenario->nodes[when->node].name, doing[when->state]);
+    } else {
+        cau_text_printf(text, " %s the turn of %s",
+                        when->state == CAU_NODE_WAITING ? "before" : "after",
+                        scenario->nodes[when->node].name);
+    }
+}
+
+static void append_update_fault(struct cau_text *text, const struct scenario *scenario,
+                                const struct verify_fault *fault)
+{
+    cau_text_printf(text, "the update %s ", scenario->updates[fault->target].id);
+    if (fault->kind == VERIFY_UPDATE_BREAKS) {
+        cau_text_printf(text, "breaks %s", scenario->services[fault->detail].name);
+    } else if (fault->kind == VERIFY_UPDATE_KILLS) {
+        cau_text_say(text, "leaves nodes unable to boot");
+    } else {
+        cau_text_say(text, fault->detail == 0 ? "fails to install" : "fails once on each node");
+    }
+}
+
+static void append_successor(struct cau_text *text, const struct verify_fault *fault)
+{
+    char span[CAU_UNIT_MAX];
+    if (fault->detail == VERIFY_NOBODY) {
+        cau_text_say(text, " and nobody takes over");
+    } else if (fault->detail == VERIFY_AFTER_EXPIRY) {
+        cau_text_say(text, " and another takes over when the lock has expired");
+    } else {
+        cau_text_printf(text, " and %s %s later",
+                        fault->detail == VERIFY_AT_ONCE ? "another takes over"
+                                                        : "is restarted from its journal",
+                        forecast_span(fault->lasts, span));
+    }
+}
+
+static void append_fault(struct cau_text *text, const struct scenario *scenario,
+                         const struct verify_fault *fault)
+{
+    static const char *const happens[VERIFY_KINDS] = {
+        [VERIFY_CRASH] = " loses power",
+        [VERIFY_HANG] = " hangs",
+        [VERIFY_ISOLATE] = " is cut off",
+        [VERIFY_DISK_FULL] = " has a full disk",
+        [VERIFY_NO_RETURN] = " does not come back from its restart",
+        [VERIFY_SITE_POWER] = " loses power",
+        [VERIFY_SITE_LINK] = " is cut off",
+        [VERIFY_WITNESS] = "the witness fails",
+        [VERIFY_COORDINATOR_DEATH] = "the coordinator dies",
+        [VERIFY_COORDINATOR_CUT] = "the coordinator is cut off",
+        [VERIFY_STOP] = "the run is stopped"};
+    const struct verify_kind_info *kind = &verify_kinds[fault->kind];
+    if (kind->cause == VERIFY_BY_UPDATE) {
+        append_update_fault(text, scenario, fault);
+        return;
+    }
+    if (kind->cause == VERIFY_BY_NODE) {
+        cau_text_say(text, scenario->nodes[fault->target].name);
+    } else if (kind->cause == VERIFY_BY_SITE) {
+        cau_text_printf(text, "site %s", scenario->sites[fault->target].name);
+    }
+    cau_text_say(text, happens[fault->kind]);
+    if (kind->timeless) {
+        return;
+    }
+    if (fault->kind != VERIFY_COORDINATOR_DEATH && fault->kind != VERIFY_STOP) {
+        append_duration(text, fault->lasts);
+    }
+    append_moment(text, scenario, &fault->when);
+    if (fault->kind == VERIFY_COORDINATOR_DEATH) {
+        append_successor(text, fault);
+    }
+}
+
+void verify_describe_faults(struct cau_text *text, const struct scenario *scenario,
+                            const struct verify_placement *placement)
+{
+    for (uint32_t i = 0; i < placement->count; i++) {
+        cau_text_say(text, i == 0 ? "" : ", and ");
+        append_fault(text, scenario, &placement->faults[i]);
+    }
+    cau_text_say(text, placement->count == 0 ? "nothing fails" : "");
+}
+
+/* Before the next of `*left` clauses. */
+static void append_joint(struct cau_text *text, uint32_t all, uint32_t *left)
+{
+    cau_text_say(text, *left == all ? "" : *left == 1 ? " and " : ", ");
+    (*left)--;
+}
+
+static void append_downtime(struct cau_text *text, const char *service, sim_nsec down)
+{
+    cau_text_printf(text, "%s %s", service, down > 0 ? "is down" : "stays up");
+    if (down > 0) {
+        append_duration(text, down);
+    }
+}
+
+static void append_quorum(struct cau_text *text, sim_nsec no_quorum)
+{
+    cau_text_say(text, no_quorum > 0 ? "quorum is lost" : "quorum holds");
+    if (no_quorum > 0) {
+        append_duration(text, no_quorum);
+    }
+}
+
+/* Nodes that the fault itself takes away are not worth a clause. */
+static bool mentions_nodes(const struct verify_result *result)
+{
+    return result->with_run.out > result->without_run.out ||
+           (result->with_run.out > 0 && result->with_run.down == 0);
+}
+
+static bool mentions_service(const struct verify_result *result)
+{
+    return result->with_run.down > 0 && result->harm != VERIFY_LEFT_OUT;
+}
+
+void verify_describe_cost(struct cau_text *text, const struct scenario *scenario,
+                          const struct verify_result *result)
+{
+    const struct verify_cost *cost = &result->with_run;
+    uint32_t all =
+        (uint32_t)(cost->no_quorum > 0) + mentions_service(result) + mentions_nodes(result);
+    uint32_t left = all;
+    if (cost->no_quorum > 0) {
+        append_joint(text, all, &left);
+        append_quorum(text, cost->no_quorum);
+    }
+    if (mentions_service(result)) {
+        append_joint(text, all, &left);
+        append_downtime(text, scenario->services[result->service].name, cost->down);
+    }
+    if (mentions_nodes(result)) {
+        append_joint(text, all, &left);
+        if (cost->out == 1) {
+            cau_text_printf(text, "%s is left out of service",
+                            scenario->nodes[result->out_node].name);
+        } else {
+            cau_text_printf(text, "%" PRIu32 " nodes are left out of service", cost->out);
+        }
+    }
+    cau_text_say(text, all == 0 ? "no service is interrupted" : "");
+}
+
+void verify_describe_cost_without_run(struct cau_text *text, const struct scenario *scenario,
+                                      const struct verify_result *result)
+{
+    const struct verify_cost *cost = &result->without_run;
+    bool quorum = result->with_run.no_quorum > 0 || cost->no_quorum > 0;
+    uint32_t all = (uint32_t)quorum + mentions_service(result) + mentions_nodes(result), left = all;
+    if (cost->down == 0 && cost->no_quorum == 0 && cost->out == 0) {
+        cau_text_say(text, mentions_service(result) && !quorum ? "no interruption" : "no harm");
+        return;
+    }
+    if (quorum) {
+        append_joint(text, all, &left);
+        append_quorum(text, cost->no_quorum);
+    }
+    if (mentions_service(result)) {
+        append_joint(text, all, &left);
+        append_downtime(text, scenario->services[result->service].name, cost->down);
+    }
+    if (mentions_nodes(result) || all == 0) {
+        append_joint(text, all, &left);
+        cau_text_printf(text, "%" PRIu32 " node%s out of service", cost->out,
+                        cost->out == 1 ? " is" : "s are");
+    }
+}
+
+void verify_describe_case(struct cau_text *text, const struct scenario *scenario,
+                          const struct verify_case *one)
+{
+    if (one->crashed) {
+        cau_text_say(text, "the simulation crashes");
+    } else if (one->result.harm == VERIFY_DEFECT && one->requirement == UINT32_MAX) {
+        cau_text_printf(text, "invariant %s is broken", one->result.rule);
+    } else {
+        struct verify_result shown = one->result;
+        shown.harm = one->requirement != UINT32_MAX ? VERIFY_OUTAGE : shown.harm;
+        verify_describe_cost(text, scenario, &shown);
+    }
+    cau_text_say(text, " if ");
+    verify_describe_faults(text, scenario, &one->result.placement);
+}
+
+static const char *quorum_remedy(const struct scenario *scenario,
+                                 const struct verify_result *result, enum verify_cause cause)
+{
+    bool witness = scenario->quorum.device != CAU_QUORUM_DEVICE_NONE;
+    if (result->harm == VERIFY_QUORUM && scenario->options.policy.max_parallel_nodes > 1) {
+        return "update fewer nodes at once (--max-parallel-nodes)";
+    }
+    if (cause == VERIFY_BY_SITE && (!witness || scenario->witness_site != CAU_NO_NODE)) {
+        return "a witness (quorum device) at a site of its own";
+    }
+    if (cause == VERIFY_BY_SITE) {
+        return "more votes outside each site: further nodes, or the witness algorithm lms";
+    }
+    return witness ? "a further node, so that a vote is left to spare while one node restarts"
+                   : "a witness (quorum device) or a further node, so that a vote is left to spare";
+}
+
+const char *verify_remedy(const struct scenario *scenario, const struct verify_result *result)
+{
+    if (result->placement.count != 1) {
+        return NULL;
+    }
+    const struct verify_fault *fault = &result->placement.faults[0];
+    enum verify_cause cause = verify_kinds[fault->kind].cause;
+    if (result->harm < VERIFY_LEFT_OUT || result->harm == VERIFY_DEFECT) {
+        return NULL;
+    }
+    if (cause == VERIFY_BY_COORDINATOR) {
+        return "continue the run with `caucus run --take-over`";
+    }
+    if (fault->kind == VERIFY_UPDATE_KILLS && scenario->options.policy.max_lost_nodes > 0) {
+        return "stop at the first node that does not come back (--max-lost-nodes 0)";
+    }
+    if (result->harm == VERIFY_QUORUM || result->harm == VERIFY_QUORUM_ANYWAY) {
+        return quorum_remedy(scenario, result, cause);
+    }
+    if (result->harm == VERIFY_OUTAGE_ANYWAY) {
+        return scenario->fencing ? "let the service run on a further node or site"
+                                 : "fencing, and a further place for the service to run";
+    }
+    return NULL;
+}

@@ -1,0 +1,232 @@
+/* See fault.h. */
+#include "sim/study/verify/fault.h"
+
+#include "sim/engine/memory.h"
+
+#include <stdlib.h>
+
+#define MSEC   INT64_C(1000000)
+#define MINUTE (60 * VERIFY_SECOND)
+
+#define SHORT        (30 * VERIFY_SECOND) /* the cluster notices it, but no timeout of a run ends */
+#define NODE_LOST_MS 120000               /* SPEC 3.2 */
+
+const struct verify_kind_info verify_kinds[VERIFY_KINDS] = {
+    [VERIFY_CRASH] = {"crash", "crash", VERIFY_BY_NODE, false, false},
+    [VERIFY_HANG] = {"hang", "hang", VERIFY_BY_NODE, false, false},
+    [VERIFY_ISOLATE] = {"isolate", "network loss", VERIFY_BY_NODE, false, false},
+    [VERIFY_DISK_FULL] = {"disk_full", "full disk", VERIFY_BY_NODE, false, true},
+    [VERIFY_NO_RETURN] = {"no_return", "no return from a restart", VERIFY_BY_NODE, true, true},
+    [VERIFY_UPDATE_FAILS] = {"update_fails", "failing update", VERIFY_BY_UPDATE, true, true},
+    [VERIFY_UPDATE_BREAKS] = {"update_breaks", "update that breaks a service", VERIFY_BY_UPDATE,
+                              true, true},
+    [VERIFY_UPDATE_KILLS] = {"update_kills", "update that prevents booting", VERIFY_BY_UPDATE, true,
+                             true},
+    [VERIFY_SITE_POWER] = {"site_power", "site power loss", VERIFY_BY_SITE, false, false},
+    [VERIFY_SITE_LINK] = {"site_link", "site link loss", VERIFY_BY_SITE, false, false},
+    [VERIFY_WITNESS] = {"witness_lost", "witness loss", VERIFY_BY_WITNESS, false, false},
+    [VERIFY_COORDINATOR_DEATH] = {"coordinator_death", "coordinator death", VERIFY_BY_COORDINATOR,
+                                  false, true},
+    [VERIFY_COORDINATOR_CUT] = {"coordinator_cut", "coordinator cut off", VERIFY_BY_COORDINATOR,
+                                false, true},
+    [VERIFY_STOP] = {"stop", "stop request", VERIFY_BY_COORDINATOR, false, true},
+};
+
+struct builder {
+    struct verify_catalog *catalog; /* its faults are only counted while it has no array */
+    const struct scenario *scenario;
+    uint32_t kinds;
+};
+
+static int rising(const void *a, const void *b)
+{
+    cau_msec x = *(const cau_msec *)a, y = *(const cau_msec *)b;
+    return (x > y) - (x < y);
+}
+
+/* A quarter longer than each timeout, in whole minutes. One duration serves all timeouts that it
+ * exceeds by a minute. */
+static void choose_durations(struct verify_catalog *catalog, const struct scenario *scenario)
+{
+    const struct cau_policy *policy = &scenario->coordinators[0].options.policy;
+    cau_msec timeouts[] = {NODE_LOST_MS, policy->reboot_timeout_ms, policy->quorum_wait_ms,
+                           policy->recover_limit_ms, CAU_LOCK_EXPIRY_MS};
+    size_t count = sizeof timeouts / sizeof timeouts[0];
+    sim_nsec last = SHORT;
+
+    qsort(timeouts, count, sizeof timeouts[0], rising);
+    catalog->durations[catalog->duration_count++] = last;
+    for (size_t i = 0; i < count && timeouts[i] != CAU_NEVER; i++) {
+        sim_nsec timeout = timeouts[i] * MSEC;
+        if (timeout > 0 && timeout + MINUTE > last) {
+            last = ((timeout + timeout / 4) / MINUTE + 1) * MINUTE;
+            catalog->durations[catalog->duration_count++] = last;
+        }
+    }
+}
+
+static void add(const struct builder *builder, enum verify_kind kind, uint32_t target,
+                uint32_t detail, sim_nsec lasts)
+{
+    struct verify_catalog *catalog = builder->catalog;
+    if (!(builder->kinds >> kind & 1)) {
+        return;
+    }
+    if (catalog->faults != NULL) {
+        catalog->faults[catalog->count] = (struct verify_fault){.when = {.node = CAU_NO_NODE},
+                                                                .lasts = lasts,
+                                                                .target = target,
+                                                                .detail = detail,
+                                                                .kind = (uint8_t)kind};
+    }
+    catalog->count++;
+    catalog->kinds |= 1u << kind;
+}
+
+static void add_each_duration(const struct builder *builder, enum verify_kind kind, uint32_t target)
+{
+    for (uint32_t i = 0; i < builder->catalog->duration_count; i++) {
+        add(builder, kind, target, 0, builder->catalog->durations[i]);
+    }
+}
+
+/* For faults whose effect is decided within seconds, so that the timeouts make no difference. */
+static void add_short_and_permanent(const struct builder *builder, enum verify_kind kind,
+                                    uint32_t target, sim_nsec brief)
+{
+    if (builder->catalog->duration_count > 1) {
+        add(builder, kind, target, 0, brief);
+    }
+    add(builder, kind, target, 0, SIM_NEVER);
+}
+
+/* A run treats these two updates in the same way. */
+static bool is_alike(const struct scenario_update *a, const struct scenario_update *b)
+{
+    return a->plugin == b->plugin && a->restart == b->restart &&
+           a->cluster_stack == b->cluster_stack && (a->feature_set > 0) == (b->feature_set > 0) &&
+           (a->requires_count > 0) == (b->requires_count > 0);
+}
+
+static bool is_wanted_on(const struct scenario_update *update, uint32_t node)
+{
+    for (uint32_t i = 0; i < update->node_count; i++) {
+        if (update->nodes[i] == node) {
+            return true;
+        }
+    }
+    return update->node_count == 0;
+}
+
+/* The update that stands for all that could break a service: one for all nodes if there is one,
+ * else one for the node where it runs. update_count: there is none. */
+static uint32_t update_to_break(const struct scenario *scenario, uint32_t service)
+{
+    uint32_t node = scenario->roles[scenario->services[service].roles[0]].node;
+    uint32_t found = scenario->update_count;
+    for (uint32_t u = 0; u < scenario->update_count; u++) {
+        if (scenario->updates[u].node_count == 0) {
+            return u;
+        }
+        if (found == scenario->update_count && is_wanted_on(&scenario->updates[u], node)) {
+            found = u;
+        }
+    }
+    return found;
+}
+
+static void add_timeless(const struct builder *builder)
+{
+    const struct scenario *scenario = builder->scenario;
+    for (uint32_t node = 0; node < scenario->node_count; node++) {
+        add(builder, VERIFY_NO_RETURN, node, 0, SIM_NEVER);
+    }
+    for (uint32_t u = 0; u < scenario->update_count; u++) {
+        uint32_t first = 0;
+        while (!is_alike(&scenario->updates[first], &scenario->updates[u])) {
+            first++;
+        }
+        if (first == u) {
+            add(builder, VERIFY_UPDATE_FAILS, u, 1, SIM_NEVER);
+            add(builder, VERIFY_UPDATE_FAILS, u, 0, SIM_NEVER);
+        }
+        if (first == u && scenario->updates[u].restart) {
+            add(builder, VERIFY_UPDATE_KILLS, u, 0, SIM_NEVER);
+        }
+    }
+    for (uint32_t service = 0; service < scenario->service_count; service++) {
+        uint32_t update = update_to_break(scenario, service);
+        if (scenario->services[service].guarded && update < scenario->update_count) {
+            add(builder, VERIFY_UPDATE_BREAKS, update, service, SIM_NEVER);
+        }
+    }
+}
+
+static bool has_nodes(const struct scenario *scenario, uint32_t site)
+{
+    for (uint32_t node = 0; node < scenario->node_count; node++) {
+        if (scenario->nodes[node].site == site) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_timed(const struct builder *builder)
+{
+    const struct scenario *scenario = builder->scenario;
+    sim_nsec unnoticed = scenario->detection / 2;
+    for (uint32_t node = 0; node < scenario->node_count; node++) {
+        add_each_duration(builder, VERIFY_CRASH, node);
+        if (scenario->fencing) { /* which ends a hang */
+            add_short_and_permanent(builder, VERIFY_HANG, node, unnoticed);
+        } else {
+            add_each_duration(builder, VERIFY_HANG, node);
+        }
+        add_each_duration(builder, VERIFY_ISOLATE, node);
+        add_short_and_permanent(builder, VERIFY_DISK_FULL, node, SHORT);
+    }
+    for (uint32_t site = 0; scenario->site_count > 1 && site < scenario->site_count; site++) {
+        if (has_nodes(scenario, site)) {
+            add_each_duration(builder, VERIFY_SITE_POWER, site);
+        }
+        if (site > 0 || scenario->site_count > 2) { /* two sites have one link */
+            add_each_duration(builder, VERIFY_SITE_LINK, site);
+        }
+    }
+    if (scenario->quorum.device != CAU_QUORUM_DEVICE_NONE) {
+        add_each_duration(builder, VERIFY_WITNESS, 0);
+    }
+    add(builder, VERIFY_COORDINATOR_DEATH, 0, VERIFY_NOBODY, SIM_NEVER);
+    add(builder, VERIFY_COORDINATOR_DEATH, 0, VERIFY_BY_JOURNAL, SHORT);
+    add(builder, VERIFY_COORDINATOR_DEATH, 0, VERIFY_BY_JOURNAL, 20 * MINUTE);
+    add(builder, VERIFY_COORDINATOR_DEATH, 0, VERIFY_AT_ONCE, SHORT);
+    add(builder, VERIFY_COORDINATOR_DEATH, 0, VERIFY_AT_ONCE, 20 * MINUTE);
+    add(builder, VERIFY_COORDINATOR_DEATH, 0, VERIFY_AFTER_EXPIRY, SHORT);
+    add_each_duration(builder, VERIFY_COORDINATOR_CUT, 0);
+    add(builder, VERIFY_STOP, 0, 0, SIM_NEVER);
+}
+
+void verify_catalog_init(struct verify_catalog *ret, const struct scenario *scenario,
+                         uint32_t kinds, bool permanent)
+{
+    const struct builder builder = {ret, scenario, kinds};
+    *ret = (struct verify_catalog){0};
+    if (!permanent) {
+        choose_durations(ret, scenario);
+    }
+    ret->durations[ret->duration_count++] = SIM_NEVER;
+
+    add_timeless(&builder);
+    add_timed(&builder);
+    ret->faults = sim_zeroed(ret->count, sizeof *ret->faults);
+    ret->count = 0;
+    add_timeless(&builder);
+    ret->timeless = ret->count;
+    add_timed(&builder);
+}
+
+void verify_catalog_done(struct verify_catalog *catalog)
+{
+    free(catalog->faults);
+}

@@ -1,0 +1,86 @@
+/* The faults that the search tries: their kinds, targets and durations. */
+#ifndef VERIFY_FAULT_H
+#define VERIFY_FAULT_H
+
+#include "scenarios/format/scenario.h"
+
+#define VERIFY_SECOND        INT64_C(1000000000)
+#define VERIFY_FAULTS_MAX    3u /* in one run */
+#define VERIFY_DURATIONS_MAX 8u
+
+enum verify_kind {
+    VERIFY_CRASH, /* target: a node */
+    VERIFY_HANG,
+    VERIFY_ISOLATE,
+    VERIFY_DISK_FULL,
+    VERIFY_NO_RETURN,
+    VERIFY_UPDATE_FAILS,  /* target: an update; detail: how often on each node, 0 for always */
+    VERIFY_UPDATE_BREAKS, /* detail: a service */
+    VERIFY_UPDATE_KILLS,
+    VERIFY_SITE_POWER, /* target: a site */
+    VERIFY_SITE_LINK,
+    VERIFY_WITNESS,
+    VERIFY_COORDINATOR_DEATH, /* detail: enum verify_successor; lasts: until that one starts */
+    VERIFY_COORDINATOR_CUT,
+    VERIFY_STOP,
+    VERIFY_KINDS
+};
+
+#define VERIFY_ALL_KINDS ((1u << VERIFY_KINDS) - 1)
+
+enum verify_cause {
+    VERIFY_BY_NODE,
+    VERIFY_BY_UPDATE,
+    VERIFY_BY_SITE,
+    VERIFY_BY_WITNESS,
+    VERIFY_BY_COORDINATOR,
+    VERIFY_CAUSES
+};
+
+enum verify_successor { VERIFY_NOBODY, VERIFY_BY_JOURNAL, VERIFY_AT_ONCE, VERIFY_AFTER_EXPIRY };
+
+struct verify_kind_info {
+    const char *word; /* on the command line and in JSON */
+    const char *noun; /* in a list for people */
+    uint8_t cause;    /* enum verify_cause */
+    bool timeless;    /* in force from the start, so it has no moment */
+    bool needs_run;   /* harmless to a cluster that is not being updated */
+};
+extern const struct verify_kind_info verify_kinds[VERIFY_KINDS];
+
+/* A point in a run, and the node state that describes it best. */
+struct verify_when {
+    sim_nsec at;
+    sim_nsec since; /* when the node entered the state */
+    uint32_t node;  /* CAU_NO_NODE: no node has reported a state yet */
+    uint8_t state;  /* enum cau_node_state */
+};
+
+struct verify_fault {
+    struct verify_when when;
+    sim_nsec lasts; /* SIM_NEVER: for ever */
+    uint32_t target, detail;
+    uint8_t kind; /* enum verify_kind */
+};
+
+/* The faults of one run, in the order of their times. */
+struct verify_placement {
+    struct verify_fault faults[VERIFY_FAULTS_MAX];
+    uint32_t count;
+};
+
+/* Every fault that applies to a scenario, without a time. The timeless ones come first. */
+struct verify_catalog {
+    struct verify_fault *faults;
+    uint32_t count, timeless;
+    uint32_t kinds;                           /* bits of those that occur */
+    sim_nsec durations[VERIFY_DURATIONS_MAX]; /* rising; the last is SIM_NEVER */
+    uint32_t duration_count;
+};
+
+/* `kinds` has a bit for each enum verify_kind. `permanent`: only faults that last for ever. */
+void verify_catalog_init(struct verify_catalog *ret, const struct scenario *scenario,
+                         uint32_t kinds, bool permanent);
+void verify_catalog_done(struct verify_catalog *catalog);
+
+#endif

@@ -1,0 +1,64 @@
+/* What a search has found. Its size depends on the moments of the run and not on the number of
+ * placements, and its content not on the order in which results arrive or parts are merged. */
+#ifndef VERIFY_FINDINGS_H
+#define VERIFY_FINDINGS_H
+
+#include "sim/study/verify/space.h"
+
+#define VERIFY_DEFECTS_MAX 64u /* more than there are invariants */
+
+/* What a worker reports of one number. */
+struct verify_row {
+    struct verify_result result; /* without faults: the number has no placement */
+    uint64_t extensions;         /* ways to add one more fault */
+    sim_nsec longest;            /* the downtime of the service that is down longest */
+    uint32_t longest_service;
+    int64_t measured[VERIFY_REQUIREMENTS_MAX]; /* by requirement */
+};
+
+/* Placements with the same harm, number of faults and, if single, cause. */
+struct verify_group {
+    uint64_t count;
+    struct verify_id id; /* of the worst */
+    struct verify_result worst;
+    uint32_t kinds; /* bits of enum verify_kind: the last faults of all of them */
+};
+
+struct verify_extreme {
+    int64_t value;
+    struct verify_id id;
+};
+
+/* One block without pointers. */
+struct verify_findings {
+    uint64_t by_harm[VERIFY_FAULTS_MAX + 1][VERIFY_HARMS]; /* placements, by number of faults */
+    uint64_t guessed;                                      /* see struct verify_measures */
+    uint64_t pairs, largest; /* the sum and the maximum of the extensions of single faults */
+    struct verify_group groups[VERIFY_FAULTS_MAX][VERIFY_DEFECT][VERIFY_CAUSES];
+    struct verify_group failovers; /* all single faults that cost services no more than that */
+    struct verify_group defects[VERIFY_DEFECTS_MAX]; /* one for each rule, sorted by it */
+    uint32_t defect_count, moment_count;
+    struct verify_extreme extremes[VERIFY_REQUIREMENTS_MAX]; /* by requirement */
+    /* Of single faults: a bit for each harm that they did. A row for each moment, and a last one
+     * for the timeless faults. */
+    uint8_t harms[][VERIFY_KINDS];
+};
+
+size_t verify_findings_size(const struct verify_space *space);
+/* To be freed. */
+struct verify_findings *verify_findings_new(const struct verify_space *space);
+
+/* `row` NULL: the simulation crashed. The first `requirements` of its figures count. */
+void verify_findings_add(struct verify_findings *findings, const struct verify_space *space,
+                         struct verify_id id, const struct verify_row *row, uint32_t requirements);
+void verify_findings_merge(struct verify_findings *into, const struct verify_findings *from);
+
+/* How many placements of so many faults were run. */
+uint64_t verify_findings_tried(const struct verify_findings *findings, uint32_t faults);
+
+/* For how long of the run a single fault of that cause can do that harm. */
+sim_nsec verify_findings_danger(const struct verify_findings *findings,
+                                const struct verify_space *space, enum verify_harm harm,
+                                enum verify_cause cause);
+
+#endif

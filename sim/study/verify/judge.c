@@ -1,0 +1,251 @@
+/* See judge.h. */
+#include "sim/study/verify/judge.h"
+
+#include "sim/engine/memory.h"
+#include "sim/study/forecast_services.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Differences of downtime up to this are put down to timing. */
+#define SLACK (30 * VERIFY_SECOND)
+
+const char *const verify_harm_words[VERIFY_HARMS] = {
+    "None",   "RunIncomplete", "NodesLeftOut", "OutageAnyway", "QuorumLostAnyway",
+    "Outage", "QuorumLost",    "Defect"};
+
+/* a - b, but not below 0, where SIM_NEVER is infinite. */
+static sim_nsec excess(sim_nsec a, sim_nsec b)
+{
+    return a <= b ? 0 : a == SIM_NEVER ? SIM_NEVER : a - b;
+}
+
+static void run_idle(const struct verify_judge *judge, const struct verify_placement *placement,
+                     struct verify_measures *ret)
+{
+    struct verify_variant variant;
+    struct verify_trial trial;
+    char *why = NULL;
+    verify_variant_init(&variant, judge->base, placement, VERIFY_NO_RUN);
+    if (!verify_trial_begin(&trial, &variant.scenario, judge->seed, &why)) {
+        abort(); /* the same options have been accepted for the run without faults */
+    }
+    verify_trial_finish(&trial, ret);
+    verify_variant_done(&variant);
+}
+
+void verify_judge_init(struct verify_judge *ret, const struct verify_base *base, uint64_t seed,
+                       const struct verify_measures *planned)
+{
+    const struct scenario *scenario = &base->scenario;
+    struct verify_placement crash = {0};
+    *ret = (struct verify_judge){.base = base,
+                                 .seed = seed,
+                                 .planned = *planned,
+                                 .failover =
+                                     sim_zeroed(scenario->service_count, sizeof *ret->failover)};
+    run_idle(ret, &crash, &ret->nothing);
+    crash.count = 1;
+    for (uint32_t node = 0; node < scenario->node_count; node++) {
+        struct verify_measures idle;
+        crash.faults[0] = (struct verify_fault){.when = {.at = VERIFY_SECOND},
+                                                .lasts = SIM_NEVER,
+                                                .target = node,
+                                                .kind = VERIFY_CRASH};
+        run_idle(ret, &crash, &idle);
+        for (uint32_t i = 0; i < scenario->service_count; i++) {
+            if (idle.down[i] != SIM_NEVER && idle.down[i] > ret->failover[i]) {
+                ret->failover[i] = idle.down[i];
+            }
+        }
+        free(idle.down);
+    }
+}
+
+void verify_judge_done(struct verify_judge *judge)
+{
+    free(judge->planned.down);
+    free(judge->nothing.down);
+    free(judge->failover);
+}
+
+void verify_judge_idle(const struct verify_judge *judge, const struct verify_placement *placement,
+                       struct verify_measures *idle)
+{
+    bool any = false;
+    if (idle->down != NULL) {
+        return;
+    }
+    for (uint32_t i = 0; i < placement->count; i++) {
+        any |= !verify_kinds[placement->faults[i].kind].needs_run;
+    }
+    if (any) {
+        run_idle(judge, placement, idle);
+    } else {
+        *idle = judge->nothing;
+        idle->down = sim_same(idle->down, judge->base->scenario.service_count, sizeof *idle->down);
+    }
+}
+
+uint32_t verify_longest_down(const struct scenario *scenario,
+                             const struct verify_measures *measures)
+{
+    const sim_nsec *down = measures->down;
+    uint32_t longest = 0;
+    for (uint32_t i = 1; i < scenario->service_count; i++) {
+        if (down[i] > down[longest] ||
+            (down[i] == down[longest] && forecast_matters_more(scenario, i, longest))) {
+            longest = i;
+        }
+    }
+    return longest;
+}
+
+/* The service whose downtime exceeds most what the run, and a failover or `idle` (may be NULL),
+ * account for; service_count if none does. */
+static uint32_t worst_service(const struct verify_judge *judge,
+                              const struct verify_measures *measures,
+                              const struct verify_measures *idle)
+{
+    const struct scenario *scenario = &judge->base->scenario;
+    uint32_t worst = scenario->service_count;
+    sim_nsec most = SLACK;
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        sim_nsec usual = judge->failover[i];
+        usual = idle != NULL && idle->down[i] > usual ? idle->down[i] : usual;
+        sim_nsec more = excess(excess(measures->down[i], judge->planned.down[i]), usual);
+        if (more > most || (more == most && worst < scenario->service_count &&
+                            forecast_matters_more(scenario, i, worst))) {
+            worst = i;
+            most = more;
+        }
+    }
+    return worst;
+}
+
+/* "at 12.000 s: S2: ..." */
+static void parse_rule(const char *violation, struct verify_result *ret)
+{
+    const char *rule = strstr(violation, ": ");
+    rule = rule != NULL ? rule + 2 : violation;
+    snprintf(ret->rule, sizeof ret->rule, "%.*s", (int)strcspn(rule, ": "), rule);
+}
+
+static enum verify_harm blame(const struct verify_judge *judge,
+                              const struct verify_measures *measures,
+                              const struct verify_measures *idle, struct verify_result *result)
+{
+    uint32_t none = judge->base->scenario.service_count;
+    uint32_t by_run = worst_service(judge, measures, idle);
+    sim_nsec no_quorum = excess(measures->no_quorum, judge->planned.no_quorum);
+    result->service = by_run < none ? by_run : result->service;
+    if (excess(no_quorum, idle->no_quorum) > (idle->no_quorum > 0 ? SLACK : 0)) {
+        return VERIFY_QUORUM;
+    }
+    if (by_run < none) {
+        return VERIFY_OUTAGE;
+    }
+    if (no_quorum > 0) {
+        return VERIFY_QUORUM_ANYWAY;
+    }
+    if (worst_service(judge, measures, NULL) < none) {
+        return VERIFY_OUTAGE_ANYWAY;
+    }
+    uint32_t taken = idle->out + judge->planned.out;
+    for (uint32_t i = 0; i < result->placement.count; i++) {
+        taken += result->placement.faults[i].kind == VERIFY_NO_RETURN;
+    }
+    return measures->out > taken ? VERIFY_LEFT_OUT : VERIFY_HARMLESS;
+}
+
+static struct verify_cost cost_of(const struct scenario *scenario,
+                                  const struct verify_measures *measures, uint32_t service)
+{
+    return (struct verify_cost){service < scenario->service_count ? measures->down[service] : 0,
+                                measures->no_quorum, measures->out};
+}
+
+void verify_judge(const struct verify_judge *judge, const struct verify_placement *placement,
+                  const struct verify_measures *measures, struct verify_measures *idle,
+                  struct verify_result *ret)
+{
+    const struct scenario *scenario = &judge->base->scenario;
+    *ret = (struct verify_result){.placement = *placement,
+                                  .service = verify_longest_down(scenario, measures),
+                                  .out_node = measures->out_node,
+                                  .status = measures->status,
+                                  .why = measures->why,
+                                  .guessed = measures->guessed};
+    if (measures->no_quorum > judge->planned.no_quorum || measures->out > judge->planned.out ||
+        worst_service(judge, measures, NULL) < scenario->service_count) {
+        verify_judge_idle(judge, placement, idle);
+        ret->harm = (uint8_t)blame(judge, measures, idle, ret);
+    }
+    if (ret->harm == VERIFY_HARMLESS && measures->status != CAU_STATUS_SUCCEEDED &&
+        measures->status != judge->planned.status) {
+        ret->harm = VERIFY_INCOMPLETE;
+    }
+    if (measures->violation[0] != '\0') {
+        ret->harm = VERIFY_DEFECT;
+        parse_rule(measures->violation, ret);
+    }
+    ret->with_run = cost_of(scenario, measures, ret->service);
+    if (idle->down != NULL) {
+        ret->without_run = cost_of(scenario, idle, ret->service);
+    }
+}
+
+int64_t verify_measured(const struct scenario *scenario,
+                        const struct verify_requirement *requirement,
+                        const struct verify_measures *measures)
+{
+    if (requirement->quantity != VERIFY_DOWNTIME) {
+        return requirement->quantity == VERIFY_NO_QUORUM ? measures->no_quorum : measures->out;
+    }
+    uint32_t service = requirement->service != VERIFY_ANY_SERVICE
+                           ? requirement->service
+                           : verify_longest_down(scenario, measures);
+    return cost_of(scenario, measures, service).down;
+}
+
+/* What the run adds, or all of it where the run adds nothing. In whole seconds, so that
+ * milliseconds do not decide which case is shown. */
+static struct verify_cost weight(const struct verify_result *result)
+{
+    struct verify_cost cost = result->with_run;
+    if (result->harm >= VERIFY_OUTAGE || result->harm == VERIFY_LEFT_OUT) {
+        cost.down = excess(cost.down, result->without_run.down);
+        cost.no_quorum = excess(cost.no_quorum, result->without_run.no_quorum);
+        cost.out = (uint32_t)excess(cost.out, result->without_run.out);
+    }
+    cost.down = result->harm == VERIFY_LEFT_OUT ? 0 : cost.down / VERIFY_SECOND;
+    cost.no_quorum /= VERIFY_SECOND;
+    return cost;
+}
+
+static int sign(int64_t a, int64_t b)
+{
+    return (a > b) - (a < b);
+}
+
+int verify_compare(const struct verify_result *a, const struct verify_result *b)
+{
+    if (a->harm != b->harm || a->harm == VERIFY_DEFECT) {
+        return sign(a->harm, b->harm);
+    }
+    struct verify_cost x = weight(a), y = weight(b);
+    return x.down != y.down             ? sign(x.down, y.down)
+           : x.no_quorum != y.no_quorum ? sign(x.no_quorum, y.no_quorum)
+                                        : sign(x.out, y.out);
+}
+
+bool verify_is_much_worse(const struct verify_result *a, const struct verify_result *b)
+{
+    if (a->harm != b->harm) {
+        return a->harm > b->harm;
+    }
+    struct verify_cost x = weight(a), y = weight(b);
+    return x.down > y.down + y.down / 2 + 60 || x.no_quorum > y.no_quorum + y.no_quorum / 2 + 60 ||
+           (a->harm == VERIFY_LEFT_OUT && x.out > y.out);
+}

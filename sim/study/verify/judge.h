@@ -1,0 +1,80 @@
+/* What a placement costs, and whether the run is to blame: each result is compared with the run
+ * without faults, and with the same faults in a cluster that is not being updated. */
+#ifndef VERIFY_JUDGE_H
+#define VERIFY_JUDGE_H
+
+#include "sim/study/verify/requirement.h"
+#include "sim/study/verify/trial.h"
+#include "sim/study/verify/variant.h"
+
+/* From harmless to worst. */
+enum verify_harm {
+    VERIFY_HARMLESS,      /* services suffer no more than an ordinary failover */
+    VERIFY_INCOMPLETE,    /* the same, but the run does not succeed */
+    VERIFY_LEFT_OUT,      /* the same, but more nodes stay out of service than the faults took */
+    VERIFY_OUTAGE_ANYWAY, /* a long outage, but no longer than without a run */
+    VERIFY_QUORUM_ANYWAY,
+    VERIFY_OUTAGE, /* longer than without a run */
+    VERIFY_QUORUM,
+    VERIFY_DEFECT, /* an invariant is broken, or the simulation crashed */
+    VERIFY_HARMS
+};
+extern const char *const verify_harm_words[VERIFY_HARMS];
+
+/* As in struct verify_measures; `down` is that of one service. */
+struct verify_cost {
+    sim_nsec down, no_quorum;
+    uint32_t out;
+};
+
+struct verify_result {
+    struct verify_placement placement;
+    struct verify_cost with_run, without_run;
+    uint32_t service;  /* the one that suffers most by the run, else the one that is down longest */
+    uint32_t out_node; /* if any is out */
+    uint8_t harm;      /* enum verify_harm */
+    uint8_t status, why;
+    bool guessed;
+    char rule[6]; /* of a defect: the invariant, "S2"; "" for a crash */
+};
+
+struct verify_judge {
+    const struct verify_base *base;
+    uint64_t seed;
+    struct verify_measures planned; /* the run without faults */
+    sim_nsec
+        *failover; /* by service: the longest that a node's crash interrupts it without a run */
+    struct verify_measures nothing; /* no run and no fault */
+};
+
+/* Takes `planned` over. */
+void verify_judge_init(struct verify_judge *ret, const struct verify_base *base, uint64_t seed,
+                       const struct verify_measures *planned);
+void verify_judge_done(struct verify_judge *judge);
+
+/* `idle` holds the measures of the placement without a run. Its `down` is NULL until they are
+ * needed; the caller frees it, or keeps it for the same faults at another time. */
+void verify_judge(const struct verify_judge *judge, const struct verify_placement *placement,
+                  const struct verify_measures *measures, struct verify_measures *idle,
+                  struct verify_result *ret);
+
+/* Fills in `idle` unless that has been done. */
+void verify_judge_idle(const struct verify_judge *judge, const struct verify_placement *placement,
+                       struct verify_measures *idle);
+
+/* The service that is down longest; service_count if there is none. */
+uint32_t verify_longest_down(const struct scenario *scenario,
+                             const struct verify_measures *measures);
+
+/* The figure that a requirement limits. */
+int64_t verify_measured(const struct scenario *scenario,
+                        const struct verify_requirement *requirement,
+                        const struct verify_measures *measures);
+
+/* > 0: `a` is worse than `b`. */
+int verify_compare(const struct verify_result *a, const struct verify_result *b);
+
+/* Worse by more than the noise of another moment: by its harm, or half as long again. */
+bool verify_is_much_worse(const struct verify_result *a, const struct verify_result *b);
+
+#endif

@@ -1,0 +1,162 @@
+/* See moments.h. */
+#include "sim/study/verify/moments.h"
+
+#include "sim/engine/memory.h"
+
+#include <stdlib.h>
+
+#define MSEC INT64_C(1000000)
+
+/* Makes room for one more than `count` elements; the array doubles at each power of two. */
+static void *grow(void *array, uint32_t count, size_t size)
+{
+    if ((count & (count - 1)) == 0) {
+        array = realloc(array, (count == 0 ? 1 : 2 * (size_t)count) * size);
+    }
+    if (array == NULL) {
+        abort();
+    }
+    return array;
+}
+
+void verify_moments_keep(struct verify_moments *moments, uint32_t node_count)
+{
+    moments->nodes = sim_zeroed(node_count, sizeof *moments->nodes);
+    moments->node_count = node_count;
+    moments->current.node = CAU_NO_NODE;
+}
+
+void verify_moments_done(struct verify_moments *moments)
+{
+    free(moments->nodes);
+    free(moments->list);
+    free(moments->steps);
+}
+
+/* A moment that is like the last one. */
+static void append(struct verify_moments *moments, sim_nsec at)
+{
+    if (moments->nodes != NULL) {
+        moments->list = grow(moments->list, moments->count, sizeof *moments->list);
+        struct verify_moment *moment = &moments->list[moments->count];
+        *moment = moments->count > 0 ? moment[-1] : (struct verify_moment){0};
+        moment->when.at = at;
+        moment->rank = VERIFY_FINE_MOMENT;
+    }
+    moments->count++;
+    moments->last = at;
+}
+
+/* Adds the moment `at`, or brings it up to date if it is the last one. */
+static void mark(struct verify_moments *moments, sim_nsec at, enum verify_rank rank)
+{
+    if (at < moments->from) {
+        return;
+    }
+    if (moments->count > 0 && moments->lead > 0 && at - moments->last > 2 * moments->lead) {
+        append(moments, at - moments->lead);
+    }
+    if (at > moments->last) {
+        append(moments, at);
+    }
+    if (moments->nodes != NULL) {
+        struct verify_moment *moment = &moments->list[moments->count - 1];
+        moment->when = moments->current;
+        moment->when.at = at;
+        moment->rank = rank < moment->rank ? (uint8_t)rank : moment->rank;
+        moment->locked = moments->locked;
+    }
+}
+
+void verify_moments_restart(struct verify_moments *moments, sim_nsec from)
+{
+    moments->from = from;
+    moments->last = 0;
+    moments->count = 0;
+    if (from > 0) {
+        mark(moments, from, VERIFY_KEY_MOMENT);
+    }
+}
+
+static sim_nsec just_after(sim_nsec at)
+{
+    return (at / MSEC + 1) * MSEC;
+}
+
+void verify_moments_event(struct verify_moments *moments, const struct sim_event *event)
+{
+    enum verify_rank rank = VERIFY_FINE_MOMENT;
+    switch (event->kind) {
+    case SIM_SERVICE_CHANGED:
+    case SIM_PLACEMENT_GUESSED:
+        return;
+    case SIM_ROLE_STARTED:
+    case SIM_ROLE_STOPPED:
+    case SIM_INSTALLING:
+    case SIM_INSTALLED:
+        if (just_after(event->at) > moments->last && moments->minor++ < VERIFY_MINOR_MAX) {
+            mark(moments, just_after(event->at), rank);
+        }
+        return;
+    case SIM_LOCK_CHANGED:
+        moments->locked = event->code != CAU_LOCK_FREE;
+        break;
+    case SIM_DRAINED:
+    case SIM_POWERED_OFF:
+        rank = VERIFY_KEY_MOMENT;
+        break;
+    case SIM_MEMBERSHIP:
+        rank = VERIFY_COARSE_MOMENT;
+        break;
+    default:
+        break;
+    }
+    moments->minor = 0;
+    mark(moments, just_after(event->at), rank);
+}
+
+static bool is_out(const struct verify_when *node)
+{
+    return node->state >= CAU_NODE_SUSPENDING && node->state <= CAU_NODE_RESUMING;
+}
+
+/* A node that is out of service describes a moment better than one that is not. */
+static void note_state(struct verify_moments *moments, sim_nsec now, uint32_t node, uint8_t state)
+{
+    moments->nodes[node] = (struct verify_when){.since = now, .node = node, .state = state};
+    moments->current = moments->nodes[node];
+    for (uint32_t i = 0; i < moments->node_count && !is_out(&moments->current); i++) {
+        if (is_out(&moments->nodes[i])) {
+            moments->current = moments->nodes[i];
+        }
+    }
+}
+
+void verify_moments_record(struct verify_moments *moments, sim_nsec now,
+                           const struct cau_record *record)
+{
+    if (record->type != CAU_REC_NODE_STATUS || record->node == CAU_NO_NODE) {
+        return;
+    }
+    bool changed = moments->nodes != NULL && moments->nodes[record->node].state != record->state;
+    if (changed) {
+        note_state(moments, now, record->node, record->state);
+    }
+    moments->minor = 0;
+    mark(moments, just_after(now), VERIFY_COARSE_MOMENT);
+    if (changed && moments->count > 0) {
+        moments->steps = grow(moments->steps, moments->step_count, sizeof *moments->steps);
+        moments->steps[moments->step_count++] =
+            (struct verify_step){moments->count - 1, record->node, record->state};
+    }
+}
+
+void verify_moments_end(struct verify_moments *moments, sim_nsec end)
+{
+    moments->count -= moments->count > 0 && moments->last > end;
+    for (uint32_t i = 0; moments->list != NULL && i < moments->count; i++) {
+        struct verify_moment *moment = &moments->list[i];
+        sim_nsec next = i + 1 < moments->count ? moment[1].when.at : end;
+        moment->width = moment->locked ? next - moment->when.at : 0;
+    }
+}

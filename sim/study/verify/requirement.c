@@ -1,0 +1,141 @@
+/* See requirement.h. */
+#define _GNU_SOURCE 1
+#include "sim/study/verify/requirement.h"
+
+#include "core/cli/units.h"
+#include "core/shell/owned.h"
+#include "core/shell/text.h"
+#include "sim/engine/memory.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define NAMES_SHOWN 8u
+
+/* Moves *text past `prefix` and the blanks behind it, if it begins so. */
+static bool skip(char **text, const char *prefix)
+{
+    size_t size = strlen(prefix);
+    if (strncasecmp(*text, prefix, size) != 0) {
+        return false;
+    }
+    *text += size + strspn(*text + size, " ");
+    return true;
+}
+
+static char *trim(char *text)
+{
+    size_t size = strlen(text);
+    while (size > 0 && text[size - 1] == ' ') {
+        text[--size] = '\0';
+    }
+    return text + strspn(text, " ");
+}
+
+/* A service of that name, or else the first that is a member or a child of it. */
+static char *find_service(const struct scenario *scenario, char *name, uint32_t *ret)
+{
+    struct cau_text why;
+    uint32_t shown = 0;
+    for (int exact = 1; exact >= 0; exact--) {
+        for (*ret = 0; *ret < scenario->service_count; (*ret)++) {
+            if (scenario->services[*ret].guarded &&
+                (exact ? strcmp(scenario->services[*ret].name, name) == 0
+                       : scenario_service_is_named(scenario, *ret, &name, 1))) {
+                return NULL;
+            }
+        }
+    }
+    cau_text_init(&why);
+    cau_text_printf(&why, "there is no service \"%s\"", name);
+    for (uint32_t i = 0; i < scenario->service_count && shown <= NAMES_SHOWN; i++) {
+        if (scenario->services[i].guarded) {
+            cau_text_printf(&why, "%s%s", shown == 0 ? "; the cluster has " : ", ",
+                            shown == NAMES_SHOWN ? "..." : scenario->services[i].name);
+            shown++;
+        }
+    }
+    return cau_text_take(&why);
+}
+
+static char *parse_duration(char *text, int64_t *ret)
+{
+    text = trim(text);
+    if (strcmp(text, "0") != 0 && cau_duration_read(text, false, ret) != 0) {
+        return cau_sentence("\"%s\" must be a duration, like 2m or 90s", text);
+    }
+    return NULL;
+}
+
+static char *parse_count(char *text, int64_t *ret)
+{
+    uint64_t count = 0;
+    text = trim(text);
+    if (!cau_whole_read(text, 0, UINT16_MAX, &count)) {
+        return cau_sentence("\"%s\" must be a number of nodes", text);
+    }
+    *ret = (int64_t)count;
+    return NULL;
+}
+
+static char *unknown_form(void)
+{
+    return cau_sentence("must be quorum, down:SERVICE<=DURATION, down<=DURATION or out<=NODES");
+}
+
+/* "db down for more than 2 minutes" */
+static char *parse_sentence(char *text, const struct scenario *scenario,
+                            struct verify_requirement *ret)
+{
+    static const char middle[] = " down for more than ";
+    char *limit = strcasestr(text, middle), *why = NULL;
+    if (limit == NULL) {
+        return unknown_form();
+    }
+    *limit = '\0';
+    if (strcasecmp(text, "a service") != 0 && strcasecmp(text, "any service") != 0) {
+        why = find_service(scenario, text, &ret->service);
+    }
+    return why != NULL ? why : parse_duration(limit + sizeof middle - 1, &ret->most);
+}
+
+static char *parse_comparison(char *text, const struct scenario *scenario,
+                              struct verify_requirement *ret)
+{
+    char *limit = strchr(text, '<'), *why = NULL;
+    if (limit == NULL) {
+        return unknown_form();
+    }
+    *limit++ = '\0';
+    bool strict = !skip(&limit, "=");
+    text = trim(text);
+    if (strcasecmp(text, "out") == 0) {
+        ret->quantity = VERIFY_NODES_OUT;
+        why = parse_count(limit, &ret->most);
+    } else if (skip(&text, "down:")) {
+        why = find_service(scenario, text, &ret->service);
+        why = why != NULL ? why : parse_duration(limit, &ret->most);
+    } else {
+        why = strcasecmp(text, "down") == 0 ? parse_duration(limit, &ret->most) : unknown_form();
+    }
+    ret->most -= strict;
+    return why == NULL && ret->most < 0 ? cau_sentence("nothing is less than 0; write <=0") : why;
+}
+
+bool verify_requirement_parse(const char *text, const struct scenario *scenario,
+                              struct verify_requirement *ret, char **reterr_why)
+{
+    CAU_OWNED char *copy = sim_same(text, strlen(text) + 1, 1);
+    char *rest = trim(copy);
+    *ret = (struct verify_requirement){.text = text, .service = VERIFY_ANY_SERVICE};
+    if (strcasecmp(rest, "quorum") == 0 || strcasecmp(rest, "quorum survives any one fault") == 0) {
+        ret->quantity = VERIFY_NO_QUORUM;
+        *reterr_why = NULL;
+    } else if (skip(&rest, "no single fault takes ")) {
+        *reterr_why = parse_sentence(rest, scenario, ret);
+    } else {
+        *reterr_why = parse_comparison(rest, scenario, ret);
+    }
+    return *reterr_why == NULL;
+}

@@ -1,0 +1,140 @@
+/* See search.h. For the pool, a cell is the number of faults and a run is the placement's number.
+ */
+#include "sim/study/verify/search.h"
+
+#include "sim/study/pool.h"
+
+#include <stdlib.h>
+
+#define TASK ((uint64_t)16 * VERIFY_DRAW) /* numbers that a worker gets at once */
+
+struct level {
+    const struct verify_search *search;
+    struct verify_findings *findings;
+    uint32_t faults;
+    uint64_t count, next_task;
+    uint64_t done, total; /* of all levels */
+};
+
+static uint32_t shards_of(const struct verify_search *search)
+{
+    return search->shards > 0 ? search->shards : 1;
+}
+
+static bool next(void *ctx, struct sim_task *ret)
+{
+    struct level *level = ctx;
+    uint64_t first = level->next_task * TASK;
+    if (first >= level->count) {
+        return false;
+    }
+    level->next_task += shards_of(level->search);
+    *ret = (struct sim_task){
+        .first = first,
+        .cell = level->faults,
+        .count = (uint32_t)(level->count - first < TASK ? level->count - first : TASK)};
+    return true;
+}
+
+static void evaluate(const struct verify_search *search, struct verify_id id,
+                     struct verify_row *row)
+{
+    struct verify_space *space = search->space;
+    const struct scenario *scenario = &space->base.scenario;
+    struct verify_measures measures, own = {0}, *idle = &own;
+    struct verify_placement placement;
+    *row = (struct verify_row){0};
+    if (!verify_space_find(space, id, &placement)) {
+        return;
+    }
+    if (id.faults == 1) { /* without a run, all moments are alike */
+        uint32_t fault = 0, moment = 0;
+        verify_space_split(space, id.number, &fault, &moment);
+        idle = &space->idle[fault];
+    }
+    verify_space_run(space, &placement, &measures, &row->extensions);
+    verify_judge(&space->judge, &placement, &measures, idle, &row->result);
+    row->longest_service = verify_longest_down(scenario, &measures);
+    row->longest = scenario->service_count > 0 ? measures.down[row->longest_service] : 0;
+    for (uint32_t i = 0; i < search->requirement_count; i++) {
+        row->measured[i] = verify_measured(scenario, &search->requirements[i], &measures);
+    }
+    free(measures.down);
+    free(own.down);
+}
+
+static bool make(void *ctx, uint32_t cell, uint64_t run, void *row)
+{
+    const struct level *level = ctx;
+    evaluate(level->search, (struct verify_id){run, cell}, row);
+    return true;
+}
+
+static bool took(void *ctx, uint32_t cell, uint64_t run, const void *row, char **reterr_why)
+{
+    struct level *level = ctx;
+    const struct verify_search *search = level->search;
+    (void)reterr_why;
+    verify_findings_add(level->findings, search->space, (struct verify_id){run, cell}, row,
+                        cell <= search->required_faults ? search->requirement_count : 0);
+    if (search->report != NULL) {
+        search->report(search->ctx, row, ++level->done, level->total);
+    }
+    return true;
+}
+
+static uint64_t whole_draws(uint64_t numbers)
+{
+    return (numbers + VERIFY_DRAW - 1) / VERIFY_DRAW;
+}
+
+/* Saturates. */
+static uint64_t draws_for_all_pairs(const struct verify_search *search,
+                                    const struct verify_findings *findings)
+{
+    uint64_t draws = 0;
+    return __builtin_mul_overflow(search->space->plain.size, whole_draws(findings->largest), &draws)
+               ? UINT64_MAX
+               : draws;
+}
+
+bool verify_search_has_all_pairs(const struct verify_search *search,
+                                 const struct verify_findings *findings)
+{
+    return whole_draws(search->budget) >= draws_for_all_pairs(search, findings);
+}
+
+static uint64_t count_of(const struct level *level)
+{
+    const struct verify_search *search = level->search;
+    uint64_t singles = search->space->plain.size;
+    if (level->faults < 2) {
+        return level->faults == 0 ? 1 : singles;
+    }
+    if (level->faults == 2 && search->shards <= 1 &&
+        verify_search_has_all_pairs(search, level->findings)) {
+        return draws_for_all_pairs(search, level->findings) * VERIFY_DRAW;
+    }
+    return singles == 0 ? 0 : whole_draws(search->budget) * VERIFY_DRAW;
+}
+
+int verify_search_run(const struct verify_search *search, struct verify_findings *findings,
+                      char **reterr_why)
+{
+    struct level level = {.search = search, .findings = findings};
+    const struct sim_pool pool = {.ctx = &level,
+                                  .jobs = search->jobs,
+                                  .row_size = sizeof(struct verify_row),
+                                  .next = next,
+                                  .make = make,
+                                  .took = took};
+    int rc = 0;
+    for (; rc == 0 && level.faults <= search->faults; level.faults++) {
+        uint64_t later = search->budget * (search->faults - (level.faults > 0 ? level.faults : 1));
+        level.count = count_of(&level);
+        level.next_task = search->shard;
+        level.total = level.done + (level.count + later) / shards_of(search);
+        rc = sim_pool_run(&pool, reterr_why);
+    }
+    return rc;
+}

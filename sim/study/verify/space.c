@@ -1,0 +1,316 @@
+/* See space.h. */
+#include "sim/study/verify/space.h"
+
+#include "sim/engine/memory.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static uint32_t timed_count(const struct verify_space *space)
+{
+    return space->catalog.count - space->catalog.timeless;
+}
+
+static const struct verify_fault *last_of(const struct verify_placement *placement)
+{
+    return &placement->faults[placement->count - 1];
+}
+
+/* Timeless faults come first in a placement and in the catalog's order, so each set occurs once. */
+static uint32_t first_timeless(const struct verify_space *space,
+                               const struct verify_placement *placement)
+{
+    for (uint32_t i = 0; placement->count > 0 && i < space->catalog.timeless; i++) {
+        const struct verify_fault *a = &space->catalog.faults[i], *b = last_of(placement);
+        if (a->kind == b->kind && a->target == b->target && a->detail == b->detail) {
+            return i + 1;
+        }
+    }
+    return placement->count > 0 ? space->catalog.timeless : 0;
+}
+
+static uint64_t size_of(const struct verify_space *space, const struct verify_placement *placement,
+                        uint32_t moments)
+{
+    return space->catalog.timeless - first_timeless(space, placement) +
+           (uint64_t)moments * timed_count(space);
+}
+
+static void begin(const struct verify_space *space, const struct verify_variant *variant,
+                  struct verify_trial *ret)
+{
+    char *why = NULL;
+    if (!verify_trial_begin(ret, &variant->scenario, space->judge.seed, &why)) {
+        abort(); /* the same options have been accepted for the run without faults */
+    }
+}
+
+/* Runs it from its start, and counts or keeps its moments. */
+static void run_whole(const struct verify_space *space, const struct verify_placement *placement,
+                      bool keep, struct verify_moments *ret_moments, struct verify_measures *ret)
+{
+    struct verify_variant variant;
+    struct verify_trial trial;
+    sim_nsec from = placement->count > 0 ? last_of(placement)->when.at : 0;
+    verify_variant_init(&variant, &space->base, placement, VERIFY_BY_TIME);
+    begin(space, &variant, &trial);
+    if (keep) {
+        verify_moments_keep(&trial.moments, variant.scenario.node_count);
+    }
+    if (from > 0) {
+        sim_play_until(trial.play, from - 1);
+        verify_moments_restart(&trial.moments, from);
+    }
+    verify_trial_finish(&trial, ret);
+    *ret_moments = trial.moments;
+    verify_variant_done(&variant);
+}
+
+void verify_space_replay(const struct verify_space *space, const struct verify_placement *placement,
+                         struct verify_measures *ret)
+{
+    struct verify_moments moments = {0};
+    run_whole(space, placement, false, &moments, ret);
+}
+
+static void course_init(const struct verify_space *space, const struct verify_placement *placement,
+                        struct verify_course *ret, struct verify_measures *ret_measures)
+{
+    *ret = (struct verify_course){.placement = *placement,
+                                  .first_timeless = first_timeless(space, placement)};
+    run_whole(space, placement, true, &ret->moments, ret_measures);
+    ret->size = size_of(space, placement, ret->moments.count);
+}
+
+/* Keeps the finest rank of moments that fits, and if none does, key moments at equal distances. */
+static void thin_out(struct verify_moments *moments, uint64_t most)
+{
+    uint32_t up_to[VERIFY_FINE_MOMENT + 1] = {0}, rank = VERIFY_FINE_MOMENT, seen = 0, kept = 0;
+    for (uint32_t i = 0; i < moments->count; i++) {
+        for (uint32_t r = moments->list[i].rank; r <= VERIFY_FINE_MOMENT; r++) {
+            up_to[r]++;
+        }
+    }
+    while (rank > 0 && up_to[rank] > most && up_to[rank - 1] > 0) {
+        rank--;
+    }
+    for (uint32_t i = 0; i < moments->count; i++) {
+        if (moments->list[i].rank <= rank && ++seen * most / up_to[rank] > kept) {
+            moments->list[kept++] = moments->list[i];
+        }
+    }
+    moments->count = kept;
+    moments->step_count = 0;
+}
+
+bool verify_space_init(struct verify_space *ret, const struct scenario *scenario,
+                       const struct verify_space_options *options, char **reterr_why)
+{
+    const struct verify_placement none = {0};
+    struct verify_measures planned;
+    struct verify_trial trial;
+    *ret = (struct verify_space){.judge = {.seed = options->seed}, .snapshot_at = SIM_NEVER};
+    verify_base_init(&ret->base, scenario);
+    if (!verify_trial_begin(&trial, &ret->base.scenario, options->seed, reterr_why)) {
+        verify_base_done(&ret->base);
+        return false;
+    }
+    verify_trial_drop(&trial);
+    verify_catalog_init(&ret->catalog, &ret->base.scenario, options->kinds, options->permanent);
+    ret->idle = sim_zeroed(ret->catalog.count, sizeof *ret->idle);
+    course_init(ret, &none, &ret->plain, &planned);
+    verify_judge_init(&ret->judge, &ret->base, options->seed, &planned);
+    ret->all_moments = ret->plain.moments.count;
+    if (options->singles_max > 0 && ret->plain.size > options->singles_max &&
+        timed_count(ret) > 0) {
+        uint64_t most = options->singles_max / timed_count(ret);
+        thin_out(&ret->plain.moments, most > 0 ? most : 1);
+        ret->plain.size = size_of(ret, &none, ret->plain.moments.count);
+    }
+    return true;
+}
+
+static void drop_snapshot(struct verify_space *space)
+{
+    if (space->snapshot_at != SIM_NEVER) {
+        verify_trial_drop(&space->snapshot);
+        verify_variant_done(&space->variant);
+    }
+    space->snapshot_at = SIM_NEVER;
+}
+
+void verify_space_done(struct verify_space *space)
+{
+    drop_snapshot(space);
+    for (uint32_t i = 0; i < space->catalog.count; i++) {
+        free(space->idle[i].down);
+    }
+    free(space->idle);
+    verify_moments_done(&space->plain.moments);
+    verify_moments_done(&space->drawn.moments);
+    verify_judge_done(&space->judge);
+    verify_catalog_done(&space->catalog);
+    verify_base_done(&space->base);
+}
+
+static uint64_t gcd(uint64_t a, uint64_t b)
+{
+    while (b != 0) {
+        uint64_t rest = a % b;
+        a = b;
+        b = rest;
+    }
+    return a;
+}
+
+/* A permutation of 0 .. size - 1 that puts neighbours far apart; `salt` rotates it. */
+static uint64_t shuffle(uint64_t index, uint64_t size, uint64_t salt)
+{
+    __extension__ typedef unsigned __int128 wide;
+    uint64_t stride = (uint64_t)((double)size * 0.6180339887) + 1;
+    while (gcd(stride, size) != 1) {
+        stride++;
+    }
+    return (uint64_t)(((wide)index * stride + salt) % size);
+}
+
+static uint64_t scramble(uint64_t x)
+{
+    x = (x ^ x >> 31) * UINT64_C(0x9e3779b97f4a7c15);
+    return x ^ x >> 29;
+}
+
+static void split(const struct verify_space *space, const struct verify_course *course,
+                  uint64_t number, uint32_t *ret_fault, uint32_t *ret_moment)
+{
+    uint32_t timeless = space->catalog.timeless - course->first_timeless;
+    if (number < timeless) {
+        *ret_fault = course->first_timeless + (uint32_t)number;
+        *ret_moment = UINT32_MAX;
+        return;
+    }
+    uint64_t place = (number - timeless) % timed_count(space);
+    if (course->placement.count > 0) { /* so that one draw has faults of many kinds */
+        place = shuffle(place, timed_count(space), 0);
+    }
+    *ret_fault = space->catalog.timeless + (uint32_t)place;
+    *ret_moment = (uint32_t)((number - timeless) / timed_count(space));
+}
+
+void verify_space_split(const struct verify_space *space, uint64_t number, uint32_t *ret_fault,
+                        uint32_t *ret_moment)
+{
+    split(space, &space->plain, number, ret_fault, ret_moment);
+}
+
+/* Is a coordinator dead at that time, and its successor still to come? */
+static bool awaits_successor(const struct verify_placement *placement, sim_nsec at)
+{
+    for (uint32_t i = 0; i < placement->count; i++) {
+        const struct verify_fault *fault = &placement->faults[i];
+        if (fault->kind == VERIFY_COORDINATOR_DEATH && at - fault->when.at <= fault->lasts) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool extend(const struct verify_space *space, const struct verify_course *course,
+                   uint64_t number, struct verify_placement *ret)
+{
+    uint32_t index = 0, moment = 0;
+    if (number >= course->size) {
+        return false;
+    }
+    split(space, course, number, &index, &moment);
+    struct verify_fault fault = space->catalog.faults[index];
+    if (moment != UINT32_MAX) {
+        fault.when = course->moments.list[moment].when;
+    }
+    *ret = course->placement;
+    ret->faults[ret->count++] = fault;
+    return (fault.kind != VERIFY_COORDINATOR_DEATH && fault.kind != VERIFY_COORDINATOR_CUT) ||
+           !awaits_successor(&course->placement, fault.when.at);
+}
+
+/* Draw d has the first fault d mod P of a shuffled order, and the (d div P)-th block of numbers on
+ * its course. The middle fault of three is random. */
+static void draw(struct verify_space *space, uint32_t faults, uint64_t number)
+{
+    struct verify_course *course = &space->drawn;
+    uint64_t singles = space->plain.size, salt = scramble(space->judge.seed + faults);
+    uint64_t first = shuffle(number % singles, singles, salt), round = number / singles;
+    struct verify_placement placement;
+    bool found = extend(space, &space->plain, first, &placement);
+    while (found) {
+        struct verify_measures measures;
+        verify_moments_done(&course->moments);
+        course_init(space, &placement, course, &measures);
+        free(measures.down);
+        if (placement.count + 1 == faults) {
+            break;
+        }
+        found = course->size > 0 &&
+                extend(space, course, scramble(number + salt) % course->size, &placement);
+    }
+    uint64_t blocks = found ? (course->size + VERIFY_DRAW - 1) / VERIFY_DRAW : 0;
+    space->drawn_first = round < blocks
+                             ? shuffle(round, blocks, scramble(first + salt)) * VERIFY_DRAW
+                             : course->size;
+}
+
+bool verify_space_find(struct verify_space *space, struct verify_id id,
+                       struct verify_placement *ret)
+{
+    uint64_t number = id.faults > 1 ? id.number / VERIFY_DRAW : 0;
+    if (id.faults != space->drawn_id.faults || number != space->drawn_id.number) {
+        drop_snapshot(space);
+        space->drawn_id = (struct verify_id){number, id.faults};
+        if (id.faults > 1) {
+            draw(space, id.faults, number);
+        }
+    }
+    if (id.faults == 0) {
+        *ret = space->plain.placement;
+        return true;
+    }
+    return id.faults == 1
+               ? extend(space, &space->plain, id.number, ret)
+               : extend(space, &space->drawn, space->drawn_first + id.number % VERIFY_DRAW, ret);
+}
+
+/* Brings the snapshot to just before `at`, on the course of the earlier faults. */
+static void advance_snapshot(struct verify_space *space, const struct verify_placement *placement,
+                             sim_nsec at)
+{
+    if (space->snapshot_at > at) {
+        struct verify_placement earlier = *placement;
+        earlier.count--;
+        drop_snapshot(space);
+        verify_variant_init(&space->variant, &space->base, &earlier, VERIFY_WITH_SPARE);
+        begin(space, &space->variant, &space->snapshot);
+        space->snapshot_at = 0;
+    }
+    if (space->snapshot_at < at) {
+        sim_play_until(space->snapshot.play, at - 1);
+        space->snapshot_at = at;
+    }
+}
+
+void verify_space_run(struct verify_space *space, const struct verify_placement *placement,
+                      struct verify_measures *ret, uint64_t *ret_size)
+{
+    struct verify_moments moments = {0};
+    if (placement->count > 0 && verify_can_inject(last_of(placement))) {
+        struct verify_trial trial;
+        advance_snapshot(space, placement, last_of(placement)->when.at);
+        verify_trial_copy(&trial, &space->snapshot);
+        verify_variant_inject(&space->variant, sim_play_world(trial.play), last_of(placement));
+        verify_moments_restart(&trial.moments, space->snapshot_at);
+        verify_trial_finish(&trial, ret);
+        moments = trial.moments;
+    } else {
+        run_whole(space, placement, false, &moments, ret);
+    }
+    *ret_size = size_of(space, placement, moments.count);
+}

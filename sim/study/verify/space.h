@@ -1,0 +1,73 @@
+/* Numbers all placements, and runs one by its number.
+ *
+ * A single fault has its number on the run without faults: the timeless ones, then moment by
+ * moment all others. A later fault has one on the course that the earlier ones produce. There are
+ * too many of those, so they are taken in draws: one course, and VERIFY_DRAW numbers on it. The
+ * order of draws looks random, and reaches every pair exactly once. */
+#ifndef VERIFY_SPACE_H
+#define VERIFY_SPACE_H
+
+#include "sim/study/verify/judge.h"
+
+#define VERIFY_DRAW 16u
+
+struct verify_id {
+    uint64_t number; /* of a single fault; otherwise draw * VERIFY_DRAW + its place in the draw */
+    uint32_t faults; /* 0: the run without faults */
+};
+
+struct verify_space_options {
+    uint64_t seed;
+    uint32_t kinds;       /* bits of enum verify_kind */
+    bool permanent;       /* only faults that last for ever */
+    uint64_t singles_max; /* fewer moments are used to keep within it; 0: no limit */
+};
+
+/* A run with some faults, on which one more is placed. */
+struct verify_course {
+    struct verify_placement placement;
+    struct verify_moments moments;
+    uint32_t first_timeless; /* of the catalog: those from here on may be added */
+    uint64_t size;           /* how many numbers it has */
+};
+
+/* Points into itself: do not move it. */
+struct verify_space {
+    struct verify_base base;
+    struct verify_catalog catalog;
+    struct verify_judge judge;
+    struct verify_course plain;   /* without faults */
+    uint32_t all_moments;         /* of `plain`, before singles_max took some away */
+    struct verify_measures *idle; /* by fault of the catalog: see verify_judge */
+    /* What consecutive numbers share. */
+    struct verify_course drawn;
+    struct verify_id drawn_id;
+    uint64_t drawn_first;
+    struct verify_variant variant;
+    struct verify_trial snapshot;
+    sim_nsec snapshot_at; /* SIM_NEVER: there is none */
+};
+
+/* Runs the scenario without faults. Returns false with a sentence (malloc'd). */
+bool verify_space_init(struct verify_space *ret, const struct scenario *scenario,
+                       const struct verify_space_options *options, char **reterr_why);
+void verify_space_done(struct verify_space *space);
+
+/* Finds a placement; this runs all of its faults but the last. False: the number has none. */
+bool verify_space_find(struct verify_space *space, struct verify_id id,
+                       struct verify_placement *ret);
+
+/* Runs the placement that was found last. The caller frees the measures' `down`.
+ * *ret_size: how many ways there are to add a fault to it. */
+void verify_space_run(struct verify_space *space, const struct verify_placement *placement,
+                      struct verify_measures *ret, uint64_t *ret_size);
+
+/* Runs any placement from its start. */
+void verify_space_replay(const struct verify_space *space, const struct verify_placement *placement,
+                         struct verify_measures *ret);
+
+/* Of a single fault: its place in the catalog, and its moment, or UINT32_MAX if it is timeless. */
+void verify_space_split(const struct verify_space *space, uint64_t number, uint32_t *ret_fault,
+                        uint32_t *ret_moment);
+
+#endif

@@ -1,0 +1,159 @@
+/* See trial.h. */
+#include "sim/study/verify/trial.h"
+
+#include "sim/engine/memory.h"
+#include "sim/run/expect.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define HOUR    (3600 * VERIFY_SECOND)
+#define SETTLE  HOUR            /* after the run and the faults have ended */
+#define HORIZON (HOUR * 24 * 7) /* a run that works for longer does not end */
+
+static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *event)
+{
+    struct verify_trial *trial = ctx;
+    service_meter_event(&trial->meter, world, event);
+    if (event->kind == SIM_QUORUM_LOST && trial->no_quorum_since == SIM_NEVER) {
+        trial->no_quorum_since = event->at;
+    } else if (event->kind == SIM_QUORUM_BACK && trial->no_quorum_since != SIM_NEVER) {
+        trial->no_quorum += event->at - trial->no_quorum_since;
+        trial->no_quorum_since = SIM_NEVER;
+    } else if (event->kind == SIM_PLACEMENT_GUESSED) {
+        trial->guessed = true;
+    } else if (event->kind == SIM_COORDINATOR_ENDED || event->kind == SIM_COORDINATOR_DIED) {
+        trial->halt = true;
+    }
+    if (!trial->over) {
+        const struct sim_watch *checker = sim_checker_watch(trial->checker);
+        checker->event(checker->ctx, world, event);
+        verify_moments_event(&trial->moments, event);
+    }
+}
+
+static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *record)
+{
+    struct verify_trial *trial = ctx;
+    if (!trial->over) {
+        const struct sim_watch *checker = sim_checker_watch(trial->checker);
+        checker->record(checker->ctx, coordinator, record);
+        verify_moments_record(&trial->moments, sim_world_now(sim_play_world(trial->play)), record);
+    }
+}
+
+bool verify_trial_begin(struct verify_trial *ret, const struct scenario *scenario, uint64_t seed,
+                        char **reterr_why)
+{
+    const struct scenario_coordinator *first = &scenario->coordinators[0];
+    const struct sim_run_options options = {.scenario = scenario,
+                                            .seed = seed,
+                                            .engine = "heap",
+                                            .watch = &ret->watch,
+                                            .limit = scenario->node_count > 100 ? 0 : HORIZON,
+                                            .quiet = true};
+    bool has_run = first->start != SIM_NEVER;
+    *ret = (struct verify_trial){.watch = {ret, on_event, on_record, &ret->halt},
+                                 .scenario = scenario,
+                                 .checker = has_run ? sim_checker_new(scenario) : NULL,
+                                 .no_quorum_since = SIM_NEVER,
+                                 .over = !has_run};
+    ret->moments.lead = scenario->detection / 2 / 1000000 * 1000000;
+    service_meter_init(&ret->meter, scenario);
+    ret->play = sim_play_begin(&options, reterr_why);
+    if (ret->play == NULL) {
+        verify_trial_drop(ret);
+        return false;
+    }
+    service_meter_start(&ret->meter, sim_play_world(ret->play));
+    return true;
+}
+
+void verify_trial_copy(struct verify_trial *ret, const struct verify_trial *from)
+{
+    *ret = *from;
+    ret->watch.ctx = ret;
+    ret->watch.halt = &ret->halt;
+    ret->checker = sim_checker_copy(from->checker);
+    service_meter_copy(&ret->meter, &from->meter);
+    ret->play = sim_play_copy(from->play, &ret->watch);
+}
+
+void verify_trial_drop(struct verify_trial *trial)
+{
+    if (trial->play != NULL) {
+        sim_play_end(trial->play, NULL);
+    }
+    if (trial->checker != NULL) {
+        sim_checker_free(trial->checker);
+    }
+    service_meter_clear(&trial->meter);
+}
+
+/* When the last fault that ends at all has ended, or `now` if that is later. */
+static sim_nsec end_of_faults(const struct scenario *scenario, sim_nsec now)
+{
+    sim_nsec last = now;
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        const struct scenario_fault *fault = &scenario->faults[i];
+        sim_nsec lasts = fault->lasts != SIM_NEVER ? fault->lasts : fault->repair.a;
+        sim_nsec end =
+            (fault->when.at != SIM_NEVER ? fault->when.at : now) + (lasts != SIM_NEVER ? lasts : 0);
+        last = end > last ? end : last;
+    }
+    return last;
+}
+
+static void measure_nodes(const struct verify_trial *trial, struct verify_measures *ret)
+{
+    for (uint32_t node = 0; node < trial->scenario->node_count; node++) {
+        struct sim_node_truth truth;
+        sim_world_node(sim_play_world(trial->play), node, &truth);
+        bool in_standby = truth.standby == CAU_STANDBY_OURS;
+        if (in_standby || (!truth.running && trial->scenario->nodes[node].online &&
+                           trial->scenario->nodes[node].kind == CAU_KIND_MEMBER)) {
+            ret->out_node = ret->out++ == 0 || in_standby ? node : ret->out_node;
+        }
+    }
+}
+
+void verify_trial_finish(struct verify_trial *trial, struct verify_measures *ret)
+{
+    const struct scenario *scenario = trial->scenario;
+    struct sim_outcome outcome;
+    while (!trial->over && !sim_play_on(trial->play)) {
+        trial->halt = false;
+    }
+    bool ended = trial->over || trial->halt;
+    trial->over = true;
+    sim_nsec end = sim_world_now(sim_play_world(trial->play));
+    verify_moments_end(&trial->moments, end);
+    if (ended) {
+        sim_play_until(trial->play, end_of_faults(scenario, end) + SETTLE);
+    }
+
+    *ret = (struct verify_measures){
+        .no_quorum = trial->no_quorum_since == SIM_NEVER ? trial->no_quorum : SIM_NEVER,
+        .down = sim_zeroed(scenario->service_count, sizeof *ret->down),
+        .end = end,
+        .guessed = trial->guessed};
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        const struct service_downtime *service = &trial->meter.services[i];
+        ret->down[i] = service->down ? SIM_NEVER : service->total;
+    }
+    measure_nodes(trial, ret);
+    if (trial->checker != NULL) {
+        sim_play_end(trial->play, &outcome);
+        trial->play = NULL;
+        sim_checker_end(trial->checker, &outcome);
+        if (sim_checker_violations(trial->checker) > 0) {
+            snprintf(ret->violation, sizeof ret->violation, "%s",
+                     sim_checker_first(trial->checker));
+        }
+        const struct sim_outcome_coordinator *last = &outcome.coordinators[sim_principal(&outcome)];
+        ret->status = last->ended ? last->status.status : CAU_STATUS_NONE;
+        ret->why = last->ended ? last->status.why : CAU_WHY_NONE;
+        sim_outcome_done(&outcome);
+    }
+    verify_trial_drop(trial);
+}

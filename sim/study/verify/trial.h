@@ -1,0 +1,51 @@
+/* One run of the search, measured against the simulated world and checked for broken invariants. */
+#ifndef VERIFY_TRIAL_H
+#define VERIFY_TRIAL_H
+
+#include "sim/run/checker.h"
+#include "sim/study/service_meter.h"
+#include "sim/study/verify/moments.h"
+
+#define VERIFY_VIOLATION_MAX 256
+
+/* Durations are totals from the start of the run until the cluster has settled after its end and
+ * after the end of the faults. SIM_NEVER: it has not recovered by then. */
+struct verify_measures {
+    sim_nsec no_quorum;
+    sim_nsec *down;    /* by service; malloc'd */
+    sim_nsec end;      /* of the run */
+    uint32_t out;      /* nodes that are off, outside the cluster or in our standby at last */
+    uint32_t out_node; /* one of them, if possible one in standby */
+    uint8_t status;    /* enum cau_status; NONE: the last coordinator died, or waits */
+    uint8_t why;       /* enum cau_reason */
+    bool guessed;      /* the scenario does not know where roles go in a state that it reached */
+    char violation[VERIFY_VIOLATION_MAX]; /* the first broken invariant, or "" */
+};
+
+/* Points into itself: do not move it. */
+struct verify_trial {
+    struct sim_watch watch;
+    const struct scenario *scenario;
+    struct sim_play *play;
+    struct sim_checker *checker; /* NULL: there is no run */
+    struct service_meter meter;
+    struct verify_moments moments;
+    sim_nsec no_quorum, no_quorum_since;
+    bool guessed, over;
+    bool halt; /* when a coordinator ends, so that transfers stay under way */
+};
+
+/* Returns false with a sentence (malloc'd) if the scenario's options do not fit it. */
+bool verify_trial_begin(struct verify_trial *ret, const struct scenario *scenario, uint64_t seed,
+                        char **reterr_why);
+
+/* A snapshot of a trial that keeps no list of moments. */
+void verify_trial_copy(struct verify_trial *ret, const struct verify_trial *from);
+
+/* Runs it to its end, and frees all but its moments. */
+void verify_trial_finish(struct verify_trial *trial, struct verify_measures *ret);
+
+/* Frees one that is not finished. */
+void verify_trial_drop(struct verify_trial *trial);
+
+#endif

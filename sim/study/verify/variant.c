@@ -1,0 +1,309 @@
+/* See variant.h. */
+#include "sim/study/verify/variant.h"
+
+#include "core/shell/turn.h"
+#include "sim/engine/memory.h"
+
+#include <stdlib.h>
+
+static const struct scenario_when never = {.at = SIM_NEVER, .node = CAU_NO_NODE};
+static const struct scenario_expect no_expectation = {
+    .exit = -1, .notes = UINT32_MAX, .max_duration = SIM_NEVER, .restarts = -1};
+
+static void clear_rate(struct verify_base *base, double *probability)
+{
+    base->removed_faults |= *probability > 0;
+    *probability = 0;
+}
+
+static void clear_rates(struct verify_base *base)
+{
+    struct scenario *s = &base->scenario;
+    clear_rate(base, &s->message_loss);
+    clear_rate(base, &s->pre.failure);
+    clear_rate(base, &s->post.failure);
+    clear_rate(base, &s->gate.failure);
+    for (uint32_t i = 0; i < s->node_count; i++) {
+        clear_rate(base, &s->nodes[i].soft_reboot_failure);
+        s->nodes[i].turn_policy = 0; /* the estimate of its turn depended on the rates */
+    }
+    for (uint32_t i = 0; i < s->plugin_count; i++) {
+        clear_rate(base, &s->plugins[i].scan_failure);
+    }
+    for (uint32_t i = 0; i < s->update_count; i++) {
+        clear_rate(base, &s->updates[i].failure);
+        clear_rate(base, &s->updates[i].stage_failure);
+    }
+}
+
+static void make_lists(struct verify_base *base)
+{
+    const struct scenario *s = &base->scenario;
+    uint32_t most = s->node_count > s->site_count ? s->node_count : s->site_count, used = 0;
+    base->indexes = sim_zeroed(most, sizeof *base->indexes);
+    for (uint32_t i = 0; i < most; i++) {
+        base->indexes[i] = i;
+    }
+    base->site_nodes = sim_zeroed(s->node_count, sizeof *base->site_nodes);
+    base->site_first = sim_zeroed(s->site_count + 1, sizeof *base->site_first);
+    for (uint32_t site = 0; site < s->site_count; site++) {
+        for (uint32_t node = 0; node < s->node_count; node++) {
+            if (s->nodes[node].site == site) {
+                base->site_nodes[used++] = node;
+            }
+        }
+        base->site_first[site + 1] = used;
+    }
+}
+
+void verify_base_init(struct verify_base *ret, const struct scenario *scenario)
+{
+    struct scenario *s = &ret->scenario;
+    *ret = (struct verify_base){.scenario = *scenario, .coordinator = scenario->coordinators[0]};
+    ret->coordinator.node = CAU_NO_NODE;
+    ret->coordinator.start = ret->coordinator.start == SIM_NEVER ? 0 : ret->coordinator.start;
+    ret->coordinator.when = never;
+    s->coordinators = &ret->coordinator;
+    s->coordinator_count = 1;
+    s->expect = s->expect_heap = s->expect_simgrid = no_expectation;
+
+    s->nodes = sim_same(s->nodes, s->node_count, sizeof *s->nodes);
+    s->plugins = sim_same(s->plugins, s->plugin_count, sizeof *s->plugins);
+    s->updates = sim_same(s->updates, s->update_count, sizeof *s->updates);
+    s->requests = sim_zeroed(s->request_count, sizeof *s->requests);
+    s->fault_count = s->request_count = 0;
+    for (uint32_t i = 0; i < scenario->request_count; i++) {
+        if (scenario->requests[i].kind != CAU_REQUEST_STOP) {
+            s->requests[s->request_count++] = scenario->requests[i];
+        }
+    }
+    ret->removed_faults = scenario->fault_count > 0 || s->request_count < scenario->request_count;
+    clear_rates(ret);
+    make_lists(ret);
+}
+
+void verify_base_done(struct verify_base *base)
+{
+    free(base->scenario.nodes);
+    free(base->scenario.plugins);
+    free(base->scenario.updates);
+    free(base->scenario.requests);
+    free(base->indexes);
+    free(base->site_nodes);
+    free(base->site_first);
+}
+
+/* `delay` after the fault. */
+static struct scenario_when when_of(const struct verify_variant *variant,
+                                    const struct verify_fault *fault, sim_nsec delay)
+{
+    const struct verify_when *when = &fault->when;
+    if (!variant->anchored || when->node == CAU_NO_NODE) {
+        return (struct scenario_when){.at = when->at + delay, .node = CAU_NO_NODE};
+    }
+    return (struct scenario_when){.at = SIM_NEVER,
+                                  .node = when->node,
+                                  .state = when->state,
+                                  .after = when->at + delay - when->since};
+}
+
+static struct scenario_fault *add_entry(struct verify_variant *variant,
+                                        const struct verify_fault *fault,
+                                        enum scenario_fault_kind kind)
+{
+    struct scenario_fault *entry = &variant->faults[variant->scenario.fault_count++];
+    uint32_t traits = scenario_fault_traits[kind];
+    *entry = (struct scenario_fault){
+        .kind = kind,
+        .when = when_of(variant, fault, 0),
+        .coordinator = traits & HITS_COORDINATOR ? variant->scenario.coordinator_count - 1 : 0,
+        .part = CAU_TURN_WHOLE,
+        .repair = {.law = LAW_FIXED, .a = traits & UNTIL_REPAIR ? fault->lasts : SIM_NEVER},
+        .lasts = traits & UNTIL_LASTS ? fault->lasts : SIM_NEVER};
+    if (traits & HITS_NODE) {
+        entry->nodes = &variant->base->indexes[fault->target];
+        entry->node_count = 1;
+    } else if (traits & HITS_SIDE) {
+        entry->sites = &variant->base->indexes[fault->target];
+        entry->site_count = 1;
+    }
+    return entry;
+}
+
+static bool has_witness_at_a_site(const struct scenario *scenario)
+{
+    return scenario->quorum.device != CAU_QUORUM_DEVICE_NONE &&
+           scenario->witness_site != CAU_NO_NODE;
+}
+
+static void add_site_power(struct verify_variant *variant, const struct verify_fault *fault)
+{
+    const struct verify_base *base = variant->base;
+    struct scenario_fault *entry = add_entry(variant, fault, FAULT_CRASH);
+    entry->nodes = &base->site_nodes[base->site_first[fault->target]];
+    entry->node_count = base->site_first[fault->target + 1] - base->site_first[fault->target];
+    if (has_witness_at_a_site(&base->scenario) && base->scenario.witness_site == fault->target) {
+        add_entry(variant, fault, FAULT_WITNESS_LOST);
+    }
+}
+
+static void add_successor(struct verify_variant *variant, const struct verify_fault *fault)
+{
+    static char names[VERIFY_FAULTS_MAX][sizeof "successor1"] = {"successor1", "successor2",
+                                                                 "successor3"};
+    uint32_t last = variant->scenario.coordinator_count - 1;
+    struct scenario_coordinator *next = &variant->coordinators[last + 1];
+    variant->scenario.coordinator_count++;
+    *next = variant->coordinators[last];
+    next->name = names[last];
+    next->when = when_of(variant, fault, fault->lasts);
+    next->start = next->when.at;
+    next->when.at = SIM_NEVER;
+    next->resumes = fault->detail == VERIFY_BY_JOURNAL;
+    next->predecessor = next->resumes ? last : CAU_NO_NODE;
+    if (!next->resumes) {
+        next->takeover = fault->detail == VERIFY_AT_ONCE ? CAU_TAKEOVER_NOW : CAU_TAKEOVER_EXPIRED;
+    }
+}
+
+static void add_stop(struct verify_variant *variant, const struct verify_fault *fault)
+{
+    struct scenario *s = &variant->scenario;
+    struct scenario_when when = when_of(variant, fault, 0);
+    sim_nsec at = when.at;
+    when.at = SIM_NEVER;
+    s->requests[s->request_count++] = (struct scenario_request){at, when, CAU_REQUEST_STOP};
+}
+
+static void change_update(struct verify_variant *variant, const struct verify_fault *fault)
+{
+    struct scenario *s = &variant->scenario;
+    if (s->updates == variant->base->scenario.updates) {
+        s->updates = sim_same(s->updates, s->update_count, sizeof *s->updates);
+    }
+    struct scenario_update *update = &s->updates[fault->target];
+    if (fault->kind == VERIFY_UPDATE_KILLS) {
+        update->fate = FATE_KILLS;
+    } else if (fault->kind == VERIFY_UPDATE_FAILS && fault->detail == 0) {
+        update->fate = FATE_FAILS;
+    } else if (fault->kind == VERIFY_UPDATE_FAILS) {
+        update->failures += fault->detail;
+    } else {
+        uint32_t *breaks = sim_zeroed(update->break_count + 1, sizeof *breaks), count = 0, slot = 0;
+        for (uint32_t i = 0; i < update->break_count; i++) {
+            breaks[count] = update->breaks[i];
+            count += update->breaks[i] != fault->detail;
+        }
+        breaks[count++] = fault->detail;
+        while (variant->breaks[slot] != NULL) {
+            slot++;
+        }
+        update->breaks = variant->breaks[slot] = breaks;
+        update->break_count = count;
+    }
+}
+
+static void add(struct verify_variant *variant, const struct verify_fault *fault)
+{
+    static const enum scenario_fault_kind plain[VERIFY_KINDS] = {
+        [VERIFY_CRASH] = FAULT_CRASH,
+        [VERIFY_HANG] = FAULT_HANG,
+        [VERIFY_ISOLATE] = FAULT_ISOLATE,
+        [VERIFY_DISK_FULL] = FAULT_DISK_FULL,
+        [VERIFY_NO_RETURN] = FAULT_NO_RETURN,
+        [VERIFY_SITE_LINK] = FAULT_PARTITION,
+        [VERIFY_WITNESS] = FAULT_WITNESS_LOST,
+        [VERIFY_COORDINATOR_DEATH] = FAULT_COORDINATOR_DEATH,
+        [VERIFY_COORDINATOR_CUT] = FAULT_COORDINATOR_CUT};
+    if (verify_kinds[fault->kind].cause == VERIFY_BY_UPDATE) {
+        change_update(variant, fault);
+    } else if (fault->kind == VERIFY_SITE_POWER) {
+        add_site_power(variant, fault);
+    } else if (fault->kind == VERIFY_STOP) {
+        add_stop(variant, fault);
+    } else {
+        add_entry(variant, fault, plain[fault->kind]);
+    }
+    if (fault->kind == VERIFY_COORDINATOR_DEATH && fault->detail != VERIFY_NOBODY) {
+        add_successor(variant, fault);
+    }
+}
+
+static uint32_t spare_count(const struct verify_variant *variant)
+{
+    return has_witness_at_a_site(&variant->scenario) ? 2 : 1;
+}
+
+/* Entries that never strike, from `first_spare` on and as the last request. */
+static void clear_spares(struct verify_variant *variant)
+{
+    struct scenario *s = &variant->scenario;
+    for (uint32_t i = 0; i < spare_count(variant); i++) {
+        variant->faults[variant->first_spare + i] = (struct scenario_fault){.when = never};
+    }
+    s->requests[s->request_count - 1] =
+        (struct scenario_request){SIM_NEVER, never, CAU_REQUEST_STOP};
+}
+
+void verify_variant_init(struct verify_variant *ret, const struct verify_base *base,
+                         const struct verify_placement *placement, enum verify_form form)
+{
+    struct scenario *s = &ret->scenario;
+    *ret = (struct verify_variant){.scenario = base->scenario,
+                                   .base = base,
+                                   .coordinators = {base->coordinator},
+                                   .anchored = form == VERIFY_BY_STATE};
+    s->faults = ret->faults;
+    s->coordinators = ret->coordinators;
+    s->requests = sim_zeroed(s->request_count + VERIFY_FAULTS_MAX, sizeof *s->requests);
+    for (uint32_t i = 0; i < s->request_count; i++) {
+        s->requests[i] = base->scenario.requests[i];
+    }
+    for (uint32_t i = 0; i < placement->count; i++) {
+        if (form != VERIFY_NO_RUN || !verify_kinds[placement->faults[i].kind].needs_run) {
+            add(ret, &placement->faults[i]);
+        }
+    }
+    if (form == VERIFY_NO_RUN) {
+        ret->coordinators[0].start = SIM_NEVER;
+    } else if (form == VERIFY_WITH_SPARE) {
+        ret->first_spare = s->fault_count;
+        s->fault_count += spare_count(ret);
+        s->request_count++;
+        clear_spares(ret);
+    }
+}
+
+void verify_variant_done(struct verify_variant *variant)
+{
+    if (variant->scenario.updates != variant->base->scenario.updates) {
+        free(variant->scenario.updates);
+    }
+    for (uint32_t i = 0; i < VERIFY_FAULTS_MAX; i++) {
+        free(variant->breaks[i]);
+    }
+    free(variant->scenario.requests);
+}
+
+bool verify_can_inject(const struct verify_fault *fault)
+{
+    return !verify_kinds[fault->kind].timeless &&
+           (fault->kind != VERIFY_COORDINATOR_DEATH || fault->detail == VERIFY_NOBODY);
+}
+
+void verify_variant_inject(struct verify_variant *variant, struct sim_world *world,
+                           const struct verify_fault *fault)
+{
+    struct scenario *s = &variant->scenario;
+    uint32_t faults = s->fault_count, requests = s->request_count;
+    clear_spares(variant);
+    s->fault_count = variant->first_spare;
+    s->request_count--;
+    add(variant, fault);
+    for (uint32_t i = variant->first_spare; i < s->fault_count; i++) {
+        sim_world_schedule_fault(world, i);
+    }
+    sim_world_schedule_request(world, requests - 1);
+    s->fault_count = faults;
+    s->request_count = requests;
+}

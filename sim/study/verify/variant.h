@@ -1,0 +1,58 @@
+/* Turns a placement into a scenario. A run of that scenario from its start defines what the
+ * placement does; runs from snapshots are only a faster way to the same result.
+ *
+ * These scenarios borrow most of their memory, so scenario_free must not get them. */
+#ifndef VERIFY_VARIANT_H
+#define VERIFY_VARIANT_H
+
+#include "sim/study/verify/fault.h"
+#include "sim/world/world.h"
+
+/* The user's scenario without anything that goes wrong: no faults, failure rates or stop requests,
+ * and one coordinator outside the cluster. */
+struct verify_base {
+    struct scenario scenario;
+    struct scenario_coordinator coordinator;
+    uint32_t *indexes;    /* 0, 1, 2, ...: lists of one node, site or service point into it */
+    uint32_t *site_nodes; /* the nodes, site by site */
+    uint32_t *site_first; /* by site, and one more: where its nodes begin */
+    bool removed_faults;  /* the user's scenario had some of the above */
+};
+
+void verify_base_init(struct verify_base *ret, const struct scenario *scenario);
+void verify_base_done(struct verify_base *base);
+
+/* A site that loses power takes its witness along: two entries. */
+#define VERIFY_ENTRIES_MAX (2 * VERIFY_FAULTS_MAX)
+
+/* Points into itself: do not move it. */
+struct verify_variant {
+    struct scenario scenario;
+    const struct verify_base *base;
+    struct scenario_fault faults[VERIFY_ENTRIES_MAX];
+    struct scenario_coordinator coordinators[VERIFY_FAULTS_MAX + 1];
+    uint32_t *breaks[VERIFY_FAULTS_MAX]; /* lists of services, malloc'd */
+    uint32_t first_spare;                /* of `faults` */
+    bool anchored;
+};
+
+enum verify_form {
+    VERIFY_BY_TIME,
+    VERIFY_BY_STATE,   /* faults follow node states, so that a testbed can play them too */
+    VERIFY_WITH_SPARE, /* by time, and with room for verify_variant_inject */
+    VERIFY_NO_RUN,     /* the same faults in a cluster that nobody updates */
+};
+
+void verify_variant_init(struct verify_variant *ret, const struct verify_base *base,
+                         const struct verify_placement *placement, enum verify_form form);
+void verify_variant_done(struct verify_variant *variant);
+
+/* Can it be added to a run that is under way? */
+bool verify_can_inject(const struct verify_fault *fault);
+
+/* Adds such a fault to a world of this variant, whose time is still before the fault's. It replaces
+ * the one that was injected before: only one such world may be in use at a time. */
+void verify_variant_inject(struct verify_variant *variant, struct sim_world *world,
+                           const struct verify_fault *fault);
+
+#endif
