@@ -257,6 +257,7 @@ static void new_attempt(struct cau_core *core, struct cau_node *node)
     node->drains_first = false;
     node->pre_done = false;
     node->installed_any = false;
+    node->touched = false;
     node->restart_pending = false;
     node->unsure = false;
     node->restart_wanted =

@@ -71,6 +71,8 @@ void cau_out_storage(struct cau_core *core, struct cau_node *node, struct cau_ac
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
     } else if (core->degraded_count == 0 || core->now >= node->limit) {
         cau_node_enter(core, node, CAU_NODE_SUSPENDING, CAU_WHY_NONE, ret);
+    } else if (!cau_rest_too_late(core, node, ret)) {
+        node->limit = cau_msec_min(node->limit, cau_rest_deadline(core, node));
     }
 }
 
@@ -100,15 +102,7 @@ static bool lets_others_first(struct cau_core *core, struct cau_node *node)
 
 static void suspend(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (lets_others_first(core, node)) {
-        return;
-    }
-    if (!node->suspended && !node->installed_any && node->error == CAU_WHY_NONE &&
-        cau_rest_is_due(core)) {
-        if (!cau_service_refused_again(core, node, ret)) {
-            node->error = CAU_WHY_WINDOW_CLOSED; /* it was held up, and is untouched [SPEC 2.10] */
-            cau_node_wind_down(core, node, ret);
-        }
+    if (lets_others_first(core, node) || cau_rest_too_late(core, node, ret)) {
         return;
     }
     if (!cau_node_barrier(core, node, cau_guard_suspend, CAU_INTENT_SUSPEND, ret)) {
@@ -309,6 +303,9 @@ void cau_out_restart(struct cau_core *core, struct cau_node *node, struct cau_ac
                 ret);
             return;
         }
+        if (cau_rest_too_late(core, node, ret)) {
+            return;
+        }
         if (!cau_node_barrier(core, node, cau_guard_restart, CAU_INTENT_RESTART, ret)) {
             if (cau_node_out_of_patience(core, node) ||
                 (node->barrier == CAU_BARRIER_SHUT &&
@@ -323,7 +320,7 @@ void cau_out_restart(struct cau_core *core, struct cau_node *node, struct cau_ac
         action->mode = core->plan.policy.restart;
         node->op = action->id;
         node->boot_before = node->facts.boot_id;
-        node->restart_given = true;
+        node->restart_given = node->touched = true;
         node->restarted = false;
         node->boot = CAU_BOOT_UNKNOWN;
         node->soft = CAU_SOFT_UNKNOWN;

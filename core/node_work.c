@@ -372,6 +372,9 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
         pass_done(core, node, ret);
         return;
     }
+    if (cau_rest_too_late(core, node, ret)) {
+        return;
+    }
     bool stops_stack = cau_install_stops_stack(core, node);
     if (stops_stack && !node->suspended && !node->was_standby) { /* it was to install live */
         node->drains_first = true;
@@ -391,7 +394,7 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
     node->stack_stopped = stops_stack;
     node->op = action->id;
     node->boot_before = node->facts.boot_id;
-    node->begun = true;
+    node->begun = node->touched = true;
 }
 
 static void installed(struct cau_core *core, struct cau_node *node, const struct cau_result *result,

@@ -3,6 +3,7 @@
  *   Updating ─► Resting: store the report, free the lock, leave the progress ─► Locking
  *
  * It goes on as a successor would: it looks, scans afresh and decides. */
+#include "core/service.h"
 #include "core/state.h"
 
 /* The first moment from `earliest` on at which `length` fits into a window; CAU_NEVER: there is
@@ -28,9 +29,36 @@ cau_msec cau_rest_room(const struct cau_core *core, const struct cau_node *node)
     return room_for(core, cau_msec_max(core->now, node->deferred_until), turn);
 }
 
-bool cau_rest_is_due(const struct cau_core *core)
+/* The end of the latest window that has opened, or 0. */
+static cau_msec window_end(const struct cau_core *core)
 {
-    return room_for(core, core->now, 0) > core->now;
+    cau_msec end = 0;
+    for (uint32_t i = 0; i < core->plan.window_count && core->plan.windows[i].opens <= core->now;
+         i++) {
+        end = core->plan.windows[i].closes;
+    }
+    return end;
+}
+
+cau_msec cau_rest_deadline(const struct cau_core *core, const struct cau_node *node)
+{
+    if (node->suspended || node->touched) {
+        return CAU_NEVER;
+    }
+    return core->plan.window_count > 0 ? window_end(core) : CAU_NEVER;
+}
+
+bool cau_rest_too_late(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (core->now < cau_rest_deadline(core, node)) {
+        return false;
+    }
+    if (!cau_service_refused_again(core, node, ret)) {
+        node->scanned &= node->error == CAU_WHY_NONE; /* what failed is tried again */
+        node->error = CAU_WHY_WINDOW_CLOSED;
+        cau_node_wind_down(core, node, ret);
+    }
+    return true;
 }
 
 static void enter(struct cau_core *core, cau_msec until)
@@ -105,17 +133,6 @@ void cau_rest_advance(struct cau_core *core, struct cau_actions *ret)
 
 /* A prime, so that windows which are whole days or hours apart get different tags. */
 #define WINDOW_TAGS 251
-
-/* The end of the latest window that has opened, or 0. */
-static cau_msec window_end(const struct cau_core *core)
-{
-    cau_msec end = 0;
-    for (uint32_t i = 0; i < core->plan.window_count && core->plan.windows[i].opens <= core->now;
-         i++) {
-        end = core->plan.windows[i].closes;
-    }
-    return end;
-}
 
 static uint8_t window_tag(const struct cau_core *core)
 {

@@ -144,7 +144,8 @@ struct cau_node {
     bool refused_at_close; /* a window has closed on such a refusal */
     uint8_t held_by;       /* enum cau_reason: GateClosed or NotNow, while not_now_since is set */
     bool gates_owed;       /* it is back in service, and deferred until the gates open */
-    uint8_t reserved[5];
+    bool touched;          /* in this attempt an installation or a restart was begun */
+    uint8_t reserved[4];
 };
 
 enum cau_lock_step {
@@ -552,8 +553,9 @@ void cau_defer_count(struct cau_core *core); /* as a rest begins */
 /* ---- rest.c: windows and rests ---- */
 /* From when on the node's turn fits into a window: now, later, or CAU_NEVER. */
 cau_msec cau_rest_room(const struct cau_core *core, const struct cau_node *node);
-/* Is no window open? */
-bool cau_rest_is_due(const struct cau_core *core);
+/* Until when work on the node may begin. From then on cau_rest_too_late() puts it off. */
+cau_msec cau_rest_deadline(const struct cau_core *core, const struct cau_node *node);
+bool cau_rest_too_late(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 /* Lets a new run wait for its first window. False: it need not. */
 bool cau_rest_first(struct cau_core *core);
 /* Unless something is still under way. */

@@ -471,6 +471,7 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
         bool counted = node->restart_given;
         bool unknown = there && facts->boot_id == 0;
         node->restart_given = !there || unknown || facts->boot_id != node->boot_before;
+        node->touched |= node->restart_given || was_changed(core, node);
         node->restarts += (uint32_t)node->restart_given - (uint32_t)counted;
         if (node->restart_given) { /* else it is given again, only for the same boot */
             node->limit = cau_msec_add(core->now, core->plan.policy.reboot_timeout_ms);

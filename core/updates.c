@@ -149,6 +149,7 @@ static bool take_known(struct cau_core *core, struct cau_node *node, struct row_
     }
     row->outcome = update->outcome;
     row->tried = false;
+    node->touched |= node->unsure;
     row->feature |= update->feature_set;
     node->renewed |= node->unsure && row->feature && update->outcome == CAU_UPDATE_SUCCEEDED;
     cau_emit_update(core, ret, node, update, plugin, CAU_REC_UPDATE_INSTALL_RESULT);
