@@ -47,12 +47,13 @@ void cau_node_put_off(struct cau_core *core, struct cau_node *node, uint8_t why,
     cau_node_enter(core, node, CAU_NODE_WAITING, why, ret);
 }
 
-/* By the end of a window [SPEC 2.10], or by a refused drain that may pass later [SPEC 9.2]. */
+/* By a window or begin_until [SPEC 2.10, 2.5], or a refused drain that may pass [SPEC 9.2]. */
 bool cau_node_was_put_off(const struct cau_node *node)
 {
     bool refused =
         node->error >= CAU_WHY_SERVICE_WOULD_STOP && node->error <= CAU_WHY_REPLICA_BEHIND;
-    return node->error == CAU_WHY_WINDOW_CLOSED || (refused && !node->final);
+    return node->error == CAU_WHY_WINDOW_CLOSED || node->error == CAU_WHY_BEGIN_UNTIL ||
+           (refused && !node->final);
 }
 
 void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)

@@ -45,7 +45,8 @@ cau_msec cau_rest_deadline(const struct cau_core *core, const struct cau_node *n
     if (node->suspended || node->touched) {
         return CAU_NEVER;
     }
-    return core->plan.window_count > 0 ? window_end(core) : CAU_NEVER;
+    cau_msec closes = core->plan.window_count > 0 ? window_end(core) : CAU_NEVER;
+    return cau_msec_min(closes, cau_begin_until(core));
 }
 
 bool cau_rest_too_late(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
@@ -55,7 +56,8 @@ bool cau_rest_too_late(struct cau_core *core, struct cau_node *node, struct cau_
     }
     if (!cau_service_refused_again(core, node, ret)) {
         node->scanned &= node->error == CAU_WHY_NONE; /* what failed is tried again */
-        node->error = CAU_WHY_WINDOW_CLOSED;
+        node->error =
+            core->now < cau_begin_until(core) ? CAU_WHY_WINDOW_CLOSED : CAU_WHY_BEGIN_UNTIL;
         cau_node_wind_down(core, node, ret);
     }
     return true;
