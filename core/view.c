@@ -86,6 +86,24 @@ static void take_request(struct cau_core *core, const struct cau_request *reques
     }
 }
 
+/* Has every member of the last view left or booted since? Then nobody was there to report the loss
+ * of quorum [SPEC 3.3]. */
+static bool no_member_survived(const struct cau_core *core, const struct cau_view *view)
+{
+    uint32_t gone = 0, members = 0;
+    for (uint32_t i = 0; i < view->node_count; i++) {
+        const struct cau_node_facts *now = &view->nodes[i];
+        assert(now->node < core->plan.node_count);
+        const struct cau_node_facts *before = &cau_node_at(core, now->node)->facts;
+        bool booted = now->boot_id != 0 && before->boot_id != 0 && now->boot_id != before->boot_id;
+        gone += before->member && (!now->member || booted);
+    }
+    for (uint32_t i = 0; gone > 0 && members <= gone && i < core->plan.node_count; i++) {
+        members += cau_node_at(core, i)->facts.member;
+    }
+    return gone > 0 && gone == members;
+}
+
 void cau_take_view(struct cau_core *core, const struct cau_view *view)
 {
     core->observer_count = view->observer_count;
@@ -107,6 +125,9 @@ void cau_take_view(struct cau_core *core, const struct cau_view *view)
     core->cluster_maintenance = view->cluster_maintenance;
     if (view->whole && core->recover_at != CAU_NEVER && core->view_at >= core->recover_at) {
         core->recover_at = 0; /* seen */
+    }
+    if (cau_lock_held(core) && core->plan.node_count > 1 && no_member_survived(core, view)) {
+        core->notes |= CAU_NOTE_QUORUM_LOST;
     }
     for (uint32_t i = 0; i < view->node_count; i++) {
         take_node(core, &view->nodes[i]);
