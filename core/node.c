@@ -366,6 +366,9 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
     case CAU_NODE_PRE_SCRIPT:
     case CAU_NODE_WAITING_FOR_STORAGE:
     case CAU_NODE_SUSPENDING:
+        if (cau_out_recall(core, node, ret)) {
+            return;
+        }
         if (node->gates_owed) { /* as at the gates: judged by what was done */
             node->attempt++;
             cau_node_end_attempt(core, node, ret);

@@ -194,7 +194,7 @@ void cau_out_suspend(struct cau_core *core, struct cau_node *node, struct cau_ac
         if (is_drained(core, node)) {
             drained(core, node, ret);
         } else if (never_arrived(core, node, node->facts.standby == CAU_STANDBY_OURS)) {
-            suspend(core, node, ret);
+            cau_touch(core, node);
         }
         return;
     case CAU_PHASE_PROOF:
@@ -209,6 +209,20 @@ void cau_out_suspend(struct cau_core *core, struct cau_node *node, struct cau_ac
         }
         return;
     }
+}
+
+/* After a stop: true while a suspend is on its way. A resume could overtake it, and a view from
+ * before its effect would pass for the proof of that resume [SPEC 3.5]. */
+bool cau_out_recall(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (node->state != CAU_NODE_SUSPENDING || node->facts.standby == CAU_STANDBY_OURS) {
+        return false;
+    }
+    if (node->op != 0 && !node->stopped) {
+        cau_emit_cancel(core, ret, cau_index(core, node), node->op);
+        node->stopped = true;
+    }
+    return node->op != 0 || (node->phase == CAU_PHASE_PROOF && core->view_at < node->barrier_at);
 }
 
 /* This suspend changed nothing: the node is out only if an earlier one may have reached it. */
@@ -242,7 +256,7 @@ static void storage_refuses(struct cau_core *core, struct cau_node *node, struct
 static void suspend_result(struct cau_core *core, struct cau_node *node,
                            const struct cau_result *result, struct cau_actions *ret)
 {
-    switch ((enum cau_result_code)result->code) {
+    switch ((enum cau_result_code)(node->stopped ? CAU_RC_UNKNOWN : result->code)) {
     case CAU_RC_OK:
     case CAU_RC_UNKNOWN: /* it may have happened: look */
         wait_for_proof(core, node, ret);

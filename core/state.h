@@ -505,6 +505,7 @@ void cau_work_result(struct cau_core *core, struct cau_node *node, const struct 
                      struct cau_actions *ret);
 void cau_out_storage(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_out_suspend(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+bool cau_out_recall(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_out_restart(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_out_verify(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_out_resume(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
