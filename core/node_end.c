@@ -91,6 +91,15 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
     cau_node_finish(core, node, classify(core, node), why, ret);
 }
 
+/* A restart that only the policy asks for is not owed to the next run. */
+static bool owes_restart(const struct cau_core *core, const struct cau_node *node)
+{
+    bool off = node->lost || node->fenced; /* who is gone for it, or was switched off, has had it */
+    bool needed = core->plan.policy.pause != CAU_PAUSE_DRAIN_AND_REBOOT || node->restart_required ||
+                  node->facts.restart_needed;
+    return !off && needed && (node->restart_pending || node->restart_wanted);
+}
+
 static void emit_result(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     bool retryable;
@@ -106,8 +115,7 @@ static void emit_result(struct cau_core *core, struct cau_node *node, struct cau
     if (node->suspended_at != CAU_NEVER) { /* and it is still out */
         record->suspended_ms += core->now - node->suspended_at;
     }
-    bool off = node->lost || node->fenced; /* who is gone for it, or was switched off, has had it */
-    record->restart_pending = !off && (node->restart_pending || node->restart_wanted);
+    record->restart_pending = owes_restart(core, node);
     record->left_suspended = node->left;
     record->details_missing = node->details_missing;
     record->boot = node->boot;

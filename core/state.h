@@ -145,7 +145,8 @@ struct cau_node {
     uint8_t held_by;       /* enum cau_reason: GateClosed or NotNow, while not_now_since is set */
     bool gates_owed;       /* it is back in service, and deferred until the gates open */
     bool touched;          /* in this attempt an installation or a restart was begun */
-    uint8_t reserved[4];
+    bool restart_required; /* by an update that was installed on this boot */
+    uint8_t reserved[3];
 };
 
 enum cau_lock_step {

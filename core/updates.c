@@ -225,6 +225,7 @@ void cau_take_outcomes(struct cau_core *core, struct cau_node *node, uint8_t plu
         if (!staging) {
             row->tried = false;
             node->restart_wanted |= update->restart_required;
+            node->restart_required |= update->restart_required;
         }
     }
 }
