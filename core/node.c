@@ -351,8 +351,8 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
         }
         break;
     case CAU_NODE_RESCANNING:
-        if (node->unsure) {
-            return; /* its installer may be at it still: waited for, and then judged */
+        if (node->unsure || node->error == CAU_WHY_NONE) {
+            return; /* its installer may be at it still, or more may be offered: the scan tells */
         }
         break;
     case CAU_NODE_POST_GATE:

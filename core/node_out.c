@@ -405,7 +405,7 @@ void cau_out_verify(struct cau_core *core, struct cau_node *node, struct cau_act
         cau_run_stop(core, CAU_WHY_KERNEL_FAILED);
     }
     if (cau_stopping(core)) {
-        cau_node_wind_down(core, node, ret);
+        cau_work_confirm(core, node, ret);
     } else if (core->plan.policy.separate_reboots && node->plugin < core->plan.plugin_count) {
         cau_node_enter(core, node, CAU_NODE_INSTALLING, CAU_WHY_NONE, ret);
     } else {

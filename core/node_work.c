@@ -102,6 +102,16 @@ void cau_work_begin_scan(struct cau_core *core, struct cau_node *node, struct ca
                    CAU_WHY_NONE, ret);
 }
 
+/* After a stop: a node succeeds only if a scan shows that nothing is left [SPEC 3.5]. */
+void cau_work_confirm(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (node->error == CAU_WHY_NONE && !node->stopped && !node->restart_pending) {
+        cau_work_begin_scan(core, node, ret);
+    } else {
+        cau_node_wind_down(core, node, ret);
+    }
+}
+
 /* Begins the same operation for each plug-in that has something to do, all at once or one by one.
  * True when all have ended. */
 static bool for_plugins(struct cau_core *core, struct cau_node *node, uint8_t kind,
@@ -145,6 +155,7 @@ static void rescanned(struct cau_core *core, struct cau_node *node, struct cau_a
 {
     bool owed = node->facts.restart_needed;
     if (!node->unsure) {
+        node->stopped |= cau_work_left(core, node);
         cau_node_wind_down(core, node, ret);
     } else if (node->phase != CAU_PHASE_PROOF) {
         node->phase = CAU_PHASE_PROOF;
@@ -199,10 +210,26 @@ static bool waits_for_installer(struct cau_core *core, struct cau_node *node,
     return true;
 }
 
+/* A stop waits only so long for a scan that merely confirms a success. */
+static void limit_confirmation(struct cau_core *core, struct cau_node *node,
+                               struct cau_actions *ret)
+{
+    if (!cau_stopping(core) || node->unsure || node->state != CAU_NODE_RESCANNING) {
+        return;
+    }
+    node->limit = cau_msec_min(node->limit, node->since + CAU_PROOF_MS);
+    if (core->now >= node->limit) {
+        cau_node_fail_attempt(core, node, (enum cau_reason)core->stop_why, ret);
+    }
+}
+
 void cau_work_scan(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (lost_while_preparing(core, node, ret) || waits_for_installer(core, node, ret) ||
-        !for_plugins(core, node, CAU_ACT_SCAN, core->plan.policy.scan_limit_ms, ret)) {
+    if (lost_while_preparing(core, node, ret) || waits_for_installer(core, node, ret)) {
+        return;
+    }
+    if (!for_plugins(core, node, CAU_ACT_SCAN, core->plan.policy.scan_limit_ms, ret)) {
+        limit_confirmation(core, node, ret);
         return;
     }
     if (node->error == CAU_WHY_TOO_MANY_UPDATES) {
@@ -430,7 +457,7 @@ static void installed(struct cau_core *core, struct cau_node *node, const struct
     } else if (node->stopped) {               /* it may have come to its end all the same */
         node->stopped = cau_work_left(core, node);
         node->restart_pending |= node->restart_wanted;
-        cau_node_wind_down(core, node, ret);
+        cau_work_confirm(core, node, ret);
     } else if (core->plan.policy.separate_reboots && node->restart_wanted) {
         restart(core, node, ret);
     }
