@@ -282,7 +282,7 @@ static bool is_let_in(const struct sim_world *w, uint32_t node)
             return true;
         }
     }
-    return !anybody;
+    return !anybody || mine == 0; /* an unknown set bars nobody [SPEC 5.8] */
 }
 
 void sim_power_join(struct sim_world *w, uint32_t node)
