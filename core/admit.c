@@ -90,6 +90,15 @@ static bool may_wait(struct cau_core *core, struct cau_node *node, struct cau_ac
     return false;
 }
 
+/* Others used up the window before the node could be asked again: it is not lost to "not now". */
+static void forget_not_now(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (node->not_now_since != CAU_NEVER) {
+        node->not_now_since = CAU_NEVER;
+        cau_node_unblock(core, node, ret);
+    }
+}
+
 /* The first node that needs a rest of the run keeps all behind it waiting, so that the order holds.
  * Only a node that is out of service already goes on regardless, and one that was told "not now"
  * neither keeps others waiting nor waits for them. */
@@ -122,6 +131,9 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
         bool taken_out = !cau_work_none(core, node); /* [SPEC 2.2] */
         bool leaves = taken_out && !node->suspended && !node->dropped;
         cau_msec from = leaves ? cau_rest_room(core, node) : core->now;
+        if (from > core->now && node->deferred_until == 0) {
+            forget_not_now(core, node, ret);
+        }
         if (from == CAU_NEVER) {
             leave_out(core, node, CAU_WHY_NO_WINDOW, ret);
         } else if (taken_out && from >= cau_begin_until(core)) {

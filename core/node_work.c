@@ -481,7 +481,7 @@ void cau_work_put_off(struct cau_core *core, struct cau_node *node, enum cau_rea
     }
     node->attempt--;
     cau_node_put_off(core, node, (uint8_t)why, ret);
-    node->limit = core->now < end ? cau_msec_min(end, core->now + CAU_NOT_NOW_MS) : CAU_NEVER;
+    node->limit = core->now < end ? cau_defer_next_try(core, node, end) : CAU_NEVER;
 }
 
 void cau_work_result(struct cau_core *core, struct cau_node *node, const struct cau_result *result,

@@ -136,6 +136,9 @@ void cau_rest_advance(struct cau_core *core, struct cau_actions *ret)
 /* A prime, so that windows which are whole days or hours apart get different tags. */
 #define WINDOW_TAGS 251
 
+/* The last try comes this long before the node's turn no longer fits: a real timer fires late. */
+#define LAST_TRY_MS 2000
+
 static uint8_t window_tag(const struct cau_core *core)
 {
     return (uint8_t)(window_end(core) / 60000 % WINDOW_TAGS);
@@ -164,6 +167,22 @@ bool cau_defer(struct cau_core *core, struct cau_node *node)
         return false;
     }
     return true;
+}
+
+cau_msec cau_defer_next_try(struct cau_core *core, struct cau_node *node, cau_msec end)
+{
+    cau_msec at = cau_msec_min(end, core->now + CAU_NOT_NOW_MS);
+    cau_msec turn = cau_plan_node_at(core, cau_index(core, node))->turn_ms;
+    if (core->plan.window_count == 0 || node->suspended || cau_work_none(core, node) ||
+        room_for(core, at + LAST_TRY_MS, turn) == at + LAST_TRY_MS) {
+        return at;
+    }
+    cau_msec last = window_end(core) - turn - LAST_TRY_MS;
+    if (core->now < last) {
+        return cau_msec_min(at, last);
+    }
+    node->deferred_until = cau_msec_max(window_end(core), core->now);
+    return CAU_NEVER;
 }
 
 bool cau_defer_after(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)

@@ -549,6 +549,8 @@ bool cau_defer_allowed(const struct cau_core *core); /* may the run lose the lat
 /* Each defers the node if it may, before it leaves or after it is back, and says whether it did. */
 bool cau_defer(struct cau_core *core, struct cau_node *node);
 bool cau_defer_after(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+/* When to ask again after "not now", by `end`. CAU_NEVER: the window has no room for that. */
+cau_msec cau_defer_next_try(struct cau_core *core, struct cau_node *node, cau_msec end);
 /* Asks the gates that are owed. Returns when the next of the others are due, or CAU_NEVER. */
 cau_msec cau_defer_admit(struct cau_core *core, struct cau_actions *ret);
 void cau_defer_count(struct cau_core *core); /* as a rest begins */
