@@ -324,6 +324,20 @@ static void tell_fault(struct cau_core *core, struct cau_node *node, struct cau_
     }
 }
 
+/* True while a suspend is on its way: a resume could overtake it [SPEC 3.5]. */
+static bool recall_suspend(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (node->state != CAU_NODE_SUSPENDING || node->op == 0 ||
+        node->facts.standby == CAU_STANDBY_OURS) {
+        return false;
+    }
+    if (!node->stopped) {
+        cau_emit_cancel(core, ret, cau_index(core, node), node->op);
+        node->stopped = true;
+    }
+    return true;
+}
+
 /* A stop, or the failed-node limit: what is under way is brought to a safe end [SPEC 3.5]. */
 void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
@@ -366,7 +380,7 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
     case CAU_NODE_PRE_SCRIPT:
     case CAU_NODE_WAITING_FOR_STORAGE:
     case CAU_NODE_SUSPENDING:
-        if (cau_out_recall(core, node, ret)) {
+        if (recall_suspend(core, node, ret)) {
             return;
         }
         if (node->gates_owed) { /* as at the gates: judged by what was done */

@@ -211,20 +211,6 @@ void cau_out_suspend(struct cau_core *core, struct cau_node *node, struct cau_ac
     }
 }
 
-/* After a stop: true while a suspend is on its way. A resume could overtake it, and a view from
- * before its effect would pass for the proof of that resume [SPEC 3.5]. */
-bool cau_out_recall(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
-{
-    if (node->state != CAU_NODE_SUSPENDING || node->facts.standby == CAU_STANDBY_OURS) {
-        return false;
-    }
-    if (node->op != 0 && !node->stopped) {
-        cau_emit_cancel(core, ret, cau_index(core, node), node->op);
-        node->stopped = true;
-    }
-    return node->op != 0 || (node->phase == CAU_PHASE_PROOF && core->view_at < node->barrier_at);
-}
-
 /* This suspend changed nothing: the node is out only if an earlier one may have reached it. */
 static void take_back(struct cau_node *node)
 {
@@ -422,6 +408,8 @@ static void resume(struct cau_core *core, struct cau_node *node, struct cau_acti
         action->mode = node->left ? CAU_FAILBACK_NONE : CAU_FAILBACK_LATER;
         node->failback_due = node->facts.roles_away > 0 || node->facts.standby != CAU_STANDBY_OURS;
     }
+    /* A view from before the effect of a recalled suspend must not pass for the proof. */
+    node->unheard = node->stopped && node->facts.standby != CAU_STANDBY_OURS;
     sent(core, node, action->id);
 }
 
@@ -461,7 +449,8 @@ static void advance_resume(struct cau_core *core, struct cau_node *node, struct 
     bool waits_for_roles = policy->failback == CAU_FAILBACK_IMMEDIATE;
     switch ((enum cau_phase)node->phase) {
     case CAU_PHASE_SENT:
-        if (is_back(core, node) &&
+        node->unheard &= node->facts.standby != CAU_STANDBY_OURS;
+        if (!node->unheard && is_back(core, node) &&
             (node->facts.roles_away == 0 || policy->failback == CAU_FAILBACK_KEEP_PROMOTED)) {
             cau_return_begin(core, node, ret);
         } else if (never_arrived(core, node,

@@ -118,7 +118,7 @@ struct cau_node {
     uint8_t left_tries;
     uint8_t plugins_broken; /* bit per plug-in whose scan or staging threw in this attempt */
     bool unsure;            /* an installation's end was never heard of: is a restart owed? */
-    bool unheard;           /* a resume's result was not OK: a view tells */
+    bool unheard;           /* a resume's result is awaited, or was not OK: a view tells */
     bool renewed;           /* a new feature set is installed and not yet in effect */
     bool restart_owed;      /* it had installed updates before the run that want a restart */
     bool taken;             /* it was out when its coordinator was lost: what now? */
@@ -507,7 +507,6 @@ void cau_work_result(struct cau_core *core, struct cau_node *node, const struct 
                      struct cau_actions *ret);
 void cau_out_storage(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_out_suspend(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
-bool cau_out_recall(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_out_restart(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_out_verify(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_out_resume(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
