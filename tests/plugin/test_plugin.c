@@ -512,6 +512,11 @@ static void test_texts(void)
     char *words = plugin_words(said, sizeof(said) - 1, 100, false);
     CU_ASSERT_STRING_EQUAL(words, "one two; ?[1mthree?");
     free(words);
+    for (int head = 0; head <= 1; head++) { /* the limit is that of the result */
+        words = plugin_words("a\nb\nc\nd", 7, 7, head);
+        CU_ASSERT_STRING_EQUAL(words, head ? "a; b; c" : "b; c; d");
+        free(words);
+    }
 }
 
 static const struct unit_test tests[] = {

@@ -145,6 +145,9 @@ char *plugin_words(const char *text, size_t size, size_t max, bool head)
         }
         at += one > 0 ? one : 1;
     }
+    if (words.size > max) { /* each line break has become two bytes */
+        return plugin_words(words.data, words.size, max, head);
+    }
     return cau_text_take(&words);
 }
 
