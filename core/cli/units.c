@@ -213,7 +213,7 @@ static int read_clock(const char *text, int64_t *ret_ns)
 
 static int read_parts(const char *text, int64_t *ret_ns)
 {
-    const struct unit *last = times - 1;
+    const struct unit *last = NULL;
     uint64_t total = 0;
 
     if (!*text) {
@@ -231,7 +231,7 @@ static int read_parts(const char *text, int64_t *ret_ns)
             p++;
         }
         const struct unit *unit = find_time(name, (size_t)(p - name));
-        if (!unit || unit <= last || (number.scale > 1 && *skip_blanks(p))) {
+        if (!unit || (last && unit <= last) || (number.scale > 1 && *skip_blanks(p))) {
             return -EINVAL;
         }
         if (multiply(number, unit->factor, (uint64_t)SPAN_MAX - total, &part) < 0) {
