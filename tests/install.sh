@@ -1,14 +1,16 @@
 #!/bin/sh
-# install.sh build|test|lint - installs what is missing of tests/packages.txt (build: what the program
-# needs; test: the tests besides; lint: all of it), as root or through sudo, and nothing when nothing is missing.
+# install.sh build|test|lint|fuzz - installs what is missing of tests/packages.txt (build: what the program needs;
+# test: the tests besides; lint: the linters too; fuzz: the program and the fuzzers), as root or through sudo, and
+# nothing when nothing is missing.
 set -eu
 list=$(cd "$(dirname "$0")" && pwd)/packages.txt
 case ${1-} in
 build) kinds=build ;;
 test) kinds="build test" ;;
 lint) kinds="build test lint" ;;
+fuzz) kinds="build fuzz" ;;
 *)
-    echo "usage: install.sh build|test|lint" >&2
+    echo "usage: install.sh build|test|lint|fuzz" >&2
     exit 64
     ;;
 esac

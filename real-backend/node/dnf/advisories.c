@@ -76,33 +76,33 @@ static const char *unpacker(const char *path)
     return NULL;
 }
 
-static void read_file(struct reader *reader, const char *path, const char *command)
+void dnf_read_updateinfo(const char *path, const struct rpm_list *installed, struct rpm_list *ret)
 {
+    const char *command = unpacker(path);
+    if (command == NULL) {
+        return;
+    }
+    struct reader reader = {.installed = installed, .fixes = ret};
     PKG_WORDS argv = {0};
     pkg_words_of(&argv, command);
     pkg_words_say(&argv, "%s", path);
-    NODE_TOOL tool = {.argv = (const char *const *)argv.list, .line = on_line, .ctx = reader};
-    cau_text_clear(&reader->update);
+    NODE_TOOL tool = {.argv = (const char *const *)argv.list, .line = on_line, .ctx = &reader};
+    cau_text_init(&reader.update);
     if (node_tool_run(&tool) != 0 || tool.status != 0) {
         plugin_say_note("source",
                         "cannot tell which advisories ask for a restart: %s is missing, or cannot "
                         "read %s",
                         argv.list[0], path);
     }
+    cau_text_done(&reader.update);
 }
 
 bool dnf_restart_fixes(struct rpm_task *task, struct rpm_list *ret)
 {
-    struct reader reader = {.installed = &task->state.installed, .fixes = ret};
     CAU_AT_END(globfree) glob_t files = {0};
-    cau_text_init(&reader.update);
     glob(DNF_CACHE "/*/repodata/*updateinfo*.xml*", 0, NULL, &files);
     for (size_t i = 0; i < files.gl_pathc; i++) {
-        const char *command = unpacker(files.gl_pathv[i]);
-        if (command != NULL) {
-            read_file(&reader, files.gl_pathv[i], command);
-        }
+        dnf_read_updateinfo(files.gl_pathv[i], &task->state.installed, ret);
     }
-    cau_text_done(&reader.update);
     return true;
 }

@@ -10,4 +10,7 @@
 /* Adds the versions that such advisories name of packages that are installed in an older one. */
 bool dnf_restart_fixes(struct rpm_task *task, struct rpm_list *ret);
 
+/* The same for one file, whose ending says how it is compressed. */
+void dnf_read_updateinfo(const char *path, const struct rpm_list *installed, struct rpm_list *ret);
+
 #endif

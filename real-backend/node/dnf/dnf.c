@@ -83,13 +83,14 @@ static struct rpm_list *section(struct rpm_plan *plan, const char *line, size_t 
     return NULL;
 }
 
-/* "6.1" and "k"; bytes have no unit. */
+/* "6.1" and "k"; bytes have no unit. 0: it is no size. */
 static uint64_t bytes_of(const char *number, const char *unit)
 {
     static const char units[] = "kMGT";
     const char *found = unit == NULL ? NULL : strchr(units, *unit);
     uint64_t factor = found == NULL ? 1 : UINT64_C(1024) << 10 * (found - units);
-    return (uint64_t)(strtod(number, NULL) * (double)factor);
+    double bytes = strtod(number, NULL) * (double)factor;
+    return bytes >= 0 && bytes < (double)INT64_MAX ? (uint64_t)bytes : 0;
 }
 
 /* A row goes on in the next line where a column is too narrow. */
@@ -282,7 +283,7 @@ static char *restart(struct rpm_task *task)
     return pkg_services_reason(&services);
 }
 
-static const struct rpm_manager manager = {
+const struct rpm_manager dnf_manager = {
     .name = "dnf",
     .locked = LOCKED,
     .progress = "  [IRU]*ing *: *",
@@ -304,7 +305,7 @@ static void answer(const struct plugin_request *request)
     if (strcmp(wire_text(program), "/usr/bin/dnf5") == 0) {
         plugin_say_failed(ENOTSUP, "this node has dnf 5, and Caucus works with dnf 4 only");
     } else {
-        rpm_answer(&manager, request);
+        rpm_answer(&dnf_manager, request);
     }
 }
 

@@ -112,6 +112,8 @@ struct rpm_task {
     int32_t error;          /* likewise */
 };
 
+void rpm_task_clear(struct rpm_task *task);
+
 /* Runs a tool to its end, and again for as long as LockWait if it finds a lock held. */
 void rpm_call(struct rpm_task *task, const struct pkg_words *argv);
 
@@ -186,6 +188,8 @@ struct rpm_manager {
     /* Why the node needs a restart, malloc'd, or NULL. */
     char *(*restart)(struct rpm_task *task);
 };
+
+extern const struct rpm_manager dnf_manager, zypper_manager;
 
 /* ---- the plug-in ---- */
 

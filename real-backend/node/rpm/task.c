@@ -175,6 +175,22 @@ static void answer_restart(struct rpm_task *task)
     pkg_answer_restart(task->request, reason);
 }
 
+void rpm_task_clear(struct rpm_task *task)
+{
+    pkg_options_clear(&task->options);
+    pkg_words_done(&task->frozen);
+    pkg_words_done(&task->unlicensed);
+    pkg_words_done(&task->advisories);
+    pkg_words_done(&task->severities);
+    pkg_words_done(&task->dead);
+    pkg_words_done(&task->alive);
+    rpm_state_done(&task->state);
+    cau_text_done(&task->output);
+    free(task->errors);
+    free(task->why);
+    free(task->log);
+}
+
 void rpm_answer(const struct rpm_manager *manager, const struct plugin_request *request)
 {
     static void (*const answers[PLUGIN_VERBS])(struct rpm_task *) = {[PLUGIN_SCAN] = rpm_scan,
@@ -190,16 +206,5 @@ void rpm_answer(const struct rpm_manager *manager, const struct plugin_request *
         (request->verb == PLUGIN_PROBE || pkg_is_root(manager->name))) {
         (pkg_is_restart_request(request) ? answer_restart : answers[request->verb])(&task);
     }
-    pkg_options_clear(&task.options);
-    pkg_words_done(&task.frozen);
-    pkg_words_done(&task.unlicensed);
-    pkg_words_done(&task.advisories);
-    pkg_words_done(&task.severities);
-    pkg_words_done(&task.dead);
-    pkg_words_done(&task.alive);
-    rpm_state_done(&task.state);
-    cau_text_done(&task.output);
-    free(task.errors);
-    free(task.why);
-    free(task.log);
+    rpm_task_clear(&task);
 }

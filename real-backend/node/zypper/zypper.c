@@ -393,7 +393,7 @@ static char *restart(struct rpm_task *task)
     return pkg_services_reason(&services);
 }
 
-static const struct rpm_manager manager = {
+const struct rpm_manager zypper_manager = {
     .name = "zypper",
     .locked = LOCKED,
     .progress = "(*/*) Installing: *",
@@ -410,7 +410,7 @@ static const struct rpm_manager manager = {
 
 static void answer(const struct plugin_request *request)
 {
-    rpm_answer(&manager, request);
+    rpm_answer(&zypper_manager, request);
 }
 
 const struct plugin_builtin plugin_zypper = {

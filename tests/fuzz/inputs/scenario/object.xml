@@ -1,0 +1,1 @@
+<Objs Version="1.1.0.1" xmlns="http://schemas.microsoft.com/powershell/2004/04"><Obj RefId="0"><TN RefId="0"><T>System.Management.Automation.PSCustomObject</T></TN><MS><I32 N="MaxFailedNodes">1</I32><Obj N="NodeOrder" RefId="1"><TN RefId="1"><T>System.String[]</T></TN><LST><S>b</S><S>a</S></LST></Obj></MS></Obj></Objs>
