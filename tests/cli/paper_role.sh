@@ -32,6 +32,11 @@ role_add() {
     : >"$tmp/log"
 }
 
+# role_attribute NAME VALUE: edits its meta attribute caucus-NAME without Caucus.
+role_attribute() {
+    crm_resource --resource caucus-role --meta --set-parameter "caucus-$1" --parameter-value "$2" >/dev/null
+}
+
 role_placed() {
     placement | sed -n 's/.* caucus-role@\([^ ]*\) .*/\1/p'
 }
