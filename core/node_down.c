@@ -7,13 +7,19 @@
  * of these than the limit are no accident [SPEC 5.10]. */
 void cau_down_overdue(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
+    bool blind = core->observer_count == 0;
+    if (blind && core->plan.node_count > 1) { /* the facts are old: judged later [SPEC 5.6] */
+        node->limit = core->now + CAU_OBSERVE_MS;
+        return;
+    }
+    bool up = !blind && cau_is_up(node);
     node->restart_given = false;
-    if (cau_is_up(node) && node->facts.boot_id == node->boot_before) {
+    if (up && node->facts.boot_id == node->boot_before) {
         node->restarts--;
         cau_node_fail_attempt(core, node, CAU_WHY_NOT_RESTARTED, ret);
         return;
     }
-    if (!cau_is_up(node)) {
+    if (!up) {
         core->lost_count += !node->lost;
         node->lost = true;
         if (core->lost_count > core->plan.policy.max_lost_nodes) {
