@@ -144,6 +144,7 @@ void cau_gate_advance(struct cau_core *core, struct cau_node *node, struct cau_a
     }
     if (after && node->gone_since != CAU_NEVER) {
         node->limit = CAU_NEVER; /* it either returns or is lost */
+        node->phase = CAU_PHASE_READY;
         return;
     }
     if (node->op != 0 || cau_stopping(core) ||
