@@ -120,10 +120,11 @@ bool cau_feature_set_bars_install(const struct cau_core *core, const struct cau_
     if (!matters(core)) {
         return false;
     }
-    if (cau_misses_feature(core, node)) {
+    bool stops_stack = cau_install_stops_stack(core, node);
+    if (cau_misses_feature(core, node) && (!stops_stack || cau_installs_feature(core, node))) {
         return locks_others_out(core, node);
     }
-    return cau_install_stops_stack(core, node) && cau_feature_set_bars_restart(core, node);
+    return stops_stack && cau_feature_set_bars_restart(core, node);
 }
 
 /* Nobody is there, or on the way, who could let old nodes join again. */

@@ -379,6 +379,7 @@ void cau_take_outcomes(struct cau_core *core, struct cau_node *node, uint8_t plu
 void cau_mark_tried(struct cau_core *core, struct cau_node *node, uint8_t plugin);
 void cau_new_attempt_rows(struct cau_core *core, struct cau_node *node);
 bool cau_misses_feature(const struct cau_core *core, const struct cau_node *node);
+bool cau_installs_feature(const struct cau_core *core, const struct cau_node *node);
 uint64_t cau_feature_target(const struct cau_core *core, const struct cau_node *node);
 uint32_t cau_to_install(const struct cau_core *core, const struct cau_node *node, uint8_t plugin);
 /* Are Pacemaker and Corosync to be stopped for the installation whose turn it is? [SPEC 9.8] */

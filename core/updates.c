@@ -259,6 +259,18 @@ bool cau_misses_feature(const struct cau_core *core, const struct cau_node *node
     return false;
 }
 
+/* Does the installation whose turn it is bring such an update? */
+bool cau_installs_feature(const struct cau_core *core, const struct cau_node *node)
+{
+    for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
+        const struct cau_row *row = cau_row_at(core, i);
+        if (row->feature && row->plugin == node->plugin && row->offered && !row->failed_now) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* What tells apart the sets of updates that change the feature set and are offered; 0: none is. */
 uint64_t cau_feature_target(const struct cau_core *core, const struct cau_node *node)
 {
