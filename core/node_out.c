@@ -320,7 +320,7 @@ void cau_out_restart(struct cau_core *core, struct cau_node *node, struct cau_ac
         action->mode = core->plan.policy.restart;
         node->op = action->id;
         node->boot_before = node->facts.boot_id;
-        node->restart_given = node->touched = true;
+        node->restart_given = node->touched = node->begun = true;
         node->restarted = false;
         node->boot = CAU_BOOT_UNKNOWN;
         node->soft = CAU_SOFT_UNKNOWN;
