@@ -142,7 +142,7 @@ void cau_gate_advance(struct cau_core *core, struct cau_node *node, struct cau_a
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
         return;
     }
-    if (after && node->gone_since != CAU_NEVER) {
+    if (after && !cau_in_sight(core, node)) {
         node->limit = CAU_NEVER; /* it either returns or is lost */
         node->phase = CAU_PHASE_READY;
         return;

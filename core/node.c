@@ -452,11 +452,11 @@ static void set_timer(struct cau_core *core, struct cau_node *node)
     cau_set_timer(core, node, idle && !(node->left && node->owed) ? CAU_NEVER : at);
 }
 
-/* The soak does not end while the node is gone: it either returns or is lost. */
+/* The soak does not end while the node is out of sight: it either returns or is lost. */
 static void soak(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     cau_msec end = cau_msec_add(node->since, core->plan.policy.soak_ms);
-    node->limit = node->gone_since == CAU_NEVER ? end : CAU_NEVER;
+    node->limit = cau_in_sight(core, node) ? end : CAU_NEVER;
     if (cau_node_lost(core, node)) {
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
     } else if (core->now >= node->limit) {

@@ -330,6 +330,10 @@ static inline bool cau_is_up(const struct cau_node *node)
 {
     return cau_is_there(node) && node->facts.startup_done;
 }
+static inline bool cau_in_sight(const struct cau_core *core, const struct cau_node *node)
+{
+    return core->observer_count > 0 && node->gone_since == CAU_NEVER;
+}
 static inline bool cau_final(uint8_t state)
 {
     return state >= CAU_NODE_EXCLUDED;
@@ -417,10 +421,8 @@ void cau_feature_set_check_targets(struct cau_core *core, struct cau_actions *re
 /* Does every node have the same feature set, as far as it was seen? */
 bool cau_feature_set_all_alike(const struct cau_core *core);
 
-/* ---- the cluster's level: level.c ---- */
-
-/* When all nodes have their results: raises it if that is due. True: nothing is to be waited for.
- */
+/* ---- level.c: the cluster's level ---- */
+/* When all nodes have their results: raises it if that is due. True: nothing is awaited. */
 bool cau_level_settled(struct cau_core *core, struct cau_actions *ret);
 void cau_level_result(struct cau_core *core, const struct cau_result *result);
 /* Before the last record: what its notes say of the level. */
