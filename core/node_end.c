@@ -28,6 +28,15 @@ static enum cau_status classify(const struct cau_core *core, const struct cau_no
     return succeeded > 0 ? CAU_STATUS_PARTIALLY_FAILED : CAU_STATUS_FAILED;
 }
 
+/* `begun` may rest on an intent alone: is something known to have been done? */
+bool cau_node_was_changed(const struct cau_core *core, const struct cau_node *node)
+{
+    uint32_t succeeded, failed;
+    bool retryable;
+    cau_count_rows(core, node, &succeeded, &failed, &retryable);
+    return node->begun && (node->suspended_ms > 0 || node->restarts + succeeded + failed > 0);
+}
+
 /* It cannot begin, or not again: judged by what was done before, the first cause told. */
 void cau_node_give_up(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                       struct cau_actions *ret)

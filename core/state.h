@@ -491,6 +491,7 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
 bool cau_node_live(const struct cau_core *core, const struct cau_node *node);
 /* Did its attempt end before anything was done, so that it does not count? */
 bool cau_node_was_put_off(const struct cau_node *node);
+bool cau_node_was_changed(const struct cau_core *core, const struct cau_node *node);
 void cau_work_begin_scan(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_work_confirm(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_work_scan(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);

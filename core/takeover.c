@@ -426,14 +426,6 @@ static void continue_work(struct cau_core *core, struct cau_node *node, struct c
     }
 }
 
-static bool was_changed(const struct cau_core *core, const struct cau_node *node)
-{
-    uint32_t succeeded, failed;
-    bool retryable;
-    cau_count_rows(core, node, &succeeded, &failed, &retryable);
-    return node->begun && (node->suspended_ms > 0 || succeeded + failed > 0);
-}
-
 /* One node that was out when its coordinator was lost: what is true now, and so what comes next. */
 void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
@@ -444,7 +436,7 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
     if (node->intent == CAU_INTENT_SUSPEND && there && !suspended) {
         node->suspended = false; /* it never took effect */
         node->suspended_at = CAU_NEVER;
-        node->begun = was_changed(core, node);
+        node->begun = cau_node_was_changed(core, node);
         node->intent = CAU_INTENT_NONE;
         node->attempt -= node->attempt > 0;
         cau_deactivate(core, node);
@@ -471,7 +463,7 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
         bool counted = node->restart_given;
         bool unknown = there && facts->boot_id == 0;
         node->restart_given = !there || unknown || facts->boot_id != node->boot_before;
-        node->touched |= node->restart_given || was_changed(core, node);
+        node->touched |= node->restart_given || cau_node_was_changed(core, node);
         node->restarts += (uint32_t)node->restart_given - (uint32_t)counted;
         if (node->restart_given) { /* else it is given again, only for the same boot */
             node->limit = cau_msec_add(core->now, core->plan.policy.reboot_timeout_ms);
