@@ -225,7 +225,8 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
         return;
     }
     bool soak = policy->soak_ms > 0 && node->error == CAU_WHY_NONE && node->begun && node->pre_done;
-    if (soak && node->state == CAU_NODE_RESUMING && !cau_stopping(core)) {
+    bool was_out = node->state == CAU_NODE_RESUMING || node->suspended_ms > 0; /* in any attempt */
+    if (soak && was_out && node->state < CAU_NODE_SOAKING && !cau_stopping(core)) {
         cau_node_enter(core, node, CAU_NODE_SOAKING, CAU_WHY_NONE, ret);
         return;
     }
