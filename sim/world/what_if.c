@@ -54,7 +54,7 @@ static bool would_have_score(const struct sim_world *w, const struct question *q
     const struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
 
-    if (s->score < 0) {
+    if (s->score < 0 || !s->managed || (r->node != NONE && nodes(w)[r->node].maintenance)) {
         return false;
     }
     if (q->patient && (r->in_sync || s->probed)) {
