@@ -434,6 +434,11 @@ static void installed(struct cau_core *core, struct cau_node *node, const struct
     case CAU_RC_OK:
     case CAU_RC_CANCELED:
         node->plugin++;
+        if (!node->stopped && cau_to_install(core, node, plugin) > 0) { /* not by our wish */
+            node->plugins_failed |= (uint8_t)(1u << plugin);
+            node->plugins_broken |= (uint8_t)(1u << plugin);
+            cau_node_error(core, node, CAU_WHY_INSTALL_FAILED, ret);
+        }
         break;
     case CAU_RC_FAILED:
     case CAU_RC_REFUSED:
