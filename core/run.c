@@ -243,6 +243,7 @@ void cau_run_locked(struct cau_core *core, struct cau_actions *ret)
     } else if (core->lock.took_over || core->after_replay) {
         cau_run_enter(core, CAU_RUN_RECOVERING);
         core->recover_at = core->now;
+        core->phase_limit = cau_msec_add(core->now, core->plan.lock_expiry_ms);
         cau_emit_observe(core, ret);
     } else {
         cau_make_order(core);
@@ -468,6 +469,8 @@ void cau_run_advance(struct cau_core *core, struct cau_actions *ret)
     case CAU_RUN_RECOVERING:
         if (core->recover_at == 0 && core->settled && core->quorate) {
             go_on(core);
+        } else if (core->now >= core->phase_limit) {
+            cau_run_abort(core, core->settled ? CAU_WHY_LOCK_LOST : CAU_WHY_UNSETTLED, ret);
         }
         break;
     case CAU_RUN_SCANNING:

@@ -394,6 +394,7 @@ void cau_forget_in_flight(struct cau_core *core, struct cau_actions *ret)
     if (core->state >= CAU_RUN_LOCKING) {
         core->after_replay = true;
         core->state = CAU_RUN_LOCKING;
+        core->phase_limit = CAU_NEVER;
         cau_lock_begin(core, ret);
     }
 }

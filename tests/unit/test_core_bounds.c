@@ -30,10 +30,32 @@ static void canceled_install_fails(void)
     puppet_done(&p);
 }
 
+static void disagree_once_locked(const struct cau_record *record)
+{
+    p.observers_differ |= record->type == CAU_REC_ACTIVITY_ID_MAP;
+}
+
+static void successor_gives_up_on_unsettled_views(void)
+{
+    puppet_default(&p, 3);
+    puppet_init(&p);
+    puppet_event(&p, CAU_EV_START);
+    puppet_run(&p, p.now + 60000);
+    CU_ASSERT_EQUAL(puppet_state(&p, 0), CAU_NODE_INSTALLING);
+    p.on_record = disagree_once_locked;
+    puppet_event(&p, CAU_EV_TAKEOVER);
+    puppet_run(&p, p.now + CAU_LOCK_EXPIRY_MS + 60000);
+    CU_ASSERT_TRUE(puppet_ended(&p));
+    CU_ASSERT_EQUAL(p.cluster.why, CAU_WHY_UNSETTLED);
+    CU_ASSERT_TRUE(p.results[0].left_suspended);
+    puppet_done(&p);
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
         {"a canceled installation fails", canceled_install_fails},
+        {"a successor gives up on unsettled views", successor_gives_up_on_unsettled_views},
     };
 
     return UNIT_MAIN("true results and bounded waits", tests);
