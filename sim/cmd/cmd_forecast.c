@@ -9,6 +9,7 @@
 #include "scenarios/format/plan.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/forecast_text.h"
+#include "sim/cmd/forecast_worst.h"
 #include "sim/study/forecast.h"
 #include "sim/study/over.h"
 
@@ -65,7 +66,8 @@ static void help(void)
         "usage: caucus forecast SCENARIO [OPTION]...\n\n"
         "Simulates many runs and says in a few lines what the next one will be like: the order of\n"
         "nodes, how long it takes, which services are interrupted, what the run waits for, when\n"
-        "quorum is tightest, and what may go wrong.\n"
+        "quorum is tightest, and the worst that one fault of a node, a site or the witness can "
+        "do.\n"
         "`caucus capture` makes a scenario of your own cluster.\n");
     cau_flags_help(stdout, &flags);
     puts("\nOptions of a run (`caucus policy explain`) work here, too: --max-failed-nodes 1.\n\n"
@@ -77,6 +79,7 @@ static void help(void)
 struct answer {
     const struct scenario *scenario;
     const struct forecast *forecast;
+    const struct forecast_worst *worst;
     const struct cau_names *names;
     uint64_t seed;
 };
@@ -224,9 +227,9 @@ static void say_risk(struct cau_text *text, const struct answer *answer)
                         forecast->events[i].below);
     }
     cau_text_say(text, "},\"Losses\":[");
-    for (uint32_t i = 0; i < forecast->loss_count; i++) {
-        const struct forecast_loss *loss = &forecast->losses[i];
-        say_text(text, i == 0 ? "{\"Node\":" : ",{\"Node\":", node_name(answer, loss->node));
+    for (uint32_t i = 0; i < answer->worst->loss_count; i++) {
+        const struct forecast_loss *loss = &answer->worst->losses[i];
+        say_text(text, i == 0 ? "{\"Node\":" : ",{\"Node\":", node_name(answer, i));
         say_text(text, ",\"While\":", node_name(answer, loss->out));
         cau_text_printf(text, ",\"QuorumLost\":%s", loss->quorum_lost ? "true" : "false");
         say_text(text,
@@ -344,14 +347,16 @@ static int forecast(const struct request *request)
                                              .runs = (uint32_t)request->runs,
                                              .jobs = processors > 0 ? (uint32_t)processors : 1};
     struct forecast made;
+    struct forecast_worst worst = {0};
     int code = 0;
-    if (forecast_make(&made, &options, &why) == 0) {
-        const struct answer answer = {scenario, &made, &plan.names, options.seed};
+    if (forecast_make(&made, &options, &why) == 0 &&
+        forecast_worst_make(&worst, &options, &made, &why) == 0) {
+        const struct answer answer = {scenario, &made, &worst, &plan.names, options.seed};
         struct cau_text text, json;
         cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
         cau_text_init(&text);
         cau_text_init(&json);
-        forecast_text(&text, scenario, &made, &plan.names);
+        forecast_text(&text, scenario, &made, &plan.names, worst.text);
         if (request->json) {
             say_json(&json, &answer, text.data);
         }
@@ -362,6 +367,7 @@ static int forecast(const struct request *request)
     } else {
         code = cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
     }
+    forecast_worst_done(&worst);
     forecast_done(&made);
     scenario_plan_done(&plan);
     scenario_free(scenario);

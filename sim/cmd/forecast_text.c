@@ -1,5 +1,6 @@
 /* See forecast_text.h. Who reads it wants to go home: each line says one thing, and there are few:
- * six of the run, two of nodes that are not updated, four of risks, and those of forecast_guard.h.
+ * six of the run, two of nodes that are not updated, one of risks, and those of forecast_guard.h
+ * and forecast_worst.h.
  */
 #include "sim/cmd/forecast_text.h"
 
@@ -314,65 +315,19 @@ static void say_risks(const struct answer *answer)
         }
         below = event->hits == 0 ? event->below : below;
     }
-    const char *end = forecast->loss_count > 0 && count > 0 ? " of the runs, by failing updates\n"
-                      : forecast->loss_count > 0            ? "from failing updates below %.1f %%\n"
-                      : count > 0 ? " of the runs; anything else below %.1f %%\n"
+    bool only_updates = answer->scenario->fault_count == 0;
+    const char *end = only_updates && count > 0 ? " of the runs, by failing updates\n"
+                      : only_updates            ? "from failing updates below %.1f %%\n"
+                      : count > 0               ? " of the runs; anything else below %.1f %%\n"
                                   : "below %.1f %%: nothing went wrong in these runs\n";
     cau_text_printf(text, end, 100 * below);
-}
-
-static void say_worst(const struct answer *answer, const struct forecast_loss *worst)
-{
-    char span[CAU_UNIT_MAX];
-    cau_text_printf(answer->text, FORECAST_INDENT "%s",
-                    answer->scenario->services[worst->service].name);
-    if (worst->down == SIM_NEVER) {
-        cau_text_say(answer->text, " would stay down");
-    } else {
-        cau_text_printf(answer->text, " would be down longest, for %s,",
-                        forecast_span(worst->down, span));
-    }
-    cau_text_printf(answer->text, " if %s failed while %s is out\n",
-                    answer->scenario->nodes[worst->node].name,
-                    answer->scenario->nodes[worst->out].name);
-}
-
-static void say_losses(const struct answer *answer, bool first)
-{
-    const struct forecast *forecast = answer->forecast;
-    uint32_t *nodes = calloc(forecast->loss_count + 1, sizeof *nodes), count = 0;
-    const struct forecast_loss *worst = NULL;
-    for (uint32_t i = 0; nodes != NULL && i < forecast->loss_count; i++) {
-        const struct forecast_loss *loss = &forecast->losses[i];
-        if (loss->quorum_lost) {
-            nodes[count++] = i;
-        }
-        if (loss->down > 0 &&
-            (worst == NULL || forecast_is_down_longer(answer->scenario, loss, worst))) {
-            worst = loss;
-        }
-    }
-    cau_text_printf(answer->text,
-                    "%show often your nodes fail is not known; if one lost power at the worst "
-                    "moment:\n",
-                    first ? "Risk       " : FORECAST_INDENT);
-    cau_text_say(answer->text, count == 0 ? FORECAST_INDENT "quorum would hold"
-                                          : FORECAST_INDENT "quorum would be lost");
-    cau_text_say(answer->text, count == 0   ? ""
-                               : count == 1 ? " if it were "
-                                            : " if it were any of ");
-    say_names(answer, nodes, count);
-    cau_text_say(answer->text, "\n");
-    if (worst != NULL) {
-        say_worst(answer, worst);
-    }
-    free(nodes);
 }
 
 /* ---- all of it ---- */
 
 void forecast_text(struct cau_text *ret, const struct scenario *scenario,
-                   const struct forecast *forecast, const struct cau_names *names)
+                   const struct forecast *forecast, const struct cau_names *names,
+                   const char *worst_case)
 {
     const struct answer answer = {ret, scenario, forecast, names};
     bool rates = scenario->fault_count > 0 || knows_rates(scenario);
@@ -390,9 +345,8 @@ void forecast_text(struct cau_text *ret, const struct scenario *scenario,
     if (rates) {
         say_risks(&answer);
     }
-    if (forecast->loss_count > 0) {
-        say_losses(&answer, !rates);
-    } else if (!rates && forecast->order_count > 0) { /* too many nodes to try out, or only one */
+    if (!rates && forecast->order_count > 0) {
         cau_text_say(ret, "Risk       how often your nodes fail is not known\n");
     }
+    cau_text_say(ret, worst_case != NULL ? worst_case : "");
 }

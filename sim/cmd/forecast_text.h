@@ -19,6 +19,7 @@ struct forecast_usual {
 struct forecast_usual forecast_usual(const struct scenario *scenario);
 
 void forecast_text(struct cau_text *ret, const struct scenario *scenario,
-                   const struct forecast *forecast, const struct cau_names *names);
+                   const struct forecast *forecast, const struct cau_names *names,
+                   const char *worst_case);
 
 #endif

@@ -319,18 +319,6 @@ static void list_order(struct forecast *ret, const struct sim_outcome *outcome, 
     }
 }
 
-/* When each node is out for sure in the typical run: switched off, or at least drained. */
-static void find_moments(const struct sim_event_log *log, sim_nsec *ret_at)
-{
-    for (size_t i = 0; i < log->count; i++) {
-        const struct sim_event *event = &log->events[i];
-        if (event->kind == SIM_POWERED_OFF ||
-            (event->kind == SIM_DRAINED && ret_at[event->node] == 0)) {
-            ret_at[event->node] = event->at + 1;
-        }
-    }
-}
-
 /* Another one, to be changed. */
 static struct scenario *copy_of(const struct scenario *scenario, char **reterr_why)
 {
@@ -375,7 +363,6 @@ static int look_closely(struct forecast *ret, const struct forecast_options *opt
     ret->errors = sim_zeroed(scenario->node_count, sizeof *ret->errors);
     ret->error_services = sim_zeroed(scenario->node_count, sizeof *ret->error_services);
     ret->skipped = sim_zeroed(scenario->node_count, sizeof *ret->skipped);
-    ret->out_at = sim_zeroed(scenario->node_count, sizeof *ret->out_at);
     struct watcher watcher = {.forecast = ret};
     struct sim_outcome outcome;
     int rc = watch_run(&watcher, scenario, options->seed, ret->typical, &outcome, reterr_why);
@@ -390,105 +377,10 @@ static int look_closely(struct forecast *ret, const struct forecast_options *opt
         if (ret->at_once > scenario->options.policy.max_parallel_nodes) {
             ret->at_once = scenario->options.policy.max_parallel_nodes; /* the others were lost */
         }
-        find_moments(&outcome.event_log, ret->out_at);
         rc = find_bounds(ret, options, outcome.end, reterr_why);
         sim_outcome_done(&outcome);
     }
     return rc;
-}
-
-/* ---- losses ---- */
-
-/* A scenario of its own in which `node` loses its power for good at that moment. */
-static struct scenario *with_loss(const struct forecast_options *options, uint32_t node,
-                                  sim_nsec at, char **reterr_why)
-{
-    struct scenario *scenario = copy_of(options->scenario, reterr_why);
-    if (scenario == NULL) {
-        return NULL;
-    }
-    scenario->faults = sim_zeroed(1, sizeof *scenario->faults);
-    scenario->fault_count = 1;
-    scenario->faults[0] =
-        (struct scenario_fault){.kind = FAULT_CRASH,
-                                .when = {.at = at, .node = CAU_NO_NODE},
-                                .nodes = sim_zeroed(1, sizeof *scenario->faults[0].nodes),
-                                .node_count = 1,
-                                .coordinator = CAU_NO_NODE,
-                                .part = CAU_TURN_WHOLE,
-                                .repair = {.law = LAW_FIXED, .a = SIM_NEVER},
-                                .lasts = SIM_NEVER};
-    scenario->faults[0].nodes[0] = node;
-    return scenario;
-}
-
-static int try_loss(struct forecast_loss *ret, const struct forecast_options *options,
-                    const struct forecast *forecast, char **reterr_why)
-{
-    sim_nsec at = forecast->out_at[ret->out];
-    struct scenario *scenario = with_loss(options, ret->node, at, reterr_why);
-    struct watcher watcher = {0};
-    struct sim_outcome outcome;
-    int rc = scenario == NULL ? -1
-                              : watch_run(&watcher, scenario, options->seed, forecast->typical,
-                                          &outcome, reterr_why);
-    for (size_t i = 0; rc == 0 && i < outcome.event_log.count; i++) {
-        ret->quorum_lost |= outcome.event_log.events[i].kind == SIM_QUORUM_LOST;
-    }
-    for (uint32_t i = 0; rc == 0 && i < scenario->service_count; i++) {
-        const struct forecast_loss own = {.service = i, .down = watcher.services.services[i].down};
-        if (forecast_is_down_longer(scenario, &own, ret)) {
-            ret->service = i;
-            ret->down = own.down;
-        }
-    }
-    if (rc == 0) {
-        sim_outcome_done(&outcome);
-    }
-    forecast_watch_clear(&watcher.services);
-    scenario_free(scenario);
-    return rc;
-}
-
-bool forecast_is_down_longer(const struct scenario *scenario, const struct forecast_loss *a,
-                             const struct forecast_loss *b)
-{
-    return a->down != b->down
-               ? a->down > b->down
-               : a->down > 0 && forecast_matters_more(scenario, a->service, b->service);
-}
-
-static bool is_worse(const struct scenario *scenario, const struct forecast_loss *a,
-                     const struct forecast_loss *b)
-{
-    return a->quorum_lost != b->quorum_lost ? a->quorum_lost
-                                            : forecast_is_down_longer(scenario, a, b);
-}
-
-/* Each node, while each other one is out. */
-static int try_losses(struct forecast *ret, const struct forecast_options *options,
-                      char **reterr_why)
-{
-    uint32_t all = options->scenario->node_count;
-    if (options->scenario->fault_count > 0 || ret->order_count == 0 || all == 1 ||
-        all > FORECAST_LOSSES_MAX) {
-        return 0;
-    }
-    ret->losses = sim_zeroed(all, sizeof *ret->losses);
-    ret->loss_count = all;
-    for (uint32_t node = 0; node < all; node++) {
-        ret->losses[node] = (struct forecast_loss){.node = node, .out = CAU_NO_NODE};
-        for (uint32_t i = 0; i < ret->order_count; i++) {
-            struct forecast_loss loss = {.node = node, .out = ret->order[i]};
-            if (loss.out != node && try_loss(&loss, options, ret, reterr_why) != 0) {
-                return -1;
-            }
-            if (is_worse(options->scenario, &loss, &ret->losses[node])) {
-                ret->losses[node] = loss;
-            }
-        }
-    }
-    return 0;
 }
 
 /* ---- all of it ---- */
@@ -498,8 +390,7 @@ int forecast_make(struct forecast *ret, const struct forecast_options *options, 
     *ret = (struct forecast){0};
     *reterr_why = NULL;
     int rc = make_many(ret, options, reterr_why);
-    rc = rc != 0 ? rc : look_closely(ret, options, reterr_why);
-    return rc != 0 ? rc : try_losses(ret, options, reterr_why);
+    return rc != 0 ? rc : look_closely(ret, options, reterr_why);
 }
 
 void forecast_done(struct forecast *forecast)
@@ -509,9 +400,7 @@ void forecast_done(struct forecast *forecast)
     free(forecast->tightest_out);
     free(forecast->errors);
     free(forecast->skipped);
-    free(forecast->out_at);
     free(forecast->error_services);
     free(forecast->services);
     free(forecast->waits);
-    free(forecast->losses);
 }

@@ -1,14 +1,10 @@
-/* What a run will be like: many simulated ones, the one of median length looked at closely, and,
- * where a scenario knows of no faults, what the loss of each node would do at its worst moment. */
+/* What a run will be like: many simulated ones, and the one of median length looked at closely. */
 #ifndef SIM_FORECAST_H
 #define SIM_FORECAST_H
 
 #include "scenarios/format/campaign.h"
 #include "sim/study/stats/stats.h"
 #include "sim/world/world.h"
-
-/* Nodes up to which the losses are tried out: each, while each other one is out. */
-#define FORECAST_LOSSES_MAX 16u
 
 /* Runs that stand for all where their course counts, and nodes up to which it does. */
 #define FORECAST_COURSES   20u
@@ -17,14 +13,6 @@
 struct forecast_event {
     uint32_t hits;
     double below; /* its probability, with 95 % confidence */
-};
-
-/* `node` loses its power, for good, while `out` is out of service. */
-struct forecast_loss {
-    uint32_t node, out; /* out CAU_NO_NODE: nothing comes of it at any moment */
-    uint32_t service; /* the one that is down longest, and for how long; SIM_NEVER: it stays down */
-    sim_nsec down;
-    bool quorum_lost;
 };
 
 struct forecast_service {
@@ -62,7 +50,6 @@ struct forecast {
     uint8_t *errors;               /* by node: why it is not updated, enum cau_reason */
     bool *skipped;                 /* by node: it does not fail, the run ends before its turn */
     uint8_t why;                   /* that of the run */
-    sim_nsec *out_at;              /* by node: a moment at which it is out; 0: none */
     uint32_t *error_services;      /* by node: the id of the service that its error names, or 0 */
     struct forecast_service *services; /* by service */
     struct forecast_wait *waits;       /* by node */
@@ -70,9 +57,6 @@ struct forecast {
     struct sim_best tightest; /* the votes when fewest could be spared */
     uint32_t *tightest_out;   /* the nodes that are out then, the latest last */
     uint32_t tightest_count;
-    /* Where nothing says how often nodes fail; else, or if no node is taken out, there are none. */
-    struct forecast_loss *losses; /* by node */
-    uint32_t loss_count;
 };
 
 struct forecast_options {
@@ -84,9 +68,5 @@ struct forecast_options {
 /* Returns 0, or < 0 with a sentence (malloc'd). forecast_done is due in any case. */
 int forecast_make(struct forecast *ret, const struct forecast_options *options, char **reterr_why);
 void forecast_done(struct forecast *forecast);
-
-/* Is the service of `a` down longer than that of `b`, or as long and of more importance? */
-bool forecast_is_down_longer(const struct scenario *scenario, const struct forecast_loss *a,
-                             const struct forecast_loss *b);
 
 #endif

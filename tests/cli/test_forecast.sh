@@ -21,10 +21,15 @@ Quorum     holds, with no vote to spare while anna is out
 Waits      anna for 5s, until shop is as redundant as before
 Fails      cora: the cluster would lose quorum without this node; bring back missing voters or add a witness
 Note       pg: how long a replica takes to catch up is not known; the run waits for that, up to recover_limit
-Risk       how often your nodes fail is not known; if one lost power at the worst moment:
-           quorum would be lost if it were any of anna, bert, cora
-           pg would stay down if cora failed while anna is out
+Risk       how often your nodes fail is not known
+Worst case with or without a run, quorum is lost for good and pg is down for good
+             if site east loses power for good
+           quorum is lost for 1m35s and shop is down for 1m58s
+             if anna loses power for good while bert restarts
+           quorum can be lost by a fault of anna, bert, cora, site east, site west
+           N single faults were tried; `caucus verify` tries more
 END
+sed -i 's/[0-9]* single faults/N single faults/' out
 want "the forecast of a captured cluster" diff -u want out
 
 # A role that runs on two of five nodes only has no place when both are out; quorum holds.
@@ -40,13 +45,27 @@ cat >two-places.json <<'END'
              {"from": 0, "out": ["node5"], "to": 0}, {"from": 0, "out": [], "to": 0}]}}
 END
 ends 0 forecast two-places.json
-sed -n '/^Risk/,$p' out >risk
+sed -n 's/[0-9]* single faults/N single faults/; /^Risk/,$p' out >risk
 cat >want <<'END'
-Risk       how often your nodes fail is not known; if one lost power at the worst moment:
-           quorum would hold
-           disk would be down longest, for 1m56s, if node2 failed while node1 is out
+Risk       how often your nodes fail is not known
+Worst case disk is down for 2m6s
+             if node2 loses power for good while node1 restarts
+           quorum holds after each fault
+           N single faults were tried; `caucus verify` tries more
 END
 want "a role without a place" diff -u want risk
+
+# The worst case is that of verify, and the witness is among the faults.
+cat >pair.json <<'END'
+{"caucus": 1, "cluster": {"name": "pair", "quorum": {"witness": {"algorithm": "ffsplit"}}}, "nodes": 2,
+ "roles": [{"name": "db", "node": "node1"}], "updates": [{"id": "kernel", "install": "10m", "restart": true}]}
+END
+ends 0 verify pair.json --faults 1 --fault-kinds crash --format json
+longest=$(jq '.Cases[0].WithRun.DownSeconds' out)
+ends 0 forecast pair.json --format json
+want "the witness" grep -q 'quorum can be lost by a fault of node1, node2, the witness' out
+want "a crash early in the installation costs all of it" [ "${longest%.*}" -ge 600 ]
+want "the same worst case as verify" jq -e '.Text | test("Worst case db is down for 10m")' out >/dev/null
 
 # What earlier runs gave is told as such, and what they were too few for stays usual. The time of day
 # is there where the run has one.
@@ -57,7 +76,7 @@ ends 0 forecast measured.json
 want "measured durations" grep -q '^Based on   3 earlier runs of this cluster (restart 1m20s) and usual durations (update 1m)$' out
 want "the expected end" grep -q '^Duration   about 5m[0-9]*s, in nine of ten runs at most .*; begun at 22:00, it ends at 22:0' out
 want "failing updates" grep -Eq '^Risk       .* in [0-9.]+ % of the runs, by failing updates$' out
-want "a dozen lines, and two about services" [ "$(wc -l <out)" -le 14 ]
+want "a dozen lines, and the worst case" [ "$(sed '/^Worst case/,$d' out | wc -l)" -le 12 ]
 
 # What bars the run is told, and that nothing then is at risk.
 printf '%s' '{"caucus": 1, "cluster": {"name": "three"}, "updates": [{"id": "kernel", "restart": true}],
@@ -69,7 +88,7 @@ want "no risk" [ "$(grep -c '^Risk' out)" = 0 ]
 # Where a scenario says how often nodes fail, there are probabilities instead.
 ends 0 forecast "$scenarios/a-bad-night.json"
 want "risks in numbers" grep -q '^Risk       some nodes fail in [0-9.]* %, .* of the runs; anything else below 1.5 %$' out
-want "a dozen lines at most" [ "$(wc -l <out)" -le 12 ]
+want "a dozen lines at most" [ "$(sed '/^Worst case/,$d' out | wc -l)" -le 12 ]
 
 ends 0 forecast shop.json --format json --runs 50
 jq -c '.Cluster, .Runs, .Order, .NotDone, .DurationSeconds["0.5"] > 300, .Roles[0], .TightestQuorum,

@@ -75,7 +75,7 @@ static void append_successor(struct cau_text *text, const struct verify_fault *f
 }
 
 static void append_fault(struct cau_text *text, const struct scenario *scenario,
-                         const struct verify_fault *fault)
+                         const struct verify_fault *fault, bool at_any_time)
 {
     static const char *const happens[VERIFY_KINDS] = {
         [VERIFY_CRASH] = " loses power",
@@ -106,18 +106,21 @@ static void append_fault(struct cau_text *text, const struct scenario *scenario,
     if (fault->kind != VERIFY_COORDINATOR_DEATH && fault->kind != VERIFY_STOP) {
         append_duration(text, fault->lasts);
     }
-    append_moment(text, scenario, &fault->when);
+    if (!at_any_time) {
+        append_moment(text, scenario, &fault->when);
+    }
     if (fault->kind == VERIFY_COORDINATOR_DEATH) {
         append_successor(text, fault);
     }
 }
 
 void verify_describe_faults(struct cau_text *text, const struct scenario *scenario,
-                            const struct verify_placement *placement)
+                            const struct verify_result *result)
 {
+    const struct verify_placement *placement = &result->placement;
     for (uint32_t i = 0; i < placement->count; i++) {
         cau_text_say(text, i == 0 ? "" : ", and ");
-        append_fault(text, scenario, &placement->faults[i]);
+        append_fault(text, scenario, &placement->faults[i], verify_happens_anyway(result));
     }
     cau_text_say(text, placement->count == 0 ? "nothing fails" : "");
 }
@@ -148,8 +151,7 @@ static void append_quorum(struct cau_text *text, sim_nsec no_quorum)
 /* Nodes that the fault itself takes away are not worth a clause. */
 static bool mentions_nodes(const struct verify_result *result)
 {
-    return result->with_run.out > result->without_run.out ||
-           (result->with_run.out > 0 && result->with_run.down == 0);
+    return result->with_run.out > result->without_run.out || result->harm == VERIFY_LEFT_OUT;
 }
 
 static bool mentions_service(const struct verify_result *result)
@@ -222,7 +224,7 @@ void verify_describe_case(struct cau_text *text, const struct scenario *scenario
         verify_describe_cost(text, scenario, &shown);
     }
     cau_text_say(text, " if ");
-    verify_describe_faults(text, scenario, &one->result.placement);
+    verify_describe_faults(text, scenario, &one->result);
 }
 
 static const char *quorum_remedy(const struct scenario *scenario,

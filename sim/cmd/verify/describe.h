@@ -7,7 +7,7 @@
 
 /* "node2 loses power for 3m while node1 restarts, and then the witness fails for good" */
 void verify_describe_faults(struct cau_text *text, const struct scenario *scenario,
-                            const struct verify_placement *placement);
+                            const struct verify_result *result);
 
 /* "quorum is lost for 2m and db is down for 2m10s" */
 void verify_describe_cost(struct cau_text *text, const struct scenario *scenario,

@@ -64,41 +64,20 @@ static bool is_group(const struct verify_case *one)
     return one->requirement == UINT32_MAX && one->result.harm != VERIFY_DEFECT;
 }
 
-static bool happens_anyway(const struct verify_case *one)
-{
-    return one->result.harm == VERIFY_OUTAGE_ANYWAY || one->result.harm == VERIFY_QUORUM_ANYWAY;
-}
-
-/* The first group of single faults that happen anyway, or that do not; NULL: there is none. */
-static const struct verify_case *first_single(const struct verify_cases *cases, bool anyway)
-{
-    for (uint32_t i = 0; i < cases->count; i++) {
-        const struct verify_case *one = &cases->list[i];
-        if (is_group(one) && one->id.faults == 1 && happens_anyway(one) == anyway) {
-            return one;
-        }
-    }
-    return NULL;
-}
-
 char *verify_headline(const struct verify_answer *answer)
 {
-    const struct scenario *scenario = &answer->search->space->base.scenario;
-    const struct verify_case *own = first_single(answer->cases, false);
-    const struct verify_case *anyway = first_single(answer->cases, true);
+    const struct verify_case *worst[2];
     struct cau_text text;
     cau_text_init(&text);
-    if (anyway != NULL && (own == NULL || own->is_failover ||
-                           anyway->result.with_run.down > own->result.with_run.down)) {
-        cau_text_say(&text, "after one fault, with or without a run, ");
-        verify_describe_cost(&text, scenario, &anyway->result);
-    } else if (own != NULL && own->is_failover) {
-        cau_text_say(&text, "no single fault costs the services more than a failover");
-    } else if (own != NULL) {
-        cau_text_say(&text, "after one fault, ");
-        verify_describe_cost(&text, scenario, &own->result);
-    } else {
+    if (verify_worst_singles(answer->cases, worst) == 0) {
         cau_text_say(&text, "unknown, because every run shows a defect");
+    } else if (worst[0]->is_failover) {
+        cau_text_say(&text, "no single fault costs the services more than a failover");
+    } else {
+        cau_text_say(&text, verify_happens_anyway(&worst[0]->result)
+                                ? "after one fault, with or without a run, "
+                                : "after one fault, ");
+        verify_describe_cost(&text, &answer->search->space->base.scenario, &worst[0]->result);
     }
     return cau_text_take(&text);
 }
@@ -178,7 +157,7 @@ static void print_group(struct printer *printer, uint32_t index)
     const struct verify_case *one = &printer->answer->cases->list[index];
     append_case(printer, index);
     flush(printer, labels[one->result.placement.count]);
-    if (happens_anyway(one)) {
+    if (verify_happens_anyway(&one->result)) {
         cau_text_say(&printer->line, "The same happens without a run.");
     } else {
         cau_text_say(&printer->line, "Without a run: ");

@@ -104,6 +104,24 @@ static void select_cases(struct maker *maker)
     }
 }
 
+uint32_t verify_worst_singles(const struct verify_cases *cases, const struct verify_case *ret[2])
+{
+    const struct verify_case *first[2] = {NULL, NULL};
+    for (uint32_t i = cases->count; i-- > 0;) {
+        const struct verify_case *one = &cases->list[i];
+        if (one->requirement == UINT32_MAX && one->id.faults == 1 &&
+            one->result.harm != VERIFY_DEFECT) {
+            first[verify_happens_anyway(&one->result)] = one;
+        }
+    }
+    const struct verify_case *own = first[0], *anyway = first[1];
+    bool swap = anyway != NULL && (own == NULL || own->is_failover ||
+                                   anyway->result.with_run.down > own->result.with_run.down);
+    ret[0] = first[swap];
+    ret[1] = first[!swap];
+    return (uint32_t)(own != NULL) + (anyway != NULL);
+}
+
 char *verify_case_write(const struct verify_space *space, const struct verify_case *one,
                         const char *name, const char *note)
 {

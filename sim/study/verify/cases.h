@@ -30,6 +30,10 @@ struct verify_cases {
 int verify_cases_make(const struct verify_search *search, const struct verify_findings *findings,
                       struct verify_cases *ret, char **reterr_why);
 
+/* The worst single fault that the run makes worse (or else its longest failover), and the worst
+ * that it does not. The worse of the two comes first. Returns how many there are. */
+uint32_t verify_worst_singles(const struct verify_cases *cases, const struct verify_case *ret[2]);
+
 /* The case as a scenario file, malloc'd. */
 char *verify_case_write(const struct verify_space *space, const struct verify_case *one,
                         const char *name, const char *note);

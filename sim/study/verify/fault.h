@@ -2,6 +2,7 @@
 #ifndef VERIFY_FAULT_H
 #define VERIFY_FAULT_H
 
+#include "core/record.h"
 #include "scenarios/format/scenario.h"
 
 #define VERIFY_SECOND        INT64_C(1000000000)
@@ -55,6 +56,11 @@ struct verify_when {
     uint32_t node;  /* CAU_NO_NODE: no node has reported a state yet */
     uint8_t state;  /* enum cau_node_state */
 };
+
+static inline bool verify_is_out(const struct verify_when *when)
+{
+    return when->state >= CAU_NODE_SUSPENDING && when->state <= CAU_NODE_RESUMING;
+}
 
 struct verify_fault {
     struct verify_when when;

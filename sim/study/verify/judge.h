@@ -38,6 +38,11 @@ struct verify_result {
     char rule[6]; /* of a defect: the invariant, "S2"; "" for a crash */
 };
 
+static inline bool verify_happens_anyway(const struct verify_result *result)
+{
+    return result->harm == VERIFY_OUTAGE_ANYWAY || result->harm == VERIFY_QUORUM_ANYWAY;
+}
+
 struct verify_judge {
     const struct verify_base *base;
     uint64_t seed;

@@ -115,18 +115,13 @@ void verify_moments_event(struct verify_moments *moments, const struct sim_event
     mark(moments, just_after(event->at), rank);
 }
 
-static bool is_out(const struct verify_when *node)
-{
-    return node->state >= CAU_NODE_SUSPENDING && node->state <= CAU_NODE_RESUMING;
-}
-
 /* A node that is out of service describes a moment better than one that is not. */
 static void note_state(struct verify_moments *moments, sim_nsec now, uint32_t node, uint8_t state)
 {
     moments->nodes[node] = (struct verify_when){.since = now, .node = node, .state = state};
     moments->current = moments->nodes[node];
-    for (uint32_t i = 0; i < moments->node_count && !is_out(&moments->current); i++) {
-        if (is_out(&moments->nodes[i])) {
+    for (uint32_t i = 0; i < moments->node_count && !verify_is_out(&moments->current); i++) {
+        if (verify_is_out(&moments->nodes[i])) {
             moments->current = moments->nodes[i];
         }
     }

@@ -1,0 +1,173 @@
+/* See forecast_worst.h. */
+#include "sim/cmd/forecast_worst.h"
+
+#include "sim/cmd/forecast_text.h"
+#include "sim/cmd/verify/describe.h"
+#include "sim/engine/memory.h"
+#include "sim/study/forecast_services.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* Placements times nodes, since the cost of a run grows with its nodes: about a second. */
+#define BUDGET    30000u
+#define NAMES_MAX 8u
+
+#define KINDS                                                                                      \
+    (1u << VERIFY_CRASH | 1u << VERIFY_HANG | 1u << VERIFY_ISOLATE | 1u << VERIFY_SITE_POWER |     \
+     1u << VERIFY_SITE_LINK | 1u << VERIFY_WITNESS)
+
+struct collector {
+    const struct scenario *scenario;
+    struct forecast_worst *worst;
+    bool *costs_quorum; /* by node, then by site, then the witness */
+};
+
+static bool is_worse(const struct scenario *scenario, const struct forecast_loss *a,
+                     const struct forecast_loss *b)
+{
+    if (a->quorum_lost != b->quorum_lost) {
+        return a->quorum_lost;
+    }
+    if (a->down != b->down) {
+        return a->down > b->down;
+    }
+    if (a->down == 0 || a->service == b->service) {
+        return a->at < b->at;
+    }
+    return forecast_matters_more(scenario, a->service, b->service) ||
+           (!forecast_matters_more(scenario, b->service, a->service) && a->at < b->at);
+}
+
+static void collect(void *ctx, const struct verify_row *row, uint64_t done, uint64_t total)
+{
+    const struct collector *collector = ctx;
+    const struct scenario *scenario = collector->scenario;
+    (void)done;
+    (void)total;
+    if (row == NULL || row->result.placement.count != 1) {
+        return;
+    }
+    const struct verify_fault *fault = &row->result.placement.faults[0];
+    enum verify_cause cause = verify_kinds[fault->kind].cause;
+    uint32_t first = cause == VERIFY_BY_NODE   ? 0
+                     : cause == VERIFY_BY_SITE ? scenario->node_count
+                                               : scenario->node_count + scenario->site_count;
+    const struct forecast_loss loss = {.out = verify_is_out(&fault->when) ? fault->when.node
+                                                                          : CAU_NO_NODE,
+                                       .service = row->longest_service,
+                                       .down = row->longest,
+                                       .at = fault->when.at,
+                                       .quorum_lost = row->result.with_run.no_quorum > 0};
+    collector->costs_quorum[first + fault->target] |= loss.quorum_lost;
+    if (fault->kind == VERIFY_CRASH &&
+        is_worse(scenario, &loss, &collector->worst->losses[fault->target])) {
+        collector->worst->losses[fault->target] = loss;
+    }
+}
+
+static void append_quorum(struct cau_text *text, const struct collector *collector)
+{
+    const struct scenario *scenario = collector->scenario;
+    uint32_t nodes = scenario->node_count, sites = scenario->site_count, count = 0, more = 0;
+    for (uint32_t i = 0; i <= nodes + sites; i++) {
+        if (!collector->costs_quorum[i]) {
+            continue;
+        }
+        if (i < nodes && count == NAMES_MAX) {
+            more++;
+            continue;
+        }
+        cau_text_printf(text, "%s%s%s",
+                        count++ == 0 ? FORECAST_INDENT "quorum can be lost by a fault of " : ", ",
+                        i >= nodes && i < nodes + sites ? "site " : "",
+                        i < nodes           ? scenario->nodes[i].name
+                        : i < nodes + sites ? scenario->sites[i - nodes].name
+                                            : "the witness");
+    }
+    if (more > 0) {
+        cau_text_printf(text, " and %" PRIu32 " more node%s", more, more == 1 ? "" : "s");
+    }
+    cau_text_say(text, count == 0 ? FORECAST_INDENT "quorum holds after each fault\n" : "\n");
+}
+
+static void append_cases(struct cau_text *text, const struct scenario *scenario,
+                         const struct verify_cases *cases)
+{
+    const struct verify_case *worst[2];
+    uint32_t count = verify_worst_singles(cases, worst);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct verify_result *result = &worst[i]->result;
+        cau_text_say(text, i == 0 ? "Worst case " : FORECAST_INDENT);
+        cau_text_say(text, verify_happens_anyway(result) ? "with or without a run, " : "");
+        verify_describe_cost(text, scenario, result);
+        if (result->with_run.down > 0 || result->harm >= VERIFY_LEFT_OUT) {
+            cau_text_say(text, "\n" FORECAST_INDENT "  if ");
+            verify_describe_faults(text, scenario, result);
+        }
+        cau_text_say(text, "\n");
+    }
+    if (cases->count > 0 && cases->list[0].result.harm == VERIFY_DEFECT) {
+        cau_text_say(text, count == 0 ? "Worst case " : FORECAST_INDENT);
+        cau_text_say(text, "a fault shows a defect of Caucus; `caucus verify` has the details\n");
+    }
+}
+
+static int search_and_describe(struct forecast_worst *ret, struct verify_space *space,
+                               uint32_t jobs, char **reterr_why)
+{
+    const struct scenario *scenario = &space->base.scenario;
+    struct collector collector = {
+        scenario, ret, sim_zeroed(scenario->node_count + scenario->site_count + 1, sizeof(bool))};
+    const struct verify_search search = {
+        .space = space, .faults = 1, .jobs = jobs, .ctx = &collector, .report = collect};
+    struct verify_findings *findings = verify_findings_new(space);
+    struct verify_cases cases = {0};
+    int rc = verify_search_run(&search, findings, reterr_why);
+    rc = rc != 0 ? rc : verify_cases_make(&search, findings, &cases, reterr_why);
+    if (rc == 0) {
+        struct cau_text text;
+        cau_text_init(&text);
+        append_cases(&text, scenario, &cases);
+        append_quorum(&text, &collector);
+        cau_text_printf(&text,
+                        FORECAST_INDENT "%" PRIu64
+                                        " single faults were tried; `caucus verify` tries more\n",
+                        verify_findings_tried(findings, 1));
+        ret->text = cau_text_take(&text);
+    }
+    free(cases.list);
+    free(findings);
+    free(collector.costs_quorum);
+    return rc;
+}
+
+int forecast_worst_make(struct forecast_worst *ret, const struct forecast_options *options,
+                        const struct forecast *forecast, char **reterr_why)
+{
+    uint32_t nodes = options->scenario->node_count;
+    const struct verify_space_options search = {
+        .seed = options->seed, .kinds = KINDS, .permanent = true, .singles_max = BUDGET / nodes};
+    struct verify_space space;
+    *ret = (struct forecast_worst){0};
+    if (forecast->order_count == 0 || nodes == 1 || nodes > FORECAST_WORST_NODES_MAX) {
+        return 0;
+    }
+    if (!verify_space_init(&space, options->scenario, &search, reterr_why)) {
+        return -1;
+    }
+    ret->losses = sim_zeroed(nodes, sizeof *ret->losses);
+    ret->loss_count = nodes;
+    for (uint32_t node = 0; node < nodes; node++) {
+        ret->losses[node].out = CAU_NO_NODE;
+    }
+    int rc = search_and_describe(ret, &space, options->jobs, reterr_why);
+    verify_space_done(&space);
+    return rc;
+}
+
+void forecast_worst_done(struct forecast_worst *worst)
+{
+    free(worst->losses);
+    free(worst->text);
+}

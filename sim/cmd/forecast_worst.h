@@ -1,0 +1,32 @@
+/* The worst case of a forecast: the search of `caucus verify`, for single faults of nodes, sites
+ * and the witness that last for ever, at as many moments as a budget allows. */
+#ifndef SIM_CMD_FORECAST_WORST_H
+#define SIM_CMD_FORECAST_WORST_H
+
+#include "core/shell/text.h"
+#include "sim/study/forecast.h"
+
+/* Nodes up to which the search is made. */
+#define FORECAST_WORST_NODES_MAX 64u
+
+/* The worst that a node's loss of power can do. */
+struct forecast_loss {
+    uint32_t out;     /* the node that is out of service then; CAU_NO_NODE: none */
+    uint32_t service; /* the one that is down longest */
+    sim_nsec down;    /* SIM_NEVER: it stays down */
+    sim_nsec at;
+    bool quorum_lost;
+};
+
+struct forecast_worst {
+    struct forecast_loss *losses; /* by node */
+    uint32_t loss_count;          /* 0: no search was made */
+    char *text;                   /* whole lines, or NULL */
+};
+
+/* Returns 0, or < 0 with a sentence (malloc'd). forecast_worst_done is due in any case. */
+int forecast_worst_make(struct forecast_worst *ret, const struct forecast_options *options,
+                        const struct forecast *forecast, char **reterr_why);
+void forecast_worst_done(struct forecast_worst *worst);
+
+#endif
