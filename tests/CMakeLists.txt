@@ -150,7 +150,7 @@ if(shared)
     endif()
 endif()
 
-foreach(label IN ITEMS unit model conformance golden schema swarm quorum engine plugin real released cli bench)
+foreach(label IN ITEMS unit model conformance golden schema swarm quorum engine plugin real released cli verify bench)
     add_custom_target(tests_${label})
     file(GLOB tests CONFIGURE_DEPENDS ${label}/test_*.c)
     file(GLOB others CONFIGURE_DEPENDS ${label}/*.c)
@@ -234,6 +234,10 @@ foreach(script IN ITEMS twelve conformance kill stale races hour gaps left comma
                         tools minor_release large_cib)
     caucus_test_long(real.${script} real "${CMAKE_CURRENT_SOURCE_DIR}/real/${script}.sh")
 endforeach()
+if(TARGET caucus)
+    caucus_test_long(verify.scenarios verify "${CMAKE_CURRENT_SOURCE_DIR}/verify/scenarios.sh")
+    set_property(TEST verify.scenarios APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
+endif()
 caucus_test_long(vm.machines vm "${CMAKE_CURRENT_SOURCE_DIR}/vm/machines.sh")
 # The longest go first, so that none keeps a lone processor busy at the end.
 foreach(test IN ITEMS unit.rare unit.tune model.crash_matrix model.facts model.rivals schema.schema golden.engines
@@ -253,7 +257,7 @@ endforeach()
 foreach(kind IN ITEMS faults pair refusals rest role stops waits)
     set_property(TEST cli.guard_${kind} APPEND PROPERTY LABELS minutes)
 endforeach()
-foreach(test IN ITEMS cli.role_ends cli.pins cli.large_run released.resting_role plugin.many
+foreach(test IN ITEMS cli.role_ends cli.pins cli.large_run released.resting_role plugin.many verify.policies
                       plugin.effect_apt plugin.effect_dnf plugin.effect_zypper)
     set_property(TEST ${test} APPEND PROPERTY LABELS minutes)
     set_tests_properties(${test} PROPERTIES TIMEOUT 900)

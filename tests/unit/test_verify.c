@@ -1,0 +1,214 @@
+/* sim/study/verify: snapshots, the numbering of placements, parts, and crashes of a worker. */
+#include "sim/study/verify/cases.h"
+#include "tests/lib/unit.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define KIND(name) (1u << VERIFY_##name)
+
+/* Durations vary, transfers share links, and the witness stands at a site. */
+static const char two_sites[] =
+    "{\"caucus\": 1, \"sites\": [{\"name\": \"a\"}, {\"name\": \"b\"}],"
+    " \"cluster\": {\"name\": \"c\", \"quorum\": {\"witness\": {\"algorithm\": \"ffsplit\","
+    " \"site\": \"a\"}}},"
+    " \"nodes\": [{\"name\": \"n1\", \"site\": \"a\"}, {\"name\": \"n2\", \"site\": \"b\"}],"
+    " \"roles\": [{\"name\": \"vm\", \"node\": \"n1\", \"size\": \"2GB\"}],"
+    " \"updates\": [{\"id\": \"kernel\", \"restart\": true, \"size\": \"300MB\","
+    " \"install\": {\"uniform\": {\"min\": \"1m\", \"max\": \"2m\"}}}]}";
+
+static struct scenario *scenario;
+static struct verify_space space;
+
+static void open_space(uint32_t kinds, bool permanent, uint64_t singles_max)
+{
+    const struct verify_space_options options = {7, kinds, permanent, singles_max};
+    char *why = NULL;
+    scenario = scenario_read(two_sites, strlen(two_sites), NULL, &why);
+    CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
+    CU_ASSERT_TRUE_FATAL(verify_space_init(&space, scenario, &options, &why));
+}
+
+static void close_space(void)
+{
+    verify_space_done(&space);
+    scenario_free(scenario);
+}
+
+/* Returns whether the number has a placement. */
+static bool compare_with_replay(struct verify_id id)
+{
+    struct verify_placement placement;
+    struct verify_measures fast, whole;
+    uint64_t size = 0;
+    if (!verify_space_find(&space, id, &placement)) {
+        return false;
+    }
+    verify_space_run(&space, &placement, &fast, &size);
+    verify_space_replay(&space, &placement, &whole);
+    CU_ASSERT_EQUAL(placement.count, id.faults);
+    CU_ASSERT_EQUAL(fast.end, whole.end);
+    CU_ASSERT_EQUAL(fast.no_quorum, whole.no_quorum);
+    CU_ASSERT_EQUAL(fast.down[0], whole.down[0]);
+    CU_ASSERT_EQUAL(fast.out, whole.out);
+    CU_ASSERT_EQUAL(fast.status, whole.status);
+    CU_ASSERT_STRING_EQUAL(fast.violation, whole.violation);
+    free(fast.down);
+    free(whole.down);
+    return true;
+}
+
+static void test_a_snapshot_gives_what_a_run_from_the_start_gives(void)
+{
+    uint32_t compared = 0;
+    open_space(VERIFY_ALL_KINDS, false, 0);
+    for (uint64_t number = 0; number < space.plain.size; number += 11) {
+        compared += compare_with_replay((struct verify_id){number, 1});
+    }
+    for (uint64_t number = 0; number < 600; number += 2) {
+        compared += compare_with_replay((struct verify_id){number, 2});
+    }
+    for (uint64_t number = 0; number < 300; number += 3) {
+        compared += compare_with_replay((struct verify_id){number, 3});
+    }
+    CU_ASSERT_TRUE(compared > 600);
+    close_space();
+}
+
+static struct verify_findings *search_with(struct verify_search search)
+{
+    struct verify_findings *findings = verify_findings_new(&space);
+    char *why = NULL;
+    search.space = &space;
+    CU_ASSERT_EQUAL_FATAL(verify_search_run(&search, findings, &why), 0);
+    return findings;
+}
+
+static void test_draws_reach_each_pair_once(void)
+{
+    open_space(KIND(STOP) | KIND(NO_RETURN), true, 8);
+    const struct verify_search search = {.space = &space, .faults = 2, .budget = 9999, .jobs = 1};
+    struct verify_findings *findings = search_with(search);
+    struct verify_placement *seen = calloc(search.budget, sizeof *seen);
+    uint32_t count = 0, repeated = 0;
+    CU_ASSERT_PTR_NOT_NULL_FATAL(seen);
+    CU_ASSERT_TRUE(verify_search_has_all_pairs(&search, findings));
+    for (uint64_t number = 0; number < search.budget; number++) {
+        const struct verify_fault *a = seen[count].faults;
+        if (!verify_space_find(&space, (struct verify_id){number, 2}, &seen[count])) {
+            continue;
+        }
+        for (uint32_t i = 0; i < count; i++) {
+            const struct verify_fault *b = seen[i].faults;
+            repeated += a[0].when.at == b[0].when.at && a[0].target == b[0].target &&
+                        a[1].when.at == b[1].when.at && a[1].target == b[1].target;
+        }
+        count++;
+    }
+    CU_ASSERT_TRUE(count > 100);
+    CU_ASSERT_EQUAL(repeated, 0);
+    CU_ASSERT_EQUAL(count, findings->pairs);
+    CU_ASSERT_EQUAL(count, verify_findings_tried(findings, 2));
+    free(seen);
+    free(findings);
+    close_space();
+}
+
+static void test_parts_add_up_to_the_whole(void)
+{
+    open_space(KIND(CRASH) | KIND(WITNESS), false, 0);
+    struct verify_search search = {.faults = 2, .budget = 600, .jobs = 2};
+    struct verify_findings *whole = search_with(search), *sum = verify_findings_new(&space);
+    search.shards = 3;
+    for (search.shard = search.shards; search.shard-- > 0;) {
+        struct verify_findings *part = search_with(search);
+        CU_ASSERT_TRUE(verify_findings_tried(part, 1) < verify_findings_tried(whole, 1));
+        verify_findings_merge(sum, part);
+        free(part);
+    }
+    CU_ASSERT_EQUAL(memcmp(sum->by_harm, whole->by_harm, sizeof sum->by_harm), 0);
+    CU_ASSERT_EQUAL(memcmp(sum->harms, whole->harms, sum->moment_count * sizeof sum->harms[0]), 0);
+    CU_ASSERT_EQUAL(sum->pairs, whole->pairs);
+    for (uint32_t faults = 0; faults < 2; faults++) {
+        const struct verify_group *a = &sum->groups[faults][VERIFY_QUORUM][0];
+        const struct verify_group *b = &whole->groups[faults][VERIFY_QUORUM][0];
+        CU_ASSERT_TRUE(a->count > 0);
+        CU_ASSERT_EQUAL(a->id.number, b->id.number);
+    }
+    free(whole);
+    free(sum);
+    close_space();
+}
+
+static void test_a_budget_keeps_the_moments_when_nodes_are_out(void)
+{
+    open_space(KIND(CRASH), true, 8);
+    CU_ASSERT_EQUAL(space.plain.size, 8);
+    for (uint32_t i = 0; i < space.plain.moments.count; i++) {
+        CU_ASSERT_TRUE(verify_is_out(&space.plain.moments.list[i].when));
+    }
+    close_space();
+}
+
+/* A fault before the present makes the world abort, as a defect would. */
+static void test_a_crash_costs_one_placement(void)
+{
+    struct verify_cases cases;
+    char *why = NULL;
+    open_space(KIND(STOP) | KIND(NO_RETURN), true, 0);
+    const struct verify_search search = {.space = &space, .faults = 1, .jobs = 2};
+    space.plain.moments.list[5].when.at = -VERIFY_SECOND;
+    struct verify_findings *findings = search_with(search);
+    CU_ASSERT_EQUAL(findings->by_harm[1][VERIFY_DEFECT], 1);
+    CU_ASSERT_EQUAL(verify_findings_tried(findings, 1), space.plain.size);
+    CU_ASSERT_EQUAL_FATAL(verify_cases_make(&search, findings, &cases, &why), 0);
+    CU_ASSERT_TRUE(cases.list[0].crashed);
+    CU_ASSERT_EQUAL(cases.list[0].result.placement.faults[0].when.at, -VERIFY_SECOND);
+    free(cases.list);
+    free(findings);
+    close_space();
+}
+
+static void test_requirements(void)
+{
+    static const struct {
+        const char *text;
+        int64_t most; /* -1: refused */
+    } cases[] = {
+        {"quorum", 0},
+        {" Down: vm <= 2m ", 120 * VERIFY_SECOND},
+        {"down<90 s", 90 * VERIFY_SECOND - 1},
+        {"down:vm<=0", 0},
+        {"out<2", 1},
+        {"No single fault takes any service down for more than 1 minute", 60 * VERIFY_SECOND},
+        {"out<0", -1},
+        {"down:vm>2m", -1},
+        {"down:<=2m", -1},
+        {"out<=two", -1},
+        {"no single fault takes vm down", -1}};
+    open_space(KIND(STOP), true, 0);
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct verify_requirement requirement;
+        char *why = NULL;
+        bool parsed = verify_requirement_parse(cases[i].text, scenario, &requirement, &why);
+        CU_ASSERT_EQUAL(parsed ? requirement.most : -1, cases[i].most);
+        CU_ASSERT_EQUAL(parsed, why == NULL);
+        free(why);
+    }
+    close_space();
+}
+
+int main(void)
+{
+    static const struct unit_test tests[] = {
+        {"a snapshot gives what a run from the start gives",
+         test_a_snapshot_gives_what_a_run_from_the_start_gives},
+        {"draws reach each pair once", test_draws_reach_each_pair_once},
+        {"parts add up to the whole", test_parts_add_up_to_the_whole},
+        {"a budget keeps the moments when nodes are out",
+         test_a_budget_keeps_the_moments_when_nodes_are_out},
+        {"a crash costs one placement", test_a_crash_costs_one_placement},
+        {"requirements", test_requirements},
+    };
+    return UNIT_MAIN("verify", tests);
+}

@@ -1,0 +1,113 @@
+#!/bin/sh
+# `caucus verify` as an administrator and a pipeline use it. The figures are worked out by hand.
+. tests/golden/rig.sh
+without_pictures
+CAUCUS=$plain
+cd "$tmp" || exit 1
+
+# has WHAT FILTER: the JSON answer satisfies the filter.
+has() {
+    want "$1: $(jq -c 'del(.Timeline)' out)" jq -e "$2" out >/dev/null
+}
+# says WHAT PATTERN: the text has it, wherever its lines are broken.
+says() {
+    tr -s '\n ' '  ' <out >flat
+    want "$1: $(cat out)" grep -Eq -- "$2" flat
+}
+
+# A restart keeps a node's vote away for 100 s, and a drain moves db in 10 s.
+cat >three.json <<'END'
+{"caucus": 1, "cluster": {"name": "three"}, "nodes": 3,
+ "node_defaults": {"shutdown": "10s", "boot": "88s", "startup": "0s"},
+ "roles": [{"name": "db", "node": "node1", "stop": "4s", "start": "6s"}],
+ "updates": [{"id": "kernel", "install": "1m", "restart": true, "failure": 0.5}],
+ "faults": [{"kind": "crash", "nodes": ["node3"], "at": "1s"}]}
+END
+jq '.nodes = 5 | .cluster.name = "five" | .faults = [] | .updates[0].failure = 0' three.json >five.json
+
+ends 0 verify three.json --faults 1 --format json --out found
+has "the scenario's own faults are left out" \
+    '.NoFault.Status == "Succeeded" and .Covered.ScenarioFaultsLeftOut'
+has "the worst is a second node that fails during a restart" '.Cases[0] | .Harm == "QuorumLost" and
+    .Faults[0].Target != .Faults[0].While and (.WithRun.NoQuorumSeconds - 100 | fabs) < 3 and
+    .WithoutRun.NoQuorumSeconds == 0 and (.Remedy | test("witness"))'
+has "the danger lasts for three restarts" '(.Cases[0].DangerSeconds - 300 | fabs) < 15'
+has "every placement is counted once" '.Covered.Singles | .All and .Tried == ([.ByHarm[]] | add)'
+has "no pairs were asked for" '.Covered | has("Pairs") | not'
+want "the directory has the same answer" cmp -s out found/verify.json
+for file in $(jq -r '.Cases[].File' out); do
+    ends 0 scenario test "found/$file"
+done
+ends 0 simulate found/case-01.json --engine heap --out replay
+want "its replay loses quorum" grep -q quorum_lost replay/world.ndjson
+want "and has one fault" [ "$(jq '.faults | length' found/case-01.json)" -eq 1 ]
+
+ends 0 verify three.json --budget 600 --jobs 1
+says "the first line is the answer" '^Worst case after one fault, quorum is lost for 1m[34][0-9]s and db is'
+says "what was covered" 'Covered all [0-9,]+ single faults: .* A sample of [0-9]+ of [0-9,]+ pairs'
+want "it fits a screen" [ "$(wc -l <out)" -le 40 ]
+want "it promises nothing" [ "$(grep -ci safe out)" -eq 0 ]
+mv out one
+ends 0 verify three.json --budget 600 --jobs 3
+want "the answer does not depend on the processes" diff -u one out
+
+# Five nodes survive one fault, unless two of them restart at once.
+ends 0 verify five.json --faults 1 --fault-kinds crash --require 'quorum survives any one fault' \
+    --require 'no single fault takes db down for more than 2 minutes' --require 'out<=1'
+says "nothing but failovers" '^Worst case no single fault costs the services more than a failover'
+want "three requirements pass" [ "$(grep -c '^PASS' out)" -eq 3 ]
+ends 1 verify five.json --faults 1 --fault-kinds crash --require quorum --max-parallel-nodes 2
+says "the failure" 'FAIL quorum: quorum is lost'
+says "the remedy is the option" 'Remedy: update fewer nodes at once'
+
+# Requirements apply to pairs only where --faults says so.
+ends 0 verify five.json --budget 2000 --fault-kinds crash --require quorum
+says "pairs are shown all the same" '2 faults quorum is lost'
+ends 1 verify five.json --faults 2 --budget 2000 --fault-kinds crash --require quorum --format json
+has "the scenario comes with the answer" '.Requirements[0] | (.Holds | not) and
+    (.Case.Scenario.faults | length) == 2'
+ends 1 verify five.json --faults 1 --fault-kinds crash --require 'down:db<15s' --out found
+says "the file of the failure" 'FAIL down:db<15s: db is down for [0-9]+s if .*\[case-0[0-9].json\]'
+want "the earlier cases are gone" [ "$(find found -name 'case-*' | wc -l)" -eq \
+    "$(jq '[.Cases[], .Requirements[].Case] | length' found/verify.json)" ]
+
+# Two equal sites: the loss of either costs quorum whatever the run does, until there is a witness.
+jq '.sites = [{name: "east"}, {name: "west"}] |
+    .nodes = [range(4) | {name: "node\(. + 1)", site: (["east", "west"][. % 2])}]' five.json >sites.json
+ends 0 verify sites.json --faults 1 --fault-kinds site_power,site_link
+says "not the run's fault" '^Worst case after one fault, with or without a run, quorum is lost for good'
+says "its remedy" 'The same happens without a run. Remedy: a witness'
+jq '.cluster.quorum.witness = {algorithm: "ffsplit"}' sites.json >witness.json
+ends 0 verify witness.json --faults 1 --fault-kinds site_power --format json
+has "with a witness only the run makes it dangerous" '[.Cases[].Harm] | index("QuorumLost") and
+    (index("QuorumLostAnyway") | not)'
+jq '.cluster.quorum.witness.site = "east"' witness.json >beside.json
+ends 0 verify beside.json --faults 1 --fault-kinds site_power --format json
+has "a witness goes down with its site" \
+    '.Cases[] | select(.Harm == "QuorumLostAnyway") | .Faults[0].Target == "east"'
+
+# A coordinator without a successor leaves its node in standby; each kind of successor finishes.
+ends 0 verify three.json --faults 1 --fault-kinds coordinator_death --format json
+has "only the dead coordinator leaves a node behind" \
+    '[.Cases[] | select(.Harm == "NodesLeftOut") | .Faults[0].Successor] == [null]'
+has "at one of six deaths at most" '.Covered.Singles | .ByHarm.NodesLeftOut * 6 <= .Tried'
+
+# A small space is covered whole.
+ends 0 verify three.json --fault-kinds no_return,update_fails
+says "all pairs of five faults" 'all 5 single faults.* All 10 pairs'
+
+ends 64 verify
+ends 64 verify three.json five.json
+ends 64 verify three.json --faults 4
+ends 64 verify three.json --fault-kinds crash,meteor
+want "the kinds are listed" grep -q '"meteor" must be one of crash, hang' err
+ends 64 verify three.json --fault-kinds witness_lost
+ends 64 verify three.json --require 'down:web<=2m'
+want "the services are listed" grep -q 'there is no service "web"; the cluster has db$' err
+ends 64 verify three.json --require 'down:db<=2'
+ends 64 verify three.json --require 'fast'
+ends 65 verify missing.json
+ends 65 verify three.json --max-parallel-nodes 9
+ends 65 verify three.json --out replay
+want "a directory of other files is left alone" [ ! -e replay/verify.json ]
+finish "verify finds the worst cases, and says what it covered"
