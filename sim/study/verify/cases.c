@@ -14,6 +14,9 @@
     (VERIFY_DEFECTS_MAX + VERIFY_FAULTS_MAX * VERIFY_HARMS * VERIFY_CAUSES +                       \
      VERIFY_REQUIREMENTS_MAX)
 
+#define WIDE_TRIES 8u /* moments that are tried as a better place for a fault */
+#define MSEC       INT64_C(1000000)
+
 struct maker {
     const struct verify_search *search;
     const struct verify_findings *findings;
@@ -199,6 +202,54 @@ static void drop_needless_faults(const struct verify_search *search, struct veri
     }
 }
 
+/* The widest moment that is narrower than `than`, or as wide and later; NULL: none is left. With
+ * `than` NULL the widest of all. */
+static const struct verify_moment *next_widest(const struct verify_moments *moments,
+                                               const struct verify_moment *than)
+{
+    const struct verify_moment *best = NULL;
+    for (const struct verify_moment *at = moments->list; at < moments->list + moments->count;
+         at++) {
+        bool left =
+            than == NULL || at->width < than->width || (at->width == than->width && at > than);
+        best = left && (best == NULL || at->width > best->width) ? at : best;
+    }
+    return best;
+}
+
+/* Of equally bad placements the search keeps the first, at the very edge of the danger. Real nodes
+ * have other timing, so a single fault moves to the middle of a long moment if it does the same
+ * there. */
+static void move_off_the_edge(const struct verify_search *search, struct verify_case *one)
+{
+    const struct verify_placement *placement = &one->result.placement;
+    const struct verify_moment *moment = NULL;
+    if (placement->count != 1 || verify_kinds[placement->faults[0].kind].timeless) {
+        return;
+    }
+    for (uint32_t tries = 0; tries < WIDE_TRIES;) {
+        struct verify_case moved = *one;
+        struct verify_when *when = &moved.result.placement.faults[0].when;
+        struct verify_measures measures;
+        moment = next_widest(&search->space->plain.moments, moment);
+        if (moment == NULL) {
+            return;
+        }
+        if (moment->when.node != when->node) {
+            continue;
+        }
+        tries++;
+        *when = moment->when;
+        when->at += moment->width / 2 / MSEC * MSEC;
+        verify_space_replay(search->space, &moved.result.placement, &measures);
+        assess(search, &measures, &moved);
+        if (is_as_bad(&moved, one) && is_as_bad(one, &moved)) {
+            *one = moved;
+            return;
+        }
+    }
+}
+
 /* Replays the case from its text. False with a sentence (malloc'd): that cannot be read. */
 static bool replay_text(const struct verify_search *search, struct verify_case *one,
                         char **reterr_why)
@@ -232,6 +283,7 @@ static bool make(void *ctx, uint32_t cell, uint64_t run, void *row)
         verify_space_replay(search->space, &one.result.placement, &measures);
         assess(search, &measures, &one);
         drop_needless_faults(search, &one);
+        move_off_the_edge(search, &one);
         by_state = one;
         by_state.form = VERIFY_BY_STATE;
         replayed = replay_text(search, &one, &why) && replay_text(search, &by_state, &why);

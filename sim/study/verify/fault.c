@@ -45,7 +45,7 @@ static int rising(const void *a, const void *b)
 }
 
 /* A quarter longer than each timeout, in whole minutes. One duration serves all timeouts that it
- * exceeds by a minute. */
+ * exceeds by half a minute. */
 static void choose_durations(struct verify_catalog *catalog, const struct scenario *scenario)
 {
     const struct cau_policy *policy = &scenario->coordinators[0].options.policy;
@@ -58,8 +58,8 @@ static void choose_durations(struct verify_catalog *catalog, const struct scenar
     catalog->durations[catalog->duration_count++] = last;
     for (size_t i = 0; i < count && timeouts[i] != CAU_NEVER; i++) {
         sim_nsec timeout = timeouts[i] * MSEC;
-        if (timeout > 0 && timeout + MINUTE > last) {
-            last = ((timeout + timeout / 4) / MINUTE + 1) * MINUTE;
+        if (timeout > 0 && timeout + SHORT > last) {
+            last = ((timeout + timeout / 4 + SHORT + MINUTE - 1) / MINUTE) * MINUTE;
             catalog->durations[catalog->duration_count++] = last;
         }
     }

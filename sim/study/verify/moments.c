@@ -127,22 +127,35 @@ static void note_state(struct verify_moments *moments, sim_nsec now, uint32_t no
     }
 }
 
+/* The end of a node's turn has no record of status, only the node's result. */
+static uint8_t state_of(const struct cau_record *record)
+{
+    static const uint8_t final[] = {[CAU_STATUS_NONE] = CAU_NODE_EXCLUDED,
+                                    [CAU_STATUS_SUCCEEDED] = CAU_NODE_SUCCEEDED,
+                                    [CAU_STATUS_PARTIALLY_FAILED] = CAU_NODE_PARTIALLY_FAILED,
+                                    [CAU_STATUS_FAILED] = CAU_NODE_FAILED,
+                                    [CAU_STATUS_CANCELED] = CAU_NODE_CANCELED};
+    return record->type == CAU_REC_NODE_RESULT ? final[record->status] : record->state;
+}
+
 void verify_moments_record(struct verify_moments *moments, sim_nsec now,
                            const struct cau_record *record)
 {
-    if (record->type != CAU_REC_NODE_STATUS || record->node == CAU_NO_NODE) {
+    if ((record->type != CAU_REC_NODE_STATUS && record->type != CAU_REC_NODE_RESULT) ||
+        record->node == CAU_NO_NODE) {
         return;
     }
-    bool changed = moments->nodes != NULL && moments->nodes[record->node].state != record->state;
+    uint8_t state = state_of(record);
+    bool changed = moments->nodes != NULL && moments->nodes[record->node].state != state;
     if (changed) {
-        note_state(moments, now, record->node, record->state);
+        note_state(moments, now, record->node, state);
     }
     moments->minor = 0;
     mark(moments, just_after(now), VERIFY_COARSE_MOMENT);
     if (changed && moments->count > 0) {
         moments->steps = grow(moments->steps, moments->step_count, sizeof *moments->steps);
         moments->steps[moments->step_count++] =
-            (struct verify_step){moments->count - 1, record->node, record->state};
+            (struct verify_step){moments->count - 1, record->node, state};
     }
 }
 
