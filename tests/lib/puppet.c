@@ -1,6 +1,7 @@
 #include "tests/lib/puppet.h"
 
 #include <assert.h>
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -138,13 +139,13 @@ void puppet_view(struct puppet *puppet)
         bool lags = (puppet->copies_lag & 1u << i) != 0;
         puppet->facts[i].lock_mark = lags ? 0 : cau_lock_mark(&puppet->lock);
     }
-    event.view = (struct cau_view){.seen_at = puppet->now,
+    event.view = (struct cau_view){.seen_at = puppet->now - puppet->view_age_ms,
                                    .votes = puppet->votes,
                                    .request = puppet->request,
                                    .nodes = puppet->facts,
                                    .node_count = puppet->plan.node_count,
                                    .observer_count = puppet->silent ? 0 : 1,
-                                   .whole = true,
+                                   .whole = !puppet->partial_views,
                                    .cluster_maintenance = puppet->maintenance,
                                    .idle = !puppet->not_idle};
     bool quorate = puppet->votes.total >= puppet->votes.needed;
@@ -164,6 +165,7 @@ static void answer(struct puppet *puppet, const struct cau_action *action, uint8
                                          .kind = action->kind,
                                          .code = code,
                                          .plugin = action->plugin,
+                                         .unheard = puppet->unheard,
                                          .node = action->node});
 }
 
@@ -173,19 +175,19 @@ static bool lock_equal(const struct cau_lock *a, const struct cau_lock *b)
            a->stamp == b->stamp && a->phase == b->phase;
 }
 
-static void write_lock(struct puppet *puppet, const struct cau_action *action)
+static void write_lock(struct puppet *puppet, const struct cau_action *action, uint8_t code,
+                       cau_msec delay)
 {
-    uint8_t code = CAU_RC_OK;
     if (puppet->store_refuses) {
         code = CAU_RC_NO_QUORUM;
     } else if (!lock_equal(&puppet->lock, &action->lock_expect)) {
         code = CAU_RC_REFUSED;
-    } else {
+    } else if (code == CAU_RC_OK) {
         puppet->lock = action->lock_want;
         puppet->progress_size =
             cau_progress(puppet->core, puppet->progress, sizeof puppet->progress);
     }
-    answer(puppet, action, code, 50);
+    answer(puppet, action, code, delay);
 }
 
 static void effect(struct puppet *puppet, const struct cau_action *action)
@@ -260,7 +262,8 @@ static void take_action(struct puppet *puppet, const struct cau_action *action)
         [CAU_ACT_SCAN] = 10000,      [CAU_ACT_STAGE] = 20000,      [CAU_ACT_INSTALL] = 60000,
         [CAU_ACT_PRE_SCRIPT] = 5000, [CAU_ACT_POST_SCRIPT] = 5000, [CAU_ACT_SUSPEND] = 5000,
         [CAU_ACT_RESTART] = 100,     [CAU_ACT_RESUME] = 5000,      [CAU_ACT_SAVE_REPORT] = 100,
-        [CAU_ACT_RAISE_LEVEL] = 100, [CAU_ACT_LOCK_READ] = 50,
+        [CAU_ACT_RAISE_LEVEL] = 100, [CAU_ACT_LOCK_READ] = 50,     [CAU_ACT_LOCK_WRITE] = 50,
+        [CAU_ACT_OBSERVE] = 20,
     };
     puppet->actions[action->kind]++;
     if (action->kind == CAU_ACT_RECORD) {
@@ -276,9 +279,9 @@ static void take_action(struct puppet *puppet, const struct cau_action *action)
         return;
     }
     if (action->kind == CAU_ACT_OBSERVE) {
-        puppet_later(puppet, 20, PUPPET_TELL, 0);
+        puppet_later(puppet, delay, PUPPET_TELL, 0);
     } else if (action->kind == CAU_ACT_LOCK_WRITE) {
-        write_lock(puppet, action);
+        write_lock(puppet, action, code, delay);
     } else if (action->kind == CAU_ACT_ACK) {
         puppet->request.kind = CAU_REQUEST_NONE;
     } else {
@@ -409,6 +412,9 @@ static void deliver(struct puppet *puppet, const struct puppet_pending *pending)
         event.result.progress = puppet->progress;
         event.result.progress_size = puppet->progress_size;
     }
+    if (pending->unheard) {
+        event.result = (struct cau_result){.id = pending->op, .code = CAU_RC_UNKNOWN};
+    }
     feed(puppet, &event);
 }
 
@@ -447,6 +453,19 @@ static void change(struct puppet *puppet, const struct puppet_pending *pending)
 void puppet_crash(struct puppet *puppet, uint32_t node)
 {
     puppet_later(puppet, 0, PUPPET_DOWN, node);
+}
+
+bool puppet_happened(const struct puppet *puppet, const char *entries)
+{
+    size_t size = strlen(entries);
+    bool any_node = isalpha((unsigned char)entries[size - 1]);
+    for (const char *at = puppet->trace; (at = strstr(at, entries)) != NULL; at++) {
+        const char *end = at + size + (any_node ? strspn(at + size, "0123456789") : 0);
+        if ((at == puppet->trace || at[-1] == ' ') && *end == ' ') {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool puppet_ended(const struct puppet *puppet)

@@ -27,6 +27,7 @@ struct puppet_pending {
     uint64_t seq;
     uint64_t op; /* 0: a change of facts, by `kind` */
     uint8_t kind, code, plugin;
+    bool unheard;
     uint32_t node;
     uint64_t target;
 };
@@ -57,6 +58,9 @@ struct puppet {
     uint8_t boot, soft;       /* what is said of a restart */
     bool remembers;           /* scans also tell what was installed before */
     cau_msec restart_ms;      /* power off to reachable; startup 10 s more */
+    cau_msec view_age_ms;     /* views were observed this long before they arrive */
+    bool partial_views;
+    bool unheard; /* operations take effect, but their result is Unknown */
     uint32_t steps;
     /* what happened, for tests to look at */
     uint32_t actions[CAU_ACT_KINDS];
@@ -92,6 +96,9 @@ void puppet_result(struct puppet *puppet, uint64_t op, uint8_t code);
 /* Runs by itself until the run has ended or `until` is reached, or `stop_at` steps are done. */
 void puppet_run(struct puppet *puppet, cau_msec until);
 void puppet_start(struct puppet *puppet); /* START, then run for at most 30 days */
+/* Does the trace have these entries in a row? "suspend1" is only that node's; a last entry without
+ * a number, like "suspend", is any node's. */
+bool puppet_happened(const struct puppet *puppet, const char *entries);
 bool puppet_ended(const struct puppet *puppet);
 uint8_t puppet_state(const struct puppet *puppet, uint32_t node);
 /* The facts of a node change now, and are told after a second. */

@@ -11,7 +11,7 @@ static struct puppet p;
 
 static bool happened(const char *words)
 {
-    return strstr(p.trace, words) != NULL;
+    return puppet_happened(&p, words);
 }
 
 /* What was announced when the first node was taken out. */

@@ -15,7 +15,7 @@ static void run(void)
 
 static bool happened(const char *words)
 {
-    return strstr(p.trace, words) != NULL;
+    return puppet_happened(&p, words);
 }
 
 static struct cau_lock foreign(cau_msec stamp)

@@ -11,7 +11,7 @@ static struct puppet p;
 
 static bool happened(const char *words)
 {
-    return strstr(p.trace, words) != NULL;
+    return puppet_happened(&p, words);
 }
 
 /* What becomes of restarts: from the node `first` on they go off, and come back after `after`. */

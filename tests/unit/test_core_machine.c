@@ -1,20 +1,6 @@
-/* The node machine's table as a graph: SPEC 2.3. Prints it for `dot -Tsvg`. */
-#include "core/shell/words.h"
+/* The node machine's table as a graph: SPEC 2.3. */
 #include "core/state.h"
 #include "tests/lib/unit.h"
-
-static void prints_its_drawing(void)
-{
-    puts("digraph node {");
-    for (uint8_t from = 0; from < CAU_NODE_STATES; from++) {
-        for (uint8_t to = 0; to < CAU_NODE_STATES; to++) {
-            if ((cau_node_next[from] & 1u << to) != 0) {
-                printf("    %s -> %s;\n", cau_word_node_state(from), cau_word_node_state(to));
-            }
-        }
-    }
-    puts("}");
-}
 
 static void every_state_can_be_reached(void)
 {
@@ -44,7 +30,6 @@ static void results_are_ends(void)
 int main(void)
 {
     static const struct unit_test tests[] = {
-        {"prints its drawing", prints_its_drawing},
         {"every state can be reached", every_state_can_be_reached},
         {"results are ends", results_are_ends},
     };

@@ -17,7 +17,7 @@ static void run(void)
 
 static bool happened(const char *words)
 {
-    return strstr(p.trace, words) != NULL;
+    return puppet_happened(&p, words);
 }
 
 /* SPEC 2.3: power off 10 s after the command, reachable restart_ms later, start-up units 10 s more.

@@ -19,7 +19,7 @@ static void run(void)
 
 static bool happened(const char *words)
 {
-    return strstr(p.trace, words) != NULL;
+    return puppet_happened(&p, words);
 }
 
 /* SPEC 2.1, 3.6, 8.3: the plain run, in its order. */
@@ -294,7 +294,7 @@ static void stop_request(void)
     CU_ASSERT_EQUAL(p.results[0].status, CAU_STATUS_FAILED);
     CU_ASSERT_EQUAL(p.results[0].why, CAU_WHY_STOP_REQUESTED);
     CU_ASSERT_EQUAL(p.results[1].status, CAU_STATUS_CANCELED);
-    CU_ASSERT_TRUE(happened("install0 cancel0 resume0 save "));
+    CU_ASSERT_TRUE(happened("install0 cancel0 resume0 save"));
     CU_ASSERT_FALSE(happened("restart"));
     CU_ASSERT_FALSE(happened("post"));
     CU_ASSERT_EQUAL(p.actions[CAU_ACT_ACK], 1);
@@ -452,7 +452,7 @@ static void install_order(void)
     p.updates[1][0].restart = false;
     run();
     CU_ASSERT_TRUE(happened("install0 suspend0 restart0 scan0 resume0"));
-    CU_ASSERT_TRUE(happened("install1 scan1 "));
+    CU_ASSERT_TRUE(happened("install1 scan1"));
     CU_ASSERT_FALSE(happened("suspend1"));
     puppet_done(&p);
 

@@ -15,7 +15,7 @@ static void run(void)
 
 static bool happened(const char *words)
 {
-    return strstr(p.trace, words) != NULL;
+    return puppet_happened(&p, words);
 }
 
 static bool degraded(struct puppet *puppet, const struct cau_action *action, uint8_t *code,

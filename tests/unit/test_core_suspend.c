@@ -9,7 +9,7 @@ static struct puppet p;
 
 static bool happened(const char *words)
 {
-    return strstr(p.trace, words) != NULL;
+    return puppet_happened(&p, words);
 }
 
 /* A node that is in standby while the cluster is at work for others, and then refuses. */
