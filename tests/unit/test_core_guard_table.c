@@ -1,0 +1,329 @@
+/* The guard as a table: a healthy cluster, one thing changed, and the answers about node 0 for
+ * admission, suspend, installation and restart [SPEC 5.1, 5.3, 5.5, 5.6, 5.8, 5.11, 9.1, 9.8].
+ *
+ * The words are the settings of tests/unit/traces/README.md. "1:suspended" sets what the core
+ * itself knows of a node. In the answers "-" is yes, and "!" marks a refusal that is permanent. */
+#include "core/shell/words.h"
+#include "core/state.h"
+#include "tests/lib/script.h"
+#include "tests/lib/unit.h"
+
+struct row {
+    uint32_t nodes;
+    const char *before; /* the run starts */
+    const char *change;
+    const char *expected;
+};
+
+static struct script_world world;
+static struct puppet *const p = &world.puppet;
+
+/* The run holds the lock and begins no turn, because staging never ends. */
+static bool hold_staging(struct puppet *puppet, const struct cau_action *action, uint8_t *code,
+                         cau_msec *delay)
+{
+    (void)puppet, (void)code, (void)delay;
+    return action->kind != CAU_ACT_STAGE;
+}
+
+static void set_node(struct cau_node *node, const char *name)
+{
+#define FLAG(member)                                                                               \
+    {                                                                                              \
+#member, &node->member                                                                     \
+    }
+    const struct {
+        const char *name;
+        bool *flag;
+    } flags[] = {FLAG(turn),   FLAG(suspended),    FLAG(left),   FLAG(restart_given),
+                 FLAG(fenced), FLAG(renewed),      FLAG(unsure), FLAG(restart_owed),
+                 FLAG(listed), FLAG(stack_stopped)};
+    cau_activate(p->core, node);
+    p->core->turn_count += strcmp(name, "turn") == 0;
+    if (strcmp(name, "barrier") == 0) {
+        node->barrier = CAU_BARRIER_OPEN;
+    } else if (strcmp(name, "failed") == 0) {
+        node->state = CAU_NODE_FAILED;
+        p->core->failed_count++;
+    } else if (strcmp(name, "installing") == 0 || strcmp(name, "about_to_install") == 0) {
+        node->state = CAU_NODE_INSTALLING;
+        node->op = name[0] == 'i';
+    } else if (strcmp(name, "newer_than_view") == 0) {
+        node->since = p->core->view_at + 1;
+    } else if (strcmp(name, "as_old_as_view") == 0) {
+        node->since = p->core->view_at;
+    } else {
+        size_t i = 0;
+        while (strcmp(flags[i].name, name) != 0) {
+            CU_ASSERT_FATAL(++i < COUNT(flags));
+        }
+        *flags[i].flag = true;
+    }
+}
+
+static void set_core(const char *word)
+{
+    struct cau_core *core = p->core;
+    if (word[1] == ':') {
+        set_node(cau_node_at(core, (uint32_t)(word[0] - '0')), word + 2);
+    } else if (strcmp(word, "run:stopping") == 0) {
+        core->stop_why = CAU_WHY_STOP_REQUESTED;
+    } else if (strcmp(word, "run:paused") == 0) {
+        core->paused = true;
+    } else if (strcmp(word, "run:lock_lost") == 0) {
+        core->lock.step = CAU_LOCKS_LOST;
+    } else if (strcmp(word, "run:no_whole_view") == 0) {
+        core->whole_seen = false;
+    } else if (word[0] == 't' && word[3] == ':') { /* tie:N, the auto_tie_breaker node */
+        core->plan.tie_breaker = word[4] == '?' ? CAU_NO_NODE : (uint32_t)(word[4] - '0');
+        core->votes.auto_tie_breaker = true;
+    } else {
+        script_fail(word, "something that the core knows");
+    }
+    cau_recount_all(core);
+}
+
+static void apply(const char *words, bool to_core)
+{
+    char copy[256], *rest;
+    snprintf(copy, sizeof copy, "%s", words);
+    for (char *word = strtok_r(copy, " ", &rest); word != NULL; word = strtok_r(NULL, " ", &rest)) {
+        if (strchr(word, ':') != NULL && to_core) {
+            set_core(word);
+        } else if (strchr(word, ':') == NULL && !to_core && !script_set(&world, word)) {
+            script_fail(word, "a setting");
+        }
+    }
+}
+
+static void check(const struct row *row)
+{
+    puppet_default(p, row->nodes);
+    p->pull = hold_staging;
+    apply(row->before, false);
+    puppet_init(p);
+    puppet_event(p, CAU_EV_START);
+    puppet_run(p, p->now + 30000);
+    apply(row->change, false);
+    puppet_view(p);
+    apply(row->change, true);
+
+    const struct cau_core *core = p->core;
+    const struct cau_node *node = cau_node_at(core, 0);
+    enum cau_reason answers[] = {cau_guard_admit(core, node), cau_guard_suspend(core, node),
+                                 cau_guard_install(core, node), cau_guard_restart(core, node)};
+    char actual[200] = "";
+    for (size_t i = 0, size = 0; i < COUNT(answers); i++) {
+        const char *word = answers[i] != CAU_WHY_NONE ? cau_word_reason(answers[i]) : "-";
+        size += (size_t)snprintf(actual + size, sizeof actual - size, "%s%s%s", i > 0 ? " " : "",
+                                 word, cau_guard_is_permanent(core, node, answers[i]) ? "!" : "");
+    }
+    if (strcmp(actual, row->expected) != 0) {
+        printf("\n%u nodes, %s; %s\nexpected: %s\n  actual: %s\n", row->nodes, row->before,
+               row->change, row->expected, actual);
+        CU_FAIL("the guard answers otherwise");
+    }
+    puppet_done(p);
+}
+
+#define CHECK_ALL(rows)                                                                            \
+    for (size_t i = 0; i < COUNT(rows); i++) {                                                     \
+        check(&(rows)[i]);                                                                         \
+    }
+
+#define YES          "- - - -"
+#define ALL(why)     why " " why " " why " " why
+#define LEAVING(why) why " " why " - " why
+#define NO_VOTES     "QuorumWouldBeLost"
+#define TWO          "max_parallel_nodes=2"
+#define DOWN(node)   " n" #node ".member=0 n" #node ".reachable=0 "
+
+static void the_run_and_the_cluster(void)
+{
+    static const struct row rows[] = {
+        {3, "", "", YES},
+        {3, "", "run:stopping", ALL("Stopping")},
+        {3, "", "run:paused", "Paused - - -"},
+        {3, "", "run:lock_lost", ALL("LockNotHeld")},
+        {3, "", "run:no_whole_view", ALL("NoView")},
+        {3, "", "silent", ALL("NoView")},
+        {3, "", "observers_differ", ALL("Unsettled")},
+        {3, "", DOWN(1) DOWN(2), ALL("NotQuorate")},
+        {3, "", "maintenance", ALL("ClusterMaintenance")},
+        {3, "", "not_idle", "- NotIdle - -"},
+        {3, "", "n1.clean=0", LEAVING("OtherNodeUnclean")},
+        {3, "stop_stack=Always", "n1.clean=0", ALL("OtherNodeUnclean")},
+    };
+    CHECK_ALL(rows);
+}
+
+static void the_node_itself(void)
+{
+    static const struct row rows[] = {
+        {3, "", "n0.clean=0", ALL("NodeUnclean")},
+        {3, "", "n0.member=0", ALL("NodeNotMember")},
+        {3, "", "n0.reachable=0", ALL("NodeUnreachable")},
+        {3, "", "n0.member=0 0:fenced", ALL("Fenced")},
+        {3, "", "n0.reachable=0 0:fenced", ALL("Fenced")},
+        {3, "", "0:fenced", YES},
+        {3, "", "n0.startup_done=0", ALL("NodeStarting")},
+        {3, "", "n0.maintenance", ALL("NodeMaintenance")},
+        {3, "", "n0.maintenance 0:suspended", YES},
+        {3, "", "n0.busy", "- NodeBusy NodeBusy -"},
+        {3, "", "n0.busy 0:as_old_as_view", "- NodeBusy NodeBusy -"},
+        {3, "", "n0.busy 0:newer_than_view", "- NodeBusy - -"},
+        {3, "", "n0.boot_id=0", "- - - NodeUnreachable"},
+        {3, "", "n0.role_fixed=7", "RoleFixed! RoleFixed! - -"},
+        {3, "live", "n0.role_fixed=7", "- RoleFixed! - -"},
+        {3, "pause=ForcePauseNoDrain", "n0.role_fixed=7", YES},
+        {3, "", "n0.role_fixed=7 0:suspended", YES},
+        {3, "", "maintenance n0.role_fixed=7 n0.busy n0.boot_id=0 not_idle",
+         ALL("ClusterMaintenance")},
+    };
+    CHECK_ALL(rows);
+}
+
+static void votes(void)
+{
+    static const struct row rows[] = {
+        {1, "", "", YES},
+        {1, "votes_configured=2", "", LEAVING(NO_VOTES)},
+        {2, "", "", LEAVING(NO_VOTES "!")},
+        {2, "n0.votes=2", "", LEAVING(NO_VOTES "!")},
+        {2, "stop_stack=Always", "", ALL(NO_VOTES "!")},
+        {2, "", "0:listed", LEAVING(NO_VOTES "!")},
+        {2, TWO, "1:listed", LEAVING(NO_VOTES)},
+        {3, "", DOWN(1), LEAVING(NO_VOTES)},
+        {3, TWO, "1:turn", NO_VOTES " - - -"},
+        {3, TWO, "1:turn 1:barrier", LEAVING(NO_VOTES)},
+        {3, TWO, "1:turn 1:suspended", LEAVING(NO_VOTES)},
+        {3, TWO, "1:turn 1:restart_given", LEAVING(NO_VOTES)},
+        {3, TWO, "1:turn 1:stack_stopped", LEAVING(NO_VOTES)},
+        {3, "", "1:failed 1:left", LEAVING(NO_VOTES)},
+        {3, "", "0:suspended", YES},
+        {5, TWO, "1:turn 1:suspended", YES},
+        {5, TWO, "1:turn 1:suspended" DOWN(1), YES},
+        {5, TWO, "1:turn 1:suspended" DOWN(2), LEAVING(NO_VOTES)},
+        {2, "", "tie:1", YES},
+        {2, "", "tie:0", LEAVING(NO_VOTES "!")},
+        {2, "", "tie:?", LEAVING(NO_VOTES "!")},
+        {4, "", "tie:1" DOWN(2), YES},
+        {4, "", "tie:1" DOWN(1), LEAVING(NO_VOTES)},
+        {4, TWO, "tie:1 2:turn 2:suspended", YES},
+        {4, TWO, "tie:1 1:turn 1:suspended", LEAVING(NO_VOTES)},
+        {4, "n3.votes=0", "tie:1" DOWN(2), LEAVING(NO_VOTES)},
+    };
+    CHECK_ALL(rows);
+}
+
+#define PRIMARY "n0.roles_promoted=1 n1.service_monitored=7 "
+
+static void our_other_nodes(void)
+{
+    static const struct row rows[] = {
+        {5, "", "1:turn", "ParallelLimit - - -"},
+        {5, "", "1:suspended", "ParallelLimit - - -"},
+        {5, "", "0:turn 1:suspended", "ParallelLimit ParallelLimit - -"},
+        {5, "", "0:suspended 1:suspended", YES},
+        {5, "", "0:turn 1:turn", "ParallelLimit - - -"},
+        {5, TWO, "0:turn 1:suspended", YES},
+        {5, "", "maintenance 0:turn 1:suspended",
+         "ParallelLimit ClusterMaintenance ClusterMaintenance ClusterMaintenance"},
+        {5, "max_failed_nodes=1", "1:suspended" DOWN(1), YES},
+        {5, "max_failed_nodes=0", "1:suspended" DOWN(1), "ParallelLimit - - -"},
+        {5, "max_failed_nodes=1", "2:failed 1:suspended" DOWN(1), "ParallelLimit - - -"},
+        {5, TWO " n0.conflict_groups=6 n1.conflict_groups=4", "1:turn", LEAVING("Conflict")},
+        {5, TWO " n0.conflict_groups=5 n1.conflict_groups=2", "0:turn 1:listed", YES},
+        {5, TWO " n0.conflict_groups=2 n1.conflict_groups=5", "1:turn", YES},
+        {5, TWO " n0.conflict_groups=4 n1.conflict_groups=3 n2.conflict_groups=3",
+         "1:failed 2:failed", YES},
+        {5, TWO " all.conflict_groups=2147483648", "1:turn", LEAVING("Conflict")},
+        {5, "all.conflict_groups=2147483648", "0:turn", "ParallelLimit - - -"},
+        {5, TWO, PRIMARY "1:turn 1:suspended", "- ServiceRecovering - -"},
+        {5, TWO, PRIMARY "1:turn 1:suspended 0:suspended", YES},
+        {5, TWO, PRIMARY "1:turn", YES},
+        {5, TWO, PRIMARY "1:suspended", YES},
+        {5, TWO, PRIMARY "1:turn 1:suspended maintenance", ALL("ClusterMaintenance")},
+        {5, TWO, PRIMARY "2:turn 2:suspended 1:turn 1:suspended",
+         "ParallelLimit " NO_VOTES " - " NO_VOTES},
+        {7, TWO, PRIMARY "2:turn 2:suspended 1:turn 1:suspended",
+         "ParallelLimit ServiceRecovering - -"},
+        {5, TWO " pause=ForcePauseAndDrain", PRIMARY "1:turn 1:suspended", YES},
+        {5, TWO, "n1.service_monitored=7 1:turn 1:suspended", YES},
+    };
+    CHECK_ALL(rows);
+}
+
+#define NEW       TWO " all.feature_set=3017000 "
+#define OLD(node) " n" #node ".feature_set=3016000 "
+#define OFFERED   " all.update.brings=3017000 "
+#define BARRED    "- - - FeatureSetDoor"
+#define AWAY      "1:turn 1:restart_given"
+
+static void feature_sets(void)
+{
+    static const struct row rows[] = {
+        /* would the node itself be let in again? */
+        {5, NEW OLD(0), "", BARRED "!"},
+        {5, NEW OLD(0), "maintenance", ALL("ClusterMaintenance")},
+        {5, NEW "n0.feature_set=3017001 n1.feature_set=3017002", "", YES},
+        {5, NEW OLD(0) OLD(4), "", YES},
+        {5, NEW OLD(0) OLD(1), "", YES},
+        {5, NEW OLD(1), "", YES},
+        {5, NEW OLD(1) "n0.feature_set=0", "", YES},
+        {5, NEW OLD(0) "n1.feature_set=0", "", BARRED},
+        {5, NEW OLD(0), "0:renewed", YES},
+        {5, NEW OLD(0), "0:unsure", YES},
+        {5, NEW OLD(0), "0:restart_owed", YES},
+        {5, NEW OLD(0) OFFERED, "0:renewed", BARRED "!"},
+        {5, NEW OLD(0) OLD(1), DOWN(1), BARRED "!"},
+        {5, NEW OLD(0) OLD(1), DOWN(1) AWAY, BARRED},
+        {5, NEW OLD(0) OLD(1), "1:unsure", BARRED},
+        {5, NEW OLD(0) OLD(1), "1:stack_stopped 1:renewed", BARRED},
+        {5, NEW OLD(0) OLD(1), "1:installing", YES},
+        {5, NEW OLD(0) OLD(1) "n1.update.brings=3017000", "1:installing", BARRED},
+        {5, NEW OLD(0) OLD(1) "n1.update.brings=3017000", "1:about_to_install", YES},
+        {5, NEW OLD(0), "0:restart_given 2:listed", BARRED "!"},
+        {1, OLD(0) OFFERED, "", YES},
+        {5, NEW OLD(0) "stop_stack=Always", "", "- - FeatureSetDoor! FeatureSetDoor!"},
+        {5, NEW OLD(0) OFFERED "stop_stack=Always", "", BARRED "!"},
+        /* does one of ours need it to be let in? */
+        {5, NEW OLD(0) OLD(1), "0:renewed " AWAY DOWN(1), BARRED},
+        {5, NEW OLD(0) OLD(1), "0:renewed 1:turn 1:stack_stopped" DOWN(1), BARRED},
+        {5, NEW OLD(0) OLD(1), "0:renewed 1:turn" DOWN(1), YES},
+        {5, NEW OLD(0) OLD(1), "0:renewed 1:left " AWAY DOWN(1), YES},
+        {5, NEW OLD(0) OLD(1), "0:renewed 1:renewed " AWAY DOWN(1), YES},
+        {5, NEW OLD(0) OLD(1) OLD(2), "0:renewed " AWAY DOWN(1), YES},
+        {5, NEW OLD(1), AWAY DOWN(1), YES},
+        {5, NEW OLD(0) OLD(1) OFFERED, AWAY DOWN(1), "- - FeatureSetDoor FeatureSetDoor"},
+        {5, NEW OLD(0) OLD(1) OFFERED, "maintenance " AWAY DOWN(1), ALL("ClusterMaintenance")},
+        {5, NEW OLD(0) OFFERED, "0:restart_given", BARRED "!"},
+        {5, NEW OLD(0) OLD(1), "0:renewed 0:turn 2:listed " AWAY DOWN(1),
+         "ParallelLimit ParallelLimit - FeatureSetDoor"},
+        /* is a missing vote lost for good? */
+        {3, NEW OLD(1), DOWN(1), LEAVING(NO_VOTES "!")},
+        {3, NEW OLD(1), DOWN(1) "1:failed 1:left", LEAVING(NO_VOTES "!")},
+        {3, NEW OLD(1), DOWN(1) AWAY, LEAVING(NO_VOTES)},
+        {3, NEW OLD(1), DOWN(1) "1:failed 1:left 1:restart_given", LEAVING(NO_VOTES "!")},
+        {3, NEW OLD(1), DOWN(1) "1:stack_stopped", LEAVING(NO_VOTES)},
+        {3, NEW OLD(1), DOWN(1) "1:renewed", LEAVING(NO_VOTES)},
+        {3, NEW OLD(1) OLD(2), DOWN(1), LEAVING(NO_VOTES)},
+        {3, NEW OLD(1) "n2.feature_set=0", DOWN(1), LEAVING(NO_VOTES)},
+        {3, NEW OLD(2) "n1.feature_set=0", DOWN(1), LEAVING(NO_VOTES)},
+        {3, NEW OLD(2), DOWN(1), LEAVING(NO_VOTES)},
+        {3, NEW OLD(2), DOWN(2) "2:listed 1:listed", LEAVING(NO_VOTES)},
+    };
+    CHECK_ALL(rows);
+}
+
+int main(void)
+{
+    static const struct unit_test tests[] = {
+        {"the run and the cluster", the_run_and_the_cluster},
+        {"the node itself", the_node_itself},
+        {"votes", votes},
+        {"our other nodes", our_other_nodes},
+        {"feature sets", feature_sets},
+    };
+    return UNIT_MAIN("core: guard table", tests);
+}
