@@ -91,6 +91,8 @@ bool sim_placement_moves(struct sim_world *w, uint32_t role, uint32_t node);
 void sim_placement_suppose(struct sim_world *w, uint32_t node, bool out);
 /* Follows the scheduler's answer to the default failback; false: the scenario has none. */
 bool sim_placement_fail_back(struct sim_world *w, uint32_t node);
+/* The constraints of that failback are gone, so roles without stickiness may move again. */
+void sim_placement_end_failback(struct sim_world *w, uint32_t node);
 void sim_placement_init(struct sim_world *w);
 void sim_placement_renew(struct sim_world *w); /* before roles are looked at */
 

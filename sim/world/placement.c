@@ -185,6 +185,20 @@ bool sim_placement_fail_back(struct sim_world *w, uint32_t node)
     return apart == 0;
 }
 
+void sim_placement_end_failback(struct sim_world *w, uint32_t node)
+{
+    for (uint32_t i = 0; i < w->scenario->move_count; i++) {
+        const struct scenario_move *move = &w->scenario->moves[i];
+
+        if (move->failback == node && covers(w, move) == w->absent_count &&
+            distance(w, move->to) == 0) {
+            decide(w);
+            sim_roles_run(w);
+            return;
+        }
+    }
+}
+
 void sim_placement_init(struct sim_world *w)
 {
     for (uint32_t i = 0; i < w->scenario->role_count; i++) {

@@ -148,6 +148,7 @@ static enum cau_result_code verdict(struct sim_world *w, const struct op *o)
     }
     if (o->kind == CAU_ACT_RESUME && o->mode == CAU_FAILBACK_KEEP_PROMOTED) {
         sim_roles_release(w, o->node, CAU_FAILBACK_NONE); /* what has not come stays away */
+        sim_placement_end_failback(w, o->node);
         return CAU_RC_OK;
     }
     if (o->kind == CAU_ACT_RESUME) {

@@ -28,6 +28,16 @@ ends 0 capture --cib large.xml --out slow.json
 rm slow
 want "the shortcuts change nothing" cmp fast.json slow.json
 
+# Without stickiness, some roles of this cluster move again once a failback's constraints are gone.
+ends 0 simulate fast.json --out run
+want "the default order needs no guess" [ "$(grep -c placement_guessed run/world.ndjson)" = 0 ]
+ends 0 capture --cib large.xml --questions 98 --out all.json
+for name in fast all; do
+    ends 0 forecast $name.json --runs 10 --format json
+    jq 'del(.Text, .Losses)' out >$name.forecast
+done
+want "asking about all pairs does not change its forecast" diff -u all.forecast fast.forecast
+
 # Three nodes: 6 questions let each leave first and return, and 12 more are about pairs.
 pairs() { jq '[.placement.moves[] | select(.out | length == 2)] | length' "$1"; }
 first() { jq '[.placement.moves[] | select(.from == 0 and (.out | length == 1))] | length' "$1"; }
