@@ -31,7 +31,7 @@ struct wave {
 static void wave_begin(struct wave *wave, struct node_settle *one, bool plan_only)
 {
     /* so that it never falls back on a cluster that is here */
-    static const char *const env[] = {"CIB_file=/proc/self/fd/none", NULL};
+    static const char *const env[] = {"CIB_file=/proc/self/fd/none", SCHEDULER_TUNABLES, NULL};
     const char *cib = one->rest == NULL ? one->cib : one->rest;
     *wave = (struct wave){.one = one,
                           .plan_only = plan_only,

@@ -8,6 +8,12 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+/* For crm_simulate, which spends a quarter of its time in malloc and page faults. A C library
+ * ignores the settings that it does not know. */
+#define SCHEDULER_TUNABLES                                                                         \
+    "GLIBC_TUNABLES=glibc.malloc.tcache_count=65535:glibc.malloc.top_pad=8388608:"                 \
+    "glibc.malloc.hugetlb=1"
+
 struct node_settle {
     const char *cib; /* to begin with; the caller's. NULL: nothing is asked */
     bool scores;     /* the answer shall have the score of each resource for each node */
