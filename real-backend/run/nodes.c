@@ -87,8 +87,8 @@ static void take(void *ctx, const struct wire_said *said)
 
 /* `extra` (or NULL) is a further request, whose notes are collected. */
 static struct run_told *ask_nodes(const struct real_cluster *cluster, struct snapshot *snapshot,
-                                  bool roles, const struct wire_request *extra,
-                                  cau_msec patience_ms)
+                                  const struct cau_options *drains,
+                                  const struct wire_request *extra, cau_msec patience_ms)
 {
     uint32_t count = 0;
     struct run_told *told = calloc(snapshot->node_count + 1, sizeof *told);
@@ -107,7 +107,8 @@ static struct run_told *ask_nodes(const struct real_cluster *cluster, struct sna
             .asked = &asked[count],
             .since = run_now(),
             .requests = {{.verb = WIRE_LOOK}, {.verb = WIRE_WHAT_IF, .node = node->name}}};
-        uint32_t requests = roles && !cluster->clusterless ? 2 : 1;
+        bool what_if = drains != NULL && !cluster->clusterless && run_takes_part(node, drains);
+        uint32_t requests = what_if ? 2 : 1;
         if (extra != NULL) {
             asking[i].requests[requests] = *extra;
             asking[i].requests[requests++].node = node->name;
@@ -138,21 +139,22 @@ static struct run_told *ask_nodes(const struct real_cluster *cluster, struct sna
 }
 
 struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapshot *snapshot,
-                               bool roles, const struct run_pairs *probes, cau_msec patience_ms)
+                               const struct cau_options *drains, const struct run_pairs *probes,
+                               cau_msec patience_ms)
 {
     if (probes == NULL) {
-        return ask_nodes(cluster, snapshot, roles, NULL, patience_ms);
+        return ask_nodes(cluster, snapshot, drains, NULL, patience_ms);
     }
     const struct wire_request check = {
         .verb = WIRE_CHECK, .arguments = probes->list, .argument_count = probes->count};
-    return ask_nodes(cluster, snapshot, roles, &check, patience_ms);
+    return ask_nodes(cluster, snapshot, drains, &check, patience_ms);
 }
 
 struct run_told *run_nodes_fetch(const struct real_cluster *cluster, struct snapshot *snapshot,
                                  const char *file, cau_msec patience_ms)
 {
     const struct wire_request fetch = {.verb = WIRE_FETCH, .name = file};
-    return ask_nodes(cluster, snapshot, false, &fetch, patience_ms);
+    return ask_nodes(cluster, snapshot, NULL, &fetch, patience_ms);
 }
 
 static bool is_among(const char *name, char *const *names, uint32_t count)

@@ -30,13 +30,15 @@ struct run_told {
     bool answered;
 };
 
-/* Asks the members, and puts what they say into the snapshot's facts; with `roles` also what would
- * become of theirs; with `probes` (or NULL) those of `caucus check`. By node of the snapshot, to be
- * given to run_nodes_done; NULL: no memory. */
+/* Asks the members, and puts what they say into the snapshot's facts. Those that take part in a run
+ * with the options `drains` (or NULL) are also asked what would become of their roles; with
+ * `probes` (or NULL) all run those of `caucus check`. By node of the snapshot, to be given to
+ * run_nodes_done; NULL: no memory. */
 struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapshot *snapshot,
-                               bool roles, const struct run_pairs *probes, cau_msec patience_ms);
+                               const struct cau_options *drains, const struct run_pairs *probes,
+                               cau_msec patience_ms);
 
-/* The same without roles and probes; the notes are the copies of `file` from the latest runs. */
+/* The same without drains and probes; the notes are the copies of `file` from the latest runs. */
 struct run_told *run_nodes_fetch(const struct real_cluster *cluster, struct snapshot *snapshot,
                                  const char *file, cau_msec patience_ms);
 

@@ -7,6 +7,7 @@
 #include "core/shell/exit.h"
 #include "core/shell/owned.h"
 #include "core/shell/redact.h"
+#include "real-backend/node/cluster/trim.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/forecast.h"
 #include "real-backend/run/holder.h"
@@ -246,6 +247,7 @@ static int check_holder(struct run *run, uint64_t *ret_epoch)
         bool own = lock->owner.hi == run->live.orchestrator.hi &&
                    lock->owner.lo == run->live.orchestrator.lo;
         *ret_epoch = lock->epoch;
+        run->cluster.large_look_ms = trim_look_ms(&answer.look);
         request.cluster = request.cluster != NULL ? request.cluster : run->live.spelled;
         code = lock->phase == CAU_LOCK_FREE || own || run_rests(&answer.snapshot, NULL)
                    ? 0

@@ -6,6 +6,8 @@
  * `submit` writes to pipes at most. */
 #include "real-backend/seam/backend.h"
 
+#include "real-backend/node/cluster/trim.h"
+
 #include <errno.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -176,6 +178,7 @@ static void take_look(struct link *link, const struct wire_look *look)
     pass_sentences(link, &look->node);
     cau_msec seen_at = taken_at(link, look, now);
     pass_snapshot(backend, false); /* this look may replace it */
+    real_view_expect(backend->view, trim_look_ms(look));
     real_view_look(backend->view, link->node, look, seen_at, now);
     const char *refusal = real_view_refusal(backend->view, link->node);
     if (refusal != NULL) {
@@ -257,10 +260,15 @@ static bool observed(struct real_backend *backend, cau_msec now)
     return real_view_fresh(backend->view, since, now >= since + OTHERS_MS);
 }
 
+static cau_msec first_view_limit(const struct real_backend *backend)
+{
+    return backend->born + real_view_patience(backend->view, FIRST_MS);
+}
+
 static bool take_view(struct real_backend *backend, cau_msec now, struct cau_event *ret)
 {
     if (!backend->started) {
-        backend->started = real_view_complete(backend->view) || now >= backend->born + FIRST_MS;
+        backend->started = real_view_complete(backend->view) || now >= first_view_limit(backend);
         backend->dirty = backend->started;
     }
     bool whole = backend->started && observed(backend, now);
@@ -307,7 +315,7 @@ static void on_asked(uv_async_t *async)
 static cau_msec observe_limit(const struct real_backend *backend, cau_msec now)
 {
     const cau_msec steps[] = {SILENCE_MS, OTHERS_MS, real_view_patience(backend->view, OBSERVE_MS)};
-    cau_msec limit = backend->started ? CAU_NEVER : backend->born + FIRST_MS;
+    cau_msec limit = backend->started ? CAU_NEVER : first_view_limit(backend);
     for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
         cau_msec at = cau_msec_add(backend->observe_at, steps[i]);
         if (at > now) {
@@ -409,6 +417,7 @@ static bool open_links(struct real_backend *backend)
     }
     real_view_rules(backend->view)->options = options->escapes;
     real_view_rules(backend->view)->run = backend->run;
+    real_view_expect(backend->view, options->cluster->large_look_ms);
     backend->link_count = count;
     for (uint32_t i = 0; i < count; i++) {
         struct link *link = &backend->links[i];

@@ -14,6 +14,8 @@
 #ifndef REAL_CLUSTER_H
 #define REAL_CLUSTER_H
 
+#include "core/time.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -30,7 +32,8 @@ struct real_cluster {
     char **ssh;   /* words before the destination: "ssh", "-F", "/path", ... NULL-ended */
     char *helper; /* caucus-node on this machine: what is run here and copied there */
     size_t contact_count, address_count;
-    bool clusterless; /* --backend local */
+    cau_msec large_look_ms; /* of the look before a run */
+    bool clusterless;       /* --backend local */
 };
 
 /* Return 0, or an exit code (64 wrong use, 65 bad file, 69 no testbed) with a sentence (malloc'd).

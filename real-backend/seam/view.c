@@ -41,6 +41,7 @@ struct real_view {
     struct cau_node_facts *facts, *told, *listed;
     struct cau_view last; /* the view told last */
     cau_msec last_at;     /* of its speaker's snapshot */
+    cau_msec expected_ms; /* of a look, at least */
     uint32_t speaker;
     bool clusterless, told_any;
 };
@@ -131,8 +132,7 @@ void real_view_up(struct real_view *view, uint32_t node)
 {
     struct seen *seen = &view->seen[node];
     seen->up = true;
-    seen->looked = false;
-    seen->spare = false;
+    seen->looked = seen->spare = false;
     seen->bad_since = CAU_NEVER;
 }
 
@@ -145,9 +145,8 @@ void real_view_down(struct real_view *view, uint32_t node)
     seen->resolved = true;
     seen->startup_done = seen->restart_needed = seen->busy = seen->stack_down = false;
     seen->boot_id = seen->lock_mark = 0;
-    free(seen->boot);
-    free(seen->storage);
-    seen->boot = seen->storage = NULL;
+    cau_replace(&seen->boot, NULL);
+    cau_replace(&seen->storage, NULL);
 }
 
 /* Did each unit that has failed now fail before the run as well? */
@@ -181,10 +180,8 @@ static void take_node(struct seen *seen, const struct wire_node *node, cau_msec 
                                : same_boot ? cau_msec_min(seen->starting_since, now)
                                            : now;
     }
-    free(seen->boot);
-    free(seen->storage);
-    seen->boot = strdup(wire_text(node->boot));
-    seen->storage = strdup(wire_text(node->storage));
+    cau_replace(&seen->boot, strdup(wire_text(node->boot)));
+    cau_replace(&seen->storage, strdup(wire_text(node->storage)));
     cau_replace(&seen->replication, strdup(wire_text(node->replication)));
     seen->boot_id = boot_id;
     seen->restart_needed = node->restart_needed;
@@ -259,9 +256,14 @@ static const char *site_of(const struct real_view *view, uint32_t node)
     return in != NULL ? in->site : view->sites != NULL ? view->sites[node] : "";
 }
 
+void real_view_expect(struct real_view *view, cau_msec look_ms)
+{
+    view->expected_ms = cau_msec_max(view->expected_ms, look_ms);
+}
+
 cau_msec real_view_patience(const struct real_view *view, cau_msec least)
 {
-    cau_msec slowest = 0;
+    cau_msec slowest = view->expected_ms;
     for (uint32_t i = 0; i < view->names->node_count; i++) {
         slowest = cau_msec_max(slowest, view->seen[i].look_ms);
     }

@@ -51,6 +51,9 @@ bool real_view_complete(const struct real_view *view);
 /* Has everybody who answers been seen at `since` or later? With `observers_only` those alone. */
 bool real_view_fresh(const struct real_view *view, cau_msec since, bool observers_only);
 
+/* From now on, looks may take that long: see trim_look_ms. */
+void real_view_expect(struct real_view *view, cau_msec look_ms);
+
 /* How long a look at the cluster is waited for: `least`, or longer where they take long. */
 cau_msec real_view_patience(const struct real_view *view, cau_msec least);
 

@@ -103,7 +103,10 @@ static void test_promoted_role(void)
                                   .away = away,
                                   .away_count = 1};
     struct talk talk;
-    put("bin/crm_resource", "#!/bin/sh\necho 'resource db is running on: n1 Promoted'\n", 0700);
+    put("bin/crm_mon",
+        "#!/bin/sh\necho '<resources><clone id=\"db\"><resource id=\"pg\" role=\"Promoted\">"
+        "<node name=\"n1\"/></resource></clone></resources>'\n",
+        0700);
     talk_begin(&talk, false);
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         cluster(HELD_2, "0", true);

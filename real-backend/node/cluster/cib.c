@@ -3,6 +3,7 @@
  * What comes back is XML that libxml2 printed: attributes in double quotes, entities for what is
  * special. Of it only values of nvpairs are wanted here, so a scan from tag to tag is enough; the
  * coordinator reads the rest with a real parser. */
+#include "core/shell/utf8.h"
 #include "real-backend/node/cluster/patience.h"
 #include "real-backend/node/cluster/store.h"
 
@@ -58,13 +59,25 @@ enum cib_answer cib_upgrade(char **ret_why)
     return rc == 0 && silent ? CIB_SILENT : CIB_REFUSED;
 }
 
-enum cib_answer cib_query(const char *xpath, char **ret_xml)
+/* After a timeout it asks again and waits twice as long, for `total_ms` in all. */
+static enum cib_answer query(const char *xpath, cau_msec total_ms, char **ret_xml)
 {
     const char *const argv[] = {"cibadmin", "--query", "--xpath", xpath, NULL};
-    struct node_tool tool = {.argv = argv, .limit_ms = patience_ms(QUERY_MS)};
-    node_tool_run(&tool);
-    *ret_xml = node_tool_take(&tool);
-    return answer_of(tool.status);
+    for (cau_msec limit = patience_ms(QUERY_MS);; limit = cau_msec_min(2 * limit, total_ms)) {
+        struct node_tool tool = {.argv = argv, .limit_ms = limit};
+        node_tool_run(&tool);
+        total_ms -= limit;
+        bool again = tool.timed_out && total_ms > 0 && !node_canceled();
+        *ret_xml = node_tool_take(&tool);
+        if (!again) {
+            return answer_of(tool.status);
+        }
+    }
+}
+
+enum cib_answer cib_query(const char *xpath, char **ret_xml)
+{
+    return query(xpath, 0, ret_xml);
 }
 
 enum cib_answer cib_delete_all(const char *xpath)
@@ -83,11 +96,12 @@ bool cib_quorate(void)
     return line != NULL && strncmp(line + 9 + strspn(line + 9, " "), "Yes", 3) == 0;
 }
 
-enum cib_answer cib_store_read(struct cib_store *ret)
+enum cib_answer cib_store_await(struct cib_store *ret, cau_msec total_ms)
 {
     CAU_OWNED char *xml = NULL;
     *ret = (struct cib_store){0};
-    enum cib_answer answer = cib_query("/cib[@have-quorum='1']/configuration/crm_config", &xml);
+    enum cib_answer answer =
+        query("/cib[@have-quorum='1']/configuration/crm_config", total_ms, &xml);
     if (answer == CIB_DONE) {
         CAU_OWNED char *ack = cib_value(xml, STORE_ACK_ID);
         ret->lock = cib_value(xml, STORE_LOCK_ID);
@@ -96,6 +110,11 @@ enum cib_answer cib_store_read(struct cib_store *ret)
         ret->ack = ack == NULL ? 0 : strtoull(ack, NULL, 10);
     }
     return answer;
+}
+
+enum cib_answer cib_store_read(struct cib_store *ret)
+{
+    return cib_store_await(ret, 0);
 }
 
 void cib_store_done(struct cib_store *store)
@@ -145,6 +164,22 @@ const char *cib_tag_end(const char *tag)
     return tag;
 }
 
+/* Decodes a reference such as "&#xF6;", which is how Pacemaker writes what is not ASCII. Returns
+ * its length, or 0 if there is none. */
+static size_t decode_reference(const char *from, char **to)
+{
+    if (strncmp(from, "&#", 2) != 0) {
+        return 0;
+    }
+    char *end;
+    unsigned long code = from[2] == 'x' ? strtoul(from + 3, &end, 16) : strtoul(from + 2, &end, 10);
+    if (*end != ';' || code == 0 || code > 0x10FFFF) {
+        return 0;
+    }
+    *to += cau_utf8_put(*to, (uint32_t)code);
+    return (size_t)(end + 1 - from);
+}
+
 static char *unescaped(const char *value, size_t size)
 {
     static const struct {
@@ -154,8 +189,9 @@ static char *unescaped(const char *value, size_t size)
         {"&lt;", '<'}, {"&gt;", '>'}, {"&amp;", '&'}, {"&quot;", '"'}, {"&apos;", '\''}};
     char *text = strndup(value, size), *to = text;
     for (const char *from = text; text != NULL && *from != '\0';) {
-        size_t taken = 0;
-        for (size_t i = 0; *from == '&' && i < sizeof entities / sizeof *entities; i++) {
+        size_t taken = decode_reference(from, &to);
+        for (size_t i = 0; taken == 0 && *from == '&' && i < sizeof entities / sizeof *entities;
+             i++) {
             size_t length = strlen(entities[i].entity);
             if (strncmp(from, entities[i].entity, length) == 0) {
                 *to++ = entities[i].c;

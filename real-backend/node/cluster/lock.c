@@ -17,6 +17,10 @@
     "cluster_property_set[@id='" STORE_SET_REQUEST "']/nvpair[@id='" STORE_REQUEST_ID "']"
 #define ACK_PATH "cluster_property_set[@id='" STORE_SET_REQUEST "']/nvpair[@id='" STORE_ACK_ID "']"
 
+/* Without an answer about the lock, a scan or installation fails its node. The query may only be
+ * queued behind others: a node has one CIB daemon, which is slow with a large CIB. */
+#define HELD_MS 35000
+
 static const char no_quorum[] = "the cluster's configuration is not readable with quorum here";
 
 static void nvpair(struct cau_text *xml, const char *id, const char *name, const char *value)
@@ -146,13 +150,13 @@ void node_lock_write(struct node_job *job)
 }
 
 /* The lock as the store holds it with quorum, malloc'd; NULL: nobody says. */
-static char *present_lock(const struct node_job *job)
+static char *present_lock(const struct node_job *job, cau_msec total_ms)
 {
     struct cib_store store;
     if (job->clusterless) {
         return local_lock();
     }
-    bool known = cib_store_read(&store) == CIB_DONE && cib_quorate();
+    bool known = cib_store_await(&store, total_ms) == CIB_DONE && cib_quorate();
     char *lock = known ? strdup(wire_text(store.lock)) : NULL;
     cib_store_done(&store);
     return lock;
@@ -165,7 +169,7 @@ enum cau_result_code node_held(const struct node_job *job)
     if (!node_key_fits(key, &epoch) || !node_epoch_see(key, epoch, false)) {
         return CAU_RC_STALE;
     }
-    CAU_OWNED char *lock = present_lock(job);
+    CAU_OWNED char *lock = present_lock(job, HELD_MS);
     bool held = lock != NULL && node_key_holds(key, lock);
     enum cau_result_code code = held ? CAU_RC_OK : lock == NULL ? CAU_RC_UNKNOWN : CAU_RC_STALE;
     if (held) {
@@ -181,7 +185,7 @@ bool node_may_tell(struct node_job *job)
     uint64_t epoch;
     struct cau_lock lock = {0};
     bool good = node_key_fits(key, &epoch) && node_epoch_see(key, epoch, false);
-    CAU_OWNED char *text = good ? present_lock(job) : NULL;
+    CAU_OWNED char *text = good ? present_lock(job, 0) : NULL;
     good = good && (text == NULL || (wire_lock_scan(text, &lock) && lock.epoch == epoch));
     if (!good) {
         node_say_end(job, CAU_RC_STALE, 0, "the lock is not held under this key");

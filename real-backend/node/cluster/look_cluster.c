@@ -23,6 +23,7 @@
 #include "real-backend/node/cluster/patience.h"
 #include "real-backend/node/cluster/simulate.h"
 #include "real-backend/node/cluster/store.h"
+#include "real-backend/node/cluster/trim.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -80,6 +81,14 @@ static char *read_cib(bool *hung, bool *ret_too_large)
     char *cib = answer_of(&tool, hung);
     patience_learn(&tool);
     *ret_too_large = tool.output_truncated;
+    bool large = cib != NULL && strlen(cib) >= TRIM_MIN_SIZE;
+    if (cib != NULL) {
+        patience_keep(large ? tool.took_ms : 0);
+    }
+    char *trimmed = large ? cib_trim(cib) : NULL;
+    if (trimmed != NULL) {
+        cau_replace(&cib, trimmed);
+    }
     return cib;
 }
 
@@ -169,8 +178,8 @@ char *look_tag(void)
 
 char *look_lock(void)
 {
-    static const char *const argv[] = {
-        "cibadmin", "--query", "--local", "--xpath", ("//nvpair[@id='" STORE_LOCK_ID "']"), NULL};
+    static const char xpath[] = "/cib/configuration/crm_config//nvpair[@id='" STORE_LOCK_ID "']";
+    static const char *const argv[] = {"cibadmin", "--query", "--local", "--xpath", xpath, NULL};
     bool hung = false;
     CAU_OWNED char *xml = output_of(argv, &hung);
     return cib_value(wire_text(xml), STORE_LOCK_ID);
@@ -278,9 +287,10 @@ struct reading {
     struct simulation simulation;
 };
 
+static const char *const show[] = {"crm_mon", "-1", "--output-as=xml", NULL};
+
 static void reading_begin(struct reading *ret, const char *cib)
 {
-    static const char *const show[] = {"crm_mon", "-1", "--output-as=xml", NULL};
     ret->fd = cib == NULL ? -1 : copy_of(cib);
     if (ret->fd < 0) {
         return;
@@ -321,9 +331,9 @@ static bool is_online(const char *state)
     return strncmp(crmd, "offline\"", 8) != 0 && strncmp(crmd, "0\"", 2) != 0;
 }
 
-bool look_is_online(const char *node)
+bool look_shows_online(const char *cib, const char *node)
 {
-    CAU_OWNED char *cib = look_cib(), *name = cau_sentence(" uname=\"%s\"", node);
+    CAU_OWNED char *name = cau_sentence(" uname=\"%s\"", node);
     const char *state = cib == NULL || name == NULL ? NULL : strstr(cib, "<node_state ");
     bool online = false;
     for (; state != NULL && !online; state = strstr(state + 1, "<node_state ")) {
@@ -331,6 +341,12 @@ bool look_is_online(const char *node)
         online = at != NULL && at < end && is_online(state);
     }
     return online;
+}
+
+bool look_is_online(const char *node)
+{
+    CAU_OWNED char *cib = look_cib();
+    return look_shows_online(cib, node);
 }
 
 /* An operation was sent to a node that is there, and is not answered. */
@@ -348,6 +364,18 @@ static bool any_pending(const char *cib)
     return false;
 }
 
+/* Reading a large CIB keeps its daemon busy for seconds, so its version is checked first. */
+static char *current_cib(struct look_cluster *cluster, bool *hung)
+{
+    if (cib_is_trimmed(cluster->cib) && node_now() - cluster->read_at < KEEP_MS) {
+        CAU_OWNED char *tag = look_tag(), *known = look_tag_of(cluster->cib);
+        if (same_text(tag, known)) {
+            return strdup(cluster->cib);
+        }
+    }
+    return read_cib(hung, &cluster->too_large);
+}
+
 bool look_cluster_renew(struct look_cluster *cluster, cau_msec waited)
 {
     static const char *const nodelist[] = {"corosync-cmapctl", "nodelist.", "totem.cluster_name",
@@ -357,7 +385,7 @@ bool look_cluster_renew(struct look_cluster *cluster, cau_msec waited)
     if (sure) {
         begin(&beside, hung);
     }
-    char *cib = read_cib(&hung, &cluster->too_large);
+    char *cib = current_cib(cluster, &hung);
     bool keep = cluster->mon != NULL && cluster->simulate != NULL &&
                 node_now() - cluster->read_at < KEEP_MS && look_same_but_ours(cib, cluster->cib);
     if ((waited < OURS_MS && keep) || (waited < BUSY_MS && any_pending(cib))) {
@@ -417,17 +445,32 @@ static bool any_action(const char *simulated)
     return false;
 }
 
-bool look_is_still(void)
+bool look_is_still(const char *cib)
 {
     char path[64];
-    CAU_OWNED char *cib = look_cib(), *simulated = NULL;
-    int fd = cib == NULL ? -1 : copy_of(cib);
+    CAU_OWNED char *simulated = NULL;
+    int fd = cib == NULL || any_pending(cib) ? -1 : copy_of(cib);
     if (fd >= 0) {
         snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
         simulated = simulate(path);
         close(fd);
     }
-    return simulated != NULL && !any_action(simulated) && !any_pending(cib);
+    return simulated != NULL && !any_action(simulated);
+}
+
+char *look_mon(const char *cib)
+{
+    int fd = cib == NULL ? -1 : copy_of(cib);
+    if (fd < 0) {
+        return NULL;
+    }
+    char env[64];
+    snprintf(env, sizeof env, "CIB_file=/proc/self/fd/%d", fd);
+    const char *const envs[] = {env, NULL};
+    struct node_tool tool = {.argv = show, .env = envs, .limit_ms = COMPUTING_MS};
+    node_tool_run(&tool);
+    close(fd);
+    return node_tool_take(&tool);
 }
 
 char *look_own_name(void)

@@ -37,7 +37,7 @@ struct look_change {
 };
 struct look_change look_quorum_changed(void);
 
-/* This member's copy of the CIB, malloc'd; NULL: no answer. */
+/* This member's copy of the CIB, trimmed if it is large; malloc'd, NULL: no answer. */
 char *look_cib(void);
 
 /* What Corosync calls this node, malloc'd; NULL: it does not run, or has no name for it. */
@@ -46,8 +46,14 @@ char *look_own_name(void);
 /* Does Pacemaker answer on that node, as this member's copy of the CIB has it? */
 bool look_is_online(const char *node);
 
+/* These three judge a result of look_cib, which may be NULL. */
+bool look_shows_online(const char *cib, const char *node);
+
 /* Nothing is under way in the cluster and nothing would be begun. False when nobody answers. */
-bool look_is_still(void);
+bool look_is_still(const char *cib);
+
+/* The XML of crm_mon, malloc'd; NULL: no answer. */
+char *look_mon(const char *cib);
 
 /* The lock in this member's copy of the CIB; malloc'd, NULL without an answer. */
 char *look_lock(void);

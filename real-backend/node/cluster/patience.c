@@ -13,29 +13,50 @@
 #define CEILING_MS 40000 /* the coordinator waits no longer either */
 #define FILE_NAME  NODE_RUN "/patience"
 
-static cau_msec lately = -1; /* -1: not read yet */
+/* What tools took lately, and what the last read of a large CIB took; -1: not loaded yet. */
+static cau_msec lately = -1, whole_cib;
 
-static cau_msec read_lately(void)
+static cau_msec bounded(cau_msec time)
 {
-    CAU_OWNED char *text = node_read(FILE_NAME);
-    cau_msec kept = text == NULL ? 0 : strtoll(text, NULL, 10);
-    return cau_msec_max(0, cau_msec_min(kept, CEILING_MS / TIMES));
+    return cau_msec_max(0, cau_msec_min(time, CEILING_MS / TIMES));
+}
+
+static void load(void)
+{
+    if (lately < 0) {
+        CAU_OWNED char *text = node_read(FILE_NAME);
+        char *rest;
+        lately = bounded(strtoll(wire_text(text), &rest, 10));
+        whole_cib = bounded(strtoll(rest, NULL, 10));
+    }
+}
+
+static void update(cau_msec *kept, cau_msec time)
+{
+    cau_msec before = *kept;
+    *kept = bounded(time);
+    if (*kept / 128 != before / 128) { /* what makes a limit longer than a second, roughly */
+        char text[48];                 /* without it the next one learns anew */
+        snprintf(text, sizeof text, "%" PRId64 " %" PRId64 "\n", lately, whole_cib);
+        node_write(FILE_NAME, text);
+    }
 }
 
 cau_msec patience_ms(cau_msec floor_ms)
 {
-    lately = lately < 0 ? read_lately() : lately;
-    return cau_msec_max(floor_ms, cau_msec_min(TIMES * lately, CEILING_MS));
+    load();
+    return cau_msec_max(floor_ms, TIMES * cau_msec_max(lately, whole_cib));
 }
 
 void patience_learn(const struct node_tool *tool)
 {
-    cau_msec before = lately < 0 ? read_lately() : lately;
+    load();
     cau_msec took = tool->timed_out ? 2 * tool->limit_ms / TIMES : tool->took_ms;
-    lately = cau_msec_min(cau_msec_max(took, before - before / TIMES), CEILING_MS / TIMES);
-    if (lately / 128 != before / 128) { /* what makes a limit longer than a second, roughly */
-        char text[24];                  /* without it the next one learns anew */
-        snprintf(text, sizeof text, "%" PRId64 "\n", lately);
-        node_write(FILE_NAME, text);
-    }
+    update(&lately, cau_msec_max(took, lately - lately / TIMES));
+}
+
+void patience_keep(cau_msec took_ms)
+{
+    load();
+    update(&whole_cib, took_ms);
 }

@@ -10,7 +10,11 @@ cau_msec patience_ms(cau_msec floor_ms);
 /* What such a tool took, or that it had to be ended. */
 void patience_learn(const struct node_tool *tool);
 
+/* What the last read of a large CIB took; 0 if it is small. Any query may have to wait for such a
+ * read, so the quick ones in between do not shorten the limits. */
+void patience_keep(cau_msec took_ms);
+
 /* For a tool that asks nobody: it cannot hang, only be slow. */
-#define COMPUTING_MS 120000
+#define COMPUTING_MS 600000
 
 #endif

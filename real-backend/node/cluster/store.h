@@ -120,6 +120,8 @@ struct cib_store {
     uint64_t ack;
 };
 enum cib_answer cib_store_read(struct cib_store *ret);
+/* The same, but a query that times out is repeated until `total_ms` are over. */
+enum cib_answer cib_store_await(struct cib_store *ret, cau_msec total_ms);
 void cib_store_done(struct cib_store *store);
 
 /* Does Corosync on this node say quorate, now? The CIB says so a little longer. */

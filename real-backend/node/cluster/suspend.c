@@ -7,6 +7,7 @@
  * are there, or will not come, and are void by themselves should nobody be left to remove them.
  * The default failback makes two requests of that: see enum wire_failback. */
 #include "real-backend/node/cluster/attributes.h"
+#include "real-backend/node/cluster/located.h"
 #include "real-backend/node/cluster/look_cluster.h"
 #include "real-backend/node/cluster/store.h"
 
@@ -356,32 +357,16 @@ static enum cib_answer resume(const struct wire_request *request, bool out, char
     return xml.failed ? CIB_SILENT : write_node(request, &xpath, pairs, count, xml.data, ret_why);
 }
 
-/* "resource ROLE is running on: NODE", and a word behind it for a promoted one. */
-static bool runs_there(const char *home, const char *node)
-{
-    struct back back;
-    back_of(home, &back);
-    const char *const argv[] = {"crm_resource", "--locate", "-r", back.id, NULL};
-    NODE_TOOL tool = {.argv = argv, .limit_ms = 5000};
-    bool there = false;
-    if (node_tool_run(&tool) == 0) {
-        size_t size = strlen(node);
-        for (const char *at = tool.output;
-             !there && (at = strstr(at, "is running on: ")) != NULL;) {
-            at += strlen("is running on: ");
-            there = strncmp(at, node, size) == 0 && strchr(" \n", at[size]) != NULL &&
-                    (!back.promoted || strncmp(at + size, " Promoted", 9) == 0 ||
-                     strncmp(at + size, " Master", 7) == 0);
-        }
-    }
-    return there;
-}
-
 /* How many of the roles are there, counted on from `back`: in the order of the list. */
-static uint32_t count_back(const struct wire_request *request, uint32_t back)
+static uint32_t count_back(const struct wire_request *request, const char *cib, uint32_t back)
 {
-    while (back < request->away_count && runs_there(request->away[back], request->node)) {
-        back++;
+    CAU_OWNED char *mon = look_mon(cib);
+    CAU_OWNED char *there = located_roles(wire_text(mon), request->node);
+    for (; back < request->away_count; back++) {
+        CAU_OWNED char *word = cau_sentence(" %s ", request->away[back]);
+        if (strstr(wire_text(there), word) == NULL) {
+            break;
+        }
     }
     return back;
 }
@@ -402,12 +387,13 @@ static bool wait_for_roles(const struct wire_request *request)
         bool changed = tag == NULL || seen == NULL || strcmp(tag, seen) != 0;
         cau_replace(&seen, tag);
         if (changed) {
-            back = count_back(request, back);
+            CAU_OWNED char *cib = look_cib();
+            back = count_back(request, cib, back);
             if (back == request->away_count) {
                 break;
             }
-            online = look_is_online(request->node);
-            quiet = online && look_is_still();
+            online = look_shows_online(cib, request->node);
+            quiet = online && look_is_still(cib);
         }
         if (!online) {
             limit = cau_msec_min(node_now() + wait_ms(request), end);

@@ -86,9 +86,12 @@ void check_run(struct check *check)
             check->rule->ask(check);
         }
     }
-    check->told =
-        run_nodes_ask(check->cluster, &check->answer->snapshot, check->quick || check->role != NULL,
-                      &check->probes, check->quick ? RUN_ASK_MS : THOROUGH_MS);
+    static const struct cau_options all_nodes; /* the role may be on one that is excluded */
+    const struct cau_options *drains = check->role != NULL ? &all_nodes
+                                       : check->quick      ? &check->request->options
+                                                           : NULL;
+    check->told = run_nodes_ask(check->cluster, &check->answer->snapshot, drains, &check->probes,
+                                check->quick ? RUN_ASK_MS : THOROUGH_MS);
     check->failed |= check->told == NULL;
     for (check->rule = check_rules; check->rule->name != NULL; check->rule++) {
         if (!check->failed && applies(check)) {
