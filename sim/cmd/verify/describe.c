@@ -231,6 +231,10 @@ static const char *quorum_remedy(const struct scenario *scenario,
                                  const struct verify_result *result, enum verify_cause cause)
 {
     bool witness = scenario->quorum.device != CAU_QUORUM_DEVICE_NONE;
+    if (cause == VERIFY_BY_WITNESS && scenario->quorum.device == CAU_QUORUM_DEVICE_LMS) {
+        return "the witness algorithm ffsplit; with lms, quorum needs every node while the witness "
+               "is down";
+    }
     if (result->harm == VERIFY_QUORUM && scenario->options.policy.max_parallel_nodes > 1) {
         return "update fewer nodes at once (--max-parallel-nodes)";
     }
@@ -262,6 +266,12 @@ const char *verify_remedy(const struct scenario *scenario, const struct verify_r
     }
     if (result->harm == VERIFY_QUORUM || result->harm == VERIFY_QUORUM_ANYWAY) {
         return quorum_remedy(scenario, result, cause);
+    }
+    if (result->harm == VERIFY_OUTAGE && cause != VERIFY_BY_UPDATE &&
+        result->with_run.down == SIM_NEVER) {
+        return scenario->services[result->service].promotable
+                   ? "a further replica that stays in sync while the others are updated"
+                   : "let the service run on a further node or site";
     }
     if (result->harm == VERIFY_OUTAGE_ANYWAY) {
         return scenario->fencing ? "let the service run on a further node or site"
