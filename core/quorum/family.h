@@ -25,6 +25,11 @@ uint32_t cau_votequorum_there(const struct cau_quorum_facts *facts);
 bool cau_votequorum_survives(const struct cau_quorum_facts *facts,
                              const struct cau_quorum_going *going);
 
+/* majority.c: cau_votequorum_change where a simple majority decides; false, and nothing has
+ * changed, where it may not. */
+bool cau_majority_change(const struct cau_quorum_rules *rules, struct cau_quorum_node *nodes,
+                         const uint32_t *members, size_t n_members, const uint8_t *votes);
+
 /* windows.c */
 const char *cau_windows_refused(const struct cau_quorum_options *options,
                                 const struct cau_quorum_node *nodes, size_t n);

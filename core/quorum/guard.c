@@ -32,6 +32,15 @@ void cau_votequorum_report(const struct cau_quorum_rules *rules, enum cau_quorum
     };
 }
 
+/* All that the report of either family reads. */
+bool cau_quorum_report_the_same(const struct cau_quorum_node *a, const struct cau_quorum_node *b)
+{
+    return a->expected == b->expected && a->highest == b->highest && a->quorum == b->quorum &&
+           a->total == b->total && a->members == b->members && a->up == b->up &&
+           a->quorate == b->quorate && a->shrinks == b->shrinks && a->present == b->present &&
+           a->barrier == b->barrier && a->witness_here == b->witness_here;
+}
+
 void cau_quorum_facts_merge(struct cau_quorum_facts *facts, const struct cau_quorum_facts *other)
 {
     facts->auto_tie_breaker = facts->auto_tie_breaker && other->auto_tie_breaker &&

@@ -195,6 +195,12 @@ void cau_votequorum_init(const struct cau_quorum_options *options, struct cau_qu
         .tracking = tracking,
         .equal_votes = !votes_differ_from_one(nodes, n),
     };
+    if (!ret_rules->two_node && !ret_rules->wait_for_all && !ret_rules->last_man_standing &&
+        !ret_rules->auto_tie_breaker && !tracking) {
+        uint32_t all = sum_of_votes(nodes, n) + device_votes;
+
+        ret_rules->majority_of = all > ret_rules->expected ? all : ret_rules->expected;
+    }
     for (size_t i = 0; i < n; i++) {
         nodes[i] = (struct cau_quorum_node){.votes = nodes[i].votes,
                                             .tie_place = nodes[i].tie_place,

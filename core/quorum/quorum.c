@@ -11,8 +11,8 @@
  * And who knows the same as the member before, and has nothing new to say either, hears the same,
  * so it is not asked again.
  */
+#include "core/quorum/family.h"
 #include "core/quorum/hear.h"
-#include "core/same.h"
 
 #include <assert.h>
 #include <string.h>
@@ -168,9 +168,9 @@ struct echo {
     uint32_t index; /* CAU_QUORUM_NONE: there is none */
 };
 
-bool cau_quorum_know_the_same(const struct cau_quorum_node *a, const struct cau_quorum_node *b)
+static bool know_the_same(const struct cau_quorum_node *a, const struct cau_quorum_node *b)
 {
-    return cau_same(a, b, CAU_QUORUM_KNOWN);
+    return memcmp(a, b, CAU_QUORUM_KNOWN) == 0;
 }
 
 /* Where all hear the same, who knew the same as the one before knows the same afterwards. False: it
@@ -179,7 +179,7 @@ static bool repeats(struct cau_quorum_node *nodes, uint32_t index, struct echo *
 {
     struct cau_quorum_node *self = &nodes[index];
 
-    if (echo->index != CAU_QUORUM_NONE && cau_quorum_know_the_same(self, &echo->before)) {
+    if (echo->index != CAU_QUORUM_NONE && know_the_same(self, &echo->before)) {
         memcpy(self, &nodes[echo->index], CAU_QUORUM_KNOWN);
         return true;
     }
@@ -403,7 +403,7 @@ static bool hears_the_same(const struct cau_quorum_rules *rules,
     const struct cau_quorum_node *self = &nodes[index];
 
     return echo->index != CAU_QUORUM_NONE && self->taking_part == PRESENT &&
-           cau_quorum_know_the_same(self, &echo->before) &&
+           know_the_same(self, &echo->before) &&
            held(rules, self, index, &self->later_said, false) ==
                held(rules, self, index, &nodes[echo->index].later_said, false);
 }
@@ -502,7 +502,7 @@ void cau_votequorum_change(const struct cau_quorum_rules *rules, struct cau_quor
     struct round round;
     struct echo echo = {.index = CAU_QUORUM_NONE};
 
-    if (n_members == 0) {
+    if (n_members == 0 || cau_majority_change(rules, nodes, members, n_members, votes)) {
         return;
     }
     gather_groups(rules, nodes, members, n_members);

@@ -85,6 +85,7 @@ struct cau_quorum_rules {
     uint32_t expected;     /* expected votes at a cold start */
     uint32_t nodes_sum;    /* sum of the nodes' votes (and of a defaulted device's) */
     uint32_t device_votes; /* 0 = no device */
+    uint32_t majority_of;  /* the highest possible expected votes; 0 if any option below is on */
     uint32_t nodes;
     cau_msec window_ms;
     bool two_node;
@@ -186,9 +187,6 @@ const char *cau_quorum_check(const struct cau_quorum_options *options,
 void cau_quorum_init(const struct cau_quorum_options *options, struct cau_quorum_node *nodes,
                      size_t n, struct cau_quorum_rules *ret_rules);
 
-/* Do they know the same? Then they report the same. */
-bool cau_quorum_know_the_same(const struct cau_quorum_node *a, const struct cau_quorum_node *b);
-
 /* The cluster starts on a node, at first alone in its membership. A restart of Corosync forgets
  * everything, the tracked expected votes too: 3.1.7 does not get them onto the disk. By Windows'
  * rules nothing is forgotten. */
@@ -287,6 +285,9 @@ struct cau_quorum_facts {
 /* The facts one node of the model would report. */
 void cau_quorum_report(const struct cau_quorum_rules *rules, enum cau_quorum_device device,
                        const struct cau_quorum_node *node, struct cau_quorum_facts *ret);
+
+/* True only if cau_quorum_report() gives the same for both; much cheaper than that. */
+bool cau_quorum_report_the_same(const struct cau_quorum_node *a, const struct cau_quorum_node *b);
 
 /* Narrows `facts` to what holds for another member of the same partition as well. */
 void cau_quorum_facts_merge(struct cau_quorum_facts *facts, const struct cau_quorum_facts *other);

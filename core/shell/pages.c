@@ -63,11 +63,6 @@ void *cau_pages_new(size_t size)
     return is_large(size) ? map(cau_pages_size(size)) : malloc(size);
 }
 
-void *cau_pages_zeroed(size_t size)
-{
-    return is_large(size) ? map(cau_pages_size(size)) : calloc(1, size);
-}
-
 void cau_pages_free(void *block, size_t size)
 {
     if (is_large(size)) {

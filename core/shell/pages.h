@@ -8,9 +8,8 @@
 /* What a block of that many bytes takes: itself, or whole large pages. */
 size_t cau_pages_size(size_t size);
 
-/* A block, as malloc or calloc makes one; or NULL. To be freed by cau_pages_free with its size. */
+/* A block, as malloc makes one; or NULL. To be freed by cau_pages_free with its size. */
 void *cau_pages_new(size_t size);
-void *cau_pages_zeroed(size_t size);
 void cau_pages_free(void *block, size_t size);
 
 /* Asks for large pages for a block of malloc's. What is in it stays. */

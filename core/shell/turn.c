@@ -103,6 +103,13 @@ static bool append(struct cau_driver *driver, const struct cau_event *event)
             went_well(driver, cau_recording_event(driver->recording, event)));
 }
 
+static void pass_record(struct cau_driver *driver, const struct cau_action *action)
+{
+    if (action->kind == CAU_ACT_RECORD && driver->on_action != NULL) {
+        driver->on_action(driver->on_action_ctx, action);
+    }
+}
+
 static bool tell_action(struct cau_driver *driver, cau_msec at, const struct cau_action *action)
 {
     if (!went_well(driver, cau_log_writer_action(&driver->tell, at, action)) ||
@@ -110,9 +117,7 @@ static bool tell_action(struct cau_driver *driver, cau_msec at, const struct cau
          !went_well(driver, cau_recording_action(driver->recording, action)))) {
         return false;
     }
-    if (action->kind == CAU_ACT_RECORD && driver->on_action != NULL) {
-        driver->on_action(driver->on_action_ctx, action);
-    }
+    pass_record(driver, action);
     return true;
 }
 
@@ -191,6 +196,14 @@ static void submit(struct cau_driver *driver)
     }
 }
 
+static void step(struct cau_driver *driver, const struct cau_event *event)
+{
+    driver->actions.count = 0;
+    driver->ops->step(driver->state, event, &driver->actions);
+    assert(driver->actions.count <= driver->actions.capacity);
+    driver->turns++;
+}
+
 void cau_turn_cut(struct cau_driver *driver, const struct cau_event *event, enum cau_turn_part last)
 {
     if (driver->error != 0) {
@@ -206,10 +219,7 @@ void cau_turn_cut(struct cau_driver *driver, const struct cau_event *event, enum
     if (!append(driver, event) || last == CAU_TURN_APPEND) {
         return;
     }
-    driver->actions.count = 0;
-    driver->ops->step(driver->state, event, &driver->actions);
-    assert(driver->actions.count <= driver->actions.capacity);
-    driver->turns++;
+    step(driver, event);
     if (last == CAU_TURN_STEP || !trace(driver, event) || last == CAU_TURN_TRACE ||
         !went_well(driver, cau_log_writer_sync(&driver->tell)) || last == CAU_TURN_SYNC ||
         driver->backend == NULL) {
@@ -218,9 +228,26 @@ void cau_turn_cut(struct cau_driver *driver, const struct cau_event *event, enum
     submit(driver);
 }
 
+static bool has_log(const struct cau_driver *driver)
+{
+    return driver->recording != NULL || driver->tell.journal != NULL ||
+           driver->tell.trace != NULL || driver->tell.records != NULL;
+}
+
 void cau_turn(struct cau_driver *driver, const struct cau_event *event)
 {
-    cau_turn_cut(driver, event, CAU_TURN_WHOLE);
+    if (has_log(driver) || driver->backend == NULL || driver->error != 0 ||
+        event->at < driver->last_at) {
+        cau_turn_cut(driver, event, CAU_TURN_WHOLE);
+        return;
+    }
+    /* The runs of a campaign or a search write nothing. */
+    driver->last_at = event->at;
+    step(driver, event);
+    for (uint32_t i = 0; i < driver->actions.count; i++) {
+        pass_record(driver, &driver->actions.list[i]);
+    }
+    submit(driver);
 }
 
 bool cau_driver_ended(const struct cau_driver *driver)

@@ -59,7 +59,7 @@ int sim_stage_init(struct sim_stage *stage, const struct sim_setup *setup, const
         return -EINVAL;
     }
     stage->size = sim_world_size(setup);
-    stage->world = world_there(cau_pages_zeroed(stage->size));
+    stage->world = world_there(cau_pages_new(stage->size));
     sim_world_init(stage->world, setup);
     bind(stage);
     sim_world_begin(stage->world);

@@ -122,7 +122,9 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     mix(&m->digest, (uint64_t)what->at);
     mix(&m->digest, (uint64_t)what->kind << 56 | (uint64_t)what->code << 48 | what->node);
     mix(&m->digest, (uint64_t)what->value << 32 | what->coordinator);
-    sum_up(m, what->at);
+    if (what->at != m->at) {
+        sum_up(m, what->at);
+    }
     service_meter_event(&m->services, world, what);
     if (what->kind == SIM_COORDINATOR_STARTED && m->begin == SIM_NEVER) {
         m->begin = what->at;

@@ -57,7 +57,7 @@ void sim_world_role(const struct sim_world *w, uint32_t role, struct sim_role_tr
 }
 
 /* Does node `a`, if it runs, see more than `b` (or NONE) does: quorum, votes, members? */
-static bool better(const struct sim_world *w, uint32_t a, uint32_t b)
+static inline bool better(const struct sim_world *w, uint32_t a, uint32_t b)
 {
     const struct cau_quorum_node *x = sim_quorum(w, a), *y;
 

@@ -189,6 +189,14 @@ static void begin_change(struct sim_world *w, uint32_t part)
     p->speaker = NONE;
 }
 
+/* The node's copy of the store may be another one now, or no longer readable. */
+static void touch_mark(struct sim_world *w, uint32_t node)
+{
+    for (uint32_t c = 0; c < w->scenario->coordinator_count; c++) {
+        sim_set_add(unmarked(w) + c * SIM_SET_WORDS(w->scenario->node_count), node);
+    }
+}
+
 static void move(struct sim_world *w, struct settling *s, uint32_t node)
 {
     struct node *n = &nodes(w)[node];
@@ -215,6 +223,7 @@ static void move(struct sim_world *w, struct settling *s, uint32_t node)
         }
     }
     sim_touch(w, node);
+    touch_mark(w, node);
     for (uint32_t c = 0; c < w->scenario->coordinator_count; c++) {
         if (coords(w)[c].observer[0] == node) {
             sim_touch_all(w);
@@ -292,16 +301,19 @@ static void put_in_order(struct sim_world *w, struct settling *s)
 static void ask_witness(struct sim_world *w)
 {
     const struct scenario *sc = w->scenario;
+    const struct node *all = nodes(w);
+    const struct part *partitions = parts(w);
+    const uint32_t *in = part_of(w), *site = sites(w);
+    const bool up = w->witness_up, anywhere = sc->witness_site == CAU_NO_NODE;
+    struct cau_quorum_witness *v = witness(w);
 
-    for (uint32_t n = 0; n < sc->node_count; n++) {
-        struct cau_quorum_witness *v = &witness(w)[n];
-        bool route = sc->witness_site == CAU_NO_NODE ||
-                     sites(w)[sc->witness_site] == sites(w)[sc->nodes[n].site];
-        bool reaches = w->witness_up && route && !nodes(w)[n].isolated && nodes(w)[n].running;
-        uint32_t part = part_of(w)[n];
+    for (uint32_t n = 0, count = sc->node_count; n < count; n++, v++) {
+        bool route = anywhere || site[sc->witness_site] == site[sc->nodes[n].site];
+        bool reaches = up && route && !all[n].isolated && all[n].running;
+        uint32_t part = in[n];
 
-        v->partition = part == NONE ? CAU_QUORUM_NONE : parts(w)[part].first;
-        v->asks = part != NONE && (parts(w)[part].changed || !v->reaches);
+        v->partition = part == NONE ? CAU_QUORUM_NONE : partitions[part].first;
+        v->asks = part != NONE && (partitions[part].changed || !v->reaches);
         v->reaches = reaches;
     }
     switch (sc->quorum.device) {
@@ -430,6 +442,7 @@ void sim_settle(struct sim_world *w)
 void sim_stack_changed(struct sim_world *w, uint32_t node)
 {
     sim_set_add(moved(w), node);
+    touch_mark(w, node);
     sim_count_out(w, node);
     sim_offer(w, node);
     w->membership++;

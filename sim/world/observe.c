@@ -6,7 +6,6 @@
  * moment ago is still a member in it. One view is on its way at a time. What may have changed since
  * the last look is touched (sim_touch), and only that is looked at; what has changed is found by
  * comparing it with what the coordinator got last. */
-#include "core/same.h"
 #include "sim/world/truth.h"
 
 #include <string.h>
@@ -27,7 +26,6 @@ void sim_touch(struct sim_world *w, uint32_t node)
 {
     for (uint32_t c = 0; c < w->scenario->coordinator_count; c++) {
         sim_set_add(set_of(touched(w), w, c), node);
-        sim_set_add(set_of(unmarked(w), w, c), node);
     }
     sim_touch_cluster(w);
 }
@@ -61,7 +59,7 @@ uint32_t sim_coord_site(const struct sim_world *w, uint32_t coordinator)
     return c->node == CAU_NO_NODE ? c->site : w->scenario->nodes[c->node].site;
 }
 
-static sim_nsec way(const struct sim_world *w, uint32_t coordinator, uint32_t node)
+static inline sim_nsec way(const struct sim_world *w, uint32_t coordinator, uint32_t node)
 {
     if (w->scenario->coordinators[coordinator].node == node) {
         return 0;
@@ -69,7 +67,7 @@ static sim_nsec way(const struct sim_world *w, uint32_t coordinator, uint32_t no
     return sim_latency(w, sim_coord_site(w, coordinator), w->scenario->nodes[node].site);
 }
 
-static bool answers(const struct sim_world *w, uint32_t coordinator, uint32_t node)
+static inline bool answers(const struct sim_world *w, uint32_t coordinator, uint32_t node)
 {
     return nodes(w)[node].running && sim_part(w, node) != NONE && nodes(w)[node].power == SIM_ON &&
            sim_connected_place(w, coordinator, node);
@@ -152,7 +150,7 @@ void sim_observe_init(struct sim_world *w)
 }
 
 /* A look soon, unless one is already planned or a view is on its way (it looks again then). */
-static void plan_look(struct sim_world *w, uint32_t coordinator, sim_nsec delay)
+static inline void plan_look(struct sim_world *w, uint32_t coordinator, sim_nsec delay)
 {
     if (coords(w)[coordinator].alive && !sim_due(w, coordinator, TIMER_LOOK) &&
         !sim_due(w, coordinator, TIMER_VIEW)) {
@@ -189,12 +187,11 @@ static void take_facts(struct sim_world *w, uint32_t coordinator, uint32_t obser
     bool reachable = n->power == SIM_ON && sim_connected_place(w, coordinator, node);
     uint64_t mark = ret->lock_mark; /* stays, until somebody is asked for it again */
 
-    memset(ret, 0, sizeof *ret);
-    ret->lock_mark = mark;
-    ret->node = node;
-    ret->kind = s->kind;
-    ret->votes = s->votes;
-    ret->reachable = reachable;
+    *ret = (struct cau_node_facts){.lock_mark = mark,
+                                   .node = node,
+                                   .kind = s->kind,
+                                   .votes = s->votes,
+                                   .reachable = reachable};
     if (observer != NONE) {
         ret->member = sim_part(w, node) != NONE && sim_part(w, node) == sim_part(w, observer);
         ret->clean = ret->member || n->left_clean;
@@ -243,7 +240,7 @@ static void count_votes(const struct sim_world *w, uint32_t observer, struct cau
     cau_quorum_report(&w->rules, w->scenario->quorum.device, sim_quorum(w, observer), &facts_now);
     for (uint32_t n = 0, last = observer; n < w->scenario->node_count; n++) {
         if (nodes(w)[n].running && sim_part(w, n) == part &&
-            !cau_quorum_know_the_same(sim_quorum(w, n), sim_quorum(w, last))) {
+            !cau_quorum_report_the_same(sim_quorum(w, n), sim_quorum(w, last))) {
             merge_facts(w, n, &facts_now);
             last = n;
         }
@@ -296,8 +293,12 @@ static void take_marks(struct sim_world *w, uint32_t coordinator)
     uint32_t all = w->scenario->node_count;
 
     for (uint32_t n = 0; (n = sim_set_next(set, all, n)) < all; n++) {
-        row[n].lock_mark = mark_seen(w, coordinator, n);
-        sim_set_add(set_of(taken(w), w, coordinator), n);
+        uint64_t mark = mark_seen(w, coordinator, n);
+
+        if (mark != row[n].lock_mark) {
+            row[n].lock_mark = mark;
+            sim_set_add(set_of(taken(w), w, coordinator), n);
+        }
     }
     sim_set_clear(set, all);
 }
@@ -350,7 +351,7 @@ static uint32_t differences(struct sim_world *w, uint32_t coordinator, bool all)
     uint32_t count = 0, end = w->scenario->node_count;
 
     for (uint32_t n = 0; (n = sim_set_next(set, end, n)) < end; n++) {
-        if (all || !cau_same(&now[n], &before[n], sizeof *now)) {
+        if (all || memcmp(&now[n], &before[n], sizeof *now) != 0) {
             before[n] = now[n];
             list(w)[count++] = now[n];
         }

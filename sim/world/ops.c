@@ -68,7 +68,7 @@ static void op_release(struct sim_world *w, uint32_t op)
 }
 
 /* Messages between coordinator and contact, one way. */
-static sim_nsec way(const struct sim_world *w, const struct op *o)
+static inline sim_nsec way(const struct sim_world *w, const struct op *o)
 {
     if (w->scenario->coordinators[o->coordinator].node == o->contact) {
         return 0;

@@ -27,6 +27,7 @@ void sim_promotion_set(struct sim_world *w, uint32_t role, enum replica_phase ph
     r->was_primary |= phase == REPLICA_PROMOTED;
     r->in_sync |= phase == REPLICA_PROMOTED; /* what it lacked is lost */
     r->yields = false;
+    services(w)[w->scenario->roles[role].service].replicas_current = false;
     sim_set_add(restless(w), role);
     sim_touch(w, r->node);
     w->roles_dirty = true;
@@ -91,6 +92,7 @@ void sim_promotion_timer(struct sim_world *w, uint32_t role, enum timer_kind kin
         r->timer_score = NONE;
         r->scored = deserves_score(w, role);
     }
+    services(w)[w->scenario->roles[role].service].replicas_current = false;
     if (r->node != NONE) {
         sim_service_recount(w, role);
         sim_touch(w, r->node);
@@ -305,6 +307,34 @@ static void choose_who_yields(struct sim_world *w, const struct scenario_service
     }
 }
 
+/* Are all places of primaries taken, by primaries that stay, and is no failback ahead? */
+static bool is_stable(struct sim_world *w, const struct scenario_service *service)
+{
+    uint32_t primaries = 0;
+
+    for (uint32_t i = 0; i < service->role_count; i++) {
+        const struct role *r = &roles(w)[service->roles[i]];
+
+        if (r->away_from != NONE || r->go_home ||
+            (r->phase != REPLICA_UNPROMOTED && !stays_promoted(w, service->roles[i]))) {
+            return false;
+        }
+        primaries += r->phase != REPLICA_UNPROMOTED;
+    }
+    return primaries >= service->promoted_count;
+}
+
+static void change_primaries(struct sim_world *w, const struct scenario_service *service, bool act)
+{
+    choose_who_yields(w, service);
+    for (uint32_t k = 0; act && k < service->role_count; k++) {
+        demote(w, service->roles[k]);
+    }
+    if (act) {
+        elect(w, service);
+    }
+}
+
 void sim_promotion_run(struct sim_world *w, bool act)
 {
     uint32_t all = w->scenario->service_count;
@@ -312,13 +342,13 @@ void sim_promotion_run(struct sim_world *w, bool act)
     for (uint32_t i = 0; (i = sim_set_next(promotable(w), all, i)) < all; i++) {
         const struct scenario_service *service = service_at(w, i);
 
-        choose_who_yields(w, service);
-        for (uint32_t k = 0; act && k < service->role_count; k++) {
-            demote(w, service->roles[k]);
+        if (!is_stable(w, service)) {
+            change_primaries(w, service, act);
         }
-        if (act) {
-            elect(w, service);
+        if (services(w)[i].replicas_current) {
+            continue;
         }
+        services(w)[i].replicas_current = true;
         for (uint32_t k = 0; k < service->role_count; k++) {
             renew_replica(w, service->roles[k]);
             sim_service_recount(w, service->roles[k]);

@@ -10,8 +10,9 @@
 
 #include <assert.h>
 
-#define SEQ_BITS 43
-#define IN_FRONT (NONE - 1) /* a note's place */
+#define SEQ_BITS   43
+#define KIND_SHIFT (SEQ_BITS + 16)
+#define IN_FRONT   (NONE - 1) /* a note's place */
 
 _Static_assert(TIMER_KINDS <= 32 && CAU_NODES_MAX <= UINT16_MAX, "a rank has room for them");
 
@@ -20,7 +21,7 @@ static uint64_t next_rank(struct sim_world *w, unsigned kind, uint32_t node)
     uint64_t place = node == CAU_NO_NODE ? UINT16_MAX : node;
 
     assert(w->note_seq >> SEQ_BITS == 0);
-    return (uint64_t)kind << (SEQ_BITS + 16) | place << SEQ_BITS | ++w->note_seq;
+    return (uint64_t)kind << KIND_SHIFT | place << SEQ_BITS | ++w->note_seq;
 }
 
 /* Without a branch: on a way through the heap nobody can guess what it says. */
@@ -47,7 +48,7 @@ static void set(struct places in, uint32_t place, struct queued what)
 }
 
 /* Puts it at `place`, or as far above it as it belongs. */
-static void rise(struct places in, uint32_t place, struct queued what)
+static inline void rise(struct places in, uint32_t place, struct queued what)
 {
     while (place > 0) {
         uint32_t up = (place - 1) / 2;
@@ -88,7 +89,7 @@ static void leave_heap(struct sim_world *w, uint32_t place)
     }
 }
 
-static void enter_front(struct sim_world *w, struct queued what)
+static inline void enter_front(struct sim_world *w, struct queued what)
 {
     uint32_t place = ++w->front_count;
 
@@ -101,18 +102,20 @@ static void enter_front(struct sim_world *w, struct queued what)
 
 static void leave_front(struct sim_world *w, uint32_t note)
 {
-    uint32_t place = w->front_count--;
+    uint32_t last = w->front_count--, place = last;
 
-    for (struct queued moved = w->front[place]; moved.note != note;) {
-        struct queued next = w->front[--place];
-
-        w->front[place] = moved;
-        moved = next;
+    while (w->front[place].note != note) {
+        place--;
+    }
+    for (; place < last; place++) {
+        w->front[place] = w->front[place + 1];
     }
 }
 
-static void enqueue(struct sim_world *w, struct queued what)
+static void enqueue(struct sim_world *w, sim_nsec at, uint64_t rank, uint32_t note)
 {
+    struct queued what = {at, rank, note};
+
     if (w->note_count == 0 || before(what, *heap(w))) {
         enter_front(w, what);
         if (w->front_count < FRONT) {
@@ -164,7 +167,7 @@ uint32_t sim_timer_put(struct sim_world *w, sim_nsec at, enum timer_kind kind, u
     assert(handle < w->note_capacity && "every owner of notes has room for its own");
     notes(w)[handle] =
         (struct note){.arg = arg, .subject = subject, .node = node, .kind = (uint8_t)kind};
-    enqueue(w, (struct queued){at, next_rank(w, kind, node), handle});
+    enqueue(w, at, next_rank(w, kind, node), handle);
     return handle;
 }
 
@@ -182,7 +185,7 @@ void sim_timer_move(struct sim_world *w, uint32_t handle, sim_nsec at)
 
     assert(at >= w->now);
     dequeue(w, handle);
-    enqueue(w, (struct queued){at, next_rank(w, n->kind, n->node), handle});
+    enqueue(w, at, next_rank(w, n->kind, n->node), handle);
 }
 
 /* ---- of coordinators ---- */
@@ -192,31 +195,29 @@ static struct due *due_of(const struct sim_world *w, uint32_t coordinator, enum 
     return &coords(w)[coordinator].due[kind - TIMER_LOOK];
 }
 
-static void find_due(struct sim_world *w)
+static sim_nsec earlier(sim_nsec a, sim_nsec b)
 {
-    uint32_t count = w->scenario->coordinator_count;
+    return a < b ? a : b;
+}
+
+static inline void find_due(struct sim_world *w)
+{
+    _Static_assert(TIMER_KINDS - TIMER_LOOK == 4, "all kinds are compared");
+    const struct coord *c = coords(w), *end = c + w->scenario->coordinator_count;
     sim_nsec first = SIM_NEVER;
 
-    for (const struct coord *c = coords(w), *end = c + count; c < end; c++) {
-        for (unsigned i = 0; i < TIMER_KINDS - TIMER_LOOK; i++) {
-            first = c->due[i].at < first ? c->due[i].at : first;
-        }
+    for (; c < end; c++) {
+        first = earlier(first, earlier(earlier(c->due[0].at, c->due[1].at),
+                                       earlier(c->due[2].at, c->due[3].at)));
     }
     w->due = first;
 }
 
 void sim_due_set(struct sim_world *w, uint32_t coordinator, enum timer_kind kind, sim_nsec at)
 {
-    struct due *due = due_of(w, coordinator, kind);
-    sim_nsec was = due->at;
-
     assert(at >= w->now);
-    *due = (struct due){.at = at, .rank = next_rank(w, kind, CAU_NO_NODE)};
-    if (at <= w->due) {
-        w->due = at;
-    } else if (was == w->due) {
-        find_due(w);
-    }
+    *due_of(w, coordinator, kind) = (struct due){.at = at, .rank = next_rank(w, kind, CAU_NO_NODE)};
+    find_due(w);
 }
 
 bool sim_due(const struct sim_world *w, uint32_t coordinator, enum timer_kind kind)
@@ -224,23 +225,33 @@ bool sim_due(const struct sim_world *w, uint32_t coordinator, enum timer_kind ki
     return due_of(w, coordinator, kind)->at != SIM_NEVER;
 }
 
+/* The lower of `rank` and that of the note, if it is due at `at`. */
+static uint64_t lower_rank(uint64_t rank, const struct due *due, sim_nsec at)
+{
+    uint64_t other = due->at == at ? due->rank : UINT64_MAX;
+
+    return other < rank ? other : rank;
+}
+
 static void take_due(struct sim_world *w, struct note *ret)
 {
-    struct due *first = NULL;
+    uint64_t first = UINT64_MAX;
+    uint32_t coordinator = 0;
 
     for (uint32_t c = 0; c < w->scenario->coordinator_count; c++) {
-        for (unsigned kind = TIMER_LOOK; kind < TIMER_KINDS; kind++) {
-            struct due *due = due_of(w, c, kind);
+        const struct due *due = coords(w)[c].due;
+        uint64_t rank = lower_rank(first, &due[0], w->due);
 
-            if (due->at != w->due || (first != NULL && first->rank < due->rank)) {
-                continue;
-            }
-            first = due;
-            *ret = (struct note){.subject = c, .node = CAU_NO_NODE, .kind = (uint8_t)kind};
-        }
+        rank = lower_rank(rank, &due[1], w->due);
+        rank = lower_rank(rank, &due[2], w->due);
+        rank = lower_rank(rank, &due[3], w->due);
+        coordinator = rank < first ? c : coordinator;
+        first = rank;
     }
-    assert(first != NULL);
-    first->at = SIM_NEVER;
+    assert(first != UINT64_MAX);
+    *ret = (struct note){
+        .subject = coordinator, .node = CAU_NO_NODE, .kind = (uint8_t)(first >> KIND_SHIFT)};
+    due_of(w, coordinator, ret->kind)->at = SIM_NEVER;
     find_due(w);
 }
 

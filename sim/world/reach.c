@@ -71,14 +71,11 @@ sim_nsec sim_slow(const struct sim_world *w, uint32_t site_a, uint32_t site_b)
     return more;
 }
 
-sim_nsec sim_latency(const struct sim_world *w, uint32_t site_a, uint32_t site_b)
+static sim_nsec latency_between(const struct sim_world *w, uint32_t site_a, uint32_t site_b)
 {
     const struct scenario *s = w->scenario;
     sim_nsec more = 0;
 
-    if (site_a == site_b) {
-        return s->sites[site_a].latency;
-    }
     if (w->slow_links > 0) {
         more = sim_slow(w, site_a, site_b);
     }
@@ -91,6 +88,12 @@ sim_nsec sim_latency(const struct sim_world *w, uint32_t site_a, uint32_t site_b
         }
     }
     return s->sites[site_a].latency + s->sites[site_b].latency + more;
+}
+
+sim_nsec sim_latency(const struct sim_world *w, uint32_t site_a, uint32_t site_b)
+{
+    return site_a == site_b ? w->scenario->sites[site_a].latency
+                            : latency_between(w, site_a, site_b);
 }
 
 static bool on_side(const struct scenario_fault *f, uint32_t site)

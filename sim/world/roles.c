@@ -62,6 +62,7 @@ static void turn(struct sim_world *w, uint32_t role, enum sim_role_state state)
     w->roles_nowhere += (uint32_t)is_nowhere(state) - (uint32_t)is_nowhere(roles(w)[role].state);
     roles(w)[role].state = (uint8_t)state;
     roles(w)[role].restart = false;
+    services(w)[w->scenario->roles[role].service].replicas_current = false;
     sim_service_recount(w, role);
     disturb(w, role);
 }

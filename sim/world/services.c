@@ -50,6 +50,7 @@ void sim_service_recount(struct sim_world *w, uint32_t role)
     bool was_up = sim_service_up(w, s->service);
 
     r->counted = now;
+    service->replicas_current = false;
     service->now.running += change(before, now, COUNTS_RUNNING);
     service->now.promoted += change(before, now, COUNTS_PROMOTED);
     service->now.ready += change(before, now, COUNTS_READY);

@@ -110,6 +110,9 @@ static uint32_t choose_slot(struct sim_world *w, uint32_t coordinator)
             (b == NULL || (ours && (b->coordinator != coordinator || s->logged > b->logged)))) {
             best = i;
         }
+        if (s->size == 0) {
+            break; /* it has never been used, nor have those behind it */
+        }
     }
     for (uint32_t i = 0; best == NONE && i < PROGRESS_SLOTS; i++) {
         const struct slot *s = &slots(w)[i];

@@ -204,6 +204,7 @@ struct service {
     uint32_t row;     /* in noted_counts, or NONE */
     uint32_t current; /* instances that could really serve, whatever their scores say */
     bool failed;
+    bool replicas_current; /* no instance has changed since promotion.c renewed them all */
 };
 
 enum { START_FAILED = 1, FAILURE_EXCUSED = 2 };

@@ -65,17 +65,12 @@ static void lay_out(struct sim_world *w, const struct sim_setup *setup)
     w->at_least_offers = reserve(&size, n / OFFERS_BLOCK + 1, sizeof(uint32_t));
     w->at_replicas = reserve(&size, n + 1, sizeof(struct replica));
     w->at_slots = reserve(&size, PROGRESS_SLOTS, sizeof(struct slot));
-    w->at_blobs = reserve(&size, PROGRESS_SLOTS, setup->progress_max);
     w->at_roles = reserve(&size, s->role_count, sizeof(struct role));
     lay_out_services(w, s, &size);
     w->at_restless = reserve(&size, SIM_SET_WORDS(s->role_count), sizeof(uint64_t));
     w->at_wishes = reserve(&size, s->role_count, sizeof(uint32_t));
     w->at_absent = reserve(&size, SIM_SET_WORDS(n), sizeof(uint64_t));
-    w->at_ops = reserve(&size, w->op_capacity, sizeof(struct op));
-    w->at_outcomes = reserve(&size, w->op_capacity, u);
     w->at_hash = reserve(&size, w->hash_size, sizeof(uint32_t));
-    w->at_notes = reserve(&size, w->note_capacity, sizeof(struct note));
-    w->at_heap = reserve(&size, w->note_capacity, sizeof(struct queued));
     w->at_coords = reserve(&size, c, sizeof(struct coord));
     w->at_flying = reserve(&size, c * n, sizeof(struct cau_node_facts));
     w->at_known = reserve(&size, c * n, sizeof(struct cau_node_facts));
@@ -95,6 +90,13 @@ static void lay_out(struct sim_world *w, const struct sim_setup *setup)
     w->at_left = reserve(&size, n, sizeof(uint32_t));
     w->at_ids = reserve(&size, u, sizeof(uint64_t));
     w->at_summary = reserve(&size, 1, sizeof(struct summary));
+    /* These fill up from their start and are mostly empty; only the part in use is ever
+     * written, read or copied. */
+    w->at_blobs = reserve(&size, PROGRESS_SLOTS, setup->progress_max);
+    w->at_ops = reserve(&size, w->op_capacity, sizeof(struct op));
+    w->at_outcomes = reserve(&size, w->op_capacity, u);
+    w->at_notes = reserve(&size, w->note_capacity, sizeof(struct note));
+    w->at_heap = reserve(&size, w->note_capacity, sizeof(struct queued));
     w->size = size;
 }
 
@@ -155,7 +157,9 @@ void sim_world_init(struct sim_world *w, const struct sim_setup *setup)
 {
     const struct scenario *s = setup->scenario;
 
+    memset(w, 0, sizeof *w);
     lay_out(w, setup);
+    memset(w + 1, 0, w->at_blobs - sizeof *w);
     w->scenario = s;
     w->chance = (struct sim_chance){.seed = setup->seed, .run = setup->run};
     w->timer_settle_soon = w->timer_window = NONE;
@@ -187,7 +191,16 @@ void sim_world_init(struct sim_world *w, const struct sim_setup *setup)
 
 void sim_world_copy(struct sim_world *to, const struct sim_world *from)
 {
-    memcpy(to, from, from->size);
+    memcpy(to, from, from->at_blobs);
+    for (size_t i = 0; i < PROGRESS_SLOTS && slots(from)[i].size > 0; i++) {
+        size_t at = i * from->progress_max;
+
+        memcpy(blobs(to) + at, blobs(from) + at, slots(from)[i].size);
+    }
+    memcpy(ops(to), ops(from), from->ops_used * sizeof(struct op));
+    memcpy(outcomes(to), outcomes(from), (size_t)from->ops_used * from->scenario->update_count);
+    memcpy(notes(to), notes(from), from->notes_used * sizeof(struct note));
+    memcpy(heap(to), heap(from), from->note_count * sizeof(struct queued));
     to->ports = NULL;
 }
 

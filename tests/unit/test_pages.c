@@ -22,18 +22,13 @@ static void test_blocks(void)
 {
     for (size_t i = 0; i < sizeof(sizes) / sizeof(sizes[0]); i++) {
         size_t size = cau_pages_size(sizes[i]);
-        unsigned char *fresh = cau_pages_new(size), *zeroed;
+        unsigned char *fresh = cau_pages_new(size);
         CU_ASSERT_TRUE(size >= sizes[i] && size < sizes[i] + 2 * MIB);
         CU_ASSERT_EQUAL(cau_pages_size(size), size);
         CU_ASSERT_PTR_NOT_NULL_FATAL(fresh);
-        memset(fresh, 0xff, size); /* what the next block may get */
+        CU_ASSERT_EQUAL((uintptr_t)fresh % alignof(max_align_t), 0);
+        memset(fresh, 0xff, size);
         cau_pages_free(fresh, size);
-        zeroed = cau_pages_zeroed(size);
-        CU_ASSERT_PTR_NOT_NULL_FATAL(zeroed);
-        CU_ASSERT_EQUAL((uintptr_t)zeroed % alignof(max_align_t), 0);
-        CU_ASSERT_TRUE(is_all(zeroed, size, 0));
-        memset(zeroed, 0xff, size);
-        cau_pages_free(zeroed, size);
     }
     cau_pages_free(NULL, 1);
 }
@@ -43,7 +38,6 @@ static void test_too_much(void)
 {
 #ifndef __SANITIZE_ADDRESS__
     CU_ASSERT_PTR_NULL(cau_pages_new(SIZE_MAX / 2));
-    CU_ASSERT_PTR_NULL(cau_pages_zeroed(SIZE_MAX / 2));
 #endif
 }
 

@@ -125,7 +125,7 @@ static bool store_holds(struct sim_world *w)
         for (uint32_t i = 0; i <= all; i++) {
             refs += replicas(w)[i].refs > 0 && replicas(w)[i].slot == s;
         }
-        for (uint32_t i = 0; i < w->op_capacity; i++) {
+        for (uint32_t i = 0; i < w->ops_used; i++) {
             refs += ops(w)[i].state != OP_FREE && ops(w)[i].slot == s;
         }
         hold = hold && slots(w)[s].refs == refs;
