@@ -104,6 +104,7 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
 static bool owes_restart(const struct cau_core *core, const struct cau_node *node)
 {
     bool off = node->lost || node->fenced; /* who is gone for it, or was switched off, has had it */
+    off |= node->gone_since != CAU_NEVER && core->observer_count == 0; /* last seen going down */
     bool needed = core->plan.policy.pause != CAU_PAUSE_DRAIN_AND_REBOOT || node->restart_required ||
                   node->facts.restart_needed;
     return !off && needed && (node->restart_pending || node->restart_wanted);
