@@ -81,6 +81,24 @@ static void refuse(struct real_backend *backend, struct op *op, char *why)
     op_finish(op, CAU_RC_FAILED, 0);
 }
 
+/* A plug-in may ignore the pins. Its next scan would not show that, so it is noted here. */
+static void note_drift(struct real_backend *backend, const struct op *op, uint64_t id)
+{
+    const struct real_options *options = &backend->options;
+    const struct wire_update *update = real_texts_get(options->texts, id);
+    if (options->on_reply == NULL || update->name[0] == '\0' || update->version[0] == '\0') {
+        return;
+    }
+    const char *pin =
+        real_texts_pin(options->texts, op->action.plugin, update->name, update->version);
+    if (strcmp(pin, update->version) != 0) {
+        CAU_OWNED char *text =
+            cau_sentence("installed %s %s (the run has %s)", update->name, update->version, pin);
+        options->on_reply(options->ctx, &op->action,
+                          &(struct wire_said){.kind = WIRE_NOTE, .name = "drift", .text = text});
+    }
+}
+
 /* What was not asked for, or comes twice, is not taken up. A scan also says what came of earlier
  * installations in the run, in case nobody heard it; what is offered again is just that. */
 void request_plugin_update(struct real_backend *backend, struct op *op,
@@ -101,6 +119,8 @@ void request_plugin_update(struct real_backend *backend, struct op *op,
     if (update->outcome == CAU_UPDATE_FAILED || update->outcome == CAU_UPDATE_CANCELED) {
         real_texts_failed(backend->options.texts, op->action.node, id, update->description,
                           update->log);
+    } else if (op->action.kind == CAU_ACT_INSTALL) {
+        note_drift(backend, op, id);
     }
     struct cau_update taken = {.id = id,
                                .error = update->error,

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
 # Read instead of paper.sh: a paper cluster with the plug-in `repo`. Like a package manager it offers each package of
 # PAPER/repo (lines "NAME VERSION") in the run's pinned version, or else in that one. Each update has the description in
-# PAPER/description. What a node has installed is in PAPER/NODE/installed, as lines "NAME=VERSION".
+# PAPER/description. A node with a file PAPER/NODE/repo offers that instead, whatever the pins.
+# What a node has installed is in PAPER/NODE/installed, as lines "NAME=VERSION".
 . tests/cli/paper.sh
 
 # cluster_with_repo COUNT
@@ -22,7 +23,9 @@ ask() { printf '%s\n' "$request" | jq -cr "$@"; }
 case $(ask .verb) in
 Capabilities) echo '{"capabilities":{"verbs":["Capabilities","Scan","Install"]}}' ;;
 Scan)
-    ask --rawfile repo "$paper/repo" --rawfile have "$here/installed" --rawfile description "$paper/description" '
+    repo=$paper/repo
+    [ ! -e "$here/repo" ] || repo=$here/repo request='{}'
+    ask --rawfile repo "$repo" --rawfile have "$here/installed" --rawfile description "$paper/description" '
         .pins as $pins | ($have | split("\n") | INDEX(.)) as $have | $repo | split("\n")[] | select(. != "") | split(" ")
         | {name: .[0], version: ($pins[.[0]] // .[1]), $description} | .id = "\(.name)=\(.version)"
         | .title = "\(.name) \(.version)" | select($have[.id] | not) | {update: .}'

@@ -58,4 +58,18 @@ start_repo --as-role n1
 exits 0
 has_logged 'no node knows which versions the earlier coordinator chose'
 
+echo "a node that installs another version is an omission"
+cluster_with_repo 2
+echo 'app 2' >"$paper/repo"
+echo 'app 3' >"$paper/n2/repo"
+start_repo --notify "command=cat >$tmp/notice" --notify "metrics=$tmp"
+exits 0
+ends 0 report show root@n1
+mv "$tmp/out" "$tmp/report"
+ends 0 status root@n1
+for file in report notice out; do
+    want "$file must name it: $(cat "$tmp/$file")" grep -q 'installed app [23] (the run has [23])' "$tmp/$file"
+done
+want "the metrics must count it" grep -q 'left_out{cluster="paper",kind="drift"} 1$' "$tmp/caucus-paper.prom"
+
 finish "$checks checks"

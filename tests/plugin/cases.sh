@@ -115,8 +115,8 @@ cases_of_versions() {
     publish
     scan_pinned pinned=2 lacking=2 app=1
     offers "the version of the other nodes, not the newest" pinned=2
-    notes "a version that this node cannot get" drift "lacking.*cannot get"
-    notes "a node that is ahead" drift "app.*already 2"
+    notes "a version that this node cannot get" blocked "not available: lacking$"
+    notes "a node that is ahead" drift "app 2-1 .the run has 1-1"
     update pinned=2
     holds "the pinned version is installed" is pinned 2
     scan_pinned pinned=2 lacking=2

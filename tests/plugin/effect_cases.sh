@@ -26,6 +26,17 @@ cases_of_exclusion() {
     fails "a negated pattern is refused" "negated.*Exclude"
     scan_pinned editor=1.5
     notes "a version of the other nodes that is gone" blocked ": editor$"
+    scan_pinned sql-server=1.5 sql-addon=1.5
+    offers "no other version of it is taken as a dependency, installed or new" editor=2
+    notes "what needs one is named" blocked "need another version.*: client, plugin$"
+    scan_pinned sql-server=1
+    offers "nor once the node has the run's version" "editor=2 plugin=2 sql-addon=2"
+    build sql-server 1.5
+    publish
+    scan_pinned sql-server=1.5
+    offers "nor does what conflicts with it fail the scan" "editor=2 plugin=2 sql-addon=2 sql-server=1.5"
+    notes "but is named" blocked "need another version.*: client$"
+    ask Scan
     update client=2 editor=2 plugin=2 sql-addon=2 sql-server=2
     succeeds "all are installed in the end"
 }

@@ -235,12 +235,12 @@ package main tb-app 7.0
 index main Debian stable
 inside caucus-node plugin apt <"$root/srv/pinned" >"$said"
 check "a pinned version is taken, not the newest" "$ids == [\"tb-app=6.0\"]"
-check "a pin below what is here is told" 'any(.[]; .note == "drift" and (.text | test("tb-newdep: the run has 1.5, this node already 2.0")))'
+check "a pin below what is here is told" 'any(.[]; .note == "drift" and (.text | test("tb-newdep 2.0 .the run has 1.5")))'
 rm "$root/srv/main/tb-app_6.0_all.deb"
 index main Debian stable
 inside caucus-node plugin apt <"$root/srv/pinned" >"$said"
 check "a pinned version that is gone is told, and nothing else taken for it" \
-    "$ids == [] and any(.[]; .note == \"drift\" and (.text | test(\"tb-app: the run has 6.0, which this node cannot get; it stays at 5.0\")))"
+    "$ids == [] and any(.[]; .note == \"blocked\" and (.text | test(\"not available: tb-app\")))"
 apt Scan Query=tb-app
 check "without a pin the newest" "$ids == [\"tb-app=7.0\"]"
 

@@ -11,7 +11,7 @@
 static const char *const kinds[CAU_OMISSION_KINDS] = {
     [CAU_OMISSION_HELD] = "held",         [CAU_OMISSION_BLOCKED] = "blocked",
     [CAU_OMISSION_EXCLUDED] = "excluded", [CAU_OMISSION_SOURCE] = "source",
-    [CAU_OMISSION_MODULE] = "module",
+    [CAU_OMISSION_MODULE] = "module",     [CAU_OMISSION_DRIFT] = "drift",
 };
 const struct cau_words cau_words_omission = {"kind of omission", kinds, CAU_OMISSION_KINDS};
 

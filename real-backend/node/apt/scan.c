@@ -25,10 +25,9 @@ struct scan {
     struct apt_changes changes; /* what is offered */
     struct pkg_words chosen;    /* NAME=VERSION */
     struct pkg_words repairs;   /* names of what dpkg has begun and not finished */
-    struct pkg_words drift;     /* sentences */
-    struct pkg_words lost_pins; /* names that cannot get the run's version */
-    struct pkg_words excluded;  /* names that Exclude fits and apt would change */
-    bool narrowed;              /* `chosen` is not simply all of `upgrade` */
+    struct pkg_drift drift;
+    struct pkg_words excluded; /* names that Exclude fits and apt would change */
+    bool narrowed;             /* `chosen` is not simply all of `upgrade` */
 };
 
 static bool is_selected(const struct scan *scan, const struct apt_change *change)
@@ -45,17 +44,13 @@ static void choose_pinned(struct scan *scan, const char *name, const char *pin)
     if (strcmp(here, pin) == 0 || pkg_is_excluded(&scan->options.common, name)) {
         return;
     }
-    if (*here != '\0' && !apt_older(here, pin)) {
-        pkg_words_say(&scan->drift, "%s: the run has %s, this node already %s", name, pin, here);
-    } else if (package != NULL && strcmp(package->want, "hold") == 0) {
-        pkg_words_say(&scan->drift, "%s: the run has %s, this node holds %s", name, pin, here);
+    if (*here != '\0' && (!apt_older(here, pin) || strcmp(package->want, "hold") == 0)) {
+        pkg_drift_add(&scan->drift, name, here, pin);
     } else if (apt_available(&scan->options, name, pin)) {
         pkg_words_say(&scan->chosen, "%s=%s", name, pin);
         scan->narrowed = true;
     } else {
-        pkg_words_say(&scan->drift, "%s: the run has %s, which this node cannot get%s%s", name, pin,
-                      *here != '\0' ? "; it stays at " : "", here);
-        pkg_words_add_once(&scan->lost_pins, name);
+        pkg_words_add_once(&scan->drift.unavailable, name);
     }
 }
 
@@ -117,27 +112,92 @@ static bool pin_needed(struct scan *scan)
     return added;
 }
 
-/* From what was chosen to all that belongs to it. NULL, or a sentence. */
-static char *close_set(struct scan *scan)
+static bool breaks_pin(const struct scan *scan, const struct apt_change *change)
+{
+    const char *pin = pkg_pin(scan->request, change->name);
+    return pin != NULL && strcmp(pin, change->version) != 0;
+}
+
+/* Adds the argument that makes apt keep a package as it is. */
+static void add_frozen(struct pkg_words *frozen, const struct apt_state *state, const char *name)
+{
+    const struct apt_package *package = apt_state_find(state, name);
+    if (package == NULL || *package->version == '\0' ||
+        strcmp(package->status, "config-files") == 0) {
+        pkg_words_say(frozen, "%s-", name);
+    } else {
+        pkg_words_say(frozen, "%s=%s", name, package->version);
+    }
+}
+
+static char *simulate_chosen(struct scan *scan)
 {
     char *why = NULL;
     bool more = true;
-    if (!scan->narrowed) {
-        scan->changes = scan->upgrade;
-        scan->upgrade = (struct apt_changes){0};
-        return NULL;
-    }
+    apt_changes_done(&scan->changes);
     for (int round = 0; more && scan->chosen.count > 0 && round < CLOSING_ROUNDS; round++) {
         apt_changes_done(&scan->changes);
         why = apt_simulate(&scan->changes, &scan->options, "install", &scan->chosen, false);
         more = why == NULL && pin_needed(scan);
     }
+    return why;
+}
+
+/* Drops the chosen packages that need another version of something than the run's: they are what
+ * apt keeps back when that is frozen. If the chosen ones `conflict`, any package with a newer
+ * version than its pin may be the cause, and only unpinned ones are dropped. Returns true if any
+ * were dropped. */
+static bool drop_dependents(struct scan *scan, bool conflict)
+{
+    const struct apt_changes *suspects = conflict ? &scan->upgrade : &scan->changes;
+    PKG_WORDS frozen = {0}, all = {0};
+    CAU_AT_END(apt_changes_done) struct apt_changes possible = {0};
+    pkg_words_append(&frozen, &scan->options.frozen);
+    for (uint32_t i = 0; i < suspects->count; i++) {
+        if (breaks_pin(scan, &suspects->list[i])) {
+            add_frozen(&frozen, &scan->state, suspects->list[i].name);
+        }
+    }
+    if (frozen.count == scan->options.frozen.count) {
+        return false;
+    }
+    struct apt_options options = scan->options;
+    options.frozen = frozen;
+    CAU_OWNED char *why = apt_simulate(&possible, &options, "dist-upgrade", NULL, false);
+    if (why != NULL) {
+        return false;
+    }
+    all = scan->chosen;
+    scan->chosen = (struct pkg_words){0};
+    for (uint32_t i = 0; i < all.count; i++) {
+        CAU_OWNED char *name = cau_sentence("%.*s", (int)strcspn(all.list[i], "="), all.list[i]);
+        if (find_change(&scan->upgrade, name) != NULL && find_change(&possible, name) == NULL &&
+            !(conflict && pkg_pin(scan->request, name) != NULL)) {
+            pkg_words_add_once(&scan->drift.dependents, name);
+        } else {
+            pkg_words_say(&scan->chosen, "%s", all.list[i]);
+        }
+    }
+    return scan->chosen.count < all.count;
+}
+
+/* From what was chosen to all that belongs to it. NULL, or a sentence. */
+static char *close_set(struct scan *scan)
+{
+    if (!scan->narrowed) {
+        scan->changes = scan->upgrade;
+        scan->upgrade = (struct apt_changes){0};
+        return NULL;
+    }
+    char *why = simulate_chosen(scan);
+    if (drop_dependents(scan, why != NULL)) {
+        cau_replace(&why, simulate_chosen(scan));
+    }
     for (uint32_t i = 0; i < scan->changes.count; i++) {
         const struct apt_change *change = &scan->changes.list[i];
-        const char *pin = pkg_pin(scan->request, change->name);
-        if (pin != NULL && strcmp(pin, change->version) != 0) {
-            pkg_words_say(&scan->drift, "%s: the run has %s, this node takes %s", change->name, pin,
-                          change->version);
+        if (breaks_pin(scan, change)) {
+            pkg_drift_add(&scan->drift, change->name, change->version,
+                          pkg_pin(scan->request, change->name));
         }
     }
     return why;
@@ -168,7 +228,6 @@ static void say_held(const struct scan *scan)
     pkg_say_names("held", "on hold, not updated", &held);
     pkg_say_names("kept", "apt keeps these back", &kept);
     pkg_say_names("excluded", "excluded from this run", &scan->excluded);
-    pkg_say_names("blocked", "the version of the other nodes is not available", &scan->lost_pins);
 }
 
 /* Does the installed version have a kernel image? Vendors name such packages as they like. */
@@ -288,13 +347,7 @@ static void freeze(struct scan *scan, const char *name)
     if (!pkg_is_excluded(&scan->options.common, name) || pkg_words_have(&scan->excluded, name)) {
         return;
     }
-    const struct apt_package *package = apt_state_find(&scan->state, name);
-    if (package == NULL || *package->version == '\0' ||
-        strcmp(package->status, "config-files") == 0) {
-        pkg_words_say(&scan->options.frozen, "%s-", name);
-    } else {
-        pkg_words_say(&scan->options.frozen, "%s=%s", name, package->version);
-    }
+    add_frozen(&scan->options.frozen, &scan->state, name);
     pkg_words_say(&scan->excluded, "%s", name);
 }
 
@@ -351,9 +404,7 @@ static char *look(struct scan *scan)
     say_held(scan);
     say_unknown(scan);
     why = close_set(scan);
-    for (uint32_t i = 0; i < scan->drift.count; i++) {
-        plugin_say_note("drift", "%s", scan->drift.list[i]);
-    }
+    pkg_drift_report(&scan->drift);
     why = why != NULL ? why : check_excluded(scan);
     why = why != NULL ? why : pkg_check_removals(&scan->changes.removed, &scan->options.common);
     if (why == NULL && scan->changes.count > 0) {
@@ -399,8 +450,7 @@ void apt_scan(const struct plugin_request *request, const struct apt_options *op
     apt_changes_done(&scan.changes);
     pkg_words_done(&scan.chosen);
     pkg_words_done(&scan.repairs);
-    pkg_words_done(&scan.drift);
-    pkg_words_done(&scan.lost_pins);
+    pkg_drift_clear(&scan.drift);
     pkg_words_done(&scan.excluded);
     pkg_words_done(&scan.options.frozen);
 }

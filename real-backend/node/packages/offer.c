@@ -24,6 +24,27 @@ void pkg_say_names(const char *note, const char *words, const struct pkg_words *
     }
 }
 
+void pkg_drift_add(struct pkg_drift *drift, const char *name, const char *version, const char *pin)
+{
+    pkg_words_say(&drift->others, "%s %s (the run has %s)", name, version, pin);
+}
+
+void pkg_drift_report(const struct pkg_drift *drift)
+{
+    pkg_say_names("blocked", "the version of the other nodes is not available",
+                  &drift->unavailable);
+    pkg_say_names("blocked", "these need another version of a package than the other nodes have",
+                  &drift->dependents);
+    pkg_say_names("drift", "not the version of the other nodes", &drift->others);
+}
+
+void pkg_drift_clear(struct pkg_drift *drift)
+{
+    pkg_words_done(&drift->unavailable);
+    pkg_words_done(&drift->dependents);
+    pkg_words_done(&drift->others);
+}
+
 char *pkg_name_some(const struct pkg_words *names)
 {
     CAU_TEXT(list);

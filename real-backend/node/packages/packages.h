@@ -76,6 +76,18 @@ const char *pkg_pin(const struct plugin_request *request, const char *name);
 /* As many notes "WORDS: NAME, NAME" as it takes to name all. */
 void pkg_say_names(const char *note, const char *words, const struct pkg_words *names);
 
+/* How the packages of a node fail to match the versions that the run has pinned. */
+struct pkg_drift {
+    struct pkg_words unavailable; /* names whose pinned version this node cannot get */
+    struct pkg_words dependents;  /* names that are left out because they need another version */
+    struct pkg_words others;      /* see pkg_drift_add */
+};
+
+/* The node has, or will have, `version` instead of `pin`. */
+void pkg_drift_add(struct pkg_drift *drift, const char *name, const char *version, const char *pin);
+void pkg_drift_report(const struct pkg_drift *drift);
+void pkg_drift_clear(struct pkg_drift *drift);
+
 /* "NAME, NAME and 970 more", short enough for a message; malloc'd. */
 char *pkg_name_some(const struct pkg_words *names);
 

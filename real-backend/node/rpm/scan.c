@@ -69,32 +69,36 @@ static void say_unknown(const struct rpm_task *task)
     pkg_note_unmatched(&task->options, &known);
 }
 
-/* Where this node will not end up with the run's version. */
-static void say_drift(const struct rpm_task *task, const struct rpm_plan *plan)
+static bool breaks_pin(const struct rpm_task *task, const struct rpm_package *package)
 {
-    PKG_WORDS lost_pins = {0};
+    const char *pin = pkg_pin(task->request, package->key);
+    return pin != NULL && strcmp(pin, package->version) != 0;
+}
+
+/* Where this node will not end up with the run's version. */
+static void find_drift(const struct rpm_task *task, const struct rpm_plan *plan,
+                       struct pkg_drift *drift)
+{
     for (uint32_t i = 0; i < task->state.installed.count; i++) {
         const struct rpm_package *here = &task->state.installed.list[i];
         const char *pin = pkg_pin(task->request, here->key);
         int order = pin == NULL ? 0 : rpm_compare(here->version, pin);
-        if (order != 0 && rpm_newest(&task->state.installed, here) == here &&
-            rpm_newest(&plan->changes, here) == NULL) {
-            plugin_say_note("drift", "%s: the run has %s, %s %s", here->name, pin,
-                            order > 0 ? "this node already"
-                                      : "which this node cannot get; it stays at",
-                            here->version);
-            if (order < 0 && !pkg_words_have(&task->frozen, here->name)) {
-                pkg_words_add_once(&lost_pins, here->name);
-            }
+        if (order == 0 || rpm_newest(&task->state.installed, here) != here ||
+            rpm_newest(&plan->changes, here) != NULL ||
+            pkg_words_have(&drift->dependents, here->name)) {
+            continue;
+        }
+        if (order < 0 && !pkg_words_have(&task->frozen, here->name)) {
+            pkg_words_add_once(&drift->unavailable, here->name);
+        } else {
+            pkg_drift_add(drift, here->name, here->version, pin);
         }
     }
-    pkg_say_names("blocked", "the version of the other nodes is not available", &lost_pins);
     for (uint32_t i = 0; i < plan->changes.count; i++) {
         const struct rpm_package *change = &plan->changes.list[i];
-        const char *pin = pkg_pin(task->request, change->key);
-        if (pin != NULL && strcmp(pin, change->version) != 0) {
-            plugin_say_note("drift", "%s: the run has %s, this node takes %s", change->name, pin,
-                            change->version);
+        if (breaks_pin(task, change)) {
+            pkg_drift_add(drift, change->name, change->version,
+                          pkg_pin(task->request, change->key));
         }
     }
 }
@@ -186,18 +190,77 @@ static void choose_pinned(const struct rpm_task *task, const struct rpm_list *av
     }
 }
 
+static void add_pin_breakers(const struct rpm_task *task, const struct rpm_plan *plan,
+                             struct pkg_words *names)
+{
+    for (uint32_t i = 0; i < plan->changes.count; i++) {
+        if (breaks_pin(task, &plan->changes.list[i])) {
+            pkg_words_say(names, "%s", plan->changes.list[i].name);
+        }
+    }
+}
+
+static bool plan_batch(struct rpm_task *task, const struct rpm_list *batch, struct rpm_plan *plan)
+{
+    rpm_plan_done(plan);
+    return batch->count == 0 ||
+           task->manager->plan(task, &(struct rpm_batch){.packages = *batch}, plan);
+}
+
+/* The plan of all updates that do not change `names`. */
+static bool plan_without(struct rpm_task *task, const struct pkg_words *names, struct rpm_plan *ret)
+{
+    PKG_WORDS before = {0};
+    pkg_words_append(&before, &task->frozen);
+    pkg_words_append(&task->frozen, names);
+    bool ok = task->manager->plan(task, NULL, ret);
+    pkg_words_done(&task->frozen);
+    pkg_words_append(&task->frozen, &before);
+    return ok;
+}
+
+/* Plans the chosen packages, without those that need another version of something than the run's:
+ * they are what the tool keeps back when that is frozen. If the chosen ones conflict, any of the
+ * `differing` packages may be the cause, and only unpinned ones are dropped. */
+static bool plan_chosen(struct rpm_task *task, const struct rpm_list *chosen,
+                        const struct pkg_words *differing, struct rpm_plan *plan,
+                        struct pkg_words *dependents)
+{
+    RPM_PLAN possible = {0};
+    RPM_LIST rest = {0};
+    PKG_WORDS suspects = {0};
+    bool conflict = !plan_batch(task, chosen, plan);
+    if (conflict) {
+        pkg_words_append(&suspects, differing);
+    } else {
+        add_pin_breakers(task, plan, &suspects);
+    }
+    if (suspects.count == 0) {
+        return !conflict;
+    }
+    cau_replace(&task->why, NULL); /* a conflict that remains is reported again */
+    if (!plan_without(task, &suspects, &possible)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < chosen->count; i++) {
+        const struct rpm_package *package = &chosen->list[i];
+        if (rpm_newest(&possible.changes, package) != NULL ||
+            (conflict && pkg_pin(task->request, package->key) != NULL)) {
+            rpm_add_copy(&rest, package);
+        } else {
+            pkg_words_add_once(dependents, package->name);
+        }
+    }
+    return plan_batch(task, &rest, plan);
+}
+
 /* From the plan of all updates to that of this run. */
-static bool narrow(struct rpm_task *task, struct rpm_plan *plan)
+static bool narrow(struct rpm_task *task, struct rpm_plan *plan, struct pkg_drift *drift)
 {
     RPM_LIST fixes = {0}, available = {0}, chosen = {0};
     PKG_WORDS differing = {0}, replaced = {0};
     rpm_plan_losses(&replaced, plan);
-    for (uint32_t i = 0; i < plan->changes.count; i++) {
-        const char *pin = pkg_pin(task->request, plan->changes.list[i].key);
-        if (pin != NULL && strcmp(pin, plan->changes.list[i].version) != 0) {
-            pkg_words_say(&differing, "%s", plan->changes.list[i].name);
-        }
-    }
+    add_pin_breakers(task, plan, &differing);
     if (differing.count == 0 && !goes_by_advisories(task) && task->options.query.count == 0) {
         return true;
     }
@@ -217,9 +280,7 @@ static bool narrow(struct rpm_task *task, struct rpm_plan *plan)
             rpm_add_copy(&chosen, change);
         }
     }
-    rpm_plan_done(plan);
-    if (chosen.count > 0 &&
-        !task->manager->plan(task, &(struct rpm_batch){.packages = chosen}, plan)) {
+    if (!plan_chosen(task, &chosen, &differing, plan, &drift->dependents)) {
         return false;
     }
     say_not_replaced(&replaced, plan);
@@ -284,13 +345,15 @@ static void offer_repair(const struct rpm_state *state, const struct rpm_package
 static bool look(struct rpm_task *task, struct rpm_plan *ret)
 {
     PKG_WORDS losses = {0};
+    CAU_AT_END(pkg_drift_clear) struct pkg_drift drift = {0};
     if (!rpm_refresh(task) || !rpm_check(task, rpm_state_read(&task->state)) ||
-        !plan_all(task, ret) || !say_held(task, ret) || !narrow(task, ret) ||
+        !plan_all(task, ret) || !say_held(task, ret) || !narrow(task, ret, &drift) ||
         !spares_excluded(task, &ret->changes) || !spares_excluded(task, &ret->removed)) {
         return false;
     }
     say_unknown(task);
-    say_drift(task, ret);
+    find_drift(task, ret, &drift);
+    pkg_drift_report(&drift);
     rpm_plan_losses(&losses, ret);
     return rpm_check(task, pkg_check_removals(&losses, &task->options));
 }
