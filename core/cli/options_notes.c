@@ -3,6 +3,7 @@
 
 #include "core/cli/talk.h"
 #include "core/shell/owned.h"
+#include "core/shell/redact.h"
 
 #include <errno.h>
 
@@ -31,10 +32,12 @@ void cau_note_dropped(const char *command, const char *name, const struct cau_va
 {
     CAU_TEXT(dropped);
     size_t count = 0;
+    bool is_hook = strcmp(name, "gate") == 0 || strcmp(name, "notify") == 0;
     for (size_t i = 0; command != NULL && i < before->count; i++) {
         const char *comma = count > 0 ? ", " : "";
         if (before->kind == CAU_VALUE_NAMES && !has_name(after, before->names[i])) {
-            cau_text_printf(&dropped, "%s\"%s\"", comma, before->names[i]);
+            CAU_OWNED char *shown = is_hook ? cau_redact_hook(before->names[i]) : NULL;
+            cau_text_printf(&dropped, "%s\"%s\"", comma, is_hook ? shown : before->names[i]);
             count++;
         } else if (before->kind == CAU_VALUE_TABLES && before->tables[i].count > 0 &&
                    !has_table(after, &before->tables[i])) {

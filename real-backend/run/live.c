@@ -11,6 +11,7 @@
 #include "core/shell/report/report.h"
 #include "core/shell/rundir.h"
 #include "core/shell/text.h"
+#include "real-backend/run/command.h"
 #include "real-backend/run/left_out.h"
 #include "real-backend/run/manifest.h"
 #include "real-backend/seam/cluster.h"
@@ -168,7 +169,41 @@ int run_live_open(struct run_live *ret, const char *path, char **reterr_why)
 
 /* ---- making --------------------------------------------------------------------------------- */
 
-/* A word with a recognizable secret is read from a variable instead. */
+static bool has_hidden_argument(const char *text)
+{
+    CAU_AT_END(cau_table_done) struct cau_table table = {0};
+    const char *why;
+    bool hidden = cau_table_read(&table, text, &why) != 0;
+    for (uint32_t i = 0; !hidden && i < table.count; i++) {
+        CAU_OWNED char *shown = cau_redact_argument(table.pairs[i].name, table.pairs[i].value);
+        hidden = strcmp(shown, table.pairs[i].value) != 0;
+    }
+    return hidden;
+}
+
+/* Would scenario.json hide a part of this word of the command line, or does it look secret? */
+static bool is_secret(const struct run_live_new *what, const char *word)
+{
+    bool is_hook = false;
+    for (size_t i = 0; i < what->setting_count; i++) {
+        const struct cau_option *option = what->settings[i].option;
+        const char *text = what->settings[i].text;
+        if (text + strlen(text) != word + strlen(word)) { /* a value is the end of its word */
+            continue;
+        }
+        if (option->type == CAU_OPTION_TABLES && has_hidden_argument(text)) {
+            return true;
+        }
+        if (strcmp(option->name, "gate") == 0 || strcmp(option->name, "notify") == 0) {
+            is_hook = true;
+            word = text;
+        }
+    }
+    CAU_OWNED char *shown = is_hook ? cau_redact_hook(word) : cau_redact(word);
+    return strcmp(shown, word) != 0;
+}
+
+/* A word that may hold a secret is read from a variable instead. */
 static char *command_text(const struct run_live_new *what)
 {
     struct cau_text text;
@@ -176,13 +211,12 @@ static char *command_text(const struct run_live_new *what)
     cau_text_say(&text, "#!/bin/sh\n# The command of this run. Set CAUCUS to use another "
                         "program.\nexec \"${CAUCUS:-caucus}\"");
     for (int i = 0; i < what->argc; i++) {
-        CAU_OWNED char *redacted = cau_redact(what->argv[i]);
         cau_text_say(&text, " ");
-        if (strcmp(redacted, what->argv[i]) == 0) {
+        if (!is_secret(what, what->argv[i])) {
             cau_text_word(&text, what->argv[i]);
         } else {
-            cau_text_printf(&text, "\"${CAUCUS_ARG%d:?must be set: this argument held a secret}\"",
-                            i);
+            cau_text_printf(&text,
+                            "\"${CAUCUS_ARG%d:?must be set: this argument may hold a secret}\"", i);
         }
     }
     cau_text_say(&text, " \"$@\"\n");

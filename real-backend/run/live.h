@@ -15,6 +15,8 @@
 #include "real-backend/seam/texts.h"
 #include "scenarios/format/scenario.h"
 
+struct run_setting;
+
 struct run_live {
     char *path;
     char *link; /* to it, among the runs of this host; NULL: it lies there itself */
@@ -40,6 +42,8 @@ struct run_live_new {
     const char *pre_script, *post_script; /* their texts, or NULL */
     int argc;                             /* as typed, argv[0] is the command */
     char **argv;
+    const struct run_setting *settings; /* the options in argv; their texts point into it */
+    size_t setting_count;
     const char *listed; /* where the runs of this host are looked for: a link there; or NULL */
     bool clusterless;
 };

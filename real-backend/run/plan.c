@@ -440,6 +440,8 @@ static int make_directory(struct run *run)
         .post_script = run->post_script,
         .argc = run->request->argc,
         .argv = run->request->argv,
+        .settings = run->request->settings,
+        .setting_count = run->request->setting_count,
         .clusterless = run->request->clusterless,
         .listed = usual,
     };

@@ -57,7 +57,16 @@ no_secret run export log out err notices node/var
 echo "a secret on the command line, and in what a gate prints"
 update 1 /bin/true --gate 'command=echo refused token=s3cret; exit 1' --out typed
 no_secret typed out err
-want "cmd.sh asks for it" [ "$(CAUCUS=echo CAUCUS_ARG10=again sh typed/cmd.sh | grep -c -e '--gate again')" = 1 ]
+want "cmd.sh asks for it" [ "$(CAUCUS=echo CAUCUS_ARG8=x CAUCUS_ARG10=again sh typed/cmd.sh | grep -c -e '--gate again')" = 1 ]
+
+update 0 /bin/true --gate='command=true s3cret' --set 'notify=command=true s3cret' --gate idle --out plain
+no_secret plain
+ends 0 run local --backend local --force --cau-plugin-name exec --cau-plugin-arguments 'Command=/bin/true;Argument=s3cret' --out words
+no_secret words
+has plain/cmd.sh ' --set "${CAUCUS_ARG11:.* --gate idle '
+
+ends 0 simulate "$scenario" --engine heap --gate 'command=s3cret' --gate none
+has err 'gate: "command=(hidden)" from an earlier flag no longer applies'
 
 echo "a simulated run, and the page of an earlier version's run"
 ends 0 simulate "$scenario" --engine heap --cau-plugin-arguments Word=s3cret --notify 'command=s3cret' --out simulated
