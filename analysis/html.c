@@ -8,7 +8,7 @@
 #include "analysis/quorum.h"
 #include "analysis/services.h"
 #include "analysis/timeline.h"
-#include "core/cli/talk.h"
+#include "core/shell/file.h"
 #include "core/shell/text.h"
 
 #include <errno.h>

@@ -1,6 +1,6 @@
 /* Options that name a file for what it says: see cau_options_resolve. */
 #include "core/cli/options.h"
-#include "core/cli/talk.h"
+#include "core/shell/file.h"
 #include "core/shell/owned.h"
 #include "core/shell/report/summary.h"
 

@@ -1,12 +1,10 @@
 #include "core/cli/talk.h"
 
 #include "core/shell/exit.h"
-#include "core/shell/file.h"
 #include "core/shell/owned.h"
 #include "core/shell/plain.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -48,17 +46,4 @@ int cau_talk_end(int code)
         return CAU_EXIT_INTERNAL;
     }
     return code;
-}
-
-char *cau_read_file(const char *path, size_t *ret_size, char **reterr_why)
-{
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    char *data = fd < 0 ? NULL : cau_read_all(fd, PTRDIFF_MAX / 4, ret_size);
-    if (data == NULL) {
-        *reterr_why = cau_sentence("%s: cannot be read: %s", path, strerror(errno));
-    }
-    if (fd >= 0) {
-        close(fd);
-    }
-    return data;
 }

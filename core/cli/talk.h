@@ -19,7 +19,4 @@ int cau_say_why(const char *command, char *why, int code);
  * what it printed could not be written whole (a full disk). */
 int cau_talk_end(int code);
 
-/* Reads a whole file, NUL-terminated. NULL with a sentence (malloc'd) on failure. */
-char *cau_read_file(const char *path, size_t *ret_size, char **reterr_why);
-
 #endif

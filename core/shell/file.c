@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -55,6 +56,19 @@ char *cau_read_all(int fd, size_t max, size_t *ret_size)
             data = longer;
         }
     }
+}
+
+char *cau_read_file(const char *path, size_t *ret_size, char **reterr_why)
+{
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    char *data = fd < 0 ? NULL : cau_read_all(fd, PTRDIFF_MAX / 4, ret_size);
+    if (data == NULL) {
+        *reterr_why = cau_sentence("%s: cannot be read: %s", path, strerror(errno));
+    }
+    if (fd >= 0) {
+        close(fd);
+    }
+    return data;
 }
 
 char *cau_beside(const char *name)

@@ -11,6 +11,9 @@ int cau_write_all(int fd, const char *data, size_t size);
  * EFBIG, as with other errors. */
 char *cau_read_all(int fd, size_t max, size_t *ret_size);
 
+/* Reads a whole file, NUL-terminated. NULL with a sentence (malloc'd) on failure. */
+char *cau_read_file(const char *path, size_t *ret_size, char **reterr_why);
+
 /* "FOLDER/NAME" of the folder where this program lies, malloc'd; NULL with errno. */
 char *cau_beside(const char *name);
 

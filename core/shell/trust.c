@@ -280,21 +280,16 @@ char *cau_trust_check(const char *path, enum cau_trust whom)
     return walk.why;
 }
 
+#define READ_MAX (64 << 20) /* a larger script would not fit into a request to a helper */
+
 char *cau_trust_read(const char *path, size_t *ret_size, char **reterr_why)
 {
     *reterr_why = cau_trust_check(path, CAU_TRUST_CALLER);
-    if (*reterr_why != NULL) {
-        return NULL;
+    struct stat about;
+    if (*reterr_why == NULL && stat(path, &about) == 0 && about.st_size > READ_MAX) {
+        *reterr_why = cau_sentence("%s: is larger than the limit of %d MiB", path, READ_MAX >> 20);
     }
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    char *data = fd < 0 ? NULL : cau_read_all(fd, PTRDIFF_MAX / 4, ret_size);
-    if (data == NULL) {
-        *reterr_why = cau_sentence("%s: cannot be read: %s", path, strerror(errno));
-    }
-    if (fd >= 0) {
-        close(fd);
-    }
-    return data;
+    return *reterr_why == NULL ? cau_read_file(path, ret_size, reterr_why) : NULL;
 }
 
 char *cau_trust_check_command(const char *command)

@@ -29,7 +29,8 @@ char *cau_trust_check(const char *path, enum cau_trust whom);
  */
 char *cau_trust_check_command(const char *command);
 
-/* Reads a whole file that passes cau_trust_check for CAU_TRUST_CALLER. NULL with a message. */
+/* Reads a script or webhook file that passes cau_trust_check for CAU_TRUST_CALLER. NULL with a
+ * message. */
 char *cau_trust_read(const char *path, size_t *ret_size, char **reterr_why);
 
 #endif

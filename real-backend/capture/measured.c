@@ -2,7 +2,7 @@
  * how long the first took. */
 #include "real-backend/capture/measured.h"
 
-#include "core/cli/talk.h"
+#include "core/shell/file.h"
 #include "core/shell/journal.h"
 #include "core/shell/owned.h"
 #include "real-backend/capture/fit.h"

@@ -2,7 +2,7 @@
 #include "real-backend/run/manifest.h"
 
 #include "core/caucus.h"
-#include "core/cli/talk.h"
+#include "core/shell/file.h"
 #include "core/shell/rundir.h"
 #include "core/shell/text.h"
 #include "core/shell/words.h"

@@ -7,28 +7,14 @@
 #include "real-backend/run/holder.h"
 #include "real-backend/run/role/role.h"
 
-struct reply {
-    char *text;
-    uint8_t code;
-};
-
-static void on_reply(void *ctx, const struct wire_said *said)
-{
-    struct reply *reply = ctx;
-    if (said->kind == WIRE_END) {
-        reply->code = said->code;
-        reply->text = cau_sentence("%s", wire_text(said->text));
-    }
-}
-
 /* Returns 0, CAU_EXIT_CANCELED if there is no such entry, or another exit code after a message. */
 static int ask_entry(const struct role_place *place, const char *action, const char *run_id)
 {
     struct wire_request request = {.verb = WIRE_ASK, .name = action, .run = run_id};
-    struct reply reply = {.code = CAU_RC_UNKNOWN};
+    struct real_end reply = {.code = CAU_RC_UNKNOWN};
     char *why = NULL;
     int code =
-        real_ask(place->cluster, place->contact, &request, RUN_ASK_MS, on_reply, &reply, &why);
+        real_ask(place->cluster, place->contact, &request, RUN_ASK_MS, real_on_end, &reply, &why);
     if (code != 0) {
         run_say_why(place->request, why, code);
     } else if (reply.code == CAU_RC_REFUSED) {
@@ -53,10 +39,10 @@ void run_waiting_acknowledge(const struct real_cluster *cluster, const struct re
 {
     const struct snapshot *snapshot = &answer->snapshot;
     struct wire_request request = {.verb = WIRE_ACK, .target = snapshot->request.id};
-    struct reply reply = {0};
+    struct real_end reply = {0};
     CAU_OWNED char *why = NULL;
     if (snapshot->request.id != 0 && !run_has_begun(snapshot)) {
-        real_ask(cluster, answer->contact, &request, RUN_ASK_MS, on_reply, &reply, &why);
+        real_ask(cluster, answer->contact, &request, RUN_ASK_MS, real_on_end, &reply, &why);
     }
     free(reply.text); /* a request that stays is ignored by the next run */
 }

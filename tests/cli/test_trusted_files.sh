@@ -49,6 +49,10 @@ update 0 "$tmp/installer" --profile "$tmp/profile" --pre-update-script "$tmp/sha
     --post-update-script "$tmp/post" --gate "command=$tmp/gate"
 want "scripts, gate and installer must run: $(cat "$ran")" [ "$(sort -u "$ran" | wc -l)" = 4 ]
 
+truncate -s 65M "$tmp/huge"
+update 65 /bin/true --pre-update-script "$tmp/huge"
+has "$tmp/err" 'huge: is larger than the limit of 64 MiB'
+
 echo "a directory above the plug-ins'"
 mkdir -p "$tmp/node/usr/local/lib/caucus/plugins"
 script "$tmp/node/usr/local/lib/caucus/plugins/own" 755

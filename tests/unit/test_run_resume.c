@@ -1,7 +1,7 @@
 /* `run --resume` where another coordinator has the run by now: said at once, with who it is, and
  * nothing of the run here is touched. */
-#include "core/cli/talk.h"
 #include "core/shell/exit.h"
+#include "core/shell/file.h"
 #include "core/shell/text.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/live.h"

@@ -1,6 +1,6 @@
 /* What a testbed is made of: the fault table against the scenario's words, what is refused, and the
  * files of golden layer, repository and profiles. */
-#include "core/cli/talk.h"
+#include "core/shell/file.h"
 #include "core/shell/words.h"
 #include "real-backend/testbed/base/tree.h"
 #include "real-backend/testbed/fault.h"

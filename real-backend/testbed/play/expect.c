@@ -5,7 +5,7 @@
  * not of the program that is being looked at. */
 #include "real-backend/testbed/play/play.h"
 
-#include "core/cli/talk.h"
+#include "core/shell/file.h"
 #include "core/shell/report/report.h"
 #include "core/shell/words.h"
 #include "scenarios/format/expect.h"

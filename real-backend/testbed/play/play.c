@@ -5,6 +5,7 @@
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
+#include "core/shell/file.h"
 #include "core/shell/report/summary.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/base/tree.h"

@@ -1,7 +1,7 @@
 #include "sim/study/campaign/folder.h"
 
-#include "core/cli/talk.h"
 #include "core/shell/csv.h"
+#include "core/shell/file.h"
 #include "core/shell/rundir.h"
 #include "core/shell/text.h"
 #include "scenarios/format/json.h"
