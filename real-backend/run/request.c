@@ -349,13 +349,13 @@ static int take_options(struct run_request *request)
             return run_say_why(request, why, CAU_EXIT_USAGE);
         }
     }
-    cau_options_note_dropped(command, &profile, options, "the profile");
     if (cau_options_check_sets(options, &why) != 0) {
         return run_say_why(request, why, CAU_EXIT_USAGE);
     }
     if (cau_options_resolve(options, &why) != 0) {
         return run_say_why(request, why, CAU_EXIT_USAGE);
     }
+    cau_options_note_dropped(command, &profile, options, "the profile");
     return 0;
 }
 

@@ -73,7 +73,8 @@ static char *check_plugins(const struct scenario *scenario, const struct cau_opt
     }
     if (options->plugin_argument_count > 0 &&
         options->plugin_argument_count != (count > 0 ? count : scenario->plugin_count)) {
-        return cau_sentence("cau_plugin_arguments: must be as many tables as there are plug-ins");
+        return cau_sentence("cau_plugin_arguments: must be as many tables as there are plug-ins; "
+                            "separate the arguments of one plug-in with \";\", as in 'A=1;B=2'");
     }
     return NULL;
 }
