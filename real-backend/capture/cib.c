@@ -4,6 +4,7 @@
  * agents set. */
 #include "real-backend/capture/cib.h"
 
+#include "core/plan.h"
 #include "real-backend/capture/tree.h"
 #include "real-backend/node/base/wire.h"
 #include "real-backend/seam/xml.h"
@@ -142,6 +143,8 @@ char *capture_cib_prepare(const char *text, const char *feature_set, struct cau_
                                    "its <configuration>");
     } else if (xml_child(tree_child(config, "nodes"), "node") == NULL) {
         *reterr_why = cau_sentence("names no nodes below <configuration><nodes>");
+    } else if (xmlChildElementCount(tree_child(config, "nodes")) > CAU_NODES_MAX) {
+        *reterr_why = cau_sentence("has more than the limit of %u nodes", CAU_NODES_MAX);
     }
     if (*reterr_why != NULL || cib == NULL || config == NULL) {
         xmlFreeDoc(doc);

@@ -246,8 +246,12 @@ static void read_line(void *ctx, const char *line, size_t size)
 /* Takes what has come; false: the coordinator is gone, or sends lines without end. */
 static bool read_requests(struct session *session)
 {
-    return session->in.size <= LINE_MAX_BYTES &&
-           lines_read(&session->in, STDIN_FILENO, read_line, session);
+    if (session->in.size > LINE_MAX_BYTES) {
+        fprintf(stderr, "caucus-node: a request is longer than the limit of %zu MiB\n",
+                LINE_MAX_BYTES >> 20);
+        return false;
+    }
+    return lines_read(&session->in, STDIN_FILENO, read_line, session);
 }
 
 /* ---- the loop ---- */

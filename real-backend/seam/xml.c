@@ -12,7 +12,6 @@
 /* A large CIB needs XML_PARSE_HUGE, which also lifts libxml2's limits on nesting and on the
  * expansion of entities. These callbacks enforce ours instead. */
 struct limits {
-    size_t items;
     char *error;
 };
 
@@ -29,15 +28,10 @@ static void on_element(void *ctx, const xmlChar *name, const xmlChar *prefix, co
                        int defaulted_count, const xmlChar **attributes)
 {
     xmlParserCtxt *parser = ctx;
-    struct limits *limits = parser->_private;
-    limits->items += 1 + (size_t)attribute_count;
     if (parser->nodeNr > XML_DEPTH_MAX) {
         stop_parser(parser, cau_sentence("line %d: elements are nested deeper than the limit of %d "
                                          "levels",
                                          xmlSAX2GetLineNumber(ctx), XML_DEPTH_MAX));
-    } else if (limits->items > XML_ITEMS_MAX) {
-        stop_parser(parser, cau_sentence("has more than the limit of %d elements and attributes",
-                                         XML_ITEMS_MAX));
     } else {
         xmlSAX2StartElementNs(ctx, name, prefix, uri, namespace_count, namespaces, attribute_count,
                               defaulted_count, attributes);
@@ -58,11 +52,46 @@ static void on_entity(void *ctx, const xmlChar *name, int type, const xmlChar *p
                                   xmlSAX2GetLineNumber(ctx)));
 }
 
+/* The place after the next `end`, or the end of the text. */
+static const char *after(const char *at, const char *end)
+{
+    const char *found = strstr(at, end);
+    return found != NULL ? found + strlen(end) : at + strlen(at);
+}
+
+/* Counts before parsing, because libxml2 takes quadratic time for the attributes of an element
+ * before any callback sees it. Returns NULL or a message. */
+static char *check_counts(const char *at)
+{
+    size_t items = 0;
+    while (items <= XML_ITEMS_MAX && (at = strchr(at, '<')) != NULL) {
+        at++;
+        if (*at == '/' || *at == '?' || *at == '!') {
+            at = strncmp(at, "!--", 3) == 0 ? after(at, "-->") : at;
+            continue;
+        }
+        size_t attributes = 0;
+        for (; *(at += strcspn(at, "\"'<>")) == '"' || *at == '\''; attributes++) {
+            at = after(at + 1, *at == '"' ? "\"" : "'");
+        }
+        if (attributes > XML_ATTRIBUTES_MAX) {
+            return cau_sentence("has an element with more than the limit of %d attributes",
+                                XML_ATTRIBUTES_MAX);
+        }
+        items += 1 + attributes;
+    }
+    return items <= XML_ITEMS_MAX
+               ? NULL
+               : cau_sentence("has more than the limit of %d elements and attributes",
+                              XML_ITEMS_MAX);
+}
+
 xmlDoc *xml_read(const char *text, int options, char **reterr_why)
 {
     size_t size = text == NULL ? 0 : strlen(text);
-    xmlParserCtxt *parser = size == 0 || size > INT32_MAX ? NULL : xmlNewParserCtxt();
-    struct limits limits = {0};
+    struct limits limits = {.error = size == 0 ? NULL : check_counts(text)};
+    xmlParserCtxt *parser =
+        size == 0 || size > INT32_MAX || limits.error != NULL ? NULL : xmlNewParserCtxt();
     xmlDoc *doc = NULL;
     xmlResetLastError();
     if (parser != NULL) {

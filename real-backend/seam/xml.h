@@ -5,8 +5,9 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
-#define XML_DEPTH_MAX 256     /* levels below the root, as in Pacemaker's own parser */
-#define XML_ITEMS_MAX 5000000 /* elements and attributes: about 1 GB of memory */
+#define XML_DEPTH_MAX      256     /* levels below the root, as in Pacemaker's own parser */
+#define XML_ITEMS_MAX      5000000 /* elements and attributes: about 1 GB of memory */
+#define XML_ATTRIBUTES_MAX 10000   /* of one element */
 
 /* NULL: it is no XML, or beyond a limit. Free it with xmlFreeDoc. */
 xmlDoc *xml_parse(const char *text);

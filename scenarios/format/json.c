@@ -105,7 +105,7 @@ static uint64_t memory_limit(void)
     return limit.rlim_cur < machine ? limit.rlim_cur : machine;
 }
 
-/* A tree takes up to 40 times the memory of its text, which has no comments here. Returns a message
+/* A tree takes up to 40 times the memory of its text, which need not be valid. Returns a message
  * if that cannot fit, and else NULL. */
 static char *check_memory(const char *text)
 {
@@ -115,11 +115,14 @@ static char *check_memory(const char *text)
     const char *at = text;
 
     for (; *at; at++) {
-        if (quoted && *at == '\\') {
+        if (quoted && *at == '\\' && at[1]) {
             at++;
         } else if (*at == '"') {
             quoted = !quoted;
             strings += quoted;
+        } else if (!quoted && *at == '/' && (at[1] == '/' || at[1] == '*')) {
+            const char *end = strstr(at + 2, at[1] == '/' ? "\n" : "*/");
+            at = end ? end + (*end == '*') : at + strlen(at) - 1;
         } else if (!quoted) {
             values += *at == ',' || (*at == '[' && at[1] != ']') || (*at == '{' && at[1] != '}');
         }
@@ -146,13 +149,13 @@ struct scn_json *scn_json_parse(const char *text, size_t size, char **reterr_why
     }
     cau_json_init(&json, copy, size);
     json.by_hand = true;
-    if (!cau_json_skip(&json) || !cau_json_end(&json)) {
+    *reterr_why = check_memory(copy); /* first, because it is much faster than the syntax check */
+    if (!*reterr_why && (!cau_json_skip(&json) || !cau_json_end(&json))) {
         *reterr_why = describe(copy, &json);
-    } else {
+    } else if (!*reterr_why) {
         cJSON_Minify(copy); /* comments go */
         drop_commas(copy);
-        *reterr_why = check_memory(copy);
-        ret = *reterr_why ? NULL : cJSON_Parse(copy);
+        ret = cJSON_Parse(copy);
         if (ret && strstr(copy, ".000")) {
             keep_written(ret, copy);
         }

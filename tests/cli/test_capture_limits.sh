@@ -37,6 +37,10 @@ refused 'entities.xml: line 1: its DOCTYPE declares an entity' capture --cib ent
 
 { printf '<cib>' && repeated 5000000 '<a/>' && printf '</cib>'; } >wide.xml
 refused 'wide.xml: .* limit of 5000000 elements and attributes' capture --cib wide.xml
+{ echo '<cib' && seq -f 'a%g=">"' 10001 && echo '/>'; } >wide.xml
+refused 'wide.xml: .* limit of 10000 attributes' capture --cib wide.xml
+{ echo '<cib><configuration><nodes>' && repeated 65536 '<node/>' && echo '</nodes></configuration></cib>'; } >wide.xml
+refused 'wide.xml: .* limit of 65535 nodes' capture --cib wide.xml
 
 { echo '<cib><configuration><nodes><node id="1" uname="n1"/></nodes>' && repeated 1100000 "<x id=\"$(repeated 60 x)\"/>" &&
     echo '</configuration></cib>'; } >large.xml
