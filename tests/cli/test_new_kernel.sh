@@ -19,4 +19,19 @@ want "the report must have both: $(cat "$tmp/run/report.json")" jq -e '.ClusterR
     (.NodeResults[] | select(.Node == "n1") | .TrialBoot == false and .LeftOut[0].Kind == "module")' "$tmp/run/report.json"
 want "so must the page" grep -q "Restart: kernel $new has no trial boot" "$tmp/run/report.html"
 
+echo "a trial boot that cannot be written keeps the node from restarting"
+cluster 2 "$(clone web)"
+mkdir -p "$paper/n1/boot/grub"
+touch "$paper/n1/boot/vmlinuz-$old"
+printf 'menuentry k {\n\tlinux /vmlinuz-%s ro\n}\n' "$new" "$old" >"$paper/n1/boot/grub/grub.cfg"
+echo "touch $paper/n1/boot/vmlinuz-$new" >"$paper/installer"
+printf '#!/bin/sh\necho No space left on device >&2\nexit 1\n' >"$paper/bin/grub-editenv"
+printf '#!/bin/sh\ncat >/dev/null\n' >"$paper/bin/grub-script-check"
+printf '#!/bin/sh\necho ext2\n' >"$paper/bin/grub-probe"
+chmod +x "$paper"/bin/grub-*
+start --nodes n1 --reboot-timeout-minutes 10s --max-retries-per-node 0
+wait "$coordinator" || :
+has_logged 'not restarted, because the trial boot .*No space left'
+want "no restart may be ordered" [ "$(grep -c reboot "$paper/systemctl")" = 0 ]
+
 finish "what a new kernel lacks is reported"

@@ -64,6 +64,21 @@ echo '#!/usr/bin/env rare' >"$work/pre"
 for node in node1 node2; do at $node 'ln -s /bin/sh /usr/bin/rare'; done
 finds scripts node3 --pre-update-script "$work/pre"
 healthy --pre-update-script "$work/pre" --exclude node3 --cau-plugin-name card
+finds gates - --gate 'command=exit 3'
+finds receivers - --notify command=no-such-pager
+
+fault duplicates node2 'for set in one two; do
+        crm_attribute -N node2 -s $set -i $set-standby -n standby -v off
+    done' 'cibadmin --delete-all --force --xpath "//node/instance_attributes[@id=\"one\" or @id=\"two\"]"'
+# White space makes the CIB large without giving the cluster work.
+everywhere 'cat >/usr/local/sbin/cibadmin <<"END"
+#!/bin/sh
+/usr/sbin/cibadmin "$@" || exit
+[ "$*" != "--query --local" ] || head -c 49M /dev/zero | tr "\0" " "
+END
+    chmod 755 /usr/local/sbin/cibadmin'
+finds cib-size -
+everywhere 'rm /usr/local/sbin/cibadmin'
 
 # Services. The vendors' agents are Pacemaker's Stateful under their names; it does not start where /run/no-NAME exists.
 everywhere 'cd /usr/lib/ocf/resource.d; mkdir demo

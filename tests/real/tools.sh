@@ -70,7 +70,7 @@ try_standby() {
 
 try_maintenance() {
     act maintenance node2
-    update 1 --nodes node2 --quorum-wait-minutes 5s
+    update 1 --nodes node2 --reboot-timeout-minutes 5s # it also bounds the wait for a node that is not fit
     grep -q 'node2 is in maintenance mode' "$work/run$runs/talk" || fail "$tool: the run does not name the maintenance"
     grep -q 'node2: is in maintenance mode' "$work/check" || fail "$tool: check does not name it: $(cat "$work/check")"
     state_is node2 maintenance true
