@@ -1,14 +1,13 @@
 /* caucus campaign: many runs of many cells, and what is needed to trust the table of them. */
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
-#include "core/cli/units.h"
 #include "core/shell/exit.h"
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
 #include "scenarios/format/schema.h"
 #include "sim/cmd/campaign_open.h"
 #include "sim/cmd/commands.h"
 #include "sim/run/room.h"
-#include "sim/study/campaign/slurm.h"
+#include "sim/study/campaign/parts.h"
 #include "sim/study/campaign/work.h"
 
 #include <errno.h>
@@ -17,31 +16,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-
-#define SHARDS_MAX 100000
-
-static volatile sig_atomic_t stopped;
-
-static void on_signal(int number)
-{
-    stopped = number;
-}
-
-static void catch_signals(void)
-{
-    struct sigaction action = {.sa_handler = on_signal};
-    sigaction(SIGINT, &action, NULL);
-    sigaction(SIGTERM, &action, NULL);
-    sigaction(SIGHUP, &action, NULL);
-}
-
-/* Ends by the signal that stopped it. */
-static int end_by_signal(void)
-{
-    signal(stopped, SIG_DFL);
-    raise(stopped);
-    return CAU_EXIT_INTERNAL;
-}
 
 static int lay_out_checked(struct open_campaign *c, char **reterr_why)
 {
@@ -53,9 +27,8 @@ static int lay_out_checked(struct open_campaign *c, char **reterr_why)
 
 struct request {
     const char *plan, *out;
-    struct shard shard;
-    uint32_t jobs, parts;
-    bool scheduled; /* by Slurm */
+    struct sim_parts parts;
+    uint32_t jobs;
 };
 
 static void show_progress(void *ctx, uint64_t in, uint64_t most)
@@ -109,14 +82,14 @@ static int work_on(struct open_campaign *c, const struct request *request)
     bool shown = isatty(STDERR_FILENO) == 1;
     const struct work work = {.design = &c->design,
                               .store = c->store,
-                              .shard = request->shard,
+                              .shard = {request->parts.shard, request->parts.shards},
                               .jobs = request->jobs,
-                              .stop = &stopped,
+                              .stop = &sim_stop_signal,
                               .clock = &cau_clock_real,
                               .progress = shown ? show_progress : NULL};
     struct work_end end;
     char *why = NULL;
-    catch_signals();
+    sim_catch_signals();
     int rc = work_run(&work, &end, &why);
     end_progress(shown);
     if (rc < 0) {
@@ -125,16 +98,17 @@ static int work_on(struct open_campaign *c, const struct request *request)
     if (rc > 0) {
         cau_say("campaign", "interrupted; %" PRIu64 " runs are in, the same command goes on",
                 end.in);
-        return end_by_signal();
+        return sim_end_by_signal();
     }
-    return finish(c, request->out, &end, request->shard.count == 1);
+    return finish(c, request->out, &end, request->parts.shards == 1);
 }
 
 /* A directory is of one part, or of all of them. */
 static int check_shard(struct open_campaign *c, const struct request *request)
 {
     char word[64], *why = NULL, *is = store_word(c->store, "shard");
-    snprintf(word, sizeof word, "%" PRIu32 "/%" PRIu32, request->shard.index, request->shard.count);
+    snprintf(word, sizeof word, "%" PRIu32 "/%" PRIu32, request->parts.shard,
+             request->parts.shards);
     int code = 0;
     if (is == NULL) {
         code = campaign_say_why(NULL, CAU_EXIT_INTERNAL);
@@ -155,29 +129,17 @@ static int merge(const char *dir, char **parts);
 /* Each part by a task of Slurm, then all of them together. */
 static int schedule(const struct request *request)
 {
-    char *out = realpath(request->out, NULL), *why = NULL;
-    char *plan = out == NULL ? NULL : cau_sentence("%s/plan.json", out);
-    char **parts = calloc(request->parts + 1, sizeof *parts);
-    bool whole = plan != NULL && parts != NULL;
-    for (uint32_t i = 0; whole && i < request->parts; i++) {
-        parts[i] = cau_sentence("%s/parts/%" PRIu32, out, i + 1);
-        whole = parts[i] != NULL;
+    CAU_OWNED char *out = realpath(request->out, NULL);
+    if (out == NULL) {
+        cau_say("campaign", "%s: %s", request->out, strerror(errno));
+        return CAU_EXIT_INPUT;
     }
-    int code = CAU_EXIT_INTERNAL;
-    if (whole) {
-        const struct slurm_job job = {plan, out, request->parts, &stopped};
-        catch_signals();
-        int rc = slurm_run(&job, &why);
-        code = rc < 0   ? campaign_say_why(why, CAU_EXIT_INPUT)
-               : rc > 0 ? end_by_signal()
-                        : merge(request->out, parts);
-    }
-    for (uint32_t i = 0; parts != NULL && i < request->parts; i++) {
-        free(parts[i]);
-    }
-    free(parts);
-    free(plan);
-    free(out);
+    CAU_OWNED char *plan = cau_sentence("%s/plan.json", out);
+    const char *const arguments[] = {"campaign", plan, NULL};
+    char **dirs = NULL;
+    int code = sim_parts_schedule(&request->parts, out, arguments, &dirs);
+    code = code == 0 ? merge(request->out, dirs) : code;
+    sim_parts_free(dirs);
     return code;
 }
 
@@ -186,9 +148,7 @@ static int run(const struct request *request)
     char *why = NULL;
     struct open_campaign c = {.campaign = campaign_read_file(request->plan, &why)};
     int code = lay_out_checked(&c, &why) == 0 ? 0 : campaign_say_why(why, CAU_EXIT_INPUT);
-    if (code == 0 && request->scheduled && slurm_check(&why) != 0) {
-        code = campaign_say_why(why, CAU_EXIT_INPUT);
-    }
+    code = code == 0 ? sim_parts_check_scheduler(&request->parts) : code;
     if (code == 0 && folder_make(request->out, c.campaign, &why) != 0) {
         code = campaign_say_why(why, CAU_EXIT_INPUT);
     }
@@ -197,11 +157,11 @@ static int run(const struct request *request)
     code = code == 0 ? campaign_open(&c, request->out) : code;
     code = code == 0 ? check_shard(&c, request) : code;
     code = code == 0 ? campaign_check_sample(&c, request->out) : code;
-    if (code == 0 && !request->scheduled) {
+    if (code == 0 && !request->parts.scheduled) {
         code = work_on(&c, request);
     }
     campaign_close(&c);
-    return code == 0 && request->scheduled ? schedule(request) : code;
+    return code == 0 && request->parts.scheduled ? schedule(request) : code;
 }
 
 /* ---- the others ---- */
@@ -292,7 +252,7 @@ static int merge_part(struct open_campaign *c, const struct request *request, co
 static int merge(const char *dir, char **parts)
 {
     struct open_campaign c = {0};
-    struct request request = {.out = dir, .shard = {1, 1}, .jobs = 1};
+    struct request request = {.out = dir, .parts = SIM_PARTS_INIT("campaign"), .jobs = 1};
     int code = 0;
     for (; code == 0 && *parts != NULL; parts++) {
         code = merge_part(&c, &request, *parts);
@@ -319,30 +279,6 @@ static int merge(const char *dir, char **parts)
 
 /* ---- the command line ---- */
 
-static int take_shard(void *into, const struct cau_flag *flag, const char *value)
-{
-    struct request *request = into;
-    uint64_t number = 0, of = 0;
-    char first[32] = "";
-    const char *slash = strchr(value, '/');
-    snprintf(first, sizeof first, "%.*s", slash == NULL ? 0 : (int)(slash - value), value);
-    if (slash == NULL || !cau_whole_read(slash + 1, 1, SHARDS_MAX, &of) ||
-        !cau_whole_read(first, 1, of, &number)) {
-        return campaign_wrong(flag->name, "must be I/N, part I of N, like 2/7");
-    }
-    request->shard = (struct shard){(uint32_t)number, (uint32_t)of};
-    return 0;
-}
-
-static int take_scheduler(void *into, const struct cau_flag *flag, const char *value)
-{
-    ((struct request *)into)->scheduled = true;
-    return strcmp(value, "slurm") == 0
-               ? 0
-               : campaign_wrong(flag->name,
-                                "must be slurm; for any other one there are --shard and merge");
-}
-
 /* Where the first word is no file it is that which is wrong: a command misspelt. */
 static int wrong_plan(const char *plan, const char *word, const char *what)
 {
@@ -367,15 +303,7 @@ static const struct cau_flag flag_list[] = {
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, out)},
     {"--jobs", "N", "processes; without it one for each processor",
      CAU_FLAG_NUMBER(request, jobs, 1, 1024)},
-    {"--shard", "I/N", "only the I-th of N parts, to be merged later", CAU_FLAG_CALL,
-     .take = take_shard},
-    {"--scheduler", "slurm",
-     "run the parts as an array job on an existing Slurm cluster, wait for it and merge them. All "
-     "its machines must see DIR and this program. Slurm's own SBATCH_ variables set anything else "
-     "that a job needs",
-     CAU_FLAG_CALL, .take = take_scheduler},
-    {"--parts", "N", "number of parts for Slurm [16]",
-     CAU_FLAG_NUMBER(request, parts, 1, SHARDS_MAX)},
+    SIM_PARTS_FLAGS(offsetof(struct request, parts)),
 };
 
 static const struct cau_flags flags = {.command = "campaign",
@@ -433,13 +361,13 @@ static int help(void)
 static int run_words(char **words)
 {
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    struct request request = {
-        .shard = {1, 1}, .jobs = processors > 0 ? (uint32_t)processors : 1, .parts = 16};
+    struct request request = {.parts = SIM_PARTS_INIT("campaign"),
+                              .jobs = processors > 0 ? (uint32_t)processors : 1};
     int code = cau_flags_read(&flags, &request, words);
     if (code != 0) {
         return code;
     }
-    if (request.scheduled && request.shard.count > 1) {
+    if (request.parts.scheduled && request.parts.shards > 1) {
         return campaign_wrong("--shard", "does not go with --scheduler, which makes all parts");
     }
     if (request.plan == NULL) {
@@ -499,7 +427,7 @@ static const struct {
     int (*run)(char **words);
 } parts[] = {
     {"check", 1, 1, do_check},
-    {"merge", 2, SHARDS_MAX, do_merge},
+    {"merge", 2, SIM_PARTS_MAX, do_merge},
     {"cell", 2, 2, campaign_cmd_cell},
     {"repeat", 3, 6, campaign_cmd_repeat},
     {"night", 3, 6, campaign_cmd_repeat}, /* its first name */

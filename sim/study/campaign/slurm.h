@@ -1,4 +1,4 @@
-/* A campaign on an existing Slurm cluster: one array job, a task for each part.
+/* A study on an existing Slurm cluster: one array job, a task for each part.
  *
  * The directory must be one that all machines see under the same name, and so must the program. A
  * part that was interrupted goes on when the same command is given again. */
@@ -9,7 +9,10 @@
 #include <stdint.h>
 
 struct slurm_job {
-    const char *plan, *out; /* absolute paths; parts are made in OUT/parts/ */
+    /* Of `caucus`, NULL-terminated, with absolute paths. Each task adds --out, --shard and --jobs.
+     */
+    const char *const *arguments;
+    const char *out; /* an absolute path; part I is made in OUT/parts/I */
     uint32_t parts;
     const volatile sig_atomic_t *stop;
 };
