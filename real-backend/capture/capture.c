@@ -160,12 +160,16 @@ static uint64_t count_of(const char *text, const char *tag)
     return count;
 }
 
+bool capture_is_slow(const char *cib)
+{
+    return count_of(cib, "<node ") * count_of(cib, "<primitive ") >= PROGRESS_FROM;
+}
+
 static struct capture_scheduler asking(const struct request *request, const char *cib)
 {
-    uint64_t size = count_of(cib, "<node ") * count_of(cib, "<primitive ");
     return (struct capture_scheduler){.budget = request->questions,
                                       .has_budget = request->questions_given,
-                                      .shows_progress = size >= PROGRESS_FROM};
+                                      .shows_progress = capture_is_slow(cib)};
 }
 
 /* ---- a file ---- */
@@ -284,6 +288,19 @@ static int from_cluster(struct capture *capture)
 
 /* ---- both ---- */
 
+void capture_find_sites(struct snapshot *snapshot, const char *cib, struct cau_text *notes)
+{
+    bool any = false;
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        any = any || *wire_text(snapshot->nodes[i].site) != '\0';
+    }
+    if (!any && !capture_sites(snapshot, cib, notes)) {
+        cau_text_say(
+            notes,
+            "sites: one; the node attribute \"site\" or --site NODE=SITE tells them apart\n");
+    }
+}
+
 static int set_sites(struct capture *capture)
 {
     struct snapshot *snapshot = &capture->answer.snapshot;
@@ -302,15 +319,7 @@ static int set_sites(struct capture *capture)
         free(node->site);
         node->site = site;
     }
-    bool any = false;
-    for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        any = any || *wire_text(snapshot->nodes[i].site) != '\0';
-    }
-    if (!any && !capture_sites(snapshot, capture->rest, &capture->notes)) {
-        cau_text_say(
-            &capture->notes,
-            "sites: one; the node attribute \"site\" or --site NODE=SITE tells them apart\n");
-    }
+    capture_find_sites(snapshot, capture->rest, &capture->notes);
     return 0;
 }
 
@@ -345,7 +354,7 @@ static char *calibrate(struct capture *capture, const struct capture_subject *su
     return whole;
 }
 
-static void tell_notes(const char *notes)
+void capture_print_notes(const char *notes)
 {
     for (const char *line = notes; *line != '\0';) {
         size_t size = strcspn(line, "\n");
@@ -372,7 +381,7 @@ static int write_down(struct capture *capture)
     char *whole = text == NULL ? NULL : calibrate(capture, &subject, text, &why);
     int code = whole == NULL ? cau_say_why(COMMAND, why, CAU_EXIT_INPUT) : deliver(request, whole);
     if (code == 0) {
-        tell_notes(capture->notes.data);
+        capture_print_notes(capture->notes.data);
     }
     free(text);
     free(whole);

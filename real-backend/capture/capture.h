@@ -2,8 +2,20 @@
 #ifndef CAPTURE_CAPTURE_H
 #define CAPTURE_CAPTURE_H
 
+#include "core/shell/text.h"
+#include "real-backend/seam/snapshot.h"
+
 /* Returns the command's exit code. */
 /* `home`: where this host keeps its runs; or NULL. */
 int capture_command(int argc, char **argv, const char *home);
+
+/* Is the cluster of this CIB (or NULL) so large that its capture should show progress? */
+bool capture_is_slow(const char *cib);
+
+/* Unless nodes have sites already, derives them from the CIB, with a line in `notes`. */
+void capture_find_sites(struct snapshot *snapshot, const char *cib, struct cau_text *notes);
+
+/* Prints what had to be assumed, one line of `notes` each. */
+void capture_print_notes(const char *notes);
 
 #endif

@@ -4,6 +4,7 @@
 #include "core/shell/exit.h"
 #include "core/shell/file.h"
 #include "core/shell/owned.h"
+#include "real-backend/capture/capture.h"
 #include "real-backend/capture/describe.h"
 #include "real-backend/capture/history.h"
 #include "real-backend/node/base/job.h"
@@ -88,14 +89,14 @@ static void assume_late_elections(struct scenario *scenario)
 }
 
 /* The text again, with the durations of earlier runs and the options of this one. */
-static char *with_options(const struct run *run, const struct capture_subject *subject,
+static char *with_options(const struct cau_options *options, const struct capture_subject *subject,
                           const char *text, char **reterr_why)
 {
     struct scenario *scenario = scenario_read(text, strlen(text), NULL, reterr_why);
     char *whole = NULL;
     CAU_OWNED char *home = run_live_home();
     if (scenario != NULL && capture_history(subject, home, scenario) &&
-        run_set_options(&run->request->options, &subject->answer->snapshot, scenario) == 0) {
+        run_set_options(options, &subject->answer->snapshot, scenario) == 0) {
         assume_late_elections(scenario);
         scenario->start_ms = run_now();
         scenario->options.what_if = scenario->coordinators[0].options.what_if = false;
@@ -105,32 +106,63 @@ static char *with_options(const struct run *run, const struct capture_subject *s
     return whole;
 }
 
-void run_forecast(struct run *run, const struct real_answer *answer)
+/* The scenario of a run with these options that begins now. `subject` has the cluster and its CIB;
+ * `plugin` is the one to ask if the options name none. */
+static char *describe(const struct cau_options *options, const char *plugin,
+                      struct capture_subject subject, struct cau_text *notes, char **reterr_why)
 {
-    const struct cau_options *options = &run->request->options;
-    struct cau_text notes;
-    char *why = NULL;
-    cau_text_init(&notes);
-    char *cib = capture_cib_of(answer, &notes);
     struct wire_request scans[CAU_PLUGINS_MAX] = {0};
-    uint32_t count = options->plugin_name_count > 0 ? options->plugin_name_count : 1;
-    for (uint32_t i = 0; i < count; i++) {
+    subject.scans = scans;
+    subject.scan_count = options->plugin_name_count > 0 ? options->plugin_name_count : 1;
+    for (uint32_t i = 0; i < subject.scan_count; i++) {
         scans[i].verb = WIRE_SCAN;
-        scans[i].plugin = i < options->plugin_name_count ? options->plugin_names[i]
-                                                         : run->scenario->plugins[0].name;
+        scans[i].plugin = i < options->plugin_name_count ? options->plugin_names[i] : plugin;
         if (i < options->plugin_argument_count) {
             scans[i].arguments = run_arguments(options, i, &scans[i].argument_count);
         }
     }
-    const struct capture_subject subject = {.scans = scans,
-                                            .scan_count = count,
-                                            .answer = answer,
-                                            .cluster = &run->cluster,
-                                            .cib = cib};
-    char *text = capture_describe(&subject, &notes, &why);
-    if (text != NULL) {
-        run->foreseen = with_options(run, &subject, text, &why);
+    CAU_OWNED char *text = capture_describe(&subject, notes, reterr_why);
+    char *whole = text != NULL ? with_options(options, &subject, text, reterr_why) : NULL;
+    for (uint32_t i = 0; i < subject.scan_count; i++) {
+        free((void *)(uintptr_t)scans[i].arguments);
     }
+    return whole;
+}
+
+int run_cmd_capture(struct run_request *request)
+{
+    struct real_cluster cluster;
+    struct real_answer answer;
+    char *why = NULL;
+    int code = run_reach(request, &cluster, &answer);
+    if (code != 0) {
+        return code;
+    }
+    CAU_TEXT(notes);
+    CAU_OWNED char *cib = capture_cib_of(&answer, &notes);
+    capture_find_sites(&answer.snapshot, cib, &notes);
+    const struct capture_subject subject = {.answer = &answer,
+                                            .cluster = &cluster,
+                                            .cib = cib,
+                                            .asking = {.shows_progress = capture_is_slow(cib)}};
+    CAU_OWNED char *text =
+        describe(&request->options, wire_usual_plugin(&answer.look.node), subject, &notes, &why);
+    if (text != NULL) {
+        fputs(text, stdout);
+        capture_print_notes(notes.data);
+    }
+    real_answer_done(&answer);
+    real_cluster_done(&cluster);
+    return text != NULL ? 0 : run_say_why(request, why, CAU_EXIT_INPUT);
+}
+
+void run_forecast(struct run *run, const struct real_answer *answer)
+{
+    CAU_TEXT(notes);
+    CAU_OWNED char *why = NULL, *cib = capture_cib_of(answer, &notes);
+    const struct capture_subject subject = {.answer = answer, .cluster = &run->cluster, .cib = cib};
+    run->foreseen =
+        describe(&run->request->options, run->scenario->plugins[0].name, subject, &notes, &why);
     if (run->foreseen != NULL) {
         run->forecast = simulate(run->foreseen, &why);
     }
@@ -139,13 +171,6 @@ void run_forecast(struct run *run, const struct real_answer *answer)
     } else {
         run_say(run->request, "note: no forecast: %s", why == NULL ? "out of memory" : why);
     }
-    free(why);
-    free(cib);
-    for (uint32_t i = 0; i < count; i++) {
-        free((void *)(uintptr_t)scans[i].arguments);
-    }
-    free(text);
-    cau_text_done(&notes);
 }
 
 void run_forecast_keep(const struct run *run)

@@ -8,6 +8,10 @@
  * why there is none. */
 void run_forecast(struct run *run, const struct real_answer *answer);
 
+/* `caucus capture --for-run CLUSTER [OPTION]...`, which `caucus verify` runs: prints the scenario
+ * that the forecast of a run with these options would simulate. */
+int run_cmd_capture(struct run_request *request);
+
 /* Keeps it in the run directory, for run_forecast_check. */
 void run_forecast_keep(const struct run *run);
 

@@ -6,6 +6,7 @@
 #include "real-backend/capture/calibrate.h"
 #include "real-backend/capture/capture.h"
 #include "real-backend/run/command.h"
+#include "real-backend/run/forecast.h"
 #include "real-backend/run/history/history.h"
 #include "real-backend/run/live.h"
 
@@ -58,6 +59,15 @@ static const struct run_command commands[] = {
      "anything, copies it to all nodes, or removes it from them. Built in: apt, dnf, zypper, "
      "release-upgrade, hotfix and exec."},
 };
+
+/* For our own programs. It takes the options of `caucus run`. */
+static const struct run_command capture_for_run = {
+    "capture",
+    RUN_RUN,
+    0,
+    run_cmd_capture,
+    "capture --for-run CLUSTER [OPTION]...",
+    "Prints the scenario of a run with these options. Changes nothing."};
 
 static void help(const struct run_command *command)
 {
@@ -133,6 +143,10 @@ static int carry_out(const struct run_command *command, int argc, char **argv)
 int main(int argc, char **argv)
 {
     cau_talk_begin();
+    if (argc > 1 && strcmp(argv[0], "capture") == 0 && strcmp(argv[1], "--for-run") == 0) {
+        argv[1] = argv[0];
+        return cau_talk_end(carry_out(&capture_for_run, argc - 1, argv + 1));
+    }
     if (argc > 0 && strcmp(argv[0], "capture") == 0) {
         char *home = run_live_home();
         int code = capture_command(argc, argv, home);
