@@ -1,5 +1,5 @@
-/* caucus-report: what the front runs for `caucus report DIR`, `caucus campaign report DIR` and
- * `caucus tune report DIR`, and `caucus simulate` for a new run. */
+/* caucus-report: what the front runs for `caucus report DIR`, for the `report` of `campaign`,
+ * `tune` and `verify`, and `caucus simulate` for a new run. */
 #include "analysis/campaign/cmd.h"
 #include "analysis/compare.h"
 #include "analysis/junit.h"
@@ -9,6 +9,7 @@
 #include "analysis/tables.h"
 #include "analysis/text.h"
 #include "analysis/tune/cmd.h"
+#include "analysis/verify/cmd.h"
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
@@ -153,6 +154,9 @@ int main(int argc, char **argv)
     }
     if (argc > 0 && strcmp(argv[0], "tune") == 0) {
         return cau_talk_end(tune_cmd_report(argc, argv));
+    }
+    if (argc > 0 && strcmp(argv[0], "verify") == 0) {
+        return cau_talk_end(verify_cmd_report(argc, argv));
     }
     if (argc > 0 && strcmp(argv[0], "compare") == 0) {
         return cau_talk_end(compare_command(argv + 1));

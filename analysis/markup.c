@@ -90,6 +90,11 @@ void markup_say(FILE *to, const char *form, ...)
 
 void markup_begin_page(FILE *to, const char *title)
 {
+    markup_begin_styled_page(to, title, "");
+}
+
+void markup_begin_styled_page(FILE *to, const char *title, const char *more_style)
+{
     fputs("<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
           "<meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\n"
           "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; "
@@ -97,6 +102,7 @@ void markup_begin_page(FILE *to, const char *title)
           to);
     markup_say(to, "<title>%s</title>\n<style>\n", title);
     fputs(markup_style, to);
+    fputs(more_style, to);
     fputs("</style>\n</head>\n<body>\n<main>\n", to);
 }
 

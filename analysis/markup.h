@@ -17,6 +17,7 @@ const char *markup_status_class(const char *status);
 
 /* A page up to where its content begins, in our style: light and dark, for print as well. */
 void markup_begin_page(FILE *to, const char *title);
+void markup_begin_styled_page(FILE *to, const char *title, const char *more_style);
 void markup_end_page(FILE *to);
 
 /* A heading and its table, which a keyboard can scroll where it is too wide. The names of the

@@ -1,6 +1,6 @@
 #!/bin/sh
-# caucus campaign --scheduler slurm, on a real Slurm of this machine alone: munged, slurmctld and slurmd of
-# this test's own, in a directory of its own. The table is the one that one process makes.
+# --scheduler slurm of campaign and verify, on a real Slurm of this machine alone: munged, slurmctld and slurmd of
+# this test's own, in a directory of its own. The results are those of one process.
 . tests/golden/rig.sh
 for program in munged slurmctld slurmd sbatch; do
     PATH=$PATH:/usr/sbin command -v $program >/dev/null || { echo "skipped: $program is missing"; exit 77; }
@@ -76,6 +76,16 @@ want "the same table through Slurm" cmp alone/results.csv "by slurm/results.csv"
 need 5 "parts" "$(find "by slurm/parts" -name results.db | wc -l)"
 call 0 demo.json --out "by slurm" --scheduler slurm --parts 5
 want "again: nothing is left to do" grep -q ', 0 of them new$' out
+
+# The tasks must get the options of the run, of the search, and the requirements.
+set -- verify "$scenarios/real-01-clean.json" --max-parallel-nodes 2 --fault-kinds crash,stop --seed 7 \
+    --budget $((runs * 20)) --require 'quorum survives any one fault' --require 'down:web<=1h'
+ends 1 "$@" --out search
+cp out search.txt
+ends 1 "$@" --out "search by slurm" --scheduler slurm --parts 3
+want "the same answer through Slurm" cmp search.txt out
+want "the same files through Slurm" diff -r -x parts search "search by slurm"
+need 3 "parts of the search" "$(find "search by slurm/parts" -name verify.part | wc -l)"
 
 call 64 demo.json --out x --scheduler cron
 call 64 demo.json --out x --scheduler slurm --parts 0

@@ -1,7 +1,7 @@
 #!/bin/bash
 # accessibility.sh [DIR] - the report's page of a clean run, of one with five kinds of failure and of one on 64 nodes,
-# and the page of a campaign, in headless Chromium: an automated accessibility check without errors, wide and narrow; all of it by keyboard; no
-# network. Pictures in colour and in grey stay in DIR, for who wants to look.
+# and those of a campaign and of verify, in headless Chromium: an automated accessibility check without errors, wide and
+# narrow; all of it by keyboard; no network. Pictures in colour and in grey stay in DIR, for who wants to look.
 #
 # Needs chromium (Debian) and npm, which brings axe-core and playwright-core into a folder that goes away again.
 # Exit: 0 all well, 1 not, 77 one of these is missing.
@@ -17,5 +17,8 @@ sed "s|\"runs\": 2500|\"runs\": 70|; s|\.\./|$top/scenarios/|" "$top/scenarios/c
 "$caucus" campaign "$work/demo.json" --out "$work/demo" >"$work/said" 2>&1
 "$caucus" campaign report "$work/demo" >"$work/said" 2>&1
 pages+=("campaign=$work/demo/campaign.html")
+"$caucus" verify "$top/scenarios/real-06-witness-lost.json" --budget 500 --require quorum --require 'out<=2' \
+    --out "$work/verify" >"$work/said" 2>&1 || [ $? = 1 ]
+pages+=("verify=$work/verify/index.html")
 cd "$keep"
 NODE_PATH=$work/node_modules node "$top/tests/report/look.js" "${pages[@]}"

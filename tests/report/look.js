@@ -28,8 +28,9 @@ async function check(page, name, width) {
 // Every part that can be scrolled gets the focus, in the order of the page.
 async function tab(page, name) {
     const wanted = await page.evaluate(() => document.querySelectorAll('.scroll').length);
+    const links = await page.evaluate(() => document.querySelectorAll('a[href]').length);
     let reached = 0;
-    for (let i = 0; i < wanted; i++) {
+    for (let i = 0; i < wanted + links; i++) {
         await page.keyboard.press('Tab');
         reached += await page.evaluate(() => document.activeElement.classList.contains('scroll'));
     }

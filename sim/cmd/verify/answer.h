@@ -22,15 +22,21 @@ char *verify_headline(const struct verify_answer *answer);
 char *verify_json(const struct verify_answer *answer);
 
 /* files.c */
-#define VERIFY_JSON_FILE "verify.json"
-#define VERIFY_FILE_MAX  32
+#define VERIFY_JSON_FILE     "verify.json"
+#define VERIFY_CAPTURED_FILE "captured.json"       /* the scenario of a live cluster */
+#define VERIFY_TASK_FILE     "parts/scenario.json" /* the one that Slurm's tasks read */
+#define VERIFY_FILE_MAX      32
 /* "case-01.json"; returns buf. */
 const char *verify_case_file(uint32_t index, char buf[VERIFY_FILE_MAX]);
 /* The scenario of a case, with its description as the note; malloc'd, NULL without memory. */
 char *verify_case_scenario(const struct verify_answer *answer, uint32_t index);
-/* Creates the directory, or accepts one that is empty or holds an earlier answer. These two return
- * 0, or an exit code after a message. */
-int verify_out_prepare(const char *dir);
+/* The following return 0, or an exit code after a message. The directory must be new, empty, or one
+ * that `caucus verify` has written to. */
+int verify_out_check(const char *dir);
+int verify_out_create(const char *dir);
+/* `name` is one of the two above. */
+int verify_out_scenario(const char *dir, const char *name, const struct scenario *scenario);
+/* The answer, the cases, and the page if that can be made. */
 int verify_out_write(const struct verify_answer *answer);
 
 #endif

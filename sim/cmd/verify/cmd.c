@@ -7,8 +7,11 @@
 #include "core/shell/text.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/verify/answer.h"
-#include "sim/study/over.h"
+#include "sim/cmd/verify/live.h"
+#include "sim/cmd/verify/part.h"
+#include "sim/study/campaign/parts.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
@@ -24,12 +27,26 @@ struct request {
     uint32_t requirement_count;
     uint32_t faults, jobs, kinds;
     uint64_t budget, seed;
-    bool faults_given, seed_given, json;
+    struct sim_parts parts;
+    char **merged; /* the directories of --merge, NULL-terminated */
+    size_t merged_count;
+    bool live, faults_given, seed_given, json;
 };
+
+static int add_merged(void *into, const struct cau_flag *flag, const char *dir)
+{
+    struct request *request = into;
+    (void)flag;
+    request->merged[request->merged_count++] = (char *)dir;
+    return 0;
+}
 
 static int parse_subject(void *into, const char *word)
 {
     struct request *request = into;
+    if (request->merged_count > 0) {
+        return add_merged(into, NULL, word);
+    }
     if (request->scenario != NULL) {
         cau_say(COMMAND, "%s: only one scenario or cluster can be given", word);
         return CAU_EXIT_USAGE;
@@ -49,10 +66,12 @@ static int add_requirement(void *into, const struct cau_flag *flag, const char *
     return 0;
 }
 
-static void append_kind_words(struct cau_text *text)
+static void append_kind_words(struct cau_text *text, uint32_t kinds)
 {
-    for (uint32_t kind = 0; kind < VERIFY_KINDS; kind++) {
-        cau_text_printf(text, "%s%s", kind == 0 ? "" : ", ", verify_kinds[kind].word);
+    for (uint32_t kind = 0, count = 0; kind < VERIFY_KINDS; kind++) {
+        if (kinds >> kind & 1) {
+            cau_text_printf(text, "%s%s", count++ == 0 ? "" : ", ", verify_kinds[kind].word);
+        }
     }
 }
 
@@ -68,7 +87,7 @@ static int add_kinds(void *into, const struct cau_flag *flag, const char *text)
         }
         if (kind == VERIFY_KINDS) {
             CAU_TEXT(words);
-            append_kind_words(&words);
+            append_kind_words(&words, VERIFY_ALL_KINDS);
             cau_say(COMMAND, "%s: \"%.*s\" must be one of %s", flag->name, (int)size, text,
                     words.data);
             return CAU_EXIT_USAGE;
@@ -101,8 +120,16 @@ static const struct cau_flag flag_list[] = {
      CAU_FLAG_NUMBER(request, jobs, 1, 1024)},
     {"--format", "text|json", "what to print on stdout", CAU_FLAG_SECOND,
      CAU_FLAG_AT(request, json)},
-    {"--out", "DIR", "write each case as a scenario that `caucus simulate` replays", CAU_FLAG_TEXT,
-     CAU_FLAG_AT(request, out)},
+    {"--out", "DIR",
+     "write each case as a scenario that `caucus simulate` replays, and the page index.html with a "
+     "chart",
+     CAU_FLAG_TEXT, CAU_FLAG_AT(request, out)},
+    {.what = "Large searches"},
+    SIM_PARTS_FLAGS(offsetof(struct request, parts)),
+    {"--merge", "DIR...",
+     "give the answer from the parts in these directories; all other arguments must be those that "
+     "the parts were made with",
+     CAU_FLAG_CALL, .take = add_merged},
 };
 static const struct cau_flags flags = {.command = COMMAND,
                                        .list = flag_list,
@@ -113,19 +140,25 @@ static const struct cau_flags flags = {.command = COMMAND,
 static void help(void)
 {
     CAU_TEXT(kinds);
-    puts("usage: caucus verify SCENARIO|CLUSTER [OPTION]...\n\n"
+    puts("usage: caucus verify SCENARIO|CLUSTER [OPTION]...\n"
+         "       caucus verify SCENARIO [OPTION]... --out DIR --shard I/N\n"
+         "       caucus verify SCENARIO [OPTION]... --merge DIR...\n"
+         "       caucus verify report DIR\n\n"
          "Simulates the next run with every single fault at every moment, then with a sample of\n"
          "pairs. Prints the worst cases, what the same faults would cost without a run, and what\n"
-         "was covered. It needs no failure rates.\n");
+         "was covered. It needs no failure rates.\n\n"
+         "A name that is no file, has no slash and does not end in .json is a CLUSTER, as for\n"
+         "`caucus run`. It is captured first, which changes nothing; --out keeps that scenario\n"
+         "as " VERIFY_CAPTURED_FILE ". `report` makes the page of DIR again.\n");
     cau_flags_help(stdout, &flags);
     cau_text_say(&kinds, "Kinds of fault: ");
-    append_kind_words(&kinds);
+    append_kind_words(&kinds, VERIFY_ALL_KINDS);
     cau_text_say(&kinds, ".");
     putchar('\n');
     cau_wrap(stdout, kinds.data, 0, 0);
     puts("\nOptions of a run (`caucus policy explain`) work here, too: --max-parallel-nodes 2.\n\n"
          "Exit code: 0 all requirements hold, 1 one does not, 70 a defect of Caucus was found;\n"
-         "64 wrong use, 65 bad scenario or profile, 69 cluster unreachable.");
+         "64 wrong use, 65 bad scenario, profile, directory or part, 69 cluster unreachable.");
 }
 
 struct progress {
@@ -182,8 +215,8 @@ static int verdict(const struct verify_cases *cases)
     return code;
 }
 
-static int give_answer(const struct request *request, const struct verify_search *search,
-                       const struct verify_findings *findings)
+static int give_answer(const struct request *request, const struct scenario *scenario,
+                       const struct verify_search *search, const struct verify_findings *findings)
 {
     struct verify_cases cases;
     const struct verify_answer answer = {search, findings, &cases, request->out};
@@ -201,8 +234,82 @@ static int give_answer(const struct request *request, const struct verify_search
         verify_print(stdout, &answer);
     }
     code = code == 0 && request->out != NULL ? verify_out_write(&answer) : code;
+    if (code == 0 && request->out != NULL && request->live) {
+        code = verify_out_scenario(request->out, VERIFY_CAPTURED_FILE, scenario);
+    }
     code = code == 0 ? verdict(&cases) : code;
     free(cases.list);
+    return code;
+}
+
+static int make_part(const struct request *request, const struct verify_origin *origin,
+                     struct verify_search search, struct verify_findings *findings)
+{
+    search.shard = request->parts.shard - 1;
+    search.shards = request->parts.shards;
+    bool exists = verify_part_exists(request->out, origin, &search);
+    int code = exists ? 0 : run_search(search, findings);
+    code = code == 0 && !exists ? verify_part_write(request->out, origin, &search, findings) : code;
+    if (code == 0) {
+        fprintf(request->json ? stderr : stdout, "Part %" PRIu32 "/%" PRIu32 " is in %s%s\n",
+                request->parts.shard, search.shards, request->out, exists ? " already" : "");
+    }
+    return code;
+}
+
+/* The tasks read a copy of the scenario that has the options of the run in it. */
+static int schedule(const struct request *request, const struct scenario *scenario,
+                    const struct verify_search *search, char ***ret_dirs)
+{
+    CAU_OWNED char *out = realpath(request->out, NULL);
+    if (out == NULL) {
+        cau_say(COMMAND, "--out %s: %s", request->out, strerror(errno));
+        return CAU_EXIT_INPUT;
+    }
+    CAU_OWNED char *folder = cau_sentence("%s/parts", out);
+    CAU_OWNED char *path = cau_sentence("%s/" VERIFY_TASK_FILE, out);
+    CAU_OWNED char *seed = cau_sentence("--seed=%" PRIu64, search->space->judge.seed);
+    CAU_OWNED char *budget = cau_sentence("--budget=%" PRIu64, request->budget);
+    CAU_OWNED char *faults = cau_sentence("--faults=%" PRIu32, request->faults);
+    CAU_TEXT(kinds);
+    append_kind_words(&kinds, search->space->catalog.kinds);
+    const char *arguments[2 * VERIFY_REQUIREMENTS_MAX + 8] = {
+        COMMAND, path, seed, budget, "--fault-kinds", kinds.data};
+    size_t count = 6;
+    if (request->faults_given) {
+        arguments[count++] = faults;
+    }
+    for (uint32_t i = 0; i < request->requirement_count; i++) {
+        arguments[count++] = "--require";
+        arguments[count++] = request->requirements[i];
+    }
+    int code = verify_out_create(folder);
+    code = code == 0 ? verify_out_scenario(out, VERIFY_TASK_FILE, scenario) : code;
+    return code == 0 ? sim_parts_schedule(&request->parts, out, arguments, ret_dirs) : code;
+}
+
+/* Fills in the findings: here, from parts, or by Slurm. */
+static int find(const struct request *request, const struct scenario *scenario,
+                const struct verify_search *search, struct verify_findings *findings)
+{
+    struct verify_origin origin;
+    if (!request->parts.sharded && !request->parts.scheduled && request->merged_count == 0) {
+        return run_search(*search, findings);
+    }
+    int code = verify_origin_init(&origin, scenario, search);
+    if (code != 0) {
+        return code;
+    }
+    if (request->parts.sharded) {
+        return make_part(request, &origin, *search, findings);
+    }
+    if (request->merged_count > 0) {
+        return verify_parts_merge(request->merged, &origin, search, findings);
+    }
+    char **dirs = NULL;
+    code = schedule(request, scenario, search, &dirs);
+    code = code == 0 ? verify_parts_merge(dirs, &origin, search, findings) : code;
+    sim_parts_free(dirs);
     return code;
 }
 
@@ -247,37 +354,82 @@ static int verify(const struct request *request, const struct scenario *scenario
         cau_say(COMMAND, "--fault-kinds: none of these faults can happen in this cluster");
         code = CAU_EXIT_USAGE;
     }
-    code = code == 0 && request->out != NULL ? verify_out_prepare(request->out) : code;
+    code = code == 0 && request->out != NULL ? verify_out_create(request->out) : code;
     if (code == 0) {
         cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
-        code = run_search(search, findings);
+        code = find(request, scenario, &search, findings);
     }
-    code = code == 0 ? give_answer(request, &search, findings) : code;
+    code = code == 0 && !request->parts.sharded ? give_answer(request, scenario, &search, findings)
+                                                : code;
     free(findings);
     verify_space_done(&space);
+    return code;
+}
+
+/* Arguments that are missing or do not go together; NULL: none. */
+static const char *check_arguments(const struct request *request)
+{
+    const struct sim_parts *parts = &request->parts;
+    bool merges = request->merged_count > 0;
+    if (request->scenario == NULL) {
+        return merges ? "the scenario must be given, before --merge"
+                      : "a scenario or a cluster must be given; see `caucus verify --help`";
+    }
+    if (parts->sharded + parts->scheduled + merges > 1) {
+        return "only one of --shard, --merge and --scheduler can be given";
+    }
+    if (request->out == NULL && (parts->sharded || parts->scheduled)) {
+        return "--shard and --scheduler need --out DIR";
+    }
+    if (request->live && (parts->sharded || merges)) {
+        return "--shard and --merge need a scenario file, so that all parts see the same cluster; "
+               "`caucus capture` writes one";
+    }
+    return NULL;
+}
+
+static int execute(const struct request *request)
+{
+    const struct scenario_over over = sim_over_of(&request->over, COMMAND);
+    const char *problem = check_arguments(request);
+    struct scenario *scenario = NULL;
+    char *why = NULL;
+    if (problem != NULL) {
+        cau_say(COMMAND, "%s", problem);
+        return CAU_EXIT_USAGE;
+    }
+    int code = request->out != NULL ? verify_out_check(request->out) : 0;
+    code = code == 0 ? sim_parts_check_scheduler(&request->parts) : code;
+    if (code == 0 && request->live) {
+        code = verify_capture(request->scenario, &request->over, &scenario);
+    } else if (code == 0) {
+        scenario = scenario_read_file(request->scenario, &over, &why);
+        code = scenario != NULL ? 0 : cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
+    }
+    code = scenario != NULL ? verify(request, scenario) : code;
+    scenario_free(scenario);
     return code;
 }
 
 int sim_cmd_verify(int argc, char **argv)
 {
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    struct request request = {
-        .faults = 2, .budget = BUDGET, .jobs = processors > 0 ? (uint32_t)processors : 1};
-    (void)argc;
+    CAU_OWNED char **merged = calloc((size_t)argc, sizeof *merged);
+    struct request request = {.faults = 2,
+                              .budget = BUDGET,
+                              .jobs = processors > 0 ? (uint32_t)processors : 1,
+                              .parts = SIM_PARTS_INIT(COMMAND),
+                              .merged = merged};
+    if (merged == NULL) {
+        return cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL);
+    }
     int code = cau_flags_read(&flags, &request, argv + 1);
     if (code == CAU_FLAGS_HELP) {
         help();
         code = 0;
-    } else if (code == 0 && request.scenario == NULL) {
-        cau_say(COMMAND, "a scenario or a cluster must be given; see `caucus verify --help`");
-        code = CAU_EXIT_USAGE;
     } else if (code == 0) {
-        const struct scenario_over over = sim_over_of(&request.over, COMMAND);
-        char *why = NULL;
-        struct scenario *scenario = scenario_read_file(request.scenario, &over, &why);
-        code = scenario != NULL ? verify(&request, scenario)
-                                : cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
-        scenario_free(scenario);
+        request.live = request.scenario != NULL && verify_is_cluster(request.scenario);
+        code = execute(&request);
     }
     sim_over_done(&request.over);
     return code;

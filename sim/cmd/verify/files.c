@@ -1,11 +1,14 @@
-/* The directory of --out: a scenario for each case, and the answer as JSON. */
+/* The directory of --out: a scenario for each case, the answer as JSON, and the page. */
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
 #include "core/shell/file.h"
 #include "core/shell/owned.h"
 #include "core/shell/rundir.h"
+#include "scenarios/format/write.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/cmd/verify/describe.h"
+#include "sim/cmd/verify/part.h"
+#include "sim/study/child.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -35,16 +38,33 @@ char *verify_case_scenario(const struct verify_answer *answer, uint32_t index)
     return verify_case_write(space, &answer->cases->list[index], name, note.data);
 }
 
-int verify_out_prepare(const char *dir)
+static bool is_ours(const char *dir)
 {
-    CAU_OWNED char *earlier = cau_sentence("%s/" VERIFY_JSON_FILE, dir);
+    static const char *const names[] = {VERIFY_JSON_FILE, VERIFY_PART_FILE, VERIFY_TASK_FILE};
+    bool found = false;
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        CAU_OWNED char *path = cau_sentence("%s/%s", dir, names[i]);
+        found |= access(path, F_OK) == 0;
+    }
+    return found;
+}
+
+int verify_out_check(const char *dir)
+{
     int is_free = cau_rundir_is_free(dir);
-    if (is_free == 0 && access(earlier, F_OK) != 0) {
-        cau_say("verify", "--out %s: must be empty, new, or hold an earlier answer of verify", dir);
+    if (is_free < 0 || (is_free == 0 && !is_ours(dir))) {
+        cau_say("verify", "--out %s: %s", dir,
+                is_free < 0 ? strerror(-is_free)
+                            : "must be empty, new, or hold an earlier answer of verify");
         return CAU_EXIT_INPUT;
     }
-    if (is_free < 0 || (mkdir(dir, 0777) != 0 && errno != EEXIST) || access(dir, W_OK) != 0) {
-        cau_say("verify", "--out %s: %s", dir, strerror(is_free < 0 ? -is_free : errno));
+    return 0;
+}
+
+int verify_out_create(const char *dir)
+{
+    if ((mkdir(dir, 0777) != 0 && errno != EEXIST) || access(dir, W_OK) != 0) {
+        cau_say("verify", "--out %s: %s", dir, strerror(errno));
         return CAU_EXIT_INPUT;
     }
     return 0;
@@ -62,6 +82,29 @@ static int write_file(const char *dir, const char *name, char *text)
     return rc < 0 ? CAU_EXIT_INPUT : 0;
 }
 
+int verify_out_scenario(const char *dir, const char *name, const struct scenario *scenario)
+{
+    return write_file(dir, name, scenario_write_redacted(scenario));
+}
+
+/* The program that makes it sees only files. Without a page the answer is still whole. */
+static void write_page(const char *dir)
+{
+    CAU_OWNED char *page = cau_sentence("%s/index.html", dir);
+    CAU_OWNED char *chart = cau_sentence("%s/faults.svg", dir);
+    CAU_OWNED char *plain_dir = cau_sentence("%s%s", *dir == '-' ? "./" : "", dir);
+    CAU_OWNED char *reporter = cau_beside("caucus-report");
+    CAU_OWNED char *front = cau_beside("caucus");
+    const char *const argv[] = {front, "verify", "report", plain_dir, NULL};
+    unlink(page); /* of an earlier answer */
+    unlink(chart);
+    if (front == NULL || reporter == NULL || access(reporter, X_OK) != 0) {
+        cau_say("verify", "note: no page: the program caucus-report is not installed");
+    } else if (sim_child_run(argv, false, NULL) != 0) {
+        cau_say("verify", "note: no page was made; `caucus verify report %s` tries again", dir);
+    }
+}
+
 int verify_out_write(const struct verify_answer *answer)
 {
     char name[VERIFY_FILE_MAX];
@@ -74,6 +117,9 @@ int verify_out_write(const struct verify_answer *answer)
         if (unlink(path) != 0) {
             break;
         }
+    }
+    if (code == 0) {
+        write_page(answer->out);
     }
     return code;
 }

@@ -1,0 +1,139 @@
+/* See answer.h. */
+#include "analysis/verify/answer.h"
+
+#include "core/cli/units.h"
+#include "core/shell/owned.h"
+
+#include <errno.h>
+#include <math.h>
+
+#define NUMBER_MAX  9007199254740992.0
+#define SECONDS_MAX 3e9 /* so that nanoseconds fit 63 bits */
+
+const struct harm_style harm_styles[HARM_STYLES] = {
+    {"None", "no more than a failover", 0xd5dae0, 0.16},
+    {"RunIncomplete", "the run does not succeed", 0xb3d4ef, 0.36},
+    {"NodesLeftOut", "nodes are left out of service", 0x5a9fd6, 0.56},
+    {"OutageAnyway", "long outage, also without a run", 0xf7d488, 0.76},
+    {"QuorumLostAnyway", "quorum lost, also without a run", 0xc9a3c9, 0.76},
+    {"Outage", "long outage because of the run", 0xd55e00, 1},
+    {"QuorumLost", "quorum lost because of the run", 0x6a1b5d, 1},
+    {"Defect", "a defect of Caucus", 0x000000, 1},
+};
+
+size_t harm_find(const char *word)
+{
+    size_t i = 0;
+    while (i < HARM_STYLES && (word == NULL || strcmp(harm_styles[i].word, word) != 0)) {
+        i++;
+    }
+    return i;
+}
+
+const cJSON *answer_member(const cJSON *object, const char *key)
+{
+    return cJSON_GetObjectItemCaseSensitive(object, key);
+}
+
+const char *answer_text(const struct answer *answer, const cJSON *object, const char *key)
+{
+    return run_memory_text(answer->memory, cJSON_GetStringValue(answer_member(object, key)));
+}
+
+double answer_number(const cJSON *object, const char *key)
+{
+    const cJSON *item = answer_member(object, key);
+    return cJSON_IsNumber(item) ? fmin(fmax(item->valuedouble, 0), NUMBER_MAX) : 0;
+}
+
+const char *answer_duration(const struct answer *answer, const cJSON *seconds)
+{
+    char text[CAU_UNIT_MAX];
+    if (!cJSON_IsNumber(seconds)) {
+        return "for good";
+    }
+    if (seconds->valuedouble > 0 && seconds->valuedouble < 1) {
+        return "less than 1s";
+    }
+    int64_t whole = llround(fmin(fmax(seconds->valuedouble, 0), SECONDS_MAX));
+    return run_memory_text(answer->memory, cau_duration_write(whole * 1000000000, text));
+}
+
+double answer_working_seconds(const struct answer *answer)
+{
+    const cJSON *moments = answer_member(answer_member(answer->root, "Timeline"), "Moments");
+    const cJSON *moment = NULL;
+    double sum = 0;
+    cJSON_ArrayForEach(moment, moments)
+    {
+        sum += answer_number(moment, "Seconds");
+    }
+    return fmin(sum, SECONDS_MAX);
+}
+
+/* What is wrong with the harms of the timeline, or NULL. A gap in the chart would look harmless. */
+static const char *check_harms(const cJSON *timeline)
+{
+    const cJSON *harms = answer_member(timeline, "Harms"), *row = NULL, *item = NULL;
+    int moments = cJSON_GetArraySize(answer_member(timeline, "Moments"));
+    int harm_count = cJSON_GetArraySize(harms);
+    cJSON_ArrayForEach(item, harms)
+    {
+        if (harm_find(cJSON_GetStringValue(item)) == HARM_STYLES) {
+            return "Timeline.Harms: has a harm that this version does not know";
+        }
+    }
+    cJSON_ArrayForEach(row, answer_member(timeline, "Faults"))
+    {
+        const cJSON *worst = answer_member(row, "Worst");
+        if (cJSON_GetArraySize(worst) !=
+            (cJSON_IsTrue(answer_member(row, "Timeless")) ? 1 : moments)) {
+            return "Timeline.Faults: Worst must have an element for each moment";
+        }
+        cJSON_ArrayForEach(item, worst)
+        {
+            if (!cJSON_IsNumber(item) || item->valueint < 0 || item->valueint >= harm_count) {
+                return "Timeline.Faults: Worst must hold indexes into Harms";
+            }
+        }
+    }
+    return NULL;
+}
+
+static const char *check(const cJSON *root)
+{
+    const cJSON *timeline = answer_member(root, "Timeline");
+    if (!cJSON_IsString(answer_member(root, "WorstCase")) ||
+        !cJSON_IsArray(answer_member(root, "Cases")) ||
+        !cJSON_IsArray(answer_member(timeline, "Moments")) ||
+        !cJSON_IsArray(answer_member(timeline, "Faults"))) {
+        return "must be the complete JSON that `caucus verify` wrote";
+    }
+    return check_harms(timeline);
+}
+
+int answer_read(struct answer *ret, const char *dir, char **reterr_why)
+{
+    CAU_OWNED char *text = NULL;
+    size_t size = 0;
+    *ret = (struct answer){.dir = dir, .memory = run_memory_new()};
+    int rc = ret->memory != NULL ? run_read_file(dir, "verify.json", &text, &size) : -ENOMEM;
+    if (rc < 0) {
+        *reterr_why = cau_sentence("%s/verify.json: %s%s", dir, strerror(-rc),
+                                   rc == -ENOENT ? "; `caucus verify --out DIR` writes it" : "");
+        return rc;
+    }
+    ret->root = cJSON_ParseWithLength(text, size);
+    const char *problem = check(ret->root);
+    if (problem != NULL) {
+        *reterr_why = cau_sentence("%s/verify.json: %s", dir, problem);
+        return -EINVAL;
+    }
+    return 0;
+}
+
+void answer_clear(struct answer *answer)
+{
+    cJSON_Delete(answer->root);
+    run_memory_free(answer->memory);
+}

@@ -1,0 +1,202 @@
+/* See part.h. The findings are stored as they lie in memory: only the same build reads them. */
+#include "sim/cmd/verify/part.h"
+
+#include "core/cli/talk.h"
+#include "core/shell/exit.h"
+#include "core/shell/file.h"
+#include "core/shell/owned.h"
+#include "scenarios/format/write.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define COMMAND    "verify"
+#define MAGIC      "caucus part 1\n"
+#define RANGES_MAX 12 /* of missing parts, in a message */
+
+struct header {
+    char magic[16];
+    uint64_t checksum; /* of all that follows it */
+    struct verify_origin origin;
+    uint32_t shard, shards; /* from 0 */
+};
+
+#define CHECKED_FROM offsetof(struct header, origin)
+
+/* FNV-1a, as scenario_hash. */
+static uint64_t hash_bytes(uint64_t hash, const void *data, size_t size)
+{
+    for (size_t i = 0; i < size; i++) {
+        hash = (hash ^ ((const unsigned char *)data)[i]) * UINT64_C(1099511628211);
+    }
+    return hash;
+}
+
+int verify_origin_init(struct verify_origin *ret, const struct scenario *scenario,
+                       const struct verify_search *search)
+{
+    const uint64_t bounds[] = {search->faults, search->faults > 1 ? search->budget : 0,
+                               search->space->judge.seed, search->space->catalog.kinds};
+    char *why = NULL;
+    size_t size = 0;
+    CAU_OWNED char *text = scenario_write_redacted(scenario);
+    CAU_OWNED char *program = cau_read_file("/proc/self/exe", &size, &why);
+    if (program == NULL || text == NULL) {
+        return cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
+    }
+    *ret = (struct verify_origin){.build = hash_bytes(SCENARIO_HASH, program, size),
+                                  .scenario = scenario_hash(SCENARIO_HASH, text),
+                                  .search = hash_bytes(SCENARIO_HASH, bounds, sizeof bounds),
+                                  .requirements = SCENARIO_HASH};
+    for (uint32_t i = 0; i < search->requirement_count; i++) {
+        const struct verify_requirement *one = &search->requirements[i];
+        const int64_t fields[] = {one->quantity, one->service, one->most, search->required_faults};
+        ret->requirements = hash_bytes(ret->requirements, fields, sizeof fields);
+    }
+    return 0;
+}
+
+int verify_part_write(const char *dir, const struct verify_origin *origin,
+                      const struct verify_search *search, const struct verify_findings *findings)
+{
+    const size_t size = sizeof(struct header) + verify_findings_size(search->space);
+    CAU_OWNED char *path = cau_sentence("%s/" VERIFY_PART_FILE, dir);
+    CAU_OWNED struct header *header = malloc(size);
+    if (header == NULL) {
+        return cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL);
+    }
+    *header = (struct header){MAGIC, 0, *origin, search->shard, search->shards};
+    memcpy(header + 1, findings, size - sizeof *header);
+    header->checksum =
+        hash_bytes(SCENARIO_HASH, (char *)header + CHECKED_FROM, size - CHECKED_FROM);
+    int rc = cau_file_replace(path, 0644, (const char *)header, size);
+    if (rc < 0) {
+        cau_say(COMMAND, "%s: cannot be written: %s", path, strerror(-rc));
+        return CAU_EXIT_INPUT;
+    }
+    return 0;
+}
+
+/* Why the file is no part of this search, or NULL. */
+static const char *check_part(const struct header *header, size_t size,
+                              const struct verify_origin *origin, const struct verify_space *space)
+{
+    static const char damaged[] = "is damaged; make this part again";
+    if (size < sizeof *header || memcmp(header->magic, MAGIC, sizeof MAGIC) != 0 ||
+        header->checksum !=
+            hash_bytes(SCENARIO_HASH, (const char *)header + CHECKED_FROM, size - CHECKED_FROM)) {
+        return damaged;
+    }
+    if (header->origin.build != origin->build) {
+        return "was made by another build of Caucus";
+    }
+    if (header->origin.scenario != origin->scenario) {
+        return "was made for another scenario, or with other options of the run";
+    }
+    if (header->origin.search != origin->search) {
+        return "was made with another --faults, --budget, --fault-kinds or --seed";
+    }
+    if (header->origin.requirements != origin->requirements) {
+        return "was made with other requirements";
+    }
+    bool fits =
+        size == sizeof *header + verify_findings_size(space) && header->shard < header->shards;
+    return fits ? NULL : damaged;
+}
+
+/* The findings follow the header. Both results are malloc'd; NULL with a message. */
+static struct header *read_part(const char *dir, const struct verify_origin *origin,
+                                const struct verify_space *space, char **reterr_why)
+{
+    CAU_OWNED char *path = cau_sentence("%s/" VERIFY_PART_FILE, dir);
+    size_t size = 0;
+    struct header *header = (void *)cau_read_file(path, &size, reterr_why);
+    const char *problem = header != NULL ? check_part(header, size, origin, space) : NULL;
+    if (problem != NULL) {
+        *reterr_why = cau_sentence("%s: %s", path, problem);
+        free(header);
+        return NULL;
+    }
+    return header;
+}
+
+bool verify_part_exists(const char *dir, const struct verify_origin *origin,
+                        const struct verify_search *search)
+{
+    CAU_OWNED char *why = NULL;
+    CAU_OWNED struct header *header = read_part(dir, origin, search->space, &why);
+    return header != NULL && header->shard == search->shard && header->shards == search->shards;
+}
+
+/* The first part decides how many there are. */
+struct collection {
+    const char **dirs; /* by part; NULL: not seen */
+    const char *first;
+    uint32_t shards;
+};
+
+static int collect(struct collection *all, const char *dir, const struct header *header)
+{
+    if (all->dirs == NULL) {
+        *all = (struct collection){calloc(header->shards, sizeof *all->dirs), dir, header->shards};
+    }
+    if (all->dirs == NULL) {
+        return cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL);
+    }
+    if (header->shards != all->shards) {
+        cau_say(COMMAND, "%s: is one of %" PRIu32 " parts, but %s is one of %" PRIu32, dir,
+                header->shards, all->first, all->shards);
+        return CAU_EXIT_INPUT;
+    }
+    if (all->dirs[header->shard] != NULL) {
+        cau_say(COMMAND, "%s: part %" PRIu32 "/%" PRIu32 " is repeated; it is in %s already", dir,
+                header->shard + 1, header->shards, all->dirs[header->shard]);
+        return CAU_EXIT_INPUT;
+    }
+    all->dirs[header->shard] = dir;
+    return 0;
+}
+
+/* "2, 5-7" */
+static int check_complete(const struct collection *all)
+{
+    uint32_t ranges = 0;
+    CAU_TEXT(list);
+    for (uint32_t i = 0; i < all->shards && ranges <= RANGES_MAX; i++) {
+        uint32_t first = i;
+        while (i < all->shards && all->dirs[i] == NULL) {
+            i++;
+        }
+        if (i > first && ranges++ == RANGES_MAX) {
+            cau_text_say(&list, " and more");
+        } else if (i > first) {
+            cau_text_printf(&list, "%s%" PRIu32, ranges > 1 ? ", " : "", first + 1);
+            cau_text_printf(&list, i > first + 1 ? "-%" PRIu32 : "", i);
+        }
+    }
+    if (ranges > 0) {
+        cau_say(COMMAND, "--merge: of %" PRIu32 " parts, these are missing: %s", all->shards,
+                list.data);
+    }
+    return ranges > 0 ? CAU_EXIT_INPUT : 0;
+}
+
+int verify_parts_merge(char *const *dirs, const struct verify_origin *origin,
+                       const struct verify_search *search, struct verify_findings *findings)
+{
+    struct collection all = {0};
+    int code = 0;
+    for (; *dirs != NULL; dirs++) {
+        char *why = NULL;
+        CAU_OWNED struct header *header = read_part(*dirs, origin, search->space, &why);
+        int rc = header != NULL ? collect(&all, *dirs, header)
+                                : cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
+        if (header != NULL && rc == 0) {
+            verify_findings_merge(findings, (const void *)(header + 1));
+        }
+        code = rc != 0 ? rc : code;
+    }
+    int missing = all.dirs != NULL ? check_complete(&all) : 0;
+    free(all.dirs);
+    return code != 0 ? code : missing;
+}

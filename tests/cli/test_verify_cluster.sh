@@ -1,0 +1,64 @@
+#!/bin/sh
+# `caucus verify CLUSTER` captures the paper cluster with the options of the run, and changes nothing there.
+. tests/cli/paper.sh
+cd "$tmp"
+cluster 3 "$(primitive web)"
+cp "$paper/cib" cib.before
+
+mkdir logging
+printf '#!/bin/sh\necho "$*" >>%s/ssh.log\nexec %s/bin/ssh "$@"\n' "$tmp" "$paper" >logging/ssh
+chmod +x logging/ssh
+PATH=$tmp/logging:$PATH
+
+is() { # CONDITION FILE
+    jq -e "$@" >/dev/null
+}
+said() { # TEXT
+    want "it must say '$1': $(cat err)" grep -qF -e "$1" err
+}
+search() { # CODE SUBJECT ARGUMENT...
+    search_code=$1
+    shift
+    ends "$search_code" verify "$@" --faults 1 --fault-kinds coordinator_cut,update_fails
+}
+
+jq -n --arg command "$paper/bin/update" \
+    '{credential: "operator", cau_plugin_name: ["exec"], cau_plugin_arguments: [{Id: "tonight", Command: $command}]}' >profile.json
+chmod 600 profile.json
+search 0 n1 --profile profile.json --exclude n3 --out found
+cp out live.txt
+said 'caucus capture: assumed: '
+want "the credential is used: $(cat ssh.log)" grep -q operator ssh.log
+want "the scenario has the plug-in's update and the run's options, but no credential" \
+    is '.updates[0].id == "tonight" and .policy.exclude == ["n3"] and .policy.credential == ""' found/captured.json
+want "it begins now" is '(.start[:19] + "Z" | fromdate) - now | fabs < 3600' found/captured.json
+want "the cluster is as it was" cmp cib.before "$paper/cib"
+updated ''
+search 0 found/captured.json --out again
+want "the kept scenario gives the same answer" cmp live.txt out
+
+search 0 n1 --profile profile.json --set start=2031-02-03 --out found
+want "another day can be set" is '.start | startswith("2031-02-03")' found/captured.json
+
+# The capture's refusals, with its exit codes.
+search 69 root@n9 --out none
+said 'caucus capture: '
+want "nothing is made without a cluster" [ ! -e none ]
+search 64 root@n1 --max-retries-per-node many
+search 64 root@n1 --cluster-name other
+chmod 666 profile.json
+search 65 n1 --profile profile.json
+said 'decides what is run'
+
+# These are files, and nobody is asked.
+: >"$paper/logins"
+search 65 n1.json
+search 65 ./n1
+cp found/captured.json n1
+search 0 n1
+search 0 - <n1
+search 64 n2 --shard 1/2 --out part
+said 'need a scenario file'
+want "no login for a file" [ ! -s "$paper/logins" ]
+
+finish "verify of a live cluster: $checks checks"
