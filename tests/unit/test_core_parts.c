@@ -252,7 +252,7 @@ static void flags_of_a_node_survive_a_take_over(void)
         AT(suspended),        AT(was_standby),   AT(pre_done),        AT(begun),
         AT(restart_wanted),   AT(restart_given), AT(restart_pending), AT(left),
         AT(renewed),          AT(restart_owed),  AT(restarted),       AT(lost),
-        AT(refused_at_close), AT(gates_owed)};
+        AT(refused_at_close), AT(gates_owed),    AT(stopped),         AT(final)};
     uint8_t record[1024];
     for (size_t set = 0; set < COUNT(flags); set++) {
         puppet_default(&p, 3);

@@ -382,12 +382,12 @@ static void something(void)
     }
 }
 
-static void test_random(void)
+static void compare_random(uint64_t first_seed, unsigned worlds)
 {
     unsigned differing = 0;
 
-    qw_seed = 1;
-    for (unsigned world = 0; world < 20000; world++) {
+    qw_seed = first_seed;
+    for (unsigned world = 0; world < worlds; world++) {
         uint64_t seed = qw_seed;
         bool same = true;
 
@@ -401,6 +401,17 @@ static void test_random(void)
         }
     }
     CU_ASSERT_EQUAL(differing, 0);
+}
+
+/* Quick enough to meet every mutant. */
+static void test_some_random(void)
+{
+    compare_random(2, 2000);
+}
+
+static void test_random(void)
+{
+    compare_random(1, 20000);
 }
 
 /* ---- found this way ---- */
@@ -469,6 +480,7 @@ static void test_missed_tie_breaker(void)
 int main(void)
 {
     static const struct unit_test tests[] = {
+        {"some random clusters", test_some_random},
         {"random clusters", test_random},
         {"what later ones said", test_later_ones},
         {"two fresh ones", test_two_fresh_ones},
