@@ -286,7 +286,7 @@ static void feature_sets(void)
         {5, NEW OLD(0), "0:restart_given 2:listed", BARRED "!"},
         {1, OLD(0) OFFERED, "", YES},
         {5, NEW OLD(0) "stop_stack=Always", "", "- - FeatureSetDoor! FeatureSetDoor!"},
-        {5, NEW OLD(0) OFFERED "stop_stack=Always", "", BARRED "!"},
+        {5, NEW OLD(0) OFFERED "stop_stack=Always", "", "- - FeatureSetDoor! FeatureSetDoor!"},
         /* does one of ours need it to be let in? */
         {5, NEW OLD(0) OLD(1), "0:renewed " AWAY DOWN(1), BARRED},
         {5, NEW OLD(0) OLD(1), "0:renewed 1:turn 1:stack_stopped" DOWN(1), BARRED},
