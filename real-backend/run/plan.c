@@ -378,7 +378,7 @@ int run_plan(struct run *run)
         if (updates) {
             told = check_before_run(request, &run->cluster, &answer);
         } else if (request->command->which == RUN_SCAN) {
-            told = run_nodes_ask(&run->cluster, &answer.snapshot, false, NULL, RUN_ASK_MS);
+            told = run_nodes_ask(&run->cluster, &answer.snapshot, NULL, NULL, RUN_ASK_MS);
         }
         code = discover(run, &answer, told);
     }

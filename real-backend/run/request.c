@@ -6,6 +6,7 @@
 #include "core/shell/exit.h"
 #include "core/shell/owned.h"
 #include "real-backend/capture/scenario.h"
+#include "real-backend/node/cluster/trim.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/history/wait.h"
 #include "real-backend/run/trusted.h"
@@ -465,6 +466,7 @@ int run_reach(const struct run_request *request, struct real_cluster *ret_cluste
         why = cau_sentence("cluster_name: the cluster is called \"%s\", not \"%s\"", name, asked);
         code = CAU_EXIT_USAGE;
     } else if (code == 0) {
+        ret_cluster->large_look_ms = trim_look_ms(&ret_answer->look);
         return 0;
     } else {
         real_cluster_done(ret_cluster);
