@@ -149,8 +149,8 @@ static size_t harm_of(const struct chart *chart, const cJSON *index)
     return harm_find(cJSON_GetStringValue(cJSON_GetArrayItem(words, index->valueint)));
 }
 
-/* Draws a row's stretches of one harm: those that are wide enough to see, or else the others. These
- * are widened if they are dangerous, and are drawn last so that nothing covers them. */
+/* Draws a row's stretches of one harm: those that are dangerous and too `narrow` to see, which are
+ * widened, or else all others. */
 static void draw_stretches(struct chart *chart, const cJSON *row, double y, size_t harm,
                            bool narrow)
 {
@@ -226,10 +226,15 @@ static void draw_rows(struct chart *chart)
     double y = chart->rows_top + ROW - BAR / 2.0 - 2;
     cJSON_ArrayForEach(row, answer_member(chart->timeline, "Faults"))
     {
-        for (int narrow = 0; narrow < 2; narrow++) {
-            for (size_t harm = 0; harm < HARM_STYLES; harm++) {
-                draw_stretches(chart, row, y, harm, narrow);
+        /* Nothing may cover a short outage, and nothing but that a worse harm. */
+        for (size_t harm = 0; harm < HARM_STYLES; harm++) {
+            draw_stretches(chart, row, y, harm, false);
+            if (harm == HARM_LEFT_OUT) {
+                draw_stretches(chart, row, y, harm, true);
             }
+        }
+        for (size_t harm = HARM_LEFT_OUT + 1; harm < HARM_STYLES; harm++) {
+            draw_stretches(chart, row, y, harm, true);
         }
         plot_label(chart->settings, LEFT - 10, y, answer_text(chart->answer, row, "Label"),
                    LABEL_MAX, "right " TEXT_STYLE);

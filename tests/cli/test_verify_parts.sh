@@ -27,8 +27,8 @@ want "the same files" diff -r whole merged
 search 0 --shard 2/3 --out p2
 want "a finished part is kept" grep -qx 'Part 2/3 is in p2 already' out
 
-# A budget that reaches all pairs, and more parts than there is work for single faults.
-set -- verify two.json --fault-kinds stop,no_return --budget 20000 --format json
+# A budget far beyond all pairs, and more parts than there is work for single faults.
+set -- verify two.json --fault-kinds stop,no_return --budget 1000000000000 --format json
 ends 0 "$@"
 cp out all.json
 want "all pairs are tried" [ "$(jq .Covered.Pairs.All all.json)" = true ]

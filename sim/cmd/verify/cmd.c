@@ -242,14 +242,37 @@ static int give_answer(const struct request *request, const struct scenario *sce
     return code;
 }
 
+/* Only all single faults together tell where the pairs end, so a part would work through the whole
+ * of a far too large budget. Where they cost little beside its share, it runs them first. */
+static int trim_budget(struct verify_search *search)
+{
+    if (search->faults != 2 || search->budget / search->shards / 10 < search->space->plain.size) {
+        return 0;
+    }
+    CAU_OWNED struct verify_findings *singles = verify_findings_new(search->space);
+    struct verify_search probe = *search;
+    probe.faults = 1;
+    probe.shard = probe.shards = 0;
+    int code = run_search(probe, singles);
+    while (code == 0 && probe.budget > 0 && verify_search_has_all_pairs(&probe, singles)) {
+        search->budget = probe.budget;
+        probe.budget = probe.budget * 7 / 8;
+    }
+    return code;
+}
+
 static int make_part(const struct request *request, const struct verify_origin *origin,
                      struct verify_search search, struct verify_findings *findings)
 {
     search.shard = request->parts.shard - 1;
     search.shards = request->parts.shards;
     bool exists = verify_part_exists(request->out, origin, &search);
-    int code = exists ? 0 : run_search(search, findings);
-    code = code == 0 && !exists ? verify_part_write(request->out, origin, &search, findings) : code;
+    int code = 0;
+    if (!exists) {
+        code = trim_budget(&search);
+        code = code == 0 ? run_search(search, findings) : code;
+        code = code == 0 ? verify_part_write(request->out, origin, &search, findings) : code;
+    }
     if (code == 0) {
         fprintf(request->json ? stderr : stdout, "Part %" PRIu32 "/%" PRIu32 " is in %s%s\n",
                 request->parts.shard, search.shards, request->out, exists ? " already" : "");
