@@ -107,6 +107,7 @@ static void check(const struct row *row)
     apply(row->change, false);
     puppet_view(p);
     apply(row->change, true);
+    cau_node_at(p->core, 0)->plugin = 0; /* the one that would install */
 
     const struct cau_core *core = p->core;
     const struct cau_node *node = cau_node_at(core, 0);
@@ -286,7 +287,7 @@ static void feature_sets(void)
         {5, NEW OLD(0), "0:restart_given 2:listed", BARRED "!"},
         {1, OLD(0) OFFERED, "", YES},
         {5, NEW OLD(0) "stop_stack=Always", "", "- - FeatureSetDoor! FeatureSetDoor!"},
-        {5, NEW OLD(0) OFFERED "stop_stack=Always", "", "- - FeatureSetDoor! FeatureSetDoor!"},
+        {5, NEW OLD(0) OFFERED "stop_stack=Always", "", BARRED "!"},
         /* does one of ours need it to be let in? */
         {5, NEW OLD(0) OLD(1), "0:renewed " AWAY DOWN(1), BARRED},
         {5, NEW OLD(0) OLD(1), "0:renewed 1:turn 1:stack_stopped" DOWN(1), BARRED},
