@@ -4,6 +4,7 @@
 #include "tests/unit/node_rig.h"
 
 #include "real-backend/node/cluster/located.h"
+#include "real-backend/node/cluster/look_cluster.h"
 #include "real-backend/node/cluster/patience.h"
 #include "real-backend/node/cluster/trim.h"
 
@@ -88,6 +89,15 @@ static void test_busy_daemon(void)
     CU_ASSERT_EQUAL(node_held(&job), CAU_RC_OK);
 }
 
+/* Longer than any other query gets on a node that has been quick so far. */
+static void test_slow_first_read(void)
+{
+    put("bin/cibadmin", "#!/bin/sh\n[ \"$3\" = --no-children ] || sleep 3.2\necho '<cib />'\n",
+        0700);
+    CAU_OWNED char *cib = look_cib();
+    CU_ASSERT_PTR_NOT_NULL(cib);
+}
+
 static void test_patience(void)
 {
     patience_keep(2000);
@@ -105,6 +115,7 @@ static const struct unit_test tests[] = {
     {"roles are located", test_located},
     {"a busy daemon is asked again", test_busy_daemon},
     {"a slow read is not forgotten", test_patience},
+    {"the first read may be slow", test_slow_first_read},
 };
 
 int main(void)

@@ -37,6 +37,8 @@
 #define SCHEMA  "/usr/share/pacemaker/pacemaker-%lu.0.rng"
 #define KEEP_MS 60000 /* what Pacemaker made of a CIB is kept so long at most */
 
+#define FIRST_READ_MS 40000
+
 /* What a tool that was begun prints, or NULL. `*hung`: it did not end within its time, and then no
  * further one is begun. */
 static char *answer_of(struct node_tool *tool, bool *hung)
@@ -73,10 +75,25 @@ static char *keys_of(const char *const *argv, bool *hung)
     return strdup("\n");
 }
 
+static const char *const tag_query[] = {"cibadmin", "--query", "--local", "--no-children", NULL};
+
+/* Before the first read the CIB's size is unknown. A daemon that answers a small query does not
+ * hang, so it gets as long as a large CIB may need. */
+static cau_msec read_limit(bool *hung)
+{
+    static bool answered;
+    if (answered) {
+        return patience_ms(TOOL_MS);
+    }
+    CAU_OWNED char *tag = output_of(tag_query, hung);
+    answered = tag != NULL;
+    return patience_ms(answered ? FIRST_READ_MS : TOOL_MS);
+}
+
 static char *read_cib(bool *hung, bool *ret_too_large)
 {
     static const char *const argv[] = {"cibadmin", "--query", "--local", NULL};
-    struct node_tool tool = {.argv = argv, .limit_ms = patience_ms(TOOL_MS)};
+    struct node_tool tool = {.argv = argv, .limit_ms = read_limit(hung)};
     begin(&tool, *hung);
     char *cib = answer_of(&tool, hung);
     patience_learn(&tool);
@@ -170,9 +187,8 @@ char *look_tag_of(const char *cib)
 
 char *look_tag(void)
 {
-    const char *const argv[] = {"cibadmin", "--query", "--local", "--no-children", NULL};
     bool hung = false;
-    CAU_OWNED char *cib = output_of(argv, &hung);
+    CAU_OWNED char *cib = output_of(tag_query, &hung);
     return look_tag_of(cib);
 }
 
