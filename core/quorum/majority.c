@@ -2,7 +2,8 @@
  *
  * Without any of votequorum's options, expected votes cannot rise above rules->majority_of. Members
  * that have reached this number keep it whatever they hear from each other, so their quorum is a
- * simple majority of it. A newcomer adopts it from the first quorate member that it hears.
+ * simple majority of it. A newcomer adopts it from the first quorate member that it hears,
+ * and nodes that all start together reach it with the last message.
  * The result is that of quorum.c, including what the nodes remember of each other. */
 #include "core/quorum/family.h"
 #include "core/quorum/hear.h"
@@ -11,6 +12,7 @@ struct partition {
     uint32_t size, lead, ring;
     uint32_t votes; /* of the members */
     uint32_t idle;  /* members that were not quorate before */
+    bool cold;      /* see is_cold_start */
 };
 
 /* Is it alone and without quorum, and does it hear first from a member that has quorum? */
@@ -22,21 +24,34 @@ static bool is_newcomer(const struct cau_quorum_node *nodes, const uint32_t *mem
     return node->members == 1 && !node->quorate && size > 1 && nodes[members[k == 0]].quorate;
 }
 
+/* Are all of them alone and without quorum so far, and is no vote missing? */
+static bool is_cold_start(const struct cau_quorum_rules *rules, const struct cau_quorum_node *nodes,
+                          const uint32_t *members, const struct partition *partition)
+{
+    for (uint32_t k = 0; k < partition->size; k++) {
+        if (nodes[members[k]].members != 1 || nodes[members[k]].quorate) {
+            return false;
+        }
+    }
+    return partition->size > 1 && partition->votes + rules->device_votes == rules->majority_of;
+}
+
 /* False if the messages have to be replayed. */
 static bool sum_up(const struct cau_quorum_rules *rules, const struct cau_quorum_node *nodes,
                    const uint32_t *members, struct partition *ret)
 {
+    bool agreed = true;
+
     for (uint32_t k = 0; k < ret->size; k++) {
         const struct cau_quorum_node *node = &nodes[members[k]];
 
-        if (node->expected != rules->majority_of && !is_newcomer(nodes, members, ret->size, k)) {
-            return false;
-        }
+        agreed &= node->expected == rules->majority_of || is_newcomer(nodes, members, ret->size, k);
         ret->ring = larger(ret->ring, node->ring + 1);
         ret->votes += node->votes;
         ret->idle += !node->quorate;
     }
-    return true;
+    ret->cold = !agreed && is_cold_start(rules, nodes, members, ret);
+    return agreed || ret->cold;
 }
 
 static void count(const struct cau_quorum_rules *rules, struct cau_quorum_node *node)
@@ -64,31 +79,41 @@ static void join(const struct cau_quorum_rules *rules, struct cau_quorum_node *n
     count(rules, node);
 }
 
+/* Members that have sent a message. */
+struct senders {
+    uint32_t count, last;
+};
+
+static bool has_other(struct senders senders, uint32_t k)
+{
+    return senders.count > 1 || (senders.count == 1 && senders.last != k);
+}
+
 /* Members for which the device changes its vote send one more message. */
 static void take_votes(const struct cau_quorum_rules *rules, struct cau_quorum_node *nodes,
-                       const uint32_t *members, uint32_t size, const uint8_t *votes)
+                       const uint32_t *members, const struct partition *partition,
+                       const uint8_t *votes)
 {
-    uint32_t idle = 0, last_idle = 0;
+    struct senders all = {0}, idle = {0};
 
-    for (uint32_t k = 0; k < size; k++) {
+    for (uint32_t k = 0; k < partition->size; k++) {
         struct cau_quorum_node *node = &nodes[members[k]];
 
         if (votes[k] == ((node->flags & CAU_QUORUM_FLAG_DEVICE) != 0)) {
             continue;
         }
-        if (!node->quorate) {
-            idle++;
-            last_idle = k;
-        }
+        all = (struct senders){all.count + 1, k};
+        idle = node->quorate ? idle : (struct senders){idle.count + 1, k};
         cau_quorum_set_flag(node, CAU_QUORUM_FLAG_DEVICE, votes[k]);
         node->sent_flags = node->said_flags = node->flags;
         node->sent_expected = node->said_expected = node->expected;
         count(rules, node);
     }
-    for (uint32_t k = 0; idle > 0 && k < size; k++) {
-        if (idle > 1 || k != last_idle) {
-            nodes[members[k]].seen_idle = rules->majority_of;
-        }
+    for (uint32_t k = 0; (idle.count > 0 || partition->cold) && k < partition->size; k++) {
+        struct cau_quorum_node *node = &nodes[members[k]];
+
+        node->seen = has_other(all, k) ? rules->majority_of : node->seen;
+        node->seen_idle = has_other(idle, k) ? rules->majority_of : node->seen_idle;
     }
 }
 
@@ -101,10 +126,18 @@ bool cau_majority_change(const struct cau_quorum_rules *rules, struct cau_quorum
         return false;
     }
     for (size_t k = 0; k < n_members; k++) {
-        join(rules, &nodes[members[k]], &partition);
+        struct cau_quorum_node *node = &nodes[members[k]];
+
+        join(rules, node, &partition);
+        if (partition.cold) { /* it remembers what it expected before the last message of another */
+            uint32_t last = members[n_members - (k + 1 == n_members ? 2 : 1)];
+
+            node->seen = node->seen_idle =
+                larger(node->sent_expected, rules->majority_of - nodes[last].votes);
+        }
     }
     if (rules->device_votes > 0 && votes != NULL) {
-        take_votes(rules, nodes, members, partition.size, votes);
+        take_votes(rules, nodes, members, &partition, votes);
     }
     return true;
 }
