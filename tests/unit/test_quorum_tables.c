@@ -1,6 +1,6 @@
 /* core/quorum at its boundaries, as tables of exact answers: options, the predictor, the witnesses
  * [SPEC 5.2]. */
-#include "core/quorum/quorum.h"
+#include "core/quorum/hear.h"
 #include "tests/lib/unit.h"
 
 #define FFSPLIT .device = CAU_QUORUM_DEVICE_FFSPLIT
@@ -122,6 +122,66 @@ static void a_node_reports_quorum_only_while_it_is_up(void)
         CU_ASSERT_EQUAL(facts.quorate, (bits & 6) == 6);
         CU_ASSERT_EQUAL(facts.auto_tie_breaker, (bits & 9) == 0);
     }
+}
+
+static void reports_differ_by_each_member(void)
+{
+    static const struct cau_quorum_node none,
+        others[] = {{.expected = 1}, {.highest = 1}, {.quorum = 1},      {.total = 1},
+                    {.members = 1},  {.up = 1},      {.quorate = 1},     {.shrinks = 1},
+                    {.present = 1},  {.barrier = 1}, {.witness_here = 1}};
+    CU_ASSERT_TRUE(cau_quorum_report_the_same(&none, &(struct cau_quorum_node){.ring = 1}));
+    for (size_t i = 0; i < COUNT(others); i++) {
+        CU_ASSERT_FALSE(cau_quorum_report_the_same(&none, &others[i]));
+    }
+}
+
+/* Of another member, only a message that says quorate and not waiting ends wait_for_all. */
+static void one_message(void)
+{
+    for (unsigned bits = 0; bits < 16; bits++) {
+        struct cau_quorum_rules rules = {.wait_for_all = bits & 4, .tracking = bits & 8};
+        struct cau_quorum_node self = {
+            .expected = 5, .waiting = 1, .flags = CAU_QUORUM_FLAG_WAITING};
+        struct cau_quorum_view view = {.self = &self, .votes = 1, .count = 1};
+        struct cau_quorum_message message = {
+            .expected = 5, .expected_before = 5, .flags = bits & 3};
+        cau_quorum_hear(&rules, &view, &message);
+        CU_ASSERT_EQUAL(self.waiting, (bits & 7) != (4 | CAU_QUORUM_FLAG_QUORATE));
+        CU_ASSERT_EQUAL(self.flags, self.waiting ? CAU_QUORUM_FLAG_WAITING : 0);
+        CU_ASSERT_EQUAL(view.idle_seen, (bits & (8 | CAU_QUORUM_FLAG_QUORATE)) == 0 ? 5 : 0);
+    }
+}
+
+/* With allow_downscale the expected votes fall for a member that leaves cleanly, and for no other.
+ */
+static void clean_leaving(void)
+{
+    static const uint32_t all[] = {0, 1, 2}, stranger = 3;
+    struct cau_quorum_rules rules = RULES("1111", .allow_downscale = true);
+    for (uint32_t i = 0; i < 4; i++) {
+        cau_quorum_start(&rules, nodes, i, 0);
+    }
+    cau_quorum_change(&rules, nodes, all, 3, NULL, 0, NULL, 0);
+    cau_quorum_stop(nodes, stranger);
+    cau_quorum_change(&rules, nodes, all, 3, &stranger, 1, NULL, 0);
+    CU_ASSERT(nodes[0].expected == 4 && nodes[0].total == 3 && nodes[0].quorate);
+    cau_quorum_stop(nodes, 2);
+    cau_quorum_change(&rules, nodes, all, 2, &all[2], 1, NULL, 0);
+    CU_ASSERT(nodes[0].expected == 2 && nodes[0].total == 2);
+}
+
+/* Of an even number the highest node with a weight goes without a vote, in any order of members. */
+static void windows_shares(void)
+{
+    static const uint32_t members[] = {2, 1, 0};
+    static const uint8_t reaches[] = {1, 0, 0};
+    struct cau_quorum_rules rules = RULES("110", WINDOWS, .dynamic_quorum = true);
+    cau_quorum_change(&rules, nodes, NULL, 0, NULL, 0, NULL, 0);
+    cau_quorum_change(&rules, nodes, members, 3, NULL, 0, reaches, 0);
+    CU_ASSERT(nodes[0].granted && !nodes[1].granted && !nodes[2].granted);
+    CU_ASSERT(nodes[0].expected == 1 && !nodes[0].witness_counts);
+    CU_ASSERT(nodes[2].witness_here && !nodes[0].witness_here);
 }
 
 static struct cau_quorum_facts uniform(bool flag, uint32_t expected, uint32_t needed)
@@ -280,6 +340,9 @@ static void qnetd_lms(void)
         {"011335", "111111", "111111", "222222", "100000 122222"},
         {"0122", "0011", "1111", "1111", "0011 0011"},
         {"01", "00", "11", "00", "00 00"},
+        {"0112", "1110", "1111", "2222", "0110 2110"},
+        {"01114", "11111", "11111", "22222", "01110 21112"},
+        {"0111444", "1111110", "1111111", "2222222", "0111000 2111220"},
         {"0-", "11", "11", "00", "10 10"},
         {"00", "11", "10", "00", "10 10"},       /* only who asks is answered */
         {"011", "111", "011", "100", "100 100"}, /* a newcomer, against the vote elsewhere */
@@ -325,6 +388,10 @@ int main(void)
         {"options", options},
         {"rules", rules_follow_from_options},
         {"reports", a_node_reports_quorum_only_while_it_is_up},
+        {"equal reports", reports_differ_by_each_member},
+        {"one message", one_message},
+        {"clean leaving", clean_leaving},
+        {"Windows shares", windows_shares},
         {"merged facts", merged_facts_are_the_stricter_ones},
         {"predictor", the_predictor},
         {"qnetd ffsplit", qnetd_ffsplit},
