@@ -3,6 +3,7 @@
 . tests/golden/rig.sh
 without_pictures
 CAUCUS=$plain
+top=$PWD
 cd "$tmp" || exit 1
 
 # has WHAT FILTER: the JSON answer satisfies the filter.
@@ -59,6 +60,11 @@ want "three requirements pass" [ "$(grep -c '^PASS' out)" -eq 3 ]
 ends 1 verify five.json --faults 1 --fault-kinds crash --require quorum --max-parallel-nodes 2
 says "the failure" 'FAIL quorum: quorum is lost'
 says "the remedy is the option" 'Remedy: update fewer nodes at once'
+
+# No requirement finds a longer outage than the worst case has.
+ends 1 verify "$top/scenarios/two-sites.json" --faults 1 --fault-kinds site_power --max-parallel-nodes 1 \
+    --require 'down:db<=1s' --format json
+has "the same figure" '(.Cases[0].WithRun.DownSeconds - .Requirements[0].WorstSeconds | fabs) < 1'
 
 # Requirements apply to pairs only where --faults says so.
 ends 0 verify five.json --budget 2000 --fault-kinds crash --require quorum

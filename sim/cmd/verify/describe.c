@@ -259,7 +259,8 @@ const char *verify_remedy(const struct scenario *scenario, const struct verify_r
         return NULL;
     }
     if (cause == VERIFY_BY_COORDINATOR) {
-        return "continue the run with `caucus run --take-over`";
+        bool abandoned = result->status == CAU_STATUS_NONE || result->why == CAU_WHY_LOCK_LOST;
+        return abandoned ? "continue the run with `caucus run --take-over`" : NULL;
     }
     if (fault->kind == VERIFY_UPDATE_KILLS && scenario->options.policy.max_lost_nodes > 0) {
         return "stop at the first node that does not come back (--max-lost-nodes 0)";

@@ -194,6 +194,9 @@ void verify_judge(const struct verify_judge *judge, const struct verify_placemen
     if (idle->down != NULL) {
         ret->without_run = cost_of(scenario, idle, ret->service);
     }
+    if (ret->without_run.down > 0) {
+        ret->unavoidable = excess(ret->without_run.down, judge->failover[ret->service]);
+    }
 }
 
 int64_t verify_measured(const struct scenario *scenario,
@@ -215,7 +218,7 @@ static struct verify_cost weight(const struct verify_result *result)
 {
     struct verify_cost cost = result->with_run;
     if (result->harm >= VERIFY_OUTAGE || result->harm == VERIFY_LEFT_OUT) {
-        cost.down = excess(cost.down, result->without_run.down);
+        cost.down = excess(cost.down, result->unavoidable);
         cost.no_quorum = excess(cost.no_quorum, result->without_run.no_quorum);
         cost.out = (uint32_t)excess(cost.out, result->without_run.out);
     }

@@ -30,6 +30,7 @@ struct verify_cost {
 struct verify_result {
     struct verify_placement placement;
     struct verify_cost with_run, without_run;
+    sim_nsec unavoidable; /* of the downtime: what exceeds a failover even without a run */
     uint32_t service;  /* the one that suffers most by the run, else the one that is down longest */
     uint32_t out_node; /* if any is out */
     uint8_t harm;      /* enum verify_harm */
