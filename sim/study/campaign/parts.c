@@ -46,7 +46,8 @@ int sim_parts_parse_shard(void *into, const struct cau_flag *flag, const char *t
     snprintf(first, sizeof first, "%.*s", slash == NULL ? 0 : (int)(slash - text), text);
     if (slash == NULL || !cau_whole_read(slash + 1, 1, SIM_PARTS_MAX, &of) ||
         !cau_whole_read(first, 1, of, &number)) {
-        return usage_error(parts, flag->name, "must be I/N, part I of N, like 2/7");
+        return usage_error(parts, flag->name,
+                           "must be I/N, part I of N, like 2/7; N is at most 100000");
     }
     parts->shard = (uint32_t)number;
     parts->shards = (uint32_t)of;
