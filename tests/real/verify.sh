@@ -3,13 +3,13 @@
 #
 # Each must have the outcome that `caucus simulate` gives it: the run's status, whether quorum is lost, whether the
 # service is down for longer than its moves take, and how many nodes stay out. The witnesses on the testbed are
-# Corosync, the service's agent and crm_mon. Without arguments three cases are played, in about nine minutes.
+# Corosync, the service's agent and crm_mon. Without arguments three cases are played, in about ten minutes.
 set -euo pipefail
 # shellcheck source=tests/real/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 long_outage=20 # seconds: less than a boot, more than all moves together
-[ $# -gt 0 ] || set -- QuorumLost Outage NodesLeftOut:coordinator_death
+[ $# -gt 0 ] || set -- NodesLeftOut:crash QuorumLost NodesLeftOut:coordinator_death
 
 status_in() { # DIR
     jq -r '.ClusterResult.Status // "none"' "$1/report.json"
@@ -103,8 +103,9 @@ play() { # NAME: sets `played`
 }
 
 mapfile -t nodes < <(jq -r '"node\(range(1; .nodes + 1))"' "$real/verify.json")
-"$caucus" verify "$real/verify.json" --faults 1 --out "$work/found" >"$work/answer" 2>&1 ||
-    fail "verify: $(cat "$work/answer")"
+# Two nodes that are cut off from each other race to fence, and either may win: there is no one outcome to compare.
+"$caucus" verify "$real/verify.json" --faults 1 --fault-kinds crash,hang,coordinator_death --out "$work/found" \
+    >"$work/answer" 2>&1 || fail "verify: $(cat "$work/answer")"
 different=0
 for wanted; do
     found=$(jq -r --arg wanted "$wanted" 'first(.Cases[] | select($wanted == (.Harm, "\(.Harm):\(.Faults[0].Kind)"))) |
