@@ -98,6 +98,13 @@ has "only the dead coordinator leaves a node behind" \
     '[.Cases[] | select(.Harm == "NodesLeftOut") | .Faults[0].Successor] == [null]'
 has "at one of six deaths at most" '.Covered.Singles | .ByHarm.NodesLeftOut * 6 <= .Tried'
 
+# One duration outlasts each timeout; in a large cluster, one outlasts all.
+ends 0 verify three.json --faults 1 --fault-kinds coordinator_cut --reboot-timeout-minutes 8 --format json
+has "durations" '.Covered.DurationSeconds == [30, 180, 660, 1200, 2280, 4560, null]'
+jq '.nodes = 9' five.json >nine.json
+ends 0 verify nine.json --faults 1 --fault-kinds coordinator_cut --format json
+has "fewer durations" '.Covered.DurationSeconds == [30, 4560, null]'
+
 # A small space is covered whole.
 ends 0 verify three.json --fault-kinds no_return,update_fails
 says "all pairs of five faults" 'all 5 single faults.* All 10 pairs'

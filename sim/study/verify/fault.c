@@ -11,6 +11,9 @@
 #define SHORT        (30 * VERIFY_SECOND) /* the cluster notices it, but no timeout of a run ends */
 #define NODE_LOST_MS 120000               /* SPEC 3.2 */
 
+/* The search grows with the cube of the nodes, so beyond this one duration serves all timeouts. */
+#define SMALL_CLUSTER 8u
+
 const struct verify_kind_info verify_kinds[VERIFY_KINDS] = {
     [VERIFY_CRASH] = {"crash", "crash", VERIFY_BY_NODE, false, false},
     [VERIFY_HANG] = {"hang", "hang", VERIFY_BY_NODE, false, false},
@@ -62,6 +65,10 @@ static void choose_durations(struct verify_catalog *catalog, const struct scenar
             last = ((timeout + timeout / 4 + SHORT + MINUTE - 1) / MINUTE) * MINUTE;
             catalog->durations[catalog->duration_count++] = last;
         }
+    }
+    if (scenario->node_count > SMALL_CLUSTER) {
+        catalog->durations[1] = last;
+        catalog->duration_count = 2;
     }
 }
 
