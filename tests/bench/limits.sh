@@ -137,7 +137,7 @@ input() { scenario 'node_defaults: {boot: {empirical: [range(100001) | "1s"]}}';
 refused 'values of a distribution' 100000 caucus simulate in
 input() { scenario 'node_defaults: {boot: {empirical: ["1s"]}}' | sed 's/"1s".*//' && repeated 10000000 '"1s",' && echo '"1s"]}}}'; }
 refused 'values of a distribution, 10 million' 100000 caucus simulate in
-refused 'options over a scenario' 256 caucus simulate three.json $(yes -- --force | head -n 257)
+refused 'options over a scenario' 256 caucus simulate three.json $(yes -- --soak=1s | head -n 257)
 refused 'forecast --runs' 100000 caucus forecast three.json --runs 100001
 input() { plan 'runs: 10000001'; }
 refused 'runs of a cell' 10000000 caucus campaign check in
@@ -150,6 +150,7 @@ refused 'runs of policy validate' 10000000 caucus policy validate --on three.jso
 refused 'requirements' 16 caucus policy validate --on three.json $(seq -f '--require P(failed)<0.%g' 17)
 refused 'roots' 10000000 caucus policy rare --on three.json --require 'P(failed)<0.1' --roots 10000001
 refused 'options that tune varies' 'at most 16' caucus tune three.json --out result \
-    $(caucus help options | sed -n 's/^  --\([a-z-]*\) DURATION.*/--vary \1=1m..2m/p' | tr - _ | sed 's/__/--/' | head -n 17)
+    $(printf -- '--vary %s=20m..40m ' {scan,stage,install,script,not_now,drain,resume,recover}_limit {,canary_}soak \
+        {stop,warn}_after begin_until turn_time {reboot_timeout,quorum_wait,wait_for_storage_repair_timeout}_minutes)
 
 finish "all inputs are refused within 5 s"
