@@ -6,6 +6,7 @@ Exit code 0: each survivor is explained in equivalent.txt; 1: one is not; 2: not
 import argparse
 import collections
 import concurrent.futures
+import contextlib
 import glob
 import json
 import os
@@ -83,6 +84,8 @@ def build_cases(arguments, mutant_count):
     if len(targets) < len(tests):
         targets += ["caucus", "caucus-sim"]
     run_quietly("cmake", "--build", BUILD, "-j", str(arguments.jobs), "--target", *targets)
+    with contextlib.suppress(FileNotFoundError):
+        os.remove(f"{BUILD}/compile_commands.json")  # else tests/lint.sh would lint this build
     usable = []
     for test in cases.everyday_tests(BUILD, arguments.tests):  # ctest names only programs that exist
         for case in cases.split(test):
