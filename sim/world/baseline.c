@@ -238,7 +238,10 @@ static bool is_short(const struct sim_world *w, uint32_t service, uint32_t node,
     for (uint32_t n = 0;
          now < then && then > 1 && (n = sim_set_next(hosts_of(w, service, node), all, n)) < all;
          n++) {
-        then -= n != node && !sim_eligible(w, n);
+        const struct node *host = &nodes(w)[n];
+        bool stays = host->maintenance && host->running && host->standby == CAU_STANDBY_NO;
+
+        then -= n != node && !sim_eligible(w, n) && !stays;
     }
     return now < then;
 }

@@ -445,6 +445,9 @@ void sim_stack_changed(struct sim_world *w, uint32_t node)
     touch_mark(w, node);
     sim_count_out(w, node);
     sim_offer(w, node);
+    if (nodes(w)[node].maintenance && nodes(w)[node].standby == CAU_STANDBY_NO) {
+        sim_baseline_touch_all(w); /* its instances count as long as it runs */
+    }
     w->membership++;
 }
 
