@@ -148,6 +148,9 @@ enum cau_reason cau_guard_admit(const struct cau_core *core, const struct cau_no
         return CAU_WHY_PARALLEL_LIMIT;
     }
     enum cau_reason why = guard_out(core, node, true);
+    if (why == CAU_WHY_NONE && node->unsure && node->facts.busy) {
+        why = CAU_WHY_NODE_BUSY; /* the installer of the last attempt may still ask for a restart */
+    }
     if (why == CAU_WHY_NONE && cau_service_fixed(core, node) && !cau_node_live(core, node)) {
         why = CAU_WHY_ROLE_FIXED;
     }
@@ -209,6 +212,9 @@ enum cau_reason cau_guard_restart(const struct cau_core *core, const struct cau_
     enum cau_reason why = guard_out(core, node, false);
     if (why == CAU_WHY_NONE && node->facts.boot_id == 0) {
         why = CAU_WHY_NODE_UNREACHABLE; /* which boot is to end? */
+    }
+    if (why == CAU_WHY_NONE && node->facts.busy && core->view_at > node->since) {
+        why = CAU_WHY_NODE_BUSY;
     }
     if (why == CAU_WHY_NONE && cau_feature_set_bars_restart(core, node)) {
         why = CAU_WHY_FEATURE_SET_DOOR;

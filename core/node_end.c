@@ -105,9 +105,12 @@ static bool owes_restart(const struct cau_core *core, const struct cau_node *nod
 {
     bool off = node->lost || node->fenced; /* who is gone for it, or was switched off, has had it */
     off |= node->gone_since != CAU_NEVER && core->observer_count == 0; /* last seen going down */
+    off |= node->restart_given; /* the run was aborted before it saw the outcome */
     bool needed = core->plan.policy.pause != CAU_PAUSE_DRAIN_AND_REBOOT || node->restart_required ||
                   node->facts.restart_needed;
-    return !off && needed && (node->restart_pending || node->restart_wanted);
+    /* If an installation went unheard, only the node itself knows. */
+    bool seen = node->begun && node->status != CAU_STATUS_SUCCEEDED && node->facts.restart_needed;
+    return !off && needed && (node->restart_pending || node->restart_wanted || seen);
 }
 
 static void emit_result(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
