@@ -193,7 +193,9 @@ bool cau_take_scan(struct cau_core *core, struct cau_node *node, uint8_t plugin,
         row->stack = update->cluster_stack;
         core->feature_offered |= update->feature_set;
     }
-    settle_tried(core, node, plugin, ret);
+    if (result->code == CAU_RC_OK) { /* what a failed scan leaves out need not be installed */
+        settle_tried(core, node, plugin, ret);
+    }
     return true;
 }
 
