@@ -426,18 +426,24 @@ cau_msec cau_node_patience(const struct cau_core *core, uint8_t why)
     return own ? core->plan.policy.reboot_timeout_ms : core->plan.policy.quorum_wait_ms;
 }
 
-/* Refused for too long. While the barrier is being passed the last refusal does not hold any more.
- */
+/* While the barrier is being passed the last refusal does not hold any more. A cluster at work
+ * leaves it open. */
+static bool is_refused(const struct cau_node *node)
+{
+    bool busy = node->barrier == CAU_BARRIER_OPEN && node->why == CAU_WHY_NOT_IDLE;
+    return node->blocked_since != CAU_NEVER && (node->barrier == CAU_BARRIER_SHUT || busy);
+}
+
 bool cau_node_out_of_patience(const struct cau_core *core, const struct cau_node *node)
 {
-    return node->barrier == CAU_BARRIER_SHUT && node->blocked_since != CAU_NEVER &&
+    return is_refused(node) &&
            core->now >= cau_msec_add(node->blocked_since, cau_node_patience(core, node->why));
 }
 
 static void set_timer(struct cau_core *core, struct cau_node *node)
 {
     cau_msec at = node->limit;
-    if (node->blocked_since != CAU_NEVER && node->barrier == CAU_BARRIER_SHUT) {
+    if (is_refused(node)) {
         at =
             cau_msec_min(at, cau_msec_add(node->blocked_since, cau_node_patience(core, node->why)));
     }

@@ -195,6 +195,9 @@ void cau_out_suspend(struct cau_core *core, struct cau_node *node, struct cau_ac
             drained(core, node, ret);
         } else if (never_arrived(core, node, node->facts.standby == CAU_STANDBY_OURS)) {
             cau_touch(core, node);
+            if (core->now - node->since >= core->plan.policy.drain_limit_ms) {
+                suspend_again(core, node, CAU_WHY_SUSPEND_FAILED, ret);
+            }
         }
         return;
     case CAU_PHASE_PROOF:
