@@ -219,14 +219,16 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
         cau_node_end_attempt(core, node, ret);
         return;
     }
-    if (node->suspended && node->state != CAU_NODE_RESUMING) {
+    /* A retry that found nothing to do still has its services judged, and its soak [SPEC 3.1]. */
+    bool was_out = node->suspended_ms > 0 && node->error == CAU_WHY_NONE && !node->stopped;
+    if (node->suspended ? node->state != CAU_NODE_RESUMING
+                        : was_out && node->state < CAU_NODE_RESUMING) {
         core->lock.tell = true;
         cau_node_enter(core, node, CAU_NODE_RESUMING, CAU_WHY_NONE, ret);
         return;
     }
     bool soak = policy->soak_ms > 0 && node->error == CAU_WHY_NONE && node->begun && node->pre_done;
-    bool was_out = node->state == CAU_NODE_RESUMING || node->suspended_ms > 0; /* in any attempt */
-    if (soak && was_out && node->state < CAU_NODE_SOAKING && !cau_stopping(core)) {
+    if (soak && node->state == CAU_NODE_RESUMING && !cau_stopping(core)) {
         cau_node_enter(core, node, CAU_NODE_SOAKING, CAU_WHY_NONE, ret);
         return;
     }
