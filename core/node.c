@@ -375,6 +375,9 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
     case CAU_NODE_POST_GATE:
     case CAU_NODE_POST_SCRIPT:
     case CAU_NODE_SOAKING:
+        if (node->gone_since != CAU_NEVER && node->error == CAU_WHY_NONE) {
+            cau_node_error(core, node, CAU_WHY_NODE_LOST, ret);
+        }
         break; /* everything was installed: judged by what was done */
     case CAU_NODE_WAITING:
     case CAU_NODE_SCANNING:
@@ -391,7 +394,8 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
             cau_node_end_attempt(core, node, ret);
             return;
         }
-        if (node->state == CAU_NODE_WAITING && (node->suspended || node->dropped) && node->begun) {
+        if (node->state == CAU_NODE_WAITING && node->begun &&
+            (node->suspended || node->dropped || cau_node_was_changed(core, node))) {
             cau_node_give_up(core, node, (enum cau_reason)core->stop_why, ret);
             return; /* between attempts: judged by the last one */
         }

@@ -28,13 +28,14 @@ static enum cau_status classify(const struct cau_core *core, const struct cau_no
     return succeeded > 0 ? CAU_STATUS_PARTIALLY_FAILED : CAU_STATUS_FAILED;
 }
 
-/* `begun` may rest on an intent alone: is something known to have been done? */
+/* `begun` may rest on an intent alone: may anything have been done? */
 bool cau_node_was_changed(const struct cau_core *core, const struct cau_node *node)
 {
     uint32_t succeeded, failed;
     bool retryable;
     cau_count_rows(core, node, &succeeded, &failed, &retryable);
-    return node->begun && (node->suspended_ms > 0 || node->restarts + succeeded + failed > 0);
+    return node->begun &&
+           (node->unsure || node->suspended_ms > 0 || node->restarts + succeeded + failed > 0);
 }
 
 /* It cannot begin, or not again: judged by what was done before, the first cause told. */
