@@ -84,6 +84,7 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
     bool more = node->attempt <= core->plan.policy.max_retries_per_node;
     if (retryable && more && !node->final && !node->stopped && !cau_stopping(core)) {
         node->scanned = false;
+        core->lock.tell |= node->begun; /* else a successor goes on with the old attempt */
         cau_node_put_off(core, node, node->error, ret);
         return;
     }
