@@ -236,6 +236,9 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
         if (cau_stopping(core)) { /* only resume, report and unlock follow a stop */
             node->error = node->error == CAU_WHY_NONE ? core->stop_why : node->error;
         } else if (node->facts.reachable) {
+            if (node->error != CAU_WHY_NONE && node->facts.boot_id != 0) {
+                node->boot_before = node->facts.boot_id; /* the script runs on a new boot too */
+            }
             cau_node_enter(core, node, CAU_NODE_POST_SCRIPT, CAU_WHY_NONE, ret);
             return;
         } else if (node->error == CAU_WHY_NONE) {
