@@ -456,6 +456,10 @@ static void advance_resume(struct cau_core *core, struct cau_node *node, struct 
         if (!node->unheard && is_back(core, node) &&
             (node->facts.roles_away == 0 || policy->failback == CAU_FAILBACK_KEEP_PROMOTED)) {
             cau_return_begin(core, node, ret);
+        } else if (core->left_at > node->barrier_at && node->facts.standby == CAU_STANDBY_OURS) {
+            node->op = 0; /* it may have been on its way through the member that has left */
+            node->phase = CAU_PHASE_READY;
+            advance_resume(core, node, ret);
         } else if (never_arrived(core, node,
                                  !cau_is_there(node) || node->facts.standby != CAU_STANDBY_OURS)) {
             advance_resume(core, node, ret);

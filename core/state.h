@@ -219,6 +219,7 @@ struct cau_core {
     cau_msec warn_at, stop_at;
     cau_msec rest_until; /* CAU_NEVER: until another coordinator goes on */
     cau_msec recover_at; /* a whole view of this moment or later is awaited */
+    cau_msec left_at;    /* when a member was last seen to leave, or 0 */
     uint64_t next_op;
     uint64_t report_op;
     uint64_t level_op;

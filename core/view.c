@@ -22,6 +22,7 @@ static void take_node(struct cau_core *core, const struct cau_node_facts *facts)
         core->degraded_count -= !node->facts.storage_ok;
         core->unequal_count -= node->facts.votes != 1;
     }
+    core->left_at = node->facts.member && !facts->member ? core->now : core->left_at;
     node->facts = *facts;
     memset(node->facts.zero, 0, sizeof node->facts.zero); /* the digest covers it */
     core->unclean_count += !facts->clean;
