@@ -176,6 +176,10 @@ void cau_node_error(struct cau_core *core, struct cau_node *node, enum cau_reaso
         bool fenced = why == CAU_WHY_NODE_LOST && node->fenced;
         node->error_service = cau_service_of(core, node, (uint8_t)why);
         node->error = (uint8_t)(fenced ? CAU_WHY_FENCED : why);
+        bool back = node->state >= CAU_NODE_RESUMING;
+        if (why == CAU_WHY_NODE_LOST && back && cau_canary_is(core, node)) {
+            cau_run_stop(core, CAU_WHY_CANARY_FAILED); /* a retry would hide it [SPEC 2.12] */
+        }
     }
     cau_emit_status(core, ret, node, node->state, (uint8_t)why, true);
 }
