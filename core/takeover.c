@@ -472,6 +472,7 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
         if (unknown) { /* should its boot turn out to be the old one, then it was not done */
             node->phase = CAU_PHASE_PROOF;
             node->barrier_at = core->now;
+            node->restart_cause = CAU_WHY_RESTART_FAILED;
         }
     } else if (node->intent == CAU_INTENT_RESUME || !(there || may_be_installing(node))) {
         if (node->intent != CAU_INTENT_RESUME) {
