@@ -94,9 +94,10 @@ void cau_check_invariants(const struct cau_core *core)
         const struct cau_node *node = cau_node_at(core, cau_active(core)[i]);
         turns += node->turn;
         assert(node->listed);
-        assert(!node->turn || !cau_final(node->state));                      /* S1 */
-        assert(node->attempt <= 1 + core->plan.policy.max_retries_per_node); /* S10 */
-        assert(!cau_final(node->state) || node->left || node->owed);         /* L3 */
+        assert(!node->turn || !cau_final(node->state)); /* S1 */
+        assert(node->attempt <= 1 + core->plan.policy.max_retries_per_node ||
+               core->lock.took_over); /* S10; a predecessor may have allowed more retries */
+        assert(!cau_final(node->state) || node->left || node->owed); /* L3 */
         assert(node->barrier != CAU_BARRIER_OPEN || cau_lock_held(core) || core->lock.op != 0 ||
                core->lock.step == CAU_LOCKS_LOST); /* S8 */
     }

@@ -18,7 +18,8 @@
 
 #include <string.h>
 
-#define NODE_SIZE 48u
+#define NODE_SIZE  48u
+#define MOMENT_MAX (INT64_C(1) << 48) /* beyond the year 10000; sums of such do not overflow */
 
 enum { CLASS_WAITING, CLASS_OUT, CLASS_DONE };
 enum {
@@ -260,6 +261,31 @@ static void forget_taken(struct cau_core *core)
     core->windows_lost = 0;
 }
 
+static bool is_moment(cau_msec at)
+{
+    return at >= 0 && at <= MOMENT_MAX;
+}
+
+static bool is_error(uint8_t why)
+{
+    return why < CAU_WHYS && why != CAU_WHY_EXCLUDED;
+}
+
+/* The record lies in the cluster's configuration, where anybody may have edited it. */
+static bool is_valid_row(const uint8_t *at)
+{
+    struct cau_node node;
+    uint8_t class;
+    take_node(&node, &at, &class);
+    return class <= CLASS_DONE && node.intent <= CAU_INTENT_RESUME &&
+           node.status <= CAU_STATUS_CANCELED && node.why < CAU_WHYS && is_error(node.error) &&
+           node.boot <= CAU_BOOT_CUSTOM && node.soft <= CAU_SOFT_BYPASSED &&
+           (class == CLASS_DONE || (class == CLASS_OUT) == is_out(&node)) &&
+           (node.first_suspended_at == CAU_NEVER || is_moment(node.first_suspended_at)) &&
+           (node.suspended_at == CAU_NEVER || is_moment(node.suspended_at)) &&
+           node.suspended_ms >= -MOMENT_MAX && node.suspended_ms <= MOMENT_MAX; /* clocks differ */
+}
+
 static bool take_all(struct cau_core *core, const void *data, size_t size)
 {
     const uint8_t *at = data;
@@ -280,8 +306,13 @@ static bool take_all(struct cau_core *core, const void *data, size_t size)
     uint16_t rests = (uint16_t)get(&at, 2);
     uint8_t windows_lost = (uint8_t)get(&at, 1);
     at += 4; /* the digest of the nodes */
-    if (version != CAU_PROGRESS_VERSION) {
+    if (version != CAU_PROGRESS_VERSION || !is_moment(start) || !is_error(stop_why)) {
         return false;
+    }
+    for (size_t i = 0; i < core->plan.node_count; i++) {
+        if (!is_valid_row(at + i * NODE_SIZE)) {
+            return false;
+        }
     }
     core->notes |= notes;
     core->rests = rests;
@@ -460,6 +491,7 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
     core->turn_count++;
     if (node->intent == CAU_INTENT_RESTART) {
         node->plugin = (uint8_t)core->plan.plugin_count; /* a scan finds what is left afterwards */
+        node->pre_done = true;
         cau_node_enter(core, node, CAU_NODE_RESTARTING, CAU_WHY_NONE, ret);
         bool counted = node->restart_given;
         bool unknown = there && facts->boot_id == 0;
