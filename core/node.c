@@ -348,10 +348,28 @@ static bool recall_suspend(struct cau_core *core, struct cau_node *node, struct 
     return true;
 }
 
+/* Gives its result to a node that has nothing under way. False: it has to be resumed first. */
+static bool stop_at_once(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    enum cau_reason why = (enum cau_reason)core->stop_why;
+    bool waits = node->state == CAU_NODE_WAITING, out = node->suspended || node->dropped;
+    if (node->gates_owed) { /* as at the gates: judged by what was done */
+        node->attempt++;
+        cau_node_end_attempt(core, node, ret);
+    } else if (waits && node->begun && (out || cau_node_was_changed(core, node))) {
+        cau_node_give_up(core, node, why, ret); /* between attempts: judged by the last one */
+    } else if (waits || !node->suspended) {
+        cau_node_finish(core, node, node->begun ? CAU_STATUS_FAILED : CAU_STATUS_CANCELED, why,
+                        ret);
+    } else {
+        return false;
+    }
+    return true;
+}
+
 /* A stop, or the failed-node limit: what is under way is brought to a safe end [SPEC 3.5]. */
 void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    enum cau_status status = node->begun ? CAU_STATUS_FAILED : CAU_STATUS_CANCELED;
     switch ((enum cau_node_state)node->state) {
     case CAU_NODE_RESUMING:
     case CAU_NODE_VERIFYING:
@@ -393,21 +411,7 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
     case CAU_NODE_PRE_SCRIPT:
     case CAU_NODE_WAITING_FOR_STORAGE:
     case CAU_NODE_SUSPENDING:
-        if (recall_suspend(core, node, ret)) {
-            return;
-        }
-        if (node->gates_owed) { /* as at the gates: judged by what was done */
-            node->attempt++;
-            cau_node_end_attempt(core, node, ret);
-            return;
-        }
-        if (node->state == CAU_NODE_WAITING && node->begun &&
-            (node->suspended || node->dropped || cau_node_was_changed(core, node))) {
-            cau_node_give_up(core, node, (enum cau_reason)core->stop_why, ret);
-            return; /* between attempts: judged by the last one */
-        }
-        if (node->state == CAU_NODE_WAITING || !node->suspended) {
-            cau_node_finish(core, node, status, (enum cau_reason)core->stop_why, ret);
+        if (recall_suspend(core, node, ret) || stop_at_once(core, node, ret)) {
             return;
         }
         cau_service_drain_stopped(core, node, ret);
