@@ -170,7 +170,7 @@ static void the_node_itself(void)
         {3, "", "n0.startup_done=0", ALL("NodeStarting")},
         {3, "", "n0.maintenance", ALL("NodeMaintenance")},
         {3, "", "n0.maintenance 0:suspended", YES},
-        {3, "", "n0.busy", "- NodeBusy NodeBusy -"},
+        {3, "", "n0.busy", "- NodeBusy NodeBusy NodeBusy"},
         {3, "", "n0.busy 0:as_old_as_view", "- NodeBusy NodeBusy -"},
         {3, "", "n0.busy 0:newer_than_view", "- NodeBusy - -"},
         {3, "", "n0.boot_id=0", "- - - NodeUnreachable"},

@@ -281,7 +281,7 @@ static void node_returns_after_its_restart(void)
     CU_ASSERT_EQUAL(p.actions[CAU_ACT_SCAN], 1); /* not even a scan comes first */
     p.facts[0].service_waiting = 0;
     CU_ASSERT(ends_as(CAU_STATUS_SUCCEEDED, CAU_WHY_NONE, 0));
-    CU_ASSERT(logged(TURN(0)));
+    CU_ASSERT(logged("suspend0 install0 restart0 resume0 resume0 0:Succeeded "));
     CU_ASSERT_EQUAL(p.results[0].attempt, 2);
 }
 
