@@ -97,9 +97,9 @@ static int ask(const struct run_request *request, const struct real_cluster *clu
         return CAU_EXIT_REFUSED;
     }
     char *who = run_who(), *why = NULL;
-    struct real_end answered = {.code = CAU_RC_UNKNOWN};
+    struct run_reply answered = {.code = CAU_RC_UNKNOWN};
     struct wire_request ask = {.verb = WIRE_ASK, .name = kinds[kind].word, .text = who};
-    code = real_ask(cluster, answer->contact, &ask, RUN_ASK_MS, real_on_end, &answered, &why);
+    code = real_ask(cluster, answer->contact, &ask, RUN_ASK_MS, run_on_reply, &answered, &why);
     uint8_t result = answered.code;
     free(answered.text);
     free(who);
@@ -145,9 +145,9 @@ static int mark(const struct run_request *request, const struct real_cluster *cl
                                .node = node->name,
                                .node_id = node->id,
                                .text = out ? STORE_SUSPENDED : ""};
-    struct real_end answered = {.code = CAU_RC_UNKNOWN};
+    struct run_reply answered = {.code = CAU_RC_UNKNOWN};
     char *why = NULL;
-    int code = real_ask(cluster, answer->contact, &ask, RUN_ASK_MS, real_on_end, &answered, &why);
+    int code = real_ask(cluster, answer->contact, &ask, RUN_ASK_MS, run_on_reply, &answered, &why);
     if (code != 0) {
         run_say_why(request, why, code);
     } else if (answered.code != CAU_RC_OK) {

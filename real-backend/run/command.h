@@ -87,6 +87,13 @@ void run_request_help(const struct run_command *command);
 int run_reach(const struct run_request *request, struct real_cluster *ret_cluster,
               struct real_answer *ret_answer);
 
+/* A callback of real_ask that keeps only the END. Its `ctx` is a struct run_reply. */
+struct run_reply {
+    char *text; /* malloc'd */
+    uint8_t code;
+};
+void run_on_reply(void *ctx, const struct wire_said *said);
+
 /* Says a sentence in the command's name, as cau_say and cau_say_why do. */
 void run_say(const struct run_request *request, const char *format, ...)
     __attribute__((format(printf, 2, 3)));

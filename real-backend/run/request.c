@@ -445,6 +445,15 @@ void run_request_help(const struct run_command *command)
     }
 }
 
+void run_on_reply(void *ctx, const struct wire_said *said)
+{
+    struct run_reply *end = ctx;
+    if (said->kind == WIRE_END) {
+        end->code = said->code;
+        end->text = cau_sentence("%s", wire_text(said->text));
+    }
+}
+
 int run_reach(const struct run_request *request, struct real_cluster *ret_cluster,
               struct real_answer *ret_answer)
 {

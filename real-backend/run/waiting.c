@@ -11,10 +11,10 @@
 static int ask_entry(const struct role_place *place, const char *action, const char *run_id)
 {
     struct wire_request request = {.verb = WIRE_ASK, .name = action, .run = run_id};
-    struct real_end reply = {.code = CAU_RC_UNKNOWN};
+    struct run_reply reply = {.code = CAU_RC_UNKNOWN};
     char *why = NULL;
     int code =
-        real_ask(place->cluster, place->contact, &request, RUN_ASK_MS, real_on_end, &reply, &why);
+        real_ask(place->cluster, place->contact, &request, RUN_ASK_MS, run_on_reply, &reply, &why);
     if (code != 0) {
         run_say_why(place->request, why, code);
     } else if (reply.code == CAU_RC_REFUSED) {
@@ -39,10 +39,10 @@ void run_waiting_acknowledge(const struct real_cluster *cluster, const struct re
 {
     const struct snapshot *snapshot = &answer->snapshot;
     struct wire_request request = {.verb = WIRE_ACK, .target = snapshot->request.id};
-    struct real_end reply = {0};
+    struct run_reply reply = {0};
     CAU_OWNED char *why = NULL;
     if (snapshot->request.id != 0 && !run_has_begun(snapshot)) {
-        real_ask(cluster, answer->contact, &request, RUN_ASK_MS, real_on_end, &reply, &why);
+        real_ask(cluster, answer->contact, &request, RUN_ASK_MS, run_on_reply, &reply, &why);
     }
     free(reply.text); /* a request that stays is ignored by the next run */
 }

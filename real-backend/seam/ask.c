@@ -393,15 +393,6 @@ void real_answer_done(struct real_answer *answer)
     *answer = (struct real_answer){0};
 }
 
-void real_on_end(void *ctx, const struct wire_said *said)
-{
-    struct real_end *end = ctx;
-    if (said->kind == WIRE_END) {
-        end->code = said->code;
-        end->text = cau_sentence("%s", wire_text(said->text));
-    }
-}
-
 int real_ask(const struct real_cluster *cluster, const char *destination,
              struct wire_request *request, cau_msec patience_ms,
              void (*each)(void *ctx, const struct wire_said *said), void *ctx, char **reterr_why)

@@ -115,11 +115,4 @@ int real_ask(const struct real_cluster *cluster, const char *destination,
              struct wire_request *request, cau_msec patience_ms,
              void (*each)(void *ctx, const struct wire_said *said), void *ctx, char **reterr_why);
 
-/* An `each` for callers that only want the END. Its `ctx` is a struct real_end. */
-struct real_end {
-    char *text; /* malloc'd */
-    uint8_t code;
-};
-void real_on_end(void *ctx, const struct wire_said *said);
-
 #endif
