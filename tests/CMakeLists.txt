@@ -231,7 +231,7 @@ caucus_test_long(report.accessibility report
 caucus_test_long(report.serve report "${CMAKE_CURRENT_SOURCE_DIR}/report/serve.sh")
 foreach(script IN ITEMS twelve conformance kill stale races hour gaps left commands moves forecast access
                         architectures packages upgrade role windows receivers check stack postgres services
-                        tools minor_release large_cib)
+                        tools minor_release large_cib verify)
     caucus_test_long(real.${script} real "${CMAKE_CURRENT_SOURCE_DIR}/real/${script}.sh")
 endforeach()
 if(TARGET caucus)
@@ -257,7 +257,7 @@ endforeach()
 foreach(kind IN ITEMS faults pair refusals rest role stops waits)
     set_property(TEST cli.guard_${kind} APPEND PROPERTY LABELS minutes)
 endforeach()
-foreach(test IN ITEMS cli.role_ends cli.pins cli.large_run released.resting_role plugin.many verify.policies
+foreach(test IN ITEMS cli.role_ends cli.pins cli.large_run cli.large_cib released.resting_role plugin.many verify.policies
                       plugin.effect_apt plugin.effect_dnf plugin.effect_zypper)
     set_property(TEST ${test} APPEND PROPERTY LABELS minutes)
     set_tests_properties(${test} PROPERTIES TIMEOUT 900)
