@@ -130,10 +130,13 @@ static int search_and_describe(struct forecast_worst *ret, struct verify_space *
         cau_text_init(&text);
         append_cases(&text, scenario, &cases);
         append_quorum(&text, &collector);
-        cau_text_printf(&text,
-                        FORECAST_INDENT "%" PRIu64
-                                        " single faults were tried; `caucus verify` tries more\n",
-                        verify_findings_tried(findings, 1));
+        cau_text_printf(
+            &text,
+            FORECAST_INDENT
+            "%" PRIu64
+            " permanent faults of nodes, sites and the witness were tried;\n" FORECAST_INDENT
+            "`caucus verify` also tries bad updates, short faults and pairs\n",
+            verify_findings_tried(findings, 1));
         ret->text = cau_text_take(&text);
     }
     free(cases.list);

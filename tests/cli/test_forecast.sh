@@ -27,9 +27,10 @@ Worst case with or without a run, quorum is lost for good and pg is down for goo
            quorum is lost for 1m35s and shop is down for 1m58s
              if anna loses power for good while bert restarts
            quorum can be lost by a fault of anna, bert, cora, site east, site west
-           N single faults were tried; `caucus verify` tries more
+           N permanent faults of nodes, sites and the witness were tried;
+           `caucus verify` also tries bad updates, short faults and pairs
 END
-sed -i 's/[0-9]* single faults/N single faults/' out
+sed -i 's/[0-9]* permanent faults/N permanent faults/' out
 want "the forecast of a captured cluster" diff -u want out
 
 # A role that runs on two of five nodes only has no place when both are out; quorum holds.
@@ -45,13 +46,14 @@ cat >two-places.json <<'END'
              {"from": 0, "out": ["node5"], "to": 0}, {"from": 0, "out": [], "to": 0}]}}
 END
 ends 0 forecast two-places.json
-sed -n 's/[0-9]* single faults/N single faults/; /^Risk/,$p' out >risk
+sed -n 's/[0-9]* permanent faults/N permanent faults/; /^Risk/,$p' out >risk
 cat >want <<'END'
 Risk       how often your nodes fail is not known
 Worst case disk is down for 2m6s
              if node2 loses power for good while node1 restarts
            quorum holds after each fault
-           N single faults were tried; `caucus verify` tries more
+           N permanent faults of nodes, sites and the witness were tried;
+           `caucus verify` also tries bad updates, short faults and pairs
 END
 want "a role without a place" diff -u want risk
 

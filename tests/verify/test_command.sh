@@ -55,7 +55,7 @@ want "the answer does not depend on the processes" diff -u one out
 # Five nodes survive one fault, unless two of them restart at once.
 ends 0 verify five.json --faults 1 --fault-kinds crash --require 'quorum survives any one fault' \
     --require 'no single fault takes db down for more than 2 minutes' --require 'out<=1'
-says "nothing but failovers" '^Worst case no single fault costs the services more than a failover'
+says "nothing but failovers" '^Worst case no single fault adds more than a failover'
 want "three requirements pass" [ "$(grep -c '^PASS' out)" -eq 3 ]
 ends 1 verify five.json --faults 1 --fault-kinds crash --require quorum --max-parallel-nodes 2
 says "the failure" 'FAIL quorum: quorum is lost'
@@ -69,7 +69,9 @@ has "the same figure" '(.Cases[0].WithRun.DownSeconds - .Requirements[0].WorstSe
 # Requirements apply to pairs only where --faults says so.
 ends 0 verify five.json --budget 2000 --fault-kinds crash --require quorum
 says "pairs are shown all the same" '2 faults quorum is lost'
-ends 1 verify five.json --faults 2 --budget 2000 --fault-kinds crash --require quorum --format json
+ends 1 verify five.json --faults 2 --budget 2000 --fault-kinds crash --require quorum --format json \
+    --require 'quorum survives any one fault'
+has "a sentence about one fault stays that" '.Requirements[1] | .Holds and .Faults == 1'
 has "the scenario comes with the answer" '.Requirements[0] | (.Holds | not) and
     (.Case.Scenario.faults | length) == 2'
 ends 1 verify five.json --faults 1 --fault-kinds crash --require 'down:db<15s' --out found
@@ -105,6 +107,20 @@ jq '.nodes = 9' five.json >nine.json
 ends 0 verify nine.json --faults 1 --fault-kinds coordinator_cut --format json
 has "fewer durations" '.Covered.DurationSeconds == [30, 4560, null]'
 
+# An update for one node does not stand for one that reaches all.
+jq '.updates = [{id: "one", nodes: ["node1"]}, {id: "all", restart: true, nodes: [range(5) | "node\(. + 1)"]}]' \
+    five.json >two.json
+ends 1 verify two.json --faults 1 --fault-kinds update_breaks --drain-only-for-restart --require 'down<=1m'
+says "the second update" 'db is down for good if the update all breaks db'
+
+# What is wrong without any fault comes first.
+jq '.nodes = 2' five.json >pair.json
+ends 0 verify pair.json --faults 1 --fault-kinds stop
+says "a run that fails anyway" '^Worst case even without a fault, the run does not succeed'
+jq '.updates[1].breaks = ["db"]' two.json >broken.json
+ends 0 verify broken.json --faults 1 --fault-kinds stop --drain-only-for-restart
+says "an outage without a fault" '^Worst case even without a fault, db is down for good'
+
 # A small space is covered whole.
 ends 0 verify three.json --fault-kinds no_return,update_fails
 says "all pairs of five faults" 'all 5 single faults.* All 10 pairs'
@@ -118,6 +134,8 @@ ends 64 verify three.json --fault-kinds witness_lost
 ends 64 verify three.json --require 'down:web<=2m'
 want "the services are listed" grep -q 'there is no service "web"; the cluster has db$' err
 ends 64 verify three.json --require 'down:db<=2'
+jq '.roles = [{name: "a", node: "node1", parent: "g"}, {name: "b", node: "node2", parent: "g"}]' five.json >group.json
+ends 64 verify group.json --require 'down:g<=2m'
 ends 64 verify three.json --require 'fast'
 ends 65 verify missing.json
 ends 65 verify three.json --max-parallel-nodes 9

@@ -136,7 +136,7 @@ static void add_requirements(cJSON *root, const struct verify_answer *answer)
         int64_t worst = answer->findings->extremes[r].value;
         cJSON *object = add_element(list);
         add_text(object, "Requirement", requirement->text);
-        add_count(object, "Faults", answer->search->required_faults);
+        add_count(object, "Faults", verify_required_faults(answer->search, r));
         cJSON_AddBoolToObject(object, "Holds", worst <= requirement->most);
         if (requirement->quantity == VERIFY_NODES_OUT) {
             add_count(object, "WorstNodes", worst > 0 ? (uint64_t)worst : 0);

@@ -64,15 +64,30 @@ static bool is_group(const struct verify_case *one)
     return one->requirement == UINT32_MAX && one->result.harm != VERIFY_DEFECT;
 }
 
+/* Faults are judged against the run without any, so what is wrong with that run comes first. */
+static void append_own_harm(struct cau_text *text, const struct verify_space *space)
+{
+    const struct scenario *scenario = &space->base.scenario;
+    const struct verify_measures *planned = &space->judge.planned;
+    uint32_t longest = verify_longest_down(scenario, planned);
+    if (scenario->service_count > 0 && planned->down[longest] == SIM_NEVER) {
+        cau_text_printf(text, "even without a fault, %s is down for good; beyond that, ",
+                        scenario->services[longest].name);
+    } else if (planned->status != CAU_STATUS_SUCCEEDED) {
+        cau_text_say(text, "even without a fault, the run does not succeed; beyond that, ");
+    }
+}
+
 char *verify_headline(const struct verify_answer *answer)
 {
     const struct verify_case *worst[2];
     struct cau_text text;
     cau_text_init(&text);
+    append_own_harm(&text, answer->search->space);
     if (verify_worst_singles(answer->cases, worst) == 0) {
         cau_text_say(&text, "unknown, because every run shows a defect");
     } else if (worst[0]->is_failover) {
-        cau_text_say(&text, "no single fault costs the services more than a failover");
+        cau_text_say(&text, "no single fault adds more than a failover to the run's own downtime");
     } else {
         cau_text_say(&text, verify_happens_anyway(&worst[0]->result)
                                 ? "after one fault, with or without a run, "
@@ -217,7 +232,7 @@ static void print_requirements(struct printer *printer)
         if (i < cases->count) {
             append_case(printer, i);
         } else {
-            cau_text_say(&printer->line, search->required_faults > 1
+            cau_text_say(&printer->line, verify_required_faults(search, r) > 1
                                              ? "holds in every run that was tried"
                                              : "holds for every single fault that was tried");
         }
@@ -252,7 +267,7 @@ static void print_singles(struct printer *printer)
     cau_text_say(&printer->line, ". In ");
     append_number(&printer->line,
                   by_harm[VERIFY_HARMLESS] + by_harm[VERIFY_INCOMPLETE] + by_harm[VERIFY_LEFT_OUT]);
-    cau_text_say(&printer->line, " the services suffer no more than a failover.");
+    cau_text_say(&printer->line, " the fault adds no more downtime than a failover.");
     flush(printer, "Covered");
 }
 

@@ -4,6 +4,7 @@
 #include "sim/engine/memory.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #define MSEC   INT64_C(1000000)
 #define MINUTE (60 * VERIFY_SECOND)
@@ -112,34 +113,25 @@ static bool is_alike(const struct scenario_update *a, const struct scenario_upda
 {
     return a->plugin == b->plugin && a->restart == b->restart &&
            a->cluster_stack == b->cluster_stack && (a->feature_set > 0) == (b->feature_set > 0) &&
-           (a->requires_count > 0) == (b->requires_count > 0);
+           (a->requires_count > 0) == (b->requires_count > 0) && a->node_count == b->node_count &&
+           (a->node_count == 0 ||
+            memcmp(a->nodes, b->nodes, a->node_count * sizeof *a->nodes) == 0);
 }
 
-static bool is_wanted_on(const struct scenario_update *update, uint32_t node)
+/* An update that stands for all that are like it. */
+static void add_update(const struct builder *builder, uint32_t update)
 {
-    for (uint32_t i = 0; i < update->node_count; i++) {
-        if (update->nodes[i] == node) {
-            return true;
+    const struct scenario *scenario = builder->scenario;
+    add(builder, VERIFY_UPDATE_FAILS, update, 1, SIM_NEVER);
+    add(builder, VERIFY_UPDATE_FAILS, update, 0, SIM_NEVER);
+    if (scenario->updates[update].restart) {
+        add(builder, VERIFY_UPDATE_KILLS, update, 0, SIM_NEVER);
+    }
+    for (uint32_t service = 0; service < scenario->service_count; service++) {
+        if (scenario->services[service].guarded) {
+            add(builder, VERIFY_UPDATE_BREAKS, update, service, SIM_NEVER);
         }
     }
-    return update->node_count == 0;
-}
-
-/* The update that stands for all that could break a service: one for all nodes if there is one,
- * else one for the node where it runs. update_count: there is none. */
-static uint32_t update_to_break(const struct scenario *scenario, uint32_t service)
-{
-    uint32_t node = scenario->roles[scenario->services[service].roles[0]].node;
-    uint32_t found = scenario->update_count;
-    for (uint32_t u = 0; u < scenario->update_count; u++) {
-        if (scenario->updates[u].node_count == 0) {
-            return u;
-        }
-        if (found == scenario->update_count && is_wanted_on(&scenario->updates[u], node)) {
-            found = u;
-        }
-    }
-    return found;
 }
 
 static void add_timeless(const struct builder *builder)
@@ -154,17 +146,7 @@ static void add_timeless(const struct builder *builder)
             first++;
         }
         if (first == u) {
-            add(builder, VERIFY_UPDATE_FAILS, u, 1, SIM_NEVER);
-            add(builder, VERIFY_UPDATE_FAILS, u, 0, SIM_NEVER);
-        }
-        if (first == u && scenario->updates[u].restart) {
-            add(builder, VERIFY_UPDATE_KILLS, u, 0, SIM_NEVER);
-        }
-    }
-    for (uint32_t service = 0; service < scenario->service_count; service++) {
-        uint32_t update = update_to_break(scenario, service);
-        if (scenario->services[service].guarded && update < scenario->update_count) {
-            add(builder, VERIFY_UPDATE_BREAKS, update, service, SIM_NEVER);
+            add_update(builder, u);
         }
     }
 }

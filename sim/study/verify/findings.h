@@ -13,7 +13,7 @@ struct verify_row {
     uint64_t extensions;         /* ways to add one more fault */
     sim_nsec longest;            /* the downtime of the service that is down longest */
     uint32_t longest_service;
-    int64_t measured[VERIFY_REQUIREMENTS_MAX]; /* by requirement */
+    int64_t measured[VERIFY_REQUIREMENTS_MAX]; /* by requirement; -1: it does not apply */
 };
 
 /* Placements with the same harm, number of faults and, if single, cause. */

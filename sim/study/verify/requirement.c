@@ -33,22 +33,26 @@ static char *trim(char *text)
     return text + strspn(text, " ");
 }
 
-/* A service of that name, or else the first that is a member or a child of it. */
+/* A service of that name, or else the only one that has it as a member or as its parent. */
 static char *find_service(const struct scenario *scenario, char *name, uint32_t *ret)
 {
     struct cau_text why;
-    uint32_t shown = 0;
-    for (int exact = 1; exact >= 0; exact--) {
-        for (*ret = 0; *ret < scenario->service_count; (*ret)++) {
-            if (scenario->services[*ret].guarded &&
-                (exact ? strcmp(scenario->services[*ret].name, name) == 0
-                       : scenario_service_is_named(scenario, *ret, &name, 1))) {
+    uint32_t shown = 0, matches = 0;
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        if (scenario->services[i].guarded && scenario_service_is_named(scenario, i, &name, 1)) {
+            *ret = i;
+            matches++;
+            if (strcmp(scenario->services[i].name, name) == 0) {
                 return NULL;
             }
         }
     }
+    if (matches == 1) {
+        return NULL;
+    }
     cau_text_init(&why);
-    cau_text_printf(&why, "there is no service \"%s\"", name);
+    cau_text_printf(&why, "%s \"%s\"", matches == 0 ? "there is no service" : "name one service of",
+                    name);
     for (uint32_t i = 0; i < scenario->service_count && shown <= NAMES_SHOWN; i++) {
         if (scenario->services[i].guarded) {
             cau_text_printf(&why, "%s%s", shown == 0 ? "; the cluster has " : ", ",
@@ -131,8 +135,10 @@ bool verify_requirement_parse(const char *text, const struct scenario *scenario,
     *ret = (struct verify_requirement){.text = text, .service = VERIFY_ANY_SERVICE};
     if (strcasecmp(rest, "quorum") == 0 || strcasecmp(rest, "quorum survives any one fault") == 0) {
         ret->quantity = VERIFY_NO_QUORUM;
+        ret->single = strcasecmp(rest, "quorum") != 0;
         *reterr_why = NULL;
     } else if (skip(&rest, "no single fault takes ")) {
+        ret->single = true;
         *reterr_why = parse_sentence(rest, scenario, ret);
     } else {
         *reterr_why = parse_comparison(rest, scenario, ret);

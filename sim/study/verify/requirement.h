@@ -14,6 +14,7 @@ struct verify_requirement {
     int64_t most;     /* ns, or nodes */
     uint32_t service; /* of VERIFY_DOWNTIME */
     uint8_t quantity; /* enum verify_quantity */
+    bool single;      /* its words limit it to single faults */
 };
 
 /* Parses "quorum", "down:db<=2m", "down<5m", "out<=1", and the sentences "quorum survives any one

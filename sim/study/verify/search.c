@@ -57,7 +57,9 @@ static void evaluate(const struct verify_search *search, struct verify_id id,
     row->longest_service = verify_longest_down(scenario, &measures);
     row->longest = scenario->service_count > 0 ? measures.down[row->longest_service] : 0;
     for (uint32_t i = 0; i < search->requirement_count; i++) {
-        row->measured[i] = verify_measured(scenario, &search->requirements[i], &measures);
+        row->measured[i] = id.faults <= verify_required_faults(search, i)
+                               ? verify_measured(scenario, &search->requirements[i], &measures)
+                               : -1;
     }
     free(measures.down);
     free(own.down);
@@ -76,7 +78,7 @@ static bool took(void *ctx, uint32_t cell, uint64_t run, const void *row, char *
     const struct verify_search *search = level->search;
     (void)reterr_why;
     verify_findings_add(level->findings, search->space, (struct verify_id){run, cell}, row,
-                        cell <= search->required_faults ? search->requirement_count : 0);
+                        search->requirement_count);
     if (search->report != NULL) {
         search->report(search->ctx, row, ++level->done, level->total);
     }

@@ -23,6 +23,12 @@ struct verify_search {
 int verify_search_run(const struct verify_search *search, struct verify_findings *findings,
                       char **reterr_why);
 
+/* To placements of up to how many faults a requirement applies. */
+static inline uint32_t verify_required_faults(const struct verify_search *search, uint32_t index)
+{
+    return search->requirements[index].single ? 1 : search->required_faults;
+}
+
 /* Does the budget reach every pair? `findings` has all single faults. */
 bool verify_search_has_all_pairs(const struct verify_search *search,
                                  const struct verify_findings *findings);
