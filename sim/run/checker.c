@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-void checker_report(struct sim_checker *c, sim_nsec at, const char *format, ...)
+void checker_violation(struct sim_checker *c, sim_nsec at, const char *format, ...)
 {
     if (c->violations++ > 0) {
         return;
@@ -23,6 +23,14 @@ void checker_report(struct sim_checker *c, sim_nsec at, const char *format, ...)
 static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *what)
 {
     struct sim_checker *c = ctx;
+    if (c->claim_count > 0) {
+        checker_report_judge(c, world);
+    }
+    if (!c->of_another && what->kind == SIM_ACCEPTED) {
+        checker_turns_event(c, world, what);
+    } else if (!c->of_another && what->kind == SIM_COORDINATOR_ENDED) {
+        checker_report_ended(c, world, what);
+    }
     checker_nodes_event(c, world, what);
     if (!c->of_another) {
         service_checker_event(c->services, world, what);
@@ -33,14 +41,26 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
 {
     struct sim_checker *c = ctx;
     struct coordinator_book *book = &c->coordinators[coordinator];
+    if (record->type > CAU_REC_NODE_STATUS) {
+        return; /* of single updates */
+    }
     c->now = (record->at - c->scenario->start_ms) * 1000000 -
              c->scenario->coordinators[coordinator].clock_skew;
+    checker_nodes_record(c, coordinator, record);
+    if (c->of_another) {
+        return;
+    }
     service_checker_record(c->services, coordinator, record);
     const char *violation = window_book_record(&book->windows, c->scenario, coordinator, record);
-    if (violation != NULL && !c->of_another) {
-        checker_report(c, c->now, "%s", violation);
+    if (violation != NULL) {
+        checker_violation(c, c->now, "%s", violation);
     }
-    checker_nodes_record(c, coordinator, record);
+    if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
+        checker_turns_begin(c, coordinator, record);
+    } else if (book->mapped && coordinator == c->run.holder) {
+        checker_turns_record(c, record);
+        checker_report_record(c, record);
+    }
 }
 
 /* The next `count` elements of a block; `block` is NULL while only its size is wanted. */
@@ -58,10 +78,19 @@ static size_t lay_out(struct sim_checker *c, char *block)
     size_t used = sizeof *c;
     c->watch = (struct sim_watch){.ctx = block, .event = on_event, .record = on_record};
     c->nodes = carve(block, &used, nodes, sizeof *c->nodes);
+    c->turns = carve(block, &used, nodes, sizeof *c->turns);
+    c->claims = carve(block, &used, nodes, sizeof *c->claims);
     c->coordinators = carve(block, &used, coordinators, sizeof *c->coordinators);
     c->results = carve(block, &used, coordinators * nodes, sizeof *c->results);
     c->copy = carve(block, &used, nodes, sizeof *c->copy);
     c->out = carve(block, &used, nodes, sizeof *c->out);
+    for (size_t i = 0; i < coordinators; i++) {
+        bool any = c->scenario->coordinators[i].options.window_count > 0;
+        void *list = carve(block, &used, any ? CAU_WINDOWS_MAX : 0, sizeof(struct cau_window));
+        if (block != NULL) {
+            c->coordinators[i].windows.list = list;
+        }
+    }
     return used;
 }
 
@@ -76,14 +105,19 @@ struct sim_checker *sim_checker_new(const struct scenario *scenario)
     struct sim_checker *c = sim_zeroed(1, block_size(scenario));
     c->scenario = scenario;
     lay_out(c, (char *)c);
-    c->last_loss = c->last_accident = c->last_heal = LONG_AGO;
+    c->last_loss = c->last_accident = c->last_heal = c->last_obstacle = LONG_AGO;
+    c->quorum_lost_at = c->held_at = SIM_NEVER;
+    c->lossy = scenario->message_loss > 0;
     for (uint32_t n = 0; n < scenario->node_count; n++) {
+        c->lossy |= scenario->nodes[n].access != NULL && scenario->nodes[n].access[0] != '\0';
+        c->crashes += !scenario->nodes[n].online;
         c->nodes[n].up_at = c->nodes[n].installed_at = c->nodes[n].stack_stopped_at = LONG_AGO;
     }
     c->under_way = UNDER_WAY;
     c->services = service_checker_new(c);
     c->reboot_timeout = SIM_NEVER;
     for (uint32_t i = 0; i < scenario->coordinator_count; i++) {
+        c->coordinators[i].stopped_at = c->coordinators[i].outage_at = SIM_NEVER;
         cau_msec limit = policy_of(c, i)->reboot_timeout_ms;
         if (limit < c->reboot_timeout / 1000000) {
             c->reboot_timeout = limit * 1000000;
@@ -149,8 +183,8 @@ static void check_left(struct sim_checker *c, const struct sim_outcome *outcome,
     }
     /* The records that a journal's replay makes are not seen here. */
     if (!c->scenario->coordinators[last].resumes || result_of(c, last, node)->count > 0) {
-        checker_report(c, outcome->end, "L2: %s is still suspended and no report says so",
-                       node_name(c, node));
+        checker_violation(c, outcome->end, "L2: %s is still suspended and no report says so",
+                          node_name(c, node));
     }
 }
 
@@ -163,13 +197,13 @@ static void check_counts(struct sim_checker *c, sim_nsec at, uint32_t coordinato
         return;
     }
     if (book->cluster_results != 1) {
-        checker_report(c, at, "L3: %u cluster results", book->cluster_results);
+        checker_violation(c, at, "L3: %u cluster results", book->cluster_results);
     }
     for (uint32_t n = 0;
          book->mapped && !who->options.force_recovery && n < c->scenario->node_count; n++) {
         if (result_of(c, coordinator, n)->count != 1) {
-            checker_report(c, at, "L3: %s has %u results", node_name(c, n),
-                           result_of(c, coordinator, n)->count);
+            checker_violation(c, at, "L3: %s has %u results", node_name(c, n),
+                              result_of(c, coordinator, n)->count);
         }
     }
 }
@@ -177,7 +211,7 @@ static void check_counts(struct sim_checker *c, sim_nsec at, uint32_t coordinato
 void sim_checker_end(struct sim_checker *c, const struct sim_outcome *outcome)
 {
     if (outcome->did_not_end && !sim_paused(outcome)) {
-        checker_report(c, outcome->end, "L1: the run did not end");
+        checker_violation(c, outcome->end, "L1: the run did not end");
     }
     for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
         if (outcome->coordinators[i].ended) {
@@ -188,6 +222,10 @@ void sim_checker_end(struct sim_checker *c, const struct sim_outcome *outcome)
         if (c->nodes[n].suspended) {
             check_left(c, outcome, n);
         }
+    }
+    if (!c->of_another) {
+        checker_turns_end(c, outcome);
+        checker_report_end(c, outcome);
     }
 }
 

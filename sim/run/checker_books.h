@@ -21,11 +21,13 @@ struct node_book {
     bool install_failed; /* or was canceled: the risk that the last old member has to take */
     sim_nsec restarted_at, stack_stopped_at;
     sim_nsec up_at, installed_at; /* last booted, last installed */
+    sim_nsec lost_at;             /* last went down by nobody's order */
 };
 
 /* What one coordinator has reported of one node. */
 struct result_book {
     sim_nsec failed_at;
+    sim_nsec overdue_at; /* it reported that a restart took too long; 0: it did not */
     struct storage_wait {
         cau_msec since; /* CAU_NEVER: not now */
         cau_msec in_all;
@@ -37,11 +39,46 @@ struct result_book {
 struct coordinator_book {
     struct cau_guid run, orchestrator;
     uint64_t epoch;
+    sim_nsec started_at; /* from a journal */
     sim_nsec written_at; /* its last write that the cluster has */
+    sim_nsec stopped_at; /* when its records first showed a stop, or SIM_NEVER */
+    sim_nsec outage_at;  /* by when it must have seen a loss of quorum, or SIM_NEVER */
     struct window_book windows;
     uint32_t failed_count, cluster_results;
     bool mapped, works;
-    uint8_t why;
+    bool kept_lock; /* at its end */
+};
+
+/* A node in the run that has the lock, or had it last. */
+struct turn_book {
+    struct claim {
+        sim_nsec at;
+        uint32_t coordinator;
+        uint8_t status;
+        bool restart_pending, left_suspended;
+    } claim;          /* its latest result */
+    cau_msec began;   /* its attempt, by the coordinator's clock; CAU_NEVER: by a predecessor */
+    sim_nsec since;   /* in `state` */
+    sim_nsec seen_at; /* the coordinator last took it as it was: a loss before that is dealt with */
+    sim_nsec worked_at; /* the last suspend, installation or restart began */
+    sim_nsec resumed_at, post_script_at;
+    uint8_t state; /* enum cau_node_state as reported; CAU_NODE_STATES: not known */
+    bool worked;   /* it was suspended, installed on or restarted: in this run, */
+    bool touched;  /* and in this attempt */
+    bool in_doubt; /* a suspend of this attempt failed in a way that may have had an effect */
+    bool unheard;  /* a restart was owed before the run, or a predecessor installed */
+    bool canary, succeeded;
+};
+
+struct run_book {
+    struct cau_guid id;
+    cau_msec began;      /* at the latest, by its first coordinator's clock */
+    sim_nsec began_at;   /* the same by the world's */
+    const char *skipped; /* what `skipped_node` has succeeded without, or NULL */
+    uint32_t skipped_node;
+    uint32_t holder; /* the coordinator that got the lock last */
+    uint32_t worked; /* nodes */
+    bool canaries_passed;
 };
 
 /* One block: the arrays follow it. */
@@ -49,7 +86,10 @@ struct sim_checker {
     struct sim_watch watch;
     const struct scenario *scenario;
     struct service_checker *services;
+    struct run_book run;
     struct node_book *nodes;
+    struct turn_book *turns;
+    uint32_t *claims; /* nodes whose results are still to be judged */
     struct coordinator_book *coordinators;
     struct result_book *results;  /* by coordinator, then by node */
     struct cau_quorum_node *copy; /* scratch space, */
@@ -58,26 +98,54 @@ struct sim_checker {
     sim_nsec reboot_timeout;      /* the shortest of all coordinators */
     sim_nsec last_accident;       /* a node or a way lost, by nobody's order */
     sim_nsec last_heal;           /* a way, or quorum, came back */
+    sim_nsec last_obstacle;       /* a way was cut or healed */
+    sim_nsec quorum_lost_at;      /* SIM_NEVER: there is quorum */
+    sim_nsec held_at;             /* since when the lock is held; SIM_NEVER: it is not */
     sim_nsec under_way;           /* UNDER_WAY, and the most that slow links have added */
     sim_nsec slowed_by;           /* what they add now */
     sim_nsec now;                 /* of the latest record */
     uint64_t epoch;               /* highest that took an irreversible effect */
     struct cau_guid owner;
-    uint32_t alive, violations;
-    bool saw_two;
+    uint32_t alive, violations, claim_count;
+    uint32_t crashes;   /* nodes that crashed, hung, were switched off, or were off at the start */
+    uint32_t obstacles; /* ways that are cut, */
+    uint32_t splits;    /* and those of them that are between nodes */
+    bool saw_two, quorum_was_lost;
+
+    bool lossy;      /* messages get lost, or a node may refuse the coordinator */
     bool of_another; /* decider than the core */
     char first[256];
 };
 
 /* Counts a violation; only the first one is formatted. */
-__attribute__((format(printf, 3, 4))) void checker_report(struct sim_checker *c, sim_nsec at,
-                                                          const char *format, ...);
+__attribute__((format(printf, 3, 4))) void checker_violation(struct sim_checker *c, sim_nsec at,
+                                                             const char *format, ...);
 
 /* checker_nodes.c */
 void checker_nodes_event(struct sim_checker *c, const struct sim_world *world,
                          const struct sim_event *what);
 void checker_nodes_record(struct sim_checker *c, uint32_t coordinator,
                           const struct cau_record *record);
+
+/* checker_turns.c; records are those of the coordinator that has the lock */
+void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
+                         const struct cau_record *record);
+void checker_turns_event(struct sim_checker *c, const struct sim_world *world,
+                         const struct sim_event *what); /* SIM_ACCEPTED */
+void checker_turns_record(struct sim_checker *c, const struct cau_record *record);
+void checker_turns_succeeded(struct sim_checker *c, const struct sim_world *world, uint32_t node);
+void checker_turns_end(struct sim_checker *c, const struct sim_outcome *outcome);
+bool checker_uses_plugin(const struct sim_checker *c, uint32_t coordinator, uint32_t plugin);
+bool checker_is_excluded(const struct sim_checker *c, uint32_t coordinator, uint32_t node);
+
+/* checker_report.c; likewise */
+void checker_report_record(struct sim_checker *c, const struct cau_record *record);
+void checker_report_judge(struct sim_checker *c, const struct sim_world *world);
+/* Notes whether the coordinator must have seen a loss of quorum that has ended. */
+void checker_report_outage(struct sim_checker *c, sim_nsec until);
+void checker_report_ended(struct sim_checker *c, const struct sim_world *world,
+                          const struct sim_event *what);
+void checker_report_end(struct sim_checker *c, const struct sim_outcome *outcome);
 
 static inline bool same_guid(struct cau_guid a, struct cau_guid b)
 {
@@ -106,10 +174,14 @@ static inline sim_nsec checker_slack(const struct sim_checker *c)
     return c->scenario->detection + c->under_way;
 }
 
-/* The world's time while a record is checked. */
-static inline sim_nsec checker_now(const struct sim_checker *c)
+/* Since when nothing has kept a coordinator from seeing and acting; SIM_NEVER: something does. */
+static inline sim_nsec checker_calm_since(const struct sim_checker *c)
 {
-    return c->now;
+    sim_nsec since = c->last_accident > c->last_heal ? c->last_accident : c->last_heal;
+    if (c->obstacles > 0 || c->quorum_lost_at != SIM_NEVER || c->lossy) {
+        return SIM_NEVER;
+    }
+    return since > c->last_obstacle ? since : c->last_obstacle;
 }
 
 #endif

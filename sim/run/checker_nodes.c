@@ -1,4 +1,4 @@
-/* The invariants about taking nodes out, S1 to S14 and L4, and the books that they need. */
+/* The invariants about taking nodes out, S1 to S13 and L4, and the books that they need. */
 #include "core/shell/words.h"
 #include "sim/run/checker_books.h"
 
@@ -20,12 +20,15 @@ static void check_quorum(struct sim_checker *c, const struct sim_world *world,
     }
     for (uint32_t n = 0; n < s->node_count; n++) {
         struct sim_node_truth truth;
-        sim_world_node(world, n, &truth);
-        c->out[n] = n != what->node && truth.standby == CAU_STANDBY_OURS && is_out(c, n, owner);
+        c->out[n] = n != what->node && is_out(c, n, owner);
+        if (c->out[n]) {
+            sim_world_node(world, n, &truth);
+            c->out[n] = truth.standby == CAU_STANDBY_OURS;
+        }
     }
     if (!sim_world_survives(world, what->node, c->out, c->copy)) {
-        checker_report(c, what->at, "S2: %s of %s although the cluster loses quorum by it", doing,
-                       node_name(c, what->node));
+        checker_violation(c, what->at, "S2: %s of %s although the cluster loses quorum by it",
+                          doing, node_name(c, what->node));
     }
 }
 
@@ -45,7 +48,8 @@ static bool is_lost(const struct sim_checker *c, const struct sim_world *world, 
                     const struct sim_event *what)
 {
     const struct node_book *book = &c->nodes[node];
-    if (!book->restarting || !same_guid(book->restarted_by, what->owner)) {
+    bool inherited = result_of(c, what->coordinator, node)->overdue_at > book->restarted_at;
+    if (!book->restarting || !(same_guid(book->restarted_by, what->owner) || inherited)) {
         return false;
     }
     cau_msec limit = policy_of(c, what->coordinator)->reboot_timeout_ms;
@@ -64,7 +68,8 @@ static bool is_dead(const struct sim_checker *c, const struct sim_world *world, 
     struct sim_node_truth truth;
     sim_world_node(world, node, &truth);
     if ((book->stack_stopped && c->last_accident < book->stack_stopped_at) ||
-        (book->restarting && at + c->under_way - book->restarted_at <= c->reboot_timeout)) {
+        (book->restarting && at + c->under_way - book->restarted_at <= c->reboot_timeout &&
+         (book->up_at < book->restarted_at || c->last_accident < book->up_at))) {
         return false;
     }
     sim_nsec back_at = book->up_at > c->last_heal ? book->up_at : c->last_heal;
@@ -80,9 +85,9 @@ static void check_lost(struct sim_checker *c, const struct sim_world *world,
         lost += is_lost(c, world, n, what);
     }
     if (lost > policy_of(c, what->coordinator)->max_lost_nodes) {
-        checker_report(c, what->at,
-                       "S12: %s is started although %u nodes are not back from a restart",
-                       node_name(c, what->node), lost);
+        checker_violation(c, what->at,
+                          "S12: %s is started although %u nodes are not back from a restart",
+                          node_name(c, what->node), lost);
     }
 }
 
@@ -98,17 +103,18 @@ static void check_suspend(struct sim_checker *c, const struct sim_world *world,
         }
         count += !is_dead(c, world, n, what->at);
         if ((s->nodes[n].conflict_groups & s->nodes[what->node].conflict_groups) != 0) {
-            checker_report(c, what->at, "S3: %s and %s are out of service at the same time",
-                           node_name(c, n), node_name(c, what->node));
+            checker_violation(c, what->at, "S3: %s and %s are out of service at the same time",
+                              node_name(c, n), node_name(c, what->node));
         }
     }
     if (!c->of_another && count + 1 > policy_of(c, what->coordinator)->max_parallel_nodes) {
-        checker_report(c, what->at, "S1: %u nodes are out of service at the same time", count + 1);
+        checker_violation(c, what->at, "S1: %u nodes are out of service at the same time",
+                          count + 1);
     }
     uint32_t may_fail = policy_of(c, what->coordinator)->max_failed_nodes;
     if (!c->of_another && book->failed_count > may_fail && failed_before(c, what) > may_fail) {
-        checker_report(c, what->at, "S9: %s is started after %u nodes have failed",
-                       node_name(c, what->node), book->failed_count);
+        checker_violation(c, what->at, "S9: %s is started after %u nodes have failed",
+                          node_name(c, what->node), book->failed_count);
     }
     if (!c->of_another) {
         check_lost(c, world, what);
@@ -127,16 +133,16 @@ static void check_drained(struct sim_checker *c, const struct sim_world *world,
     struct sim_node_truth truth;
     sim_world_node(world, what->node, &truth);
     if (truth.standby == CAU_STANDBY_NO) {
-        checker_report(c, what->at, "S2: %s of %s, which is still in service", doing,
-                       node_name(c, what->node));
+        checker_violation(c, what->at, "S2: %s of %s, which is still in service", doing,
+                          node_name(c, what->node));
     }
 }
 
 static void check_epoch(struct sim_checker *c, const struct sim_event *what, const char *on)
 {
     if (what->epoch < c->epoch || (what->epoch == c->epoch && !same_guid(what->owner, c->owner))) {
-        checker_report(c, what->at, "S8: epoch %llu acts on %s after epoch %llu",
-                       (unsigned long long)what->epoch, on, (unsigned long long)c->epoch);
+        checker_violation(c, what->at, "S8: epoch %llu acts on %s after epoch %llu",
+                          (unsigned long long)what->epoch, on, (unsigned long long)c->epoch);
     }
     c->epoch = what->epoch;
     c->owner = what->owner;
@@ -164,8 +170,8 @@ static void check_accepted(struct sim_checker *c, const struct sim_world *world,
     struct sim_node_truth truth;
     sim_world_node(world, what->node, &truth);
     if (!truth.clean && what->at >= c->last_loss + c->scenario->detection + c->under_way) {
-        checker_report(c, what->at, "S4: %s on %s, which is unclean",
-                       cau_word(&cau_words_action, what->code), node_name(c, what->node));
+        checker_violation(c, what->at, "S4: %s on %s, which is unclean",
+                          cau_word(&cau_words_action, what->code), node_name(c, what->node));
     }
 }
 
@@ -179,9 +185,12 @@ static void check_shut_out(struct sim_checker *c, const struct sim_world *world,
     bool in_time = what->at - book->restarted_at <= c->reboot_timeout;
     bool by_stack_stop = !book->install_failed && book->stack_stopped_at > book->up_at &&
                          c->last_accident < book->stack_stopped_at;
-    if (by_stack_stop || (book->restarting && in_time && c->last_accident < book->restarted_at)) {
-        checker_report(c, what->at, "S11: %s restarted with an old feature set and cannot rejoin",
-                       node_name(c, what->node));
+    bool by_restart = book->restarting && in_time && c->last_accident < book->restarted_at &&
+                      !c->turns[what->node].unheard; /* the benefit of the doubt [SPEC 5.8] */
+    if (by_stack_stop || by_restart) {
+        checker_violation(c, what->at,
+                          "S11: %s restarted with an old feature set and cannot rejoin",
+                          node_name(c, what->node));
     }
     book->restarting = false;
 }
@@ -207,8 +216,8 @@ static void on_stack_started(struct sim_checker *c, const struct sim_world *worl
 static void check_stack(struct sim_checker *c, const struct sim_world *world, uint32_t node)
 {
     if (!c->of_another && c->nodes[node].stack_stopped && sim_world_disturbing(world, node) == 0) {
-        checker_report(c, sim_world_now(world), "L4: %s is left with its cluster stack stopped",
-                       node_name(c, node));
+        checker_violation(c, sim_world_now(world), "L4: %s is left with its cluster stack stopped",
+                          node_name(c, node));
     }
 }
 
@@ -216,8 +225,8 @@ static void on_resumed(struct sim_checker *c, const struct sim_world *world,
                        const struct sim_event *what)
 {
     if (sim_world_disturbing(world, what->node) > 0) {
-        checker_report(c, what->at, "S5: %s returns to service while its installer is running",
-                       node_name(c, what->node));
+        checker_violation(c, what->at, "S5: %s returns to service while its installer is running",
+                          node_name(c, what->node));
     }
     check_stack(c, world, what->node);
     c->nodes[what->node].suspended_by = (struct cau_guid){0, 0};
@@ -237,8 +246,8 @@ static void on_installing(struct sim_checker *c, const struct sim_world *world,
                           const struct sim_event *what)
 {
     if (sim_world_disturbing(world, what->node) > 1) {
-        checker_report(c, what->at, "S5: two disruptive operations on %s at the same time",
-                       node_name(c, what->node));
+        checker_violation(c, what->at, "S5: two disruptive operations on %s at the same time",
+                          node_name(c, what->node));
     }
 }
 
@@ -261,6 +270,9 @@ static void on_lock_changed(struct sim_checker *c, const struct sim_world *world
                             const struct sim_event *what)
 {
     (void)world;
+    if (what->code != CAU_LOCK_HELD) {
+        c->held_at = SIM_NEVER;
+    }
     for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
         struct coordinator_book *book = &c->coordinators[i];
         if (book->works && book->mapped && same_guid(book->orchestrator, what->owner)) {
@@ -281,8 +293,14 @@ static void on_coordinator(struct sim_checker *c, const struct sim_world *world,
     c->saw_two |= c->alive > 1;
     const struct scenario_coordinator *who = &c->scenario->coordinators[what->coordinator];
     if (what->kind == SIM_COORDINATOR_STARTED && who->resumes) { /* it has read the journal */
-        c->coordinators[what->coordinator] = c->coordinators[who->predecessor];
-        c->coordinators[what->coordinator].works = true;
+        struct coordinator_book *book = &c->coordinators[what->coordinator];
+        struct window_book windows = book->windows;
+        *book = c->coordinators[who->predecessor];
+        book->windows = windows;
+        book->works = true;
+        book->started_at = what->at;
+        c->run.holder = c->run.holder == who->predecessor ? what->coordinator : c->run.holder;
+        c->held_at = SIM_NEVER;
         for (uint32_t n = 0; n < c->scenario->node_count; n++) {
             *result_of(c, what->coordinator, n) = *result_of(c, who->predecessor, n);
         }
@@ -308,13 +326,36 @@ static void on_node_lost(struct sim_checker *c, const struct sim_world *world,
 {
     on_accident(c, world, what);
     c->nodes[what->node].restarting = c->nodes[what->node].stack_stopped = false;
+    c->nodes[what->node].lost_at = what->at;
+    c->crashes += what->kind != SIM_FENCED;
 }
 
-static void on_heal(struct sim_checker *c, const struct sim_world *world,
-                    const struct sim_event *what)
+static void on_way(struct sim_checker *c, const struct sim_world *world,
+                   const struct sim_event *what)
+{
+    bool of_nodes = what->kind != SIM_COORDINATOR_CUT && what->kind != SIM_COORDINATOR_UNCUT;
+    bool cut = what->kind == SIM_PARTITIONED || what->kind == SIM_ISOLATED ||
+               what->kind == SIM_COORDINATOR_CUT;
+    c->obstacles += cut ? 1u : UINT32_MAX;
+    c->splits += !of_nodes ? 0 : cut ? 1u : UINT32_MAX;
+    c->last_obstacle = what->at;
+    if (of_nodes && cut) {
+        on_accident(c, world, what);
+    } else if (of_nodes) {
+        c->last_heal = what->at;
+    }
+}
+
+static void on_quorum(struct sim_checker *c, const struct sim_world *world,
+                      const struct sim_event *what)
 {
     (void)world;
-    c->last_heal = what->at;
+    if (what->kind == SIM_QUORUM_BACK) {
+        checker_report_outage(c, what->at);
+        c->last_heal = what->at;
+    }
+    c->quorum_lost_at = what->kind == SIM_QUORUM_LOST ? what->at : SIM_NEVER;
+    c->quorum_was_lost = true;
 }
 
 static void on_slowed(struct sim_checker *c, const struct sim_world *world,
@@ -349,11 +390,14 @@ static void (*const checks[SIM_EVENTS])(struct sim_checker *, const struct sim_w
     [SIM_HUNG] = on_node_lost,
     [SIM_FENCED] = on_node_lost,
     [SIM_SWITCHED_OFF] = on_node_lost,
-    [SIM_PARTITIONED] = on_accident,
-    [SIM_ISOLATED] = on_accident,
-    [SIM_HEALED] = on_heal,
-    [SIM_UNISOLATED] = on_heal,
-    [SIM_QUORUM_BACK] = on_heal,
+    [SIM_PARTITIONED] = on_way,
+    [SIM_ISOLATED] = on_way,
+    [SIM_HEALED] = on_way,
+    [SIM_UNISOLATED] = on_way,
+    [SIM_COORDINATOR_CUT] = on_way,
+    [SIM_COORDINATOR_UNCUT] = on_way,
+    [SIM_QUORUM_LOST] = on_quorum,
+    [SIM_QUORUM_BACK] = on_quorum,
     [SIM_SLOWED] = on_slowed,
     [SIM_UNSLOWED] = on_slowed,
     [SIM_WITNESS_LOST] = on_loss,
@@ -368,7 +412,7 @@ void checker_nodes_event(struct sim_checker *c, const struct sim_world *world,
     }
 }
 
-/* A run that goes on under another coordinator keeps its failed nodes, as far as they had been
+/* A run that goes on under another coordinator keeps what it knew, as far as that had been
  * written down: what a coordinator decides while it is cut off, or in its last moment, nobody can
  * know. */
 static void take_run(struct sim_checker *c, uint32_t coordinator, const struct cau_record *record)
@@ -379,17 +423,27 @@ static void take_run(struct sim_checker *c, uint32_t coordinator, const struct c
     book->mapped = true;
     book->run = run;
     book->epoch = record->epoch;
+    c->held_at = c->now;
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) { /* waits begin anew [SPEC 4.7] */
+        result_of(c, coordinator, n)->storage = (struct storage_wait){CAU_NEVER, 0};
+    }
     for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
         const struct coordinator_book *other = &c->coordinators[i];
         if (other == book || !other->mapped || !same_guid(other->run, run)) {
             continue;
         }
+        sim_nsec written = other->written_at - c->under_way;
+        book->stopped_at = other->stopped_at < written ? other->stopped_at : book->stopped_at;
+        book->outage_at = other->outage_at < written ? other->outage_at : book->outage_at;
         for (uint32_t n = 0; n < c->scenario->node_count; n++) {
             const struct result_book *theirs = result_of(c, i, n);
             struct result_book *ours = result_of(c, coordinator, n);
-            bool known = theirs->failed && theirs->failed_at + c->under_way < other->written_at;
+            bool known = theirs->failed && theirs->failed_at < written;
             book->failed_count += known && !ours->failed;
             ours->failed |= known;
+            if (theirs->overdue_at < written && theirs->overdue_at > ours->overdue_at) {
+                ours->overdue_at = theirs->overdue_at;
+            }
         }
     }
 }
@@ -408,12 +462,12 @@ static void take_result(struct sim_checker *c, uint32_t coordinator,
     result->left_suspended = record->left_suspended;
     if (failed && !result->failed) {
         result->failed = true;
-        result->failed_at = checker_now(c);
+        result->failed_at = c->now;
         c->coordinators[coordinator].failed_count++;
     }
     if (!c->of_another && record->attempt > 1 + policy_of(c, coordinator)->max_retries_per_node) {
-        checker_report(c, checker_now(c), "S10: %s had %u attempts", node_name(c, record->node),
-                       record->attempt);
+        checker_violation(c, c->now, "S10: %s had %u attempts", node_name(c, record->node),
+                          record->attempt);
     }
 }
 
@@ -424,7 +478,10 @@ static void take_status(struct sim_checker *c, uint32_t coordinator,
 {
     const cau_msec slack = 60000 + c->under_way / 1000000;
     struct storage_wait *wait = &result_of(c, coordinator, record->node)->storage;
-    if (record->transient) {
+    if (record->transient && record->why == CAU_WHY_REBOOT_TIMEOUT) {
+        result_of(c, coordinator, record->node)->overdue_at = c->now;
+    }
+    if (record->transient || record->why == CAU_WHY_WARN_AFTER) {
         return;
     }
     if (wait->since != CAU_NEVER) {
@@ -434,23 +491,8 @@ static void take_status(struct sim_checker *c, uint32_t coordinator,
     wait->since = waits ? record->at : CAU_NEVER;
     if (!c->of_another && wait->in_all > slack &&
         wait->in_all - slack > policy_of(c, coordinator)->suspend_timeout_ms) {
-        checker_report(c, checker_now(c), "S13: storage held up suspends of %s for %lld s",
-                       node_name(c, record->node), (long long)(wait->in_all / 1000));
-    }
-}
-
-/* Who has booted since its last installation owes no restart, as far as its coordinator sees it. */
-static void check_owed(struct sim_checker *c, uint32_t coordinator, const struct cau_record *record)
-{
-    const struct node_book *book = &c->nodes[record->node];
-    sim_nsec at = checker_now(c);
-    bool blind = c->of_another || record->why == CAU_WHY_LOCK_LOST;
-    bool by_option = policy_of(c, coordinator)->pause == CAU_PAUSE_DRAIN_AND_REBOOT &&
-                     book->restarted_at == 0; /* it asks for one of the run's own */
-    if (!blind && !by_option && record->restart_pending && book->up_at > book->installed_at &&
-        at > book->up_at + c->scenario->join + c->scenario->detection + c->under_way) {
-        checker_report(c, at, "S14: %s has restarted, but its result says that it still has to",
-                       node_name(c, record->node));
+        checker_violation(c, c->now, "S13: storage held up suspends of %s for %lld s",
+                          node_name(c, record->node), (long long)(wait->in_all / 1000));
     }
 }
 
@@ -462,13 +504,11 @@ void checker_nodes_record(struct sim_checker *c, uint32_t coordinator,
         take_run(c, coordinator, record);
     } else if (record->type == CAU_REC_NODE_RESULT) {
         take_result(c, coordinator, record);
-        check_owed(c, coordinator, record);
     } else if (record->type == CAU_REC_NODE_STATUS) {
         take_status(c, coordinator, record);
         /* decided; the record waits for a late resume */
         c->nodes[record->node].has_result |= record->state >= CAU_NODE_EXCLUDED;
     } else if (record->type == CAU_REC_CLUSTER_RESULT) {
         book->cluster_results++;
-        book->why = record->why;
     }
 }

@@ -51,8 +51,8 @@ struct service_checker {
 static void violation(const struct service_checker *c, sim_nsec at, const char *rule, uint32_t node,
                       const char *what, uint32_t service)
 {
-    checker_report(c->parent, at, "%s: %s %s%s", rule, c->scenario->nodes[node].name, what,
-                   service != CAU_NO_NODE ? c->scenario->services[service].name : "");
+    checker_violation(c->parent, at, "%s: %s %s%s", rule, c->scenario->nodes[node].name, what,
+                      service != CAU_NO_NODE ? c->scenario->services[service].name : "");
 }
 
 static const struct cau_options *options_of(const struct service_checker *c, uint32_t coordinator)
@@ -505,7 +505,7 @@ void service_checker_record(struct service_checker *c, uint32_t coordinator,
                             const struct cau_record *record)
 {
     if (record->type == CAU_REC_NODE_RESULT && record->status == CAU_STATUS_SUCCEEDED) {
-        check_success(c, coordinator, record->node, checker_now(c->parent));
+        check_success(c, coordinator, record->node, c->parent->now);
     }
 }
 

@@ -3,20 +3,18 @@
 
 #include "core/cli/calendar.h"
 
-/* The windows from the scenario's start on, as far as a coordinator looks ahead. */
+/* The windows as seen from one moment. */
 struct calendar {
     uint32_t opened;      /* by the time of the record */
     cau_msec latest_end;  /* of those that have opened */
     cau_msec next_length; /* 0: there is none */
 };
 
-static struct calendar calendar_at(const struct scenario *scenario,
-                                   const struct cau_options *options, cau_msec at)
+static struct calendar calendar_at(const struct window_book *book, cau_msec at)
 {
-    struct cau_window windows[CAU_WINDOWS_MAX];
+    const struct cau_window *windows = book->list;
     struct calendar ret = {0};
-    uint32_t count = cau_calendar_windows(options->windows, options->window_count,
-                                          scenario->start_ms, windows, CAU_WINDOWS_MAX);
+    uint32_t count = book->count;
     while (ret.opened < count && windows[ret.opened].opens <= at) {
         ret.latest_end = windows[ret.opened++].closes;
     }
@@ -28,8 +26,8 @@ static struct calendar calendar_at(const struct scenario *scenario,
 
 /* Judged only where the next window is known to fit: the turn has a fixed time, the node is no
  * canary, and it is in service. */
-static bool failed_too_early(const struct window_book *book, const struct scenario *scenario,
-                             const struct cau_options *options, const struct cau_record *record)
+static bool failed_too_early(const struct window_book *book, const struct cau_options *options,
+                             const struct cau_record *record)
 {
     const struct cau_policy *policy = &options->policy;
     if (cau_options_need_estimate(options) || record->left_suspended ||
@@ -37,12 +35,12 @@ static bool failed_too_early(const struct window_book *book, const struct scenar
         (record->suspended_at != CAU_NEVER && book->worked_on < policy->canary)) {
         return false;
     }
-    struct calendar calendar = calendar_at(scenario, options, record->at);
+    struct calendar calendar = calendar_at(book, record->at);
     return calendar.opened <= policy->not_now_windows && options->turn_ms < calendar.next_length;
 }
 
-static const char *check_status(struct window_book *book, const struct scenario *scenario,
-                                const struct cau_options *options, const struct cau_record *record)
+static const char *check_status(struct window_book *book, const struct cau_options *options,
+                                const struct cau_record *record)
 {
     if (record->why == CAU_WHY_GATE_CLOSED || record->why == CAU_WHY_NOT_NOW) {
         book->held_at = record->at;
@@ -56,7 +54,7 @@ static const char *check_status(struct window_book *book, const struct scenario 
     if (record->why != CAU_WHY_WINDOW_CLOSED) {
         return NULL;
     }
-    cau_msec end = calendar_at(scenario, options, record->at).latest_end;
+    cau_msec end = calendar_at(book, record->at).latest_end;
     book->lost += end != book->lost_end;
     book->lost_end = end;
     return book->lost > options->policy.not_now_windows
@@ -71,8 +69,12 @@ const char *window_book_record(struct window_book *book, const struct scenario *
     if (options->window_count == 0) {
         return NULL;
     }
+    if (book->count == 0) {
+        book->count = cau_calendar_windows(options->windows, options->window_count,
+                                           scenario->start_ms, book->list, CAU_WINDOWS_MAX);
+    }
     if (record->type == CAU_REC_NODE_STATUS && !record->transient) {
-        return check_status(book, scenario, options, record);
+        return check_status(book, options, record);
     }
     if (record->type != CAU_REC_NODE_RESULT) {
         return NULL;
@@ -84,7 +86,7 @@ const char *window_book_record(struct window_book *book, const struct scenario *
     }
     bool timed_out = record->status != CAU_STATUS_CANCELED &&
                      (record->why == CAU_WHY_GATE_TIMEOUT || record->why == CAU_WHY_NOT_NOW);
-    return timed_out && failed_too_early(book, scenario, options, record)
+    return timed_out && failed_too_early(book, options, record)
                ? "S20: a node failed for \"not now\" although it could wait for the next window"
                : NULL;
 }

@@ -7,6 +7,8 @@
 
 /* One coordinator's. */
 struct window_book {
+    struct cau_window *list; /* from the scenario's start on; filled at its first record */
+    uint32_t count;
     uint32_t lost;     /* windows in a row that it left for "not now" */
     cau_msec lost_end; /* of the latest of them */
     cau_msec held_at;  /* when "not now" was last reported of a node that still waits, or 0 */

@@ -1,5 +1,7 @@
 #include "tests/swarm/mutants.h"
 
+#include "tests/swarm/cluster.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,47 +17,38 @@ static int init(void *state, const struct cau_plan *plan, const void *settings,
     return cau_init(state, plan, reterr_why);
 }
 
-static int init_one_more(void *state, const struct cau_plan *plan, const void *settings,
-                         const char **reterr_why)
-{
-    (void)settings;
-    struct cau_plan changed = *plan;
-    if (changed.policy.max_failed_nodes + 1 < changed.node_count) {
-        changed.policy.max_failed_nodes++;
+/* init_NAME: the core gets another plan than the scenario's. */
+#define WITH_PLAN(name, change)                                                                    \
+    static int init_##name(void *state, const struct cau_plan *given, const void *settings,        \
+                           const char **reterr_why)                                                \
+    {                                                                                              \
+        struct cau_plan plan = *given;                                                             \
+        struct cau_plan_node nodes[SWARM_NODES_MAX];                                               \
+        (void)settings;                                                                            \
+        plan.nodes = memcpy(nodes, given->nodes, given->node_count * sizeof *nodes);               \
+        change;                                                                                    \
+        return cau_init(state, &plan, reterr_why);                                                 \
     }
-    return cau_init(state, &changed, reterr_why);
-}
 
-static int init_any_lost(void *state, const struct cau_plan *plan, const void *settings,
-                         const char **reterr_why)
-{
-    (void)settings;
-    struct cau_plan changed = *plan;
-    changed.policy.max_lost_nodes = changed.node_count;
-    return cau_init(state, &changed, reterr_why);
-}
-
-static int init_with_waits(void *state, const struct cau_plan *plan, uint32_t windows,
-                           const char **reterr_why)
-{
-    struct cau_plan changed = *plan;
-    changed.policy.not_now_windows = windows;
-    return cau_init(state, &changed, reterr_why);
-}
-
-static int init_no_wait(void *state, const struct cau_plan *plan, const void *settings,
-                        const char **reterr_why)
-{
-    (void)settings;
-    return init_with_waits(state, plan, 0, reterr_why);
-}
-
-static int init_one_more_wait(void *state, const struct cau_plan *plan, const void *settings,
-                              const char **reterr_why)
-{
-    (void)settings;
-    return init_with_waits(state, plan, plan->policy.not_now_windows + 1, reterr_why);
-}
+WITH_PLAN(one_more,
+          plan.policy.max_failed_nodes += plan.policy.max_failed_nodes + 1 < plan.node_count)
+WITH_PLAN(any_lost, plan.policy.max_lost_nodes = plan.node_count)
+WITH_PLAN(no_wait, plan.policy.not_now_windows = 0)
+WITH_PLAN(one_more_wait, plan.policy.not_now_windows++)
+WITH_PLAN(no_stop_after, plan.policy.stop_after_ms = CAU_NEVER)
+WITH_PLAN(no_turn_time, nodes[plan.node_count - 1].turn_ms = 0)
+WITH_PLAN(late_close, plan.windows[0].closes += plan.window_count == 1 ? 3600000 : 0)
+WITH_PLAN(no_begin_until, plan.policy.begin_until_ms = CAU_NEVER)
+WITH_PLAN(no_gates, plan.policy.gates = false)
+WITH_PLAN(no_pre_script, plan.policy.pre_script = false)
+WITH_PLAN(no_post_script, plan.policy.post_script = false)
+WITH_PLAN(short_soak, plan.policy.soak_ms /= 2)
+WITH_PLAN(long_soak, plan.policy.soak_ms *= 2)
+WITH_PLAN(no_canary, plan.policy.canary = 0)
+WITH_PLAN(short_canary_soak, plan.policy.canary_soak_ms /= 4)
+WITH_PLAN(excludes_nobody, nodes[0].excluded = false)
+WITH_PLAN(always_live, plan.plugins[0].live = plan.plugins[1].live = true)
+WITH_PLAN(one_plugin, plan.plugin_count = 1)
 
 static void step(void *state, const struct cau_event *event, struct cau_actions *ret)
 {
@@ -171,6 +164,49 @@ static void step_unguarded_stop(void *state, const struct cau_event *event, stru
     change_mode(ret, CAU_ACT_INSTALL, CAU_INSTALL_PLAIN, CAU_INSTALL_STACK_STOPPED);
 }
 
+static void step_no_gate_after(void *state, const struct cau_event *event, struct cau_actions *ret)
+{
+    cau_step(state, event, ret);
+    change_mode(ret, CAU_ACT_GATE, 1, 0);
+}
+
+/* step_NAME: each action `a` of a kind is changed after the core has made it. */
+#define WITH_ACTIONS(name, of_kind, change)                                                        \
+    static void step_##name(void *state, const struct cau_event *event, struct cau_actions *ret)   \
+    {                                                                                              \
+        cau_step(state, event, ret);                                                               \
+        for (struct cau_action *a = ret->list; a < ret->list + ret->count; a++) {                  \
+            if (of_kind) {                                                                         \
+                change;                                                                            \
+            }                                                                                      \
+        }                                                                                          \
+    }
+#define RESULT(of)  (a->kind == CAU_ACT_RECORD && a->record.type == CAU_REC_##of##_RESULT)
+#define BECAUSE(of) (RESULT(NODE) && a->record.why == CAU_WHY_##of)
+
+static bool has_taken_over(const void *state)
+{
+    struct cau_status_run run;
+    cau_status_of_run(state, &run);
+    return (run.notes & CAU_NOTE_TAKEN_OVER) != 0;
+}
+
+WITH_ACTIONS(hides_restart, BECAUSE(RESTART_PENDING), a->record.status = CAU_STATUS_SUCCEEDED)
+WITH_ACTIONS(hides_resume, BECAUSE(RESUME_FAILED), a->record.status = CAU_STATUS_SUCCEEDED)
+WITH_ACTIONS(hides_loss, BECAUSE(FENCED), a->record.status = CAU_STATUS_SUCCEEDED)
+WITH_ACTIONS(always_owes, RESULT(NODE), a->record.restart_pending = true)
+WITH_ACTIONS(never_owes, RESULT(NODE), a->record.restart_pending = false)
+WITH_ACTIONS(always_left, RESULT(NODE), a->record.left_suspended = true)
+WITH_ACTIONS(successor_never_left, RESULT(NODE) && has_taken_over(state),
+             a->record.left_suspended = false)
+WITH_ACTIONS(never_resumes, a->kind == CAU_ACT_RESUME, a->kind = CAU_ACT_LOCK_READ)
+WITH_ACTIONS(all_canceled, RESULT(NODE), a->record.status = CAU_STATUS_CANCELED)
+WITH_ACTIONS(run_succeeds, RESULT(CLUSTER), a->record.status = CAU_STATUS_SUCCEEDED)
+WITH_ACTIONS(no_notes, RESULT(CLUSTER), a->record.notes = 0)
+WITH_ACTIONS(notes_quorum, RESULT(CLUSTER), a->record.notes |= CAU_NOTE_QUORUM_LOST)
+WITH_ACTIONS(keeps_lock, a->kind == CAU_ACT_LOCK_WRITE && a->lock_want.phase == CAU_LOCK_FREE,
+             a->lock_want = a->lock_expect)
+
 static cau_msec deadline(const void *state)
 {
     return cau_deadline(state);
@@ -209,6 +245,38 @@ const struct mutant mutants[] = {
     {"waits for no window", "S20: a node failed", init_no_wait, step, false},
     {"waits for one more window", "S20: the run waits", init_one_more_wait, step, false},
     {"unguarded stop of the stack", "S2: stack stop", init, step_unguarded_stop, false},
+    {"ignores stop_after", "S6", init_no_stop_after, step, false},
+    {"ignores turn_time", "S21: the turn", init_no_turn_time, step, false},
+    {"closes a window late", "begins outside the windows", init_late_close, step, false},
+    {"ignores begin_until", "S22", init_no_begin_until, step, false},
+    {"asks no gate", "the gates have not opened", init_no_gates, step, false},
+    {"runs no pre script", "pre script has not agreed", init_no_pre_script, step, false},
+    {"asks no gate afterwards", "without its gates", init, step_no_gate_after, false},
+    {"runs no post script", "without its post script", init_no_post_script, step, false},
+    {"soaks half as long", "without its soak", init_short_soak, step, false},
+    {"has no canary", "begins before the canary", init_no_canary, step, false},
+    {"watches the canary briefly", "before canary_soak", init_short_canary_soak, step, false},
+    {"updates an excluded node", "the options rule it out", init_excludes_nobody, step, false},
+    {"installs before the drain", "S26: Install", init_always_live, step, false},
+    {"forgets a plug-in", "lacks the update", init_one_plugin, step, false},
+    {"succeeds without the restart", "succeeded but needs a restart", init, step_hides_restart,
+     false},
+    {"succeeds without the resume", "succeeded but is still suspended", init, step_hides_resume,
+     false},
+    {"succeeds with a dead node", "was lost in its turn", init, step_hides_loss, false},
+    {"always owes a restart", "S14", init, step_always_owes, false},
+    {"never owes a restart", "S28", init, step_never_owes, false},
+    {"reports all as suspended", "is in service, but", init, step_always_left, false},
+    {"never resumes", "could be resumed", init, step_never_resumes, false},
+    {"does not note suspended nodes", "has no such note", init, step_no_notes, false},
+    {"a successor hides suspended nodes", "L2", init, step_successor_never_left, false},
+    {"cancels every node", "is Canceled although", init, step_all_canceled, false},
+    {"every run succeeds", "S30: the run", init, step_run_succeeds, false},
+    {"does not note lost quorum", "S31: quorum was lost", init, step_no_notes, false},
+    {"always notes lost quorum", "S31: quorum was never", init, step_notes_quorum, false},
+    {"soaks twice as long", "L5", init_long_soak, step, false},
+    {"keeps the lock", "L6: the run has ended", init, step_keeps_lock, false},
+    {"keeps the lock without a note", "L6: the lock", init, step_keeps_lock, false},
 };
 const size_t mutant_count = sizeof mutants / sizeof mutants[0];
 

@@ -1,216 +1,132 @@
-/* The swarm: 500 random seeds of a faulty 8-node cluster per engine, the truth held to every
- * invariant; and mutants that must be caught. Each run is a process: an abort is one failed
- * run, not the end of the swarm.
+/* The swarm: random clusters, policies and faults, with each run held to every invariant.
  *
- *     test_swarm                     all of it; with CAUCUS_LONG=1 20,000 seeds per engine
- *     test_swarm SEED [ENGINE]       one seed: prints its scenario, then what was found
- *     test_swarm mutants             only those
- *     test_swarm FIRST..LAST         these seeds on the heap engine, in one process: the quickest
+ *     swarm.swarm                    the everyday clusters; with CAUCUS_LONG=1 10,000 clusters with
+ *                                    202 runs each, and 300 more by the commit's hash
+ *     swarm.swarm FIRST..LAST [RUNS] these clusters, with RUNS runs each (202)
+ *     swarm.swarm CLUSTER.RUN        prints that seed as a scenario file, made as small as its
+ *                                    violation allows, and the violation on standard error
  */
-#include "sim/run/checker.h"
-#include "sim/run/run.h"
-#include "tests/swarm/mutants.h"
-#include "tests/swarm/weather.h"
+#include "tests/swarm/shrink.h"
+#include "tests/swarm/swarm.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define SEEDS_MAX    20000u
-#define TWO_AT_LEAST 100u
-#define KINDS        SCENARIO_FAULT_KINDS
+#define LONG_RUNS 202u
 
-static uint32_t seeds = 500;
-
-struct finding {
-    uint32_t violations, faults[KINDS];
-    bool done, saw_two;
-    uint8_t status;
-    char first[256];
-};
-
-static void run_one(uint64_t seed, const char *engine, const struct cau_decider_ops *decider,
-                    struct finding *ret)
+static bool print_finding(void *ctx, uint64_t cluster, uint32_t run, const char *finding)
 {
-    char *why = NULL, *text = weather_scenario(seed);
-    struct scenario *scenario = scenario_read(text, strlen(text), NULL, &why);
-    if (scenario == NULL) {
-        snprintf(ret->first, sizeof ret->first, "the scenario: %s", why);
-        return;
-    }
-    struct sim_checker *checker = sim_checker_new(scenario);
-    struct sim_run_options options = {.scenario = scenario,
-                                      .seed = seed,
-                                      .engine = engine,
-                                      .decider = decider,
-                                      .watch = sim_checker_watch(checker),
-                                      .quiet = decider != NULL};
-    struct sim_outcome outcome;
-    if (sim_run(&options, &outcome, &why) != 0) {
-        snprintf(ret->first, sizeof ret->first, "the run: %s", why);
-        return;
-    }
-    sim_checker_end(checker, &outcome);
-    ret->violations = sim_checker_violations(checker);
-    ret->saw_two = sim_checker_saw_two(checker);
-    memcpy(ret->first, sim_checker_first(checker), sizeof ret->first);
-    for (uint32_t i = 0; i < outcome.fault_count; i++) {
-        ret->faults[scenario->faults[i].kind] += outcome.faults[i];
-    }
-    ret->done = true;
-    sim_outcome_done(&outcome);
-    sim_checker_free(checker);
-    scenario_free(scenario);
-    free(text);
+    (void)ctx;
+    printf("seed %" PRIu64 ".%u: %s\n", cluster, run, finding);
+    return true;
 }
 
-static void run_apart(uint64_t seed, const char *engine, const struct cau_decider_ops *decider,
-                      struct finding *ret)
+static uint64_t series(const char *engine, uint64_t first, uint64_t clusters, uint32_t runs)
 {
-    memset(ret, 0, sizeof *ret);
-    fflush(NULL);
-    pid_t child = fork();
-    if (child == 0) {
-        run_one(seed, engine, decider, ret);
-        _exit(0);
-    }
+    const struct swarm swarm = {.first = first,
+                                .clusters = clusters,
+                                .runs = runs,
+                                .engine = engine,
+                                .found = print_finding};
+    struct swarm_result result;
+    swarm_run(&swarm, &result);
+    printf("%s: clusters %" PRIu64 "..%" PRIu64 ", %" PRIu64 " runs, %" PRIu64 " broken\n", engine,
+           first, first + clusters - 1, result.runs, result.broken);
+    return result.broken;
+}
+
+/* The first digits of the commit's hash; false if Git does not give them. */
+static bool read_commit(char *ret, int size)
+{
+    FILE *out = tmpfile();
     int status = -1;
-    if (child < 0 || waitpid(child, &status, 0) != child || status != 0 || !ret->done) {
-        ret->violations++;
-        ret->done = false;
-        if (ret->first[0] == '\0') {
-            snprintf(ret->first, sizeof ret->first, "the process ended with %d", status);
-        }
+    fflush(NULL);
+    pid_t child = out != NULL ? fork() : -1;
+    if (child == 0) {
+        dup2(fileno(out), STDOUT_FILENO);
+        execlp("git", "git", "rev-parse", "HEAD", (char *)NULL);
+        _exit(127);
     }
+    bool read = child > 0 && waitpid(child, &status, 0) == child && status == 0 &&
+                fseek(out, 0, SEEK_SET) == 0 && fgets(ret, size, out) != NULL;
+    if (out != NULL) {
+        fclose(out);
+    }
+    return read;
 }
 
-/* Two processes share the seeds: even and odd. */
-static uint32_t swarm(const char *engine, struct finding *findings)
+/* So that each change meets other clusters. */
+static uint64_t series_of_commit(uint64_t clusters, uint32_t runs)
 {
-    fflush(NULL);
-    pid_t helper = fork();
-    for (uint32_t i = helper == 0; i < seeds; i += 2) {
-        run_apart(i, engine, NULL, &findings[i]);
+    char hash[11];
+    if (!read_commit(hash, sizeof hash)) {
+        puts("not in a Git repository: no seeds by the commit's hash");
+        return 0;
     }
-    if (helper == 0) {
-        _exit(0);
-    }
-    waitpid(helper, NULL, 0);
-    uint32_t broken = 0, two = 0, faults[KINDS] = {0};
-    for (uint32_t i = 0; i < seeds; i++) {
-        two += findings[i].saw_two;
-        for (uint32_t k = 0; k < KINDS; k++) {
-            faults[k] += findings[i].faults[k];
-        }
-        if (findings[i].violations > 0) {
-            broken++;
-            printf("seed %u, %s: %s\n", i, engine, findings[i].first);
-        }
-    }
-    printf("%s: %u seeds, %u broken, %u with two coordinators alive at once; faults that happened:",
-           engine, seeds, broken, two);
-    for (uint32_t k = 0; k < KINDS; k++) {
-        printf(" %u", faults[k]);
-    }
-    putchar('\n');
-    const uint32_t promised[] = {FAULT_CRASH,
-                                 FAULT_HANG,
-                                 FAULT_SLOW_BOOT,
-                                 FAULT_STARTUP_FAIL,
-                                 FAULT_NO_RETURN,
-                                 FAULT_PARTITION,
-                                 FAULT_ISOLATE,
-                                 FAULT_WITNESS_LOST,
-                                 FAULT_COORDINATOR_DEATH,
-                                 FAULT_COORDINATOR_CUT,
-                                 FAULT_POWER_OFF,
-                                 FAULT_SLOW_LINK,
-                                 FAULT_DISK_FULL,
-                                 FAULT_REPOSITORY_BROKEN};
-    for (size_t k = 0; k < sizeof promised / sizeof promised[0]; k++) {
-        if (faults[promised[k]] == 0) {
-            printf("%s: a promised kind of fault (%u) never happened\n", engine, promised[k]);
-            broken++;
-        }
-    }
-    if (two < TWO_AT_LEAST) {
-        printf("%s: fewer than %u runs with two coordinators alive\n", engine, TWO_AT_LEAST);
-        broken++;
-    }
+    printf("commit %s\n", hash);
+    return series("heap", strtoull(hash, NULL, 16), clusters, runs);
+}
+
+static int print_seed(uint64_t cluster, uint32_t run)
+{
+    char finding[SWARM_FINDING_MAX], *text = swarm_scenario(cluster, run, NULL);
+    char *small = swarm_shrink(text, NULL);
+    bool broken = swarm_try(small, NULL, finding);
+    puts(small);
+    fprintf(stderr, "%s\n", broken ? finding : "no violation");
+    free(small);
+    free(text);
     return broken;
 }
 
-/* A mutant is caught when some seed breaks the invariant that its defect endangers. */
-static uint32_t hunt(const struct mutant *mutant, struct finding *finding)
+/* Digits up to `stop`; moves *text behind that. */
+static bool read_number(const char **text, const char *stop, uint64_t *ret)
 {
-    const struct cau_decider_ops decider = mutant_decider(mutant);
-    const char *invariant = mutant->finding;
-    for (uint32_t i = 0; i < SEEDS_MAX; i++) {
-        run_apart(i, "heap", &decider, finding);
-        if (finding->done && finding->violations > 0 && strstr(finding->first, invariant) != NULL) {
-            printf("mutant \"%s\" is caught by seed %u: %s\n", mutant->name, i, finding->first);
-            return 0;
-        }
+    size_t digits = strspn(*text, "0123456789");
+    const char *rest = *text + digits;
+    if (digits == 0 || digits > 18 ||
+        (*stop == '\0' ? *rest != '\0' : strncmp(rest, stop, strlen(stop)) != 0)) {
+        return false;
     }
-    printf("mutant \"%s\" was not caught (%s)\n", mutant->name, invariant);
-    return 1;
+    *ret = strtoull(*text, NULL, 10);
+    *text = rest + strlen(stop);
+    return true;
 }
 
-static uint32_t hunt_all(struct finding *finding)
+static int run_arguments(int argc, char **argv)
 {
-    uint32_t missed = 0;
-    for (size_t i = 0; i < mutant_count; i++) {
-        missed += hunt(&mutants[i], finding);
+    const char *range = argv[1], *seed = argv[1], *count = argv[2];
+    uint64_t first, last, runs = LONG_RUNS;
+    if (argc <= 3 && read_number(&range, "..", &first) && read_number(&range, "", &last) &&
+        (argc == 2 || read_number(&count, "", &runs)) && first <= last && runs > 0 &&
+        runs < INT32_MAX) {
+        return series("heap", first, last - first + 1, (uint32_t)runs) > 0;
     }
-    return missed;
-}
-
-static int run_range(uint64_t first, uint64_t last)
-{
-    uint64_t broken = 0;
-    for (uint64_t seed = first; seed <= last; seed++) {
-        struct finding finding = {0};
-        run_one(seed, "heap", &cau_decider_core, &finding);
-        if (finding.violations > 0 || !finding.done) {
-            printf("seed %llu: %s\n", (unsigned long long)seed, finding.first);
-            fflush(stdout);
-            broken++;
-        }
+    if (argc == 2 && read_number(&seed, ".", &first) && read_number(&seed, "", &runs) &&
+        runs < INT32_MAX) {
+        return print_seed(first, (uint32_t)runs);
     }
-    printf("%llu broken\n", (unsigned long long)broken);
-    return broken > 0;
+    fprintf(stderr, "usage: %s [FIRST..LAST [RUNS] | CLUSTER.RUN]\n", argv[0]);
+    return 64;
 }
 
 int main(int argc, char **argv)
 {
-    struct finding *findings = mmap(NULL, SEEDS_MAX * sizeof *findings, PROT_READ | PROT_WRITE,
-                                    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    if (findings == MAP_FAILED) {
-        return 2;
-    }
-    if (getenv("CAUCUS_LONG") != NULL) {
-        seeds = SEEDS_MAX;
-    }
-    if (argc > 1 && strcmp(argv[1], "mutants") == 0) {
-        return hunt_all(findings) > 0;
-    }
-    if (argc > 1 && strstr(argv[1], "..") != NULL) {
-        return run_range(strtoull(argv[1], NULL, 10),
-                         strtoull(strstr(argv[1], "..") + 2, NULL, 10));
-    }
     if (argc > 1) {
-        uint64_t seed = strtoull(argv[1], NULL, 10);
-        puts(weather_scenario(seed));
-        run_one(seed, argc > 2 ? argv[2] : "heap", NULL, findings);
-        printf("%u violations. %s\n", findings->violations, findings->first);
-        return findings->violations > 0;
+        return run_arguments(argc, argv);
     }
-    uint32_t broken = swarm("heap", findings);
+    bool is_long = getenv("CAUCUS_LONG") != NULL;
+    uint64_t broken = is_long ? series("heap", 0, 10000, LONG_RUNS) : series("heap", 0, 300, 16);
+    broken += is_long ? series_of_commit(300, LONG_RUNS) : 0;
 #if CAUCUS_WITH_SIMGRID
-    broken += swarm("simgrid", findings);
+    broken += series("simgrid", 0, is_long ? 2000 : 40, 7);
 #endif
-    return broken + hunt_all(findings) > 0;
+    if (broken > 0) {
+        printf("`%s CLUSTER.RUN > FILE` writes a seed as a scenario\n", argv[0]);
+    }
+    return broken > 0;
 }

@@ -1,0 +1,377 @@
+/* The invariants about when a node may be worked on: S6, S21 to S26 and L5. They follow the run
+ * that has the lock, across all its coordinators. */
+#include "core/shell/words.h"
+#include "sim/run/checker_books.h"
+
+#include <string.h>
+
+#define MS       INT64_C(1000000)
+/* A node that is gone is given two minutes, and a few more messages follow. */
+#define GRACE_MS 150000
+
+/* ---- S21 and S22: windows and begin_until ---- */
+
+/* Was more than `length` of a window left at that time? */
+static bool fits_window(const struct sim_checker *c, uint32_t coordinator, cau_msec at,
+                        cau_msec length)
+{
+    const struct window_book *book = &c->coordinators[coordinator].windows;
+    for (uint32_t i = 0; i < book->count && book->list[i].opens <= at; i++) {
+        if (at + length < book->list[i].closes) {
+            return true;
+        }
+    }
+    return book->count == 0;
+}
+
+static void check_time(struct sim_checker *c, const struct sim_event *what, cau_msec sent)
+{
+    const struct cau_options *options = &c->scenario->coordinators[what->coordinator].options;
+    const struct turn_book *turn = &c->turns[what->node];
+    const char *name = node_name(c, what->node);
+    if (turn->began == CAU_NEVER) {
+        return; /* its predecessor's order may have had its effect */
+    }
+    if (!fits_window(c, what->coordinator, turn->began, options->turn_ms)) {
+        checker_violation(c, what->at, "S21: the turn of %s began without room in a window", name);
+    }
+    if (turn->in_doubt ||
+        (what->code == CAU_ACT_SUSPEND && checker_calm_since(c) > turn->seen_at)) {
+        return; /* an earlier suspend may have reached it */
+    }
+    if (!fits_window(c, what->coordinator, sent, 0)) {
+        checker_violation(c, what->at, "S21: work on %s begins outside the windows", name);
+    }
+    if (sent >= cau_msec_add(c->run.began, options->policy.begin_until_ms)) {
+        checker_violation(c, what->at, "S22: work on %s begins after begin_until", name);
+    }
+}
+
+/* ---- S23 and S24: gates and scripts ---- */
+
+static bool said_yes(const struct sim_world *world, uint32_t node, enum sim_question question,
+                     sim_nsec since)
+{
+    struct sim_answer answer = sim_world_answer(world, node, question);
+    return answer.at > 0 && answer.at >= since && answer.code == CAU_RC_OK;
+}
+
+static void check_consent(struct sim_checker *c, const struct sim_world *world,
+                          const struct sim_event *what)
+{
+    const struct cau_policy *policy = policy_of(c, what->coordinator);
+    const struct turn_book *turn = &c->turns[what->node];
+    sim_nsec since = turn->worked ? turn->worked_at : c->run.began_at;
+    if (policy->gates && !said_yes(world, what->node, SIM_GATE_BEFORE, since)) {
+        checker_violation(c, what->at, "S23: work on %s begins although the gates have not opened",
+                          node_name(c, what->node));
+    }
+    if (policy->pre_script && !said_yes(world, what->node, SIM_PRE_SCRIPT, since)) {
+        checker_violation(c, what->at,
+                          "S23: work on %s begins although its pre script has not agreed",
+                          node_name(c, what->node));
+    }
+}
+
+/* A run that stops judges a node by what was done, so this counts only if the run goes on. */
+static void check_none_skipped(struct sim_checker *c, sim_nsec at)
+{
+    if (c->run.skipped != NULL) {
+        checker_violation(c, at, "S24: the run goes on although %s has succeeded without its %s",
+                          node_name(c, c->run.skipped_node), c->run.skipped);
+        c->run.skipped = NULL;
+    }
+}
+
+void checker_turns_succeeded(struct sim_checker *c, const struct sim_world *world, uint32_t node)
+{
+    const struct turn_book *turn = &c->turns[node];
+    const struct cau_policy *policy = policy_of(c, turn->claim.coordinator);
+    const char *skipped = NULL;
+    if (!turn->worked) {
+        return;
+    }
+    if (policy->gates && !said_yes(world, node, SIM_GATE_AFTER, turn->worked_at)) {
+        skipped = "gates";
+    } else if (policy->post_script && turn->post_script_at < turn->worked_at) {
+        skipped = "post script";
+    } else if (turn->resumed_at >= turn->worked_at &&
+               (turn->claim.at - turn->resumed_at) / MS + 1 < policy->soak_ms) {
+        skipped = "soak";
+    }
+    if (skipped != NULL) {
+        c->run.skipped = skipped;
+        c->run.skipped_node = node;
+    }
+}
+
+/* ---- S25: canaries ---- */
+
+/* A node is about to be worked on for the first time. */
+static void check_canaries(struct sim_checker *c, const struct sim_event *what)
+{
+    const struct cau_policy *policy = policy_of(c, what->coordinator);
+    const char *name = node_name(c, what->node);
+    sim_nsec back_at = LONG_AGO;
+    c->turns[what->node].canary = c->run.worked < policy->canary;
+    if (policy->canary == 0 || c->run.worked < policy->canary || c->run.canaries_passed) {
+        return;
+    }
+    c->run.canaries_passed = true;
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        const struct turn_book *turn = &c->turns[n];
+        /* A result that is made in a journal's replay is not seen here. */
+        bool unseen = turn->state == CAU_NODE_STATES && turn->claim.status == CAU_STATUS_NONE;
+        if (turn->canary && !turn->succeeded && !unseen) {
+            checker_violation(c, what->at,
+                              "S25: work on %s begins before the canary %s has succeeded", name,
+                              node_name(c, n));
+        }
+        back_at = turn->canary && turn->worked_at > back_at ? turn->worked_at : back_at;
+    }
+    if ((what->sent_at - back_at) / MS + 1 < policy->canary_soak_ms) {
+        checker_violation(c, what->at, "S25: work on %s begins before canary_soak is over", name);
+    }
+}
+
+/* ---- S6 and S26: what the run may do at all ---- */
+
+static bool is_named(char *const *names, uint32_t count, const char *name)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        if (strcmp(names[i], name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool checker_uses_plugin(const struct sim_checker *c, uint32_t coordinator, uint32_t plugin)
+{
+    const struct cau_options *options = &c->scenario->coordinators[coordinator].options;
+    return options->plugin_name_count == 0 ||
+           is_named(options->plugin_names, options->plugin_name_count,
+                    c->scenario->plugins[plugin].name);
+}
+
+bool checker_is_excluded(const struct sim_checker *c, uint32_t coordinator, uint32_t node)
+{
+    const struct cau_options *options = &c->scenario->coordinators[coordinator].options;
+    return c->scenario->nodes[node].updating_suspended ||
+           is_named(options->exclude, options->exclude_count, node_name(c, node)) ||
+           (options->only_node_count > 0 &&
+            !is_named(options->only_nodes, options->only_node_count, node_name(c, node)));
+}
+
+static bool installs_live(const struct sim_checker *c, uint32_t coordinator)
+{
+    const struct cau_policy *policy = policy_of(c, coordinator);
+    for (uint32_t i = 0; !policy->drain_only_for_restart && i < c->scenario->plugin_count; i++) {
+        if (!c->scenario->plugins[i].live && checker_uses_plugin(c, coordinator, i)) {
+            return false;
+        }
+    }
+    return policy->pause == CAU_PAUSE_AUTO;
+}
+
+static void check_allowed(struct sim_checker *c, const struct sim_world *world,
+                          const struct sim_event *what, cau_msec sent)
+{
+    const struct cau_options *options = &c->scenario->coordinators[what->coordinator].options;
+    const char *name = node_name(c, what->node);
+    if (what->sent_at > c->coordinators[what->coordinator].stopped_at ||
+        sent > cau_msec_add(c->run.began, options->policy.stop_after_ms)) {
+        checker_violation(c, what->at, "S6: %s on %s after a stop",
+                          cau_word(&cau_words_action, what->code), name);
+    }
+    if (!c->turns[what->node].worked && (options->what_if || options->force_recovery ||
+                                         checker_is_excluded(c, what->coordinator, what->node))) {
+        checker_violation(c, what->at, "S26: %s is worked on although the options rule it out",
+                          name);
+    }
+    if (what->code == CAU_ACT_INSTALL && !c->nodes[what->node].suspended &&
+        !installs_live(c, what->coordinator)) {
+        struct sim_node_truth truth;
+        sim_world_node(world, what->node, &truth);
+        if (truth.standby == CAU_STANDBY_NO) {
+            checker_violation(c, what->at, "S26: Install on %s, which is still in service", name);
+        }
+    }
+}
+
+static void on_work(struct sim_checker *c, const struct sim_world *world,
+                    const struct sim_event *what)
+{
+    struct turn_book *turn = &c->turns[what->node];
+    cau_msec sent = sim_world_clock(world, what->coordinator, what->sent_at);
+    check_allowed(c, world, what, sent);
+    if (!turn->touched && !c->nodes[what->node].suspended) {
+        check_time(c, what, sent);
+        check_consent(c, world, what);
+    }
+    if (!turn->worked) {
+        struct sim_node_truth truth;
+        sim_world_node(world, what->node, &truth);
+        turn->unheard = truth.restart_needed;
+        check_none_skipped(c, what->at);
+        check_canaries(c, what);
+        c->run.worked++;
+    }
+    turn->touched = turn->worked = true;
+    turn->worked_at = what->at;
+}
+
+void checker_turns_event(struct sim_checker *c, const struct sim_world *world,
+                         const struct sim_event *what)
+{
+    if (what->node == CAU_NO_NODE ||
+        !same_guid(c->coordinators[what->coordinator].run, c->run.id)) {
+        return;
+    }
+    if (what->code == CAU_ACT_SUSPEND || what->code == CAU_ACT_INSTALL ||
+        what->code == CAU_ACT_RESTART) {
+        on_work(c, world, what);
+    } else if (what->code == CAU_ACT_RESUME) {
+        c->turns[what->node].resumed_at = what->at;
+    } else if (what->code == CAU_ACT_POST_SCRIPT) {
+        c->turns[what->node].post_script_at = what->at;
+    }
+}
+
+/* ---- L5: bounded waits ---- */
+
+/* How long a node may stay in a state. Waiting, Suspending and Resuming depend on other nodes, and
+ * have only the bound of L1. */
+static cau_msec state_limit(const struct sim_checker *c, const struct cau_policy *p, uint8_t state)
+{
+    const struct cau_options *options = &c->scenario->coordinators[c->run.holder].options;
+    cau_msec plugins =
+        options->plugin_name_count > 0 ? options->plugin_name_count : c->scenario->plugin_count;
+    cau_msec patience = cau_msec_max(p->quorum_wait_ms, p->reboot_timeout_ms);
+    switch (state) {
+    case CAU_NODE_SCANNING:
+        return plugins * p->scan_limit_ms;
+    case CAU_NODE_RESCANNING:
+        return plugins * p->scan_limit_ms + p->install_limit_ms;
+    case CAU_NODE_STAGING:
+        return plugins * p->stage_limit_ms;
+    case CAU_NODE_PRE_GATE:
+    case CAU_NODE_PRE_SCRIPT:
+    case CAU_NODE_POST_SCRIPT:
+        return p->script_limit_ms;
+    case CAU_NODE_WAITING_FOR_STORAGE:
+        return p->storage_repair_timeout_ms;
+    case CAU_NODE_INSTALLING:
+        return patience == CAU_NEVER ? CAU_NEVER : plugins * (patience + p->install_limit_ms);
+    case CAU_NODE_RESTARTING:
+        return cau_msec_add(patience, p->reboot_timeout_ms);
+    case CAU_NODE_VERIFYING:
+        return p->reboot_timeout_ms;
+    case CAU_NODE_SOAKING:
+        return p->soak_ms;
+    case CAU_NODE_POST_GATE:
+        return cau_msec_add(p->canary_soak_ms + 2 * p->script_limit_ms, p->not_now_limit_ms);
+    default:
+        return CAU_NEVER;
+    }
+}
+
+static void leave_state(struct sim_checker *c, uint32_t node, uint8_t next)
+{
+    struct turn_book *turn = &c->turns[node];
+    sim_nsec calm = checker_calm_since(c), since = turn->since > calm ? turn->since : calm;
+    if (since < c->now - GRACE_MS * MS &&
+        turn->since >= c->coordinators[c->run.holder].started_at &&
+        (c->now - since) / MS - GRACE_MS >
+            state_limit(c, policy_of(c, c->run.holder), turn->state)) {
+        checker_violation(c, c->now, "L5: %s was in the state %s for %lld s", node_name(c, node),
+                          cau_word(&cau_words_node_state, turn->state),
+                          (long long)((c->now - turn->since) / MS / 1000));
+    }
+    turn->state = next;
+    turn->since = c->now;
+}
+
+/* ---- the books ---- */
+
+static void on_status(struct sim_checker *c, const struct cau_record *record)
+{
+    struct turn_book *turn = &c->turns[record->node];
+    bool left_waiting = turn->state == CAU_NODE_WAITING;
+    turn->unheard |= record->transient && record->why == CAU_WHY_INSTALL_FAILED;
+    if (record->state == turn->state || record->transient) {
+        turn->in_doubt |= record->transient && record->why == CAU_WHY_SUSPEND_FAILED;
+        return;
+    }
+    leave_state(c, record->node, record->state);
+    if (record->state == CAU_NODE_WAITING) {
+        turn->touched = turn->in_doubt = false;
+    } else if (left_waiting) {
+        turn->began = record->at;
+    }
+    if (left_waiting || record->state == CAU_NODE_RESCANNING) {
+        turn->seen_at = c->now;
+    }
+}
+
+/* Does a result with this reason show that the run is stopping? */
+static bool is_stop(uint8_t why)
+{
+    switch (why) {
+    case CAU_WHY_STOP_REQUESTED:
+    case CAU_WHY_STOP_AFTER:
+    case CAU_WHY_MAX_FAILED_NODES_EXCEEDED:
+    case CAU_WHY_MAX_LOST_NODES_EXCEEDED:
+    case CAU_WHY_KERNEL_FAILED:
+    case CAU_WHY_GATE_STOPPED:
+    case CAU_WHY_CANARY_FAILED:
+    case CAU_WHY_DRAIN_LOST_SERVICE:
+    case CAU_WHY_DRAIN_FENCED:
+    case CAU_WHY_SERVICE_NOT_RECOVERED:
+        return true;
+    default:
+        return false;
+    }
+}
+
+void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
+                         const struct cau_record *record)
+{
+    bool is_new = !same_guid(record->run, c->run.id);
+    if (is_new) {
+        c->run = (struct run_book){.id = record->run, .began = record->at, .began_at = c->now};
+        c->claim_count = 0;
+    }
+    c->run.holder = coordinator;
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        struct turn_book *turn = &c->turns[n];
+        if (is_new) {
+            *turn = (struct turn_book){.resumed_at = LONG_AGO, .post_script_at = LONG_AGO};
+        }
+        turn->state = CAU_NODE_STATES; /* not known until this coordinator reports it */
+        turn->began = CAU_NEVER;
+        turn->unheard |= turn->worked;
+        turn->seen_at = turn->since = c->now;
+    }
+}
+
+void checker_turns_record(struct sim_checker *c, const struct cau_record *record)
+{
+    struct coordinator_book *book = &c->coordinators[c->run.holder];
+    if (record->type == CAU_REC_NODE_STATUS && record->node != CAU_NO_NODE) {
+        on_status(c, record);
+    } else if (record->type == CAU_REC_NODE_RESULT) {
+        leave_state(c, record->node, CAU_NODE_STATES);
+        if (is_stop(record->why) && book->stopped_at == SIM_NEVER) {
+            book->stopped_at = c->now + MS;
+        }
+    }
+}
+
+void checker_turns_end(struct sim_checker *c, const struct sim_outcome *outcome)
+{
+    const struct sim_outcome_coordinator *last = &outcome->coordinators[c->run.holder];
+    if (last->ended && last->status.status == CAU_STATUS_SUCCEEDED) {
+        check_none_skipped(c, outcome->end);
+    }
+}

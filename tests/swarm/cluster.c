@@ -1,0 +1,433 @@
+/* See cluster.h. A scenario is written as JSON from tables of keys, and drawn again if the reader
+ * refuses it, so the tables need not know which keys go together. */
+#include "tests/swarm/cluster.h"
+
+#include "scenarios/format/plan.h"
+#include "tests/swarm/dice.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define TRIES_MAX 1000
+
+/* With a chance of `percent`, one of the alternatives between the bars. In these, ' stands for ",
+ * <A-B> for a number from A to B, # for one below the number of nodes, + for one up to it, @ for a
+ * node and $ for a site. Several @ or $ in one text differ, as far as there are enough. */
+struct row {
+    unsigned percent;
+    const char *key, *values;
+};
+
+static const struct row quorum_rows[] = {
+    {15, "wait_for_all", "true|false"},
+    {15, "last_man_standing", "true"},
+    {15, "auto_tie_breaker", "true"},
+    {4, "allow_downscale", "true"},
+    {0},
+};
+
+static const struct row cluster_rows[] = {
+    {50, "fencing", "{'delay':'<1-30>s'}|{'delay':'<1-30>s'}|{'delay':'1m'}|{'enabled':false}"},
+    {20, "detection", "'<1-4>s'"},
+    {15, "enable_soft_reboot", "true"},
+    {0},
+};
+
+static const struct row node_rows[] = {
+    {50, "boot", "'<20-200>s'|{'lognormal':{'median':'<40-200>s','sigma':0.5}}"},
+    {12, "conflict_groups", "[0]|[0]|[1]|[0,1]"},
+    {6, "restart_needed", "true"},
+    {2, "online", "false"},
+    {3, "standby", "true"},
+    {1, "maintenance", "true"},
+    {2, "storage_degraded", "true"},
+    {1, "ignores_restart", "true"},
+    {2, "votes", "0|2"},
+    {2, "feature_set", "'3.19.0'|''"},
+    {2, "firewall", "'closed'|'locked_by_policy'"},
+    {1, "updating_suspended", "true"},
+    {1, "reports_corrupt", "true"},
+    {1, "unfit", "true"},
+    {1, "access", "'admin'"},
+    {70, "configurations", "['confined']"},
+    {10, "soft_reboot", "'missing'|'opt_out'"},
+    {10, "soft_reboot_failure", "0.5"},
+    {0},
+};
+
+static const struct row role_rows[] = {
+    {30, "stop", "'<1-60>s'"}, {30, "start", "'<1-60>s'"},
+    {10, "promoted", "true"},  {10, "migrate", "'20s'"},
+    {4, "movable", "false"},   {3, "managed", "false"},
+    {4, "guarded", "false"},   {0},
+};
+
+static const struct row update_rows[] = {
+    {70, "install", "'<5-600>s'|'<5-90>s'|{'uniform':{'min':'10s','max':'5m'}}"},
+    {15, "failure", "0.<1-5>"},
+    {6, "failures", "<1-2>"},
+    {6, "stage_failure", "0.<1-5>|1"},
+    {6, "fate", "'fails'|'loops'|'kills'|'falls_back'"},
+    {12, "nodes", "['@']|['@','@']"},
+    {8, "size", "'<1-900>MB'"},
+    {5, "firmware", "true"},
+    {10, "cluster_stack", "true"},
+    {0},
+};
+
+static const struct row plugin_rows[] = {
+    {15, "live", "true"},
+    {6, "scan_failure", "0.<1-3>"},
+    {20, "scan", "'<1-90>s'"},
+    {50, "reboot", "'<10-90>s'"},
+    {0},
+};
+
+static const struct row script_rows[] = {
+    {30, "duration", "'<1-180>s'"},
+    {8, "failure", "0.<1-3>"},
+    {8, "fails_on", "['@']"},
+    {0},
+};
+
+static const struct row not_now_rows[] = {
+    {35, "not_now",
+     "{'nodes':['@']}|{'nodes':['@'],'until':'<1-20>m'}|{'nodes':['@','@'],'until':'<1-180>m'}"},
+    {0},
+};
+
+#define WINDOWS                                                                                    \
+    "['00:00-00:<10-40> UTC']|['00:0<0-2>-00:<10-25> UTC','00:45-01:10','02:00-04:00']|"           \
+    "['00:00-00:<10-20> UTC','00:30-00:<40-50>','01:00-01:20','01:30-01:50']|"                     \
+    "['2030-01-01 00:00-00:<10-50> UTC']"
+#define GATES                                                                                      \
+    "['command=check']|['command=check']|['idle','healthy']|['storage','command=check']|"          \
+    "['healthy']"
+
+/* Every option of a run; test_coverage.c fails when one is missing. */
+static const struct row policy_rows[] = {
+    {3, "cluster_name", "'swarm'"},
+    {5, "cau_plugin_name", "['a']|['b','a']|['a','a']"},
+    {3, "cau_plugin_arguments", "[{'x':'1'}]"},
+    {3, "credential", "'admin'"},
+    {50, "max_failed_nodes", "#"},
+    {50, "max_retries_per_node", "<0-2>"},
+    {10, "node_order", "['@']|['@','@']"},
+    {8, "site_aware_updating_order", "['$']|['$','$']"},
+    {25, "pre_update_script", "'/pre'"},
+    {25, "post_update_script", "'/post'"},
+    {2, "configuration_name", "'confined'"},
+    {8, "require_all_nodes_online", "true"},
+    {8, "warn_after", "<1-30>"},
+    {10, "stop_after", "'<30-900>s'|<5-90>"},
+    {50, "reboot_timeout_minutes", "<2-15>"},
+    {20, "separate_reboots", "true"},
+    {15, "run_plugins_serially", "true"},
+    {15, "stop_on_plugin_failure", "true"},
+    {15, "enable_firewall_rules", "true"},
+    {30, "failback_mode", "'Immediate'|'NoFailback'|'Policy'|'KeepPromoted'"},
+    {25, "suspend_cluster_node_timeout_minutes", "<0-30>"},
+    {5, "force_pause_no_drain", "true"},
+    {5, "force_pause_and_drain", "true"},
+    {8, "force_pause_drain_and_reboot", "true"},
+    {10, "skip_update_checks", "true"},
+    {10, "force_self_update", "true"},
+    {5, "attempt_soft_reboot", "true"},
+    {10, "reboot_mode",
+     "'OrchestratorDefault'|'FullReboot'|'ClusProp'|'SoftReboot'|'PluginCustomReboot'"},
+    {20, "suspend_retries_per_node", "<0-3>"},
+    {25, "wait_for_storage_repair_timeout_minutes", "<0-45>"},
+    {5, "force", "true"},
+    {3, "confirm", "true"},
+    {1, "what_if", "true"},
+    {50, "quorum_wait_minutes", "<0-15>"},
+    {35, "max_parallel_nodes", "+"},
+    {25, "max_lost_nodes", "0|1|#"},
+    {15, "begin_until", "<1-20>|<10-120>"},
+    {20, "drain_only_for_restart", "true"},
+    {20, "soak", "'<10-600>s'"},
+    {4, "nodes", "['@']|['@','@']"},
+    {6, "exclude", "['@']"},
+    {3, "step", "true"},
+    {8, "os_rolling_upgrade", "true|true,'update_cluster_functional_level':true"},
+    {3, "reason", "'swarm'"},
+    {8, "scan_limit", "'<30-300>s'"},
+    {8, "stage_limit", "'<5-300>s'"},
+    {12, "install_limit", "<2-20>"},
+    {10, "script_limit", "'<20-300>s'"},
+    {50, "not_now_limit", "<2-30>"},
+    {15, "drain_limit", "'<30-600>s'"},
+    {15, "resume_limit", "'<30-600>s'"},
+    {22, "window", WINDOWS},
+    {90, "turn_time", "<1-12>"},
+    {15, "window_probability", "0|0.5"},
+    {30, "gate", GATES},
+    {22, "canary", "1|1|#"},
+    {50, "canary_soak", "<0-12>"},
+    {3, "notify", "['journal']"},
+    {30, "recover_limit", "<0-10>"},
+    {12, "stop_cluster_stack", "'Auto'|'Always'|'Always'|'Never'"},
+    {50, "not_now_windows", "<0-3>"},
+    {0},
+};
+
+static const struct row service_policy_rows[] = {
+    {20, "may_stop", "['pair']|['db','address','pair']"},
+    {0},
+};
+
+struct draft {
+    FILE *file;
+    struct dice dice;
+    unsigned nodes, sites, plugins;
+    unsigned
+        density; /* percent of the rows' chances: some clusters are plain, some full of quirks */
+    bool services, elects_late;
+};
+
+/* Writes one of the alternatives in `values`: see struct row. */
+static void put(struct draft *d, const char *values)
+{
+    unsigned count = 1, node = between(&d->dice, 0, 839), site = between(&d->dice, 0, 5);
+    for (const char *p = values; *p != '\0'; p++) {
+        count += *p == '|';
+    }
+    for (unsigned skip = between(&d->dice, 0, count - 1); skip > 0; skip--) {
+        values = strchr(values, '|') + 1;
+    }
+    for (const char *p = values; *p != '\0' && *p != '|'; p++) {
+        if (*p == '<') {
+            char *end;
+            unsigned low = (unsigned)strtoul(p + 1, &end, 10);
+            fprintf(d->file, "%u", between(&d->dice, low, (unsigned)strtoul(end + 1, &end, 10)));
+            p = end;
+        } else if (*p == '#' || *p == '+') {
+            fprintf(d->file, "%u", between(&d->dice, 0, d->nodes - 1) + (*p == '+'));
+        } else if (*p == '@') {
+            fprintf(d->file, "n%u", node++ % d->nodes + 1);
+        } else if (*p == '$') {
+            fputc("abc"[site++ % d->sites], d -> file);
+        } else {
+            fputc(*p == '\'' ? '"' : *p, d->file);
+        }
+    }
+}
+
+/* Further members of an object; `first`: it has none yet. Returns whether that is still so. */
+static bool put_rows(struct draft *d, const struct row *rows, bool first)
+{
+    for (; rows->key != NULL; rows++) {
+        unsigned scale = rows->percent < 50 ? d->density : 100;
+        if (roll(&d->dice) % 10000 < (uint64_t)rows->percent * scale) {
+            fprintf(d->file, "%s\"%s\":", first ? "" : ",", rows->key);
+            put(d, rows->values);
+            first = false;
+        }
+    }
+    return first;
+}
+
+static void put_quorum(struct draft *d)
+{
+    put(d, "'quorum':{");
+    if (chance(&d->dice, 12)) {
+        put(d, "'rules':'windows'|'rules':'windows','witness':{'algorithm':'arbitration'}");
+        put(d, "||,'dynamic_quorum':false|,'dynamic_witness':false");
+    } else if (chance(&d->dice, d->nodes == 2 ? 55 : 30)) {
+        put(d, "'witness':{'algorithm':'ffsplit'}|'witness':{'algorithm':'lms'}|"
+               "'witness':{'algorithm':'ffsplit','site':'$'}");
+    } else if (d->nodes == 2 && chance(&d->dice, 85)) {
+        put(d, "'two_node':true|'two_node':true,'wait_for_all':false");
+    } else {
+        put_rows(d, quorum_rows, true);
+    }
+    put(d, "}");
+}
+
+static void put_cluster(struct draft *d)
+{
+    put(d, ",'cluster':{'name':'swarm',");
+    put_quorum(d);
+    put_rows(d, cluster_rows, false);
+    put(d, "},'network':{'sharing':'none'");
+    put(d, chance(&d->dice, 5) ? ",'message_loss':0.0<1-9>}" : "}");
+    put(d, chance(&d->dice, 15) ? ",'storage':{'resync':'<1-5>m'}|,'storage':{'resync':'<5-60>m'}"
+                                : "");
+    put(d, ",'sites':[");
+    for (unsigned i = 0; i < d->sites; i++) {
+        fprintf(d->file, "%s{\"name\":\"%c\"}", i > 0 ? "," : "", "abc"[i]);
+    }
+    put(d, "],'nodes':[");
+    for (unsigned i = 0; i < d->nodes; i++) {
+        fprintf(d->file, "%s{\"name\":\"n%u\",\"site\":\"%c\"", i > 0 ? "," : "", i + 1,
+                "abc"[i % d->sites]);
+        put_rows(d, node_rows, false);
+        put(d, "}");
+    }
+    put(d, "]");
+}
+
+/* A database with replicas and its address, a web server, and a role that has two places. */
+static void put_services(struct draft *d)
+{
+    unsigned first = between(&d->dice, 0, d->nodes - 1);
+    bool probed = chance(&d->dice, 50), rejoins = chance(&d->dice, 90);
+    bool all_promoted = chance(&d->dice, 10) && !d->elects_late, clone = chance(&d->dice, 75);
+    unsigned monitor = between(&d->dice, 0, 40), replicas = between(&d->dice, 2, 3);
+    for (unsigned i = 0; i < replicas && i < d->nodes; i++) {
+        fprintf(d->file,
+                ",{\"name\":\"db%u\",\"service\":\"db\",\"node\":\"n%u\",\"promotable\":true,"
+                "\"promoted\":%s,\"monitor\":\"%us\",\"probed\":%s,\"rejoins\":%s,"
+                "\"elects_late\":%s,\"in_sync\":%s,",
+                i, (first + i) % d->nodes + 1, truth(i == 0 || all_promoted), monitor,
+                truth(probed), truth(rejoins), truth(d->elects_late),
+                truth(i == 0 || chance(&d->dice, 85)));
+        put(d, "'score':0,|'score':50,|'score':100,|'score':150,");
+        put(d, chance(&d->dice, 7) ? "'catch_up':'never'}" : "'catch_up':'<0-300>s'}");
+    }
+    fprintf(d->file, ",{\"name\":\"address\",\"node\":\"n%u\",\"with_promoted\":true}", first + 1);
+    first = between(&d->dice, 0, d->nodes - 1);
+    unsigned start = between(&d->dice, 1, 60), instances = between(&d->dice, 2, 5);
+    for (unsigned i = 0; i < instances && i < d->nodes; i++) {
+        fprintf(d->file,
+                ",{\"name\":\"web%u\",\"service\":\"web\",\"node\":\"n%u\",\"clone\":%s,"
+                "\"start\":\"%us\"}",
+                i, (first + i) % d->nodes + 1, truth(clone), start);
+    }
+    put(d, ",{'name':'pair','node':'n1','nodes':['n1','n2']}");
+}
+
+static void put_roles(struct draft *d)
+{
+    unsigned count = between(&d->dice, d->services ? 1 : 0, d->nodes + 1);
+    put(d, ",'roles':[");
+    for (unsigned i = 0; i < count; i++) {
+        fprintf(d->file, "%s{\"name\":\"r%u\",", i > 0 ? "," : "", i + 1);
+        put(d, "'node':'@'");
+        put_rows(d, role_rows, false);
+        put(d, "}");
+    }
+    if (d->services) {
+        put_services(d);
+    }
+    put(d, "]");
+}
+
+static void put_updates(struct draft *d)
+{
+    static const struct row updates[] = {
+        {40, "library", ""},
+        {25, "later", ",'requires':['kernel']|,'requires':['kernel'],'restart':true"},
+        {20, "pacemaker", ",'feature_set':'3.19.0'|,'feature_set':'3.19.0','restart':true"},
+        {0, "bad", ",'breaks':['db']|,'breaks':['web']|,'breaks':['pair']|,'breaks':['r1']"},
+    };
+    put(d, ",'plugins':[");
+    for (unsigned i = 0; i < d->plugins; i++) {
+        put(d, i == 0 ? "{'name':'a'" : ",{'name':'b'");
+        put_rows(d, plugin_rows, false);
+        put(d, "}");
+    }
+    put(d, "],'updates':[{'id':'kernel'");
+    put(d, chance(&d->dice, 85) ? ",'restart':true" : "");
+    put_rows(d, update_rows, false);
+    for (size_t i = 0; i < sizeof updates / sizeof updates[0]; i++) {
+        if (chance(&d->dice, updates[i].percent > 0 ? updates[i].percent : d->services ? 20 : 0)) {
+            fprintf(d->file, "},{\"id\":\"%s\"", updates[i].key);
+            put(d, updates[i].values);
+            put(d, d->plugins > 1 ? "|,'plugin':'b'|,'plugin':'b'" : "");
+            put_rows(d, update_rows, false);
+        }
+    }
+    put(d, "}]");
+}
+
+static void put_scripts(struct draft *d)
+{
+    put(d, ",'scripts':{'pre':{");
+    put_rows(d, not_now_rows, put_rows(d, script_rows, true));
+    put(d, "},'post':{");
+    put_rows(d, script_rows, true);
+    put(d, "},'gate':{");
+    put(d, "'settle':'0s'|'settle':'0s'|'settle':'<1-5>m'|'settle':'<1-60>m'");
+    put_rows(d, script_rows, false);
+    put_rows(d, not_now_rows, false);
+    put(d, "}}");
+}
+
+static void put_policy(struct draft *d)
+{
+    put(d, ",'policy':{");
+    bool first = put_rows(d, policy_rows, true);
+    if (d->services) {
+        first = put_rows(d, service_policy_rows, first);
+    }
+    if (d->elects_late && chance(&d->dice, 80)) {
+        put(d, first ? "'elects_late':['db']" : ",'elects_late':['db']");
+    }
+    put(d, "}");
+}
+
+/* One that runs on a node dies with it, so another one waits outside. */
+static void put_coordinators(struct draft *d)
+{
+    put(d, ",'coordinators':[{'name':'c1',");
+    put(d, chance(&d->dice, 2) ? "'plugins_outdated':true," : "");
+    put(d, chance(&d->dice, 6) ? "'node':'@'},{'name':'c2','start':'30s','takeover':'expired'}]"
+                               : "'site':'$'}]");
+}
+
+static char *draft(struct draft *d, uint64_t number)
+{
+    char *text = NULL;
+    size_t size;
+    d->file = open_memstream(&text, &size);
+    if (d->file == NULL) {
+        abort();
+    }
+    d->sites = between(&d->dice, 1, d->nodes < 3 ? d->nodes : 3);
+    d->plugins = between(&d->dice, 1, 2);
+    d->density = 50 * between(&d->dice, 1, 3);
+    d->services = d->nodes > 1 && chance(&d->dice, 45);
+    d->elects_late = d->services && chance(&d->dice, 20);
+    fprintf(d->file, "{\"caucus\":1,\"name\":\"swarm\",\"seed\":%u", (unsigned)(number % 1000000));
+    put_cluster(d);
+    put_roles(d);
+    put_updates(d);
+    put_scripts(d);
+    put_policy(d);
+    put_coordinators(d);
+    put(d, "}");
+    fclose(d->file);
+    return text;
+}
+
+static bool can_run(const struct scenario *scenario, char **reterr_why)
+{
+    struct scenario_plan plan;
+    if (scenario_plan_init_quiet(&plan, scenario, 0, 0, reterr_why) < 0) {
+        return false;
+    }
+    scenario_plan_done(&plan);
+    return true;
+}
+
+struct scenario *swarm_cluster(uint64_t number)
+{
+    static const unsigned sizes[] = {1, 2, 2, 2, 3, 3, 3, 3, 4, 4, 5, 5, 6, 7, SWARM_NODES_MAX};
+    struct draft d = {.dice = {.state = number * 0xD1342543DE82EF95u + 1}};
+    char *why = NULL;
+    d.nodes = sizes[roll(&d.dice) % (sizeof sizes / sizeof sizes[0])];
+    for (unsigned tries = 0; tries < TRIES_MAX; tries++) {
+        free(why);
+        char *text = draft(&d, number);
+        struct scenario *scenario = scenario_read(text, strlen(text), NULL, &why);
+        free(text);
+        if (scenario != NULL && can_run(scenario, &why)) {
+            return scenario;
+        }
+        scenario_free(scenario);
+    }
+    fprintf(stderr, "cluster %llu: every draft is refused: %s\n", (unsigned long long)number, why);
+    abort();
+}

@@ -1,0 +1,12 @@
+/* Random clusters of 1 to 8 nodes with random services, updates and policies. */
+#ifndef TESTS_SWARM_CLUSTER_H
+#define TESTS_SWARM_CLUSTER_H
+
+#include "scenarios/format/scenario.h"
+
+#define SWARM_NODES_MAX 8u
+
+/* The same one for the same number. It has no requests or faults but what its policy needs. */
+struct scenario *swarm_cluster(uint64_t number);
+
+#endif

@@ -1,0 +1,238 @@
+/* See faults.h. A fault is drawn by the traits of its kind, so a new kind needs no line here. */
+#include "tests/swarm/faults.h"
+
+#include "core/shell/turn.h"
+
+#include <string.h>
+
+#define MS     INT64_C(1000000)
+#define SECOND (1000 * MS)
+#define MINUTE (60 * SECOND)
+
+static sim_nsec up_to(struct dice *dice, sim_nsec most)
+{
+    return (sim_nsec)(roll(dice) % (uint64_t)most) / MS * MS + MS;
+}
+
+/* From less than failure detection to more than the lock's expiry. */
+static sim_nsec draw_length(struct dice *dice)
+{
+    static const sim_nsec scales[] = {3 * SECOND, 30 * SECOND, 3 * MINUTE,  3 * MINUTE,
+                                      8 * MINUTE, 40 * MINUTE, 150 * MINUTE};
+    return up_to(dice, scales[roll(dice) % (sizeof scales / sizeof scales[0])]);
+}
+
+/* Mostly after the fault before it, and often soon after. */
+static uint32_t draw_moment(const struct moments *moments, sim_nsec after, struct dice *dice)
+{
+    uint32_t first = 0, last = moments->count - 1;
+    while (first < last && moments->list[first].at < after) {
+        first++;
+    }
+    if (after > 0 && first + 12 < last && chance(dice, 45)) {
+        last = first + 12;
+    }
+    return between(dice, chance(dice, 90) ? first : 0, last);
+}
+
+/* Just after the moment, while the messages that lead to it are under way, or before the next. */
+static sim_nsec draw_time(const struct moments *moments, uint32_t index, struct dice *dice)
+{
+    sim_nsec at = moments->list[index].at;
+    sim_nsec next = index + 1 < moments->count ? moments->list[index + 1].at : at + SECOND;
+    switch (between(dice, 0, 5)) {
+    case 0:
+        return at > 0 ? at - 1 : 0;
+    case 1:
+        return at > 3 * SECOND ? at - up_to(dice, chance(dice, 50) ? 100 * MS : 3 * SECOND) : at;
+    case 2:
+    case 3:
+        return at + up_to(dice, next - at);
+    default:
+        return at + 1;
+    }
+}
+
+static bool is_possible(const struct scenario *cluster, uint32_t kind)
+{
+    if (kind >= SCENARIO_FAULT_KINDS) {
+        return true;
+    }
+    if (kind == FAULT_WITNESS_LOST) {
+        return cluster->quorum.device != CAU_QUORUM_DEVICE_NONE;
+    }
+    return (scenario_fault_traits[kind] & (HITS_SIDE | HITS_PAIR)) == 0 || cluster->site_count > 1;
+}
+
+/* Those that most often meet a rule of the core get a larger share. */
+static uint32_t draw_kind(const struct scenario *cluster, struct dice *dice)
+{
+    static const uint32_t frequent[] = {FAULT_COORDINATOR_DEATH,
+                                        FAULT_COORDINATOR_DEATH,
+                                        FAULT_COORDINATOR_DEATH,
+                                        FAULT_CRASH,
+                                        FAULT_CRASH,
+                                        PLACED_STOP};
+    uint32_t kind;
+    do {
+        kind = chance(dice, 35) ? frequent[roll(dice) % (sizeof frequent / sizeof frequent[0])]
+                                : between(dice, 0, PLACED_KINDS - 1);
+    } while (!is_possible(cluster, kind));
+    return kind;
+}
+
+/* The node of the moment, any other, or a whole site. */
+static void draw_nodes(struct placed *p, const struct scenario *cluster, uint32_t node,
+                       struct dice *dice)
+{
+    bool site = chance(dice, 12);
+    if (node == CAU_NO_NODE || chance(dice, 50)) {
+        node = between(dice, 0, cluster->node_count - 1);
+    }
+    for (uint32_t n = 0; n < cluster->node_count; n++) {
+        if (n == node || (site && cluster->nodes[n].site == cluster->nodes[node].site)) {
+            p->nodes[p->node_count++] = n;
+        }
+    }
+}
+
+static uint8_t draw_successor(uint32_t kind, struct dice *dice)
+{
+    if (kind == PLACED_RIVAL) {
+        return (uint8_t)between(dice, SUCCESSOR_AT_ONCE, SUCCESSOR_RECOVERY);
+    }
+    if (kind != FAULT_COORDINATOR_DEATH) {
+        return SUCCESSOR_NONE;
+    }
+    return (uint8_t)(chance(dice, 80) ? between(dice, SUCCESSOR_JOURNAL, SUCCESSOR_AFTER_EXPIRY)
+                                      : between(dice, SUCCESSOR_NONE, SUCCESSOR_RECOVERY));
+}
+
+void placement_add(struct placement *placement, const struct scenario *cluster,
+                   const struct moments *moments, struct dice *dice)
+{
+    struct placed *p = &placement->list[placement->count];
+    uint32_t index = draw_moment(moments, placement->count > 0 ? p[-1].at : 0, dice);
+    placement->count++;
+    *p = (struct placed){.at = draw_time(moments, index, dice), .part = CAU_TURN_WHOLE};
+    p->kind = draw_kind(cluster, dice);
+    p->lasts = draw_length(dice);
+    if (p->kind != PLACED_PAUSE && chance(dice, 25)) {
+        p->lasts = SIM_NEVER;
+    }
+    p->delay = p->kind == FAULT_SLOW_LINK ? up_to(dice, 400 * MS) : draw_length(dice);
+    p->sites[0] = between(dice, 0, cluster->site_count - 1);
+    p->sites[1] = (p->sites[0] + 1) % cluster->site_count;
+    draw_nodes(p, cluster, moments->list[index].node, dice);
+    if (p->kind == FAULT_COORDINATOR_DEATH && chance(dice, 40)) {
+        p->part = (uint8_t)between(dice, 0, CAU_TURN_WHOLE - 1);
+    }
+    p->successor = draw_successor(p->kind, dice);
+    p->skew = chance(dice, 15) ? up_to(dice, 50 * SECOND) - 25 * SECOND : 0;
+    p->repeats = p->kind == FAULT_CRASH && p->lasts != SIM_NEVER && chance(dice, 5);
+}
+
+static const struct scenario_when no_trigger = {.at = SIM_NEVER, .node = CAU_NO_NODE};
+
+static void add_request(struct scenario *s, sim_nsec at, enum cau_request_kind kind)
+{
+    s->requests[s->request_count++] =
+        (struct scenario_request){.at = at, .when = no_trigger, .kind = (uint8_t)kind};
+}
+
+static void add_fault(struct scenario *s, struct placed *p, uint32_t coordinator)
+{
+    uint32_t traits = scenario_fault_traits[p->kind];
+    struct scenario_fault *f = &s->faults[s->fault_count++];
+    *f = (struct scenario_fault){
+        .kind = (enum scenario_fault_kind)p->kind,
+        .when = no_trigger,
+        .nodes = p->nodes,
+        .node_count = (traits & HITS_NODE) != 0 ? p->node_count : 0,
+        .sites = p->sites,
+        .site_count = (traits & HITS_PAIR) != 0 ? 2 : (traits & HITS_SIDE) != 0,
+        .coordinator = (traits & HITS_COORDINATOR) != 0 ? coordinator : 0,
+        .part = p->part,
+        .part_given = p->part != CAU_TURN_WHOLE,
+        .repair = {.law = LAW_FIXED, .a = (traits & UNTIL_REPAIR) != 0 ? p->lasts : SIM_NEVER},
+        .delay = (traits & WITH_DELAY) != 0 ? p->delay : 0,
+        .lasts = (traits & UNTIL_LASTS) != 0 ? p->lasts : SIM_NEVER};
+    if (p->repeats) {
+        f->when.repeats = true;
+        f->when.every = (struct scenario_dist){.law = LAW_EXPONENTIAL, .a = 45 * MINUTE};
+    } else {
+        f->when.at = p->at;
+    }
+}
+
+static struct scenario_coordinator *add_coordinator(struct scenario *s, const struct placed *p,
+                                                    sim_nsec start)
+{
+    static char names[][3] = {"c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8"};
+    struct scenario_coordinator *c = &s->coordinators[s->coordinator_count];
+    *c = (struct scenario_coordinator){.name = names[s->coordinator_count++],
+                                       .node = CAU_NO_NODE,
+                                       .site = p->sites[0],
+                                       .start = start,
+                                       .when = no_trigger,
+                                       .predecessor = CAU_NO_NODE,
+                                       .clock_skew = p->skew,
+                                       .options = s->options};
+    return c;
+}
+
+/* Returns the coordinator that later faults hit. */
+static uint32_t add_successor(struct scenario *s, const struct placed *p, uint32_t before)
+{
+    sim_nsec start = p->at + (p->kind == PLACED_RIVAL ? 0 : p->delay);
+    const struct scenario_coordinator *old = &s->coordinators[before];
+    if (p->successor == SUCCESSOR_NONE) {
+        return before;
+    }
+    struct scenario_coordinator *c = add_coordinator(s, p, start);
+    if (p->successor == SUCCESSOR_JOURNAL && old->node == CAU_NO_NODE && old->start < p->at) {
+        c->resumes = true;
+        c->predecessor = before;
+        c->site = old->site;
+        c->clock_skew = old->clock_skew;
+        c->takeover = old->takeover;
+    } else if (p->successor == SUCCESSOR_AFTER_EXPIRY) {
+        c->takeover = CAU_TAKEOVER_EXPIRED;
+    } else if (p->successor == SUCCESSOR_RECOVERY) {
+        c->options.force_recovery = true;
+        c->options.policy.clear_corrupt_reports = p->node_count == 1 && p->nodes[0] % 2 == 0;
+        add_coordinator(s, p, start + MINUTE);
+    } else if (p->successor != SUCCESSOR_NEW_RUN) {
+        c->takeover = CAU_TAKEOVER_NOW;
+    }
+    return p->successor == SUCCESSOR_NEW_RUN && p->kind == PLACED_RIVAL ? before
+                                                                        : s->coordinator_count - 1;
+}
+
+void placement_apply(struct placement *placement, const struct scenario *cluster,
+                     struct disturbed *ret)
+{
+    struct scenario *s = &ret->scenario;
+    uint32_t coordinator = 0;
+    *s = *cluster;
+    s->faults = ret->faults;
+    s->requests = ret->requests;
+    s->coordinators = memcpy(ret->coordinators, cluster->coordinators,
+                             cluster->coordinator_count * sizeof *s->coordinators);
+    for (uint32_t i = 0; s->options.policy.step && i <= s->node_count; i++) {
+        add_request(s, 10 * MINUTE * (i + 1),
+                    i < s->node_count ? CAU_REQUEST_RESUME : CAU_REQUEST_STOP);
+    }
+    for (uint32_t i = 0; i < placement->count; i++) {
+        struct placed *p = &placement->list[i];
+        if (p->kind == PLACED_STOP) {
+            add_request(s, p->at, CAU_REQUEST_STOP);
+        } else if (p->kind == PLACED_PAUSE) {
+            add_request(s, p->at, CAU_REQUEST_PAUSE);
+            add_request(s, p->at + p->lasts, CAU_REQUEST_RESUME);
+        } else if (p->kind != PLACED_RIVAL) {
+            add_fault(s, p, coordinator);
+        }
+        coordinator = add_successor(s, p, coordinator);
+    }
+}

@@ -1,0 +1,62 @@
+/* What disturbs one run of the swarm: up to three faults, each placed at a moment of the run that
+ * the ones before it produced. Nothing in here points anywhere, so it can be in shared memory. */
+#ifndef TESTS_SWARM_FAULTS_H
+#define TESTS_SWARM_FAULTS_H
+
+#include "tests/swarm/cluster.h"
+#include "tests/swarm/dice.h"
+
+#define SWARM_FAULTS_MAX  3u
+#define SWARM_MOMENTS_MAX 1024u
+
+/* When something happened in a run, in rising order, and on which node. */
+struct moments {
+    uint32_t count;
+    struct moment {
+        sim_nsec at;
+        uint32_t node; /* or CAU_NO_NODE */
+    } list[SWARM_MOMENTS_MAX];
+};
+
+/* After the kinds of scenarios (enum scenario_fault_kind) come those that are no faults there. */
+enum { PLACED_STOP = SCENARIO_FAULT_KINDS, PLACED_PAUSE, PLACED_RIVAL, PLACED_KINDS };
+
+/* Who starts after a coordinator's death, or beside a living one. */
+enum successor {
+    SUCCESSOR_NONE,
+    SUCCESSOR_JOURNAL,
+    SUCCESSOR_AT_ONCE,
+    SUCCESSOR_AFTER_EXPIRY,
+    SUCCESSOR_NEW_RUN,
+    SUCCESSOR_RECOVERY, /* force_recovery, and then a new run */
+    SUCCESSOR_KINDS
+};
+
+struct placed {
+    sim_nsec at, lasts, delay, skew;
+    uint32_t kind, nodes[SWARM_NODES_MAX], node_count, sites[2];
+    uint8_t part;      /* enum cau_turn_part */
+    uint8_t successor; /* enum successor; it starts `delay` later */
+    bool repeats;      /* by a rate, not at a moment */
+};
+
+struct placement {
+    uint32_t count;
+    struct placed list[SWARM_FAULTS_MAX];
+};
+
+/* Adds one fault at one of the moments. */
+void placement_add(struct placement *placement, const struct scenario *cluster,
+                   const struct moments *moments, struct dice *dice);
+
+/* A cluster with a placement in it. It borrows from both, and needs no freeing. */
+struct disturbed {
+    struct scenario scenario;
+    struct scenario_fault faults[SWARM_FAULTS_MAX];
+    struct scenario_request requests[2 * SWARM_FAULTS_MAX + SWARM_NODES_MAX + 1];
+    struct scenario_coordinator coordinators[2 + 2 * SWARM_FAULTS_MAX];
+};
+void placement_apply(struct placement *placement, const struct scenario *cluster,
+                     struct disturbed *ret);
+
+#endif

@@ -1,0 +1,279 @@
+/* See swarm.h. */
+#include "tests/swarm/swarm.h"
+
+#include "sim/run/checker.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/time.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+/* Longer than all the waits of a drawn policy together. */
+#define HORIZON     (INT64_C(4) * 86400 * 1000000000)
+#define HEARTBEAT   (INT64_C(60) * 1000000000) /* a lock write after so long a silence is one */
+#define CPU_SECONDS 60                         /* of one run: it is in an endless loop */
+
+/* What parent and child share. */
+struct cursor {
+    uint64_t cluster;
+    uint32_t run;
+    struct moments plain, latest; /* of run 0, and of the run before */
+    struct swarm_result result;
+    char finding[SWARM_FINDING_MAX];
+};
+
+struct listener {
+    const struct sim_watch *checker;
+    struct moments *moments;
+    const struct scenario *scenario;
+};
+
+static void note_moment(struct moments *moments, sim_nsec at, uint32_t node)
+{
+    struct moment *last = &moments->list[moments->count - 1];
+    if (at > last->at && moments->count < SWARM_MOMENTS_MAX) {
+        moments->list[moments->count++] = (struct moment){at, node};
+    } else if (last->node == CAU_NO_NODE) {
+        last->node = node;
+    }
+}
+
+static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *what)
+{
+    struct listener *l = ctx;
+    bool lock = what->kind == SIM_LOCK_CHANGED ||
+                (what->kind == SIM_ACCEPTED && what->code == CAU_ACT_LOCK_WRITE);
+    if (!lock || what->at - l->moments->list[l->moments->count - 1].at < HEARTBEAT) {
+        note_moment(l->moments, what->at, what->node);
+    }
+    l->checker->event(l->checker->ctx, world, what);
+}
+
+static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *record)
+{
+    struct listener *l = ctx;
+    sim_nsec skew = l->scenario->coordinators[coordinator].clock_skew;
+    note_moment(l->moments, (record->at - l->scenario->start_ms) * 1000000 - skew, record->node);
+    l->checker->record(l->checker->ctx, coordinator, record);
+}
+
+static void count(struct swarm_result *result, const struct scenario *scenario,
+                  const struct sim_outcome *outcome)
+{
+    uint32_t fault = 0;
+    for (uint32_t i = 0; i < result->last.count; i++) {
+        const struct placed *p = &result->last.list[i];
+        bool happened = p->kind >= SCENARIO_FAULT_KINDS || outcome->faults[fault++] > 0;
+        result->faults[p->kind] += happened;
+        result->successors[p->successor] += happened && p->kind == FAULT_COORDINATOR_DEATH;
+    }
+    result->sizes[scenario->node_count <= SWARM_NODES_MAX ? scenario->node_count : 0]++;
+}
+
+/* Leaves its moments in cursor->latest, and what it broke in cursor->finding. */
+static void play(struct cursor *cursor, const struct scenario *scenario, const char *engine,
+                 const struct cau_decider_ops *decider)
+{
+    struct sim_checker *checker = sim_checker_new(scenario);
+    struct listener listener = {sim_checker_watch(checker), &cursor->latest, scenario};
+    const struct sim_watch watch = {.ctx = &listener, .event = on_event, .record = on_record};
+    const struct sim_run_options options = {.scenario = scenario,
+                                            .seed = scenario->seed,
+                                            .engine = engine,
+                                            .decider = decider,
+                                            .watch = &watch,
+                                            .limit = HORIZON,
+                                            .quiet = true};
+    struct sim_outcome outcome;
+    char *why = NULL;
+    cursor->latest.count = 1;
+    cursor->latest.list[0] = (struct moment){0, CAU_NO_NODE};
+    setitimer(ITIMER_VIRTUAL, &(struct itimerval){.it_value.tv_sec = CPU_SECONDS}, NULL);
+    if (sim_run(&options, &outcome, &why) != 0) {
+        snprintf(cursor->finding, sizeof cursor->finding, "it does not start: %s", why);
+        free(why);
+    } else {
+        sim_checker_end(checker, &outcome);
+        snprintf(cursor->finding, sizeof cursor->finding, "%s", sim_checker_first(checker));
+        cursor->result.two_alive += sim_checker_saw_two(checker);
+        count(&cursor->result, scenario, &outcome);
+        sim_outcome_done(&outcome);
+    }
+    sim_checker_free(checker);
+}
+
+static void play_seed(struct cursor *cursor, const struct swarm *swarm,
+                      const struct scenario *cluster)
+{
+    struct placement *placement = &cursor->result.last;
+    struct dice dice = {.state = cursor->cluster * 0x9FB21C651E98DF25u + cursor->run};
+    struct disturbed disturbed;
+    dice.state = roll(&dice);
+    placement->count = cursor->run == 0 ? 0 : (cursor->run - 1) % SWARM_FAULTS_MAX;
+    if (cursor->run > 0) {
+        placement_add(placement, cluster, placement->count == 0 ? &cursor->plain : &cursor->latest,
+                      &dice);
+    }
+    placement_apply(placement, cluster, &disturbed);
+    play(cursor, &disturbed.scenario, swarm->engine, swarm->decider);
+}
+
+static bool is_over(const struct cursor *cursor, const struct swarm *swarm)
+{
+    return cursor->cluster - swarm->first >= swarm->clusters;
+}
+
+static void advance(struct cursor *cursor, const struct swarm *swarm)
+{
+    cursor->result.runs++;
+    if (cursor->run++ == 0) {
+        cursor->plain = cursor->latest;
+        cursor->run +=
+            swarm->first_run > 0 ? (swarm->first_run - 1) / SWARM_FAULTS_MAX * SWARM_FAULTS_MAX : 0;
+    }
+    if (cursor->run >= swarm->runs) {
+        cursor->run = 0;
+        cursor->cluster++;
+    }
+}
+
+/* The child: until the end, or a finding. SimGrid can make only one run in a process. */
+static void work(struct cursor *cursor, const void *arg)
+{
+    const struct swarm *swarm = arg;
+    bool more = true;
+    while (more && !is_over(cursor, swarm)) {
+        struct scenario *cluster = swarm_cluster(cursor->cluster);
+        do {
+            play_seed(cursor, swarm, cluster);
+            more = cursor->finding[0] == '\0' && strcmp(swarm->engine, "heap") == 0;
+            if (cursor->finding[0] == '\0') {
+                advance(cursor, swarm);
+            }
+        } while (more && cursor->run > 0);
+        scenario_free(cluster);
+    }
+}
+
+/* If the child dies, the finding is the last line that it wrote, such as an assertion's. */
+static void in_child(struct cursor *cursor, void (*job)(struct cursor *, const void *),
+                     const void *arg)
+{
+    FILE *errors = tmpfile();
+    char line[SWARM_FINDING_MAX - 32] = "";
+    int status;
+    cursor->finding[0] = '\0';
+    fflush(NULL);
+    pid_t child = errors != NULL ? fork() : -1;
+    if (child == 0) {
+        dup2(fileno(errors), STDERR_FILENO);
+        job(cursor, arg);
+        _exit(0);
+    }
+    if (child < 0 || waitpid(child, &status, 0) != child) {
+        perror("swarm: cannot run a child process");
+        exit(2);
+    }
+    if (status != 0) {
+        rewind(errors);
+        while (fgets(line, sizeof line, errors) != NULL) {
+        }
+        snprintf(cursor->finding, sizeof cursor->finding, "wait status %d: %.*s", status,
+                 (int)strcspn(line, "\n"), line);
+    }
+    fclose(errors);
+}
+
+static struct cursor *cursor_new(void)
+{
+    struct cursor *cursor =
+        mmap(NULL, sizeof *cursor, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    if (cursor == MAP_FAILED) {
+        abort();
+    }
+    cursor->latest.count = 1;
+    return cursor;
+}
+
+void swarm_run(const struct swarm *swarm, struct swarm_result *ret)
+{
+    struct cursor *cursor = cursor_new();
+    bool more = true;
+    cursor->cluster = swarm->first;
+    while (more && !is_over(cursor, swarm)) {
+        in_child(cursor, work, swarm);
+        if (cursor->finding[0] != '\0') {
+            cursor->result.broken++;
+            more = swarm->found == NULL ||
+                   swarm->found(swarm->ctx, cursor->cluster, cursor->run, cursor->finding);
+            advance(cursor, swarm);
+        }
+    }
+    *ret = cursor->result;
+    munmap(cursor, sizeof *cursor);
+}
+
+char *swarm_scenario(uint64_t cluster, uint32_t run, const struct cau_decider_ops *decider)
+{
+    const struct swarm swarm = {.first = cluster,
+                                .clusters = 1,
+                                .first_run = run,
+                                .runs = run + 1,
+                                .engine = "heap",
+                                .decider = decider};
+    struct scenario *plain = swarm_cluster(cluster);
+    struct swarm_result result;
+    struct disturbed disturbed;
+    swarm_run(&swarm, &result);
+    placement_apply(&result.last, plain, &disturbed);
+    char *text = scenario_write(&disturbed.scenario);
+    scenario_free(plain);
+    return text;
+}
+
+struct attempt {
+    const char *text;
+    const struct cau_decider_ops *decider;
+};
+
+static void try_one(struct cursor *cursor, const void *arg)
+{
+    const struct attempt *attempt = arg;
+    char *why = NULL;
+    struct scenario *scenario = scenario_read(attempt->text, strlen(attempt->text), NULL, &why);
+    if (scenario != NULL) {
+        play(cursor, scenario, "heap", attempt->decider);
+    } else {
+        snprintf(cursor->finding, sizeof cursor->finding, "it cannot be read: %s", why);
+    }
+    scenario_free(scenario);
+    free(why);
+}
+
+bool swarm_try(const char *text, const struct cau_decider_ops *decider, char ret[SWARM_FINDING_MAX])
+{
+    struct cursor *cursor = cursor_new();
+    in_child(cursor, try_one, &(struct attempt){text, decider});
+    memcpy(ret, cursor->finding, SWARM_FINDING_MAX);
+    munmap(cursor, sizeof *cursor);
+    return ret[0] != '\0';
+}
+
+bool swarm_same_kind(const char *a, const char *b)
+{
+    for (;; a++, b++) {
+        while (isdigit((unsigned char)*a)) {
+            a++;
+        }
+        while (isdigit((unsigned char)*b)) {
+            b++;
+        }
+        if (*a != *b || *a == '\0') {
+            return *a == *b;
+        }
+    }
+}

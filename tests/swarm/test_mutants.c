@@ -1,0 +1,47 @@
+/* Each invariant is seen to fire: the swarm must catch every decider with a planted defect.
+ * An argument skips that many of them. */
+#include "tests/swarm/mutants.h"
+#include "tests/swarm/swarm.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+struct hunt {
+    const struct mutant *mutant;
+    bool caught;
+};
+
+static bool on_finding(void *ctx, uint64_t cluster, uint32_t run, const char *finding)
+{
+    struct hunt *hunt = ctx;
+    hunt->caught = strstr(finding, hunt->mutant->finding) != NULL;
+    if (hunt->caught) {
+        printf("\"%s\" is caught by seed %" PRIu64 ".%u: %s\n", hunt->mutant->name, cluster, run,
+               finding);
+    }
+    return !hunt->caught;
+}
+
+int main(int argc, char **argv)
+{
+    unsigned missed = 0;
+    for (size_t i = argc > 1 ? strtoul(argv[1], NULL, 10) : 0; i < mutant_count; i++) {
+        const struct cau_decider_ops decider = mutant_decider(&mutants[i]);
+        struct hunt hunt = {.mutant = &mutants[i]};
+        const struct swarm swarm = {.clusters = 2000,
+                                    .runs = 4,
+                                    .engine = "heap",
+                                    .decider = &decider,
+                                    .found = on_finding,
+                                    .ctx = &hunt};
+        struct swarm_result result;
+        swarm_run(&swarm, &result);
+        if (!hunt.caught) {
+            printf("\"%s\" was NOT caught (%s)\n", mutants[i].name, mutants[i].finding);
+            missed++;
+        }
+    }
+    return missed > 0;
+}
