@@ -208,7 +208,7 @@ if(TARGET caucus)
     add_dependencies(tests_sanitized caucus)
 endif()
 
-include(fuzz/targets.cmake OPTIONAL)
+include(fuzz/targets.cmake)
 
 # What takes minutes and root, lives by the wall clock, and needs packages that nobody wants installed
 # in passing: only on request, by tests/run.sh --long testbed, quorum, real or report. A further label, long,
