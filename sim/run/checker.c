@@ -113,7 +113,11 @@ struct sim_checker *sim_checker_new(const struct scenario *scenario)
         c->crashes += !scenario->nodes[n].online;
         c->nodes[n].up_at = c->nodes[n].installed_at = c->nodes[n].stack_stopped_at = LONG_AGO;
     }
-    c->under_way = UNDER_WAY;
+    for (uint32_t i = 0; i < scenario->link_count; i++) {
+        sim_nsec more = MESSAGES * scenario->links[i].latency;
+        c->slowed_by = more > c->slowed_by ? more : c->slowed_by;
+    }
+    c->under_way = UNDER_WAY + c->slowed_by;
     c->services = service_checker_new(c);
     c->reboot_timeout = SIM_NEVER;
     for (uint32_t i = 0; i < scenario->coordinator_count; i++) {

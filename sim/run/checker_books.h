@@ -9,6 +9,8 @@
 #define LONG_AGO  (INT64_MIN / 2)
 /* Beyond failure detection: views on their way, a lock write, the command itself. */
 #define UNDER_WAY INT64_C(2000000000)
+/* A link adds its delay to each of the messages of that. */
+#define MESSAGES  4
 
 struct node_book {
     struct cau_guid suspended_by; /* the owner whose mark is on it; zero: none */

@@ -2,9 +2,6 @@
 #include "core/shell/words.h"
 #include "sim/run/checker_books.h"
 
-/* A slow link adds its delay to each of the messages that `under_way` allows for. */
-#define MESSAGES 4
-
 /* Nodes that are out by this owner and have no result yet. */
 static bool is_out(const struct sim_checker *c, uint32_t node, struct cau_guid owner)
 {
