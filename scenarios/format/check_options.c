@@ -141,7 +141,9 @@ int scn_check_options(const struct scenario *scenario, const struct cau_options 
     };
     char *why = NULL;
 
-    if (options->cluster_name && strcmp(options->cluster_name, scenario->cluster) != 0) {
+    /* A cluster without a name is refused later, with its place in the file. */
+    if (options->cluster_name && scenario->cluster &&
+        strcmp(options->cluster_name, scenario->cluster) != 0) {
         why = cau_sentence("cluster_name: must be the scenario's, \"%s\", is \"%s\"",
                            scenario->cluster, options->cluster_name);
     }
