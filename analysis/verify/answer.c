@@ -11,7 +11,7 @@
 #define SECONDS_MAX 3e9 /* so that nanoseconds fit 63 bits */
 
 const struct harm_style harm_styles[HARM_STYLES] = {
-    {"None", "no more than a failover", 0xd5dae0, 0.16},
+    {"None", "succeeds, a failover at most", 0xd5dae0, 0.16},
     {"RunIncomplete", "the run does not succeed", 0xb3d4ef, 0.36},
     {"NodesLeftOut", "nodes are left out of service", 0x5a9fd6, 0.56},
     {"OutageAnyway", "long outage, also without a run", 0xf7d488, 0.76},

@@ -191,7 +191,7 @@ static void write_case(FILE *to, const struct answer *answer, const cJSON *one)
         fputc('.', to);
     }
     if (*remedy != '\0') {
-        fputs(" Remedy: ", to);
+        fputs(" May help: ", to);
         write_with_code(to, answer, remedy);
         fputc('.', to);
     }

@@ -59,7 +59,7 @@ says "nothing but failovers" '^Worst case no single fault adds more than a failo
 want "three requirements pass" [ "$(grep -c '^PASS' out)" -eq 3 ]
 ends 1 verify five.json --faults 1 --fault-kinds crash --require quorum --max-parallel-nodes 2
 says "the failure" 'FAIL quorum: quorum is lost'
-says "the remedy is the option" 'Remedy: update fewer nodes at once'
+says "the remedy is the option" 'May help: update fewer nodes at once'
 
 # No requirement finds a longer outage than the worst case has.
 ends 1 verify "$top/scenarios/two-sites.json" --faults 1 --fault-kinds site_power --max-parallel-nodes 1 \
@@ -84,7 +84,7 @@ jq '.sites = [{name: "east"}, {name: "west"}] |
     .nodes = [range(4) | {name: "node\(. + 1)", site: (["east", "west"][. % 2])}]' five.json >sites.json
 ends 0 verify sites.json --faults 1 --fault-kinds site_power,site_link
 says "not the run's fault" '^Worst case after one fault, with or without a run, quorum is lost for good'
-says "its remedy" 'The same happens without a run. Remedy: a witness'
+says "its remedy" 'The same happens without a run. May help: a witness'
 jq '.cluster.quorum.witness = {algorithm: "ffsplit"}' sites.json >witness.json
 ends 0 verify witness.json --faults 1 --fault-kinds site_power --format json
 has "with a witness only the run makes it dangerous" '[.Cases[].Harm] | index("QuorumLost") and
@@ -111,12 +111,15 @@ has "fewer durations" '.Covered.DurationSeconds == [30, 4560, null]'
 jq '.updates = [{id: "one", nodes: ["node1"]}, {id: "all", restart: true, nodes: [range(5) | "node\(. + 1)"]}]' \
     five.json >two.json
 ends 1 verify two.json --faults 1 --fault-kinds update_breaks --drain-only-for-restart --require 'down<=1m'
-says "the second update" 'db is down for good if the update all breaks db'
+says "the second update" 'db is down for good if the update "all" breaks db'
 
 # What is wrong without any fault comes first.
 jq '.nodes = 2' five.json >pair.json
 ends 0 verify pair.json --faults 1 --fault-kinds stop
 says "a run that fails anyway" '^Worst case even without a fault, the run does not succeed'
+jq 'del(.updates)' five.json >nothing.json
+ends 0 verify nothing.json --faults 1 --fault-kinds stop
+says "a scenario without updates" '^Worst case the run has nothing to update'
 jq '.updates[1].breaks = ["db"]' two.json >broken.json
 ends 0 verify broken.json --faults 1 --fault-kinds stop --drain-only-for-restart
 says "an outage without a fault" '^Worst case even without a fault, db is down for good'

@@ -49,7 +49,7 @@ static void append_moment(struct cau_text *text, const struct scenario *scenario
 static void append_update_fault(struct cau_text *text, const struct scenario *scenario,
                                 const struct verify_fault *fault)
 {
-    cau_text_printf(text, "the update %s ", scenario->updates[fault->target].id);
+    cau_text_printf(text, "the update \"%s\" ", scenario->updates[fault->target].id);
     if (fault->kind == VERIFY_UPDATE_BREAKS) {
         cau_text_printf(text, "breaks %s", scenario->services[fault->detail].name);
     } else if (fault->kind == VERIFY_UPDATE_KILLS) {
@@ -231,7 +231,8 @@ static const char *quorum_remedy(const struct scenario *scenario,
                                  const struct verify_result *result, enum verify_cause cause)
 {
     bool witness = scenario->quorum.device != CAU_QUORUM_DEVICE_NONE;
-    if (cause == VERIFY_BY_WITNESS && scenario->quorum.device == CAU_QUORUM_DEVICE_LMS) {
+    if (cause == VERIFY_BY_WITNESS && scenario->quorum.device == CAU_QUORUM_DEVICE_LMS &&
+        scenario->node_count >= 4) {
         return "the witness algorithm ffsplit; with lms, quorum needs every node while the witness "
                "is down";
     }
@@ -244,8 +245,8 @@ static const char *quorum_remedy(const struct scenario *scenario,
     if (cause == VERIFY_BY_SITE) {
         return "more votes outside each site: further nodes, or the witness algorithm lms";
     }
-    return witness ? "a further node, so that a vote is left to spare while one node restarts"
-                   : "a witness (quorum device) or a further node, so that a vote is left to spare";
+    return "at least five votes, from nodes and a witness, so that one is left to spare while a "
+           "node restarts";
 }
 
 const char *verify_remedy(const struct scenario *scenario, const struct verify_result *result)
@@ -262,7 +263,8 @@ const char *verify_remedy(const struct scenario *scenario, const struct verify_r
         bool abandoned = result->status == CAU_STATUS_NONE || result->why == CAU_WHY_LOCK_LOST;
         return abandoned ? "continue the run with `caucus run --take-over`" : NULL;
     }
-    if (fault->kind == VERIFY_UPDATE_KILLS && scenario->options.policy.max_lost_nodes > 0) {
+    if (fault->kind == VERIFY_UPDATE_KILLS && scenario->options.policy.max_lost_nodes > 0 &&
+        result->with_run.out > 1) {
         return "stop at the first node that does not come back (--max-lost-nodes 0)";
     }
     if (result->harm == VERIFY_QUORUM || result->harm == VERIFY_QUORUM_ANYWAY) {

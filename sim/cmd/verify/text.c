@@ -64,6 +64,16 @@ static bool is_group(const struct verify_case *one)
     return one->requirement == UINT32_MAX && one->result.harm != VERIFY_DEFECT;
 }
 
+static bool takes_a_node_out(const struct verify_moments *moments)
+{
+    for (uint32_t i = 0; i < moments->count; i++) {
+        if (verify_is_out(&moments->list[i].when)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Faults are judged against the run without any, so what is wrong with that run comes first. */
 static void append_own_harm(struct cau_text *text, const struct verify_space *space)
 {
@@ -75,6 +85,8 @@ static void append_own_harm(struct cau_text *text, const struct verify_space *sp
                         scenario->services[longest].name);
     } else if (planned->status != CAU_STATUS_SUCCEEDED) {
         cau_text_say(text, "even without a fault, the run does not succeed; beyond that, ");
+    } else if (!takes_a_node_out(&space->plain.moments)) {
+        cau_text_say(text, "the run has nothing to update; ");
     }
 }
 
@@ -93,6 +105,11 @@ char *verify_headline(const struct verify_answer *answer)
                                 ? "after one fault, with or without a run, "
                                 : "after one fault, ");
         verify_describe_cost(&text, &answer->search->space->base.scenario, &worst[0]->result);
+        const uint64_t *by_harm = answer->findings->by_harm[1];
+        if (worst[0]->result.with_run.no_quorum == 0 &&
+            by_harm[VERIFY_QUORUM] + by_harm[VERIFY_QUORUM_ANYWAY] > 0) {
+            cau_text_say(&text, "; after another, quorum is lost");
+        }
     }
     return cau_text_take(&text);
 }
@@ -150,7 +167,7 @@ static void append_remedy(struct printer *printer, const struct verify_case *one
     }
     if (remedy != NULL) {
         printer->remedies[printer->remedy_count++] = remedy;
-        cau_text_printf(&printer->line, " Remedy: %s.", remedy);
+        cau_text_printf(&printer->line, " May help: %s.", remedy);
     }
 }
 
