@@ -124,6 +124,10 @@ jq '.updates[1].breaks = ["db"]' two.json >broken.json
 ends 0 verify broken.json --faults 1 --fault-kinds stop --drain-only-for-restart
 says "an outage without a fault" '^Worst case even without a fault, db is down for good'
 
+# Nobody would continue a paused run.
+ends 0 verify five.json --faults 1 --fault-kinds no_return --step --format json
+has "the run ends" '.NoFault.Status == "Succeeded"'
+
 # A small space is covered whole.
 ends 0 verify three.json --fault-kinds no_return,update_fails
 says "all pairs of five faults" 'all 5 single faults.* All 10 pairs'

@@ -70,14 +70,9 @@ void verify_base_init(struct verify_base *ret, const struct scenario *scenario)
     s->nodes = sim_same(s->nodes, s->node_count, sizeof *s->nodes);
     s->plugins = sim_same(s->plugins, s->plugin_count, sizeof *s->plugins);
     s->updates = sim_same(s->updates, s->update_count, sizeof *s->updates);
-    s->requests = sim_zeroed(s->request_count, sizeof *s->requests);
     s->fault_count = s->request_count = 0;
-    for (uint32_t i = 0; i < scenario->request_count; i++) {
-        if (scenario->requests[i].kind != CAU_REQUEST_STOP) {
-            s->requests[s->request_count++] = scenario->requests[i];
-        }
-    }
-    ret->removed_faults = scenario->fault_count > 0 || s->request_count < scenario->request_count;
+    s->options.policy.step = ret->coordinator.options.policy.step = false;
+    ret->removed_faults = scenario->fault_count > 0 || scenario->request_count > 0;
     clear_rates(ret);
     make_lists(ret);
 }
@@ -87,7 +82,6 @@ void verify_base_done(struct verify_base *base)
     free(base->scenario.nodes);
     free(base->scenario.plugins);
     free(base->scenario.updates);
-    free(base->scenario.requests);
     free(base->indexes);
     free(base->site_nodes);
     free(base->site_first);
@@ -255,10 +249,7 @@ void verify_variant_init(struct verify_variant *ret, const struct verify_base *b
                                    .anchored = form == VERIFY_BY_STATE};
     s->faults = ret->faults;
     s->coordinators = ret->coordinators;
-    s->requests = sim_zeroed(s->request_count + VERIFY_FAULTS_MAX, sizeof *s->requests);
-    for (uint32_t i = 0; i < s->request_count; i++) {
-        s->requests[i] = base->scenario.requests[i];
-    }
+    s->requests = ret->requests;
     for (uint32_t i = 0; i < placement->count; i++) {
         if (form != VERIFY_NO_RUN || !verify_kinds[placement->faults[i].kind].needs_run) {
             add(ret, &placement->faults[i]);
@@ -282,7 +273,6 @@ void verify_variant_done(struct verify_variant *variant)
     for (uint32_t i = 0; i < VERIFY_FAULTS_MAX; i++) {
         free(variant->breaks[i]);
     }
-    free(variant->scenario.requests);
 }
 
 bool verify_can_inject(const struct verify_fault *fault)

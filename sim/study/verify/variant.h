@@ -8,8 +8,8 @@
 #include "sim/study/verify/fault.h"
 #include "sim/world/world.h"
 
-/* The user's scenario without anything that goes wrong: no faults, failure rates or stop requests,
- * and one coordinator outside the cluster. */
+/* The user's scenario without faults, failure rates and requests, and with one coordinator outside
+ * the cluster. It has no `step` either, because nobody would let the paused run continue. */
 struct verify_base {
     struct scenario scenario;
     struct scenario_coordinator coordinator;
@@ -30,6 +30,7 @@ struct verify_variant {
     struct scenario scenario;
     const struct verify_base *base;
     struct scenario_fault faults[VERIFY_ENTRIES_MAX];
+    struct scenario_request requests[VERIFY_FAULTS_MAX];
     struct scenario_coordinator coordinators[VERIFY_FAULTS_MAX + 1];
     uint32_t *breaks[VERIFY_FAULTS_MAX]; /* lists of services, malloc'd */
     uint32_t first_spare;                /* of `faults` */
