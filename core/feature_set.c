@@ -33,12 +33,21 @@ void cau_feature_set_see(struct cau_core *core, struct cau_node *node)
     core->set_high = set > core->set_high ? set : core->set_high;
 }
 
+/* An installer that has outlasted its limit or its coordinator still keeps the stack stopped. */
+static bool stack_is_down(const struct cau_node *node)
+{
+    return node->stack_stopped ||
+           (node->unsure && !node->restart_given && node->facts.reachable && !node->facts.member);
+}
+
 /* Would it come back with a newer set than it has? Yes if an update that changes the set was
- * installed, or may have been (nobody heard how the installation ended; a restart was owed before
- * the run), and none is still missing. */
+ * installed, and none is still missing. For a restart it is enough that one may have been: nobody
+ * heard how the installation ended, or the restart was owed before the run. */
 static bool comes_back_new(const struct cau_core *core, const struct cau_node *node)
 {
-    return (node->renewed || node->unsure || node->restart_owed) && !cau_misses_feature(core, node);
+    bool stack_only = node->state == CAU_NODE_INSTALLING || stack_is_down(node);
+    bool in_doubt = !stack_only && (node->unsure || node->restart_owed);
+    return (node->renewed || in_doubt) && !cau_misses_feature(core, node);
 }
 
 /* Is this a member as old as `set`, so that such nodes can still join? */
@@ -94,7 +103,7 @@ static bool locks_itself_out(const struct cau_core *core, const struct cau_node 
 static bool relies_on(const struct cau_core *core, const struct cau_node *node,
                       const struct cau_node *keeper)
 {
-    return node != keeper && (node->restart_given || node->stack_stopped) && !node->left &&
+    return node != keeper && (node->restart_given || stack_is_down(node)) && !node->left &&
            node->feature_seen != 0 && !comes_back_new(core, node) &&
            is_as_old(keeper, node->feature_seen) &&
            !company(core, keeper, node, node->feature_seen).keeper;

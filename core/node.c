@@ -400,8 +400,9 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
     case CAU_NODE_POST_GATE:
     case CAU_NODE_POST_SCRIPT:
     case CAU_NODE_SOAKING:
-        if (node->gone_since != CAU_NEVER && node->error == CAU_WHY_NONE) {
-            cau_node_error(core, node, CAU_WHY_NODE_LOST, ret);
+        if (!cau_in_sight(core, node) && node->error == CAU_WHY_NONE) {
+            bool gone = node->gone_since != CAU_NEVER;
+            cau_node_error(core, node, gone ? CAU_WHY_NODE_LOST : core->stop_why, ret);
         }
         break; /* everything was installed: judged by what was done */
     case CAU_NODE_WAITING:

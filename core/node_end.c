@@ -34,8 +34,9 @@ bool cau_node_was_changed(const struct cau_core *core, const struct cau_node *no
     uint32_t succeeded, failed;
     bool retryable;
     cau_count_rows(core, node, &succeeded, &failed, &retryable);
-    return node->begun &&
-           (node->unsure || node->suspended_ms > 0 || node->restarts + succeeded + failed > 0);
+    bool needs_restart = node->facts.restart_needed && !node->restart_owed; /* since this run */
+    return node->begun && (node->unsure || needs_restart || node->suspended_ms > 0 ||
+                           node->restarts + succeeded + failed > 0);
 }
 
 /* It cannot begin, or not again: judged by what was done before, the first cause told. */
@@ -105,7 +106,8 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
 /* A restart that only the policy asks for is not owed to the next run. */
 static bool owes_restart(const struct cau_core *core, const struct cau_node *node)
 {
-    bool off = node->lost || node->fenced; /* who is gone for it, or was switched off, has had it */
+    /* A node that is off has had it. A successor may also hear of a fencing that is long past. */
+    bool off = node->lost || (node->fenced && !(cau_is_there(node) && node->facts.restart_needed));
     off |= node->gone_since != CAU_NEVER && core->observer_count == 0; /* last seen going down */
     off |= node->restart_given; /* the run was aborted before it saw the outcome */
     bool needed = core->plan.policy.pause != CAU_PAUSE_DRAIN_AND_REBOOT || node->restart_required ||

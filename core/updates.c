@@ -129,6 +129,13 @@ static void settle_tried(struct cau_core *core, struct cau_node *node, uint8_t p
     }
 }
 
+/* The update failed in an earlier attempt, and the node reports that it has succeeded since. */
+static bool is_unheard_retry(const struct cau_row *row, const struct cau_update *update)
+{
+    return row->outcome == CAU_UPDATE_FAILED && row->returns == 0 &&
+           update->outcome == CAU_UPDATE_SUCCEEDED;
+}
+
 /* How an installation in this run ended, told again by the node. News only to who did not hear it:
  * whoever took the run over has nothing but numbers of its predecessor's, which these lines
  * replace. False: too many. */
@@ -141,7 +148,7 @@ static bool take_known(struct cau_core *core, struct cau_node *node, struct row_
         node->taken_succeeded = 0;
         node->taken_failed = 0;
         node->details_missing = false;
-    } else if (row->outcome != CAU_UPDATE_OFFERED) {
+    } else if (row->outcome != CAU_UPDATE_OFFERED && !is_unheard_retry(row, update)) {
         return true;
     }
     if (row == NULL) {

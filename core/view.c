@@ -95,9 +95,10 @@ static bool no_member_survived(const struct cau_core *core, const struct cau_vie
     for (uint32_t i = 0; i < view->node_count; i++) {
         const struct cau_node_facts *now = &view->nodes[i];
         assert(now->node < core->plan.node_count);
-        const struct cau_node_facts *before = &cau_node_at(core, now->node)->facts;
-        bool booted = now->boot_id != 0 && before->boot_id != 0 && now->boot_id != before->boot_id;
-        gone += before->member && (!now->member || booted);
+        const struct cau_node *node = cau_node_at(core, now->node);
+        uint64_t boot = node->facts.boot_id != 0 ? node->facts.boot_id : node->boot_before;
+        bool booted = now->boot_id != 0 && boot != 0 && now->boot_id != boot;
+        gone += node->facts.member && (!now->member || booted);
     }
     for (uint32_t i = 0; gone > 0 && members <= gone && i < core->plan.node_count; i++) {
         members += cau_node_at(core, i)->facts.member;
@@ -105,8 +106,20 @@ static bool no_member_survived(const struct cau_core *core, const struct cau_vie
     return gone > 0 && gone == members;
 }
 
+/* Resumes of failed nodes may have been used up while they could not succeed [SPEC 3.4]. */
+static void renew_resumes(struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->active_count; i++) {
+        struct cau_node *node = cau_node_at(core, cau_active(core)[i]);
+        node->left_tries = node->left_tries > 0; /* the last one may have had its effect */
+    }
+}
+
 void cau_take_view(struct cau_core *core, const struct cau_view *view)
 {
+    if (view->observer_count > 0 && view->observers[0].quorate && !core->quorate) {
+        renew_resumes(core);
+    }
     core->observer_count = view->observer_count;
     core->observe_at = core->now + CAU_OBSERVE_MS;
     cau_touch_active(core);

@@ -48,6 +48,7 @@ struct coordinator_book {
     struct window_book windows;
     uint32_t failed_count, cluster_results;
     bool mapped, works;
+    bool ended;     /* it, or the coordinator whose journal it has read */
     bool kept_lock; /* at its end */
 };
 

@@ -346,8 +346,11 @@ static void on_way(struct sim_checker *c, const struct sim_world *world,
 static void on_quorum(struct sim_checker *c, const struct sim_world *world,
                       const struct sim_event *what)
 {
-    (void)world;
     if (what->kind == SIM_QUORUM_BACK) {
+        struct cau_lock lock;
+        if (sim_world_lock(world, &lock) && lock.phase == CAU_LOCK_FREE) {
+            c->held_at = SIM_NEVER; /* freed just as quorum went: that shows only now */
+        }
         checker_report_outage(c, what->at);
         c->last_heal = what->at;
     }
@@ -473,7 +476,7 @@ static void take_result(struct sim_checker *c, uint32_t coordinator,
 static void take_status(struct sim_checker *c, uint32_t coordinator,
                         const struct cau_record *record)
 {
-    const cau_msec slack = 60000 + c->under_way / 1000000;
+    const cau_msec pause = 30000, slack = 2 * pause + c->under_way / 1000000;
     struct storage_wait *wait = &result_of(c, coordinator, record->node)->storage;
     if (record->transient && record->why == CAU_WHY_REBOOT_TIMEOUT) {
         result_of(c, coordinator, record->node)->overdue_at = c->now;
@@ -482,7 +485,10 @@ static void take_status(struct sim_checker *c, uint32_t coordinator,
         return;
     }
     if (wait->since != CAU_NEVER) {
-        wait->in_all += record->at - wait->since;
+        /* After the pause it may have been a fault that kept the coordinator from asking again. */
+        cau_msec length = record->at - wait->since;
+        bool calm = checker_calm_since(c) < c->now - length * 1000000 - checker_slack(c);
+        wait->in_all += calm ? length : cau_msec_min(length, pause);
     }
     bool waits = record->state == CAU_NODE_SUSPENDING && record->why == CAU_WHY_STORAGE_DEGRADED;
     wait->since = waits ? record->at : CAU_NEVER;

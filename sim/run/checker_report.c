@@ -64,8 +64,8 @@ static void check_restart(struct sim_checker *c, uint32_t node, const struct sim
                           "S14: %s needs no restart, but its result says that it does",
                           node_name(c, node));
     }
-    if (!claim->restart_pending && truth->restart_needed && book->installed_at > c->run.began_at &&
-        book->installed_at < claim->at - checker_slack(c)) {
+    if (!claim->restart_pending && truth->restart_needed && c->turns[node].worked &&
+        book->installed_at > c->run.began_at && book->installed_at < claim->at - checker_slack(c)) {
         checker_violation(c, claim->at, "S28: %s needs a restart, but its result does not say so",
                           node_name(c, node));
     }
@@ -81,9 +81,6 @@ static void check_left(struct sim_checker *c, uint32_t node, const struct sim_no
     if (!truth->quorate || truth->busy || !was_calm(c, claim->at, SETTLED) ||
         since > claim->at - SETTLED || c->turns[node].resumed_at > claim->at - checker_slack(c)) {
         return;
-    }
-    if (book->suspended && c->crashes > 0) {
-        return; /* the tries to resume it may have been used up while quorum was lost */
     }
     checker_violation(c, claim->at,
                       book->suspended ? "S29: %s is left suspended although it could be resumed"
@@ -199,6 +196,10 @@ void checker_report_ended(struct sim_checker *c, const struct sim_world *world,
 {
     struct coordinator_book *book = &c->coordinators[what->coordinator];
     struct cau_lock lock;
+    if (book->ended) {
+        return; /* the journal of a finished run leaves nothing to do */
+    }
+    book->ended = true;
     bool one_store = c->splits == 0 && c->last_heal < what->at - SETTLED;
     book->kept_lock = book->mapped && one_store && sim_world_lock(world, &lock) &&
                       lock.phase != CAU_LOCK_FREE && same_guid(lock.owner, book->orchestrator);

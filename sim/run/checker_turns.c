@@ -299,7 +299,7 @@ static void on_status(struct sim_checker *c, const struct cau_record *record)
     struct turn_book *turn = &c->turns[record->node];
     bool left_waiting = turn->state == CAU_NODE_WAITING;
     turn->unheard |= record->transient && record->why == CAU_WHY_INSTALL_FAILED;
-    if (record->state == turn->state || record->transient) {
+    if (record->state == turn->state || record->transient || record->why == CAU_WHY_WARN_AFTER) {
         turn->in_doubt |= record->transient && record->why == CAU_WHY_SUSPEND_FAILED;
         return;
     }

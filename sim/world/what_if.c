@@ -107,6 +107,9 @@ static uint32_t future_node(const struct sim_world *w, const struct question *q,
         return own_node(w, q, role);
     }
     primary(w, q, leader, &node);
+    if (node != NONE && node != roles(w)[role].node && nodes(w)[node].maintenance) {
+        return NONE; /* nothing is started there */
+    }
     return node != NONE && sim_role_allowed(w, role, node) ? node : NONE;
 }
 

@@ -225,6 +225,26 @@ static void only_a_remembered_upgrade_that_succeeded_renews_a_node(void)
     }
 }
 
+/* SPEC 3.2 */
+static void a_remembered_success_replaces_an_earlier_failure(void)
+{
+    struct cau_update update = {.id = 5};
+    uint32_t succeeded, failed;
+    bool retryable;
+    prepare_for_updates(4);
+    report(SCAN, 0, &update, 1);
+    update.outcome = CAU_UPDATE_FAILED;
+    report(STAGE, 0, &update, 1);
+    CU_ASSERT_EQUAL(report(SCAN, 0, &update, 1), 0);
+    update.outcome = CAU_UPDATE_SUCCEEDED;
+    CU_ASSERT_EQUAL(report(SCAN, 0, &update, 1), 1);
+    CU_ASSERT_EQUAL(report(SCAN, 0, &update, 1), 0);
+    cau_count_rows(p.core, cau_node_at(p.core, 0), &succeeded, &failed, &retryable);
+    CU_ASSERT_EQUAL(succeeded, 1);
+    CU_ASSERT_EQUAL(failed, 0);
+    puppet_done(&p);
+}
+
 /* ---- progress ---- */
 
 static void progress_is_renewed_by_the_rows_that_changed(void)
@@ -296,6 +316,7 @@ int main(void)
         {"very many updates", updates_are_found_with_and_without_the_index},
         {"outcomes of an upgrade", what_each_outcome_leaves_of_an_upgrade},
         {"a remembered upgrade", only_a_remembered_upgrade_that_succeeded_renews_a_node},
+        {"a remembered retry", a_remembered_success_replaces_an_earlier_failure},
         {"renewed progress", progress_is_renewed_by_the_rows_that_changed},
         {"progress read twice", a_second_reading_of_progress_replaces_the_first},
     };
