@@ -60,7 +60,7 @@ has_logged 'no node knows which versions the earlier coordinator chose'
 
 echo "a node that installs another version is an omission"
 cluster_with_repo 2
-echo 'app 2' >"$paper/repo"
+echo 'app 2' >"$paper/n1/repo" # both ignore the pin, since either may be scanned first
 echo 'app 3' >"$paper/n2/repo"
 start_repo --notify "command=cat >$tmp/notice" --notify "metrics=$tmp"
 exits 0
