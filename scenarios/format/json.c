@@ -105,12 +105,16 @@ static uint64_t memory_limit(void)
     return limit.rlim_cur < machine ? limit.rlim_cur : machine;
 }
 
+/* Beyond the limit of every list in our formats, and seconds of parsing. */
+#define MEMBERS_MAX 1048576u
+#define LEVELS      65u /* deeper nesting is refused by the syntax check */
+
 /* A tree takes up to 40 times the memory of its text, which need not be valid. Returns a message
- * if that cannot fit, and else NULL. */
-static char *check_memory(const char *text)
+ * if that cannot fit or one list is far too long, and else NULL. */
+static char *check_size(const char *text)
 {
     enum { VALUE_BYTES = 80, STRING_BYTES = 32 }; /* with malloc's overhead */
-    uint64_t values = 1, strings = 0;
+    uint64_t values = 1, strings = 0, commas[LEVELS] = {0}, longest = 0, depth = 0;
     bool quoted = false;
     const char *at = text;
 
@@ -123,18 +127,27 @@ static char *check_memory(const char *text)
         } else if (!quoted && *at == '/' && (at[1] == '/' || at[1] == '*')) {
             const char *end = strstr(at + 2, at[1] == '/' ? "\n" : "*/");
             at = end ? end + (*end == '*') : at + strlen(at) - 1;
-        } else if (!quoted) {
-            values += *at == ',' || (*at == '[' && at[1] != ']') || (*at == '{' && at[1] != '}');
+        } else if (!quoted && *at == ',') {
+            values++;
+            longest += ++commas[depth % LEVELS] > longest;
+        } else if (!quoted && (*at == '[' || *at == '{')) {
+            values += at[1] != ']' && at[1] != '}';
+            commas[++depth % LEVELS] = 0;
+        } else if (!quoted && (*at == ']' || *at == '}')) {
+            depth -= depth > 0;
         }
     }
     uint64_t needed = values * VALUE_BYTES + strings * STRING_BYTES + 2 * (uint64_t)(at - text);
 
-    return needed < (1u << 20) || needed < memory_limit()
+    if (needed >= (1u << 20) && needed >= memory_limit()) {
+        return cau_sentence("its %" PRIu64 " values need %" PRIu64
+                            " MiB of memory, more than the limit of %" PRIu64 " MiB here",
+                            values, needed >> 20, memory_limit() >> 20);
+    }
+    return longest <= MEMBERS_MAX
                ? NULL
-               : cau_sentence("its %" PRIu64 " values need %" PRIu64
-                              " MiB of memory, more than the "
-                              "limit of %" PRIu64 " MiB here",
-                              values, needed >> 20, memory_limit() >> 20);
+               : cau_sentence("a list or object has more than the limit of %u members",
+                              MEMBERS_MAX);
 }
 
 struct scn_json *scn_json_parse(const char *text, size_t size, char **reterr_why)
@@ -149,7 +162,7 @@ struct scn_json *scn_json_parse(const char *text, size_t size, char **reterr_why
     }
     cau_json_init(&json, copy, size);
     json.by_hand = true;
-    *reterr_why = check_memory(copy); /* first, because it is much faster than the syntax check */
+    *reterr_why = check_size(copy); /* first, because it is much faster than the syntax check */
     if (!*reterr_why && (!cau_json_skip(&json) || !cau_json_end(&json))) {
         *reterr_why = describe(copy, &json);
     } else if (!*reterr_why) {

@@ -145,8 +145,7 @@ int scn_read_document(struct scn_reader *reader, const struct scn_table *table,
                       const char *version_key, void *base, const char *text, size_t size,
                       char **reterr_why)
 {
-    *reterr_why = scn_check_huge_distribution(text, size);
-    struct scn_json *root = *reterr_why ? NULL : scn_json_parse(text, size, reterr_why);
+    struct scn_json *root = scn_json_parse(text, size, reterr_why);
     struct scn_at at = {.json = root};
 
     if (!root) {

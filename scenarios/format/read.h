@@ -143,8 +143,4 @@ int scn_check_options(const struct scenario *scenario, const struct cau_options 
 /* Refuses a count like 1.000, by which somebody may mean a thousand. */
 void scn_check_grouped(struct scn_reader *reader, const struct scn_at *at);
 
-/* A message (malloc'd) if the text has a distribution so far beyond its limit that parsing would
- * take seconds; else NULL. */
-char *scn_check_huge_distribution(const char *text, size_t size);
-
 #endif

@@ -2,7 +2,6 @@
 #include "scenarios/format/read.h"
 
 #include "core/cli/units.h"
-#include "core/shell/text.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -10,40 +9,6 @@
 
 #define VALUES_MAX 100000u
 #define DURATION   "a duration like \"5ms\", \"90s\" or \"1h30m\""
-
-/* How many commas the list has that follows a key at `at`; 0 if none follows. */
-static size_t count_commas(const char *at, const char *end)
-{
-    size_t count = 0;
-
-    while (at < end && *at != '\0' && strchr(": \t\r\n", *at)) {
-        at++;
-    }
-    for (bool list = at < end && *at == '['; list && at < end && *at != ']'; at++) {
-        count += *at == ',';
-    }
-    return count;
-}
-
-char *scn_check_huge_distribution(const char *text, size_t size)
-{
-    static const char *const keys[] = {"\"empirical\"", "\"sequence\""};
-    const size_t huge = (size_t)10 * VALUES_MAX;
-    const char *end = text + size;
-
-    for (size_t i = 0; size > huge && i < sizeof keys / sizeof keys[0]; i++) {
-        size_t length = strlen(keys[i]);
-
-        for (const char *at = text; (at = memmem(at, (size_t)(end - at), keys[i], length));) {
-            at += length;
-            if (count_commas(at, end) > huge) {
-                return cau_sentence("%s: must hold 1 to %u times, holds more than %zu", keys[i],
-                                    VALUES_MAX, huge);
-            }
-        }
-    }
-    return NULL;
-}
 
 /* A quantity of wrong form. */
 static void refuse_form(struct scn_reader *reader, const struct scn_at *at, const char *form,

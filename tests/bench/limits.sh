@@ -136,7 +136,9 @@ refused 'values of JSON' '1953 MiB' caucus simulate in
 input() { scenario 'node_defaults: {boot: {empirical: [range(100001) | "1s"]}}'; }
 refused 'values of a distribution' 100000 caucus simulate in
 input() { scenario 'node_defaults: {boot: {empirical: ["1s"]}}' | sed 's/"1s".*//' && repeated 10000000 '"1s",' && echo '"1s"]}}}'; }
-refused 'values of a distribution, 10 million' 100000 caucus simulate in
+refused 'values of a distribution, 10 million' 1048576 caucus simulate in
+input() { printf '{"caucus": 1, "cluster": {"name": "c"}, "nodes": [' && repeated 6000000 '{"name":"a"},' && echo '{}]}'; }
+refused 'nodes, 6 million' 1048576 caucus simulate in
 refused 'options over a scenario' 256 caucus simulate three.json $(yes -- --soak=1s | head -n 257)
 refused 'forecast --runs' 100000 caucus forecast three.json --runs 100001
 input() { plan 'runs: 10000001'; }

@@ -69,8 +69,8 @@ if $limited; then
     { printf '{"caucus": 1, "note": [' && repeated 30000000 '0,' && printf '0]}'; } >wide.json
     refused 'wide.json: its 30000004 values need .* limit of 1953 MiB' scenario check wide.json
 fi
-{ printf '{"caucus": 1, "empirical": [' && repeated 1100000 '"1s",' && printf '"1s"]}'; } >long.json
-refused 'long.json: "empirical": must hold 1 to 100000 times' scenario check long.json
+{ printf '{"caucus": 1, "nodes": [' && repeated 1100000 '{},' && printf '{}]}'; } >long.json
+refused 'long.json: a list or object has more than the limit of 1048576 members' scenario check long.json
 repeated 100 '[' >deep.json
 refused 'deep.json: .*64 levels' scenario check deep.json
 finish "inputs beyond a limit are refused"
