@@ -69,6 +69,9 @@ for other in '--seed 2' '--budget 601' '--fault-kinds hang' '--faults 2'; do
 done
 search 65 --require 'out<=1' --merge p1 p2 p3
 said 'was made with other requirements'
+ends 65 verify three.json --fault-kinds crash,stop --faults 3 --budget 600 \
+    --require 'quorum survives any one fault' --merge p1 p2 p3
+said 'was made with other requirements'
 echo >>bin/caucus-sim
 search 65 --merge p1 p2 p3
 said 'was made by another build'
