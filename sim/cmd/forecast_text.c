@@ -27,12 +27,6 @@ struct answer {
     const struct cau_names *names;
 };
 
-const char *forecast_span(sim_nsec span, char buf[CAU_UNIT_MAX])
-{
-    const sim_nsec second = 1000000000, unit = span >= 600 * second ? 60 * second : second;
-    return span == SIM_NEVER ? "never" : cau_duration_write((span + unit / 2) / unit * unit, buf);
-}
-
 /* The time of day, here, when so much of the run is over, to the nearest minute. */
 static const char *say_clock(const struct scenario *scenario, sim_nsec span, char buf[16])
 {

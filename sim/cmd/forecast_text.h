@@ -9,9 +9,6 @@
 
 #define FORECAST_INDENT "           " /* a line that goes on with the one above */
 
-/* "6m30s", without what is too fine to be foretold. */
-const char *forecast_span(sim_nsec span, char buf[CAU_UNIT_MAX]);
-
 /* Durations that stand for the others; SIM_NEVER: there is none. */
 struct forecast_usual {
     sim_nsec restart, install;

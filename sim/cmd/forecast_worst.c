@@ -2,9 +2,9 @@
 #include "sim/cmd/forecast_worst.h"
 
 #include "sim/cmd/forecast_text.h"
-#include "sim/cmd/verify/describe.h"
 #include "sim/engine/memory.h"
 #include "sim/study/forecast_services.h"
+#include "sim/study/verify/describe.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -404,3 +404,9 @@ void forecast_done(struct forecast *forecast)
     free(forecast->services);
     free(forecast->waits);
 }
+
+const char *forecast_span(sim_nsec span, char buf[CAU_UNIT_MAX])
+{
+    const sim_nsec second = 1000000000, unit = span >= 600 * second ? 60 * second : second;
+    return span == SIM_NEVER ? "never" : cau_duration_write((span + unit / 2) / unit * unit, buf);
+}

@@ -2,6 +2,7 @@
 #ifndef SIM_FORECAST_H
 #define SIM_FORECAST_H
 
+#include "core/cli/units.h"
 #include "scenarios/format/campaign.h"
 #include "sim/study/stats/stats.h"
 #include "sim/world/world.h"
@@ -68,5 +69,8 @@ struct forecast_options {
 /* Returns 0, or < 0 with a sentence (malloc'd). forecast_done is due in any case. */
 int forecast_make(struct forecast *ret, const struct forecast_options *options, char **reterr_why);
 void forecast_done(struct forecast *forecast);
+
+/* "6m30s", without what is too fine to be foretold. */
+const char *forecast_span(sim_nsec span, char buf[CAU_UNIT_MAX]);
 
 #endif

@@ -6,9 +6,9 @@
 #include "core/shell/rundir.h"
 #include "scenarios/format/write.h"
 #include "sim/cmd/verify/answer.h"
-#include "sim/cmd/verify/describe.h"
 #include "sim/cmd/verify/part.h"
 #include "sim/study/child.h"
+#include "sim/study/verify/describe.h"
 
 #include <errno.h>
 #include <inttypes.h>

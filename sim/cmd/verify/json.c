@@ -2,7 +2,7 @@
 #include "core/shell/owned.h"
 #include "core/shell/words.h"
 #include "sim/cmd/verify/answer.h"
-#include "sim/cmd/verify/describe.h"
+#include "sim/study/verify/describe.h"
 
 #include <cjson/cJSON.h>
 #include <inttypes.h>

@@ -3,9 +3,9 @@
 #include "core/cli/units.h"
 #include "core/shell/owned.h"
 #include "core/shell/words.h"
-#include "sim/cmd/forecast_text.h"
 #include "sim/cmd/verify/answer.h"
-#include "sim/cmd/verify/describe.h"
+#include "sim/study/forecast.h"
+#include "sim/study/verify/describe.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,8 +1,8 @@
 /* See describe.h. */
-#include "sim/cmd/verify/describe.h"
+#include "sim/study/verify/describe.h"
 
 #include "core/cli/units.h"
-#include "sim/cmd/forecast_text.h"
+#include "sim/study/forecast.h"
 
 #include <inttypes.h>
 
