@@ -129,4 +129,7 @@ struct cau_plan {
 #define CAU_LOCK_EXPIRY_MS           3600000
 #define CAU_LOCK_SKEW_MS             60000
 
+/* An installer may restart the cluster stack: a node that is gone this long is lost. */
+#define CAU_LOST_GRACE_MS 120000
+
 #endif

@@ -13,10 +13,8 @@
 #define CAU_NONE UINT32_MAX
 
 /* How long things are waited for that have no option of their own. */
-#define CAU_PREFLIGHT_MS 60000 /* for a settled, quorate view before the lock */
-#define CAU_OBSERVE_MS   60000 /* without news this long, look */
-#define CAU_LOST_GRACE_MS                                                                          \
-    120000 /* an installer may restart the cluster stack: gone this long is lost */
+#define CAU_PREFLIGHT_MS    60000  /* for a settled, quorate view before the lock */
+#define CAU_OBSERVE_MS      60000  /* without news this long, look */
 #define CAU_RETRY_MS        10000  /* between two tries of something that did not answer */
 #define CAU_SUSPEND_POLL_MS 30000  /* between two suspends refused for degraded storage */
 #define CAU_SETTLE_LOOK_MS  500    /* between two looks whether the claim is everywhere */

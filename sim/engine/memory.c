@@ -20,3 +20,14 @@ void *sim_same(const void *data, size_t count, size_t size)
     }
     return copy;
 }
+
+void *sim_grown(void *array, size_t count, size_t size)
+{
+    if ((count & (count - 1)) == 0) {
+        array = realloc(array, (count == 0 ? 1 : 2 * count) * size);
+    }
+    if (array == NULL) {
+        abort();
+    }
+    return array;
+}

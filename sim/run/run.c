@@ -31,12 +31,7 @@ static void news(void *ctx, uint32_t coordinator, enum sim_news what, uint32_t d
 
 static void push(uint32_t **list, uint32_t *count, uint32_t value)
 {
-    if ((*count & (*count - 1)) == 0) { /* grown at each power of two */
-        *list = realloc(*list, (*count == 0 ? 1 : 2 * (size_t)*count) * sizeof **list);
-        if (*list == NULL) {
-            abort();
-        }
-    }
+    *list = sim_grown(*list, *count, sizeof **list);
     (*list)[(*count)++] = value;
 }
 

@@ -9,8 +9,7 @@
 #define MSEC   INT64_C(1000000)
 #define MINUTE (60 * VERIFY_SECOND)
 
-#define SHORT        (30 * VERIFY_SECOND) /* the cluster notices it, but no timeout of a run ends */
-#define NODE_LOST_MS 120000               /* SPEC 3.2 */
+#define SHORT (30 * VERIFY_SECOND) /* the cluster notices it, but no timeout of a run ends */
 
 /* The search grows with the cube of the nodes, so beyond this one duration serves all timeouts. */
 #define SMALL_CLUSTER 8u
@@ -53,7 +52,7 @@ static int rising(const void *a, const void *b)
 static void choose_durations(struct verify_catalog *catalog, const struct scenario *scenario)
 {
     const struct cau_policy *policy = &scenario->coordinators[0].options.policy;
-    cau_msec timeouts[] = {NODE_LOST_MS, policy->reboot_timeout_ms, policy->quorum_wait_ms,
+    cau_msec timeouts[] = {CAU_LOST_GRACE_MS, policy->reboot_timeout_ms, policy->quorum_wait_ms,
                            policy->recover_limit_ms, CAU_LOCK_EXPIRY_MS};
     size_t count = sizeof timeouts / sizeof timeouts[0];
     sim_nsec last = SHORT;

@@ -7,18 +7,6 @@
 
 #define MSEC INT64_C(1000000)
 
-/* Makes room for one more than `count` elements; the array doubles at each power of two. */
-static void *grow(void *array, uint32_t count, size_t size)
-{
-    if ((count & (count - 1)) == 0) {
-        array = realloc(array, (count == 0 ? 1 : 2 * (size_t)count) * size);
-    }
-    if (array == NULL) {
-        abort();
-    }
-    return array;
-}
-
 void verify_moments_keep(struct verify_moments *moments, uint32_t node_count)
 {
     moments->nodes = sim_zeroed(node_count, sizeof *moments->nodes);
@@ -37,7 +25,7 @@ void verify_moments_done(struct verify_moments *moments)
 static void append(struct verify_moments *moments, sim_nsec at)
 {
     if (moments->nodes != NULL) {
-        moments->list = grow(moments->list, moments->count, sizeof *moments->list);
+        moments->list = sim_grown(moments->list, moments->count, sizeof *moments->list);
         struct verify_moment *moment = &moments->list[moments->count];
         *moment = moments->count > 0 ? moment[-1] : (struct verify_moment){0};
         moment->when.at = at;
@@ -153,7 +141,7 @@ void verify_moments_record(struct verify_moments *moments, sim_nsec now,
     moments->minor = 0;
     mark(moments, just_after(now), VERIFY_COARSE_MOMENT);
     if (changed && moments->count > 0) {
-        moments->steps = grow(moments->steps, moments->step_count, sizeof *moments->steps);
+        moments->steps = sim_grown(moments->steps, moments->step_count, sizeof *moments->steps);
         moments->steps[moments->step_count++] =
             (struct verify_step){moments->count - 1, record->node, state};
     }

@@ -120,7 +120,6 @@ bool verify_space_init(struct verify_space *ret, const struct scenario *scenario
     ret->idle = sim_zeroed(ret->catalog.count, sizeof *ret->idle);
     course_init(ret, &none, &ret->plain, &planned);
     verify_judge_init(&ret->judge, &ret->base, options->seed, &planned);
-    ret->all_moments = ret->plain.moments.count;
     if (options->singles_max > 0 && ret->plain.size > options->singles_max &&
         timed_count(ret) > 0) {
         uint64_t most = options->singles_max / timed_count(ret);

@@ -37,7 +37,6 @@ struct verify_space {
     struct verify_catalog catalog;
     struct verify_judge judge;
     struct verify_course plain;   /* without faults */
-    uint32_t all_moments;         /* of `plain`, before singles_max took some away */
     struct verify_measures *idle; /* by fault of the catalog: see verify_judge */
     /* What consecutive numbers share. */
     struct verify_course drawn;
