@@ -144,7 +144,7 @@ static char *check_size(const char *text)
                             " MiB of memory, more than the limit of %" PRIu64 " MiB here",
                             values, needed >> 20, memory_limit() >> 20);
     }
-    return longest <= MEMBERS_MAX
+    return longest < MEMBERS_MAX
                ? NULL
                : cau_sentence("a list or object has more than the limit of %u members",
                               MEMBERS_MAX);
