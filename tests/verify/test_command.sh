@@ -128,6 +128,11 @@ says "an outage without a fault" '^Worst case even without a fault, db is down f
 ends 0 verify five.json --faults 1 --fault-kinds no_return --step --format json
 has "the run ends" '.NoFault.Status == "Succeeded"'
 
+# A run may work for as long as in `caucus simulate`, 30 days. Beyond that it counts as a defect.
+ends 0 verify three.json --faults 1 --fault-kinds no_return --soak 3d
+ends 70 verify three.json --faults 1 --fault-kinds no_return --soak 11d --require 'out<=0' --format json
+has "the defect and its scenario" '.Defects[0] | (.Violation | test("L1")) and .Scenario.caucus == 1'
+
 # A small space is covered whole.
 ends 0 verify three.json --fault-kinds no_return,update_fails
 says "all pairs of five faults" 'all 5 single faults.* All 10 pairs'

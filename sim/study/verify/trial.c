@@ -7,9 +7,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define HOUR    (3600 * VERIFY_SECOND)
-#define SETTLE  HOUR            /* after the run and the faults have ended */
-#define HORIZON (HOUR * 24 * 7) /* a run that works for longer does not end */
+#define HOUR   (3600 * VERIFY_SECOND)
+#define SETTLE HOUR /* after the run and the faults have ended */
 
 static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *event)
 {
@@ -46,12 +45,8 @@ bool verify_trial_begin(struct verify_trial *ret, const struct scenario *scenari
                         char **reterr_why)
 {
     const struct scenario_coordinator *first = &scenario->coordinators[0];
-    const struct sim_run_options options = {.scenario = scenario,
-                                            .seed = seed,
-                                            .engine = "heap",
-                                            .watch = &ret->watch,
-                                            .limit = scenario->node_count > 100 ? 0 : HORIZON,
-                                            .quiet = true};
+    const struct sim_run_options options = {
+        .scenario = scenario, .seed = seed, .engine = "heap", .watch = &ret->watch, .quiet = true};
     bool has_run = first->start != SIM_NEVER;
     *ret = (struct verify_trial){.watch = {ret, on_event, on_record, &ret->halt},
                                  .scenario = scenario,
