@@ -56,6 +56,8 @@ Worst case disk is down for 2m6s
            `caucus verify` also tries bad updates, short faults and pairs
 END
 want "a role without a place" diff -u want risk
+ends 0 forecast two-places.json --format json
+want "the same for scripts" [ "$(jq -c '.Losses[1] | [.While, (.DownSeconds | round)]' out)" = '["node1",126]' ]
 
 # The worst case is that of verify, and the witness is among the faults.
 cat >pair.json <<'END'

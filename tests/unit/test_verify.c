@@ -169,6 +169,79 @@ static void test_a_crash_costs_one_placement(void)
     close_space();
 }
 
+static void mark_at(struct verify_moments *moments, int64_t ms, enum sim_event_kind kind)
+{
+    verify_moments_event(moments, &(struct sim_event){.at = ms * 1000000, .kind = (uint8_t)kind});
+}
+
+static void test_moments_of_a_pause_and_of_many_roles(void)
+{
+    struct verify_moments moments = {.lead = VERIFY_SECOND};
+    verify_moments_keep(&moments, 1);
+    mark_at(&moments, 0, SIM_SUSPENDED);
+    mark_at(&moments, 60000, SIM_RESUMED);
+    CU_ASSERT_EQUAL_FATAL(moments.count, 3);
+    CU_ASSERT_EQUAL(moments.list[1].when.at, moments.list[2].when.at - VERIFY_SECOND);
+    for (int64_t i = 1; i <= 100; i++) {
+        mark_at(&moments, 60000 + i, SIM_ROLE_STARTED);
+    }
+    CU_ASSERT_EQUAL(moments.count, 3 + VERIFY_MINOR_MAX);
+    verify_moments_done(&moments);
+}
+
+static void test_each_kind_of_successor(void)
+{
+    static const struct {
+        uint32_t successor;
+        bool resumes;
+        uint8_t takeover;
+    } cases[] = {{VERIFY_BY_JOURNAL, true, CAU_TAKEOVER_REFUSE},
+                 {VERIFY_AT_ONCE, false, CAU_TAKEOVER_NOW},
+                 {VERIFY_AFTER_EXPIRY, false, CAU_TAKEOVER_EXPIRED}};
+    open_space(KIND(STOP), true, 0);
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        const struct verify_placement death = {.faults = {{.when = {.at = 5 * VERIFY_SECOND},
+                                                           .lasts = VERIFY_SECOND,
+                                                           .detail = cases[i].successor,
+                                                           .kind = VERIFY_COORDINATOR_DEATH}},
+                                               .count = 1};
+        struct verify_variant variant;
+        verify_variant_init(&variant, &space.base, &death, VERIFY_BY_TIME);
+        CU_ASSERT_EQUAL(variant.scenario.coordinator_count, 2);
+        CU_ASSERT_EQUAL(variant.coordinators[1].start, 6 * VERIFY_SECOND);
+        CU_ASSERT_EQUAL(variant.coordinators[1].resumes, cases[i].resumes);
+        CU_ASSERT_EQUAL(variant.coordinators[1].takeover, cases[i].takeover);
+        verify_variant_done(&variant);
+    }
+    close_space();
+}
+
+/* A node that stays off is out of service whether or not the run is stopped. */
+static void test_a_case_keeps_only_the_faults_that_it_needs(void)
+{
+    const struct verify_requirement none_out = {.quantity = VERIFY_NODES_OUT};
+    const struct verify_search search = {
+        .space = &space, .faults = 2, .jobs = 1, .requirements = &none_out, .requirement_count = 1};
+    struct verify_placement pair = {0};
+    struct verify_id id = {0, 2};
+    struct verify_cases cases;
+    char *why = NULL;
+    open_space(KIND(STOP) | KIND(NO_RETURN), true, 0);
+    while (!verify_space_find(&space, id, &pair) || pair.faults[0].kind != VERIFY_NO_RETURN ||
+           pair.faults[1].kind != VERIFY_STOP) {
+        CU_ASSERT_TRUE_FATAL(++id.number < 9999);
+    }
+    struct verify_findings *findings = verify_findings_new(&space);
+    findings->extremes[0] = (struct verify_extreme){1, id};
+    CU_ASSERT_EQUAL_FATAL(verify_cases_make(&search, findings, &cases, &why), 0);
+    CU_ASSERT_EQUAL_FATAL(cases.count, 1);
+    CU_ASSERT_EQUAL(cases.list[0].result.placement.count, 1);
+    CU_ASSERT_EQUAL(cases.list[0].result.placement.faults[0].kind, VERIFY_NO_RETURN);
+    free(cases.list);
+    free(findings);
+    close_space();
+}
+
 static void test_requirements(void)
 {
     static const struct {
@@ -208,6 +281,10 @@ int main(void)
         {"a budget keeps the moments when nodes are out",
          test_a_budget_keeps_the_moments_when_nodes_are_out},
         {"a crash costs one placement", test_a_crash_costs_one_placement},
+        {"moments of a pause and of many roles", test_moments_of_a_pause_and_of_many_roles},
+        {"each kind of successor", test_each_kind_of_successor},
+        {"a case keeps only the faults that it needs",
+         test_a_case_keeps_only_the_faults_that_it_needs},
         {"requirements", test_requirements},
     };
     return UNIT_MAIN("verify", tests);

@@ -39,6 +39,8 @@ want "the directory has the same answer" cmp -s out found/verify.json
 for file in $(jq -r '.Cases[].File' out); do
     ends 0 scenario test "found/$file"
 done
+want "a fault follows a node's state, so that a testbed can play it" \
+    [ "$(jq -r '.faults[0].when.state' found/case-01.json)" != null ]
 ends 0 simulate found/case-01.json --engine heap --out replay
 want "its replay loses quorum" grep -q quorum_lost replay/world.ndjson
 want "and has one fault" [ "$(jq '.faults | length' found/case-01.json)" -eq 1 ]
