@@ -105,14 +105,20 @@ dies() {
 
 # ---- runs ----
 
-# start [OPTION]...: a run in the background, whose process is $coordinator. What it prints goes to $tmp/log.
+# coordinate ARGUMENT...: `caucus run` in the background, as process $coordinator, with its output in $tmp/log. The log
+# is emptied first: the background shell opens it later, and until then `logged` would read the previous run's.
+coordinate() {
+    : >"$tmp/log"
+    "$CAUCUS" run "$@" >"$tmp/log" 2>&1 &
+    coordinator=$!
+}
+
+# start [OPTION]...: a run on the cluster, in the background.
 start() {
     tail -n 1 "$paper/history" >"$tmp/placement"
     cp "$tmp/placement" "$paper/history"
-    : >"$tmp/log"
-    "$CAUCUS" run root@n1 --force --progress --no-forecast --cau-plugin-name exec \
-        --cau-plugin-arguments "Id=update;Command=$paper/bin/update" "$@" >"$tmp/log" 2>&1 &
-    coordinator=$!
+    coordinate root@n1 --force --progress --no-forecast --cau-plugin-name exec \
+        --cau-plugin-arguments "Id=update;Command=$paper/bin/update" "$@"
 }
 
 # exits CODE: that run must end so, and leave no node in standby.

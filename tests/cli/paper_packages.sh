@@ -44,10 +44,8 @@ END
 
 # start_repo [OPTION]...: as `start`, with that plug-in and the nodes in their order.
 start_repo() {
-    : >"$tmp/log"
-    "$CAUCUS" run root@n1 --force --progress --no-forecast --cau-plugin-name repo \
-        --node-order "$(paste -sd, "$paper/nodes")" "$@" >"$tmp/log" 2>&1 &
-    coordinator=$!
+    coordinate root@n1 --force --progress --no-forecast --cau-plugin-name repo \
+        --node-order "$(paste -sd, "$paper/nodes")" "$@"
 }
 
 # dies_at NODE [OPTION]...: a run whose coordinator is killed during that node's installation.

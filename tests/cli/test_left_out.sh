@@ -25,8 +25,7 @@ done
 note() { printf '{"note":"%s","text":"%s"}\n' "$2" "$3" >>"$paper/$1/notes"; }
 has() { want "$1 must have '$2': $(cat "$1")" grep -q -e "$2" "$1"; }
 start() {
-    "$CAUCUS" run root@n1 --force --no-forecast --node-order n1,n2 --cau-plugin-name card "$@" >"$tmp/log" 2>&1 &
-    coordinator=$!
+    coordinate root@n1 --force --no-forecast --node-order n1,n2 --cau-plugin-name card "$@"
 }
 # left_out JSON: the kinds on each node, in the report that the nodes keep of the latest run.
 left_out() {

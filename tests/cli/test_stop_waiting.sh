@@ -34,9 +34,8 @@ ends 4 stop root@n1
 
 echo "a single machine"
 export CAUCUS_NODE_ROOT="$paper/n1"
-"$CAUCUS" run local --backend local --force --window "$later" --cau-plugin-name exec \
-    --cau-plugin-arguments "Command=$paper/bin/update" >"$tmp/log" 2>&1 &
-coordinator=$!
+coordinate local --backend local --force --window "$later" --cau-plugin-name exec \
+    --cau-plugin-arguments "Command=$paper/bin/update"
 await logged 'the next window opens'
 ends 0 stop local --backend local
 exits 3
