@@ -44,8 +44,7 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
     if (record->type > CAU_REC_NODE_STATUS) {
         return; /* of single updates */
     }
-    c->now = (record->at - c->scenario->start_ms) * 1000000 -
-             c->scenario->coordinators[coordinator].clock_skew;
+    c->now = checker_time(c, coordinator, record->at);
     checker_nodes_record(c, coordinator, record);
     if (c->of_another) {
         return;

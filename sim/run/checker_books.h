@@ -171,6 +171,13 @@ static inline struct result_book *result_of(const struct sim_checker *c, uint32_
     return &c->results[(size_t)coordinator * c->scenario->node_count + node];
 }
 
+/* The world's time at which a coordinator's clock shows `at`. */
+static inline sim_nsec checker_time(const struct sim_checker *c, uint32_t coordinator, cau_msec at)
+{
+    return (at - c->scenario->start_ms) * 1000000 -
+           c->scenario->coordinators[coordinator].clock_skew;
+}
+
 /* For how long a coordinator may not know of a change. */
 static inline sim_nsec checker_slack(const struct sim_checker *c)
 {

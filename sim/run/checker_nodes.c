@@ -266,14 +266,16 @@ static void on_up(struct sim_checker *c, const struct sim_world *world,
 static void on_lock_changed(struct sim_checker *c, const struct sim_world *world,
                             const struct sim_event *what)
 {
-    (void)world;
+    struct cau_lock lock;
     if (what->code != CAU_LOCK_HELD) {
         c->held_at = SIM_NEVER;
     }
     for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
         struct coordinator_book *book = &c->coordinators[i];
-        if (book->works && book->mapped && same_guid(book->orchestrator, what->owner)) {
-            book->written_at = what->at; /* else quorum has brought back what it wrote before */
+        if (book->mapped && same_guid(book->orchestrator, what->owner) &&
+            sim_world_lock(world, &lock)) {
+            /* By its stamp: a write shows again when quorum returns, however old it is. */
+            book->written_at = checker_time(c, i, lock.stamp);
         }
     }
 }
@@ -284,6 +286,10 @@ static void on_coordinator(struct sim_checker *c, const struct sim_world *world,
     for (uint32_t n = 0; what->kind != SIM_COORDINATOR_STARTED && n < c->scenario->node_count;
          n++) {
         check_stack(c, world, n);
+    }
+    sim_nsec *outage_at = &c->coordinators[what->coordinator].outage_at;
+    if (what->kind == SIM_COORDINATOR_DIED && *outage_at > what->at - checker_slack(c)) {
+        *outage_at = SIM_NEVER; /* it died before the first view after the outage */
     }
     c->coordinators[what->coordinator].works = what->kind == SIM_COORDINATOR_STARTED;
     c->alive += what->kind == SIM_COORDINATOR_STARTED ? 1u : UINT32_MAX;
