@@ -270,8 +270,9 @@ static void new_attempt(struct cau_core *core, struct cau_node *node)
     node->touched = false;
     node->restart_pending = false;
     node->unsure = false;
-    node->restart_wanted =
-        node->facts.restart_needed || core->plan.policy.pause == CAU_PAUSE_DRAIN_AND_REBOOT;
+    /* The facts may be older than the last installation. */
+    node->restart_wanted = node->facts.restart_needed || node->restart_required ||
+                           core->plan.policy.pause == CAU_PAUSE_DRAIN_AND_REBOOT;
     node->boot_before = node->facts.boot_id;
     node->restart_owed |= !node->begun && node->facts.restart_needed;
     node->was_standby = node->facts.standby == CAU_STANDBY_OTHER;
@@ -557,9 +558,7 @@ void cau_node_advance(struct cau_core *core, struct cau_node *node, struct cau_a
 {
     cau_down_tell(core, node, ret);
     if (!cau_final(node->state) && core->lock.step == CAU_LOCKS_LOST) {
-        /* never acts again under that epoch: no resume either, the report says so */
-        cau_node_finish(core, node, node->begun ? CAU_STATUS_FAILED : CAU_STATUS_CANCELED,
-                        (enum cau_reason)core->stop_why, ret);
+        cau_node_abandon(core, node, ret);
     } else if (!cau_final(node->state) && node->taken) {
         cau_recover_node(core, node, ret);
     } else if (!cau_final(node->state) && core->state == CAU_RUN_STOPPING) {

@@ -42,6 +42,7 @@ void cau_down_seen(struct cau_core *core, struct cau_node *node)
     if (facts->boot_id != 0 && facts->boot_id != node->boot_before && !facts->restart_needed) {
         node->restart_wanted = node->restart_pending = false; /* it has had it, whoever gave it */
         node->restart_required = false;
+        node->scanned &= node->turn || !node->begun; /* further updates may be offered now */
     }
     if (node->gone_since == CAU_NEVER && node->facts.fenced_at <= node->fenced_told) {
         node->fenced = false;

@@ -50,6 +50,16 @@ void cau_node_give_up(struct cau_core *core, struct cau_node *node, enum cau_rea
     cau_node_finish(core, node, classify(core, node), (enum cau_reason)node->error, ret);
 }
 
+/* The run never acts again under that epoch: no resume either, the report says so [SPEC 4.6]. */
+void cau_node_abandon(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (node->state == CAU_NODE_INSTALLING && core->stop_why == CAU_WHY_LOCK_LOST) {
+        node->op = 0; /* not ours to cancel any more */
+    }
+    cau_node_finish(core, node, node->begun ? CAU_STATUS_FAILED : CAU_STATUS_CANCELED,
+                    (enum cau_reason)core->stop_why, ret);
+}
+
 /* Back to waiting, behind the others that can begin. */
 void cau_node_put_off(struct cau_core *core, struct cau_node *node, uint8_t why,
                       struct cau_actions *ret)

@@ -380,11 +380,12 @@ void cau_out_verify(struct cau_core *core, struct cau_node *node, struct cau_act
         }
         return;
     }
-    node->intent = CAU_INTENT_NONE;
+    /* Without a standby of ours, only an intent shows a successor that the attempt goes on. */
+    node->intent = node->suspended ? CAU_INTENT_NONE : CAU_INTENT_INSTALL;
     core->lock.tell = true;
     node->restart_given = false;
     node->restarted = true;
-    node->restart_wanted = false;
+    node->restart_wanted = node->restart_required = false;
     node->unsure = false;
     node->renewed = false;
     node->restart_owed = false;

@@ -153,7 +153,7 @@ static void restart(struct cau_core *core, struct cau_node *node, struct cau_act
  * scan tells. */
 static void rescanned(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    bool owed = node->facts.restart_needed;
+    bool owed = node->facts.restart_needed || node->restart_required;
     if (!node->unsure) {
         node->stopped |= cau_work_left(core, node);
         cau_node_wind_down(core, node, ret);
@@ -428,6 +428,7 @@ static void installed(struct cau_core *core, struct cau_node *node, const struct
                       struct cau_actions *ret)
 {
     uint8_t plugin = node->plugin;
+    bool unheard_live = false; /* no drain begins while the installer may still run */
     node->stack_stopped = false;
     cau_take_outcomes(core, node, plugin, result, false, ret);
     switch ((enum cau_result_code)result->code) {
@@ -454,10 +455,11 @@ static void installed(struct cau_core *core, struct cau_node *node, const struct
         cau_mark_tried(core, node, plugin);
         node->installed_any = true;
         node->unsure = true;
+        unheard_live = !node->suspended && !node->was_standby;
         node->plugin = (uint8_t)core->plan.plugin_count;
         break;
     }
-    if (node->stopped && node->unsure) {
+    if (unheard_live || (node->stopped && node->unsure)) {
         cau_work_begin_scan(core, node, ret); /* how it ended is to be found out all the same */
     } else if (node->stopped) {               /* it may have come to its end all the same */
         node->stopped = cau_work_left(core, node);

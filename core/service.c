@@ -183,9 +183,10 @@ void cau_service_drain_stopped(struct cau_core *core, struct cau_node *node,
     }
 }
 
+/* Only a node with a note has the fact. A successor may not know that it was drained. */
 static bool judges_failed_start(const struct cau_core *core, const struct cau_node *node)
 {
-    return node->begun && !node->failure_reported && core->plan.policy.recover_limit_ms > 0 &&
+    return !node->failure_reported && core->plan.policy.recover_limit_ms > 0 &&
            cau_lock_held(core) && core->state > CAU_RUN_RECOVERING &&
            core->state < CAU_RUN_REPORTING && core->state != CAU_RUN_RESTING;
 }

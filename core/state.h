@@ -474,6 +474,7 @@ void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_stat
 void cau_node_give_up(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                       struct cau_actions *ret);
 void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_node_abandon(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_node_put_off(struct cau_core *core, struct cau_node *node, uint8_t why,
                       struct cau_actions *ret);
 void cau_node_admit(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);

@@ -119,6 +119,7 @@ void cau_take_view(struct cau_core *core, const struct cau_view *view)
 {
     if (view->observer_count > 0 && view->observers[0].quorate && !core->quorate) {
         renew_resumes(core);
+        core->lock.tell |= (core->notes & CAU_NOTE_QUORUM_LOST) != 0; /* for a successor */
     }
     core->observer_count = view->observer_count;
     core->observe_at = core->now + CAU_OBSERVE_MS;
@@ -133,7 +134,11 @@ void cau_take_view(struct cau_core *core, const struct cau_view *view)
         core->observers[i].quorate = view->observers[i].quorate;
     }
     core->votes = view->votes;
-    core->settled = is_settled(view);
+    /* The notes of the service guard go with the lock, so after its loss all looks well. The view
+     * may come from a minority: only a write proves the loss [SPEC 4.6]. */
+    bool superseded = cau_lock_held(core) && view->lock_epoch > core->lock.epoch;
+    core->lock.wanted |= superseded;
+    core->settled = is_settled(view) && !superseded;
     core->quorate = view->observers[0].quorate;
     core->idle = view->idle;
     core->cluster_maintenance = view->cluster_maintenance;
@@ -142,6 +147,7 @@ void cau_take_view(struct cau_core *core, const struct cau_view *view)
     }
     if (cau_lock_held(core) && core->plan.node_count > 1 && no_member_survived(core, view)) {
         core->notes |= CAU_NOTE_QUORUM_LOST;
+        core->lock.tell = true;
     }
     for (uint32_t i = 0; i < view->node_count; i++) {
         take_node(core, &view->nodes[i]);

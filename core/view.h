@@ -117,7 +117,8 @@ static inline uint64_t cau_lock_mark(const struct cau_lock *lock)
 }
 
 struct cau_view {
-    cau_msec seen_at; /* when it was observed at the latest, by the coordinator's clock */
+    cau_msec seen_at;    /* when it was observed at the latest, by the coordinator's clock */
+    uint64_t lock_epoch; /* of the lock in the first observer's copy of the store; 0 = not known */
     struct cau_observer observers[CAU_OBSERVERS_MAX];
     struct cau_votes votes;
     struct cau_request request; /* the newest one that is not yet acknowledged */

@@ -144,6 +144,7 @@ static const struct cau_field list_view[] = {
     PLAIN(struct cau_view, whole, BOOL),
     PLAIN(struct cau_view, idle, BOOL),
     PLAIN(struct cau_view, cluster_maintenance, BOOL),
+    PLAIN(struct cau_view, lock_epoch, UINT),
     ARRAY(struct cau_view, observers, observer, observer_count),
     STRUCT(struct cau_view, votes, votes),
     STRUCT(struct cau_view, request, request),

@@ -3,6 +3,7 @@
 
 #include "core/shell/owned.h"
 #include "real-backend/seam/snapshot_xml.h"
+#include "real-backend/seam/view_cluster.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -393,31 +394,6 @@ static uint8_t find_observers(const struct real_view *view, uint32_t ret[CAU_OBS
     return count;
 }
 
-static uint32_t larger(uint32_t a, uint32_t b)
-{
-    return a > b ? a : b;
-}
-
-static uint32_t smaller(uint32_t a, uint32_t b)
-{
-    return a < b ? a : b;
-}
-
-/* The strictest of what two members of one partition say: they can disagree for good. */
-static void merge_votes(struct cau_votes *votes, const struct cau_votes *other)
-{
-    votes->auto_tie_breaker = votes->auto_tie_breaker && other->auto_tie_breaker &&
-                              votes->expected == other->expected && votes->needed == other->needed;
-    votes->two_node = votes->two_node && other->two_node;
-    votes->last_man_standing = votes->last_man_standing || other->last_man_standing;
-    votes->allow_downscale = votes->allow_downscale || other->allow_downscale;
-    votes->expected = larger(votes->expected, other->expected);
-    votes->needed = larger(votes->needed, other->needed);
-    votes->members = larger(votes->members, other->members);
-    votes->total = smaller(votes->total, other->total);
-    votes->witness = smaller(votes->witness, other->witness);
-}
-
 static void join_cluster(struct real_view *view, struct cau_view *ret)
 {
     uint32_t observers[CAU_OBSERVERS_MAX];
@@ -435,9 +411,10 @@ static void join_cluster(struct real_view *view, struct cau_view *ret)
             ret->request = snapshot->request;
             ret->cluster_maintenance = snapshot->maintenance;
             ret->idle = snapshot->idle;
+            ret->lock_epoch = snapshot->lock.epoch;
             quorate = snapshot->observer.quorate;
         } else if (snapshot->observer.ring == ret->observers[0].ring) {
-            merge_votes(&ret->votes, &snapshot->votes);
+            view_merge_votes(&ret->votes, &snapshot->votes);
             quorate = quorate && snapshot->observer.quorate;
         }
     }
@@ -470,28 +447,6 @@ static void join_facts(struct real_view *view)
     }
 }
 
-static bool same_observers(const struct cau_view *a, const struct cau_view *b)
-{
-    for (uint32_t i = 0; i < a->observer_count && i < b->observer_count; i++) {
-        const struct cau_observer *x = &a->observers[i], *y = &b->observers[i];
-        if (x->ring != y->ring || x->node != y->node || x->quorate != y->quorate) {
-            return false;
-        }
-    }
-    return a->observer_count == b->observer_count;
-}
-
-static bool same_cluster(const struct cau_view *a, const struct cau_view *b)
-{
-    const struct cau_votes *x = &a->votes, *y = &b->votes;
-    return same_observers(a, b) && x->expected == y->expected && x->total == y->total &&
-           x->needed == y->needed && x->witness == y->witness && x->members == y->members &&
-           x->two_node == y->two_node && x->auto_tie_breaker == y->auto_tie_breaker &&
-           x->last_man_standing == y->last_man_standing &&
-           x->allow_downscale == y->allow_downscale && a->request.id == b->request.id &&
-           a->cluster_maintenance == b->cluster_maintenance && a->idle == b->idle;
-}
-
 bool real_view_behind(const struct real_view *view)
 {
     const struct snapshot *snapshot = real_view_snapshot(view);
@@ -515,7 +470,7 @@ bool real_view_take(struct real_view *view, bool whole, cau_msec now, struct cau
             view->listed[fresh.node_count++] = view->facts[i];
         }
     }
-    if (!fresh.whole && fresh.node_count == 0 && same_cluster(&fresh, &view->last)) {
+    if (!fresh.whole && fresh.node_count == 0 && view_same_cluster(&fresh, &view->last)) {
         return false;
     }
     if (fresh.observer_count > 0) { /* else nothing of it counts as told */

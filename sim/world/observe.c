@@ -329,6 +329,7 @@ void sim_observe_look(struct sim_world *w, uint32_t coordinator)
     if (count > 0) {
         c->view.votes = *take_votes(w, c, first);
         c->view.idle = w->idle;
+        c->view.lock_epoch = sim_store_at(w, first)->lock.epoch;
         if (w->request > sim_store_at(w, first)->ack) {
             c->view.request = (struct cau_request){
                 .id = w->request, .kind = w->scenario->requests[w->request_last].kind};

@@ -85,7 +85,7 @@ static void heartbeat(void)
     puppet_default(&p, 1);
     p.plan.policy.soak_ms = 3600000;
     run();
-    CU_ASSERT_EQUAL(p.actions[CAU_ACT_LOCK_WRITE], 2 + 6 + 12 + 1);
+    CU_ASSERT_EQUAL(p.actions[CAU_ACT_LOCK_WRITE], 2 + 7 + 12 + 1); /* 7: quorum returns too */
     puppet_done(&p);
 }
 
