@@ -20,11 +20,44 @@ void checker_violation(struct sim_checker *c, sim_nsec at, const char *format, .
     va_end(args);
 }
 
+bool checker_reaches_a_node(const struct sim_checker *c, const struct sim_world *world,
+                            bool quorate)
+{
+    /* Of a partition, only its own site is known to be on its side. */
+    const struct scenario_coordinator *who = &c->scenario->coordinators[c->run.holder];
+    for (uint32_t n = 0; c->obstacles == c->splits && n < c->scenario->node_count; n++) {
+        const struct scenario_node *node = &c->scenario->nodes[n];
+        struct sim_node_truth truth;
+        sim_world_node(world, n, &truth);
+        bool has_way = !truth.isolated && (c->partitions == 0 || node->site == who->site) &&
+                       (node->access == NULL || node->access[0] == '\0');
+        if (truth.running && (truth.quorate || !quorate) && truth.power == SIM_ON &&
+            (who->node == CAU_NO_NODE ? has_way : who->node == n)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void note_sight(struct sim_checker *c, const struct sim_world *world, sim_nsec at)
+{
+    bool reaches_all = c->obstacles == 0 && !c->lossy &&
+                       c->scenario->coordinators[c->run.holder].node == CAU_NO_NODE;
+    bool sees =
+        c->quorum_lost_at == SIM_NEVER && (reaches_all || checker_reaches_a_node(c, world, true));
+    if (!sees || c->sees_since == SIM_NEVER) {
+        c->sees_since = sees ? at : SIM_NEVER;
+    }
+}
+
 static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *what)
 {
     struct sim_checker *c = ctx;
     if (c->claim_count > 0) {
         checker_report_judge(c, world);
+    }
+    if (c->returned_at != SIM_NEVER) {
+        checker_report_returned(c, what->at);
     }
     if (!c->of_another && what->kind == SIM_ACCEPTED) {
         checker_turns_event(c, world, what);
@@ -32,6 +65,10 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
         checker_report_ended(c, world, what);
     }
     checker_nodes_event(c, world, what);
+    note_sight(c, world, what->at);
+    if (!c->of_another && c->quorum_lost_at != SIM_NEVER) {
+        checker_report_outage(c, world, what);
+    }
     if (!c->of_another) {
         service_checker_event(c->services, world, what);
     }
@@ -105,11 +142,10 @@ struct sim_checker *sim_checker_new(const struct scenario *scenario)
     c->scenario = scenario;
     lay_out(c, (char *)c);
     c->last_loss = c->last_accident = c->last_heal = c->last_obstacle = LONG_AGO;
-    c->quorum_lost_at = c->held_at = SIM_NEVER;
+    c->quorum_lost_at = c->visible_at = c->returned_at = c->held_at = SIM_NEVER;
     c->lossy = scenario->message_loss > 0;
     for (uint32_t n = 0; n < scenario->node_count; n++) {
         c->lossy |= scenario->nodes[n].access != NULL && scenario->nodes[n].access[0] != '\0';
-        c->crashes += !scenario->nodes[n].online;
         c->nodes[n].up_at = c->nodes[n].installed_at = c->nodes[n].stack_stopped_at = LONG_AGO;
     }
     for (uint32_t i = 0; i < scenario->link_count; i++) {

@@ -59,17 +59,22 @@ struct turn_book {
         uint32_t coordinator;
         uint8_t status;
         bool restart_pending, left_suspended;
-    } claim;          /* its latest result */
-    cau_msec began;   /* its attempt, by the coordinator's clock; CAU_NEVER: by a predecessor */
-    sim_nsec since;   /* in `state` */
+    } claim;        /* its latest result */
+    cau_msec began; /* its attempt, by the coordinator's clock; CAU_NEVER: by a predecessor */
+    cau_msec tried; /* when the first order of this attempt may have been sent, or CAU_NEVER */
+    cau_msec first_asked, answered; /* gates or pre script, by this coordinator; or CAU_NEVER */
+    sim_nsec since;                 /* in `state` */
     sim_nsec seen_at; /* the coordinator last took it as it was: a loss before that is dealt with */
-    sim_nsec worked_at; /* the last suspend, installation or restart began */
+    sim_nsec worked_at;   /* the last suspend, installation or restart began */
+    sim_nsec put_back_at; /* its last attempt with work ended */
     sim_nsec resumed_at, post_script_at;
-    uint8_t state; /* enum cau_node_state as reported; CAU_NODE_STATES: not known */
-    bool worked;   /* it was suspended, installed on or restarted: in this run, */
-    bool touched;  /* and in this attempt */
-    bool in_doubt; /* a suspend of this attempt failed in a way that may have had an effect */
-    bool unheard;  /* a restart was owed before the run, or a predecessor installed */
+    uint8_t why;    /* enum cau_reason of its latest status */
+    uint8_t state;  /* enum cau_node_state as reported; CAU_NODE_STATES: not known */
+    bool worked;    /* it was suspended, installed on or restarted: in this run, */
+    bool touched;   /* and in this attempt */
+    bool in_doubt;  /* an order of this attempt may have had an effect, as far as the run knows */
+    bool unheard;   /* a restart was owed before the run, or a predecessor installed */
+    bool had_error; /* in this run */
     bool canary, succeeded;
 };
 
@@ -77,11 +82,15 @@ struct run_book {
     struct cau_guid id;
     cau_msec began;      /* at the latest, by its first coordinator's clock */
     sim_nsec began_at;   /* the same by the world's */
+    cau_msec last_begin; /* the latest first work of an attempt, by its coordinator's clock */
+    sim_nsec moved_at;   /* a node last changed its state */
+    uint32_t busy;       /* nodes in a state between Waiting and their result */
     const char *skipped; /* what `skipped_node` has succeeded without, or NULL */
     uint32_t skipped_node;
     uint32_t holder; /* the coordinator that got the lock last */
     uint32_t worked; /* nodes */
     bool canaries_passed;
+    bool letting_go; /* of the lock: it is about to rest, or has its result */
 };
 
 /* One block: the arrays follow it. */
@@ -103,16 +112,19 @@ struct sim_checker {
     sim_nsec last_heal;           /* a way, or quorum, came back */
     sim_nsec last_obstacle;       /* a way was cut or healed */
     sim_nsec quorum_lost_at;      /* SIM_NEVER: there is quorum */
-    sim_nsec held_at;             /* since when the lock is held; SIM_NEVER: it is not */
-    sim_nsec under_way;           /* UNDER_WAY, and the most that slow links have added */
-    sim_nsec slowed_by;           /* what they add now */
-    sim_nsec now;                 /* of the latest record */
-    uint64_t epoch;               /* highest that took an irreversible effect */
+    sim_nsec visible_at;          /* since when the coordinator can see that there is none */
+    sim_nsec returned_at; /* quorum came back and the next view will show the loss; or SIM_NEVER */
+    sim_nsec sees_since;  /* it has reached a quorate node; SIM_NEVER: it does not */
+    sim_nsec held_at;     /* since when the lock is held; SIM_NEVER: it is not */
+    sim_nsec under_way;   /* UNDER_WAY, and the most that slow links have added */
+    sim_nsec slowed_by;   /* what they add now */
+    sim_nsec now;         /* of the latest record */
+    uint64_t epoch;       /* highest that took an irreversible effect */
     struct cau_guid owner;
     uint32_t alive, violations, claim_count;
-    uint32_t crashes;   /* nodes that crashed, hung, were switched off, or were off at the start */
-    uint32_t obstacles; /* ways that are cut, */
-    uint32_t splits;    /* and those of them that are between nodes */
+    uint32_t obstacles;  /* ways that are cut, */
+    uint32_t splits;     /* and those of them that are between nodes */
+    uint32_t partitions; /* those that are between sites */
     bool saw_two, quorum_was_lost;
 
     bool lossy;      /* messages get lost, or a node may refuse the coordinator */
@@ -123,6 +135,10 @@ struct sim_checker {
 /* Counts a violation; only the first one is formatted. */
 __attribute__((format(printf, 3, 4))) void checker_violation(struct sim_checker *c, sim_nsec at,
                                                              const char *format, ...);
+
+/* Does the coordinator that has the lock reach a node whose cluster stack runs (with quorum)? */
+bool checker_reaches_a_node(const struct sim_checker *c, const struct sim_world *world,
+                            bool quorate);
 
 /* checker_nodes.c */
 void checker_nodes_event(struct sim_checker *c, const struct sim_world *world,
@@ -144,8 +160,11 @@ bool checker_is_excluded(const struct sim_checker *c, uint32_t coordinator, uint
 /* checker_report.c; likewise */
 void checker_report_record(struct sim_checker *c, const struct cau_record *record);
 void checker_report_judge(struct sim_checker *c, const struct sim_world *world);
-/* Notes whether the coordinator must have seen a loss of quorum that has ended. */
-void checker_report_outage(struct sim_checker *c, sim_nsec until);
+/* For each event while there is no quorum: notes whether the coordinator must have seen that. */
+void checker_report_outage(struct sim_checker *c, const struct sim_world *world,
+                           const struct sim_event *what);
+/* Likewise before each event after quorum has returned. */
+void checker_report_returned(struct sim_checker *c, sim_nsec now);
 void checker_report_ended(struct sim_checker *c, const struct sim_world *world,
                           const struct sim_event *what);
 void checker_report_end(struct sim_checker *c, const struct sim_outcome *outcome);

@@ -180,9 +180,10 @@ static void check_shut_out(struct sim_checker *c, const struct sim_world *world,
     (void)world;
     struct node_book *book = &c->nodes[what->node];
     bool in_time = what->at - book->restarted_at <= c->reboot_timeout;
+    sim_nsec known_at = c->last_accident + checker_slack(c);
     bool by_stack_stop = !book->install_failed && book->stack_stopped_at > book->up_at &&
-                         c->last_accident < book->stack_stopped_at;
-    bool by_restart = book->restarting && in_time && c->last_accident < book->restarted_at &&
+                         known_at < book->stack_stopped_at;
+    bool by_restart = book->restarting && in_time && known_at < book->restarted_at &&
                       !c->turns[what->node].unheard; /* the benefit of the doubt [SPEC 5.8] */
     if (by_stack_stop || by_restart) {
         checker_violation(c, what->at,
@@ -287,10 +288,6 @@ static void on_coordinator(struct sim_checker *c, const struct sim_world *world,
          n++) {
         check_stack(c, world, n);
     }
-    sim_nsec *outage_at = &c->coordinators[what->coordinator].outage_at;
-    if (what->kind == SIM_COORDINATOR_DIED && *outage_at > what->at - checker_slack(c)) {
-        *outage_at = SIM_NEVER; /* it died before the first view after the outage */
-    }
     c->coordinators[what->coordinator].works = what->kind == SIM_COORDINATOR_STARTED;
     c->alive += what->kind == SIM_COORDINATOR_STARTED ? 1u : UINT32_MAX;
     c->saw_two |= c->alive > 1;
@@ -330,7 +327,10 @@ static void on_node_lost(struct sim_checker *c, const struct sim_world *world,
     on_accident(c, world, what);
     c->nodes[what->node].restarting = c->nodes[what->node].stack_stopped = false;
     c->nodes[what->node].lost_at = what->at;
-    c->crashes += what->kind != SIM_FENCED;
+    struct sim_best best;
+    sim_world_best(world, &best);
+    /* Perhaps no member stays up from one view to the next, which counts as a loss [SPEC 3.3]. */
+    c->quorum_was_lost |= !best.quorate || best.members <= 1 + (what->kind == SIM_SWITCHED_OFF);
 }
 
 static void on_way(struct sim_checker *c, const struct sim_world *world,
@@ -341,6 +341,8 @@ static void on_way(struct sim_checker *c, const struct sim_world *world,
                what->kind == SIM_COORDINATOR_CUT;
     c->obstacles += cut ? 1u : UINT32_MAX;
     c->splits += !of_nodes ? 0 : cut ? 1u : UINT32_MAX;
+    c->partitions += what->kind == SIM_PARTITIONED;
+    c->partitions -= what->kind == SIM_HEALED;
     c->last_obstacle = what->at;
     if (of_nodes && cut) {
         on_accident(c, world, what);
@@ -357,7 +359,7 @@ static void on_quorum(struct sim_checker *c, const struct sim_world *world,
         if (sim_world_lock(world, &lock) && lock.phase == CAU_LOCK_FREE) {
             c->held_at = SIM_NEVER; /* freed just as quorum went: that shows only now */
         }
-        checker_report_outage(c, what->at);
+        checker_report_outage(c, world, what);
         c->last_heal = what->at;
     }
     c->quorum_lost_at = what->kind == SIM_QUORUM_LOST ? what->at : SIM_NEVER;

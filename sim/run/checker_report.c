@@ -2,8 +2,10 @@
  * the world, so what it claims of a node is judged at the next event. */
 #include "sim/run/checker_books.h"
 
+/* Until a coordinator that got no answer looks again. */
+#define NEXT_VIEW INT64_C(5000000000)
 /* Enough for a coordinator to see a change, to try what failed again, and to see the effect. */
-#define SETTLED INT64_C(60000000000)
+#define SETTLED   INT64_C(60000000000)
 
 /* Could the coordinator see everything for so long before that time? */
 static bool was_calm(const struct sim_checker *c, sim_nsec at, sim_nsec length)
@@ -106,6 +108,9 @@ static void judge(struct sim_checker *c, const struct sim_world *world, uint32_t
     check_restart(c, node, &truth);
     if (turn->claim.left_suspended) {
         check_left(c, node, &truth);
+    } else if (c->nodes[node].suspended && same_guid(c->nodes[node].suspended_in, c->run.id)) {
+        checker_violation(c, turn->claim.at, "S29: %s is suspended, but its result does not say so",
+                          node_name(c, node));
     }
 }
 
@@ -137,29 +142,65 @@ static void on_node_result(struct sim_checker *c, const struct cau_record *recor
 
 /* ---- S30 and S31: the run's result ---- */
 
-void checker_report_outage(struct sim_checker *c, sim_nsec until)
+/* Notes a loss of quorum if the coordinator has had the lock, and time to see it, since then. */
+static void note_outage(struct sim_checker *c, sim_nsec since, sim_nsec until)
 {
     struct coordinator_book *book = &c->coordinators[c->run.holder];
-    sim_nsec since = c->quorum_lost_at > c->held_at ? c->quorum_lost_at : c->held_at;
-    /* With more faults, no node that saw the loss may be left to report it. */
-    bool could_see = c->crashes <= 1 && c->last_obstacle == LONG_AGO && !c->lossy;
-    for (uint32_t n = 0; could_see && n < c->scenario->node_count; n++) {
-        could_see = c->nodes[n].stack_stopped_at == LONG_AGO; /* it was up, but saw nothing */
-    }
-    if (since < until - checker_slack(c) && could_see && book->works && book->mapped &&
-        c->scenario->node_count > 1 && book->outage_at == SIM_NEVER) {
+    since = since > c->held_at ? since : c->held_at;
+    if (since < until - checker_slack(c) && book->works && book->mapped && !c->run.letting_go &&
+        book->outage_at == SIM_NEVER) {
         book->outage_at = until;
+    }
+}
+
+/* If no node was up to report the loss, the first view afterwards shows that no member stayed up.
+ * But a node whose stack was stopped since the last view is back on the same boot. */
+static bool shows_afterwards(const struct sim_checker *c, sim_nsec at)
+{
+    sim_nsec last_view = c->quorum_lost_at - 2 * checker_slack(c);
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        if (c->nodes[n].stack_stopped_at > last_view) {
+            return false;
+        }
+    }
+    return c->scenario->node_count > 1 && c->last_obstacle < last_view &&
+           c->held_at < c->quorum_lost_at && c->quorum_lost_at < at - checker_slack(c);
+}
+
+void checker_report_outage(struct sim_checker *c, const struct sim_world *world,
+                           const struct sim_event *what)
+{
+    note_outage(c, c->visible_at, what->at);
+    if (what->kind == SIM_QUORUM_BACK || !checker_reaches_a_node(c, world, false)) {
+        c->visible_at = SIM_NEVER;
+    } else if (c->visible_at == SIM_NEVER) {
+        c->visible_at = what->at;
+    }
+    if (what->kind == SIM_QUORUM_BACK && shows_afterwards(c, what->at)) {
+        c->returned_at = what->at;
+    }
+}
+
+void checker_report_returned(struct sim_checker *c, sim_nsec now)
+{
+    if (c->returned_at < now - NEXT_VIEW - checker_slack(c)) {
+        if (checker_calm_since(c) <= c->returned_at && c->held_at < c->returned_at) {
+            note_outage(c, c->returned_at, now);
+        }
+        c->returned_at = SIM_NEVER;
     }
 }
 
 static void on_cluster_result(struct sim_checker *c, const struct cau_record *record)
 {
     bool noted = (record->notes & CAU_NOTE_QUORUM_LOST) != 0, left = false;
+    note_outage(c, c->visible_at, c->now);
+    checker_report_returned(c, c->now);
+    c->run.letting_go = true;
     if (!noted && c->coordinators[c->run.holder].outage_at != SIM_NEVER) {
         checker_violation(c, c->now, "S31: quorum was lost, and the report does not say so");
     }
-    if (noted && !c->quorum_was_lost && checker_calm_since(c) == LONG_AGO &&
-        c->scenario->coordinator_count == 1) {
+    if (noted && !c->quorum_was_lost && c->last_obstacle == LONG_AGO && !c->lossy) {
         checker_violation(c, c->now, "S31: quorum was never lost, but the report says so");
     }
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
@@ -191,6 +232,20 @@ void checker_report_record(struct sim_checker *c, const struct cau_record *recor
 
 /* ---- L6: the lock is freed ---- */
 
+/* With wait_for_all a member can lack the quorum that the others have. No view is settled then, and
+ * a successor leaves the lock [SPEC 4.7]. */
+static bool members_agree(const struct sim_checker *c, const struct sim_world *world)
+{
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        struct sim_node_truth truth;
+        sim_world_node(world, n, &truth);
+        if (truth.running && !truth.quorate) {
+            return false;
+        }
+    }
+    return true;
+}
+
 void checker_report_ended(struct sim_checker *c, const struct sim_world *world,
                           const struct sim_event *what)
 {
@@ -204,7 +259,7 @@ void checker_report_ended(struct sim_checker *c, const struct sim_world *world,
     book->kept_lock = book->mapped && one_store && sim_world_lock(world, &lock) &&
                       lock.phase != CAU_LOCK_FREE && same_guid(lock.owner, book->orchestrator);
     if (book->kept_lock && c->obstacles == 0 && c->last_obstacle < what->at - SETTLED &&
-        c->last_loss < what->at - SETTLED && !c->lossy) {
+        c->last_loss < what->at - SETTLED && !c->lossy && members_agree(c, world)) {
         checker_violation(c, what->at, "L6: the run has ended, and the lock is still held");
     }
 }

@@ -35,6 +35,9 @@ WITH_PLAN(one_more,
 WITH_PLAN(any_lost, plan.policy.max_lost_nodes = plan.node_count)
 WITH_PLAN(no_wait, plan.policy.not_now_windows = 0)
 WITH_PLAN(one_more_wait, plan.policy.not_now_windows++)
+WITH_PLAN(impatient, plan.policy.not_now_limit_ms /= 4)
+WITH_PLAN(waits_for_votes, plan.policy.quorum_wait_ms = 86400000)
+WITH_PLAN(waits_for_services, plan.policy.recover_limit_ms *= 100)
 WITH_PLAN(no_stop_after, plan.policy.stop_after_ms = CAU_NEVER)
 WITH_PLAN(no_turn_time, nodes[plan.node_count - 1].turn_ms = 0)
 WITH_PLAN(late_close, plan.windows[0].closes += plan.window_count == 1 ? 3600000 : 0)
@@ -192,11 +195,15 @@ static bool has_taken_over(const void *state)
 }
 
 WITH_ACTIONS(hides_restart, BECAUSE(RESTART_PENDING), a->record.status = CAU_STATUS_SUCCEEDED)
-WITH_ACTIONS(hides_resume, BECAUSE(RESUME_FAILED), a->record.status = CAU_STATUS_SUCCEEDED)
+WITH_ACTIONS(hides_resume, RESULT(NODE) && a->record.left_suspended,
+             a->record.status = CAU_STATUS_SUCCEEDED)
 WITH_ACTIONS(hides_loss, BECAUSE(FENCED), a->record.status = CAU_STATUS_SUCCEEDED)
 WITH_ACTIONS(always_owes, RESULT(NODE), a->record.restart_pending = true)
 WITH_ACTIONS(never_owes, RESULT(NODE), a->record.restart_pending = false)
 WITH_ACTIONS(always_left, RESULT(NODE), a->record.left_suspended = true)
+WITH_ACTIONS(never_left, RESULT(NODE), a->record.left_suspended = false)
+WITH_ACTIONS(hides_errors, a->kind == CAU_ACT_RECORD, a->record.transient = false)
+WITH_ACTIONS(starts_earlier, RESULT(CLUSTER), a->record.run_start -= 600000)
 WITH_ACTIONS(successor_never_left, RESULT(NODE) && has_taken_over(state),
              a->record.left_suspended = false)
 WITH_ACTIONS(never_resumes, a->kind == CAU_ACT_RESUME, a->kind = CAU_ACT_LOCK_READ)
@@ -244,11 +251,15 @@ const struct mutant mutants[] = {
     {"failback with the return", "S19", init, step_early_failback, false},
     {"waits for no window", "S20: a node failed", init_no_wait, step, false},
     {"waits for one more window", "S20: the run waits", init_one_more_wait, step, false},
+    {"gives up asking early", "was not asked again", init_impatient, step, false},
+    {"restarts again without an error", "restarted again", init, step_hides_errors, false},
     {"unguarded stop of the stack", "S2: stack stop", init, step_unguarded_stop, false},
     {"ignores stop_after", "S6", init_no_stop_after, step, false},
     {"ignores turn_time", "S21: the turn", init_no_turn_time, step, false},
     {"closes a window late", "begins outside the windows", init_late_close, step, false},
     {"ignores begin_until", "S22", init_no_begin_until, step, false},
+    {"counts begin_until from too late", "S22: work on a node began", init, step_starts_earlier,
+     false},
     {"asks no gate", "the gates have not opened", init_no_gates, step, false},
     {"runs no pre script", "pre script has not agreed", init_no_pre_script, step, false},
     {"asks no gate afterwards", "without its gates", init, step_no_gate_after, false},
@@ -269,12 +280,16 @@ const struct mutant mutants[] = {
     {"reports all as suspended", "is in service, but", init, step_always_left, false},
     {"never resumes", "could be resumed", init, step_never_resumes, false},
     {"does not note suspended nodes", "has no such note", init, step_no_notes, false},
+    {"hides suspended nodes", "is suspended, but", init, step_never_left, false},
     {"a successor hides suspended nodes", "L2", init, step_successor_never_left, false},
     {"cancels every node", "is Canceled although", init, step_all_canceled, false},
     {"every run succeeds", "S30: the run", init, step_run_succeeds, false},
     {"does not note lost quorum", "S31: quorum was lost", init, step_no_notes, false},
     {"always notes lost quorum", "S31: quorum was never", init, step_notes_quorum, false},
     {"soaks twice as long", "L5", init_long_soak, step, false},
+    {"waits a day for its turn", "in the state Waiting ", init_waits_for_votes, step, false},
+    {"waits a day to suspend", "in the state Suspending", init_waits_for_votes, step, false},
+    {"waits long for services", "in the state Resuming", init_waits_for_services, step, false},
     {"keeps the lock", "L6: the run has ended", init, step_keeps_lock, false},
     {"keeps the lock without a note", "L6: the lock", init, step_keeps_lock, false},
 };
