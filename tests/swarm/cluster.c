@@ -5,6 +5,7 @@
 #include "scenarios/format/plan.h"
 #include "tests/swarm/dice.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -36,7 +37,6 @@ static const struct row cluster_rows[] = {
 
 static const struct row node_rows[] = {
     {50, "boot", "'<20-200>s'|{'lognormal':{'median':'<40-200>s','sigma':0.5}}"},
-    {12, "conflict_groups", "[0]|[0]|[1]|[0,1]"},
     {6, "restart_needed", "true"},
     {2, "online", "false"},
     {3, "standby", "true"},
@@ -46,7 +46,7 @@ static const struct row node_rows[] = {
     {2, "votes", "0|2"},
     {2, "feature_set", "'3.19.0'|''"},
     {2, "firewall", "'closed'|'locked_by_policy'"},
-    {1, "updating_suspended", "true"},
+    {2, "updating_suspended", "true"},
     {1, "reports_corrupt", "true"},
     {1, "unfit", "true"},
     {1, "access", "'admin'"},
@@ -105,7 +105,8 @@ static const struct row not_now_rows[] = {
     "['command=check']|['command=check']|['idle','healthy']|['storage','command=check']|"          \
     "['healthy']"
 
-/* Every option of a run; test_coverage.c fails when one is missing. */
+/* With those in put_policy() and faults.c, every option of a simulated run; test_coverage.c fails
+ * when one is missing. */
 static const struct row policy_rows[] = {
     {3, "cluster_name", "'swarm'"},
     {5, "cau_plugin_name", "['a']|['b','a']|['a','a']"},
@@ -172,6 +173,14 @@ static const struct row policy_rows[] = {
     {0},
 };
 
+/* For a large cluster in which several nodes may be dead at once, and the run still goes on. */
+static const struct row tolerant_policy_rows[] = {
+    {100, "max_parallel_nodes", "2|2|3"},
+    {100, "max_failed_nodes", "1|1|2"},
+    {100, "max_lost_nodes", "<3-7>"},
+    {0},
+};
+
 static const struct row service_policy_rows[] = {
     {20, "may_stop", "['pair']|['db','address','pair']"},
     {0},
@@ -183,7 +192,8 @@ struct draft {
     unsigned nodes, sites, plugins;
     unsigned
         density; /* percent of the rows' chances: some clusters are plain, some full of quirks */
-    bool services, elects_late;
+    bool services, elects_late, tolerant;
+    char earlier[256]; /* the directory of a made-up earlier run, or "" */
 };
 
 /* Writes one of the alternatives in `values`: see struct row. */
@@ -259,10 +269,15 @@ static void put_cluster(struct draft *d)
         fprintf(d->file, "%s{\"name\":\"%c\"}", i > 0 ? "," : "", "abc"[i]);
     }
     put(d, "],'nodes':[");
+    unsigned grouped = chance(&d->dice, 15) ? 70 : 8; /* a group matters only with two nodes */
     for (unsigned i = 0; i < d->nodes; i++) {
         fprintf(d->file, "%s{\"name\":\"n%u\",\"site\":\"%c\"", i > 0 ? "," : "", i + 1,
                 "abc"[i % d->sites]);
         put_rows(d, node_rows, false);
+        if (chance(&d->dice, grouped)) {
+            put(d, ",'conflict_groups':");
+            put(d, "[0]|[0]|[1]|[0,1]");
+        }
         put(d, "}");
     }
     put(d, "]");
@@ -330,6 +345,7 @@ static void put_updates(struct draft *d)
     }
     put(d, "],'updates':[{'id':'kernel'");
     put(d, chance(&d->dice, 85) ? ",'restart':true" : "");
+    put(d, d->tolerant && chance(&d->dice, 35) ? ",'fate':'kills'" : "");
     put_rows(d, update_rows, false);
     for (size_t i = 0; i < sizeof updates / sizeof updates[0]; i++) {
         if (chance(&d->dice, updates[i].percent > 0 ? updates[i].percent : d->services ? 20 : 0)) {
@@ -355,12 +371,60 @@ static void put_scripts(struct draft *d)
     put(d, "}}");
 }
 
+static void report_path(const struct draft *d, char ret[PATH_MAX])
+{
+    snprintf(ret, PATH_MAX, "%s/report.json", d->earlier);
+}
+
+/* The report that only_failed_of reads. */
+static void write_earlier_run(struct draft *d)
+{
+    const char *tmp = getenv("TMPDIR");
+    char path[PATH_MAX];
+    FILE *scenario = d->file;
+    snprintf(d->earlier, sizeof d->earlier, "%s/caucus-swarm-XXXXXX", tmp != NULL ? tmp : "/tmp");
+    bool made = mkdtemp(d->earlier) != NULL;
+    report_path(d, path);
+    d->file = made ? fopen(path, "w") : NULL;
+    if (d->file == NULL) {
+        perror(path);
+        abort();
+    }
+    put(d, "{'ClusterResult':{'NodeResults':[");
+    for (unsigned i = 0; i < d->nodes; i++) {
+        fprintf(d->file, "%s{\"Node\":\"n%u\",\"Status\":", i > 0 ? "," : "", i + 1);
+        put(d, "'Succeeded'}|'Canceled'}|'Failed'}|'PartiallyFailed'}");
+    }
+    put(d, "]}}");
+    fclose(d->file);
+    d->file = scenario;
+}
+
+static void remove_earlier_run(struct draft *d)
+{
+    char path[PATH_MAX];
+    if (d->earlier[0] != '\0') {
+        report_path(d, path);
+        remove(path);
+        remove(d->earlier);
+        d->earlier[0] = '\0';
+    }
+}
+
 static void put_policy(struct draft *d)
 {
     put(d, ",'policy':{");
     bool first = put_rows(d, policy_rows, true);
+    if (d->tolerant) {
+        first = put_rows(d, tolerant_policy_rows, first);
+    }
     if (d->services) {
         first = put_rows(d, service_policy_rows, first);
+    }
+    if (chance(&d->dice, 3)) {
+        write_earlier_run(d);
+        fprintf(d->file, "%s\"only_failed_of\":\"%s\"", first ? "" : ",", d->earlier);
+        first = false;
     }
     if (d->elects_late && chance(&d->dice, 80)) {
         put(d, first ? "'elects_late':['db']" : ",'elects_late':['db']");
@@ -412,22 +476,33 @@ static bool can_run(const struct scenario *scenario, char **reterr_why)
     return true;
 }
 
-struct scenario *swarm_cluster(uint64_t number)
+struct scenario *swarm_cluster_with_text(uint64_t number, char **ret_text)
 {
     static const unsigned sizes[] = {1, 2, 2, 2, 3, 3, 3, 3, 4, 4, 5, 5, 6, 7, SWARM_NODES_MAX};
     struct draft d = {.dice = {.state = number * 0xD1342543DE82EF95u + 1}};
     char *why = NULL;
     d.nodes = sizes[roll(&d.dice) % (sizeof sizes / sizeof sizes[0])];
+    d.tolerant = d.nodes >= 7 && chance(&d.dice, 30);
     for (unsigned tries = 0; tries < TRIES_MAX; tries++) {
         free(why);
         char *text = draft(&d, number);
         struct scenario *scenario = scenario_read(text, strlen(text), NULL, &why);
-        free(text);
+        remove_earlier_run(&d);
         if (scenario != NULL && can_run(scenario, &why)) {
+            *ret_text = text;
             return scenario;
         }
+        free(text);
         scenario_free(scenario);
     }
     fprintf(stderr, "cluster %llu: every draft is refused: %s\n", (unsigned long long)number, why);
     abort();
+}
+
+struct scenario *swarm_cluster(uint64_t number)
+{
+    char *text;
+    struct scenario *scenario = swarm_cluster_with_text(number, &text);
+    free(text);
+    return scenario;
 }

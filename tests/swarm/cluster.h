@@ -8,5 +8,7 @@
 
 /* The same one for the same number. It has no requests or faults but what its policy needs. */
 struct scenario *swarm_cluster(uint64_t number);
+/* The same, and the JSON that it was read from (malloc'd). */
+struct scenario *swarm_cluster_with_text(uint64_t number, char **ret_text);
 
 #endif

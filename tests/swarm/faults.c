@@ -81,16 +81,31 @@ static uint32_t draw_kind(const struct scenario *cluster, struct dice *dice)
     return kind;
 }
 
-/* The node of the moment, any other, or a whole site. */
-static void draw_nodes(struct placed *p, const struct scenario *cluster, uint32_t node,
-                       struct dice *dice)
+/* The node of the latest moment up to `index` that is about one, and not about `but`. */
+static uint32_t latest_node(const struct moments *moments, uint32_t index, uint32_t but)
+{
+    for (uint32_t i = index + 1; i-- > 0;) {
+        if (moments->list[i].node != CAU_NO_NODE && moments->list[i].node != but) {
+            return moments->list[i].node;
+        }
+    }
+    return CAU_NO_NODE;
+}
+
+/* The node that the run is at, or any other; sometimes with its site, or with the node that the run
+ * was at before. */
+static void draw_nodes(struct placed *p, const struct scenario *cluster,
+                       const struct moments *moments, uint32_t index, struct dice *dice)
 {
     bool site = chance(dice, 12);
-    if (node == CAU_NO_NODE || chance(dice, 50)) {
+    uint32_t node = latest_node(moments, index, CAU_NO_NODE);
+    uint32_t second = chance(dice, 12) ? latest_node(moments, index, node) : CAU_NO_NODE;
+    if (node == CAU_NO_NODE || chance(dice, 45)) {
         node = between(dice, 0, cluster->node_count - 1);
     }
     for (uint32_t n = 0; n < cluster->node_count; n++) {
-        if (n == node || (site && cluster->nodes[n].site == cluster->nodes[node].site)) {
+        if (n == node || n == second ||
+            (site && cluster->nodes[n].site == cluster->nodes[node].site)) {
             p->nodes[p->node_count++] = n;
         }
     }
@@ -120,10 +135,14 @@ void placement_add(struct placement *placement, const struct scenario *cluster,
     if (p->kind != PLACED_PAUSE && chance(dice, 25)) {
         p->lasts = SIM_NEVER;
     }
+    if (placement->count > 1 && chance(dice, 15)) { /* a common cause: the same fault again */
+        p->kind = p[-1].kind;
+        p->lasts = p[-1].lasts;
+    }
     p->delay = p->kind == FAULT_SLOW_LINK ? up_to(dice, 400 * MS) : draw_length(dice);
     p->sites[0] = between(dice, 0, cluster->site_count - 1);
     p->sites[1] = (p->sites[0] + 1) % cluster->site_count;
-    draw_nodes(p, cluster, moments->list[index].node, dice);
+    draw_nodes(p, cluster, moments, index, dice);
     if (p->kind == FAULT_COORDINATOR_DEATH && chance(dice, 40)) {
         p->part = (uint8_t)between(dice, 0, CAU_TURN_WHOLE - 1);
     }

@@ -35,6 +35,9 @@ struct listener {
 static void note_moment(struct moments *moments, sim_nsec at, uint32_t node)
 {
     struct moment *last = &moments->list[moments->count - 1];
+    if (at > HORIZON / 2) {
+        return; /* a successor that starts beyond the horizon would look like a run without end */
+    }
     if (at > last->at && moments->count < SWARM_MOMENTS_MAX) {
         moments->list[moments->count++] = (struct moment){at, node};
     } else if (last->node == CAU_NO_NODE) {
@@ -48,6 +51,9 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     bool lock = what->kind == SIM_LOCK_CHANGED ||
                 (what->kind == SIM_ACCEPTED && what->code == CAU_ACT_LOCK_WRITE);
     if (!lock || what->at - l->moments->list[l->moments->count - 1].at < HEARTBEAT) {
+        if (what->kind == SIM_ACCEPTED && !lock) { /* a fault can cross an order on its way */
+            note_moment(l->moments, what->sent_at, what->node);
+        }
         note_moment(l->moments, what->at, what->node);
     }
     l->checker->event(l->checker->ctx, world, what);

@@ -23,11 +23,25 @@ static void expect(bool holds, const char *what, const char *detail)
     }
 }
 
-/* These make no run, or stand for `nodes` once their directory has been read. */
-static bool is_exempt(const struct cau_option *option)
+/* These start no run: they mark a node of a real cluster, and a scenario that has one is refused.
+ * The swarm draws the mark, the node's updating_suspended. */
+static bool makes_no_run(const struct cau_option *option)
 {
-    return strcmp(option->name, "suspend_node") == 0 || strcmp(option->name, "resume_node") == 0 ||
-           strcmp(option->name, "only_failed_of") == 0;
+    return strcmp(option->name, "suspend_node") == 0 || strcmp(option->name, "resume_node") == 0;
+}
+
+static void expect_refusal(const struct cau_option *option)
+{
+    char text[200], *why = NULL;
+    snprintf(
+        text, sizeof text,
+        "{\"caucus\":1,\"cluster\":{\"name\":\"c\"},\"nodes\":3,\"policy\":{\"%s\":\"node1\"}}",
+        option->name);
+    struct scenario *scenario = scenario_read(text, strlen(text), NULL, &why);
+    expect(scenario == NULL && strstr(why, "is for real clusters") != NULL,
+           "a simulated run accepts this, so cluster.c must draw it:", option->name);
+    scenario_free(scenario);
+    free(why);
 }
 
 /* By option, a bit for each choice that was drawn; for other types, 1 if it was not the default. */
@@ -48,11 +62,18 @@ static void draws_every_option(void)
     unsigned drawn[CAU_OPTIONS_MAX] = {0};
     struct cau_options usual;
     struct dice dice = {0};
+    bool marked = false;
     cau_options_init(&usual);
     for (uint64_t number = 0; number < CLUSTERS; number++) {
-        struct scenario *cluster = swarm_cluster(number);
+        char *text;
+        struct scenario *cluster = swarm_cluster_with_text(number, &text);
         struct placement placement = {0};
         struct disturbed disturbed;
+        /* The reader turns this option into `nodes`. */
+        drawn[cau_option_find("only_failed_of") - cau_option_table] |=
+            strstr(text, "only_failed_of") != NULL && cluster->options.only_node_count > 0;
+        marked |= cluster->nodes[0].updating_suspended;
+        free(text);
         while (placement.count < SWARM_FAULTS_MAX) {
             placement_add(&placement, cluster, &start, &dice);
         }
@@ -64,11 +85,16 @@ static void draws_every_option(void)
     }
     for (size_t i = 0; i < cau_option_count; i++) {
         const struct cau_option *option = &cau_option_table[i];
-        expect(drawn[i] != 0 || is_exempt(option), "cluster.c never draws", option->name);
+        if (makes_no_run(option)) {
+            expect_refusal(option);
+            continue;
+        }
+        expect(drawn[i] != 0, "cluster.c never draws", option->name);
         for (unsigned k = 0; option->type == CAU_OPTION_CHOICE && option->choices[k] != NULL; k++) {
             expect((drawn[i] >> k & 1) != 0, "cluster.c never draws", option->choices[k]);
         }
     }
+    expect(marked, "cluster.c never draws", "updating_suspended");
     cau_options_done(&usual);
 }
 
