@@ -103,10 +103,12 @@ static bool locks_itself_out(const struct cau_core *core, const struct cau_node 
 static bool relies_on(const struct cau_core *core, const struct cau_node *node,
                       const struct cau_node *keeper)
 {
+    /* A successor has never seen the set of a node that was away already. */
+    uint32_t set =
+        node->feature_seen == 0 && core->recovered ? keeper->feature_seen : node->feature_seen;
     return node != keeper && (node->restart_given || stack_is_down(node)) && !node->left &&
-           node->feature_seen != 0 && !comes_back_new(core, node) &&
-           is_as_old(keeper, node->feature_seen) &&
-           !company(core, keeper, node, node->feature_seen).keeper;
+           set != 0 && !comes_back_new(core, node) && is_as_old(keeper, set) &&
+           !company(core, keeper, node, set).keeper;
 }
 
 static bool locks_others_out(const struct cau_core *core, const struct cau_node *node)
