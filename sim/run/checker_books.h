@@ -19,6 +19,7 @@ struct node_book {
     bool suspended;
     bool has_result;     /* since it was suspended */
     bool restarting;     /* by a run, and not yet back in the cluster */
+    bool doubtful;       /* that restart had the benefit of the doubt [SPEC 5.8] */
     bool stack_stopped;  /* for an installation */
     bool install_failed; /* or was canceled: the risk that the last old member has to take */
     sim_nsec restarted_at, stack_stopped_at;

@@ -46,7 +46,8 @@ static bool is_lost(const struct sim_checker *c, const struct sim_world *world, 
 {
     const struct node_book *book = &c->nodes[node];
     bool inherited = result_of(c, what->coordinator, node)->overdue_at > book->restarted_at;
-    if (!book->restarting || !(same_guid(book->restarted_by, what->owner) || inherited)) {
+    if (!book->restarting || book->stack_stopped_at > book->restarted_at ||
+        !(same_guid(book->restarted_by, what->owner) || inherited)) {
         return false;
     }
     cau_msec limit = policy_of(c, what->coordinator)->reboot_timeout_ms;
@@ -157,12 +158,16 @@ static void check_accepted(struct sim_checker *c, const struct sim_world *world,
 {
     bool irreversible = what->code == CAU_ACT_SUSPEND || what->code == CAU_ACT_INSTALL ||
                         what->code == CAU_ACT_RESTART;
+    if (what->code == CAU_ACT_LOCK_WRITE && what->epoch > c->coordinators[c->run.holder].epoch) {
+        c->held_at = SIM_NEVER; /* a rival's claim, even one that no majority has */
+    }
     if (!irreversible) {
         return;
     }
     check_epoch(c, what, node_name(c, what->node));
     if (what->code == CAU_ACT_RESTART) {
         c->nodes[what->node].restarted_by = what->owner;
+        c->nodes[what->node].doubtful = c->turns[what->node].unheard;
     }
     struct sim_node_truth truth;
     sim_world_node(world, what->node, &truth);
@@ -183,8 +188,8 @@ static void check_shut_out(struct sim_checker *c, const struct sim_world *world,
     sim_nsec known_at = c->last_accident + checker_slack(c);
     bool by_stack_stop = !book->install_failed && book->stack_stopped_at > book->up_at &&
                          known_at < book->stack_stopped_at;
-    bool by_restart = book->restarting && in_time && known_at < book->restarted_at &&
-                      !c->turns[what->node].unheard; /* the benefit of the doubt [SPEC 5.8] */
+    bool by_restart =
+        book->restarting && in_time && known_at < book->restarted_at && !book->doubtful;
     if (by_stack_stop || by_restart) {
         checker_violation(c, what->at,
                           "S11: %s restarted with an old feature set and cannot rejoin",

@@ -281,7 +281,7 @@ static void on_work(struct sim_checker *c, const struct sim_world *world,
     if (!turn->worked) {
         struct sim_node_truth truth;
         sim_world_node(world, what->node, &truth);
-        turn->unheard = truth.restart_needed;
+        turn->unheard |= truth.restart_needed;
         check_none_skipped(c, what->at);
         check_canaries(c, what);
         c->run.worked++;
@@ -487,6 +487,8 @@ static void on_status(struct sim_checker *c, const struct cau_record *record)
     } else if (left_waiting) {
         turn->began = record->at;
     }
+    turn->in_doubt |=
+        record->state == CAU_NODE_RESCANNING; /* the installation may have been lost */
     if (left_waiting || record->state == CAU_NODE_RESCANNING) {
         turn->seen_at = c->now;
     }
@@ -533,8 +535,8 @@ void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
         turn->state = CAU_NODE_STATES; /* not known until this coordinator reports it */
         turn->began = turn->first_asked = turn->answered = CAU_NEVER;
         turn->why = CAU_WHY_NONE;
-        turn->unheard |= turn->worked;
         turn->in_doubt |= turn->tried != CAU_NEVER;
+        turn->unheard |= turn->worked || turn->in_doubt;
         turn->touched |= turn->worked && turn->put_back_at >= written_at - c->under_way;
         turn->seen_at = turn->since = c->now;
     }
