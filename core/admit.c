@@ -130,7 +130,8 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
         }
         bool taken_out = !cau_work_none(core, node); /* [SPEC 2.2] */
         bool leaves = taken_out && !node->suspended && !node->dropped;
-        cau_msec from = leaves ? cau_rest_room(core, node) : core->now;
+        bool deferred = !taken_out && node->deferred_until != 0; /* by its pre script */
+        cau_msec from = leaves || deferred ? cau_rest_room(core, node) : core->now;
         if (from > core->now && node->deferred_until == 0) {
             forget_not_now(core, node, ret);
         }

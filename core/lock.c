@@ -159,6 +159,7 @@ static void meet_foreign(struct cau_core *core, const struct cau_result *result,
         break;
     case CAU_TAKEOVER_EXPIRED:
         if (core->now < expires) {
+            core->lock.since = core->now; /* the store answers: the timeout begins anew */
             step(core, CAU_LOCKS_WATCHING,
                  cau_msec_min(expires, cau_msec_add(core->now, core->plan.lock_heartbeat_ms)));
             return;

@@ -353,11 +353,11 @@ static bool recall_suspend(struct cau_core *core, struct cau_node *node, struct 
 static bool stop_at_once(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     enum cau_reason why = (enum cau_reason)core->stop_why;
-    bool waits = node->state == CAU_NODE_WAITING, out = node->suspended || node->dropped;
+    bool waits = node->state == CAU_NODE_WAITING;
     if (node->gates_owed) { /* as at the gates: judged by what was done */
         node->attempt++;
         cau_node_end_attempt(core, node, ret);
-    } else if (waits && node->begun && (out || cau_node_was_changed(core, node))) {
+    } else if (waits && node->begun) {
         cau_node_give_up(core, node, why, ret); /* between attempts: judged by the last one */
     } else if (waits || !node->suspended) {
         cau_node_finish(core, node, node->begun ? CAU_STATUS_FAILED : CAU_STATUS_CANCELED, why,

@@ -48,13 +48,8 @@ static bool never_arrived(const struct cau_core *core, struct cau_node *node, bo
 /* Suspends a node that is not out yet, once its storage is whole. */
 void cau_out_take(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    bool live = cau_node_live(core, node);
     if (node->suspended || node->was_standby) {
-        if (live) {
-            cau_node_enter(core, node, CAU_NODE_RESTARTING, CAU_WHY_NONE, ret);
-        } else {
-            cau_work_begin_pass(core, node, ret);
-        }
+        cau_work_begin_pass(core, node, ret);
     } else if (core->degraded_count > 0) {
         cau_node_enter(core, node, CAU_NODE_WAITING_FOR_STORAGE, CAU_WHY_STORAGE_DEGRADED, ret);
     } else {

@@ -145,7 +145,7 @@ void cau_run_abort(struct cau_core *core, enum cau_reason why, struct cau_action
     }
     for (uint32_t i = 0; i < core->active_count; i++) { /* a predecessor's suspend has an effect */
         struct cau_node *node = cau_node_at(core, cau_active(core)[i]);
-        if (node->intent == CAU_INTENT_SUSPEND && node->facts.standby == CAU_STANDBY_OURS) {
+        if (node->intent != CAU_INTENT_NONE && node->facts.standby == CAU_STANDBY_OURS) {
             node->suspended = node->begun = true;
         }
     }

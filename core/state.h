@@ -228,7 +228,6 @@ struct cau_core {
     uint64_t request_stale; /* the newest that was there before the run */
     struct cau_guid run;
     struct cau_lock_state lock;
-    struct cau_observer observers[CAU_OBSERVERS_MAX];
     struct cau_votes votes;
     uint32_t dirty_head, dirty_tail;
     uint32_t heap_count;

@@ -128,11 +128,6 @@ void cau_take_view(struct cau_core *core, const struct cau_view *view)
         return;
     }
     core->view_at = cau_msec_min(view->seen_at, core->now);
-    for (uint32_t i = 0; i < view->observer_count; i++) {
-        core->observers[i].ring = view->observers[i].ring;
-        core->observers[i].node = view->observers[i].node;
-        core->observers[i].quorate = view->observers[i].quorate;
-    }
     core->votes = view->votes;
     /* The notes of the service guard go with the lock, so after its loss all looks well. The view
      * may come from a minority: only a write proves the loss [SPEC 4.6]. */

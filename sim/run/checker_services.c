@@ -428,6 +428,17 @@ static void on_service(struct service_checker *c, const struct sim_world *world,
     }
 }
 
+/* No event reports a service that is down from the beginning. */
+static void on_started(struct service_checker *c, const struct sim_world *world,
+                       const struct sim_event *what)
+{
+    struct sim_event change = *what;
+
+    for (change.value = 0; change.value < c->scenario->service_count; change.value++) {
+        on_service(c, world, &change);
+    }
+}
+
 static void on_start_failed(struct service_checker *c, const struct sim_world *world,
                             const struct sim_event *what)
 {
@@ -486,7 +497,7 @@ static void (*const checks[SIM_EVENTS])(struct service_checker *, const struct s
     [SIM_CRASHED] = on_node_lost,         [SIM_HUNG] = on_node_lost,
     [SIM_FENCED] = on_node_lost,          [SIM_SWITCHED_OFF] = on_node_lost,
     [SIM_PARTITIONED] = on_split,         [SIM_ISOLATED] = on_split,
-    [SIM_QUORUM_LOST] = on_split,
+    [SIM_QUORUM_LOST] = on_split,         [SIM_COORDINATOR_STARTED] = on_started,
 };
 
 void service_checker_event(struct service_checker *c, const struct sim_world *world,
