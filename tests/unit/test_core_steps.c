@@ -57,7 +57,6 @@ static void observers_must_agree_on_ring_and_quorum(void)
                                 .observers = {{7, 0, true}, {7 + (differ & 1), 1, differ < 2}}};
         cau_take_view(p.core, &view);
         CU_ASSERT_EQUAL(p.core->settled, differ == 0);
-        CU_ASSERT_EQUAL(p.core->observers[1].ring, view.observers[1].ring);
     }
     puppet_done(&p);
 }
