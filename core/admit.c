@@ -12,7 +12,7 @@ static bool is_for_all(enum cau_reason why)
 static void leave_out(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                       struct cau_actions *ret)
 {
-    if (node->attempt > 0 || cau_node_was_changed(core, node)) {
+    if (node->attempt > 0 || node->begun) {
         cau_node_give_up(core, node, why, ret);
     } else {
         cau_node_finish(core, node, CAU_STATUS_CANCELED, why, ret);

@@ -114,12 +114,12 @@ static void suspend(struct cau_core *core, struct cau_node *node, struct cau_act
     sent(core, node, action->id);
     node->idle_since = CAU_NEVER;
     node->others_were_out = cau_service_others_out(core, node);
-    node->begun_before = node->begun;
-    node->begun = true;
     if (!node->suspended) {
+        node->begun_before = node->begun;
         node->suspended = true;
         node->suspended_at = core->now;
     }
+    node->begun = true;
 }
 
 static bool is_drained(const struct cau_core *core, const struct cau_node *node)
@@ -215,6 +215,7 @@ static void take_back(struct cau_node *node)
     if (node->suspended_at == node->barrier_at) {
         node->suspended = false;
         node->suspended_at = CAU_NEVER;
+        node->begun = node->begun_before;
     }
 }
 
@@ -252,7 +253,6 @@ static void suspend_result(struct cau_core *core, struct cau_node *node,
     case CAU_RC_REFUSED:
         take_back(node);
         if (result->why >= CAU_WHY_ROLE_FIXED && result->why <= CAU_WHY_REPLICA_BEHIND) {
-            node->begun = node->begun_before || node->suspended;
             cau_service_refused(core, node, result, ret);
         } else {
             suspend_again(core, node, CAU_WHY_SUSPEND_NOT_BEGUN, ret);

@@ -52,6 +52,7 @@ static void prepared(struct cau_core *core, struct cau_node *node, struct cau_ac
 {
     node->scanned = true;
     if (node->turn) {
+        node->restart_wanted |= node->facts.restart_needed; /* another installer may have ended */
         cau_work_begin(core, node, ret);
         return;
     }

@@ -90,9 +90,12 @@ static void put_node(uint8_t *at, const struct cau_core *core, const struct cau_
     bool out = is_out(node);
     /* An attempt that did no work yet is not used up by a take-over. */
     uint32_t attempt = node->attempt - (node->turn && !out && node->attempt > 0);
+    /* A successor may find that the suspend never took effect. */
+    bool begun =
+        node->intent == CAU_INTENT_SUSPEND && node->suspended ? node->begun_before : node->begun;
     unsigned flags =
         (node->suspended ? NODE_SUSPENDED : 0u) | (node->was_standby ? NODE_WAS_STANDBY : 0u) |
-        (node->pre_done ? NODE_PRE_DONE : 0u) | (node->begun ? NODE_BEGUN : 0u) |
+        (node->pre_done ? NODE_PRE_DONE : 0u) | (begun ? NODE_BEGUN : 0u) |
         (node->restart_wanted ? NODE_RESTART_WANTED : 0u) |
         (node->restart_pending ? NODE_RESTART_PENDING : 0u) |
         (node->restart_given ? NODE_RESTART_GIVEN : 0u) | (node->left ? NODE_LEFT : 0u) |
@@ -204,7 +207,8 @@ static void take_node(struct cau_node *node, const uint8_t **at, uint8_t *ret_cl
     node->suspended = (flags & NODE_SUSPENDED) != 0;
     node->was_standby = (flags & NODE_WAS_STANDBY) != 0;
     node->pre_done = (flags & NODE_PRE_DONE) != 0;
-    node->begun = (flags & NODE_BEGUN) != 0;
+    node->begun_before = (flags & NODE_BEGUN) != 0;
+    node->begun = node->begun_before || (node->suspended && node->intent == CAU_INTENT_SUSPEND);
     node->restart_wanted = (flags & NODE_RESTART_WANTED) != 0;
     node->restart_pending = (flags & NODE_RESTART_PENDING) != 0;
     node->restart_given = (flags & NODE_RESTART_GIVEN) != 0;
@@ -466,9 +470,9 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
     bool there = facts->member && facts->reachable;
     bool suspended = facts->standby == CAU_STANDBY_OURS;
     if (node->intent == CAU_INTENT_SUSPEND && there && !suspended) {
+        node->begun = node->suspended ? node->begun_before : node->begun;
         node->suspended = false; /* it never took effect */
         node->suspended_at = CAU_NEVER;
-        node->begun = cau_node_was_changed(core, node);
         node->intent = CAU_INTENT_NONE;
         node->attempt -= node->attempt > 0;
         cau_deactivate(core, node);
