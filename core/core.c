@@ -11,24 +11,23 @@ static uint64_t aligned(uint64_t size)
     return (size + 15u) / 16u * 16u;
 }
 
-static void lay_out(struct cau_core *head, const struct cau_plan *plan)
+/* Returns the size of the whole. */
+static size_t lay_out(struct cau_core *head, const struct cau_plan *plan)
 {
     uint64_t nodes = plan->node_count;
-    head->nodes_at = aligned(sizeof *head);
-    head->plan_nodes_at = aligned(head->nodes_at + nodes * sizeof(struct cau_node));
+    head->plan_nodes_at = aligned(CAU_NODES_AT + nodes * sizeof(struct cau_node));
     head->order_at = aligned(head->plan_nodes_at + nodes * sizeof(struct cau_plan_node));
     head->heap_at = aligned(head->order_at + nodes * sizeof(uint32_t));
     head->active_at = aligned(head->heap_at + nodes * sizeof(uint32_t));
     head->pool_at = aligned(head->active_at + nodes * sizeof(uint32_t));
     head->tallied_at = aligned(head->pool_at + plan->max_updates_total * sizeof(struct cau_row));
-    head->end_at = aligned(head->tallied_at + nodes * sizeof(struct cau_tallied));
+    return (size_t)aligned(head->tallied_at + nodes * sizeof(struct cau_tallied));
 }
 
 size_t cau_size(const struct cau_plan *plan)
 {
     struct cau_core head;
-    lay_out(&head, plan);
-    return (size_t)head.end_at;
+    return lay_out(&head, plan);
 }
 
 static void init_node(struct cau_node *node)
@@ -55,20 +54,10 @@ int cau_init(struct cau_core *core, const struct cau_plan *plan, const char **re
         *reterr_why = why;
         return -EINVAL;
     }
-    struct cau_core head;
-    memset(&head, 0, sizeof head);
-    lay_out(&head, plan);
-    memset(core, 0, (size_t)head.end_at);
+    memset(core, 0, cau_size(plan));
+    lay_out(core, plan);
     core->plan = *plan;
     core->plan.nodes = NULL;
-    core->nodes_at = head.nodes_at;
-    core->plan_nodes_at = head.plan_nodes_at;
-    core->order_at = head.order_at;
-    core->heap_at = head.heap_at;
-    core->active_at = head.active_at;
-    core->pool_at = head.pool_at;
-    core->tallied_at = head.tallied_at;
-    core->end_at = head.end_at;
     for (uint32_t i = 0; i < plan->node_count; i++) {
         init_node(cau_node_at(core, i));
         memcpy((uint8_t *)core + core->plan_nodes_at + i * sizeof *plan->nodes, &plan->nodes[i],

@@ -204,8 +204,7 @@ struct cau_tallied {  /* one of these for each node */
 
 struct cau_core {
     struct cau_plan plan; /* its `nodes` is NULL here */
-    uint64_t nodes_at, plan_nodes_at, order_at, heap_at, active_at, pool_at, tallied_at,
-        end_at; /* offsets */
+    uint64_t plan_nodes_at, order_at, heap_at, active_at, pool_at, tallied_at; /* offsets */
     struct cau_tally tally;
     /* state */
     cau_msec now;
@@ -274,9 +273,11 @@ struct cau_core {
 };
 
 /* ---- access ---- */
+#define CAU_NODES_AT ((sizeof(struct cau_core) + 15u) / 16u * 16u) /* the first of the arrays */
+
 static inline struct cau_node *cau_node_at(const struct cau_core *core, uint32_t i)
 {
-    return (struct cau_node *)((uintptr_t)core + core->nodes_at) + i;
+    return (struct cau_node *)((uintptr_t)core + CAU_NODES_AT) + i;
 }
 static inline const struct cau_plan_node *cau_plan_node_at(const struct cau_core *core, uint32_t i)
 {

@@ -117,8 +117,9 @@ static void take_votes(const struct cau_quorum_rules *rules, struct cau_quorum_n
     }
 }
 
-bool cau_majority_change(const struct cau_quorum_rules *rules, struct cau_quorum_node *nodes,
-                         const uint32_t *members, size_t n_members, const uint8_t *votes)
+bool cau_majority_change(const struct cau_quorum_rules *restrict rules,
+                         struct cau_quorum_node *restrict nodes, const uint32_t *members,
+                         size_t n_members, const uint8_t *votes)
 {
     struct partition partition = {.size = (uint32_t)n_members, .lead = members[0]};
 

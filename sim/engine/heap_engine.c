@@ -5,6 +5,7 @@
  * flow out of it and keeps what is left; a heal puts it back. */
 #include "sim/engine/transfers.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 struct heap_work {
@@ -176,7 +177,13 @@ void sim_heap_run(struct sim_engine *engine, const struct sim_loop *loop)
 {
     struct sim_transfers *transfers = &heap_of(engine)->transfers;
     for (sim_nsec t; (t = sim_transfers_next(transfers, loop)) != SIM_NEVER && t != SIM_STOP;) {
-        sim_transfers_step(transfers, loop, t);
+        if (t < sim_queue_next(&transfers->reports)) { /* mostly there is nothing to report */
+            assert(t >= transfers->now);
+            transfers->now = t;
+            loop->step(loop->ctx, t);
+        } else {
+            sim_transfers_step(transfers, loop, t);
+        }
     }
 }
 

@@ -107,6 +107,11 @@ void sim_transfers_done(struct sim_transfers *transfers)
     for (size_t i = 0; i < transfers->count; i++) {
         free(transfers->lines[i].work);
     }
+    while (transfers->spare) {
+        struct sim_work *work = transfers->spare;
+        transfers->spare = work->next_spare;
+        free(work);
+    }
     free(transfers->lines);
     free(transfers->reports.works);
     free(transfers->off);
@@ -121,6 +126,7 @@ void sim_transfers_copy(struct sim_transfers *ret, const struct sim_transfers *f
     size_t places = (size_t)from->scenario->node_count + 1, sites = from->scenario->site_count;
     *ret = *from;
     ret->engine = engine;
+    ret->spare = NULL;
     ret->off = sim_same(from->off, places, sizeof *from->off);
     ret->isolated = sim_same(from->isolated, places, sizeof *from->isolated);
     ret->cut = sim_same(from->cut, sites * sites, sizeof *from->cut);
@@ -168,10 +174,20 @@ static void close_up(struct sim_transfers *transfers)
     transfers->count = kept;
 }
 
+static struct sim_work *new_work(struct sim_transfers *transfers, size_t size)
+{
+    struct sim_work *work = transfers->spare;
+    if (!work) {
+        return sim_zeroed(1, size);
+    }
+    transfers->spare = work->next_spare;
+    return memset(work, 0, size);
+}
+
 void *sim_transfers_add(struct sim_transfers *transfers, size_t size, uint64_t id, uint32_t from,
                         uint32_t to)
 {
-    struct sim_work *work = sim_zeroed(1, size);
+    struct sim_work *work = new_work(transfers, size);
     assert(from <= transfers->scenario->node_count && to <= transfers->scenario->node_count);
     if (transfers->count >= 64 && transfers->works <= transfers->count / 2) {
         close_up(transfers);
@@ -220,7 +236,8 @@ void sim_transfers_drop(struct sim_transfers *transfers, struct sim_work *work)
     while (transfers->count > 0 && !transfers->lines[transfers->count - 1].work) {
         transfers->count--;
     }
-    free(work);
+    work->next_spare = transfers->spare;
+    transfers->spare = work;
 }
 
 void sim_transfers_end(struct sim_transfers *transfers, struct sim_work *work,

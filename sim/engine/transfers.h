@@ -18,6 +18,7 @@ struct sim_work {
     sim_nsec at;             /* its moment in the queue it is in */
     struct sim_queue *queue; /* NULL: in none */
     size_t place;
+    struct sim_work *next_spare;
 };
 
 /* Works by (moment, id), a binary heap that knows each work's place. */
@@ -44,6 +45,7 @@ struct sim_transfers {
     struct sim_line *lines;          /* by id; of works that are alive or not yet reported */
     size_t count, capacity, works;   /* of lines; works among them */
     struct sim_queue reports;        /* those that have ended */
+    struct sim_work *spare;          /* dropped ones, whose memory is used again */
     bool *off;                       /* by place */
     bool *isolated;                  /* by place */
     bool *cut;                       /* by pair of sites: [a * sites + b] and [b * sites + a] */
@@ -58,7 +60,8 @@ void sim_transfers_done(struct sim_transfers *transfers);
 void sim_transfers_copy(struct sim_transfers *ret, const struct sim_transfers *from,
                         struct sim_engine *engine, size_t size);
 
-/* A new work: `size` zeroed bytes that begin with struct sim_work. The id must be new. */
+/* A new work: `size` zeroed bytes that begin with struct sim_work. The id must be new, and `size`
+ * the same for all. */
 void *sim_transfers_add(struct sim_transfers *transfers, size_t size, uint64_t id, uint32_t from,
                         uint32_t to);
 struct sim_work *sim_transfers_find(const struct sim_transfers *transfers,

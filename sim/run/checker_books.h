@@ -134,8 +134,8 @@ struct sim_checker {
 };
 
 /* Counts a violation; only the first one is formatted. */
-__attribute__((format(printf, 3, 4))) void checker_violation(struct sim_checker *c, sim_nsec at,
-                                                             const char *format, ...);
+__attribute__((cold, format(printf, 3, 4))) void
+checker_violation(struct sim_checker *c, sim_nsec at, const char *format, ...);
 
 /* Does the coordinator that has the lock reach a node whose cluster stack runs (with quorum)? */
 bool checker_reaches_a_node(const struct sim_checker *c, const struct sim_world *world,

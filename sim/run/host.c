@@ -62,14 +62,16 @@ static void on_action(void *ctx, const struct cau_action *action)
     const struct sim_watch *watch = h->play->options.watch;
     const struct sim_onlooker *onlooker = h->play->options.onlooker;
 
-    if (action->kind == CAU_ACT_RECORD && onlooker != NULL && onlooker->record != NULL) {
+    if (action->kind != CAU_ACT_RECORD) {
+        return;
+    }
+    if (onlooker != NULL && onlooker->record != NULL) {
         onlooker->record(onlooker->ctx, h->index, &h->driver, &action->record);
     }
-    if (action->kind == CAU_ACT_RECORD && watch != NULL && watch->record != NULL) {
+    if (watch != NULL && watch->record != NULL) {
         watch->record(watch->ctx, h->index, &action->record);
     }
-    if (action->kind == CAU_ACT_RECORD && action->record.type == CAU_REC_NODE_STATUS &&
-        action->record.node != CAU_NO_NODE) {
+    if (action->record.type == CAU_REC_NODE_STATUS && action->record.node != CAU_NO_NODE) {
         sim_world_state_seen(h->play->stage.world, action->record.node, action->record.state);
     }
 }

@@ -35,9 +35,10 @@ static void push(uint32_t **list, uint32_t *count, uint32_t value)
     (*list)[(*count)++] = value;
 }
 
-static void happened(void *ctx, const struct sim_world *world, const struct sim_event *what)
+/* Not inline: most events of a quiet run only pass through its caller. */
+__attribute__((noinline)) static void keep(struct sim_play *play, const struct sim_world *world,
+                                           const struct sim_event *what)
 {
-    struct sim_play *play = ctx;
     struct sim_outcome *o = &play->outcome;
 
     if (what->kind == SIM_SUSPENDED) {
@@ -47,6 +48,15 @@ static void happened(void *ctx, const struct sim_world *world, const struct sim_
     }
     if (!play->options.quiet) {
         sim_event_log_add(&play->event_log, world, what);
+    }
+}
+
+static void happened(void *ctx, const struct sim_world *world, const struct sim_event *what)
+{
+    struct sim_play *play = ctx;
+
+    if (!play->options.quiet || what->kind == SIM_SUSPENDED || what->kind == SIM_RESTARTING) {
+        keep(play, world, what);
     }
     if (play->options.watch != NULL) {
         play->options.watch->event(play->options.watch->ctx, world, what);

@@ -56,22 +56,26 @@ void sim_world_role(const struct sim_world *w, uint32_t role, struct sim_role_tr
                                    .in_sync = r->in_sync};
 }
 
-/* Does node `a`, if it runs, see more than `b` (or NONE) does: quorum, votes, members? */
-static inline bool better(const struct sim_world *w, uint32_t a, uint32_t b)
+/* How much a node sees, as one number: quorum, then votes, then members, then the lower node. 0 if
+ * it does not run. */
+static inline uint64_t sight(const struct sim_world *w, uint32_t node)
 {
-    const struct cau_quorum_node *x = sim_quorum(w, a), *y;
+    const struct cau_quorum_node *q = sim_quorum(w, node);
+    uint64_t all = (uint64_t)(q->quorate != 0) << 63 | (uint64_t)q->total << 32 |
+                   (uint64_t)q->members << 16 | (UINT16_MAX - node);
 
-    if (!nodes(w)[a].running || b == NONE) {
-        return nodes(w)[a].running;
-    }
-    y = sim_quorum(w, b);
-    if (sim_quorate(w, a) != sim_quorate(w, b)) {
-        return sim_quorate(w, a);
-    }
-    if (x->total != y->total) {
-        return x->total > y->total;
-    }
-    return x->members != y->members ? x->members > y->members : a < b;
+    _Static_assert(CAU_NODES_MAX <= UINT16_MAX, "members and nodes have 16 bits");
+    return nodes(w)[node].running ? all : 0;
+}
+
+static uint32_t node_of(uint64_t sight)
+{
+    return sight == 0 ? NONE : UINT16_MAX - (uint32_t)(sight & UINT16_MAX);
+}
+
+static uint64_t more(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
 }
 
 /* Members of one partition may disagree: the first one speaks for it, unless only a later one is
@@ -84,33 +88,33 @@ static uint32_t speaker_of(const struct sim_world *w, uint32_t part)
     if (p->speaker != NONE && nodes(w)[p->speaker].running && !nodes(w)[p->speaker].fresh) {
         return p->speaker;
     }
-    p->speaker = NONE;
+    uint64_t best = 0;
     for (uint32_t n = 0; n < all; n++) {
-        if (part_of(w)[n] == part && better(w, n, p->speaker)) {
-            p->speaker = n;
-        }
+        best = more(best, part_of(w)[n] == part ? sight(w, n) : 0);
     }
+    p->speaker = node_of(best);
     return p->speaker;
 }
 
 static void find_best(const struct sim_world *w, struct sim_best *ret)
 {
     uint32_t all = w->scenario->node_count;
+    uint64_t best = 0;
 
-    *ret = (struct sim_best){.lead = CAU_NO_NODE, .out = w->out};
     for (uint32_t i = 0; i < w->part_count; i++) {
         uint32_t speaker = parts(w)[i].size > 0 ? speaker_of(w, i) : NONE;
 
-        if (speaker != NONE && better(w, speaker, ret->lead)) {
-            ret->lead = speaker;
+        if (speaker != NONE) {
+            best = more(best, sight(w, speaker));
         }
     }
     /* and whoever is in no partition yet */
     for (uint32_t n = 0; (n = sim_set_next(moved(w), all, n)) < all; n++) {
-        if (sim_part(w, n) == NONE && better(w, n, ret->lead)) {
-            ret->lead = n;
+        if (sim_part(w, n) == NONE) {
+            best = more(best, sight(w, n));
         }
     }
+    *ret = (struct sim_best){.lead = node_of(best), .out = w->out};
     if (ret->lead == CAU_NO_NODE) {
         return;
     }

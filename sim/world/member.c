@@ -193,7 +193,7 @@ static void begin_change(struct sim_world *w, uint32_t part)
 static void touch_mark(struct sim_world *w, uint32_t node)
 {
     for (uint32_t c = 0; c < w->scenario->coordinator_count; c++) {
-        sim_set_add(unmarked(w) + c * SIM_SET_WORDS(w->scenario->node_count), node);
+        sim_set_add(unmarked(w) + c * w->node_words, node);
     }
 }
 

@@ -19,7 +19,7 @@ static struct cau_node_facts *facts(struct cau_node_facts *all, const struct sim
 /* The coordinator's set out of one of the tables of sets. */
 static uint64_t *set_of(uint64_t *all, const struct sim_world *w, uint32_t coordinator)
 {
-    return all + coordinator * SIM_SET_WORDS(w->scenario->node_count);
+    return all + coordinator * w->node_words;
 }
 
 void sim_touch(struct sim_world *w, uint32_t node)
@@ -142,9 +142,11 @@ void sim_observe_init(struct sim_world *w)
     sim_touch_all(w);
     w->look_dirty = false; /* nobody looks yet */
     for (uint32_t c = 0; c < w->scenario->coordinator_count; c++) {
-        coords(w)[c] = (struct coord){.observer = {NONE, NONE}};
-        for (unsigned kind = TIMER_LOOK; kind < TIMER_KINDS; kind++) {
-            sim_due_set(w, c, kind, SIM_NEVER);
+        coords(w)[c] =
+            (struct coord){.clock_start = s->start_ms + s->coordinators[c].clock_skew / 1000000,
+                           .observer = {NONE, NONE}};
+        for (unsigned i = 0; i < TIMER_KINDS - TIMER_LOOK; i++) {
+            coords(w)[c].due[i].at = SIM_NEVER;
         }
     }
 }
@@ -239,8 +241,8 @@ static void count_votes(const struct sim_world *w, uint32_t observer, struct cau
 
     cau_quorum_report(&w->rules, w->scenario->quorum.device, sim_quorum(w, observer), &facts_now);
     for (uint32_t n = 0, last = observer; n < w->scenario->node_count; n++) {
-        if (nodes(w)[n].running && sim_part(w, n) == part &&
-            !cau_quorum_report_the_same(sim_quorum(w, n), sim_quorum(w, last))) {
+        if (!cau_quorum_report_the_same(sim_quorum(w, n), sim_quorum(w, last)) &&
+            nodes(w)[n].running && sim_part(w, n) == part) {
             merge_facts(w, n, &facts_now);
             last = n;
         }
@@ -279,11 +281,10 @@ static void take_touched(struct sim_world *w, uint32_t coordinator, uint32_t obs
     uint64_t *set = set_of(touched(w), w, coordinator);
     uint32_t all = w->scenario->node_count;
 
-    for (uint32_t n = 0; (n = sim_set_next(set, all, n)) < all; n++) {
+    for (uint32_t n; (n = sim_set_take(set, all)) < all;) {
         take_facts(w, coordinator, observer, n, &row[n]);
         sim_set_add(set_of(taken(w), w, coordinator), n);
     }
-    sim_set_clear(set, all);
 }
 
 static void take_marks(struct sim_world *w, uint32_t coordinator)
@@ -292,7 +293,7 @@ static void take_marks(struct sim_world *w, uint32_t coordinator)
     uint64_t *set = set_of(unmarked(w), w, coordinator);
     uint32_t all = w->scenario->node_count;
 
-    for (uint32_t n = 0; (n = sim_set_next(set, all, n)) < all; n++) {
+    for (uint32_t n; (n = sim_set_take(set, all)) < all;) {
         uint64_t mark = mark_seen(w, coordinator, n);
 
         if (mark != row[n].lock_mark) {
@@ -300,47 +301,89 @@ static void take_marks(struct sim_world *w, uint32_t coordinator)
             sim_set_add(set_of(taken(w), w, coordinator), n);
         }
     }
-    sim_set_clear(set, all);
+}
+
+/* Who is asked, and what they tell of quorum. With nothing in the way, that changes only with the
+ * membership or a have-quorum flag. */
+static void choose_observers(struct sim_world *w, uint32_t coordinator)
+{
+    struct coord *c = &coords(w)[coordinator];
+    uint32_t before = c->observer[0];
+    uint8_t count = observers(w, coordinator, c->observer);
+
+    if (c->observer[0] != before) {
+        c->looked = 0;
+    }
+    memset(&c->view, 0, sizeof c->view);
+    c->view.observer_count = count;
+    for (uint8_t i = 0; i < count; i++) {
+        uint32_t node = c->observer[i];
+
+        c->view.observers[i] = (struct cau_observer){
+            .ring = sim_ring(w, node), .node = node, .quorate = sim_quorate(w, node)};
+    }
+    if (count > 0) {
+        c->view.votes = *take_votes(w, c, c->observer[0]);
+    }
+    c->asked_of = w->obstacles == 0 ? w->membership : 0;
+}
+
+void sim_observe_flag_changed(struct sim_world *w)
+{
+    for (uint32_t c = 0; c < w->scenario->coordinator_count; c++) {
+        coords(w)[c].asked_of = 0;
+    }
 }
 
 void sim_observe_look(struct sim_world *w, uint32_t coordinator)
 {
     struct coord *c = &coords(w)[coordinator];
-    uint32_t asked[CAU_OBSERVERS_MAX];
-    uint8_t count = observers(w, coordinator, asked);
-    uint32_t first = count > 0 ? asked[0] : NONE;
+
+    if (c->asked_of != w->membership || w->obstacles > 0) {
+        choose_observers(w, coordinator);
+    }
+    uint8_t count = c->view.observer_count;
+    uint32_t first = count > 0 ? c->observer[0] : NONE;
 
     c->whole_flying = c->whole;
     c->whole = false;
-    if (asked[0] != c->observer[0] || count == 0 || c->looked == 0) {
+    if (count == 0 || c->looked == 0) {
         sim_set_fill(set_of(touched(w), w, coordinator), w->scenario->node_count);
     }
     take_touched(w, coordinator, first);
     if (c->whole_flying) {
         take_marks(w, coordinator);
     }
-    memset(&c->view, 0, sizeof c->view);
     c->view.seen_at = sim_world_clock(w, coordinator, w->now);
-    c->view.observer_count = count;
-    for (uint8_t i = 0; i < count; i++) {
-        c->view.observers[i] = (struct cau_observer){
-            .ring = sim_ring(w, asked[i]), .node = asked[i], .quorate = sim_quorate(w, asked[i])};
-    }
     if (count > 0) {
-        c->view.votes = *take_votes(w, c, first);
         c->view.idle = w->idle;
         c->view.lock_epoch = sim_store_at(w, first)->lock.epoch;
+        c->view.request = (struct cau_request){0};
         if (w->request > sim_store_at(w, first)->ack) {
             c->view.request = (struct cau_request){
                 .id = w->request, .kind = w->scenario->requests[w->request_last].kind};
         }
     }
-    c->observer[0] = asked[0];
-    c->observer[1] = asked[1];
     c->looked = count > 0 ? w->stamp : 0;
     w->counts.messages += count > 0;
     sim_due_set(w, coordinator, TIMER_VIEW,
                 sim_later(w->now, count > 0 ? way(w, coordinator, first) : SILENCE));
+}
+
+/* As memcmp, whose call would take longer than this. */
+static bool same_facts(const struct cau_node_facts *a, const struct cau_node_facts *b)
+{
+    uint64_t differ = 0;
+
+    _Static_assert(sizeof *a % sizeof differ == 0, "facts are whole words");
+    for (size_t at = 0; at < sizeof *a; at += sizeof differ) {
+        uint64_t x, y;
+
+        memcpy(&x, (const char *)a + at, sizeof x);
+        memcpy(&y, (const char *)b + at, sizeof y);
+        differ |= x ^ y;
+    }
+    return differ == 0;
 }
 
 /* What differs from the last view into the world's list, or all of it; returns how many. */
@@ -351,13 +394,12 @@ static uint32_t differences(struct sim_world *w, uint32_t coordinator, bool all)
     uint64_t *set = set_of(taken(w), w, coordinator);
     uint32_t count = 0, end = w->scenario->node_count;
 
-    for (uint32_t n = 0; (n = sim_set_next(set, end, n)) < end; n++) {
-        if (all || memcmp(&now[n], &before[n], sizeof *now) != 0) {
+    for (uint32_t n; (n = sim_set_take(set, end)) < end;) {
+        if (all || !same_facts(&now[n], &before[n])) {
             before[n] = now[n];
             list(w)[count++] = now[n];
         }
     }
-    sim_set_clear(set, end);
     return count;
 }
 

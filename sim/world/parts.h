@@ -8,7 +8,14 @@
 uint32_t sim_timer_put(struct sim_world *w, sim_nsec at, enum timer_kind kind, uint32_t subject,
                        uint32_t node, uint64_t arg);
 /* Takes it out if it is still there, and forgets the handle. */
-void sim_timer_drop(struct sim_world *w, uint32_t *handle);
+void sim_timer_release(struct sim_world *w, uint32_t handle);
+static inline void sim_timer_drop(struct sim_world *w, uint32_t *handle)
+{
+    if (*handle != NONE) {
+        sim_timer_release(w, *handle);
+        *handle = NONE;
+    }
+}
 /* Puts it elsewhere in time, as if it were dropped and put in anew. */
 void sim_timer_move(struct sim_world *w, uint32_t handle, sim_nsec at);
 /* The same of a coordinator; SIM_NEVER takes it out. */
@@ -255,6 +262,7 @@ void sim_touch_all(struct sim_world *w);            /* of every node, */
 void sim_touch_cluster(struct sim_world *w);        /* of none, but of the cluster as a whole; */
 void sim_touch_marks(struct sim_world *w); /* the lock marks, where somebody asks for them */
 void sim_observe_init(struct sim_world *w);
+void sim_observe_flag_changed(struct sim_world *w);
 void sim_observe_changed(struct sim_world *w); /* look again, soon */
 void sim_observe_whole(struct sim_world *w, uint32_t coordinator);
 void sim_observe_look(struct sim_world *w, uint32_t coordinator);

@@ -142,7 +142,7 @@ static void dequeue(struct sim_world *w, uint32_t note)
     }
 }
 
-static void release(struct sim_world *w, uint32_t note)
+void sim_timer_release(struct sim_world *w, uint32_t note)
 {
     dequeue(w, note);
     notes(w)[note].place = NONE;
@@ -169,14 +169,6 @@ uint32_t sim_timer_put(struct sim_world *w, sim_nsec at, enum timer_kind kind, u
         (struct note){.arg = arg, .subject = subject, .node = node, .kind = (uint8_t)kind};
     enqueue(w, at, next_rank(w, kind, node), handle);
     return handle;
-}
-
-void sim_timer_drop(struct sim_world *w, uint32_t *handle)
-{
-    if (*handle != NONE) {
-        release(w, *handle);
-    }
-    *handle = NONE;
 }
 
 void sim_timer_move(struct sim_world *w, uint32_t handle, sim_nsec at)
@@ -215,9 +207,16 @@ static inline void find_due(struct sim_world *w)
 
 void sim_due_set(struct sim_world *w, uint32_t coordinator, enum timer_kind kind, sim_nsec at)
 {
+    struct due *due = due_of(w, coordinator, kind);
+    sim_nsec was = due->at;
+
     assert(at >= w->now);
-    *due_of(w, coordinator, kind) = (struct due){.at = at, .rank = next_rank(w, kind, CAU_NO_NODE)};
-    find_due(w);
+    *due = (struct due){.at = at, .rank = next_rank(w, kind, CAU_NO_NODE)};
+    if (at <= w->due) {
+        w->due = at;
+    } else if (was == w->due) {
+        find_due(w);
+    }
 }
 
 bool sim_due(const struct sim_world *w, uint32_t coordinator, enum timer_kind kind)
@@ -225,12 +224,15 @@ bool sim_due(const struct sim_world *w, uint32_t coordinator, enum timer_kind ki
     return due_of(w, coordinator, kind)->at != SIM_NEVER;
 }
 
-/* The lower of `rank` and that of the note, if it is due at `at`. */
-static uint64_t lower_rank(uint64_t rank, const struct due *due, sim_nsec at)
+/* The rank of the coordinator's first note that is due at `at`, or UINT64_MAX. */
+static uint64_t first_rank(const struct coord *c, sim_nsec at)
 {
-    uint64_t other = due->at == at ? due->rank : UINT64_MAX;
-
-    return other < rank ? other : rank;
+    for (unsigned i = 0; i < TIMER_KINDS - TIMER_LOOK; i++) { /* in the order of their ranks */
+        if (c->due[i].at == at) {
+            return c->due[i].rank;
+        }
+    }
+    return UINT64_MAX;
 }
 
 static void take_due(struct sim_world *w, struct note *ret)
@@ -239,14 +241,12 @@ static void take_due(struct sim_world *w, struct note *ret)
     uint32_t coordinator = 0;
 
     for (uint32_t c = 0; c < w->scenario->coordinator_count; c++) {
-        const struct due *due = coords(w)[c].due;
-        uint64_t rank = lower_rank(first, &due[0], w->due);
+        uint64_t rank = first_rank(&coords(w)[c], w->due);
 
-        rank = lower_rank(rank, &due[1], w->due);
-        rank = lower_rank(rank, &due[2], w->due);
-        rank = lower_rank(rank, &due[3], w->due);
-        coordinator = rank < first ? c : coordinator;
-        first = rank;
+        if (rank < first) {
+            first = rank;
+            coordinator = c;
+        }
     }
     assert(first != UINT64_MAX);
     *ret = (struct note){
@@ -275,6 +275,6 @@ bool sim_timer_take(struct sim_world *w, sim_nsec now, sim_nsec *ret_at, struct 
         return true;
     }
     *ret = notes(w)[first->note];
-    release(w, first->note);
+    sim_timer_release(w, first->note);
     return true;
 }

@@ -143,4 +143,5 @@ void sim_member_flag(struct sim_world *w, uint32_t node)
 {
     nodes(w)[node].timer_flag = NONE;
     nodes(w)[node].flag = sim_quorate(w, node);
+    sim_observe_flag_changed(w);
 }

@@ -31,6 +31,11 @@ static inline uint32_t sim_set_word(uint32_t member)
 
 static inline void sim_set_add(uint64_t *set, uint32_t member)
 {
+    if (member < 64) { /* most clusters */
+        set[0] |= 1;
+        set[1] |= UINT64_C(1) << member;
+        return;
+    }
     uint64_t *group = sim_set_group(set, member);
     uint32_t word = sim_set_word(member);
 
@@ -51,7 +56,9 @@ static inline void sim_set_drop(uint64_t *set, uint32_t member)
 
 static inline bool sim_set_has(const uint64_t *set, uint32_t member)
 {
-    return sim_set_group(set, member)[1 + sim_set_word(member)] >> member % 64 & 1;
+    uint64_t word = member < 64 ? set[1] : sim_set_group(set, member)[1 + sim_set_word(member)];
+
+    return word >> member % 64 & 1;
 }
 
 /* The bits from `first` on. */
@@ -88,6 +95,24 @@ static inline uint32_t sim_set_next(const uint64_t *set, uint32_t count, uint32_
         from = (from / SIM_SET_GROUP + 1) * SIM_SET_GROUP;
     }
     return count;
+}
+
+/* Removes the first member and returns it; `count` if there is none. */
+static inline uint32_t sim_set_take(uint64_t *set, uint32_t count)
+{
+    uint32_t first;
+
+    if (count > 0 && count <= 64) {
+        if (set[1] == 0) {
+            return count;
+        }
+        first = sim_set_lowest(set[1]);
+        set[1] &= set[1] - 1;
+        set[0] = set[1] != 0;
+    } else if ((first = sim_set_next(set, count, 0)) < count) {
+        sim_set_drop(set, first);
+    }
+    return first;
 }
 
 static inline bool sim_set_any(const uint64_t *set, uint32_t count)

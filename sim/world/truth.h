@@ -247,9 +247,11 @@ struct op {
 enum { LEFT_OUT, TO_DO, DONE_OK, DONE_FAILED, DONE_CANCELED, OFFERED };
 
 struct coord {
-    uint64_t looked;   /* stamp of the last sample; 0: take all facts anew */
-    uint64_t votes_of; /* the state of the membership that `votes` were taken from, */
-    uint32_t votes_by; /* and whose partition it is */
+    cau_msec clock_start; /* its clock at the world's moment 0 */
+    uint64_t looked;      /* stamp of the last sample; 0: take all facts anew */
+    uint64_t asked_of;    /* the state of the membership that the observers were chosen in, or 0 */
+    uint64_t votes_of;    /* the state of the membership that `votes` were taken from, */
+    uint32_t votes_by;    /* and whose partition it is */
     struct cau_votes votes;
     struct cau_view view; /* on its way; its nodes are in flying() */
     struct cau_view told; /* the last one that arrived */
@@ -300,8 +302,9 @@ struct sim_world {
     uint32_t absent_count;
     uint32_t storage_bad; /* nodes whose storage is degraded or resyncing */
     size_t size, progress_max;
-    size_t at_nodes, at_quorum, at_witness, at_votes, at_part_of, at_parts, at_homes, at_site_end,
-        at_moved, at_outside, at_offers, at_least_offers, at_replicas, at_slots, at_blobs, at_roles,
+    size_t node_words; /* of a set of nodes */
+    size_t at_quorum, at_witness, at_votes, at_part_of, at_parts, at_homes, at_site_end, at_moved,
+        at_outside, at_offers, at_least_offers, at_replicas, at_slots, at_blobs, at_roles,
         at_restless, at_wishes, at_absent, at_ops, at_outcomes, at_hash, at_notes, at_heap,
         at_coords, at_flying, at_known, at_list, at_touched, at_taken, at_unmarked, at_faults,
         at_fault_nodes, at_asked, at_sites, at_have, at_tries, at_scans, at_updates, at_scratch,
@@ -339,12 +342,17 @@ struct sim_world {
     bool has_replicas, has_unmanaged, starts_can_fail, any_stranded;
 };
 
+/* The table that is used most follows the head, and needs no offset. */
+static inline struct node *nodes(const struct sim_world *w)
+{
+    return (struct node *)(uintptr_t)(w + 1);
+}
+
 #define TABLE(name, type)                                                                          \
     static inline type *name(const struct sim_world *w)                                            \
     {                                                                                              \
         return (type *)(void *)((char *)(uintptr_t)w + w->at_##name);                              \
     }
-TABLE(nodes, struct node)
 TABLE(quorum, struct cau_quorum_node)
 TABLE(witness, struct cau_quorum_witness)
 TABLE(votes, uint8_t)

@@ -50,8 +50,8 @@ static void lay_out(struct sim_world *w, const struct sim_setup *setup)
     w->note_capacity = (uint32_t)(64 + 16 * n + 4 * (size_t)s->role_count +
                                   3 * (size_t)w->op_capacity + 4 * f * (n + 1) + s->request_count);
     w->progress_max = setup->progress_max;
-    reserve(&size, 1, sizeof *w);
-    w->at_nodes = reserve(&size, n, sizeof(struct node));
+    w->node_words = SIM_SET_WORDS(n);
+    reserve(&size, 1, sizeof *w + n * sizeof(struct node));
     w->at_quorum = reserve(&size, n, sizeof(struct cau_quorum_node));
     w->at_witness = reserve(&size, n, sizeof(struct cau_quorum_witness));
     w->at_votes = reserve(&size, 2 * n, sizeof(uint8_t));
@@ -225,29 +225,27 @@ sim_nsec sim_later(sim_nsec at, sim_nsec delay)
     return at > SIM_NEVER - delay ? SIM_NEVER : at + delay;
 }
 
-static cau_msec clock_of(const struct sim_world *w, sim_nsec at)
+static cau_msec whole_ms(sim_nsec at)
 {
-    return w->scenario->start_ms + (cau_msec)(((uint64_t)at + 999999) / 1000000);
+    return (cau_msec)(((uint64_t)at + 999999) / 1000000);
 }
 
 cau_msec sim_core_time(const struct sim_world *w)
 {
-    return clock_of(w, w->now);
+    return w->scenario->start_ms + whole_ms(w->now);
 }
 
 cau_msec sim_world_clock(const struct sim_world *w, uint32_t coordinator, sim_nsec at)
 {
-    return clock_of(w, at) + w->scenario->coordinators[coordinator].clock_skew / 1000000;
+    return coords(w)[coordinator].clock_start + whole_ms(at);
 }
 
 sim_nsec sim_world_moment(const struct sim_world *w, uint32_t coordinator, cau_msec at)
 {
-    cau_msec skew = w->scenario->coordinators[coordinator].clock_skew / 1000000;
-
     if (at == CAU_NEVER) {
         return SIM_NEVER;
     }
-    cau_msec ms = at - w->scenario->start_ms - skew;
+    cau_msec ms = at - coords(w)[coordinator].clock_start;
     return ms <= 0 ? 0 : ms >= SIM_NEVER / 1000000 ? SIM_NEVER : ms * 1000000;
 }
 

@@ -82,11 +82,32 @@ static void test_edges(void)
     CU_ASSERT_EQUAL(sim_set_next(NULL, 0, 0), 0);
 }
 
+static void test_take(void)
+{
+    static const uint32_t counts[] = {1, 7, 63, 64, 65, 4097, 9000};
+    for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++) {
+        uint32_t count = counts[i];
+        uint64_t *set = calloc(SIM_SET_WORDS(count), sizeof(uint64_t));
+        for (uint32_t member = 0; member < count; member += 3) {
+            sim_set_add(set, member);
+        }
+        for (uint32_t member = 0; member < count; member += 3) {
+            CU_ASSERT_EQUAL(sim_set_take(set, count), member);
+        }
+        CU_ASSERT_EQUAL(sim_set_take(set, count), count);
+        for (size_t word = 0; word < SIM_SET_WORDS(count); word++) {
+            CU_ASSERT_EQUAL(set[word], 0);
+        }
+        free(set);
+    }
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
         {"as one bool for each", test_sets},
         {"first and last, and nothing behind", test_edges},
+        {"members are taken in ascending order", test_take},
     };
     return UNIT_MAIN("set", tests);
 }
