@@ -219,6 +219,17 @@ foreach(name IN LISTS simulator)
     endif()
 endforeach()
 
+# Without a profile, GCC inlines too little of the simulator's many small functions: 8 % of its time. Its loops
+# mostly run once or twice, so moving work in front of them does not pay.
+if(whole_objects AND NOT by_profile AND NOT CAUCUS_SANITIZE)
+    set(tuned --param=max-inline-insns-auto=200 --param=max-inline-insns-single=400 --param=early-inlining-insns=14
+              --param=inline-unit-growth=200 --param=large-function-insns=20000 --param=large-stack-frame=4000
+              -fno-inline-functions-called-once -fno-move-loop-invariants -fno-tree-loop-im)
+    file(GLOB in_each_step core/*.c core/quorum/*.c core/shell/decider.c core/shell/turn.c sim/engine/*.c sim/world/*.c
+         sim/run/*.c sim/study/measure.c sim/study/service_meter.c)
+    set_property(SOURCE ${in_each_step} APPEND PROPERTY COMPILE_OPTIONS ${tuned})
+endif()
+
 # Everything there is, for programs that may need any of it.
 add_library(caucus_all INTERFACE)
 foreach(name IN ITEMS campaign_report commands campaign tune sim rivals stats testbed run real node analysis scenarios cli shell core)
@@ -237,7 +248,7 @@ function(caucus_executable name main)
 endfunction()
 caucus_executable(caucus core/cli/main.c caucus_cli)
 caucus_executable(caucus-sim sim/cmd/main.c caucus_commands)
-target_link_options(caucus-sim PRIVATE ${whole_program})
+target_link_options(caucus-sim PRIVATE ${whole_program} ${tuned})
 caucus_executable(caucus-report analysis/main.c caucus_campaign_report caucus_tune_report caucus_serve
                   caucus_verify_report caucus_analysis caucus_cli)
 caucus_executable(caucus-run real-backend/run/main.c caucus_run)
