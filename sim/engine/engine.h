@@ -49,6 +49,10 @@ struct sim_engine_ops {
     /* From now on flows that begin between these two sites have so much more latency (ns, one way;
      * 0: as the scenario says). */
     void (*slow)(struct sim_engine *engine, uint32_t site_a, uint32_t site_b, sim_nsec more);
+    /* Both NULL unless a step may go on by itself, to any moment before `next_report`. It has to
+     * call `catch_up` before any of the above, and then to end with that moment. */
+    sim_nsec (*next_report)(struct sim_engine *engine);
+    void (*catch_up)(struct sim_engine *engine, sim_nsec now);
 };
 
 struct sim_engine {

@@ -5,7 +5,6 @@
  * flow out of it and keeps what is left; a heal puts it back. */
 #include "sim/engine/transfers.h"
 
-#include <assert.h>
 #include <stdlib.h>
 
 struct heap_work {
@@ -139,6 +138,19 @@ static void heap_slow(struct sim_engine *engine, uint32_t site_a, uint32_t site_
     sim_transfers_slow(&heap_of(engine)->transfers, site_a, site_b, more);
 }
 
+static sim_nsec heap_next_report(struct sim_engine *engine)
+{
+    return sim_queue_next(&heap_of(engine)->transfers.reports);
+}
+
+static void heap_catch_up(struct sim_engine *engine, sim_nsec now)
+{
+    struct sim_transfers *transfers = &heap_of(engine)->transfers;
+    if (now > transfers->now) {
+        transfers->now = now;
+    }
+}
+
 static const struct sim_engine_ops heap_ops = {
     .name = "heap",
     .flow = heap_flow,
@@ -148,6 +160,8 @@ static const struct sim_engine_ops heap_ops = {
     .cut = heap_cut,
     .isolate = heap_isolate,
     .slow = heap_slow,
+    .next_report = heap_next_report,
+    .catch_up = heap_catch_up,
 };
 
 struct sim_engine *sim_heap_new(const struct scenario *scenario)
@@ -177,13 +191,7 @@ void sim_heap_run(struct sim_engine *engine, const struct sim_loop *loop)
 {
     struct sim_transfers *transfers = &heap_of(engine)->transfers;
     for (sim_nsec t; (t = sim_transfers_next(transfers, loop)) != SIM_NEVER && t != SIM_STOP;) {
-        if (t < sim_queue_next(&transfers->reports)) { /* mostly there is nothing to report */
-            assert(t >= transfers->now);
-            transfers->now = t;
-            loop->step(loop->ctx, t);
-        } else {
-            sim_transfers_step(transfers, loop, t);
-        }
+        sim_transfers_step(transfers, loop, t);
     }
 }
 

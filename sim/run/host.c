@@ -190,7 +190,8 @@ static void turn(struct sim_host *h, const struct cau_event *event)
     }
     if (status.rests_until != 0) {
         h->play->rested = sim_world_moment(world, h->index, status.rests_until);
-        if (!status.touched) { /* its run starts with the first window */
+        sim_world_yield(world); /* the run's limit counts from then */
+        if (!status.touched) {  /* its run starts with the first window */
             h->outcome->started_at = h->play->rested;
         }
     }

@@ -100,15 +100,28 @@ static sim_nsec next(void *ctx)
     return halted(play) ? SIM_STOP : at;
 }
 
+/* How far the world may go from `now` without the engine or next(). */
+static sim_nsec horizon(const struct sim_play *play, sim_nsec now)
+{
+    struct sim_engine *engine = play->stage.engine;
+
+    if (engine->ops->next_report == NULL || play->options.onlooker != NULL) {
+        return now;
+    }
+    sim_nsec until = engine->ops->next_report(engine) - 1;
+    return until - play->rested > play->options.limit ? play->rested + play->options.limit : until;
+}
+
 static void step(void *ctx, sim_nsec now)
 {
     struct sim_play *play = ctx;
     const struct sim_onlooker *onlooker = play->options.onlooker;
+    const struct sim_watch *watch = play->options.watch;
 
     if (onlooker != NULL && !play->stuck && now > sim_world_now(play->stage.world)) {
         play->stuck = !onlooker->pass(onlooker->ctx, now);
     }
-    sim_world_step(play->stage.world, now);
+    sim_world_steps(play->stage.world, now, horizon(play, now), watch != NULL ? watch->halt : NULL);
 }
 
 bool sim_play_on(struct sim_play *play)

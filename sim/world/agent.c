@@ -146,7 +146,7 @@ static void next_update(struct sim_world *w, uint32_t op)
     }
     o->hindered = is_hindered(w, o);
     o->work = sim_work_id(w, op, false);
-    w->ports->engine->ops->job(w->ports->engine, o->work, o->node, work);
+    sim_engine_ops(w)->job(w->ports->engine, o->work, o->node, work);
 }
 
 static void begin_install(struct sim_world *w, uint32_t op)
@@ -186,7 +186,7 @@ static void stop_work(struct sim_world *w, struct op *o)
 {
     sim_timer_drop(w, &o->note);
     if (o->work != 0) {
-        w->ports->engine->ops->stop(w->ports->engine, o->work);
+        sim_engine_ops(w)->stop(w->ports->engine, o->work);
     }
     o->work = 0;
 }
@@ -230,8 +230,8 @@ static void begin_stage(struct sim_world *w, uint32_t op)
         return;
     }
     o->work = sim_work_id(w, op, false);
-    w->ports->engine->ops->flow(w->ports->engine, o->work, SIM_PLACE_REPOSITORY(w->scenario),
-                                o->node, bytes);
+    sim_engine_ops(w)->flow(w->ports->engine, o->work, SIM_PLACE_REPOSITORY(w->scenario), o->node,
+                            bytes);
     sim_agent_flow_check(w, op);
 }
 

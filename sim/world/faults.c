@@ -252,7 +252,7 @@ static void isolate(struct sim_world *w, uint32_t fault, uint32_t node, bool on)
     n->isolated += one(on);
     w->obstacles += one(on);
     if (n->isolated == (on ? 1u : 0u)) {
-        w->ports->engine->ops->isolate(w->ports->engine, node, on);
+        sim_engine_ops(w)->isolate(w->ports->engine, node, on);
     }
     sim_touch_all(w);
     ways_changed(w, on);
@@ -292,7 +292,7 @@ static void slow_link(struct sim_world *w, uint32_t fault, uint32_t node, bool o
 
     (void)node;
     w->slow_links += one(on);
-    w->ports->engine->ops->slow(w->ports->engine, ends[0], ends[1], sim_slow(w, ends[0], ends[1]));
+    sim_engine_ops(w)->slow(w->ports->engine, ends[0], ends[1], sim_slow(w, ends[0], ends[1]));
 }
 
 static void hinder_work(struct sim_world *w, uint32_t fault, uint32_t node, bool on)

@@ -35,6 +35,8 @@ sim_nsec sim_later(sim_nsec at, sim_nsec delay); /* saturating */
 cau_msec sim_core_time(const struct sim_world *w);
 sim_nsec sim_draw_node(struct sim_world *w, uint32_t node, const struct scenario_dist *dist,
                        enum sim_purpose purpose);
+/* For each call of the engine, which may not know yet what time it is. */
+const struct sim_engine_ops *sim_engine_ops(struct sim_world *w);
 /* Work for the engine; owner is an operation, or a role when `role`. The id is never 0. */
 uint64_t sim_work_id(struct sim_world *w, uint32_t owner, bool role);
 

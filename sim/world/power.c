@@ -54,7 +54,7 @@ static void down(struct sim_world *w, uint32_t node)
     sim_timer_drop(w, &n->timer_power);
     sim_timer_drop(w, &n->timer_resync);
     if (w->ports && n->power != SIM_BOOT) {
-        w->ports->engine->ops->power(w->ports->engine, node, false);
+        sim_engine_ops(w)->power(w->ports->engine, node, false);
     }
     n->power = SIM_OFF;
     n->next_boot = CAU_BOOT_FULL;
@@ -179,7 +179,7 @@ static void up(struct sim_world *w, uint32_t node)
 
     n->power = SIM_ON;
     if (w->ports) {
-        w->ports->engine->ops->power(w->ports->engine, node, true);
+        sim_engine_ops(w)->power(w->ports->engine, node, true);
     }
     begin_resync(w, node);
     if (n->startup_fails) {
@@ -238,7 +238,7 @@ void sim_power_step(struct sim_world *w, uint32_t node)
     }
     n->power = SIM_OFF;
     if (w->ports) {
-        w->ports->engine->ops->power(w->ports->engine, node, false);
+        sim_engine_ops(w)->power(w->ports->engine, node, false);
     }
     sim_happen_node(w, SIM_POWERED_OFF, node, 0);
     if (!n->no_return && !n->stays_off) {

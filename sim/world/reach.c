@@ -135,7 +135,7 @@ void sim_sites_update(struct sim_world *w)
             bool was = sites(w)[a] != sites(w)[b], is = now[a] != now[b];
 
             if (was != is) {
-                w->ports->engine->ops->cut(w->ports->engine, a, b, is);
+                sim_engine_ops(w)->cut(w->ports->engine, a, b, is);
             }
         }
     }

@@ -236,7 +236,7 @@ static void move_to(struct sim_world *w, uint32_t role, uint32_t target)
     }
     r->work = sim_work_id(w, role, true);
     acting(w, r->node, target, true);
-    w->ports->engine->ops->flow(w->ports->engine, r->work, r->node, target, size);
+    sim_engine_ops(w)->flow(w->ports->engine, r->work, r->node, target, size);
     sim_role_flow_check(w, role);
 }
 
@@ -247,7 +247,7 @@ static void release(struct sim_world *w, uint32_t role)
 
     sim_timer_drop(w, &r->note);
     if (r->state == SIM_ROLE_MIGRATING && r->work != 0) {
-        w->ports->engine->ops->stop(w->ports->engine, r->work);
+        sim_engine_ops(w)->stop(w->ports->engine, r->work);
     }
     r->work = 0;
     acting(w, r->node, r->target, false);

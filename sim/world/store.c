@@ -13,6 +13,7 @@
 #include <string.h>
 
 #define VERSION_IN_FLIGHT UINT64_MAX
+#define SMALL_PROGRESS    1024u /* bytes: one copy of all is quicker than one for each row */
 
 bool sim_guid_equal(struct cau_guid a, struct cau_guid b)
 {
@@ -144,14 +145,14 @@ static void log_rows(struct coord *c, const struct cau_action *a)
 }
 
 /* The progress into the slot; where it holds an older one of the same coordinator, what has changed
- * since. */
+ * since, unless it is small. */
 static void fill_slot(const struct coord *c, const struct slot *s, unsigned char *blob,
                       const struct cau_action *a)
 {
     const unsigned char *from = a->progress;
 
     if (s->size != a->progress_size || s->logged < c->log_from ||
-        c->logged - s->logged > PROGRESS_LOG) {
+        c->logged - s->logged > PROGRESS_LOG || a->progress_size <= SMALL_PROGRESS) {
         memcpy(blob, from, a->progress_size);
         return;
     }

@@ -333,6 +333,7 @@ struct sim_world {
     uint32_t obstacles; /* what can be in a coordinator's way: active faults, and nodes that do not
                            let everybody in */
     bool roles_dirty, idle, look_dirty;
+    bool ahead;                /* sim_world_steps may go on to the next moment */
     struct cau_guid noted_run; /* whose baselines the nodes have, */
     bool notes_count;          /* and whether that run holds the lock or rests */
     uint64_t sequence;         /* orders baselines and outages */

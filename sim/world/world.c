@@ -255,6 +255,17 @@ sim_nsec sim_draw_node(struct sim_world *w, uint32_t node, const struct scenario
     return sim_chance_draw(&w->chance, dist, node, purpose, 0, nodes(w)[node].draws[purpose]++);
 }
 
+const struct sim_engine_ops *sim_engine_ops(struct sim_world *w)
+{
+    struct sim_engine *engine = w->ports->engine;
+
+    if (engine->ops->catch_up != NULL) {
+        engine->ops->catch_up(engine, w->now);
+    }
+    sim_world_yield(w);
+    return engine->ops;
+}
+
 uint64_t sim_work_id(struct sim_world *w, uint32_t owner, bool role)
 {
     return ++w->work_seq << 32 | (uint64_t)role << 31 | owner;
@@ -431,6 +442,7 @@ static void dispatch(struct sim_world *w, const struct note *n)
         sim_observe_arrives(w, n->subject);
         break;
     case TIMER_START:
+        sim_world_yield(w); /* it may be the last one, and be given up */
         news(w, n->subject, SIM_NEWS_START);
         break;
     case TIMER_TICK:
@@ -462,19 +474,33 @@ static void follow_up(struct sim_world *w)
     }
 }
 
-void sim_world_step(struct sim_world *w, sim_nsec now)
+void sim_world_yield(struct sim_world *w)
+{
+    w->ahead = false;
+}
+
+void sim_world_steps(struct sim_world *w, sim_nsec now, sim_nsec until, const bool *halt)
 {
     struct note note;
     sim_nsec at;
 
-    assert(now >= w->now);
-    while (sim_timer_take(w, now, &at, &note)) {
+    assert(now >= w->now && until >= now);
+    w->ahead = true;
+    while (sim_timer_take(w, until, &at, &note)) {
         w->now = at;
         w->counts.notes++;
         dispatch(w, &note);
         follow_up(w);
+        if (!w->ahead || (halt != NULL && *halt)) {
+            until = at > now ? at : now;
+        }
     }
-    w->now = now;
+    w->now = w->now > now ? w->now : now;
+}
+
+void sim_world_step(struct sim_world *w, sim_nsec now)
+{
+    sim_world_steps(w, now, now, NULL);
 }
 
 sim_nsec sim_world_now(const struct sim_world *w)
@@ -512,6 +538,7 @@ void sim_world_ended(struct sim_world *w, uint32_t coordinator, bool died)
         return;
     }
     c->alive = false;
+    sim_world_yield(w);
     sim_due_set(w, coordinator, TIMER_LOOK, SIM_NEVER);
     sim_due_set(w, coordinator, TIMER_VIEW, SIM_NEVER);
     sim_due_set(w, coordinator, TIMER_TICK, SIM_NEVER);

@@ -111,6 +111,11 @@ void sim_world_begin(struct sim_world *world);
 /* The moment of the next note, or SIM_NEVER; and: do all that is due at `now` and earlier. */
 sim_nsec sim_world_next(const struct sim_world *world);
 void sim_world_step(struct sim_world *world, sim_nsec now);
+/* A step, and as many further ones up to `until` as nobody outside has to know of. It returns after
+ * a moment in which the engine was called, a coordinator started or ended, `*halt` (or NULL) was
+ * true, or sim_world_yield was called. */
+void sim_world_steps(struct sim_world *world, sim_nsec now, sim_nsec until, const bool *halt);
+void sim_world_yield(struct sim_world *world);
 sim_nsec sim_world_now(const struct sim_world *world);
 
 /* What it came to so far, lost messages included. */
