@@ -26,7 +26,8 @@ javascript() {
 # but for the count of those that .clang-tidy leaves out. clang does not know some flags of gcc.
 c_files() {
     mkdir -p "$logs/lint"
-    jq 'map(.command |= gsub(" -(fprofile|mstringop)-[^ ]*"; ""))' "$logs/compile_commands.json" >"$logs/lint/compile_commands.json"
+    jq 'map(.command |= gsub(" -(fprofile-|mstringop-|-param=|fno-(inline-functions|move-loop|tree-loop)-)[^ ]*"; ""))' \
+        "$logs/compile_commands.json" >"$logs/lint/compile_commands.json"
     ! jq -r '.[].file' "$logs/compile_commands.json" | grep -v -e "^$PWD/build" -e /tidy/bad/ |
         xargs -P "$(nproc)" -n 1 clang-tidy -p "$logs/lint" --quiet 2>&1 | grep -v '^[0-9]* warnings* generated[.]$'
 }
