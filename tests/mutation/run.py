@@ -38,7 +38,7 @@ def parse_arguments():
     parser.add_argument("--survivors", action="store_true", help="only mutants that no earlier run killed")
     parser.add_argument("--tests", default=DEFAULT_TESTS, metavar="REGEX", type=re.compile,
                         help="the everyday tests to use (default: %(default)s)")
-    parser.add_argument("--max-cost", type=float, default=0.1, metavar="SECONDS",
+    parser.add_argument("--max-cost", type=float, default=1.0, metavar="SECONDS",
                         help="leave out test cases that need more CPU time (default: %(default)s)")
     parser.add_argument("--jobs", type=int, default=os.cpu_count(), metavar="N")
     arguments = parser.parse_args()

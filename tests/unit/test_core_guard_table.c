@@ -74,6 +74,10 @@ static void set_core(const char *word)
         core->lock.step = CAU_LOCKS_LOST;
     } else if (strcmp(word, "run:no_whole_view") == 0) {
         core->whole_seen = false;
+    } else if (strcmp(word, "run:announced") == 0) { /* the feature set, by a predecessor */
+        core->notes |= CAU_NOTE_FEATURE_SET;
+    } else if (strcmp(word, "run:taken_over") == 0) {
+        core->recovered = true;
     } else if (word[0] == 't' && word[3] == ':') { /* tie:N, the auto_tie_breaker node */
         core->plan.tie_breaker = word[4] == '?' ? CAU_NO_NODE : (uint32_t)(word[4] - '0');
         core->votes.auto_tie_breaker = true;
@@ -288,14 +292,30 @@ static void feature_sets(void)
         {1, OLD(0) OFFERED, "", YES},
         {5, NEW OLD(0) "stop_stack=Always", "", "- - FeatureSetDoor! FeatureSetDoor!"},
         {5, NEW OLD(0) OFFERED "stop_stack=Always", "", BARRED "!"},
+        {5, NEW OLD(0) "stop_stack=Always", "0:restart_owed 0:about_to_install",
+         "- - FeatureSetDoor! FeatureSetDoor!"},
+        {3, NEW "max_parallel_nodes=3", "1:unsure 2:unsure", YES},
+        {3, NEW "max_parallel_nodes=3", "1:unsure 2:unsure run:announced", BARRED},
         /* does one of ours need it to be let in? */
         {5, NEW OLD(0) OLD(1), "0:renewed " AWAY DOWN(1), BARRED},
         {5, NEW OLD(0) OLD(1), "0:renewed 1:turn 1:stack_stopped" DOWN(1), BARRED},
         {5, NEW OLD(0) OLD(1), "0:renewed 1:turn" DOWN(1), YES},
+        {5, NEW OLD(0) OLD(1), "0:renewed 1:turn 1:unsure n1.member=0", BARRED},
+        {5, NEW OLD(0) OLD(1), "0:renewed 1:turn n1.member=0", YES},
+        {5, NEW OLD(0) OLD(1) OFFERED, "1:turn 1:unsure", BARRED},
+        {5, NEW OLD(0) OLD(1), "0:renewed 1:turn 1:unsure" DOWN(1), YES},
+        {5, NEW OLD(0) OLD(1), "0:renewed 1:unsure n1.member=0 " AWAY, YES},
+        {5,
+         NEW OLD(0)
+             OLD(1) "plugin_count=2 n0.update2.id=12 n0.update2.plugin=1 n0.update2.brings=3017000",
+         AWAY DOWN(1), "- - FeatureSetDoor FeatureSetDoor"},
         {5, NEW OLD(0) OLD(1), "0:renewed 1:left " AWAY DOWN(1), YES},
         {5, NEW OLD(0) OLD(1), "0:renewed 1:renewed " AWAY DOWN(1), YES},
         {5, NEW OLD(0) OLD(1) OLD(2), "0:renewed " AWAY DOWN(1), YES},
         {5, NEW OLD(1), AWAY DOWN(1), YES},
+        {5, NEW OLD(0) "n1.feature_set=0", "0:renewed " AWAY DOWN(1), YES},
+        {5, NEW OLD(0) "n1.feature_set=0", "0:renewed run:taken_over " AWAY DOWN(1), BARRED},
+        {5, NEW OLD(0), "0:renewed run:taken_over " AWAY DOWN(1), YES},
         {5, NEW OLD(0) OLD(1) OFFERED, AWAY DOWN(1), "- - FeatureSetDoor FeatureSetDoor"},
         {5, NEW OLD(0) OLD(1) OFFERED, "maintenance " AWAY DOWN(1), ALL("ClusterMaintenance")},
         {5, NEW OLD(0) OFFERED, "0:restart_given", BARRED "!"},
@@ -317,6 +337,35 @@ static void feature_sets(void)
     CHECK_ALL(rows);
 }
 
+/* The node that asks is none of the others, wherever it is counted. */
+static void others_between_two_turns(void)
+{
+    puppet_default(p, 3);
+    puppet_init(p);
+    p->facts[1].member = false;
+    puppet_view(p);
+    apply("0:suspended 1:suspended", true);
+    for (uint32_t i = 0; i < 2; i++) {
+        CU_ASSERT_EQUAL(cau_tally_between(p->core, cau_node_at(p->core, i), true), i == 1);
+        CU_ASSERT_EQUAL(cau_tally_between(p->core, cau_node_at(p->core, i), false), i == 0);
+    }
+    puppet_done(p);
+}
+
+/* `written` lies behind the sums of the groups. */
+static void there_are_32_conflict_groups(void)
+{
+    puppet_default(p, 3);
+    apply("n0.conflict_groups=2147483649", false);
+    puppet_init(p);
+    p->core->tally.written = true;
+    CU_ASSERT_FALSE(cau_tally_conflicts(p->core, cau_node_at(p->core, 0)));
+    p->core->tally.written = false;
+    apply("0:turn", true);
+    CU_ASSERT_FALSE(p->core->tally.written);
+    puppet_done(p);
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
@@ -324,6 +373,8 @@ int main(void)
         {"the node itself", the_node_itself},
         {"votes", votes},
         {"our other nodes", our_other_nodes},
+        {"others between two turns", others_between_two_turns},
+        {"32 conflict groups", there_are_32_conflict_groups},
         {"feature sets", feature_sets},
     };
     return UNIT_MAIN("core: guard table", tests);

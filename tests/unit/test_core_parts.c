@@ -288,6 +288,86 @@ static void a_record_that_does_not_fit_is_not_taken_over(void)
     puppet_done(&p);
 }
 
+static bool is_taken_over(void)
+{
+    uint8_t record[1024];
+    bool taken = cau_take_progress(p.core, record, cau_progress(p.core, record, sizeof record));
+    puppet_done(&p);
+    return taken;
+}
+
+#define NODE (*cau_node_at(p.core, 2))
+#define RANGE(member, last_good, first_bad)                                                        \
+    puppet_init(&p);                                                                               \
+    (member) = (last_good);                                                                        \
+    CU_ASSERT_TRUE(is_taken_over());                                                               \
+    puppet_init(&p);                                                                               \
+    (member) = (first_bad);                                                                        \
+    CU_ASSERT_FALSE(is_taken_over())
+
+/* SPEC 4.2 */
+static void a_record_with_a_value_out_of_range_is_damaged(void)
+{
+    const cau_msec far = INT64_C(1) << 48;
+    puppet_default(&p, 3);
+    RANGE(p.core->start, 0, -1);
+    RANGE(p.core->start, far, far + 1);
+    RANGE(p.core->stop_why, CAU_WHYS - 1, CAU_WHYS);
+    RANGE(NODE.error, CAU_WHYS - 1, CAU_WHYS);
+    RANGE(NODE.error, CAU_WHY_NONE, CAU_WHY_EXCLUDED);
+    RANGE(NODE.intent, CAU_INTENT_RESUME, CAU_INTENT_RESUME + 1);
+    RANGE(NODE.status, CAU_STATUS_CANCELED, CAU_STATUS_CANCELED + 1);
+    RANGE(NODE.boot, CAU_BOOT_CUSTOM, CAU_BOOT_CUSTOM + 1);
+    RANGE(NODE.soft, CAU_SOFT_BYPASSED, CAU_SOFT_BYPASSED + 1);
+    RANGE(NODE.first_suspended_at, CAU_NEVER, -1);
+    RANGE(NODE.suspended_at, CAU_NEVER, far + 1);
+    RANGE(NODE.suspended_ms, -far, -far - 1);
+    RANGE(NODE.suspended_ms, far, far + 1);
+}
+
+/* A row begins with class (waiting, out, done), intent, status and reason. Flag 64 in its ninth
+ * byte says that a restart was commanded. */
+static void a_record_with_an_impossible_row_is_damaged(void)
+{
+    static const struct {
+        uint8_t row[9];
+        bool valid;
+    } rows[] = {
+        {{0, CAU_INTENT_NONE}, true},
+        {{0, CAU_INTENT_SUSPEND}, false},
+        {{1, CAU_INTENT_SUSPEND}, true},
+        {{1, CAU_INTENT_NONE}, false},
+        {{1, CAU_INTENT_NONE, [8] = 64}, true},
+        {{2, CAU_INTENT_NONE, CAU_STATUS_FAILED, CAU_WHYS - 1}, true},
+        {{2, CAU_INTENT_NONE, CAU_STATUS_FAILED, CAU_WHYS}, false},
+        {{3}, false},
+    };
+    uint8_t record[1024];
+    puppet_default(&p, 3);
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        puppet_init(&p);
+        size_t size = cau_progress(p.core, record, sizeof record);
+        memcpy(record + HEAD_SIZE, rows[i].row, sizeof rows[i].row);
+        CU_ASSERT_EQUAL(cau_take_progress(p.core, record, size), rows[i].valid);
+        puppet_done(&p);
+    }
+}
+
+static void only_changed_rows_are_written_again(void)
+{
+    uint8_t record[1024];
+    struct cau_progress_renewed renewed = {0};
+    puppet_default(&p, 3);
+    puppet_init(&p);
+    cau_progress_again(p.core, record, sizeof record, &renewed);
+    CU_ASSERT(renewed.since == 0 && renewed.row_count == 3);
+    cau_recount(p.core, &NODE);
+    cau_progress_again(p.core, record, sizeof record, &renewed);
+    CU_ASSERT(renewed.since != 0 && renewed.row_count == 1);
+    CU_ASSERT_EQUAL(renewed.rows[0], renewed.head + 2 * renewed.row_size);
+    puppet_done(&p);
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
@@ -301,6 +381,9 @@ int main(void)
         {"head of a progress record", the_head_of_a_progress_record},
         {"flags of a node", flags_of_a_node_survive_a_take_over},
         {"a record that does not fit", a_record_that_does_not_fit_is_not_taken_over},
+        {"values out of range", a_record_with_a_value_out_of_range_is_damaged},
+        {"impossible rows", a_record_with_an_impossible_row_is_damaged},
+        {"changed rows", only_changed_rows_are_written_again},
     };
     return UNIT_MAIN("core: parts", tests);
 }

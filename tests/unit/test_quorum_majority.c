@@ -1,4 +1,5 @@
 /* The shortcut of core/quorum/majority.c against the replay of all messages, on random clusters. */
+#include "core/quorum/family.h"
 #include "tests/lib/unit.h"
 #include "tests/unit/quorum_world.h"
 
@@ -13,6 +14,7 @@ struct cluster {
 
 static struct cluster fast, replayed;
 static uint32_t size, partition_of[NODES];
+static bool has_device;
 
 static bool draw_cluster(void)
 {
@@ -24,7 +26,8 @@ static bool draw_cluster(void)
     for (uint32_t i = 0; i < size; i++) {
         fast.nodes[i] = (struct cau_quorum_node){.votes = equal ? 1 : qw_pick(4)};
     }
-    if (qw_pick(2) == 0) {
+    has_device = qw_pick(2) == 0;
+    if (has_device) {
         options.device = CAU_QUORUM_DEVICE_FFSPLIT;
         options.device_votes = qw_pick(3) == 0 ? CAU_QUORUM_NONE : qw_pick(3);
     }
@@ -54,7 +57,7 @@ static void change_membership(uint32_t partition)
             members[place] = i;
         }
     }
-    const uint8_t *given = fast.rules.device_votes > 0 ? votes : NULL;
+    const uint8_t *given = has_device ? votes : NULL;
     cau_quorum_change(&fast.rules, fast.nodes, members, count, NULL, 0, given, 0);
     cau_quorum_change(&replayed.rules, replayed.nodes, members, count, NULL, 0, given, 0);
 }
@@ -104,6 +107,31 @@ static void test_random_clusters(void)
     CU_ASSERT_EQUAL(differences, 0);
 }
 
+#define SHORTCUT(...)                                                                              \
+    cau_majority_change(&qw.rules, qw.nodes, (const uint32_t[]){__VA_ARGS__},                      \
+                        COUNT(((const uint32_t[]){__VA_ARGS__})), NULL)
+
+/* The cost of a large cluster depends on it. With a device, a node alone expects too few votes. */
+static void test_usual_cases(void)
+{
+    qw_lay_out(4);
+    qw.options.device = CAU_QUORUM_DEVICE_FFSPLIT;
+    qw.options.device_votes = 1;
+    qw_set_up();
+    for (uint32_t i = 0; i < 4; i++) {
+        qw_start_in(&qw, i, 0);
+    }
+    CU_ASSERT_TRUE(SHORTCUT(0, 1, 2, 3)); /* all start together */
+    qw_shows(0, 1, 5, 3, 4);
+    cau_quorum_stop(qw.nodes, 0);
+    CU_ASSERT_TRUE(SHORTCUT(1, 2, 3)); /* one leaves */
+    qw_shows(1, 1, 5, 3, 3);
+    qw_start_in(&qw, 0, 0);
+    qw_shows(0, 0, 4, 3, 1);
+    CU_ASSERT_TRUE(SHORTCUT(0, 1, 2, 3)); /* and returns */
+    qw_shows(0, 1, 5, 3, 4);
+}
+
 /* Whichever byte of a node changes its report, the cheap comparison notices. */
 static void test_report_the_same(void)
 {
@@ -131,6 +159,7 @@ int main(void)
 {
     static const struct unit_test tests[] = {
         {"random clusters", test_random_clusters},
+        {"usual cases", test_usual_cases},
         {"equal reports", test_report_the_same},
     };
 

@@ -1,297 +1,10 @@
-/* core/quorum without its short cuts: every member keeps what each other one said last, hears each
- * message, and counts over all it holds. Random clusters, and a few that were found this way, show
- * the same by both. */
+/* core/quorum against the replay of all messages in quorum_replay.h. Random clusters, and some that
+ * were found this way, show the same by both. */
 #include "tests/lib/unit.h"
-#include "tests/unit/quorum_world.h"
+#include "tests/unit/quorum_replay.h"
 
 #include <stdio.h>
 #include <string.h>
-
-enum { NODES = 8, QUORATE = 1, WAITING = 2 };
-
-struct said {
-    bool member;
-    uint32_t expected;
-    uint32_t life; /* of the sender: who restarts is another one */
-    uint8_t flags;
-};
-
-struct one {
-    bool up, quorate, waiting, shrinks;
-    uint32_t votes, expected, quorum, members, members_before, lowest, highest;
-    bool here[NODES], here_before[NODES]; /* its membership, and the one before */
-    uint32_t life;
-    cau_msec deadline;
-    uint8_t flags;
-    struct said said[NODES]; /* by each node, itself included */
-};
-
-static struct one all[NODES];
-
-static uint32_t larger(uint32_t a, uint32_t b)
-{
-    return a > b ? a : b;
-}
-
-static bool holds(const struct one *one, uint32_t node)
-{
-    return node != CAU_QUORUM_NONE && one->said[node].member;
-}
-
-/* ---- counting ---- */
-
-struct count {
-    uint32_t votes, nodes, highest; /* expected votes */
-    uint32_t first, last;
-};
-
-static struct count count_of(const struct one *one)
-{
-    struct count ret = {.first = CAU_QUORUM_NONE, .highest = one->expected};
-
-    for (uint32_t i = 0; i < NODES; i++) {
-        if (one->said[i].member) {
-            ret.votes += all[i].votes;
-            ret.nodes++;
-            ret.first = ret.first == CAU_QUORUM_NONE ? i : ret.first;
-            ret.last = i;
-            if (&all[i] != one) {
-                ret.highest = larger(ret.highest, one->said[i].expected);
-            }
-        }
-    }
-    return ret;
-}
-
-static void wait_again(struct one *one, bool waiting)
-{
-    one->waiting = waiting;
-    one->flags = (uint8_t)((one->flags & QUORATE) | (waiting ? WAITING : 0));
-}
-
-/* Of the list, in its order: who is here, and nobody before that one was so before. */
-static bool has_listed(const struct one *one)
-{
-    bool lost = false;
-
-    for (uint32_t place = 1; place <= NODES; place++) {
-        for (uint32_t i = 0; i < qw.n; i++) {
-            if (qw.nodes[i].tie_place != place) {
-                continue;
-            }
-            if (one->here[i]) {
-                return !lost;
-            }
-            lost |= one->here_before[i];
-        }
-    }
-    return false;
-}
-
-static bool has_tie_breaker(const struct one *one)
-{
-    switch (qw.tie) {
-    case CAU_QUORUM_TIE_LOWEST:
-        return holds(one, one->lowest);
-    case CAU_QUORUM_TIE_HIGHEST:
-        return holds(one, one->highest);
-    case CAU_QUORUM_TIE_LISTED:
-        return has_listed(one);
-    }
-    return false;
-}
-
-static void judge(struct one *one, const struct count *count)
-{
-    int64_t gone = (int64_t)one->members_before - (int64_t)one->members;
-
-    if (qw.rules.wait_for_all && one->waiting) {
-        if (count->votes != one->expected) {
-            return;
-        }
-        wait_again(one, false);
-    }
-    one->quorate = count->votes >= one->quorum;
-    if (one->quorate) {
-        one->lowest = count->first;
-        one->highest = count->last;
-    }
-    if (qw.rules.auto_tie_breaker && count->votes == one->expected / 2 &&
-        gone < (int64_t)one->quorum && has_tie_breaker(one)) {
-        one->quorate = true;
-    }
-    one->flags = (uint8_t)((one->flags & WAITING) | (one->quorate ? QUORATE : 0));
-    if (qw.rules.wait_for_all) {
-        wait_again(one, !one->quorate);
-    }
-}
-
-/* `shrink`: at the end of a last_man_standing window. */
-static void recount(struct one *one, bool decrease, bool shrink)
-{
-    one->expected = larger(one->expected, count_of(one).votes);
-    struct count count = count_of(one);
-    uint32_t quorum =
-        larger(((shrink ? count.nodes : count.highest) + 2) / 2, (count.votes + 2) / 2);
-
-    if (!decrease) {
-        quorum = larger(quorum, one->quorum);
-    }
-    if (qw.rules.two_node && count.nodes <= 2) {
-        quorum = 1;
-    }
-    one->quorum = quorum;
-    for (uint32_t i = 0; shrink && i < NODES; i++) {
-        one->said[i].expected = one->expected = count.nodes;
-    }
-    judge(one, &count);
-}
-
-/* ---- messages ---- */
-
-static void hear(struct one *one, uint32_t from, uint32_t said_expected, uint8_t flags)
-{
-    struct said *held = &one->said[from], before = *held;
-    bool own = one == &all[from], quorate = flags & QUORATE, decrease = !one->quorate && quorate;
-
-    if (own) {
-        one->flags = flags;
-    }
-    if (decrease) {
-        one->expected = said_expected;
-    }
-    *held = (struct said){
-        .member = true, .flags = flags, .expected = one->expected, .life = all[from].life};
-    if (quorate || qw.rules.tracking) {
-        held->expected = said_expected;
-    }
-    if (own) {
-        one->expected = held->expected;
-    }
-    if (one->shrinks && all[from].votes > 1) {
-        one->shrinks = false;
-        one->deadline = CAU_NEVER;
-    }
-    if (own || !before.member || before.flags != flags || before.expected != held->expected) {
-        recount(one, decrease, false);
-    }
-    flags = own ? one->flags : flags;
-    if (qw.rules.wait_for_all && (flags & QUORATE) && !(flags & WAITING)) {
-        wait_again(one, false);
-    }
-}
-
-static void new_members(struct one *one, const uint32_t *members, uint32_t n)
-{
-    bool kept[NODES] = {false};
-    uint32_t still = 0;
-
-    for (uint32_t k = 0; k < n; k++) {
-        kept[members[k]] = true;
-    }
-    for (uint32_t i = 0; i < NODES; i++) {
-        one->said[i].member = one->said[i].member && kept[i] && one->said[i].life == all[i].life;
-        still += one->said[i].member;
-    }
-    if (one->shrinks &&
-        ((n >= one->quorum && still < one->members) ||
-         (n <= one->quorum && qw.rules.auto_tie_breaker && holds(one, one->lowest)))) {
-        one->deadline = cau_msec_add(qw.now, qw.rules.window_ms);
-    }
-    one->members_before = one->members;
-    one->members = n;
-    memcpy(one->here_before, one->here, sizeof one->here);
-    memcpy(one->here, kept, sizeof kept);
-}
-
-static void change(const uint32_t *members, uint32_t n)
-{
-    struct said round[NODES];
-
-    for (uint32_t k = 0; k < n; k++) {
-        round[k] =
-            (struct said){.expected = all[members[k]].expected, .flags = all[members[k]].flags};
-    }
-    for (uint32_t k = 0; k < n; k++) {
-        struct one *one = &all[members[k]];
-
-        new_members(one, members, n);
-        for (uint32_t j = 0; j < n; j++) {
-            hear(one, members[j], round[j].expected, round[j].flags);
-        }
-        recount(one, false, false);
-    }
-    cau_quorum_change(&qw.rules, qw.nodes, members, n, NULL, 0, NULL, qw.now);
-}
-
-/* ---- what happens to the cluster ---- */
-
-static void start(uint32_t node)
-{
-    struct one *one = &all[node];
-
-    *one = (struct one){.up = true,
-                        .votes = one->votes,
-                        .expected = qw.rules.expected,
-                        .life = one->life + 1,
-                        .shrinks = qw.rules.last_man_standing,
-                        .lowest = CAU_QUORUM_NONE,
-                        .highest = CAU_QUORUM_NONE,
-                        .deadline = CAU_NEVER};
-    one->said[node] = (struct said){.member = true, .life = one->life};
-    wait_again(one, qw.rules.wait_for_all);
-    recount(one, false, false);
-    cau_quorum_start(&qw.rules, qw.nodes, node, qw.now);
-    uint8_t flags = one->flags;
-    uint32_t expected = one->expected;
-    new_members(one, &node, 1);
-    hear(one, node, expected, flags);
-    recount(one, false, false);
-}
-
-static void stop(uint32_t node)
-{
-    all[node].up = false;
-    all[node].deadline = CAU_NEVER;
-    cau_quorum_stop(qw.nodes, node);
-}
-
-static void tick(void)
-{
-    cau_msec deadline = cau_quorum_deadline(qw.nodes, qw.n);
-
-    if (deadline == CAU_NEVER) {
-        return;
-    }
-    qw.now = deadline;
-    for (uint32_t i = 0; i < qw.n; i++) {
-        if (all[i].deadline <= qw.now) {
-            all[i].deadline = CAU_NEVER;
-            if (all[i].quorate) {
-                recount(&all[i], true, true);
-            }
-        }
-    }
-    cau_quorum_tick(&qw.rules, qw.nodes, qw.n, qw.now);
-}
-
-static bool agree(void)
-{
-    bool same = true;
-
-    for (uint32_t i = 0; i < qw.n; i++) {
-        const struct cau_quorum_node *node = &qw.nodes[i];
-        struct count count = count_of(&all[i]);
-
-        if (node->up) {
-            same = same && node->expected == all[i].expected && node->quorum == all[i].quorum &&
-                   node->quorate == all[i].quorate && node->waiting == all[i].waiting &&
-                   node->total == count.votes && node->highest == count.highest &&
-                   node->members == all[i].members && node->deadline == all[i].deadline;
-        }
-    }
-    return same;
-}
 
 /* ---- random clusters ---- */
 
@@ -319,13 +32,16 @@ static void draw(void)
         qw.options.auto_tie_breaker = qw_pick(3) == 0;
         qw_draw_tie();
         qw.options.expected_votes_tracking = qw_pick(3) == 0;
+        qw.options.allow_downscale = qw_pick(4) == 0;
+        qw.options.device = qw_pick(2) ? CAU_QUORUM_DEVICE_FFSPLIT : CAU_QUORUM_DEVICE_NONE;
+        qw.options.device_votes = qw_pick(3) == 0 ? CAU_QUORUM_NONE : 1 + qw_pick(2);
         qw.options.expected_votes = qw_pick(3) == 0 ? 1 + qw_pick((uint32_t)qw.n + 3) : 0;
     } while (cau_quorum_refused(&qw.options, qw.nodes, qw.n));
     set_up();
 }
 
 /* A new membership of a partition, sometimes in another order. */
-static void settle(uint32_t part, bool any_order)
+static void settle(uint32_t part, bool any_order, const uint32_t *left)
 {
     uint32_t members[NODES];
     size_t n = qw_members_of(&qw, part, members);
@@ -338,7 +54,7 @@ static void settle(uint32_t part, bool any_order)
         members[other] = moved;
     }
     if (n > 0) {
-        change(members, (uint32_t)n);
+        change_after(members, (uint32_t)n, left);
     }
 }
 
@@ -347,7 +63,7 @@ static void something(void)
     uint32_t node = qw_pick((uint32_t)qw.n);
 
     qw.now += 100;
-    switch (qw_pick(5)) {
+    switch (qw_pick(6)) {
     case 0:
     case 1:
         if (qw.nodes[node].up) {
@@ -356,7 +72,7 @@ static void something(void)
         qw.part[node] = qw_pick(2);
         start(node);
         if (qw_pick(3) > 0) {
-            settle(qw.part[node], false);
+            settle(qw.part[node], false, NULL);
         }
         break;
     case 2:
@@ -365,7 +81,7 @@ static void something(void)
         }
         stop(node);
         if (qw_pick(4) > 0) {
-            settle(qw.part[node], true);
+            settle(qw.part[node], true, NULL);
         }
         break;
     case 3:
@@ -373,45 +89,63 @@ static void something(void)
             qw.part[i] = qw_pick(3) == 0 ? qw_pick(3) : qw.part[i];
         }
         for (uint32_t part = 0; part < 3; part++) {
-            settle(part, qw_pick(2) == 0);
+            settle(part, qw_pick(2) == 0, NULL);
         }
         break;
     case 4:
         tick();
         break;
+    case 5:
+        if (qw.nodes[node].up) {
+            settle(qw.part[node], false, NULL);
+            stop(node);
+            settle(qw.part[node], true, &node);
+        }
+        break;
     }
 }
 
-static void compare_random(uint64_t first_seed, unsigned worlds)
+/* With a device, `highest` is only an upper bound. A node may then ask for more votes. */
+static bool is_cautious(void)
 {
-    unsigned differing = 0;
+    bool above = false, below = false;
 
-    qw_seed = first_seed;
-    for (unsigned world = 0; world < worlds; world++) {
-        uint64_t seed = qw_seed;
-        bool same = true;
-
-        draw();
-        for (unsigned i = 0; same && i < 30; i++) {
-            something();
-            same = agree();
-        }
-        if (!same && differing++ < 3) {
-            printf("\n  the world of seed %llu differs\n", (unsigned long long)seed);
-        }
+    for (uint32_t i = 0; i < qw.n; i++) {
+        above |= all[i].up && qw.nodes[i].highest > count_of(&all[i]).highest;
+        below |= all[i].up && (qw.nodes[i].highest < count_of(&all[i]).highest ||
+                               qw.nodes[i].quorum < all[i].quorum);
     }
-    CU_ASSERT_EQUAL(differing, 0);
+    return qw.rules.device_votes > 0 && above && !below;
 }
 
-/* Quick enough to meet every mutant. */
-static void test_some_random(void)
+static bool agrees_on(uint64_t seed)
 {
-    compare_random(2, 2000);
+    qw_seed = seed;
+    draw();
+    for (unsigned i = 0; i < 30; i++) {
+        something();
+        if (!agree()) {
+            return is_cautious();
+        }
+    }
+    return true;
+}
+
+static void compare(uint64_t seed)
+{
+    if (!agrees_on(seed)) {
+        printf("\n  the cluster of seed %llu differs\n", (unsigned long long)seed);
+        CU_FAIL_FATAL("the model and the replay differ");
+    }
 }
 
 static void test_random(void)
 {
-    compare_random(1, 20000);
+    for (uint64_t seed = 0; seed < 20000; seed++) {
+        compare(seed);
+    }
+    compare(262634); /* two_node with more than two members */
+    compare(359762); /* a new member whose message looks like one already held */
 }
 
 /* ---- found this way ---- */
@@ -477,10 +211,101 @@ static void test_missed_tie_breaker(void)
     qw_shows(1, 1, 2, 2, 1);
 }
 
+/* ---- histories: mostly members of one partition that disagree ---- */
+
+enum { WFA = 1, TWO = 2, LMS = 4, ATB = 8, HIGH = 16, TRACK = 32, DOWN = 64 };
+
+/* Steps: +2 starts a node, -2 stops it, t ends a window, 201 is a membership in the order of its
+ * messages, and 01/2 is one that node 2 has left cleanly. =25 makes node 2 expect 5 votes: the
+ * short cuts must hold however members came to disagree. */
+struct history {
+    const char *votes; /* a digit for each node */
+    unsigned options, expected_votes;
+    const char *steps;
+};
+
+static void play(const char *step)
+{
+    uint32_t members[NODES], n = 0, left;
+
+    qw.now += 100;
+    if (*step == '+' || *step == '-') {
+        (*step == '+' ? start : stop)((uint32_t)(step[1] - '0'));
+    } else if (*step == '=') {
+        struct cau_quorum_node *node = &qw.nodes[step[1] - '0'];
+
+        all[step[1] - '0'].expected = node->expected = (uint32_t)(step[2] - '0');
+        node->highest = larger(node->expected, node->seen);
+    } else if (*step == 't') {
+        tick();
+    } else {
+        for (; *step >= '0'; step++) {
+            members[n++] = (uint32_t)(*step - '0');
+        }
+        left = *step == '/' ? (uint32_t)(step[1] - '0') : CAU_QUORUM_NONE;
+        change_after(members, n, *step == '/' ? &left : NULL);
+    }
+}
+
+static bool agrees_in(const struct history *history)
+{
+    bool same = true;
+
+    qw_lay_out(strlen(history->votes));
+    for (size_t i = 0; i < qw.n; i++) {
+        qw.nodes[i].votes = (uint32_t)(history->votes[i] - '0');
+    }
+    qw.options.wait_for_all = history->options & WFA ? CAU_QUORUM_ON : CAU_QUORUM_OFF;
+    qw.options.two_node = history->options & TWO;
+    qw.options.last_man_standing = history->options & LMS;
+    qw.options.auto_tie_breaker = history->options & ATB;
+    qw.options.expected_votes_tracking = history->options & TRACK;
+    qw.options.allow_downscale = history->options & DOWN;
+    qw.options.expected_votes = history->expected_votes;
+    qw.tie = history->options & HIGH ? CAU_QUORUM_TIE_HIGHEST : CAU_QUORUM_TIE_LOWEST;
+    set_up();
+    for (const char *at = history->steps; same && *at; at += strspn(at, " ")) {
+        play(at);
+        same = agree();
+        at += strcspn(at, " ");
+    }
+    return same;
+}
+
+static void test_histories(void)
+{
+    static const struct history histories[] = {
+        {"344220", 0, 2, "+1 +2 12 -2 +0 +5 051 +2 520"},
+        {"01240", 0, 1, "+0 +3 03 +2 +4 240 +1 4102"},
+        {"210420", 0, 2, "+2 +1 +0 210 +5 +3 53 -0 +0 02 520"},
+        {"144", 0, 5, "+1 +2 12 =25 =17 +0 012 =12"},
+        {"313", 0, 5, "+1 +2 12 =14 12 =22"},
+        {"104010", ATB | DOWN, 1, "+5 +2 +4 524 +3 -2 35/2"},
+        {"00130", ATB | DOWN, 0, "+2 +3 +0 +4 2304 -3 24/3"},
+        {"114110", ATB | HIGH | DOWN, 1, "+4 +2 +5 425 +0 -2 04/2"},
+        {"001102", ATB | HIGH | DOWN, 2, "+5 +2 +4 524 +3 -5 34/5"},
+        {"104131", DOWN, 4, "+0 +3 +4 +5 0345 +2 -3 254/3 +1 +3 134 53041"},
+        {"01010", LMS, 1, "+0 +4 +3 043 +2 423 t 243"},
+        {"12000", LMS, 1, "+3 +0 30 +2 32 t +4 420 t 042"},
+        {"421422", WFA, 2, "+3 +5 +1 351 +2 25 +4 1245"},
+        {"132", WFA | ATB | DOWN, 0, "+0 +2 +1 021 -1 0/1"},
+        {"001112", WFA | DOWN, 0, "+5 +4 +3 +1 +0 54310 -3 540/3"},
+        {"443102", WFA | DOWN, 0, "+1 +0 10 +4 +2 +5 +3 -0 42531/0 -5 1243/5"},
+        {"101242", WFA | TWO | DOWN, 2, "+3 +4 +5 +0 +2 34502 +1 145 -5 41/5 +5 20531"},
+    };
+
+    for (size_t i = 0; i < COUNT(histories); i++) {
+        if (!agrees_in(&histories[i])) {
+            printf("\n  differs: %s\n", histories[i].steps);
+            CU_FAIL("the model and the replay differ");
+        }
+    }
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
-        {"some random clusters", test_some_random},
+        {"histories", test_histories},
         {"random clusters", test_random},
         {"what later ones said", test_later_ones},
         {"two fresh ones", test_two_fresh_ones},

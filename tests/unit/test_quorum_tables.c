@@ -184,6 +184,27 @@ static void windows_shares(void)
     CU_ASSERT(nodes[2].witness_here && !nodes[0].witness_here);
 }
 
+/* A node that was away while votes were shared out has none, and counts by the newest shares. */
+static void windows_sleeper(void)
+{
+    static const uint32_t all[] = {0, 1, 2, 3, 4}, pair[] = {2, 4};
+    struct cau_quorum_rules rules = RULES("11111", WINDOWS, .dynamic_quorum = true);
+    cau_quorum_change(&rules, nodes, all, 5, NULL, 0, NULL, 0);
+    cau_quorum_change(&rules, nodes, all, 3, NULL, 0, NULL, 0);
+    cau_quorum_change(&rules, nodes, pair, 2, NULL, 0, NULL, 0);
+    for (size_t k = 0; k < COUNT(pair); k++) {
+        const struct cau_quorum_node *node = &nodes[pair[k]];
+        CU_ASSERT(node->expected == 3 && node->total == 1 && !node->quorate);
+    }
+}
+
+static void a_tick_leaves_other_memory_alone(void)
+{
+    struct cau_quorum_rules rules = RULES("11", .last_man_standing = true);
+    cau_quorum_tick(&rules, nodes, 2, 1);
+    CU_ASSERT_EQUAL(nodes[2].deadline, 0);
+}
+
 static struct cau_quorum_facts uniform(bool flag, uint32_t expected, uint32_t needed)
 {
     return (struct cau_quorum_facts){.expected = expected,
@@ -289,11 +310,11 @@ static void check_witness(const struct witness_row *rows, size_t count,
                 .last = (uint8_t)(row->last[i] - '0'),
                 .vote = row->last[i] == '1'};
         }
-        /* behind the last node, two that would change the answer if they were looked at */
-        for (uint32_t own = 0; own < 2; own++) {
+        /* behind the last node, three that would change the answer if they were looked at */
+        for (uint32_t own = 0; own < 3; own++) {
             struct cau_quorum_witness all[10];
-            const struct cau_quorum_witness beyond = {own ? (uint32_t)n : 0, 1, 1, 7,
-                                                      own ? 1 : 0,           9, 9};
+            const struct cau_quorum_witness beyond = {
+                own == 1 ? (uint32_t)n : 0, 1, 1, 7, own > 0, 9, 9};
             char actual[24] = "";
             memcpy(all, witness, n * sizeof *all);
             all[n] = beyond;
@@ -346,6 +367,7 @@ static void qnetd_lms(void)
         {"0-", "11", "11", "00", "10 10"},
         {"00", "11", "10", "00", "10 10"},       /* only who asks is answered */
         {"011", "111", "011", "100", "100 100"}, /* a newcomer, against the vote elsewhere */
+        {"011", "111", "011", "122", "111 111"}, /* only a newcomer is held back by that */
         {"011", "111", "011", "200", "011 211"},
         {"011", "111", "001", "210", "011 211"},
         {"011", "111", "111", "000", "011 211"},
@@ -392,6 +414,8 @@ int main(void)
         {"one message", one_message},
         {"clean leaving", clean_leaving},
         {"Windows shares", windows_shares},
+        {"Windows sleeper", windows_sleeper},
+        {"tick", a_tick_leaves_other_memory_alone},
         {"merged facts", merged_facts_are_the_stricter_ones},
         {"predictor", the_predictor},
         {"qnetd ffsplit", qnetd_ffsplit},
