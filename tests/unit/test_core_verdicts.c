@@ -34,10 +34,39 @@ static bool was_changed(void)
 static void what_counts_as_done_to_a_node(void)
 {
     GIVEN(node->intent = CAU_INTENT_SUSPEND, was_changed(), false);
+    GIVEN(node->unsure = true, was_changed(), true);
+    GIVEN(node->unsure = true, cau_node_was_changed(p.core, node), false);
     GIVEN(node->restarts = 1, was_changed(), true);
     GIVEN(node->suspended_ms = 1, was_changed(), true);
     GIVEN(node->facts.restart_needed = true, was_changed(), true);
     GIVEN(node->facts.restart_needed = node->restart_owed = true, was_changed(), false);
+}
+
+/* What a successor reads, and then concludes if it finds the node in service. */
+static bool is_begun_for_a_successor(enum cau_intent intent, bool looks)
+{
+    uint8_t record[1024];
+    node->begun = true;
+    node->intent = (uint8_t)intent;
+    CU_ASSERT_TRUE(cau_take_progress(p.core, record, cau_progress(p.core, record, sizeof record)));
+    if (looks) {
+        cau_recover_node(p.core, node, &actions);
+    }
+    return node->begun;
+}
+
+/* SPEC 4.7, 5.4: a suspend counts as work until it is known to have had no effect. */
+static void a_suspend_without_effect_is_no_work(void)
+{
+    GIVEN(node->suspended = true, is_begun_for_a_successor(CAU_INTENT_SUSPEND, false), true);
+    GIVEN(node->suspended = true, is_begun_for_a_successor(CAU_INTENT_SUSPEND, true), false);
+    GIVEN(node->suspended = node->begun_before = true,
+          is_begun_for_a_successor(CAU_INTENT_SUSPEND, true), true);
+    GIVEN(node->suspended = false, is_begun_for_a_successor(CAU_INTENT_SUSPEND, true), true);
+    GIVEN(node->suspended = true, is_begun_for_a_successor(CAU_INTENT_RESUME, true), true);
+    GIVEN((node->begun = true, node->intent = CAU_INTENT_SUSPEND,
+           cau_recover_node(p.core, node, &actions)),
+          node->begun, true);
 }
 
 static bool owes_restart(enum cau_status status)
@@ -292,6 +321,7 @@ int main(void)
 {
     static const struct unit_test tests[] = {
         {"what counts as done", what_counts_as_done_to_a_node},
+        {"a suspend without effect", a_suspend_without_effect_is_no_work},
         {"who owes a restart", who_owes_a_restart},
         {"lost windows", only_an_updated_node_resets_the_lost_windows},
         {"nothing to do", a_failed_scan_does_not_show_that_nothing_is_to_do},
