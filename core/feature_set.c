@@ -42,11 +42,11 @@ static bool stack_is_down(const struct cau_node *node)
 
 /* Would it come back with a newer set than it has? Yes if an update that changes the set was
  * installed, and none is still missing. For a restart it is enough that one may have been: nobody
- * heard how the installation ended, or the restart was owed before the run. */
+ * knows what a predecessor installed, or the restart was owed before the run. */
 static bool comes_back_new(const struct cau_core *core, const struct cau_node *node)
 {
     bool stack_only = node->state == CAU_NODE_INSTALLING || stack_is_down(node);
-    bool in_doubt = !stack_only && (node->unsure || node->restart_owed);
+    bool in_doubt = !stack_only && (node->inherited || node->restart_owed);
     return (node->renewed || in_doubt) && !cau_misses_feature(core, node);
 }
 

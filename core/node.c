@@ -269,7 +269,7 @@ static void new_attempt(struct cau_core *core, struct cau_node *node)
     node->installed_any = false;
     node->touched = false;
     node->restart_pending = false;
-    node->unsure = false;
+    node->unsure = node->inherited = false;
     /* The facts may be older than the last installation. */
     node->restart_wanted = node->facts.restart_needed || node->restart_required ||
                            core->plan.policy.pause == CAU_PAUSE_DRAIN_AND_REBOOT;

@@ -381,7 +381,7 @@ void cau_out_verify(struct cau_core *core, struct cau_node *node, struct cau_act
     node->restart_given = false;
     node->restarted = true;
     node->restart_wanted = node->restart_required = false;
-    node->unsure = false;
+    node->unsure = node->inherited = false;
     node->renewed = false;
     node->restart_owed = false;
     node->boot_before = node->facts.boot_id;

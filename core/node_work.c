@@ -162,8 +162,8 @@ static void rescanned(struct cau_core *core, struct cau_node *node, struct cau_a
         node->phase = CAU_PHASE_PROOF;
         node->barrier_at = core->now;
         cau_emit_observe(core, ret);
-    } else if (core->view_at < node->barrier_at) {
-        return;
+    } else if (core->view_at < node->barrier_at || node->gone_since != CAU_NEVER) {
+        return; /* a node that is gone reports nothing: it either returns or is lost */
     } else if (cau_stopping(core)) { /* nothing is begun any more: told, and left to the next run */
         node->stopped |= cau_work_left(core, node);
         node->restart_pending |= owed;

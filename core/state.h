@@ -127,6 +127,7 @@ struct cau_node {
     bool fenced;            /* that is why it is gone, if it is */
     bool dropped;           /* it went down in its turn: resumed as soon as it is back */
     bool watched;           /* the last canary: its time at the gates is the look at all of them */
+    bool inherited;         /* it is `unsure` of what a predecessor installed */
     bool begun_before;      /* `begun` before the suspend in flight */
     bool others_were_out;   /* when that was sent */
     bool deferred;          /* it has let others go first because its drain was refused */

@@ -448,7 +448,7 @@ static void continue_work(struct cau_core *core, struct cau_node *node, struct c
 {
     node->boot_before = node->facts.boot_id;
     node->pre_done = true;
-    node->unsure = true;
+    node->unsure = node->inherited = true;
     node->stopped = false; /* the scan shows whether the installation was cut short */
     node->gone_since = node->facts.busy ? CAU_NEVER : node->gone_since;
     node->drain_unproven = node->intent == CAU_INTENT_SUSPEND;
