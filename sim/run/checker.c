@@ -147,6 +147,7 @@ struct sim_checker *sim_checker_new(const struct scenario *scenario)
     for (uint32_t n = 0; n < scenario->node_count; n++) {
         c->lossy |= scenario->nodes[n].access != NULL && scenario->nodes[n].access[0] != '\0';
         c->nodes[n].up_at = c->nodes[n].installed_at = c->nodes[n].stack_stopped_at = LONG_AGO;
+        c->nodes[n].stack_started_at = LONG_AGO;
     }
     for (uint32_t i = 0; i < scenario->link_count; i++) {
         sim_nsec more = MESSAGES * scenario->links[i].latency;

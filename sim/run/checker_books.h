@@ -22,7 +22,7 @@ struct node_book {
     bool doubtful;       /* that restart had the benefit of the doubt [SPEC 5.8] */
     bool stack_stopped;  /* for an installation */
     bool install_failed; /* or was canceled: the risk that the last old member has to take */
-    sim_nsec restarted_at, stack_stopped_at;
+    sim_nsec restarted_at, stack_stopped_at, stack_started_at;
     sim_nsec up_at, installed_at; /* last booted, last installed */
     sim_nsec lost_at;             /* last went down by nobody's order */
 };
@@ -65,6 +65,7 @@ struct turn_book {
     cau_msec tried; /* when the first order of this attempt may have been sent, or CAU_NEVER */
     cau_msec first_asked, answered; /* gates or pre script, by this coordinator; or CAU_NEVER */
     sim_nsec since;                 /* in `state` */
+    sim_nsec status_at;             /* of its latest status */
     sim_nsec seen_at; /* the coordinator last took it as it was: a loss before that is dealt with */
     sim_nsec worked_at;   /* the last suspend, installation or restart began */
     sim_nsec put_back_at; /* its last attempt with work ended */
@@ -88,9 +89,11 @@ struct run_book {
     uint32_t busy;       /* nodes in a state between Waiting and their result */
     const char *skipped; /* what `skipped_node` has succeeded without, or NULL */
     uint32_t skipped_node;
+    struct claim skipped_in;
     uint32_t holder; /* the coordinator that got the lock last */
     uint32_t worked; /* nodes */
     bool canaries_passed;
+    bool needs_rest; /* a node waits for the next window, or for another coordinator */
     bool letting_go; /* of the lock: it is about to rest, or has its result */
 };
 
@@ -112,6 +115,7 @@ struct sim_checker {
     sim_nsec last_accident;       /* a node or a way lost, by nobody's order */
     sim_nsec last_heal;           /* a way, or quorum, came back */
     sim_nsec last_obstacle;       /* a way was cut or healed */
+    sim_nsec split_at;            /* since when `splits` is above 0 */
     sim_nsec quorum_lost_at;      /* SIM_NEVER: there is quorum */
     sim_nsec visible_at;          /* since when the coordinator can see that there is none */
     sim_nsec returned_at; /* quorum came back and the next view will show the loss; or SIM_NEVER */

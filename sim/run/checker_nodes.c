@@ -51,9 +51,13 @@ static bool is_lost(const struct sim_checker *c, const struct sim_world *world, 
         return false;
     }
     cau_msec limit = policy_of(c, what->coordinator)->reboot_timeout_ms;
+    /* A successor that finds the restart under way begins the wait anew [SPEC 4.7]. */
+    sim_nsec started_at = c->coordinators[what->coordinator].started_at;
+    bool anew = !inherited && started_at > book->restarted_at;
+    sim_nsec since = anew ? c->held_at : book->restarted_at;
     struct sim_node_truth truth;
     sim_world_node(world, node, &truth);
-    return limit < (what->sent_at - book->restarted_at - c->under_way) / 1000000 &&
+    return since != SIM_NEVER && limit < (what->sent_at - since - c->under_way) / 1000000 &&
            !(truth.running && truth.startup_done);
 }
 
@@ -99,7 +103,8 @@ static void check_suspend(struct sim_checker *c, const struct sim_world *world,
         if (n == what->node || !is_out(c, n, what->owner)) {
             continue;
         }
-        count += !is_dead(c, world, n, what->at);
+        bool apart = c->partitions > 0 && s->nodes[n].site != s->nodes[what->node].site;
+        count += !apart && !is_dead(c, world, n, what->at); /* both sides may have quorum */
         if ((s->nodes[n].conflict_groups & s->nodes[what->node].conflict_groups) != 0) {
             checker_violation(c, what->at, "S3: %s and %s are out of service at the same time",
                               node_name(c, n), node_name(c, what->node));
@@ -213,6 +218,7 @@ static void on_stack_started(struct sim_checker *c, const struct sim_world *worl
 {
     (void)world;
     c->nodes[what->node].stack_stopped = false;
+    c->nodes[what->node].stack_started_at = what->at;
     c->nodes[what->node].install_failed |= what->code != CAU_RC_OK;
 }
 
@@ -308,6 +314,7 @@ static void on_coordinator(struct sim_checker *c, const struct sim_world *world,
         c->held_at = SIM_NEVER;
         for (uint32_t n = 0; n < c->scenario->node_count; n++) {
             *result_of(c, what->coordinator, n) = *result_of(c, who->predecessor, n);
+            result_of(c, what->coordinator, n)->storage.since = CAU_NEVER;
         }
     }
 }
@@ -345,6 +352,7 @@ static void on_way(struct sim_checker *c, const struct sim_world *world,
     bool cut = what->kind == SIM_PARTITIONED || what->kind == SIM_ISOLATED ||
                what->kind == SIM_COORDINATOR_CUT;
     c->obstacles += cut ? 1u : UINT32_MAX;
+    c->split_at = of_nodes && cut && c->splits == 0 ? what->at : c->split_at;
     c->splits += !of_nodes ? 0 : cut ? 1u : UINT32_MAX;
     c->partitions += what->kind == SIM_PARTITIONED;
     c->partitions -= what->kind == SIM_HEALED;
@@ -445,7 +453,9 @@ static void take_run(struct sim_checker *c, uint32_t coordinator, const struct c
         if (other == book || !other->mapped || !same_guid(other->run, run)) {
             continue;
         }
-        sim_nsec written = other->written_at - c->under_way;
+        /* Both sides of a split may have quorum, and a store of their own. */
+        bool apart = c->splits > 0 && c->split_at < other->written_at;
+        sim_nsec written = (apart ? c->split_at : other->written_at) - c->under_way;
         book->stopped_at = other->stopped_at < written ? other->stopped_at : book->stopped_at;
         book->outage_at = other->outage_at < written ? other->outage_at : book->outage_at;
         for (uint32_t n = 0; n < c->scenario->node_count; n++) {
@@ -484,12 +494,11 @@ static void take_result(struct sim_checker *c, uint32_t coordinator,
     }
 }
 
-/* Suspends that storage refuses are repeated for one time in all, a pause and a few messages more.
- */
+/* Suspends that storage refuses are repeated for one time in all; an attempt may end in a pause. */
 static void take_status(struct sim_checker *c, uint32_t coordinator,
                         const struct cau_record *record)
 {
-    const cau_msec pause = 30000, slack = 2 * pause + c->under_way / 1000000;
+    const cau_msec pause = 30000, slack = (2 + record->attempt) * pause + c->under_way / 1000000;
     struct storage_wait *wait = &result_of(c, coordinator, record->node)->storage;
     if (record->transient && record->why == CAU_WHY_REBOOT_TIMEOUT) {
         result_of(c, coordinator, record->node)->overdue_at = c->now;

@@ -154,12 +154,12 @@ static void note_outage(struct sim_checker *c, sim_nsec since, sim_nsec until)
 }
 
 /* If no node was up to report the loss, the first view afterwards shows that no member stayed up.
- * But a node whose stack was stopped since the last view is back on the same boot. */
+ * But a node whose stack was stopped at or since the last view is back on the same boot. */
 static bool shows_afterwards(const struct sim_checker *c, sim_nsec at)
 {
     sim_nsec last_view = c->quorum_lost_at - 2 * checker_slack(c);
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        if (c->nodes[n].stack_stopped_at > last_view) {
+        if (c->nodes[n].stack_stopped || c->nodes[n].stack_started_at > last_view) {
             return false;
         }
     }
@@ -200,7 +200,9 @@ static void on_cluster_result(struct sim_checker *c, const struct cau_record *re
     if (!noted && c->coordinators[c->run.holder].outage_at != SIM_NEVER) {
         checker_violation(c, c->now, "S31: quorum was lost, and the report does not say so");
     }
-    if (noted && !c->quorum_was_lost && c->last_obstacle == LONG_AGO && !c->lossy) {
+    /* With allow_downscale, a crash can leave some members of a partition without quorum. */
+    bool partly = c->scenario->quorum.allow_downscale && c->last_accident != LONG_AGO;
+    if (noted && !c->quorum_was_lost && !partly && c->last_obstacle == LONG_AGO && !c->lossy) {
         checker_violation(c, c->now, "S31: quorum was never lost, but the report says so");
     }
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
@@ -258,8 +260,10 @@ void checker_report_ended(struct sim_checker *c, const struct sim_world *world,
     bool one_store = c->splits == 0 && c->last_heal < what->at - SETTLED;
     book->kept_lock = book->mapped && one_store && sim_world_lock(world, &lock) &&
                       lock.phase != CAU_LOCK_FREE && same_guid(lock.owner, book->orchestrator);
-    if (book->kept_lock && c->obstacles == 0 && c->last_obstacle < what->at - SETTLED &&
-        c->last_loss < what->at - SETTLED && !c->lossy && members_agree(c, world)) {
+    bool ended_earlier = what->at == book->started_at; /* all it did was to replay a journal */
+    if (book->kept_lock && !ended_earlier && c->obstacles == 0 &&
+        c->last_obstacle < what->at - SETTLED && c->last_loss < what->at - SETTLED && !c->lossy &&
+        members_agree(c, world)) {
         checker_violation(c, what->at, "L6: the run has ended, and the lock is still held");
     }
 }

@@ -8,6 +8,7 @@
 #define MS          INT64_C(1000000)
 /* A node that is gone is given two minutes, and a few more messages follow. */
 #define GRACE_MS    150000
+#define SILENT_MS   60000
 /* "Just before its turn no longer fits" [SPEC 2.13] */
 #define LAST_TRY_MS 5000
 
@@ -130,7 +131,10 @@ static void check_consent(struct sim_checker *c, const struct sim_world *world,
 /* A run that stops judges a node by what was done, so this counts only if the run goes on. */
 static void check_none_skipped(struct sim_checker *c, sim_nsec at)
 {
-    if (c->run.skipped != NULL) {
+    const struct claim *claim = &c->run.skipped_in;
+    bool known = claim->coordinator == c->run.holder ||
+                 claim->at < c->coordinators[claim->coordinator].written_at - c->under_way;
+    if (c->run.skipped != NULL && known) {
         checker_violation(c, at, "S24: the run goes on although %s has succeeded without its %s",
                           node_name(c, c->run.skipped_node), c->run.skipped);
         c->run.skipped = NULL;
@@ -156,6 +160,7 @@ void checker_turns_succeeded(struct sim_checker *c, const struct sim_world *worl
     if (skipped != NULL) {
         c->run.skipped = skipped;
         c->run.skipped_node = node;
+        c->run.skipped_in = turn->claim;
     }
 }
 
@@ -470,6 +475,10 @@ static void on_status(struct sim_checker *c, const struct cau_record *record)
     bool left_waiting = turn->state == CAU_NODE_WAITING;
     turn->unheard |= record->transient && record->why == CAU_WHY_INSTALL_FAILED;
     turn->had_error |= record->transient;
+    /* So long without a reason, a suspend has gone unanswered. */
+    turn->in_doubt |= turn->state == CAU_NODE_SUSPENDING && turn->why == CAU_WHY_NONE &&
+                      c->now - turn->status_at > SILENT_MS * MS;
+    turn->status_at = c->now;
     note_questions(c, record);
     if (record->state >= CAU_NODE_SUSPENDING && record->state <= CAU_NODE_RESTARTING &&
         !record->transient) {
@@ -489,7 +498,8 @@ static void on_status(struct sim_checker *c, const struct cau_record *record)
     }
     turn->in_doubt |=
         record->state == CAU_NODE_RESCANNING; /* the installation may have been lost */
-    if (left_waiting || record->state == CAU_NODE_RESCANNING) {
+    if (left_waiting || record->state == CAU_NODE_SCANNING ||
+        record->state == CAU_NODE_RESCANNING) {
         turn->seen_at = c->now;
     }
 }
@@ -514,6 +524,15 @@ static bool is_stop(uint8_t why)
     }
 }
 
+/* It is back in service, and nothing was installed or restarted in this run. */
+static bool was_only_drained(const struct sim_checker *c, uint32_t node)
+{
+    const struct node_book *book = &c->nodes[node];
+    return !book->suspended && book->installed_at < c->run.began_at &&
+           book->restarted_at <= c->run.began_at &&
+           c->turns[node].resumed_at > c->turns[node].worked_at;
+}
+
 void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
                          const struct cau_record *record)
 {
@@ -525,12 +544,16 @@ void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
     sim_nsec written_at = c->coordinators[c->run.holder].written_at;
     c->run.holder = coordinator;
     c->run.busy = 0;
-    c->run.letting_go = false;
+    c->run.letting_go = c->run.needs_rest = false;
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         struct turn_book *turn = &c->turns[n];
         if (is_new) {
             *turn = (struct turn_book){
                 .tried = CAU_NEVER, .resumed_at = LONG_AGO, .post_script_at = LONG_AGO};
+        }
+        if (turn->worked && turn->worked_at > written_at && was_only_drained(c, n)) {
+            turn->worked = turn->canary = false; /* nothing shows it to a successor */
+            c->run.worked--;
         }
         turn->state = CAU_NODE_STATES; /* not known until this coordinator reports it */
         turn->began = turn->first_asked = turn->answered = CAU_NEVER;
@@ -547,9 +570,8 @@ void checker_turns_record(struct sim_checker *c, const struct cau_record *record
     struct coordinator_book *book = &c->coordinators[c->run.holder];
     if (record->type == CAU_REC_NODE_STATUS && record->node != CAU_NO_NODE) {
         on_status(c, record);
-        c->run.letting_go |=
+        c->run.needs_rest |=
             record->why == CAU_WHY_WINDOW_CLOSED || record->why == CAU_WHY_HAND_OVER;
-        c->run.letting_go &= c->run.busy == 0;
     } else if (record->type == CAU_REC_NODE_RESULT) {
         note_questions(c, record);
         bool at_gates = c->turns[record->node].state == CAU_NODE_POST_GATE;
@@ -561,6 +583,7 @@ void checker_turns_record(struct sim_checker *c, const struct cau_record *record
     } else if (record->type == CAU_REC_CLUSTER_RESULT) {
         check_last_begin(c, record);
     }
+    c->run.letting_go = c->run.needs_rest && c->run.busy == 0;
 }
 
 void checker_turns_end(struct sim_checker *c, const struct sim_outcome *outcome)

@@ -24,6 +24,11 @@ static struct calendar calendar_at(const struct window_book *book, cau_msec at)
     return ret;
 }
 
+static bool was_worked_on(const struct cau_record *result)
+{
+    return result->suspended_at != CAU_NEVER || result->restarts + result->succeeded > 0;
+}
+
 /* Judged only where the next window is known to fit: the turn has a fixed time, the node is no
  * canary, and it is in service. */
 static bool failed_too_early(const struct window_book *book, const struct cau_options *options,
@@ -32,7 +37,7 @@ static bool failed_too_early(const struct window_book *book, const struct cau_op
     const struct cau_policy *policy = &options->policy;
     if (cau_options_need_estimate(options) || record->left_suspended ||
         policy->begin_until_ms != CAU_NEVER || policy->stop_after_ms != CAU_NEVER ||
-        (record->suspended_at != CAU_NEVER && book->worked_on < policy->canary)) {
+        (was_worked_on(record) && book->worked_on < policy->canary)) {
         return false;
     }
     struct calendar calendar = calendar_at(book, record->at);
@@ -82,7 +87,7 @@ const char *window_book_record(struct window_book *book, const struct scenario *
     if (record->status == CAU_STATUS_SUCCEEDED) {
         book->lost = 0;
         book->lost_end = 0;
-        book->worked_on += record->suspended_at != CAU_NEVER;
+        book->worked_on += was_worked_on(record);
     }
     bool timed_out = record->status != CAU_STATUS_CANCELED &&
                      (record->why == CAU_WHY_GATE_TIMEOUT || record->why == CAU_WHY_NOT_NOW);
