@@ -35,9 +35,9 @@ static void set_node(struct cau_node *node, const char *name)
     const struct {
         const char *name;
         bool *flag;
-    } flags[] = {FLAG(turn),   FLAG(suspended),    FLAG(left),   FLAG(restart_given),
-                 FLAG(fenced), FLAG(renewed),      FLAG(unsure), FLAG(restart_owed),
-                 FLAG(listed), FLAG(stack_stopped)};
+    } flags[] = {FLAG(turn),         FLAG(suspended), FLAG(left),         FLAG(restart_given),
+                 FLAG(fenced),       FLAG(renewed),   FLAG(unsure),       FLAG(inherited),
+                 FLAG(restart_owed), FLAG(listed),    FLAG(stack_stopped)};
     cau_activate(p->core, node);
     p->core->turn_count += strcmp(name, "turn") == 0;
     if (strcmp(name, "barrier") == 0) {
@@ -278,7 +278,8 @@ static void feature_sets(void)
         {5, NEW OLD(1) "n0.feature_set=0", "", YES},
         {5, NEW OLD(0) "n1.feature_set=0", "", BARRED},
         {5, NEW OLD(0), "0:renewed", YES},
-        {5, NEW OLD(0), "0:unsure", YES},
+        {5, NEW OLD(0), "0:unsure", BARRED "!"},
+        {5, NEW OLD(0), "0:unsure 0:inherited", YES},
         {5, NEW OLD(0), "0:restart_owed", YES},
         {5, NEW OLD(0) OFFERED, "0:renewed", BARRED "!"},
         {5, NEW OLD(0) OLD(1), DOWN(1), BARRED "!"},
@@ -300,11 +301,11 @@ static void feature_sets(void)
         {5, NEW OLD(0) OLD(1), "0:renewed " AWAY DOWN(1), BARRED},
         {5, NEW OLD(0) OLD(1), "0:renewed 1:turn 1:stack_stopped" DOWN(1), BARRED},
         {5, NEW OLD(0) OLD(1), "0:renewed 1:turn" DOWN(1), YES},
-        {5, NEW OLD(0) OLD(1), "0:renewed 1:turn 1:unsure n1.member=0", BARRED},
+        {5, NEW OLD(0) OLD(1), "0:renewed 1:turn 1:unsure 1:inherited n1.member=0", BARRED},
         {5, NEW OLD(0) OLD(1), "0:renewed 1:turn n1.member=0", YES},
         {5, NEW OLD(0) OLD(1) OFFERED, "1:turn 1:unsure", BARRED},
         {5, NEW OLD(0) OLD(1), "0:renewed 1:turn 1:unsure" DOWN(1), YES},
-        {5, NEW OLD(0) OLD(1), "0:renewed 1:unsure n1.member=0 " AWAY, YES},
+        {5, NEW OLD(0) OLD(1), "0:renewed 1:unsure 1:inherited n1.member=0 " AWAY, YES},
         {5,
          NEW OLD(0)
              OLD(1) "plugin_count=2 n0.update2.id=12 n0.update2.plugin=1 n0.update2.brings=3017000",
