@@ -27,9 +27,10 @@ bool cau_lock_held(const struct cau_core *core)
     return core->lock.step == CAU_LOCKS_OWNED;
 }
 
+/* An earlier epoch too: the only node that had a replay's claim may be gone with it. */
 static bool is_ours(const struct cau_core *core, const struct cau_lock *value)
 {
-    return value->phase != CAU_LOCK_FREE && value->epoch == core->lock.epoch &&
+    return value->phase != CAU_LOCK_FREE && value->epoch <= core->lock.epoch &&
            cau_guid_equal(value->owner, core->plan.orchestrator);
 }
 
