@@ -1,45 +1,46 @@
-/* `caucus forecast`: what the next run will be like, in a dozen lines. `caucus run` shows the same
- * before it asks whether to begin. */
-#include "core/cli/flags.h"
+/* `caucus forecast`: what the next run will be like, in a dozen lines, or a table that compares
+ * values of an option. `caucus run` shows the former before it asks whether to begin. */
 #include "core/cli/options_notes.h"
+#include "core/cli/run_count.h"
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
-#include "core/shell/text.h"
-#include "core/shell/words.h"
+#include "core/shell/owned.h"
 #include "scenarios/format/plan.h"
 #include "sim/cmd/commands.h"
+#include "sim/cmd/forecast_json.h"
+#include "sim/cmd/forecast_table.h"
 #include "sim/cmd/forecast_text.h"
-#include "sim/cmd/forecast_worst.h"
-#include "sim/study/forecast.h"
-#include "sim/study/over.h"
+#include "sim/cmd/subject.h"
 
-#include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#define COMMAND  "forecast"
-#define RUNS     200
-#define RUNS_MAX 100000
+#define COMMAND       "forecast"
+#define RUNS          200u
+#define RUNS_PRECISE  2000u /* for a comparison or a requirement, on the heap engine */
+#define RUNS_VARY_MAX 100000u
 
 struct request {
     struct sim_over over; /* must be first */
-    const char *scenario;
-    uint64_t runs, seed;
+    struct required required;
+    struct vary vary;
+    const char *subject, *engine;
+    uint64_t seed;
+    uint32_t runs, jobs;
     bool seed_given, json;
 };
 
 /* ---- the command line ---- */
 
-static int take_scenario(void *into, const char *word)
+static int parse_subject(void *into, const char *word)
 {
     struct request *request = into;
-    if (request->scenario != NULL) {
-        cau_say(COMMAND, "%s: one scenario is enough", word);
+    if (request->subject != NULL) {
+        cau_say(COMMAND, "%s: only one scenario or cluster can be given", word);
         return CAU_EXIT_USAGE;
     }
-    request->scenario = word;
+    request->subject = word;
     return 0;
 }
 
@@ -47,347 +48,249 @@ static int take_scenario(void *into, const char *word)
 
 static const struct cau_flag flag_list[] = {
     SIM_OVER_FLAGS,
-    {"--runs", "N", "how many runs are simulated; 200 is the default",
-     CAU_FLAG_NUMBER(request, runs, 10, RUNS_MAX)},
-    {"--seed", "N", "the seed of the runs; without it the scenario's",
+    VARY_FLAG(offsetof(struct request, vary)),
+    REQUIRED_FLAG(offsetof(struct request, required)),
+    {"--runs", "N",
+     "how many runs are simulated [200; with --vary or --require 2000, or as many as the "
+     "requirements need]",
+     CAU_FLAG_NUMBER(request, runs, 10, SIM_RUNS_MAX)},
+    {"--seed", "N", "selects the random conditions [the scenario's]",
      .given_offset = offsetof(struct request, seed_given),
      CAU_FLAG_NUMBER(request, seed, 0, UINT64_MAX)},
+    {"--engine", "heap|simgrid",
+     "simgrid models shared links, heap is faster [simgrid if shared links change the duration by "
+     "more than 5 %]",
+     CAU_FLAG_WORD, AT(engine)},
+    {"--jobs", "N", "processes; the answer does not depend on it [one for each processor]",
+     CAU_FLAG_NUMBER(request, jobs, 1, 1024)},
     {"--format", "text|json", "what to print on stdout", CAU_FLAG_SECOND, AT(json)},
 };
 static const struct cau_flags flags = {.command = COMMAND,
                                        .list = flag_list,
                                        .count = sizeof flag_list / sizeof flag_list[0],
-                                       .word = take_scenario,
+                                       .word = parse_subject,
                                        .option = sim_over_option};
 
 static void help(void)
 {
-    puts(
-        "usage: caucus forecast SCENARIO [OPTION]...\n\n"
-        "Simulates many runs and says in a few lines what the next one will be like: the order of\n"
-        "nodes, how long it takes, which services are interrupted, what the run waits for, when\n"
-        "quorum is tightest, and the worst that one fault of a node, a site or the witness can "
-        "do.\n"
-        "`caucus capture` makes a scenario of your own cluster.\n");
+    puts("usage: caucus forecast SCENARIO|CLUSTER [OPTION]...\n\n"
+         "Simulates many runs and prints what the next one will be like: the order of nodes, how\n"
+         "long it takes, which services are interrupted, what the run waits for, when quorum is\n"
+         "tightest, and the worst that one fault of a node, a site or the witness can do. With\n"
+         "--vary it compares values of an option instead, and recommends one.\n\n"
+         "A name that is no file, has no slash and does not end in .json is a CLUSTER, as for\n"
+         "`caucus run`. It is captured first, which changes nothing.\n");
     cau_flags_help(stdout, &flags);
+    required_help();
     puts("\nOptions of a run (`caucus policy explain`) work here, too: --max-failed-nodes 1.\n\n"
-         "Exit code: 0, or 64 wrong use, 65 bad scenario or profile, 70 internal.");
+         "Exit code: 0 all requirements pass (with --vary: in the recommended row), 1 one fails\n"
+         "or is inconclusive; 64 wrong use, 65 bad scenario or profile, 69 cluster unreachable,\n"
+         "70 internal.");
 }
 
-/* ---- the answer as JSON ---- */
+/* ---- both answers ---- */
 
-struct answer {
-    const struct scenario *scenario;
-    const struct forecast *forecast;
-    const struct forecast_worst *worst;
-    const struct cau_names *names;
-    uint64_t seed;
-};
-
-/* `key` is all that stands before the value. */
-static void say_text(struct cau_text *text, const char *key, const char *value)
+/* Chooses the engine for this scenario too. `note` gets a line if shared links are left out. */
+static void choose_engine(struct sim_estimate_options *options, const struct scenario *scenario,
+                          struct cau_text *note)
 {
-    cau_text_say(text, key);
-    if (value == NULL) {
-        cau_text_say(text, "null");
-    } else {
-        cau_text_quote(text, value);
+    const char *left_out = NULL;
+    if (strcmp(options->engine, "heap") == 0 && note->size == 0) {
+        options->engine = sim_estimate_engine(scenario, options->seed, &left_out);
+    }
+    if (left_out != NULL) {
+        cau_text_printf(note, "Note       %s, which is left out: SimGrid is not installed\n",
+                        left_out);
     }
 }
 
-static void say_seconds(struct cau_text *text, const char *key, sim_nsec span)
+static uint32_t choose_runs(const struct request *request, const char *engine)
 {
-    cau_text_say(text, key);
-    if (span == SIM_NEVER) {
-        cau_text_say(text, "null");
-    } else {
-        cau_text_printf(text, "%.3f", (double)span / 1e9);
-    }
+    bool precise = request->vary.axis_count + request->required.count > 0;
+    uint32_t least = precise && strcmp(engine, "heap") == 0 ? RUNS_PRECISE : RUNS;
+    return request->runs > 0
+               ? request->runs
+               : sim_runs_needed(request->required.list, request->required.count, least);
 }
 
-static const char *node_name(const struct answer *answer, uint32_t node)
+static int print(const struct request *request, const struct cau_text *text,
+                 const struct cau_text *json, const struct sim_estimate *estimate)
 {
-    return node == CAU_NO_NODE ? NULL : answer->scenario->nodes[node].name;
+    if (text->failed || json->failed) {
+        return cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL);
+    }
+    fputs(request->json ? json->data : text->data, stdout);
+    return required_overall(&request->required, estimate) == REQUIRED_PASS ? 0 : CAU_EXIT_FAILED;
 }
 
-/* Nothing unless the reason names a service. */
-static void append_service(struct cau_text *text, const struct answer *answer, uint32_t node,
-                           uint8_t why, uint32_t service)
+/* ---- one policy ---- */
+
+static int print_forecast(const struct request *request, const struct forecast_answer *answer,
+                          const struct cau_text *note)
 {
-    char message[CAU_SENTENCE_MAX];
-    if (cau_why_names_service(why)) {
-        say_text(text, ",\"Service\":", cau_name_service(answer->names, service));
-        say_text(text,
-                 ",\"Message\":", cau_sentence_node(answer->names, node, why, service, message));
+    const struct sim_estimate *estimate = &answer->forecast->estimate;
+    CAU_TEXT(text);
+    CAU_TEXT(json);
+    required_append(&text, &request->required, estimate);
+    cau_text_say(&text, text.size > 0 ? "\n" : "");
+    forecast_text(&text, answer->scenario, answer->forecast, answer->names, answer->worst->text);
+    cau_text_say(&text, note->size > 0 ? note->data : "");
+    if (request->json) {
+        forecast_json(&json, answer, text.data);
     }
+    return print(request, &text, &json, estimate);
 }
 
-static void say_nodes(struct cau_text *text, const struct answer *answer)
+static int forecast(const struct request *request, struct sim_estimate_options *options)
 {
-    const struct forecast *forecast = answer->forecast;
-    const char *between = "";
-    cau_text_say(text, ",\"Order\":[");
-    for (uint32_t i = 0; i < forecast->order_count; i++) {
-        say_text(text, i == 0 ? "" : ",", node_name(answer, forecast->order[i]));
+    const struct scenario *scenario = options->scenario;
+    struct scenario_plan plan;
+    struct forecast made;
+    struct forecast_worst worst = {0};
+    char *why = NULL;
+    CAU_TEXT(note);
+    if (scenario_plan_init(&plan, scenario, 0, 0, &why) != 0) {
+        return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }
-    cau_text_printf(text, "],\"AtOnce\":%" PRIu32 ",\"NotDone\":[", forecast->at_once);
-    for (uint32_t i = 0; i < answer->scenario->node_count; i++) {
-        if (forecast->errors[i] != CAU_WHY_NONE) {
-            cau_text_say(text, between);
-            say_text(text, "{\"Node\":", node_name(answer, i));
-            say_text(text, ",\"Error\":", cau_word_reason(forecast->errors[i]));
-            append_service(text, answer, i, forecast->errors[i], forecast->error_services[i]);
-            cau_text_say(text, "}");
-            between = ",";
+    if (request->engine == NULL) {
+        choose_engine(options, scenario, &note);
+    }
+    options->runs = choose_runs(request, options->engine);
+    if (options->runs > RUNS) {
+        cau_run_count_begin();
+    }
+    int rc = forecast_make(&made, options, &why);
+    cau_run_count_end();
+    rc = rc == 0 ? forecast_worst_make(&worst, options, &made, &why) : rc;
+    const struct forecast_answer answer = {scenario,    &made,   &worst,
+                                           &plan.names, options, &request->required};
+    int code = rc == 0 ? print_forecast(request, &answer, &note)
+                       : cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
+    forecast_worst_done(&worst);
+    forecast_done(&made);
+    scenario_plan_done(&plan);
+    return code;
+}
+
+/* ---- --vary ---- */
+
+/* Only the rows with the best verdict on the requirements may be chosen. Among equals, the policy
+ * stays as it is. */
+static uint32_t choose_row(const struct request *request, const struct scenario *base,
+                           struct sim_variant *rows)
+{
+    const struct vary *vary = &request->vary;
+    enum required_verdict best = REQUIRED_FAIL;
+    for (uint32_t i = 0; i < vary->row_count; i++) {
+        enum required_verdict verdict = required_overall(&request->required, &rows[i].estimate);
+        best = verdict < best ? verdict : best;
+    }
+    for (uint32_t i = 0; i < vary->row_count; i++) {
+        rows[i].eligible = required_overall(&request->required, &rows[i].estimate) == best;
+        rows[i].preferred = true;
+        for (uint32_t k = 0; k < vary->axis_count; k++) {
+            rows[i].preferred &=
+                cau_option_equal(&rows[i].scenario->options, &base->options, vary->axes[k].option);
         }
     }
-    cau_text_say(text, "]");
+    return sim_variants_choose(rows, vary->row_count);
 }
 
-/* The role that stands for a service: its promoted instance, or else its first. */
-static const char *role_name(const struct scenario *scenario, uint32_t index)
+static int run_rows(const struct request *request, const struct sim_estimate_options *options,
+                    struct sim_variant *rows)
 {
-    const struct scenario_service *service = &scenario->services[index];
-    for (uint32_t i = 0; i < service->role_count; i++) {
-        if (scenario->roles[service->roles[i]].promoted) {
-            return scenario->roles[service->roles[i]].name;
+    char *why = NULL;
+    int rc = 0;
+    cau_run_count_begin();
+    for (uint32_t i = 0; rc == 0 && i < request->vary.row_count; i++) {
+        rc = sim_variant_run(&rows[i], *options, &why);
+    }
+    cau_run_count_end();
+    return rc == 0 ? 0 : cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
+}
+
+static int compare(struct request *request, struct sim_estimate_options *options)
+{
+    const struct scenario *base = options->scenario;
+    struct vary *vary = &request->vary;
+    struct sim_variant rows[VARY_ROWS_MAX] = {0};
+    CAU_TEXT(note);
+    CAU_TEXT(text);
+    CAU_TEXT(json);
+    int code = vary_expand(vary, base);
+    for (uint32_t i = 0; code == 0 && i < vary->row_count; i++) {
+        code = vary_scenario(vary, i, base, &rows[i].scenario);
+        if (code == 0 && request->engine == NULL) {
+            choose_engine(options, rows[i].scenario, &note);
         }
     }
-    return scenario->roles[service->roles[0]].name;
-}
-
-static void say_roles(struct cau_text *text, const struct answer *answer)
-{
-    const char *between = "";
-    cau_text_say(text, ",\"Roles\":[");
-    for (uint32_t i = 0; i < answer->scenario->service_count; i++) {
-        if (answer->forecast->services[i].until_end > 0) {
-            cau_text_say(text, between);
-            say_text(text, "{\"Role\":", role_name(answer->scenario, i));
-            say_seconds(text, ",\"DownSeconds\":", answer->forecast->services[i].until_end);
-            cau_text_say(text, "}");
-            between = ",";
-        }
+    options->runs = choose_runs(request, options->engine);
+    if (code == 0 && options->runs > RUNS_VARY_MAX) {
+        cau_say(COMMAND, "--vary: %u runs a row are %s, and the limit is %u", options->runs,
+                request->runs > 0 ? "asked for" : "needed for --require", RUNS_VARY_MAX);
+        code = CAU_EXIT_USAGE;
     }
-    cau_text_say(text, "]");
-}
-
-/* Under the names that a real run's report has: each member of a group with the group's figures. */
-static void append_services(struct cau_text *text, const struct answer *answer)
-{
-    const struct scenario *scenario = answer->scenario;
-    const char *between = "";
-    cau_text_say(text, ",\"Services\":[");
-    for (uint32_t i = 0; i < scenario->service_count; i++) {
-        const struct scenario_service *service = &scenario->services[i];
-        const struct scenario_role *role = &scenario->roles[service->roles[0]];
-        const struct forecast_service *own = &answer->forecast->services[i];
-        uint32_t members = role->clone ? 0 : role->member_count;
-        for (uint32_t k = 0; service->guarded && (k == 0 || k < members); k++) {
-            cau_text_say(text, between);
-            say_text(text, "{\"Name\":", members > 0 ? role->members[k] : service->name);
-            say_text(text, ",\"Group\":", members > 0 ? service->name : NULL);
-            say_seconds(text, ",\"DownSeconds\":", own->down);
-            say_seconds(text, ",\"DownSecondsAtMost\":", own->at_most);
-            cau_text_printf(text, ",\"Unknown\":%s,\"Outages\":%" PRIu32 ",\"RestartsInPlace\":%s}",
-                            own->at_most > own->down ? "true" : "false", own->outages,
-                            own->restarts_in_place ? "true" : "false");
-            between = ",";
-        }
+    code = code == 0 ? run_rows(request, options, rows) : code;
+    if (code == 0) {
+        const struct forecast_table table = {base,
+                                             &request->over,
+                                             vary,
+                                             &request->required,
+                                             options,
+                                             rows,
+                                             choose_row(request, base, rows)};
+        forecast_table_text(&text, &table);
+        cau_text_say(&text, note.size > 0 ? note.data : "");
+        forecast_table_json(&json, &table, text.data);
+        code = print(request, &text, &json, &rows[table.choice].estimate);
     }
-    cau_text_say(text, "]");
-}
-
-static void append_waits(struct cau_text *text, const struct answer *answer)
-{
-    const char *between = "";
-    cau_text_say(text, ",\"Waits\":[");
-    for (uint32_t i = 0; i < answer->scenario->node_count; i++) {
-        const struct forecast_wait *wait = &answer->forecast->waits[i];
-        if (wait->length > 0) {
-            cau_text_say(text, between);
-            say_text(text, "{\"Node\":", node_name(answer, i));
-            say_seconds(text, ",\"Seconds\":", wait->length);
-            say_text(text, ",\"Reason\":", cau_word_reason(wait->why));
-            append_service(text, answer, i, wait->why, wait->service);
-            cau_text_say(text, "}");
-            between = ",";
-        }
+    for (uint32_t i = 0; i < VARY_ROWS_MAX; i++) {
+        sim_variant_done(&rows[i]);
     }
-    cau_text_say(text, "]");
-}
-
-static void say_risk(struct cau_text *text, const struct answer *answer)
-{
-    const struct forecast *forecast = answer->forecast;
-    cau_text_say(text, ",\"Events\":{");
-    for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
-        say_text(text, i == 0 ? "" : ",", campaign_event_words.list[i]);
-        cau_text_printf(text, ":{\"Runs\":%" PRIu32 ",\"Below\":%.3g}", forecast->events[i].hits,
-                        forecast->events[i].below);
-    }
-    cau_text_say(text, "},\"Losses\":[");
-    for (uint32_t i = 0; i < answer->worst->loss_count; i++) {
-        const struct forecast_loss *loss = &answer->worst->losses[i];
-        say_text(text, i == 0 ? "{\"Node\":" : ",{\"Node\":", node_name(answer, i));
-        say_text(text, ",\"While\":", node_name(answer, loss->out));
-        cau_text_printf(text, ",\"QuorumLost\":%s", loss->quorum_lost ? "true" : "false");
-        say_text(text,
-                 ",\"Role\":", loss->down > 0 ? role_name(answer->scenario, loss->service) : NULL);
-        say_text(text, ",\"Service\":",
-                 loss->down > 0 ? answer->scenario->services[loss->service].name : NULL);
-        say_seconds(text, ",\"DownSeconds\":", loss->down);
-        cau_text_say(text, "}");
-    }
-    cau_text_say(text, "]");
-}
-
-/* Where the durations come from. */
-static void say_source(struct cau_text *text, const struct scenario *scenario)
-{
-    const struct scenario_measured *from = &scenario->measured;
-    struct forecast_usual usual = forecast_usual(scenario);
-    cau_text_say(text, ",\"BasedOn\":{\"Captured\":");
-    cau_text_say(text, scenario->captured ? "true" : "false");
-    cau_text_printf(text,
-                    ",\"Runs\":%" PRIu32 ",\"Restarts\":%" PRIu32 ",\"Installs\":%" PRIu32
-                    ",\"FailedInstalls\":%" PRIu32,
-                    from->runs, from->restarts, from->installs, from->failures);
-    say_seconds(text, ",\"RestartSeconds\":", usual.restart);
-    say_seconds(text, ",\"InstallSeconds\":", usual.install);
-    cau_text_say(text, "}");
-}
-
-/* How the runs went that stand for all: when nodes were done, and the end, in seconds. */
-static void say_courses(struct cau_text *text, const struct forecast *forecast)
-{
-    cau_text_say(text, ",\"Courses\":[");
-    for (uint32_t i = 0; forecast->courses != NULL && i < FORECAST_COURSES; i++) {
-        cau_text_say(text, i == 0 ? "[" : "],[");
-        for (uint32_t k = 0; k < forecast->course_size; k++) {
-            cau_text_printf(text, "%s%" PRIu32, k == 0 ? "" : ",",
-                            (forecast->courses[i * forecast->course_size + k] + 500) / 1000);
-        }
-    }
-    cau_text_say(text, forecast->courses == NULL ? "]" : "]]");
-}
-
-static void say_windows(struct cau_text *text, const struct answer *answer)
-{
-    const struct forecast *forecast = answer->forecast;
-    const struct scenario *scenario = answer->scenario;
-    cau_text_printf(text,
-                    ",\"Windows\":{\"Least\":%" PRIu32 ",\"Most\":%" PRIu32 ",\"Begun\":%" PRIu64
-                    ",\"EndedOutside\":%" PRIu64 ",\"Low\":%.3g,\"High\":%.3g},\"TurnSeconds\":{",
-                    forecast->windows_least, forecast->windows_most, forecast->begun,
-                    forecast->late, forecast->late_share.low, forecast->late_share.high);
-    for (uint32_t i = 0; i < scenario->node_count; i++) {
-        say_text(text, i == 0 ? "" : ",", node_name(answer, i));
-        say_seconds(text, ":",
-                    cau_msec_max(scenario->nodes[i].turn_ms, scenario->options.turn_ms) * 1000000);
-    }
-    cau_text_say(text, "}");
-}
-
-static void say_json(struct cau_text *ret, const struct answer *answer, const char *plain)
-{
-    const struct forecast *forecast = answer->forecast;
-    const struct sim_best *votes = &forecast->tightest;
-    say_text(ret, "{\"Cluster\":", answer->scenario->cluster);
-    cau_text_printf(ret, ",\"Runs\":%" PRIu32 ",\"Seed\":\"%" PRIu64 "\"", forecast->runs,
-                    answer->seed);
-    say_source(ret, answer->scenario);
-    say_seconds(ret, ",\"DurationSeconds\":{\"0.05\":", forecast->low);
-    say_seconds(ret, ",\"0.5\":", forecast->half);
-    say_seconds(ret, ",\"0.9\":", forecast->most);
-    say_seconds(ret, ",\"0.95\":", forecast->high);
-    cau_text_say(ret, "}");
-    say_text(ret,
-             ",\"Error\":", forecast->why == CAU_WHY_NONE ? NULL : cau_word_reason(forecast->why));
-    say_nodes(ret, answer);
-    say_roles(ret, answer);
-    append_services(ret, answer);
-    append_waits(ret, answer);
-    say_text(ret, ",\"TightestQuorum\":{\"While\":",
-             forecast->tightest_count == 0
-                 ? NULL
-                 : node_name(answer, forecast->tightest_out[forecast->tightest_count - 1]));
-    cau_text_say(ret, ",\"Out\":[");
-    for (uint32_t i = 0; i < forecast->tightest_count; i++) {
-        say_text(ret, i == 0 ? "" : ",", node_name(answer, forecast->tightest_out[i]));
-    }
-    cau_text_say(ret, "]");
-    cau_text_printf(ret, ",\"Held\":%s,\"Votes\":%" PRIu32 ",\"Needed\":%" PRIu32 "}",
-                    votes->quorate ? "true" : "false", votes->total, votes->needed);
-    say_risk(ret, answer);
-    if (answer->scenario->options.window_count > 0) {
-        say_windows(ret, answer);
-    }
-    say_courses(ret, forecast);
-    say_text(ret, ",\"Text\":", plain);
-    cau_text_say(ret, "}\n");
+    return code;
 }
 
 /* ---- the command ---- */
 
-static int forecast(const struct request *request)
+static int execute(struct request *request)
 {
-    const struct scenario_over over = sim_over_of(&request->over, COMMAND);
-    long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    char *why = NULL;
-    struct scenario *scenario = scenario_read_file(request->scenario, &over, &why);
-    struct scenario_plan plan;
-    if (scenario == NULL || scenario_plan_init(&plan, scenario, 0, 0, &why) != 0) {
-        scenario_free(scenario);
-        return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
-    }
-    const struct forecast_options options = {.scenario = scenario,
-                                             .seed = request->seed_given ? request->seed
-                                                                         : scenario->seed,
-                                             .runs = (uint32_t)request->runs,
-                                             .jobs = processors > 0 ? (uint32_t)processors : 1};
-    struct forecast made;
-    struct forecast_worst worst = {0};
-    int code = 0;
-    if (forecast_make(&made, &options, &why) == 0 &&
-        forecast_worst_make(&worst, &options, &made, &why) == 0) {
-        const struct answer answer = {scenario, &made, &worst, &plan.names, options.seed};
-        struct cau_text text, json;
+    struct scenario *scenario = NULL;
+    int code = subject_load(COMMAND, request->subject, &request->over, &scenario);
+    code = code == 0 ? required_parse(&request->required, scenario) : code;
+    if (code == 0) {
+        struct sim_estimate_options options = {
+            .scenario = scenario,
+            .engine = request->engine != NULL ? request->engine : "heap",
+            .requirements = request->required.list,
+            .requirement_count = request->required.count,
+            .seed = request->seed_given ? request->seed : scenario->seed,
+            .jobs = request->jobs};
         cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
-        cau_text_init(&text);
-        cau_text_init(&json);
-        forecast_text(&text, scenario, &made, &plan.names, worst.text);
-        if (request->json) {
-            say_json(&json, &answer, text.data);
-        }
-        code = text.failed || json.failed ? cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL) : 0;
-        fputs(code != 0 ? "" : request->json ? json.data : text.data, stdout);
-        cau_text_done(&text);
-        cau_text_done(&json);
-    } else {
-        code = cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
+        code =
+            request->vary.axis_count > 0 ? compare(request, &options) : forecast(request, &options);
     }
-    forecast_worst_done(&worst);
-    forecast_done(&made);
-    scenario_plan_done(&plan);
     scenario_free(scenario);
     return code;
 }
 
 int sim_cmd_forecast(int argc, char **argv)
 {
-    struct request request = {.runs = RUNS};
+    long processors = sysconf(_SC_NPROCESSORS_ONLN);
+    struct request request = {.required.command = COMMAND,
+                              .vary.command = COMMAND,
+                              .jobs = processors > 0 ? (uint32_t)processors : 1};
     (void)argc;
     int code = cau_flags_read(&flags, &request, argv + 1);
     if (code == CAU_FLAGS_HELP) {
         help();
         code = 0;
-    } else if (code == 0 && request.scenario == NULL) {
-        cau_say(COMMAND, "which scenario? `caucus forecast --help` says more");
+    } else if (code == 0 && request.subject == NULL) {
+        cau_say(COMMAND, "a scenario or a cluster must be given; see `caucus forecast --help`");
         code = CAU_EXIT_USAGE;
     } else if (code == 0) {
-        code = forecast(&request);
+        code = execute(&request);
     }
+    vary_done(&request.vary);
     sim_over_done(&request.over);
     return code;
 }

@@ -181,10 +181,10 @@ static bool is_shown(const struct answer *answer)
 
 static const char *verdict(const struct answer *answer)
 {
-    return is_shown(answer) ? "shown"
+    return is_shown(answer) ? "PASS"
            : answer->rare.sure && answer->rare.p.low >= answer->request->rare.what.below
-               ? "FALSE"
-               : "NOT SHOWN";
+               ? "FAIL"
+               : "INCONCLUSIVE";
 }
 
 static void print_levels(const struct answer *answer)

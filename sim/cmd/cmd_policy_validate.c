@@ -4,17 +4,15 @@
 #include "core/cli/talk.h"
 #include "core/cli/units.h"
 #include "core/shell/exit.h"
+#include "core/shell/owned.h"
 #include "core/shell/text.h"
 #include "scenarios/format/campaign.h"
 #include "sim/cmd/commands.h"
+#include "sim/cmd/required.h"
 #include "sim/rivals/rivals.h"
 #include "sim/study/again.h"
 #include "sim/study/over.h"
-#include "sim/study/requirement.h"
-#include "sim/study/sample.h"
-#include "sim/study/stats/stats.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
@@ -22,19 +20,14 @@
 #include <string.h>
 #include <unistd.h>
 
-#define CONFIDENCE   0.95
-#define RUNS_LEAST   1000u
-#define RUNS_MAX     10000000u
-#define REQUIRES_MAX 16u
-#define AT_ONCE      64u /* runs of a task */
+#define RUNS_LEAST 1000u
 
 struct request {
     struct sim_over over;
     const char *profile_argument; /* PROFILE, which a later --profile replaces */
     const char *scenario, *engine, *decider;
     struct rival_decider who;
-    struct sim_requirement requirements[REQUIRES_MAX];
-    size_t requirement_count;
+    struct required required;
     uint64_t seed;
     uint32_t runs, jobs;
     bool seed_given, json;
@@ -46,22 +39,6 @@ static int wrong(const char *word, const char *what)
 {
     cau_say("policy", "%s: %s", word, what);
     return CAU_EXIT_USAGE;
-}
-
-static int take_requirement(void *into, const struct cau_flag *flag, const char *text)
-{
-    struct request *request = into;
-    char *why = NULL;
-    if (request->requirement_count == REQUIRES_MAX) {
-        return wrong(flag->name, "at most 16 times");
-    }
-    struct sim_requirement *ret = &request->requirements[request->requirement_count++];
-    if (sim_requirement_read(text, false, ret, &why) != 0) {
-        char *sentence = why == NULL ? NULL : cau_sentence("%s: %s", flag->name, why);
-        free(why);
-        return cau_say_why("policy", sentence, CAU_EXIT_USAGE);
-    }
-    return 0;
 }
 
 static int take_profile(void *into, const char *word)
@@ -78,14 +55,12 @@ static int take_profile(void *into, const char *word)
 
 static const struct cau_flag flag_list[] = {
     {"--on", "SCENARIO", "the cluster, and what may happen to it", CAU_FLAG_TEXT, AT(scenario)},
-    {"--require", "'P(EVENT)<X'...",
-     "what must be shown, as often as needed; X is a probability, 1e-6 at least, like 1e-4 or 0.1%",
-     CAU_FLAG_CALL, .take = take_requirement},
+    REQUIRED_FLAG(offsetof(struct request, required)),
     SIM_OVER_FLAGS,
     {"--runs", "N",
      "how many; without it as many as the strictest requirement needs when the event never "
      "happens, and at least 1000",
-     CAU_FLAG_NUMBER(request, runs, 1, RUNS_MAX)},
+     CAU_FLAG_NUMBER(request, runs, 1, SIM_RUNS_MAX)},
     {"--seed", "N", "the seed of the runs; without it the scenario's",
      .given_offset = offsetof(struct request, seed_given),
      CAU_FLAG_NUMBER(request, seed, 0, UINT64_MAX)},
@@ -115,19 +90,12 @@ static void help(void)
          "PROFILE over the scenario's own, and says with 95 % confidence how probable each event\n"
          "is. The confidence is of each bound by itself.\n");
     cau_flags_help(stdout, &flags);
-    puts("\nEVENT is one of\n"
-         "  failed, partially_failed, canceled   the run's outcome\n"
-         "  refused           it ended before anything was touched, for instance because another\n"
-         "                    coordinator held the lock\n"
-         "  node_failed       some node ended as Failed or PartiallyFailed\n"
-         "  quorum_lost       for a moment no partition was quorate, planned or not\n"
-         "  left_suspended    the run left a node out of service\n"
-         "  not_ended         no coordinator brought it to an end\n"
-         "  longer:TIME       it takes longer than TIME, like longer:2h or longer:1:30:00\n\n"
-         "Options of a run (`caucus policy explain`) work here, too, and override PROFILE:\n"
-         "--max-failed-nodes 1.\n\n"
-         "Exit code: 0 all that was required is shown; 1 something is not; 64 wrong use; 65 bad\n"
-         "scenario or profile; 70 the core broke an invariant: a defect of Caucus.");
+    required_help();
+    puts(
+        "\nOptions of a run (`caucus policy explain`) work here, too, and override PROFILE:\n"
+        "--max-failed-nodes 1.\n\n"
+        "Exit code: 0 all requirements pass; 1 one fails or is inconclusive; 64 wrong use; 65 bad\n"
+        "scenario or profile; 70 the core broke an invariant: a defect of Caucus.");
 }
 
 static int take_decider(struct request *request)
@@ -148,8 +116,10 @@ static int take_decider(struct request *request)
 static int read_words(struct request *ret, char **words)
 {
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    *ret = (struct request){
-        .engine = "heap", .decider = "core", .jobs = processors > 0 ? (uint32_t)processors : 1};
+    *ret = (struct request){.required.command = "policy",
+                            .engine = "heap",
+                            .decider = "core",
+                            .jobs = processors > 0 ? (uint32_t)processors : 1};
     int code = cau_flags_read(&flags, ret, words);
     if (code != 0) {
         return code;
@@ -159,91 +129,12 @@ static int read_words(struct request *ret, char **words)
 
 /* ---- the answer ---- */
 
-/* How often something happened, in which run first, and what that says of its probability. */
-struct count {
-    uint32_t hits, first;
-    double low, high;
-};
-
 struct answer {
     const struct request *request;
-    struct scenario *scenario;
-    sim_nsec *lengths; /* of the runs, rising once all are there */
+    const struct scenario *scenario;
+    struct sim_estimate estimate;
     uint64_t seed;
-    uint32_t count, handed_out;
-    struct count events[CAMPAIGN_EVENTS], required[REQUIRES_MAX];
-    struct count any;          /* runs in which one of the events happened */
-    struct count broken, died; /* an invariant was broken; the process has died */
 };
-
-static void add(struct count *count, bool happened, uint32_t run)
-{
-    count->first = happened && (count->hits == 0 || run < count->first) ? run : count->first;
-    count->hits += happened;
-}
-
-static bool next(void *ctx, struct sim_task *ret)
-{
-    struct answer *answer = ctx;
-    return sim_task_cut(ret, AT_ONCE, &answer->handed_out, answer->count);
-}
-
-static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **reterr_why)
-{
-    struct answer *answer = ctx;
-    (void)cell;
-    (void)reterr_why;
-    ret->scenario = answer->scenario;
-    ret->decider = rival_decider_ops(&answer->request->who);
-    return true;
-}
-
-static bool took(void *ctx, uint32_t cell, uint64_t number, const struct result *result,
-                 char **reterr_why)
-{
-    struct answer *answer = ctx;
-    const struct request *request = answer->request;
-    uint32_t run = (uint32_t)number;
-    (void)cell;
-    (void)reterr_why;
-    cau_run_count_add();
-    add(&answer->died, result == NULL, run);
-    if (result == NULL) {
-        return true;
-    }
-    int64_t length = result->of[RESULT_LENGTH];
-    uint32_t events = result_events(result);
-    answer->lengths[run] = length == RESULT_NONE ? SIM_NEVER : length * 1000000;
-    add(&answer->broken, result->of[RESULT_VIOLATIONS] > 0, run);
-    add(&answer->any, events != 0, run);
-    for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
-        add(&answer->events[i], (events >> i & 1) != 0, run);
-    }
-    for (size_t i = 0; i < request->requirement_count; i++) {
-        add(&answer->required[i], sim_requirement_happened(&request->requirements[i], result), run);
-    }
-    return true;
-}
-
-static void bound(struct count *count, uint32_t runs)
-{
-    struct stats_interval p =
-        stats_clopper_pearson(count->hits, runs, 2 * CONFIDENCE - 1); /* of both sides */
-    count->low = p.low;
-    count->high = p.high;
-}
-
-static int by_length(const void *a, const void *b)
-{
-    sim_nsec x = *(const sim_nsec *)a, y = *(const sim_nsec *)b;
-    return (x > y) - (x < y);
-}
-
-static sim_nsec quantile(const struct answer *answer, double share)
-{
-    uint32_t at = (uint32_t)ceil(share * answer->count);
-    return answer->lengths[at > 0 ? at - 1 : 0];
-}
 
 /* "1:02:03": a whole number of seconds is exact enough for a person. */
 static const char *say_length(sim_nsec length, char buf[CAU_UNIT_MAX])
@@ -252,13 +143,6 @@ static const char *say_length(sim_nsec length, char buf[CAU_UNIT_MAX])
     snprintf(buf, CAU_UNIT_MAX, "%lld:%02lld:%02lld", seconds / 3600, seconds % 3600 / 60,
              seconds % 60);
     return length == SIM_NEVER ? "never" : buf;
-}
-
-/* Two digits that claim no more than is shown. */
-static double outwards(double bound, double (*round_it)(double))
-{
-    double unit = bound > 0 ? pow(10, floor(log10(bound)) - 1) : 1;
-    return round_it(bound / unit) * unit;
 }
 
 /* How to see a run; malloc'd; NULL: no memory. */
@@ -277,31 +161,22 @@ static char *command_of(const struct answer *answer, uint32_t run)
     return cau_text_take(&text);
 }
 
-static bool is_shown(const struct answer *answer, size_t which)
-{
-    return answer->required[which].high < answer->request->requirements[which].below;
-}
-
-static bool is_false(const struct answer *answer, size_t which)
-{
-    return answer->required[which].low >= answer->request->requirements[which].below;
-}
-
-/* The first run that shows why something required is false, else the first that did not go well. */
+/* The first run that shows why a requirement fails, else the first that did not go well. */
 static uint32_t run_to_see(const struct answer *answer)
 {
-    for (size_t i = 0; i < answer->request->requirement_count; i++) {
-        if (is_false(answer, i)) {
-            return answer->required[i].first;
+    const struct sim_estimate *estimate = &answer->estimate;
+    for (uint32_t i = 0; i < answer->request->required.count; i++) {
+        if (required_verdict(&answer->request->required, estimate, i) == REQUIRED_FAIL) {
+            return estimate->required[i].first;
         }
     }
-    return answer->any.hits > 0 ? answer->any.first : answer->count;
+    return estimate->any.hits > 0 ? estimate->any.first : estimate->runs;
 }
 
 static void print_command(const struct answer *answer)
 {
     uint32_t run = run_to_see(answer);
-    char *command = run < answer->count ? command_of(answer, run) : NULL;
+    char *command = run < answer->estimate.runs ? command_of(answer, run) : NULL;
     if (command != NULL) {
         printf("\nTo see run %" PRIu32 ":\n  %s\n", run, command);
     }
@@ -314,56 +189,40 @@ static void print_text(const struct answer *answer)
     const struct request *request = answer->request;
     const char *contended;
     printf("Scenario  %s, %" PRIu32 " runs of seed %" PRIu64 ", engine %s\n",
-           answer->scenario->name, answer->count, answer->seed, request->engine);
+           answer->scenario->name, answer->estimate.runs, answer->seed, request->engine);
     if (request->who.rival != NULL) {
         printf("Decider   %s; %" PRIu32 " runs broke an invariant\n", request->decider,
-               answer->broken.hits);
+               answer->estimate.broken.hits);
     } else {
         printf("Policy    %s\n", sim_over_name(&request->over));
     }
     printf("Length    half of them end within %s, nine in ten within %s, all within %s\n",
-           say_length(quantile(answer, 0.5), half), say_length(quantile(answer, 0.9), most),
-           say_length(quantile(answer, 1), all));
+           say_length(sim_estimate_length(&answer->estimate, 0.5), half),
+           say_length(sim_estimate_length(&answer->estimate, 0.9), most),
+           say_length(sim_estimate_length(&answer->estimate, 1), all));
     if (scenario_contended(answer->scenario, &contended) && strcmp(request->engine, "heap") == 0) {
         printf("Note      %s, which this engine leaves out; --engine simgrid does not\n",
                contended);
     }
     printf("\n%-17s  %8s  %9s  %s\n", "Event", "Runs", "First run",
-           "Probability, 95 % sure on each side");
+           "Probability, 90 % confidence interval");
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
-        const struct count *count = &answer->events[i];
+        const struct sim_count *count = &answer->estimate.events[i];
         printf("%-17s  %8" PRIu32, campaign_event_words.list[i], count->hits);
         if (count->hits > 0) {
             printf("  %9" PRIu32, count->first);
         } else {
             printf("  %9s", "-");
         }
-        printf("  %.2g .. %.2g\n", outwards(count->low, floor), outwards(count->high, ceil));
+        printf("  %.2g .. %.2g\n", required_round(count->low, floor),
+               required_round(count->high, ceil));
     }
-    for (size_t i = 0; i < request->requirement_count; i++) {
-        const struct count *count = &answer->required[i];
-        bool shown = is_shown(answer, i), wrong = is_false(answer, i);
-        printf("%s%s: %s: %" PRIu32 " of %" PRIu32 " runs, so %s than %.2g%s\n", i == 0 ? "\n" : "",
-               request->requirements[i].text,
-               shown   ? "shown"
-               : wrong ? "FALSE"
-                       : "NOT SHOWN",
-               count->hits, answer->count, wrong ? "more" : "less",
-               wrong ? outwards(count->low, floor) : outwards(count->high, ceil),
-               shown || wrong ? "" : "; more --runs may show it");
+    CAU_TEXT(verdicts);
+    required_append(&verdicts, &request->required, &answer->estimate);
+    if (verdicts.size > 0) {
+        printf("\n%s", verdicts.data);
     }
     print_command(answer);
-}
-
-static void add_count(struct cau_text *text, const struct count *count)
-{
-    cau_text_printf(text, "\"Runs\":%" PRIu32 ",\"FirstRun\":", count->hits);
-    if (count->hits > 0) {
-        cau_text_printf(text, "%" PRIu32, count->first);
-    } else {
-        cau_text_say(text, "null");
-    }
-    cau_text_printf(text, ",\"Low\":%.6g,\"High\":%.6g}", count->low, count->high);
 }
 
 static void print_json(const struct answer *answer)
@@ -381,9 +240,10 @@ static void print_json(const struct answer *answer)
     cau_text_printf(&text,
                     ",\"Violations\":%" PRIu32 ",\"Runs\":%" PRIu32 ",\"Seed\":\"%" PRIu64
                     "\",\"Engine\":\"%s\",\"ConfidenceEachSide\":%g,\"LengthSeconds\":{",
-                    answer->broken.hits, answer->count, answer->seed, request->engine, CONFIDENCE);
+                    answer->estimate.broken.hits, answer->estimate.runs, answer->seed,
+                    request->engine, SIM_CONFIDENCE);
     for (size_t i = 0; i < sizeof shares / sizeof shares[0]; i++) {
-        sim_nsec length = quantile(answer, shares[i]);
+        sim_nsec length = sim_estimate_length(&answer->estimate, shares[i]);
         cau_text_printf(&text, "%s\"%g\":", i > 0 ? "," : "", shares[i]);
         if (length == SIM_NEVER) {
             cau_text_say(&text, "null");
@@ -395,42 +255,26 @@ static void print_json(const struct answer *answer)
     cau_text_say(&text, ",\"Events\":{");
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         cau_text_printf(&text, "%s\"%s\":{", i > 0 ? "," : "", campaign_event_words.list[i]);
-        add_count(&text, &answer->events[i]);
+        required_append_count(&text, &answer->estimate.events[i]);
     }
-    cau_text_say(&text, "},\"Requirements\":[");
-    for (size_t i = 0; i < request->requirement_count; i++) {
-        cau_text_say(&text, i > 0 ? ",{\"Text\":" : "{\"Text\":");
-        cau_text_quote(&text, request->requirements[i].text);
-        cau_text_printf(&text, ",\"Shown\":%s,", is_shown(answer, i) ? "true" : "false");
-        add_count(&text, &answer->required[i]);
-    }
-    cau_text_say(&text, "]}");
+    cau_text_say(&text, "}");
+    required_append_json(&text, &request->required, &answer->estimate);
+    cau_text_say(&text, "}");
     puts(text.failed ? "" : text.data);
     cau_text_done(&text);
-}
-
-/* As many as show the strictest requirement if the event never happens. */
-static uint32_t runs_needed(const struct request *request)
-{
-    double most = RUNS_LEAST;
-    for (size_t i = 0; i < request->requirement_count; i++) {
-        double below = request->requirements[i].below;
-        most = fmax(most, ceil(log(1 - CONFIDENCE) / log1p(-below)) + 1);
-    }
-    return most < RUNS_MAX ? (uint32_t)most : RUNS_MAX;
 }
 
 /* Of runs that broke an invariant, or died, the first, and how to see it. */
 static int blame(const struct answer *answer, uint32_t broken)
 {
-    const struct count *died = &answer->died;
-    bool by_death = died->hits > 0 && (broken == 0 || died->first < answer->broken.first);
-    uint32_t first = by_death ? died->first : answer->broken.first;
+    const struct sim_count *died = &answer->estimate.died;
+    bool by_death = died->hits > 0 && (broken == 0 || died->first < answer->estimate.broken.first);
+    uint32_t first = by_death ? died->first : answer->estimate.broken.first;
     char *command = command_of(answer, first);
     cau_say("policy",
             "of %" PRIu32 " runs %" PRIu32 " broke an invariant and %" PRIu32
             " died: a defect of Caucus, and no answer; the first is run %" PRIu32 ": `%s` shows it",
-            answer->count, broken, died->hits, first, command == NULL ? "" : command);
+            answer->estimate.runs, broken, died->hits, first, command == NULL ? "" : command);
     free(command);
     return CAU_EXIT_INTERNAL;
 }
@@ -439,44 +283,42 @@ static int judge(struct answer *answer)
 {
     const struct request *request = answer->request;
     /* what a rival breaks is a finding */
-    uint32_t broken = request->who.rival == NULL ? answer->broken.hits : 0;
-    bool all = true;
-    if (broken + answer->died.hits > 0) {
+    uint32_t broken = request->who.rival == NULL ? answer->estimate.broken.hits : 0;
+    if (broken + answer->estimate.died.hits > 0) {
         return blame(answer, broken);
     }
-    qsort(answer->lengths, answer->count, sizeof *answer->lengths, by_length);
-    for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
-        bound(&answer->events[i], answer->count);
-    }
-    for (size_t i = 0; i < request->requirement_count; i++) {
-        bound(&answer->required[i], answer->count);
-        all = is_shown(answer, i) && all;
-    }
     (request->json ? print_json : print_text)(answer);
-    return all ? 0 : CAU_EXIT_FAILED;
+    return required_overall(&request->required, &answer->estimate) == REQUIRED_PASS
+               ? 0
+               : CAU_EXIT_FAILED;
 }
 
-static int run_all(struct answer *answer)
+static int run_all(const struct request *request, const struct scenario *scenario)
 {
-    const struct sim_sample sample = {.ctx = answer,
-                                      .engine = answer->request->engine,
-                                      .seed = answer->seed,
-                                      .jobs = answer->request->jobs,
-                                      .next = next,
-                                      .open = open_cell,
-                                      .took = took};
+    const struct required *required = &request->required;
+    struct answer answer = {.request = request,
+                            .scenario = scenario,
+                            .seed = request->seed_given ? request->seed : scenario->seed};
+    const struct sim_estimate_options options = {
+        .scenario = scenario,
+        .engine = request->engine,
+        .decider = rival_decider_ops(&request->who),
+        .requirements = required->list,
+        .requirement_count = required->count,
+        .seed = answer.seed,
+        .runs = request->runs > 0 ? request->runs
+                                  : sim_runs_needed(required->list, required->count, RUNS_LEAST),
+        .jobs = request->jobs};
     char *why = NULL;
-    answer->lengths = calloc(answer->count, sizeof *answer->lengths);
-    if (answer->lengths == NULL) {
-        return cau_say_why("policy", NULL, CAU_EXIT_INTERNAL);
-    }
     cau_run_count_begin();
-    int rc = sim_sample_run(&sample, &why);
+    int rc = sim_estimate_make(&answer.estimate, &options, &why);
     cau_run_count_end();
-    return rc == 0 ? judge(answer) : cau_say_why("policy", why, CAU_EXIT_INPUT);
+    int code = rc == 0 ? judge(&answer) : cau_say_why("policy", why, CAU_EXIT_INPUT);
+    sim_estimate_done(&answer.estimate);
+    return code;
 }
 
-static int validate(const struct request *request)
+static int validate(struct request *request)
 {
     const char *first = request->profile_argument;
     if (first != NULL && strcmp(first, request->over.profile) != 0) {
@@ -494,12 +336,8 @@ static int validate(const struct request *request)
         return wrong("--decider", "this decider can only update; it supports neither what_if nor "
                                   "force_recovery");
     }
-    struct answer answer = {.request = request,
-                            .scenario = scenario,
-                            .count = request->runs > 0 ? request->runs : runs_needed(request),
-                            .seed = request->seed_given ? request->seed : scenario->seed};
-    int code = run_all(&answer);
-    free(answer.lengths);
+    int code = required_parse(&request->required, scenario);
+    code = code == 0 ? run_all(request, scenario) : code;
     scenario_free(scenario);
     return code;
 }

@@ -293,6 +293,16 @@ static bool knows_rates(const struct scenario *scenario)
     return any;
 }
 
+/* Durations alone can fail a node. What happens in every run has a line of its own. */
+static bool has_seen_risks(const struct sim_estimate *estimate)
+{
+    bool any = false;
+    for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
+        any |= estimate->events[i].hits > 0 && estimate->events[i].hits < estimate->runs;
+    }
+    return any;
+}
+
 static void say_risks(const struct answer *answer)
 {
     const struct forecast *forecast = answer->forecast;
@@ -301,16 +311,16 @@ static void say_risks(const struct answer *answer)
     uint32_t count = 0;
     cau_text_say(text, "Risk       ");
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
-        const struct forecast_event *event = &forecast->events[i];
+        const struct sim_count *event = &forecast->estimate.events[i];
         if (risks[i] != NULL && event->hits > 0) {
-            double percent = 100.0 * event->hits / forecast->runs;
+            double percent = 100.0 * event->hits / forecast->estimate.runs;
             cau_text_printf(text, "%s%s in %.*f %%", count++ > 0 ? ", " : "", risks[i],
                             percent < 10, percent);
         }
-        below = event->hits == 0 ? event->below : below;
+        below = event->hits == 0 ? event->high : below;
     }
     bool only_updates = answer->scenario->fault_count == 0;
-    const char *end = only_updates && count > 0 ? " of the runs, by failing updates\n"
+    const char *end = only_updates && count > 0 ? " of the runs; crashes are not included\n"
                       : only_updates            ? "from failing updates below %.1f %%\n"
                       : count > 0               ? " of the runs; anything else below %.1f %%\n"
                                   : "below %.1f %%: nothing went wrong in these runs\n";
@@ -326,7 +336,7 @@ void forecast_text(struct cau_text *ret, const struct scenario *scenario,
     const struct answer answer = {ret, scenario, forecast, names};
     bool rates = scenario->fault_count > 0 || knows_rates(scenario);
     cau_text_printf(ret, "Forecast   from %" PRIu32 " simulated runs of cluster %s\n",
-                    forecast->runs, scenario->cluster);
+                    forecast->estimate.runs, scenario->cluster);
     say_source(&answer, rates);
     say_order(&answer);
     say_length(&answer);
@@ -336,10 +346,9 @@ void forecast_text(struct cau_text *ret, const struct scenario *scenario,
     forecast_append_waits(ret, scenario, forecast, names);
     say_errors(&answer);
     forecast_append_caveats(ret, scenario, forecast);
-    if (rates) {
+    if (rates || has_seen_risks(&forecast->estimate)) {
         say_risks(&answer);
-    }
-    if (!rates && forecast->order_count > 0) {
+    } else if (forecast->order_count > 0) {
         cau_text_say(ret, "Risk       how often your nodes fail is not known\n");
     }
     cau_text_say(ret, worst_case != NULL ? worst_case : "");

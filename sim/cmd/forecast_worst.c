@@ -145,7 +145,7 @@ static int search_and_describe(struct forecast_worst *ret, struct verify_space *
     return rc;
 }
 
-int forecast_worst_make(struct forecast_worst *ret, const struct forecast_options *options,
+int forecast_worst_make(struct forecast_worst *ret, const struct sim_estimate_options *options,
                         const struct forecast *forecast, char **reterr_why)
 {
     uint32_t nodes = options->scenario->node_count;

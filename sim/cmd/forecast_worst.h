@@ -25,7 +25,7 @@ struct forecast_worst {
 };
 
 /* Returns 0, or < 0 with a sentence (malloc'd). forecast_worst_done is due in any case. */
-int forecast_worst_make(struct forecast_worst *ret, const struct forecast_options *options,
+int forecast_worst_make(struct forecast_worst *ret, const struct sim_estimate_options *options,
                         const struct forecast *forecast, char **reterr_why);
 void forecast_worst_done(struct forecast_worst *worst);
 

@@ -1,92 +1,26 @@
 /* See forecast.h. */
 #include "sim/study/forecast.h"
 
-#include "core/shell/text.h"
 #include "sim/engine/memory.h"
 #include "sim/run/run.h"
 #include "sim/study/forecast_services.h"
-#include "sim/study/measure.h"
-#include "sim/study/pool.h"
 #include "sim/study/stats/stats.h"
 
-#include <gsl/gsl_cdf.h>
-#include <inttypes.h>
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define ENGINE     "heap"
-#define AT_ONCE    10 /* runs that a worker gets */
-#define CONFIDENCE 0.95
-#define KEPT_MAX   1000u /* runs whose course is kept */
+#define ENGINE   "heap" /* of the run that is looked at closely */
+#define KEPT_MAX 1000u  /* runs whose course is kept */
 
 /* ---- many runs ---- */
 
-/* What a worker tells of a run. */
-struct row {
-    struct result result;                              /* must be first */
-    uint32_t done_count, done[FORECAST_NODES_MAX + 1]; /* when nodes were done, ms; and the run */
-};
-
 struct many {
-    const struct forecast_options *options;
+    const struct sim_estimate_options *options;
     struct forecast *forecast;
-    sim_nsec *lengths; /* by run */
-    struct row *rows;  /* by run, of the first KEPT_MAX */
-    uint32_t handed_out;
+    sim_nsec *lengths;            /* by run */
+    struct sim_run_figures *rows; /* of every `stride`-th run */
+    uint32_t stride, kept;
 };
-
-static bool next(void *ctx, struct sim_task *ret)
-{
-    struct many *many = ctx;
-    return sim_task_cut(ret, AT_ONCE, &many->handed_out, many->options->runs);
-}
-
-struct timing {
-    const struct scenario *scenario;
-    struct row *row;
-};
-
-static void note_done(void *ctx, const struct cau_record *record)
-{
-    const struct timing *timing = ctx;
-    struct row *row = timing->row;
-    if (record->type == CAU_REC_NODE_RESULT && record->why != CAU_WHY_EXCLUDED &&
-        row->done_count < FORECAST_NODES_MAX) {
-        row->done[row->done_count++] = (uint32_t)(record->at - timing->scenario->start_ms);
-    }
-}
-
-static bool make(void *ctx, uint32_t cell, uint64_t run, void *ret)
-{
-    const struct many *many = ctx;
-    struct timing timing = {many->options->scenario, ret};
-    const struct sim_measure_options options = {.scenario = many->options->scenario,
-                                                .engine = ENGINE,
-                                                .seed = many->options->seed,
-                                                .run = run,
-                                                .record = note_done,
-                                                .record_ctx = &timing};
-    (void)cell;
-    timing.row->done_count = 0;
-    return sim_measure_run(&options, ret);
-}
-
-/* Whole runs are slower or faster than others, as the kept ones tell; being few, they say by
- * Student's distribution what the next may be like. They cannot tell what has changed since: the
- * drift. What chance there is in a run knows nothing of its number, which can therefore choose. */
-static double pace_of(const struct forecast_options *options, uint64_t run)
-{
-    const struct scenario_measured *from = &options->scenario->measured;
-    if (from->runs == 0 || options->scenario->options.window_count > 0) {
-        return 1; /* the calendar has one pace */
-    }
-    double rank = ((double)run + 0.5) / options->runs, count = from->runs;
-    double freedom = count > 3 ? count - 1 : 2; /* with 1, two runs would say: anything */
-    double seen = from->spread * sqrt(1 + 1 / count) * gsl_cdf_tdist_Pinv(rank, freedom);
-    double unseen = from->drift * gsl_cdf_ugaussian_Pinv(rank);
-    return exp(copysign(hypot(seen, unseen), rank - 0.5));
-}
 
 static void count_windows(struct forecast *forecast, const struct result *result)
 {
@@ -99,46 +33,21 @@ static void count_windows(struct forecast *forecast, const struct result *result
     forecast->late += (uint64_t)result->of[RESULT_LATE];
 }
 
-static bool took(void *ctx, uint32_t cell, uint64_t run, const void *row, char **reterr_why)
+static void collect(void *ctx, uint32_t run, const struct sim_run_figures *figures)
 {
     struct many *many = ctx;
-    const struct result *result = row;
-    (void)cell;
-    if (result == NULL || result->of[RESULT_VIOLATIONS] > 0) {
-        *reterr_why = cau_sentence("run %" PRIu64 " broke an invariant: a defect of Caucus", run);
-        return false;
+    int64_t length = figures->result.of[RESULT_LENGTH];
+    if (run % many->stride == 0) {
+        many->rows[run / many->stride] = *figures;
     }
-    double pace = pace_of(many->options, run);
-    int64_t length = result->of[RESULT_LENGTH],
-            lead = many->options->scenario->measured.lead / 1000000;
-    length = length == RESULT_NONE ? length : (int64_t)((double)(lead + length) * pace);
-    uint32_t events = result_events(result);
-    if (run < KEPT_MAX) {
-        struct row *kept = &many->rows[run];
-        *kept = *(const struct row *)row;
-        kept->result.of[RESULT_LENGTH] = length;
-        for (uint32_t i = 0; i < kept->done_count; i++) {
-            kept->done[i] = (uint32_t)((double)(lead + kept->done[i]) * pace);
-        }
-    }
-    count_windows(many->forecast, result);
+    count_windows(many->forecast, &figures->result);
     many->lengths[run] = length == RESULT_NONE ? SIM_NEVER : length * 1000000;
-    for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
-        many->forecast->events[i].hits += events >> i & 1;
-    }
-    return true;
-}
-
-static int by_length(const void *a, const void *b)
-{
-    sim_nsec x = *(const sim_nsec *)a, y = *(const sim_nsec *)b;
-    return (x > y) - (x < y);
 }
 
 static int by_row_length(const void *a, const void *b)
 {
-    int64_t x = (*(const struct row *const *)a)->result.of[RESULT_LENGTH];
-    int64_t y = (*(const struct row *const *)b)->result.of[RESULT_LENGTH];
+    int64_t x = (*(const struct sim_run_figures *const *)a)->result.of[RESULT_LENGTH];
+    int64_t y = (*(const struct sim_run_figures *const *)b)->result.of[RESULT_LENGTH];
     return (x > y) - (x < y);
 }
 
@@ -147,22 +56,22 @@ static int by_row_length(const void *a, const void *b)
 static void pick_courses(struct many *many)
 {
     struct forecast *forecast = many->forecast;
-    uint32_t runs = many->options->runs < KEPT_MAX ? many->options->runs : KEPT_MAX, nodes = 0;
-    const struct row **rows = sim_zeroed(runs, sizeof *rows);
+    uint32_t runs = many->kept, nodes = 0;
+    const struct sim_run_figures **rows = sim_zeroed(runs, sizeof *rows);
     bool all = many->options->scenario->options.window_count == 0;
     for (uint32_t i = 0; i < runs; i++) {
         rows[i] = &many->rows[i];
         nodes = rows[i]->done_count > nodes ? rows[i]->done_count : nodes;
         all = all && rows[i]->result.of[RESULT_LENGTH] != RESULT_NONE;
     }
-    if (all && nodes < FORECAST_NODES_MAX) {
+    if (all && nodes < SIM_COURSE_MAX) {
         qsort(rows, runs, sizeof *rows, by_row_length);
         forecast->course_size = nodes + 1;
         forecast->courses =
             sim_zeroed((size_t)FORECAST_COURSES * (nodes + 1), sizeof *forecast->courses);
     }
     for (uint32_t i = 0; forecast->courses != NULL && i < FORECAST_COURSES; i++) {
-        const struct row *row = rows[(2 * i + 1) * runs / (2 * FORECAST_COURSES)];
+        const struct sim_run_figures *row = rows[(2 * i + 1) * runs / (2 * FORECAST_COURSES)];
         for (uint32_t k = 0; k <= nodes; k++) {
             forecast->courses[i * (nodes + 1) + k] =
                 k < row->done_count ? row->done[k] : (uint32_t)row->result.of[RESULT_LENGTH];
@@ -174,43 +83,38 @@ static void pick_courses(struct many *many)
 static void sum_up(struct many *many)
 {
     struct forecast *forecast = many->forecast;
-    uint32_t runs = many->options->runs;
-    sim_nsec *sorted = sim_zeroed(runs, sizeof *sorted);
-    memcpy(sorted, many->lengths, runs * sizeof *sorted);
-    qsort(sorted, runs, sizeof *sorted, by_length);
-    forecast->runs = runs;
-    forecast->half = sorted[(runs - 1) / 2];
-    forecast->most = sorted[(uint32_t)ceil(0.9 * runs) - 1];
-    forecast->low = sorted[(uint32_t)ceil(0.05 * runs) - 1];
-    forecast->high = sorted[(uint32_t)ceil(0.95 * runs) - 1];
+    forecast->half = sim_estimate_length(&forecast->estimate, 0.5);
+    forecast->most = sim_estimate_length(&forecast->estimate, 0.9);
+    forecast->low = sim_estimate_length(&forecast->estimate, 0.05);
+    forecast->high = sim_estimate_length(&forecast->estimate, 0.95);
     while (many->lengths[forecast->typical] != forecast->half) {
         forecast->typical++;
     }
-    for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
-        struct forecast_event *event = &forecast->events[i];
-        event->below = stats_clopper_pearson(event->hits, runs, 2 * CONFIDENCE - 1).high;
-    }
     if (forecast->begun > 0) {
-        forecast->late_share = stats_clopper_pearson(forecast->late, forecast->begun, CONFIDENCE);
+        forecast->late_share =
+            stats_clopper_pearson(forecast->late, forecast->begun, SIM_CONFIDENCE);
     }
     pick_courses(many);
-    free(sorted);
 }
 
-static int make_many(struct forecast *ret, const struct forecast_options *options,
+static int make_many(struct forecast *ret, const struct sim_estimate_options *options,
                      char **reterr_why)
 {
+    uint32_t stride = (options->runs + KEPT_MAX - 1) / KEPT_MAX;
     struct many many = {.options = options,
                         .forecast = ret,
                         .lengths = sim_zeroed(options->runs, sizeof *many.lengths),
-                        .rows = sim_zeroed(options->runs, sizeof *many.rows)};
-    const struct sim_pool pool = {.ctx = &many,
-                                  .jobs = options->jobs,
-                                  .row_size = sizeof(struct row),
-                                  .next = next,
-                                  .make = make,
-                                  .took = took};
-    int rc = sim_pool_run(&pool, reterr_why);
+                        .stride = stride,
+                        .kept = (options->runs + stride - 1) / stride};
+    struct sim_estimate_options all = *options;
+    many.rows = sim_zeroed(many.kept, sizeof *many.rows);
+    all.courses = true;
+    all.each = collect;
+    all.ctx = &many;
+    int rc = sim_estimate_make(&ret->estimate, &all, reterr_why);
+    if (rc == 0 && (*reterr_why = sim_estimate_defect(&ret->estimate)) != NULL) {
+        rc = -1;
+    }
     if (rc == 0) {
         sum_up(&many);
     }
@@ -334,8 +238,8 @@ static struct scenario *copy_of(const struct scenario *scenario, char **reterr_w
 }
 
 /* The typical run, which ended at `end`, again with timeouts in place of unknown durations. */
-static int find_bounds(struct forecast *ret, const struct forecast_options *options, sim_nsec end,
-                       char **reterr_why)
+static int find_bounds(struct forecast *ret, const struct sim_estimate_options *options,
+                       sim_nsec end, char **reterr_why)
 {
     struct scenario *slow = copy_of(options->scenario, reterr_why);
     struct watcher watcher = {0};
@@ -355,7 +259,7 @@ static int find_bounds(struct forecast *ret, const struct forecast_options *opti
     return rc;
 }
 
-static int look_closely(struct forecast *ret, const struct forecast_options *options,
+static int look_closely(struct forecast *ret, const struct sim_estimate_options *options,
                         char **reterr_why)
 {
     const struct scenario *scenario = options->scenario;
@@ -385,7 +289,8 @@ static int look_closely(struct forecast *ret, const struct forecast_options *opt
 
 /* ---- all of it ---- */
 
-int forecast_make(struct forecast *ret, const struct forecast_options *options, char **reterr_why)
+int forecast_make(struct forecast *ret, const struct sim_estimate_options *options,
+                  char **reterr_why)
 {
     *ret = (struct forecast){0};
     *reterr_why = NULL;
@@ -395,6 +300,7 @@ int forecast_make(struct forecast *ret, const struct forecast_options *options, 
 
 void forecast_done(struct forecast *forecast)
 {
+    sim_estimate_done(&forecast->estimate);
     free(forecast->courses);
     free(forecast->order);
     free(forecast->tightest_out);

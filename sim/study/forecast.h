@@ -3,18 +3,11 @@
 #define SIM_FORECAST_H
 
 #include "core/cli/units.h"
-#include "scenarios/format/campaign.h"
+#include "sim/study/estimate.h"
 #include "sim/study/stats/stats.h"
 #include "sim/world/world.h"
 
-/* Runs that stand for all where their course counts, and nodes up to which it does. */
-#define FORECAST_COURSES   20u
-#define FORECAST_NODES_MAX 256u
-
-struct forecast_event {
-    uint32_t hits;
-    double below; /* its probability, with 95 % confidence */
-};
+#define FORECAST_COURSES 20u /* runs that stand for all where their course counts */
 
 struct forecast_service {
     sim_nsec until_end; /* its downtime in the run */
@@ -32,10 +25,9 @@ struct forecast_wait {
 };
 
 struct forecast {
-    uint32_t runs;
+    struct sim_estimate estimate;
     sim_nsec half, most; /* in which half of them end, and nine in ten; SIM_NEVER: they do not */
     sim_nsec low, high;  /* nine in ten take between these */
-    struct forecast_event events[CAMPAIGN_EVENTS];
     /* FORECAST_COURSES rows, the shortest run first: when the first node was done, the second, ...,
      * and last the run, ms; NULL: windows, too many nodes, or some runs do not end. */
     uint32_t *courses;
@@ -60,14 +52,9 @@ struct forecast {
     uint32_t tightest_count;
 };
 
-struct forecast_options {
-    const struct scenario *scenario;
-    uint64_t seed;
-    uint32_t runs, jobs; /* jobs: processes */
-};
-
 /* Returns 0, or < 0 with a sentence (malloc'd). forecast_done is due in any case. */
-int forecast_make(struct forecast *ret, const struct forecast_options *options, char **reterr_why);
+int forecast_make(struct forecast *ret, const struct sim_estimate_options *options,
+                  char **reterr_why);
 void forecast_done(struct forecast *forecast);
 
 /* "6m30s", without what is too fine to be foretold. */

@@ -7,7 +7,6 @@
 #include "sim/run/checker.h"
 #include "sim/run/expect.h"
 #include "sim/run/turns.h"
-#include "sim/study/service_meter.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -165,7 +164,7 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
                    record->at);
     }
     if (m->options->record != NULL) {
-        m->options->record(m->options->record_ctx, record);
+        m->options->record(m->options->ctx, record);
     }
 }
 
@@ -297,6 +296,9 @@ bool sim_measure_run(const struct sim_measure_options *options, void *ret)
     if (made) {
         meter->play = play;
         sim_play_on(play);
+        if (options->end != NULL) {
+            options->end(options->ctx, sim_play_world(play), &meter->services);
+        }
         sim_play_end(play, &outcome);
         meter_end(meter, &outcome, ret);
         sim_outcome_done(&outcome);

@@ -4,6 +4,7 @@
 #define SIM_MEASURE_H
 
 #include "sim/run/run.h"
+#include "sim/study/service_meter.h"
 #include "sim/study/stats/result.h"
 
 /* What an outcome says by itself; 0 is what only a meter knows. */
@@ -16,7 +17,9 @@ struct sim_measure_options {
     const struct cau_decider_ops *decider; /* of all coordinators; NULL: the core */
     uint64_t seed, run;
     void (*record)(void *ctx, const struct cau_record *record); /* told of each; or NULL */
-    void *record_ctx;
+    /* Called when the run is over, or NULL. An outage that lasts is not in its total yet. */
+    void (*end)(void *ctx, const struct sim_world *world, const struct service_meter *services);
+    void *ctx;
 };
 
 /* Makes a run and measures it. `ret` has room for a struct result, or, where the run cannot

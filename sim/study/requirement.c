@@ -1,11 +1,15 @@
 #include "sim/study/requirement.h"
 
 #include "core/cli/units.h"
+#include "core/shell/owned.h"
 #include "core/shell/text.h"
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+
+#define NAMES_SHOWN 8u
 
 static char *no_event(const char *name)
 {
@@ -15,64 +19,144 @@ static char *no_event(const char *name)
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         cau_text_printf(&text, " %s,", campaign_event_words.list[i]);
     }
-    cau_text_say(&text, " longer:TIME");
+    cau_text_say(&text, " longer:TIME, down:SERVICE>TIME");
     return cau_text_take(&text);
 }
 
-/* The event between the brackets. */
-static int read_event(const char *name, struct sim_requirement *ret, char **reterr_why)
+char *sim_find_service(const struct scenario *scenario, char *name, uint32_t *ret)
 {
-    static const char longer[] = "longer:";
+    struct cau_text why;
+    uint32_t shown = 0, matches = 0;
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        if (scenario->services[i].guarded && scenario_service_is_named(scenario, i, &name, 1)) {
+            *ret = i;
+            matches++;
+            if (strcmp(scenario->services[i].name, name) == 0) {
+                return NULL;
+            }
+        }
+    }
+    if (matches == 1) {
+        return NULL;
+    }
+    cau_text_init(&why);
+    cau_text_printf(&why, "%s \"%s\"", matches == 0 ? "there is no service" : "name one service of",
+                    name);
+    for (uint32_t i = 0; i < scenario->service_count && shown <= NAMES_SHOWN; i++) {
+        if (scenario->services[i].guarded) {
+            cau_text_printf(&why, "%s%s", shown == 0 ? "; the cluster has " : ", ",
+                            shown == NAMES_SHOWN ? "..." : scenario->services[i].name);
+            shown++;
+        }
+    }
+    return cau_text_take(&why);
+}
+
+static char *trim(char *text)
+{
+    size_t size = strlen(text);
+    while (size > 0 && text[size - 1] == ' ') {
+        text[--size] = '\0';
+    }
+    return text + strspn(text, " ");
+}
+
+/* ":db>5m", or ">5m" for any service. */
+static char *parse_downtime(char *text, const struct scenario *scenario,
+                            struct sim_requirement *ret)
+{
+    char *limit = strrchr(text, '>');
+    ret->event = SIM_EVENT_DOWN;
+    ret->service = CAU_NO_NODE;
+    if (scenario == NULL) {
+        return cau_sentence("only `caucus forecast` and `caucus policy validate` count downtime");
+    }
+    if (limit == NULL || (strcmp(trim(limit + 1), "0") != 0 &&
+                          cau_duration_read(trim(limit + 1), false, &ret->limit) != 0)) {
+        return cau_sentence("down%s needs a limit, like down:db>5m", text);
+    }
+    *limit = '\0';
+    text = trim(text);
+    return *text == '\0' ? NULL
+                         : sim_find_service(scenario, trim(text + (*text == ':')), &ret->service);
+}
+
+/* The event between the brackets. Returns NULL, or what is wrong with it. */
+static char *parse_event(char *name, const struct scenario *scenario, struct sim_requirement *ret)
+{
+    static const char longer[] = "longer:", down[] = "down";
+    if (strncmp(name, down, strlen(down)) == 0 && strchr(":> ", name[strlen(down)]) != NULL) {
+        return parse_downtime(name + strlen(down), scenario, ret);
+    }
     ret->event = CAMPAIGN_EVENTS;
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         ret->event = strcmp(campaign_event_words.list[i], name) == 0 ? i : ret->event;
     }
     bool known = ret->event < CAMPAIGN_EVENTS ||
                  (strncmp(name, longer, strlen(longer)) == 0 &&
-                  cau_duration_read(name + strlen(longer), false, &ret->limit) == 0);
-    if (!known) {
-        *reterr_why = no_event(name);
+                  cau_duration_read(trim(name + strlen(longer)), false, &ret->limit) == 0);
+    return known ? NULL : no_event(name);
+}
+
+/* What follows the brackets: "<1e-4", "<= 5 %", or "<=own". False: none of these. */
+static bool parse_limit(const char *text, bool may_own, struct sim_requirement *ret)
+{
+    text += strspn(text, " ");
+    if (*text++ != '<') {
+        return false;
     }
-    return known ? 0 : -EINVAL;
+    int end = 0;
+    sscanf(text, "= own %n", &end);
+    ret->own = end > 0 && text[end] == '\0';
+    if (ret->own) {
+        return may_own;
+    }
+    text += *text == '=';
+    char *rest = NULL;
+    ret->below = strtod(text, &rest);
+    bool is_number = rest != text;
+    rest += strspn(rest, " ");
+    ret->below /= *rest == '%' ? 100 : 1;
+    rest += *rest == '%';
+    return is_number && rest[strspn(rest, " ")] == '\0';
+}
+
+static int parse(const char *text, bool may_own, const struct scenario *scenario,
+                 struct sim_requirement *ret, char **reterr_why)
+{
+    const char *close = strrchr(text, ')');
+    int open = 0;
+    *ret = (struct sim_requirement){.text = text};
+    sscanf(text, " P (%n", &open);
+    if (open == 0 || close == NULL || !parse_limit(close + 1, may_own, ret)) {
+        *reterr_why = cau_sentence("must be P(EVENT)<X, like 'P(quorum_lost)<1e-4', is %s", text);
+    } else if (!ret->own && !(ret->below >= SIM_REQUIREMENT_LEAST && ret->below < 1)) {
+        *reterr_why =
+            cau_sentence("X must be at least 1e-6 and less than 1, as in P(EVENT)<X, is %s", text);
+    } else {
+        CAU_OWNED char *event = cau_sentence("%.*s", (int)(close - text) - open, text + open);
+        *reterr_why = parse_event(trim(event), scenario, ret);
+    }
+    return *reterr_why == NULL ? 0 : -EINVAL;
 }
 
 int sim_requirement_read(const char *text, bool may_own, struct sim_requirement *ret,
                          char **reterr_why)
 {
-    char name[64] = "", unit[2] = "";
-    int end = 0;
-    *ret = (struct sim_requirement){.text = text};
-    if (may_own) {
-        sscanf(text, " P ( %63[^) ] ) <= own %n", name, &end);
-        ret->own = end > 0 && text[end] == '\0';
-    }
-    if (ret->own) {
-        return read_event(name, ret, reterr_why);
-    }
-    end = 0;
-    if (sscanf(text, " P ( %63[^) ] ) < %lf %1[%] %n", name, &ret->below, unit, &end) < 3) {
-        end = 0;
-        sscanf(text, " P ( %63[^) ] ) < %lf %n", name, &ret->below, &end);
-    }
-    if (end == 0 || text[end] != '\0') {
-        *reterr_why = cau_sentence("must be P(EVENT)<X, like 'P(quorum_lost)<1e-4', is %s", text);
-        return -EINVAL;
-    }
-    ret->below /= unit[0] == '%' ? 100 : 1;
-    if (!(ret->below >= SIM_REQUIREMENT_LEAST && ret->below < 1)) {
-        *reterr_why =
-            cau_sentence("X must be at least 1e-6 and less than 1, as in P(EVENT)<X, is %s", text);
-        return -EINVAL;
-    }
-    return read_event(name, ret, reterr_why);
+    return parse(text, may_own, NULL, ret, reterr_why);
+}
+
+int sim_requirement_parse(const char *text, const struct scenario *scenario,
+                          struct sim_requirement *ret, char **reterr_why)
+{
+    return parse(text, false, scenario, ret, reterr_why);
 }
 
 bool sim_requirement_happened(const struct sim_requirement *requirement,
                               const struct result *result)
 {
-    int64_t length = result->of[RESULT_LENGTH];
     if (requirement->event < CAMPAIGN_EVENTS) {
         return (result_events(result) >> requirement->event & 1u) != 0;
     }
-    return length == RESULT_NONE || length * 1000000 > requirement->limit;
+    return result_through(result) * 1e6 > (double)requirement->limit;
 }

@@ -3,13 +3,16 @@
 #ifndef SIM_REQUIREMENT_H
 #define SIM_REQUIREMENT_H
 
+#include "scenarios/format/scenario.h"
 #include "sim/study/stats/result.h"
 
-#define SIM_REQUIREMENT_LEAST 1e-6 /* shown by 3 million runs */
+#define SIM_REQUIREMENT_LEAST 1e-6                   /* shown by 3 million runs */
+#define SIM_EVENT_DOWN        (CAMPAIGN_EVENTS + 1u) /* `service` is down for longer than `limit` */
 
 struct sim_requirement {
     const char *text; /* as it was written; lent */
-    uint32_t event;   /* enum campaign_event, or CAMPAIGN_EVENTS: longer than `limit` */
+    uint32_t event;   /* enum campaign_event, or CAMPAIGN_EVENTS: not finished after `limit` */
+    uint32_t service; /* CAU_NO_NODE: any */
     sim_nsec limit;
     double below; /* unless `own` */
     bool own;
@@ -20,6 +23,15 @@ struct sim_requirement {
 int sim_requirement_read(const char *text, bool may_own, struct sim_requirement *ret,
                          char **reterr_why);
 
+/* The same for one scenario, and so also "P(down:db>5m)<1%"; but not "<=own". */
+int sim_requirement_parse(const char *text, const struct scenario *scenario,
+                          struct sim_requirement *ret, char **reterr_why);
+
+/* Finds a service of that name, or else the only one that has it as a member or as its parent.
+ * Returns NULL, or a sentence (malloc'd) that lists the services. */
+char *sim_find_service(const struct scenario *scenario, char *name, uint32_t *ret);
+
+/* Not for SIM_EVENT_DOWN: a result does not have the downtime of each service. */
 bool sim_requirement_happened(const struct sim_requirement *requirement,
                               const struct result *result);
 

@@ -48,13 +48,15 @@ static bool make(void *ctx, uint32_t cell, uint64_t run, void *row)
     if (!turn_to(state, cell, row)) {
         return false;
     }
-    const struct sim_measure_options options = {.scenario = state->cell.scenario,
-                                                .engine = state->sample->engine,
-                                                .prepared = state->prepared,
-                                                .decider = state->cell.decider,
-                                                .seed = state->sample->seed,
-                                                .run = state->cell.first + run};
-    return sim_measure_run(&options, row);
+    const struct sim_sample *sample = state->sample;
+    struct sim_measure_options options = {.scenario = state->cell.scenario,
+                                          .engine = state->sample->engine,
+                                          .prepared = state->prepared,
+                                          .decider = state->cell.decider,
+                                          .seed = state->sample->seed,
+                                          .run = state->cell.first + run};
+    return sample->measure != NULL ? sample->measure(sample->ctx, &options, row)
+                                   : sim_measure_run(&options, row);
 }
 
 static bool took(void *ctx, uint32_t cell, uint64_t run, const void *row, char **reterr_why)
@@ -68,7 +70,8 @@ int sim_sample_run(const struct sim_sample *sample, char **reterr_why)
     struct state state = {.sample = sample};
     const struct sim_pool pool = {.ctx = &state,
                                   .jobs = sample->jobs,
-                                  .row_size = sizeof(struct result),
+                                  .row_size = sample->measure != NULL ? sample->row_size
+                                                                      : sizeof(struct result),
                                   .apart = strcmp(sample->engine, "simgrid") == 0,
                                   .stop = sample->stop,
                                   .next = next,

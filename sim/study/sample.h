@@ -23,6 +23,10 @@ struct sim_sample {
     bool (*next)(void *ctx, struct sim_task *ret);
     /* In a worker: fills `ret`, which is all zero. Or false, with a sentence (malloc'd). */
     bool (*open)(void *ctx, uint32_t cell, struct sim_cell *ret, char **reterr_why);
+    /* In a worker, in place of sim_measure_run: for a row of `row_size` bytes that begins with the
+     * result. NULL and 0: the result alone. */
+    bool (*measure)(void *ctx, struct sim_measure_options *options, void *row);
+    size_t row_size;
     /* Here: as in struct sim_pool. */
     bool (*took)(void *ctx, uint32_t cell, uint64_t run, const struct result *result,
                  char **reterr_why);

@@ -79,7 +79,7 @@ export TZ=UTC
 ends 0 forecast measured.json
 want "measured durations" grep -q '^Based on   3 earlier runs of this cluster (restart 1m20s) and usual durations (update 1m)$' out
 want "the expected end" grep -q '^Duration   about 5m[0-9]*s, in nine of ten runs at most .*; begun at 22:00, it ends at 22:0' out
-want "failing updates" grep -Eq '^Risk       .* in [0-9.]+ % of the runs, by failing updates$' out
+want "failing updates" grep -Eq '^Risk       .* in [0-9.]+ % of the runs; crashes are not included$' out
 want "a dozen lines, and the worst case" [ "$(sed '/^Worst case/,$d' out | wc -l)" -le 12 ]
 
 # What bars the run is told, and that nothing then is at risk.

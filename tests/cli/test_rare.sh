@@ -31,11 +31,11 @@ call 0 $twelve --require 'P(failed)<1e-3' --half-width 0.3 --seed 3 --jobs 3 --f
 want "the same from three processes" cmp one out
 # shellcheck disable=SC2086
 call 1 $twelve --require 'P(failed)<1e-5' --half-width 50% --seed 3
-want "what is false is called so" grep -q '^P(failed)<1e-5: FALSE: probability ' out
+want "what is false is called so" grep -q '^P(failed)<1e-5: FAIL: probability ' out
 want "the levels are told" grep -q '^ *4  *[0-9]* *[0-9]*  0\.' out
 # shellcheck disable=SC2086
 call 1 $twelve --require 'P(quorum_lost)<1e-5' --roots 100
-want "what never happened bounds nothing" grep -q 'NOT SHOWN: it never happened' out
+want "what never happened bounds nothing" grep -q 'INCONCLUSIVE: it never happened' out
 seven="--on seven-that-seldom-crash.json"
 # shellcheck disable=SC2086
 call 1 $seven --require 'P(quorum_lost)<1e-2' --roots 2000 --seed 2 --format json

@@ -37,6 +37,9 @@ updated ''
 search 0 found/captured.json --out again
 want "the kept scenario gives the same answer" cmp live.txt out
 
+ends 0 forecast n1 --profile profile.json --vary max_parallel_nodes=1,2 --runs 10 --format json
+want "forecast captures a cluster too: $(cat out)" is '.Cluster == "paper" and (.Rows | length) == 2' out
+
 search 0 n1 --profile profile.json --set start=2031-02-03 --out found
 want "another day can be set" is '.start | startswith("2031-02-03")' found/captured.json
 

@@ -6,8 +6,8 @@
 #include "core/shell/owned.h"
 #include "core/shell/text.h"
 #include "sim/cmd/commands.h"
+#include "sim/cmd/subject.h"
 #include "sim/cmd/verify/answer.h"
-#include "sim/cmd/verify/live.h"
 #include "sim/cmd/verify/part.h"
 #include "sim/study/campaign/parts.h"
 
@@ -413,22 +413,15 @@ static const char *check_arguments(const struct request *request)
 
 static int execute(const struct request *request)
 {
-    const struct scenario_over over = sim_over_of(&request->over, COMMAND);
     const char *problem = check_arguments(request);
     struct scenario *scenario = NULL;
-    char *why = NULL;
     if (problem != NULL) {
         cau_say(COMMAND, "%s", problem);
         return CAU_EXIT_USAGE;
     }
     int code = request->out != NULL ? verify_out_check(request->out) : 0;
     code = code == 0 ? sim_parts_check_scheduler(&request->parts) : code;
-    if (code == 0 && request->live) {
-        code = verify_capture(request->scenario, &request->over, &scenario);
-    } else if (code == 0) {
-        scenario = scenario_read_file(request->scenario, &over, &why);
-        code = scenario != NULL ? 0 : cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
-    }
+    code = code == 0 ? subject_load(COMMAND, request->scenario, &request->over, &scenario) : code;
     code = scenario != NULL ? verify(request, scenario) : code;
     scenario_free(scenario);
     return code;
@@ -451,7 +444,7 @@ int sim_cmd_verify(int argc, char **argv)
         help();
         code = 0;
     } else if (code == 0) {
-        request.live = request.scenario != NULL && verify_is_cluster(request.scenario);
+        request.live = request.scenario != NULL && subject_is_cluster(request.scenario);
         code = execute(&request);
     }
     sim_over_done(&request.over);

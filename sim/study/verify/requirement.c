@@ -6,12 +6,11 @@
 #include "core/shell/owned.h"
 #include "core/shell/text.h"
 #include "sim/engine/memory.h"
+#include "sim/study/requirement.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-
-#define NAMES_SHOWN 8u
 
 /* Moves *text past `prefix` and the blanks behind it, if it begins so. */
 static bool skip(char **text, const char *prefix)
@@ -31,36 +30,6 @@ static char *trim(char *text)
         text[--size] = '\0';
     }
     return text + strspn(text, " ");
-}
-
-/* A service of that name, or else the only one that has it as a member or as its parent. */
-static char *find_service(const struct scenario *scenario, char *name, uint32_t *ret)
-{
-    struct cau_text why;
-    uint32_t shown = 0, matches = 0;
-    for (uint32_t i = 0; i < scenario->service_count; i++) {
-        if (scenario->services[i].guarded && scenario_service_is_named(scenario, i, &name, 1)) {
-            *ret = i;
-            matches++;
-            if (strcmp(scenario->services[i].name, name) == 0) {
-                return NULL;
-            }
-        }
-    }
-    if (matches == 1) {
-        return NULL;
-    }
-    cau_text_init(&why);
-    cau_text_printf(&why, "%s \"%s\"", matches == 0 ? "there is no service" : "name one service of",
-                    name);
-    for (uint32_t i = 0; i < scenario->service_count && shown <= NAMES_SHOWN; i++) {
-        if (scenario->services[i].guarded) {
-            cau_text_printf(&why, "%s%s", shown == 0 ? "; the cluster has " : ", ",
-                            shown == NAMES_SHOWN ? "..." : scenario->services[i].name);
-            shown++;
-        }
-    }
-    return cau_text_take(&why);
 }
 
 static char *parse_duration(char *text, int64_t *ret)
@@ -99,7 +68,7 @@ static char *parse_sentence(char *text, const struct scenario *scenario,
     }
     *limit = '\0';
     if (strcasecmp(text, "a service") != 0 && strcasecmp(text, "any service") != 0) {
-        why = find_service(scenario, text, &ret->service);
+        why = sim_find_service(scenario, text, &ret->service);
     }
     return why != NULL ? why : parse_duration(limit + sizeof middle - 1, &ret->most);
 }
@@ -118,7 +87,7 @@ static char *parse_comparison(char *text, const struct scenario *scenario,
         ret->quantity = VERIFY_NODES_OUT;
         why = parse_count(limit, &ret->most);
     } else if (skip(&text, "down:")) {
-        why = find_service(scenario, text, &ret->service);
+        why = sim_find_service(scenario, text, &ret->service);
         why = why != NULL ? why : parse_duration(limit, &ret->most);
     } else {
         why = strcasecmp(text, "down") == 0 ? parse_duration(limit, &ret->most) : unknown_form();

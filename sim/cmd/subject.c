@@ -1,5 +1,5 @@
-/* See live.h. The simulator cannot reach a cluster, so `caucus capture` does. */
-#include "sim/cmd/verify/live.h"
+/* See subject.h. The simulator cannot reach a cluster, so `caucus capture` does. */
+#include "sim/cmd/subject.h"
 
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
@@ -10,9 +10,7 @@
 #include <errno.h>
 #include <sys/stat.h>
 
-#define COMMAND "verify"
-
-bool verify_is_cluster(const char *subject)
+bool subject_is_cluster(const char *subject)
 {
     const char *extension = strrchr(subject, '.');
     struct stat status;
@@ -21,7 +19,8 @@ bool verify_is_cluster(const char *subject)
            (lstat(subject, &status) != 0 || S_ISDIR(status.st_mode));
 }
 
-int verify_capture(const char *cluster, const struct sim_over *over, struct scenario **ret)
+static int capture(const char *command, const char *cluster, const struct sim_over *over,
+                   struct scenario **ret)
 {
     CAU_OWNED char *program = cau_beside("caucus");
     const char *argv[2 * SIM_OVER_MAX + 7] = {program, "capture", "--for-run", cluster};
@@ -42,7 +41,7 @@ int verify_capture(const char *cluster, const struct sim_over *over, struct scen
     CAU_OWNED char *text = NULL;
     int code = program != NULL ? sim_child_run(argv, false, &text) : -errno;
     if (code < 0 || code > 128) {
-        cau_say(COMMAND, "%s: cannot be captured: `caucus capture`: %s", cluster,
+        cau_say(command, "%s: cannot be captured: `caucus capture`: %s", cluster,
                 code < 0 ? strerror(-code) : strsignal(code - 128));
         return CAU_EXIT_INTERNAL;
     }
@@ -52,5 +51,17 @@ int verify_capture(const char *cluster, const struct sim_over *over, struct scen
     const struct scenario_over last = {.settings = &start, .setting_count = start != NULL};
     char *why = NULL;
     *ret = scenario_read(text, strlen(text), &last, &why);
-    return *ret != NULL ? 0 : cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
+    return *ret != NULL ? 0 : cau_say_why(command, why, CAU_EXIT_INPUT);
+}
+
+int subject_load(const char *command, const char *subject, const struct sim_over *over,
+                 struct scenario **ret)
+{
+    if (subject_is_cluster(subject)) {
+        return capture(command, subject, over, ret);
+    }
+    const struct scenario_over settings = sim_over_of(over, command);
+    char *why = NULL;
+    *ret = scenario_read_file(subject, &settings, &why);
+    return *ret != NULL ? 0 : cau_say_why(command, why, CAU_EXIT_INPUT);
 }

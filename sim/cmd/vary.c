@@ -1,0 +1,255 @@
+/* See vary.h. */
+#include "sim/cmd/vary.h"
+
+#include "core/cli/talk.h"
+#include "core/shell/exit.h"
+#include "core/shell/owned.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define PERMUTED_SITES_MAX 4u /* of more, each site is tried as the first */
+
+static bool is_named(const struct cau_option *option, const char *name)
+{
+    return strcmp(option->name, name) == 0;
+}
+
+static bool varies(const struct vary *vary, const char *name)
+{
+    for (uint32_t i = 0; i < vary->axis_count; i++) {
+        if (is_named(vary->axes[i].option, name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+int vary_add(void *into, const struct cau_flag *flag, const char *text)
+{
+    struct vary *vary = (struct vary *)(void *)((char *)into + flag->offset);
+    size_t size = strcspn(text, "= ");
+    const char *values = text + size + strspn(text + size, " ");
+    CAU_OWNED char *name = cau_sentence("%.*s", (int)size, text);
+    const struct cau_option *option = cau_option_find_any(name + strspn(name, "-"));
+    CAU_OWNED char *why = NULL;
+    if (*values != '=' || values[1] == '\0') {
+        why = cau_sentence("must be OPTION=VALUES, like max_failed_nodes=0..3, is %s", text);
+    } else if (option == NULL) {
+        CAU_OWNED char *unknown = cau_option_unknown("unknown option", name);
+        why = cau_sentence("%s: %s", name, unknown);
+    } else if (varies(vary, option->name)) {
+        why = cau_sentence("%s is given twice; list its values with commas", option->name);
+    } else if (vary->axis_count == VARY_OPTIONS_MAX) {
+        why = cau_sentence("at most two options; `caucus campaign` compares more");
+    } else {
+        vary->axes[vary->axis_count++] = (struct vary_axis){.option = option, .text = values + 1};
+        return 0;
+    }
+    cau_say(vary->command, "--vary: %s", why);
+    return CAU_EXIT_USAGE;
+}
+
+/* Counts a value that does not fit, so that the limit is reported. */
+static void add_value(struct vary_axis *axis, char *value)
+{
+    for (uint32_t i = 0; i < axis->count && i < VARY_ROWS_MAX; i++) {
+        if (strcmp(axis->values[i], value) == 0) {
+            free(value);
+            return;
+        }
+    }
+    if (axis->count < VARY_ROWS_MAX) {
+        axis->values[axis->count] = value;
+    } else {
+        free(value);
+    }
+    axis->count += axis->count <= VARY_ROWS_MAX;
+}
+
+static void add_site_orders(struct vary_axis *axis, const struct scenario *scenario)
+{
+    uint32_t sites = scenario->site_count, length = sites <= PERMUTED_SITES_MAX ? sites : 1;
+    uint32_t sequences = 1;
+    for (uint32_t i = 0; i < length; i++) {
+        sequences *= sites;
+    }
+    for (uint32_t number = 0; number < sequences; number++) {
+        CAU_TEXT(order);
+        uint32_t used = 0, placed = 0;
+        for (uint32_t weight = sequences / sites; placed < length; weight /= sites, placed++) {
+            uint32_t site = number / weight % sites;
+            if (length > 1 && (used >> site & 1) != 0) {
+                break;
+            }
+            used |= length > 1 ? 1u << site : 0;
+            cau_text_printf(&order, "%s%s", placed > 0 ? "," : "", scenario->sites[site].name);
+        }
+        if (placed == length) {
+            add_value(axis, cau_sentence("%s", order.data));
+        }
+    }
+}
+
+/* False: the option has too many values for "all". */
+static bool add_all(struct vary_axis *axis, const struct scenario *scenario)
+{
+    const struct cau_option *option = axis->option;
+    if (option->type == CAU_OPTION_SWITCH || option->type == CAU_OPTION_PAUSE) {
+        add_value(axis, cau_sentence("false"));
+        add_value(axis, cau_sentence("true"));
+    }
+    for (size_t i = 0; option->type == CAU_OPTION_CHOICE && option->choices[i] != NULL; i++) {
+        add_value(axis, cau_sentence("%s", option->choices[i]));
+    }
+    if (is_named(option, "site_aware_updating_order")) {
+        add_site_orders(axis, scenario);
+    }
+    return axis->count > 0;
+}
+
+/* One value, or a range of whole numbers. The option's own parser judges the former. */
+static void add_item(struct vary_axis *axis, const char *item, size_t size)
+{
+    static const char digits[] = "0123456789";
+    size_t first = strspn(item, digits);
+    bool is_range = first > 0 && first + 2 < size && strncmp(item + first, "..", 2) == 0 &&
+                    first + 2 + strspn(item + first + 2, digits) == size;
+    if (!is_range) {
+        add_value(axis, cau_sentence("%.*s", (int)size, item));
+        return;
+    }
+    uint64_t value = strtoull(item, NULL, 10), last = strtoull(item + first + 2, NULL, 10);
+    while (value != last && axis->count <= VARY_ROWS_MAX) {
+        add_value(axis, cau_sentence("%" PRIu64, value));
+        value = value < last ? value + 1 : value - 1;
+    }
+    add_value(axis, cau_sentence("%" PRIu64, last));
+}
+
+static void add_list(struct vary_axis *axis)
+{
+    for (const char *at = axis->text; *(at += strspn(at, ", ")) != '\0'; at += strcspn(at, ",")) {
+        size_t size = strcspn(at, ",");
+        while (at[size - 1] == ' ') {
+            size--;
+        }
+        add_item(axis, at, size);
+    }
+}
+
+int vary_expand(struct vary *vary, const struct scenario *scenario)
+{
+    vary->row_count = 1;
+    for (uint32_t i = 0; i < vary->axis_count; i++) {
+        struct vary_axis *axis = &vary->axes[i];
+        if (strcmp(axis->text, "all") != 0) {
+            add_list(axis);
+        } else if (!add_all(axis, scenario)) {
+            cau_say(vary->command,
+                    "--vary: %s: \"all\" is too many; list the values, like 1..3 or 5m,15m",
+                    axis->option->name);
+            return CAU_EXIT_USAGE;
+        }
+        if (axis->count < 2) {
+            cau_say(vary->command, "--vary: %s=%s: at least two values are needed for a comparison",
+                    axis->option->name, axis->text);
+            return CAU_EXIT_USAGE;
+        }
+        vary->row_count *= axis->count;
+    }
+    if (vary->row_count > VARY_ROWS_MAX) {
+        cau_say(vary->command, "--vary: more than the limit of %u rows", VARY_ROWS_MAX);
+        return CAU_EXIT_USAGE;
+    }
+    return 0;
+}
+
+const char *vary_value(const struct vary *vary, uint32_t row, uint32_t axis)
+{
+    uint32_t inner = vary->axis_count > 1 ? vary->axes[1].count : 1;
+    return vary->axes[axis].values[axis == 0 ? row / inner : row % inner];
+}
+
+int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *base,
+                  struct scenario **ret)
+{
+    CAU_OWNED char *text = scenario_write(base); /* with every default filled in */
+    char *settings[VARY_OPTIONS_MAX];
+    CAU_OWNED char *why = NULL;
+    if (text == NULL) {
+        return cau_say_why(vary->command, NULL, CAU_EXIT_INTERNAL);
+    }
+    for (uint32_t i = 0; i < vary->axis_count; i++) {
+        settings[i] =
+            cau_sentence("policy.%s=%s", vary->axes[i].option->name, vary_value(vary, row, i));
+    }
+    const struct scenario_over over = {.settings = (const char *const *)settings,
+                                       .setting_count = vary->axis_count};
+    *ret = scenario_read(text, strlen(text), &over, &why);
+    for (uint32_t i = 0; i < vary->axis_count; i++) {
+        free(settings[i]);
+    }
+    if (*ret == NULL) {
+        cau_say(vary->command, "--vary: %s", why != NULL ? why : "out of memory");
+        return CAU_EXIT_USAGE;
+    }
+    return 0;
+}
+
+bool vary_pins_max_lost(const struct vary *vary, const struct scenario *base)
+{
+    return varies(vary, "max_failed_nodes") && !varies(vary, "max_lost_nodes") &&
+           !base->options.max_lost_nodes_given;
+}
+
+static void append_flag(struct cau_text *text, const struct cau_option *option, const char *value)
+{
+    bool is_switch = option->type == CAU_OPTION_SWITCH || option->type == CAU_OPTION_PAUSE;
+    cau_text_say(text, text->size > 0 ? " --" : "--");
+    for (const char *at = option->name; *at != '\0'; at++) {
+        cau_text_printf(text, "%c", *at == '_' ? '-' : *at);
+    }
+    cau_text_say(text, is_switch ? "=" : " ");
+    cau_text_word(text, value);
+}
+
+/* A setting of the command line, unless the row replaces it. */
+static void append_setting(struct cau_text *text, const struct vary *vary, const char *setting)
+{
+    const char *key = setting + (strncmp(setting, "policy.", 7) == 0 ? 7 : 0);
+    size_t size = strcspn(key, "=");
+    CAU_OWNED char *name = cau_sentence("%.*s", (int)size, key);
+    const struct cau_option *option = cau_option_find_any(name);
+    if (option != NULL && key[size] == '=' && !varies(vary, option->name)) {
+        append_flag(text, option, key + size + 1);
+    }
+}
+
+void vary_append_flags(struct cau_text *text, const struct vary *vary, uint32_t row,
+                       const struct scenario *base, const struct sim_over *over)
+{
+    if (over->profile != NULL) {
+        cau_text_say(text, "--profile ");
+        cau_text_word(text, over->profile);
+    }
+    for (size_t i = 0; i < over->count; i++) {
+        append_setting(text, vary, over->settings[i]);
+    }
+    for (uint32_t i = 0; i < vary->axis_count; i++) {
+        append_flag(text, vary->axes[i].option, vary_value(vary, row, i));
+    }
+    if (vary_pins_max_lost(vary, base)) {
+        cau_text_printf(text, " --max-lost-nodes %" PRIu32, base->options.policy.max_lost_nodes);
+    }
+}
+
+void vary_done(struct vary *vary)
+{
+    for (uint32_t i = 0; i < vary->axis_count; i++) {
+        for (uint32_t k = 0; k < vary->axes[i].count && k < VARY_ROWS_MAX; k++) {
+            free(vary->axes[i].values[k]);
+        }
+    }
+}

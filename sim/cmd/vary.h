@@ -1,0 +1,49 @@
+/* The flag --vary OPTION=VALUES: one or two options, and a row for each combination of values. */
+#ifndef SIM_CMD_VARY_H
+#define SIM_CMD_VARY_H
+
+#include "core/shell/text.h"
+#include "sim/study/over.h"
+
+#define VARY_OPTIONS_MAX 2u
+#define VARY_ROWS_MAX    64u
+
+struct vary {
+    const char *command; /* for messages */
+    struct vary_axis {
+        const struct cau_option *option;
+        const char *text;            /* VALUES; lent */
+        char *values[VARY_ROWS_MAX]; /* malloc'd */
+        uint32_t count;
+    } axes[VARY_OPTIONS_MAX];
+    uint32_t axis_count, row_count;
+};
+
+/* `at` is the offset of the struct vary in what the flags are read into. */
+#define VARY_FLAG(at)                                                                              \
+    {                                                                                              \
+        "--vary", "OPTION=VALUES...",                                                              \
+            "compare values of an option: 0..3, 1,2,4 or all (of a choice, a switch or the order " \
+            "of sites). Given twice, it compares every combination",                               \
+            CAU_FLAG_CALL, .take = vary_add, .offset = (at)                                        \
+    }
+int vary_add(void *into, const struct cau_flag *flag, const char *text);
+
+/* The following two return 0, or an exit code after a message. */
+int vary_expand(struct vary *vary, const struct scenario *scenario);
+/* The scenario of a row. Options that are not varied keep the values that they have in `base`. */
+int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *base,
+                  struct scenario **ret);
+
+const char *vary_value(const struct vary *vary, uint32_t row, uint32_t axis);
+
+/* As a flag, max_failed_nodes also sets max_lost_nodes unless that is given. Would it here? */
+bool vary_pins_max_lost(const struct vary *vary, const struct scenario *base);
+
+/* The flags that give a command the policy of a row, those in `over` included. */
+void vary_append_flags(struct cau_text *text, const struct vary *vary, uint32_t row,
+                       const struct scenario *base, const struct sim_over *over);
+
+void vary_done(struct vary *vary);
+
+#endif

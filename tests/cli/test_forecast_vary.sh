@@ -1,0 +1,129 @@
+#!/bin/sh
+# `caucus forecast --vary` and `--require`: tables that can be worked out by hand, and figures that agree with those of
+# other commands.
+. tests/golden/rig.sh
+scenarios=$PWD/scenarios
+manual=$PWD/sim/study/POLICIES.md
+cd "$tmp" || exit 1
+
+is() { want "$1 must be $2, is $(jq -c "$1" out)" [ "$(jq -c "$1" out)" = "$2" ]; }
+first() { want "the first line must match '$1', is: $(head -n 1 out)" [ "$(head -n 1 out | grep -c -e "$1")" = 1 ]; }
+refused() { # MESSAGE ARGUMENT...
+    message=$1
+    shift
+    ends 64 forecast "$scenarios/which-site-first.json" "$@"
+    want "$*: must print '$message': $(cat err)" grep -qF -e "$message" err
+}
+
+echo "the order of sites: db moves twice or once, in 10 + 20 s each"
+ends 0 forecast "$scenarios/which-site-first.json" --vary site_aware_updating_order=all --runs 20 --format json
+is '[.Rows[] | [.Options[], .DowntimeSeconds, .Finishes, .NodesUnpatched, .QuorumLost]]' \
+    '[["london,leeds",60,1,0,0],["leeds,london",30,1,0,0]]'
+is '.Rows[.Choice].Flags' '"--site-aware-updating-order leeds,london"'
+
+echo "max_failed_nodes: two nodes fail, and the other two take 10 minutes each"
+ends 0 forecast "$scenarios/which-max-failed-nodes.json" --vary max_failed_nodes=0..3 --runs 20 --format json
+is '[.Rows[] | [.Finishes, .NodesUnpatched, .NodesLost, (.DurationSeconds // 0) / 60 | floor]]' \
+    '[[0,4,0,0],[0,4,0,0],[1,2,0,20],[1,2,0,20]]'
+is .Choice 2
+ends 0 forecast "$scenarios/which-max-failed-nodes.json" --vary max_failed_nodes=0..3 --max-failed-nodes 3 --runs 20
+first '^Choose max_failed_nodes=3: .*; 1 other row is as good[.]$'
+ends 0 forecast "$scenarios/shop.json" --vary max_failed_nodes=0,1 --runs 10
+first '^Choose max_failed_nodes=1: more runs finish than with 0 (100 % against 0 %)[.]$'
+
+echo "the manual shows true output"
+for arguments in 'which-max-failed-nodes.json --vary max_failed_nodes=0..3' \
+    'which-site-first.json --vary site_aware_updating_order=all'; do
+    want "the manual must have $arguments" grep -qxF "    caucus forecast scenarios/$arguments" "$manual"
+    # shellcheck disable=SC2086 # several words
+    ends 0 forecast "$scenarios/"$arguments
+    want "the manual lacks lines of: $(cat out)" \
+        [ "$(sed -n '/^Based on/q; /./s/^/    /p' out | grep -cvxFf "$manual")" = 0 ]
+done
+
+echo "only the named option varies, and the flags reproduce the row"
+jq '.nodes = 9 | .updates[0].restart = true | del(.scripts, .policy, .expect) |
+    .faults = [{kind: "no_return", at: "0s", nodes: ["node1", "node2", "node3", "node4"]}]' \
+    "$scenarios/which-max-failed-nodes.json" >lost.json
+ends 0 forecast lost.json --vary max_failed_nodes=2,3 --runs 10 --format json
+is '[.Rows[].NodesLost]' '[2,2]'
+is '.Text | test("max_lost_nodes stays 1")' true
+# shellcheck disable=SC2046 # several words
+ends 1 simulate lost.json $(jq -r '.Rows[1].Flags' out)
+want "two nodes must be lost: $(cat out)" [ "$(grep -c '^node. .* RebootTimeout' out)" = 2 ]
+ends 0 forecast lost.json --vary MaxFailedNodes=3,2 --vary max-lost-nodes=0..2 --soak 1m --runs 10 --format json
+is '[.Rows[] | [.Options[], .NodesLost] | join(" ")]' '["3 0 1","3 1 2","3 2 3","2 0 1","2 1 2","2 2 3"]'
+is '.Rows[.Choice].Flags' '"--soak 1m --max-failed-nodes 3 --max-lost-nodes 0"'
+
+echo "speed is not bought with the last spare vote; a requirement comes first"
+jq 'del(.faults) | .nodes = 5' lost.json >five.json
+ends 0 forecast five.json --vary max_parallel_nodes=1,2 --runs 30
+first '^Choose max_parallel_nodes=1: there is less time without a spare vote than with 2 '
+ends 0 forecast five.json --vary max_parallel_nodes=1,2 --runs 30 --require 'P(longer:45 min) <= 20 %'
+first '^Choose max_parallel_nodes=2: only this meets the requirements[.]$'
+ends 1 forecast five.json --vary max_parallel_nodes=1,2 --runs 30 --require 'P(longer:1m)<20%'
+first '^No row meets the requirements[.] '
+ends 0 forecast five.json --vary max_retries_per_node=1,2 --runs 10
+first '^max_retries_per_node makes no difference here: no node fails in any run'
+ends 0 forecast five.json --vary max_parallel_nodes=1,2 --window '00:00-00:50 UTC' --runs 10 --format json
+is '[.Rows[].FitsWindow]' '[0,1]'
+
+echo "a difference that chance explains decides nothing"
+jq '.updates[0].failure = 0.1' five.json >flaky.json
+ends 0 forecast flaky.json --vary max_retries_per_node=1,2 --runs 10 --seed 5 --format json
+is '[.Rows[0].NodesUnpatched > .Rows[1].NodesUnpatched, (.Text | test("makes no difference"))]' '[true,true]'
+ends 0 forecast flaky.json --vary max_retries_per_node=1,2 --runs 1000 --seed 5
+first '^Choose max_retries_per_node=2: fewer nodes stay unpatched'
+
+echo "an aborted run never fits; downtime can be required"
+ends 1 forecast lost.json --require 'P(longer:4h)<10%' --runs 20
+first '^P(longer:4h)<10%: FAIL: 20 of 20 runs'
+ends 1 forecast "$scenarios/which-site-first.json" --runs 50 --format json --require 'P(down:db>29s)<10%' \
+    --require 'P(down:db > 31s)<10%' --require 'P(down>29s)<10%' --require 'P(down>1m)<1%'
+is '[.Requirements[].Verdict]' '["FAIL","PASS","FAIL","INCONCLUSIVE"]'
+jq '.roles[0].nodes = ["lon1"] | .faults = [{kind: "crash", at: "1m", nodes: ["lon1"]}]' \
+    "$scenarios/which-site-first.json" >stays-down.json
+ends 1 policy validate --on stays-down.json --runs 20 --require 'P(down>9h)<10%'
+want "a service that stays down counts" grep -q '^P(down>9h)<10%: FAIL' out
+
+echo "forecast and policy validate agree"
+set -- --runs 300 --seed 7 --require 'P(longer:40m)<50%' --require 'P(down>1m)<50%' --engine heap --format json
+figures='[(.Events | map_values(.Runs)), .Requirements, ((.DurationSeconds // .LengthSeconds) | .["0.5"], .["0.9"] | floor)]'
+"$CAUCUS" policy validate --on "$scenarios/a-bad-night.json" "$@" | jq -c "$figures" >validated
+"$CAUCUS" forecast "$scenarios/a-bad-night.json" "$@" --jobs 3 >out || :
+is "$figures" "$(cat validated)"
+is '.Events.node_failed.Runs > 0' true
+
+echo "failures are shown although the scenario has no failure rates"
+jq '.node_defaults.boot = {lognormal: {median: "8m", sigma: 0.5}}' five.json >slow.json
+ends 0 forecast slow.json
+want "the risk must be named: $(cat out)" grep -q '^Risk  .*some nodes fail in' out
+
+echo "eight downloads of 900 MB share 20 Mbit/s: 48 minutes, not 6"
+cat >thin.json <<'END'
+{"caucus": 1, "cluster": {"name": "branch"}, "sites": [{"name": "head"}, {"name": "branch", "uplink": "20Mbps"}],
+ "network": {"repository": {"site": "head"}}, "nodes": [{"count": 8, "name": "n%", "site": "branch"}],
+ "updates": [{"id": "kernel", "size": "900MB", "install": "1s"}]}
+END
+ends 0 forecast thin.json --runs 10 --format json
+if [ "$CAUCUS_WITH_SIMGRID" = 1 ]; then
+    is '[.Engine, (.DurationSeconds["0.5"] / 60 | floor)]' '["simgrid",48]'
+else
+    is '[.Engine, (.Text | test("SimGrid is not installed"))]' '["heap",true]'
+fi
+
+echo "wrong input"
+refused 'must be OPTION=VALUES' --vary max_failed_nodes
+refused 'max_failed_nodes' --vary max_faild_nodes=0,1
+refused 'at least two values' --vary soak=1m,1m
+refused '"all" is too many' --vary soak=all
+refused 'is given twice' --vary soak=1m,2m --vary soak=3m,4m
+refused 'at most two options' --vary soak=1m,2m --vary canary=0,1 --vary step=all
+refused 'limit of 64 rows' --vary max_retries_per_node=0..99999999999
+refused 'max_failed_nodes: must be 0..1' --vary max_failed_nodes=0..3
+refused 'the limit is 100000' --vary canary=0,1 --require 'P(failed)<1e-6'
+refused 'there is no service "web"; the cluster has db' --require 'P(down:web>1m)<1%'
+refused 'needs a limit' --require 'P(down:db)<1%'
+ends 64 tune five.json --subject-to 'P(down>1m)<1%'
+
+finish "forecast compares policies and checks requirements"
