@@ -79,6 +79,14 @@ static bool is_dead(const struct sim_checker *c, const struct sim_world *world, 
            at < back_at + c->scenario->join + checker_slack(c);
 }
 
+/* With these options both sides of a partition can have quorum; the other side counts as dead. */
+static bool is_apart(const struct sim_checker *c, uint32_t node, uint32_t other)
+{
+    const struct scenario *s = c->scenario;
+    return c->partitions > 0 && s->nodes[node].site != s->nodes[other].site &&
+           (s->quorum.last_man_standing || s->quorum.allow_downscale || s->quorum.two_node);
+}
+
 static void check_lost(struct sim_checker *c, const struct sim_world *world,
                        const struct sim_event *what)
 {
@@ -103,8 +111,7 @@ static void check_suspend(struct sim_checker *c, const struct sim_world *world,
         if (n == what->node || !is_out(c, n, what->owner)) {
             continue;
         }
-        bool apart = c->partitions > 0 && s->nodes[n].site != s->nodes[what->node].site;
-        count += !apart && !is_dead(c, world, n, what->at); /* both sides may have quorum */
+        count += !is_apart(c, n, what->node) && !is_dead(c, world, n, what->at);
         if ((s->nodes[n].conflict_groups & s->nodes[what->node].conflict_groups) != 0) {
             checker_violation(c, what->at, "S3: %s and %s are out of service at the same time",
                               node_name(c, n), node_name(c, what->node));
@@ -288,6 +295,11 @@ static void on_lock_changed(struct sim_checker *c, const struct sim_world *world
             sim_world_lock(world, &lock)) {
             /* By its stamp: a write shows again when quorum returns, however old it is. */
             book->written_at = checker_time(c, i, lock.stamp);
+            if (c->held_at == SIM_NEVER && what->code == CAU_LOCK_HELD && book->works &&
+                i == c->run.holder && book->epoch == what->epoch &&
+                book->written_at > what->at - c->under_way) {
+                c->held_at = what->at; /* a rival's claim has come to nothing */
+            }
         }
     }
 }
