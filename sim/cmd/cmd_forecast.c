@@ -99,7 +99,7 @@ static void choose_engine(struct sim_estimate_options *options, const struct sce
         options->engine = sim_estimate_engine(scenario, options->seed, &left_out);
     }
     if (left_out != NULL) {
-        cau_text_printf(note, "Note       %s, which is left out: SimGrid is not installed\n",
+        cau_text_printf(note, "Note       %s, which is left out: SimGrid is not available\n",
                         left_out);
     }
 }
@@ -255,6 +255,10 @@ static int compare(struct request *request, struct sim_estimate_options *options
 static int execute(struct request *request)
 {
     struct scenario *scenario = NULL;
+    if (!CAUCUS_WITH_SIMGRID && request->engine != NULL && strcmp(request->engine, "heap") != 0) {
+        cau_say(COMMAND, "--engine simgrid: this build has only the heap engine");
+        return CAU_EXIT_INPUT;
+    }
     int code = subject_load(COMMAND, request->subject, &request->over, &scenario);
     code = code == 0 ? required_parse(&request->required, scenario) : code;
     if (code == 0) {

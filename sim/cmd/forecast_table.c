@@ -145,7 +145,9 @@ static void append_answer(struct cau_text *text, const struct forecast_table *ta
 {
     const struct vary *vary = table->vary;
     uint32_t eligible = 0, equal = 0;
+    bool any_finishes = false;
     for (uint32_t i = 0; i < vary->row_count; i++) {
+        any_finishes |= table->rows[i].duration != SIM_NEVER;
         eligible += table->rows[i].eligible;
         equal += table->rows[i].eligible && table->rows[i].beaten_in == SIM_CRITERIA;
     }
@@ -154,6 +156,9 @@ static void append_answer(struct cau_text *text, const struct forecast_table *ta
     if (verdict != REQUIRED_PASS) {
         cau_text_printf(text, "No row meets the requirements%s. ",
                         verdict == REQUIRED_FAIL ? "" : " for certain; more --runs may decide it");
+    }
+    if (!any_finishes) {
+        cau_text_say(text, "No run finishes in any row; `caucus simulate` shows why. ");
     }
     if (equal == vary->row_count) {
         append_indifference(text, table);

@@ -78,6 +78,13 @@ double required_round(double bound, double (*outwards)(double))
     return outwards(bound / unit) * unit;
 }
 
+static uint32_t count_aborted(const struct sim_estimate *estimate)
+{
+    const struct sim_count *events = estimate->events;
+    return events[CAMPAIGN_FAILED].hits + events[CAMPAIGN_CANCELED].hits +
+           events[CAMPAIGN_REFUSED].hits + events[CAMPAIGN_NOT_ENDED].hits;
+}
+
 void required_append(struct cau_text *text, const struct required *required,
                      const struct sim_estimate *estimate)
 {
@@ -85,9 +92,13 @@ void required_append(struct cau_text *text, const struct required *required,
         const struct sim_count *count = &estimate->required[i];
         enum required_verdict verdict = required_verdict(required, estimate, i);
         double low = required_round(count->low, floor), high = required_round(count->high, ceil);
-        cau_text_printf(text, "%s: %s: %" PRIu32 " of %" PRIu32 " runs, so ",
-                        required->list[i].text, required_words[verdict], count->hits,
-                        estimate->runs);
+        uint32_t aborted = required->list[i].event == CAMPAIGN_EVENTS ? count_aborted(estimate) : 0;
+        cau_text_printf(text, "%s: %s: %" PRIu32 " of %" PRIu32 " runs", required->list[i].text,
+                        required_words[verdict], count->hits, estimate->runs);
+        if (aborted > 0) {
+            cau_text_printf(text, " (%" PRIu32 " failed or were canceled)", aborted);
+        }
+        cau_text_say(text, ", so ");
         if (verdict == REQUIRED_INCONCLUSIVE) {
             cau_text_printf(text, "between %.2g and %.2g; more --runs may decide it\n", low, high);
         } else {

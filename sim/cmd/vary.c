@@ -128,10 +128,14 @@ static void add_item(struct vary_axis *axis, const char *item, size_t size)
     add_value(axis, cau_sentence("%" PRIu64, last));
 }
 
+/* Semicolons separate values that have commas in them, as windows and gates may. */
 static void add_list(struct vary_axis *axis)
 {
-    for (const char *at = axis->text; *(at += strspn(at, ", ")) != '\0'; at += strcspn(at, ",")) {
-        size_t size = strcspn(at, ",");
+    bool has_commas = axis->option->check != NULL || strchr(axis->text, ';') != NULL;
+    const char *separator = has_commas ? ";" : ",", *filler = has_commas ? "; " : ", ";
+    for (const char *at = axis->text; *(at += strspn(at, filler)) != '\0';
+         at += strcspn(at, separator)) {
+        size_t size = strcspn(at, separator);
         while (at[size - 1] == ' ') {
             size--;
         }
@@ -153,8 +157,9 @@ int vary_expand(struct vary *vary, const struct scenario *scenario)
             return CAU_EXIT_USAGE;
         }
         if (axis->count < 2) {
-            cau_say(vary->command, "--vary: %s=%s: at least two values are needed for a comparison",
-                    axis->option->name, axis->text);
+            cau_say(vary->command, "--vary: %s=%s: at least two values are needed, separated by %s",
+                    axis->option->name, axis->text,
+                    axis->option->check != NULL ? "\";\"" : "\",\"");
             return CAU_EXIT_USAGE;
         }
         vary->row_count *= axis->count;

@@ -8,7 +8,7 @@
 #include <math.h>
 #include <stdlib.h>
 
-#define ENDLESS_MS (30 * 24 * 60 * RESULT_MINUTE) /* stands for a run that does not end */
+#define CONFIDENCE 0.995 /* of one comparison: a table has dozens */
 
 /* A difference matters if it exceeds both: an amount, and a share of the better mean. */
 static const struct {
@@ -49,7 +49,7 @@ static void collect(void *ctx, uint32_t run, const struct sim_run_figures *figur
         [SIM_BY_EXPOSED] = (double)of[RESULT_EXPOSED],
         [SIM_BY_OVERRUN] =
             has_windows && (!finished || of[RESULT_WINDOWS] > 1 || of[RESULT_LATE] > 0),
-        [SIM_BY_DURATION] = fmin(result_length(result), ENDLESS_MS),
+        [SIM_BY_DURATION] = finished ? result_through(result) : NAN,
     };
     for (uint32_t i = 0; i < SIM_CRITERIA; i++) {
         collector->variant->values[i][run] = values[i];
@@ -66,10 +66,14 @@ static void summarize(struct sim_variant *variant, const struct collector *colle
 {
     uint32_t runs = variant->estimate.runs;
     int64_t most = 0;
-    for (uint32_t i = 0; i < SIM_CRITERIA; i++) {
+    for (uint32_t i = 0; i < SIM_BY_DURATION; i++) {
         variant->means[i] = stats_mean(variant->values[i], runs, SIM_CONFIDENCE).value;
     }
     variant->duration = SIM_NEVER;
+    variant->means[SIM_BY_DURATION] = 0;
+    for (uint32_t i = 0; i < collector->finished; i++) {
+        variant->means[SIM_BY_DURATION] += collector->lengths[i] / collector->finished;
+    }
     if (collector->finished > 0) {
         double ms =
             stats_quantile(collector->lengths, collector->finished, 0.9, SIM_CONFIDENCE).value;
@@ -119,9 +123,10 @@ bool sim_variant_is_worse(const struct sim_variant *a, const struct sim_variant 
     uint32_t runs = a->estimate.runs;
     CAU_OWNED double *differences = sim_zeroed(runs, sizeof *differences);
     for (uint32_t i = 0; i < runs; i++) {
-        differences[i] = a->values[criterion][i] - b->values[criterion][i];
+        double difference = a->values[criterion][i] - b->values[criterion][i];
+        differences[i] = isnan(difference) ? 0 : difference;
     }
-    struct stats_interval more = stats_mean(differences, runs, 2 * SIM_CONFIDENCE - 1);
+    struct stats_interval more = stats_mean(differences, runs, 2 * CONFIDENCE - 1);
     return more.low > 0 && more.value > matters[criterion].amount &&
            more.value > matters[criterion].share * b->means[criterion];
 }

@@ -11,11 +11,11 @@ enum sim_criterion {
     SIM_BY_SERVICE_LOST, /* 0 or 1: one is still down at the end */
     SIM_BY_NODES_LOST,
     SIM_BY_UNPATCHED,
-    SIM_BY_ABORTED,  /* 0 or 1: not every node had its turn */
+    SIM_BY_ABORTED,  /* 0 or 1: it ends as neither Succeeded nor PartiallyFailed */
     SIM_BY_DOWNTIME, /* of the service that is down longest, ms */
     SIM_BY_EXPOSED,  /* with no vote to spare, ms */
     SIM_BY_OVERRUN,  /* 0 or 1: it does not finish within its first window */
-    SIM_BY_DURATION, /* ms */
+    SIM_BY_DURATION, /* ms; NAN: it is aborted, which is no way of being fast */
     SIM_CRITERIA
 };
 
@@ -37,7 +37,7 @@ int sim_variant_run(struct sim_variant *variant, struct sim_estimate_options opt
                     char **reterr_why);
 void sim_variant_done(struct sim_variant *variant);
 
-/* Is `a` worse by enough to matter, and with 95 % confidence? */
+/* Is `a` worse by enough to matter, and with 99.5 % confidence? */
 bool sim_variant_is_worse(const struct sim_variant *a, const struct sim_variant *b,
                           enum sim_criterion criterion);
 

@@ -56,8 +56,7 @@ static void on_end(void *ctx, const struct sim_world *world, const struct servic
         struct sim_node_truth truth;
         sim_world_node(world, i, &truth);
         figures->unpatched += !watcher->patched[i];
-        figures->lost +=
-            scenario->nodes[i].online && (!truth.running || truth.standby == CAU_STANDBY_OURS);
+        figures->lost += truth.standby == CAU_STANDBY_OURS;
     }
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         const struct service_downtime *service = &meter->services[i];

@@ -16,7 +16,7 @@ struct sim_run_figures {
     int64_t worst_ms;       /* the downtime of the service that is down longest, */
     uint32_t worst;         /* and its index; CAU_NO_NODE: none is down */
     uint32_t unpatched;     /* nodes that are not excluded and have not succeeded */
-    uint32_t lost;          /* nodes that were online, and are down or suspended at the end */
+    uint32_t lost;          /* nodes that the run took out of service and has not brought back */
     uint32_t down_too_long; /* a bit for each requirement on downtime whose event happened */
     uint32_t done_count, done[SIM_COURSE_MAX]; /* with `courses`: when nodes got their result, ms */
 };

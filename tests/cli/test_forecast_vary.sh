@@ -68,6 +68,20 @@ first '^max_retries_per_node makes no difference here: no node fails in any run'
 ends 0 forecast five.json --vary max_parallel_nodes=1,2 --window '00:00-00:50 UTC' --runs 10 --format json
 is '[.Rows[].FitsWindow]' '[0,1]'
 
+echo "long runs differ too, and aborting sooner is not faster"
+ends 0 forecast five.json --vary 'window=Sat,Sun 00:00-00:20 UTC; Sun 00:00-00:20 UTC' --turn-time 15m --runs 10
+first '^Choose window=Sat,Sun 00:00-00:20 UTC: it is faster than with Sun '
+jq '.nodes = 12' five.json >twelve.json
+ends 0 forecast twelve.json --vary max_parallel_nodes=1,2 --window 'Sun 00:00-00:20 UTC' --turn-time 15m --runs 10
+first '^Choose max_parallel_nodes=2: it is faster'
+ends 0 forecast "$scenarios/which-max-failed-nodes.json" --vary max_retries_per_node=0,5 --runs 10
+first '^No run finishes in any row; .* makes no difference'
+
+echo "a crash that has nothing to do with the run loses no node"
+jq '.faults = [{kind: "crash", at: "20m", nodes: ["node1"]}]' five.json >crash.json
+ends 0 forecast crash.json --vary soak=0s,1m --runs 10 --format json
+is '[.Rows[].NodesLost]' '[0,0]'
+
 echo "a difference that chance explains decides nothing"
 jq '.updates[0].failure = 0.1' five.json >flaky.json
 ends 0 forecast flaky.json --vary max_retries_per_node=1,2 --runs 10 --seed 5 --format json
@@ -77,7 +91,7 @@ first '^Choose max_retries_per_node=2: fewer nodes stay unpatched'
 
 echo "an aborted run never fits; downtime can be required"
 ends 1 forecast lost.json --require 'P(longer:4h)<10%' --runs 20
-first '^P(longer:4h)<10%: FAIL: 20 of 20 runs'
+first '^P(longer:4h)<10%: FAIL: 20 of 20 runs (20 failed or were canceled)'
 ends 1 forecast "$scenarios/which-site-first.json" --runs 50 --format json --require 'P(down:db>29s)<10%' \
     --require 'P(down:db > 31s)<10%' --require 'P(down>29s)<10%' --require 'P(down>1m)<1%'
 is '[.Requirements[].Verdict]' '["FAIL","PASS","FAIL","INCONCLUSIVE"]'
@@ -109,7 +123,7 @@ ends 0 forecast thin.json --runs 10 --format json
 if [ "$CAUCUS_WITH_SIMGRID" = 1 ]; then
     is '[.Engine, (.DurationSeconds["0.5"] / 60 | floor)]' '["simgrid",48]'
 else
-    is '[.Engine, (.Text | test("SimGrid is not installed"))]' '["heap",true]'
+    is '[.Engine, (.Text | test("SimGrid is not available"))]' '["heap",true]'
 fi
 
 echo "wrong input"
