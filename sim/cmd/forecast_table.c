@@ -10,6 +10,8 @@
 
 #define CELL_MAX    CAU_UNIT_MAX
 #define REASONS_MAX 2u
+#define MOSTLY      0.5 /* of the runs */
+#define FEW_RUNS    1000u
 
 static const struct column {
     uint8_t criterion;
@@ -104,24 +106,54 @@ static uint32_t beaten_row(const struct forecast_table *table, uint8_t criterion
     return found;
 }
 
+static const struct column *column_of(uint8_t criterion)
+{
+    const struct column *column = columns;
+    while (column->criterion != criterion) {
+        column++;
+    }
+    return column;
+}
+
+static void append_figures(struct cau_text *text, const struct sim_variant *better,
+                           const struct sim_variant *worse, uint8_t criterion)
+{
+    char one[CELL_MAX], other[CELL_MAX];
+    cau_text_printf(text, " (%s against %s)", cell(better, criterion, one),
+                    cell(worse, criterion, other));
+}
+
 static void append_reasons(struct cau_text *text, const struct forecast_table *table,
                            uint32_t given)
 {
     for (uint8_t criterion = 0; criterion < SIM_CRITERIA && given < REASONS_MAX; criterion++) {
         uint32_t other = beaten_row(table, criterion);
-        const struct column *column = columns;
-        char ours[CELL_MAX], theirs[CELL_MAX];
-        if (other == table->vary->row_count) {
-            continue;
+        if (other < table->vary->row_count) {
+            cau_text_printf(text, "%s%s than with ", given++ > 0 ? ", and " : ": ",
+                            column_of(criterion)->better);
+            append_label(text, table->vary, other, false);
+            append_figures(text, &table->rows[table->choice], &table->rows[other], criterion);
         }
-        while (column->criterion != criterion) {
-            column++;
+    }
+}
+
+/* What the choice costs: the first criterion in which another row is better. A row that
+ * mostly aborts is better in many, and does not count. */
+static void append_price(struct cau_text *text, const struct forecast_table *table)
+{
+    const struct sim_variant *rows = table->rows, *chosen = &rows[table->choice];
+    for (uint8_t criterion = 0; criterion < SIM_CRITERIA; criterion++) {
+        for (uint32_t i = 0; i < table->vary->row_count; i++) {
+            if (rows[i].means[SIM_BY_ABORTED] < chosen->means[SIM_BY_ABORTED] + MOSTLY &&
+                sim_variant_is_worse(chosen, &rows[i], (enum sim_criterion)criterion)) {
+                cau_text_say(text, " But with ");
+                append_label(text, table->vary, i, false);
+                cau_text_printf(text, " %s", column_of(criterion)->better);
+                append_figures(text, &rows[i], chosen, criterion);
+                cau_text_say(text, ".");
+                return;
+            }
         }
-        cau_text_printf(text, "%s%s than with ", given++ > 0 ? ", and " : ": ", column->better);
-        append_label(text, table->vary, other, false);
-        cau_text_printf(text, " (%s against %s)",
-                        cell(&table->rows[table->choice], criterion, ours),
-                        cell(&table->rows[other], criterion, theirs));
     }
 }
 
@@ -134,11 +166,12 @@ static void append_indifference(struct cau_text *text, const struct forecast_tab
     }
     cau_text_printf(
         text,
-        "%s%s%s%s no difference here: %sthe rows differ by too little to matter, or by chance.\n",
+        "%s%s%s%s no difference here: %sthe rows differ by too little to matter, or by chance.%s\n",
         vary->axes[0].option->name, vary->axis_count > 1 ? " and " : "",
         vary->axis_count > 1 ? vary->axes[1].option->name : "",
         vary->axis_count > 1 ? " make" : " makes",
-        any_failure ? "" : "no node fails in any run, and ");
+        any_failure ? "" : "no node fails in any run, and ",
+        any_failure && table->options->runs < FEW_RUNS ? " More --runs may show one." : "");
 }
 
 static void append_answer(struct cau_text *text, const struct forecast_table *table)
@@ -147,7 +180,7 @@ static void append_answer(struct cau_text *text, const struct forecast_table *ta
     uint32_t eligible = 0, equal = 0;
     bool any_finishes = false;
     for (uint32_t i = 0; i < vary->row_count; i++) {
-        any_finishes |= table->rows[i].duration != SIM_NEVER;
+        any_finishes |= table->rows[i].means[SIM_BY_ABORTED] < MOSTLY;
         eligible += table->rows[i].eligible;
         equal += table->rows[i].eligible && table->rows[i].beaten_in == SIM_CRITERIA;
     }
@@ -158,7 +191,7 @@ static void append_answer(struct cau_text *text, const struct forecast_table *ta
                         verdict == REQUIRED_FAIL ? "" : " for certain; more --runs may decide it");
     }
     if (!any_finishes) {
-        cau_text_say(text, "No run finishes in any row; `caucus simulate` shows why. ");
+        cau_text_say(text, "Most runs are aborted in every row; `caucus simulate` shows why. ");
     }
     if (equal == vary->row_count) {
         append_indifference(text, table);
@@ -175,7 +208,9 @@ static void append_answer(struct cau_text *text, const struct forecast_table *ta
         cau_text_printf(text, "; %" PRIu32 " other row%s as good", equal - 1,
                         equal == 2 ? " is" : "s are");
     }
-    cau_text_say(text, ".\n");
+    cau_text_say(text, ".");
+    append_price(text, table);
+    cau_text_say(text, "\n");
 }
 
 /* ---- the table ---- */

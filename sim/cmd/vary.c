@@ -114,13 +114,14 @@ static void add_item(struct vary_axis *axis, const char *item, size_t size)
 {
     static const char digits[] = "0123456789";
     size_t first = strspn(item, digits);
-    bool is_range = first > 0 && first + 2 < size && strncmp(item + first, "..", 2) == 0 &&
-                    first + 2 + strspn(item + first + 2, digits) == size;
+    size_t second = first + (strncmp(item + first, "..", 2) == 0 ? 2 : item[first] == '-');
+    bool is_range = first > 0 && second > first && second < size &&
+                    second + strspn(item + second, digits) == size;
     if (!is_range) {
         add_value(axis, cau_sentence("%.*s", (int)size, item));
         return;
     }
-    uint64_t value = strtoull(item, NULL, 10), last = strtoull(item + first + 2, NULL, 10);
+    uint64_t value = strtoull(item, NULL, 10), last = strtoull(item + second, NULL, 10);
     while (value != last && axis->count <= VARY_ROWS_MAX) {
         add_value(axis, cau_sentence("%" PRIu64, value));
         value = value < last ? value + 1 : value - 1;

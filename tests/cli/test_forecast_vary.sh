@@ -60,10 +60,10 @@ jq 'del(.faults) | .nodes = 5' lost.json >five.json
 ends 0 forecast five.json --vary max_parallel_nodes=1,2 --runs 30
 first '^Choose max_parallel_nodes=1: there is less time without a spare vote than with 2 '
 ends 0 forecast five.json --vary max_parallel_nodes=1,2 --runs 30 --require 'P(longer:45 min) <= 20 %'
-first '^Choose max_parallel_nodes=2: only this meets the requirements[.]$'
+first '^Choose max_parallel_nodes=2: only this meets the requirements[.] But with 1 there is less time without a spare '
 ends 1 forecast five.json --vary max_parallel_nodes=1,2 --runs 30 --require 'P(longer:1m)<20%'
 first '^No row meets the requirements[.] '
-ends 0 forecast five.json --vary max_retries_per_node=1,2 --runs 10
+ends 0 forecast five.json --vary max_retries_per_node=1-2 --runs 10
 first '^max_retries_per_node makes no difference here: no node fails in any run'
 ends 0 forecast five.json --vary max_parallel_nodes=1,2 --window '00:00-00:50 UTC' --runs 10 --format json
 is '[.Rows[].FitsWindow]' '[0,1]'
@@ -75,7 +75,7 @@ jq '.nodes = 12' five.json >twelve.json
 ends 0 forecast twelve.json --vary max_parallel_nodes=1,2 --window 'Sun 00:00-00:20 UTC' --turn-time 15m --runs 10
 first '^Choose max_parallel_nodes=2: it is faster'
 ends 0 forecast "$scenarios/which-max-failed-nodes.json" --vary max_retries_per_node=0,5 --runs 10
-first '^No run finishes in any row; .* makes no difference'
+first '^Most runs are aborted in every row; .* makes no difference'
 
 echo "a crash that has nothing to do with the run loses no node"
 jq '.faults = [{kind: "crash", at: "20m", nodes: ["node1"]}]' five.json >crash.json
@@ -83,9 +83,9 @@ ends 0 forecast crash.json --vary soak=0s,1m --runs 10 --format json
 is '[.Rows[].NodesLost]' '[0,0]'
 
 echo "a difference that chance explains decides nothing"
-jq '.updates[0].failure = 0.1' five.json >flaky.json
+jq '.updates[0].failure = 0.3' five.json >flaky.json
 ends 0 forecast flaky.json --vary max_retries_per_node=1,2 --runs 10 --seed 5 --format json
-is '[.Rows[0].NodesUnpatched > .Rows[1].NodesUnpatched, (.Text | test("makes no difference"))]' '[true,true]'
+is '[.Rows[0].NodesUnpatched > .Rows[1].NodesUnpatched, (.Text | test("makes no difference.*More --runs"))]' '[true,true]'
 ends 0 forecast flaky.json --vary max_retries_per_node=1,2 --runs 1000 --seed 5
 first '^Choose max_retries_per_node=2: fewer nodes stay unpatched'
 
