@@ -122,6 +122,28 @@ static void announce_for_nobody(void)
     done();
 }
 
+/* All nodes boot at once, and then a successor reads the progress [SPEC 3.3, 4.7]. */
+static void take_over_after_an_outage(void)
+{
+    const uint32_t notes = CAU_NOTE_QUORUM_LOST | CAU_NOTE_TAKEN_OVER;
+    puppet_default(p, 3);
+    puppet_init(p);
+    move_arrays();
+    puppet_event(p, CAU_EV_START);
+    puppet_run(p, p->now + 5000);
+    script_set(&world, "all.boot_id=555");
+    puppet_view(p);
+    done();
+    p->pending_count = 0;
+    p->plan.orchestrator.lo++;
+    p->plan.takeover = CAU_TAKEOVER_NOW;
+    puppet_init(p);
+    move_arrays();
+    puppet_start(p);
+    CU_ASSERT_EQUAL(p->cluster.notes & notes, notes);
+    done();
+}
+
 #define SUCCEEDS CAU_STATUS_SUCCEEDED, CAU_WHY_NONE
 #define PARTIAL  CAU_STATUS_PARTIALLY_FAILED, CAU_WHY_NONE
 
@@ -151,6 +173,7 @@ static void runs_of_each_kind(void)
         run(&rows[i], CAU_EV_LOST);
     }
     announce_for_nobody();
+    take_over_after_an_outage();
     munmap(arena, 2 * SPAN * ARRAYS);
 }
 

@@ -291,6 +291,7 @@ static void a_record_that_does_not_fit_is_not_taken_over(void)
 static bool is_taken_over(void)
 {
     uint8_t record[1024];
+    memset(record, 0xff, sizeof record); /* no valid row follows the last */
     bool taken = cau_take_progress(p.core, record, cau_progress(p.core, record, sizeof record));
     puppet_done(&p);
     return taken;

@@ -182,6 +182,9 @@ static void windows_shares(void)
     CU_ASSERT(nodes[0].granted && !nodes[1].granted && !nodes[2].granted);
     CU_ASSERT(nodes[0].expected == 1 && !nodes[0].witness_counts);
     CU_ASSERT(nodes[2].witness_here && !nodes[0].witness_here);
+    rules = RULES("111", WINDOWS, DISK); /* only a node that is no member reaches the witness */
+    cau_quorum_change(&rules, nodes, members, 2, NULL, 0, (const uint8_t[]){0, 0, 1}, 0);
+    CU_ASSERT_EQUAL(nodes[2].total, 2);
 }
 
 /* A node that was away while votes were shared out has none, and counts by the newest shares. */
