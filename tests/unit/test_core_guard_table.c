@@ -322,7 +322,14 @@ static void feature_sets(void)
         {5, NEW OLD(0) OFFERED, "0:restart_given", BARRED "!"},
         {5, NEW OLD(0) OLD(1), "0:renewed 0:turn 2:listed " AWAY DOWN(1),
          "ParallelLimit ParallelLimit - FeatureSetDoor"},
-        /* is a missing vote lost for good? */
+    };
+    CHECK_ALL(rows);
+}
+
+/* Is a missing vote lost for good? */
+static void votes_that_a_feature_set_keeps_out(void)
+{
+    static const struct row rows[] = {
         {3, NEW OLD(1), DOWN(1), LEAVING(NO_VOTES "!")},
         {3, NEW OLD(1), DOWN(1) "1:failed 1:left", LEAVING(NO_VOTES "!")},
         {3, NEW OLD(1), DOWN(1) AWAY, LEAVING(NO_VOTES)},
@@ -377,6 +384,7 @@ int main(void)
         {"others between two turns", others_between_two_turns},
         {"32 conflict groups", there_are_32_conflict_groups},
         {"feature sets", feature_sets},
+        {"votes kept out", votes_that_a_feature_set_keeps_out},
     };
     return UNIT_MAIN("core: guard table", tests);
 }
