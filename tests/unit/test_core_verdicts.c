@@ -291,6 +291,14 @@ static void a_run_that_has_ended_wants_no_tick(void)
     puppet_done(&p);
 }
 
+/* SPEC 4.6 */
+static void a_later_epoch_is_a_loss_whoever_owns_it(void)
+{
+    begin_run(false);
+    p.lock.epoch++;
+    CU_ASSERT_EQUAL(end_run(), CAU_WHY_LOCK_LOST);
+}
+
 /* SPEC 4.3: the total is 0 while one member is not quorate. */
 static void unknown_votes_do_not_confirm_a_claim(void)
 {
@@ -330,6 +338,7 @@ int main(void)
         {"offers", only_a_scan_that_answered_replaces_the_offers},
         {"kept out", only_members_keep_an_old_node_out},
         {"later epoch", a_view_with_a_later_epoch_is_unsettled},
+        {"later epoch of ours", a_later_epoch_is_a_loss_whoever_owns_it},
         {"no tick", a_run_that_has_ended_wants_no_tick},
         {"a free lock", a_free_lock_is_nobodys},
         {"freed for another run", a_lock_freed_for_another_run_was_not_freed_by_its_owner},
