@@ -236,7 +236,8 @@ static void test_limits(void)
     CU_ASSERT_PTR_NULL(tune_breaks(&other, &own, &goal)); /* that may be chance */
     other = trial_of(b, 1000, 50);
     CU_ASSERT_TRUE(tune_keeps(&other, &own, &goal));
-    goal.limits[0] = (struct sim_requirement){"P(failed)<0.05", CAMPAIGN_FAILED, 0, 0.05, false};
+    goal.limits[0] =
+        (struct sim_requirement){.text = "P(failed)<0.05", .event = CAMPAIGN_FAILED, .below = 0.05};
     CU_ASSERT_FALSE(tune_keeps(&other, &own, &goal));
     CU_ASSERT_PTR_NULL(tune_breaks(&other, &own, &goal));
     other = trial_of(b, 1000, 80);
