@@ -370,7 +370,7 @@ int scenario_plan_windows(struct cau_plan *plan, const struct cau_options *optio
     return -EINVAL;
 }
 
-static cau_msec longest_move(const struct scenario *scenario)
+cau_msec scenario_longest_move(const struct scenario *scenario)
 {
     sim_nsec longest = 0;
 
@@ -444,7 +444,7 @@ static int make(struct scenario_plan *ret, const struct scenario *scenario, uint
     r = r == 0 ? scenario_plan_windows(&ret->plan, &options, scenario->start_ms, reterr_why) : r;
     if (r == 0) {
         ret->plan.policy_digest = with_digest ? digest(&options) : 0;
-        cau_options_fit_limits(&options, longest_move(scenario));
+        cau_options_fit_limits(&options, scenario_longest_move(scenario));
         plan_rest(ret, one, &options, seed);
     } else {
         scenario_plan_done(ret);

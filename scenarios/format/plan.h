@@ -44,4 +44,7 @@ uint32_t scenario_nodes_digest(const struct scenario *scenario);
 int scenario_plan_windows(struct cau_plan *plan, const struct cau_options *options, cau_msec after,
                           char **reterr_why);
 
+/* What cau_options_fit_limits needs: the longest that the move of a role may take. */
+cau_msec scenario_longest_move(const struct scenario *scenario);
+
 #endif

@@ -1,6 +1,7 @@
 /* See checker.h. This file has the checker's life cycle and what holds at the end. */
 #include "sim/run/checker.h"
 
+#include "scenarios/format/plan.h"
 #include "sim/engine/memory.h"
 #include "sim/run/checker_books.h"
 
@@ -48,6 +49,13 @@ static void note_sight(struct sim_checker *c, const struct sim_world *world, sim
     if (!sees || c->sees_since == SIM_NEVER) {
         c->sees_since = sees ? at : SIM_NEVER;
     }
+}
+
+struct cau_policy checker_fitted_policy(const struct sim_checker *c)
+{
+    struct cau_options options = c->scenario->coordinators[c->run.holder].options;
+    cau_options_fit_limits(&options, scenario_longest_move(c->scenario));
+    return options.policy;
 }
 
 static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *what)

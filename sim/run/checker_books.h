@@ -141,6 +141,9 @@ struct sim_checker {
 __attribute__((cold, format(printf, 3, 4))) void
 checker_violation(struct sim_checker *c, sim_nsec at, const char *format, ...);
 
+/* The policy of the coordinator that has the lock, with the limits of SPEC 9.9. */
+struct cau_policy checker_fitted_policy(const struct sim_checker *c);
+
 /* Does the coordinator that has the lock reach a node whose cluster stack runs (with quorum)? */
 bool checker_reaches_a_node(const struct sim_checker *c, const struct sim_world *world,
                             bool quorate);

@@ -332,8 +332,9 @@ static cau_msec suspend_limit(const struct cau_policy *p, cau_msec patience)
 }
 
 /* How long a node may stay in a state. */
-static cau_msec state_limit(const struct sim_checker *c, const struct cau_policy *p, uint8_t state)
+static cau_msec state_limit(const struct sim_checker *c, struct cau_policy policy, uint8_t state)
 {
+    const struct cau_policy *p = &policy;
     const struct cau_options *options = &c->scenario->coordinators[c->run.holder].options;
     cau_msec plugins =
         options->plugin_name_count > 0 ? options->plugin_name_count : c->scenario->plugin_count;
@@ -415,8 +416,9 @@ static void leave_state(struct sim_checker *c, uint32_t node, uint8_t next)
 {
     struct turn_book *turn = &c->turns[node];
     sim_nsec since = turn->since < c->now - GRACE_MS * MS ? counts_since(c, turn) : SIM_NEVER;
-    if (since < c->now && (c->now - since) / MS - GRACE_MS >
-                              state_limit(c, policy_of(c, c->run.holder), turn->state)) {
+    cau_msec length = since < c->now ? (c->now - since) / MS - GRACE_MS : 0;
+    if (length > 0 && length > state_limit(c, *policy_of(c, c->run.holder), turn->state) &&
+        length > state_limit(c, checker_fitted_policy(c), turn->state)) {
         checker_violation(c, c->now, "L5: %s was in the state %s for %lld s", node_name(c, node),
                           cau_word(&cau_words_node_state, turn->state),
                           (long long)((c->now - turn->since) / MS / 1000));
