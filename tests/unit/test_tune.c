@@ -226,8 +226,9 @@ static void test_limits(void)
 {
     static struct result a[1000], b[1000];
     struct tune_trial own = trial_of(a, 1000, 50), other = trial_of(b, 1000, 58);
-    struct tune_goal goal = {.limit_count = 1,
-                             .limits = {{"P(failed)<=own", CAMPAIGN_FAILED, 0, 0, true}}};
+    struct tune_goal goal = {
+        .limit_count = 1,
+        .limits = {{.text = "P(failed)<=own", .event = CAMPAIGN_FAILED, .own = true}}};
     CU_ASSERT_TRUE(tune_keeps(&other, &own, &goal));          /* within one in a hundred */
     CU_ASSERT_PTR_NOT_NULL(tune_breaks(&other, &own, &goal)); /* the same runs and 8 more */
     other = trial_of(b, 1000, 62);
@@ -249,7 +250,8 @@ static void test_surely_more(void)
 {
     enum { MANY = 4000 };
     static struct result a[MANY], b[MANY];
-    const struct sim_requirement limit = {"P(failed)<=own", CAMPAIGN_FAILED, 0, 0, true};
+    const struct sim_requirement limit = {
+        .text = "P(failed)<=own", .event = CAMPAIGN_FAILED, .own = true};
     struct tune_trial own = trial_of(a, MANY, 0), other = trial_of(b, MANY, 4);
     CU_ASSERT_TRUE(tune_is_shown(&other, &own, &limit));
     other = trial_of(b, MANY, 8);
