@@ -170,7 +170,9 @@ static bool shows_afterwards(const struct sim_checker *c, sim_nsec at)
 void checker_report_outage(struct sim_checker *c, const struct sim_world *world,
                            const struct sim_event *what)
 {
-    note_outage(c, c->visible_at, what->at);
+    /* After a cut, observers disagree until the nodes have joined [SPEC 5.3]. */
+    bool joining = c->last_heal >= c->visible_at;
+    note_outage(c, c->visible_at, what->at - (joining ? c->scenario->join : 0));
     if (what->kind == SIM_QUORUM_BACK || !checker_reaches_a_node(c, world, false)) {
         c->visible_at = SIM_NEVER;
     } else if (c->visible_at == SIM_NEVER) {
