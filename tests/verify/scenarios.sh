@@ -8,17 +8,23 @@ CAUCUS=$plain
 pairs=${1:-100000}
 scenarios=0 runs=0
 
+enough_pairs() {
+    jq -e --argjson least "$pairs" '.Covered.Pairs | .All or .Tried >= $least' "$tmp/cases/verify.json" >/dev/null
+}
+
 for file in $(find scenarios -name '*.json' -not -path '*/schema/*' | sort); do
     nodes=$("$CAUCUS" scenario expand "$file" 2>/dev/null | jq '.nodes | length')
     [ "${nodes:-9}" -le 8 ] || continue # a plan or a profile has no nodes
-    # A few numbers of each draw have no placement.
-    code=0
-    "$CAUCUS" verify "$file" --budget $((pairs + pairs / 10)) --out "$tmp/cases" \
-        ${JOBS:+--jobs "$JOBS"} >"$tmp/out" 2>"$tmp/err" || code=$?
+    # Some numbers of each draw have no placement: a third or more in a very short run.
+    for budget in $((pairs + pairs / 10)) $((2 * pairs)); do
+        code=0
+        "$CAUCUS" verify "$file" --budget "$budget" --out "$tmp/cases" \
+            ${JOBS:+--jobs "$JOBS"} >"$tmp/out" 2>"$tmp/err" || code=$?
+        if enough_pairs; then break; fi
+    done
     want "$file: exit code $code: $(jq -r '.Defects[] | "\(.Text): \(.Violation)"' \
         "$tmp/cases/verify.json")" [ "$code" -eq 0 ]
-    want "$file: too few pairs" jq -e --argjson least "$pairs" \
-        '.Covered.Pairs | .All or .Tried >= $least' "$tmp/cases/verify.json" >/dev/null
+    want "$file: too few pairs" enough_pairs
     scenarios=$((scenarios + 1))
     runs=$((runs + $(jq '.Covered | .Singles.Tried + .Pairs.Tried' "$tmp/cases/verify.json")))
     [ "$code" -eq 0 ] || [ -z "${KEEP-}" ] || cp -r "$tmp/cases" "$KEEP/$(basename "$file" .json)"
