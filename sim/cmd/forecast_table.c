@@ -142,7 +142,7 @@ static void append_reasons(struct cau_text *text, const struct forecast_table *t
 static void append_price(struct cau_text *text, const struct forecast_table *table)
 {
     const struct sim_variant *rows = table->rows, *chosen = &rows[table->choice];
-    for (uint8_t criterion = 0; criterion < SIM_CRITERIA; criterion++) {
+    for (uint8_t criterion = 0; criterion < (uint8_t)SIM_CRITERIA; criterion++) {
         for (uint32_t i = 0; i < table->vary->row_count; i++) {
             if (rows[i].means[SIM_BY_ABORTED] < chosen->means[SIM_BY_ABORTED] + MOSTLY &&
                 sim_variant_is_worse(chosen, &rows[i], (enum sim_criterion)criterion)) {

@@ -75,7 +75,7 @@ static void add_site_orders(struct vary_axis *axis, const struct scenario *scena
     for (uint32_t i = 0; i < length; i++) {
         sequences *= sites;
     }
-    for (uint32_t number = 0; number < sequences; number++) {
+    for (uint32_t number = 0; sites > 0 && number < sequences; number++) {
         CAU_TEXT(order);
         uint32_t used = 0, placed = 0;
         for (uint32_t weight = sequences / sites; placed < length; weight /= sites, placed++) {
