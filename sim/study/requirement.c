@@ -52,7 +52,7 @@ char *sim_find_service(const struct scenario *scenario, char *name, uint32_t *re
     return cau_text_take(&why);
 }
 
-static char *trim(char *text)
+char *sim_trim(char *text)
 {
     size_t size = strlen(text);
     while (size > 0 && text[size - 1] == ' ') {
@@ -71,14 +71,15 @@ static char *parse_downtime(char *text, const struct scenario *scenario,
     if (scenario == NULL) {
         return cau_sentence("only `caucus forecast` and `caucus policy validate` count downtime");
     }
-    if (limit == NULL || (strcmp(trim(limit + 1), "0") != 0 &&
-                          cau_duration_read(trim(limit + 1), false, &ret->limit) != 0)) {
+    if (limit == NULL || (strcmp(sim_trim(limit + 1), "0") != 0 &&
+                          cau_duration_read(sim_trim(limit + 1), false, &ret->limit) != 0)) {
         return cau_sentence("down%s needs a limit, like down:db>5m", text);
     }
     *limit = '\0';
-    text = trim(text);
-    return *text == '\0' ? NULL
-                         : sim_find_service(scenario, trim(text + (*text == ':')), &ret->service);
+    text = sim_trim(text);
+    return *text == '\0'
+               ? NULL
+               : sim_find_service(scenario, sim_trim(text + (*text == ':')), &ret->service);
 }
 
 /* The event between the brackets. Returns NULL, or what is wrong with it. */
@@ -94,7 +95,7 @@ static char *parse_event(char *name, const struct scenario *scenario, struct sim
     }
     bool known = ret->event < CAMPAIGN_EVENTS ||
                  (strncmp(name, longer, strlen(longer)) == 0 &&
-                  cau_duration_read(trim(name + strlen(longer)), false, &ret->limit) == 0);
+                  cau_duration_read(sim_trim(name + strlen(longer)), false, &ret->limit) == 0);
     return known ? NULL : no_event(name);
 }
 
@@ -135,7 +136,7 @@ static int parse(const char *text, bool may_own, const struct scenario *scenario
             cau_sentence("X must be at least 1e-6 and less than 1, as in P(EVENT)<X, is %s", text);
     } else {
         CAU_OWNED char *event = cau_sentence("%.*s", (int)(close - text) - open, text + open);
-        *reterr_why = parse_event(trim(event), scenario, ret);
+        *reterr_why = parse_event(sim_trim(event), scenario, ret);
     }
     return *reterr_why == NULL ? 0 : -EINVAL;
 }

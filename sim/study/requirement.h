@@ -27,6 +27,9 @@ int sim_requirement_read(const char *text, bool may_own, struct sim_requirement 
 int sim_requirement_parse(const char *text, const struct scenario *scenario,
                           struct sim_requirement *ret, char **reterr_why);
 
+/* Cuts off the blanks at the end, and returns the text behind those at the beginning. */
+char *sim_trim(char *text);
+
 /* Finds a service of that name, or else the only one that has it as a member or as its parent.
  * Returns NULL, or a sentence (malloc'd) that lists the services. */
 char *sim_find_service(const struct scenario *scenario, char *name, uint32_t *ret);

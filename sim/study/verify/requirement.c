@@ -23,18 +23,9 @@ static bool skip(char **text, const char *prefix)
     return true;
 }
 
-static char *trim(char *text)
-{
-    size_t size = strlen(text);
-    while (size > 0 && text[size - 1] == ' ') {
-        text[--size] = '\0';
-    }
-    return text + strspn(text, " ");
-}
-
 static char *parse_duration(char *text, int64_t *ret)
 {
-    text = trim(text);
+    text = sim_trim(text);
     if (strcmp(text, "0") != 0 && cau_duration_read(text, false, ret) != 0) {
         return cau_sentence("\"%s\" must be a duration, like 2m or 90s", text);
     }
@@ -44,7 +35,7 @@ static char *parse_duration(char *text, int64_t *ret)
 static char *parse_count(char *text, int64_t *ret)
 {
     uint64_t count = 0;
-    text = trim(text);
+    text = sim_trim(text);
     if (!cau_whole_read(text, 0, UINT16_MAX, &count)) {
         return cau_sentence("\"%s\" must be a number of nodes", text);
     }
@@ -82,7 +73,7 @@ static char *parse_comparison(char *text, const struct scenario *scenario,
     }
     *limit++ = '\0';
     bool strict = !skip(&limit, "=");
-    text = trim(text);
+    text = sim_trim(text);
     if (strcasecmp(text, "out") == 0) {
         ret->quantity = VERIFY_NODES_OUT;
         why = parse_count(limit, &ret->most);
@@ -100,7 +91,7 @@ bool verify_requirement_parse(const char *text, const struct scenario *scenario,
                               struct verify_requirement *ret, char **reterr_why)
 {
     CAU_OWNED char *copy = sim_same(text, strlen(text) + 1, 1);
-    char *rest = trim(copy);
+    char *rest = sim_trim(copy);
     *ret = (struct verify_requirement){.text = text, .service = VERIFY_ANY_SERVICE};
     if (strcasecmp(rest, "quorum") == 0 || strcasecmp(rest, "quorum survives any one fault") == 0) {
         ret->quantity = VERIFY_NO_QUORUM;
