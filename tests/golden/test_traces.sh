@@ -1,5 +1,5 @@
 #!/bin/sh
-# tests/golden/test_traces.sh             holds the traces of five small runs to traces/*.txt
+# tests/golden/test_traces.sh             holds the traces of six small runs to traces/*.txt
 # tests/golden/test_traces.sh --update    writes them anew; read the change with git diff, and keep it
 #                                         only if it is what you meant
 #
@@ -9,7 +9,7 @@
 . tests/golden/rig.sh
 golden=tests/golden/traces
 names="contoso-fc1 restart-just-outside two-coordinators-alive coordinator-lost-in-installing
-partition-mid-run"
+partition-mid-run which-site-first"
 without_pictures
 
 # story NAME: the traces of all coordinators of a scenario, one after another.
