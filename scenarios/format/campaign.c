@@ -405,7 +405,8 @@ struct scenario *campaign_cell(const struct campaign *campaign, uint32_t policy,
         }
     }
     if (text != NULL) {
-        const struct scenario_over over = {profile, (const char *const *)settings, count, NULL};
+        const struct scenario_over over = {
+            .profile = profile, .settings = (const char *const *)settings, .setting_count = count};
         scenario = scenario_read(text, strlen(text), &over, reterr_why);
     }
     if (scenario != NULL) {

@@ -340,6 +340,7 @@ struct scenario_measured {
 
 struct scenario {
     char *name, *note, *cluster;
+    char *assumed; /* see scenario_assumptions; NULL or "": nothing */
     bool captured; /* `measured` is there */
     struct scenario_measured measured;
     cau_msec start_ms;
@@ -393,7 +394,15 @@ struct scenario_over {
     const char *const *settings; /* each "policy.NAME=VALUE" */
     size_t setting_count;
     const char *command; /* prints notes about replaced values in this name; NULL: none */
+    const char *assume;  /* one of SCENARIO_ASSUMPTIONS, or NULL */
 };
+
+/* The sets of example failure rates that can be added to a scenario. */
+#define SCENARIO_ASSUMPTIONS "typical|bad-night"
+
+/* Which of its rates are assumed: "typical rates, not measured on this cluster: ..." on one line,
+ * malloc'd; NULL if none are. */
+char *scenario_assumptions(const struct scenario *scenario);
 
 /* Reads a scenario. On failure returns NULL and one sentence (malloc'd) that begins with the JSON
  * path: "nodes[3].votes: must be 0..1, is 7"; one about the profile's text begins with the

@@ -15,6 +15,7 @@ void sim_again_say(struct cau_text *text, const struct sim_again *again)
     cau_text_say(text, "caucus simulate ");
     cau_text_word(text, again->scenario);
     say_flag(text, "--profile", again->over != NULL ? again->over->profile : NULL);
+    say_flag(text, "--assume", again->over != NULL ? again->over->assume : NULL);
     say_flag(text, "--decider", again->decider);
     for (size_t i = 0; again->over != NULL && i < again->over->count; i++) {
         say_flag(text, "--set", again->over->settings[i]);

@@ -41,7 +41,7 @@ const char *sim_over_name(const struct sim_over *over)
 struct scenario_over sim_over_of(const struct sim_over *over, const char *command)
 {
     return (struct scenario_over){over->profile, (const char *const *)over->settings, over->count,
-                                  command};
+                                  command, over->assume};
 }
 
 void sim_over_done(struct sim_over *over)

@@ -12,6 +12,7 @@ struct sim_over {
     const char *profile;          /* or NULL */
     char *settings[SIM_OVER_MAX]; /* each "policy.NAME=VALUE"; malloc'd */
     size_t count;
+    const char *assume; /* the name of a set of example failure rates, or NULL */
 };
 
 /* For a table of flags (cau_flag.take, cau_flags.option): what is read into begins with a struct
@@ -19,10 +20,13 @@ struct sim_over {
 int sim_over_set(void *into, const struct cau_flag *flag, const char *text);
 int sim_over_option(void *into, const struct cau_option *option, const char *text);
 
-/* The two flags that each such command has. */
+/* The flags that each such command has. */
 #define SIM_OVER_FLAGS                                                                             \
     {"--profile", "FILE", "a file of options, as `caucus run` takes it, over the scenario's",      \
      CAU_FLAG_TEXT, .offset = offsetof(struct sim_over, profile)},                                 \
+        {"--assume", SCENARIO_ASSUMPTIONS,                                                         \
+         "add example failure rates where the scenario has none", CAU_FLAG_WORD,                   \
+         .offset = offsetof(struct sim_over, assume)},                                             \
     {                                                                                              \
         "--set", "NAME=VALUE...",                                                                  \
             "the same as --NAME VALUE; start=2027-01-09 sets the day on which it begins",          \
