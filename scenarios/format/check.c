@@ -114,25 +114,50 @@ static void default_nodes(struct scn_reader *reader, const struct scn_at *at,
     fault->site_count = 0;
 }
 
+/* Exactly one key says when a fault strikes. A probability needs an operation. */
+static void check_fault_trigger(struct scn_reader *reader, const struct scn_at *at,
+                                struct scenario_fault *fault)
+{
+    struct scenario_when *when = &fault->when;
+    bool by_chance = scn_given(at, "probability");
+
+    if ((when->at != SIM_NEVER) + is_triggered(when) + scn_given(at, "every") + by_chance != 1) {
+        scn_fail(reader, at, "must hold exactly one of at, when, every and probability");
+    }
+    if (!by_chance && when->per != PER_NOTHING) {
+        scn_fail_key(reader, at, "per", "goes with probability only");
+    }
+    if (!by_chance || when->per != PER_NOTHING) {
+        return;
+    }
+    if (scenario_fault_spoils_boot(fault->kind)) {
+        when->per = PER_RESTART;
+    } else if (fault->kind == FAULT_DISK_FULL) {
+        when->per = PER_INSTALL;
+    } else {
+        scn_fail_key(reader, at, "per",
+                     "must be given with probability: restart, install or drain");
+    }
+}
+
 void scn_check_fault(struct scn_reader *reader, const struct scn_at *at, void *element)
 {
     struct scenario_fault *fault = element;
     const struct scenario *scenario = reader->scenario;
     uint32_t traits = scenario_fault_traits[fault->kind];
 
-    if ((fault->when.at != SIM_NEVER) + is_triggered(&fault->when) + fault->when.repeats != 1) {
-        scn_fail(reader, at, "must hold exactly one of at, when and every");
-    }
+    check_fault_trigger(reader, at, fault);
     fault->part_given = fault->part != CAU_TURN_WHOLE;
     if (traits & WITH_DELAY && fault->delay == 0) {
         scn_fail_key(reader, at, "delay", "must be more than nothing");
     }
     if (traits & HITS_NODE && fault->site_count > 0 && fault->node_count > 0) {
         scn_fail_key(reader, at, "sites", "does not go with nodes");
-    } else if (traits & HITS_NODE && fault->node_count == 0) {
+    } else if (traits & HITS_NODE && fault->node_count == 0 &&
+               (fault->when.per == PER_NOTHING || fault->site_count > 0)) {
         default_nodes(reader, at, fault);
     }
-    if (fault->together && !fault->when.repeats) {
+    if (fault->together && !scn_given(at, "every")) {
         scn_fail_key(reader, at, "together", "goes with every only");
     }
     if (traits & HITS_SIDE &&

@@ -193,4 +193,7 @@ void scn_check_scenario(struct scn_reader *reader, const struct scn_at *at, void
     complete_links(reader, at, row->table);
     check_quorum(reader, at);
     check_circles(reader, at);
+    if (reader->over.assume && !reader->failed) {
+        scn_assume(reader, at);
+    }
 }

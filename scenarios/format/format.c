@@ -17,6 +17,7 @@ static WORDS(soft_reboot, "soft_reboot", "ready", "missing", "opt_out");
 static WORDS(fate, "fate", "succeeds", "fails", "loops", "kills", "falls_back");
 static WORDS(takeover, "takeover", "refuse", "expired", "now");
 static WORDS(request, "request", "none", "stop", "pause", "resume");
+static WORDS(per, "per", "none", "restart", "install", "drain");
 static WORDS(part, "part", "append", "step", "trace", "sync", "submit");
 
 #define FAULT(kind, word, ...) word,
@@ -294,6 +295,9 @@ static const struct scn_row fault_rows[] = {
     KEY_OF(scenario_fault, when.at, at, SPAN, OR_NONE(SIM_NEVER), .max = NS_MAX),
     KEY(scenario_fault, when, TRIGGER, OR_NONE(0)),
     KEY_OF(scenario_fault, when, every, EVERY, OR_NONE(0), .max = NS_MAX),
+    KEY_OF(scenario_fault, when, probability, CHANCE, OR_NONE(0), .max = 1),
+    KEY_OF(scenario_fault, when.per, per, WORD, OR_NONE(PER_NOTHING), .words = &per_words,
+           .min = PER_RESTART),
     {"nodes", "[]", .type = SCN_NODES, .kinds = HITS_NODE,
      ARRAY(scenario_fault, nodes, node_count)},
     {"sites", "[]", .type = SCN_SITES, .kinds = HITS_NODE | HITS_SIDE | HITS_PAIR,
@@ -303,9 +307,11 @@ static const struct scn_row fault_rows[] = {
         .required = HITS_COORDINATOR),
     KEY(scenario_fault, part, WORD, OR_NONE(CAU_TURN_WHOLE), .words = &part_words,
         .kinds = WITH_PART),
-    KEY(scenario_fault, repair, DIST, "\"never\"", .max = SIM_NEVER, .kinds = UNTIL_REPAIR),
+    KEY(scenario_fault, repair, DIST, "\"never\"", .max = SIM_NEVER, .kinds = UNTIL_REPAIR,
+        .instead = "lasts"),
     SPAN(scenario_fault, delay, "\"0s\"", .kinds = WITH_DELAY, .required = WITH_DELAY),
-    KEY(scenario_fault, lasts, SPAN, "\"never\"", .max = SIM_NEVER, .kinds = UNTIL_LASTS),
+    KEY(scenario_fault, lasts, DIST, "\"never\"", .max = SIM_NEVER, .kinds = UNTIL_LASTS,
+        .instead = "repair"),
 };
 static const struct scn_table faults = {ROWS("fault", fault_rows, scenario_fault),
                                         .traits = scenario_fault_traits, .check = scn_check_fault};
@@ -393,6 +399,7 @@ static const struct scn_row root_rows[] = {
     {"caucus", .type = SCN_SKIP, .required = ALWAYS},
     KEY(scenario, name, NAME, "\"unnamed\""),
     KEY(scenario, note, TEXT, OR_EMPTY),
+    KEY(scenario, assumed, TEXT, OR_EMPTY),
     PERHAPS(measured, IN(scenario, measured), IN(scenario, captured)),
     KEY_OF(scenario, start_ms, start, DATE, "\"2030-01-01T00:00:00Z\""),
     KEY(scenario, seed, SEED, "1"),

@@ -50,6 +50,7 @@ enum scn_type {
     SCN_TRIGGER, /* the part of struct scenario_when that waits for a state */
     /* with structure */
     SCN_EVERY,  /* the part of struct scenario_when that repeats */
+    SCN_CHANCE, /* the probability of struct scenario_when */
     SCN_OBJECT, /* the keys of `table`; nullable: count_offset is that of a bool, was it there */
     SCN_LIST,   /* a pointer and a count: structs of `table` */
     SCN_POLICY, /* struct cau_options */
@@ -67,6 +68,7 @@ struct scn_row {
     const struct cau_words *words;
     const struct scn_table *table;
     const char *form;       /* SCN_JSON: the schema of what may stand there, with ' for " */
+    const char *instead;    /* the key that other kinds have for the same purpose */
     int64_t min, max, none; /* none: what null, and nothing, stand for */
     size_t offset, count_offset;
     uint32_t kinds; /* traits of the element's kind: with one of them the key may stand; 0 = all */

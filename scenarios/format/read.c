@@ -77,6 +77,17 @@ void scn_read_defaults(struct scn_reader *reader, const struct scn_table *table,
     }
 }
 
+/* Does the table have this key for a kind with these traits? */
+static bool has_key(const struct scn_table *table, const char *key, uint32_t traits)
+{
+    for (size_t i = 0; key && i < table->count; i++) {
+        if (strcmp(table->rows[i].key, key) == 0) {
+            return (table->rows[i].kinds & traits) != 0;
+        }
+    }
+    return false;
+}
+
 void scn_check_given(struct scn_reader *reader, const struct scn_table *table,
                      const struct scn_at *at, const void *base)
 {
@@ -90,7 +101,10 @@ void scn_check_given(struct scn_reader *reader, const struct scn_table *table,
                 scn_fail_key(reader, at, row->key, "must be given");
             }
         } else if (row->kinds && !(row->kinds & traits)) {
-            scn_fail_key(reader, at, row->key, "does not go with this kind of %s", table->one);
+            bool hint = has_key(table, row->instead, traits);
+
+            scn_fail_key(reader, at, row->key, "does not go with this kind of %s%s%s", table->one,
+                         hint ? "; give its duration as " : "", hint ? row->instead : "");
         }
     }
 }

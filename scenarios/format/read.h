@@ -135,6 +135,9 @@ scn_check scn_check_scenario, scn_check_node, scn_check_role, scn_check_roles, s
     scn_check_coordinator, scn_check_fault, scn_check_request, scn_check_placement,
     scn_check_expect, scn_check_engine;
 
+/* Adds the example rates that reader->over.assume names, once all else is read. */
+void scn_assume(struct scn_reader *reader, const struct scn_at *at);
+
 /* Do the options fit the scenario's names? Returns 0, or -EINVAL with a sentence that begins with
  * the option's name. */
 int scn_check_options(const struct scenario *scenario, const struct cau_options *options,

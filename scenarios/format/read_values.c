@@ -138,15 +138,43 @@ static void read_seed(struct scn_reader *reader, const struct scn_at *at, const 
     }
 }
 
+/* "2%" or "0.5 %" as the same double as 0.02 or 0.005; NAN if the text is something else. */
+static double percentage(const char *text)
+{
+    size_t digits = strspn(text, ".0123456789");
+    char number[40], *end;
+
+    if (strcmp(text + digits + (text[digits] == ' '), "%") != 0 || digits > 30) {
+        return NAN;
+    }
+    snprintf(number, sizeof number, "%.*se-2", (int)digits, text);
+    double value = strtod(number, &end);
+    return *end ? NAN : value;
+}
+
 static void read_real(struct scn_reader *reader, const struct scn_at *at, const struct scn_slot *to)
 {
+    bool fraction = to->row->max == 1;
     double value = scn_number(at);
 
+    if (fraction && isnan(value)) {
+        value = percentage(scn_text_of(at));
+    }
     if (value >= (double)to->row->min && value <= (double)to->row->max) {
         *(double *)to->place = value;
     } else {
-        scn_fail(reader, at, "must be a number, %" PRId64 "..%" PRId64, to->row->min, to->row->max);
+        scn_fail(reader, at, "must be a number, %" PRId64 "..%" PRId64 "%s", to->row->min,
+                 to->row->max, fraction ? ", or a percentage like \"2%\"" : "");
     }
+}
+
+static void read_chance(struct scn_reader *reader, const struct scn_at *at,
+                        const struct scn_slot *to)
+{
+    struct scenario_when *when = to->place;
+
+    read_real(reader, at, &(struct scn_slot){to->row, &when->probability, NULL});
+    when->repeats = true;
 }
 
 /* A word in letters of either case, with blanks around it or without. */
@@ -292,6 +320,7 @@ static scn_read_function *const readers[] = {
     [SCN_PAIR] = scn_read_pair,
     [SCN_TRIGGER] = scn_read_trigger,
     [SCN_EVERY] = scn_read_every,
+    [SCN_CHANCE] = read_chance,
     [SCN_RESULTS] = scn_read_results,
     [SCN_LIST] = scn_read_list,
     [SCN_POLICY] = scn_read_policy,
@@ -305,7 +334,7 @@ void scn_read_value(struct scn_reader *reader, const struct scn_at *at, const st
         readers[to->row->type](reader, at, to);
     } else if (to->row->type == SCN_TRIGGER) { /* null: what stands for "none" */
         when->node = CAU_NO_NODE;
-    } else if (to->row->type == SCN_EVERY) {
+    } else if (to->row->type == SCN_EVERY || to->row->type == SCN_CHANCE) {
         when->repeats = false;
     } else {
         store(to, to->row->none);

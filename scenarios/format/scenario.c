@@ -1,5 +1,4 @@
 /* A scenario in memory: letting go of it, its updates' ids, who restarts, can flows meet. */
-#include "core/shell/text.h"
 #include "scenarios/format/format.h"
 
 #include <errno.h>
@@ -192,11 +191,4 @@ int scenario_set_values(struct scenario *scenario, struct scenario_dist *dist,
     longer[scenario->value_list_count++] = copy;
     *dist = (struct scenario_dist){.law = LAW_EMPIRICAL, .values = copy, .count = count};
     return 0;
-}
-
-char *scenario_assumptions(const struct scenario *scenario)
-{
-    bool any = scenario->assumed != NULL && *scenario->assumed != '\0';
-
-    return any ? cau_sentence("%s", scenario->assumed) : NULL;
 }

@@ -249,8 +249,12 @@ extern const uint32_t scenario_fault_traits[SCENARIO_FAULT_KINDS];
 struct cau_words;
 extern const struct cau_words scenario_fault_words;
 
+/* The operation of a run that a fault's probability applies to. */
+enum scenario_per { PER_NOTHING, PER_RESTART, PER_INSTALL, PER_DRAIN };
+
 /* When: a time after the start, or a moment after a node enters a state (in the notification stream
- * of any coordinator), or a rate (`every` drawn again and again). */
+ * of any coordinator), or a rate (`every` drawn again and again), or a probability for each
+ * operation. */
 struct scenario_when {
     sim_nsec at;       /* SIM_NEVER when triggered otherwise */
     uint32_t node;     /* CAU_NO_NODE when not by state */
@@ -258,14 +262,17 @@ struct scenario_when {
     uint8_t run_state; /* enum cau_run_state, when by_run_state */
     bool by_run_state;
     sim_nsec after;
-    bool repeats;
-    struct scenario_dist every; /* time between two, when `repeats` */
+    bool repeats; /* by a rate or by a probability */
+    uint8_t per;  /* enum scenario_per; with PER_NOTHING what repeats has a rate */
+    double probability;
+    struct scenario_dist every; /* the rate: the time between two */
 };
 
 struct scenario_fault {
     enum scenario_fault_kind kind;
     struct scenario_when when;
-    uint32_t *nodes; /* which nodes; a repeating fault draws for each on its own */
+    uint32_t *nodes; /* which nodes; a repeating fault draws for each on its own; none, with a
+                        probability: the node of the operation */
     uint32_t node_count;
     uint32_t *sites; /* of a kind that hits sites; of others the nodes are there instead */
     uint32_t site_count;
@@ -274,9 +281,15 @@ struct scenario_fault {
     uint8_t part;    /* COORDINATOR_DEATH: enum cau_turn_part after which the turn is cut */
     bool part_given; /* else it dies between two turns */
     struct scenario_dist repair;
-    sim_nsec delay; /* of a link: one way */
-    sim_nsec lasts; /* SIM_NEVER: until the end */
+    sim_nsec delay;             /* of a link: one way */
+    struct scenario_dist lasts; /* SIM_NEVER: until the end */
 };
+
+/* Does this kind wait for the next boot of its node? */
+static inline bool scenario_fault_spoils_boot(enum scenario_fault_kind kind)
+{
+    return (scenario_fault_traits[kind] & HITS_NODE) && (scenario_fault_traits[kind] & UNTIL_USED);
+}
 
 struct scenario_request {
     sim_nsec at;               /* SIM_NEVER: it waits for a state, */

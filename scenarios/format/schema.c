@@ -22,6 +22,7 @@
 #define CLOSED         ",'additionalProperties':false}"
 #define SIZES          "(?:B|kB|KiB|MB|MiB|GB|GiB|TB|TiB)"
 #define FIGURE         "[0-9]+(?:\\\\.[0-9]+)?"
+#define PERCENT        "(?:100|[0-9]{1,2}(?:\\\\.[0-9]{1,20})?) ?%"
 #define SCALAR         "{'type':['string','number','boolean']}"
 
 /* The types whose rows are all alike. */
@@ -100,6 +101,8 @@ static void put_value(struct cau_text *to, const struct scn_row *row, bool count
         cau_text_say(to, counted ? REF("countedName") : REF("name"));
     } else if (row->type == SCN_JSON) {
         cau_text_say(to, row->form);
+    } else if ((row->type == SCN_REAL || row->type == SCN_CHANCE) && row->max == 1) {
+        cau_text_say(to, EITHER("{'type':'number','minimum':0,'maximum':1}", LIKE(PERCENT)));
     } else if (row->type == SCN_INT || row->type == SCN_REAL) {
         put_range(to, row->type == SCN_INT ? "integer" : "number", row->min, row->max);
     } else if (row->type == SCN_SPAN) {

@@ -59,6 +59,11 @@ static void write_real(struct out *out, double value)
     cau_text_say(&out->text, text);
 }
 
+static void write_seed(struct out *out, uint64_t seed)
+{
+    cau_text_printf(&out->text, seed >> 53 ? "\"%" PRIu64 "\"" : "%" PRIu64, seed);
+}
+
 static void write_span(struct out *out, sim_nsec span)
 {
     char text[CAU_UNIT_MAX];
@@ -144,7 +149,9 @@ static bool hidden(const struct scn_table *table, const struct scn_row *row, con
     case SCN_TRIGGER:
         return when->node == CAU_NO_NODE && !when->by_run_state;
     case SCN_EVERY:
-        return !when->repeats;
+        return !when->repeats || when->per != PER_NOTHING;
+    case SCN_CHANCE:
+        return when->per == PER_NOTHING;
     default:
         return load(row, place) == row->none;
     }
@@ -395,11 +402,11 @@ static void write_value(struct out *out, const struct scn_row *row, const void *
         cau_text_int(&out->text, load(row, place));
         break;
     case SCN_SEED:
-        cau_text_printf(&out->text, *(const uint64_t *)place >> 53 ? "\"%" PRIu64 "\"" : "%" PRIu64,
-                        *(const uint64_t *)place);
+        write_seed(out, *(const uint64_t *)place);
         break;
     case SCN_REAL:
-        write_real(out, *(const double *)place);
+    case SCN_CHANCE:
+        write_real(out, row->type == SCN_REAL ? *(const double *)place : when->probability);
         break;
     case SCN_SPAN:
     case SCN_MSEC:

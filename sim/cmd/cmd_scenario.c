@@ -46,6 +46,14 @@ static int check(const char *path)
                "where Pacemaker would put it\n",
                path);
     }
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        const struct scenario_fault *fault = &scenario->faults[i];
+        if (scenario_fault_spoils_boot(fault->kind) && fault->when.repeats && !fault->when.per) {
+            printf("%s: note: faults[%u].every: the risk accumulates until the next boot, also "
+                   "while a run waits; for a share of the restarts use \"probability\": \"2%%\"\n",
+                   path, i);
+        }
+    }
     free(note);
     scenario_free(scenario);
     return 0;

@@ -395,6 +395,11 @@ static int print_result(const struct request *r, const struct scenario *scenario
     } else if ((report = sim_report_of(outcome, sim_principal(outcome), &why)) != NULL) {
         print_coordinators(scenario, outcome);
         print_end(outcome, records, report);
+        CAU_OWNED char *assumed = scenario_assumptions(scenario);
+        if (assumed != NULL) {
+            fputs("\nAssumed   ", stdout);
+            cau_wrap(stdout, assumed, 10, 10);
+        }
     } else {
         result = -EINVAL;
     }

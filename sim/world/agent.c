@@ -157,6 +157,7 @@ static void begin_install(struct sim_world *w, uint32_t op)
         finish(w, op, CAU_RC_OK);
         return;
     }
+    sim_faults_operation(w, PER_INSTALL, o->node);
     if (o->mode == CAU_INSTALL_STACK_STOPPED && nodes(w)[o->node].running) {
         o->stack_stopped = true;
         sim_power_stop_stack(w, o->node);
@@ -280,6 +281,9 @@ static void restart(struct sim_world *w, uint32_t op)
     leave(w, op);
     sim_op_finish(w, op, CAU_RC_OK);
     if (now) {
+        sim_faults_operation(w, PER_RESTART, node);
+    }
+    if (now && nodes(w)[node].power == SIM_ON) {
         sim_power_restart(w, node);
     }
 }

@@ -25,8 +25,8 @@ enum sim_purpose {
     SIM_FOR_STAGE_FAILURE, /* sub = update */
     SIM_FOR_INSTALL,
     SIM_FOR_INSTALL_FAILURE,
-    SIM_FOR_FAULT,  /* sub = fault: time between two */
-    SIM_FOR_REPAIR, /* sub = fault */
+    SIM_FOR_FAULT,  /* sub = fault: time between two, or whether it strikes */
+    SIM_FOR_REPAIR, /* sub = fault: `repair` or `lasts` */
     SIM_FOR_SOFT_BOOT,
     SIM_FOR_SOFT_FAILURE,
     SIM_FOR_CUSTOM_BOOT,

@@ -1,8 +1,10 @@
-/* What goes wrong, and when: by time, by rate, or when a run reaches a state.
+/* What goes wrong, and when: by time, by rate, when a run reaches a state, or by chance at each
+ * restart, installation or drain.
  *
  * A fault counts as happened when it bites: a crash of a node that is off does not count, a slow
  * boot does when the node boots. Repeating faults draw the time to the next one for each node on
  * its own, counted by their own index, so that chance does not depend on what a policy does.
+ * A probability is drawn for the n-th such operation of a node, for the same reason.
  */
 #include "sim/world/truth.h"
 
@@ -15,6 +17,16 @@ static bool is(const struct scenario_fault *f, uint32_t traits)
 static bool is_one(const struct scenario_fault *f)
 {
     return !is(f, HITS_NODE) || f->together;
+}
+
+static bool by_chance(const struct scenario_fault *f)
+{
+    return f->when.per != PER_NOTHING;
+}
+
+static bool by_rate(const struct scenario_fault *f)
+{
+    return f->when.repeats && !by_chance(f);
 }
 
 static uint32_t targets(const struct scenario_fault *f)
@@ -54,11 +66,40 @@ void sim_world_schedule_fault(struct sim_world *w, uint32_t fault)
 
     faults(w)[fault].armed = by_state(&f->when);
     for (uint32_t i = 0; i < targets(f); i++) {
-        if (f->when.repeats) {
+        if (by_rate(f)) {
             again(w, fault, target(f, i));
         } else if (f->when.at != SIM_NEVER) {
             sim_timer_put(w, sim_later(f->when.at, f->when.after), TIMER_FAULT, fault, target(f, i),
                           0);
+        }
+    }
+}
+
+static bool names(const struct scenario_fault *f, uint32_t node)
+{
+    for (uint32_t i = 0; i < f->node_count; i++) {
+        if (f->nodes[i] == node) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void sim_faults_operation(struct sim_world *w, enum scenario_per operation, uint32_t node)
+{
+    for (uint32_t i = 0; i < w->scenario->fault_count; i++) {
+        const struct scenario_fault *f = &w->scenario->faults[i];
+
+        if (f->when.per != operation ||
+            (scenario_fault_spoils_boot(f->kind) && f->node_count > 0 && !names(f, node)) ||
+            !sim_chance_happens(&w->chance, f->when.probability, node, SIM_FOR_FAULT, i,
+                                (*occurrences(w, i, node))++)) {
+            continue;
+        }
+        if (operation == PER_RESTART) { /* a node that shuts down can no longer hang */
+            sim_fault_strikes(w, i, node);
+        } else { /* once the operation is under way */
+            sim_timer_put(w, w->now, TIMER_FAULT, i, node, 0);
         }
     }
 }
@@ -156,10 +197,31 @@ void sim_fault_bites(struct sim_world *w, enum scenario_fault_kind kind, uint32_
     for (uint32_t f = 0; f < w->scenario->fault_count; f++) {
         const struct scenario_fault *fault = &w->scenario->faults[f];
 
-        for (uint32_t i = 0; fault->kind == kind && i < fault->node_count; i++) {
+        for (uint32_t i = 0; fault->kind == kind && !by_chance(fault) && i < fault->node_count;
+             i++) {
             faults(w)[f].count += fault->nodes[i] == node;
         }
     }
+}
+
+/* Does the time to the next one begin when it strikes? Else when it is over. */
+static bool counts_at_once(const struct scenario_fault *f)
+{
+    return by_rate(f) && (f->together || !is(f, UNTIL_LASTS));
+}
+
+/* Draws `repair` or `lasts` of the fault that strikes `node` now. */
+static sim_nsec draw_length(const struct sim_world *w, uint32_t fault, uint32_t node,
+                            const struct scenario_dist *law)
+{
+    const struct scenario_fault *f = &w->scenario->faults[fault];
+    uint32_t whose = by_chance(f) ? faults(w)[fault].cause : f->together ? CAU_NO_NODE : node;
+    uint32_t nth = *occurrences(w, fault, whose);
+
+    if (f->when.repeats && law->law == LAW_SEQUENCE) {
+        nth -= counts_at_once(f) ? 2 : 1; /* from 0: this one is counted, and perhaps the next */
+    }
+    return sim_chance_draw(&w->chance, law, whose, SIM_FOR_REPAIR, fault, nth);
 }
 
 /* ---- what each kind does: begins (`on`) or ends ---- */
@@ -168,19 +230,15 @@ void sim_fault_bites(struct sim_world *w, enum scenario_fault_kind kind, uint32_
 static void lose_power(struct sim_world *w, uint32_t fault, uint32_t node, bool on)
 {
     const struct scenario_fault *f = &w->scenario->faults[fault];
-    uint32_t whose = f->together ? CAU_NO_NODE : node, nth = *occurrences(w, fault, whose);
     struct node *n = &nodes(w)[node];
     sim_nsec repair;
 
     (void)on;
-    if (f->when.repeats && f->repair.law == LAW_SEQUENCE) {
-        nth -= 2; /* the next one is counted already, and so is this one: from 0 */
-    }
     if (f->kind == FAULT_CRASH ? n->power == SIM_OFF : n->power != SIM_ON) {
         return;
     }
     faults(w)[fault].count++;
-    repair = sim_chance_draw(&w->chance, &f->repair, whose, SIM_FOR_REPAIR, fault, nth);
+    repair = draw_length(w, fault, node, &f->repair);
     sim_timer_drop(w, &n->timer_repair);
     n->timer_repair =
         sim_timer_put(w, sim_later(w->now, repair), TIMER_REPAIR, fault, node, (uint64_t)w->now);
@@ -200,6 +258,7 @@ static void spoil_boot(struct sim_world *w, uint32_t fault, uint32_t node, bool 
     struct node *n = &nodes(w)[node];
 
     (void)on;
+    faults(w)[fault].count += by_chance(f); /* others count in sim_fault_bites */
     n->slow = sim_later(n->slow, f->delay);
     n->startup_fails |= f->kind == FAULT_STARTUP_FAIL;
     n->no_return |= f->kind == FAULT_NO_RETURN;
@@ -330,6 +389,27 @@ static void toggle(struct sim_world *w, uint32_t fault, uint32_t node, bool on)
                               .kind = on ? kinds[f->kind].begins : kinds[f->kind].ends});
 }
 
+/* If the fault is still in effect on the node, makes it last at least until `end`. One timer for
+ * each fault and node is all that the queue has room for. */
+static bool prolong(struct sim_world *w, uint32_t fault, uint32_t node, sim_nsec end)
+{
+    for (uint32_t i = 0; faults(w)[fault].active > 0 && i < w->notes_used; i++) {
+        struct note *n = &notes(w)[i];
+
+        if (n->place == NONE || n->kind != TIMER_HEAL || n->subject != fault || n->node != node) {
+            continue;
+        }
+        if (end == SIM_NEVER) {
+            sim_timer_release(w, i);
+        } else if (end > (sim_nsec)n->arg) {
+            n->arg = (uint64_t)end;
+            sim_timer_move(w, i, end);
+        }
+        return true;
+    }
+    return false;
+}
+
 static void strike(struct sim_world *w, uint32_t fault, uint32_t node)
 {
     const struct scenario_fault *f = &w->scenario->faults[fault];
@@ -338,26 +418,28 @@ static void strike(struct sim_world *w, uint32_t fault, uint32_t node)
         kinds[f->kind].effect(w, fault, node, true);
         return;
     }
+    sim_nsec end = sim_later(w->now, draw_length(w, fault, node, &f->lasts));
+
     faults(w)[fault].count++;
+    if ((by_chance(f) || f->lasts.law != LAW_FIXED) && prolong(w, fault, node, end)) {
+        return;
+    }
     toggle(w, fault, node, true);
-    sim_timer_put(w, sim_later(w->now, f->lasts), TIMER_HEAL, fault, node, 0);
+    sim_timer_put(w, end, TIMER_HEAL, fault, node, (uint64_t)end);
 }
 
-/* Does the time to the next one begin when it strikes? Else when it is over. */
-static bool counts_at_once(const struct scenario_fault *f)
-{
-    return f->when.repeats && (f->together || !is(f, UNTIL_LASTS));
-}
-
+/* With a probability, `node` is that of the operation. */
 void sim_fault_strikes(struct sim_world *w, uint32_t fault, uint32_t node)
 {
     const struct scenario_fault *f = &w->scenario->faults[fault];
+    bool hits_named = by_chance(f) && f->node_count > 0 && !scenario_fault_spoils_boot(f->kind);
 
+    faults(w)[fault].cause = node;
     if (counts_at_once(f)) {
         again(w, fault, node);
     }
-    if (!f->together) {
-        strike(w, fault, node);
+    if (!f->together && !hits_named) {
+        strike(w, fault, is(f, HITS_NODE) ? node : CAU_NO_NODE);
         return;
     }
     for (uint32_t i = 0; i < f->node_count; i++) {
@@ -370,19 +452,20 @@ void sim_fault_heals(struct sim_world *w, uint32_t fault, uint32_t node)
     const struct scenario_fault *f = &w->scenario->faults[fault];
 
     toggle(w, fault, node, false);
-    if (f->when.repeats && !counts_at_once(f)) {
+    if (by_rate(f) && !counts_at_once(f)) {
         again(w, fault, node);
     }
 }
 
 /* ---- other random conditions from now on ---- */
 
-/* A fault that will strike by its rate, or a repair: the law of its delay, or NULL. */
+/* A fault that will strike by its rate, or a repair: the law of its delay, or NULL. The length of a
+ * fault with a probability stays as it was drawn, as that of a boot does. */
 static const struct scenario_dist *law_of(const struct sim_world *w, const struct note *n)
 {
     const struct scenario_fault *f = &w->scenario->faults[n->subject];
     const struct scenario_dist *law = n->kind == TIMER_REPAIR ? &f->repair : &f->when.every;
-    bool by_law = n->kind == TIMER_REPAIR || (n->kind == TIMER_FAULT && f->when.repeats);
+    bool by_law = n->kind == TIMER_REPAIR ? !by_chance(f) : by_rate(f);
 
     return by_law && law->law != LAW_FIXED && law->law != LAW_SEQUENCE ? law : NULL;
 }

@@ -274,6 +274,8 @@ uint32_t sim_coord_site(const struct sim_world *w, uint32_t coordinator);
 
 /* faults.c */
 void sim_faults_init(struct sim_world *w);
+/* Draws for the faults that have a probability for this operation, which begins on the node. */
+void sim_faults_operation(struct sim_world *w, enum scenario_per operation, uint32_t node);
 void sim_fault_strikes(struct sim_world *w, uint32_t fault, uint32_t node);
 void sim_fault_heals(struct sim_world *w, uint32_t fault, uint32_t node);
 void sim_fault_bites(struct sim_world *w, enum scenario_fault_kind kind, uint32_t node);

@@ -78,6 +78,7 @@ static void suspend(struct sim_world *w, uint32_t op)
         w->membership++;
         n->drained = false;
         accepted(w, op, SIM_SUSPENDED);
+        sim_faults_operation(w, PER_DRAIN, o->node);
     }
     n->maintenance = o->mode == CAU_PAUSE_NO_DRAIN && n->standby == CAU_STANDBY_OURS;
     sim_offer(w, o->node);

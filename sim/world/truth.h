@@ -40,7 +40,7 @@
 enum timer_kind {
     TIMER_WORK,     /* a flow or job ended; arg = work id */
     TIMER_FAULT,    /* subject = fault, node; by a rate: arg = since when */
-    TIMER_HEAL,     /* subject = fault, node */
+    TIMER_HEAL,     /* subject = fault, node; arg = when */
     TIMER_REPAIR,   /* node: switched on by a human; subject = fault, arg = since when */
     TIMER_POWER,    /* node: the next step of boot or shutdown */
     TIMER_STARTUP,  /* node: start-up units are up */
@@ -274,6 +274,7 @@ struct coord {
 struct fault_truth {
     uint32_t count;  /* times it happened */
     uint32_t active; /* on how many nodes, or 0 and 1 */
+    uint32_t cause;  /* with a probability: the node whose operation made it strike last */
     bool armed;      /* waits for a state */
 };
 

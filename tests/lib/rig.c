@@ -142,7 +142,7 @@ struct scenario_fault *rig_fault(struct rig *rig, enum scenario_fault_kind kind,
                                      .nodes = nodes,
                                      .node_count = node_count,
                                      .repair = fixed(SIM_NEVER),
-                                     .lasts = SIM_NEVER};
+                                     .lasts = {.law = LAW_FIXED, .a = SIM_NEVER}};
     return fault;
 }
 

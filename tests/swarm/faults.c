@@ -149,6 +149,11 @@ void placement_add(struct placement *placement, const struct scenario *cluster,
     p->successor = draw_successor(p->kind, dice);
     p->skew = chance(dice, 15) ? up_to(dice, 50 * SECOND) - 25 * SECOND : 0;
     p->repeats = p->kind == FAULT_CRASH && p->lasts != SIM_NEVER && chance(dice, 5);
+    if (p->kind < SCENARIO_FAULT_KINDS && p->kind != FAULT_COORDINATOR_DEATH && !p->repeats) {
+        struct dice spare = *dice; /* the faults that follow do not depend on this draw */
+        p->per =
+            (uint8_t)(chance(&spare, 8) ? between(&spare, PER_RESTART, PER_DRAIN) : PER_NOTHING);
+    }
 }
 
 static const struct scenario_when no_trigger = {.at = SIM_NEVER, .node = CAU_NO_NODE};
@@ -175,8 +180,13 @@ static void add_fault(struct scenario *s, struct placed *p, uint32_t coordinator
         .part_given = p->part != CAU_TURN_WHOLE,
         .repair = {.law = LAW_FIXED, .a = (traits & UNTIL_REPAIR) != 0 ? p->lasts : SIM_NEVER},
         .delay = (traits & WITH_DELAY) != 0 ? p->delay : 0,
-        .lasts = (traits & UNTIL_LASTS) != 0 ? p->lasts : SIM_NEVER};
-    if (p->repeats) {
+        .lasts = {.law = LAW_FIXED, .a = (traits & UNTIL_LASTS) != 0 ? p->lasts : SIM_NEVER}};
+    if (p->per != PER_NOTHING) {
+        f->when.repeats = true;
+        f->when.per = p->per;
+        f->when.probability = 0.5;
+        f->node_count = f->node_count > 1 ? f->node_count : 0; /* else the node concerned */
+    } else if (p->repeats) {
         f->when.repeats = true;
         f->when.every = (struct scenario_dist){.law = LAW_EXPONENTIAL, .a = 45 * MINUTE};
     } else {

@@ -38,6 +38,7 @@ struct placed {
     uint8_t part;      /* enum cau_turn_part */
     uint8_t successor; /* enum successor; it starts `delay` later */
     bool repeats;      /* by a rate, not at a moment */
+    uint8_t per;       /* enum scenario_per: with a probability for each such operation instead */
 };
 
 struct placement {

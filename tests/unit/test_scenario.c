@@ -340,7 +340,7 @@ static void test_faults(void)
     CU_ASSERT_EQUAL(s->faults[1].when.state, CAU_NODE_INSTALLING);
     CU_ASSERT_EQUAL(s->faults[1].repair.a, SIM_NEVER);
     CU_ASSERT_EQUAL(s->faults[2].when.at, INT64_C(300000000000));
-    CU_ASSERT_EQUAL(s->faults[2].lasts, INT64_C(90000000000));
+    CU_ASSERT_EQUAL(s->faults[2].lasts.a, INT64_C(90000000000));
     CU_ASSERT_TRUE(s->faults[3].part_given);
     CU_ASSERT_EQUAL(s->faults[3].part, CAU_TURN_SYNC);
     CU_ASSERT_TRUE(s->faults[3].when.by_run_state);

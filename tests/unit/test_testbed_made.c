@@ -110,6 +110,11 @@ static const struct {
     {"{\"caucus\":1,\"cluster\":{\"name\":\"c\",\"quorum\":{\"rules\":\"windows\"}},\"nodes\":2}",
      "cluster.quorum.rules: must be votequorum"},
     {WITH("\"nodes\":2,\"faults\":[{\"kind\":\"crash\",\"every\":\"1h\"}]"), "faults[0].every"},
+    {WITH("\"nodes\":2,\"faults\":[{\"kind\":\"no_return\",\"probability\":0.5}]"),
+     "faults[0].probability"},
+    {WITH("\"nodes\":2,\"faults\":[{\"kind\":\"repository_broken\",\"at\":\"1s\",\"lasts\":{"
+          "\"exponential\":{\"mean\":\"1m\"}}}]"),
+     "faults[0].lasts"},
     {WITH("\"nodes\":2,\"coordinators\":[{\"name\":\"c\",\"clock_skew\":\"1s\"}]"),
      "coordinators[0].clock_skew"},
 };

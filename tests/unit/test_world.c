@@ -272,7 +272,7 @@ static void split(sim_nsec lasts)
     f = rig_fault(&rig, FAULT_PARTITION, SEC(10), NULL, 0);
     f->sites = side;
     f->site_count = 1;
-    f->lasts = lasts;
+    f->lasts.a = lasts;
     rig_begin(&rig, 1);
 }
 
@@ -409,7 +409,7 @@ static void test_isolated_node_is_fenced(void)
 
     rig_init(&rig, 3);
     rig_role(&rig, 2);
-    rig_fault(&rig, FAULT_ISOLATE, SEC(10), victim, 1)->lasts = SEC(200);
+    rig_fault(&rig, FAULT_ISOLATE, SEC(10), victim, 1)->lasts.a = SEC(200);
     rig_begin(&rig, 1);
     rig_until(&rig, SEC(13));
     CU_ASSERT_NOT_EQUAL(rig_role_now(&rig, 0).state, SIM_ROLE_RUNNING); /* no quorum: stopped */
@@ -431,7 +431,7 @@ static void test_witness(void)
     rig_init(&rig, 2);
     rig.scenario.quorum.device = CAU_QUORUM_DEVICE_FFSPLIT;
     rig.scenario.quorum.device_votes = 1;
-    rig_fault(&rig, FAULT_WITNESS_LOST, SEC(10), NULL, 0)->lasts = SEC(50);
+    rig_fault(&rig, FAULT_WITNESS_LOST, SEC(10), NULL, 0)->lasts.a = SEC(50);
     rig_begin(&rig, 1);
     rig_until(&rig, SEC(1));
     CU_ASSERT_EQUAL(rig.view[0].votes.total, 3);

@@ -175,7 +175,7 @@ static void test_slow_link(void)
     f->sites = ends;
     f->site_count = 2;
     f->delay = SEC(0.2);
-    f->lasts = SEC(50);
+    f->lasts.a = SEC(50);
     rig_begin(&rig, 1);
     before = rig_do(&rig, 0, CAU_ACT_SCAN, 2, 0);
     rig_until(&rig, SEC(20));
@@ -222,8 +222,8 @@ static void test_disk_full(void)
 
     rig_init(&rig, 3);
     rig_update(&rig, "u", 1000000000, false); /* 10 s to fetch, 20 s to install */
-    rig_fault(&rig, FAULT_DISK_FULL, SEC(5), victim, 1)->lasts = SEC(60);
-    rig_fault(&rig, FAULT_DISK_FULL, SEC(110), victim, 1)->lasts = SEC(5);
+    rig_fault(&rig, FAULT_DISK_FULL, SEC(5), victim, 1)->lasts.a = SEC(60);
+    rig_fault(&rig, FAULT_DISK_FULL, SEC(110), victim, 1)->lasts.a = SEC(5);
     rig_begin(&rig, 1);
     running = stage(1);
     elsewhere = stage(2);
@@ -259,7 +259,7 @@ static void test_repository_broken(void)
 
     rig_init(&rig, 3);
     rig_update(&rig, "u", 1000000000, false);
-    rig_fault(&rig, FAULT_REPOSITORY_BROKEN, SEC(20), NULL, 0)->lasts = SEC(40);
+    rig_fault(&rig, FAULT_REPOSITORY_BROKEN, SEC(20), NULL, 0)->lasts.a = SEC(40);
     rig_begin(&rig, 1);
     staged = stage(0);
     rig_until(&rig, SEC(19));

@@ -335,7 +335,7 @@ static void fault(void)
     f->coordinator = draw(2);
     f->together = kind != FAULT_PARTITION && kind != FAULT_COORDINATOR_CUT && draw(2) == 0;
     f->repair.a = SEC(draw(8));
-    f->lasts = SEC(1 + draw(8));
+    f->lasts.a = SEC(1 + draw(8));
 }
 
 static void lay_out(uint32_t seed)

@@ -253,7 +253,7 @@ static void test_two_coordinators(void)
     rig.coordinators[0].node = 0;
     rig.coordinators[1] = (struct scenario_coordinator){.name = "d", .node = 4};
     rig.scenario.coordinator_count = 2;
-    cut(SEC(10), b, 1)->lasts = SEC(20);
+    cut(SEC(10), b, 1)->lasts.a = SEC(20);
     rig_begin(&rig, 1);
     rig_until(&rig, SEC(9));
     told(0, 0, 5, 5);
@@ -274,7 +274,7 @@ static void test_other_side(void)
 
     lay_out();
     rig.coordinators[0].site = 2;
-    cut(SEC(10), with_a, 2)->lasts = SEC(50);
+    cut(SEC(10), with_a, 2)->lasts.a = SEC(50);
     cut(SEC(60), a, 1);
     rig_begin(&rig, 1);
     rig_until(&rig, SEC(50));

@@ -259,8 +259,8 @@ static void test_transport_timeout(void)
     rig_init(&rig, 3);
     rig.scenario.fencing = false;
     rig_update(&rig, "a", 1000000000, false); /* 10 s */
-    rig_fault(&rig, FAULT_ISOLATE, SEC(5), victim, 1)->lasts = SEC(20);
-    rig_fault(&rig, FAULT_ISOLATE, SEC(105), victim, 1)->lasts = SEC(60);
+    rig_fault(&rig, FAULT_ISOLATE, SEC(5), victim, 1)->lasts.a = SEC(20);
+    rig_fault(&rig, FAULT_ISOLATE, SEC(105), victim, 1)->lasts.a = SEC(60);
     rig_begin(&rig, 1);
     short_cut = rig_do(&rig, 0, CAU_ACT_STAGE, 1, 0);
     rig_until(&rig, SEC(50));
@@ -271,7 +271,7 @@ static void test_transport_timeout(void)
     rig_init(&rig, 3);
     rig.scenario.fencing = false;
     rig_update(&rig, "a", 1000000000, false);
-    rig_fault(&rig, FAULT_ISOLATE, SEC(5), victim, 1)->lasts = SEC(25);
+    rig_fault(&rig, FAULT_ISOLATE, SEC(5), victim, 1)->lasts.a = SEC(25);
     rig.scenario.transport_timeout = SEC(15);
     rig_begin(&rig, 1);
     short_cut = rig_do(&rig, 0, CAU_ACT_STAGE, 1, 0);
@@ -307,7 +307,7 @@ static void test_coordinator_dies_with_its_node(void)
 static void test_nobody_answers(void)
 {
     rig_init(&rig, 3);
-    rig_fault(&rig, FAULT_COORDINATOR_CUT, SEC(10), NULL, 0)->lasts = SEC(100);
+    rig_fault(&rig, FAULT_COORDINATOR_CUT, SEC(10), NULL, 0)->lasts.a = SEC(100);
     rig_begin(&rig, 1);
     rig_until(&rig, SEC(20));
     CU_ASSERT_EQUAL(rig.view[0].observer_count, 0);

@@ -198,11 +198,14 @@ static char *check_play(const struct scenario *s)
     }
     for (uint32_t i = 0; i < s->fault_count; i++) {
         if (s->faults[i].when.repeats) {
-            return cau_sentence("faults[%u].every: a testbed plays a fault once; use at or when",
-                                i);
+            return cau_sentence("faults[%u].%s: a testbed plays a fault once; use at or when", i,
+                                s->faults[i].when.per != PER_NOTHING ? "probability" : "every");
         }
         if (!is_fixed(&s->faults[i].repair) && s->faults[i].repair.a != SIM_NEVER) {
             return cau_sentence("faults[%u].repair: must be a fixed time or never on a testbed", i);
+        }
+        if (s->faults[i].lasts.law != LAW_FIXED) {
+            return cau_sentence("faults[%u].lasts: must be a fixed time or never on a testbed", i);
         }
     }
     for (uint32_t i = 0; i < s->coordinator_count; i++) {

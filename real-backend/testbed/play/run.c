@@ -83,7 +83,7 @@ static bool order_fault(struct stage *stage, const struct scenario_fault *f, boo
 static void begin_fault(struct stage *stage, uint32_t index)
 {
     const struct scenario_fault *f = &stage->play->scenario->faults[index];
-    sim_nsec until = tb_faults[f->kind].until == TB_UNTIL_LASTS    ? f->lasts
+    sim_nsec until = tb_faults[f->kind].until == TB_UNTIL_LASTS    ? f->lasts.a
                      : tb_faults[f->kind].until == TB_UNTIL_REPAIR ? f->repair.a
                                                                    : SIM_NEVER;
     if (f->kind == FAULT_COORDINATOR_DEATH) {

@@ -91,7 +91,7 @@ static sim_nsec end_of_faults(const struct scenario *scenario, sim_nsec now)
     sim_nsec last = now;
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct scenario_fault *fault = &scenario->faults[i];
-        sim_nsec lasts = fault->lasts != SIM_NEVER ? fault->lasts : fault->repair.a;
+        sim_nsec lasts = fault->lasts.a != SIM_NEVER ? fault->lasts.a : fault->repair.a;
         sim_nsec end =
             (fault->when.at != SIM_NEVER ? fault->when.at : now) + (lasts != SIM_NEVER ? lasts : 0);
         last = end > last ? end : last;

@@ -71,6 +71,7 @@ void verify_base_init(struct verify_base *ret, const struct scenario *scenario)
     s->plugins = sim_same(s->plugins, s->plugin_count, sizeof *s->plugins);
     s->updates = sim_same(s->updates, s->update_count, sizeof *s->updates);
     s->fault_count = s->request_count = 0;
+    s->assumed = NULL;
     s->options.policy.step = ret->coordinator.options.policy.step = false;
     ret->removed_faults = scenario->fault_count > 0 || scenario->request_count > 0;
     clear_rates(ret);
@@ -113,7 +114,7 @@ static struct scenario_fault *add_entry(struct verify_variant *variant,
         .coordinator = traits & HITS_COORDINATOR ? variant->scenario.coordinator_count - 1 : 0,
         .part = CAU_TURN_WHOLE,
         .repair = {.law = LAW_FIXED, .a = traits & UNTIL_REPAIR ? fault->lasts : SIM_NEVER},
-        .lasts = traits & UNTIL_LASTS ? fault->lasts : SIM_NEVER};
+        .lasts = {.law = LAW_FIXED, .a = traits & UNTIL_LASTS ? fault->lasts : SIM_NEVER}};
     if (traits & HITS_NODE) {
         entry->nodes = &variant->base->indexes[fault->target];
         entry->node_count = 1;

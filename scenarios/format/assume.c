@@ -1,0 +1,223 @@
+/* Adds example failure rates to a scenario (--assume). None of them is a measurement.
+ *
+ * The result is an ordinary scenario. New faults follow its own, whose draws are keyed by their
+ * index and so stay the same. scenarios/README.md lists the rates. */
+#include "core/cli/talk.h"
+#include "core/cli/units.h"
+#include "core/shell/text.h"
+#include "core/shell/turn.h"
+#include "scenarios/format/read.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define MINUTE (INT64_C(60) * 1000000000)
+#define DAY    (1440 * MINUTE)
+
+struct outage {
+    sim_nsec mean_interval; /* exponential */
+    sim_nsec median_length; /* lognormal, sigma 1 */
+};
+
+static const struct rates {
+    const char *name;
+    double no_return, install_failure;
+    struct outage crash, witness, site;
+} examples[] = {
+    {.name = "typical",
+     .no_return = 0.005,
+     .install_failure = 0.01,
+     .crash = {365 * DAY, 60 * MINUTE},
+     .witness = {30 * DAY, 5 * MINUTE},
+     .site = {90 * DAY, 5 * MINUTE}},
+    {.name = "bad-night",
+     .no_return = 0.05,
+     .install_failure = 0.1,
+     .crash = {7 * DAY, 60 * MINUTE},
+     .witness = {DAY, 10 * MINUTE},
+     .site = {3 * DAY, 10 * MINUTE}},
+};
+
+static bool has_rate(const struct scenario *scenario, enum scenario_fault_kind kind)
+{
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        if (scenario->faults[i].kind == kind && scenario->faults[i].when.repeats) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The list has room for it. */
+static struct scenario_fault *add_fault(struct scenario *scenario, enum scenario_fault_kind kind)
+{
+    struct scenario_fault *fault = &scenario->faults[scenario->fault_count++];
+
+    *fault =
+        (struct scenario_fault){.kind = kind,
+                                .when = {.at = SIM_NEVER, .node = CAU_NO_NODE, .repeats = true},
+                                .coordinator = CAU_NO_NODE,
+                                .part = CAU_TURN_WHOLE,
+                                .repair = {.law = LAW_FIXED, .a = SIM_NEVER},
+                                .lasts = {.law = LAW_FIXED, .a = SIM_NEVER}};
+    return fault;
+}
+
+static struct scenario_fault *add_outage(struct scenario *scenario, enum scenario_fault_kind kind,
+                                         const struct outage *outage)
+{
+    struct scenario_fault *fault = add_fault(scenario, kind);
+    bool repaired = scenario_fault_traits[kind] & UNTIL_REPAIR;
+
+    fault->when.every = (struct scenario_dist){.law = LAW_EXPONENTIAL, .a = outage->mean_interval};
+    *(repaired ? &fault->repair : &fault->lasts) =
+        (struct scenario_dist){.law = LAW_LOGNORMAL, .a = outage->median_length, .shape = 1};
+    return fault;
+}
+
+static void describe_outage(struct cau_text *text, const char *what, const struct outage *outage)
+{
+    char interval[CAU_UNIT_MAX], length[CAU_UNIT_MAX];
+
+    cau_text_printf(text, ", %s every %s for about %s", what,
+                    cau_duration_write(outage->mean_interval, interval),
+                    cau_duration_write(outage->median_length, length));
+}
+
+/* Spreads the probability over the updates, so that it holds for the node with the most. */
+static void assume_installs(struct scn_reader *reader, double probability, struct cau_text *text)
+{
+    struct scenario *scenario = reader->scenario;
+    uint32_t *own = scn_alloc(reader, scenario->node_count, sizeof *own), common = 0, most = 0;
+    bool known = false;
+
+    for (uint32_t i = 0; own && i < scenario->update_count; i++) {
+        const struct scenario_update *update = &scenario->updates[i];
+
+        known |= update->failure > 0;
+        common += update->node_count == 0;
+        for (uint32_t k = 0; k < update->node_count; k++) {
+            uint32_t count = ++own[update->nodes[k]];
+
+            most = count > most ? count : most;
+        }
+    }
+    free(own);
+    if (known || common + most == 0) {
+        return;
+    }
+    /* Rounded, so that a written scenario does not depend on the last bit of pow(). */
+    double each = round((1 - pow(1 - probability, 1.0 / (common + most))) * 1e12) / 1e12;
+
+    for (uint32_t i = 0; i < scenario->update_count; i++) {
+        scenario->updates[i].failure = each;
+    }
+    cau_text_printf(text, ", %g %% of installations fail", 100 * probability);
+}
+
+static void assume_crashes(struct scn_reader *reader, const struct outage *outage)
+{
+    struct scenario_fault *fault = add_outage(reader->scenario, FAULT_CRASH, outage);
+
+    fault->nodes = scn_alloc(reader, reader->scenario->node_count, sizeof *fault->nodes);
+    for (uint32_t i = 0; fault->nodes && i < reader->scenario->node_count; i++) {
+        fault->nodes[fault->node_count++] = i;
+    }
+}
+
+/* Two sites have only one link between them. */
+static void assume_partitions(struct scn_reader *reader, const struct outage *outage)
+{
+    struct scenario *scenario = reader->scenario;
+
+    for (uint32_t site = scenario->site_count == 2; site < scenario->site_count; site++) {
+        struct scenario_fault *fault = add_outage(scenario, FAULT_PARTITION, outage);
+
+        fault->sites = scn_alloc(reader, 1, sizeof *fault->sites);
+        if (fault->sites) {
+            fault->sites[fault->site_count++] = site;
+        }
+    }
+}
+
+/* Appends ", ..." to `text` for each rate that it adds. */
+static void add_rates(struct scn_reader *reader, const struct rates *rates, struct cau_text *text)
+{
+    struct scenario *scenario = reader->scenario;
+
+    if (!has_rate(scenario, FAULT_NO_RETURN)) {
+        struct scenario_when *when = &add_fault(scenario, FAULT_NO_RETURN)->when;
+
+        when->per = PER_RESTART;
+        when->probability = rates->no_return;
+        cau_text_printf(text, ", %g %% of restarts do not come back", 100 * rates->no_return);
+    }
+    assume_installs(reader, rates->install_failure, text);
+    if (!has_rate(scenario, FAULT_CRASH)) {
+        assume_crashes(reader, &rates->crash);
+        describe_outage(text, "each node crashes", &rates->crash);
+    }
+    if (scenario->quorum.device != CAU_QUORUM_DEVICE_NONE &&
+        !has_rate(scenario, FAULT_WITNESS_LOST)) {
+        add_outage(scenario, FAULT_WITNESS_LOST, &rates->witness);
+        describe_outage(text, "the witness is unreachable", &rates->witness);
+    }
+    if (scenario->site_count > 1 && !has_rate(scenario, FAULT_PARTITION)) {
+        assume_partitions(reader, &rates->site);
+        describe_outage(
+            text, scenario->site_count == 2 ? "the site link is down" : "each site is cut off",
+            &rates->site);
+    }
+}
+
+void scn_assume(struct scn_reader *reader, const struct scn_at *at)
+{
+    struct scenario *scenario = reader->scenario;
+    const struct rates *rates = examples, *end = examples + sizeof examples / sizeof examples[0];
+    size_t capacity = (size_t)scenario->fault_count + 3 + scenario->site_count;
+
+    while (rates < end && strcmp(rates->name, reader->over.assume) != 0) {
+        rates++;
+    }
+    if (rates == end) {
+        scn_fail_key(reader, at, "--assume", "must be one of " SCENARIO_ASSUMPTIONS ", is \"%s\"",
+                     reader->over.assume);
+        return;
+    }
+    struct scenario_fault *faults = realloc(scenario->faults, capacity * sizeof *faults);
+    if (!faults) {
+        reader->failed = true;
+        return;
+    }
+    scenario->faults = faults;
+
+    struct cau_text added;
+    cau_text_init(&added);
+    add_rates(reader, rates, &added);
+    if (added.size > 0) {
+        char *earlier = scenario->assumed;
+
+        scenario->assumed = cau_sentence("%s%s%s rates, not measured on this cluster:%s", earlier,
+                                         *earlier ? "; " : "", rates->name, added.data + 1);
+        free(earlier);
+    } else if (reader->over.command) {
+        cau_say(reader->over.command,
+                "note: --assume %s changes nothing: the scenario already has all these rates",
+                rates->name);
+    }
+    cau_text_done(&added);
+}
+
+char *scenario_assumptions(const struct scenario *scenario)
+{
+    if (!scenario->assumed || !*scenario->assumed) {
+        return NULL;
+    }
+    char *line = cau_sentence("%s", scenario->assumed);
+
+    for (char *c = line; *c; c++) { /* it may come from a file */
+        *c = (unsigned char)*c < ' ' || *c == 0x7f ? ' ' : *c;
+    }
+    return line;
+}
