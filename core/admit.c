@@ -36,8 +36,16 @@ static bool offer_turn(struct cau_core *core, struct cau_node *node, bool taken_
          core->turn_count >= core->plan.policy.max_parallel_nodes)) {
         return false;
     }
-    if ((why == CAU_WHY_QUORUM_WOULD_BE_LOST || why == CAU_WHY_ROLE_FIXED) && !taken_out) {
+    bool only_if_out = why == CAU_WHY_QUORUM_WOULD_BE_LOST || why == CAU_WHY_ROLE_FIXED ||
+                       why == CAU_WHY_SPARE_VOTES;
+    if (only_if_out && !taken_out) {
         why = CAU_WHY_NONE;
+    }
+    if (why == CAU_WHY_SPARE_VOTES) {
+        if (node->blocked_since != CAU_NEVER) { /* the reason that was reported no longer holds */
+            cau_node_wait(core, node, why, ret);
+        }
+        return true;
     }
     bool may_pass = why == CAU_WHY_CONFLICT || why == CAU_WHY_QUORUM_WOULD_BE_LOST;
     if (why == CAU_WHY_PARALLEL_LIMIT || (may_pass && core->turn_count > 0) ||

@@ -34,6 +34,9 @@ static const char *check_policy(const struct cau_plan *plan)
     if (policy->not_now_windows > CAU_WINDOWS_MAX) {
         return "not_now_windows: must be 0..64";
     }
+    if (policy->min_spare_votes > CAU_NODES_MAX) {
+        return "min_spare_votes: must be 0..65535";
+    }
     if (policy->max_parallel_nodes == 0 || policy->max_parallel_nodes > plan->node_count) {
         return "max_parallel_nodes: must be between 1 and the number of nodes";
     }

@@ -98,6 +98,61 @@ static bool quorum_survives(const struct cau_core *core, const struct cau_node *
     return cau_quorum_survives(&facts, &going);
 }
 
+/* Would quorum survive this node, the others in `going`, and the loss of min_spare_votes more, the
+ * tie-breaker's among them? A node without a vote costs none [SPEC 5.12]. */
+static bool keeps_spare_votes(const struct cau_core *core, const struct cau_node *node,
+                              struct cau_quorum_going going)
+{
+    struct cau_quorum_facts facts;
+    cau_guard_facts(core, &facts);
+    going.leaves = node->facts.votes;
+    going.lost += core->plan.policy.min_spare_votes;
+    going.tie_breaker = true;
+    return going.leaves == 0 || cau_quorum_survives(&facts, &going);
+}
+
+/* Must the node's turn wait for the margin? Only for a voter in its turn, which is bound to end:
+ * so one node at a time is always possible. A node that is out already takes nothing more away. */
+static bool margin_bars_turn(const struct cau_core *core, const struct cau_node *node)
+{
+    if (core->plan.policy.min_spare_votes == 0 || node->listed) {
+        return false;
+    }
+    for (uint32_t i = 0; i < core->active_count; i++) {
+        const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
+        if (other->turn && other->facts.votes > 0) {
+            struct cau_quorum_going going = {0};
+            cau_tally_others(core, node, CAU_COUNT_TURNS, &going.lost, &going.away);
+            return !keeps_spare_votes(core, node, going);
+        }
+    }
+    return false;
+}
+
+/* Is its vote gone, or about to go, in its turn? A node that is only drained still votes. What a
+ * predecessor began shows only in that the node is busy. */
+static bool is_leaving(const struct cau_node *node)
+{
+    bool restarts = node->state == CAU_NODE_RESTARTING && (node->restart_given || node->facts.busy);
+    bool installs = node->stack_stopped || (node->unsure && node->facts.busy);
+    return node->turn && (restarts || installs || !node->facts.member);
+}
+
+/* Must a restart, or a stop of the cluster stack, wait for the margin? Votes may have been lost
+ * since the node's turn began. It waits only for nodes that are leaving, and none of those waits
+ * for it. */
+static bool margin_bars_leaving(const struct cau_core *core, const struct cau_node *node)
+{
+    struct cau_quorum_going going = {0};
+    for (uint32_t i = 0; core->plan.policy.min_spare_votes > 0 && i < core->active_count; i++) {
+        const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
+        if (other != node && is_leaving(other)) {
+            *(other->facts.member ? &going.lost : &going.away) += other->facts.votes;
+        }
+    }
+    return going.lost + going.away > 0 && !keeps_spare_votes(core, node, going);
+}
+
 /* What suspend and restart have in common. */
 static enum cau_reason guard_out(const struct cau_core *core, const struct cau_node *node,
                                  bool admit)
@@ -154,6 +209,9 @@ enum cau_reason cau_guard_admit(const struct cau_core *core, const struct cau_no
     if (why == CAU_WHY_NONE && cau_service_fixed(core, node) && !cau_node_live(core, node)) {
         why = CAU_WHY_ROLE_FIXED;
     }
+    if (why == CAU_WHY_NONE && margin_bars_turn(core, node)) {
+        why = CAU_WHY_SPARE_VOTES;
+    }
     return why;
 }
 
@@ -201,6 +259,10 @@ enum cau_reason cau_guard_install(const struct cau_core *core, const struct cau_
     if (why == CAU_WHY_NONE && cau_feature_set_bars_install(core, node)) {
         why = CAU_WHY_FEATURE_SET_DOOR;
     }
+    if (why == CAU_WHY_NONE && margin_bars_leaving(core, node) &&
+        cau_install_stops_stack(core, node)) {
+        why = CAU_WHY_SPARE_VOTES;
+    }
     return why;
 }
 
@@ -218,6 +280,9 @@ enum cau_reason cau_guard_restart(const struct cau_core *core, const struct cau_
     }
     if (why == CAU_WHY_NONE && cau_feature_set_bars_restart(core, node)) {
         why = CAU_WHY_FEATURE_SET_DOOR;
+    }
+    if (why == CAU_WHY_NONE && margin_bars_leaving(core, node)) {
+        why = CAU_WHY_SPARE_VOTES;
     }
     return why;
 }

@@ -77,13 +77,12 @@ void cau_node_tell(struct cau_core *core, struct cau_node *node, enum cau_reason
     }
 }
 
-/* The node is held up, and that tries its patience. */
+/* The node is held up, and that tries its patience, except for spare votes [SPEC 5.12]. */
 void cau_node_wait(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                    struct cau_actions *ret)
 {
-    if (node->blocked_since == CAU_NEVER) {
-        node->blocked_since = core->now;
-    }
+    node->blocked_since =
+        why == CAU_WHY_SPARE_VOTES ? CAU_NEVER : cau_msec_min(node->blocked_since, core->now);
     cau_node_tell(core, node, why, ret);
 }
 

@@ -165,6 +165,7 @@ enum cau_reason {
     CAU_WHY_SERVICE_FAILED,        /* a new failure on an updated node */
     CAU_WHY_SERVICE_NOT_RECOVERED, /* still less redundant than before at the end of the wait */
     CAU_WHY_DRAIN_FENCED,          /* the node was fenced during its drain; names no service */
+    CAU_WHY_SPARE_VOTES, /* with the other nodes that are out, too few votes would be spare */
     CAU_WHYS
 };
 

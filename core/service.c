@@ -109,7 +109,8 @@ static bool awaits_node(const struct cau_core *core, const struct cau_node *node
 static bool should_defer(const struct cau_core *core, const struct cau_node *node)
 {
     const struct cau_policy *policy = &core->plan.policy;
-    bool in_the_way = core->turn_count >= policy->max_parallel_nodes || policy->canary > 0;
+    bool in_the_way = core->turn_count >= policy->max_parallel_nodes || policy->canary > 0 ||
+                      policy->min_spare_votes > 0;
     if (node->deferred || node->begun || node->error != CAU_WHY_NONE || !in_the_way) {
         return false;
     }

@@ -124,6 +124,8 @@ static const char *const list_sentence[] = {
 #include "core/shell/service_reasons.def"
     [CAU_WHY_DRAIN_FENCED] =
         "the node was fenced during its drain; look for a failed stop in the cluster's log",
+    [CAU_WHY_SPARE_VOTES] =
+        "fewer than min_spare_votes would be spare; it continues when another node is back",
 };
 
 /* What follows the name of the service. */

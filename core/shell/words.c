@@ -141,6 +141,7 @@ static const char *const list_reason[] = {
     [CAU_WHY_SERVICE_FAILED] = "ServiceFailed",
     [CAU_WHY_SERVICE_NOT_RECOVERED] = "ServiceNotRecovered",
     [CAU_WHY_DRAIN_FENCED] = "DrainFenced",
+    [CAU_WHY_SPARE_VOTES] = "SpareVotes",
 };
 WORDS(reason, "reason", CAU_WHYS);
 

@@ -69,11 +69,12 @@ static uint64_t hash_option(uint64_t hash, const struct cau_options *options,
     return hash;
 }
 
-/* The options of the service guard count only where they are not at their defaults. */
+/* The options of the service guard, and later ones, count only where they are not at their
+ * defaults. */
 static uint64_t hash_guard(uint64_t hash, const struct cau_options *options)
 {
-    static const char *const names[] = {"may_stop", "elects_late", "recover_limit",
-                                        "stop_cluster_stack", "not_now_windows"};
+    static const char *const names[] = {"may_stop",           "elects_late",     "recover_limit",
+                                        "stop_cluster_stack", "not_now_windows", "min_spare_votes"};
     struct cau_options usual;
 
     if (cau_options_init(&usual) < 0) {

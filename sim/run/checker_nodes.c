@@ -1,4 +1,4 @@
-/* The invariants about taking nodes out, S1 to S13 and L4, and the books that they need. */
+/* The invariants about taking nodes out, S1 to S13, S32 and L4, and the books that they need. */
 #include "core/shell/words.h"
 #include "sim/run/checker_books.h"
 
@@ -6,6 +6,43 @@
 static bool is_out(const struct sim_checker *c, uint32_t node, struct cau_guid owner)
 {
     return same_guid(c->nodes[node].suspended_by, owner) && !c->nodes[node].has_result;
+}
+
+/* A run has taken its vote away, or is about to, and still waits for it. */
+static bool is_leaving(const struct sim_checker *c, uint32_t node, sim_nsec at)
+{
+    const struct node_book *book = &c->nodes[node];
+    bool restarts = book->restarting && book->up_at < book->restarted_at &&
+                    at + c->under_way - book->restarted_at < c->reboot_timeout;
+    return c->scenario->nodes[node].votes > 0 && (restarts || book->stack_stopped) &&
+           c->turns[node].state > CAU_NODE_WAITING && c->turns[node].state < CAU_NODE_RESUMING;
+}
+
+/* Lets further members fail, the lowest first, as far as min_spare_votes covers their votes. */
+static void check_margin(struct sim_checker *c, const struct sim_world *world,
+                         const struct sim_event *what, const char *doing)
+{
+    const struct scenario *s = c->scenario;
+    uint32_t margin = policy_of(c, c->run.holder)->min_spare_votes, beside = CAU_NO_NODE;
+    if (margin == 0 || c->of_another || s->nodes[what->node].votes == 0 ||
+        what->at < c->last_loss + checker_slack(c)) {
+        return;
+    }
+    for (uint32_t n = 0; n < s->node_count; n++) {
+        struct sim_node_truth truth;
+        sim_world_node(world, n, &truth);
+        c->out[n] = n != what->node && is_leaving(c, n, what->at);
+        if (c->out[n]) {
+            beside = n;
+        } else if (n != what->node && truth.quorate && s->nodes[n].votes <= margin) {
+            c->out[n] = true;
+            margin -= s->nodes[n].votes;
+        }
+    }
+    if (beside != CAU_NO_NODE && !sim_world_survives(world, what->node, c->out, c->copy)) {
+        checker_violation(c, what->at, "S32: %s of %s while %s is out leaves too few spare votes",
+                          doing, node_name(c, what->node), node_name(c, beside));
+    }
 }
 
 static void check_quorum(struct sim_checker *c, const struct sim_world *world,
@@ -218,6 +255,7 @@ static void on_stack_stopped(struct sim_checker *c, const struct sim_world *worl
     c->nodes[what->node].stack_stopped_at = what->at;
     check_drained(c, world, what, "stack stop");
     check_quorum(c, world, what, what->owner, "stack stop");
+    check_margin(c, world, what, "stack stop");
 }
 
 static void on_stack_started(struct sim_checker *c, const struct sim_world *world,
@@ -256,6 +294,7 @@ static void on_restarting(struct sim_checker *c, const struct sim_world *world,
     c->nodes[what->node].restarted_at = what->at;
     check_drained(c, world, what, "restart");
     check_quorum(c, world, what, c->nodes[what->node].restarted_by, "restart");
+    check_margin(c, world, what, "restart");
 }
 
 static void on_installing(struct sim_checker *c, const struct sim_world *world,

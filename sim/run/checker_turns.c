@@ -401,8 +401,10 @@ static sim_nsec counts_since(const struct sim_checker *c, const struct turn_book
 {
     sim_nsec since = later(later(c->last_accident, c->last_obstacle), c->sees_since);
     since = later(later(since, turn->since), c->coordinators[c->run.holder].started_at);
+    bool for_votes = policy_of(c, c->run.holder)->min_spare_votes > 0 &&
+                     (turn->state == CAU_NODE_INSTALLING || turn->state == CAU_NODE_RESTARTING);
     if (turn->state != CAU_NODE_WAITING && turn->state != CAU_NODE_SUSPENDING &&
-        turn->state != CAU_NODE_RESUMING) {
+        turn->state != CAU_NODE_RESUMING && !for_votes) {
         return since;
     }
     /* These wait for other nodes, which have their own limits. */

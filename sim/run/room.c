@@ -48,13 +48,15 @@ static uint32_t smallest(const struct scenario *s, const bool *out, uint32_t tie
     return ret;
 }
 
-static uint32_t count_out(const struct scenario *s, const struct cau_quorum_facts *facts)
+/* How many can be out so that quorum also survives the loss of `spare` more votes. */
+static uint32_t count_out(const struct scenario *s, const struct cau_quorum_facts *facts,
+                          uint32_t spare)
 {
-    struct cau_quorum_going going = {0};
+    struct cau_quorum_going going = {.lost = spare};
     CAU_OWNED bool *out = sim_zeroed(s->node_count, sizeof *out);
     uint32_t count = 0, next, tie = scenario_tie_breaker(s);
 
-    going.tie_breaker = tie == CAU_NO_NODE;
+    going.tie_breaker = tie == CAU_NO_NODE || spare > 0;
     while ((next = smallest(s, out, tie)) != CAU_NO_NODE) {
         going.leaves = s->nodes[next].votes;
         going.tie_breaker |= next == tie;
@@ -68,7 +70,7 @@ static uint32_t count_out(const struct scenario *s, const struct cau_quorum_fact
     return count;
 }
 
-uint32_t sim_room(const struct scenario *scenario)
+static uint32_t room_with(const struct scenario *scenario, uint32_t spare)
 {
     const struct sim_setup setup = {.scenario = scenario, .seed = scenario->seed};
     CAU_OWNED struct sim_world *world = sim_zeroed(1, sim_world_size(&setup));
@@ -80,9 +82,14 @@ uint32_t sim_room(const struct scenario *scenario)
     sim_world_best(world, &best);
     if (best.quorate) {
         facts_of(scenario, world, &facts);
-        ret = scenario->node_count == 1 ? 1 : count_out(scenario, &facts); /* SPEC 5.5 */
+        ret = scenario->node_count == 1 ? 1 : count_out(scenario, &facts, spare); /* SPEC 5.5 */
     }
     return ret;
+}
+
+uint32_t sim_room(const struct scenario *scenario)
+{
+    return room_with(scenario, 0);
 }
 
 /* Nodes that may have a turn at all. */
@@ -96,10 +103,37 @@ static uint32_t count_candidates(const struct scenario *s)
     return count;
 }
 
+/* What min_spare_votes changes for `wanted` nodes at once, which quorum allows; NULL: nothing. */
+static char *margin_note(const struct scenario *s, uint32_t wanted)
+{
+    uint32_t spare = s->options.policy.min_spare_votes, room = room_with(s, spare), voteless = 0;
+
+    if (room >= wanted) {
+        return NULL;
+    }
+    for (uint32_t i = 0; i < s->node_count; i++) {
+        voteless += is_candidate(&s->nodes[i]) && s->nodes[i].votes == 0;
+    }
+    if (room <= voteless) {
+        return cau_sentence("min_spare_votes %" PRIu32 " cannot be kept even with one node out of "
+                            "service, so nodes%s are updated one at a time",
+                            spare, voteless > 0 ? " with votes" : "");
+    }
+    return cau_sentence("min_spare_votes %" PRIu32 " allows at most %" PRIu32
+                        " node%s out of service at once",
+                        spare, room, room == 1 ? "" : "s");
+}
+
 char *sim_room_note(const struct scenario *scenario)
 {
     uint32_t room = sim_room(scenario), most = scenario->options.policy.max_parallel_nodes;
+    char *margin = scenario->options.policy.min_spare_votes > 0
+                       ? margin_note(scenario, most < room ? most : room)
+                       : NULL;
 
+    if (margin != NULL) {
+        return margin;
+    }
     if (room == count_candidates(scenario)) {
         return NULL; /* quorum holds none of them back */
     }

@@ -5,11 +5,12 @@
 #include "scenarios/format/scenario.h"
 
 /* As many nodes of the cluster, those with the fewest votes, as the core's guard lets be out at
- * once, with all that are online there and nothing else wrong. */
+ * once, with all that are online there and nothing else wrong, whatever min_spare_votes is. */
 uint32_t sim_room(const struct scenario *scenario);
 
-/* A sentence (malloc'd) where the policy's max_parallel_nodes is more, which is rarely meant; NULL:
- * it is not, or there are no more nodes to be updated, or no memory. */
+/* A sentence (malloc'd) where the policy's max_parallel_nodes is more, which is rarely meant, or
+ * where its min_spare_votes allows fewer or cannot be kept; NULL: none of these, or there are no
+ * more nodes to be updated, or no memory. */
 char *sim_room_note(const struct scenario *scenario);
 
 #endif

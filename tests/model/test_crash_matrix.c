@@ -35,6 +35,10 @@ static const struct cluster parallel = {"five nodes, two at once", 5,
                                         "script\":\"a\",\"post_update_script\":\"b\"},"
                                         "\"scripts\":{\"pre\":{},\"post\":{}},",
                                         ""};
+/* SPEC 5.12 */
+static const struct cluster margin = {
+    "five nodes and a spare vote", 5,
+    "\"policy\":{\"max_parallel_nodes\":5,\"min_spare_votes\":1},", ""};
 static const struct cluster live = {"updates that install live", 3,
                                     "\"plugins\":[{\"name\":\"apt\",\"live\":true}],", ""};
 /* SPEC 5.8: the last old node is restarted only because its successor knows what is installed. */
@@ -199,6 +203,8 @@ static void test_parallel(void)
 {
     dies_everywhere(&parallel, &by_journal, 4);
     dies_everywhere(&parallel, &at_once, 4);
+    dies_everywhere(&margin, &by_journal, 16);
+    dies_everywhere(&margin, &at_once, 16);
 }
 
 static void test_live(void)

@@ -170,6 +170,7 @@ static const struct row policy_rows[] = {
     {30, "recover_limit", "<0-10>"},
     {12, "stop_cluster_stack", "'Auto'|'Always'|'Always'|'Never'"},
     {50, "not_now_windows", "<0-3>"},
+    {40, "min_spare_votes", "1|1|2|#"},
     {0},
 };
 

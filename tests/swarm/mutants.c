@@ -33,6 +33,7 @@ static int init(void *state, const struct cau_plan *plan, const void *settings,
 WITH_PLAN(one_more,
           plan.policy.max_failed_nodes += plan.policy.max_failed_nodes + 1 < plan.node_count)
 WITH_PLAN(any_lost, plan.policy.max_lost_nodes = plan.node_count)
+WITH_PLAN(less_margin, plan.policy.min_spare_votes -= plan.policy.min_spare_votes > 0)
 WITH_PLAN(no_wait, plan.policy.not_now_windows = 0)
 WITH_PLAN(one_more_wait, plan.policy.not_now_windows++)
 WITH_PLAN(impatient, plan.policy.not_now_limit_ms /= 4)
@@ -240,6 +241,7 @@ const struct mutant mutants[] = {
     {"one more failed node", "S9", init_one_more, step, false},
     {"no feature-set door", "S11", init, step_no_feature_set, true},
     {"any number of lost nodes", "S12", init_any_lost, step, false},
+    {"one spare vote less", "S32", init_less_margin, step, false},
     {"drains unmanaged roles", "drained with the unmanaged", init, step_drains_fixed, false},
     {"no what-if", "was drained, which stopped", init, step_no_what_if, false},
     {"no probe", "drained with no replica in sync", init, step_no_what_if, false},

@@ -1,5 +1,6 @@
 /* The guard as a table: a healthy cluster, one thing changed, and the answers about node 0 for
- * admission, suspend, installation and restart [SPEC 5.1, 5.3, 5.5, 5.6, 5.8, 5.11, 9.1, 9.8].
+ * admission, suspend, installation and restart [SPEC 5.1, 5.3, 5.5, 5.6, 5.8, 5.11, 5.12, 9.1,
+ * 9.8].
  *
  * The words are the settings of tests/unit/traces/README.md. "1:suspended" sets what the core
  * itself knows of a node. In the answers "-" is yes, and "!" marks a refusal that is permanent. */
@@ -48,6 +49,8 @@ static void set_node(struct cau_node *node, const char *name)
     } else if (strcmp(name, "installing") == 0 || strcmp(name, "about_to_install") == 0) {
         node->state = CAU_NODE_INSTALLING;
         node->op = name[0] == 'i';
+    } else if (strcmp(name, "restarting") == 0) {
+        node->state = CAU_NODE_RESTARTING;
     } else if (strcmp(name, "newer_than_view") == 0) {
         node->since = p->core->view_at + 1;
     } else if (strcmp(name, "as_old_as_view") == 0) {
@@ -221,6 +224,59 @@ static void votes(void)
     CHECK_ALL(rows);
 }
 
+#define SPARE(n)    "max_parallel_nodes=4 min_spare_votes=" #n " "
+#define DRAINED(n)  " " #n ":turn " #n ":suspended "
+#define RESTARTS(n) DRAINED(n) #n ":restarting " #n ":restart_given "
+#define NO_TURN     "SpareVotes - - -"
+#define NO_RESTART  "SpareVotes - - SpareVotes"
+
+static void spare_votes(void)
+{
+    static const struct row rows[] = {
+        /* one node may always go */
+        {1, "min_spare_votes=1", "", YES},
+        {3, "min_spare_votes=1", "", YES},
+        {5, SPARE(9), "", YES},
+        {5, SPARE(9), "0:turn 0:restarting 0:restart_given", YES},
+        {5, SPARE(1), DOWN(1), YES},
+        {5, SPARE(1), "1:failed 1:left", YES},
+        {5, SPARE(1), "1:suspended 1:restart_given" DOWN(1), YES},
+        /* beside others */
+        {5, SPARE(0), RESTARTS(1), YES},
+        {5, SPARE(1), "1:turn", NO_TURN},
+        {5, SPARE(1), DRAINED(1), NO_TURN},
+        {5, SPARE(1), DRAINED(1) "1:restarting", NO_TURN},
+        {5, SPARE(1), RESTARTS(1), NO_RESTART},
+        {5, SPARE(1), RESTARTS(1) DOWN(1), NO_RESTART},
+        {5, SPARE(1), DRAINED(1) DOWN(1), NO_RESTART},
+        {5, SPARE(1), DRAINED(1) "1:stack_stopped", NO_RESTART},
+        {5, SPARE(1) "stop_stack=Always", RESTARTS(1), "SpareVotes - SpareVotes SpareVotes"},
+        {5, SPARE(1), RESTARTS(1) "0:suspended", "- - - SpareVotes"},
+        {7, SPARE(1), RESTARTS(1), YES},
+        {7, SPARE(1), RESTARTS(1) DOWN(1), YES},
+        {7, SPARE(2), RESTARTS(1), NO_RESTART},
+        {7, SPARE(1), RESTARTS(1) DRAINED(2), NO_TURN},
+        {7, SPARE(1), RESTARTS(1) RESTARTS(2), NO_RESTART},
+        {7, SPARE(1), RESTARTS(1) DOWN(6), NO_RESTART},
+        {7, SPARE(1), RESTARTS(1) "6:failed 6:left", NO_TURN},
+        /* any other refusal comes first */
+        {5, SPARE(1), RESTARTS(1) DOWN(2), LEAVING(NO_VOTES)},
+        {5, SPARE(1), RESTARTS(1) "n0.role_fixed=7", "RoleFixed! RoleFixed! - SpareVotes"},
+        /* what a predecessor may have begun */
+        {5, SPARE(1), DRAINED(1) "1:restarting n1.busy", NO_RESTART},
+        {5, SPARE(1), DRAINED(1) "1:unsure n1.busy", NO_RESTART},
+        {5, SPARE(1), DRAINED(1) "1:unsure", NO_TURN},
+        {5, SPARE(1), DRAINED(1) "n1.busy", NO_TURN},
+        /* weights, and a tie-breaker that may be the one to fail */
+        {7, SPARE(1) "n1.votes=2", RESTARTS(1), NO_RESTART},
+        {7, SPARE(1) "n0.votes=2", RESTARTS(1), NO_RESTART},
+        {5, SPARE(2) "n0.votes=0", RESTARTS(1), YES},
+        {5, SPARE(2) "n1.votes=0", RESTARTS(1), YES},
+        {6, SPARE(1), "tie:5" RESTARTS(1), NO_RESTART},
+    };
+    CHECK_ALL(rows);
+}
+
 #define PRIMARY "n0.roles_promoted=1 n1.service_monitored=7 "
 
 static void our_other_nodes(void)
@@ -380,6 +436,7 @@ int main(void)
         {"the run and the cluster", the_run_and_the_cluster},
         {"the node itself", the_node_itself},
         {"votes", votes},
+        {"spare votes", spare_votes},
         {"our other nodes", our_other_nodes},
         {"others between two turns", others_between_two_turns},
         {"32 conflict groups", there_are_32_conflict_groups},

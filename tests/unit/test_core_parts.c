@@ -32,6 +32,7 @@ static void limits_of_the_policy(void)
     LIMIT(policy.max_retries_per_node, 64, 65, "max_retries_per_node");
     LIMIT(policy.suspend_retries_per_node, 64, 65, "suspend_retries_per_node");
     LIMIT(policy.not_now_windows, 64, 65, "not_now_windows");
+    LIMIT(policy.min_spare_votes, 65535, 65536, "min_spare_votes");
     LIMIT(policy.max_parallel_nodes, 1, 0, "max_parallel_nodes");
     LIMIT(policy.max_parallel_nodes, 3, 4, "max_parallel_nodes");
     LIMIT(policy.failback, CAU_FAILBACK_KEEP_PROMOTED, CAU_FAILBACK_LATER, modes);

@@ -77,6 +77,7 @@ static const char *const ours[] = {
     "script_limit",
     "not_now_limit",
     "not_now_windows",
+    "min_spare_votes",
     "may_stop",
     "elects_late",
     "recover_limit",

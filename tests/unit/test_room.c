@@ -68,10 +68,60 @@ static void test_room(void)
     }
 }
 
+#define FFSPLIT CLUSTER("\"witness\":{\"algorithm\":\"ffsplit\"}")
+#define PLAIN   CLUSTER("")
+
+/* SPEC 5.12: as many are out as the note says, and every node is updated. */
+static void test_margin(void)
+{
+    static const struct {
+        const char *text;
+        uint32_t nodes, spare, out;
+        const char *note;
+    } cases[] = {
+        {PLAIN "\"nodes\":3", 3, 1, 1, "cannot be kept"},
+        {PLAIN "\"nodes\":5", 5, 1, 1, "at most 1 node "},
+        {PLAIN "\"nodes\":7", 7, 1, 2, "at most 2 nodes"},
+        {PLAIN "\"nodes\":9", 9, 2, 2, "at most 2 nodes"},
+        {PLAIN "\"nodes\":9", 9, 65535, 1, "cannot be kept"},
+        {CLUSTER("\"two_node\":true") "\"nodes\":2", 2, 1, 1, "cannot be kept"},
+        /* while two restart, quorum shrinks to three votes, which makes room for a third */
+        {CLUSTER("\"last_man_standing\":true") "\"nodes\":7", 7, 1, 3, "at most 2 nodes"},
+        {CLUSTER("\"auto_tie_breaker\":true") "\"nodes\":6", 6, 1, 1, "at most 1 node "},
+        {CLUSTER("\"rules\":\"windows\"") "\"nodes\":7", 7, 1, 2, "at most 2 nodes"},
+        {FFSPLIT "\"nodes\":6", 6, 1, 2, "at most 2 nodes"},
+        {CLUSTER("\"witness\":{\"algorithm\":\"lms\"}") "\"nodes\":4", 4, 1, 2, "at most 2 nodes"},
+        {PLAIN "\"nodes\":[{\"count\":4,\"name\":\"n%\"},{\"name\":\"x\",\"votes\":3}]", 5, 1, 2,
+         "at most 2 nodes"},
+        {PLAIN "\"nodes\":[{\"count\":3,\"name\":\"n%\"},{\"name\":\"x\",\"votes\":0}]", 4, 1, 2,
+         "nodes with votes are updated one at a time"},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        char members[500], text[600], *why = NULL;
+        snprintf(members, sizeof members,
+                 "%s,\"updates\":[{\"id\":\"k\",\"install\":\"1h\",\"restart\":true}],"
+                 "\"policy\":{\"max_parallel_nodes\":%u,\"min_spare_votes\":%u}",
+                 cases[i].text, cases[i].nodes, cases[i].spare);
+        snprintf(text, sizeof text, "{\"caucus\":1,%s}", members);
+        struct scenario *s = scenario_read(text, strlen(text), NULL, &why);
+        CU_ASSERT_PTR_NOT_NULL_FATAL(s);
+        char *note = sim_room_note(s);
+        struct night n = night_play("core", members);
+        if (note == NULL || strstr(note, cases[i].note) == NULL || n.most_out != cases[i].out) {
+            fprintf(stderr, "%s: %u out; %s\n", members, n.most_out, note != NULL ? note : "");
+            CU_FAIL("the margin has another effect");
+        }
+        CU_ASSERT_EQUAL(n.end.status, CAU_STATUS_SUCCEEDED);
+        free(note);
+        scenario_free(s);
+    }
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
         {"as many as are out", test_room},
+        {"with a margin", test_margin},
     };
     return UNIT_MAIN("room", tests);
 }

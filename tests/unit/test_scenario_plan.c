@@ -191,6 +191,11 @@ static void test_services(void)
     CU_ASSERT_EQUAL_FATAL(scenario_plan_init(&p, s, 0, 1, &why), 0);
     CU_ASSERT_EQUAL(p.plan.policy_digest, digest);
     scenario_plan_done(&p);
+    s->coordinators[0].options.policy.min_spare_votes = 1;
+    CU_ASSERT_EQUAL_FATAL(scenario_plan_init(&p, s, 0, 1, &why), 0);
+    CU_ASSERT_NOT_EQUAL(p.plan.policy_digest, digest);
+    scenario_plan_done(&p);
+    s->coordinators[0].options.policy.min_spare_votes = 0;
     s->coordinators[0].options.policy.stop_stack = CAU_STOP_STACK_NEVER;
     CU_ASSERT_EQUAL_FATAL(scenario_plan_init(&p, s, 0, 1, &why), 0);
     CU_ASSERT_NOT_EQUAL(p.plan.policy_digest, digest);
