@@ -105,10 +105,10 @@ caucus_library(shell core/shell core/shell/report LINK caucus_core PkgConfig::CJ
 caucus_library(cli core/cli LINK caucus_shell ${MATH_LIBRARY})
 caucus_library(scenarios scenarios/format LINK caucus_cli caucus_shell PkgConfig::CJSON PkgConfig::LIBXML)
 
-caucus_library(stats sim/study/stats LINK PkgConfig::GSL ${MATH_LIBRARY})
+caucus_library(stats sim/study/stats LINK caucus_cli PkgConfig::GSL ${MATH_LIBRARY})
 caucus_library(analysis analysis LINK caucus_shell PkgConfig::CJSON ${MATH_LIBRARY})
 caucus_library(campaign_report analysis/campaign LINK caucus_analysis caucus_stats caucus_cli)
-caucus_library(tune_report analysis/tune LINK caucus_analysis caucus_cli)
+caucus_library(tune_report analysis/tune LINK caucus_analysis caucus_stats caucus_cli)
 caucus_library(verify_report analysis/verify LINK caucus_analysis caucus_cli)
 if(HTTPD_FOUND)
     caucus_library(serve analysis/serve LINK caucus_analysis caucus_cli PkgConfig::HTTPD)
@@ -136,7 +136,7 @@ else()
 endif()
 caucus_library(tune sim/study/tune LINK caucus_sim)
 caucus_library(campaign sim/study/campaign LINK caucus_sim PkgConfig::SQLITE)
-caucus_library(commands sim/cmd sim/cmd/verify LINK caucus_tune caucus_campaign)
+caucus_library(commands sim/cmd sim/cmd/verify LINK caucus_tune caucus_campaign caucus_analysis)
 
 caucus_library(node real-backend/node real-backend/node/* LINK caucus_shell)
 # Static where possible, so that a coordinator copied to a node runs there without GSL. A package depends on it.

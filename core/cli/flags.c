@@ -150,7 +150,7 @@ int cau_flags_option(const struct cau_flags *flags, void *into, const struct cau
 
 static bool is_ours(const struct cau_flags *flags, const struct cau_flag *flag)
 {
-    return flags->which == 0 || (flag->which & flags->which) != 0;
+    return flags->which == 0 || flag->which == 0 || (flag->which & flags->which) != 0;
 }
 
 static const struct cau_flag *find_flag(const struct cau_flags *flags, const char *name)

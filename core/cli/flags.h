@@ -20,13 +20,13 @@ enum cau_flag_kind {
 };
 
 struct cau_flag {
-    const char *name;    /* "--seed"; NULL: `what` is the title of the rows below it */
-    const char *value;   /* what follows, as --help shows it; NULL: nothing does */
-    const char *what;    /* NULL: it is for our own programs, and not in --help */
-    uint8_t kind;        /* enum cau_flag_kind */
-    uint16_t which;      /* bits of the commands that have it, where several share a table */
-    uint8_t size;        /* WHOLE: bytes of the number */
-    size_t offset;       /* in what the command reads into */
+    const char *name;  /* "--seed"; NULL: `what` is the title of the rows below it */
+    const char *value; /* what follows, as --help shows it; NULL: nothing does */
+    const char *what;  /* NULL: it is for our own programs, and not in --help */
+    uint8_t kind;      /* enum cau_flag_kind */
+    uint16_t which;    /* bits of the commands that have it, where several share a table; 0: all */
+    uint8_t size;      /* WHOLE: bytes of the number */
+    size_t offset;     /* in what the command reads into */
     size_t given_offset; /* of a bool that becomes true with it; 0: none */
     uint64_t min, max;
     /* CALL: `text` is NULL where it is missing. Returns 0, or an exit code after a sentence. */

@@ -75,7 +75,7 @@ static bool took(void *ctx, uint32_t cell, uint64_t run, const struct result *is
     }
     check->count++;
     check->earlier |= was.of[RESULT_SERVICE_DOWN] == RESULT_NONE;
-    if (is != NULL && memcmp(&was, is, sizeof was) == 0) {
+    if (is != NULL && memcmp(was.of, is->of, sizeof was.of) == 0) {
         return true;
     }
     char what[100] = "has died";

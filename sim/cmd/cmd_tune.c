@@ -55,12 +55,14 @@ struct words {
 static int take_limit(void *into, const struct cau_flag *flag, const char *text)
 {
     struct tune_goal *goal = &((struct words *)into)->goal;
-    char *why = NULL;
     if (goal->limit_count + TUNE_USUAL == TUNE_REQUIRES_MAX) {
         return wrong(flag->name, "at most 16 times");
     }
-    int rc = sim_requirement_read(text, true, &goal->limits[goal->limit_count++], &why);
-    return rc == 0 ? 0 : wrong_why(flag->name, why);
+    struct sim_requirement *limit = &goal->limits[goal->limit_count++];
+    limit->text = text;
+    char *why = strstr(text, "down") != NULL ? cau_sentence("tune does not count downtime")
+                                             : sim_requirement_parse(limit, NULL, true);
+    return why == NULL ? 0 : wrong_why(flag->name, why);
 }
 
 /* What nobody wants more of is limited, unless somebody has said how much of it there may be. */
@@ -73,8 +75,9 @@ static void add_usual(struct tune_goal *goal)
     const uint32_t given = goal->limit_count;
     for (size_t i = 0; i < TUNE_USUAL; i++) {
         struct sim_requirement *limit = &goal->limits[goal->limit_count];
-        char *why = NULL;
-        bool is_new = sim_requirement_read(usual[i], true, limit, &why) == 0;
+        *limit = (struct sim_requirement){.text = usual[i]};
+        char *why = sim_requirement_parse(limit, NULL, true);
+        bool is_new = why == NULL;
         for (uint32_t k = 0; k < given; k++) {
             is_new = is_new && goal->limits[k].event != limit->event;
         }

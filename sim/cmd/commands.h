@@ -6,8 +6,7 @@
 #include "core/cli/commands.def"
 
 int sim_cmd_policy_set(int argc, char **argv);
-int sim_cmd_policy_validate(int argc, char **argv);
-int sim_cmd_policy_rare(int argc, char **argv);
+int sim_cmd_policy_risk(int argc, char **argv); /* `policy validate` and `policy rare` */
 
 /* The engine used when none is named: SimGrid where it is built in. */
 const char *sim_default_engine(void);

@@ -46,14 +46,19 @@ static void list_finish(struct name_list *list, struct cau_text *text, const cha
 
 /* ---- downtime ---- */
 
+static sim_nsec upper_downtime(const struct forecast_service *service)
+{
+    return service->high > service->at_most ? service->high : service->at_most;
+}
+
 /* Of the services that are not `listed`, the one that may be down longest; or CAU_NO_NODE. */
 static uint32_t longest_down(const struct scenario *scenario, const struct forecast *forecast,
                              const bool *listed)
 {
     uint32_t best = CAU_NO_NODE;
     for (uint32_t i = 0; i < scenario->service_count; i++) {
-        sim_nsec own = forecast->services[i].at_most;
-        sim_nsec other = best == CAU_NO_NODE ? 0 : forecast->services[best].at_most;
+        sim_nsec own = upper_downtime(&forecast->services[i]);
+        sim_nsec other = best == CAU_NO_NODE ? 0 : upper_downtime(&forecast->services[best]);
         if (!listed[i] && own >= SECOND &&
             (own > other || (own == other && forecast_matters_more(scenario, i, best)))) {
             best = i;
@@ -65,11 +70,15 @@ static uint32_t longest_down(const struct scenario *scenario, const struct forec
 static void append_outage(struct cau_text *text, const char *name,
                           const struct forecast_service *service)
 {
-    char span[CAU_UNIT_MAX];
+    char span[CAU_UNIT_MAX], low[CAU_UNIT_MAX];
+    bool varies = service->high > service->low + service->low / 4 + 2 * SECOND;
     if (service->down == SIM_NEVER) {
         cau_text_printf(text, "%s stays down", name);
     } else if (service->at_most == SIM_NEVER) {
         cau_text_printf(text, "%s unknown", name);
+    } else if (varies && service->at_most == service->down) {
+        cau_text_printf(text, "%s for %s to %s", name, forecast_span(service->low, low),
+                        forecast_span(service->high, span));
     } else {
         cau_text_printf(text,
                         service->at_most > service->down ? "%s unknown, at most %s" : "%s for %s",
@@ -90,8 +99,8 @@ static void append_interrupted(struct cau_text *text, const struct scenario *sce
     }
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         const struct forecast_service *service = &forecast->services[i];
-        long_ones += service->at_most >= SECOND;
-        brief += service->at_most > 0 && service->at_most < SECOND;
+        long_ones += upper_downtime(service) >= SECOND;
+        brief += upper_downtime(service) > 0 && upper_downtime(service) < SECOND;
         between = service->at_most > service->down ? "; " : between;
     }
     while ((next = longest_down(scenario, forecast, listed)) != CAU_NO_NODE &&
@@ -101,10 +110,10 @@ static void append_interrupted(struct cau_text *text, const struct scenario *sce
         listed[next] = true;
     }
     if (next != CAU_NO_NODE) {
-        sim_nsec longest = forecast->services[next].at_most;
+        sim_nsec most = upper_downtime(&forecast->services[next]);
         cau_text_printf(text, "%sand %" PRIu32 " more%s%s", between, long_ones - shown,
-                        longest == SIM_NEVER ? "" : " for at most ",
-                        longest == SIM_NEVER ? "" : forecast_span(longest, span));
+                        most == SIM_NEVER ? "" : " for at most ",
+                        most == SIM_NEVER ? "" : forecast_span(most, span));
     }
     if (brief > 0) {
         cau_text_printf(text, "%sunder 1s for %" PRIu32 " service%s", shown > 0 ? between : "",
@@ -119,7 +128,7 @@ void forecast_append_downtime(struct cau_text *text, const struct scenario *scen
     struct name_list live = {0}, restarted = {0};
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         const struct forecast_service *service = &forecast->services[i];
-        if (service->migrates && service->at_most == 0) {
+        if (service->migrates && upper_downtime(service) == 0) {
             list_add(&live, scenario->services[i].name);
         }
         if (service->restarts_in_place) {

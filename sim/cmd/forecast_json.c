@@ -111,6 +111,8 @@ static void append_services(struct cau_text *text, const struct forecast_answer 
             say_text(text, "{\"Name\":", members > 0 ? role->members[k] : service->name);
             say_text(text, ",\"Group\":", members > 0 ? service->name : NULL);
             say_seconds(text, ",\"DownSeconds\":", own->down);
+            say_seconds(text,
+                        ",\"DownSeconds90\":", own->down == SIM_NEVER ? SIM_NEVER : own->high);
             say_seconds(text, ",\"DownSecondsAtMost\":", own->at_most);
             cau_text_printf(text, ",\"Unknown\":%s,\"Outages\":%" PRIu32 ",\"RestartsInPlace\":%s}",
                             own->at_most > own->down ? "true" : "false", own->outages,
@@ -201,9 +203,11 @@ static void say_windows(struct cau_text *text, const struct forecast_answer *ans
     const struct scenario *scenario = answer->scenario;
     cau_text_printf(text,
                     ",\"Windows\":{\"Least\":%" PRIu32 ",\"Most\":%" PRIu32 ",\"Begun\":%" PRIu64
-                    ",\"EndedOutside\":%" PRIu64 ",\"Low\":%.3g,\"High\":%.3g},\"TurnSeconds\":{",
+                    ",\"EndedOutside\":%" PRIu64
+                    ",\"Low\":%.3g,\"High\":%.3g,\"FitsWindow\":%.10g},\"TurnSeconds\":{",
                     forecast->windows_least, forecast->windows_most, forecast->begun,
-                    forecast->late, forecast->late_share.low, forecast->late_share.high);
+                    forecast->late, forecast->late_share.low, forecast->late_share.high,
+                    1 - (double)forecast->overruns / forecast->estimate.runs);
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         say_text(text, i == 0 ? "" : ",", node_name(answer, i));
         say_seconds(text, ":",
@@ -212,7 +216,7 @@ static void say_windows(struct cau_text *text, const struct forecast_answer *ans
     cau_text_say(text, "}");
 }
 
-void forecast_json(struct cau_text *ret, const struct forecast_answer *answer, const char *plain)
+void forecast_json(struct cau_text *ret, const struct forecast_answer *answer)
 {
     const struct forecast *forecast = answer->forecast;
     const struct sim_best *votes = &forecast->tightest;
@@ -221,11 +225,13 @@ void forecast_json(struct cau_text *ret, const struct forecast_answer *answer, c
                     answer->options->seed);
     say_text(ret, ",\"Engine\":", answer->options->engine);
     say_source(ret, answer->scenario);
-    say_seconds(ret, ",\"DurationSeconds\":{\"0.05\":", forecast->low);
-    say_seconds(ret, ",\"0.5\":", forecast->half);
-    say_seconds(ret, ",\"0.9\":", forecast->most);
-    say_seconds(ret, ",\"0.95\":", forecast->high);
-    cau_text_say(ret, "}");
+    const struct sim_estimate *estimate = &forecast->estimate;
+    say_seconds(ret, ",\"DurationSeconds\":{\"0.05\":", sim_estimate_length(estimate, 0.05));
+    say_seconds(ret, ",\"0.5\":", sim_estimate_length(estimate, 0.5));
+    say_seconds(ret, ",\"0.9\":", sim_estimate_length(estimate, 0.9));
+    say_seconds(ret, ",\"0.95\":", sim_estimate_length(estimate, 0.95));
+    cau_text_printf(ret, "},\"AbortedRuns\":%" PRIu32, estimate->aborted);
+    say_seconds(ret, ",\"EndsAfterSeconds\":", forecast->ends_after);
     say_text(ret,
              ",\"Error\":", forecast->why == CAU_WHY_NONE ? NULL : cau_word_reason(forecast->why));
     say_nodes(ret, answer);
@@ -249,6 +255,4 @@ void forecast_json(struct cau_text *ret, const struct forecast_answer *answer, c
     }
     say_courses(ret, forecast);
     required_append_json(ret, answer->required, &forecast->estimate);
-    say_text(ret, ",\"Text\":", plain);
-    cau_text_say(ret, "}\n");
 }

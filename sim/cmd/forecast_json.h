@@ -14,7 +14,7 @@ struct forecast_answer {
     const struct required *required;
 };
 
-/* `plain` is the text, which the JSON includes. */
-void forecast_json(struct cau_text *ret, const struct forecast_answer *answer, const char *plain);
+/* The object without its last key, "Text". */
+void forecast_json(struct cau_text *ret, const struct forecast_answer *answer);
 
 #endif

@@ -6,9 +6,11 @@
 
 #include "core/cli/calendar.h"
 #include "core/cli/units.h"
+#include "core/shell/owned.h"
 #include "core/shell/words.h"
 #include "scenarios/format/plan.h"
 #include "sim/cmd/forecast_guard.h"
+#include "sim/study/stats/measures.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -137,54 +139,66 @@ static void say_order(const struct answer *answer)
 }
 
 /* In place of the duration, most of which is waiting. */
-static void say_windows(const struct answer *answer)
+static void say_windows(const struct answer *answer, sim_nsec most)
 {
     const struct forecast *forecast = answer->forecast;
     const struct cau_options *options = &answer->scenario->options;
-    const struct stats_interval *late = &forecast->late_share;
     struct cau_window first = {0};
-    char end[CAU_MOMENT_MAX];
+    char end[CAU_MOMENT_MAX], share[MEASURE_TEXT_MAX];
     cau_msec start = answer->scenario->start_ms;
-    cau_calendar_windows(options->windows, options->window_count, start, &first, 1);
-    cau_calendar_say(options->windows, options->window_count,
-                     cau_msec_max(start, first.opens) + forecast->most / 1000000 + 59999, end);
     cau_text_printf(answer->text, "Windows    %" PRIu32, forecast->windows_least);
     if (forecast->windows_most > forecast->windows_least) {
         cau_text_printf(answer->text, " to %" PRIu32, forecast->windows_most);
     }
     cau_text_printf(
-        answer->text,
-        " needed; nine of ten runs end by %s; %.1f to %.1f %% of nodes end after their window\n",
-        end, 100 * late->low, 100 * late->high);
+        answer->text, " needed; %s of the runs finish within the first",
+        measure_percent(1 - (double)forecast->overruns / forecast->estimate.runs, share));
+    if (most != SIM_NEVER) {
+        cau_calendar_windows(options->windows, options->window_count, start, &first, 1);
+        cau_calendar_say(options->windows, options->window_count,
+                         cau_msec_max(start, first.opens) + most / 1000000 + 59999, end);
+        cau_text_printf(answer->text, "; 90 %% finish by %s", end);
+    }
+    cau_text_printf(answer->text, "; %.1f to %.1f %% of nodes end after their window\n",
+                    100 * forecast->late_share.low, 100 * forecast->late_share.high);
 }
 
 static void say_length(const struct answer *answer)
 {
     const struct forecast *forecast = answer->forecast;
-    char half[CAU_UNIT_MAX], most[CAU_UNIT_MAX], begin[16], then[16], later[16];
-    if (forecast->most == SIM_NEVER) {
-        cau_text_say(answer->text,
-                     "Duration   some runs do not end; `caucus policy validate` says how many\n");
+    const struct sim_estimate *estimate = &forecast->estimate;
+    sim_nsec median = sim_estimate_length(estimate, 0.5);
+    sim_nsec most = sim_estimate_length(estimate, MEASURE_DURATION_QUANTILE);
+    struct cau_text *text = answer->text;
+    char one[CAU_UNIT_MAX], other[CAU_UNIT_MAX], begin[16], then[16], later[16];
+    if (median == SIM_NEVER) {
+        bool ends = forecast->ends_after != SIM_NEVER;
+        cau_text_printf(text, "Duration   %s of the runs %s%s\n",
+                        measure_percent((double)estimate->aborted / estimate->runs, one),
+                        ends ? "are aborted, typically after " : "never finish",
+                        ends ? forecast_span(forecast->ends_after, other) : "");
         return;
     }
     if (forecast->begun > 0) {
-        say_windows(answer);
+        say_windows(answer, most);
         return;
     }
-    forecast_span(forecast->half, half);
-    forecast_span(forecast->most, most);
-    say_clock(answer->scenario, forecast->half, then);
-    say_clock(answer->scenario, forecast->most, later);
-    bool same = strcmp(half, most) == 0;
-    cau_text_printf(answer->text, "Duration   about %s%s%s", half,
-                    same ? "" : ", in nine of ten runs at most ", same ? "" : most);
-    if (answer->scenario->start_ms != START_MS) {
-        same = strcmp(then, later) == 0;
-        cau_text_printf(answer->text, "; begun at %s, it ends at %s%s%s",
-                        say_clock(answer->scenario, 0, begin), then, same ? "" : " or by ",
-                        same ? "" : later);
+    cau_text_printf(text, "Duration   about %s", forecast_span(median, one));
+    if (most == SIM_NEVER) {
+        cau_text_printf(text, ", but %s of the runs are aborted",
+                        measure_percent((double)estimate->aborted / estimate->runs, other));
+    } else if (strcmp(one, forecast_span(most, other)) != 0) {
+        cau_text_printf(text, ", 90th percentile %s", other);
     }
-    cau_text_say(answer->text, "\n");
+    if (answer->scenario->start_ms != START_MS) {
+        cau_text_printf(text, "; started at %s, it ends at %s",
+                        say_clock(answer->scenario, 0, begin),
+                        say_clock(answer->scenario, median, then));
+        if (most != SIM_NEVER && strcmp(then, say_clock(answer->scenario, most, later)) != 0) {
+            cau_text_printf(text, " or by %s", later);
+        }
+    }
+    cau_text_say(text, "\n");
 }
 
 static void append_slower(const struct answer *answer)
@@ -305,26 +319,34 @@ static bool has_seen_risks(const struct sim_estimate *estimate)
 
 static void say_risks(const struct answer *answer)
 {
-    const struct forecast *forecast = answer->forecast;
+    const struct sim_estimate *estimate = &answer->forecast->estimate;
     struct cau_text *text = answer->text;
-    double below = 0;
+    char share[MEASURE_TEXT_MAX];
     uint32_t count = 0;
     cau_text_say(text, "Risk       ");
-    for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
-        const struct sim_count *event = &forecast->estimate.events[i];
-        if (risks[i] != NULL && event->hits > 0) {
-            double percent = 100.0 * event->hits / forecast->estimate.runs;
-            cau_text_printf(text, "%s%s in %.*f %%", count++ > 0 ? ", " : "", risks[i],
-                            percent < 10, percent);
+    for (uint32_t i = 0; i <= CAMPAIGN_EVENTS; i++) {
+        const char *what = i < CAMPAIGN_EVENTS ? risks[i] : "a service is left down";
+        uint32_t hits = i < CAMPAIGN_EVENTS ? estimate->events[i].hits : estimate->services_lost;
+        if (what != NULL && hits > 0) {
+            cau_text_printf(text, "%s%s in %s", count++ > 0 ? ", " : "", what,
+                            measure_percent((double)hits / estimate->runs, share));
         }
-        below = event->hits == 0 ? event->high : below;
     }
-    bool only_updates = answer->scenario->fault_count == 0;
-    const char *end = only_updates && count > 0 ? " of the runs; crashes are not included\n"
-                      : only_updates            ? "from failing updates below %.1f %%\n"
-                      : count > 0               ? " of the runs; anything else below %.1f %%\n"
-                                  : "below %.1f %%: nothing went wrong in these runs\n";
-    cau_text_printf(text, end, 100 * below);
+    if (count > 0) {
+        cau_text_say(text, " of the runs");
+    } else {
+        cau_text_printf(text, "no failure in these runs, so less than %s with 95 %% confidence",
+                        measure_percent(estimate->events[CAMPAIGN_FAILED].high, share));
+    }
+    cau_text_say(text, answer->scenario->fault_count == 0 ? "; crashes are not included\n" : "\n");
+}
+
+void forecast_append_assumptions(struct cau_text *text, const struct scenario *scenario)
+{
+    CAU_OWNED char *assumed = scenario_assumptions(scenario);
+    if (assumed != NULL) {
+        cau_text_printf(text, "Assumed    %s\n", assumed);
+    }
 }
 
 /* ---- all of it ---- */
@@ -338,6 +360,7 @@ void forecast_text(struct cau_text *ret, const struct scenario *scenario,
     cau_text_printf(ret, "Forecast   from %" PRIu32 " simulated runs of cluster %s\n",
                     forecast->estimate.runs, scenario->cluster);
     say_source(&answer, rates);
+    forecast_append_assumptions(ret, scenario);
     say_order(&answer);
     say_length(&answer);
     append_slower(&answer);
@@ -349,7 +372,8 @@ void forecast_text(struct cau_text *ret, const struct scenario *scenario,
     if (rates || has_seen_risks(&forecast->estimate)) {
         say_risks(&answer);
     } else if (forecast->order_count > 0) {
-        cau_text_say(ret, "Risk       how often your nodes fail is not known\n");
+        cau_text_say(ret, "Risk       how often your nodes fail is not known; --assume typical "
+                          "adds example rates\n");
     }
     cau_text_say(ret, worst_case != NULL ? worst_case : "");
 }

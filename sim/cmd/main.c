@@ -13,8 +13,8 @@ static const struct {
 #define SIM(name, usage, what) {#name, NULL, sim_cmd_##name},
 #include "core/cli/commands.def"
     {"policy", "set", sim_cmd_policy_set},
-    {"policy", "validate", sim_cmd_policy_validate},
-    {"policy", "rare", sim_cmd_policy_rare},
+    {"policy", "validate", sim_cmd_policy_risk},
+    {"policy", "rare", sim_cmd_policy_risk},
 };
 
 const char *sim_default_engine(void)

@@ -4,21 +4,28 @@
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
 #include "core/shell/owned.h"
+#include "sim/study/rare.h"
 
 #include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
 
-const char *const required_words[] = {"PASS", "INCONCLUSIVE", "FAIL"};
+#define PILOT_RUNS  1000u
+#define PILOT_FIRST (UINT64_C(1) << 61) /* the number of its first run */
+#define COUNTED_MAX 100000.0            /* runs that are planned, if fewer may do */
+#define Z           1.645               /* of the normal distribution, for 95 % on one side */
 
 int required_add(void *into, const struct cau_flag *flag, const char *text)
 {
     struct required *required = (struct required *)(void *)((char *)into + flag->offset);
     if (required->count == SIM_REQUIREMENTS_MAX) {
-        cau_say(required->command, "%s: at most %u times", flag->name, SIM_REQUIREMENTS_MAX);
+        cau_say(((struct question *)into)->command, "%s: at most %u times", flag->name,
+                SIM_REQUIREMENTS_MAX);
         return CAU_EXIT_USAGE;
     }
-    required->list[required->count++].text = text;
+    required->list[required->count] =
+        (struct sim_requirement){.text = text, .index = required->count};
+    required->count++;
     return 0;
 }
 
@@ -26,50 +33,83 @@ void required_help(void)
 {
     puts("\nEVENT is one of\n"
          "  failed, partially_failed, canceled   the run's outcome\n"
-         "  refused           it ended before anything was touched, for instance because another\n"
+         "  refused           it ended before anything was changed, for instance because another\n"
          "                    coordinator held the lock\n"
          "  node_failed       some node ended as Failed or PartiallyFailed\n"
          "  quorum_lost       for a moment no partition was quorate, planned or not\n"
          "  left_suspended    the run left a node out of service\n"
-         "  not_ended         no coordinator brought it to an end\n"
+         "  not_ended         the coordinator died, and nobody took over\n"
          "  longer:TIME       it has not finished after TIME, like longer:4h; a run that is\n"
          "                    aborted never finishes\n"
          "  down:SERVICE>TIME the service is down for longer in all, or still down at the end,\n"
          "                    like down:db>5m; down>5m means any service");
 }
 
-int required_parse(struct required *required, const struct scenario *scenario)
+int required_parse(struct required *required, const char *command, const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < required->count; i++) {
-        CAU_OWNED char *why = NULL;
-        struct sim_requirement *one = &required->list[i];
-        if (sim_requirement_parse(one->text, scenario, one, &why) != 0) {
-            cau_say(required->command, "--require: %s", why);
+        CAU_OWNED char *why = sim_requirement_parse(&required->list[i], scenario, false);
+        if (why != NULL) {
+            cau_say(command, "--require: %s", why);
             return CAU_EXIT_USAGE;
         }
     }
     return 0;
 }
 
-enum required_verdict required_verdict(const struct required *required,
-                                       const struct sim_estimate *estimate, uint32_t index)
+/* The runs that tell probability `p` from the limit 95 times in 100. */
+static double runs_to_decide(double p, double limit)
 {
-    const struct sim_count *count = &estimate->required[index];
-    double limit = required->list[index].below;
-    return count->high < limit   ? REQUIRED_PASS
-           : count->low >= limit ? REQUIRED_FAIL
-                                 : REQUIRED_INCONCLUSIVE;
+    return pow(Z * (sqrt(limit * (1 - limit)) + sqrt(p * (1 - p))) / (limit - p), 2);
 }
 
-enum required_verdict required_overall(const struct required *required,
-                                       const struct sim_estimate *estimate)
+int required_plan(struct required *required, struct sim_estimate_options *options,
+                  char **reterr_why)
 {
-    enum required_verdict worst = REQUIRED_PASS;
-    for (uint32_t i = 0; i < required->count; i++) {
-        enum required_verdict one = required_verdict(required, estimate, i);
-        worst = one > worst ? one : worst;
+    struct sim_estimate_options pilot = *options;
+    struct sim_estimate seen;
+    bool fast = strcmp(options->engine, "heap") == 0;
+    pilot.first_run = PILOT_FIRST;
+    pilot.runs = fast ? PILOT_RUNS : PILOT_RUNS / 10;
+    int rc = sim_estimate_make(&seen, &pilot, reterr_why);
+    for (uint32_t i = 0; rc == 0 && i < required->count; i++) {
+        const struct sim_requirement *one = &required->list[i];
+        uint32_t hits = seen.required[i].hits;
+        double runs =
+            runs_to_decide(hits > 0 ? (double)hits / pilot.runs : one->below / 10, one->below);
+        if (runs > COUNTED_MAX && hits == 0 && fast && one->event != SIM_EVENT_DOWN) {
+            required->rare |= 1u << i;
+        } else {
+            double most = fmax(fast ? COUNTED_MAX : COUNTED_MAX / 100, sim_runs_needed(one, 1, 0));
+            options->runs = (uint32_t)fmax(options->runs, fmin(ceil(runs / 1000) * 1000, most));
+        }
     }
-    return worst;
+    sim_estimate_done(&seen);
+    return rc;
+}
+
+int required_split(const struct required *required, const struct sim_estimate_options *options,
+                   struct sim_estimate *estimate, char **reterr_why)
+{
+    int rc = 0;
+    for (uint32_t i = 0; rc == 0 && i < required->count; i++) {
+        const struct sim_requirement *one = &required->list[i];
+        if ((required->rare >> i & 1) != 0) {
+            const struct sim_rare_options how = {.scenario = options->scenario,
+                                                 .what = *one,
+                                                 .ladder = sim_ladder_to(one),
+                                                 .seed = options->seed,
+                                                 .jobs = options->jobs,
+                                                 .roots_max = sim_runs_needed(one, 1, 0) * 2,
+                                                 .half_width = 0.1,
+                                                 .until_decided = true};
+            struct sim_rare rare;
+            rc = sim_rare_run(&how, &rare, reterr_why);
+            estimate->required[i] = sim_rare_count(&rare);
+        }
+    }
+    sim_estimate_judge(estimate, options);
+    return rc;
 }
 
 double required_round(double bound, double (*outwards)(double))
@@ -78,34 +118,51 @@ double required_round(double bound, double (*outwards)(double))
     return outwards(bound / unit) * unit;
 }
 
-static uint32_t count_aborted(const struct sim_estimate *estimate)
+void required_append_one(struct cau_text *text, const struct sim_requirement *requirement,
+                         const struct sim_count *count, const struct sim_estimate *estimate)
 {
-    const struct sim_count *events = estimate->events;
-    return events[CAMPAIGN_FAILED].hits + events[CAMPAIGN_CANCELED].hits +
-           events[CAMPAIGN_REFUSED].hits + events[CAMPAIGN_NOT_ENDED].hits;
+    enum sim_verdict verdict = sim_verdict_of(count, requirement->below);
+    const char *unit = strchr(requirement->text, '%') != NULL ? " %" : ""; /* as it was asked */
+    double scale = *unit != '\0' ? 100 : 1;
+    double low = scale * required_round(count->low, floor);
+    double high = scale * required_round(count->high, ceil);
+    cau_text_printf(text, "%s: %s: ", requirement->text, sim_verdict_words[verdict]);
+    if (count->roots > 0) {
+        cau_text_printf(text, "about %.2g%s by importance splitting from %" PRIu32 " runs",
+                        scale * count->split, unit, count->roots);
+    } else {
+        cau_text_printf(text, "%" PRIu32 " of %" PRIu32 " runs", count->hits, estimate->runs);
+    }
+    if (count->roots == 0 && requirement->event == CAMPAIGN_EVENTS && estimate->aborted > 0) {
+        cau_text_printf(text, " (%" PRIu32 " were aborted)", estimate->aborted);
+    }
+    if (verdict == SIM_INCONCLUSIVE) {
+        cau_text_printf(text, ", so between %g%s and %g%s; more %s may decide it\n", low, unit,
+                        high, unit,
+                        count->roots > 0 ? "--roots of `caucus policy rare`" : "--runs");
+    } else {
+        cau_text_printf(text, ", so %s than %g%s\n", verdict == SIM_FAIL ? "more" : "less",
+                        verdict == SIM_FAIL ? low : high, unit);
+    }
 }
 
 void required_append(struct cau_text *text, const struct required *required,
                      const struct sim_estimate *estimate)
 {
     for (uint32_t i = 0; i < required->count; i++) {
+        required_append_one(text, &required->list[i], &estimate->required[i], estimate);
+    }
+}
+
+uint32_t required_failing_run(const struct required *required, const struct sim_estimate *estimate)
+{
+    for (uint32_t i = 0; i < required->count; i++) {
         const struct sim_count *count = &estimate->required[i];
-        enum required_verdict verdict = required_verdict(required, estimate, i);
-        double low = required_round(count->low, floor), high = required_round(count->high, ceil);
-        uint32_t aborted = required->list[i].event == CAMPAIGN_EVENTS ? count_aborted(estimate) : 0;
-        cau_text_printf(text, "%s: %s: %" PRIu32 " of %" PRIu32 " runs", required->list[i].text,
-                        required_words[verdict], count->hits, estimate->runs);
-        if (aborted > 0) {
-            cau_text_printf(text, " (%" PRIu32 " failed or were canceled)", aborted);
-        }
-        cau_text_say(text, ", so ");
-        if (verdict == REQUIRED_INCONCLUSIVE) {
-            cau_text_printf(text, "between %.2g and %.2g; more --runs may decide it\n", low, high);
-        } else {
-            cau_text_printf(text, "%s than %.2g\n", verdict == REQUIRED_FAIL ? "more" : "less",
-                            verdict == REQUIRED_FAIL ? low : high);
+        if (count->hits > 0 && sim_verdict_of(count, required->list[i].below) == SIM_FAIL) {
+            return count->first;
         }
     }
+    return UINT32_MAX;
 }
 
 void required_append_count(struct cau_text *text, const struct sim_count *count)
@@ -124,12 +181,16 @@ void required_append_json(struct cau_text *text, const struct required *required
 {
     cau_text_say(text, ",\"Requirements\":[");
     for (uint32_t i = 0; i < required->count; i++) {
-        enum required_verdict verdict = required_verdict(required, estimate, i);
+        const struct sim_count *count = &estimate->required[i];
+        enum sim_verdict verdict = sim_verdict_of(count, required->list[i].below);
         cau_text_say(text, i > 0 ? ",{\"Text\":" : "{\"Text\":");
         cau_text_quote(text, required->list[i].text);
-        cau_text_printf(text, ",\"Shown\":%s,\"Verdict\":\"%s\",",
-                        verdict == REQUIRED_PASS ? "true" : "false", required_words[verdict]);
-        required_append_count(text, &estimate->required[i]);
+        cau_text_printf(text,
+                        ",\"Shown\":%s,\"Verdict\":\"%s\",\"Method\":\"%s\",\"Probability\":%.6g,",
+                        verdict == SIM_PASS ? "true" : "false", sim_verdict_words[verdict],
+                        count->roots > 0 ? "splitting" : "counting",
+                        count->roots > 0 ? count->split : (double)count->hits / estimate->runs);
+        required_append_count(text, count);
     }
     cau_text_say(text, "]");
 }

@@ -1,18 +1,18 @@
-/* The flag --require of `forecast` and `policy validate`, and the verdicts on it. */
+/* The flag --require 'P(EVENT)<X', how it is decided, and the verdicts on it. */
 #ifndef SIM_CMD_REQUIRED_H
 #define SIM_CMD_REQUIRED_H
 
-#include "core/cli/flags.h"
 #include "core/shell/text.h"
+#include "sim/cmd/question.h"
 #include "sim/study/estimate.h"
 
 struct required {
-    const char *command; /* for messages */
     struct sim_requirement list[SIM_REQUIREMENTS_MAX];
     uint32_t count;
+    uint32_t rare; /* a bit for each that is decided by importance splitting */
 };
 
-/* `at` is the offset of the struct required in what the flags are read into. */
+/* `at` is the offset of the struct required behind the struct question. */
 #define REQUIRED_FLAG(at)                                                                          \
     {                                                                                              \
         "--require", "'P(EVENT)<X'...",                                                            \
@@ -26,25 +26,29 @@ int required_add(void *into, const struct cau_flag *flag, const char *text);
 void required_help(void);
 
 /* Parses the texts. Returns 0, or an exit code after a message. */
-int required_parse(struct required *required, const struct scenario *scenario);
+int required_parse(struct required *required, const char *command, const struct scenario *scenario);
 
-enum required_verdict { REQUIRED_PASS, REQUIRED_INCONCLUSIVE, REQUIRED_FAIL };
-extern const char *const required_words[]; /* by enum required_verdict */
-
-enum required_verdict required_verdict(const struct required *required,
-                                       const struct sim_estimate *estimate, uint32_t index);
-/* The worst of all verdicts. */
-enum required_verdict required_overall(const struct required *required,
-                                       const struct sim_estimate *estimate);
+/* Raises options->runs to what a pilot study expects the requirements to need, or leaves one to
+ * required_split if that would be too many. The pilot's runs are not used again, so the choice does
+ * not bias the verdict. Both return 0, or < 0 with a message (malloc'd). */
+int required_plan(struct required *required, struct sim_estimate_options *options,
+                  char **reterr_why);
+int required_split(const struct required *required, const struct sim_estimate_options *options,
+                   struct sim_estimate *estimate, char **reterr_why);
 
 /* A line for each. */
 void required_append(struct cau_text *text, const struct required *required,
                      const struct sim_estimate *estimate);
+void required_append_one(struct cau_text *text, const struct sim_requirement *requirement,
+                         const struct sim_count *count, const struct sim_estimate *estimate);
 /* ,"Requirements":[...] */
 void required_append_json(struct cau_text *text, const struct required *required,
                           const struct sim_estimate *estimate);
 /* "Runs":3,"FirstRun":17,"Low":...,"High":...} */
 void required_append_count(struct cau_text *text, const struct sim_count *count);
+
+/* The first run that shows why a requirement fails; UINT32_MAX: there is none. */
+uint32_t required_failing_run(const struct required *required, const struct sim_estimate *estimate);
 
 /* A bound with two digits, rounded by `floor` or `ceil` so that it claims no more than is known. */
 double required_round(double bound, double (*outwards)(double));

@@ -2,7 +2,7 @@
 #include "sim/study/estimate.h"
 
 #include "core/cli/run_count.h"
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
 #include "sim/engine/memory.h"
 #include "sim/study/sample.h"
 #include "sim/study/stats/stats.h"
@@ -17,6 +17,8 @@
 #define TASK_MAX         64u     /* runs */
 #define ENGINE_TOLERANCE 0.05
 
+const char *const sim_verdict_words[] = {"PASS", "INCONCLUSIVE", "FAIL"};
+
 struct work {
     const struct sim_estimate_options *options;
     struct sim_estimate *estimate;
@@ -26,71 +28,31 @@ struct work {
 /* ---- in a worker ---- */
 
 struct watcher {
-    const struct sim_estimate_options *options;
+    cau_msec start;
     struct sim_run_figures *figures;
-    bool *patched; /* by node: it has succeeded, or is excluded */
 };
 
 static void on_record(void *ctx, const struct cau_record *record)
 {
     const struct watcher *watcher = ctx;
     struct sim_run_figures *figures = watcher->figures;
-    if (record->type != CAU_REC_NODE_RESULT) {
-        return;
-    }
-    bool excluded = record->why == CAU_WHY_EXCLUDED;
-    watcher->patched[record->node] |= excluded || record->status == CAU_STATUS_SUCCEEDED;
-    if (watcher->options->courses && !excluded && figures->done_count < SIM_COURSE_MAX) {
-        figures->done[figures->done_count++] =
-            (uint32_t)(record->at - watcher->options->scenario->start_ms);
+    if (record->type == CAU_REC_NODE_RESULT && record->why != CAU_WHY_EXCLUDED &&
+        figures->done_count < SIM_COURSE_MAX) {
+        figures->done[figures->done_count++] = (uint32_t)(record->at - watcher->start);
     }
 }
 
-static void on_end(void *ctx, const struct sim_world *world, const struct service_meter *meter)
-{
-    const struct watcher *watcher = ctx;
-    const struct sim_estimate_options *options = watcher->options;
-    const struct scenario *scenario = options->scenario;
-    struct sim_run_figures *figures = watcher->figures;
-    for (uint32_t i = 0; i < scenario->node_count; i++) {
-        struct sim_node_truth truth;
-        sim_world_node(world, i, &truth);
-        figures->unpatched += !watcher->patched[i];
-        figures->lost += truth.standby == CAU_STANDBY_OURS;
-    }
-    for (uint32_t i = 0; i < scenario->service_count; i++) {
-        const struct service_downtime *service = &meter->services[i];
-        sim_nsec down =
-            service->total + (service->down ? sim_world_now(world) - service->since : 0);
-        if (down / MSEC > figures->worst_ms) {
-            figures->worst_ms = down / MSEC;
-            figures->worst = i;
-        }
-        for (uint32_t k = 0; k < options->requirement_count; k++) {
-            const struct sim_requirement *limit = &options->requirements[k];
-            bool applies = limit->event == SIM_EVENT_DOWN &&
-                           (limit->service == CAU_NO_NODE || limit->service == i);
-            bool too_long = service->down || down > limit->limit;
-            figures->down_too_long |= (uint32_t)(applies && too_long) << k;
-        }
-    }
-}
-
-static bool measure(void *ctx, struct sim_measure_options *how, void *row)
+static bool measure_with_course(void *ctx, struct sim_measure_options *how, void *row)
 {
     const struct sim_estimate_options *options = ((struct work *)ctx)->options;
-    struct watcher watcher = {options, row,
-                              sim_zeroed(options->scenario->node_count, sizeof *watcher.patched)};
-    struct sim_run_figures *figures = row;
-    figures->worst_ms = 0;
-    figures->worst = CAU_NO_NODE;
-    figures->unpatched = figures->lost = figures->down_too_long = figures->done_count = 0;
+    struct watcher watcher = {how->scenario->start_ms, row};
+    if (how->run < options->detailed) {
+        how->service_down = options->service_down + how->run * how->scenario->service_count;
+    }
+    watcher.figures->done_count = 0;
     how->record = on_record;
-    how->end = on_end;
     how->ctx = &watcher;
-    bool made = sim_measure_run(how, row);
-    free(watcher.patched);
-    return made;
+    return sim_measure_run(how, row);
 }
 
 static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **reterr_why)
@@ -100,6 +62,7 @@ static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **ret
     (void)reterr_why;
     ret->scenario = (struct scenario *)options->scenario; /* the worker's copy; the only cell */
     ret->decider = options->decider;
+    ret->first = options->first_run;
     return true;
 }
 
@@ -140,12 +103,6 @@ static void apply_pace(const struct sim_estimate_options *options, uint64_t run,
     }
 }
 
-static size_t row_size(const struct sim_estimate_options *options)
-{
-    return options->courses ? sizeof(struct sim_run_figures)
-                            : offsetof(struct sim_run_figures, done);
-}
-
 static void add(struct sim_count *count, bool happened, uint32_t run)
 {
     count->first = happened && (count->hits == 0 || run < count->first) ? run : count->first;
@@ -166,22 +123,22 @@ static bool collect(void *ctx, uint32_t cell, uint64_t number, const struct resu
     if (row == NULL) {
         return true;
     }
-    memcpy(&figures, row, row_size(options));
+    figures.done_count = 0;
+    memcpy(&figures, row, options->courses ? sizeof figures : sizeof *row);
     apply_pace(options, run, &figures);
     const struct result *result = &figures.result;
-    int64_t length = result->of[RESULT_LENGTH];
+    double length = result_through(result);
     uint32_t events = result_events(result);
-    estimate->lengths[run] = length == RESULT_NONE ? SIM_NEVER : length * MSEC;
+    estimate->lengths[run] = isinf(length) ? SIM_NEVER : (sim_nsec)length * MSEC;
+    estimate->aborted += isinf(length) != 0;
+    estimate->services_lost += result->of[RESULT_SERVICES_LOST] > 0;
     add(&estimate->broken, result->of[RESULT_VIOLATIONS] > 0, run);
     add(&estimate->any, events != 0, run);
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         add(&estimate->events[i], (events >> i & 1) != 0, run);
     }
     for (uint32_t i = 0; i < options->requirement_count; i++) {
-        const struct sim_requirement *requirement = &options->requirements[i];
-        add(&estimate->required[i],
-            requirement->event == SIM_EVENT_DOWN ? (figures.down_too_long >> i & 1) != 0
-                                                 : sim_requirement_happened(requirement, result),
+        add(&estimate->required[i], sim_requirement_happened(&options->requirements[i], result),
             run);
     }
     if (options->each != NULL) {
@@ -206,6 +163,58 @@ static int by_length(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
+enum sim_verdict sim_verdict_of(const struct sim_count *count, double limit)
+{
+    return count->high < limit ? SIM_PASS : count->low >= limit ? SIM_FAIL : SIM_INCONCLUSIVE;
+}
+
+void sim_estimate_judge(struct sim_estimate *estimate, const struct sim_estimate_options *options)
+{
+    estimate->verdict = SIM_PASS;
+    for (uint32_t i = 0; i < options->requirement_count; i++) {
+        enum sim_verdict one =
+            sim_verdict_of(&estimate->required[i], options->requirements[i].below);
+        estimate->verdict = one > estimate->verdict ? one : estimate->verdict;
+    }
+}
+
+char *sim_estimate_replay(const struct sim_estimate_options *options, uint32_t run)
+{
+    struct sim_again again = options->again;
+    struct cau_text text;
+    if (again.scenario == NULL) {
+        return NULL;
+    }
+    again.engine = options->engine;
+    again.seed = options->seed;
+    again.run = options->first_run + run;
+    cau_text_init(&text);
+    sim_again_say(&text, &again);
+    return cau_text_take(&text);
+}
+
+/* What another decider breaks is a finding, not a defect. */
+static int find_defect(const struct sim_estimate *estimate,
+                       const struct sim_estimate_options *options, char **reterr_why)
+{
+    const struct sim_count *died = &estimate->died, *broken = &estimate->broken;
+    uint32_t violations = options->decider == NULL ? broken->hits : 0;
+    if (violations + died->hits == 0) {
+        return 0;
+    }
+    uint32_t first = died->hits > 0 && (violations == 0 || died->first < broken->first)
+                         ? died->first
+                         : broken->first;
+    CAU_OWNED char *command = sim_estimate_replay(options, first);
+    *reterr_why =
+        cau_sentence("of %" PRIu32 " runs %" PRIu32 " broke an invariant and %" PRIu32
+                     " died: a defect of Caucus, and no answer; the first is run %" PRIu64 "%s%s%s",
+                     estimate->runs, violations, died->hits, options->first_run + first,
+                     command != NULL ? ": `" : "", command != NULL ? command : "",
+                     command != NULL ? "` shows it" : "");
+    return SIM_ESTIMATE_DEFECT;
+}
+
 int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_options *options,
                       char **reterr_why)
 {
@@ -214,10 +223,12 @@ int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_option
                                       .engine = options->engine,
                                       .seed = options->seed,
                                       .jobs = options->jobs,
-                                      .row_size = row_size(options),
+                                      .requirements = options->requirements,
+                                      .requirement_count = options->requirement_count,
+                                      .row_size = sizeof(struct sim_run_figures),
                                       .next = next,
                                       .open = open_cell,
-                                      .measure = measure,
+                                      .measure = options->courses ? measure_with_course : NULL,
                                       .took = collect};
     *ret = (struct sim_estimate){.runs = options->runs,
                                  .lengths = sim_zeroed(options->runs, sizeof *ret->lengths)};
@@ -225,20 +236,13 @@ int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_option
     qsort(ret->lengths, ret->runs, sizeof *ret->lengths, by_length);
     bound(ret->events, CAMPAIGN_EVENTS, ret->runs);
     bound(ret->required, options->requirement_count, ret->runs);
-    return rc;
+    sim_estimate_judge(ret, options);
+    return rc != 0 ? rc : find_defect(ret, options, reterr_why);
 }
 
 void sim_estimate_done(struct sim_estimate *estimate)
 {
     free(estimate->lengths);
-}
-
-char *sim_estimate_defect(const struct sim_estimate *estimate)
-{
-    const struct sim_count *runs = estimate->died.hits > 0 ? &estimate->died : &estimate->broken;
-    return runs->hits == 0 ? NULL
-                           : cau_sentence("run %" PRIu32 " broke an invariant: a defect of Caucus",
-                                          runs->first);
 }
 
 sim_nsec sim_estimate_length(const struct sim_estimate *estimate, double share)
@@ -256,15 +260,26 @@ uint32_t sim_runs_needed(const struct sim_requirement *requirements, uint32_t co
     return most < SIM_RUNS_MAX ? (uint32_t)most : SIM_RUNS_MAX;
 }
 
-/* The length of the first run; < 0: this engine cannot make it. */
+static void keep_length(void *ctx, uint32_t run, const struct sim_run_figures *figures)
+{
+    (void)run;
+    *(double *)ctx = result_length(&figures->result);
+}
+
+/* When the first run ends, aborted or not; < 0: this engine cannot make it. */
 static double first_length(const struct scenario *scenario, uint64_t seed, const char *engine)
 {
-    const struct sim_estimate_options options = {
-        .scenario = scenario, .engine = engine, .seed = seed, .runs = 1, .jobs = 1};
+    double length = -1;
+    const struct sim_estimate_options options = {.scenario = scenario,
+                                                 .engine = engine,
+                                                 .seed = seed,
+                                                 .runs = 1,
+                                                 .jobs = 1,
+                                                 .each = keep_length,
+                                                 .ctx = &length};
     struct sim_estimate estimate;
     char *why = NULL;
-    bool made = sim_estimate_make(&estimate, &options, &why) == 0 && estimate.died.hits == 0;
-    double length = made ? (double)estimate.lengths[0] : -1;
+    sim_estimate_make(&estimate, &options, &why);
     sim_estimate_done(&estimate);
     free(why);
     return length;

@@ -3,7 +3,10 @@
 #ifndef SIM_ESTIMATE_H
 #define SIM_ESTIMATE_H
 
+#include "sim/study/again.h"
 #include "sim/study/requirement.h"
+
+#include <errno.h>
 
 #define SIM_CONFIDENCE       0.95 /* of each bound by itself */
 #define SIM_REQUIREMENTS_MAX 16u
@@ -12,20 +15,23 @@
 
 /* One run. */
 struct sim_run_figures {
-    struct result result;   /* must be first */
-    int64_t worst_ms;       /* the downtime of the service that is down longest, */
-    uint32_t worst;         /* and its index; CAU_NO_NODE: none is down */
-    uint32_t unpatched;     /* nodes that are not excluded and have not succeeded */
-    uint32_t lost;          /* nodes that the run took out of service and has not brought back */
-    uint32_t down_too_long; /* a bit for each requirement on downtime whose event happened */
+    struct result result;                      /* must be first */
     uint32_t done_count, done[SIM_COURSE_MAX]; /* with `courses`: when nodes got their result, ms */
 };
+
+enum sim_verdict { SIM_PASS, SIM_INCONCLUSIVE, SIM_FAIL };
+extern const char *const sim_verdict_words[]; /* "PASS", ... */
 
 /* How often something happened, in which run first, and the bounds of its probability. */
 struct sim_count {
     uint32_t hits, first;
     double low, high;
+    double split;   /* the probability by importance splitting, which then gave the bounds; */
+    uint32_t roots; /* and the runs that it started from. 0: runs were only counted */
 };
+
+/* Is the probability below the limit? */
+enum sim_verdict sim_verdict_of(const struct sim_count *count, double limit);
 
 struct sim_estimate_options {
     const struct scenario *scenario;
@@ -33,29 +39,41 @@ struct sim_estimate_options {
     const struct cau_decider_ops *decider; /* NULL: the core */
     const struct sim_requirement *requirements;
     uint32_t requirement_count;
-    uint64_t seed;
+    uint64_t seed, first_run;
     uint32_t runs, jobs;
     bool courses;
+    /* With `courses`: memory shared with the workers, for the downtime of each service (ms) in each
+     * of the first `detailed` runs. */
+    int64_t *service_down;
+    uint32_t detailed;
+    struct sim_again again; /* how a message names a run; `scenario` NULL: by its number */
     /* Gets each run, in no particular order; or NULL. */
     void (*each)(void *ctx, uint32_t run, const struct sim_run_figures *figures);
     void *ctx;
 };
 
 struct sim_estimate {
-    uint32_t runs;
-    sim_nsec *lengths; /* in ascending order; SIM_NEVER: the run did not end */
+    uint32_t runs, aborted, services_lost;
+    enum sim_verdict verdict; /* the worst on any requirement */
+    sim_nsec *lengths;        /* in ascending order; SIM_NEVER: the run was aborted */
     struct sim_count events[CAMPAIGN_EVENTS], required[SIM_REQUIREMENTS_MAX];
     struct sim_count any;          /* of the events */
     struct sim_count broken, died; /* an invariant; the run's process */
 };
 
-/* Returns 0, or < 0 with a sentence (malloc'd). sim_estimate_done is due in any case. */
+#define SIM_ESTIMATE_DEFECT (-EPROTO)
+
+/* Returns 0, or < 0 with a message (malloc'd): SIM_ESTIMATE_DEFECT if a run died, or the core broke
+ * an invariant. sim_estimate_done is due in any case. */
 int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_options *options,
                       char **reterr_why);
 void sim_estimate_done(struct sim_estimate *estimate);
 
-/* A run that broke an invariant or died, as a sentence (malloc'd); NULL: there was none. */
-char *sim_estimate_defect(const struct sim_estimate *estimate);
+/* Sets estimate->verdict from the bounds. */
+void sim_estimate_judge(struct sim_estimate *estimate, const struct sim_estimate_options *options);
+
+/* The command that replays a run, malloc'd; NULL: there is no file to name. */
+char *sim_estimate_replay(const struct sim_estimate_options *options, uint32_t run);
 
 /* The length that this share of the runs does not exceed. */
 sim_nsec sim_estimate_length(const struct sim_estimate *estimate, double share);

@@ -1,23 +1,27 @@
 /* See forecast.h. */
 #include "sim/study/forecast.h"
 
+#include "core/shell/owned.h"
 #include "sim/engine/memory.h"
 #include "sim/run/run.h"
 #include "sim/study/forecast_services.h"
-#include "sim/study/stats/stats.h"
+#include "sim/study/stats/measures.h"
 
-#include <stdlib.h>
+#include <math.h>
 #include <string.h>
+#include <sys/mman.h>
 
-#define ENGINE   "heap" /* of the run that is looked at closely */
-#define KEPT_MAX 1000u  /* runs whose course is kept */
+#define ENGINE       "heap"  /* of the run that is looked at closely */
+#define KEPT_MAX     1000u   /* runs whose course is kept */
+#define DETAILED_MAX 100000u /* runs whose downtimes are */
+#define ABORTED      1e15
 
 /* ---- many runs ---- */
 
 struct many {
     const struct sim_estimate_options *options;
     struct forecast *forecast;
-    sim_nsec *lengths;            /* by run */
+    double *ranks;                /* by run: its length in ms, plus ABORTED if it is */
     struct sim_run_figures *rows; /* of every `stride`-th run */
     uint32_t stride, kept;
 };
@@ -29,6 +33,7 @@ static void count_windows(struct forecast *forecast, const struct result *result
         forecast->windows_least = windows;
     }
     forecast->windows_most = windows > forecast->windows_most ? windows : forecast->windows_most;
+    forecast->overruns += measure_of(MEASURE_OVERRUN, result) > 0;
     forecast->begun += (uint64_t)result->of[RESULT_BEGUN];
     forecast->late += (uint64_t)result->of[RESULT_LATE];
 }
@@ -36,12 +41,12 @@ static void count_windows(struct forecast *forecast, const struct result *result
 static void collect(void *ctx, uint32_t run, const struct sim_run_figures *figures)
 {
     struct many *many = ctx;
-    int64_t length = figures->result.of[RESULT_LENGTH];
+    const struct result *result = &figures->result;
     if (run % many->stride == 0) {
         many->rows[run / many->stride] = *figures;
     }
-    count_windows(many->forecast, &figures->result);
-    many->lengths[run] = length == RESULT_NONE ? SIM_NEVER : length * 1000000;
+    count_windows(many->forecast, result);
+    many->ranks[run] = result_length(result) + ABORTED * measure_of(MEASURE_ABORTED, result);
 }
 
 static int by_row_length(const void *a, const void *b)
@@ -83,13 +88,13 @@ static void pick_courses(struct many *many)
 static void sum_up(struct many *many)
 {
     struct forecast *forecast = many->forecast;
-    forecast->half = sim_estimate_length(&forecast->estimate, 0.5);
-    forecast->most = sim_estimate_length(&forecast->estimate, 0.9);
-    forecast->low = sim_estimate_length(&forecast->estimate, 0.05);
-    forecast->high = sim_estimate_length(&forecast->estimate, 0.95);
-    while (many->lengths[forecast->typical] != forecast->half) {
+    uint32_t runs = many->options->runs;
+    CAU_OWNED double *sorted = sim_same(many->ranks, runs, sizeof *sorted);
+    double median = stats_quantile(sorted, runs, 0.5, SIM_CONFIDENCE).value;
+    while (many->ranks[forecast->typical] < median || many->ranks[forecast->typical] > median) {
         forecast->typical++;
     }
+    forecast->ends_after = isinf(median) ? SIM_NEVER : (sim_nsec)fmod(median, ABORTED) * 1000000;
     if (forecast->begun > 0) {
         forecast->late_share =
             stats_clopper_pearson(forecast->late, forecast->begun, SIM_CONFIDENCE);
@@ -103,7 +108,7 @@ static int make_many(struct forecast *ret, const struct sim_estimate_options *op
     uint32_t stride = (options->runs + KEPT_MAX - 1) / KEPT_MAX;
     struct many many = {.options = options,
                         .forecast = ret,
-                        .lengths = sim_zeroed(options->runs, sizeof *many.lengths),
+                        .ranks = sim_zeroed(options->runs, sizeof *many.ranks),
                         .stride = stride,
                         .kept = (options->runs + stride - 1) / stride};
     struct sim_estimate_options all = *options;
@@ -112,13 +117,10 @@ static int make_many(struct forecast *ret, const struct sim_estimate_options *op
     all.each = collect;
     all.ctx = &many;
     int rc = sim_estimate_make(&ret->estimate, &all, reterr_why);
-    if (rc == 0 && (*reterr_why = sim_estimate_defect(&ret->estimate)) != NULL) {
-        rc = -1;
-    }
     if (rc == 0) {
         sum_up(&many);
     }
-    free(many.lengths);
+    free(many.ranks);
     free(many.rows);
     return rc;
 }
@@ -289,13 +291,47 @@ static int look_closely(struct forecast *ret, const struct sim_estimate_options 
 
 /* ---- all of it ---- */
 
+/* Replaces the typical run's downtimes by statistics over all runs. What unknown durations may add
+ * stays as it is. */
+static void summarize_downtimes(struct forecast *ret, const struct sim_estimate_options *options)
+{
+    uint32_t runs = options->detailed, count = options->scenario->service_count;
+    CAU_OWNED double *down = sim_zeroed(runs, sizeof *down);
+    for (uint32_t i = 0; i < count; i++) {
+        struct forecast_service *service = &ret->services[i];
+        for (uint32_t run = 0; run < runs; run++) {
+            down[run] = (double)options->service_down[(size_t)run * count + i] * 1e6;
+        }
+        sim_nsec median = (sim_nsec)stats_quantile(down, runs, 0.5, SIM_CONFIDENCE).value;
+        service->low = (sim_nsec)down[(runs - 1) / 10];
+        service->high = (sim_nsec)down[(9 * runs - 1) / 10];
+        service->until_end = median;
+        if (service->down != SIM_NEVER) {
+            service->at_most += service->at_most != SIM_NEVER ? median - service->down : 0;
+            service->down = median;
+        }
+    }
+}
+
 int forecast_make(struct forecast *ret, const struct sim_estimate_options *options,
                   char **reterr_why)
 {
+    struct sim_estimate_options all = *options;
+    all.detailed = options->runs < DETAILED_MAX ? options->runs : DETAILED_MAX;
+    size_t size = ((size_t)all.detailed * options->scenario->service_count + 1) * sizeof(int64_t);
+    all.service_down = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     *ret = (struct forecast){0};
     *reterr_why = NULL;
-    int rc = make_many(ret, options, reterr_why);
-    return rc != 0 ? rc : look_closely(ret, options, reterr_why);
+    if (all.service_down == MAP_FAILED) {
+        return -ENOMEM;
+    }
+    int rc = make_many(ret, &all, reterr_why);
+    rc = rc == 0 ? look_closely(ret, options, reterr_why) : rc;
+    if (rc == 0) {
+        summarize_downtimes(ret, &all);
+    }
+    munmap(all.service_down, size);
+    return rc;
 }
 
 void forecast_done(struct forecast *forecast)

@@ -12,6 +12,7 @@
 struct forecast_service {
     sim_nsec until_end; /* its downtime in the run */
     sim_nsec down;      /* the same; SIM_NEVER: it is still down at the end */
+    sim_nsec low, high; /* the 10th and 90th percentile over all runs; the above are medians */
     sim_nsec at_most;   /* if each operation of unknown duration took its timeout */
     uint32_t outages;
     bool migrates, restarts_in_place;
@@ -26,18 +27,18 @@ struct forecast_wait {
 
 struct forecast {
     struct sim_estimate estimate;
-    sim_nsec half, most; /* in which half of them end, and nine in ten; SIM_NEVER: they do not */
-    sim_nsec low, high;  /* nine in ten take between these */
     /* FORECAST_COURSES rows, the shortest run first: when the first node was done, the second, ...,
      * and last the run, ms; NULL: windows, too many nodes, or some runs do not end. */
     uint32_t *courses;
     uint32_t course_size;
     /* With windows. */
     uint32_t windows_least, windows_most; /* that a run uses */
+    uint32_t overruns;                    /* runs that do not finish in their first */
     uint64_t begun, late;                 /* turns of all runs; those that end outside */
     struct stats_interval late_share;
     /* The typical one of them. */
     uint64_t typical;
+    sim_nsec ends_after;           /* aborted or not; SIM_NEVER: it does not end */
     uint32_t *order;               /* nodes, as they are taken out of service */
     uint32_t order_count, at_once; /* at_once: so many are out together */
     uint8_t *errors;               /* by node: why it is not updated, enum cau_reason */

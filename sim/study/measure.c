@@ -7,6 +7,7 @@
 #include "sim/run/checker.h"
 #include "sim/run/expect.h"
 #include "sim/run/turns.h"
+#include "sim/study/service_meter.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -26,6 +27,7 @@ struct meter {
     sim_nsec no_quorum, exposed, last_place, suspended, role_down;
     uint32_t quorum_losses, role_moves, role_stops, nodes_out, roles_down;
     bool *node_out; /* suspended by the run */
+    bool *patched;  /* by node: it has succeeded, or is excluded */
     struct role_meter {
         sim_nsec since; /* it runs nowhere; SIM_NEVER: it runs */
         uint32_t node;  /* where it runs, or ran last */
@@ -163,6 +165,9 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
         count_turn(m, sim_play_plan(m->play, coordinator), m->turns[record->node].began,
                    record->at);
     }
+    if (sim_record_is_patched(record)) {
+        m->patched[record->node] = true;
+    }
     if (m->options->record != NULL) {
         m->options->record(m->options->ctx, record);
     }
@@ -181,6 +186,7 @@ static struct meter *meter_new(const struct sim_measure_options *options)
     m->checks = sim_checker_watch(m->checker);
     m->begin = SIM_NEVER;
     m->node_out = sim_zeroed(scenario->node_count, sizeof *m->node_out);
+    m->patched = sim_zeroed(scenario->node_count, sizeof *m->patched);
     m->roles = sim_zeroed(scenario->role_count, sizeof *m->roles);
     m->turns = sim_zeroed(scenario->node_count, sizeof *m->turns);
     service_meter_init(&m->services, scenario);
@@ -191,6 +197,7 @@ static void meter_free(struct meter *m)
 {
     sim_checker_free(m->checker);
     free(m->node_out);
+    free(m->patched);
     free(m->roles);
     free(m->turns);
     service_meter_clear(&m->services);
@@ -216,13 +223,14 @@ struct result sim_result_of(const struct sim_outcome *outcome)
 {
     const struct sim_outcome_coordinator *last = &outcome->coordinators[sim_principal(outcome)];
     sim_nsec begin = SIM_NEVER;
-    struct result ret = {{
-        [RESULT_OUTCOME] = ending_of(outcome, last),
-        [RESULT_LENGTH] = RESULT_NONE,
-        [RESULT_NODES_FAILED] = last->status.nodes_failed,
-        [RESULT_RESTARTS] = outcome->restart_count,
-        [RESULT_LEFT_SUSPENDED] = (last->status.notes & CAU_NOTE_LEFT_SUSPENDED) != 0,
-    }};
+    struct result ret = {
+        .of = {
+            [RESULT_OUTCOME] = ending_of(outcome, last),
+            [RESULT_LENGTH] = RESULT_NONE,
+            [RESULT_NODES_FAILED] = last->status.nodes_failed,
+            [RESULT_RESTARTS] = outcome->restart_count,
+            [RESULT_LEFT_SUSPENDED] = (last->status.notes & CAU_NOTE_LEFT_SUSPENDED) != 0,
+        }};
     for (uint32_t i = 0; i < outcome->coordinator_count; i++) {
         const struct sim_outcome_coordinator *each = &outcome->coordinators[i];
         begin = each->started_at < begin ? each->started_at : begin;
@@ -235,6 +243,39 @@ struct result sim_result_of(const struct sim_outcome *outcome)
         ret.of[RESULT_LENGTH] = (last->ended_at - begin) / MSEC;
     }
     return ret;
+}
+
+static uint32_t count_lost(const struct meter *m, const struct sim_world *world)
+{
+    uint32_t lost = 0;
+    for (uint32_t i = 0; i < m->scenario->node_count; i++) {
+        struct sim_node_truth truth;
+        sim_world_node(world, i, &truth);
+        lost += truth.standby == CAU_STANDBY_OURS;
+    }
+    return lost;
+}
+
+static void add_service(const struct meter *m, uint32_t index, struct result *ret)
+{
+    const struct service_downtime *service = &m->services.services[index];
+    ret->of[RESULT_SERVICE_DOWN] += service->total / MSEC;
+    ret->of[RESULT_SERVICES_LOST] += service->down;
+    if (m->options->service_down != NULL) {
+        m->options->service_down[index] = service->total / MSEC;
+    }
+    if (service->total / MSEC > ret->of[RESULT_WORST_DOWN]) {
+        ret->of[RESULT_WORST_DOWN] = service->total / MSEC;
+        ret->worst_service = index;
+    }
+    for (uint32_t i = 0; i < m->options->requirement_count; i++) {
+        const struct sim_requirement *limit = &m->options->requirements[i];
+        bool applies = limit->event == SIM_EVENT_DOWN &&
+                       (limit->service == CAU_NO_NODE || limit->service == index);
+        if (applies && (service->down || service->total > limit->limit)) {
+            ret->down_too_long |= 1u << limit->index;
+        }
+    }
 }
 
 static void meter_end(struct meter *m, const struct sim_outcome *outcome, struct result *ret)
@@ -263,8 +304,10 @@ static void meter_end(struct meter *m, const struct sim_outcome *outcome, struct
     ret->of[RESULT_LATE] = m->late;
     service_meter_end(&m->services, outcome->end);
     for (uint32_t i = 0; i < m->scenario->service_count; i++) {
-        ret->of[RESULT_SERVICE_DOWN] += m->services.services[i].total / MSEC;
-        ret->of[RESULT_SERVICES_LOST] += m->services.services[i].down;
+        add_service(m, i, ret);
+    }
+    for (uint32_t i = 0; i < m->scenario->node_count; i++) {
+        ret->of[RESULT_UNPATCHED] += !m->patched[i];
     }
 }
 
@@ -296,11 +339,10 @@ bool sim_measure_run(const struct sim_measure_options *options, void *ret)
     if (made) {
         meter->play = play;
         sim_play_on(play);
-        if (options->end != NULL) {
-            options->end(options->ctx, sim_play_world(play), &meter->services);
-        }
+        uint32_t lost = count_lost(meter, sim_play_world(play));
         sim_play_end(play, &outcome);
         meter_end(meter, &outcome, ret);
+        ((struct result *)ret)->of[RESULT_NODES_LOST] = lost;
         sim_outcome_done(&outcome);
     }
     meter_free(meter);

@@ -4,11 +4,17 @@
 #define SIM_MEASURE_H
 
 #include "sim/run/run.h"
-#include "sim/study/service_meter.h"
-#include "sim/study/stats/result.h"
+#include "sim/study/requirement.h"
 
 /* What an outcome says by itself; 0 is what only a meter knows. */
 struct result sim_result_of(const struct sim_outcome *outcome);
+
+/* Does the record say that a node has succeeded, or is excluded? */
+static inline bool sim_record_is_patched(const struct cau_record *record)
+{
+    return record->type == CAU_REC_NODE_RESULT &&
+           (record->why == CAU_WHY_EXCLUDED || record->status == CAU_STATUS_SUCCEEDED);
+}
 
 struct sim_measure_options {
     const struct scenario *scenario;
@@ -17,8 +23,9 @@ struct sim_measure_options {
     const struct cau_decider_ops *decider; /* of all coordinators; NULL: the core */
     uint64_t seed, run;
     void (*record)(void *ctx, const struct cau_record *record); /* told of each; or NULL */
-    /* Called when the run is over, or NULL. An outage that lasts is not in its total yet. */
-    void (*end)(void *ctx, const struct sim_world *world, const struct service_meter *services);
+    const struct sim_requirement *requirements;                 /* for `down_too_long` */
+    uint32_t requirement_count;
+    int64_t *service_down; /* gets the downtime of each service, ms; or NULL */
     void *ctx;
 };
 

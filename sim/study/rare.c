@@ -179,12 +179,30 @@ static bool is_sure(const struct sim_rare_options *options, const struct sim_rar
     return rare->roots_hit >= SIM_RARE_ENOUGH && relative(&rare->p) <= options->half_width;
 }
 
+/* The interval of a mean needs enough roots in which it happened. With fewer there is still an
+ * upper bound: each root contains one plain run, so it happens in a root at least as often. */
+static struct stats_interval bounds(const struct sim_rare *rare)
+{
+    struct stats_interval p = {rare->p.value, fmax(rare->p.low, 0), fmin(rare->p.high, 1)};
+    if (rare->roots_hit < SIM_RARE_ENOUGH) {
+        p.low = 0;
+        p.high = stats_clopper_pearson(rare->roots_hit, rare->roots, CONFIDENCE).high;
+    }
+    return p;
+}
+
+static bool is_decided(const struct sim_rare_options *options, const struct sim_rare *rare)
+{
+    return options->until_decided && rare->roots > 0 &&
+           (bounds(rare).high < options->what.below || bounds(rare).low >= options->what.below);
+}
+
 static int gather(const struct sim_rare_options *options, double *weights, struct sim_rare *ret,
                   char **reterr_why)
 {
     struct crop crop = sown(options, ret);
     crop.weights = weights;
-    while (ret->roots < options->roots_max && !is_sure(options, ret)) {
+    while (ret->roots < options->roots_max && !is_sure(options, ret) && !is_decided(options, ret)) {
         uint32_t all = wanted(options, ret);
         crop.first = ret->roots;
         crop.count = all - ret->roots;
@@ -199,6 +217,7 @@ static int gather(const struct sim_rare_options *options, double *weights, struc
         ret->p = stats_mean(weights, all, CONFIDENCE);
     }
     ret->sure = is_sure(options, ret);
+    ret->p = bounds(ret);
     return 0;
 }
 
@@ -217,16 +236,18 @@ int sim_rare_run(const struct sim_rare_options *options, struct sim_rare *ret, c
         rc = gather(options, weights, ret, reterr_why);
     }
     free(weights);
-    if (ret->sum.hits == 0) {
-        ret->p = (struct stats_interval){.high = 1};
-    }
-    ret->p.low = fmax(ret->p.low, 0);
-    ret->p.high = fmin(ret->p.high, 1);
     return rc;
+}
+
+struct sim_count sim_rare_count(const struct sim_rare *rare)
+{
+    return (struct sim_count){
+        .low = rare->p.low, .high = rare->p.high, .split = rare->p.value, .roots = rare->roots};
 }
 
 double sim_rare_plain_runs(const struct sim_rare *rare)
 {
     double p = rare->p.value, half = (rare->p.high - rare->p.low) / 2;
-    return p > 0 && p < 1 && half > 0 ? pow(1.959963984540054 / half, 2) * p * (1 - p) : 0;
+    bool known = rare->roots_hit >= SIM_RARE_ENOUGH && p < 1 && half > 0;
+    return known ? pow(1.959963984540054 / half, 2) * p * (1 - p) : 0;
 }

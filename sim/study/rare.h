@@ -6,11 +6,13 @@
 #ifndef SIM_RARE_H
 #define SIM_RARE_H
 
+#include "sim/study/estimate.h"
 #include "sim/study/split.h"
 #include "sim/study/stats/stats.h"
 
-#define SIM_RARE_LESSON 1000u /* roots of the first lesson */
-#define SIM_RARE_ENOUGH 20u   /* roots in which it happened, for an interval to mean something */
+#define SIM_RARE_ROOTS  200000u /* the usual limit */
+#define SIM_RARE_LESSON 1000u   /* roots of the first lesson */
+#define SIM_RARE_ENOUGH 20u     /* roots in which it happened, for an interval to mean something */
 
 struct sim_rare_options {
     const struct scenario *scenario;
@@ -20,10 +22,11 @@ struct sim_rare_options {
     uint32_t jobs;
     uint32_t roots_max; /* at least 2 */
     double half_width;  /* of the interval of 95 %, in terms of the probability; 0: all roots */
+    bool until_decided; /* also stop as soon as the interval is on one side of the limit */
 };
 
 struct sim_rare {
-    struct stats_interval p;      /* 0 to 1 when it never happened */
+    struct stats_interval p;      /* see rare.c for its bounds when it happened in few roots */
     struct sim_split sum;         /* over the roots */
     uint32_t factors[SIM_LEVELS]; /* in use */
     uint32_t roots, lessons;
@@ -35,6 +38,9 @@ struct sim_rare {
 
 /* Returns 0, or < 0 with a sentence (malloc'd). */
 int sim_rare_run(const struct sim_rare_options *options, struct sim_rare *ret, char **reterr_why);
+
+/* The result as the count of a requirement. */
+struct sim_count sim_rare_count(const struct sim_rare *rare);
 
 /* How many plain runs would be as sure of it; 0: there is no saying. */
 double sim_rare_plain_runs(const struct sim_rare *rare);

@@ -4,7 +4,6 @@
 #include "core/shell/owned.h"
 #include "core/shell/text.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -68,9 +67,6 @@ static char *parse_downtime(char *text, const struct scenario *scenario,
     char *limit = strrchr(text, '>');
     ret->event = SIM_EVENT_DOWN;
     ret->service = CAU_NO_NODE;
-    if (scenario == NULL) {
-        return cau_sentence("only `caucus forecast` and `caucus policy validate` count downtime");
-    }
     if (limit == NULL || (strcmp(sim_trim(limit + 1), "0") != 0 &&
                           cau_duration_read(sim_trim(limit + 1), false, &ret->limit) != 0)) {
         return cau_sentence("down%s needs a limit, like down:db>5m", text);
@@ -93,10 +89,12 @@ static char *parse_event(char *name, const struct scenario *scenario, struct sim
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         ret->event = strcmp(campaign_event_words.list[i], name) == 0 ? i : ret->event;
     }
-    bool known = ret->event < CAMPAIGN_EVENTS ||
-                 (strncmp(name, longer, strlen(longer)) == 0 &&
-                  cau_duration_read(sim_trim(name + strlen(longer)), false, &ret->limit) == 0);
-    return known ? NULL : no_event(name);
+    if (strncmp(name, longer, strlen(longer)) != 0) {
+        return ret->event < CAMPAIGN_EVENTS ? NULL : no_event(name);
+    }
+    return cau_duration_read(sim_trim(name + strlen(longer)), false, &ret->limit) == 0
+               ? NULL
+               : cau_sentence("%s needs a duration with a unit, like longer:4h", name);
 }
 
 /* What follows the brackets: "<1e-4", "<= 5 %", or "<=own". False: none of these. */
@@ -122,40 +120,30 @@ static bool parse_limit(const char *text, bool may_own, struct sim_requirement *
     return is_number && rest[strspn(rest, " ")] == '\0';
 }
 
-static int parse(const char *text, bool may_own, const struct scenario *scenario,
-                 struct sim_requirement *ret, char **reterr_why)
+char *sim_requirement_parse(struct sim_requirement *requirement, const struct scenario *scenario,
+                            bool may_own)
 {
-    const char *close = strrchr(text, ')');
+    const char *text = requirement->text, *close = strrchr(text, ')');
     int open = 0;
-    *ret = (struct sim_requirement){.text = text};
     sscanf(text, " P (%n", &open);
-    if (open == 0 || close == NULL || !parse_limit(close + 1, may_own, ret)) {
-        *reterr_why = cau_sentence("must be P(EVENT)<X, like 'P(quorum_lost)<1e-4', is %s", text);
-    } else if (!ret->own && !(ret->below >= SIM_REQUIREMENT_LEAST && ret->below < 1)) {
-        *reterr_why =
-            cau_sentence("X must be at least 1e-6 and less than 1, as in P(EVENT)<X, is %s", text);
-    } else {
-        CAU_OWNED char *event = cau_sentence("%.*s", (int)(close - text) - open, text + open);
-        *reterr_why = parse_event(sim_trim(event), scenario, ret);
+    if (open == 0 || close == NULL || !parse_limit(close + 1, may_own, requirement)) {
+        return cau_sentence("must be P(EVENT)<X, like 'P(quorum_lost)<1e-4', is %s", text);
     }
-    return *reterr_why == NULL ? 0 : -EINVAL;
-}
-
-int sim_requirement_read(const char *text, bool may_own, struct sim_requirement *ret,
-                         char **reterr_why)
-{
-    return parse(text, may_own, NULL, ret, reterr_why);
-}
-
-int sim_requirement_parse(const char *text, const struct scenario *scenario,
-                          struct sim_requirement *ret, char **reterr_why)
-{
-    return parse(text, false, scenario, ret, reterr_why);
+    double below = requirement->below;
+    if (!requirement->own && !(below >= SIM_REQUIREMENT_LEAST && below < 1)) {
+        return cau_sentence("X must be at least 1e-6 and less than 1, as in P(EVENT)<X, is %s",
+                            text);
+    }
+    CAU_OWNED char *event = cau_sentence("%.*s", (int)(close - text) - open, text + open);
+    return parse_event(sim_trim(event), scenario, requirement);
 }
 
 bool sim_requirement_happened(const struct sim_requirement *requirement,
                               const struct result *result)
 {
+    if (requirement->event == SIM_EVENT_DOWN) {
+        return (result->down_too_long >> requirement->index & 1u) != 0;
+    }
     if (requirement->event < CAMPAIGN_EVENTS) {
         return (result_events(result) >> requirement->event & 1u) != 0;
     }

@@ -11,6 +11,7 @@
 
 struct sim_requirement {
     const char *text; /* as it was written; lent */
+    uint32_t index;   /* among those of one command, below 32: its bit in `down_too_long` */
     uint32_t event;   /* enum campaign_event, or CAMPAIGN_EVENTS: not finished after `limit` */
     uint32_t service; /* CAU_NO_NODE: any */
     sim_nsec limit;
@@ -18,14 +19,10 @@ struct sim_requirement {
     bool own;
 };
 
-/* Reads "P(quorum_lost)<1e-4", "P(longer:2h) < 5 %"; and "P(failed)<=own" where that is possible.
- * Returns 0, or -EINVAL with a sentence (malloc'd). */
-int sim_requirement_read(const char *text, bool may_own, struct sim_requirement *ret,
-                         char **reterr_why);
-
-/* The same for one scenario, and so also "P(down:db>5m)<1%"; but not "<=own". */
-int sim_requirement_parse(const char *text, const struct scenario *scenario,
-                          struct sim_requirement *ret, char **reterr_why);
+/* Parses "P(quorum_lost)<1e-4", "P(longer:2h) < 5 %", "P(down:db>5m)<1%"; and "P(failed)<=own" if
+ * `may_own`. `text` and `index` must be set. Returns NULL, or what is wrong (malloc'd). */
+char *sim_requirement_parse(struct sim_requirement *requirement, const struct scenario *scenario,
+                            bool may_own);
 
 /* Cuts off the blanks at the end, and returns the text behind those at the beginning. */
 char *sim_trim(char *text);
@@ -34,7 +31,7 @@ char *sim_trim(char *text);
  * Returns NULL, or a sentence (malloc'd) that lists the services. */
 char *sim_find_service(const struct scenario *scenario, char *name, uint32_t *ret);
 
-/* Not for SIM_EVENT_DOWN: a result does not have the downtime of each service. */
+/* For SIM_EVENT_DOWN, the run must have been measured with this requirement. */
 bool sim_requirement_happened(const struct sim_requirement *requirement,
                               const struct result *result);
 

@@ -54,7 +54,9 @@ static bool make(void *ctx, uint32_t cell, uint64_t run, void *row)
                                           .prepared = state->prepared,
                                           .decider = state->cell.decider,
                                           .seed = state->sample->seed,
-                                          .run = state->cell.first + run};
+                                          .run = state->cell.first + run,
+                                          .requirements = sample->requirements,
+                                          .requirement_count = sample->requirement_count};
     return sample->measure != NULL ? sample->measure(sample->ctx, &options, row)
                                    : sim_measure_run(&options, row);
 }

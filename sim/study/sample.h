@@ -18,6 +18,8 @@ struct sim_sample {
     void *ctx;
     const char *engine;
     uint64_t seed;
+    const struct sim_requirement *requirements; /* as in struct sim_measure_options */
+    uint32_t requirement_count;
     uint32_t jobs;                     /* processes, at least 1 */
     const volatile sig_atomic_t *stop; /* as in struct sim_pool, and so is `next` */
     bool (*next)(void *ctx, struct sim_task *ret);

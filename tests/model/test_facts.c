@@ -239,7 +239,7 @@ static void check(const struct fact *fact)
     static double values[RUNS];
     struct scenario *scenario = read(fact->scenario);
     struct scenario *baseline = fact->baseline == NULL ? NULL : read(fact->baseline);
-    struct result base = {{0}};
+    struct result base = {0};
     double hits = 0, confidence = 1 - 0.05 / FACTS;
     struct stats_interval interval;
     if (baseline != NULL) {

@@ -70,7 +70,8 @@ static struct sim_split root(const struct scenario *scenario, const char *what, 
         .scenario = scenario, .what = &requirement, .seed = 11, .run = run};
     struct sim_split ret;
     char *why = NULL;
-    CU_ASSERT_EQUAL_FATAL(sim_requirement_read(what, false, &requirement, &why), 0);
+    requirement = (struct sim_requirement){.text = what};
+    CU_ASSERT_PTR_NULL_FATAL(sim_requirement_parse(&requirement, NULL, false));
     options.ladder = sim_ladder_to(&requirement);
     for (uint32_t i = 0; i < SIM_LEVELS; i++) {
         options.factors[i] = factor;
@@ -147,7 +148,8 @@ static struct sim_rare rare(const struct scenario *s, const char *what, uint64_t
         .scenario = s, .seed = seed, .jobs = jobs, .roots_max = roots, .half_width = half_width};
     struct sim_rare ret;
     char *why = NULL;
-    CU_ASSERT_EQUAL_FATAL(sim_requirement_read(what, false, &options.what, &why), 0);
+    options.what = (struct sim_requirement){.text = what};
+    CU_ASSERT_PTR_NULL_FATAL(sim_requirement_parse(&options.what, NULL, false));
     options.ladder = sim_ladder_to(&options.what);
     CU_ASSERT_EQUAL_FATAL(sim_rare_run(&options, &ret, &why), 0);
     return ret;

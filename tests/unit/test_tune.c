@@ -211,7 +211,7 @@ static void test_a_primary_comes_last(void)
 
 static struct result night(uint32_t minutes, enum result_outcome outcome)
 {
-    return (struct result){{[RESULT_OUTCOME] = outcome, [RESULT_LENGTH] = minutes * 60000}};
+    return (struct result){.of = {[RESULT_OUTCOME] = outcome, [RESULT_LENGTH] = minutes * 60000}};
 }
 
 static struct tune_trial trial_of(struct result *rows, uint32_t runs, uint32_t failed)
@@ -338,8 +338,8 @@ static struct tune_trial nights_of(struct result *rows, uint32_t minutes, uint32
 static struct tune_goal no_more_quorum_losses(void)
 {
     struct tune_goal goal = {.quantile = 0.9, .limit_count = 1};
-    char *why = NULL;
-    CU_ASSERT_EQUAL(sim_requirement_read("P(quorum_lost)<=own", true, &goal.limits[0], &why), 0);
+    goal.limits[0] = (struct sim_requirement){.text = "P(quorum_lost)<=own"};
+    CU_ASSERT_PTR_NULL_FATAL(sim_requirement_parse(&goal.limits[0], NULL, true));
     return goal;
 }
 
@@ -462,8 +462,8 @@ static void choose(bool out)
     struct tune_verdict v = {.goal = &goal, .held_out_runs = 600};
     struct tune_candidate own = {.parent = UINT32_MAX};
     char *why = NULL;
-    CU_ASSERT_EQUAL_FATAL(sim_requirement_read("P(longer:90m)<=own", true, &goal.limits[0], &why),
-                          0);
+    goal.limits[0] = (struct sim_requirement){.text = "P(longer:90m)<=own"};
+    CU_ASSERT_PTR_NULL_FATAL(sim_requirement_parse(&goal.limits[0], NULL, true));
     CU_ASSERT_EQUAL_FATAL(tune_space_vary(&space, "soak=0m..60m", &why), 0);
     v.search = (struct tune_trials){.space = &space, .engine = "heap", .jobs = 1, .seed = 1};
     CU_ASSERT_EQUAL_FATAL(tune_trials_add(&v.search, &own), 0);
@@ -514,7 +514,8 @@ static void test_the_riskier_are_dropped(void)
     struct tune_verdict v = {.goal = &goal, .held_out_runs = 100, .passed_for = goal.limits};
     struct tune_candidate own = {.parent = UINT32_MAX};
     char *why = NULL;
-    CU_ASSERT_EQUAL_FATAL(sim_requirement_read("P(canceled)<=own", true, goal.limits, &why), 0);
+    goal.limits[0] = (struct sim_requirement){.text = "P(canceled)<=own"};
+    CU_ASSERT_PTR_NULL_FATAL(sim_requirement_parse(&goal.limits[0], NULL, true));
     CU_ASSERT_EQUAL_FATAL(tune_space_vary(&space, "soak=0m..60m", &why), 0);
     v.search = (struct tune_trials){.space = &space, .engine = "heap", .jobs = 1, .seed = 1};
     CU_ASSERT_EQUAL_FATAL(tune_trials_add(&v.search, &own), 0);

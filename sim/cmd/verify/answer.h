@@ -2,6 +2,7 @@
 #ifndef VERIFY_ANSWER_H
 #define VERIFY_ANSWER_H
 
+#include "sim/cmd/vary_table.h"
 #include "sim/study/verify/cases.h"
 
 #include <stdio.h>
@@ -12,6 +13,15 @@ struct verify_answer {
     const struct verify_cases *cases;
     const char *out; /* the directory of the files, or NULL */
 };
+
+/* cmd.c; both return 0, or an exit code after a message. */
+int verify_open_space(struct verify_space *ret, const struct scenario *scenario,
+                      const struct verify_space_options *options);
+int verify_search_with_progress(struct verify_search search, struct verify_findings *findings);
+
+/* vary.c; returns the command's exit code. */
+int verify_compare_values(struct vary_table *table, const struct verify_search *search,
+                          const struct verify_space_options *options);
 
 /* text.c */
 void verify_print(FILE *to, const struct verify_answer *answer);
@@ -33,7 +43,6 @@ char *verify_case_scenario(const struct verify_answer *answer, uint32_t index);
 /* The following return 0, or an exit code after a message. The directory must be new, empty, or one
  * that `caucus verify` has written to. */
 int verify_out_check(const char *dir);
-int verify_out_create(const char *dir);
 /* `name` is one of the two above. */
 int verify_out_scenario(const char *dir, const char *name, const struct scenario *scenario);
 /* The answer, the cases, and the page if that can be made. */

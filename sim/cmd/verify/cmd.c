@@ -6,7 +6,7 @@
 #include "core/shell/owned.h"
 #include "core/shell/text.h"
 #include "sim/cmd/commands.h"
-#include "sim/cmd/subject.h"
+#include "sim/cmd/out_dir.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/cmd/verify/part.h"
 #include "sim/study/campaign/parts.h"
@@ -21,16 +21,16 @@
 #define BUDGET_MAX UINT64_C(1000000000000)
 
 struct request {
-    struct sim_over over; /* must be first */
-    const char *scenario, *out;
+    struct question question; /* must be first */
+    struct vary vary;
     const char *requirements[VERIFY_REQUIREMENTS_MAX];
     uint32_t requirement_count;
-    uint32_t faults, jobs, kinds;
-    uint64_t budget, seed;
+    uint32_t faults, kinds;
+    uint64_t budget;
     struct sim_parts parts;
     char **merged; /* the directories of --merge, NULL-terminated */
     size_t merged_count;
-    bool live, faults_given, seed_given, json;
+    bool live, faults_given;
 };
 
 static int add_merged(void *into, const struct cau_flag *flag, const char *dir)
@@ -44,15 +44,8 @@ static int add_merged(void *into, const struct cau_flag *flag, const char *dir)
 static int parse_subject(void *into, const char *word)
 {
     struct request *request = into;
-    if (request->merged_count > 0) {
-        return add_merged(into, NULL, word);
-    }
-    if (request->scenario != NULL) {
-        cau_say(COMMAND, "%s: only one scenario or cluster can be given", word);
-        return CAU_EXIT_USAGE;
-    }
-    request->scenario = word;
-    return 0;
+    return request->merged_count > 0 ? add_merged(into, NULL, word)
+                                     : question_set_subject(into, word);
 }
 
 static int add_requirement(void *into, const struct cau_flag *flag, const char *text)
@@ -99,9 +92,10 @@ static int add_kinds(void *into, const struct cau_flag *flag, const char *text)
 }
 
 static const struct cau_flag flag_list[] = {
-    SIM_OVER_FLAGS,
+    VARY_FLAG(offsetof(struct request, vary)),
     {"--faults", "K",
-     "at most K faults in one run, 1 to 3 [2]. If given, requirements apply to all of these runs; "
+     "at most K faults in one run, 1 to 3 [2; with --vary 1]. If given, requirements apply to all "
+     "of these runs; "
      "otherwise to single faults",
      .given_offset = offsetof(struct request, faults_given),
      CAU_FLAG_NUMBER(request, faults, 1, VERIFY_FAULTS_MAX)},
@@ -113,17 +107,12 @@ static const struct cau_flag flag_list[] = {
      "what must hold: quorum (it is never lost), down:SERVICE<=2m, down<=2m (each service), or "
      "out<=1 (nodes out of service afterwards)",
      CAU_FLAG_CALL, .take = add_requirement},
-    {"--seed", "N", "selects the durations that vary, and the pairs [the scenario's]",
-     .given_offset = offsetof(struct request, seed_given),
-     CAU_FLAG_NUMBER(request, seed, 0, UINT64_MAX)},
-    {"--jobs", "N", "processes; the answer does not depend on it [one for each processor]",
-     CAU_FLAG_NUMBER(request, jobs, 1, 1024)},
-    {"--format", "text|json", "what to print on stdout", CAU_FLAG_SECOND,
-     CAU_FLAG_AT(request, json)},
+    QUESTION_FLAGS,
+    QUESTION_FORMAT_FLAG,
     {"--out", "DIR",
      "write each case as a scenario that `caucus simulate` replays, and the page index.html with a "
      "chart",
-     CAU_FLAG_TEXT, CAU_FLAG_AT(request, out)},
+     CAU_FLAG_TEXT, CAU_FLAG_AT(question, out)},
     {.what = "Large searches"},
     SIM_PARTS_FLAGS(offsetof(struct request, parts)),
     {"--merge", "DIR...",
@@ -146,10 +135,10 @@ static void help(void)
          "       caucus verify report DIR\n\n"
          "Simulates the next run with every single fault at every moment, then with a sample of\n"
          "pairs. Prints the worst cases, what the same faults would cost without a run, and what\n"
-         "was covered. It needs no failure rates.\n\n"
-         "A name that is no file, has no slash and does not end in .json is a CLUSTER, as for\n"
-         "`caucus run`. It is captured first, which changes nothing; --out keeps that scenario\n"
-         "as " VERIFY_CAPTURED_FILE ". `report` makes the page of DIR again.\n");
+         "was covered. It needs no failure rates. With --vary it compares values of an option by\n"
+         "their worst cases instead, and recommends one.\n\n" QUESTION_CLUSTER_HELP
+         "--out keeps that scenario as " VERIFY_CAPTURED_FILE
+         ". `report` makes the page of DIR again.\n");
     cau_flags_help(stdout, &flags);
     cau_text_say(&kinds, "Kinds of fault: ");
     append_kind_words(&kinds, VERIFY_ALL_KINDS);
@@ -158,11 +147,12 @@ static void help(void)
     cau_wrap(stdout, kinds.data, 0, 0);
     puts("\nOptions of a run (`caucus policy explain`) work here, too: --max-parallel-nodes 2.\n\n"
          "Exit code: 0 all requirements hold, 1 one does not, 70 a defect of Caucus was found;\n"
-         "64 wrong use, 65 bad scenario, profile, directory or part, 69 cluster unreachable.");
+         "64 usage error, 65 bad scenario, profile, directory or part, 69 cluster unreachable.");
 }
 
 struct progress {
-    int64_t began, due; /* by the real clock */
+    struct verify_search search; /* whose own `report` is called too */
+    int64_t began, due;          /* by the real clock */
     bool terminal, shown;
 };
 
@@ -171,7 +161,9 @@ static void show_progress(void *ctx, const struct verify_row *row, uint64_t done
 {
     struct progress *progress = ctx;
     int64_t now = cau_clock_real.now(cau_clock_real.ctx);
-    (void)row;
+    if (progress->search.report != NULL) {
+        progress->search.report(progress->search.ctx, row, done, total);
+    }
     if (now < progress->due) {
         return;
     }
@@ -189,10 +181,11 @@ static void show_progress(void *ctx, const struct verify_row *row, uint64_t done
     progress->shown = true;
 }
 
-static int run_search(struct verify_search search, struct verify_findings *findings)
+int verify_search_with_progress(struct verify_search search, struct verify_findings *findings)
 {
     int64_t now = cau_clock_real.now(cau_clock_real.ctx);
-    struct progress progress = {now, now + VERIFY_SECOND, isatty(STDERR_FILENO) == 1, false};
+    struct progress progress = {search, now, now + VERIFY_SECOND, isatty(STDERR_FILENO) == 1,
+                                false};
     char *why = NULL;
     search.ctx = &progress;
     search.report = show_progress;
@@ -219,23 +212,23 @@ static int give_answer(const struct request *request, const struct scenario *sce
                        const struct verify_search *search, const struct verify_findings *findings)
 {
     struct verify_cases cases;
-    const struct verify_answer answer = {search, findings, &cases, request->out};
+    const struct verify_answer answer = {search, findings, &cases, request->question.out};
     char *why = NULL;
     if (verify_cases_make(search, findings, &cases, &why) != 0) {
         free(cases.list);
         return cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
     }
     int code = 0;
-    if (request->json) {
+    if (request->question.json) {
         CAU_OWNED char *json = verify_json(&answer);
         code = json != NULL ? 0 : cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL);
         fputs(json != NULL ? json : "", stdout);
     } else {
         verify_print(stdout, &answer);
     }
-    code = code == 0 && request->out != NULL ? verify_out_write(&answer) : code;
-    if (code == 0 && request->out != NULL && request->live) {
-        code = verify_out_scenario(request->out, VERIFY_CAPTURED_FILE, scenario);
+    code = code == 0 && request->question.out != NULL ? verify_out_write(&answer) : code;
+    if (code == 0 && request->question.out != NULL && request->live) {
+        code = verify_out_scenario(request->question.out, VERIFY_CAPTURED_FILE, scenario);
     }
     code = code == 0 ? verdict(&cases) : code;
     free(cases.list);
@@ -253,7 +246,7 @@ static int trim_budget(struct verify_search *search)
     struct verify_search probe = *search;
     probe.faults = 1;
     probe.shard = probe.shards = 0;
-    int code = run_search(probe, singles);
+    int code = verify_search_with_progress(probe, singles);
     while (code == 0 && probe.budget > 0 && verify_search_has_all_pairs(&probe, singles)) {
         search->budget = probe.budget;
         probe.budget = probe.budget * 7 / 8;
@@ -266,16 +259,18 @@ static int make_part(const struct request *request, const struct verify_origin *
 {
     search.shard = request->parts.shard - 1;
     search.shards = request->parts.shards;
-    bool exists = verify_part_exists(request->out, origin, &search);
+    bool exists = verify_part_exists(request->question.out, origin, &search);
     int code = 0;
     if (!exists) {
         code = trim_budget(&search);
-        code = code == 0 ? run_search(search, findings) : code;
-        code = code == 0 ? verify_part_write(request->out, origin, &search, findings) : code;
+        code = code == 0 ? verify_search_with_progress(search, findings) : code;
+        code =
+            code == 0 ? verify_part_write(request->question.out, origin, &search, findings) : code;
     }
     if (code == 0) {
-        fprintf(request->json ? stderr : stdout, "Part %" PRIu32 "/%" PRIu32 " is in %s%s\n",
-                request->parts.shard, search.shards, request->out, exists ? " already" : "");
+        fprintf(request->question.json ? stderr : stdout,
+                "Part %" PRIu32 "/%" PRIu32 " is in %s%s\n", request->parts.shard, search.shards,
+                request->question.out, exists ? " already" : "");
     }
     return code;
 }
@@ -284,9 +279,9 @@ static int make_part(const struct request *request, const struct verify_origin *
 static int schedule(const struct request *request, const struct scenario *scenario,
                     const struct verify_search *search, char ***ret_dirs)
 {
-    CAU_OWNED char *out = realpath(request->out, NULL);
+    CAU_OWNED char *out = realpath(request->question.out, NULL);
     if (out == NULL) {
-        cau_say(COMMAND, "--out %s: %s", request->out, strerror(errno));
+        cau_say(COMMAND, "--out %s: %s", request->question.out, strerror(errno));
         return CAU_EXIT_INPUT;
     }
     CAU_OWNED char *folder = cau_sentence("%s/parts", out);
@@ -306,7 +301,7 @@ static int schedule(const struct request *request, const struct scenario *scenar
         arguments[count++] = "--require";
         arguments[count++] = request->requirements[i];
     }
-    int code = verify_out_create(folder);
+    int code = out_dir_create(COMMAND, folder);
     code = code == 0 ? verify_out_scenario(out, VERIFY_TASK_FILE, scenario) : code;
     return code == 0 ? sim_parts_schedule(&request->parts, out, arguments, ret_dirs) : code;
 }
@@ -317,7 +312,7 @@ static int find(const struct request *request, const struct scenario *scenario,
 {
     struct verify_origin origin;
     if (!request->parts.sharded && !request->parts.scheduled && request->merged_count == 0) {
-        return run_search(*search, findings);
+        return verify_search_with_progress(*search, findings);
     }
     int code = verify_origin_init(&origin, scenario, search);
     if (code != 0) {
@@ -349,41 +344,56 @@ static int parse_requirements(const struct request *request, const struct scenar
     return 0;
 }
 
-static int verify(const struct request *request, const struct scenario *scenario)
+int verify_open_space(struct verify_space *ret, const struct scenario *scenario,
+                      const struct verify_space_options *options)
 {
+    char *why = NULL;
+    if (!verify_space_init(ret, scenario, options, &why)) {
+        return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
+    }
+    if (ret->catalog.count == 0) {
+        cau_say(COMMAND, "--fault-kinds: none of these faults can happen in this cluster");
+        verify_space_done(ret);
+        return CAU_EXIT_USAGE;
+    }
+    return 0;
+}
+
+static int verify(struct request *request, const struct scenario *scenario)
+{
+    const struct question *question = &request->question;
     struct verify_requirement requirements[VERIFY_REQUIREMENTS_MAX];
     struct verify_space space;
     const struct verify_space_options options = {
-        .seed = request->seed_given ? request->seed : scenario->seed,
-        .kinds = request->kinds != 0 ? request->kinds : VERIFY_ALL_KINDS};
+        .seed = question->seed, .kinds = request->kinds != 0 ? request->kinds : VERIFY_ALL_KINDS};
+    uint32_t required_faults = request->faults_given ? request->faults : 1;
+    bool varies = request->vary.axis_count > 0;
     const struct verify_search search = {.space = &space,
-                                         .faults = request->faults,
+                                         .faults = varies ? required_faults : request->faults,
                                          .budget = request->budget,
-                                         .jobs = request->jobs,
+                                         .jobs = question->jobs,
                                          .requirements = requirements,
                                          .requirement_count = request->requirement_count,
-                                         .required_faults =
-                                             request->faults_given ? request->faults : 1};
-    char *why = NULL;
+                                         .required_faults = required_faults};
     int code = parse_requirements(request, scenario, requirements);
+    code = code == 0 ? verify_open_space(&space, scenario, &options) : code;
     if (code != 0) {
         return code;
     }
-    if (!verify_space_init(&space, scenario, &options, &why)) {
-        return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
-    }
     struct verify_findings *findings = verify_findings_new(&space);
-    if (space.catalog.count == 0) {
-        cau_say(COMMAND, "--fault-kinds: none of these faults can happen in this cluster");
-        code = CAU_EXIT_USAGE;
-    }
-    code = code == 0 && request->out != NULL ? verify_out_create(request->out) : code;
+    struct vary_table table = {.question = question,
+                               .base = scenario,
+                               .vary = &request->vary,
+                               .has_requirements = request->requirement_count > 0};
+    code = question->out != NULL ? out_dir_create(COMMAND, question->out) : 0;
     if (code == 0) {
         cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
-        code = find(request, scenario, &search, findings);
+        code = varies ? verify_compare_values(&table, &search, &options)
+                      : find(request, scenario, &search, findings);
     }
-    code = code == 0 && !request->parts.sharded ? give_answer(request, scenario, &search, findings)
-                                                : code;
+    if (code == 0 && !varies && !request->parts.sharded) {
+        code = give_answer(request, scenario, &search, findings);
+    }
     free(findings);
     verify_space_done(&space);
     return code;
@@ -394,14 +404,14 @@ static const char *check_arguments(const struct request *request)
 {
     const struct sim_parts *parts = &request->parts;
     bool merges = request->merged_count > 0;
-    if (request->scenario == NULL) {
+    if (request->question.subject == NULL) {
         return merges ? "the scenario must be given, before --merge"
                       : "a scenario or a cluster must be given; see `caucus verify --help`";
     }
-    if (parts->sharded + parts->scheduled + merges > 1) {
-        return "only one of --shard, --merge and --scheduler can be given";
+    if (parts->sharded + parts->scheduled + merges + (request->vary.axis_count > 0) > 1) {
+        return "only one of --vary, --shard, --merge and --scheduler can be given";
     }
-    if (request->out == NULL && (parts->sharded || parts->scheduled)) {
+    if (request->question.out == NULL && (parts->sharded || parts->scheduled)) {
         return "--shard and --scheduler need --out DIR";
     }
     if (request->live && (parts->sharded || merges)) {
@@ -411,7 +421,7 @@ static const char *check_arguments(const struct request *request)
     return NULL;
 }
 
-static int execute(const struct request *request)
+static int execute(struct request *request)
 {
     const char *problem = check_arguments(request);
     struct scenario *scenario = NULL;
@@ -419,9 +429,9 @@ static int execute(const struct request *request)
         cau_say(COMMAND, "%s", problem);
         return CAU_EXIT_USAGE;
     }
-    int code = request->out != NULL ? verify_out_check(request->out) : 0;
+    int code = request->question.out != NULL ? verify_out_check(request->question.out) : 0;
     code = code == 0 ? sim_parts_check_scheduler(&request->parts) : code;
-    code = code == 0 ? subject_load(COMMAND, request->scenario, &request->over, &scenario) : code;
+    code = code == 0 ? question_load(&request->question, &scenario) : code;
     code = scenario != NULL ? verify(request, scenario) : code;
     scenario_free(scenario);
     return code;
@@ -429,11 +439,11 @@ static int execute(const struct request *request)
 
 int sim_cmd_verify(int argc, char **argv)
 {
-    long processors = sysconf(_SC_NPROCESSORS_ONLN);
     CAU_OWNED char **merged = calloc((size_t)argc, sizeof *merged);
-    struct request request = {.faults = 2,
+    struct request request = {.question = question_new(COMMAND),
+                              .vary.command = COMMAND,
+                              .faults = 2,
                               .budget = BUDGET,
-                              .jobs = processors > 0 ? (uint32_t)processors : 1,
                               .parts = SIM_PARTS_INIT(COMMAND),
                               .merged = merged};
     if (merged == NULL) {
@@ -444,9 +454,10 @@ int sim_cmd_verify(int argc, char **argv)
         help();
         code = 0;
     } else if (code == 0) {
-        request.live = request.scenario != NULL && subject_is_cluster(request.scenario);
+        request.live = request.question.subject != NULL && question_is_live(&request.question);
         code = execute(&request);
     }
-    sim_over_done(&request.over);
+    vary_done(&request.vary);
+    sim_over_done(&request.question.over);
     return code;
 }

@@ -1,19 +1,17 @@
 /* The directory of --out: a scenario for each case, the answer as JSON, and the page. */
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
 #include "core/shell/file.h"
 #include "core/shell/owned.h"
-#include "core/shell/rundir.h"
 #include "scenarios/format/write.h"
+#include "sim/cmd/answer.h"
+#include "sim/cmd/out_dir.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/cmd/verify/part.h"
 #include "sim/study/child.h"
 #include "sim/study/verify/describe.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 const char *verify_case_file(uint32_t index, char buf[VERIFY_FILE_MAX])
@@ -38,48 +36,19 @@ char *verify_case_scenario(const struct verify_answer *answer, uint32_t index)
     return verify_case_write(space, &answer->cases->list[index], name, note.data);
 }
 
-static bool is_ours(const char *dir)
-{
-    static const char *const names[] = {VERIFY_JSON_FILE, VERIFY_PART_FILE, VERIFY_TASK_FILE};
-    bool found = false;
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        CAU_OWNED char *path = cau_sentence("%s/%s", dir, names[i]);
-        found |= access(path, F_OK) == 0;
-    }
-    return found;
-}
-
 int verify_out_check(const char *dir)
 {
-    int is_free = cau_rundir_is_free(dir);
-    if (is_free < 0 || (is_free == 0 && !is_ours(dir))) {
-        cau_say("verify", "--out %s: %s", dir,
-                is_free < 0 ? strerror(-is_free)
-                            : "must be empty, new, or hold an earlier answer of verify");
-        return CAU_EXIT_INPUT;
-    }
-    return 0;
-}
-
-int verify_out_create(const char *dir)
-{
-    if ((mkdir(dir, 0777) != 0 && errno != EEXIST) || access(dir, W_OK) != 0) {
-        cau_say("verify", "--out %s: %s", dir, strerror(errno));
-        return CAU_EXIT_INPUT;
-    }
-    return 0;
+    static const char *const marks[] = {VERIFY_JSON_FILE, VERIFY_PART_FILE, VERIFY_TASK_FILE,
+                                        ANSWER_TABLE_FILE, NULL};
+    return out_dir_check("verify", dir, marks);
 }
 
 /* Frees the text. */
 static int write_file(const char *dir, const char *name, char *text)
 {
-    CAU_OWNED char *path = cau_sentence("%s/%s", dir, name);
-    int rc = text != NULL ? cau_file_replace(path, 0644, text, strlen(text)) : -ENOMEM;
+    int code = out_dir_write("verify", dir, name, text);
     free(text);
-    if (rc < 0) {
-        cau_say("verify", "%s: cannot be written: %s", path, strerror(-rc));
-    }
-    return rc < 0 ? CAU_EXIT_INPUT : 0;
+    return code;
 }
 
 int verify_out_scenario(const char *dir, const char *name, const struct scenario *scenario)

@@ -61,7 +61,13 @@
       "that services had no running instance, or no promoted one, all services together; "         \
       "empty: made by a version that did not measure it")                                          \
     X(SERVICES_LOST, "services_lost", "services", NUMBER, "services_lost", 1,                      \
-      "that were up at some time and are down at the end; empty as for service_down_ms")
+      "that were up at some time and are down at the end; empty as for service_down_ms")      \
+    X(WORST_DOWN, "worst_service_down_ms", "ms", NUMBER, "worst_service_down_s", RESULT_SECOND,    \
+      "the downtime of the service that is down longest; empty as for service_down_ms")            \
+    X(UNPATCHED, "nodes_unpatched", "nodes", NUMBER, "nodes_unpatched", 1,                         \
+      "that are not excluded and have not succeeded; empty as for service_down_ms")                \
+    X(NODES_LOST, "nodes_lost", "nodes", NUMBER, "nodes_lost", 1,                                  \
+      "that the run took out of service and has not brought back; empty as for service_down_ms")
 /* clang-format on */
 
 #define RESULT_ID(id, name, unit, type, mean, per, what) RESULT_##id,
@@ -94,6 +100,9 @@ extern const char *const result_outcome_words[RESULT_OUTCOMES]; /* "Succeeded", 
 
 struct result {
     int64_t of[RESULT_COLUMNS];
+    /* Not stored. */
+    uint32_t worst_service; /* the index of the one that RESULT_WORST_DOWN is about, unless 0 ms */
+    uint32_t down_too_long; /* a bit for each requirement on downtime whose event happened */
 };
 
 /* What happened in it, as bits: 1 << enum campaign_event. */

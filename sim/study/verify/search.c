@@ -54,6 +54,7 @@ static void evaluate(const struct verify_search *search, struct verify_id id,
     }
     verify_space_run(space, &placement, &measures, &row->extensions);
     verify_judge(&space->judge, &placement, &measures, idle, &row->result);
+    row->unpatched = measures.unpatched;
     row->longest_service = verify_longest_down(scenario, &measures);
     row->longest = scenario->service_count > 0 ? measures.down[row->longest_service] : 0;
     for (uint32_t i = 0; i < search->requirement_count; i++) {

@@ -3,6 +3,7 @@
 
 #include "sim/engine/memory.h"
 #include "sim/run/expect.h"
+#include "sim/study/measure.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -37,6 +38,9 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
     if (!trial->over) {
         const struct sim_watch *checker = sim_checker_watch(trial->checker);
         checker->record(checker->ctx, coordinator, record);
+        if (sim_record_is_patched(record)) {
+            trial->patched[record->node] = true;
+        }
         verify_moments_record(&trial->moments, sim_world_now(sim_play_world(trial->play)), record);
     }
 }
@@ -51,6 +55,7 @@ bool verify_trial_begin(struct verify_trial *ret, const struct scenario *scenari
     *ret = (struct verify_trial){.watch = {ret, on_event, on_record, &ret->halt},
                                  .scenario = scenario,
                                  .checker = has_run ? sim_checker_new(scenario) : NULL,
+                                 .patched = sim_zeroed(scenario->node_count, sizeof(bool)),
                                  .no_quorum_since = SIM_NEVER,
                                  .over = !has_run};
     ret->moments.lead = scenario->detection / 2 / 1000000 * 1000000;
@@ -69,6 +74,7 @@ void verify_trial_copy(struct verify_trial *ret, const struct verify_trial *from
     *ret = *from;
     ret->watch.ctx = ret;
     ret->watch.halt = &ret->halt;
+    ret->patched = sim_same(from->patched, from->scenario->node_count, sizeof(bool));
     ret->checker = sim_checker_copy(from->checker);
     service_meter_copy(&ret->meter, &from->meter);
     ret->play = sim_play_copy(from->play, &ret->watch);
@@ -83,6 +89,7 @@ void verify_trial_drop(struct verify_trial *trial)
         sim_checker_free(trial->checker);
     }
     service_meter_clear(&trial->meter);
+    free(trial->patched);
 }
 
 /* When the last fault that ends at all has ended, or `now` if that is later. */
@@ -104,6 +111,7 @@ static void measure_nodes(const struct verify_trial *trial, struct verify_measur
     for (uint32_t node = 0; node < trial->scenario->node_count; node++) {
         struct sim_node_truth truth;
         sim_world_node(sim_play_world(trial->play), node, &truth);
+        ret->unpatched += !trial->patched[node];
         bool in_standby = truth.standby == CAU_STANDBY_OURS;
         if (in_standby || (!truth.running && trial->scenario->nodes[node].online &&
                            trial->scenario->nodes[node].kind == CAU_KIND_MEMBER)) {

@@ -12,13 +12,14 @@
  * after the end of the faults. SIM_NEVER: it has not recovered by then. */
 struct verify_measures {
     sim_nsec no_quorum;
-    sim_nsec *down;    /* by service; malloc'd */
-    sim_nsec end;      /* of the run */
-    uint32_t out;      /* nodes that are off, outside the cluster or in our standby at last */
-    uint32_t out_node; /* one of them, if possible one in standby */
-    uint8_t status;    /* enum cau_status; NONE: the last coordinator died, or waits */
-    uint8_t why;       /* enum cau_reason */
-    bool guessed;      /* the scenario does not know where roles go in a state that it reached */
+    sim_nsec *down;     /* by service; malloc'd */
+    sim_nsec end;       /* of the run */
+    uint32_t out;       /* nodes that are off, outside the cluster or in our standby at last */
+    uint32_t out_node;  /* one of them, if possible one in standby */
+    uint32_t unpatched; /* nodes that are not excluded and have not succeeded */
+    uint8_t status;     /* enum cau_status; NONE: the last coordinator died, or waits */
+    uint8_t why;        /* enum cau_reason */
+    bool guessed;       /* the scenario does not know where roles go in a state that it reached */
     char violation[VERIFY_VIOLATION_MAX]; /* the first broken invariant, or "" */
 };
 
@@ -30,6 +31,7 @@ struct verify_trial {
     struct sim_checker *checker; /* NULL: there is no run */
     struct service_meter meter;
     struct verify_moments moments;
+    bool *patched; /* by node */
     sim_nsec no_quorum, no_quorum_since;
     bool guessed, over;
     bool halt; /* when a coordinator ends, so that transfers stay under way */

@@ -1,0 +1,404 @@
+/* `caucus policy validate` and `caucus policy rare`: the two methods of `caucus forecast
+ * --require`, each by itself and with its own details. The first counts runs, the second splits
+ * them. */
+#include "core/cli/run_count.h"
+#include "core/cli/talk.h"
+#include "core/shell/exit.h"
+#include "core/shell/owned.h"
+#include "sim/cmd/commands.h"
+#include "sim/cmd/forecast_text.h"
+#include "sim/cmd/required.h"
+#include "sim/rivals/rivals.h"
+#include "sim/study/rare.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <stdio.h>
+
+#define COMMAND    "policy"
+#define RUNS_LEAST 1000u
+
+enum { VALIDATE = 1, RARE = 2 };
+
+struct request {
+    struct question question;     /* must be first */
+    const char *profile_argument; /* PROFILE, which a later --profile replaces */
+    const char *decider, *levels;
+    struct rival_decider who;
+    struct required required;
+    struct sim_rare_options rare;
+    uint32_t runs;
+};
+
+/* ---- the command line ---- */
+
+static int wrong(const char *word, const char *what)
+{
+    cau_say(COMMAND, "%s: %s", word, what);
+    return CAU_EXIT_USAGE;
+}
+
+static int take_profile(void *into, const char *word)
+{
+    struct request *request = into;
+    if (request->question.over.profile != NULL) {
+        return wrong(word, "only one profile can be given");
+    }
+    request->question.over.profile = request->profile_argument = word;
+    return 0;
+}
+
+static int parse_half_width(void *into, const struct cau_flag *flag, const char *value)
+{
+    char *end = NULL;
+    double width = strtod(value, &end);
+    width /= *end == '%' ? 100 : 1;
+    ((struct request *)into)->rare.half_width = width;
+    return end[*end == '%'] == '\0' && width >= 0.01 && width < 1
+               ? 0
+               : wrong(flag->name, "must be at least 1% and less than 100%, like 20%");
+}
+
+static const struct cau_flag flag_list[] = {
+    {"--on", "SCENARIO", "the cluster, and what may happen to it", CAU_FLAG_TEXT,
+     CAU_FLAG_AT(question, subject)},
+    REQUIRED_FLAG(offsetof(struct request, required)),
+    {"--runs", "N",
+     "how many runs are simulated [as many as the strictest requirement needs if its event never "
+     "happens, and at least 1000]",
+     .which = VALIDATE, CAU_FLAG_NUMBER(request, runs, 1, SIM_RUNS_MAX)},
+    {"--half-width", "W",
+     "stop when the 95 % confidence interval extends this far to each side, as a share of the "
+     "probability [20%]",
+     CAU_FLAG_CALL, RARE, .take = parse_half_width},
+    {"--levels", "votes|failures",
+     "when a run is copied: each time it loses a vote, or a node fails [whichever leads to EVENT]. "
+     "If EVENT can happen without either, copying does not help to find it",
+     CAU_FLAG_WORD, RARE, CAU_FLAG_AT(request, levels)},
+    {"--roots", "N", "start from at most N runs [200000]", .which = RARE,
+     CAU_FLAG_NUMBER(request, rare.roots_max, 2, SIM_RUNS_MAX)},
+    {"--decider", "NAME[:SETTING=VALUE,...]",
+     "`policy validate` only: simulate another tool (`caucus campaign deciders` lists them). It "
+     "ignores the scenario's policy and takes no PROFILE or options. Runs in which it violates an "
+     "invariant are counted",
+     CAU_FLAG_TEXT, CAU_FLAG_AT(request, decider)},
+    QUESTION_FLAGS,
+    QUESTION_ENGINE_FLAG,
+    QUESTION_FORMAT_FLAG,
+};
+
+static void help(const struct cau_flags *flags)
+{
+    printf(
+        "usage: caucus %s [PROFILE] --on SCENARIO --require 'P(EVENT)<X' [OPTION]...\n\n%s\n"
+        "`caucus forecast --require` chooses the method and the number of runs for you.\n\n",
+        flags->command,
+        flags->which == RARE
+            ? "Estimates the probability of a rare event by importance splitting: runs that come\n"
+              "close to it are copied, so that far fewer are needed. It uses the heap engine."
+            : "Simulates many runs of SCENARIO, and prints the probability of each event and a\n"
+              "verdict on each requirement, of which there may be none or several.");
+    cau_flags_help(stdout, flags);
+    required_help();
+    puts("\nThe options in PROFILE override the scenario's, and options of a run on the command "
+         "line\n"
+         "(`caucus policy explain`) override both: --max-failed-nodes 1.\n\n"
+         "Exit code: 0 all requirements pass; 1 one fails or is inconclusive; 64 usage error;\n"
+         "65 bad scenario or profile; 70 a defect of Caucus.");
+}
+
+static int take_decider(struct request *request, const struct cau_options *options)
+{
+    const struct sim_over *over = &request->question.over;
+    CAU_OWNED char *why = NULL;
+    if (rival_decider_read(&request->who, request->decider, &why) < 0) {
+        return wrong("--decider", why);
+    }
+    if (request->who.rival != NULL && (over->profile != NULL || over->count > 0)) {
+        return wrong("--decider", "only the core takes a profile and options; other deciders have "
+                                  "settings of their own: NAME:SETTING=VALUE");
+    }
+    if (request->who.rival != NULL && options != NULL &&
+        (options->what_if || options->force_recovery)) {
+        return wrong("--decider", "this decider can only update; it supports neither what_if nor "
+                                  "force_recovery");
+    }
+    return 0;
+}
+
+/* ---- both answers ---- */
+
+static void print_head(const struct request *request, const struct scenario *scenario,
+                       uint32_t runs, const char *engine, const char *note)
+{
+    CAU_OWNED char *assumed = scenario_assumptions(scenario);
+    printf("Scenario  %s, %" PRIu32 " runs of seed %" PRIu64 ", engine %s\n", scenario->name, runs,
+           request->question.seed, engine);
+    if (request->who.rival == NULL) {
+        printf("Policy    %s\n", sim_over_name(&request->question.over));
+    }
+    if (assumed != NULL) {
+        printf("Assumed   %s\n", assumed);
+    }
+    if (note != NULL) {
+        printf("Note      %s\n", note);
+    }
+}
+
+static void begin_json(struct cau_text *text, const struct request *request,
+                       const struct scenario *scenario)
+{
+    const char *profile = request->question.over.profile;
+    cau_text_say(text, "{\"Scenario\":");
+    cau_text_quote(text, scenario->name);
+    cau_text_say(text, ",\"Policy\":");
+    cau_text_quote(text, profile != NULL ? profile : "");
+    cau_text_printf(text, ",\"Seed\":\"%" PRIu64 "\"", request->question.seed);
+}
+
+/* ---- policy validate ---- */
+
+static void print_counts(const struct request *request, const struct sim_estimate_options *options,
+                         const struct sim_estimate *estimate)
+{
+    char half[CAU_UNIT_MAX], most[CAU_UNIT_MAX], all[CAU_UNIT_MAX];
+    if (request->who.rival != NULL) {
+        printf("Decider   %s; %" PRIu32 " runs broke an invariant\n", request->decider,
+               estimate->broken.hits);
+    }
+    printf("Duration  median %s, 90th percentile %s, longest %s%s\n",
+           forecast_span(sim_estimate_length(estimate, 0.5), half),
+           forecast_span(sim_estimate_length(estimate, 0.9), most),
+           forecast_span(sim_estimate_length(estimate, 1), all),
+           estimate->aborted > 0 ? " (an aborted run never finishes)" : "");
+    printf("\n%-17s  %8s  %9s  %s\n", "Event", "Runs", "First run",
+           "Probability, 90 % confidence interval");
+    for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
+        const struct sim_count *count = &estimate->events[i];
+        CAU_OWNED char *first = cau_sentence("%" PRIu32, count->first);
+        printf("%-17s  %8" PRIu32 "  %9s  %.2g .. %.2g\n", campaign_event_words.list[i],
+               count->hits, count->hits > 0 ? first : "-", required_round(count->low, floor),
+               required_round(count->high, ceil));
+    }
+    CAU_TEXT(verdicts);
+    required_append(&verdicts, &request->required, estimate);
+    if (verdicts.size > 0) {
+        printf("\n%s", verdicts.data);
+    }
+    uint32_t run = required_failing_run(&request->required, estimate);
+    run = run == UINT32_MAX && estimate->any.hits > 0 ? estimate->any.first : run;
+    if (run != UINT32_MAX) {
+        CAU_OWNED char *command = sim_estimate_replay(options, run);
+        printf("\nTo see run %" PRIu32 ":\n  %s\n", run, command);
+    }
+}
+
+static void print_counts_json(const struct request *request,
+                              const struct sim_estimate_options *options,
+                              const struct sim_estimate *estimate)
+{
+    static const double shares[] = {0.5, 0.9, 0.99, 1};
+    CAU_TEXT(text);
+    begin_json(&text, request, options->scenario);
+    cau_text_say(&text, ",\"Decider\":");
+    cau_text_quote(&text, request->decider);
+    cau_text_printf(&text,
+                    ",\"Violations\":%" PRIu32 ",\"Runs\":%" PRIu32
+                    ",\"Engine\":\"%s\",\"ConfidenceEachSide\":%g,\"LengthSeconds\":{",
+                    estimate->broken.hits, estimate->runs, options->engine, SIM_CONFIDENCE);
+    for (size_t i = 0; i < sizeof shares / sizeof shares[0]; i++) {
+        sim_nsec length = sim_estimate_length(estimate, shares[i]);
+        cau_text_printf(&text, length == SIM_NEVER ? "%s\"%g\":null" : "%s\"%g\":%" PRId64,
+                        i > 0 ? "," : "", shares[i], length / 1000000000);
+    }
+    cau_text_say(&text, "},\"Events\":{");
+    for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
+        cau_text_printf(&text, "%s\"%s\":{", i > 0 ? "," : "", campaign_event_words.list[i]);
+        required_append_count(&text, &estimate->events[i]);
+    }
+    cau_text_say(&text, "}");
+    required_append_json(&text, &request->required, estimate);
+    printf("%s}\n", text.data);
+}
+
+static int count_runs(struct request *request, const struct scenario *scenario)
+{
+    const struct question *question = &request->question;
+    const struct required *required = &request->required;
+    CAU_OWNED char *note = NULL;
+    CAU_AT_END(sim_estimate_done) struct sim_estimate estimate = {0};
+    struct sim_estimate_options options = {
+        .scenario = scenario,
+        .engine = question_engine(question, scenario, &note),
+        .decider = rival_decider_ops(&request->who),
+        .requirements = required->list,
+        .requirement_count = required->count,
+        .seed = question->seed,
+        .runs = request->runs > 0 ? request->runs
+                                  : sim_runs_needed(required->list, required->count, RUNS_LEAST),
+        .jobs = question->jobs,
+        .again = question_again(question)};
+    char *why = NULL;
+    options.again.decider = request->who.rival != NULL ? request->decider : NULL;
+    cau_run_count_begin();
+    int rc = sim_estimate_make(&estimate, &options, &why);
+    cau_run_count_end();
+    if (rc != 0) {
+        return cau_say_why(COMMAND, why,
+                           rc == SIM_ESTIMATE_DEFECT ? CAU_EXIT_INTERNAL : CAU_EXIT_INPUT);
+    }
+    if (question->json) {
+        print_counts_json(request, &options, &estimate);
+    } else {
+        print_head(request, scenario, estimate.runs, options.engine, note);
+        print_counts(request, &options, &estimate);
+    }
+    return estimate.verdict == SIM_PASS ? 0 : CAU_EXIT_FAILED;
+}
+
+/* ---- policy rare ---- */
+
+/* How many times the work counting would need for the same precision; 0: unknown. */
+static double gain_of(const struct sim_rare *rare)
+{
+    return sim_rare_plain_runs(rare) * rare->plain_turns /
+           (double)(rare->sum.turns + rare->lesson_turns);
+}
+
+static void print_levels(const struct sim_rare_options *options, const struct sim_rare *rare)
+{
+    const struct sim_count count = sim_rare_count(rare);
+    double runs = rare->roots;
+    CAU_TEXT(verdict);
+    printf("Levels    %s\n\n%5s  %12s  %7s  %s\n",
+           options->ladder == SIM_LADDER_VOTES ? "votes lost since the start" : "failed nodes",
+           "Level", "Reached by", "Copies", "Share of the level before");
+    for (uint32_t i = 1; i < SIM_LEVELS && rare->sum.reached[i] > 0; i++) {
+        printf("%5" PRIu32 "  %12" PRIu64 "  %7" PRIu32 "  %.3g\n", i, rare->sum.reached[i],
+               rare->factors[i], (double)rare->sum.reached[i] / runs);
+        runs = (double)rare->sum.reached[i] * rare->factors[i];
+    }
+    required_append_one(&verdict, &options->what, &count, NULL);
+    printf("\n%sThe event happened in %" PRIu64 " of %" PRIu64 " copies, and in %" PRIu32
+           " of the original runs.\n95 %% confidence interval: %.3g to %.3g%s\n",
+           verdict.data, rare->sum.hits, rare->sum.copies, rare->roots_hit, count.low, count.high,
+           rare->sure ? "" : ", which is wider than --half-width");
+    if (gain_of(rare) > 0) {
+        printf("Plain sampling would need about %.0f runs, which is %.3g times the work.\n",
+               required_round(sim_rare_plain_runs(rare), round), gain_of(rare));
+    }
+}
+
+static void print_levels_json(const struct request *request, const struct sim_rare *rare,
+                              enum sim_verdict verdict)
+{
+    CAU_TEXT(text);
+    begin_json(&text, request, request->rare.scenario);
+    cau_text_say(&text, ",\"Requirement\":");
+    cau_text_quote(&text, request->rare.what.text);
+    printf("%s,\"Levels\":\"%s\",\"Shown\":%s,\"Verdict\":\"%s\",\"Probability\":%.6g,"
+           "\"Low\":%.6g,\"High\":%.6g,\"Confidence\":0.95,\"Sure\":%s,\"Roots\":%" PRIu32
+           ",\"Copies\":%" PRIu64 ",\"Hits\":%" PRIu64 ",\"Turns\":%" PRIu64
+           ",\"LessonTurns\":%" PRIu64 ",\"PlainRuns\":%.6g,\"PlainTurnsPerRun\":%.6g,"
+           "\"Gain\":%.6g,\"Reached\":[",
+           text.data, sim_ladder_words.list[request->rare.ladder],
+           verdict == SIM_PASS ? "true" : "false", sim_verdict_words[verdict], rare->p.value,
+           rare->p.low, rare->p.high, rare->sure ? "true" : "false", rare->roots, rare->sum.copies,
+           rare->sum.hits, rare->sum.turns, rare->lesson_turns, sim_rare_plain_runs(rare),
+           rare->plain_turns, gain_of(rare));
+    for (uint32_t i = 1; i < SIM_LEVELS && rare->sum.reached[i] > 0; i++) {
+        printf("%s{\"Level\":%" PRIu32 ",\"Runs\":%" PRIu64 ",\"Copies\":%" PRIu32 "}",
+               i > 1 ? "," : "", i, rare->sum.reached[i], rare->factors[i]);
+    }
+    puts("]}");
+}
+
+static int split_runs(struct request *request, const struct scenario *scenario)
+{
+    struct question *question = &request->question;
+    struct sim_rare_options *options = &request->rare;
+    struct sim_rare rare;
+    CAU_OWNED char *note = NULL;
+    char *why = NULL;
+    options->what = request->required.list[0];
+    if (options->what.event == SIM_EVENT_DOWN) {
+        return wrong("--require", "downtime can only be counted: use `caucus forecast --require`");
+    }
+    question->engine = "heap";
+    question_engine(question, scenario, &note);
+    options->scenario = scenario;
+    options->seed = question->seed;
+    options->jobs = question->jobs;
+    options->ladder = request->levels == NULL                 ? sim_ladder_to(&options->what)
+                      : strcmp(request->levels, "votes") == 0 ? SIM_LADDER_VOTES
+                                                              : SIM_LADDER_FAILURES;
+    cau_run_count_begin();
+    int rc = sim_rare_run(options, &rare, &why);
+    cau_run_count_end();
+    if (rc != 0) {
+        return cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
+    }
+    const struct sim_count count = sim_rare_count(&rare);
+    enum sim_verdict verdict = sim_verdict_of(&count, options->what.below);
+    if (question->json) {
+        print_levels_json(request, &rare, verdict);
+    } else {
+        print_head(request, scenario, rare.roots, "heap", note);
+        print_levels(options, &rare);
+    }
+    return verdict == SIM_PASS ? 0 : CAU_EXIT_FAILED;
+}
+
+/* ---- the commands ---- */
+
+static int check_arguments(struct request *request, bool rare)
+{
+    const struct question *question = &request->question;
+    const char *first = request->profile_argument;
+    if (question->subject == NULL) {
+        return wrong("--on", "a scenario must be given");
+    }
+    if (rare && request->required.count != 1) {
+        return wrong("--require", "must be given exactly once");
+    }
+    if (rare && (strcmp(request->decider, "core") != 0 ||
+                 (question->engine != NULL && strcmp(question->engine, "heap") != 0))) {
+        return wrong(
+            question->engine != NULL ? "--engine" : "--decider",
+            "only runs of the core on the heap engine can be copied; use `caucus policy validate`");
+    }
+    if (first != NULL && strcmp(first, question->over.profile) != 0) {
+        cau_say(COMMAND, CAU_FLAG_REPEATED, "--profile", question->over.profile, first);
+    }
+    return take_decider(request, NULL);
+}
+
+int sim_cmd_policy_risk(int argc, char **argv)
+{
+    bool rare = strcmp(argv[1], "rare") == 0;
+    const struct cau_flags flags = {.command = rare ? "policy rare" : "policy validate",
+                                    .list = flag_list,
+                                    .count = sizeof flag_list / sizeof flag_list[0],
+                                    .which = rare ? RARE : VALIDATE,
+                                    .word = take_profile,
+                                    .option = sim_over_option};
+    struct request request = {.question = question_new(COMMAND),
+                              .decider = "core",
+                              .rare = {.roots_max = SIM_RARE_ROOTS, .half_width = 0.2}};
+    struct scenario *scenario = NULL;
+    (void)argc;
+    request.question.file_only = true;
+    int code = cau_flags_read(&flags, &request, argv + 2);
+    code = code == 0 ? check_arguments(&request, rare) : code;
+    code = code == 0 ? question_load(&request.question, &scenario) : code;
+    code = code == 0 ? take_decider(&request, &scenario->options) : code;
+    code = code == 0 ? required_parse(&request.required, COMMAND, scenario) : code;
+    code = code == 0 ? (rare ? split_runs : count_runs)(&request, scenario) : code;
+    if (code == CAU_FLAGS_HELP) {
+        help(&flags);
+        code = 0;
+    }
+    scenario_free(scenario);
+    sim_over_done(&request.question.over);
+    return code;
+}

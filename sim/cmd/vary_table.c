@@ -1,0 +1,343 @@
+/* See vary_table.h. */
+#include "sim/cmd/vary_table.h"
+
+#include "core/shell/exit.h"
+#include "core/shell/owned.h"
+#include "sim/cmd/answer.h"
+
+#include <inttypes.h>
+#include <math.h>
+
+#define REASONS_MAX 2u
+#define MOSTLY      0.5 /* of the runs */
+#define FEW_RUNS    1000u
+
+static const enum measure columns[MEASURES] = {
+    MEASURE_DURATION,     MEASURE_ABORTED,     MEASURE_OVERRUN,
+    MEASURE_UNPATCHED,    MEASURE_NODES_LOST,  MEASURE_DOWNTIME,
+    MEASURE_SERVICE_LOST, MEASURE_QUORUM_LOST, MEASURE_NO_SPARE_VOTE};
+
+int vary_table_init(struct vary_table *table)
+{
+    struct vary *vary = table->vary;
+    int code = vary_expand(vary, table->base);
+    for (uint32_t i = 0; code == 0 && i < vary->row_count; i++) {
+        struct sim_variant *row = &table->rows[i];
+        code = vary_scenario(vary, i, table->base, &row->scenario);
+        row->preferred = code == 0; /* among equals, the policy stays as it is */
+        for (uint32_t k = 0; row->preferred && k < vary->axis_count; k++) {
+            row->preferred = cau_option_equal(&row->scenario->options, &table->base->options,
+                                              vary->axes[k].option);
+        }
+    }
+    return code;
+}
+
+void vary_table_clear(struct vary_table *table)
+{
+    for (uint32_t i = 0; i < VARY_ROWS_MAX; i++) {
+        sim_variant_done(&table->rows[i]);
+    }
+}
+
+uint32_t vary_table_columns(const struct vary_table *table, enum measure ret[MEASURES])
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < MEASURES; i++) {
+        bool shown = false;
+        for (uint32_t row = 0; row < table->vary->row_count; row++) {
+            double figure = table->rows[row].figures[columns[i]];
+            shown |= columns[i] == MEASURE_SERVICE_LOST ? figure > 0 : !isnan(figure);
+        }
+        ret[count] = columns[i];
+        count += shown;
+    }
+    return count;
+}
+
+/* Are the rows samples of runs? Otherwise they are the worst cases of `verify`. */
+static bool is_sampled(const struct vary_table *table)
+{
+    return table->rows[0].estimate.runs > 0;
+}
+
+const char *vary_table_title(const struct vary_table *table, enum measure measure, int line)
+{
+    bool plain = measure == MEASURE_DURATION && line == 1 && !is_sampled(table);
+    return plain ? "no fault" : measures[measure].title[line];
+}
+
+/* ---- the answer ---- */
+
+static void append_label(struct cau_text *text, const struct vary *vary, uint32_t row, bool names)
+{
+    for (uint32_t i = 0; i < vary->axis_count; i++) {
+        cau_text_printf(text, "%s%s%s%s", i > 0 ? " and " : "",
+                        names ? vary->axes[i].option->name : "", names ? "=" : "",
+                        vary_value(vary, row, i));
+    }
+}
+
+/* The row that the measure ruled out and the choice beats by most, or the number of rows. */
+static uint32_t beaten_row(const struct vary_table *table, enum measure measure)
+{
+    const struct sim_variant *rows = table->rows;
+    uint32_t count = table->vary->row_count, found = count;
+    for (uint32_t i = 0; i < count; i++) {
+        if (rows[i].beaten_in == measure &&
+            (found == count || rows[i].means[measure] > rows[found].means[measure])) {
+            found = i;
+        }
+    }
+    return found;
+}
+
+static void append_figures(struct cau_text *text, const struct sim_variant *better,
+                           const struct sim_variant *worse, enum measure measure)
+{
+    char one[MEASURE_TEXT_MAX], other[MEASURE_TEXT_MAX];
+    bool by_means = isinf(better->figures[measure]) || isinf(worse->figures[measure]);
+    cau_text_printf(
+        text, " (%s against %s%s)",
+        measure_format(measure, (by_means ? better->means : better->figures)[measure], one),
+        measure_format(measure, (by_means ? worse->means : worse->figures)[measure], other),
+        by_means ? ", on average over the runs that finish" : "");
+}
+
+static void append_reasons(struct cau_text *text, const struct vary_table *table, uint32_t given)
+{
+    for (enum measure measure = 0; measure < MEASURES && given < REASONS_MAX; measure++) {
+        uint32_t other = beaten_row(table, measure);
+        if (other < table->vary->row_count) {
+            cau_text_printf(text, "%s%s than with ", given++ > 0 ? ", and " : ": ",
+                            measures[measure].better);
+            append_label(text, table->vary, other, false);
+            append_figures(text, &table->rows[table->choice], &table->rows[other], measure);
+        }
+    }
+}
+
+/* What the choice costs: the first measure in which another row is better. A row that
+ * mostly aborts is better in many, and does not count. */
+static void append_price(struct cau_text *text, const struct vary_table *table)
+{
+    const struct sim_variant *rows = table->rows, *chosen = &rows[table->choice];
+    for (enum measure measure = 0; measure < MEASURES; measure++) {
+        for (uint32_t i = 0; i < table->vary->row_count; i++) {
+            if (rows[i].means[MEASURE_ABORTED] < chosen->means[MEASURE_ABORTED] + MOSTLY &&
+                sim_variant_is_worse(chosen, &rows[i], measure)) {
+                cau_text_say(text, " But with ");
+                append_label(text, table->vary, i, false);
+                cau_text_printf(text, " %s", measures[measure].better);
+                append_figures(text, &rows[i], chosen, measure);
+                cau_text_say(text, ".");
+                return;
+            }
+        }
+    }
+}
+
+static void append_indifference(struct cau_text *text, const struct vary_table *table)
+{
+    const struct vary *vary = table->vary;
+    bool any_failure = false, sampled = is_sampled(table);
+    for (uint32_t i = 0; i < vary->row_count; i++) {
+        any_failure |= table->rows[i].estimate.events[CAMPAIGN_NODE_FAILED].hits > 0;
+    }
+    cau_text_printf(text, "%s%s%s%s no difference here: ", vary->axes[0].option->name,
+                    vary->axis_count > 1 ? " and " : " makes",
+                    vary->axis_count > 1 ? vary->axes[1].option->name : "",
+                    vary->axis_count > 1 ? " make" : "");
+    cau_text_printf(text, "%sthe rows differ by too little to matter%s.",
+                    sampled && !any_failure ? "no node fails in any run, and " : "",
+                    sampled ? ", or by chance" : "");
+    if (table->rows[table->choice].preferred) {
+        cau_text_say(text, " Keep ");
+        append_label(text, vary, table->choice, false);
+        cau_text_say(text, ".");
+    }
+    if (any_failure && table->rows[0].estimate.runs < FEW_RUNS) {
+        cau_text_say(text, " More --runs may show a difference.");
+    }
+    if (sampled && !any_failure && table->question->over.assume == NULL) {
+        cau_text_say(text, " --assume typical adds example failure rates.");
+    }
+    cau_text_say(text, "\n");
+}
+
+static void append_answer(struct cau_text *text, const struct vary_table *table)
+{
+    const struct vary *vary = table->vary;
+    uint32_t eligible = 0, equal = 0;
+    bool any_finishes = false;
+    for (uint32_t i = 0; i < vary->row_count; i++) {
+        any_finishes |= table->rows[i].means[MEASURE_ABORTED] < MOSTLY;
+        eligible += table->rows[i].eligible;
+        equal += table->rows[i].eligible && table->rows[i].beaten_in == MEASURES;
+    }
+    enum sim_verdict verdict = table->rows[table->choice].verdict;
+    if (verdict != SIM_PASS) {
+        cau_text_printf(text, "No row meets the requirements%s. ",
+                        verdict == SIM_FAIL ? "" : " for certain; more --runs may decide it");
+    }
+    if (!any_finishes && is_sampled(table)) {
+        cau_text_say(text, "Most runs are aborted in every row; `caucus simulate` shows why. ");
+    }
+    if (equal == vary->row_count) {
+        append_indifference(text, table);
+        return;
+    }
+    cau_text_say(text, verdict == SIM_PASS ? "Choose " : "Otherwise the best is ");
+    append_label(text, vary, table->choice, true);
+    bool narrowed = verdict == SIM_PASS && eligible < vary->row_count;
+    if (narrowed) {
+        cau_text_printf(text, ": %s meets the requirements", eligible == 1 ? "only this" : "it");
+    }
+    append_reasons(text, table, narrowed);
+    if (equal > 1) {
+        cau_text_printf(text, "; %" PRIu32 " other row%s as good", equal - 1,
+                        equal == 2 ? " is" : "s are");
+    }
+    cau_text_say(text, ".");
+    append_price(text, table);
+    cau_text_say(text, "\n");
+}
+
+/* ---- the table ---- */
+
+/* Lines -2 and -1 are the titles. */
+static const char *cell(const struct vary_table *table, int line, enum measure measure,
+                        char buf[MEASURE_TEXT_MAX])
+{
+    return line < 0 ? vary_table_title(table, measure, line + 2)
+                    : measure_format(measure, table->rows[line].figures[measure], buf);
+}
+
+static int label_width(const struct vary *vary, uint32_t axis)
+{
+    size_t width = strlen(vary->axes[axis].option->name);
+    for (uint32_t i = 0; i < vary->axes[axis].count; i++) {
+        size_t size = strlen(vary->axes[axis].values[i]);
+        width = size > width ? size : width;
+    }
+    return (int)width;
+}
+
+static int column_width(const struct vary_table *table, enum measure measure)
+{
+    size_t width = 0;
+    for (int line = -2; line < (int)table->vary->row_count; line++) {
+        char buf[MEASURE_TEXT_MAX];
+        size_t size = strlen(cell(table, line, measure, buf));
+        width = size > width ? size : width;
+    }
+    return (int)width;
+}
+
+static void append_line(struct cau_text *text, const struct vary_table *table, int line)
+{
+    const struct vary *vary = table->vary;
+    enum measure shown[MEASURES];
+    uint32_t count = vary_table_columns(table, shown);
+    cau_text_say(text, line == (int)table->choice ? "*" : " ");
+    for (uint32_t i = 0; i < vary->axis_count; i++) {
+        const char *title = line == -1 ? vary->axes[i].option->name : "";
+        cau_text_printf(text, " %-*s", label_width(vary, i),
+                        line >= 0 ? vary_value(vary, (uint32_t)line, i) : title);
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        char buf[MEASURE_TEXT_MAX];
+        cau_text_printf(text, "  %*s", column_width(table, shown[i]),
+                        cell(table, line, shown[i], buf));
+    }
+    if (table->has_requirements && line > -2) {
+        cau_text_printf(text, "  %s",
+                        line >= 0 ? sim_verdict_words[table->rows[line].verdict] : "Required");
+    }
+    cau_text_say(text, "\n");
+}
+
+void vary_table_append(struct cau_text *text, const struct vary_table *table)
+{
+    for (int line = -2; line < (int)table->vary->row_count; line++) {
+        append_line(text, table, line);
+    }
+    cau_text_say(text, "\n");
+}
+
+static void append_details(struct cau_text *text, const struct vary_table *table,
+                           const struct vary_extras *extras)
+{
+    const struct sim_variant *chosen = &table->rows[table->choice];
+    CAU_TEXT(flags);
+    vary_append_flags(&flags, table->vary, table->choice, table->base, &table->question->over);
+    cau_text_printf(text, "Flags      %s\n", flags.data);
+    for (uint32_t i = 0; extras->required != NULL && i < extras->required->count; i++) {
+        cau_text_say(text, i == 0 ? "Row *      " : "           ");
+        required_append_one(text, &extras->required->list[i], &chosen->estimate.required[i],
+                            &chosen->estimate);
+    }
+    if (vary_pins_max_lost(table->vary, table->base)) {
+        cau_text_printf(
+            text,
+            "Note       Every row has max_lost_nodes=%" PRIu32
+            ", the number of nodes that may stay out of service.\n"
+            "           Without --max-lost-nodes, --max-failed-nodes would change that too.\n",
+            table->base->options.policy.max_lost_nodes);
+    }
+    if (chosen->worst != CAU_NO_NODE) {
+        cau_text_printf(
+            text, "Downtime   is that of the service that is down longest: %s%s in row *\n",
+            is_sampled(table) ? "mostly " : "", chosen->scenario->services[chosen->worst].name);
+    }
+    cau_text_say(text, extras->details);
+}
+
+/* ---- JSON ---- */
+
+static void append_row(struct cau_text *text, const struct vary_table *table, uint32_t index,
+                       const struct required *required)
+{
+    const struct sim_variant *row = &table->rows[index];
+    CAU_TEXT(flags);
+    cau_text_say(text, index > 0 ? ",{\"Options\":{" : "{\"Options\":{");
+    for (uint32_t i = 0; i < table->vary->axis_count; i++) {
+        cau_text_printf(text, "%s\"%s\":", i > 0 ? "," : "", table->vary->axes[i].option->name);
+        cau_text_quote(text, vary_value(table->vary, index, i));
+    }
+    vary_append_flags(&flags, table->vary, index, table->base, &table->question->over);
+    cau_text_say(text, "},\"Flags\":");
+    cau_text_quote(text, flags.data);
+    for (uint32_t i = 0; i < MEASURES; i++) {
+        const struct measure_info *measure = &measures[columns[i]];
+        double value = row->figures[columns[i]] / (measure->unit == MEASURE_MS ? RESULT_SECOND : 1);
+        cau_text_printf(text, isfinite(value) ? ",\"%s\":%.10g" : ",\"%s\":null", measure->key,
+                        measure->inverted ? 1 - value : value);
+    }
+    cau_text_printf(text, ",\"Verdict\":\"%s\"", sim_verdict_words[row->verdict]);
+    if (required != NULL) {
+        required_append_json(text, required, &row->estimate);
+    }
+    cau_text_say(text, "}");
+}
+
+int vary_table_answer(struct vary_table *table, const struct vary_extras *extras)
+{
+    CAU_TEXT(lead);
+    CAU_TEXT(details);
+    CAU_TEXT(json);
+    table->choice = sim_variants_choose(table->rows, table->vary->row_count);
+    append_answer(&lead, table);
+    append_details(&details, table, extras);
+    cau_text_say(&json, "{\"Cluster\":");
+    cau_text_quote(&json, table->base->cluster);
+    cau_text_printf(&json, "%s,\"Choice\":%" PRIu32 ",\"Rows\":[", extras->keys, table->choice);
+    for (uint32_t i = 0; i < table->vary->row_count; i++) {
+        append_row(&json, table, i, extras->required);
+    }
+    cau_text_say(&json, "]");
+    const struct answer_parts parts = {table->base->cluster, lead.data, table, details.data,
+                                       json.data};
+    int code = answer_print(table->question, &parts);
+    return code == 0 && table->rows[table->choice].verdict != SIM_PASS ? CAU_EXIT_FAILED : code;
+}

@@ -1,0 +1,37 @@
+/* The answer to --vary: which row to choose and why, and a table of all. */
+#ifndef SIM_CMD_VARY_TABLE_H
+#define SIM_CMD_VARY_TABLE_H
+
+#include "sim/cmd/required.h"
+#include "sim/cmd/vary.h"
+#include "sim/study/compare.h"
+
+struct vary_table {
+    const struct question *question;
+    const struct scenario *base;
+    struct vary *vary;
+    struct sim_variant rows[VARY_ROWS_MAX];
+    bool has_requirements;
+    uint32_t choice;
+};
+
+/* Expands the values and makes the scenario of each row. Returns 0, or an exit code after a
+ * message. vary_table_clear is due in any case. */
+int vary_table_init(struct vary_table *table);
+void vary_table_clear(struct vary_table *table);
+
+/* What a command adds to the answer: labelled lines, and keys of the JSON, each behind a comma. */
+struct vary_extras {
+    const char *details, *keys;
+    const struct required *required; /* whose verdicts the rows' estimates have; or NULL */
+};
+
+/* When the rows have their figures: chooses one and prints the answer. Returns the exit code. */
+int vary_table_answer(struct vary_table *table, const struct vary_extras *extras);
+
+/* The columns that are shown, from left to right. Returns how many. */
+uint32_t vary_table_columns(const struct vary_table *table, enum measure ret[MEASURES]);
+const char *vary_table_title(const struct vary_table *table, enum measure measure, int line);
+void vary_table_append(struct cau_text *text, const struct vary_table *table);
+
+#endif

@@ -1,0 +1,98 @@
+/* `caucus verify --vary`: the search for each value, and one row for the worst that it finds. */
+#include "core/cli/talk.h"
+#include "core/shell/exit.h"
+#include "core/shell/owned.h"
+#include "sim/cmd/verify/answer.h"
+#include "sim/study/verify/costs.h"
+
+#include <inttypes.h>
+#include <math.h>
+
+static void set_figures(struct sim_variant *row, const struct verify_costs *costs,
+                        const struct verify_space *space)
+{
+    const struct verify_measures *planned = &space->judge.planned;
+    double *figures = row->figures;
+    sim_nsec longest = 0;
+    row->worst = CAU_NO_NODE;
+    for (uint32_t i = 0; i < costs->count; i++) {
+        const struct verify_fault_cost *cost = &costs->list[i];
+        figures[MEASURE_QUORUM_LOST] += cost->quorum_lost;
+        figures[MEASURE_SERVICE_LOST] += cost->service_lost;
+        figures[MEASURE_NODES_LOST] += cost->out;
+        figures[MEASURE_UNPATCHED] += cost->unpatched;
+        figures[MEASURE_ABORTED] += cost->aborted;
+        if (cost->down > longest) {
+            longest = cost->down;
+            row->worst = cost->service;
+        }
+    }
+    for (enum measure i = 0; i < MEASURES; i++) {
+        figures[i] /= costs->count;
+    }
+    bool finishes =
+        planned->status == CAU_STATUS_SUCCEEDED || planned->status == CAU_STATUS_PARTIALLY_FAILED;
+    figures[MEASURE_DOWNTIME] = (double)longest / 1e6;
+    figures[MEASURE_NO_SPARE_VOTE] = figures[MEASURE_OVERRUN] = NAN;
+    figures[MEASURE_DURATION] =
+        finishes ? (double)(planned->end - row->scenario->coordinators[0].start) / 1e6 : INFINITY;
+    memcpy(row->means, figures, sizeof row->means);
+}
+
+static int search_row(struct vary_table *table, uint32_t index, struct verify_search search,
+                      const struct verify_space_options *options, uint32_t *ret_faults)
+{
+    struct sim_variant *row = &table->rows[index];
+    struct verify_space space;
+    struct verify_costs costs;
+    int code = verify_open_space(&space, row->scenario, options);
+    if (code != 0) {
+        return code;
+    }
+    CAU_OWNED struct verify_findings *findings = verify_findings_new(&space);
+    verify_costs_init(&costs, &space.catalog);
+    search.space = &space;
+    search.report = verify_costs_add;
+    search.ctx = &costs;
+    code = verify_search_with_progress(search, findings);
+    if (code == 0 && findings->defect_count > 0) {
+        CAU_TEXT(flags);
+        vary_append_flags(&flags, table->vary, index, table->base, &table->question->over);
+        cau_say("verify", "a defect of Caucus was found; to see it, replace --vary by %s",
+                flags.data);
+        code = CAU_EXIT_INTERNAL;
+    }
+    for (uint32_t i = 0; i < search.requirement_count; i++) {
+        row->verdict =
+            findings->extremes[i].value > search.requirements[i].most ? SIM_FAIL : row->verdict;
+    }
+    set_figures(row, &costs, &space);
+    *ret_faults = costs.count;
+    free(costs.list);
+    verify_space_done(&space);
+    return code;
+}
+
+int verify_compare_values(struct vary_table *table, const struct verify_search *search,
+                          const struct verify_space_options *options)
+{
+    uint32_t faults = 0;
+    int code = vary_table_init(table);
+    for (uint32_t i = 0; code == 0 && i < table->vary->row_count; i++) {
+        code = search_row(table, i, *search, options, &faults);
+    }
+    CAU_OWNED char *keys =
+        cau_sentence(",\"Seed\":\"%" PRIu64 "\",\"Faults\":%" PRIu32, options->seed, faults);
+    CAU_OWNED char *details = cau_sentence(
+        "Based on   %" PRIu32
+        " single faults, each at its worst moment; they are not equally likely.\n"
+        "           Percentages are shares of these faults, and nodes are means over them.\n"
+        "           The downtime is the longest that ends. The duration is that without a "
+        "fault.\n%s",
+        faults,
+        search->faults > 1 ? "           Combinations of faults count only for the requirements.\n"
+                           : "");
+    code = code == 0 ? vary_table_answer(table, &(struct vary_extras){details, keys, NULL}) : code;
+    vary_table_clear(table);
+    return code;
+}

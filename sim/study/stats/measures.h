@@ -1,0 +1,52 @@
+/* The measures by which policies are compared: the one definition of each, for `forecast`,
+ * `policy validate`, `campaign` and `tune`. */
+#ifndef MEASURES_H
+#define MEASURES_H
+
+#include "sim/study/stats/result.h"
+
+/* In the order in which they decide. Less is better. A policy that gives up early has little
+ * downtime and is soon over, so what it leaves unpatched comes before these. */
+enum measure {
+    MEASURE_QUORUM_LOST,
+    MEASURE_SERVICE_LOST,
+    MEASURE_NODES_LOST,
+    MEASURE_UNPATCHED,
+    MEASURE_ABORTED,
+    MEASURE_DOWNTIME,
+    MEASURE_NO_SPARE_VOTE,
+    MEASURE_OVERRUN,
+    MEASURE_DURATION,
+    MEASURES
+};
+
+/* Of many runs, MEASURE_DURATION is given as this quantile, and the others as their mean. */
+#define MEASURE_DURATION_QUANTILE 0.9
+
+enum measure_unit { MEASURE_SHARE /* 0 or 1 in one run */, MEASURE_NODES, MEASURE_MS };
+
+struct measure_info {
+    const char *key;      /* in JSON, where times are seconds */
+    const char *title[2]; /* of a column, in two lines */
+    const char *better;   /* "... than with X" */
+    const char *meaning;
+    enum measure_unit unit;
+    bool inverted;        /* the key and the title name the opposite: shown as 1 - share */
+    double amount, share; /* a difference matters if it exceeds both this and this share */
+};
+extern const struct measure_info measures[MEASURES];
+
+/* Of one run. NAN: the version that stored the run did not measure it. */
+double measure_of(enum measure measure, const struct result *result);
+
+/* Does it matter that a mean is `more` higher than `than`? */
+bool measure_matters(enum measure measure, double more, double than);
+
+/* "2.5 %", "1.30", "6m30s", "never"; inverted where the title is. May return `buf`. */
+#define MEASURE_TEXT_MAX 48
+const char *measure_format(enum measure measure, double value, char buf[MEASURE_TEXT_MAX]);
+
+/* A probability as a percentage. Neither it nor its opposite is ever rounded to 0. */
+const char *measure_percent(double share, char buf[MEASURE_TEXT_MAX]);
+
+#endif
