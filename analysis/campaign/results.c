@@ -2,6 +2,7 @@
 
 #include "analysis/memory.h"
 #include "core/shell/csv.h"
+#include "core/shell/owned.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -116,7 +117,8 @@ static int take_head(struct results *results, char **reterr_why)
     rc = rc == 0 ? need(f, "weather", &f->weather, reterr_why) : rc;
     for (size_t i = 0; rc == 0 && i < RESULT_COLUMNS; i++) {
         const char *name = result_columns[i].name;
-        f->places[i] = find(f, name);
+        CAU_OWNED char *renamed = cau_sentence("%s" RESULT_SUFFIX, name);
+        f->places[i] = find(f, find(f, name) < seed ? renamed : name);
         rc = may_be_missing(i) ? 0 : need(f, name, &f->places[i], reterr_why);
     }
     if (rc == 0 && (seed <= first || first != 1)) {

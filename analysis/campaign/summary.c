@@ -75,9 +75,14 @@ static void count(const struct result_cell *cell, struct summary *ret)
     }
 }
 
-/* Of one run nothing can be said but itself. */
-static struct stats_interval mean_of(const double *values, size_t count)
+/* Of the values that were measured; it overwrites the others. One value gives no interval. */
+static struct stats_interval mean_of(double *values, size_t all)
 {
+    size_t count = 0;
+    for (size_t i = 0; i < all; i++) {
+        values[count] = values[i];
+        count += isnan(values[i]) ? 0 : 1;
+    }
     return count >= 2 ? stats_mean(values, count, SUMMARY_CONFIDENCE)
                       : (struct stats_interval){count == 1 ? values[0] : NAN, -INFINITY, INFINITY};
 }

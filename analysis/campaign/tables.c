@@ -26,9 +26,20 @@ static void say_interval(FILE *to, const struct stats_interval *interval)
     say_number(to, interval->high);
 }
 
-static void say_names(FILE *to, const char *name)
+static void say_names(FILE *to, const char *name, const char *suffix)
 {
-    fprintf(to, ",%s,%s_low,%s_high", name, name, name);
+    fprintf(to, ",%s%s,%s%s_low,%s%s_high", name, suffix, name, suffix, name, suffix);
+}
+
+/* See RESULT_SUFFIX. */
+static const char *suffix_of(const struct report *report, int column)
+{
+    for (size_t f = 0; column > RESULT_SERVICES_LOST && f < report->factor_count; f++) {
+        if (strcmp(report->factors[f], result_columns[column].mean) == 0) {
+            return RESULT_SUFFIX;
+        }
+    }
+    return "";
 }
 
 static void say_key(FILE *to, const struct report *report, const struct report_cell *cell)
@@ -49,17 +60,35 @@ static void say_key_names(FILE *to, const struct report *report)
     }
 }
 
-/* Of events and means, as both tables have them. */
-static void say_shared_names(FILE *to)
+/* The means of the columns `from` to `to` - 1. Those that came later are at the end of a row, so
+ * that no column has ever changed its position. */
+#define LATER RESULT_WORST_DOWN
+
+static void print_mean_names(FILE *file, const struct report *report, int from, int to)
 {
-    for (int e = 0; e < SUMMARY_EVENTS; e++) {
-        say_names(to, summary_event_words[e]);
-    }
-    for (int c = 0; c < RESULT_COLUMNS; c++) {
+    for (int c = from; c < to; c++) {
         if (result_columns[c].mean != NULL) {
-            say_names(to, result_columns[c].mean);
+            say_names(file, result_columns[c].mean, suffix_of(report, c));
         }
     }
+}
+
+static void print_means(FILE *file, const struct stats_interval *means, int from, int to)
+{
+    for (int c = from; c < to; c++) {
+        if (result_columns[c].mean != NULL) {
+            say_interval(file, &means[c]);
+        }
+    }
+}
+
+/* Of events and means, as both tables have them. */
+static void say_shared_names(FILE *to, const struct report *report)
+{
+    for (int e = 0; e < SUMMARY_EVENTS; e++) {
+        say_names(to, summary_event_words[e], "");
+    }
+    print_mean_names(to, report, 0, LATER);
 }
 
 static void say_shared(FILE *to, const struct stats_interval *events,
@@ -68,11 +97,7 @@ static void say_shared(FILE *to, const struct stats_interval *events,
     for (int e = 0; e < SUMMARY_EVENTS; e++) {
         say_interval(to, &events[e]);
     }
-    for (int c = 0; c < RESULT_COLUMNS; c++) {
-        if (result_columns[c].mean != NULL) {
-            say_interval(to, &means[c]);
-        }
-    }
+    print_means(to, means, 0, LATER);
 }
 
 static void write_summary(FILE *to, const struct report *report)
@@ -84,10 +109,12 @@ static void write_summary(FILE *to, const struct report *report)
         fprintf(to, ",%s", result_outcome_words[o]);
     }
     for (int q = 0; q < SUMMARY_QUANTILES; q++) {
-        say_names(to, lengths[q]);
+        say_names(to, lengths[q], "");
     }
-    say_shared_names(to);
-    fputs(",median_run,worst_run\n", to);
+    say_shared_names(to, report);
+    fputs(",median_run,worst_run", to);
+    print_mean_names(to, report, LATER, RESULT_COLUMNS);
+    fputc('\n', to);
     for (size_t i = 0; i < report->cell_count; i++) {
         const struct summary *s = &report->cells[i].summary;
         say_key(to, report, &report->cells[i]);
@@ -99,7 +126,9 @@ static void write_summary(FILE *to, const struct report *report)
             say_interval(to, &s->length[q]);
         }
         say_shared(to, s->events, s->means);
-        fprintf(to, ",%" PRIu64 ",%" PRIu64 "\n", s->median_run, s->worst_run);
+        fprintf(to, ",%" PRIu64 ",%" PRIu64, s->median_run, s->worst_run);
+        print_means(to, s->means, LATER, RESULT_COLUMNS);
+        fputc('\n', to);
     }
 }
 
@@ -107,8 +136,9 @@ static void write_comparison(FILE *to, const struct report *report)
 {
     say_key_names(to, report);
     fputs(",with,pairs,both_through", to);
-    say_names(to, "length_min");
-    say_shared_names(to);
+    say_names(to, "length_min", "");
+    say_shared_names(to, report);
+    print_mean_names(to, report, LATER, RESULT_COLUMNS);
     fputc('\n', to);
     for (size_t i = 0; i < report->cell_count; i++) {
         const struct comparison *c = &report->cells[i].comparison;
@@ -121,6 +151,7 @@ static void write_comparison(FILE *to, const struct report *report)
         fprintf(to, ",%" PRIu64 ",%" PRIu64, c->pairs, c->through);
         say_interval(to, &c->length);
         say_shared(to, c->events, c->means);
+        print_means(to, c->means, LATER, RESULT_COLUMNS);
         fputc('\n', to);
     }
 }

@@ -3,7 +3,7 @@
 #include "core/cli/talk.h"
 #include "core/cli/units.h"
 #include "core/shell/exit.h"
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
 #include "sim/cmd/campaign_open.h"
 
 #include <errno.h>
@@ -48,17 +48,17 @@ static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **ret
     return design_open(&check->c->design, cell, &check->decider, ret, reterr_why);
 }
 
-/* Which number it is that differs: "length_ms was 1, is 2". */
-static void say_difference(char *ret, size_t size, const struct result *was,
-                           const struct result *is)
+/* The first column that differs, as "length_ms was 1, is 2" (malloc'd), or NULL. What the stored
+ * row does not have is not compared. */
+static char *difference(const struct result *was, const struct result *is)
 {
     for (size_t i = 0; i < RESULT_COLUMNS; i++) {
-        if (was->of[i] != is->of[i]) {
-            snprintf(ret, size, "%s was %" PRId64 ", is %" PRId64, result_columns[i].name,
-                     was->of[i], is->of[i]);
-            return;
+        if (was->of[i] != is->of[i] && (i < RESULT_FIRST_OPTIONAL || was->of[i] != RESULT_NONE)) {
+            return cau_sentence("%s was %" PRId64 ", is %" PRId64, result_columns[i].name,
+                                was->of[i], is->of[i]);
         }
     }
+    return NULL;
 }
 
 static bool took(void *ctx, uint32_t cell, uint64_t run, const struct result *is, char **reterr_why)
@@ -75,15 +75,11 @@ static bool took(void *ctx, uint32_t cell, uint64_t run, const struct result *is
     }
     check->count++;
     check->earlier |= was.of[RESULT_SERVICE_DOWN] == RESULT_NONE;
-    if (is != NULL && memcmp(was.of, is->of, sizeof was.of) == 0) {
-        return true;
+    CAU_OWNED char *what = is != NULL ? difference(&was, is) : cau_sentence("has crashed");
+    if (what != NULL) {
+        check->differing++;
+        check->differs(check, cell, run, what);
     }
-    char what[100] = "has died";
-    if (is != NULL) {
-        say_difference(what, sizeof what, &was, is);
-    }
-    check->differing++;
-    check->differs(check, cell, run, what);
     return true;
 }
 

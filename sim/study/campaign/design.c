@@ -180,7 +180,7 @@ static bool is_taken(const char *name)
             return true;
         }
     }
-    for (size_t i = 0; i < RESULT_COLUMNS; i++) {
+    for (size_t i = 0; i <= RESULT_SERVICES_LOST; i++) { /* for the others see RESULT_SUFFIX */
         if (strcmp(result_columns[i].name, name) == 0) {
             return true;
         }

@@ -256,6 +256,10 @@ static void write_head(FILE *file, const struct campaign *campaign, size_t colum
     fputs(",seed,run,weather", file);
     for (size_t i = 0; i < columns; i++) {
         fprintf(file, ",%s", result_columns[i].name);
+        for (uint32_t f = 0; f < campaign->factor_count; f++) {
+            bool taken = strcmp(campaign->factors[f].name, result_columns[i].name) == 0;
+            fputs(taken ? RESULT_SUFFIX : "", file);
+        }
     }
     fputc('\n', file);
 }
@@ -353,19 +357,18 @@ void folder_columns(void)
 {
     static const char *const own[][3] = {
         {"cell", "", "number of the cell: one policy at one point of the design"},
-        {"policy", "", "its name in the plan"},
-        {"(factors)", "", "one column for each factor of the plan: its value"},
-        {"seed", "", "of the plan"},
-        {"run", "", "its number in the cell"},
-        {"weather", "",
-         "what the run met: of the same seed and weather everything is the same but what a "
-         "policy decides"},
+        {"policy", "", "name of the policy in the plan"},
+        {"(factors)", "", "one column for each factor of the plan, with its value"},
+        {"seed", "", "seed of the plan"},
+        {"run", "", "number of the run in its cell"},
+        {"weather", "", "ID of the random conditions: the same ID and seed give the same faults"},
     };
     for (size_t i = 0; i < sizeof own / sizeof own[0]; i++) {
-        printf("%-15s %-6s %s\n", own[i][0], own[i][1], own[i][2]);
+        printf("%-21s %-8s %s\n", own[i][0], own[i][1], own[i][2]);
     }
     for (size_t i = 0; i < RESULT_COLUMNS; i++) {
-        printf("%-15s %-6s %s\n", result_columns[i].name, result_columns[i].unit,
-               result_columns[i].what);
+        printf("%-21s %-8s %s%s\n", result_columns[i].name, result_columns[i].unit,
+               result_columns[i].what,
+               i < RESULT_FIRST_OPTIONAL ? "" : "; empty if an earlier version made the run");
     }
 }

@@ -72,7 +72,7 @@ static int add_columns(struct store *store, char **reterr_why)
     sqlite3_finalize(select);
     for (int i = there; rc == 0 && there > RESULT_DIGEST && i < RESULT_COLUMNS; i++) {
         char *sql = cau_sentence("ALTER TABLE runs ADD %s INTEGER DEFAULT %s",
-                                 result_columns[i].name, i < RESULT_SERVICE_DOWN ? "0" : "NULL");
+                                 result_columns[i].name, i < RESULT_FIRST_OPTIONAL ? "0" : "NULL");
         rc = execute(store, sql, reterr_why);
         free(sql);
     }
@@ -249,7 +249,8 @@ static int same_rows(struct store *store, const char *path, char **reterr_why)
                  "SELECT b.cell, b.run FROM runs a JOIN other.runs b USING(cell, run) WHERE ");
     for (size_t i = 0; i < RESULT_COLUMNS; i++) {
         const char *name = result_columns[i].name;
-        cau_text_printf(&text, "%sa.%s IS NOT b.%s", i > 0 ? " OR " : "", name, name);
+        const char *differs = i < RESULT_FIRST_OPTIONAL ? "IS NOT" : "!="; /* false for a NULL */
+        cau_text_printf(&text, "%sa.%s %s b.%s", i > 0 ? " OR " : "", name, differs, name);
     }
     cau_text_say(&text, " LIMIT 1");
     int rc = text.failed ? -ENOMEM : prepare(store, text.data, &select, reterr_why);
@@ -282,7 +283,7 @@ int store_merge(struct store *store, const char *path, char **reterr_why)
     }
     rc = same_rows(store, path, reterr_why);
     if (rc == 0) {
-        rc = execute(store, "INSERT OR REPLACE INTO runs SELECT * FROM other.runs", reterr_why);
+        rc = execute(store, "INSERT OR IGNORE INTO runs SELECT * FROM other.runs", reterr_why);
     }
     char *why = NULL;
     int end = execute(store, "DETACH other", &why);

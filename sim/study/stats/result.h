@@ -20,59 +20,65 @@
  * without full stop */
 #define RESULT_LIST(X)                                                                             \
     X(OUTCOME, "outcome", "", WORD, NULL, 1,                                                       \
-      "Succeeded, PartiallyFailed, Failed, Canceled; Refused: it ended before anything was "       \
-      "touched; NotEnded: no coordinator brought it to an end")                                    \
+      "Succeeded, PartiallyFailed, Failed or Canceled; Refused: it ended before it changed "       \
+      "anything; NotEnded: no coordinator completed it")                                           \
     X(LENGTH, "length_ms", "ms", NUMBER, NULL, 1,                                                  \
-      "from the first coordinator's start to the last one's end; empty: NotEnded")                 \
+      "duration, from the start of the first coordinator to the end of the last; empty for "       \
+      "NotEnded")                                                                                  \
     X(NODES_FAILED, "nodes_failed", "nodes", NUMBER, NULL, 1,                                      \
-      "that ended as Failed or PartiallyFailed")                                                   \
-    X(RESTARTS, "restarts", "", NUMBER, "restarts", 1, "restarts of nodes by the run")             \
+      "nodes that ended as Failed or PartiallyFailed")                                             \
+    X(RESTARTS, "restarts", "", NUMBER, "restarts", 1, "node restarts ordered by the run")         \
     X(SUSPENDED, "suspended_ms", "ms", NUMBER, "suspended_min", RESULT_MINUTE,                     \
-      "that nodes were kept out of service by the run, all nodes together")                        \
+      "time that the run kept nodes out of service, summed over the nodes")                        \
     X(ROLE_MOVES, "role_moves", "", NUMBER, "role_moves", 1,                                       \
-      "how often a role began to run on another node")                                             \
-    X(ROLE_STOPS, "role_stops", "", NUMBER, NULL, 1, "how often a role did not run for a while")   \
+      "times a role started on another node")                                                      \
+    X(ROLE_STOPS, "role_stops", "", NUMBER, NULL, 1, "times a role was interrupted")               \
     X(ROLE_DOWN, "role_down_ms", "ms", NUMBER, "role_down_s", RESULT_SECOND,                       \
-      "that roles did not run, all roles together; each instance of a clone counts")               \
+      "downtime summed over the roles; each instance of a clone counts")                           \
     X(QUORUM_LOSSES, "quorum_losses", "", NUMBER, NULL, 1,                                         \
-      "how often no partition was quorate, planned or not")                                        \
+      "times no partition was quorate, planned or not")                                            \
     X(NO_QUORUM, "no_quorum_ms", "ms", NUMBER, "no_quorum_s", RESULT_SECOND,                       \
-      "in which no partition was quorate")                                                         \
+      "time without a quorate partition")                                                          \
     X(EXPOSED, "exposed_ms", "ms", NUMBER, "exposed_min", RESULT_MINUTE,                           \
-      "in which one more vote lost would have cost quorum")                                        \
+      "time with no spare vote: one more lost vote would have cost quorum")                        \
     X(LAST_PLACE, "last_place_ms", "ms", NUMBER, "last_place_min", RESULT_MINUTE,                  \
-      "in which one more node lost would have left roles no place")                                \
+      "time in which one more lost node would have left a role with nowhere to run")               \
     X(LEFT_SUSPENDED, "left_suspended", "", NUMBER, NULL, 1,                                       \
-      "1: the run's report names nodes that it left out of service")                               \
-    X(FAULTS, "faults", "", NUMBER, NULL, 1, "how often faults of the scenario happened")          \
-    X(TURNS, "turns", "", NUMBER, NULL, 1,                                                         \
-      "turns of all coordinators: events that one of them took in")                                \
+      "1 if the run's report lists nodes that it left out of service")                             \
+    X(FAULTS, "faults", "", NUMBER, NULL, 1, "faults of the scenario that occurred")               \
+    X(TURNS, "turns", "", NUMBER, NULL, 1, "events that the coordinators processed")               \
     X(VIOLATIONS, "violations", "", NUMBER, "violations", 1,                                       \
-      "invariants that were broken: a defect of Caucus, or, where another decides, a finding "     \
-      "about him")                                                                                 \
+      "safety violations: by Caucus, which is a bug, or by the compared tool")                     \
     X(DIGEST, "digest", "", HASH, NULL, 1,                                                         \
-      "64 bits over all that happened and over what the coordinators knew at the end: equal for "  \
-      "equal runs")                                                                                \
-    X(WINDOWS, "windows", "", NUMBER, NULL, 1, "windows in which nodes were begun")                \
+      "64-bit hash of all events and of the coordinators' final state; equal for identical runs")  \
+    X(WINDOWS, "windows", "", NUMBER, NULL, 1, "maintenance windows in which a node was started")  \
     X(BEGUN, "begun_in_window", "nodes", NUMBER, NULL, 1,                                          \
-      "that were begun in a window, further attempts included")                                    \
-    X(LATE, "ended_outside", "nodes", NUMBER, NULL, 1, "those of them that ended after it closed") \
+      "nodes started inside a window, retries included")                                           \
+    X(LATE, "ended_outside", "nodes", NUMBER, NULL, 1,                                             \
+      "nodes that ended after their window closed")                                                \
     X(SERVICE_DOWN, "service_down_ms", "ms", NUMBER, "service_down_s", RESULT_SECOND,              \
-      "that services had no running instance, or no promoted one, all services together; "         \
-      "empty: made by a version that did not measure it")                                          \
+      "time without a running instance, or without a promoted one, summed over the services")      \
     X(SERVICES_LOST, "services_lost", "services", NUMBER, "services_lost", 1,                      \
-      "that were up at some time and are down at the end; empty as for service_down_ms")      \
+      "services that were up at some time and are down at the end")                                \
     X(WORST_DOWN, "worst_service_down_ms", "ms", NUMBER, "worst_service_down_s", RESULT_SECOND,    \
-      "the downtime of the service that is down longest; empty as for service_down_ms")            \
+      "downtime of the service that was down longest")                                             \
     X(UNPATCHED, "nodes_unpatched", "nodes", NUMBER, "nodes_unpatched", 1,                         \
-      "that are not excluded and have not succeeded; empty as for service_down_ms")                \
+      "nodes that were not excluded and did not succeed")                                          \
     X(NODES_LOST, "nodes_lost", "nodes", NUMBER, "nodes_lost", 1,                                  \
-      "that the run took out of service and has not brought back; empty as for service_down_ms")
+      "nodes that the run took out of service and did not bring back")
 /* clang-format on */
 
 #define RESULT_ID(id, name, unit, type, mean, per, what) RESULT_##id,
 enum result_column { RESULT_LIST(RESULT_ID) RESULT_COLUMNS };
 #undef RESULT_ID
+
+/* From this column on, a run has RESULT_NONE where the version that stored it had no such column.
+ */
+#define RESULT_FIRST_OPTIONAL RESULT_SERVICE_DOWN
+
+/* A plan may be older than a column and have a factor of its name. The factor keeps the name in
+ * the CSV files, and the column's name gets this suffix. */
+#define RESULT_SUFFIX ".result"
 
 enum result_type { RESULT_NUMBER, RESULT_WORD, RESULT_HASH };
 
