@@ -3,13 +3,14 @@
 
 #include "analysis/decisions.h"
 #include "analysis/markup.h"
+#include "analysis/memory.h"
 #include "analysis/rests.h"
 #include "analysis/run.h"
 #include "analysis/timeline.h"
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -231,17 +232,11 @@ static void print_services(const struct run *a, const struct run *b)
 
 static int height_of(const char *dir)
 {
-    char path[4096], text[512] = "";
-    snprintf(path, sizeof path, "%s/timeline.svg", dir);
-    FILE *file = fopen(path, "r");
-    int height = 0;
-    if (file != NULL) {
-        size_t size = fread(text, 1, sizeof text - 1, file);
-        const char *at = size > 0 ? strstr(text, "height=\"") : NULL;
-        height = at == NULL ? 0 : (int)strtol(at + strlen("height=\""), NULL, 10);
-        fclose(file);
-    }
-    return height;
+    CAU_OWNED char *svg = NULL;
+    size_t size = 0;
+    const char *at =
+        run_read_file(dir, "timeline.svg", &svg, &size) == 0 ? strstr(svg, "height=\"") : NULL;
+    return at == NULL ? 0 : (int)strtol(at + strlen("height=\""), NULL, 10);
 }
 
 /* Each timeline is drawn into a folder of its own, then both go into one document. */

@@ -138,6 +138,9 @@ static void say_summary(FILE *to, const struct run *run)
     if (*run->scenario) {
         markup_say(to, "<dt>Scenario</dt><dd>%s</dd>\n", run->scenario);
     }
+    if (*run->assumed) {
+        markup_say(to, "<dt>Assumed</dt><dd>%s</dd>\n", run->assumed);
+    }
     fputs("</dl>\n</header>\n", to);
     free(quorum);
 }

@@ -1,12 +1,18 @@
 /* The allocator of a loaded run: blocks in a list, freed together. */
 #include "analysis/memory.h"
 
+#include "core/shell/file.h"
+#include "core/shell/owned.h"
+#include "core/shell/utf8.h"
+
 #include <errno.h>
+#include <fcntl.h>
 #include <stdarg.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 struct block {
     struct block *next;
@@ -73,42 +79,20 @@ void *run_memory_grow(struct run_memory *memory, void *list, size_t count, size_
 
 /* What XML forbids (U+FFFE, U+FFFF) and what turns the order of the text around it (U+202A..202E,
  * U+2066..2069), by which a name could pose as another one. */
-static bool misleading(const unsigned char *at)
+static bool misleading(uint32_t code)
 {
-    return (at[0] == 0xef && at[1] == 0xbf && at[2] >= 0xbe) ||
-           (at[0] == 0xe2 && at[1] == 0x80 && at[2] >= 0xaa && at[2] <= 0xae) ||
-           (at[0] == 0xe2 && at[1] == 0x81 && at[2] >= 0xa6 && at[2] <= 0xa9);
+    return code == 0xfffe || code == 0xffff || (code >= 0x202a && code <= 0x202e) ||
+           (code >= 0x2066 && code <= 0x2069);
 }
 
-/* Bytes of the well-formed UTF-8 character at `at`, 0 when there is none. */
-static size_t character(const unsigned char *at)
+/* Bytes of the printable UTF-8 character at `at`, 0 when there is none. */
+static size_t character(const char *at)
 {
-    static const struct {
-        unsigned char low, high; /* first byte */
-        unsigned char second_low, second_high;
-        size_t size;
-    } forms[] = {
-        {0x20, 0x7e, 0, 0, 1},       {0xc2, 0xc2, 0xa0, 0xbf, 2}, {0xc3, 0xdf, 0x80, 0xbf, 2},
-        {0xe0, 0xe0, 0xa0, 0xbf, 3}, {0xe1, 0xec, 0x80, 0xbf, 3}, {0xed, 0xed, 0x80, 0x9f, 3},
-        {0xee, 0xee, 0x80, 0xbf, 3}, {0xef, 0xef, 0x80, 0xbf, 3}, {0xf0, 0xf0, 0x90, 0xbf, 4},
-        {0xf1, 0xf3, 0x80, 0xbf, 4}, {0xf4, 0xf4, 0x80, 0x8f, 4},
-    };
-    for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
-        if (at[0] < forms[i].low || at[0] > forms[i].high) {
-            continue;
-        }
-        if (forms[i].size > 1 && (at[1] < forms[i].second_low || at[1] > forms[i].second_high)) {
-            continue;
-        }
-        size_t good = forms[i].size > 1 ? 2 : 1;
-        while (good < forms[i].size && (at[good] & 0xc0) == 0x80) {
-            good++;
-        }
-        if (good == forms[i].size) {
-            return misleading(at) ? 0 : good;
-        }
-    }
-    return 0;
+    uint32_t code = 0;
+    int size = cau_utf8_take(at, 4, &code); /* it stops at the NUL */
+    bool control = code < 0x20 || (code >= 0x7f && code < 0xa0);
+    bool surrogate = code >= 0xd800 && code <= 0xdfff;
+    return size <= 0 || control || surrogate || misleading(code) ? 0 : (size_t)size;
 }
 
 const char *run_memory_text(struct run_memory *memory, const char *text)
@@ -122,7 +106,7 @@ const char *run_memory_text(struct run_memory *memory, const char *text)
         return "";
     }
     char *end = copy;
-    for (const unsigned char *at = (const unsigned char *)text; *at;) {
+    for (const char *at = text; *at;) {
         size_t size = character(at);
         if (size) {
             memcpy(end, at, size);
@@ -164,38 +148,13 @@ char *run_sentence(const char *form, ...)
 
 int run_read_file(const char *dir, const char *name, char **ret_text, size_t *ret_size)
 {
-    char *path = run_sentence("%s/%s", dir, name);
-    FILE *file = path ? fopen(path, "rbe") : NULL;
-    int error = file ? 0 : path ? -errno : -ENOMEM;
-    free(path);
-    char *text = NULL;
-    size_t size = 0, capacity = 0;
-    while (!error) {
-        if (size + 1 >= capacity) {
-            capacity = capacity ? 2 * capacity : 16384;
-            char *larger = realloc(text, capacity);
-            if (!larger) {
-                error = -ENOMEM;
-                break;
-            }
-            text = larger;
-        }
-        size_t got = fread(text + size, 1, capacity - size - 1, file);
-        size += got;
-        if (got == 0) {
-            error = ferror(file) ? -EIO : 0;
-            break;
-        }
+    CAU_OWNED char *path = cau_sentence("%s/%s", dir, name);
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) {
+        return -errno;
     }
-    if (file) {
-        fclose(file);
-    }
-    if (error) {
-        free(text);
-        return error;
-    }
-    text[size] = '\0';
-    *ret_text = text;
-    *ret_size = size;
-    return 0;
+    *ret_text = cau_read_all(fd, PTRDIFF_MAX / 4, ret_size);
+    int error = *ret_text ? 0 : -errno;
+    close(fd);
+    return error;
 }

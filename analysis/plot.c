@@ -3,7 +3,7 @@
 #include "analysis/markup.h"
 #include "analysis/memory.h"
 #include "analysis/rests.h"
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -72,49 +72,30 @@ static char *first_line(const char *work)
  * -errno when it could not be started. */
 static int gnuplot_run(const char *gnuplot, const char *work)
 {
-    static char settings_option[] = "-d", call_option[] = "-c", locale[] = "LC_ALL=C.UTF-8";
-    char *script = strdup(file_names[TEMPLATE]);
-    char *errors = cau_sentence("%s/%s", work, file_names[ERRORS]);
-    char *path = cau_sentence("PATH=%s", getenv("PATH") ? getenv("PATH") : "/usr/bin:/bin");
-    char *program = strdup(gnuplot), *argument = strdup(".");
-    char *arguments[] = {program, settings_option, call_option, script, argument, NULL};
-    char *environment[] = {locale, path, NULL};
+    CAU_OWNED char *errors = cau_sentence("%s/%s", work, file_names[ERRORS]);
+    CAU_OWNED char *path =
+        cau_sentence("PATH=%s", getenv("PATH") ? getenv("PATH") : "/usr/bin:/bin");
+    const char *arguments[] = {gnuplot, "-d", "-c", file_names[TEMPLATE], ".", NULL};
+    const char *environment[] = {"LC_ALL=C.UTF-8", path, NULL};
     posix_spawn_file_actions_t actions;
-    int status = -ENOMEM;
-    if (script && errors && path && program && argument &&
-        posix_spawn_file_actions_init(&actions) == 0) {
-        pid_t child = 0;
-        int error =
-            posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-        if (!error) {
-            error =
-                posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
-        }
-        if (!error) {
-            error = posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, errors,
-                                                     O_WRONLY | O_CREAT | O_TRUNC, 0600);
-        }
-        if (!error) {
-            error = posix_spawn_file_actions_addchdir_np(&actions, work);
-        }
-        if (!error) {
-            error = posix_spawnp(&child, gnuplot, &actions, NULL, arguments, environment);
-        }
-        posix_spawn_file_actions_destroy(&actions);
-        status = -error;
-        while (!error && waitpid(child, &status, 0) < 0 && errno == EINTR) {
-            continue;
-        }
-        if (!error) {
-            status = WIFEXITED(status) ? WEXITSTATUS(status) : 128;
-        }
+    pid_t child = 0;
+    int status = 0, error = ENOMEM; /* all that can go wrong with the actions */
+    if (posix_spawn_file_actions_init(&actions) != 0) {
+        return -error;
     }
-    free(script);
-    free(errors);
-    free(path);
-    free(program);
-    free(argument);
-    return status;
+    if (posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0) == 0 &&
+        posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0) == 0 &&
+        posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, errors,
+                                         O_WRONLY | O_CREAT | O_TRUNC, 0600) == 0 &&
+        posix_spawn_file_actions_addchdir_np(&actions, work) == 0) {
+        error = posix_spawnp(&child, gnuplot, &actions, NULL, (char *const *)arguments,
+                             (char *const *)environment);
+    }
+    posix_spawn_file_actions_destroy(&actions);
+    while (!error && waitpid(child, &status, 0) < 0 && errno == EINTR) {
+        continue;
+    }
+    return error ? -error : WIFEXITED(status) ? WEXITSTATUS(status) : 128;
 }
 
 /* What the template says of itself in its first lines: what the picture shows. */
@@ -158,50 +139,29 @@ static char *picture_clean(const char *svg, const struct plot *plot)
     return fclose(to) == 0 ? text : NULL;
 }
 
-static int picture_take(const struct plot *plot, const char *work, const char *dir,
+/* Copies the picture that gnuplot drew to its place. */
+static int picture_save(const struct plot *plot, const char *work, const char *dir, bool png,
                         char **reterr_why)
 {
-    char *svg = NULL;
+    CAU_OWNED char *name = cau_sentence("%s.%s", plot->name, png ? "png" : "svg");
+    CAU_OWNED char *picture = NULL;
     size_t size = 0;
-    char *name = cau_sentence("%s.svg", plot->name);
-    int error = run_read_file(work, file_names[PICTURE], &svg, &size);
-    char *clean = error ? NULL : picture_clean(svg, plot);
-    if (!clean) {
-        *reterr_why = cau_sentence("gnuplot left no whole picture for %s.svg", plot->name);
+    if (run_read_file(work, file_names[png ? PNG : PICTURE], &picture, &size) == 0 && !png) {
+        cau_replace(&picture, picture_clean(picture, plot));
     }
-    if (clean && name) {
-        error = file_write(dir, name, clean, strlen(clean));
-        if (error) {
-            *reterr_why = cau_sentence("%s/%s: %s", dir, name, strerror(-error));
-        }
-    } else {
-        error = -EIO;
+    if (!picture) {
+        *reterr_why = cau_sentence("gnuplot left no whole picture for %s", name);
+        return -EIO;
     }
-    free(name);
-    free(clean);
-    free(svg);
-    return error;
-}
-
-static int picture_copy(const struct plot *plot, const char *work, const char *dir,
-                        char **reterr_why)
-{
-    char *png = NULL, *name = cau_sentence("%s.png", plot->name);
-    size_t size = 0;
-    int error = name ? run_read_file(work, file_names[PNG], &png, &size) : -ENOMEM;
-    if (!error) {
-        error = file_write(dir, name, png, size);
-    }
+    int error = file_write(dir, name, picture, png ? size : strlen(picture));
     if (error) {
-        *reterr_why = cau_sentence("%s.png: %s", plot->name, strerror(-error));
+        *reterr_why = cau_sentence("%s/%s: %s", dir, name, strerror(-error));
     }
-    free(name);
-    free(png);
     return error;
 }
 
-static int draw_with(const struct plot *plot, const char *gnuplot, const char *work, bool png,
-                     char **reterr_why)
+static int draw_with(const struct plot *plot, const char *gnuplot, const char *work,
+                     const char *dir, bool png, char **reterr_why)
 {
     int error = file_write(work, file_names[TERMINAL], terminals[png], strlen(terminals[png]));
     int status = error ? error : gnuplot_run(gnuplot, work);
@@ -221,7 +181,7 @@ static int draw_with(const struct plot *plot, const char *gnuplot, const char *w
         free(line);
         return status < 0 ? status : -EIO;
     }
-    return 0;
+    return picture_save(plot, work, dir, png, reterr_why);
 }
 
 static int draw_in(const struct plot *plot, const char *gnuplot, const char *work, const char *dir,
@@ -235,39 +195,25 @@ static int draw_in(const struct plot *plot, const char *gnuplot, const char *wor
             return error;
         }
     }
-    int error = draw_with(plot, gnuplot, work, false, reterr_why);
-    if (error == 0) {
-        error = picture_take(plot, work, dir, reterr_why);
-    }
-    if (error == 0 && plot->png) {
-        error = draw_with(plot, gnuplot, work, true, reterr_why);
-    }
-    if (error == 0 && plot->png) {
-        error = picture_copy(plot, work, dir, reterr_why);
-    }
-    return error;
+    int error = draw_with(plot, gnuplot, work, dir, false, reterr_why);
+    return error == 0 && plot->png ? draw_with(plot, gnuplot, work, dir, true, reterr_why) : error;
 }
 
 int plot_draw(const struct plot *plot, const char *gnuplot, const char *dir, char **reterr_why)
 {
-    char *work = cau_sentence("%s/.plot-XXXXXX", dir);
+    CAU_OWNED char *work = cau_sentence("%s/.plot-XXXXXX", dir);
     *reterr_why = NULL;
-    if (!work || !mkdtemp(work)) {
-        int error = work ? -errno : -ENOMEM;
+    if (!mkdtemp(work)) {
+        int error = -errno;
         *reterr_why = cau_sentence("%s: %s", dir, strerror(-error));
-        free(work);
         return error;
     }
     int error = draw_in(plot, gnuplot, work, dir, reterr_why);
     for (size_t i = 0; i < FILES; i++) {
-        char *path = cau_sentence("%s/%s", work, file_names[i]);
-        if (path) {
-            unlink(path);
-        }
-        free(path);
+        CAU_OWNED char *path = cau_sentence("%s/%s", work, file_names[i]);
+        unlink(path);
     }
     rmdir(work);
-    free(work);
     return error;
 }
 

@@ -1,11 +1,13 @@
 /* What surrounds a run: the faults that happened, the votes, the scenario, the versions. */
 #include "analysis/read_json.h"
+#include "core/shell/owned.h"
 
 #include <errno.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 /* The world's events. One that is not listed is shown under its own name. What belongs to the
  * normal course (a suspend, an orderly restart) is in the lanes already and makes no mark; that a
@@ -157,6 +159,7 @@ static int take_event(struct reader *reader, const cJSON *object)
         mark->label = run_memory_textf(reader->run->memory, "%s of %s", label, role);
     }
     mark->coordinator = coordinator;
+    mark->storage = strncmp(event, "storage_", strlen("storage_")) == 0;
     for (size_t i = 0; i < reader->run->node_count && !coordinator; i++) {
         if (strcmp(reader->run->nodes[i].name, who) == 0) {
             mark->node = (uint32_t)i;
@@ -167,10 +170,8 @@ static int take_event(struct reader *reader, const cJSON *object)
 
 int reader_world(struct reader *reader)
 {
-    char *text = NULL;
-    size_t size = 0;
-    bool there = run_read_file(reader->dir, "world.ndjson", &text, &size) == 0;
-    free(text);
+    CAU_OWNED char *path = cau_sentence("%s/world.ndjson", reader->dir);
+    bool there = access(path, R_OK) == 0;
     reader->run->simulated |= there;
     if (!there) {
         reader->run->role_count = 0; /* nobody wrote down where they were */
@@ -239,6 +240,7 @@ int reader_scenario(struct reader *reader)
     const cJSON *node = NULL, *role = NULL;
     const cJSON *start = cJSON_GetObjectItemCaseSensitive(object, "start");
     run->scenario = json_text(reader, object, "name");
+    run->assumed = json_text(reader, object, "assumed");
     run->cluster = json_text(reader, object, "cluster");
     const cJSON *cluster = cJSON_GetObjectItemCaseSensitive(object, "cluster");
     if (cJSON_IsObject(cluster)) {

@@ -129,6 +129,22 @@ static void bands_find(struct run *run)
     }
 }
 
+static void storage_measure(struct run *run)
+{
+    for (size_t i = 0; i < run->mark_count; i++) {
+        struct run_mark *mark = &run->marks[i], *next = mark + 1,
+                        *end = run->marks + run->mark_count;
+        if (strcmp(mark->event, "storage_degraded") != 0) {
+            continue;
+        }
+        while (next < end && !(next->storage && next->node == mark->node)) {
+            next++;
+        }
+        mark->degraded_ms =
+            cau_msec_min(next < end ? next->at_ms : CAU_NEVER, run->end_ms) - mark->at_ms;
+    }
+}
+
 static int mark_order(const void *a, const void *b)
 {
     const struct run_mark *x = a, *y = b;
@@ -270,6 +286,7 @@ static void zero_set(struct run *run, struct reader *reader)
         qsort(run->marks, run->mark_count, sizeof(*run->marks), mark_order);
     }
     bands_find(run);
+    storage_measure(run);
     reader_services_complete(run);
 }
 
@@ -289,6 +306,7 @@ static struct run *load(const char *dir, bool watching, int64_t now_utc_ms, char
     *run = (struct run){.cluster = "",
                         .run_id = "",
                         .scenario = "",
+                        .assumed = "",
                         .status = "",
                         .reason = "",
                         .why = "",

@@ -57,11 +57,13 @@ struct run_mark {
     int64_t at_ms;
     uint32_t node; /* RUN_NO_NODE: the cluster's or a coordinator's */
     enum run_mark_kind kind;
-    bool coordinator;  /* concerns a coordinator; `who` is its name */
-    const char *event; /* the word of world.ndjson; "" for marks that records made */
-    const char *label; /* short, for pictures */
-    const char *who;   /* as written: a node, a coordinator, or "" */
-    const char *text;  /* more, or "" */
+    bool coordinator;    /* concerns a coordinator; `who` is its name */
+    const char *event;   /* the word of world.ndjson; "" for marks that records made */
+    const char *label;   /* short, for pictures */
+    const char *who;     /* as written: a node, a coordinator, or "" */
+    const char *text;    /* more, or "" */
+    bool storage;        /* storage_degraded or storage_ok */
+    int64_t degraded_ms; /* of storage_degraded: until the next of these on its node, or the end */
 };
 
 /* A stretch of time that matters to the whole cluster. */
@@ -175,11 +177,11 @@ struct run_facts {
 };
 
 struct run {
-    const char *cluster, *run_id, *scenario; /* "" when not known */
-    const char *status;                      /* of the whole run; "" while it has none */
-    const char *reason, *why;                /* as of a node */
-    bool quorum_lost;                        /* while the run had the lock, says its result */
-    const char *zero;                        /* the zero point as written in UTC */
+    const char *cluster, *run_id, *scenario, *assumed; /* "" when not known */
+    const char *status;                                /* of the whole run; "" while it has none */
+    const char *reason, *why;                          /* as of a node */
+    bool quorum_lost; /* while the run had the lock, says its result */
+    const char *zero; /* the zero point as written in UTC */
     int64_t zero_utc_ms;
     int64_t start_ms; /* the run's own start */
     int64_t end_ms;   /* its end; without a result, the last thing known */

@@ -5,7 +5,7 @@
 #include "analysis/quorum.h"
 #include "analysis/rests.h"
 #include "analysis/services.h"
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -19,9 +19,9 @@ enum { LABEL_MAX = 60, LABEL_LEAST = 8 }; /* characters of a label, and of one t
 #define GAP_PX     5.0                    /* on each side of the line above the services */
 #define LETTER     0.54                   /* width of a letter, in terms of its font */
 
-/* How everything looks: phases, services, bands, then marks. Neighbours in a node's life differ in
- * lightness or hatch, so that the picture also reads without colours. */
-enum { SERVICES = RUN_PHASES, BANDS = SERVICES + SERVICE_BARS };
+/* How everything looks: phases, services, storage, bands, then marks. Neighbours in a node's life
+ * differ in lightness or hatch, so that the picture also reads without colours. */
+enum { SERVICES = RUN_PHASES, STORAGE = SERVICES + SERVICE_BARS, BANDS };
 enum { MARKS = BANDS + RUN_BANDS, LOOKS = MARKS + RUN_MARK_KINDS, SOLID = -1 };
 static const struct timeline_look looks[LOOKS] = {
     [RUN_PHASE_TURN] = {"#9a9a9a", "waiting", SOLID},
@@ -42,6 +42,7 @@ static const struct timeline_look looks[LOOKS] = {
     [SERVICES + SERVICE_BAR_NO_SPARE] = {"#fcd34d", "no spare copy", SOLID},
     [SERVICES + SERVICE_BAR_DOWN] = {"#6d28d9", "service down, planned", SOLID},
     [SERVICES + SERVICE_BAR_UNEXPECTED] = {"#dc2626", "service down, unexpected", SOLID},
+    [STORAGE] = {"#b8901c", "storage degraded", SOLID},
     [BANDS + RUN_BAND_NO_COORDINATOR] = {"#e3e3e3", "no coordinator", SOLID},
     [BANDS + RUN_BAND_CUT] = {"#fdf0c8", "network cut", SOLID},
     [BANDS + RUN_BAND_NO_QUORUM] = {"#f8c9c9", "no quorum", SOLID},
@@ -86,16 +87,10 @@ static double x_px(const struct drawing *drawing, int64_t ms)
     return LEFT + x_of(drawing, ms) / drawing->axis.end * (WIDTH - LEFT - RIGHT);
 }
 
-/* The rough width of a text; gnuplot and the reader's fonts will not agree to the pixel. */
-static double text_px(const char *text, double font_px)
-{
-    return (double)plot_length(text) * font_px * LETTER;
-}
-
 static bool has_mark(const struct run *run, uint32_t node)
 {
     for (size_t i = 0; i < run->mark_count; i++) {
-        if (run->marks[i].node == node) {
+        if (run->marks[i].node == node && !run->marks[i].storage) {
             return true;
         }
     }
@@ -141,7 +136,7 @@ static void find_looks(struct drawing *drawing)
         drawing->occurs[BANDS + run->bands[i].kind] = true;
     }
     for (size_t i = 0; i < run->mark_count; i++) {
-        drawing->occurs[MARKS + run->marks[i].kind] = true;
+        drawing->occurs[run->marks[i].storage ? STORAGE : MARKS + run->marks[i].kind] = true;
     }
 }
 
@@ -176,9 +171,7 @@ static void layout(struct drawing *drawing)
     drawing->bar_half = drawing->rows == 2 ? 0.21 : 0.26;
     drawing->row_y[0] = drawing->rows == 2 ? 0.14 : 0.2;
     drawing->row_y[1] = 0.37;
-    if (drawing->lanes == 0) {
-        drawing->lanes = 1;
-    }
+    drawing->lanes = drawing->lanes > 0 ? drawing->lanes : 1;
     drawing->services = (struct service_lanes){
         .count =
             run->affected_count < TIMELINE_LANES_MAX ? run->affected_count : TIMELINE_LANES_MAX,
@@ -210,7 +203,7 @@ static void legend(const struct drawing *drawing)
                      "fillstyle %s %d border linecolor rgb '%s' fillcolor rgb '%s' linewidth 0.7",
                      look->form < 0 ? "solid" : "pattern", look->form < 0 ? 1 : look->form,
                      look->form < 0 ? "#808080" : look->colour, look->colour);
-            bool line = i == RUN_PHASE_TURN || i == SERVICES + SERVICE_BAR_UP;
+            bool line = i == RUN_PHASE_TURN || i == SERVICES + SERVICE_BAR_UP || i == STORAGE;
             plot_box(drawing->settings, x, y, line ? 1.5 : i < BANDS ? 6 : 8, style);
         }
         plot_label(drawing->settings, x + PLOT_SAMPLE + 6, y, look->legend, TEXT_MAX, "left");
@@ -284,7 +277,7 @@ static size_t lane_of(const struct drawing *drawing, const struct run_mark *mark
 static bool mark_drawn(const struct drawing *drawing, const struct run_mark *mark)
 {
     return mark->at_ms >= 0 && x_of(drawing, mark->at_ms) <= drawing->axis.end &&
-           lane_of(drawing, mark) != SIZE_MAX;
+           lane_of(drawing, mark) != SIZE_MAX && !mark->storage;
 }
 
 static void marks_block(const struct drawing *drawing, enum run_mark_kind kind)
@@ -297,6 +290,19 @@ static void marks_block(const struct drawing *drawing, enum run_mark_kind kind)
         double y = (double)lane_of(drawing, mark);
         fprintf(drawing->data, "%.6f %.3f %.3f\n", x_of(drawing, mark->at_ms),
                 y + drawing->mark_y[i], y + drawing->bar_y + drawing->bar_half);
+    }
+}
+
+/* Storage resyncs after every boot, so it gets a strip above the bars and no symbols or labels. */
+static void storage_block(const struct drawing *drawing)
+{
+    for (size_t i = 0; i < drawing->run->mark_count; i++) {
+        const struct run_mark *mark = &drawing->run->marks[i];
+        if (mark->degraded_ms > 0 && lane_of(drawing, mark) != SIZE_MAX) {
+            double y = (double)lane_of(drawing, mark) + drawing->bar_y - drawing->bar_half;
+            fprintf(drawing->data, "%.6f %.6f %.3f %.3f\n", x_of(drawing, mark->at_ms),
+                    x_of(drawing, mark->at_ms + mark->degraded_ms), y - 0.08, y - 0.02);
+        }
     }
 }
 
@@ -326,6 +332,8 @@ static void blocks_write(struct drawing *drawing, const char *name, int from, in
             marks_block(drawing, (enum run_mark_kind)(i - MARKS));
         } else if (i >= BANDS) {
             bands_block(drawing, (enum run_band_kind)(i - BANDS));
+        } else if (i == STORAGE) {
+            storage_block(drawing);
         } else if (i >= SERVICES) {
             services_bars(drawing->data, drawing->run, &drawing->axis, &drawing->services,
                           (enum service_bar)(i - SERVICES));
@@ -359,9 +367,10 @@ static void group_take(struct group *group, const struct drawing *drawing, size_
     group->to_x = x_px(drawing, mark->at_ms);
 }
 
+/* Roughly: gnuplot and the reader's fonts will not agree to the pixel. */
 static double group_end(const struct drawing *drawing, const struct group *group)
 {
-    return group->to_x + 8 + text_px(group->text, drawing->font_px);
+    return group->to_x + 8 + (double)plot_length(group->text) * drawing->font_px * LETTER;
 }
 
 /* Characters of its label for which there is room: it stands above what is right of the lane. */
@@ -440,23 +449,20 @@ static void lane_text(const struct drawing *drawing, size_t lane, bool right, co
 /* "Failed, 3 attempts, out 12 min 04 s" */
 static void lane_outcome(const struct drawing *drawing, size_t lane, const struct run_node *node)
 {
-    char text[160], duration[32], style[80];
-    int used = snprintf(text, sizeof(text), "%.40s", *node->status ? node->status : "no result");
-    if (node->service_failure && used > 0) {
-        used += snprintf(text + used, sizeof(text) - (size_t)used, ", broke a service");
+    char duration[32], style[80];
+    CAU_TEXT(text);
+    cau_text_printf(&text, "%.40s%s", *node->status ? node->status : "no result",
+                    node->service_failure ? ", broke a service" : "");
+    if (node->attempts > 1) {
+        cau_text_printf(&text, ", %" PRIu32 " attempts", node->attempts);
     }
-    if (node->attempts > 1 && used > 0) {
-        used += snprintf(text + used, sizeof(text) - (size_t)used, ", %" PRIu32 " attempts",
-                         node->attempts);
-    }
-    if (node->suspended_ms > 0 && used > 0) {
-        snprintf(text + used, sizeof(text) - (size_t)used, ", out %s",
-                 run_word_duration(node->suspended_ms, duration));
+    if (node->suspended_ms > 0) {
+        cau_text_printf(&text, ", out %s", run_word_duration(node->suspended_ms, duration));
     }
     bool good = strcmp(run_node_verdict(node), "Succeeded") == 0;
     snprintf(style, sizeof(style), "textcolor rgb '%s' font 'DejaVu Sans,%s'",
              good ? "#333333" : "#b91c1c", drawing->lane_px >= 32 ? "10" : "9");
-    lane_text(drawing, lane, true, text, 46, style);
+    lane_text(drawing, lane, true, text.data, 46, style);
 }
 
 static void lanes_settings(struct drawing *drawing)
@@ -525,27 +531,24 @@ char *timeline_headline(const struct run *run)
 static void titles(const struct drawing *drawing)
 {
     const struct run *run = drawing->run;
-    char *headline = timeline_headline(run), some[120] = "";
+    CAU_OWNED char *headline = timeline_headline(run);
+    CAU_TEXT(under);
     if (drawing->node_lanes < run->node_count) {
-        snprintf(some, sizeof(some), "%zu of %zu nodes are shown, those with a story first. ",
-                 drawing->node_lanes, run->node_count);
+        cau_text_printf(&under, "%zu of %zu nodes are shown, those with a story first. ",
+                        drawing->node_lanes, run->node_count);
     }
     if (drawing->services.count < run->affected_count) {
-        snprintf(some + strlen(some), sizeof(some) - strlen(some),
-                 "The worst %zu of %zu services. ", drawing->services.count, run->affected_count);
+        cau_text_printf(&under, "The worst %zu of %zu services. ", drawing->services.count,
+                        run->affected_count);
     }
-    char *under =
-        cau_sentence("%sThin line: waits. Low bar: in service. Tall bar: out of service.", some);
-    plot_label(drawing->settings, MARGIN, 20, headline ? headline : "", TEXT_MAX,
-               "left font 'DejaVu Sans,15'");
-    plot_label(drawing->settings, MARGIN, 42, under ? under : "", TEXT_MAX + 60,
+    cau_text_say(&under, "Thin line: waits. Low bar: in service. Tall bar: out of service.");
+    plot_label(drawing->settings, MARGIN, 20, headline, TEXT_MAX, "left font 'DejaVu Sans,15'");
+    plot_label(drawing->settings, MARGIN, 42, under.data, TEXT_MAX + 60,
                "left textcolor rgb '#555555'");
     if (run->node_count == 0) {
         plot_label(drawing->settings, LEFT + 12, TOP + 18, "no node did anything in this run",
                    TEXT_MAX, "left");
     }
-    free(under);
-    free(headline);
 }
 
 static void drawing_write(FILE *settings, FILE *data, void *of)
@@ -586,12 +589,11 @@ int timeline_draw(const struct run *run, const char *gnuplot, const char *dir, b
 {
     struct drawing drawing = {.run = run,
                               .mark_y = calloc(run->mark_count + 1, sizeof(*drawing.mark_y))};
-    char *title = drawing.mark_y ? timeline_headline(run) : NULL;
+    CAU_OWNED char *title = drawing.mark_y ? timeline_headline(run) : NULL;
     int error = plot_write(
         (struct plot){
             .name = "timeline", .title = title, .template = analysis_timeline_gp, .png = png},
         drawing_write, &drawing, gnuplot, dir, reterr_why);
     free(drawing.mark_y);
-    free(title);
     return error;
 }

@@ -39,7 +39,9 @@ static void help(void)
     puts("usage: caucus serve [DIR] [OPTION]...\n\n"
          "Shows a run in a browser: what each node does, the votes, why the run waits and when it\n"
          "should end. Without DIR the page follows the newest run of this host. Prints the page's\n"
-         "address and serves it until Ctrl-C. Nothing can be changed through it.\n");
+         "address and serves it until Ctrl-C. Nothing can be changed through it. DIR may be\n"
+         "that of a running `caucus simulate --speed N --out DIR`; it has five seconds to "
+         "appear.\n");
     cau_flags_help(stdout, &flags);
     puts("\nExit code: 0; 64 wrong use; 65 DIR cannot be read; 69 the address or port is not\n"
          "available; 70 Caucus was built without libmicrohttpd.");

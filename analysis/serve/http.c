@@ -4,6 +4,7 @@
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
 #include "core/shell/owned.h"
+#include "core/shell/rundir.h"
 
 #include <errno.h>
 #include <microhttpd.h>
@@ -14,6 +15,7 @@
 
 #define CONNECTIONS  128u
 #define IDLE_SECONDS 30u
+#define WAIT_TENTHS  50 /* of a second, for a run that is just starting */
 #define COUNT(list)  (sizeof(list) / sizeof((list)[0]))
 #define PLAIN        "text/plain; charset=utf-8"
 
@@ -150,15 +152,28 @@ static void announce(int fd)
     fflush(stdout);
 }
 
+/* Returns 0, or an exit code after a message. */
+static int wait_for_run(const char *dir)
+{
+    for (int tenths = 0;; tenths++) {
+        struct sight sight;
+        char *why = NULL;
+        if (sight_take(&sight, dir, &why)) {
+            run_free(sight.run);
+            return 0;
+        }
+        if (tenths == WAIT_TENTHS || cau_rundir_is_free(dir) != 1) {
+            return cau_say_why("serve", why, CAU_EXIT_INPUT);
+        }
+        free(why);
+        usleep(100000);
+    }
+}
+
 int serve_http(struct serve_options *options)
 {
-    char *why = NULL;
-    struct run *run = options->dir ? run_load(options->dir, &why) : NULL;
-    if (options->dir && !run) {
-        return cau_say_why("serve", why, CAU_EXIT_INPUT);
-    }
-    run_free(run);
-    int fd = -1, code = listen_on(options, &fd), number = 0;
+    int fd = -1, number = 0, code = options->dir ? wait_for_run(options->dir) : 0;
+    code = code == 0 ? listen_on(options, &fd) : code;
     if (code != 0) {
         return code;
     }

@@ -247,7 +247,7 @@ static void say_run(FILE *to, const struct sight *sight)
     say_why(to, sight, &tally);
     if (run->service_count > 0) {
         fprintf(to, "<section id=\"services\" class=\"card\"><h2>Services%s</h2><dl>\n",
-                *run->status ? "" : ", as of the last finished node");
+                *run->status || run->simulated ? "" : ", as of the last finished node");
         services_html_summary(to, run);
         fputs("</dl></section>\n", to);
     }

@@ -5,6 +5,8 @@
 #include "core/shell/owned.h"
 #include "core/shell/report/downtime.h"
 #include "core/shell/report/downtime_summary.h"
+#include "core/shell/rundir.h"
+#include "core/shell/times.h"
 #include "core/shell/words.h"
 
 #include <cjson/cJSON.h>
@@ -198,15 +200,18 @@ bool sight_take(struct sight *ret, const char *dir, char **reterr_why)
 {
     CAU_OWNED char *locks = text_in("/proc", "locks");
     CAU_OWNED char *newest = dir ? NULL : find_newest(locks, reterr_why);
-    struct timespec now;
+    CAU_OWNED char *snapshot = dir ? cau_rundir_find_snapshot(dir) : NULL;
+    CAU_OWNED char *simulated_now = snapshot ? text_in(snapshot, CAU_RUNDIR_NOW) : NULL;
     *ret = (struct sight){.state = "Starting", .why = "", .down = ""};
-    dir = dir ? dir : newest;
+    dir = snapshot ? snapshot : dir ? dir : newest;
     if (!dir) {
         return false;
     }
-    bool driven = is_driven(dir, locks);
-    clock_gettime(CLOCK_REALTIME, &now);
-    ret->run = run_watch(dir, driven ? ms_of(now) : RUN_NO_TIME, reterr_why);
+    struct timespec clock;
+    clock_gettime(CLOCK_REALTIME, &clock);
+    int64_t now = ms_of(clock);
+    bool driven = simulated_now ? cau_parse_time(simulated_now, &now) : is_driven(dir, locks);
+    ret->run = run_watch(dir, driven ? now : RUN_NO_TIME, reterr_why);
     ret->live = driven && ret->run && !*ret->run->status;
     if (ret->live) {
         read_state(ret, dir);

@@ -7,7 +7,7 @@
 
 struct sight {
     struct run *run; /* the caller frees it */
-    bool live;       /* it has no result, and a coordinator on this host is at work */
+    bool live;       /* it has no result, and a coordinator or simulation on this host is at work */
     /* of a live one */
     const char *state;  /* the run's own, such as "Paused" */
     const char *why;    /* it begins no further node, as a sentence; or "" */

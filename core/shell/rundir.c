@@ -139,6 +139,7 @@ static int make_beside(const char *path, const char *what, char **ret)
 /* A stage holds this file until it is committed, locked by the process that fills it. The file is
  * empty until it is locked. */
 #define STAGE_MARK ".unfinished"
+#define SNAPSHOT   ".snapshot" /* in a stage */
 
 static void mark_stage(struct cau_rundir *dir)
 {
@@ -160,44 +161,77 @@ static void unmark_stage(struct cau_rundir *dir)
     }
 }
 
-static void remove_if_abandoned(const char *stage)
+enum stage_state { STAGE_UNKNOWN, STAGE_IN_USE, STAGE_ABANDONED };
+
+static enum stage_state stage_state(const char *stage)
 {
     CAU_OWNED char *path = cau_sentence("%s/" STAGE_MARK, stage);
     struct stat folder, mark;
     if (lstat(stage, &folder) != 0 || !S_ISDIR(folder.st_mode) || folder.st_uid != geteuid()) {
-        return;
+        return STAGE_UNKNOWN;
     }
     int fd = open(path, O_RDWR | O_NOFOLLOW | O_CLOEXEC);
     if (fd < 0) {
-        return;
+        return STAGE_UNKNOWN;
     }
-    bool abandoned = flock(fd, LOCK_EX | LOCK_NB) == 0 && fstat(fd, &mark) == 0 &&
-                     mark.st_size > 0 && mark.st_nlink > 0;
+    enum stage_state state = STAGE_UNKNOWN;
+    if (flock(fd, LOCK_SH | LOCK_NB) != 0) {
+        state = errno == EWOULDBLOCK ? STAGE_IN_USE : STAGE_UNKNOWN;
+    } else if (fstat(fd, &mark) == 0 && mark.st_size > 0 && mark.st_nlink > 0) {
+        state = STAGE_ABANDONED;
+    }
     close(fd);
-    if (abandoned) {
-        remove_tree(stage);
-    }
+    return state;
 }
 
-/* Removes the stages that killed processes left beside `path`. The name alone proves nothing: the
- * process may be on another host, and a user may have chosen such a name. */
-static void remove_abandoned_stages(const char *path)
+/* Goes through the stages beside `path`, and removes those that killed processes left if `sweep` is
+ * set. The name alone proves nothing: the process may be on another host, and a user may have
+ * chosen such a name. Returns one that is in use (malloc'd), or NULL. */
+static char *scan_stages(const char *path, bool sweep)
 {
     const char *slash = strrchr(path, '/');
     int size = slash != NULL ? (int)(slash - path) + 1 : 0;
     CAU_OWNED char *parent = cau_sentence("%.*s.", size, path);
     CAU_OWNED char *prefix = cau_sentence("%s.part-", path + size);
+    char *in_use = NULL;
     DIR *dir = opendir(parent);
     if (dir == NULL) {
-        return;
+        return NULL;
     }
     for (const struct dirent *entry; (entry = readdir(dir)) != NULL;) {
-        if (strncmp(entry->d_name, prefix, strlen(prefix)) == 0) {
-            CAU_OWNED char *stage = cau_sentence("%s/%s", parent, entry->d_name);
-            remove_if_abandoned(stage);
+        if (strncmp(entry->d_name, prefix, strlen(prefix)) != 0) {
+            continue;
+        }
+        CAU_OWNED char *stage = cau_sentence("%s/%s", parent, entry->d_name);
+        enum stage_state state = stage_state(stage);
+        if (state == STAGE_IN_USE) {
+            cau_replace(&in_use, cau_sentence("%s", stage));
+        } else if (state == STAGE_ABANDONED && sweep) {
+            remove_tree(stage);
         }
     }
     closedir(dir);
+    return in_use;
+}
+
+char *cau_rundir_find_snapshot(const char *path)
+{
+    CAU_OWNED char *place = place_of(path);
+    CAU_OWNED char *stage = scan_stages(place, false);
+    char *snapshot = stage != NULL ? cau_sentence("%s/" SNAPSHOT, stage) : NULL;
+    if (snapshot != NULL && !is_rundir(snapshot)) {
+        cau_replace(&snapshot, NULL);
+    }
+    return snapshot;
+}
+
+int cau_rundir_open_snapshot(const struct cau_rundir *dir, struct cau_rundir *ret,
+                             char **reterr_why)
+{
+    CAU_OWNED char *path = cau_sentence("%s/" SNAPSHOT, dir->stage);
+    int rc = cau_rundir_open(ret, path, true, reterr_why);
+    ret->unsynced = true;
+    return rc;
 }
 
 static void forget(struct cau_rundir *dir)
@@ -218,7 +252,7 @@ int cau_rundir_open(struct cau_rundir *dir, const char *path, int force, char **
     int rc = dir->path == NULL ? refuse(reterr_why, path, "run directory", ENOMEM)
                                : check_place(dir->path, force != 0, reterr_why);
     if (rc == 0) {
-        remove_abandoned_stages(dir->path);
+        free(scan_stages(dir->path, true));
         rc = make_beside(dir->path, "part", &dir->stage);
         if (rc < 0) {
             refuse(reterr_why, path, "a run directory cannot be created there", -rc);
@@ -246,14 +280,14 @@ static int make_parents(char *file, size_t from)
     return 0;
 }
 
-static int write_file(const char *file, const char *data, size_t size)
+static int write_file(const char *file, const char *data, size_t size, bool sync)
 {
     int fd = open(file, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
     if (fd < 0) {
         return -errno;
     }
     int rc = cau_write_all(fd, data, size);
-    rc = rc == 0 && fsync(fd) != 0 ? -errno : rc;
+    rc = rc == 0 && sync && fsync(fd) != 0 ? -errno : rc;
     if (close(fd) != 0 && rc == 0) {
         rc = -errno;
     }
@@ -285,7 +319,7 @@ int cau_rundir_put(struct cau_rundir *dir, const char *name, const char *data, s
     CAU_OWNED char *file = cau_sentence("%s/%s", dir->stage, name);
     int rc = file == NULL ? -ENOMEM : make_parents(file, strlen(dir->stage) + 1);
     if (rc == 0) {
-        rc = write_file(file, data, size);
+        rc = write_file(file, data, size, !dir->unsynced);
     }
     if (rc < 0) {
         refuse(reterr_why, file == NULL ? name : file, "cannot be written", -rc);
@@ -328,7 +362,9 @@ int cau_rundir_commit(struct cau_rundir *dir, char **reterr_why)
 {
     *reterr_why = NULL;
     unmark_stage(dir);
-    int rc = nftw(dir->stage, sync_one, 16, FTW_PHYS);
+    CAU_OWNED char *snapshot = cau_sentence("%s/" SNAPSHOT, dir->stage);
+    remove_tree(snapshot);
+    int rc = dir->unsynced ? 0 : nftw(dir->stage, sync_one, 16, FTW_PHYS);
     if (rc == 0) {
         int is = cau_rundir_is_free(dir->path);
         rc = is < 0 ? is : is == 0 ? replace(dir) : rename(dir->stage, dir->path) == 0 ? 0 : -errno;
@@ -340,7 +376,7 @@ int cau_rundir_commit(struct cau_rundir *dir, char **reterr_why)
         cau_rundir_abandon(dir);
         return rc;
     }
-    rc = sync_parent(dir->path);
+    rc = dir->unsynced ? 0 : sync_parent(dir->path);
     if (rc < 0) {
         refuse(reterr_why, dir->path, "cannot be synced", -rc);
     }

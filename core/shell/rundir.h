@@ -6,13 +6,15 @@
 #ifndef CAU_RUNDIR_H
 #define CAU_RUNDIR_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 
 struct cau_rundir {
-    char *path;  /* where it will stand */
-    char *stage; /* where it is written */
-    FILE *mark;  /* locked while it is */
+    char *path;    /* where it will stand */
+    char *stage;   /* where it is written */
+    FILE *mark;    /* locked while it is */
+    bool unsynced; /* a snapshot need not survive a power loss */
 };
 
 /* The file by which a directory is known as a run's: no other is replaced, even by force. */
@@ -36,5 +38,16 @@ int cau_rundir_put(struct cau_rundir *dir, const char *name, const char *data, s
  * commit that fails has removed what was staged and left what was there. */
 int cau_rundir_commit(struct cau_rundir *dir, char **reterr_why);
 void cau_rundir_abandon(struct cau_rundir *dir);
+
+/* A snapshot shows a simulated run that is under way. It is a run directory inside the stage of
+ * `dir`, is written like any other, replaces the one before it, and ends with the stage. */
+int cau_rundir_open_snapshot(const struct cau_rundir *dir, struct cau_rundir *ret,
+                             char **reterr_why);
+
+/* The file of a snapshot that holds its simulated time, as in records. */
+#define CAU_RUNDIR_NOW "now.txt"
+
+/* The snapshot of the run that a process of this user is writing to `path`; malloc'd, or NULL. */
+char *cau_rundir_find_snapshot(const char *path);
 
 #endif

@@ -19,19 +19,15 @@
 #include "sim/run/progress.h"
 #include "sim/run/room.h"
 #include "sim/run/show.h"
+#include "sim/study/child.h"
 #include "sim/study/over.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
-
-extern char **environ;
 
 struct request {
     struct sim_over over;
@@ -79,7 +75,9 @@ static const struct cau_flag flag_list[] = {
      "let another updating tool decide; see `caucus campaign deciders`. It ignores the scenario's "
      "policy",
      CAU_FLAG_TEXT, AT(decider)},
-    {"--out", "DIR", "save the run directory there", CAU_FLAG_TEXT, AT(out)},
+    {"--out", "DIR",
+     "save the run directory there; with --speed, `caucus serve DIR` follows the run",
+     CAU_FLAG_TEXT, AT(out)},
     {"--force", NULL, "replace DIR if it is a run directory", CAU_FLAG_TRUTH, AT(force)},
     {"--format", "text|json", "what to print on stdout: the summary, or the records as JSON lines",
      CAU_FLAG_SECOND, AT(json)},
@@ -153,198 +151,175 @@ static int parse(struct request *r, char **words)
     return take_decider(r);
 }
 
-/* A file of a run directory that is written line by line. */
-struct page {
-    char *data;
-    size_t size;
-    FILE *file;
+/* ---- the run directory ---- */
+
+/* Fills a run directory. After the first error nothing more is written. */
+struct writer {
+    struct cau_rundir *dir;
+    const struct sim_outcome *outcome;
+    int error;
+    char *why;
 };
 
-static FILE *page_open(struct page *page)
+/* Frees `text`, which is NULL if it could not be made. */
+static void put(struct writer *to, const char *prefix, const char *name, char *text)
 {
-    page->file = open_memstream(&page->data, &page->size);
-    if (page->file == NULL) {
-        abort();
+    CAU_OWNED char *path = cau_sentence("%s%s", prefix, name);
+    if (to->error == 0) {
+        to->error =
+            text != NULL ? cau_rundir_put(to->dir, path, text, strlen(text), &to->why) : -ENOMEM;
     }
-    return page->file;
+    free(text);
 }
 
-static void put_json_text(FILE *file, const char *text)
+/* The names of coordinators need no escaping. */
+static char *manifest_of(const struct request *r, const struct scenario *scenario,
+                         uint32_t principal)
 {
-    fputc('"', file);
-    for (; *text != '\0'; text++) {
-        if (*text == '"' || *text == '\\') {
-            fprintf(file, "\\%c", *text);
-        } else if ((unsigned char)*text < 0x20) {
-            fprintf(file, "\\u%04x", (unsigned)*text);
-        } else {
-            fputc(*text, file);
-        }
-    }
-    fputc('"', file);
-}
-
-static void write_manifest(FILE *file, const struct request *r, const struct scenario *scenario,
-                           const struct sim_outcome *outcome)
-{
-    fprintf(file,
-            "{\n  \"caucus\": \"%s\",\n  \"core\": %u,\n  \"progress\": %u,\n"
-            "  \"engine\": \"%s\",\n  \"seed\": %llu,\n  \"run\": %llu,\n"
-            "  \"simulated\": true,\n",
-            CAUCUS_VERSION, CAU_CORE_VERSION, CAU_PROGRESS_VERSION, r->engine,
-            (unsigned long long)r->seed, (unsigned long long)r->run);
+    struct cau_text text;
+    cau_text_init(&text);
+    cau_text_printf(&text,
+                    "{\n  \"caucus\": \"%s\",\n  \"core\": %u,\n  \"progress\": %u,\n"
+                    "  \"engine\": \"%s\",\n  \"seed\": %llu,\n  \"run\": %llu,\n"
+                    "  \"simulated\": true,\n",
+                    CAUCUS_VERSION, CAU_CORE_VERSION, CAU_PROGRESS_VERSION, r->engine,
+                    (unsigned long long)r->seed, (unsigned long long)r->run);
     if (r->who.rival != NULL) {
-        fprintf(file, "  \"decider\": \"%s\",\n", r->decider);
+        cau_text_printf(&text, "  \"decider\": \"%s\",\n", r->decider);
     }
-    fputs("  \"coordinators\": [", file);
-    uint32_t principal = sim_principal(outcome);
-    for (uint32_t i = 0; i < outcome->coordinator_count; i++) {
-        fputs(i > 0 ? ",\n    {\"name\": " : "\n    {\"name\": ", file);
-        put_json_text(file, scenario->coordinators[i].name);
-        if (i == principal) {
-            fputs(", \"directory\": \".\"}", file);
-        } else {
-            fprintf(file, ", \"directory\": \"coordinators/%u\"}", i);
-        }
+    cau_text_say(&text, "  \"coordinators\": [");
+    for (uint32_t i = 0; i < scenario->coordinator_count; i++) {
+        cau_text_printf(&text, "%s\n    {\"name\": \"%s\", \"directory\": ", i > 0 ? "," : "",
+                        scenario->coordinators[i].name);
+        cau_text_printf(&text, i == principal ? "\".\"}" : "\"coordinators/%u\"}", i);
     }
-    fputs("\n  ]\n}\n", file);
+    cau_text_say(&text, "\n  ]\n}\n");
+    return cau_text_take(&text);
 }
 
 /* The command that makes this run again, from the scenario beside it. */
-static void write_command(FILE *file, const struct request *r)
+static char *command_of(const struct request *r)
 {
-    fprintf(file,
-            "#!/bin/sh\n# Simulates this run again: sh cmd.sh --out DIR. Set CAUCUS to use another "
-            "program.\nexec \"${CAUCUS:-caucus}\" simulate \"$(dirname \"$0\")/scenario.json\" "
-            "--seed %llu --run %llu --engine %s%s%s \"$@\"\n",
-            (unsigned long long)r->seed, (unsigned long long)r->run, r->engine,
-            r->who.rival != NULL ? " --decider " : "", r->who.rival != NULL ? r->decider : "");
+    return cau_sentence(
+        "#!/bin/sh\n# Simulates this run again: sh cmd.sh --out DIR. Set CAUCUS to use another "
+        "program.\nexec \"${CAUCUS:-caucus}\" simulate \"$(dirname \"$0\")/scenario.json\" "
+        "--seed %llu --run %llu --engine %s%s%s \"$@\"\n",
+        (unsigned long long)r->seed, (unsigned long long)r->run, r->engine,
+        r->who.rival != NULL ? " --decider " : "", r->who.rival != NULL ? r->decider : "");
 }
 
-static int put_text(struct cau_rundir *dir, const char *name, const struct sim_outcome *outcome,
-                    uint32_t index, enum sim_text what, char **reterr_why)
+static void put_coordinator(struct writer *to, const char *prefix, uint32_t index)
 {
-    size_t size;
-    char *text = sim_outcome_text(outcome, index, what, &size);
-    int result = cau_rundir_put(dir, name, text, size, reterr_why);
-    free(text);
-    return result;
-}
-
-static int put_coordinator(struct cau_rundir *dir, const struct sim_outcome *outcome,
-                           uint32_t index, char **reterr_why)
-{
-    char prefix[64] = "", name[128];
-    if (index != sim_principal(outcome)) {
-        snprintf(prefix, sizeof prefix, "coordinators/%u/", index);
+    const struct sim_outcome *outcome = to->outcome;
+    put(to, prefix, "journal.ndjson", sim_outcome_text(outcome, index, SIM_TEXT_JOURNAL, NULL));
+    put(to, prefix, "trace.txt", sim_outcome_text(outcome, index, SIM_TEXT_TRACE, NULL));
+    put(to, prefix, "records.ndjson", sim_outcome_text(outcome, index, SIM_TEXT_RECORDS, NULL));
+    char *earlier = sim_earlier_records(outcome, index);
+    if (*earlier != '\0') {
+        put(to, prefix, "earlier.ndjson", earlier);
+    } else {
+        free(earlier);
     }
-    static const struct {
-        const char *name;
-        enum sim_text text;
-    } files[] = {{"journal.ndjson", SIM_TEXT_JOURNAL},
-                 {"trace.txt", SIM_TEXT_TRACE},
-                 {"records.ndjson", SIM_TEXT_RECORDS}};
-    for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
-        snprintf(name, sizeof name, "%s%s", prefix, files[i].name);
-        int result = put_text(dir, name, outcome, index, files[i].text, reterr_why);
-        if (result != 0) {
-            return result;
+    if (to->error == 0) {
+        put(to, prefix, "report.json", sim_report_of(outcome, index, &to->why));
+    }
+}
+
+static void put_run(struct writer *to, const struct request *r, const struct scenario *scenario)
+{
+    const struct sim_outcome *outcome = to->outcome;
+    uint32_t principal = sim_principal(outcome);
+    put(to, "", "scenario.json", scenario_write_redacted(scenario));
+    put(to, "", "manifest.json", manifest_of(r, scenario, principal));
+    put(to, "", "cmd.sh", command_of(r));
+    put(to, "", "world.ndjson", sim_outcome_text(outcome, 0, SIM_TEXT_WORLD, NULL));
+    put(to, "", "votes.csv", sim_outcome_text(outcome, 0, SIM_TEXT_VOTES, NULL));
+    put(to, "", CAU_SERVICES_FILE, sim_outcome_text(outcome, 0, SIM_TEXT_SERVICES, NULL));
+    for (uint32_t i = 0; i < outcome->coordinator_count; i++) {
+        CAU_OWNED char *prefix = cau_sentence("coordinators/%u/", i);
+        if (outcome->coordinators[i].started || i == principal) {
+            put_coordinator(to, i == principal ? "" : prefix, i);
         }
     }
-    char *earlier = sim_earlier_records(outcome, index);
-    snprintf(name, sizeof name, "%searlier.ndjson", prefix);
-    int rc = *earlier == '\0' ? 0 : cau_rundir_put(dir, name, earlier, strlen(earlier), reterr_why);
-    free(earlier);
-    char *report = rc == 0 ? sim_report_of(outcome, index, reterr_why) : NULL;
-    if (report == NULL) {
-        return rc == 0 ? -EINVAL : rc;
-    }
-    snprintf(name, sizeof name, "%sreport.json", prefix);
-    int result = cau_rundir_put(dir, name, report, strlen(report), reterr_why);
-    free(report);
-    return result;
 }
 
-static int put_rest(struct cau_rundir *dir, const struct request *r,
-                    const struct scenario *scenario, const struct sim_outcome *outcome,
-                    char **reterr_why)
+/* Commits the directory, or abandons it after an error. Returns 0 or -errno. */
+static int finish(struct writer *to)
 {
-    struct page manifest = {0}, command = {0};
-    write_manifest(page_open(&manifest), r, scenario, outcome);
-    fclose(manifest.file);
-    write_command(page_open(&command), r);
-    fclose(command.file);
-    char *expanded = scenario_write_redacted(scenario);
-    int result = expanded == NULL ? -ENOMEM : 0;
-    const struct {
-        const char *name, *data;
-        size_t size;
-    } files[] = {{"scenario.json", expanded, expanded != NULL ? strlen(expanded) : 0},
-                 {"manifest.json", manifest.data, manifest.size},
-                 {"cmd.sh", command.data, command.size}};
-    for (size_t i = 0; result == 0 && i < sizeof files / sizeof files[0]; i++) {
-        result = cau_rundir_put(dir, files[i].name, files[i].data, files[i].size, reterr_why);
+    if (to->error != 0) {
+        cau_rundir_abandon(to->dir);
+        return to->error;
     }
-    if (result == 0) {
-        result = put_text(dir, "world.ndjson", outcome, 0, SIM_TEXT_WORLD, reterr_why);
-    }
-    if (result == 0) {
-        result = put_text(dir, "votes.csv", outcome, 0, SIM_TEXT_VOTES, reterr_why);
-    }
-    if (result == 0) {
-        result = put_text(dir, CAU_SERVICES_FILE, outcome, 0, SIM_TEXT_SERVICES, reterr_why);
-    }
-    free(expanded);
-    free(manifest.data);
-    free(command.data);
-    return result;
+    return cau_rundir_commit(to->dir, &to->why);
 }
 
 /* Pictures and page are made by the analysis, which sees files only. */
-static int render(const char *stage, bool *ret_made)
+static bool render(const char *stage)
 {
     CAU_OWNED char *program = cau_beside("caucus-report");
-    char *argv[] = {"report", (char *)stage, NULL};
-    pid_t child;
-    int status;
     if (program == NULL || access(program, X_OK) != 0) {
         cau_say("simulate", "no charts: the program caucus-report is not installed");
-        return 0;
+        return false;
     }
     struct sim_progress progress;
     sim_progress_begin(&progress, STDERR_FILENO);
     sim_progress_say(&progress, "drawing the charts");
-    bool ended = posix_spawn(&child, program, NULL, NULL, argv, environ) == 0 &&
-                 waitpid(child, &status, 0) == child;
+    int code = sim_child_run((const char *[]){program, stage, NULL}, false, NULL);
     sim_progress_say(&progress, NULL);
-    if (!ended) {
-        return -1;
+    if (code != 0) {
+        cau_say("simulate", "note: the run is saved without charts; `caucus report` draws them");
     }
-    *ret_made = WIFEXITED(status) && WEXITSTATUS(status) == 0;
-    return *ret_made ? 0 : -1;
+    return code == 0;
 }
 
 static int write_rundir(struct cau_rundir *dir, const struct request *r,
-                        const struct scenario *scenario, const struct sim_outcome *outcome,
-                        bool *ret_pictures)
+                        const struct scenario *scenario, const struct sim_outcome *outcome)
 {
-    char *why = NULL;
-    int result = put_rest(dir, r, scenario, outcome, &why);
-    for (uint32_t i = 0; result == 0 && i < outcome->coordinator_count; i++) {
-        if (outcome->coordinators[i].started || i == sim_principal(outcome)) {
-            result = put_coordinator(dir, outcome, i, &why);
-        }
+    struct writer to = {.dir = dir, .outcome = outcome};
+    put_run(&to, r, scenario);
+    bool pictures = to.error == 0 && render(dir->stage);
+    if (finish(&to) != 0) {
+        return cau_say_why("simulate", to.why, CAU_EXIT_INTERNAL);
     }
-    if (result == 0 && render(dir->stage, ret_pictures) != 0) {
-        cau_say("simulate", "note: the run is saved without charts; `caucus report` draws them");
+    if (pictures && !r->json) {
+        printf("\nReport    %s/report.html\nPictures  %s/timeline.svg, %s/quorum.svg\n", r->out,
+               r->out, r->out);
     }
-    if (result == 0) {
-        result = cau_rundir_commit(dir, &why);
-    } else {
-        cau_rundir_abandon(dir);
-    }
-    return result == 0 ? 0 : cau_say_why("simulate", why, CAU_EXIT_INTERNAL);
+    return 0;
 }
+
+/* What `caucus serve` sees of a run with --speed and --out. */
+struct snapshots {
+    const struct request *request;
+    const struct scenario *scenario;
+    const struct cau_rundir *dir;
+    struct sim_play *play;
+    int64_t due; /* the next one, by the real clock */
+};
+
+/* Writes one each second, or less often where that would slow the run by more than 5 %. One that
+ * fails is skipped. */
+static void write_snapshot(void *ctx, sim_nsec at)
+{
+    struct snapshots *s = ctx;
+    struct cau_rundir snapshot;
+    struct writer to = {.dir = &snapshot};
+    int64_t began = cau_clock_real.now(NULL);
+    char now[32];
+    if (began >= s->due && cau_rundir_open_snapshot(s->dir, &snapshot, &to.why) == 0) {
+        struct sim_outcome so_far = sim_play_so_far(s->play);
+        to.outcome = &so_far;
+        put_run(&to, s->request, s->scenario);
+        put(&to, "", CAU_RUNDIR_NOW,
+            strdup(cau_word_time(s->scenario->start_ms + at / 1000000, now)));
+        finish(&to);
+        free(so_far.coordinators);
+        s->due = began + cau_msec_max(1000000000, 20 * (cau_clock_real.now(NULL) - began));
+    }
+    free(to.why);
+}
+
+/* ---- the summary ---- */
 
 static void print_coordinators(const struct scenario *scenario, const struct sim_outcome *outcome)
 {
@@ -434,16 +409,23 @@ static int run(const struct request *r, struct sim_run_options *options, struct 
     }
     sim_show_init(&show, options->scenario, stderr, r->speed, &cau_clock_real);
     options->onlooker = &show.onlooker;
-    int result = sim_run(options, ret, reterr_why), signal = sim_show_stopped();
+    struct snapshots snapshots = {r, options->scenario, dir, sim_play_begin(options, reterr_why),
+                                  0};
+    show.on_draw = r->out != NULL ? write_snapshot : NULL;
+    show.on_draw_ctx = &snapshots;
+    if (snapshots.play != NULL) {
+        while (!sim_play_on(snapshots.play)) {
+        }
+        sim_play_end(snapshots.play, ret);
+    }
+    int signal = sim_show_stopped();
     sim_show_done(&show);
     if (signal != 0) { /* as without --speed, but for what would be left behind */
-        if (r->out != NULL) {
-            cau_rundir_abandon(dir);
-        }
+        cau_rundir_abandon(dir);
         cau_say("simulate", "interrupted; nothing was saved");
         raise(signal);
     }
-    return result;
+    return snapshots.play != NULL ? 0 : -EINVAL;
 }
 
 static int simulate(const struct request *r, const struct scenario *scenario)
@@ -467,9 +449,7 @@ static int simulate(const struct request *r, const struct scenario *scenario)
         return cau_say_why("simulate", why, CAU_EXIT_INPUT);
     }
     if (run(r, &options, &dir, &outcome, &why) != 0) {
-        if (r->out != NULL) {
-            cau_rundir_abandon(&dir);
-        }
+        cau_rundir_abandon(&dir);
         sim_checker_free(checker);
         return cau_say_why("simulate", why, CAU_EXIT_INPUT);
     }
@@ -489,12 +469,7 @@ static int simulate(const struct request *r, const struct scenario *scenario)
     }
     int result = print_result(r, scenario, &outcome);
     if (result == 0 && r->out != NULL) {
-        bool pictures = false;
-        result = write_rundir(&dir, r, scenario, &outcome, &pictures);
-        if (result == 0 && !r->json && pictures) {
-            printf("\nReport    %s/report.html\nPictures  %s/timeline.svg, %s/quorum.svg\n", r->out,
-                   r->out, r->out);
-        }
+        result = write_rundir(&dir, r, scenario, &outcome);
     }
     if (sim_checker_violations(checker) > 0 && r->who.rival != NULL) {
         cau_say("simulate", "%s violated an invariant: %s", r->who.rival->name,

@@ -335,6 +335,25 @@ struct sim_play *sim_play_copy(const struct sim_play *from, const struct sim_wat
     return play;
 }
 
+struct sim_outcome sim_play_so_far(struct sim_play *play)
+{
+    struct sim_outcome ret = play->outcome;
+
+    ret.event_log = play->event_log;
+    ret.plans = play->plans;
+    ret.coordinators = sim_zeroed(ret.coordinator_count, sizeof *ret.coordinators);
+    for (uint32_t c = 0; c < ret.coordinator_count; c++) {
+        struct sim_host *h = &play->hosts[c];
+
+        if (!h->outcome->ended && !h->outcome->died) {
+            sim_host_take_stock(h);
+        }
+        ret.coordinators[c] = *h->outcome;
+        ret.coordinators[c].recording = h->recording;
+    }
+    return ret;
+}
+
 /* --- Its end --- */
 
 static void gather(struct sim_play *play)

@@ -92,6 +92,9 @@ struct sim_play *sim_play_copy(const struct sim_play *play, const struct sim_wat
 struct sim_world *sim_play_world(const struct sim_play *play);
 const struct cau_plan *sim_play_plan(const struct sim_play *play, uint32_t coordinator);
 uint64_t sim_play_turns(const struct sim_play *play); /* of all coordinators, so far */
+/* What has come of it so far, for sim_outcome_text. It borrows from the play until time goes on;
+ * the caller frees only `coordinators`. */
+struct sim_outcome sim_play_so_far(struct sim_play *play);
 /* Frees it; what has come of it goes to `ret`, unless that is NULL. */
 void sim_play_end(struct sim_play *play, struct sim_outcome *ret);
 

@@ -101,6 +101,15 @@ static void draw(void *ctx, int64_t at)
     cau_terminal_show(&show->terminal, frame.data, frame.size);
 }
 
+static void draw_paced(void *ctx, int64_t at)
+{
+    struct sim_show *show = ctx;
+    draw(show, at);
+    if (show->on_draw != NULL) {
+        show->on_draw(show->on_draw_ctx, at);
+    }
+}
+
 /* ---- what sim_run calls --------------------------------------------------------------------- */
 
 static bool pass(void *ctx, sim_nsec at)
@@ -151,7 +160,8 @@ void sim_show_init(struct sim_show *show, const struct scenario *scenario, FILE 
         .onlooker = {show, pass, turn, record, left},
         .scenario = scenario,
         .file = file,
-        .pace = {.clock = clock, .factor = speed, .stop = &stopped_by, .draw = draw, .ctx = show},
+        .pace =
+            {.clock = clock, .factor = speed, .stop = &stopped_by, .draw = draw_paced, .ctx = show},
     };
     cau_text_init(&show->label);
     show->seen = calloc(scenario->coordinator_count, sizeof *show->seen);

@@ -24,7 +24,10 @@ struct sim_show {
     struct cau_terminal terminal;
     struct cau_text label;
     struct sim_show_seen *seen; /* by coordinator */
-    bool view;                  /* on a terminal */
+    /* Called ten times a second between turns, with the simulated time; may be NULL. */
+    void (*on_draw)(void *ctx, sim_nsec at);
+    void *on_draw_ctx;
+    bool view; /* on a terminal */
 };
 
 /* Shows on `file`, at `speed` simulated seconds in one of `clock`. SIGINT, SIGTERM and SIGHUP give

@@ -2,12 +2,12 @@
 # caucus serve, as a client without a browser sees it: what the page says, and what is refused.
 # tests/report/serve.sh looks at it in a browser.
 . tests/golden/rig.sh
-if "$CAUCUS" serve "$tmp/nowhere" 2>&1 | grep 'built without\|is missing'; then
+if "$CAUCUS" serve /dev/null 2>&1 | grep 'built without\|is missing'; then
     exit 77
 fi
 export TZ=UTC CAUCUS_RUNS="$tmp/runs"
-server=
-trap '[ -z "$server" ] || kill "$server"; rm -rf "$tmp"' EXIT
+server='' simulation=''
+trap '[ -z "$server" ] || kill "$server"; [ -z "$simulation" ] || kill "$simulation"; rm -rf "$tmp"' EXIT
 mkfifo "$tmp/address"
 
 start() {
@@ -61,6 +61,42 @@ ends 65 serve "$tmp/nowhere"
 ends 64 serve a b
 ends 64 serve --port 65536
 ends 64 serve --listen everywhere
+
+# until_shown TEXT: gives a simulation a minute to get there.
+until_shown() {
+    for _ in $(seq 600); do
+        curl -s --noproxy '*' "$url" | grep -qF -e "$1" && break
+        sleep 0.1
+    done
+    shows "$@"
+}
+# A simulated run that is under way, served before it begins: node1 installs for a day.
+cat >"$tmp/slow.json" <<'END'
+{"caucus": 1, "cluster": {"name": "slow"}, "nodes": 3, "updates": [{"id": "k", "install": "1d"}],
+ "roles": [{"name": "db", "node": "node1"}], "policy": {"install_limit": "2d"}}
+END
+"$CAUCUS" serve --port 0 "$tmp/live/" >"$tmp/address" &
+server=$!
+"$CAUCUS" simulate "$tmp/slow.json" --engine heap --speed 60 --out "$tmp/live" >/dev/null 2>&1 &
+simulation=$!
+read -r url <"$tmp/address"
+until_shown 'Installing' 'slow: Updating' 'Simulated run of Tue 01 Jan 2030' '0 of 3 nodes done' '<main>'
+want "the directory appears only when it is complete" [ ! -e "$tmp/live" ]
+kill -KILL "$simulation"
+wait "$simulation" 2>/dev/null || simulation=''
+shows 'No run to show' # what a killed simulation left is not under way
+ends 0 simulate "$tmp/slow.json" --engine heap --speed 1000000 --out "$tmp/live"
+shows 'slow: Succeeded' '<main data-final>'
+want "no snapshot is left" [ -z "$(find "$tmp" -name '.snapshot*' -o -name 'live.*')" ]
+ends 0 simulate "$tmp/slow.json" --engine heap --out "$tmp/unwatched"
+want "snapshots do not change the run" diff -r "$tmp/live" "$tmp/unwatched"
+"$CAUCUS" simulate "$tmp/slow.json" --engine heap --speed 60 --out "$tmp/live" --force >/dev/null 2>&1 &
+simulation=$!
+until_shown 'slow: Updating' # and not the run that it will replace
+kill "$simulation"
+wait "$simulation" 2>/dev/null || simulation=''
+shows 'slow: Succeeded'
+stop
 
 # Without a directory: a run whose first node was done a week ago, record by record.
 start --listen 127.0.0.2
