@@ -293,15 +293,15 @@ static void marks_block(const struct drawing *drawing, enum run_mark_kind kind)
     }
 }
 
-/* Storage resyncs after every boot, so it gets a strip above the bars and no symbols or labels. */
+/* Storage resyncs after every boot, so it gets a strip below the bars and no symbols or labels. */
 static void storage_block(const struct drawing *drawing)
 {
     for (size_t i = 0; i < drawing->run->mark_count; i++) {
         const struct run_mark *mark = &drawing->run->marks[i];
         if (mark->degraded_ms > 0 && lane_of(drawing, mark) != SIZE_MAX) {
-            double y = (double)lane_of(drawing, mark) + drawing->bar_y - drawing->bar_half;
+            double y = (double)lane_of(drawing, mark) + drawing->bar_y + drawing->bar_half;
             fprintf(drawing->data, "%.6f %.6f %.3f %.3f\n", x_of(drawing, mark->at_ms),
-                    x_of(drawing, mark->at_ms + mark->degraded_ms), y - 0.08, y - 0.02);
+                    x_of(drawing, mark->at_ms + mark->degraded_ms), y - 0.02, y + 0.04);
         }
     }
 }
@@ -534,7 +534,7 @@ static void titles(const struct drawing *drawing)
     CAU_OWNED char *headline = timeline_headline(run);
     CAU_TEXT(under);
     if (drawing->node_lanes < run->node_count) {
-        cau_text_printf(&under, "%zu of %zu nodes are shown, those with a story first. ",
+        cau_text_printf(&under, "%zu of %zu nodes are shown, first those with a failure or fault. ",
                         drawing->node_lanes, run->node_count);
     }
     if (drawing->services.count < run->affected_count) {
