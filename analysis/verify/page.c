@@ -106,11 +106,11 @@ static void write_requirements(FILE *to, const struct answer *answer)
         markup_say(to, "<tr><th scope=\"row\"><code>%s</code></th>",
                    answer_text(answer, one, "Requirement"));
         if (cJSON_IsTrue(answer_member(one, "Holds"))) {
-            markup_say(to, "<td class=\"Succeeded\">holds</td><td>%s that was tried.",
+            markup_say(to, "<td class=\"Succeeded\">PASS</td><td>%s that was tried.",
                        answer_number(one, "Faults") > 1 ? "in every run"
                                                         : "for every single fault");
         } else {
-            fputs("<td class=\"Failed\"><strong>fails</strong></td><td>", to);
+            fputs("<td class=\"Failed\"><strong>FAIL</strong></td><td>", to);
             write_sentence(to, answer, answer_member(one, "Case"));
         }
         fputs("</td></tr>\n", to);
@@ -185,7 +185,7 @@ static void write_case(FILE *to, const struct answer *answer, const cJSON *one)
     markup_say(to, "</p>\n<p class=\"soft\">Without a run: %s.",
                answer_text(answer, one, "WithoutRunText"));
     if (cJSON_IsNumber(danger)) {
-        markup_say(to, " Danger: %s of the run's %s, from ", answer_duration(answer, danger),
+        markup_say(to, " At risk for %s of the run's %s, from ", answer_duration(answer, danger),
                    answer_duration(answer, &working));
         write_kinds(to, answer, answer_member(one, "Kinds"), " or ");
         fputc('.', to);

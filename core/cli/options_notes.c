@@ -97,6 +97,13 @@ int cau_option_set_flag(const char *command, struct cau_options *options,
     return rc;
 }
 
+/* With 0 or 1, the run ends at the same failure as with the default. */
+bool cau_options_raise_max_lost(const struct cau_options *options)
+{
+    return options->max_failed_nodes_given && !options->max_lost_nodes_given &&
+           options->policy.max_failed_nodes > 1;
+}
+
 void cau_options_note_warnings(const char *command, const struct cau_options *options,
                                uint32_t plugin_count)
 {
@@ -105,5 +112,8 @@ void cau_options_note_warnings(const char *command, const struct cau_options *op
         cau_options_warnings(options, plugin_count, warnings, sizeof warnings / sizeof *warnings);
     for (size_t i = 0; command != NULL && i < count; i++) {
         cau_say(command, "note: %s", warnings[i]);
+    }
+    if (command != NULL && cau_options_raise_max_lost(options)) {
+        cau_say(command, CAU_MAX_LOST_NOTE, options->policy.max_failed_nodes);
     }
 }

@@ -18,7 +18,13 @@ void cau_note_dropped(const char *command, const char *name, const struct cau_va
 void cau_options_note_dropped(const char *command, const struct cau_options *before,
                               const struct cau_options *after, const char *source);
 
-/* Prints cau_options_warnings(). */
+/* Does max_failed_nodes also raise max_lost_nodes? The note on that takes its value. */
+bool cau_options_raise_max_lost(const struct cau_options *options);
+#define CAU_MAX_LOST_NOTE                                                                          \
+    "note: max_failed_nodes also raises max_lost_nodes from 1 to %u: that many nodes may fail to " \
+    "come back from a restart; give --max-lost-nodes 1 to prevent it"
+
+/* Prints that note and cau_options_warnings(). */
 void cau_options_note_warnings(const char *command, const struct cau_options *options,
                                uint32_t plugin_count);
 

@@ -1,5 +1,6 @@
 /* `caucus run` and `caucus recover`: from a command line and a look at the cluster to a plan. */
 #include "core/cli/calendar.h"
+#include "core/cli/options_notes.h"
 #include "core/shell/exit.h"
 #include "core/shell/text.h"
 #include "real-backend/capture/names.h"
@@ -291,6 +292,9 @@ static void warn_options(const struct run *run)
                                         sizeof sentences / sizeof sentences[0]);
     for (size_t i = 0; i < count; i++) {
         run_say(run->request, "note: %s", sentences[i]);
+    }
+    if (cau_options_raise_max_lost(&run->request->options)) {
+        run_say(run->request, CAU_MAX_LOST_NOTE, run->request->options.policy.max_failed_nodes);
     }
     if (run->request->options.enable_firewall_rules) {
         run_say(run->request, "note: enable_firewall_rules: has no effect on real nodes, which are "

@@ -372,8 +372,9 @@ void forecast_text(struct cau_text *ret, const struct scenario *scenario,
     if (rates || has_seen_risks(&forecast->estimate)) {
         say_risks(&answer);
     } else if (forecast->order_count > 0) {
-        cau_text_say(ret, "Risk       how often your nodes fail is not known; --assume typical "
-                          "adds example rates\n");
+        cau_text_say(
+            ret,
+            "Risk       how often your nodes fail is not known; see `caucus forecast --assume`\n");
     }
     cau_text_say(ret, worst_case != NULL ? worst_case : "");
 }

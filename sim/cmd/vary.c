@@ -204,10 +204,9 @@ int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *
     return 0;
 }
 
-bool vary_pins_max_lost(const struct vary *vary, const struct scenario *base)
+bool vary_pins_max_lost(const struct vary *vary)
 {
-    return varies(vary, "max_failed_nodes") && !varies(vary, "max_lost_nodes") &&
-           !base->options.max_lost_nodes_given;
+    return varies(vary, "max_failed_nodes") && !varies(vary, "max_lost_nodes");
 }
 
 static void append_flag(struct cau_text *text, const struct cau_option *option, const char *value)
@@ -228,7 +227,8 @@ static void append_setting(struct cau_text *text, const struct vary *vary, const
     size_t size = strcspn(key, "=");
     CAU_OWNED char *name = cau_sentence("%.*s", (int)size, key);
     const struct cau_option *option = cau_option_find_any(name);
-    if (option != NULL && key[size] == '=' && !varies(vary, option->name)) {
+    if (option != NULL && key[size] == '=' && !varies(vary, option->name) &&
+        !(vary_pins_max_lost(vary) && is_named(option, "max_lost_nodes"))) {
         append_flag(text, option, key + size + 1);
     }
 }
@@ -246,7 +246,7 @@ void vary_append_flags(struct cau_text *text, const struct vary *vary, uint32_t 
     for (uint32_t i = 0; i < vary->axis_count; i++) {
         append_flag(text, vary->axes[i].option, vary_value(vary, row, i));
     }
-    if (vary_pins_max_lost(vary, base)) {
+    if (vary_pins_max_lost(vary)) {
         cau_text_printf(text, " --max-lost-nodes %" PRIu32, base->options.policy.max_lost_nodes);
     }
 }

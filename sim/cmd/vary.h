@@ -38,7 +38,7 @@ int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *
 const char *vary_value(const struct vary *vary, uint32_t row, uint32_t axis);
 
 /* As a flag, max_failed_nodes also sets max_lost_nodes unless that is given. Would it here? */
-bool vary_pins_max_lost(const struct vary *vary, const struct scenario *base);
+bool vary_pins_max_lost(const struct vary *vary);
 
 /* The flags that give a command the policy of a row, those in `over` included. */
 void vary_append_flags(struct cau_text *text, const struct vary *vary, uint32_t row,

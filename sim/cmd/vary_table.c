@@ -277,13 +277,14 @@ static void append_details(struct cau_text *text, const struct vary_table *table
         required_append_one(text, &extras->required->list[i], &chosen->estimate.required[i],
                             &chosen->estimate);
     }
-    if (vary_pins_max_lost(table->vary, table->base)) {
+    if (vary_pins_max_lost(table->vary)) {
         cau_text_printf(
             text,
-            "Note       Every row has max_lost_nodes=%" PRIu32
-            ", the number of nodes that may stay out of service.\n"
-            "           Without --max-lost-nodes, --max-failed-nodes would change that too.\n",
-            table->base->options.policy.max_lost_nodes);
+            "Note       In every row, at most %" PRIu32
+            " node%s may fail to come back (--max-lost-nodes).\n"
+            "           Without that flag, --max-failed-nodes would change this limit too.\n",
+            table->base->options.policy.max_lost_nodes,
+            table->base->options.policy.max_lost_nodes == 1 ? "" : "s");
     }
     if (chosen->worst != CAU_NO_NODE) {
         cau_text_printf(

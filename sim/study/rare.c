@@ -180,21 +180,26 @@ static bool is_sure(const struct sim_rare_options *options, const struct sim_rar
 }
 
 /* The interval of a mean needs enough roots in which it happened. With fewer there is still an
- * upper bound: each root contains one plain run, so it happens in a root at least as often. */
-static struct stats_interval bounds(const struct sim_rare *rare)
+ * upper bound: each root contains one plain run, so it happens in a root at least as often. Weights
+ * are skewed, so the upper end of a wide interval is taken on the scale of logarithms. */
+static struct stats_interval bounds(const struct sim_rare_options *options,
+                                    const struct sim_rare *rare)
 {
-    struct stats_interval p = {rare->p.value, fmax(rare->p.low, 0), fmin(rare->p.high, 1)};
+    struct stats_interval p = rare->p;
     if (rare->roots_hit < SIM_RARE_ENOUGH) {
         p.low = 0;
         p.high = stats_clopper_pearson(rare->roots_hit, rare->roots, CONFIDENCE).high;
+    } else if (!is_sure(options, rare)) {
+        p.high = p.value * exp(relative(&p));
     }
-    return p;
+    return (struct stats_interval){p.value, fmax(p.low, 0), fmin(p.high, 1)};
 }
 
 static bool is_decided(const struct sim_rare_options *options, const struct sim_rare *rare)
 {
     return options->until_decided && rare->roots > 0 &&
-           (bounds(rare).high < options->what.below || bounds(rare).low >= options->what.below);
+           (bounds(options, rare).high < options->what.below ||
+            bounds(options, rare).low >= options->what.below);
 }
 
 static int gather(const struct sim_rare_options *options, double *weights, struct sim_rare *ret,
@@ -217,7 +222,7 @@ static int gather(const struct sim_rare_options *options, double *weights, struc
         ret->p = stats_mean(weights, all, CONFIDENCE);
     }
     ret->sure = is_sure(options, ret);
-    ret->p = bounds(ret);
+    ret->p = bounds(options, ret);
     return 0;
 }
 

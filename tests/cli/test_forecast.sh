@@ -21,7 +21,7 @@ Quorum     holds, with no vote to spare while anna is out
 Waits      anna for 5s, until shop is as redundant as before
 Fails      cora: the cluster would lose quorum without this node; bring back missing voters or add a witness
 Note       pg: how long a replica takes to catch up is not known; the run waits for that, up to recover_limit
-Risk       how often your nodes fail is not known
+Risk       how often your nodes fail is not known; see `caucus forecast --assume`
 Worst case with or without a run, quorum is lost for good and pg is down for good
              if site east loses power for good
            quorum is lost for 1m35s and shop is down for 1m58s
@@ -48,7 +48,7 @@ END
 ends 0 forecast two-places.json
 sed -n 's/[0-9]* permanent faults/N permanent faults/; /^Risk/,$p' out >risk
 cat >want <<'END'
-Risk       how often your nodes fail is not known
+Risk       how often your nodes fail is not known; see `caucus forecast --assume`
 Worst case disk is down for 2m6s
              if node2 loses power for good while node1 restarts
            quorum holds after each fault
@@ -78,7 +78,7 @@ jq '.start = "2030-01-01T22:00:00Z" | .measured = {runs: 3, restarts: 6} | .upda
 export TZ=UTC
 ends 0 forecast measured.json
 want "measured durations" grep -q '^Based on   3 earlier runs of this cluster (restart 1m20s) and usual durations (update 1m)$' out
-want "the expected end" grep -q '^Duration   about 5m[0-9]*s, in nine of ten runs at most .*; begun at 22:00, it ends at 22:0' out
+want "the expected end" grep -q '^Duration   about 5m[0-9]*s, 90th percentile .*; started at 22:00, it ends at 22:0' out
 want "failing updates" grep -Eq '^Risk       .* in [0-9.]+ % of the runs; crashes are not included$' out
 want "a dozen lines, and the worst case" [ "$(sed '/^Worst case/,$d' out | wc -l)" -le 12 ]
 
@@ -91,7 +91,7 @@ want "no risk" [ "$(grep -c '^Risk' out)" = 0 ]
 
 # Where a scenario says how often nodes fail, there are probabilities instead.
 ends 0 forecast "$scenarios/a-bad-night.json"
-want "risks in numbers" grep -q '^Risk       some nodes fail in [0-9.]* %, .* of the runs; anything else below 1.5 %$' out
+want "risks in numbers" grep -q '^Risk       some nodes fail in [0-9.]* %, .* of the runs$' out
 want "a dozen lines at most" [ "$(sed '/^Worst case/,$d' out | wc -l)" -le 12 ]
 
 ends 0 forecast shop.json --format json --runs 50

@@ -1,9 +1,7 @@
 #!/bin/sh
-# `caucus forecast --vary` and `--require`: tables that can be worked out by hand, and figures that agree with those of
-# other commands.
+# --vary, --require and --out of `caucus forecast` and `caucus verify`: tables that can be worked out by hand.
 . tests/golden/rig.sh
 scenarios=$PWD/scenarios
-manual=$PWD/sim/study/POLICIES.md
 cd "$tmp" || exit 1
 
 is() { want "$1 must be $2, is $(jq -c "$1" out)" [ "$(jq -c "$1" out)" = "$2" ]; }
@@ -31,23 +29,13 @@ first '^Choose max_failed_nodes=3: .*; 1 other row is as good[.]$'
 ends 0 forecast "$scenarios/shop.json" --vary max_failed_nodes=0,1 --runs 10
 first '^Choose max_failed_nodes=1: more runs finish than with 0 (100 % against 0 %)[.]$'
 
-echo "the manual shows true output"
-for arguments in 'which-max-failed-nodes.json --vary max_failed_nodes=0..3' \
-    'which-site-first.json --vary site_aware_updating_order=all'; do
-    want "the manual must have $arguments" grep -qxF "    caucus forecast scenarios/$arguments" "$manual"
-    # shellcheck disable=SC2086 # several words
-    ends 0 forecast "$scenarios/"$arguments
-    want "the manual lacks lines of: $(cat out)" \
-        [ "$(sed -n '/^Based on/q; /./s/^/    /p' out | grep -cvxFf "$manual")" = 0 ]
-done
-
 echo "only the named option varies, and the flags reproduce the row"
 jq '.nodes = 9 | .updates[0].restart = true | del(.scripts, .policy, .expect) |
     .faults = [{kind: "no_return", at: "0s", nodes: ["node1", "node2", "node3", "node4"]}]' \
     "$scenarios/which-max-failed-nodes.json" >lost.json
 ends 0 forecast lost.json --vary max_failed_nodes=2,3 --runs 10 --format json
 is '[.Rows[].NodesLost]' '[2,2]'
-is '.Text | test("max_lost_nodes stays 1")' true
+is '.Text | test("at most 1 node may fail to come back")' true
 # shellcheck disable=SC2046 # several words
 ends 1 simulate lost.json $(jq -r '.Rows[1].Flags' out)
 want "two nodes must be lost: $(cat out)" [ "$(grep -c '^node. .* RebootTimeout' out)" = 2 ]
@@ -55,8 +43,45 @@ ends 0 forecast lost.json --vary MaxFailedNodes=3,2 --vary max-lost-nodes=0..2 -
 is '[.Rows[] | [.Options[], .NodesLost] | join(" ")]' '["3 0 1","3 1 2","3 2 3","2 0 1","2 1 2","2 2 3"]'
 is '.Rows[.Choice].Flags' '"--soak 1m --max-failed-nodes 3 --max-lost-nodes 0"'
 
-echo "speed is not bought with the last spare vote; a requirement comes first"
+ends 1 simulate lost.json --max-failed-nodes 3
+want "the flag alone must say what else it does: $(cat err)" grep -q 'also raises max_lost_nodes from 1 to 3' err
+ends 1 simulate lost.json --max-failed-nodes 3 --max-lost-nodes 1
+want "no note: $(cat err)" [ ! -s err ]
+jq '.policy.max_lost_nodes = 0' lost.json >pinned.json
+ends 0 forecast pinned.json --vary max_failed_nodes=2,3 --runs 10 --format json
+is '.Rows[0].Flags' '"--max-failed-nodes 2 --max-lost-nodes 0"'
+
+echo "verify: of five nodes, two at once leave no vote for a crash, whichever node it strikes"
 jq 'del(.faults) | .nodes = 5' lost.json >five.json
+ends 0 verify five.json --vary max_parallel_nodes=1,2 --fault-kinds crash --require quorum --format json --out page
+is '[.Faults, .Choice, (.Rows[] | .QuorumLost, .Verdict)]' '[5,0,0,"PASS",1,"FAIL"]'
+want "the page has the answer and the rows" [ "$(grep -c 'Choose max_parallel_nodes=1\|<th scope="row">' page/index.html)" = 3 ]
+want "the JSON is kept" cmp out page/comparison.json
+ends 1 verify five.json --vary max_parallel_nodes=1,2 --fault-kinds crash --require quorum --faults 2 --budget 2000
+first '^No row meets the requirements'
+ends 0 verify "$scenarios/which-site-first.json" --vary site_aware_updating_order=all --fault-kinds stop --format json
+is '[.Choice, (.Rows[] | .DowntimeSeconds, .NodesUnpatched)]' '[1,60,2,30,2]'
+ends 0 verify five.json --fault-kinds crash --budget 2000 --format json
+is '.WorstCase | test("; after two faults, quorum is lost")' true
+ends 64 verify five.json --vary soak=1m,2m --shard 1/2 --out part
+
+echo "the page shows names as text"
+jq '.cluster.name = "a<b>" | .roles[0].service = "<i>db"' "$scenarios/which-site-first.json" >names.json
+ends 0 forecast names.json --vary site_aware_updating_order=all --runs 10 --out names
+ends 0 forecast names.json --runs 10 --out single
+want "no markup from the scenario" [ "$(cat names/index.html single/index.html | grep -c '<b>\|<i>')" = 0 ]
+want "the service is named" grep -q '<dt>Downtime *</dt><dd>&lt;i&gt;db for 1m' single/index.html
+want "a bar only where the rows differ" [ "$(grep -o 'class="bar"' names/index.html | wc -l)" = 2 ]
+ends 65 forecast names.json --out .
+
+echo "downtime is that of all runs: db moves twice, in 10 s and either 20 s or 80 s each"
+jq '.roles[0].start = {empirical: ["20s", "80s"]}' "$scenarios/which-site-first.json" >varies.json
+for seed in 1 2 3; do
+    ends 0 forecast varies.json --seed $seed
+    want "seed $seed: $(cat out)" grep -qx 'Downtime   db for 1m to 3m' out
+done
+
+echo "speed is not bought with the last spare vote; a requirement comes first"
 ends 0 forecast five.json --vary max_parallel_nodes=1,2 --runs 30
 first '^Choose max_parallel_nodes=1: there is less time without a spare vote than with 2 '
 ends 0 forecast five.json --vary max_parallel_nodes=1,2 --runs 30 --require 'P(longer:45 min) <= 20 %'
@@ -91,7 +116,9 @@ first '^Choose max_retries_per_node=2: fewer nodes stay unpatched'
 
 echo "an aborted run never fits; downtime can be required"
 ends 1 forecast lost.json --require 'P(longer:4h)<10%' --runs 20
-first '^P(longer:4h)<10%: FAIL: 20 of 20 runs (20 failed or were canceled)'
+first '^P(longer:4h)<10%: FAIL: 20 of 20 runs (20 were aborted)'
+want "nor has it a duration: $(cat out)" grep -q '^Duration   100 % of the runs are aborted, typically after ' out
+want "one can be replayed: $(cat out)" grep -q '^Example    caucus simulate lost.json .*--run 0$' out
 ends 1 forecast "$scenarios/which-site-first.json" --runs 50 --format json --require 'P(down:db>29s)<10%' \
     --require 'P(down:db > 31s)<10%' --require 'P(down>29s)<10%' --require 'P(down>1m)<1%'
 is '[.Requirements[].Verdict]' '["FAIL","PASS","FAIL","INCONCLUSIVE"]'
@@ -99,14 +126,6 @@ jq '.roles[0].nodes = ["lon1"] | .faults = [{kind: "crash", at: "1m", nodes: ["l
     "$scenarios/which-site-first.json" >stays-down.json
 ends 1 policy validate --on stays-down.json --runs 20 --require 'P(down>9h)<10%'
 want "a service that stays down counts" grep -q '^P(down>9h)<10%: FAIL' out
-
-echo "forecast and policy validate agree"
-set -- --runs 300 --seed 7 --require 'P(longer:40m)<50%' --require 'P(down>1m)<50%' --engine heap --format json
-figures='[(.Events | map_values(.Runs)), .Requirements, ((.DurationSeconds // .LengthSeconds) | .["0.5"], .["0.9"] | floor)]'
-"$CAUCUS" policy validate --on "$scenarios/a-bad-night.json" "$@" | jq -c "$figures" >validated
-"$CAUCUS" forecast "$scenarios/a-bad-night.json" "$@" --jobs 3 >out || :
-is "$figures" "$(cat validated)"
-is '.Events.node_failed.Runs > 0' true
 
 echo "failures are shown although the scenario has no failure rates"
 jq '.node_defaults.boot = {lognormal: {median: "8m", sigma: 0.5}}' five.json >slow.json
@@ -138,6 +157,5 @@ refused 'max_failed_nodes: must be 0..1' --vary max_failed_nodes=0..3
 refused 'the limit is 100000' --vary canary=0,1 --require 'P(failed)<1e-6'
 refused 'there is no service "web"; the cluster has db' --require 'P(down:web>1m)<1%'
 refused 'needs a limit' --require 'P(down:db)<1%'
-ends 64 tune five.json --subject-to 'P(down>1m)<1%'
 
 finish "forecast compares policies and checks requirements"

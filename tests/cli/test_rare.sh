@@ -31,20 +31,28 @@ call 0 $twelve --require 'P(failed)<1e-3' --half-width 0.3 --seed 3 --jobs 3 --f
 want "the same from three processes" cmp one out
 # shellcheck disable=SC2086
 call 1 $twelve --require 'P(failed)<1e-5' --half-width 50% --seed 3
-want "what is false is called so" grep -q '^P(failed)<1e-5: FAIL: probability ' out
+want "what is false is called so" grep -q '^P(failed)<1e-5: FAIL: about .* by importance splitting' out
 want "the levels are told" grep -q '^ *4  *[0-9]* *[0-9]*  0\.' out
 # shellcheck disable=SC2086
 call 1 $twelve --require 'P(quorum_lost)<1e-5' --roots 100
-want "what never happened bounds nothing" grep -q 'INCONCLUSIVE: it never happened' out
+want "what never happened is bounded as if it were counted" grep -q 'INCONCLUSIVE: .* between 0 and 0.037;' out
 seven="--on seven-that-seldom-crash.json"
 # shellcheck disable=SC2086
-call 1 $seven --require 'P(quorum_lost)<1e-2' --roots 2000 --seed 2 --format json
-want "few roots show nothing, whatever they say" says '.Sure == false and .Shown == false' out
+call 0 $seven --require 'P(quorum_lost)<1e-2' --roots 2000 --seed 2 --format json
+want "an interval below the limit passes, however wide" says '.Sure == false and .High < 1e-2 and .Shown' out
 want "votes lead to lost quorum" says '.Levels == "votes" and .Reached[0].Runs == 2000 and .Hits > 0' out
 printf '{"max_retries_per_node":64}\n' >many.json
 # shellcheck disable=SC2086
 call 1 many.json $twelve --require 'P(failed)<1e-3' --roots 50
 want "a profile is put over the scenario" grep -q '^Policy    many.json$' out
+
+# forecast chooses: counting where a few thousand runs decide, splitting where a million would be needed.
+ends 1 forecast twelve-with-a-poor-update.json --require 'P(failed)<1e-5' --require 'P(node_failed)<90%' --format json
+want "two methods: $(jq -c .Requirements out)" says '.Runs == 2000 and
+    [.Requirements[] | .Method, .Verdict] == ["splitting", "FAIL", "counting", "PASS"] and
+    (.Requirements[0] | .Low < 1.1194e-4 and .High > 1.1194e-4)' out
+ends 0 forecast twelve-with-a-poor-update.json --require 'P(node_failed)<45%' --format json
+want "42.5 % needs more runs to tell from 45 %: $(jq .Runs out)" says '.Runs > 2000' out
 call 0 --help
 want "help" grep -q '^usage: caucus policy rare' out
 finish "rare: $checks checks"

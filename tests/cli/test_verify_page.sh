@@ -36,8 +36,8 @@ need 3 "case files" "$(find found -name 'case-*.json' | wc -l)"
 for file in found/case-*.json; do
     has found/index.html "<a href=\"${file#found/}\">"
 done
-want "a requirement fails, with its case" grep -q '<code>quorum</code>.*fails.*quorum is lost.*href' found/index.html
-want "another holds" grep -q '<code>out&lt;=3</code>.*>holds<' found/index.html
+want "a requirement fails, with its case" grep -q '<code>quorum</code>.*FAIL.*quorum is lost.*href' found/index.html
+want "another holds" grep -q '<code>out&lt;=3</code>.*>PASS<' found/index.html
 want "what was covered" grep -q '>tried<.*>all [0-9,]*<.*>[0-9]* of [0-9,]*<.*>none<' found/index.html
 has found/index.html '<svg role="img"'
 for label in node1 node2 node3 crash 'update that prevents booting' 'quorum lost because of the run'; do

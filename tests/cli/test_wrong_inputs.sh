@@ -214,7 +214,7 @@ policy set empty force=true | 65 | caucus policy: empty: Is a directory
 policy validate | 64 | caucus policy: --on: a scenario must be given
 policy validate --on | 64 | caucus policy: --on: expected a value
 policy validate --on contoso-fc1.json --fast 1 | 64 | caucus policy: --fast: no such option; see `caucus policy validate --help`
-policy validate a.json b.json --on contoso-fc1.json | 64 | caucus policy: b.json: one profile is enough
+policy validate a.json b.json --on contoso-fc1.json | 64 | caucus policy: b.json: only one profile can be given
 policy validate --on contoso-fc1.json --runs 0 | 64 | caucus policy: --runs: must be a whole number, 1..10000000, is 0
 policy validate --on contoso-fc1.json --jobs many | 64 | caucus policy: --jobs: must be a whole number, 1..1024, is many
 policy validate --on contoso-fc1.json --seed -1 | 64 | caucus policy: --seed: must be a whole number, 0..18446744073709551615, is -1
@@ -222,25 +222,25 @@ policy validate --on contoso-fc1.json --format csv | 64 | caucus policy: --forma
 policy validate --on contoso-fc1.json --require quorum_lost | 64 | caucus policy: --require: must be P(EVENT)<X, like 'P(quorum_lost)<1e-4', is quorum_lost
 policy validate --on contoso-fc1.json --require "P(nonsense)<1%" | 64 | caucus policy: --require: nonsense is no event; they are failed, partially_failed, canceled, refused, node_failed, quorum_lost, left_suspended, not_ended, longer:TIME, down:SERVICE>TIME
 policy validate --on contoso-fc1.json --require "P(failed)<0" | 64 | caucus policy: --require: X must be at least 1e-6 and less than 1, as in P(EVENT)<X, is P(failed)<0
-policy validate --on contoso-fc1.json --require "P(longer:soon)<1%" | 64 | caucus policy: --require: longer:soon is no event; they are failed, partially_failed, canceled, refused, node_failed, quorum_lost, left_suspended, not_ended, longer:TIME, down:SERVICE>TIME
+policy validate --on contoso-fc1.json --require "P(longer:soon)<1%" | 64 | caucus policy: --require: longer:soon needs a duration with a unit, like longer:4h
 policy validate --on contoso-fc1.json --engine fast | 64 | caucus policy: --engine: must be heap or simgrid, is fast
 policy validate --on missing.json | 65 | caucus policy: missing.json: No such file or directory
 policy validate missing.json --on contoso-fc1.json | 65 | caucus policy: missing.json: No such file or directory
 policy validate broken.json --on contoso-fc1.json | 65 | caucus policy: broken.json: line 2, column 1: expected a key in quotes, found the end
 simulate contoso-fc1.json --decider kured --set policy.force=true | 64 | caucus simulate: --decider: kured ignores profiles and options; its own settings are given as NAME:SETTING=VALUE
 policy rare | 64 | caucus policy: --on: a scenario must be given
-policy rare --on contoso-fc1.json | 64 | caucus policy: --require: what must be shown has to be given
-policy rare --on contoso-fc1.json --require "P(failed)<1e-3" --require "P(failed)<1e-4" | 64 | caucus policy: --require: once is enough
+policy rare --on contoso-fc1.json | 64 | caucus policy: --require: must be given exactly once
+policy rare --on contoso-fc1.json --require "P(failed)<1e-3" --require "P(failed)<1e-4" | 64 | caucus policy: --require: must be given exactly once
 policy rare --on contoso-fc1.json --require failed | 64 | caucus policy: --require: must be P(EVENT)<X, like 'P(quorum_lost)<1e-4', is failed
 policy rare --on contoso-fc1.json --half-width 0.1% | 64 | caucus policy: --half-width: must be at least 1% and less than 100%, like 20%
 policy rare --on contoso-fc1.json --half-width wide | 64 | caucus policy: --half-width: must be at least 1% and less than 100%, like 20%
-policy rare --on contoso-fc1.json --levels crashes | 64 | caucus policy: --levels: must be votes or failures
+policy rare --on contoso-fc1.json --levels crashes | 64 | caucus policy: --levels: must be votes or failures, is crashes
 policy rare --on contoso-fc1.json --roots 1 | 64 | caucus policy: --roots: must be a whole number, 2..10000000, is 1
 policy rare --on contoso-fc1.json --jobs 2000 | 64 | caucus policy: --jobs: must be a whole number, 1..1024, is 2000
 policy rare --on contoso-fc1.json --seed x | 64 | caucus policy: --seed: must be a whole number, 0..18446744073709551615, is x
 policy rare --on contoso-fc1.json --format csv | 64 | caucus policy: --format: must be text or json, is csv
-policy rare --on contoso-fc1.json --engine heap | 64 | caucus policy: --engine: no such option; see `caucus policy rare --help`
-policy rare a.json b.json --on contoso-fc1.json | 64 | caucus policy: b.json: one profile is enough
+policy rare --on contoso-fc1.json --require "P(down>1m)<1%" | 64 | caucus policy: --require: downtime can only be counted: use `caucus forecast --require`
+policy rare a.json b.json --on contoso-fc1.json | 64 | caucus policy: b.json: only one profile can be given
 policy rare --on missing.json --require "P(failed)<1%" | 65 | caucus policy: missing.json: No such file or directory
 policy rare missing.json --on contoso-fc1.json --require "P(failed)<1%" | 65 | caucus policy: missing.json: No such file or directory
 simulate contoso-fc1.json --profile broken.json | 65 | caucus simulate: broken.json: line 2, column 1: expected a key in quotes, found the end

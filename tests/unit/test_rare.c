@@ -175,7 +175,9 @@ static void test_what_cannot_happen(void)
     struct scenario *s = load("scenarios/nothing-to-do.json");
     struct sim_rare never = rare(s, "P(quorum_lost)<1e-3", 4, 2, 50, 0);
     CU_ASSERT_EQUAL(never.sum.hits, 0);
-    CU_ASSERT(never.p.value == 0 && never.p.low == 0 && never.p.high == 1);
+    CU_ASSERT(never.p.value == 0 && never.p.low == 0);
+    CU_ASSERT_DOUBLE_EQUAL(never.p.high, 1 - pow(0.025, 1.0 / 50),
+                           1e-6); /* as if they were counted */
     CU_ASSERT_EQUAL(sim_rare_plain_runs(&never), 0);
     scenario_free(s);
 }

@@ -90,6 +90,34 @@ static void append_own_harm(struct cau_text *text, const struct verify_space *sp
     }
 }
 
+/* Of all groups of so many faults, the one that costs quorum longest, and then a service. */
+static const struct verify_result *costliest(const struct verify_findings *findings,
+                                             uint32_t faults)
+{
+    const struct verify_result *worst = &findings->groups[faults - 1][0][0].worst;
+    for (uint32_t i = 0; i < VERIFY_DEFECT * VERIFY_CAUSES; i++) {
+        const struct verify_result *one =
+            &findings->groups[faults - 1][i / VERIFY_CAUSES][i % VERIFY_CAUSES].worst;
+        sim_nsec more = one->with_run.no_quorum - worst->with_run.no_quorum;
+        worst = more > 0 || (more == 0 && one->with_run.down > worst->with_run.down) ? one : worst;
+    }
+    return worst;
+}
+
+static void append_worst_pair(struct cau_text *text, const struct verify_answer *answer)
+{
+    const struct verify_result *pair = costliest(answer->findings, 2);
+    const struct verify_cost *single = &costliest(answer->findings, 1)->with_run;
+    if (pair->with_run.no_quorum / 2 > single->no_quorum ||
+        pair->with_run.down / 2 > single->down) {
+        cau_text_printf(text, "; after two faults, %s",
+                        verify_happens_anyway(pair) ? "with or without a run, " : "");
+        verify_describe_cost(text, &answer->search->space->base.scenario, pair);
+    } else if (verify_findings_tried(answer->findings, 2) > 0) {
+        cau_text_say(text, "; no pair of faults that was tried costs twice as much");
+    }
+}
+
 char *verify_headline(const struct verify_answer *answer)
 {
     const struct verify_case *worst[2];
@@ -111,6 +139,7 @@ char *verify_headline(const struct verify_answer *answer)
             cau_text_say(&text, "; after another, quorum is lost");
         }
     }
+    append_worst_pair(&text, answer);
     return cau_text_take(&text);
 }
 
@@ -150,7 +179,7 @@ static void append_danger(struct printer *printer, const struct verify_case *one
         working += moments->list[i].width;
     }
     if (one->danger > 0) {
-        cau_text_printf(&printer->line, " Danger: %s of the run's %s, from ",
+        cau_text_printf(&printer->line, " At risk for %s of the run's %s, from ",
                         one->danger < VERIFY_SECOND ? "less than 1s"
                                                     : forecast_span(one->danger, span),
                         forecast_span(working, all));

@@ -45,7 +45,8 @@ static char *parse_count(char *text, int64_t *ret)
 
 static char *unknown_form(void)
 {
-    return cau_sentence("must be quorum, down:SERVICE<=DURATION, down<=DURATION or out<=NODES");
+    return cau_sentence("must be quorum, down:SERVICE<=DURATION, down<=DURATION or out<=NODES; "
+                        "`caucus forecast` checks probabilities");
 }
 
 /* "db down for more than 2 minutes" */
