@@ -13,9 +13,9 @@
 #define FEW_RUNS    1000u
 
 static const enum measure columns[MEASURES] = {
-    MEASURE_DURATION,     MEASURE_ABORTED,     MEASURE_OVERRUN,
-    MEASURE_UNPATCHED,    MEASURE_NODES_LOST,  MEASURE_DOWNTIME,
-    MEASURE_SERVICE_LOST, MEASURE_QUORUM_LOST, MEASURE_NO_SPARE_VOTE};
+    MEASURE_DURATION,    MEASURE_ABORTED,      MEASURE_OVERRUN,        MEASURE_UNPATCHED,
+    MEASURE_NODES_LOST,  MEASURE_DOWNTIME,     MEASURE_TOTAL_DOWNTIME, MEASURE_SERVICE_LOST,
+    MEASURE_QUORUM_LOST, MEASURE_NO_SPARE_VOTE};
 
 int vary_table_init(struct vary_table *table)
 {
@@ -46,8 +46,11 @@ uint32_t vary_table_columns(const struct vary_table *table, enum measure ret[MEA
     for (uint32_t i = 0; i < MEASURES; i++) {
         bool shown = false;
         for (uint32_t row = 0; row < table->vary->row_count; row++) {
-            double figure = table->rows[row].figures[columns[i]];
-            shown |= columns[i] == MEASURE_SERVICE_LOST ? figure > 0 : !isnan(figure);
+            const double *figures = table->rows[row].figures;
+            double trivial = columns[i] == MEASURE_SERVICE_LOST     ? 0
+                             : columns[i] == MEASURE_TOTAL_DOWNTIME ? figures[MEASURE_DOWNTIME]
+                                                                    : -1;
+            shown |= figures[columns[i]] > trivial; /* never NAN */
         }
         ret[count] = columns[i];
         count += shown;
@@ -287,9 +290,9 @@ static void append_details(struct cau_text *text, const struct vary_table *table
             table->base->options.policy.max_lost_nodes == 1 ? "" : "s");
     }
     if (chosen->worst != CAU_NO_NODE) {
-        cau_text_printf(
-            text, "Downtime   is that of the service that is down longest: %s%s in row *\n",
-            is_sampled(table) ? "mostly " : "", chosen->scenario->services[chosen->worst].name);
+        cau_text_printf(text, "Downtime   In row *, the service that is down longest is %s%s.\n",
+                        is_sampled(table) ? "mostly " : "",
+                        chosen->scenario->services[chosen->worst].name);
     }
     cau_text_say(text, extras->details);
 }

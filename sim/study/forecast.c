@@ -22,6 +22,7 @@ struct many {
     const struct sim_estimate_options *options;
     struct forecast *forecast;
     double *ranks;                /* by run: its length in ms, plus ABORTED if it is */
+    uint32_t *failed;             /* by run: nodes */
     struct sim_run_figures *rows; /* of every `stride`-th run */
     uint32_t stride, kept;
 };
@@ -46,6 +47,7 @@ static void collect(void *ctx, uint32_t run, const struct sim_run_figures *figur
         many->rows[run / many->stride] = *figures;
     }
     count_windows(many->forecast, result);
+    many->failed[run] = (uint32_t)result->of[RESULT_NODES_FAILED];
     many->ranks[run] = result_length(result) + ABORTED * measure_of(MEASURE_ABORTED, result);
 }
 
@@ -85,15 +87,29 @@ static void pick_courses(struct many *many)
     free(rows);
 }
 
+/* Of the runs that end as the median one does, aborted or not, those with the fewest failed nodes:
+ * what fails by chance belongs among the risks. Of these, the nearest to the median. */
+static uint32_t pick_typical(const struct many *many, double median)
+{
+    uint32_t best = CAU_NO_NODE;
+    for (uint32_t i = 0; i < many->options->runs; i++) {
+        if ((many->ranks[i] >= ABORTED) == (median >= ABORTED) &&
+            (best == CAU_NO_NODE || many->failed[i] < many->failed[best] ||
+             (many->failed[i] == many->failed[best] &&
+              fabs(many->ranks[i] - median) < fabs(many->ranks[best] - median)))) {
+            best = i;
+        }
+    }
+    return best;
+}
+
 static void sum_up(struct many *many)
 {
     struct forecast *forecast = many->forecast;
     uint32_t runs = many->options->runs;
     CAU_OWNED double *sorted = sim_same(many->ranks, runs, sizeof *sorted);
     double median = stats_quantile(sorted, runs, 0.5, SIM_CONFIDENCE).value;
-    while (many->ranks[forecast->typical] < median || many->ranks[forecast->typical] > median) {
-        forecast->typical++;
-    }
+    forecast->typical = pick_typical(many, median);
     forecast->ends_after = isinf(median) ? SIM_NEVER : (sim_nsec)fmod(median, ABORTED) * 1000000;
     if (forecast->begun > 0) {
         forecast->late_share =
@@ -109,6 +125,7 @@ static int make_many(struct forecast *ret, const struct sim_estimate_options *op
     struct many many = {.options = options,
                         .forecast = ret,
                         .ranks = sim_zeroed(options->runs, sizeof *many.ranks),
+                        .failed = sim_zeroed(options->runs, sizeof *many.failed),
                         .stride = stride,
                         .kept = (options->runs + stride - 1) / stride};
     struct sim_estimate_options all = *options;
@@ -121,6 +138,7 @@ static int make_many(struct forecast *ret, const struct sim_estimate_options *op
         sum_up(&many);
     }
     free(many.ranks);
+    free(many.failed);
     free(many.rows);
     return rc;
 }

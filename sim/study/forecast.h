@@ -1,4 +1,4 @@
-/* What a run will be like: many simulated ones, and the one of median length looked at closely. */
+/* What a run will be like: many simulated ones, and a typical one looked at closely. */
 #ifndef SIM_FORECAST_H
 #define SIM_FORECAST_H
 

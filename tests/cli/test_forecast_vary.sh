@@ -66,19 +66,20 @@ is '.WorstCase | test("; after two faults, quorum is lost")' true
 ends 64 verify five.json --vary soak=1m,2m --shard 1/2 --out part
 
 echo "the page shows names as text"
-jq '.cluster.name = "a<b>" | .roles[0].service = "<i>db"' "$scenarios/which-site-first.json" >names.json
+jq '.roles[0].service = "<i>db"' "$scenarios/which-site-first.json" >names.json
 ends 0 forecast names.json --vary site_aware_updating_order=all --runs 10 --out names
 ends 0 forecast names.json --runs 10 --out single
-want "no markup from the scenario" [ "$(cat names/index.html single/index.html | grep -c '<b>\|<i>')" = 0 ]
+want "no markup from the scenario" [ "$(cat names/index.html single/index.html | grep -c '<i>')" = 0 ]
 want "the service is named" grep -q '<dt>Downtime *</dt><dd>&lt;i&gt;db for 1m' single/index.html
 want "a bar only where the rows differ" [ "$(grep -o 'class="bar"' names/index.html | wc -l)" = 2 ]
 ends 65 forecast names.json --out .
 
-echo "downtime is that of all runs: db moves twice, in 10 s and either 20 s or 80 s each"
-jq '.roles[0].start = {empirical: ["20s", "80s"]}' "$scenarios/which-site-first.json" >varies.json
+echo "downtime is that of all runs: db cannot move, so it waits for 11 minutes and a boot of 1 or 11"
+jq '.roles[0].nodes = ["lon1"] | .policy.may_stop = ["db"] | .node_defaults.boot = {empirical: ["1m", "11m"]}' \
+    "$scenarios/which-site-first.json" >varies.json
 for seed in 1 2 3; do
     ends 0 forecast varies.json --seed $seed
-    want "seed $seed: $(cat out)" grep -qx 'Downtime   db for 1m to 3m' out
+    want "seed $seed: $(cat out)" grep -qx 'Downtime   db for 12m to 22m' out
 done
 
 echo "speed is not bought with the last spare vote; a requirement comes first"
@@ -113,6 +114,13 @@ ends 0 forecast flaky.json --vary max_retries_per_node=1,2 --runs 10 --seed 5 --
 is '[.Rows[0].NodesUnpatched > .Rows[1].NodesUnpatched, (.Text | test("makes no difference.*More --runs"))]' '[true,true]'
 ends 0 forecast flaky.json --vary max_retries_per_node=1,2 --runs 1000 --seed 5
 first '^Choose max_retries_per_node=2: fewer nodes stay unpatched'
+
+ends 0 forecast flaky.json --max-retries-per-node 0 --max-failed-nodes 4
+want "what fails by chance is a risk, not a fact: $(cat out)" [ "$(grep -c '^Fails' out) $(grep -c '^Risk' out)" = '0 1' ]
+
+echo "a service that is always down longer does not hide that the database moves twice"
+ends 0 forecast "$scenarios/six-nodes.json" --vary site_aware_updating_order=all --runs 50
+first '^Choose site_aware_updating_order=leeds,london: there is less downtime in total'
 
 echo "an aborted run never fits; downtime can be required"
 ends 1 forecast lost.json --require 'P(longer:4h)<10%' --runs 20

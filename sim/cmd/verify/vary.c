@@ -33,7 +33,8 @@ static void set_figures(struct sim_variant *row, const struct verify_costs *cost
     bool finishes =
         planned->status == CAU_STATUS_SUCCEEDED || planned->status == CAU_STATUS_PARTIALLY_FAILED;
     figures[MEASURE_DOWNTIME] = (double)longest / 1e6;
-    figures[MEASURE_NO_SPARE_VOTE] = figures[MEASURE_OVERRUN] = NAN;
+    figures[MEASURE_TOTAL_DOWNTIME] = figures[MEASURE_NO_SPARE_VOTE] = figures[MEASURE_OVERRUN] =
+        NAN;
     figures[MEASURE_DURATION] =
         finishes ? (double)(planned->end - row->scenario->coordinators[0].start) / 1e6 : INFINITY;
     memcpy(row->means, figures, sizeof row->means);

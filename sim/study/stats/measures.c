@@ -26,6 +26,10 @@ const struct measure_info measures[MEASURES] = {
     [MEASURE_DOWNTIME] = {"DowntimeSeconds", {"Worst", "downtime"}, "there is less downtime",
         "mean downtime of the service that is down longest in a run",
         MEASURE_MS, false, 5 * RESULT_SECOND, 0.1},
+    [MEASURE_TOTAL_DOWNTIME] = {"TotalDowntimeSeconds", {"Total", "downtime"},
+        "there is less downtime in total",
+        "mean downtime of all services together",
+        MEASURE_MS, false, 5 * RESULT_SECOND, 0.1},
     [MEASURE_NO_SPARE_VOTE] = {"NoSpareVoteSeconds", {"No spare", "vote"},
         "there is less time without a spare vote",
         "mean time in which one more lost vote would cost quorum",
@@ -61,6 +65,8 @@ double measure_of(enum measure measure, const struct result *result)
         return aborted;
     case MEASURE_DOWNTIME:
         return known(of[RESULT_WORST_DOWN]);
+    case MEASURE_TOTAL_DOWNTIME:
+        return known(of[RESULT_SERVICE_DOWN]);
     case MEASURE_NO_SPARE_VOTE:
         return known(of[RESULT_EXPOSED]);
     case MEASURE_OVERRUN:
