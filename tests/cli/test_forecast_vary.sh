@@ -66,7 +66,7 @@ is '.WorstCase | test("; after two faults, quorum is lost")' true
 ends 64 verify five.json --vary soak=1m,2m --shard 1/2 --out part
 
 echo "the page shows names as text"
-jq '.roles[0].service = "<i>db"' "$scenarios/which-site-first.json" >names.json
+jq '.roles[0].service = "<i>db" | del(.expect)' "$scenarios/which-site-first.json" >names.json
 ends 0 forecast names.json --vary site_aware_updating_order=all --runs 10 --out names
 ends 0 forecast names.json --runs 10 --out single
 want "no markup from the scenario" [ "$(cat names/index.html single/index.html | grep -c '<i>')" = 0 ]
