@@ -105,8 +105,14 @@ static bool keeps_spare_votes(const struct cau_core *core, const struct cau_node
 {
     struct cau_quorum_facts facts;
     cau_guard_facts(core, &facts);
+    /* A node is no member once Pacemaker has stopped, but Corosync counts its vote a while longer.
+     */
+    uint32_t known = core->tally.member_votes + facts.witness_votes;
+    uint32_t lingering = facts.total > known ? facts.total - known : 0;
+    lingering = lingering < going.away ? lingering : going.away;
+    going.away -= lingering;
     going.leaves = node->facts.votes;
-    going.lost += core->plan.policy.min_spare_votes;
+    going.lost += lingering + core->plan.policy.min_spare_votes;
     going.tie_breaker = true;
     return going.leaves == 0 || cau_quorum_survives(&facts, &going);
 }

@@ -189,10 +189,10 @@ struct cau_tally {
     uint32_t changed_count;
     uint32_t lost[CAU_COUNTS]; /* votes: of those that count and are members, */
     uint32_t away[CAU_COUNTS]; /* and of those that are not */
-    uint32_t between[2];  /* nodes between two turns: those that are no members, and that are */
-    uint32_t grouped[32]; /* nodes by conflict group */
-    bool written;         /* this step wrote the lock: with the next one the list begins anew */
-    uint8_t reserved[7];
+    uint32_t between[2];   /* nodes between two turns: those that are no members, and that are */
+    uint32_t grouped[32];  /* nodes by conflict group */
+    bool written;          /* this step wrote the lock: with the next one the list begins anew */
+    uint32_t member_votes; /* of all nodes that are members, on the active list or not */
 };
 
 struct cau_tallied {  /* one of these for each node */

@@ -28,7 +28,7 @@ static bool is_out(const struct cau_node *node)
 static unsigned standing(const struct cau_node *node)
 {
     if (!node->listed) {
-        return 0;
+        return node->facts.member ? MEMBER : 0u;
     }
     bool out = is_out(node);
     return ACTIVE | (out ? OUT : 0u) | (out || node->turn ? TURNS : 0u) |
@@ -45,6 +45,7 @@ static void count(struct cau_core *core, uint32_t index, bool add)
     uint32_t *sums = (mine->standing & MEMBER) != 0 ? tally->lost : tally->away;
     sums[CAU_COUNT_OUT] += (mine->standing & OUT) != 0 ? votes : 0u;
     sums[CAU_COUNT_TURNS] += (mine->standing & TURNS) != 0 ? votes : 0u;
+    tally->member_votes += (mine->standing & MEMBER) != 0 ? votes : 0u;
     tally->between[(mine->standing & MEMBER) != 0] += (mine->standing & BETWEEN) != 0 ? one : 0u;
     uint32_t groups = cau_plan_node_at(core, index)->conflict_groups;
     for (unsigned i = 0; (mine->standing & ACTIVE) != 0 && i < 32 && groups >> i != 0; i++) {

@@ -79,6 +79,9 @@ static void set_core(const char *word)
         core->whole_seen = false;
     } else if (strcmp(word, "run:announced") == 0) { /* the feature set, by a predecessor */
         core->notes |= CAU_NOTE_FEATURE_SET;
+    } else if (strcmp(word, "run:vote_lingers") == 0) { /* of a node that is no member */
+        core->votes.total++;
+        core->votes.members++;
     } else if (strcmp(word, "run:taken_over") == 0) {
         core->recovered = true;
     } else if (word[0] == 't' && word[3] == ':') { /* tie:N, the auto_tie_breaker node */
@@ -259,6 +262,10 @@ static void spare_votes(void)
         {7, SPARE(1), RESTARTS(1) RESTARTS(2), NO_RESTART},
         {7, SPARE(1), RESTARTS(1) DOWN(6), NO_RESTART},
         {7, SPARE(1), RESTARTS(1) "6:failed 6:left", NO_TURN},
+        /* Corosync has not yet missed a node that Pacemaker has */
+        {5, SPARE(1), RESTARTS(1) DOWN(1) "run:vote_lingers", NO_RESTART},
+        {7, SPARE(1), RESTARTS(1) DOWN(1) "run:vote_lingers", YES},
+        {7, SPARE(1), RESTARTS(1) RESTARTS(2) DOWN(1) "run:vote_lingers", NO_RESTART},
         /* any other refusal comes first */
         {5, SPARE(1), RESTARTS(1) DOWN(2), LEAVING(NO_VOTES)},
         {5, SPARE(1), RESTARTS(1) "n0.role_fixed=7", "RoleFixed! RoleFixed! - SpareVotes"},
