@@ -62,6 +62,14 @@ static cau_msec moment_of(int32_t day, int32_t second)
     return (cau_msec)at * 1000;
 }
 
+cau_msec cau_zone_moment(const char *zone, int32_t day, int32_t second)
+{
+    char *before = enter_zone(zone);
+    cau_msec at = moment_of(day, second);
+    leave_zone(before);
+    return at;
+}
+
 /* ---- days ---- */
 
 static struct tm date_of(int32_t day)
@@ -141,7 +149,9 @@ static size_t list_edges(char *const *rules, uint32_t count, int32_t first, int3
         for (int32_t day = first; day < end; day++) {
             if (names_day(&rule, day)) {
                 cau_msec from = moment_of(day, rule.from);
-                cau_msec to = rule.times == 1 ? from + 1000 : moment_of(day, rule.to);
+                cau_msec to = rule.times == 1   ? from + 1000
+                              : rule.length > 0 ? from + rule.length * INT64_C(1000)
+                                                : moment_of(day, rule.to);
                 ret[size++] = (struct edge){from, 1, rule.except};
                 ret[size++] = (struct edge){to, -1, rule.except};
             }

@@ -1,14 +1,18 @@
 /* Reads one rule of a calendar: see calendar.h. Its parts may come in any order. */
 #include "core/cli/calendar.h"
 
+#include "core/cli/units.h"
 #include "core/shell/owned.h"
 
 #include <ctype.h>
+#include <dirent.h>
 #include <stdio.h>
 #include <strings.h>
 #include <time.h>
+#include <unistd.h>
 
-#define BLANKS " \t"
+#define BLANKS    " \t"
+#define SECOND_NS INT64_C(1000000000)
 
 /* The lists that together name the days. */
 enum { LIST_WEEKDAYS = 1, LIST_PLACES = 2, LIST_MONTHS = 4 };
@@ -17,6 +21,8 @@ struct reader {
     struct cau_calendar_rule *rule;
     const char *at;
     bool dated;                /* by a date, or two */
+    unsigned clocks;           /* on which its times are written */
+    bool grouped;              /* "weekends" or "weekdays" */
     unsigned lists, last_list; /* those read so far, and the latest */
 };
 
@@ -130,34 +136,82 @@ static bool take_date(struct reader *r, int32_t *ret)
     return date.tm_mon == month - 1 && date.tm_mday == day;
 }
 
-static bool take_time(struct reader *r, int32_t *ret)
+/* On which clock a time is written. "10:00" is on the 24-hour one unless am or pm stands beside it.
+ */
+enum { CLOCK_24 = 1, CLOCK_12 = 2, CLOCK_EITHER = 4 };
+
+/* "22:00", "22:00:30", "10pm", "10:30 p.m." or "noon". Adds its clock to `clocks`. */
+static bool take_time(struct reader *r, int32_t *ret, unsigned *clocks)
 {
-    int hour, minute, second = 0;
-    if (!take_number(r, 24, &hour) || !take_word(r, ":") || !take_number(r, 59, &minute) ||
-        (take_word(r, ":") && !take_number(r, 59, &second))) {
+    int hour, minute = 0, second = 0;
+    if (take_word(r, "noon")) {
+        *ret = CAU_DAY_S / 2;
+        *clocks |= CLOCK_12;
+        return true;
+    }
+    bool padded = r->at[strspn(r->at, BLANKS)] == '0';
+    if (!take_number(r, 24, &hour)) {
         return false;
     }
+    bool colon = take_word(r, ":");
+    if (colon &&
+        (!take_number(r, 59, &minute) || (take_word(r, ":") && !take_number(r, 59, &second)))) {
+        return false;
+    }
+    bool pm = take_word(r, "pm") || take_word(r, "p.m.");
+    bool twelve = pm || take_word(r, "am") || take_word(r, "a.m.");
+    if (twelve ? hour < 1 || hour > 12 : !colon) {
+        return false;
+    }
+    *clocks |= twelve ? CLOCK_12 : padded || hour > 12 ? CLOCK_24 : CLOCK_EITHER;
+    hour = twelve ? hour % 12 + 12 * pm : hour;
     *ret = (hour * 60 + minute) * 60 + second;
     return *ret <= CAU_DAY_S;
 }
 
+/* "midnight" is only an end: as a beginning it could be that of either day. */
 static bool part_times(struct reader *r)
 {
     struct cau_calendar_rule *rule = r->rule;
-    if (rule->times > 0 || !take_time(r, &rule->from)) {
+    take_word(r, "from");
+    if (rule->times > 0 || !take_time(r, &rule->from, &r->clocks)) {
         return false;
     }
     rule->to = rule->from + 1;
-    rule->times = take_dash(r) ? 2 : 1;
+    rule->times = take_dash(r) || take_word(r, "until") ? 2 : 1;
+    if (rule->times == 2 && take_word(r, "midnight")) {
+        rule->to = CAU_DAY_S;
+        return rule->from < CAU_DAY_S;
+    }
     int day; /* "Sat 22:00-Sun 04:00" */
     bool named = rule->times == 2 && take_weekday(r, &day);
-    if ((rule->times == 2 && !take_time(r, &rule->to)) ||
+    if ((rule->times == 2 && !take_time(r, &rule->to, &r->clocks)) ||
         (named && (rule->weekdays != 1u << (day + 6) % 7 || rule->to > rule->from))) {
         return false;
     }
     rule->equal_ends = !named && rule->to == rule->from;
     rule->to += rule->to <= rule->from ? CAU_DAY_S : 0;
     return true;
+}
+
+/* "for 4h", "for 1 hour 30 min": the longest run of words that is a duration. */
+static bool part_length(struct reader *r)
+{
+    if (r->rule->length > 0 || !take_word(r, "for")) {
+        return false;
+    }
+    const char *begin = r->at;
+    char text[CAU_UNIT_MAX];
+    int64_t ns = 0, read;
+    for (size_t size = 1; size < sizeof text && begin[size - 1] != '\0'; size++) {
+        snprintf(text, sizeof text, "%.*s", (int)size, begin);
+        if (strchr(BLANKS ",", begin[size]) != NULL && cau_duration_read(text, false, &read) == 0) {
+            ns = read;
+            r->at = begin + size;
+        }
+    }
+    r->rule->length = (int32_t)cau_msec_min(ns / SECOND_NS, INT32_MAX);
+    return ns > 0 && ns % SECOND_NS == 0;
 }
 
 static bool part_dates(struct reader *r)
@@ -175,6 +229,12 @@ static bool part_dates(struct reader *r)
 static bool part_weekdays(struct reader *r)
 {
     int day, last;
+    bool weekend = take_word(r, "weekends") || take_word(r, "weekend");
+    if (weekend || take_word(r, "weekdays") || take_word(r, "weekday")) {
+        r->rule->weekdays |= (uint8_t)(weekend ? bits_between(6, 0, 7) : bits_between(1, 5, 7));
+        r->grouped = true;
+        return continue_list(r, LIST_WEEKDAYS);
+    }
     if (!take_weekday(r, &day)) {
         return false;
     }
@@ -263,14 +323,45 @@ static bool part_interval(struct reader *r)
     return r->rule->every > 0;
 }
 
-/* The C library takes a zone that it does not know for UTC, without a word. */
-static bool is_zone(const char *name)
+/* ---- zones ---- */
+
+/* Gives the last component of `path` the case that it has in its directory, if it is there. */
+static void fit_case(char *path)
+{
+    char *name = strrchr(path, '/') + 1;
+    CAU_OWNED char *folder = strndup(path, (size_t)(name - path));
+    DIR *dir = folder != NULL && access(path, F_OK) != 0 ? opendir(folder) : NULL;
+    if (dir == NULL) {
+        return;
+    }
+    for (const struct dirent *entry; (entry = readdir(dir)) != NULL;) {
+        if (strcasecmp(entry->d_name, name) == 0) {
+            memcpy(name, entry->d_name, strlen(name) + 1);
+            break;
+        }
+    }
+    closedir(dir);
+}
+
+/* The C library takes a zone that it does not know for UTC, without a word. Corrects the case of
+ * `name`. */
+static bool find_zone(char *name)
 {
     const char *folder = getenv("TZDIR");
     CAU_OWNED char *path =
         cau_sentence("%s/%s", folder != NULL ? folder : "/usr/share/zoneinfo", name);
-    char magic[4];
-    FILE *file = strchr(name, '.') == NULL && *name != '/' ? fopen(path, "re") : NULL;
+    if (path == NULL || strchr(name, '.') != NULL || *name == '/') {
+        return false;
+    }
+    char *own = path + strlen(path) - strlen(name), magic[4];
+    for (char *slash = strchr(own, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
+        *slash = '\0';
+        fit_case(path);
+        *slash = '/';
+    }
+    fit_case(path);
+    memcpy(name, own, strlen(own) + 1);
+    FILE *file = fopen(path, "re");
     bool is = file != NULL && fread(magic, 4, 1, file) == 1 && memcmp(magic, "TZif", 4) == 0;
     if (file != NULL) {
         fclose(file);
@@ -278,29 +369,65 @@ static bool is_zone(const char *name)
     return is;
 }
 
-static bool part_zone(struct reader *r)
+/* Rewrites "UTC+1", "GMT-03:30" or "UTC+0530" for TZ, where the sign is the opposite. */
+static bool convert_offset(char zone[CAU_ZONE_MAX])
 {
-    char *zone = r->rule->zone;
-    size_t size = strcspn(r->at, BLANKS ",");
-    if (*zone != '\0' || size >= CAU_ZONE_MAX) {
+    struct reader r = {.at = zone};
+    int hours, minutes = 0;
+    if (!take_word(&r, "UTC") && !take_word(&r, "GMT")) {
         return false;
     }
-    memcpy(zone, r->at, size);
-    r->at += size;
-    return strcasecmp(zone, "UTC") == 0 || is_zone(zone);
+    bool east = take_word(&r, "+");
+    if (!east && !take_word(&r, "-")) {
+        return false;
+    }
+    size_t digits = strspn(r.at, "0123456789");
+    if (digits == 3 || digits > 4 || !take_number(&r, 9999, &hours)) {
+        return false;
+    }
+    if (digits == 4) {
+        minutes = hours % 100;
+        hours /= 100;
+    } else if (take_word(&r, ":") && (strlen(r.at) != 2 || !take_number(&r, 59, &minutes))) {
+        return false;
+    }
+    if (*r.at != '\0' || minutes > 59 || hours * 60 + minutes > 14 * 60) {
+        return false;
+    }
+    snprintf(zone, CAU_ZONE_MAX, "<UTC%c%02d%02d>%c%d:%02d", east ? '+' : '-', hours, minutes,
+             east ? '-' : '+', hours, minutes);
+    return true;
 }
+
+bool cau_zone_read(const char *text, size_t size, char ret[CAU_ZONE_MAX])
+{
+    if (size >= CAU_ZONE_MAX) {
+        return false;
+    }
+    snprintf(ret, CAU_ZONE_MAX, "%.*s", (int)size, text);
+    return strcasecmp(ret, "UTC") == 0 || find_zone(ret) || convert_offset(ret);
+}
+
+static bool part_zone(struct reader *r)
+{
+    const char *text = r->at;
+    r->at += strcspn(text, BLANKS ",");
+    return *r->rule->zone == '\0' && cau_zone_read(text, (size_t)(r->at - text), r->rule->zone);
+}
+
+/* ---- rules ---- */
 
 static bool part_filler(struct reader *r)
 {
     return take_word(r, "daily") || take_word(r, "and") || take_word(r, "at") ||
-           take_word(r, "the") || take_word(r, "of") || take_word(r, "in");
+           take_word(r, "the") || take_word(r, "of") || take_word(r, "in") || take_word(r, "on");
 }
 
 static bool take_part(struct reader *r)
 {
-    static bool (*const parts[])(struct reader *) = {part_times,    part_dates,  part_weekdays,
-                                                     part_months,   part_place,  part_after,
-                                                     part_interval, part_filler, part_zone};
+    static bool (*const parts[])(struct reader *) = {
+        part_times, part_dates,    part_weekdays, part_months, part_place,
+        part_after, part_interval, part_length,   part_filler, part_zone};
     const struct cau_calendar_rule rule = *r->rule;
     const struct reader before = *r;
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
@@ -313,25 +440,80 @@ static bool take_part(struct reader *r)
     return false;
 }
 
+/* "BST", "PDT", "CEST": several zones share such names, and a place changes its own twice a year.
+ */
+static bool is_abbreviation(const char *word, size_t size)
+{
+    return size >= 3 && size <= 4 && strspn(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == size &&
+           strchr("SD", word[size - 2]) != NULL && word[size - 1] == 'T' &&
+           strncmp(word, "LAST", 4) != 0;
+}
+
+static char *refuse_part(struct reader *r)
+{
+    const char *word = r->at;
+    int size = (int)strcspn(word, BLANKS);
+    if (memchr(word, '/', (size_t)size) != NULL) {
+        return cau_sentence("this machine knows no time zone %.*s; expected a name from "
+                            "`timedatectl list-timezones`",
+                            size, word);
+    }
+    if (is_abbreviation(word, (size_t)size)) {
+        return cau_sentence("the abbreviation %.*s does not identify a time zone; expected a name "
+                            "such as Europe/London, or an offset such as UTC+1",
+                            size, word);
+    }
+    if (take_word(r, "midnight")) {
+        return cau_sentence("midnight is ambiguous here; write 00:00 for the start of the day, or "
+                            "24:00 for its end");
+    }
+    if (take_word(r, "for")) {
+        CAU_OWNED char *next = strndup(r->at, strspn(r->at, BLANKS "0123456789:"));
+        return cau_sentence("\"for\" needs one duration in whole seconds, as in \"for 4h\"%s",
+                            next != NULL ? cau_duration_hint(next, (char[CAU_HINT_MAX]){0}) : "");
+    }
+    return cau_sentence("cannot read \"%.*s\"; expected days (Mon-Fri, 2nd Sat, 15th, "
+                        "12th-18th, Sat after 2nd Tue, 2026-12-26), months (Feb,Aug), one "
+                        "time or range (22:00-04:00) and a zone (Europe/Berlin)",
+                        size, word);
+}
+
+/* Makes a range of a time and a length. Returns NULL, or what is wrong with the times. */
+static char *check_times(const struct reader *r)
+{
+    struct cau_calendar_rule *rule = r->rule;
+    if (r->clocks == (CLOCK_12 | CLOCK_EITHER)) {
+        return cau_sentence("only one end of the range has am or pm; write it at both, as in "
+                            "\"10pm-2am\", or at neither, as in \"22:00-02:00\"");
+    }
+    if (rule->length > 0 && rule->times != 1) {
+        return cau_sentence("\"for\" needs one time of day, as in \"Sat 22:00 for 4h\"");
+    }
+    if (rule->length > CAU_DAY_S) {
+        return cau_sentence("\"for\" must be at most 24h; give further days a rule of their own, "
+                            "and windows that touch are joined");
+    }
+    rule->times = rule->length > 0 ? 2 : rule->times;
+    return NULL;
+}
+
 char *cau_calendar_read(struct cau_calendar_rule *ret, const char *text)
 {
     struct reader r = {.rule = ret, .at = text};
     *ret = (struct cau_calendar_rule){.last_day = INT32_MAX, .to = CAU_DAY_S};
     ret->except = take_word(&r, "except");
     while (*(r.at += strspn(r.at, BLANKS ",")) != '\0') {
-        if (take_part(&r)) {
-            continue;
+        if (!take_part(&r)) {
+            return refuse_part(&r);
         }
-        int size = (int)strcspn(r.at, BLANKS);
-        return memchr(r.at, '/', (size_t)size) != NULL
-                   ? cau_sentence("this machine knows no time zone %.*s; expected a name from "
-                                  "`timedatectl list-timezones`",
-                                  size, r.at)
-                   : cau_sentence(
-                         "cannot read \"%.*s\"; expected days (Mon-Fri, 2nd Sat, 15th, "
-                         "12th-18th, Sat after 2nd Tue, 2026-12-26), months (Feb,Aug), one "
-                         "time or range (22:00-04:00) and a zone (Europe/Berlin)",
-                         size, r.at);
+    }
+    char *why = check_times(&r);
+    if (why != NULL) {
+        return why;
+    }
+    if (r.grouped && (ret->places != 0 || ret->weekdays_after != 0)) {
+        return cau_sentence("weekends and weekdays cannot be counted; name the days, as in \"1st "
+                            "Sat\" or \"Sun after 1st Sat\"");
     }
     if (ret->every > ret->period && ret->last_day - ret->first_day == (r.dated ? 0 : INT32_MAX)) {
         return cau_sentence(

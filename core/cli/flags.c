@@ -121,8 +121,8 @@ static int take_flag(const struct cau_flags *flags, void *into, const struct cau
         return take_whole(flags, flag, place, text);
     case CAU_FLAG_TIME:
         if (cau_duration_read(text, false, &ns) < 0) {
-            return wrong(flags, "%s: expected a duration such as 30s or 2h, got %s", flag->name,
-                         text);
+            return wrong(flags, "%s: expected a duration such as 30s or 2h, got %s%s", flag->name,
+                         text, cau_duration_hint(text, (char[CAU_HINT_MAX]){0}));
         }
         *(cau_msec *)place = ns / 1000000;
         return 0;
@@ -195,11 +195,22 @@ static void note_repeated(const struct cau_flags *flags, const struct cau_flag *
     *previous = *text != '\0' ? text : NULL;
 }
 
+const char *cau_flags_separator(const char *word)
+{
+    const char *end = word + strcspn(word, "=:");
+    if (*end == ':') {
+        char name[64];
+        snprintf(name, sizeof name, "%.*s", (int)(end - word), word);
+        end = cau_option_find_any(name + strspn(name, "-")) != NULL ? end : strchr(end, '=');
+    }
+    return end != NULL && *end != '\0' ? end : NULL;
+}
+
 /* Takes a word that begins with a dash, and its value. Returns how many words that are, or an exit
  * code below 0. `values` has the latest value of each flag. */
 static int take_dashed(const struct cau_flags *flags, void *into, char **argv, const char **values)
 {
-    const char *equals = strchr(argv[0], '='), *value = equals != NULL ? equals + 1 : NULL;
+    const char *equals = cau_flags_separator(argv[0]), *value = equals != NULL ? equals + 1 : NULL;
     const char *next = argv[1];
     char name[64];
     snprintf(name, sizeof name, "%.*s", equals != NULL ? (int)(equals - argv[0]) : 63, argv[0]);
@@ -212,6 +223,9 @@ static int take_dashed(const struct cau_flags *flags, void *into, char **argv, c
     }
     if (flag == NULL && option == NULL) {
         return -refuse(flags, name);
+    }
+    if (equals != NULL && strcmp(equals, ":") == 0) {
+        return -wrong(flags, "%s: " CAU_FLAG_NO_VALUE, name);
     }
     bool truth = flag != NULL
                      ? flag->kind == CAU_FLAG_TRUTH

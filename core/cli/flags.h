@@ -73,4 +73,12 @@ void cau_flags_row(FILE *file, const char *name, const char *value, const char *
 /* Writes `text` from `column` on in lines for a terminal, further ones after `indent` blanks. */
 void cau_wrap(FILE *file, const char *text, int indent, int column);
 
+/* Where the name in "--name=value" ends, or NULL. After the name of an option of a run it may be a
+ * colon, as in PowerShell: "-MaxFailedNodes:1". */
+const char *cau_flags_separator(const char *word);
+
+/* A POSIX shell makes the same word of "-Force:$true" and "-Force:$false". */
+#define CAU_FLAG_NO_VALUE                                                                          \
+    "expected a value after the colon; in a shell, write true or false without $"
+
 #endif

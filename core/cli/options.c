@@ -148,8 +148,9 @@ static int set_duration(struct cau_options *options, const struct cau_option *op
             return refuse(reterr_why, option, CAU_GROUPED ", is %s", value->text);
         }
         if (cau_duration_read(value->text, false, &ns) < 0) {
-            return refuse(reterr_why, option, "%s, is \"%s\"; units are %s", grammar, value->text,
-                          cau_units_write(CAU_DURATIONS, low));
+            return refuse(reterr_why, option, "%s, is \"%s\"; units are %s%s", grammar, value->text,
+                          cau_units_write(CAU_DURATIONS, low),
+                          cau_duration_hint(value->text, (char[CAU_HINT_MAX]){0}));
         }
         if (ns % MS_NS != 0) {
             return refuse(reterr_why, option, "must be whole milliseconds, is \"%s\"", value->text);
@@ -399,9 +400,10 @@ int cau_option_set_text(struct cau_options *options, const struct cau_option *op
     if (option->type == CAU_OPTION_TABLES) {
         return set_table(options, option, text, reterr_why);
     }
-    if (truth && (strcasecmp(text, "true") == 0 || strcasecmp(text, "false") == 0)) {
+    const char *word = text + (*text == '$'); /* PowerShell's $true and $false */
+    if (truth && (strcasecmp(word, "true") == 0 || strcasecmp(word, "false") == 0)) {
         value.kind = CAU_VALUE_BOOL;
-        value.truth = *text == 't' || *text == 'T';
+        value.truth = *word == 't' || *word == 'T';
     }
     for (size_t i = 0; option->type == CAU_OPTION_CHOICE && option->choices[i]; i++) {
         if (strcasecmp(text, option->choices[i]) == 0) {

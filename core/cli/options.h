@@ -199,6 +199,10 @@ int cau_options_check_sets(const struct cau_options *options, char **reterr_why)
  * or -EINVAL with a sentence. */
 int cau_options_resolve(struct cau_options *options, char **reterr_why);
 
+/* If `name` is none of the `known` names and differs only in case from exactly one, overwrites it
+ * with that one: "London" becomes "london". */
+void cau_fit_case(char *name, const char *const *known, uint32_t count);
+
 /* Once the number of nodes is known: fills in max_failed_nodes (a third, rounded down) and
  * max_lost_nodes, and checks what depends on it. Returns 0, or -EINVAL with a sentence. */
 int cau_options_fit(struct cau_options *options, uint32_t node_count, char **reterr_why);

@@ -4,6 +4,7 @@
 
 #include <ctype.h>
 #include <string.h>
+#include <strings.h>
 
 #define LETTERS_MAX 64u
 #define FAR         3u
@@ -106,4 +107,21 @@ const struct cau_option *cau_option_find_any(const char *name)
         }
     }
     return NULL;
+}
+
+void cau_fit_case(char *name, const char *const *known, uint32_t count)
+{
+    const char *match = NULL;
+    for (uint32_t i = 0; i < count; i++) {
+        if (strcasecmp(known[i], name) != 0) {
+            continue;
+        }
+        if (match != NULL && strcmp(match, known[i]) != 0) {
+            return;
+        }
+        match = known[i];
+    }
+    if (match != NULL) {
+        memmove(name, match, strlen(match) + 1);
+    }
 }

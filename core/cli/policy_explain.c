@@ -244,7 +244,8 @@ void cau_help_options(FILE *file)
         "NAME,... is a list: n1,n2 or \"n1, n2\". Repeat a flag with ... to add to its list. That\n"
         "list replaces a profile's, and a note names what is dropped. Any other flag keeps its\n"
         "last value, with a note. MINUTES is a number of minutes or a duration: 90s, 1h30m,\n"
-        "\"30 min\", 01:30:00 or PT30M.\n");
+        "\"30 min\", 01:30:00 or PT30M. Names of nodes, sites and services may differ in case.\n"
+        "PowerShell's spellings work too: -MaxFailedNodes:1, '-RequireAllNodesOnline:$true'.\n");
     for (size_t t = 0; t < TOPICS; t++) {
         fprintf(file, "\n%s:\n", topics[t].title);
         for (const char *const *name = topics[t].names; *name; name++) {

@@ -211,6 +211,14 @@ static int read_clock(const char *text, int64_t *ret_ns)
     return 0;
 }
 
+/* "1h30", "5m30": two final digits after hours or minutes are of the next smaller unit. One digit
+ * is refused, because "1h5" may mean an hour and a half. */
+static const struct unit *implied_unit(const struct unit *last, const char *digits)
+{
+    bool sixties = last == &times[1] || last == &times[2];
+    return sixties && two_digits(digits, 60) >= 0 && !*skip_blanks(digits + 2) ? last + 1 : NULL;
+}
+
 static int read_parts(const char *text, int64_t *ret_ns)
 {
     const struct unit *last = NULL;
@@ -220,6 +228,7 @@ static int read_parts(const char *text, int64_t *ret_ns)
         return -EINVAL;
     }
     for (const char *p = text; *p; p = skip_blanks(p)) {
+        const struct unit *implied = implied_unit(last, p);
         struct number number;
         uint64_t part;
 
@@ -230,7 +239,7 @@ static int read_parts(const char *text, int64_t *ret_ns)
         while (isalpha((unsigned char)*p)) {
             p++;
         }
-        const struct unit *unit = find_time(name, (size_t)(p - name));
+        const struct unit *unit = implied ? implied : find_time(name, (size_t)(p - name));
         if (!unit || (last && unit <= last) || (number.scale > 1 && *skip_blanks(p))) {
             return -EINVAL;
         }
@@ -253,6 +262,7 @@ static int read_iso(const char *text, int64_t *ret_ns)
     char parts[CAU_UNIT_MAX];
 
     if (strlen(text) >= sizeof parts || (t && !t[1]) || strpbrk(date, " \t") ||
+        isdigit((unsigned char)text[strlen(text) - 1]) ||
         strspn(date, "0123456789") != (days > 0 ? days - 1 : 0) ||
         (days > 0 && !strchr("Dd", date[days - 1])) || (t && strpbrk(t, "Dd"))) {
         return -EINVAL;
@@ -275,6 +285,20 @@ int cau_duration_read(const char *text, bool negative, int64_t *ret_ns)
         *ret_ns = -*ret_ns;
     }
     return r;
+}
+
+char *cau_duration_hint(const char *text, char buf[CAU_HINT_MAX])
+{
+    const char *p = skip_blanks(text);
+    int first = (int)read_digits(&p, 9999);
+    int second = first >= 0 && *p == ':' ? two_digits(p + 1, 60) : -1;
+
+    *buf = '\0';
+    if (second >= 0 && !*skip_blanks(p + 3)) {
+        snprintf(buf, CAU_HINT_MAX, "; %d:%02d is ambiguous, write %dh%dm or %dm%ds", first, second,
+                 first, second, first, second);
+    }
+    return buf;
 }
 
 /* `value` / `scale` with as many decimals as it needs, then the unit. */

@@ -15,9 +15,14 @@
 
 /* Reads a duration: "90s", "1h30m", "2.5s", "100us" (units d h m s ms us ns, each once, falling, a
  * fraction only in the last), "01:30:00" or "1.02:03:04" (d.hh:mm:ss); as people write it, "30
- * min", "1 h 18 minutes"; as ISO 8601 has it, "PT1H30M". Whole nanoseconds from 0 to 100 years.
- * Returns 0, or -EINVAL. A leading "-" is read when `ret_ns` may be negative. */
+ * min", "1 h 18 minutes", "1h30"; as ISO 8601 has it, "PT1H30M". Whole nanoseconds from 0 to 100
+ * years. Returns 0, or -EINVAL. A leading "-" is read when `ret_ns` may be negative. */
 int cau_duration_read(const char *text, bool negative, int64_t *ret_ns);
+
+/* The end of a message about a duration that was refused. For "01:30", which has two meanings, it
+ * is "; 1:30 is ambiguous, write 1h30m or 1m30s"; otherwise "". Returns buf. */
+#define CAU_HINT_MAX 96
+char *cau_duration_hint(const char *text, char buf[CAU_HINT_MAX]);
 
 /* Writes nanoseconds as "1h30m", "2.5s", "100us", "0s"; negative ones with "-". Returns buf. */
 char *cau_duration_write(int64_t ns, char buf[CAU_UNIT_MAX]);

@@ -143,3 +143,41 @@ void capture_map_options(const struct snapshot *snapshot, struct cau_options *op
         options->site_order[i] = capture_site_name(snapshot, given);
     }
 }
+
+static void fit_case(char *const *names, uint32_t count, const char *const *known, uint32_t size)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        cau_fit_case(names[i], known, size);
+    }
+}
+
+void capture_fit_case(const struct snapshot *snapshot, const struct cau_options *options)
+{
+    const struct services *services = &snapshot->services;
+    uint32_t count = snapshot->node_count;
+    CAU_OWNED const char **known = calloc(count + 4 * (size_t)services->count + 1, sizeof *known);
+    if (known == NULL) {
+        return;
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        known[i] = snapshot->nodes[i].name;
+    }
+    fit_case(options->node_order, options->node_order_count, known, count);
+    fit_case(options->only_nodes, options->only_node_count, known, count);
+    fit_case(options->exclude, options->exclude_count, known, count);
+    fit_case(&options->suspend_node, options->suspend_node != NULL, known, count);
+    fit_case(&options->resume_node, options->resume_node != NULL, known, count);
+    for (uint32_t i = 0; i < count; i++) {
+        known[i] = site_at(snapshot, i);
+    }
+    fit_case(options->site_order, options->site_order_count, known, count);
+    count = 0;
+    for (uint32_t i = 0; i < services->count; i++) {
+        known[count++] = services->list[i].name;
+        known[count++] = services->list[i].primitive;
+        known[count++] = services->list[i].group;
+        known[count++] = services->list[i].parent;
+    }
+    fit_case(options->may_stop, options->may_stop_count, known, count);
+    fit_case(options->elects_late, options->elects_late_count, known, count);
+}

@@ -22,4 +22,8 @@ void capture_note_names(const struct snapshot *snapshot, struct cau_text *notes)
 /* Options name the cluster and its sites as the CIB does; this makes them fit the scenario. */
 void capture_map_options(const struct snapshot *snapshot, struct cau_options *options);
 
+/* Rewrites in place the names of nodes, sites and services in the options that differ from the
+ * cluster's only in case. */
+void capture_fit_case(const struct snapshot *snapshot, const struct cau_options *options);
+
 #endif

@@ -5,6 +5,7 @@
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
 #include "core/shell/owned.h"
+#include "real-backend/capture/names.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/node/cluster/trim.h"
 #include "real-backend/run/command.h"
@@ -476,6 +477,7 @@ int run_reach(const struct run_request *request, struct real_cluster *ret_cluste
         code = CAU_EXIT_USAGE;
     } else if (code == 0) {
         ret_cluster->large_look_ms = trim_look_ms(&ret_answer->look);
+        capture_fit_case(&ret_answer->snapshot, &request->options);
         return 0;
     } else {
         real_cluster_done(ret_cluster);

@@ -25,6 +25,9 @@ static char *check_names(const char *option, const char *one, char *const *names
         why = cau_sentence("%s: out of memory", option);
     }
     for (uint32_t i = 0; ready && i < count && !why; i++) {
+        if (scn_index_find(&index, names[i]) == CAU_NO_NODE) {
+            cau_fit_case(names[i], known, all_count);
+        }
         uint32_t found = scn_index_find(&index, names[i]);
 
         if (found == CAU_NO_NODE) {
@@ -92,6 +95,7 @@ static char *check_services(const struct scenario *scenario, const char *option,
     for (uint32_t i = 0; i < count && !why; i++) {
         uint32_t k = 0;
 
+        cau_fit_case(names[i], known, known_count);
         while (k < known_count && strcmp(known[k], names[i]) != 0) {
             k++;
         }
@@ -126,7 +130,7 @@ static char *check_rest(const struct scenario *scenario, const struct cau_option
     return why;
 }
 
-int scn_check_options(const struct scenario *scenario, const struct cau_options *options,
+int scn_check_options(const struct scenario *scenario, struct cau_options *options,
                       char **reterr_why)
 {
     const struct {

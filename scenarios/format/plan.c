@@ -427,7 +427,7 @@ static int make(struct scenario_plan *ret, const struct scenario *scenario, uint
                 uint64_t seed, bool with_digest, char **reterr_why)
 {
     const struct scenario_coordinator *one = &scenario->coordinators[coordinator];
-    struct cau_options options = one->options; /* borrows the texts; only numbers are fitted */
+    struct cau_options options = one->options; /* borrows the texts */
 
     *reterr_why = NULL;
     memset(ret, 0, sizeof *ret);

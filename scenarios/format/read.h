@@ -138,9 +138,9 @@ scn_check scn_check_scenario, scn_check_node, scn_check_role, scn_check_roles, s
 /* Adds the example rates that reader->over.assume names, once all else is read. */
 void scn_assume(struct scn_reader *reader, const struct scn_at *at);
 
-/* Do the options fit the scenario's names? Returns 0, or -EINVAL with a sentence that begins with
- * the option's name. */
-int scn_check_options(const struct scenario *scenario, const struct cau_options *options,
+/* Do the options fit the scenario's names? Corrects those that differ only in case. Returns 0,
+ * or -EINVAL with a sentence that begins with the option's name. */
+int scn_check_options(const struct scenario *scenario, struct cau_options *options,
                       char **reterr_why);
 
 /* Refuses a count like 1.000, by which somebody may mean a thousand. */

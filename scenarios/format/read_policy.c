@@ -137,10 +137,8 @@ static bool is_key(const char *name)
 static void apply_start(struct scn_reader *reader, const char *text)
 {
     struct scn_at top = {0}, at = {.parent = &top, .key = "start"};
-    char whole[64];
 
-    snprintf(whole, sizeof whole, "%s%s", text, strchr(text, 'T') ? "" : "T00:00:00Z");
-    scn_read_date(reader, &at, whole, &reader->scenario->start_ms);
+    scn_read_date(reader, &at, text, &reader->scenario->start_ms);
 }
 
 /* "policy.NAME=VALUE" from the command line, or "NAME=VALUE" where that is no key of a scenario. */

@@ -14,11 +14,12 @@
 static void refuse_form(struct scn_reader *reader, const struct scn_at *at, const char *form,
                         enum cau_quantity what)
 {
-    char units[CAU_UNIT_MAX];
+    char units[CAU_UNIT_MAX], hint[CAU_HINT_MAX];
 
     if (scn_json_kind(at->json) == SCN_JSON_TEXT) {
-        scn_fail(reader, at, "must be %s, is \"%s\"; units are %s", form, scn_text_of(at),
-                 cau_units_write(what, units));
+        scn_fail(reader, at, "must be %s, is \"%s\"; units are %s%s", form, scn_text_of(at),
+                 cau_units_write(what, units),
+                 what == CAU_DURATIONS ? cau_duration_hint(scn_text_of(at), hint) : "");
     } else if (scn_json_kind(at->json) == SCN_JSON_NUMBER) {
         scn_fail(reader, at, "must be %s, is %.15g", form, scn_json_number(at->json));
     } else {

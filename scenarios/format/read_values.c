@@ -1,6 +1,7 @@
 /* Single values of a scenario: one function per type of row. */
 #include "scenarios/format/read.h"
 
+#include "core/cli/calendar.h"
 #include "core/cli/units.h"
 
 #include <ctype.h>
@@ -257,21 +258,82 @@ static int64_t days_of(int year, int month, int day)
     return era * 146097 + of_era * 365 + of_era / 4 - of_era / 100 + of_year - 719468;
 }
 
+/* Skips `before`, one of its characters, and reads from `least` to `most` digits. */
+static bool take_digits(const char **at, const char *before, size_t least, size_t most, int *ret)
+{
+    const char *digits = *at + (*before != '\0');
+    if (*before != '\0' && (**at == '\0' || strchr(before, **at) == NULL)) {
+        return false;
+    }
+    size_t size = strspn(digits, "0123456789");
+    if (size < least || size > most) {
+        return false;
+    }
+    *ret = (int)strtol(digits, NULL, 10);
+    *at = digits + size;
+    return true;
+}
+
+/* "T22:00", " 22:00:30.5" or nothing, in milliseconds of the day; -1: something else. */
+static int take_clock(const char **at)
+{
+    int hour = 0, minute = 0, second = 0, ms = 0;
+
+    if (!take_digits(at, "Tt ", 1, 2, &hour)) {
+        return 0;
+    }
+    if (!take_digits(at, ":", 2, 2, &minute)) {
+        return -1;
+    }
+    if (take_digits(at, ":", 2, 2, &second) && **at == '.' && isdigit((unsigned char)(*at)[1])) {
+        for (int unit = 100; isdigit((unsigned char)*++*at); unit /= 10) {
+            ms += unit * (**at - '0');
+        }
+    }
+    return hour < 24 && minute < 60 && second < 60
+               ? ((hour * 60 + minute) * 60 + second) * 1000 + ms
+               : -1;
+}
+
+/* What follows the time, for cau_zone_moment(): nothing or "Z" for UTC, "+01:00", " Europe/Berlin".
+ */
+static bool read_zone(const char *text, char ret[CAU_ZONE_MAX])
+{
+    char name[CAU_ZONE_MAX + 1];
+    const char *word = text + (*text == ' ');
+    bool utc = *text == '\0' || strcasecmp(word, "Z") == 0, offset = *word == '+' || *word == '-';
+
+    snprintf(name, sizeof name, "%s%s", utc || offset ? "UTC" : "", utc ? "" : word);
+    return (utc || offset || word > text) && cau_zone_read(name, strlen(name), ret);
+}
+
+static bool parse_date(const char *text, cau_msec *ret)
+{
+    char zone[CAU_ZONE_MAX];
+    int year, month, day;
+
+    if (!take_digits(&text, "", 4, 4, &year) || !take_digits(&text, "-", 2, 2, &month) ||
+        !take_digits(&text, "-", 2, 2, &day) || year < 1970 || month < 1 || month > 12 || day < 1 ||
+        days_of(year, month, day) >= days_of(year + month / 12, month % 12 + 1, 1)) {
+        return false;
+    }
+    int64_t days = days_of(year, month, day);
+    int ms = take_clock(&text);
+    if (ms < 0 || !read_zone(text, zone)) {
+        return false;
+    }
+    *ret = strcmp(zone, "UTC") == 0 ? days * CAU_DAY_S * 1000 + ms
+                                    : cau_zone_moment(zone, (int32_t)days, ms / 1000) + ms % 1000;
+    return *ret >= 0 && *ret < days_of(10000, 1, 1) * CAU_DAY_S * 1000;
+}
+
 void scn_read_date(struct scn_reader *reader, const struct scn_at *at, const char *text,
                    cau_msec *ret)
 {
-    int year = 0, month = 1, day = 1, h = 0, m = 0, s = 0, ms = 0;
-    char again[32];
-
-    /* Whatever sscanf lets pass, 30 February too, is not written again as it stood there. */
-    sscanf(text, "%4d-%2d-%2dT%2d:%2d:%2d.%3dZ", &year, &month, &day, &h, &m, &s, &ms);
-    if (month >= 1 && month <= 12) {
-        *ret = ((days_of(year, month, day) * 24 + h) * 60 + m) * 60000 + s * INT64_C(1000) + ms;
-    }
-    if (year < 1970 || month < 1 || month > 12 ||
-        strncmp(cau_word_time(*ret, again), text, 19) != 0 ||
-        (strcmp(text + 19, "Z") != 0 && strcmp(text + 19, again + 19) != 0)) {
-        scn_fail(reader, at, "must be a time like \"2030-01-01T00:00:00Z\", from 1970 on");
+    if (!parse_date(text, ret)) {
+        scn_fail(reader, at,
+                 "must be a time like \"2030-01-01T00:00:00Z\", \"2030-01-01 22:00+01:00\" or "
+                 "\"2030-01-01 22:00 Europe/London\", from 1970 on");
     }
 }
 

@@ -35,7 +35,9 @@ static const char *const forms[SCN_POLICY + 1] = {
     [SCN_MSEC] = REF("duration"),
     [SCN_SIZE] = REF("size"),
     [SCN_RATE] = REF("rate"),
-    [SCN_DATE] = LIKE("[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(?:\\\\.[0-9]{3})?Z"),
+    [SCN_DATE] = LIKE("[0-9]{4}-[0-9]{2}-[0-9]{2}"
+                      "(?:[Tt ][0-9]{1,2}:[0-9]{2}(?::[0-9]{2}(?:\\\\.[0-9]+)?)?)?"
+                      "(?: ?(?:[Zz]|[+-][0-9:]+)| [A-Za-z][A-Za-z0-9/_:+-]*)?"),
     [SCN_VERSION] = LIKE("(?:|(?:0|[1-9][0-9]{0,2})(?:\\\\.(?:0|[1-9][0-9]{0,2})){2})"),
     [SCN_BITS] = LIST("{'type':'integer','minimum':0,'maximum':31}", ""),
     [SCN_SITE] = STRING,
@@ -217,7 +219,7 @@ static void put_table(struct cau_text *to, const struct scn_table *table, int64_
 /* ---- what is shared ---- */
 
 /* "1h30m", "1 hour 30 min": each unit at most once, from large to small, a fraction in the last one
- * only; or "1:30:00"; or "PT1H30M". */
+ * only; or "1h30"; or "1:30:00"; or "PT1H30M". */
 static void put_duration(struct cau_text *to, const char *name, const char *sign)
 {
     static const char *const units[] = {"(?:d|days?)",
@@ -232,7 +234,12 @@ static void put_duration(struct cau_text *to, const char *name, const char *sign
         for (size_t i = 0; i < last; i++) {
             cau_text_printf(to, "(?:[0-9]+ *%s *)?", units[i]);
         }
-        cau_text_printf(to, FIGURE " *%s *|", units[last]);
+        if (last == 1 || last == 2) {
+            cau_text_printf(to, "(?:[0-9]+ *%s *[0-5][0-9]|" FIGURE " *%s) *|", units[last],
+                            units[last]);
+        } else {
+            cau_text_printf(to, FIGURE " *%s *|", units[last]);
+        }
     }
     cau_text_say(to, "(?:[0-9]{1,5}\\\\.(?:[01]?[0-9]|2[0-3])|[0-9]{1,5}):[0-5][0-9]:[0-5][0-9]"
                      "(?:\\\\.[0-9]{1,9})?|"

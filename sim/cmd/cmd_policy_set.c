@@ -1,5 +1,6 @@
 /* caucus policy set: changes or creates a profile. */
 #define _GNU_SOURCE 1
+#include "core/cli/flags.h"
 #include "core/cli/help.h"
 #include "core/cli/options_notes.h"
 #include "core/cli/talk.h"
@@ -36,9 +37,10 @@ static void help(FILE *file)
 static int set_one(struct cau_options *options, struct cau_option_rows *taken_out, const char *word)
 {
     word += strspn(word, "-"); /* --NAME=VALUE, as for `caucus run` */
-    const char *equals = strchr(word, '=');
+    const char *equals = cau_flags_separator(word);
     char *why = NULL, *name = equals != NULL ? strndup(word, (size_t)(equals - word)) : NULL;
-    if (equals == NULL) {
+    if (equals == NULL || strcmp(equals, ":") == 0) {
+        free(name);
         cau_say("policy", "%s: expected NAME=VALUE", word);
         return CAU_EXIT_USAGE;
     }
@@ -66,7 +68,7 @@ static int set_one(struct cau_options *options, struct cau_option_rows *taken_ou
 static char *pair_of(char ***words)
 {
     const char *word = *(*words)++, *value = NULL;
-    const struct cau_option *option = *word == '-' && strchr(word, '=') == NULL
+    const struct cau_option *option = *word == '-' && cau_flags_separator(word) == NULL
                                           ? cau_option_find_any(word + strspn(word, "-"))
                                           : NULL;
     if (option != NULL) {

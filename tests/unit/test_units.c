@@ -24,6 +24,10 @@ static void test_duration_texts(void)
         {"30 min", "30m", INT64_C(1800000000000)},
         {"1 h 18 min", "1h18m", INT64_C(4680000000000)},
         {"1h 30m", "1h30m", INT64_C(5400000000000)},
+        {"1h30", "1h30m", INT64_C(5400000000000)},
+        {"1d 2 h 05 ", "1d2h5m", INT64_C(93900000000000)},
+        {"5m30", "5m30s", INT64_C(330000000000)},
+        {"1M", "1m", INT64_C(60000000000)},
         {"90 s", "1m30s", INT64_C(90000000000)},
         {" 2 Hours 5 minutes ", "2h5m", INT64_C(7500000000000)},
         {"1.5 days", "1d12h", INT64_C(129600000000000)},
@@ -42,7 +46,9 @@ static void test_duration_texts(void)
         "1:30",     "00:01:49.",   "1.24:00:00", "-5s",
         "5s5s",     "5s1m",        "1.5h30m",    "0.1ns",
         ".5s",      "5.s",         "1e3s",       "00:60:00",
-        "00:00:60", "x.00:00:00",  "36526d",     "99999999999999999999d"};
+        "00:00:60", "x.00:00:00",  "36526d",     "99999999999999999999d",
+        "1h5",      "1h60",        "1h300",      "1d12",
+        "1s30",     "1.5h30",      "1h30 15",    "PT1H30"};
     char buf[CAU_UNIT_MAX];
     int64_t ns;
 
@@ -55,6 +61,10 @@ static void test_duration_texts(void)
     for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
         CU_ASSERT_EQUAL(cau_duration_read(bad[i], false, &ns), -EINVAL);
     }
+    char hint[CAU_HINT_MAX];
+    CU_ASSERT_STRING_EQUAL(cau_duration_hint("01:30", hint),
+                           "; 1:30 is ambiguous, write 1h30m or 1m30s");
+    CU_ASSERT_STRING_EQUAL(cau_duration_hint("01:30:99", hint), "");
     CU_ASSERT_EQUAL(cau_duration_read("-1h", true, &ns), 0);
     CU_ASSERT_STRING_EQUAL(cau_duration_write(ns, buf), "-1h");
 }

@@ -22,7 +22,8 @@ int run_wait_take(void *into, const struct cau_flag *flag, const char *text)
     struct run_request *request = into;
     int64_t ns = 0;
     if (text != NULL && cau_duration_read(text, false, &ns) != 0) {
-        run_say(request, "%s: expected a duration such as 30s or 2h, got %s", flag->name, text);
+        run_say(request, "%s: expected a duration such as 30s or 2h, got %s%s", flag->name, text,
+                cau_duration_hint(text, (char[CAU_HINT_MAX]){0}));
         return CAU_EXIT_USAGE;
     }
     request->wait_ms = text != NULL ? cau_msec_max(ns / 1000000, 1) : CAU_NEVER;
