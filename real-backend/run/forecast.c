@@ -1,6 +1,7 @@
 /* See forecast.h. */
 #include "real-backend/run/forecast.h"
 
+#include "core/cli/options_notes.h"
 #include "core/shell/exit.h"
 #include "core/shell/file.h"
 #include "core/shell/owned.h"
@@ -96,7 +97,11 @@ static char *with_options(const struct cau_options *options, const struct captur
     char *whole = NULL;
     CAU_OWNED char *home = run_live_home();
     if (scenario != NULL && capture_history(subject, home, scenario) &&
-        run_set_options(options, &subject->answer->snapshot, scenario) == 0) {
+        run_set_options(options, &subject->answer->snapshot, scenario) == 0 &&
+        /* the defaults that depend on the cluster, since all are written out */
+        cau_options_fit(&scenario->options, scenario->node_count, reterr_why) == 0 &&
+        cau_options_fit(&scenario->coordinators[0].options, scenario->node_count, reterr_why) ==
+            0) {
         assume_late_elections(scenario);
         scenario->start_ms = run_now();
         scenario->options.what_if = scenario->coordinators[0].options.what_if = false;
@@ -150,6 +155,9 @@ int run_cmd_capture(struct run_request *request)
     if (text != NULL) {
         fputs(text, stdout);
         capture_print_notes(notes.data);
+        if (cau_options_raise_max_lost(&request->options)) {
+            run_say(request, CAU_MAX_LOST_NOTE, request->options.policy.max_failed_nodes);
+        }
     }
     real_answer_done(&answer);
     real_cluster_done(&cluster);

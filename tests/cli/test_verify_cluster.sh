@@ -31,6 +31,8 @@ said 'caucus capture: assumed: '
 want "the credential is used: $(cat ssh.log)" grep -q operator ssh.log
 want "the scenario has the plug-in's update and the run's options, but no credential" \
     is '.updates[0].id == "tonight" and .policy.exclude == ["n3"] and .policy.credential == ""' found/captured.json
+want "the limits on failures are those that a run on three nodes has" \
+    is '.policy | [.max_failed_nodes, .max_lost_nodes] == [1, 1]' found/captured.json
 want "it begins now" is '(.start[:19] + "Z" | fromdate) - now | fabs < 3600' found/captured.json
 want "the cluster is as it was" cmp cib.before "$paper/cib"
 updated ''
