@@ -231,7 +231,7 @@ caucus_test_long(report.accessibility report
 caucus_test_long(report.serve report "${CMAKE_CURRENT_SOURCE_DIR}/report/serve.sh")
 foreach(script IN ITEMS twelve conformance kill stale races hour gaps left commands moves forecast access
                         architectures packages upgrade role windows receivers check stack postgres services
-                        tools minor_release large_cib verify margin)
+                        tools minor_release large_cib verify margin questions)
     caucus_test_long(real.${script} real "${CMAKE_CURRENT_SOURCE_DIR}/real/${script}.sh")
 endforeach()
 if(TARGET caucus)

@@ -12,21 +12,27 @@
 #define LABEL_WIDTH 11
 
 static const char style[] =
-    "tr.choice{background:var(--stripe);font-weight:600}td.n{min-width:5.5rem}\n"
+    "tr.choice{background:var(--stripe);font-weight:600}thead "
+    "th{white-space:normal;overflow-wrap:anywhere}"
+    "td.n,th.n{padding-right:.8rem;overflow-wrap:normal}\n"
     ".bar{height:4px;margin:2px 0 0 auto;background:#5b8bc9;print-color-adjust:exact}\n";
 
-/* A bar starts at 0 and is as long as its figure. Rows that hardly differ get none. */
+/* A bar starts at 0 and is as long as its figure. Rows that hardly differ, or by chance, get none.
+ */
 static void write_cell(FILE *to, const struct vary_table *table, uint32_t row, enum measure measure)
 {
+    const struct sim_variant *chosen = &table->rows[table->choice];
     char buf[MEASURE_TEXT_MAX];
-    double value = table->rows[row].figures[measure], least = INFINITY, most = 0;
+    double value = table->rows[row].figures[measure], most = 0;
+    bool differ = false;
     for (uint32_t i = 0; i < table->vary->row_count; i++) {
         double other = table->rows[i].figures[measure];
-        least = fmin(least, other);
+        differ |= sim_variant_is_worse(&table->rows[i], chosen, measure) ||
+                  sim_variant_is_worse(chosen, &table->rows[i], measure);
         most = isfinite(other) ? fmax(most, other) : most;
     }
     markup_say(to, "<td class=\"n\">%s", measure_format(measure, value, buf));
-    if (isfinite(value) && measure_matters(measure, most - least, least)) {
+    if (isfinite(value) && differ) {
         fprintf(to, "<div class=\"bar\" style=\"width:%.0f%%\"></div>",
                 100 * (measures[measure].inverted ? 1 - value : value / most));
     }

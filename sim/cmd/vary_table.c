@@ -72,12 +72,19 @@ const char *vary_table_title(const struct vary_table *table, enum measure measur
 
 /* ---- the answer ---- */
 
-static void append_label(struct cau_text *text, const struct vary *vary, uint32_t row, bool names)
+/* The values of a row in which it differs from the choice; of the choice itself, all. */
+static void append_label(struct cau_text *text, const struct vary_table *table, uint32_t row)
 {
+    const struct vary *vary = table->vary;
+    const char *joint = "";
     for (uint32_t i = 0; i < vary->axis_count; i++) {
-        cau_text_printf(text, "%s%s%s%s", i > 0 ? " and " : "",
-                        names ? vary->axes[i].option->name : "", names ? "=" : "",
-                        vary_value(vary, row, i));
+        const char *value = vary_value(vary, row, i);
+        bool named = row == table->choice || vary->axis_count > 1;
+        if (row == table->choice || value != vary_value(vary, table->choice, i)) {
+            cau_text_printf(text, "%s%s%s%s", joint, named ? vary->axes[i].option->name : "",
+                            named ? "=" : "", value);
+            joint = " and ";
+        }
     }
 }
 
@@ -114,23 +121,23 @@ static void append_reasons(struct cau_text *text, const struct vary_table *table
         if (other < table->vary->row_count) {
             cau_text_printf(text, "%s%s than with ", given++ > 0 ? ", and " : ": ",
                             measures[measure].better);
-            append_label(text, table->vary, other, false);
+            append_label(text, table, other);
             append_figures(text, &table->rows[table->choice], &table->rows[other], measure);
         }
     }
 }
 
 /* What the choice costs: the first measure in which another row is better. A row that
- * mostly aborts is better in many, and does not count. */
+ * is aborted more often does less work, and does not count. */
 static void append_price(struct cau_text *text, const struct vary_table *table)
 {
     const struct sim_variant *rows = table->rows, *chosen = &rows[table->choice];
     for (enum measure measure = 0; measure < MEASURES; measure++) {
         for (uint32_t i = 0; i < table->vary->row_count; i++) {
-            if (rows[i].means[MEASURE_ABORTED] < chosen->means[MEASURE_ABORTED] + MOSTLY &&
+            if (!sim_variant_is_worse(&rows[i], chosen, MEASURE_ABORTED) &&
                 sim_variant_is_worse(chosen, &rows[i], measure)) {
                 cau_text_say(text, " But with ");
-                append_label(text, table->vary, i, false);
+                append_label(text, table, i);
                 cau_text_printf(text, " %s", measures[measure].better);
                 append_figures(text, &rows[i], chosen, measure);
                 cau_text_say(text, ".");
@@ -156,7 +163,7 @@ static void append_indifference(struct cau_text *text, const struct vary_table *
                     sampled ? ", or by chance" : "");
     if (table->rows[table->choice].preferred) {
         cau_text_say(text, " Keep ");
-        append_label(text, vary, table->choice, false);
+        append_label(text, table, table->choice);
         cau_text_say(text, ".");
     }
     if (any_failure && table->rows[0].estimate.runs < FEW_RUNS) {
@@ -191,7 +198,7 @@ static void append_answer(struct cau_text *text, const struct vary_table *table)
         return;
     }
     cau_text_say(text, verdict == SIM_PASS ? "Choose " : "Otherwise the best is ");
-    append_label(text, vary, table->choice, true);
+    append_label(text, table, table->choice);
     bool narrowed = verdict == SIM_PASS && eligible < vary->row_count;
     if (narrowed) {
         cau_text_printf(text, ": %s meets the requirements", eligible == 1 ? "only this" : "it");
@@ -293,6 +300,10 @@ static void append_details(struct cau_text *text, const struct vary_table *table
         cau_text_printf(text, "Downtime   In row *, the service that is down longest is %s%s.\n",
                         is_sampled(table) ? "mostly " : "",
                         chosen->scenario->services[chosen->worst].name);
+    }
+    if (chosen->worst != CAU_NO_NODE && table->base->captured) {
+        cau_text_say(text,
+                     "           Operations that have no time on record count with a guess.\n");
     }
     cau_text_say(text, extras->details);
 }

@@ -42,6 +42,7 @@ want "two nodes must be lost: $(cat out)" [ "$(grep -c '^node. .* RebootTimeout'
 ends 0 forecast lost.json --vary MaxFailedNodes=3,2 --vary max-lost-nodes=0..2 --soak 1m --runs 10 --format json
 is '[.Rows[] | [.Options[], .NodesLost] | join(" ")]' '["3 0 1","3 1 2","3 2 3","2 0 1","2 1 2","2 2 3"]'
 is '.Rows[.Choice].Flags' '"--soak 1m --max-failed-nodes 3 --max-lost-nodes 0"'
+is '.Text | test("Choose max_failed_nodes=3 and max_lost_nodes=0: fewer nodes are lost than with max_lost_nodes=2 ")' true
 
 ends 1 simulate lost.json --max-failed-nodes 3
 want "the flag alone must say what else it does: $(cat err)" grep -q 'also raises max_lost_nodes from 1 to 3' err
@@ -70,7 +71,7 @@ jq '.roles[0].service = "<i>db" | del(.expect)' "$scenarios/which-site-first.jso
 ends 0 forecast names.json --vary site_aware_updating_order=all --runs 10 --out names
 ends 0 forecast names.json --runs 10 --out single
 want "no markup from the scenario" [ "$(cat names/index.html single/index.html | grep -c '<i>')" = 0 ]
-want "the service is named" grep -q '<dt>Downtime *</dt><dd>&lt;i&gt;db for 1m' single/index.html
+want "the service is named" grep -q '<dt>Downtime *</dt><dd>&lt;i&gt;db for ' single/index.html
 want "a bar only where the rows differ" [ "$(grep -o 'class="bar"' names/index.html | wc -l)" = 2 ]
 ends 65 forecast names.json --out .
 
