@@ -202,7 +202,7 @@ static int man(int argc, char **argv)
     puts(".SH EXIT STATUS");
     cau_help_exit_codes(stdout);
     puts("For \\fBscenario test\\fR and \\fBreplay\\fR, 1 means that something differs; for "
-         "\\fBpolicy validate\\fR, that a requirement was not shown to hold.");
+         "\\fBpolicy validate\\fR, that a requirement did not pass.");
     puts(".SH SEE ALSO\nEach command has a page of its own, such as \\fBcaucus\\-run\\fR(1).");
     return 0;
 }

@@ -285,7 +285,7 @@ static void say_errors(const struct answer *answer)
 /* The rest is implied: who fails has nodes that failed. */
 static const char *const risks[CAMPAIGN_EVENTS] = {
     [CAMPAIGN_FAILED] = "the run fails",
-    [CAMPAIGN_PARTIALLY_FAILED] = "some nodes fail",
+    [CAMPAIGN_PARTIALLY_FAILED] = "the run ends with failed nodes",
     [CAMPAIGN_CANCELED] = "the run is canceled",
     [CAMPAIGN_REFUSED] = "the run is refused",
     [CAMPAIGN_QUORUM_LOST] = "quorum is lost",

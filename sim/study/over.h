@@ -22,7 +22,7 @@ int sim_over_option(void *into, const struct cau_option *option, const char *tex
 
 /* The flags that each such command has. */
 #define SIM_OVER_FLAGS                                                                             \
-    {"--profile", "FILE", "a file of options, as `caucus run` takes it, over the scenario's",      \
+    {"--profile", "FILE", "options in a file, as for `caucus run`; they override the scenario's",  \
      CAU_FLAG_TEXT, .offset = offsetof(struct sim_over, profile)},                                 \
         {"--assume", SCENARIO_ASSUMPTIONS,                                                         \
          "add example failure rates where the scenario has none", CAU_FLAG_WORD,                   \

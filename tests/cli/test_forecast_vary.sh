@@ -139,7 +139,7 @@ want "a service that stays down counts" grep -q '^P(down>9h)<10%: FAIL' out
 echo "failures are shown although the scenario has no failure rates"
 jq '.node_defaults.boot = {lognormal: {median: "8m", sigma: 0.5}}' five.json >slow.json
 ends 0 forecast slow.json
-want "the risk must be named: $(cat out)" grep -q '^Risk  .*some nodes fail in' out
+want "the risk must be named: $(cat out)" grep -q '^Risk  .*the run ends with failed nodes in' out
 
 echo "eight downloads of 900 MB share 20 Mbit/s: 48 minutes, not 6"
 cat >thin.json <<'END'
