@@ -80,14 +80,26 @@ void cau_guard_facts(const struct cau_core *core, struct cau_quorum_facts *ret)
     };
 }
 
+/* A node is no member once Pacemaker has stopped, but Corosync counts its vote a while longer. Such
+ * a vote is still to be lost [SPEC 5.1]. */
+static bool survives(const struct cau_core *core, struct cau_quorum_going going)
+{
+    struct cau_quorum_facts facts;
+    cau_guard_facts(core, &facts);
+    uint32_t known = core->tally.member_votes + facts.witness_votes;
+    uint32_t lingering = facts.total > known ? facts.total - known : 0;
+    lingering = lingering < going.away ? lingering : going.away;
+    going.away -= lingering;
+    going.lost += lingering;
+    return cau_quorum_survives(&facts, &going);
+}
+
 static bool quorum_survives(const struct cau_core *core, const struct cau_node *candidate,
                             enum cau_count count)
 {
     if (single_node(core)) {
         return true; /* exempt, and announced [SPEC 5.5] */
     }
-    struct cau_quorum_facts facts;
-    cau_guard_facts(core, &facts);
     uint32_t tie = core->plan.tie_breaker;
     struct cau_quorum_going going = {
         .leaves = candidate->facts.votes,
@@ -95,7 +107,7 @@ static bool quorum_survives(const struct cau_core *core, const struct cau_node *
                        !cau_node_at(core, tie)->facts.member || cau_tally_has(core, tie, count),
     };
     cau_tally_others(core, candidate, count, &going.lost, &going.away);
-    return cau_quorum_survives(&facts, &going);
+    return survives(core, going);
 }
 
 /* Would quorum survive this node, the others in `going`, and the loss of min_spare_votes more, the
@@ -103,18 +115,10 @@ static bool quorum_survives(const struct cau_core *core, const struct cau_node *
 static bool keeps_spare_votes(const struct cau_core *core, const struct cau_node *node,
                               struct cau_quorum_going going)
 {
-    struct cau_quorum_facts facts;
-    cau_guard_facts(core, &facts);
-    /* A node is no member once Pacemaker has stopped, but Corosync counts its vote a while longer.
-     */
-    uint32_t known = core->tally.member_votes + facts.witness_votes;
-    uint32_t lingering = facts.total > known ? facts.total - known : 0;
-    lingering = lingering < going.away ? lingering : going.away;
-    going.away -= lingering;
     going.leaves = node->facts.votes;
-    going.lost += lingering + core->plan.policy.min_spare_votes;
+    going.lost += core->plan.policy.min_spare_votes;
     going.tie_breaker = true;
-    return going.leaves == 0 || cau_quorum_survives(&facts, &going);
+    return going.leaves == 0 || survives(core, going);
 }
 
 /* Must the node's turn wait for the margin? Only for a voter in its turn, which is bound to end:

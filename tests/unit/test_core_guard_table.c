@@ -215,6 +215,8 @@ static void votes(void)
         {5, TWO, "1:turn 1:suspended", YES},
         {5, TWO, "1:turn 1:suspended" DOWN(1), YES},
         {5, TWO, "1:turn 1:suspended" DOWN(2), LEAVING(NO_VOTES)},
+        {3, TWO, "1:turn 1:suspended" DOWN(1) "run:vote_lingers", LEAVING(NO_VOTES)},
+        {5, TWO, "1:turn 1:suspended" DOWN(1) "run:vote_lingers", YES},
         {2, "", "tie:1", YES},
         {2, "", "tie:0", LEAVING(NO_VOTES "!")},
         {2, "", "tie:?", LEAVING(NO_VOTES "!")},
