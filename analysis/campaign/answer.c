@@ -1,206 +1,280 @@
-/* The answer first: which policy is best, in one sentence, and what each of them is like. */
+/* The report in sentences: the answer, and further findings. */
 #include "analysis/campaign/report.h"
 
-#include "analysis/markup.h"
-#include "analysis/memory.h"
+#include "core/shell/owned.h"
 
 #include <ctype.h>
 #include <inttypes.h>
 #include <math.h>
-#include <stdlib.h>
 
-/* Minutes within which nine in ten runs of a policy end: the median of its cells. */
-static double p90_of(const struct report_effect *effects, const struct report *report,
-                     size_t policy)
+#define REASONS_MAX 2u
+#define SAMPLE_MIN  30u /* runs of a cell, to put a bound on an event that was not seen */
+
+/* " (2.5 % against 6 %)" */
+static void append_figures(struct cau_text *text, const struct report *report,
+                           const struct report_row *better, const struct report_row *worse,
+                           size_t criterion)
 {
-    return effects == NULL ? NAN : effects[report->factor_count].levels[policy].p90;
+    char one[MEASURE_TEXT_MAX], other[MEASURE_TEXT_MAX];
+    enum measure like = report->criteria[criterion].like;
+    bool by_means =
+        criterion == REPORT_DURATION && (isinf(worse->figures[criterion]) ||
+                                         better->figures[criterion] >= worse->figures[criterion]);
+    cau_text_printf(
+        text, " (%s against %s%s)",
+        measure_format(like, (by_means ? better->means : better->figures)[criterion], one),
+        measure_format(like, (by_means ? worse->means : worse->figures)[criterion], other),
+        by_means ? ", on average over the runs that finish" : "");
 }
 
-size_t report_best(const struct report *report)
+/* ---- the answer ---- */
+
+/* For each criterion that ruled out candidates, the one that the choice beats by most. */
+static void append_reasons(struct cau_text *text, const struct report *report)
 {
-    struct report_effect *effects = NULL;
-    size_t best = 0;
-    report_effects(report, &effects);
-    for (size_t p = 1; p < report->policy_count; p++) {
-        struct report_verdict verdict = report_verdict(report, p);
-        if (verdict.faster && verdict.harm_count == 0 &&
-            p90_of(effects, report, p) < p90_of(effects, report, best)) {
-            best = p;
+    const struct report_row *rows = report->candidates;
+    for (size_t c = REPORT_RISK, given = 0; c < REPORT_CRITERIA && given < REASONS_MAX; c++) {
+        const struct report_row *worst = rows->best;
+        for (size_t i = 0; i < report->candidate_count; i++) {
+            worst = rows[i].beaten_in == c && rows[i].means[c] > worst->means[c] ? &rows[i] : worst;
+        }
+        if (worst != rows->best) {
+            cau_text_printf(text, "%s%s than with %s", given++ > 0 ? ", and " : ": ",
+                            report->criteria[c].info.better, worst->name);
+            append_figures(text, report, rows->best, worst, c);
         }
     }
-    report_effects_done(report, effects);
-    return best;
 }
 
-/* "a", "a and b", "a, b and c" of the policies that are faster, but do harm. */
-static void say_faster(FILE *to, const struct report *report, size_t count)
+/* What the choice costs. A candidate that is aborted more often does less work, and does not count;
+ * nor does one that is unsafe. */
+static void append_price(struct cau_text *text, const struct report *report)
 {
-    for (size_t p = 1, said = 0; p < report->policy_count; p++) {
-        if (report_verdict(report, p).faster) {
-            fputs(said == 0 ? "" : said + 1 == count ? " and " : ", ", to);
-            fputs(report->policies[p], to);
-            said++;
+    const struct report_row *rows = report->candidates, *chosen = rows->best, *last = chosen;
+    for (size_t c = 0, given = 0; c < REPORT_CRITERIA && given < REASONS_MAX; c++) {
+        const struct report_row *best = chosen;
+        for (size_t i = 0; i < report->candidate_count; i++) {
+            if (rows[i].beaten_in != REPORT_VIOLATIONS && rows[i].means[c] < best->means[c] &&
+                !report_is_worse(report, &rows[i], chosen, REPORT_ABORTED) &&
+                report_is_worse(report, chosen, &rows[i], c)) {
+                best = &rows[i];
+            }
+        }
+        if (best != chosen) {
+            cau_text_say(text, given++ > 0 ? ", and " : " But ");
+            cau_text_printf(text, best != last ? "with %s " : "", best->name);
+            cau_text_say(text, report->criteria[c].info.better);
+            append_figures(text, report, best, chosen, c);
+            last = best;
         }
     }
+    cau_text_say(text, last != chosen ? "." : "");
 }
 
-static void say_best(FILE *to, const struct report *report, size_t best)
+static void append_choice(struct cau_text *text, const struct report *report)
 {
-    struct report_effect *effects = NULL;
-    report_effects(report, &effects);
-    fprintf(to, "%s is the best policy: nine in ten of its runs end within %.0f minutes",
-            report->policies[best], p90_of(effects, report, best));
-    if (isfinite(p90_of(effects, report, 0))) {
-        fprintf(to, ", with %s within %.0f", report->policies[0], p90_of(effects, report, 0));
+    size_t count = report->candidate_count, equal = 0, unsafe = 0;
+    bool any_finishes = false;
+    for (size_t i = 0; i < count; i++) {
+        equal += report->candidates[i].beaten_in == REPORT_CRITERIA;
+        unsafe += report->candidates[i].beaten_in == REPORT_VIOLATIONS;
+        any_finishes |= report->candidates[i].means[REPORT_ABORTED] < REPORT_MOSTLY;
     }
-    fputs(", and nothing bad happens more often.", to);
-    report_effects_done(report, effects);
-}
-
-static void say_none_better(FILE *to, const struct report *report)
-{
-    size_t faster = 0;
-    for (size_t p = 1; p < report->policy_count; p++) {
-        faster += report_verdict(report, p).faster;
-    }
-    fprintf(to, "No policy is better than %s: ", report->policies[0]);
-    if (faster == 0) {
-        fputs("none is faster.", to);
+    cau_text_say(text, any_finishes ? "" : "Most runs are aborted in every row. ");
+    if (equal == count) {
+        cau_text_say(text, "The choice makes no difference here: the rows differ by too little to "
+                           "matter, or by chance.");
         return;
     }
-    say_faster(to, report, faster);
-    fputs(faster == 1 ? " is faster, but does more harm." : " are faster, but do more harm.", to);
+    cau_text_printf(text, "Choose %s", report->candidates->best->name);
+    append_reasons(text, report);
+    if (equal > 1) {
+        cau_text_printf(text, "; %zu other row%s as good", equal - 1, equal == 2 ? " is" : "s are");
+    }
+    cau_text_say(text, ".");
+    append_price(text, report);
+    if (unsafe > 0) {
+        cau_text_printf(text, " Safety violations rule out %zu of the %zu rows.", unsafe, count);
+    }
 }
 
-/* One policy has nobody to be compared with. */
-static void say_alone(FILE *to, const struct report *report)
+static void append_one_cell(struct cau_text *text, const struct report *report)
 {
-    struct report_effect *effects = NULL;
-    uint64_t runs = 0, hits = 0;
-    report_effects(report, &effects);
-    double p90 = p90_of(effects, report, 0);
+    const struct summary *summary = &report->cells->summary;
+    double duration = report->cells->row.figures[REPORT_DURATION];
+    char buf[MEASURE_TEXT_MAX];
+    if (isfinite(duration)) {
+        cau_text_printf(text, "90 %% of the runs finish within %s. ",
+                        measure_format(MEASURE_DURATION, duration, buf));
+    }
+    cau_text_printf(text, "%s of the runs are aborted",
+                    measure_percent(summary->events[SUMMARY_NOT_THROUGH].value, buf));
+    if (report->risk != SUMMARY_NOT_THROUGH) {
+        cau_text_printf(text, ", and %s in %s", summary_event_phrases[report->risk],
+                        measure_percent(summary->events[report->risk].value, buf));
+    }
+    cau_text_say(text, ".");
+}
+
+/* One candidate under many conditions. */
+static void append_sweep(struct cau_text *text, const struct report *report)
+{
+    size_t hit = 0, endless = 0;
+    double low = INFINITY, high = 0;
+    char buf[2][MEASURE_TEXT_MAX];
     for (size_t i = 0; i < report->cell_count; i++) {
-        runs += report->cells[i].summary.runs;
-        hits += report->cells[i].summary.hits[report->risk];
+        double duration = report->cells[i].row.figures[REPORT_DURATION];
+        hit += report->cells[i].summary.hits[report->risk] > 0;
+        endless += isinf(duration) ? 1 : 0;
+        low = fmin(low, duration);
+        high = isinf(duration) ? high : fmax(high, duration);
     }
-    if (isfinite(p90)) {
-        fprintf(to, "Nine in ten runs end within %.0f minutes; ", p90);
+    const char *phrase = summary_event_phrases[report->risk];
+    bool sampled = report->cells->summary.runs > 1;
+    cau_text_printf(text, "%c%s%s in %zu of the %zu cases tried.", toupper(*phrase), phrase + 1,
+                    sampled && hit > 0 ? " at least once" : "", hit, report->cell_count);
+    if (isfinite(low)) {
+        bool varies = measure_matters(MEASURE_DURATION, high - low, low);
+        cau_text_printf(text, " The duration%s is %s%s%s.", sampled ? " (90th percentile)" : "",
+                        varies ? measure_format(MEASURE_DURATION, low, buf[0]) : "",
+                        varies ? " to " : "about ", measure_format(MEASURE_DURATION, high, buf[1]));
+    }
+    if (endless > 0) {
+        cau_text_printf(text, " In %zu case%s %s aborted.", endless, endless == 1 ? "" : "s",
+                        sampled ? "more than 10 % of the runs are" : "the run is");
+    }
+}
+
+void report_append_answer(struct cau_text *text, const struct report *report)
+{
+    if (report->candidate_count > 1) {
+        append_choice(text, report);
+    } else if (report->cell_count > 1) {
+        append_sweep(text, report);
     } else {
-        fputs("More than one run in ten gives up; ", to);
+        append_one_cell(text, report);
     }
-    fprintf(to, "%s in %" PRIu64 " of %" PRIu64 ".", summary_event_phrases[report->risk], hits,
-            runs);
-    report_effects_done(report, effects);
 }
 
-char *report_answer(const struct report *report)
+/* ---- findings ---- */
+
+static void append_runs(struct cau_text *text, const struct report *report)
 {
-    char *text = NULL;
-    size_t size = 0, best = report_best(report);
-    FILE *to = open_memstream(&text, &size);
-    if (to == NULL) {
-        return NULL;
+    uint64_t runs = 0, aborted = 0, least = UINT64_MAX, most = 0;
+    const struct report_cell *worst = report->cells;
+    enum summary_event risk = report->risk;
+    char buf[3][MEASURE_TEXT_MAX];
+    for (const struct report_cell *cell = worst; cell < report->cells + report->cell_count;
+         cell++) {
+        runs += cell->summary.runs;
+        aborted += cell->summary.hits[SUMMARY_NOT_THROUGH];
+        least = cell->summary.runs < least ? cell->summary.runs : least;
+        most = cell->summary.runs > most ? cell->summary.runs : most;
+        worst = cell->summary.events[risk].value > worst->summary.events[risk].value ? cell : worst;
     }
-    if (report->policy_count == 1) {
-        say_alone(to, report);
-    } else if (!report_verdict(report, 1).compared) {
-        fputs("The policies met different random conditions: compare them by the intervals of "
-              "their cells.",
-              to);
-    } else if (best > 0) {
-        say_best(to, report, best);
-    } else {
-        say_none_better(to, report);
+    cau_text_printf(text, "Runs: %" PRIu64, runs);
+    if (report->cell_count > 1) {
+        cau_text_printf(text, ", in %zu cells of %" PRIu64, report->cell_count, least);
+        cau_text_printf(text, least < most ? " to %" PRIu64 : "", most);
     }
-    return fclose(to) == 0 ? text : NULL;
+    cau_text_printf(text, ". Aborted: %" PRIu64 "%s.\n", aborted,
+                    aborted > 0 ? "; they count as never finishing" : "");
+    const struct summary *s = &worst->summary;
+    if (s->hits[risk] > 0) {
+        cau_text_printf(text, "With %s, %s%s in %" PRIu64 " of %" PRIu64 " runs", worst->row.name,
+                        summary_event_phrases[risk], report->cell_count > 1 ? " most often:" : "",
+                        s->hits[risk], s->runs);
+        cau_text_printf(text,
+                        least >= SAMPLE_MIN ? " (95 %% confidence interval: %s to %s).\n" : ".\n",
+                        measure_percent(s->events[risk].low, buf[0]),
+                        measure_percent(s->events[risk].high, buf[1]));
+    } else if (least >= SAMPLE_MIN) {
+        cau_text_printf(text,
+                        "There is no run in which %s; with %" PRIu64 " runs, a rate of up to %s "
+                        "can go unnoticed (95 %% confidence interval).\n",
+                        summary_event_phrases[risk], least,
+                        measure_percent(stats_wilson(0, least, SUMMARY_CONFIDENCE).high, buf[2]));
+    }
 }
 
-/* ---- the table ---- */
-
-/* Whether something happens surely more often than with the first policy. */
-static bool worse(const struct report_verdict *verdict, const char *what)
+/* What it means that a candidate's figures are averages. */
+static void append_conditions(struct cau_text *text, const struct report *report)
 {
-    size_t i = 0;
-    while (i < verdict->event_harms && verdict->harms[i] != what) {
-        i++;
+    const struct report_row *chosen = report->candidates->best;
+    const struct report_row *example = NULL;
+    size_t beaten = 0;
+    for (size_t k = 0; k < chosen->count; k++) {
+        const struct report_row *cell = &chosen->cells[k]->row;
+        beaten += cell->beaten_in < REPORT_CRITERIA;
+        example = example == NULL && cell->beaten_in < REPORT_CRITERIA ? cell->best : example;
     }
-    return i < verdict->event_harms;
+    if (chosen->count > 1) {
+        cau_text_printf(text,
+                        "The plan tries %zu cases and does not say how likely each is, so a share "
+                        "of the cases, or an average over them, is not a probability.\n",
+                        chosen->count);
+    }
+    if (example != NULL) {
+        cau_text_printf(text,
+                        "In %zu of the cases, %s is not the best choice; for example, choose %s.\n",
+                        beaten, chosen->name, example->name);
+    }
 }
 
-/* The share of its runs in which something happened, in percent. */
-static void say_share(FILE *to, const struct report *report, size_t policy,
-                      enum summary_event event, bool marked)
+static void append_effects(struct cau_text *text, const struct report *report)
 {
-    uint64_t runs = 0, hits = 0;
-    for (size_t i = 0; i < report->cell_count; i++) {
-        if (report->cells[i].policy_index == policy) {
-            runs += report->cells[i].summary.runs;
-            hits += report->cells[i].summary.hits[event];
+    for (size_t f = 0; f < report->factor_count; f++) {
+        const struct report_effect *effect = &report->effects[f];
+        char buf[2][MEASURE_TEXT_MAX];
+        if (!effect->matters || report->cell_count == effect->count) { /* that is in the table */
+            continue;
         }
+        cau_text_printf(
+            text, "The duration (90th percentile) is %s where %s is %s, and %s where it is %s",
+            measure_format(MEASURE_DURATION, effect->shortest->p90 * RESULT_MINUTE, buf[0]),
+            effect->name, effect->shortest->name,
+            isinf(effect->longest->p90)
+                ? "unbounded"
+                : measure_format(MEASURE_DURATION, effect->longest->p90 * RESULT_MINUTE, buf[1]),
+            effect->longest->name);
+        cau_text_printf(
+            text,
+            effect->chance > 1 - SUMMARY_CONFIDENCE ? "; that may be chance (p = %.2g).\n" : ".\n",
+            effect->chance);
     }
-    double percent = 100 * (double)hits / (double)runs;
-    fprintf(to, "<td class=\"n%s\">", marked ? " Failed" : "");
-    fprintf(to, percent < 10 ? "%.2g" : "%.0f", percent);
-    fputs(marked ? " % &uarr;</td>" : " %</td>", to);
 }
 
-/* In a word, and the harm that has no column of its own. */
-static void say_verdict(FILE *to, const struct report_verdict *verdict)
+static void append_violations(struct cau_text *text, const struct report_row *candidate)
 {
-    fprintf(to, "<td class=\"s\">%s",
-            verdict->faster   ? "faster"
-            : verdict->slower ? "slower"
-                              : "about as fast");
-    for (size_t i = verdict->event_harms; i < verdict->harm_count; i++) {
-        markup_say(to, ", %s", verdict->harms[i]);
+    const struct summary *first = NULL;
+    uint64_t broken = 0, runs = 0;
+    for (size_t k = 0; k < candidate->count; k++) {
+        const struct summary *cell = &candidate->cells[k]->summary;
+        broken += cell->broken;
+        runs += cell->runs;
+        first = first == NULL && cell->broken > 0 ? cell : first;
     }
-    fputs("</td>", to);
+    if (first != NULL) {
+        cau_text_printf(text,
+                        "%s has a safety violation in %" PRIu64 " of %" PRIu64
+                        " runs, first in run %" PRIu64 " of cell %" PRIu64 ".\n",
+                        candidate->name, broken, runs, first->broken_run, first->cell);
+    }
 }
 
-static void say_policy(FILE *to, const struct report *report, size_t policy, double p90)
+void report_append_findings(struct cau_text *text, const struct report *report)
 {
-    struct report_verdict verdict = report_verdict(report, policy);
-    enum summary_event events[REPORT_HARMS];
-    size_t count = report_harms(report, events);
-    markup_say(to, "<tr><th scope=\"row\">%s</th>", report->policies[policy]);
-    fprintf(to, isfinite(p90) ? "<td class=\"n\">%.0f min</td>" : "<td class=\"n\">&ndash;</td>",
-            p90);
-    for (size_t e = 0; e < count; e++) {
-        say_share(to, report, policy, events[e], worse(&verdict, summary_event_phrases[events[e]]));
+    cau_text_say(text, report->notes);
+    if (isnan(report->cells->row.means[REPORT_MEASURE + MEASURE_UNPATCHED])) {
+        cau_text_printf(text,
+                        "An earlier version made these runs. It did not count unpatched and lost "
+                        "nodes%s.\n",
+                        report->roles_only ? ", and its downtime is that of roles" : "");
     }
-    if (verdict.compared) {
-        say_verdict(to, &verdict);
-    } else {
-        fputs("<td class=\"s\"></td>", to);
+    append_conditions(text, report);
+    append_runs(text, report);
+    append_effects(text, report);
+    for (size_t i = 0; i < report->candidate_count; i++) {
+        append_violations(text, &report->candidates[i]);
     }
-    fputs("</tr>\n", to);
-}
-
-void report_say_policies(FILE *to, const struct report *report)
-{
-    enum summary_event events[REPORT_HARMS];
-    size_t count = report_harms(report, events);
-    struct report_effect *effects = NULL;
-    report_effects(report, &effects);
-    fputs("<div class=\"scroll\" role=\"region\" tabindex=\"0\" aria-label=\"Policies\"><table>\n"
-          "<thead><tr><th scope=\"col\">Policy</th>"
-          "<th scope=\"col\" class=\"n\">Nine in ten runs end within</th>",
-          to);
-    for (size_t e = 0; e < count; e++) {
-        const char *phrase = summary_event_phrases[events[e]];
-        fprintf(to, "<th scope=\"col\" class=\"n\">%c%s</th>", toupper((unsigned char)*phrase),
-                phrase + 1);
-    }
-    markup_say(to, "<th scope=\"col\">Compared with %s</th></tr></thead>\n<tbody>\n",
-               report->policies[0]);
-    for (size_t p = 0; p < report->policy_count; p++) {
-        say_policy(to, report, p, p90_of(effects, report, p));
-    }
-    fputs("</tbody></table></div>\n", to);
-    markup_say(
-        to,
-        "<p class=\"soft\">\u2191: surely more often than with %s. A run gives up when it ends "
-        "before all nodes had their turn; where one in ten does, no time is given.</p>\n",
-        report->policies[0]);
-    report_effects_done(report, effects);
 }

@@ -1,57 +1,23 @@
 #include "analysis/campaign/cmd.h"
 
 #include "analysis/campaign/report.h"
-#include "analysis/plot.h"
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
-
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
+#include "core/shell/owned.h"
 
 static const char usage[] =
     "usage: caucus campaign report DIR [--risk EVENT]\n"
     "\n"
-    "Says which policy is best and why, and writes into DIR campaign.html, summary.csv (a row a\n"
-    "cell), comparison.csv (each policy compared with the first one under the same random\n"
-    "conditions) and figures/, each picture with the CSV that it is made of.\n"
+    "Recommends a policy and explains why. Writes into DIR: campaign.html, summary.csv (one row\n"
+    "for each cell), comparison.csv (each policy against the first one, under the same random\n"
+    "conditions) and figures/, which has each picture with its data as CSV.\n"
     "\n"
-    "  --risk EVENT  what counts as risk: failed, partially_failed, canceled, refused,\n"
-    "                node_failed, quorum_lost (the default), left_suspended, not_ended or\n"
-    "                not_through (before all nodes had their turn)\n"
+    "  --risk EVENT  the event to avoid above all, which the risk chart shows: quorum_lost (the\n"
+    "                default), failed, partially_failed, canceled, refused, node_failed,\n"
+    "                left_suspended, not_ended or not_through (the run is aborted)\n"
     "\n"
-    "Exit code: 0; 64 wrong use; 65 DIR holds no whole results.\n";
-
-int report_write(struct report *report, char **reterr_why)
-{
-    char *missing = NULL;
-    *reterr_why = NULL;
-    int rc = report_tables(report, reterr_why);
-    rc = rc == 0 ? report_figures(report, "gnuplot", reterr_why) : rc;
-    if (rc == PLOT_NO_GNUPLOT) {
-        missing = *reterr_why;
-        *reterr_why = NULL;
-        rc = 0;
-    }
-    if (rc == 0 && missing == NULL) {
-        report_timelines(report, "gnuplot");
-    }
-    report->missing = missing;
-    rc = rc == 0 ? report_page(report, reterr_why) : rc;
-    if (rc == 0 && missing != NULL) {
-        *reterr_why = missing;
-        return 1;
-    }
-    free(missing);
-    return rc;
-}
-
-static void print_finding(void *ctx, const char *sentence)
-{
-    (void)ctx;
-    puts(sentence);
-}
+    "Exit code: 0 done; 64 usage error; 65 DIR has no complete results.\n";
 
 static int wrong(const char *word, const char *what)
 {
@@ -59,21 +25,43 @@ static int wrong(const char *word, const char *what)
     return CAU_EXIT_USAGE;
 }
 
+/* Without gnuplot it writes all but the pictures. */
+static int write_report(struct report *report, char **reterr_why)
+{
+    CAU_OWNED char *missing = NULL;
+    int rc = report_tables(report, reterr_why);
+    if (rc == 0) {
+        rc = report_figures(report, "gnuplot", reterr_why);
+    }
+    if (rc < 0) {
+        return rc;
+    }
+    if (rc == 0) {
+        report_draw_timelines(report, "gnuplot");
+    }
+    report->missing = missing = *reterr_why;
+    *reterr_why = NULL;
+    report_check_plan(report);
+    rc = report_put(report, "campaign.html", report_write_page, reterr_why);
+    if (rc == 0) {
+        report_write_text(stdout, report);
+    }
+    if (rc == 0 && missing != NULL) {
+        cau_say("campaign", "%s", missing);
+    }
+    return rc;
+}
+
 static int make(const char *dir, enum summary_event risk)
 {
     struct report report;
     char *why = NULL;
     int rc = report_read(&report, dir, risk, &why);
-    rc = rc == 0 ? report_write(&report, &why) : rc;
-    if (rc >= 0) {
-        char *answer = report_answer(&report);
-        printf("%s\n\n", answer == NULL ? "" : answer);
-        free(answer);
-        report_findings(&report, print_finding, NULL);
-        printf("\nPage      %s/campaign.html\n", dir);
+    if (rc == 0) {
+        rc = write_report(&report, &why);
     }
     report_done(&report);
-    return rc != 0 ? cau_say_why("campaign", why, rc < 0 ? CAU_EXIT_INPUT : 0) : 0;
+    return rc < 0 ? cau_say_why("campaign", why, CAU_EXIT_INPUT) : 0;
 }
 
 struct request {
@@ -96,7 +84,7 @@ static int take_dir(void *into, const char *word)
 {
     struct request *request = into;
     if (request->dir != NULL) {
-        return wrong(word, "one directory is enough");
+        return wrong(word, "only one directory can be given");
     }
     request->dir = word;
     return 0;

@@ -1,43 +1,75 @@
-/* The pictures of a campaign. Each has its data in figures/NAME.csv, a template NAME.gp that asks
- * its question, and settings that say how much there is to draw. */
+/* The pictures of a campaign. Each has its data in figures/NAME.csv, a template NAME.gp, and
+ * settings that say how much there is to draw. One that would show nothing is not drawn. */
 #include "analysis/campaign/report.h"
 
-#include "analysis/memory.h"
+#include "analysis/markup.h"
 #include "analysis/plot.h"
 #include "core/shell/csv.h"
+#include "core/shell/owned.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define CELLS_SHOWN 60u /* of pictures with a line for each cell */
-#define LABEL_MAX   90u /* characters */
+#define ROWS_MAX  60u /* of one picture */
+#define LABEL_MAX 70u /* characters */
 
-/* ---- what the pictures are made of ---- */
-
-static size_t cells_shown(const struct report *report)
-{
-    return report->cell_count < CELLS_SHOWN ? report->cell_count : CELLS_SHOWN;
-}
-
-/* gnuplot takes NaN for "nothing here". */
-static void say(FILE *to, double number)
+/* gnuplot takes NaN for "nothing here"; an interval without a bound is drawn as open. */
+static void print_number(FILE *to, double number)
 {
     fprintf(to, isfinite(number) ? ",%.6g" : ",NaN", number);
 }
 
-/* A side without a bound is none: it is drawn as open. */
-static void say_all(FILE *to, const struct stats_interval *interval)
+static void print_interval(FILE *to, const struct stats_interval *interval)
 {
-    say(to, interval->value);
-    say(to, interval->low);
-    say(to, interval->high);
+    print_number(to, interval->value);
+    print_number(to, interval->low);
+    print_number(to, interval->high);
 }
+
+static void print_text(FILE *to, const char *text)
+{
+    fputc(',', to);
+    cau_csv_print(to, text);
+}
+
+/* The label of a row or column. gnuplot takes it for a format. Widens `*width`, in characters. */
+static void print_tic(FILE *to, const char *axis, const char *label, size_t at, size_t *width)
+{
+    CAU_TEXT(format);
+    size_t length = plot_length(label) < LABEL_MAX ? plot_length(label) : LABEL_MAX;
+    for (const char *c = label; *c != '\0'; c++) {
+        cau_text_printf(&format, *c == '%' ? "%%%c" : "%c", *c);
+    }
+    fprintf(to, "set %s %s(", axis, at > 0 ? "add " : "");
+    plot_quote(to, format.data, LABEL_MAX);
+    fprintf(to, " %zu)\n", at);
+    *width = length > *width ? length : *width;
+}
+
+/* `rows` of `of_rows` are drawn. */
+static void print_rows(FILE *to, size_t count, size_t label_width)
+{
+    fprintf(to, "rows = %zu\nof_rows = %zu\nlabel_width = %zu\n",
+            count < ROWS_MAX ? count : ROWS_MAX, count, label_width);
+}
+
+/* An element of the array `names`, which begins at 1. */
+static void print_name(FILE *to, size_t index, const char *name)
+{
+    fprintf(to, "names[%zu] = ", index + 1);
+    plot_quote(to, name, LABEL_MAX);
+    fputc('\n', to);
+}
+
+static double minutes_of(const struct report_row *row)
+{
+    return row->figures[REPORT_DURATION] / RESULT_MINUTE;
+}
+
+/* ---- length and outcomes: a row for each cell ---- */
 
 static void cells_data(FILE *to, const struct report *report)
 {
@@ -47,431 +79,326 @@ static void cells_data(FILE *to, const struct report *report)
     for (size_t i = 0; i < report->cell_count; i++) {
         const struct summary *s = &report->cells[i].summary;
         fprintf(to, "%zu,%zu,%" PRIu64, i, report->cells[i].policy_index, s->runs);
-        say_all(to, &s->length[SUMMARY_P50]);
-        say_all(to, &s->length[SUMMARY_P90]);
-        say_all(to, &s->events[report->risk]);
+        print_interval(to, &s->length[SUMMARY_P50]);
+        print_interval(to, &s->length[SUMMARY_P90]);
+        print_interval(to, &s->events[report->risk]);
         for (int o = 0; o < RESULT_OUTCOMES; o++) {
-            say(to, (double)s->outcomes[o] / (double)s->runs);
+            print_number(to, (double)s->outcomes[o] / (double)s->runs);
         }
         fputc('\n', to);
     }
 }
 
-/* Mean of a policy's cells; INFINITY where one of them has none. */
-static double mean_of(const struct report *report, size_t policy,
-                      double (*of)(const struct report *report, const struct report_cell *cell))
+static void cells_settings(FILE *to, const struct report *report)
 {
-    double sum = 0;
-    size_t count = 0;
-    for (size_t i = 0; i < report->cell_count; i++) {
-        if (report->cells[i].policy_index == policy) {
-            sum += of(report, &report->cells[i]);
-            count++;
-        }
+    size_t width = 0;
+    for (size_t i = 0; i < report->cell_count && i < ROWS_MAX; i++) {
+        print_tic(to, "ytics", report->cells[i].row.name, i, &width);
     }
-    return sum / (double)count; /* each policy has a cell */
+    print_rows(to, report->cell_count, width);
 }
 
-static double p90_of(const struct report *report, const struct report_cell *cell)
+static bool has_lengths(const struct report *report)
 {
-    (void)report;
-    return cell->summary.length[SUMMARY_P90].value;
-}
-
-static double risk_of(const struct report *report, const struct report_cell *cell)
-{
-    return cell->summary.events[report->risk].value;
-}
-
-/* Who is never through may be the safest, and has its place at the end. Is no other policy both at
- * least as soon and at least as safe, and better in one? */
-static bool on_front(const struct report *report, size_t policy)
-{
-    double p90 = mean_of(report, policy, p90_of), risk = mean_of(report, policy, risk_of);
-    for (size_t i = 0; i < report->policy_count; i++) {
-        double other = mean_of(report, i, p90_of), safer = mean_of(report, i, risk_of);
-        if (other <= p90 && safer <= risk && (other < p90 || safer < risk)) {
-            return false;
-        }
+    bool any = false;
+    for (size_t i = 0; i < report->cell_count && i < ROWS_MAX; i++) {
+        any |= isfinite(report->cells[i].summary.length[SUMMARY_P50].value) != 0;
     }
-    return true;
+    return any;
 }
 
-static void say_mark(FILE *to, const struct report *report, const char *kind, size_t policy,
-                     double p90, double risk)
+static bool has_failures(const struct report *report)
 {
-    fprintf(to, "%s,%zu", kind, policy);
-    say(to, p90);
-    say(to, risk);
-    fprintf(to, ",%s\n", report->policies[policy]);
+    bool any = false;
+    for (size_t i = 0; i < report->cell_count && i < ROWS_MAX; i++) {
+        any |= report->cells[i].summary.outcomes[RESULT_SUCCEEDED] < report->cells[i].summary.runs;
+    }
+    return any;
 }
 
-static void say_policy(FILE *to, const struct report *report, const char *kind, size_t policy)
+/* ---- risk ---- */
+
+/* The picture shows two criteria. A candidate that another one has ruled out is not among the best
+ * trade-offs, however good it looks in these two. */
+static bool is_contender(const struct report *report, const struct report_row *row)
 {
-    say_mark(to, report, kind, policy, mean_of(report, policy, p90_of),
-             mean_of(report, policy, risk_of));
+    size_t risk = report->criteria[REPORT_RISK].shown ? REPORT_RISK : REPORT_QUORUM;
+    bool good = row->figures[REPORT_VIOLATIONS] == 0;
+    for (size_t c = 0; good && c < REPORT_CRITERIA; c++) {
+        good = c == risk || c == REPORT_DURATION || !report_is_worse(report, row, row->best, c);
+    }
+    return good;
 }
 
-/* The policies, the cells, the front from the soonest on. */
+static void print_mark(FILE *to, const char *kind, size_t candidate, const struct report_row *row,
+                       const struct report *report)
+{
+    const struct stats_interval *risk = &row->cells[0]->summary.events[report->risk];
+    fprintf(to, "%s,%zu", kind, candidate);
+    print_number(to, minutes_of(row));
+    print_number(to, row->figures[REPORT_RISK]);
+    print_text(to, report->policy_count == report->candidate_count
+                       ? row->cells[0]->policy
+                       : report->candidates[candidate].name);
+    print_number(to, row->count == 1 ? risk->low : NAN);
+    print_number(to, row->count == 1 ? risk->high : NAN);
+    fputc('\n', to);
+}
+
+/* The candidates, the cells, and the best trade-offs from the fastest to the safest. */
 static void risk_data(FILE *to, const struct report *report)
 {
-    fputs("kind,index,p90_min,risk,policy\n", to);
-    for (size_t i = 0; i < report->policy_count; i++) {
-        say_policy(to, report, "policy", i);
+    const struct report_row *rows = report->candidates;
+    fputs("kind,index,p90_min,risk,policy,risk_low,risk_high\n", to);
+    for (size_t i = 0; i < report->candidate_count; i++) {
+        print_mark(to, "policy", i, &rows[i], report);
     }
     for (size_t i = 0; i < report->cell_count; i++) {
-        say_mark(to, report, "cell", report->cells[i].policy_index,
-                 p90_of(report, &report->cells[i]), risk_of(report, &report->cells[i]));
+        print_mark(to, "cell", report->cells[i].candidate, &report->cells[i].row, report);
     }
-    double last = -INFINITY;
-    for (size_t k = 0; k < report->policy_count; k++) {
-        size_t next = report->policy_count;
-        for (size_t i = 0; i < report->policy_count; i++) {
-            double p90 = mean_of(report, i, p90_of);
-            bool sooner = next == report->policy_count || p90 < mean_of(report, next, p90_of);
-            next = on_front(report, i) && p90 > last && sooner ? i : next;
+    for (double limit = INFINITY;;) {
+        const struct report_row *next = NULL;
+        for (const struct report_row *row = rows; row < rows + report->candidate_count; row++) {
+            double risk = row->figures[REPORT_RISK];
+            bool better =
+                next == NULL || minutes_of(row) < minutes_of(next) ||
+                (minutes_of(row) == minutes_of(next) && risk < next->figures[REPORT_RISK]);
+            next = risk < limit && better && is_contender(report, row) ? row : next;
         }
-        if (next == report->policy_count) {
-            break;
+        if (next == NULL) {
+            return;
         }
-        last = mean_of(report, next, p90_of);
-        say_policy(to, report, "front", next);
+        limit = next->figures[REPORT_RISK];
+        print_mark(to, "front", (size_t)(next - rows), next, report);
     }
 }
 
-static const char *factor_name(const struct report *report, size_t factor)
+static void risk_settings(FILE *to, const struct report *report)
 {
-    return factor < report->factor_count ? report->factors[factor] : "policy";
-}
-
-static char *level_name(const struct report *report, const struct report_effect *effect,
-                        size_t level)
-{
-    char *text = NULL;
-    size_t size = 0;
-    FILE *to = open_memstream(&text, &size);
-    if (to == NULL) {
-        return NULL;
+    size_t count = report->candidate_count, width = 0;
+    fprintf(to, "risk_name = '%s'\ncases = %zu\narray names[%zu]\narray filled[%zu]\n",
+            summary_event_phrases[report->risk], report->candidates->count, count, count);
+    for (size_t i = 0; i < count; i++) {
+        const struct report_row *row = &report->candidates[i];
+        bool contender = count == 1 || is_contender(report, row);
+        const char *remark = count == 1                            ? ""
+                             : row->figures[REPORT_VIOLATIONS] > 0 ? " (safety violations)"
+                             : row == row->best                    ? " (the choice)"
+                             : contender                           ? ""
+                                                                   : " (worse in other ways)";
+        CAU_OWNED char *name = cau_sentence("%s%s", row->name, remark);
+        print_name(to, i, name);
+        fprintf(to, "filled[%zu] = %d\n", i + 1, contender);
+        width = plot_length(name) > width ? plot_length(name) : width;
     }
-    report_say_level(to, report, effect, level);
-    return fclose(to) == 0 ? text : NULL;
+    print_rows(to, count, width < LABEL_MAX ? width : LABEL_MAX);
 }
 
-/* A line a level. */
+static bool has_risks(const struct report *report)
+{
+    bool risk = false, duration = false;
+    for (size_t i = 0; i < report->cell_count; i++) {
+        risk |= report->cells[i].summary.hits[report->risk] > 0;
+        duration |= isfinite(minutes_of(&report->cells[i].row)) != 0;
+    }
+    return risk && duration && report->cell_count > 1;
+}
+
+/* ---- heat: a row for each point, a column for each policy ---- */
+
+static void heat_data(FILE *to, const struct report *report)
+{
+    fputs("point,policy,p90_min\n", to);
+    for (size_t i = 0; i < report->cell_count; i++) {
+        fprintf(to, "%zu,%zu", report->cells[i].point, report->cells[i].policy_index);
+        print_number(to, minutes_of(&report->cells[i].row));
+        fputc('\n', to);
+    }
+}
+
+static void heat_settings(FILE *to, const struct report *report)
+{
+    size_t width = 0, column_width = 0;
+    for (size_t i = 0; i < report->cell_count; i++) {
+        const struct report_cell *cell = &report->cells[i];
+        if (cell->point == 0) {
+            print_tic(to, "xtics", cell->policy, cell->policy_index, &column_width);
+        }
+        if (cell->policy_index == 0 && cell->point < ROWS_MAX) {
+            print_tic(to, "ytics", report_label(report, cell, REPORT_OPTIONS | REPORT_CONDITIONS),
+                      cell->point, &width);
+        }
+    }
+    print_rows(to, report->cells[report->cell_count - 1].point + 1, width);
+    fprintf(to, "policies = %zu\ncolumn_width = %zu\n", report->policy_count, column_width);
+}
+
+static bool has_heat(const struct report *report)
+{
+    double low = INFINITY, high = 0;
+    for (size_t i = 0; i < report->cell_count && report->cells[i].point < ROWS_MAX; i++) {
+        double duration = report->cells[i].row.figures[REPORT_DURATION];
+        low = fmin(low, duration);
+        high = isinf(duration) ? high : fmax(high, duration);
+    }
+    return report->policy_count > 1 && report->cell_count > report->policy_count &&
+           measure_matters(MEASURE_DURATION, high - low, low);
+}
+
+/* ---- sensitivity: a row for each factor, a dot for each level ---- */
+
 static void sensitivity_data(FILE *to, const struct report *report)
 {
-    struct report_effect *effects;
     fputs("row,cells,never,p90_min,chance,factor,level\n", to);
-    if (report_effects(report, &effects) != 0) {
-        return;
-    }
     for (size_t f = 0; f <= report->factor_count; f++) {
-        for (size_t l = 0; l < effects[f].count; l++) {
-            const struct report_level *level = &effects[f].levels[l];
-            char *name = level_name(report, &effects[f], l);
-            fprintf(to, "%zu,%zu,%zu", f, level->cells, level->never);
-            say(to, level->p90);
-            say(to, effects[f].chance);
-            fputc(',', to);
-            cau_csv_print(to, factor_name(report, f));
-            fputc(',', to);
-            cau_csv_print(to, name == NULL ? "" : name);
+        const struct report_effect *effect = &report->effects[f];
+        for (size_t l = 0; l < effect->count; l++) {
+            fprintf(to, "%zu,%zu,%zu", f, effect->levels[l].cells, effect->levels[l].never);
+            print_number(to, effect->levels[l].p90);
+            print_number(to, effect->chance);
+            print_text(to, effect->name);
+            print_text(to, effect->levels[l].name);
             fputc('\n', to);
-            free(name);
         }
     }
-    report_effects_done(report, effects);
 }
+
+static size_t effect_rows(const struct report *report)
+{
+    return report->factor_count + (report->policy_count > 1);
+}
+
+static void sensitivity_settings(FILE *to, const struct report *report)
+{
+    size_t width = 0, note_width = 0;
+    for (size_t f = 0; f < effect_rows(report); f++) {
+        const struct report_effect *effect = &report->effects[f];
+        CAU_OWNED char *note =
+            cau_sentence("%sshortest: %s; longest: %s",
+                         effect->chance > 1 - SUMMARY_CONFIDENCE ? "may be chance; " : "",
+                         effect->shortest->name, effect->longest->name);
+        print_tic(to, "ytics", effect->name, f, &width);
+        print_tic(to, "y2tics", effect->matters ? note : "no difference that matters", f,
+                  &note_width);
+    }
+    print_rows(to, effect_rows(report), width);
+    fprintf(to, "note_width = %zu\n", note_width);
+}
+
+/* With one factor, the picture of lengths has it all, unless it is cut short. */
+static bool has_effects(const struct report *report)
+{
+    bool any = false;
+    for (size_t f = 0; f <= report->factor_count; f++) {
+        any |= report->effects[f].matters;
+    }
+    return any && report->factor_count > 0 &&
+           (effect_rows(report) > 1 || report->cell_count > ROWS_MAX);
+}
+
+/* ---- convergence: a line for each policy at the first point ---- */
 
 static void convergence_data(FILE *to, const struct report *report)
 {
     fputs(report->convergence, to);
 }
 
-static void heat_data(FILE *to, const struct report *report)
-{
-    size_t points = 0;
-    fputs("point,policy,p90_min\n", to);
-    for (size_t i = 0; i < report->cell_count; i++) {
-        points += report->cells[i].policy_index == 0;
-        fprintf(to, "%zu,%zu", points - 1, report->cells[i].policy_index);
-        say(to, p90_of(report, &report->cells[i]));
-        fputc('\n', to);
-    }
-}
-
-/* ---- settings ---- */
-
-/* gnuplot takes the text of a tic for a format. */
-static void say_tic(FILE *to, const char *axis, const char *text, size_t at)
-{
-    char plain[4 * LABEL_MAX + 8];
-    size_t size = 0;
-    for (; *text != '\0' && size + 3 < sizeof plain; text++) {
-        plain[size++] = *text;
-        if (*text == '%') {
-            plain[size++] = '%';
-        }
-    }
-    plain[size] = '\0';
-    fprintf(to, "set %s add (", axis);
-    plot_quote(to, plain, LABEL_MAX);
-    fprintf(to, " %zu)\n", at);
-}
-
-/* Room for labels of so many characters, in gnuplot's. */
-static double room_for(size_t characters)
-{
-    size_t shown = characters < LABEL_MAX ? characters : LABEL_MAX;
-    return 3 + 0.95 * (double)shown;
-}
-
-/* A line for each cell. */
-static void cells_settings(FILE *to, const struct report *report)
-{
-    size_t shown = cells_shown(report);
-    fprintf(to, "rows = %zu\nof_rows = %zu\nset ytics () nomirror scale 0\n", shown,
-            report->cell_count);
-    size_t longest = 0;
-    for (size_t i = 0; i < shown; i++) {
-        char *name = report_cell_name(report, i);
-        size_t length = name == NULL ? 0 : plot_length(name);
-        longest = length > longest ? length : longest;
-        say_tic(to, "ytics", name == NULL ? "" : name, i);
-        free(name);
-    }
-    fprintf(to, "label_room = %.1f\n", room_for(longest));
-}
-
-static void policies_settings(FILE *to, const struct report *report)
-{
-    fprintf(to, "policies = %zu\nrisk_name = ", report->policy_count);
-    plot_quote(to, summary_event_phrases[report->risk], LABEL_MAX);
-    fprintf(to, "\narray policy_names[%zu]\n", report->policy_count);
-    for (size_t i = 0; i < report->policy_count; i++) {
-        fprintf(to, "policy_names[%zu] = ", i + 1);
-        plot_quote(to, report->policies[i], 24);
-        fputc('\n', to);
-    }
-}
-
-/* Which point that is. */
 static void convergence_settings(FILE *to, const struct report *report)
 {
-    char *point = report_point_name(report, 0);
-    policies_settings(to, report);
-    fputs("point_name = ", to);
-    plot_quote(to, point == NULL ? "" : point, LABEL_MAX);
-    fputc('\n', to);
-    free(point);
+    size_t count = 0, width = 0;
+    fprintf(to, "array names[%zu]\n", report->cell_count);
+    for (; count < report->cell_count && report->cells[count].point == 0; count++) {
+        const char *name = report->cells[count].row.name;
+        print_name(to, count, name);
+        width = plot_length(name) > width ? plot_length(name) : width;
+    }
+    print_rows(to, count, width < LABEL_MAX ? width : LABEL_MAX);
 }
 
-/* The level with the most cells that are never through; in *ret_more how many other levels have
- * such cells. effect->count: none has. */
-static size_t worst_level(const struct report_effect *effect, size_t *ret_more)
+static bool has_convergence(const struct report *report)
 {
-    size_t worst = effect->count, with = 0;
-    for (size_t l = 0; l < effect->count; l++) {
-        size_t never = effect->levels[l].never;
-        bool worse = worst == effect->count || never > effect->levels[worst].never;
-        worst = never > 0 && worse ? l : worst;
-        with += never > 0;
-    }
-    *ret_more = with > 0 ? with - 1 : 0;
-    return worst;
-}
-
-/* What stands beside a row, in two lines: which levels the ends are, and who is never through. */
-static char *effect_note(const struct report *report, const struct report_effect *effect)
-{
-    size_t low, high, more, size = 0, worst = worst_level(effect, &more);
-    report_effect_ends(effect, &low, &high);
-    char *ends[] = {level_name(report, effect, low), level_name(report, effect, high),
-                    worst < effect->count ? level_name(report, effect, worst) : NULL};
-    char *text = NULL;
-    FILE *to = open_memstream(&text, &size);
-    if (to != NULL && ends[0] != NULL && ends[1] != NULL) {
-        fprintf(to, low == high ? "%s" : "shortest %s, longest %s", ends[0], ends[1]);
-        fputs(effect->chance > 1 - SUMMARY_CONFIDENCE ? ", maybe chance" : "", to);
-    }
-    if (to != NULL && ends[2] != NULL) {
-        fprintf(to, "\nnever in %zu of %zu cells: %s", effect->levels[worst].never,
-                effect->levels[worst].cells, ends[2]);
-        if (more > 0) {
-            fprintf(to, ", and %zu more", more);
-        }
-    }
-    for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++) {
-        free(ends[i]);
-    }
-    return to != NULL && fclose(to) == 0 ? text : NULL;
-}
-
-/* The longer of the longest so far and of a text's two lines. */
-static size_t longer_line(size_t longest, const char *text)
-{
-    size_t all = plot_length(text), first = strcspn(text, "\n"); /* bytes: it may be less */
-    size_t line = all > 2 * first ? all - first : first < all ? first : all;
-    return line > longest ? line : longest;
-}
-
-static void sensitivity_settings(FILE *to, const struct report *report)
-{
-    struct report_effect *effects;
-    size_t longest = 0, name = 0;
-    bool thirds = false;
-    fprintf(to, "rows = %zu\nset ytics () nomirror scale 0\nset y2tics () nomirror scale 0\n",
-            report->factor_count + 1);
-    if (report_effects(report, &effects) != 0) {
-        return;
-    }
-    for (size_t f = 0; f <= report->factor_count; f++) {
-        char *note = effect_note(report, &effects[f]);
-        say_tic(to, "ytics", factor_name(report, f), f);
-        say_tic(to, "y2tics", note == NULL ? "" : note, f);
-        name = longer_line(name, factor_name(report, f));
-        longest = longer_line(longest, note == NULL ? "" : note);
-        thirds |= effects[f].thirds;
-        free(note);
-    }
-    fprintf(to, "label_room = %.1f\nnote_room = %.1f\nlevels = '%s'\n", room_for(name),
-            room_for(longest), thirds ? "values, or of their thirds by rank" : "values");
-    report_effects_done(report, effects);
-}
-
-static void heat_settings(FILE *to, const struct report *report)
-{
-    size_t points = 0, longest = 0, policy = 0;
-    fputs("set xtics () nomirror scale 0 rotate by 30 right\nset ytics () nomirror scale 0\n", to);
-    for (size_t i = 0; i < report->policy_count; i++) {
-        size_t length = plot_length(report->policies[i]);
-        policy = length > policy ? length : policy;
-        say_tic(to, "ytics", report->policies[i], i);
-    }
-    for (size_t i = 0; i < report->cell_count; i++) {
-        if (report->cells[i].policy_index == 0) {
-            char *name = report_point_name(report, i);
-            const char *point = name == NULL || *name == '\0' ? "all" : name;
-            longest = plot_length(point) > longest ? plot_length(point) : longest;
-            say_tic(to, "xtics", point, points++);
-            free(name);
-        }
-    }
-    double slanted = 0.87 * room_for(longest);
-    fprintf(to, "points = %zu\npolicies = %zu\nlabel_room = %.1f\nlabel_depth = %.1f\n", points,
-            report->policy_count, slanted > room_for(policy) ? slanted : room_for(policy),
-            2 + 0.3 * room_for(longest));
+    return report->converges;
 }
 
 /* ---- drawing ---- */
 
 static const struct figure {
-    const char *name, *title;
+    const char *name, *heading, *title, *caption;
     const unsigned char *template;
-    void (*settings)(FILE *to, const struct report *report);
-    void (*data)(FILE *to, const struct report *report);
+    report_writer *settings, *data;
+    bool (*has_content)(const struct report *report);
 } figures[] = {
-    {"length", "How long runs take (simulated)", analysis_campaign_length_gp, cells_settings,
-     cells_data},
-    {"risk", "Duration and risk of each policy (simulated)", analysis_campaign_risk_gp,
-     policies_settings, risk_data},
-    {"outcomes", "How runs end (simulated)", analysis_campaign_outcomes_gp, cells_settings,
-     cells_data},
-    {"heat", "Minutes within which nine in ten runs end (simulated)", analysis_campaign_heat_gp,
-     heat_settings, heat_data},
-    {"sensitivity", "What changes the duration (simulated)", analysis_campaign_sensitivity_gp,
-     sensitivity_settings, sensitivity_data},
-    {"convergence",
-     "Nine in ten runs end within so many minutes, after more and more runs (simulated)",
-     analysis_campaign_convergence_gp, convergence_settings, convergence_data},
+    {"length", "How long do runs take?", "Duration of a run (simulated)",
+     "The bars are 95 % confidence intervals. An arrow means that there is no upper bound.",
+     analysis_campaign_length_gp, cells_settings, cells_data, has_lengths},
+    {"risk", "How do duration and risk compare?", "Duration and risk (simulated)",
+     "Lower left is better. A hollow mark is ruled out by something that this chart does not show. "
+     "Vertical bars are 95 % confidence intervals; small dots are single cases.",
+     analysis_campaign_risk_gp, risk_settings, risk_data, has_risks},
+    {"outcomes", "How do runs end?", "Outcomes (simulated)",
+     "A run that succeeds or partially fails has finished. All others are aborted.",
+     analysis_campaign_outcomes_gp, cells_settings, cells_data, has_failures},
+    {"heat", "Which policy is fastest where?", "Duration in minutes, 90th percentile (simulated)",
+     "Darker is longer. \"aborts\" means that more than 10 % of the runs are aborted.",
+     analysis_campaign_heat_gp, heat_settings, heat_data, has_heat},
+    {"sensitivity", "What changes the duration most?", "Effect of each factor (simulated)",
+     "One dot for each value, or for each third of a sampled range: the median of its cells.",
+     analysis_campaign_sensitivity_gp, sensitivity_settings, sensitivity_data, has_effects},
+    {"convergence", "Were there enough runs?", "Estimate as runs are added (simulated)",
+     "The bars are 95 % confidence intervals. There were enough runs if they are short.",
+     analysis_campaign_convergence_gp, convergence_settings, convergence_data, has_convergence},
 };
+#define FIGURES (sizeof figures / sizeof figures[0])
 
-static char *text_of(const struct report *report,
-                     void (*write)(FILE *to, const struct report *report))
-{
-    char *text = NULL;
-    size_t size = 0;
-    FILE *to = open_memstream(&text, &size);
-    if (to == NULL) {
-        return NULL;
-    }
-    write(to, report);
-    if (fclose(to) == 0) {
-        return text;
-    }
-    free(text);
-    return NULL;
-}
-
-static void drop(const char *dir, const char *name, const char *kind)
-{
-    char *path = run_sentence("%s/%s.%s", dir, name, kind);
-    if (path != NULL) {
-        unlink(path);
-    }
-    free(path);
-}
-
-/* The data are there in any case, whether they can be drawn or not. */
-static int put_data(const struct report *report, const struct figure *figure, char **reterr_why)
-{
-    char *name = run_sentence("figures/%s.csv", figure->name);
-    int rc = name == NULL ? -ENOMEM : report_put(report, name, figure->data, reterr_why);
-    free(name);
-    return rc;
-}
-
-static char *settings_of(const struct report *report, const struct figure *figure)
-{
-    char *text = NULL;
-    size_t size = 0;
-    FILE *to = open_memstream(&text, &size);
-    if (to == NULL) {
-        return NULL;
-    }
-    fputs("plot_title = ", to);
-    plot_quote(to, figure->title, strlen(figure->title));
-    fputc('\n', to);
-    figure->settings(to, report);
-    return fclose(to) == 0 ? text : NULL;
-}
-
+/* If it is not drawn, an older picture of it is removed. */
 static int draw(const struct report *report, const struct figure *figure, const char *gnuplot,
                 const char *dir, char **reterr_why)
 {
-    char *settings = settings_of(report, figure), *data = text_of(report, figure->data);
-    int rc = settings == NULL || data == NULL ? -ENOMEM : 0;
-    if (rc == 0) {
+    CAU_OWNED char *svg = cau_sentence("%s/%s.svg", dir, figure->name);
+    CAU_OWNED char *png = cau_sentence("%s/%s.png", dir, figure->name);
+    int rc = -ENODATA;
+    if (figure->has_content(report)) {
+        CAU_OWNED char *own = report_render(report, figure->settings);
+        CAU_OWNED char *settings = cau_sentence("plot_title = '%s'\n%s", figure->title, own);
+        CAU_OWNED char *data = report_render(report, figure->data);
         const struct plot plot = {figure->name, figure->title, figure->template,
                                   settings,     data,          true};
         rc = plot_draw(&plot, gnuplot, dir, reterr_why);
-        if (rc < 0) { /* nothing that can be drawn: no picture, and not an old one */
-            drop(dir, figure->name, "svg");
-            drop(dir, figure->name, "png");
-            free(*reterr_why);
-            *reterr_why = NULL;
-            rc = 0;
-        }
     }
-    free(settings);
-    free(data);
-    return rc;
+    if (rc < 0) {
+        unlink(svg);
+        unlink(png);
+        cau_replace(reterr_why, NULL);
+    }
+    return rc < 0 ? 0 : rc;
 }
 
 int report_figures(const struct report *report, const char *gnuplot, char **reterr_why)
 {
-    char *dir = run_sentence("%s/figures", report->dir);
-    int rc = dir == NULL ? -ENOMEM : 0;
-    if (rc == 0 && mkdir(dir, 0755) != 0 && errno != EEXIST) {
-        *reterr_why = run_sentence("%s: %s", dir, strerror(errno));
-        rc = -EIO;
+    CAU_OWNED char *dir = cau_sentence("%s/figures", report->dir);
+    int rc = 0;
+    if (mkdir(dir, 0755) != 0 && errno != EEXIST) {
+        *reterr_why = cau_sentence("%s: %s", dir, strerror(errno));
+        return -EIO;
     }
-    for (size_t i = 0; rc == 0 && i < sizeof figures / sizeof figures[0]; i++) {
-        rc = put_data(report, &figures[i], reterr_why);
+    for (size_t i = 0; rc == 0 && i < FIGURES; i++) {
+        CAU_OWNED char *name = cau_sentence("figures/%s.csv", figures[i].name);
+        rc = report_put(report, name, figures[i].data, reterr_why);
     }
-    for (size_t i = 0; rc == 0 && i < sizeof figures / sizeof figures[0]; i++) {
+    for (size_t i = 0; rc == 0 && i < FIGURES; i++) {
         rc = draw(report, &figures[i], gnuplot, dir, reterr_why);
     }
-    free(dir);
     return rc;
+}
+
+void report_print_figures(FILE *to, const struct report *report)
+{
+    CAU_OWNED char *dir = cau_sentence("%s/figures", report->dir);
+    for (size_t i = 0; i < FIGURES; i++) {
+        CAU_OWNED char *path = cau_sentence("%s/%s.svg", dir, figures[i].name);
+        if (access(path, R_OK) == 0) {
+            markup_say(to, "<h2>%s</h2>\n", figures[i].heading);
+            markup_picture(to, dir, figures[i].name, figures[i].caption);
+        }
+    }
 }

@@ -1,28 +1,29 @@
-# Which policy is best where?
+# The 90th percentile of the duration, for each policy at each point of the design.
 #
-# A field for each policy at each point of the design: the darker, the longer; the number is the length
-# in minutes that nine in ten runs do not exceed. Called with the directory of settings.gp (points,
-# policies, tics, plot_title) and data.txt, a CSV: point,policy,p90.
+# The colour scale begins at 0, so a small difference looks small. Called with the directory of
+# settings.gp (rows, of_rows, policies, label_width, column_width, tics, plot_title) and data.txt, a
+# CSV: point,policy,p90.
 
 dir = ARG1
 load dir.'/settings.gp'
-width = 100 + 9 * label_room + 60 * (points < 40 ? points : 40)
-width = width < 600 ? 600 : width
-height = 90 + 18 * label_depth + 34 * policies
+width = 60 + 8 * label_width + policies * (30 + 8 * column_width)
+width = width < 1000 ? 1000 : width
+height = 100 + 26 * rows
 plot_name = 'heat'
 load dir.'/terminal.gp'
 set datafile separator ','
-set xrange [-0.5:points - 0.5]
-set yrange [policies - 0.5:-0.5]
-set palette defined (0 '#f4f8fc', 1 '#7f9cc0')
-set cblabel 'minutes' textcolor rgb '#333333'
+set title plot_title.(rows < of_rows ? sprintf(', first %d of %d points', rows, of_rows) : '')
+set xrange [-0.5:policies - 0.5]
+set yrange [rows - 0.5:-0.5]
+set cbrange [0:*]
+set palette defined (0 '#ffffff', 1 '#7f9cc0')
 set border 0
+set tics nomirror scale 0 textcolor rgb '#333333'
 unset key
-set title plot_title
-set lmargin label_room
-set bmargin label_depth
-
+unset colorbox
+set lmargin 3 + 0.95 * label_width
 set style fill solid 1 border rgb '#ffffff'
 
-plot dir.'/data.txt' every ::1 using 1:2:(0.5):(0.5):3 with boxxyerror linecolor palette, \
-     '' every ::1 using 1:2:(points > 20 ? '' : valid(3) ? sprintf('%.0f', $3) : 'give up') with labels
+plot dir.'/data.txt' every ::1::rows * policies using 2:1:(0.5):(0.5):3 with boxxyerror linecolor palette, \
+     '' every ::1::rows * policies using 2:1:(valid(3) ? sprintf('%.0f', $3) : '') with labels, \
+     '' every ::1::rows * policies using 2:1:(valid(3) ? '' : 'aborts') with labels textcolor rgb '#8c2f1f'

@@ -2,11 +2,10 @@
  * has no room for seventeen digits, nor for the braces of a distribution. */
 #include "analysis/campaign/report.h"
 
-#include <stdlib.h>
-#include <string.h>
+#include "core/shell/owned.h"
 
 /* Four digits are enough of what is longer; whole numbers stay. */
-static void say_plain(FILE *to, const char *text, size_t size)
+static void say_plain(struct cau_text *to, const char *text, size_t size)
 {
     char token[64];
     char *end = token;
@@ -15,11 +14,11 @@ static void say_plain(FILE *to, const char *text, size_t size)
         token[size] = '\0';
         double number = strtod(token, &end);
         if (size > 0 && *end == '\0' && strcspn(token, ".eE") < size) {
-            fprintf(to, "%.4g", number);
+            cau_text_printf(to, "%.4g", number);
             return;
         }
     }
-    fwrite(text, 1, size, to);
+    cau_text_add(to, text, size);
 }
 
 /* What stands between the words of JSON, outside and inside of the outermost braces. */
@@ -42,7 +41,7 @@ static const struct mark *mark_of(char c)
 }
 
 /* A text, without its quotes, or a number or another word; returns where the next thing is. */
-static const char *say_word(FILE *to, const char *at)
+static const char *say_word(struct cau_text *to, const char *at)
 {
     const char *from = at;
     if (*at != '"') {
@@ -54,13 +53,13 @@ static const char *say_word(FILE *to, const char *at)
     }
     for (at++; *at != '\0' && *at != '"'; at++) {
         at += at[0] == '\\' && at[1] != '\0';
-        fputc(*at, to);
+        cau_text_add(to, at, 1);
     }
     return at + (*at == '"');
 }
 
 /* {"exponential":{"mean":"10h"}} becomes: exponential (mean 10h). */
-static void say_json(FILE *to, const char *at)
+static void say_json(struct cau_text *to, const char *at)
 {
     int depth = 0;
     while (*at != '\0') {
@@ -70,13 +69,13 @@ static void say_json(FILE *to, const char *at)
             continue;
         }
         depth += mark->deeper < 0 ? mark->deeper : 0;
-        fputs(depth > 0 ? mark->inside : mark->outside, to);
+        cau_text_say(to, depth > 0 ? mark->inside : mark->outside);
         depth += mark->deeper > 0 ? mark->deeper : 0;
         at++;
     }
 }
 
-void report_say_value(FILE *to, const char *value)
+void report_append_value(struct cau_text *to, const char *value)
 {
     if (*value == '{' || *value == '[') {
         say_json(to, value);
@@ -85,34 +84,19 @@ void report_say_value(FILE *to, const char *value)
     }
 }
 
-/* "x=1, y=2" */
-static void say_point(FILE *to, const struct report *report, size_t cell)
+const char *report_label(const struct report *report, const struct report_cell *cell,
+                         unsigned parts)
 {
+    CAU_TEXT(text);
+    if ((parts & REPORT_POLICY) != 0 && report->policy_count > 1) {
+        cau_text_say(&text, cell->policy);
+    }
     for (size_t f = 0; f < report->factor_count; f++) {
-        fprintf(to, "%s%s=", f == 0 ? "" : ", ", report->factors[f]);
-        report_say_value(to, report->cells[cell].values[f]);
+        if ((parts & (report->is_option[f] ? REPORT_OPTIONS : REPORT_CONDITIONS)) != 0) {
+            cau_text_printf(&text, "%s%s=", text.size > 0 ? ", " : "", report->factors[f]);
+            report_append_value(&text, cell->values[f]);
+        }
     }
-}
-
-static char *name_of(const struct report *report, const char *policy, size_t cell)
-{
-    char *text = NULL;
-    size_t size = 0;
-    FILE *to = open_memstream(&text, &size);
-    if (to == NULL) {
-        return NULL;
-    }
-    fprintf(to, "%s%s", policy, *policy != '\0' && report->factor_count > 0 ? ", " : "");
-    say_point(to, report, cell);
-    return fclose(to) == 0 ? text : NULL;
-}
-
-char *report_point_name(const struct report *report, size_t cell)
-{
-    return name_of(report, "", cell);
-}
-
-char *report_cell_name(const struct report *report, size_t cell)
-{
-    return name_of(report, report->cells[cell].policy, cell);
+    const char *alone = strcmp(cell->policy, "own") == 0 ? "the scenario's policy" : cell->policy;
+    return run_memory_text(report->memory, text.size > 0 ? text.data : alone);
 }

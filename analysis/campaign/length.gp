@@ -1,43 +1,42 @@
-# How long do runs take in each cell, and how sure is that?
+# The median and the 90th percentile of the duration in each cell, with their confidence intervals.
 #
-# A line a cell: a dot at the median, a square at the length that nine in ten do not exceed, each with
-# its 95 % interval, and a bar between them. An arrow: the interval is open. Called with the directory
-# of settings.gp (rows, of_rows, ytics, plot_title) and data.txt, a CSV:
-# row,policy,runs,p50 (value,low,high),p90 (value,low,high),...
+# Called with the directory of settings.gp (rows, of_rows, label_width, ytics, plot_title) and
+# data.txt, a CSV: row,policy,runs,p50 (value,low,high),p90 (value,low,high),...
 
 dir = ARG1
 load dir.'/settings.gp'
-height = 120 + 20 * rows
+height = 150 + 22 * rows
 plot_name = 'length'
 width = 1000
 load dir.'/terminal.gp'
 set datafile separator ','
-stats dir.'/data.txt' every ::1 \
+stats dir.'/data.txt' every ::1::rows \
       using (valid(9) ? $9 : valid(7) ? $7 : valid(6) ? $6 : valid(4) ? $4 : 0) nooutput name 'length'
+stats dir.'/data.txt' every ::1::rows using (valid(7) ? 0 : 1) nooutput name 'never'
 last = length_max > 0 ? 1.05 * length_max : 1
-set title plot_title.(rows < of_rows ? sprintf(' (the first %d of %d)', rows, of_rows) : '')
+right = (never_max > 0 ? 1.4 : 1) * last
+set title plot_title.(rows < of_rows ? sprintf(', first %d of %d cells', rows, of_rows) : '')
 set yrange [rows - 0.4:-0.6]
-set xrange [0:1.3 * last]
-set xlabel 'minutes' textcolor rgb '#333333'
+set xrange [0:right]
+set xlabel 'Duration (minutes)' textcolor rgb '#333333'
 set grid xtics linetype 1 linewidth 0.5 linecolor rgb '#d0d0d0'
 set border 1 linecolor rgb '#808080'
-set key top right outside horizontal
-set lmargin label_room
-set style arrow 1 head filled size screen 0.008,20 linewidth 1.4 linecolor rgb '#1f4e8c'
-set style arrow 2 head filled size screen 0.008,20 linewidth 1.4 linecolor rgb '#8c2f1f'
+set tics nomirror scale 0 textcolor rgb '#333333'
+set key below center horizontal
+set bmargin 5.5
+set lmargin 3 + 0.95 * label_width
+array colours[2] = ['#1f4e8c', '#8c2f1f']
+array titles[2] = ['Median', '90th percentile']
 
-plot dir.'/data.txt' every ::1 using ($1 < rows ? $4 : NaN):1:($7 - $4):(0) with vectors nohead \
+plot dir.'/data.txt' every ::1::rows using 4:1:($7 - $4):(0) with vectors nohead \
          linewidth 5 linecolor rgb '#c9d6e6' title '', \
-     '' every ::1 using ($1 < rows && valid(4) && !valid(6) ? $4 : NaN):1:(last - $4):(0) \
-         with vectors arrowstyle 1 title '', \
-     '' every ::1 using ($1 < rows && valid(7) && !valid(9) ? $7 : NaN):1:(last - $7):(0) \
-         with vectors arrowstyle 2 title '', \
-     '' every ::1 using ($1 < rows ? $4 : NaN):1:(valid(5) ? $5 : $4):(valid(6) ? $6 : $4) \
-         with xerrorbars pointtype 7 pointsize 0.6 \
-         linewidth 1.4 linecolor rgb '#1f4e8c' title 'half of them end within', \
-     '' every ::1 using ($1 < rows ? $7 : NaN):1:(valid(8) ? $8 : $7):(valid(9) ? $9 : $7) \
-         with xerrorbars pointtype 5 pointsize 0.6 \
-         linewidth 1.4 linecolor rgb '#8c2f1f' title 'nine in ten end within', \
-     '' every ::1 using ($1 < rows && !valid(7) ? 1.3 * last : NaN):1: \
-         (valid(4) ? 'over one in ten give up' : 'over half give up') with labels right \
+     for [q = 1:2] '' every ::1::rows \
+         using (valid(3 * q + 3) ? NaN : column(3 * q + 1)):1:(last - column(3 * q + 1)):(0) \
+         with vectors head filled size screen 0.008,20 fixed linecolor rgb colours[q] title '', \
+     for [q = 1:2] '' every ::1::rows using (x = column(3 * q + 1)):1: \
+         (valid(3 * q + 2) ? column(3 * q + 2) : x):(valid(3 * q + 3) ? column(3 * q + 3) : x) \
+         with xerrorbars pointtype 9 - 2 * q pointsize 0.6 linewidth 1.4 \
+         linecolor rgb colours[q] title titles[q], \
+     '' every ::1::rows using (right):1: \
+         (valid(7) ? '' : valid(4) ? 'over 10 % aborted' : 'over 50 % aborted') with labels right \
          textcolor rgb '#8c2f1f' title ''

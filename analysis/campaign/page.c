@@ -1,188 +1,175 @@
-/* campaign.html: the answer, a table of the policies, pictures, then the details; one file. */
+/* The report as campaign.html and as text: the answer, a table, the findings. */
 #include "analysis/campaign/report.h"
 
 #include "analysis/markup.h"
-#include "analysis/memory.h"
-#include "core/shell/text.h"
+#include "analysis/plot.h"
+#include "core/shell/owned.h"
 
-#include <inttypes.h>
 #include <math.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
-static void say_finding(void *ctx, const char *sentence)
-{
-    markup_say(ctx, "<li>%s</li>\n", sentence);
-}
+#define TEXT_ROWS_MAX 24u
 
-/* figures/NAME.svg in the page; false: it is not there. */
-static bool say_picture(FILE *to, const struct report *report, const char *name)
+/* clang-format off */
+#define M(name) (REPORT_MEASURE + MEASURE_##name)
+static const size_t columns[] = {
+    M(DURATION), M(ABORTED), M(OVERRUN), M(UNPATCHED), M(NODES_LOST), M(DOWNTIME),
+    M(TOTAL_DOWNTIME), M(SERVICE_LOST), M(QUORUM_LOST), M(NO_SPARE_VOTE), REPORT_RISK,
+    REPORT_VIOLATIONS};
+/* clang-format on */
+_Static_assert(sizeof columns / sizeof columns[0] == REPORT_CRITERIA, "each has a column");
+
+/* The candidates, or the cells, with the columns that are shown. */
+struct table {
+    const struct report *report;
+    bool of_cells;
+    size_t rows, width, columns[REPORT_CRITERIA];
+};
+
+/* The cells of a single candidate are never merged into one row. */
+static struct table table_of(const struct report *report, bool of_cells)
 {
-    char *dir = run_sentence("%s/figures", report->dir), *file = run_sentence("%s.svg", name);
-    char *svg = NULL;
-    size_t size = 0;
-    bool there = dir != NULL && file != NULL && run_read_file(dir, file, &svg, &size) == 0;
-    const char *at = there ? strstr(svg, "<svg") : NULL;
-    if (at != NULL) {
-        fprintf(to, "<figure>%s", at);
-        markup_say(to, "<figcaption class=\"soft\">Also saved as figures/%s.svg", name);
+    struct table table = {.report = report, .of_cells = of_cells || report->candidate_count == 1};
+    table.rows = table.of_cells ? report->cell_count : report->candidate_count;
+    for (size_t i = 0; i < REPORT_CRITERIA; i++) {
+        table.columns[table.width] = columns[i];
+        table.width += report->criteria[columns[i]].shown;
     }
-    free(dir);
-    free(file);
-    free(svg);
-    return at != NULL;
+    return table;
 }
 
-static bool always(const struct report *report)
+static const struct report_row *row_of(const struct table *table, size_t row)
 {
-    (void)report;
-    return true;
+    return table->of_cells ? &table->report->cells[row].row : &table->report->candidates[row];
 }
 
-static bool has_factors(const struct report *report)
+static bool is_chosen(const struct table *table, const struct report_row *row)
 {
-    return report->factor_count > 0;
+    return table->report->candidate_count > 1 && row == row->best;
 }
 
-static void say_pictures(FILE *to, const struct report *report)
+/* Lines 0 and 1 are the titles; the rows follow. */
+static const char *entry(const struct table *table, size_t line, size_t column,
+                         char buf[MEASURE_TEXT_MAX])
 {
-    static const struct {
-        const char *name, *heading;
-        bool (*says_something)(const struct report *report);
-    } pictures[] = {
-        {"length", "How long do runs take?", always},
-        {"risk", "Which policy is worth its risk?", always},
-        {"outcomes", "How do runs end?", always},
-        {"heat", "Which policy is fastest where?", has_factors},
-        {"sensitivity", "What changes the duration most?", has_factors},
-        {"convergence", "Were there enough runs?", always},
-    };
-    for (size_t i = 0; i < sizeof pictures / sizeof pictures[0]; i++) {
-        if (!pictures[i].says_something(report)) {
-            continue;
+    size_t c = table->columns[column];
+    const struct report_criterion *criterion = &table->report->criteria[c];
+    return line < 2 ? criterion->info.title[line]
+                    : measure_format(criterion->like, row_of(table, line - 2)->figures[c], buf);
+}
+
+/* ---- text ---- */
+
+static void print_text_table(FILE *to, const struct table *table)
+{
+    size_t lines = 2 + (table->rows < TEXT_ROWS_MAX ? table->rows : TEXT_ROWS_MAX);
+    size_t names = 0, widths[REPORT_CRITERIA] = {0};
+    char buf[MEASURE_TEXT_MAX];
+    for (size_t line = 0; line < lines; line++) {
+        size_t length = line < 2 ? 0 : plot_length(row_of(table, line - 2)->name);
+        names = length > names ? length : names;
+        for (size_t c = 0; c < table->width; c++) {
+            length = strlen(entry(table, line, c, buf));
+            widths[c] = length > widths[c] ? length : widths[c];
         }
-        markup_say(to, "<h2>%s</h2>\n", pictures[i].heading);
-        if (report->missing == NULL && say_picture(to, report, pictures[i].name)) {
-            markup_say(to, ", drawn from figures/%s.csv.</figcaption></figure>\n",
-                       pictures[i].name);
-        } else {
-            markup_say(to, "<p class=\"soft\">%s</p>\n",
-                       report->missing != NULL ? report->missing : "There is no picture.");
+    }
+    for (size_t line = 0; line < lines; line++) {
+        const char *name = line < 2 ? "" : row_of(table, line - 2)->name;
+        bool chosen = line >= 2 && is_chosen(table, row_of(table, line - 2));
+        fprintf(to, "%c %s%*s", chosen ? '*' : ' ', name, (int)(names - plot_length(name)), "");
+        for (size_t c = 0; c < table->width; c++) {
+            fprintf(to, "  %*s", (int)widths[c], entry(table, line, c, buf));
         }
+        fputc('\n', to);
+    }
+    if (table->rows > TEXT_ROWS_MAX) {
+        fprintf(to, "  ... the page has all %zu rows\n", table->rows);
     }
 }
 
-/* A typical run and the longest one of the first policy, and of the best one. */
-static void say_timelines(FILE *to, const struct report *report)
+void report_write_text(FILE *to, const struct report *report)
 {
-    size_t best = report_best(report);
-    const struct {
-        const char *name, *what;
-        size_t cell;
-        bool longest;
-    } all[] = {{"first-median", "A typical run", 0, false},
-               {"first-worst", "The longest run", 0, true},
-               {"best-median", "A typical run", best, false},
-               {"best-worst", "The longest run", best, true}};
-    for (size_t i = 0; i < (best == 0 ? 2 : sizeof all / sizeof all[0]); i++) {
-        const struct summary *s = &report->cells[all[i].cell].summary;
-        char *cell = report_cell_name(report, all[i].cell);
-        char *run = run_sentence("%" PRIu64 " %" PRIu64, s->cell,
-                                 all[i].longest ? s->worst_run : s->median_run);
-        markup_say(to, "<h2>%s with %s</h2>\n", all[i].what, cell == NULL ? "" : cell);
-        if (say_picture(to, report, all[i].name)) {
-            markup_say(to,
-                       "; <code>caucus campaign repeat DIR %s</code> simulates it "
-                       "again.</figcaption></figure>\n",
-                       run == NULL ? "" : run);
-        } else {
-            fputs("<p class=\"soft\">It is drawn where the plan stands beside the results.</p>\n",
-                  to);
+    const struct table table = table_of(report, false);
+    CAU_TEXT(answer);
+    CAU_TEXT(findings);
+    report_append_answer(&answer, report);
+    report_append_findings(&findings, report);
+    fprintf(to, "%s\n\n", answer.data);
+    print_text_table(to, &table);
+    fprintf(to, "\n%s\nPage      %s/campaign.html\n", findings.data, report->dir);
+}
+
+/* ---- the page ---- */
+
+static void print_table(FILE *to, const struct table *table, const char *heading)
+{
+    char buf[MEASURE_TEXT_MAX];
+    CAU_TEXT(titles);
+    cau_text_say(&titles, table->of_cells && table->rows > 1 ? "Case" : "Policy");
+    for (size_t c = 0; c < table->width; c++) {
+        cau_text_printf(&titles, "|#%s %s", entry(table, 0, c, buf), entry(table, 1, c, buf));
+    }
+    markup_begin_table(to, heading, titles.data);
+    for (size_t i = 0; i < table->rows; i++) {
+        const struct report_row *row = row_of(table, i);
+        markup_say(to, "<tr><th scope=\"row\">%s", row->name);
+        fputs(is_chosen(table, row) ? " <span class=\"Succeeded\">&#10003;</span></th>" : "</th>",
+              to);
+        for (size_t c = 0; c < table->width; c++) {
+            size_t k = table->columns[c];
+            bool worse = (isinf(row->figures[k]) && isfinite(row->best->figures[k])) ||
+                         report_is_worse(table->report, row, row->best, k);
+            markup_say(to, worse ? "<td class=\"n Failed\">! %s</td>" : "<td class=\"n\">%s</td>",
+                       entry(table, i + 2, c, buf));
         }
-        free(cell);
-        free(run);
-    }
-}
-
-/* A length without end is one of runs that are never through; of other numbers there is no bound.
- */
-static void say_number(FILE *to, double value, const char *form, const char *endless)
-{
-    if (isfinite(value)) {
-        fprintf(to, form, value);
-    } else {
-        fputs(value > 0 ? endless : "&ndash;", to);
-    }
-}
-
-static void say_interval(FILE *to, const struct stats_interval *interval, double unit,
-                         const char *form, const char *endless)
-{
-    fputs("<td class=\"n\">", to);
-    say_number(to, interval->value * unit, form, endless);
-    if (isfinite(interval->value) || isfinite(interval->low)) {
-        fputs(" <span class=\"soft\">(", to);
-        say_number(to, interval->low * unit, form, endless);
-        fputs(" to ", to);
-        say_number(to, interval->high * unit, form, endless);
-        fputs(")</span>", to);
-    }
-    fputs("</td>", to);
-}
-
-static void say_cells(FILE *to, const struct report *report)
-{
-    bool services = report_has_services(report);
-    char *columns =
-        run_sentence("Cell|#Runs|#Half end within, min|#Nine in ten end within, min|#%s, "
-                     "%%|#Nodes out of service, min|#%s down, s|#One vote from "
-                     "losing quorum, min",
-                     summary_event_phrases[report->risk], services ? "Services" : "Roles");
-    markup_begin_table(to, "Cells", columns == NULL ? "" : columns);
-    free(columns);
-    for (size_t i = 0; i < report->cell_count; i++) {
-        const struct summary *s = &report->cells[i].summary;
-        char *name = report_cell_name(report, i);
-        markup_say(to, "<tr><th scope=\"row\">%s</th>", name == NULL ? "" : name);
-        fprintf(to, "<td class=\"n\">%" PRIu64 "</td>", s->runs);
-        say_interval(to, &s->length[SUMMARY_P50], 1, "%.1f", "never");
-        say_interval(to, &s->length[SUMMARY_P90], 1, "%.1f", "never");
-        say_interval(to, &s->events[report->risk], 100, "%.3g", "&ndash;");
-        say_interval(to, &s->means[SUMMARY_SUSPENDED_MIN], 1, "%.1f", "&ndash;");
-        say_interval(to, &s->means[services ? SUMMARY_SERVICE_DOWN_S : SUMMARY_ROLE_DOWN_S], 1,
-                     "%.1f", "&ndash;");
-        say_interval(to, &s->means[SUMMARY_EXPOSED_MIN], 1, "%.2g", "&ndash;");
         fputs("</tr>\n", to);
-        free(name);
     }
     markup_end_table(to);
-    fputs(
-        "<p class=\"soft\">In brackets: intervals of 95 %, each by itself, so that one number in "
-        "twenty may well be outside. Never: too many runs gave up before all nodes had their turn. "
-        "All numbers are in summary.csv and comparison.csv, each run in results.csv.</p>\n",
-        to);
+    if (table->report->candidate_count > 1) {
+        markup_say(to,
+                   "<p class=\"soft\">&#10003; marks the choice%s. ! marks a figure that is worse "
+                   "than that of the choice, by enough to matter and not by chance.%s</p>\n",
+                   table->of_cells ? " in each case" : "",
+                   row_of(table, 0)->count > 1
+                       ? " Figures are averages over the cases; the duration is their median."
+                       : "");
+    }
 }
 
-static void write_page(FILE *to, const struct report *report)
+void report_write_page(FILE *to, const struct report *report)
 {
-    char *title = cau_sentence("%s (simulated)", report->name), *answer = report_answer(report);
-    markup_begin_page(to, title == NULL ? "" : title);
+    const struct table table = table_of(report, false), cells = table_of(report, true);
+    CAU_OWNED char *title = cau_sentence("%s (simulated)", report->name);
+    CAU_TEXT(answer);
+    CAU_TEXT(findings);
+    report_append_answer(&answer, report);
+    report_append_findings(&findings, report);
+    markup_begin_styled_page(to, title, "tbody th{white-space:nowrap}\n");
     markup_say(to, "<h1>%s <small>(simulated)</small></h1>\n<p class=\"outcome\">%s</p>\n",
-               report->name, answer == NULL ? "" : answer);
-    free(title);
-    free(answer);
-    report_say_policies(to, report);
-    say_pictures(to, report);
-    say_timelines(to, report);
-    fputs("<h2>Details</h2>\n<ul>\n", to);
-    report_findings(report, say_finding, to);
+               report->name, answer.data);
+    print_table(to, &table, "Results");
+    fputs("<ul>\n", to);
+    for (char *rest = findings.data; *rest != '\0';) {
+        markup_say(to, "<li>%s</li>\n", strsep(&rest, "\n"));
+    }
     fputs("</ul>\n", to);
-    say_cells(to, report);
+    if (report->missing != NULL) {
+        markup_say(to, "<p class=\"soft\">%s</p>\n", report->missing);
+    } else {
+        report_print_figures(to, report);
+        report_print_timelines(to, report);
+    }
+    if (cells.rows > table.rows) {
+        print_table(to, &cells, "Results in each case");
+    }
+    fputs("<h2>What the columns mean</h2>\n<dl>\n", to);
+    for (size_t c = 0; c < table.width; c++) {
+        const struct measure_info *info = &report->criteria[table.columns[c]].info;
+        markup_say(to, "<dt>%s %s</dt><dd>%s</dd>\n", info->title[0], info->title[1],
+                   info->meaning);
+    }
+    fputs("</dl>\n<p class=\"soft\">summary.csv and comparison.csv have the figures with their "
+          "confidence intervals, results.csv has each run, and figures/ has each picture with its "
+          "data.</p>\n",
+          to);
     markup_end_page(to);
-}
-
-int report_page(const struct report *report, char **reterr_why)
-{
-    return report_put(report, "campaign.html", write_page, reterr_why);
 }

@@ -1,108 +1,137 @@
-/* Everything about a campaign that is made of its results.csv alone: tables, pictures, findings. */
+/* The report of a campaign: the answer, tables and pictures, made from its results.csv.
+ *
+ * A factor is an option, which the user chooses (policy.*, settings.*), or a condition, which the
+ * user has to live with. The candidates are the policies, with each combination of the options.
+ * Each has a cell under each condition, and the report chooses one of them. */
 #ifndef CAMPAIGN_REPORT_H
 #define CAMPAIGN_REPORT_H
 
 #include "analysis/campaign/summary.h"
+#include "core/shell/text.h"
+#include "sim/study/stats/measures.h"
 
-#include <stdio.h>
+/* What decides between rows, in this order: safety violations, the event of --risk, and the
+ * measures that all commands share. */
+enum {
+    REPORT_VIOLATIONS,
+    REPORT_RISK,
+    REPORT_MEASURE,
+    REPORT_CRITERIA = REPORT_MEASURE + MEASURES
+};
+#define REPORT_DURATION (REPORT_MEASURE + MEASURE_DURATION)
+#define REPORT_ABORTED  (REPORT_MEASURE + MEASURE_ABORTED)
+#define REPORT_QUORUM   (REPORT_MEASURE + MEASURE_QUORUM_LOST)
+
+/* A row that aborts this share of the runs more than another one is mostly cut short. */
+#define REPORT_MOSTLY 0.5
+
+struct report_criterion {
+    struct measure_info info;
+    enum measure like; /* is formatted like it, and has its thresholds */
+    bool shown;
+};
+
+/* A row of a table: a candidate with all its cells, or one cell. */
+struct report_row {
+    const char *name;
+    struct report_cell **cells;
+    size_t count;
+    double means[REPORT_CRITERIA];   /* of the duration: over the runs that finish */
+    double figures[REPORT_CRITERIA]; /* as they are shown; NAN: not measured */
+    const struct report_row *best;   /* the choice among the rows that it competes with */
+    size_t beaten_in;                /* the criterion that ruled it out, or REPORT_CRITERIA */
+};
 
 struct report_cell {
-    char *policy, **values;
+    const char *policy, **values;
     struct summary summary;
-    struct comparison comparison;  /* with the first policy of the same point; of itself nothing */
-    size_t policy_index, baseline; /* among the policies; the cell that is compared with */
+    struct comparison comparison; /* with the first policy of the same point; of itself nothing */
+    size_t policy_index, point, candidate;
+    float *runs[REPORT_CRITERIA]; /* by run */
+    struct report_row row;
 };
 
-struct report {
-    char *dir, *name; /* the plan's, or the directory's where there is no plan */
-    char **factors, **policies;
-    size_t factor_count, policy_count, cell_count;
-    struct report_cell *cells;
-    enum summary_event risk; /* what is called risk in pictures and findings */
-    const char *missing;     /* why there are no pictures, or NULL; lent */
-    char *convergence;       /* a CSV: how the first point's quantiles came about */
-};
-
-/* Reads DIR/results.csv. Returns 0, or < 0 with a sentence (malloc'd). */
-int report_read(struct report *report, const char *dir, enum summary_event risk, char **reterr_why);
-void report_done(struct report *report);
-
-/* Writes DIR/summary.csv, DIR/comparison.csv, DIR/figures/ and DIR/campaign.html. Returns 0; 1 when
- * there are no pictures, because gnuplot is not there; or < 0; the latter two with a sentence. */
-int report_write(struct report *report, char **reterr_why);
-
-/* One line about a cell: "two-at-once, crash_every=2h"; about its point: "crash_every=2h", nothing
- * where no factor varies; malloc'd. And a value in it, brief: a label, not for tables. */
-char *report_cell_name(const struct report *report, size_t cell);
-char *report_point_name(const struct report *report, size_t cell);
-void report_say_value(FILE *to, const char *value);
-
-/* Writes DIR/NAME whole: what `write` says. 0 or < 0 with a sentence. */
-int report_put(const struct report *report, const char *name,
-               void (*write)(FILE *to, const struct report *report), char **reterr_why);
-
-/* Parts of report_write; each returns 0 or < 0 with a sentence. */
-int report_tables(const struct report *report, char **reterr_why);
-int report_figures(const struct report *report, const char *gnuplot, char **reterr_why);
-void report_timelines(const struct report *report,
-                      const char *gnuplot); /* what cannot be drawn is left out */
-int report_page(const struct report *report, char **reterr_why);
-
-/* The policy that is surely faster than the first one and does no harm more often; of several the
- * one whose runs are shortest; 0 where there is none. */
-size_t report_best(const struct report *report);
-char *report_answer(const struct report *report); /* which one is best, a sentence; malloc'd */
-void report_say_policies(FILE *to, const struct report *report); /* all of them, an HTML table */
-
-/* How many runs of a policy (policy_count: of all) ended how; returns how many there are. */
-uint64_t report_outcomes(const struct report *report, size_t policy, uint64_t ret[RESULT_OUTCOMES]);
-
-/* A level of a factor: a value, a policy, or a third of its values. */
+/* A level of a factor: a value, a policy, or a third of a factor's values. */
 struct report_level {
-    size_t cells, never; /* those of which one run in ten is never through */
-    double p90;          /* minutes: the median of the cells'; INFINITY, NAN: of none */
-    size_t low, high;    /* the cells with the smallest and the largest value in it */
+    const char *name;
+    size_t cells, never; /* those in which more than 10 % of the runs are aborted */
+    double p90;          /* minutes: the median of the cells'; NAN: it has none */
 };
 
-/* What a factor (factor_count: the policy) does to the length. */
+/* What a factor, or the policy, does to the duration. */
 struct report_effect {
-    size_t factor, count, *level_of; /* levels; of each cell */
+    const char *name;
     struct report_level *levels;
-    bool thirds;
+    size_t count;
+    const struct report_level *shortest, *longest;
+    bool matters;  /* the difference between these two */
     double chance; /* that points differ so without an effect; NAN: a grid, or the policy */
 };
 
-/* Of all factors and the policy, malloc'd; 0 or -ENOMEM. Policies that are never through anywhere
- * are left out but in the policy's own. */
-int report_effects(const struct report *report, struct report_effect **ret);
-void report_effects_done(const struct report *report, struct report_effect *effects);
-void report_effect_ends(const struct report_effect *effect, size_t *ret_short, size_t *ret_long);
-void report_say_level(FILE *to, const struct report *report, const struct report_effect *effect,
-                      size_t level);
-bool report_never_through(const struct report *report, size_t policy);
-char *report_effects_sentence(const struct report *report); /* malloc'd; NULL: there are none */
-
-/* What a policy changes compared with the first one, malloc'd; NULL: nothing to compare, or no
- * memory. */
-char *report_change(const struct report *report, size_t policy);
-
-/* The events that count as harm, the risk first; returns how many. */
-#define REPORT_HARMS 4
-size_t report_harms(const struct report *report, enum summary_event ret[REPORT_HARMS]);
-
-/* The same in a word: only what the intervals show, at any point. */
-struct report_verdict {
-    bool compared, faster, slower;
-    size_t event_harms, harm_count;
-    const char *harms[REPORT_HARMS + 2]; /* events that are more frequent; then whole phrases */
+struct report {
+    struct run_memory *memory; /* owns all but `cells` and `convergence` */
+    const char *dir, *name;    /* the plan's, or the directory's where there is no plan */
+    const char **factors;
+    bool *is_option;               /* by factor */
+    struct report_effect *effects; /* by factor, and one more for the policy */
+    size_t factor_count, policy_count, cell_count, candidate_count;
+    struct report_cell *cells;
+    struct report_row *candidates;
+    struct report_criterion criteria[REPORT_CRITERIA];
+    enum summary_event risk;
+    bool roles_only;     /* an early version measured the downtime of roles, not of services */
+    const char *notes;   /* lines about the plan */
+    const char *missing; /* why there are no pictures, or NULL; lent */
+    char *convergence;   /* a CSV: how the first point's quantiles came about */
+    bool converges;      /* it has something to draw */
 };
-struct report_verdict report_verdict(const struct report *report, size_t policy);
 
-/* False for the results of earlier versions, which measured only the downtime of single roles. */
-bool report_has_services(const struct report *report);
+/* read.c. Returns 0, or < 0 with a message (malloc'd); report_done is due in any case. */
+int report_read(struct report *report, const char *dir, enum summary_event risk, char **reterr_why);
+void report_done(struct report *report);
+void *report_alloc(const struct report *report, size_t count, size_t size); /* zeroed */
 
-/* Sentences, one after the other: what the numbers say. Each ends with a full stop. */
-void report_findings(const struct report *report, void (*each)(void *ctx, const char *sentence),
-                     void *ctx);
+/* choose.c: the figures of a cell; then the candidates, and the choice among them. */
+void report_measure(struct report *report, struct report_cell *cell,
+                    const struct result_cell *results);
+void report_choose(struct report *report);
+
+/* Is `a` worse than `b` by enough to matter, and not by chance? */
+bool report_is_worse(const struct report *report, const struct report_row *a,
+                     const struct report_row *b, size_t criterion);
+
+/* effects.c */
+void report_find_effects(struct report *report);
+double report_median(double *values, size_t count); /* sorts them */
+
+/* labels.c: "two-at-once, crash_every=2h"; and a value, in brief. */
+enum { REPORT_POLICY = 1, REPORT_OPTIONS = 2, REPORT_CONDITIONS = 4 };
+const char *report_label(const struct report *report, const struct report_cell *cell,
+                         unsigned parts);
+void report_append_value(struct cau_text *to, const char *value);
+
+/* answer.c: which candidate to choose and why; further findings, one a line. */
+void report_append_answer(struct cau_text *text, const struct report *report);
+void report_append_findings(struct cau_text *text, const struct report *report);
+
+/* What `write` prints: as malloc'd text, or into DIR/NAME. */
+typedef void report_writer(FILE *to, const struct report *report);
+char *report_render(const struct report *report, report_writer *write);
+int report_put(const struct report *report, const char *name, report_writer *write,
+               char **reterr_why);
+
+/* The files; 0, or < 0 with a message. report_figures may also return PLOT_NO_GNUPLOT. */
+int report_tables(const struct report *report, char **reterr_why);
+int report_figures(const struct report *report, const char *gnuplot, char **reterr_why);
+void report_write_page(FILE *to, const struct report *report);
+void report_write_text(FILE *to, const struct report *report);
+
+/* Prints the pictures that were drawn, each under its heading. */
+void report_print_figures(FILE *to, const struct report *report);
+void report_print_timelines(FILE *to, const struct report *report);
+
+/* plan.c: these need the plan, and do nothing without it. */
+void report_draw_timelines(const struct report *report, const char *gnuplot);
+void report_check_plan(struct report *report); /* sets `notes` */
 
 #endif

@@ -1,26 +1,47 @@
 #include "analysis/campaign/results.h"
 
-#include "analysis/memory.h"
+#include "core/cli/talk.h"
 #include "core/shell/csv.h"
+#include "core/shell/exit.h"
 #include "core/shell/owned.h"
 
 #include <errno.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
+#define FIELDS_MAX 2000
+
 struct results_file {
+    struct run_memory *memory;
     FILE *file;
     char *path, *line;
-    size_t capacity, number; /* of the line */
-    char **fields;           /* in `line` */
+    size_t capacity, number;  /* of the line */
+    char *fields[FIELDS_MAX]; /* in `line` */
     size_t field_count, width;
     size_t run, weather, places[RESULT_COLUMNS]; /* of the columns */
     uint64_t cell;                               /* the last one */
     bool begun;
     bool read; /* there is a line that was not taken yet */
 };
+
+void *results_allocated(void *memory)
+{
+    if (memory == NULL) {
+        exit(cau_say_why("campaign", NULL, CAU_EXIT_INTERNAL));
+    }
+    return memory;
+}
+
+/* Copies of `count` fields of the line. */
+static const char **copy_fields(const struct results_file *f, size_t first, size_t count)
+{
+    const char **copies = results_allocated(run_memory_get(f->memory, count * sizeof *copies));
+    for (size_t i = 0; i < count; i++) {
+        size_t size = strlen(f->fields[first + i]) + 1;
+        void *copy = results_allocated(run_memory_get(f->memory, size));
+        copies[i] = memcpy(copy, f->fields[first + i], size);
+    }
+    return copies;
+}
 
 /* ---- a line ---- */
 
@@ -64,7 +85,7 @@ static int read_line(struct results_file *f, char **reterr_why)
     }
     f->number++;
     if (f->line[size - 1] != '\n') {
-        *reterr_why = run_sentence("%s: line %zu: is cut off", f->path, f->number);
+        *reterr_why = cau_sentence("%s: line %zu: is truncated", f->path, f->number);
         return -EINVAL;
     }
     while (size > 0 && (f->line[size - 1] == '\n' || f->line[size - 1] == '\r')) {
@@ -72,7 +93,7 @@ static int read_line(struct results_file *f, char **reterr_why)
     }
     if (!split(f) || (f->run > 0 && f->field_count != f->width)) {
         *reterr_why =
-            run_sentence("%s: line %zu: must have %zu fields", f->path, f->number, f->width);
+            cau_sentence("%s: line %zu: must have %zu fields", f->path, f->number, f->width);
         return -EINVAL;
     }
     f->read = true;
@@ -94,7 +115,7 @@ static int need(const struct results_file *f, const char *name, size_t *ret, cha
 {
     *ret = find(f, name);
     if (*ret == f->field_count) {
-        *reterr_why = run_sentence("%s: has no column %s", f->path, name);
+        *reterr_why = cau_sentence("%s: has no column %s", f->path, name);
         return -EINVAL;
     }
     return 0;
@@ -121,52 +142,48 @@ static int take_head(struct results *results, char **reterr_why)
         f->places[i] = find(f, find(f, name) < seed ? renamed : name);
         rc = may_be_missing(i) ? 0 : need(f, name, &f->places[i], reterr_why);
     }
-    if (rc == 0 && (seed <= first || first != 1)) {
-        *reterr_why =
-            run_sentence("%s: must begin with cell,policy,... as caucus writes it", f->path);
+    if (rc != 0) {
+        return rc;
     }
-    if (rc != 0 || seed <= first || first != 1) {
+    if (seed <= first || first != 1) {
+        *reterr_why =
+            cau_sentence("%s: must begin with cell,policy,... as caucus writes it", f->path);
         return -EINVAL;
     }
     f->width = f->field_count;
-    results->factors = calloc(seed - first, sizeof *results->factors);
-    for (size_t i = first + 1; results->factors != NULL && i < seed; i++) {
-        results->factors[results->factor_count++] = strdup(f->fields[i]);
-    }
     f->read = false;
-    return results->factors != NULL ? 0 : -ENOMEM;
+    results->factor_count = seed - 2;
+    results->factors = copy_fields(f, 2, results->factor_count);
+    return 0;
 }
 
 /* Why there is no results.csv. */
 static const char *excuse(const char *dir)
 {
-    char *db = run_sentence("%s/results.db", dir);
-    bool begun = db != NULL && access(db, F_OK) == 0;
-    free(db);
-    return begun ? "; it is there once all runs are: resume the campaign, or merge its parts"
-                 : "; the directory is no campaign's";
+    CAU_OWNED char *db = cau_sentence("%s/results.db", dir);
+    return access(db, F_OK) == 0
+               ? "; it is written when all runs are done: resume the campaign, or merge its parts"
+               : "; this is not a campaign directory";
 }
 
-int results_open(struct results *results, const char *dir, char **reterr_why)
+int results_open(struct results *results, const char *dir, struct run_memory *memory,
+                 char **reterr_why)
 {
-    struct results_file *f = calloc(1, sizeof *f);
+    struct results_file *f = results_allocated(run_memory_get(memory, sizeof *f));
     *results = (struct results){.file = f};
-    *reterr_why = NULL;
-    if (f == NULL) {
-        return -ENOMEM;
-    }
-    f->width = 2000;
-    f->path = run_sentence("%s/results.csv", dir);
-    f->fields = calloc(f->width, sizeof *f->fields);
-    f->file = f->path != NULL && f->fields != NULL ? fopen(f->path, "re") : NULL;
+    f->memory = memory;
+    f->width = FIELDS_MAX;
+    f->path = cau_sentence("%s/results.csv", dir);
+    f->file = fopen(f->path, "re");
     if (f->file == NULL) {
-        *reterr_why = run_sentence("%s: %s%s", f->path == NULL ? dir : f->path, strerror(errno),
-                                   errno == ENOENT ? excuse(dir) : "");
+        int error = errno;
+        *reterr_why =
+            cau_sentence("%s: %s%s", f->path, strerror(error), error == ENOENT ? excuse(dir) : "");
         return -EINVAL;
     }
     int rc = read_line(f, reterr_why);
     if (rc > 0) {
-        *reterr_why = run_sentence("%s: is empty", f->path);
+        *reterr_why = cau_sentence("%s: is empty", f->path);
         return -EINVAL;
     }
     return rc == 0 ? take_head(results, reterr_why) : rc;
@@ -174,21 +191,11 @@ int results_open(struct results *results, const char *dir, char **reterr_why)
 
 void results_close(struct results *results)
 {
-    struct results_file *f = results->file;
-    for (size_t i = 0; i < results->factor_count; i++) {
-        free(results->factors[i]);
+    if (results->file->file != NULL) {
+        fclose(results->file->file);
     }
-    free(results->factors);
-    if (f != NULL) {
-        if (f->file != NULL) {
-            fclose(f->file);
-        }
-        free(f->path);
-        free(f->line);
-        free(f->fields);
-    }
-    free(f);
-    *results = (struct results){0};
+    free(results->file->path);
+    free(results->file->line);
 }
 
 /* ---- cells ---- */
@@ -197,7 +204,7 @@ static int refuse(const struct results_file *f, const char *column, const char *
                   char **reterr_why)
 {
     *reterr_why =
-        run_sentence("%s: line %zu: %s: cannot be \"%s\"", f->path, f->number, column, is);
+        cau_sentence("%s: line %zu: %s: cannot be \"%s\"", f->path, f->number, column, is);
     return -EINVAL;
 }
 
@@ -233,13 +240,8 @@ static int check_row(const struct results_file *f, const struct result_cell *cel
 static int take_row(struct results_file *f, struct result_cell *cell, char **reterr_why)
 {
     if (cell->count == cell->capacity) {
-        size_t capacity = cell->capacity == 0 ? 256 : 2 * cell->capacity;
-        struct result_row *rows = realloc(cell->rows, capacity * sizeof *rows);
-        if (rows == NULL) {
-            return -ENOMEM;
-        }
-        cell->rows = rows;
-        cell->capacity = capacity;
+        cell->capacity = cell->capacity == 0 ? 256 : 2 * cell->capacity;
+        cell->rows = results_allocated(realloc(cell->rows, cell->capacity * sizeof *cell->rows));
     }
     struct result_row *row = &cell->rows[cell->count++];
     int rc = read_whole(f, "run", f->run, &row->run, reterr_why);
@@ -255,49 +257,26 @@ static int take_row(struct results_file *f, struct result_cell *cell, char **ret
     return rc == 0 ? check_row(f, cell, reterr_why) : rc;
 }
 
-/* Cells rise. */
-static int begin_cell(const struct results *results, struct result_cell *ret)
-{
-    const struct results_file *f = results->file;
-    *ret = (struct result_cell){.cell = strtoull(f->fields[0], NULL, 10),
-                                .policy = strdup(f->fields[1]),
-                                .values = calloc(results->factor_count + 1, sizeof *ret->values)};
-    bool good = ret->policy != NULL && ret->values != NULL;
-    for (size_t i = 0; good && i < results->factor_count; i++) {
-        ret->values[i] = strdup(f->fields[2 + i]);
-        good = ret->values[i] != NULL;
-    }
-    return good ? 0 : -ENOMEM;
-}
-
-int results_next(struct results *results, struct result_cell *ret, char **reterr_why)
+int results_next(struct results *results, struct result_cell *cell, char **reterr_why)
 {
     struct results_file *f = results->file;
-    *ret = (struct result_cell){0};
     int rc = read_line(f, reterr_why);
     if (rc != 0) {
         return rc;
     }
-    if (f->begun && strtoull(f->fields[0], NULL, 10) <= f->cell) {
+    cell->cell = strtoull(f->fields[0], NULL, 10);
+    if (f->begun && cell->cell <= f->cell) {
         return refuse(f, "cell", f->fields[0], reterr_why);
     }
-    rc = begin_cell(results, ret);
+    const char **names = copy_fields(f, 1, 1 + results->factor_count);
+    cell->policy = names[0];
+    cell->values = names + 1;
+    cell->count = 0;
     f->begun = true;
-    f->cell = ret->cell;
-    while (rc == 0 && strtoull(f->fields[0], NULL, 10) == ret->cell) {
-        rc = take_row(f, ret, reterr_why);
+    f->cell = cell->cell;
+    while (rc == 0 && strtoull(f->fields[0], NULL, 10) == cell->cell) {
+        rc = take_row(f, cell, reterr_why);
         rc = rc == 0 ? read_line(f, reterr_why) : rc;
     }
     return rc > 0 ? 0 : rc;
-}
-
-void result_cell_done(const struct results *results, struct result_cell *cell)
-{
-    for (size_t i = 0; cell->values != NULL && i < results->factor_count; i++) {
-        free(cell->values[i]);
-    }
-    free(cell->values);
-    free(cell->policy);
-    free(cell->rows);
-    *cell = (struct result_cell){0};
 }

@@ -1,7 +1,8 @@
-/* results.csv of a campaign, cell by cell: what every picture and sentence about it is made of. */
+/* Reads the results.csv of a campaign, cell by cell. */
 #ifndef CAMPAIGN_RESULTS_H
 #define CAMPAIGN_RESULTS_H
 
+#include "analysis/memory.h"
 #include "sim/study/stats/result.h"
 
 struct result_row {
@@ -11,24 +12,27 @@ struct result_row {
 
 struct result_cell {
     uint64_t cell;
-    char *policy;
-    char **values; /* of the factors */
-    struct result_row *rows;
+    const char *policy, **values; /* of the factors */
+    struct result_row *rows;      /* malloc'd; the next cell that is read into it reuses them */
     size_t count, capacity;
 };
 
 struct results {
-    char **factors; /* their names */
+    const char **factors; /* their names */
     size_t factor_count;
     struct results_file *file;
 };
 
-/* Opens DIR/results.csv. Returns 0, or < 0 with a sentence (malloc'd). */
-int results_open(struct results *results, const char *dir, char **reterr_why);
+/* Opens DIR/results.csv. All names and values are allocated in `memory`. Returns 0, or < 0 with a
+ * message (malloc'd); results_close is due in any case. */
+int results_open(struct results *results, const char *dir, struct run_memory *memory,
+                 char **reterr_why);
 void results_close(struct results *results);
 
-/* The next cell with all its rows; 1: there is none. < 0 with a sentence that names the line. */
-int results_next(struct results *results, struct result_cell *ret, char **reterr_why);
-void result_cell_done(const struct results *results, struct result_cell *cell);
+/* The next cell with all its rows; 1: there is none. < 0 with a message that names the line. */
+int results_next(struct results *results, struct result_cell *cell, char **reterr_why);
+
+/* Returns the result of an allocation; if that is NULL, it exits after a message. */
+void *results_allocated(void *memory) __attribute__((returns_nonnull));
 
 #endif

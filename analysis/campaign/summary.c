@@ -1,30 +1,28 @@
 #include "analysis/campaign/summary.h"
 
-#include <errno.h>
+#include "core/shell/owned.h"
+#include "sim/study/stats/measures.h"
+
 #include <math.h>
-#include <stdlib.h>
 
 const char *const summary_event_words[SUMMARY_EVENTS] = {CAMPAIGN_EVENT_WORDS, "not_through"};
 
 const char *const summary_event_phrases[SUMMARY_EVENTS] = {
-    [CAMPAIGN_FAILED] = "runs fail",
-    [CAMPAIGN_PARTIALLY_FAILED] = "runs fail in part",
-    [CAMPAIGN_CANCELED] = "runs are canceled",
-    [CAMPAIGN_REFUSED] = "runs are refused",
-    [CAMPAIGN_NODE_FAILED] = "nodes fail",
+    [CAMPAIGN_FAILED] = "the run fails",
+    [CAMPAIGN_PARTIALLY_FAILED] = "the run partially fails",
+    [CAMPAIGN_CANCELED] = "the run is canceled",
+    [CAMPAIGN_REFUSED] = "the run is refused",
+    [CAMPAIGN_NODE_FAILED] = "a node fails",
     [CAMPAIGN_QUORUM_LOST] = "quorum is lost",
-    [CAMPAIGN_LEFT_SUSPENDED] = "nodes are left out of service",
-    [CAMPAIGN_NOT_ENDED] = "runs never end",
-    [SUMMARY_NOT_THROUGH] = "runs give up",
+    [CAMPAIGN_LEFT_SUSPENDED] = "a node is left out of service",
+    [CAMPAIGN_NOT_ENDED] = "the run never ends",
+    [SUMMARY_NOT_THROUGH] = "the run is aborted",
 };
 
-const double summary_shares[SUMMARY_QUANTILES] = {0.5, 0.9, 0.99};
-
-/* As bits: 1 << enum summary_event. */
-static uint32_t events_of(const struct result_row *row)
+uint32_t summary_events(const struct result *result)
 {
-    return result_events(&row->result) | (uint32_t)isinf(result_through(&row->result))
-                                             << SUMMARY_NOT_THROUGH;
+    bool aborted = isinf(result_through(result));
+    return result_events(result) | (uint32_t)aborted << SUMMARY_NOT_THROUGH;
 }
 
 /* Minutes until all nodes had their turn; and until it ended, however it did. */
@@ -61,7 +59,7 @@ static void count(const struct result_cell *cell, struct summary *ret)
 {
     for (size_t i = 0; i < cell->count; i++) {
         const struct result_row *row = &cell->rows[i];
-        uint32_t events = events_of(row);
+        uint32_t events = summary_events(&row->result);
         ret->outcomes[row->result.of[RESULT_OUTCOME]]++;
         if (row->result.of[RESULT_VIOLATIONS] > 0 && ret->broken++ == 0) {
             ret->broken_run = (uint64_t)row->run;
@@ -87,12 +85,22 @@ static struct stats_interval mean_of(double *values, size_t all)
                       : (struct stats_interval){count == 1 ? values[0] : NAN, -INFINITY, INFINITY};
 }
 
-int summary_make(const struct result_cell *cell, struct summary *ret)
+void summary_lengths(const struct result_cell *cell, size_t count,
+                     struct stats_interval ret[SUMMARY_QUANTILES])
 {
-    double *values = calloc(cell->count, sizeof *values);
-    if (values == NULL) {
-        return -ENOMEM;
+    static const double shares[SUMMARY_QUANTILES] = {0.5, MEASURE_DURATION_QUANTILE, 0.99};
+    CAU_OWNED double *values = results_allocated(calloc(count, sizeof *values));
+    for (size_t i = 0; i < count; i++) {
+        values[i] = length_of(&cell->rows[i]);
     }
+    for (int q = 0; q < SUMMARY_QUANTILES; q++) {
+        ret[q] = stats_quantile(values, count, shares[q], SUMMARY_CONFIDENCE);
+    }
+}
+
+void summary_make(const struct result_cell *cell, struct summary *ret)
+{
+    CAU_OWNED double *values = results_allocated(calloc(cell->count, sizeof *values));
     *ret = (struct summary){.cell = cell->cell, .runs = cell->count};
     count(cell, ret);
     for (size_t m = 0; m < RESULT_COLUMNS; m++) {
@@ -101,20 +109,13 @@ int summary_make(const struct result_cell *cell, struct summary *ret)
         }
         ret->means[m] = mean_of(values, cell->count);
     }
-    for (size_t i = 0; i < cell->count; i++) {
-        values[i] = length_of(&cell->rows[i]);
-    }
-    for (int q = 0; q < SUMMARY_QUANTILES; q++) {
-        ret->length[q] = stats_quantile(values, cell->count, summary_shares[q], SUMMARY_CONFIDENCE);
-    }
+    summary_lengths(cell, cell->count, ret->length);
     for (size_t i = 0; i < cell->count; i++) {
         values[i] = took(&cell->rows[i]);
     }
     double middle = stats_quantile(values, cell->count, 0.5, SUMMARY_CONFIDENCE).value;
     ret->median_run = run_that_took(cell, middle);
     ret->worst_run = run_that_took(cell, values[cell->count - 1]); /* they are in order now */
-    free(values);
-    return 0;
 }
 
 /* ---- pairs ---- */
@@ -143,52 +144,34 @@ static struct stats_interval event_of(const struct pair *pairs, size_t count, in
 {
     uint64_t only_a = 0, only_b = 0;
     for (size_t i = 0; i < count; i++) {
-        uint32_t a = events_of(pairs[i].a), b = events_of(pairs[i].b);
+        uint32_t a = summary_events(&pairs[i].a->result), b = summary_events(&pairs[i].b->result);
         only_a += (a & ~b) >> event & 1;
         only_b += (b & ~a) >> event & 1;
     }
     return stats_paired_proportions(only_a, only_b, count, SUMMARY_CONFIDENCE);
 }
 
-static struct stats_interval length_difference(const struct pair *pairs, size_t count,
-                                               double *values, uint64_t *ret_through)
+void comparison_make(const struct result_cell *cell, const struct result_cell *other,
+                     struct comparison *ret)
 {
-    size_t used = 0;
-    for (size_t i = 0; i < count; i++) {
-        double difference = length_of(pairs[i].a) - length_of(pairs[i].b);
-        if (isfinite(difference)) {
-            values[used++] = difference;
-        }
+    CAU_OWNED struct pair *pairs = results_allocated(calloc(cell->count, sizeof *pairs));
+    CAU_OWNED double *values = results_allocated(calloc(cell->count, sizeof *values));
+    *ret = (struct comparison){.pairs = pair_up(cell, other, pairs)};
+    if (ret->pairs < 2) {
+        return;
     }
-    *ret_through = used;
-    return mean_of(values, used);
-}
-
-int comparison_make(const struct result_cell *cell, const struct result_cell *other,
-                    struct comparison *ret)
-{
-    struct pair *pairs = calloc(cell->count + 1, sizeof *pairs);
-    double *values = calloc(cell->count + 1, sizeof *values);
-    *ret = (struct comparison){0};
-    if (pairs == NULL || values == NULL) {
-        free(pairs);
-        free(values);
-        return -ENOMEM;
+    for (size_t i = 0; i < ret->pairs; i++) {
+        values[ret->through] = length_of(pairs[i].a) - length_of(pairs[i].b);
+        ret->through += isfinite(values[ret->through]) ? 1 : 0;
     }
-    ret->pairs = pair_up(cell, other, pairs);
-    if (ret->pairs >= 2) {
-        ret->length = length_difference(pairs, ret->pairs, values, &ret->through);
-        for (int e = 0; e < SUMMARY_EVENTS; e++) {
-            ret->events[e] = event_of(pairs, ret->pairs, e);
-        }
-        for (size_t m = 0; m < RESULT_COLUMNS; m++) {
-            for (size_t i = 0; i < ret->pairs; i++) {
-                values[i] = number_of(pairs[i].a, pairs[i].b, m);
-            }
-            ret->means[m] = mean_of(values, ret->pairs);
-        }
+    ret->length = mean_of(values, ret->through);
+    for (int e = 0; e < SUMMARY_EVENTS; e++) {
+        ret->events[e] = event_of(pairs, ret->pairs, e);
     }
-    free(pairs);
-    free(values);
-    return 0;
+    for (size_t m = 0; m < RESULT_COLUMNS; m++) {
+        for (size_t i = 0; i < ret->pairs; i++) {
+            values[i] = number_of(pairs[i].a, pairs[i].b, m);
+        }
+        ret->means[m] = mean_of(values, ret->pairs);
+    }
 }

@@ -10,26 +10,14 @@
 
 /* What may happen in a run (enum campaign_event), and one thing more. */
 enum summary_event {
-    SUMMARY_FAILED = CAMPAIGN_FAILED,
     SUMMARY_QUORUM_LOST = CAMPAIGN_QUORUM_LOST,
-    SUMMARY_LEFT_SUSPENDED = CAMPAIGN_LEFT_SUSPENDED,
-    SUMMARY_NOT_THROUGH = CAMPAIGN_EVENTS, /* ended, or not, before all nodes had their turn */
+    SUMMARY_NOT_THROUGH = CAMPAIGN_EVENTS, /* the run is aborted */
     SUMMARY_EVENTS
 };
 extern const char *const summary_event_words[SUMMARY_EVENTS];
 extern const char *const summary_event_phrases[SUMMARY_EVENTS]; /* "quorum is lost" */
 
 enum summary_quantile { SUMMARY_P50, SUMMARY_P90, SUMMARY_P99, SUMMARY_QUANTILES };
-extern const double summary_shares[SUMMARY_QUANTILES];
-
-/* Means in seconds and minutes (struct result_column_info). */
-enum {
-    SUMMARY_SUSPENDED_MIN = RESULT_SUSPENDED,
-    SUMMARY_ROLE_DOWN_S = RESULT_ROLE_DOWN,
-    SUMMARY_SERVICE_DOWN_S = RESULT_SERVICE_DOWN,
-    SUMMARY_SERVICES_LOST = RESULT_SERVICES_LOST,
-    SUMMARY_EXPOSED_MIN = RESULT_EXPOSED,
-};
 
 struct summary {
     uint64_t cell, runs;
@@ -53,12 +41,17 @@ struct comparison {
     struct stats_interval means[RESULT_COLUMNS];
 };
 
-/* Returns 0 or -ENOMEM. A cell has at least one row. */
-int summary_make(const struct result_cell *cell, struct summary *ret);
+/* As bits: 1 << enum summary_event. */
+uint32_t summary_events(const struct result *result);
+
+/* A cell has at least one row. summary_lengths looks at its first `count` rows only. */
+void summary_make(const struct result_cell *cell, struct summary *ret);
+void summary_lengths(const struct result_cell *cell, size_t count,
+                     struct stats_interval ret[SUMMARY_QUANTILES]);
 
 /* Pairs runs under the same random conditions. Less than two pairs: `pairs` says so, and the rest
  * is nothing. */
-int comparison_make(const struct result_cell *cell, const struct result_cell *other,
-                    struct comparison *ret);
+void comparison_make(const struct result_cell *cell, const struct result_cell *other,
+                     struct comparison *ret);
 
 #endif

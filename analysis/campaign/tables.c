@@ -2,16 +2,12 @@
  * policy of its point. */
 #include "analysis/campaign/report.h"
 
-#include "analysis/memory.h"
 #include "core/shell/csv.h"
 #include "core/shell/file.h"
+#include "core/shell/owned.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <math.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 /* Empty where there is no bound, or no number. */
 static void say_number(FILE *to, double number)
@@ -147,7 +143,7 @@ static void write_comparison(FILE *to, const struct report *report)
         }
         say_key(to, report, &report->cells[i]);
         fputc(',', to);
-        cau_csv_print(to, report->policies[0]);
+        cau_csv_print(to, report->cells[0].policy);
         fprintf(to, ",%" PRIu64 ",%" PRIu64, c->pairs, c->through);
         say_interval(to, &c->length);
         say_shared(to, c->events, c->means);
@@ -156,23 +152,24 @@ static void write_comparison(FILE *to, const struct report *report)
     }
 }
 
-int report_put(const struct report *report, const char *name,
-               void (*write)(FILE *to, const struct report *report), char **reterr_why)
+char *report_render(const struct report *report, report_writer *write)
 {
-    char *text = NULL, *path = run_sentence("%s/%s", report->dir, name);
+    char *text = NULL;
     size_t size = 0;
-    FILE *to = open_memstream(&text, &size);
-    int rc = path == NULL || to == NULL ? -ENOMEM : 0;
-    if (to != NULL) {
-        write(to, report);
-        rc = fclose(to) == 0 ? rc : -ENOMEM;
-    }
-    rc = rc == 0 ? cau_file_replace(path, 0644, text, size) : rc;
+    FILE *file = results_allocated(open_memstream(&text, &size));
+    write(file, report);
+    return results_allocated(fclose(file) == 0 ? text : NULL);
+}
+
+int report_put(const struct report *report, const char *name, report_writer *write,
+               char **reterr_why)
+{
+    CAU_OWNED char *path = cau_sentence("%s/%s", report->dir, name);
+    CAU_OWNED char *text = report_render(report, write);
+    int rc = cau_file_replace(path, 0644, text, strlen(text));
     if (rc < 0) {
-        *reterr_why = run_sentence("%s: %s", path == NULL ? name : path, strerror(-rc));
+        *reterr_why = cau_sentence("%s: %s", path, strerror(-rc));
     }
-    free(text);
-    free(path);
     return rc;
 }
 

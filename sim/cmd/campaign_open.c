@@ -4,6 +4,7 @@
 #include "core/shell/exit.h"
 
 #include <errno.h>
+#include <inttypes.h>
 
 int campaign_wrong(const char *word, const char *what)
 {
@@ -21,6 +22,15 @@ void campaign_close(struct open_campaign *c)
     store_close(c->store);
     design_done(&c->design);
     campaign_free(c->campaign);
+}
+
+int campaign_check_cell(const struct open_campaign *c, uint32_t cell)
+{
+    if (cell >= c->design.cells) {
+        cau_say("campaign", "CELL: must be 0..%" PRIu32 ", is %" PRIu32, c->design.cells - 1, cell);
+        return CAU_EXIT_USAGE;
+    }
+    return 0;
 }
 
 int campaign_lay_out(struct open_campaign *c, char **reterr_why)

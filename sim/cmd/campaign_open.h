@@ -14,6 +14,7 @@ struct open_campaign {
  * case. */
 int campaign_open(struct open_campaign *c, const char *path);
 int campaign_open_plan(struct open_campaign *c, const char *path); /* without its results */
+int campaign_check_cell(const struct open_campaign *c, uint32_t cell);
 void campaign_close(struct open_campaign *c);
 
 /* The design of a campaign that was read, or not: < 0 then. */

@@ -4,133 +4,80 @@
 #include "core/cli/units.h"
 #include "core/shell/exit.h"
 #include "core/shell/file.h"
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
 #include "sim/cmd/campaign_open.h"
 #include "sim/cmd/commands.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
-/* How `caucus simulate` makes of the cell's scenario what the campaign made of it. */
-static void say_command(const struct design *design, uint32_t cell)
+/* Opens the plan and writes out a cell's scenario (malloc'd); campaign_close is due in any case. */
+static int open_cell(struct open_campaign *c, const char *dir, uint32_t cell, char **ret_text)
 {
-    const struct campaign *campaign = design->campaign;
-    char *who = design_decider_word(design, cell);
-    bool common = campaign->weather == CAMPAIGN_COMMON;
-    struct cau_text text;
-    cau_text_init(&text);
-    cau_text_printf(&text, "run R of this cell is `caucus simulate FILE --engine %s --run %s",
-                    campaign_engine(campaign), common ? "R" : "W");
-    if (who != NULL && strcmp(who, "core") != 0) {
-        cau_text_say(&text, " --decider ");
-        cau_text_word(&text, who);
+    char *why = NULL;
+    int code = campaign_open_plan(c, dir);
+    if (code != 0 || (code = campaign_check_cell(c, cell)) != 0) {
+        return code;
     }
-    cau_text_say(&text, common ? "`" : "`, W what results.csv has as its weather");
-    text.failed |= who == NULL;
-    if (!text.failed) {
-        cau_say("campaign", "%s", text.data);
-    }
-    cau_text_done(&text);
-    free(who);
+    struct scenario *scenario = design_scenario(&c->design, cell, &why);
+    *ret_text = scenario == NULL ? NULL : scenario_write(scenario);
+    scenario_free(scenario);
+    return *ret_text == NULL ? campaign_say_why(why, CAU_EXIT_INPUT) : 0;
 }
 
+/* With the `caucus simulate` command that reproduces its runs. */
 static int print_cell(const char *dir, uint32_t cell)
 {
-    struct open_campaign c;
-    char *why = NULL, *text = NULL;
-    int code = campaign_open_plan(&c, dir);
-    if (code == 0 && cell >= c.design.cells) {
-        cau_say("campaign", "CELL: must be 0..%" PRIu32 ", is %" PRIu32, c.design.cells - 1, cell);
-        code = CAU_EXIT_USAGE;
+    CAU_AT_END(campaign_close) struct open_campaign c = {0};
+    CAU_OWNED char *scenario = NULL;
+    int code = open_cell(&c, dir, cell, &scenario);
+    if (code != 0) {
+        return code;
     }
-    if (code == 0) {
-        struct scenario *scenario = design_scenario(&c.design, cell, &why);
-        text = scenario == NULL ? NULL : scenario_write(scenario);
-        scenario_free(scenario);
-        code = text == NULL ? campaign_say_why(why, CAU_EXIT_INPUT) : 0;
+    CAU_OWNED char *decider = design_decider_word(&c.design, cell);
+    bool common = c.campaign->weather == CAMPAIGN_COMMON;
+    CAU_TEXT(flag);
+    if (strcmp(decider, "core") != 0) {
+        cau_text_say(&flag, " --decider ");
+        cau_text_word(&flag, decider);
     }
-    if (code == 0) {
-        fputs(text, stdout);
-        say_command(&c.design, cell);
-    }
-    free(text);
-    campaign_close(&c);
-    return code;
-}
-
-/* A cell's scenario as a file of its own, in `folder`; the path is malloc'd. */
-static int write_cell(const struct design *design, uint32_t cell, const char *folder,
-                      char **ret_path)
-{
-    char *why = NULL, *text = NULL, *path = cau_sentence("%s/.cell-%" PRIu32 ".json", folder, cell);
-    struct scenario *scenario = design_scenario(design, cell, &why);
-    int rc = -EINVAL;
-    if (scenario != NULL && path != NULL) {
-        text = scenario_write(scenario);
-        rc = text == NULL ? -ENOMEM : cau_file_replace(path, 0644, text, strlen(text));
-    }
-    if (rc != 0 && why == NULL && path != NULL) {
-        why = cau_sentence("%s: %s", path, strerror(-rc));
-    }
-    scenario_free(scenario);
-    free(text);
-    *ret_path = rc == 0 ? path : NULL;
-    if (rc != 0) {
-        free(path);
-        return campaign_say_why(why, CAU_EXIT_INPUT);
-    }
-    free(why);
+    fputs(scenario, stdout);
+    cau_say("campaign", "run R of this cell is `caucus simulate FILE --engine %s --run %s%s`%s",
+            campaign_engine(c.campaign), common ? "R" : "W", flag.data,
+            common ? "" : ", where W is its column weather in results.csv");
     return 0;
 }
 
-/* The run of a row, whole: by the command that makes runs. */
+/* Hands the run to `caucus simulate`, with the cell's scenario in a temporary file. */
 static int repeat(const char *dir, uint32_t cell, uint64_t run, const char *out, bool force)
 {
-    struct open_campaign c;
-    char seed[32], number[32], *path = NULL, *who = NULL;
-    int code = campaign_open_plan(&c, dir);
-    if (code == 0 && cell >= c.design.cells) {
-        code = campaign_wrong("CELL", "the plan has no such cell");
-    } else if (code == 0 && run >= c.campaign->runs) {
-        code = campaign_wrong("RUN", "the plan makes no such run of a cell");
+    CAU_AT_END(campaign_close) struct open_campaign c = {0};
+    CAU_OWNED char *scenario = NULL;
+    int code = open_cell(&c, dir, cell, &scenario);
+    if (code != 0) {
+        return code;
     }
-    code = code == 0 ? write_cell(&c.design, cell, dir, &path) : code;
-    if (code == 0) {
-        char simulate[] = "simulate", with_engine[] = "--engine", with_seed[] = "--seed";
-        char with_run[] = "--run", with_out[] = "--out", with_decider[] = "--decider",
-             by_force[] = "--force";
-        who = design_decider_word(&c.design, cell);
-        char *engine = strdup(campaign_engine(c.campaign)), *to = strdup(out);
-        snprintf(seed, sizeof seed, "%" PRIu64, c.campaign->seed);
-        snprintf(number, sizeof number, "%" PRIu64, design_weather(&c.design, cell, run));
-        char *argv[] = {simulate,
-                        path,
-                        with_engine,
-                        engine,
-                        with_seed,
-                        seed,
-                        with_run,
-                        number,
-                        with_out,
-                        to,
-                        with_decider,
-                        who,
-                        force ? by_force : NULL,
-                        NULL};
-        code = engine == NULL || to == NULL || who == NULL
-                   ? CAU_EXIT_INTERNAL
-                   : sim_cmd_simulate(force ? 13 : 12, argv);
-        unlink(path);
-        free(engine);
-        free(to);
+    if (run >= c.campaign->runs) {
+        cau_say("campaign", "RUN: must be 0..%" PRIu32 ", is %" PRIu64, c.campaign->runs - 1, run);
+        return CAU_EXIT_USAGE;
     }
-    free(who);
-    free(path);
-    campaign_close(&c);
+    CAU_OWNED char *path = cau_sentence("%s/.cell-%" PRIu32 ".json", dir, cell);
+    int rc = cau_file_replace(path, 0644, scenario, strlen(scenario));
+    if (rc != 0) {
+        cau_say("campaign", "%s: %s", path, strerror(-rc));
+        return CAU_EXIT_INPUT;
+    }
+    CAU_OWNED char *seed = cau_sentence("%" PRIu64, c.campaign->seed);
+    CAU_OWNED char *number = cau_sentence("%" PRIu64, design_weather(&c.design, cell, run));
+    CAU_OWNED char *decider = design_decider_word(&c.design, cell);
+    union {
+        const char *lent[14];
+        char *argv[14];
+    } command = {{"simulate", path, "--engine", campaign_engine(c.campaign), "--seed", seed,
+                  "--run", number, "--out", out, "--decider", decider, force ? "--force" : NULL}};
+    code = sim_cmd_simulate(force ? 13 : 12, command.argv);
+    unlink(path);
     return code;
 }
 
@@ -153,7 +100,7 @@ int campaign_cmd_repeat(char **words)
 {
     static const struct cau_flag list[] = {
         {"--out", "RUNDIR", "the run directory", CAU_FLAG_TEXT, CAU_FLAG_AT(repeat, out)},
-        {"--force", NULL, "replaces it", CAU_FLAG_TRUTH, CAU_FLAG_AT(repeat, force)},
+        {"--force", NULL, "replace it", CAU_FLAG_TRUTH, CAU_FLAG_AT(repeat, force)},
     };
     static const struct cau_flags flags = {.command = "campaign", .list = list, .count = 2};
     struct repeat to = {0};

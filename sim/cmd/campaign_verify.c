@@ -68,8 +68,8 @@ static bool took(void *ctx, uint32_t cell, uint64_t run, const struct result *is
     int rc = store_get(check->c->store, cell, run, &was, reterr_why);
     if (rc != 0) {
         if (rc > 0) {
-            *reterr_why =
-                cau_sentence("run %" PRIu64 " of cell %" PRIu32 " is not there", run, cell);
+            *reterr_why = cau_sentence("run %" PRIu64 " of cell %" PRIu32 " is not in the results",
+                                       run, cell);
         }
         return false;
     }
@@ -117,17 +117,17 @@ static int finish(struct check *check, const char *dir)
         return campaign_say_why(why, CAU_EXIT_INPUT);
     }
     if (rc > 0) {
-        printf("%s/results.csv is not what results.db says\n", dir);
+        printf("%s/results.csv differs from results.db\n", dir);
     }
     if (check->differing > 0 && check->earlier) {
-        printf("an earlier version made these runs, without the service guard; only it can make "
-               "them again%s\n",
-               rc == 0 && !check->one ? ". results.csv is what results.db says" : "");
+        printf("an earlier version made these runs, without the service guard; only that version "
+               "can reproduce them%s\n",
+               rc == 0 && !check->one ? ". results.csv matches results.db" : "");
     }
     if (check->differing > 0 || rc > 0) {
         return 1;
     }
-    printf("%" PRIu64 " %s made again: equal bit for bit\n", check->count,
+    printf("%" PRIu64 " %s reproduced bit for bit\n", check->count,
            check->count == 1 ? "run was" : "runs were");
     return 0;
 }
@@ -143,8 +143,7 @@ static int verify(const char *dir, const uint64_t *place)
         check.cell = (uint32_t)place[0];
         check.end = check.cell + 1;
         check.run = place[1];
-        code =
-            check.cell < c.design.cells ? 0 : campaign_wrong("CELL", "the plan has no such cell");
+        code = campaign_check_cell(&c, check.cell);
     }
     if (code == 0) {
         int rc = make_again(&check, &why);
@@ -159,8 +158,8 @@ static int verify(const char *dir, const uint64_t *place)
 static void keep_first(struct check *check, uint32_t cell, uint64_t run, const char *what)
 {
     if (check->first == NULL) {
-        check->first = cau_sentence("run %" PRIu64 " of cell %" PRIu32 " is another version's: %s",
-                                    run, cell, what);
+        check->first = cau_sentence(
+            "run %" PRIu64 " of cell %" PRIu32 " was made by another version: %s", run, cell, what);
     }
 }
 
@@ -173,8 +172,8 @@ int campaign_check_sample(struct open_campaign *c, const char *path)
     char *why = NULL;
     int code = make_again(&check, &why) < 0 ? campaign_say_why(why, CAU_EXIT_INPUT) : 0;
     if (code == 0 && check.differing > 0) {
-        cau_say("campaign", "%s: %s; go on with that version, or begin anew", path,
-                check.first != NULL ? check.first : "");
+        cau_say("campaign", "%s: %s; continue with that version, or use a new directory", path,
+                check.first);
         code = CAU_EXIT_INPUT;
     }
     free(check.first);

@@ -6,6 +6,8 @@
 #include "scenarios/format/schema.h"
 #include "sim/cmd/campaign_open.h"
 #include "sim/cmd/commands.h"
+#include "sim/cmd/question.h"
+#include "sim/engine/memory.h"
 #include "sim/run/room.h"
 #include "sim/study/campaign/parts.h"
 #include "sim/study/campaign/work.h"
@@ -49,7 +51,7 @@ static void blame(const char *dir, const char *what, uint64_t count, uint32_t ce
 {
     cau_say("campaign",
             "%" PRIu64 " %s, first run %" PRIu64 " of cell %" PRIu32
-            ": `caucus campaign repeat %s %" PRIu32 " %" PRIu64 " --out RUNDIR` makes it again",
+            ": `caucus campaign repeat %s %" PRIu32 " %" PRIu64 " --out RUNDIR` reproduces it",
             count, what, run, cell, dir, cell, run);
 }
 
@@ -57,17 +59,18 @@ static int finish(struct open_campaign *c, const char *dir, const struct work_en
 {
     char *why = NULL;
     if (end->died > 0) {
-        blame(dir, end->died == 1 ? "run has died" : "runs have died", end->died, end->died_cell,
+        blame(dir, end->died == 1 ? "run crashed" : "runs crashed", end->died, end->died_cell,
               end->died_run);
         return CAU_EXIT_INTERNAL;
     }
     if (whole && folder_results(dir, &c->design, c->store, &why) != 0) {
         return campaign_say_why(why, CAU_EXIT_INPUT);
     }
-    printf("%" PRIu64 " runs of %" PRIu32 " cells are in %s, %" PRIu64 " of them new\n", end->in,
-           c->design.cells, dir, end->made);
+    printf("%" PRIu64 " runs of %" PRIu32 " cell%s are in %s, %" PRIu64 " of them new\n", end->in,
+           c->design.cells, c->design.cells == 1 ? "" : "s", dir, end->made);
     if (end->found > 0) {
-        printf("%" PRIu64 " runs of other deciders broke an invariant: column violations\n",
+        printf("%" PRIu64
+               " runs of the compared tools have a safety violation; see the column violations\n",
                end->found);
     }
     if (end->broken > 0) {
@@ -96,7 +99,7 @@ static int work_on(struct open_campaign *c, const struct request *request)
         return campaign_say_why(why, CAU_EXIT_INPUT);
     }
     if (rc > 0) {
-        cau_say("campaign", "interrupted; %" PRIu64 " runs are in, the same command goes on",
+        cau_say("campaign", "interrupted after %" PRIu64 " runs; repeat the command to resume",
                 end.in);
         return sim_end_by_signal();
     }
@@ -166,37 +169,36 @@ static int run(const struct request *request)
 
 /* ---- the others ---- */
 
-/* What quorum lets be out at once in a cell of the core: a sentence (malloc'd), or NULL. */
-static char *room_note(const struct design *design, uint32_t cell)
+/* Options that have less or more effect than the plan's author may expect. */
+static void print_notes(const char *plan, const struct design *design)
 {
-    char *why = NULL, *note = NULL;
-    struct scenario *scenario = NULL;
-    if (design_rival(design, cell) == NULL) {
-        scenario = design_scenario(design, cell, &why);
-    }
-    if (scenario != NULL) {
-        note = sim_room_note(scenario);
-    }
-    scenario_free(scenario);
-    free(why);
-    return note;
-}
-
-/* Of each policy the first cell that has one. */
-static void say_rooms(const char *plan, const struct design *design)
-{
-    uint32_t policies = design->campaign->policy_count;
-    for (uint32_t p = 0; p < policies; p++) {
-        uint32_t cell = p;
-        char *note = NULL, *name = NULL;
-        while (cell < design->cells && (note = room_note(design, cell)) == NULL) {
-            cell += policies;
+    CAU_OWNED bool *noted = sim_zeroed(design->campaign->policy_count, sizeof *noted);
+    uint32_t least = UINT32_MAX, most = 0; /* max_lost_nodes, where it is not given */
+    for (uint32_t cell = 0; cell < design->cells; cell++) {
+        CAU_OWNED char *why = NULL;
+        struct scenario *scenario =
+            design_rival(design, cell) == NULL ? design_scenario(design, cell, &why) : NULL;
+        if (scenario == NULL) {
+            continue;
         }
-        if (note != NULL && (name = design_name(design, cell)) != NULL) {
+        CAU_OWNED char *note = noted[design_policy(design, cell)] ? NULL : sim_room_note(scenario);
+        if (note != NULL) {
+            CAU_OWNED char *name = design_name(design, cell);
             printf("%s: note: %s: %s\n", plan, name, note);
+            noted[design_policy(design, cell)] = true;
         }
-        free(name);
-        free(note);
+        if (!scenario->options.max_lost_nodes_given) {
+            uint32_t lost = scenario->options.policy.max_lost_nodes;
+            least = lost < least ? lost : least;
+            most = lost > most ? lost : most;
+        }
+        scenario_free(scenario);
+    }
+    if (least < most) {
+        printf("%s: note: max_failed_nodes also sets max_lost_nodes, the number of nodes that may "
+               "stay out of service, which therefore varies from %" PRIu32 " to %" PRIu32
+               ". To vary only max_failed_nodes, set max_lost_nodes in the policy\n",
+               plan, least, most);
     }
 }
 
@@ -206,9 +208,10 @@ static int check(const char *plan)
     struct open_campaign c = {.campaign = campaign_read_file(plan, &why)};
     int code = lay_out_checked(&c, &why) == 0 ? 0 : campaign_say_why(why, CAU_EXIT_INPUT);
     if (code == 0) {
-        printf("%s: %" PRIu32 " cells, %s%" PRIu32 " runs of each\n", plan, c.design.cells,
-               c.campaign->until.given ? "at most " : "", c.campaign->runs);
-        say_rooms(plan, &c.design);
+        printf("%s: %" PRIu32 " cell%s, %s%" PRIu32 " runs of each\n", plan, c.design.cells,
+               c.design.cells == 1 ? "" : "s", c.campaign->until.given ? "at most " : "",
+               c.campaign->runs);
+        print_notes(plan, &c.design);
     }
     campaign_close(&c);
     return code;
@@ -230,8 +233,9 @@ static int check_part(const char *part, const char *db)
 
 static int merge_part(struct open_campaign *c, const struct request *request, const char *part)
 {
-    char *why = NULL, *db = cau_sentence("%s/" FOLDER_DB, part);
-    int code = db == NULL ? campaign_say_why(NULL, CAU_EXIT_INPUT) : check_part(part, db);
+    CAU_OWNED char *db = cau_sentence("%s/" FOLDER_DB, part);
+    char *why = NULL;
+    int code = check_part(part, db);
     struct campaign *campaign = code == 0 ? folder_campaign(part, &why) : NULL;
     if (code == 0 && (campaign == NULL || folder_make(request->out, campaign, &why) != 0)) {
         code = campaign_say_why(why, CAU_EXIT_INPUT);
@@ -245,7 +249,6 @@ static int merge_part(struct open_campaign *c, const struct request *request, co
     if (code == 0 && store_merge(c->store, db, &why) != 0) {
         code = campaign_say_why(why, CAU_EXIT_INPUT);
     }
-    free(db);
     return code;
 }
 
@@ -282,26 +285,24 @@ static int merge(const char *dir, char **parts)
 /* Where the first word is no file it is that which is wrong: a command misspelt. */
 static int wrong_plan(const char *plan, const char *word, const char *what)
 {
-    return access(plan, F_OK) == 0
-               ? campaign_wrong(word, what)
-               : campaign_wrong(plan, "there is no such file, nor such a command; see --help");
+    return access(plan, F_OK) == 0 ? campaign_wrong(word, what)
+                                   : campaign_wrong(plan, "no such file or command; see --help");
 }
 
 static int take_plan(void *into, const char *word)
 {
     struct request *request = into;
     if (request->plan != NULL) {
-        return wrong_plan(request->plan, word, "one plan is enough");
+        return wrong_plan(request->plan, word, "only one plan can be given");
     }
     request->plan = word;
     return 0;
 }
 
 static const struct cau_flag flag_list[] = {
-    {"--out", "DIR",
-     "where the results go. If some are there already, only the missing runs are made",
+    {"--out", "DIR", "directory for the results; runs that it already has are not repeated",
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, out)},
-    {"--jobs", "N", "processes; without it one for each processor",
+    {"--jobs", "N", "processes; the answer does not depend on it [one for each processor]",
      CAU_FLAG_NUMBER(request, jobs, 1, 1024)},
     SIM_PARTS_FLAGS(offsetof(struct request, parts)),
 };
@@ -325,50 +326,46 @@ static int help(void)
          "       caucus campaign deciders\n"
          "       caucus campaign report DIR [--risk EVENT]\n"
          "\n"
-         "Simulates the runs of a plan: one scenario, several policies, factors that vary, many\n"
-         "runs of each. PLAN is a file (- is standard input), which scenarios/campaigns/README.md\n"
-         "describes. Results are collected in DIR/results.db; once all runs are done,\n"
-         "DIR/results.csv lists them by cell and run. After an interruption, the same command\n"
-         "makes the missing runs. The table does not depend on interruptions or on the number of\n"
-         "processes or parts.\n");
+         "Runs a large study: one scenario, several policies, factors that vary, and many runs of\n"
+         "each combination (a cell). For a few values of one option, `caucus forecast --vary` is\n"
+         "simpler. PLAN is a file (- is standard input), described in\n"
+         "scenarios/campaigns/README.md. Results are collected in DIR/results.db; when all runs\n"
+         "are done, DIR/results.csv lists them. To resume after an interruption, repeat the\n"
+         "command. The results do not depend on interruptions, processes or parts.\n");
     cau_flags_help(stdout, &flags);
     puts(
         "\n"
-        "check    says how many cells the plan has and whether each can be run, and for each\n"
-        "         policy the first cell in which it allows more nodes out at once than quorum\n"
-        "         does\n"
-        "schema   writes the format of a plan as a JSON Schema, as scenarios/schema/campaign.json\n"
-        "         has it\n"
-        "merge    puts the parts into DIR, which is created if need be, and writes results.csv if\n"
-        "         no run is missing\n"
-        "cell     prints the scenario of a cell, and on stderr the command that simulates a run\n"
-        "         of it\n"
-        "repeat   makes a run again as `caucus simulate` does, with all its files and pictures;\n"
+        "check    validates the plan, counts its cells, and points out options that have less or\n"
+        "         more effect than expected\n"
+        "schema   prints the JSON Schema of a plan, as in scenarios/schema/campaign.json\n"
+        "merge    combines parts in DIR, and writes results.csv if no run is missing\n"
+        "cell     prints a cell's scenario, and on stderr the command that simulates it\n"
+        "repeat   simulates one run again, with all the files and pictures of `caucus simulate`;\n"
         "         --force replaces RUNDIR\n"
-        "verify   makes a run again, or one of each cell, and compares it with its row in\n"
-        "         results.db, bit for bit; without CELL it also compares results.csv\n"
-        "columns  says what the columns of results.csv mean\n"
-        "deciders lists the other tools that can decide instead of the core, and their settings\n"
-        "report   draws the pictures and writes the findings; see `caucus campaign report --help`\n"
+        "verify   simulates a run again, or one of each cell, and compares it with results.db bit\n"
+        "         for bit; without CELL it also checks results.csv\n"
+        "columns  describes the columns of results.csv\n"
+        "deciders lists the other tools that Caucus can be compared with, and their settings\n"
+        "report   recommends a policy and draws charts; see `caucus campaign report --help`\n"
         "\n"
-        "Exit code: 0 done; 1 runs are missing, or one is not what its row says; 64 wrong use; 65\n"
-        "bad plan, scenario, profile or directory; 70 the core broke an invariant, or a run has\n"
-        "died: a defect of Caucus; `repeat` ends with the run's exit code. An interrupted\n"
-        "campaign keeps what is finished, and ends by the signal.");
+        "Exit code: 0 done; 1 runs are missing, or differ from the stored ones; 64 usage error;\n"
+        "65 bad plan, scenario, profile or directory; 70 Caucus broke an invariant or crashed,\n"
+        "which is a bug. `repeat` exits with the run's code. An interrupted campaign keeps its\n"
+        "finished runs and ends by the signal.");
     return 0;
 }
 
 static int run_words(char **words)
 {
-    long processors = sysconf(_SC_NPROCESSORS_ONLN);
     struct request request = {.parts = SIM_PARTS_INIT("campaign"),
-                              .jobs = processors > 0 ? (uint32_t)processors : 1};
+                              .jobs = question_new("campaign").jobs};
     int code = cau_flags_read(&flags, &request, words);
     if (code != 0) {
         return code;
     }
     if (request.parts.scheduled && request.parts.shards > 1) {
-        return campaign_wrong("--shard", "does not go with --scheduler, which makes all parts");
+        return campaign_wrong("--shard",
+                              "cannot be combined with --scheduler, which runs all parts");
     }
     if (request.plan == NULL) {
         return campaign_wrong("PLAN", "must be given");
@@ -448,7 +445,7 @@ int sim_cmd_campaign(int argc, char **argv)
         if (strcmp(argv[1], parts[i].name) == 0) {
             bool fits = argc - 2 >= parts[i].least && argc - 2 <= parts[i].most;
             return fits ? parts[i].run(argv + 2)
-                        : campaign_wrong(parts[i].name, "wrong number of words; see --help");
+                        : campaign_wrong(parts[i].name, "wrong number of arguments; see --help");
         }
     }
     return run_words(argv + 1);

@@ -68,12 +68,12 @@ same "interrupted $tries times" cut
 # ---- a row by itself
 
 call 0 verify whole
-want "verify: one of each cell" grep -q '^40 runs were made again: equal bit for bit$' out
+want "verify: one of each cell" grep -q '^40 runs were reproduced bit for bit$' out
 call 0 verify whole 17 3
 cp whole/results.csv results.kept
 sed 's/Succeeded/Failed/' results.kept >whole/results.csv
 call 1 verify whole
-want "verify: a table that somebody has changed" grep -q 'results.csv is not what results.db says$' out
+want "verify: a table that somebody has changed" grep -q 'results.csv differs from results.db$' out
 cp results.kept whole/results.csv
 call 0 verify part1 # of a part what is there
 call 65 verify whole 17 900000
@@ -114,7 +114,7 @@ want "restarts" [ "$(field row.csv restarts)" = "$("$CAUCUS" report one --format
 # An earlier version's campaign knows no services, and its runs were decided differently.
 cp -r "$scenarios/../tests/released/d4bfd33/campaign" earlier
 call 1 verify earlier
-want "an earlier version is named" grep -q '^an earlier version made these runs.* results.csv is what results.db says$' out
+want "an earlier version is named" grep -q '^an earlier version made these runs.* results.csv matches results.db$' out
 
 # ---- what the table says, of the table alone
 
@@ -122,9 +122,9 @@ mkdir alone
 cp whole/results.csv alone/
 if command -v gnuplot >/dev/null; then
     call 0 report alone
-    want "findings" grep -q '^two-at-once compared with defaults: shorter at all 8 points, by up to [0-9.]* minutes (' out
+    want "the answer comes first: $(head -n 1 out)" [ "$(head -n 1 out | grep -c '^Choose [a-z]*-at-once: ')" = 1 ]
     cp alone/campaign.html first.html
-    for picture in length risk outcomes heat sensitivity convergence; do
+    for picture in length risk outcomes heat sensitivity; do
         want "$picture: data and pictures" [ -s alone/figures/$picture.csv -a -s alone/figures/$picture.svg -a -s alone/figures/$picture.png ]
     done
     call 0 report alone
@@ -137,12 +137,32 @@ if command -v gnuplot >/dev/null; then
     done
     want "what a night's picture is drawn of" grep -q '^node,from_s,to_s,length_s,state,' whole/figures/first-worst.csv
 fi
+
+# The values of an option are the rows, and only what has content is drawn.
+plan option.json 70 'del(.policies) | .factors = [{name: "most", path: "policy.max_failed_nodes", values: [0, 3]}]'
+call 0 option.json --out option
+call 0 report option
+want "an option's value is chosen: $(head -n 1 out)" grep -q '^Choose most=3: fewer nodes stay unpatched than with most=0 ' out
+want "what else varies" grep -q '^Note: max_failed_nodes also sets max_lost_nodes, .* varies from 0 to 3\. ' out
+jq '.policies = [{name: "pinned", set: {max_lost_nodes: 1}}]' option.json >pinned.json
+call 0 check pinned.json
+want "nothing else varies: $(cat out)" [ "$(wc -l <out)" = 1 ]
+plan single.json 70 'del(.policies, .factors)'
+call 0 single.json --out single
+if command -v gnuplot >/dev/null; then
+    want "one factor of one policy needs no map" [ ! -e option/figures/heat.svg -a ! -e option/figures/sensitivity.svg ]
+    cp alone/figures/risk.svg option/figures/heat.svg
+    call 0 report option
+    want "an old picture is removed" [ ! -e option/figures/heat.svg ]
+    call 0 report single
+    want "one cell: its pictures" [ -s single/figures/length.svg -a -s single/figures/convergence.png -a ! -e single/figures/risk.svg ]
+fi
 call 64 report
 mkdir no-campaign
 call 65 report no-campaign
-want "no campaign: $(cat err)" grep -q 'no-campaign/results.csv: No such file or directory; the directory is no campaign.s$' err
+want "no campaign: $(cat err)" grep -q 'no-campaign/results.csv: No such file or directory; this is not a campaign directory$' err
 call 65 report part1
-want "not whole yet: $(cat err)" grep -q 'part1/results.csv: .*; it is there once all runs are: resume the campaign, or merge its parts$' err
+want "not whole yet: $(cat err)" grep -q 'part1/results.csv: .*; it is written when all runs are done: resume the campaign, or merge its parts$' err
 call 64 report alone --risk luck
 call 65 report nowhere
 
@@ -151,7 +171,7 @@ call 64 repeat whole 17 3
 want "night without --out: $(cat err)" grep -q '^caucus campaign: --out: a directory must be given$' err
 call 64 night whole 17 3 --out night --again
 call 64 night whole 17 "$runs" --out night
-want "no such run: $(cat err)" grep -q '^caucus campaign: RUN: the plan makes no such run of a cell$' err
+want "no such run: $(cat err)" grep -q "^caucus campaign: RUN: must be 0..$((runs - 1)), is $runs\$" err
 call 64 night whole 40 3 --out night
 call 2 repeat whole 17 3 --out night # as the run itself
 call 65 night whole 17 4 --out night
@@ -202,7 +222,7 @@ plan own.json 6 '.policies = [.policies[0], .policies[4]] | .factors = [.factors
 call 0 own.json --out own
 call 0 cell own 3
 cp out cell.json
-want "how to make a run of it: $(cat err)" grep -q 'run R of this cell is `caucus simulate FILE --engine heap --run W`, W what results.csv has as its weather$' err
+want "how to make a run of it: $(cat err)" grep -q 'run R of this cell is `caucus simulate FILE --engine heap --run W`, where W is its column weather in results.csv$' err
 row=$(grep '^3,[^,]*,[^,]*,5,2,' own/results.csv)
 "$CAUCUS" simulate cell.json --engine heap --run "$(echo "$row" | cut -d, -f6)" --out again >out 2>err || :
 call 2 night own 3 2 --out own-night
@@ -223,16 +243,16 @@ want "another part's directory" grep -q 'part1: holds part 1/7 of this campaign,
 call 65 merge merged heap
 mkdir busy && echo x >busy/file
 call 65 demo.json --out busy
-want "somebody else's directory" grep -q "busy: holds files, and no campaign's plan.json$" err
+want "somebody else's directory" grep -q "busy: is neither empty nor a campaign directory$" err
 mkdir plans here
 cp demo.json plans/plan.json
 call 65 plans/plan.json --out plans
-want "the plan's own directory" grep -q "^caucus campaign: plans: holds a plan.json that is no campaign's; give an empty directory, or none\$" err
+want "the plan's own directory" grep -q "^caucus campaign: plans: has a plan.json but is not a campaign directory; use a new or empty one\$" err
 want "nothing half-done there" [ "$(ls plans)" = plan.json ]
 code=0
 (cd here && "$CAUCUS" campaign ../plans/plan.json --out .) >out 2>err || code=$?
 want "the directory one is in: $code" [ "$code" = 65 ]
-want "which cannot be replaced" grep -q '^caucus campaign: .: is the directory you are in; name one inside it$' err
+want "which cannot be replaced" grep -q '^caucus campaign: .: is the current directory; use a subdirectory$' err
 cp -r heap damaged
 /usr/bin/python3 - <<'END'
 import sqlite3
@@ -253,14 +273,14 @@ db.commit()
 END
 cp merged/results.db merged.db
 call 65 merge merged altered
-want "a part of another version: $(cat err)" grep -q "^caucus campaign: altered: run [0-9]* of cell [0-9]* is another version's: faults was [0-9]*, is [0-9]*; go on with that version, or begin anew$" err
+want "a part of another version: $(cat err)" grep -q "^caucus campaign: altered: run [0-9]* of cell [0-9]* was made by another version: faults was [0-9]*, is [0-9]*; continue with that version, or use a new directory$" err
 want "nothing of it was taken" cmp merged/results.db merged.db
 call 65 demo.json --out altered --shard 3/7
-want "nor is it gone on with: $(cat err)" grep -q "^caucus campaign: altered: run .* is another version's: " err
+want "nor is it gone on with: $(cat err)" grep -q "^caucus campaign: altered: run .* was made by another version: " err
 call 65 merge merged retouched
-want "a part that says something else: $(cat err)" grep -q 'is another one than that of' err
+want "a part that says something else: $(cat err)" grep -q 'differs from the one in' err
 call 65 verify damaged
-want "a damaged row is said: $(cat err)" grep -q 'results.db: is damaged: no run gives what stands in cell 1, run 1$' err
+want "a damaged row is said: $(cat err)" grep -q 'results.db: is damaged: invalid values in cell 1, run 1$' err
 cp "$scenarios/sixteen-on-a-bad-night.json" mine.json
 plan changed.json 2 '.scenario = "mine.json"'
 call 0 changed.json --out changed
@@ -301,11 +321,11 @@ call 64 demo.json
 call 64 demo.json --out x --shard 3/2
 call 64 demo.json --out x --jobs 0
 call 64 demo.json other.json --out x
-want "two plans: $(cat err)" grep -q '^caucus campaign: other.json: one plan is enough$' err
+want "two plans: $(cat err)" grep -q '^caucus campaign: other.json: only one plan can be given$' err
 call 64 chek demo.json
-want "a command misspelt: $(cat err)" grep -q '^caucus campaign: chek: there is no such file, nor such a command; see --help$' err
+want "a command misspelt: $(cat err)" grep -q '^caucus campaign: chek: no such file or command; see --help$' err
 call 64 plan
-want "no such plan: $(cat err)" grep -q '^caucus campaign: plan: there is no such file, nor such a command; see --help$' err
+want "no such plan: $(cat err)" grep -q '^caucus campaign: plan: no such file or command; see --help$' err
 call 64 merge x
 call 64 cell whole 40
 call 64 cell whole many

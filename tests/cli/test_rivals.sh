@@ -37,14 +37,14 @@ call 0 check many.json
 want "in one cell, of a policy that does not have it itself: $(cat out)" grep -q '^many.json: note: cell 8 (caucus, most=9): at most 8 ' out
 call 0 plan.json --out whole --jobs 1
 want "violations of rivals are told, and are no defect" \
-    grep -q '^[0-9]* runs of other deciders broke an invariant: column violations$' out
+    grep -q '^[0-9]* runs of the compared tools have a safety violation; see the column violations$' out
 call 0 plan.json --out two --jobs 2
 want "two processes: the same table" cmp whole/results.csv two/results.csv
 for i in 1 2 3; do call 0 plan.json --out "part$i" --shard "$i/3" --jobs 1; done
 call 0 merge merged part1 part2 part3
 want "three parts: the same table" cmp whole/results.csv merged/results.csv
 call 0 verify whole
-want "verify" grep -q '^8 runs were made again: equal bit for bit$' out
+want "verify" grep -q '^8 runs were reproduced bit for bit$' out
 call 0 verify whole 5 3
 rm whole/results.csv
 call 0 plan.json --out whole # goes on with nothing
@@ -57,8 +57,10 @@ want "and leaves roles without a place" [ "$(total ansible-as-it-is role_down_ms
 want "the same weather in each row" [ "$(cut -d, -f4,5 whole/results.csv | sed 1d | awk -F, '$1 != $2' | wc -l)" = 0 ]
 if command -v gnuplot >/dev/null; then
     call 0 report whole
-    want "who breaks an invariant" grep -q '^ansible-as-it-is violated an invariant in 12 of 12 runs, first in run 0 of cell ' out
-    want "each is compared with the first" grep -q '^mco compared with caucus: ' out
+    want "who breaks an invariant" grep -q '^ansible-as-it-is has a safety violation in 12 of 12 runs, first in run 0 of cell ' out
+    want "the choice: $(head -n 1 out)" grep -q '^Choose caucus-three: .* Safety violations rule out ' out
+    want "the fastest tool is not among the best trade-offs" [ "$(grep -c '^front,.*ansible' whole/figures/risk.csv)" = 0 ]
+    want "each is compared with the first" grep -q '^6,mco,caucus,12,' whole/comparison.csv
 fi
 
 # ---- a row as a run
@@ -85,7 +87,7 @@ jq '.policies |= map(select(.name == "caucus" or .name == "ansible")) | .runs = 
     [{name: "batch", path: "settings.serial", values: [1, "25%"]}]' plan.json >batches.json
 call 0 batches.json --out batches
 call 0 verify batches
-want "four cells" grep -q '^4 runs were made again: equal bit for bit$' out
+want "four cells" grep -q '^4 runs were reproduced bit for bit$' out
 # of POLICY BATCH: what its runs were
 of() {
     awk -F, -v policy="$1" -v batch="$2" '$2 == policy && $3 == batch' batches/results.csv | cut -d, -f5-
@@ -177,5 +179,5 @@ want "no service is lost" [ "$(total caucus services_lost)" = 0 ]
 want "the bad update costs a playbook its web server" [ "$(total ansible services_lost)" = 5 ]
 want "and it does not wait for the replica" [ "$(total ansible service_down_ms)" -gt 3000000 ]
 call 0 report whole
-want "the report has it: $(cat out)" grep -q '^ansible compared with caucus: .*services are down longer.*a service stays down more often' out
+want "the report has it: $(cat out)" grep -q '^Choose caucus: a service is left down less often than with ' out
 finish "rivals: $checks checks"

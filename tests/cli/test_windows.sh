@@ -72,7 +72,7 @@ overruns 0 '.Low > 0.1'
 # A campaign that was stored before there were windows gets their columns, and keeps its rows.
 cp -r tests/released/d4bfd33/campaign "$tmp/old"
 ends 1 campaign verify "$tmp/old" # its core decided otherwise
-want "its results.csv is right all the same" grep -q 'results.csv is what results.db says' "$tmp/out" "$tmp/err"
+want "its results.csv is right all the same" grep -q 'results.csv matches results.db' "$tmp/out" "$tmp/err"
 want "the old store opens" python3 -c 'import sqlite3, sys
 assert sqlite3.connect(sys.argv[1]).execute("select count(*), sum(ended_outside) from runs").fetchone() == (80, 0)' "$tmp/old/results.db"
 finish "runs keep to their windows and gates"

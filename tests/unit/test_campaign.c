@@ -404,7 +404,7 @@ static void test_wrong_cells(void)
 
 /* Which factor makes no difference; NULL: each makes one. */
 #define FACTOR(name, path, how) "{\"name\": \"" name "\", \"path\": \"" path "\", " how "}"
-#define NOTHING                 " changes nothing: no policy's scenario is another one by it"
+#define NOTHING                 " changes nothing: all its values give the same scenario"
 #define RIVALS                                                                                     \
     "\"policies\": [{\"name\": \"c\", \"decider\": \"cau\"}, {\"name\": \"m\", "                   \
     "\"decider\": \"mco\"}], "
@@ -413,7 +413,7 @@ static const struct {
 } effects[] = {
     {"", FACTOR("x", "nodes[0].boot", "\"values\": [\"1m\", \"2m\"]"), NULL},
     {"", FACTOR("x", "nodes[0].boot", "\"values\": [\"60s\", \"2m\", \"1m\"]"),
-     "factors[0]: \"60s\" and \"1m\" make the same of nodes[0].boot"},
+     "factors[0]: \"60s\" and \"1m\" give the same value of nodes[0].boot"},
     {"", FACTOR("x", "nodes[0].boot", "\"values\": [\"60s\", \"1m\"]"),
      "factors[0].path: nodes[0].boot" NOTHING},
     {"", FACTOR("x", "seed", "\"values\": [1, 2]"), "factors[0].path: seed" NOTHING},

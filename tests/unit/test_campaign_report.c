@@ -1,5 +1,6 @@
 /* What is made of a campaign's results.csv: reading, summing up, comparing, finding. */
 #include "analysis/campaign/report.h"
+#include "core/shell/owned.h"
 #include "tests/lib/unit.h"
 
 #include <ctype.h>
@@ -89,9 +90,9 @@ static void test_summary(void)
     CU_ASSERT_TRUE(isinf(s->length[SUMMARY_P99].high));
     CU_ASSERT_EQUAL(s->median_run, 48);
     CU_ASSERT_EQUAL(s->worst_run, 99); /* the one without end */
-    near(s->means[SUMMARY_SUSPENDED_MIN].value, 49.5);
-    near(s->means[SUMMARY_EXPOSED_MIN].value, 1);
-    near(s->means[SUMMARY_ROLE_DOWN_S].value, 2);
+    near(s->means[RESULT_SUSPENDED].value, 49.5);
+    near(s->means[RESULT_EXPOSED].value, 1);
+    near(s->means[RESULT_ROLE_DOWN].value, 2);
     near(s->events[CAMPAIGN_NOT_ENDED].value, 0.01);
     near(s->events[SUMMARY_NOT_THROUGH].value, 0.02);
     near(r.cells[1].summary.events[SUMMARY_QUORUM_LOST].value, 0.1);
@@ -111,49 +112,57 @@ static void test_comparison(void)
         near(c->length.high, -10);
         near(c->events[SUMMARY_QUORUM_LOST].value, 0.1);
         CU_ASSERT_TRUE(c->events[SUMMARY_QUORUM_LOST].low > 0);
-        CU_ASSERT_EQUAL(r.cells[i].baseline, i - 1);
+        CU_ASSERT_EQUAL(r.cells[i].point, i / 2);
     }
     report_done(&r);
 }
 
-static char said[4000];
+static char printed[8000];
 
-static void hear(void *ctx, const char *sentence)
+/* What the command prints. */
+static void print_report(enum summary_event risk)
 {
-    (void)ctx;
-    snprintf(said + strlen(said), sizeof said - strlen(said), "%s\n", sentence);
+    struct report r;
+    char *why = NULL;
+    CU_ASSERT_EQUAL_FATAL(report_read(&r, folder, risk, &why), 0);
+    CAU_OWNED char *text = report_render(&r, report_write_text);
+    snprintf(printed, sizeof printed, "%s", text);
+    report_done(&r);
 }
 
 static void says(const char *wanted)
 {
-    if (strstr(said, wanted) == NULL) {
-        fprintf(stderr, "says\n%s, not\n%s\n", said, wanted);
+    if (strstr(printed, wanted) == NULL) {
+        fprintf(stderr, "prints\n%s, not\n%s\n", printed, wanted);
     }
-    CU_ASSERT_PTR_NOT_NULL(strstr(said, wanted));
+    CU_ASSERT_PTR_NOT_NULL(strstr(printed, wanted));
+}
+
+static void answers(const char *wanted)
+{
+    print_report(SUMMARY_QUORUM_LOST);
+    says(wanted);
+    CU_ASSERT_PTR_EQUAL(strstr(printed, wanted), printed);
 }
 
 static void test_findings(void)
 {
     write_example();
-    struct report r = read_it();
-    said[0] = '\0';
-    report_findings(&r, hear, NULL);
-    says("400 runs: 4 cells of 100.\n"
-         "1 of 400 runs gave up before all nodes had their turn, 1 did not end. Quantiles count "
-         "them as endless, differences leave them out.\n"
-         "fast compared with slow: shorter at all 2 points, by up to 10 minutes on average of the "
-         "runs in which all nodes had their turn under both; quorum is lost more often at all 2 "
-         "points, by up to 10 of 100 runs (3.72 to 15.9); runs fail about as often (-3.69 to 1.92 "
-         "of 100 runs at any point); 0 % of its runs ended before all nodes had their turn, "
-         "with slow 1 % (Failed 0.5 %, NotEnded 0.5 %).\n"
-         "Minutes within which nine in ten runs end, for each factor the fewest and the most, as "
-         "medians over all else: x, 184 with plain and 234 with "
-         "a,\"b; policy, 204 with fast and 214 with slow.\n"
-         "With fast, x=plain, quorum is lost most often: in 10 % of the runs (5.52 to 17.4 %).\n"
-         "In 2 of 4 cells there is no run in which quorum is lost, so its probability there is at "
-         "most 3.7 %.\n"
-         "fast violated an invariant in 6 of 200 runs, first in run 0 of cell 1.\n");
-    report_done(&r);
+    answers("Choose slow. Safety violations rule out 1 of the 2 rows.\n\n"
+            "        Duration       Run     Total  Quorum  No spare     Safety\n"
+            "        90th pct  finishes  downtime    lost      vote  violation\n"
+            "* slow     3h34m    99.0 %        2s     0 %        1m        0 %\n"
+            "  fast     3h24m     100 %        2s    10 %        1m      3.0 %\n\n"
+            "An earlier version made these runs. It did not count unpatched and lost nodes, and "
+            "its downtime is that of roles.\n"
+            "The plan tries 2 cases and does not say how likely each is, so a share of the cases, "
+            "or an average over them, is not a probability.\n"
+            "Runs: 400, in 4 cells of 100. Aborted: 2; they count as never finishing.\n"
+            "With fast, x=plain, quorum is lost most often: in 10 of 100 runs (95 % confidence "
+            "interval: 5.5 % to 17 %).\n"
+            "The duration (90th percentile) is 3h4m where x is plain, and 3h54m where it is "
+            "a,\"b.\n"
+            "fast has a safety violation in 6 of 200 runs, first in run 0 of cell 1.\n");
 }
 
 /* A run of one point: policy, run, minutes, how it ended, whether quorum was lost. */
@@ -164,75 +173,104 @@ static void put_run(FILE *file, int cell, const char *policy, int run, int minut
             policy, run, run, outcome, minutes * 60000, lost);
 }
 
-static void findings_of(void)
-{
-    struct report r = read_it();
-    said[0] = '\0';
-    report_findings(&r, hear, NULL);
-    report_done(&r);
-}
+/* Of a hundred runs, the first `lost` lose quorum and the last `canceled` are canceled. */
+struct policy {
+    const char *name;
+    int minutes, lost, canceled;
+};
 
-static void answers(const char *wanted)
-{
-    struct report r = read_it();
-    char *answer = report_answer(&r);
-    CU_ASSERT_STRING_EQUAL(answer, wanted);
-    free(answer);
-    report_done(&r);
-}
-
-/* A hundred runs of each policy, the first of which takes 100 minutes and loses quorum in 10. */
-static void write_policies(const char *const *names, const int *minutes, const int *lost,
-                           size_t count)
+static void write_policies(const struct policy *policies)
 {
     FILE *file = begin();
-    for (size_t p = 0; p < count; p++) {
+    for (const struct policy *p = policies; p->name != NULL; p++) {
         for (int run = 0; run < 100; run++) {
-            put_run(file, (int)p, names[p], run, minutes[p], "Succeeded", run < lost[p]);
+            put_run(file, (int)(p - policies), p->name, run, p->minutes,
+                    run < 100 - p->canceled ? "Succeeded" : "Canceled", run < p->lost);
+        }
+    }
+    fclose(file);
+}
+#define POLICIES(...) write_policies((const struct policy[]){__VA_ARGS__, {0}})
+
+static void test_answer(void)
+{
+    POLICIES({"one", 100, 10, 0}, {"rash", 20, 50, 0}, {"two", 60, 10, 0}, {"three", 40, 10, 0});
+    answers("Choose three: quorum is lost less often than with rash (10 % against 50 %), and it is "
+            "faster than with one (40m against 1h40m). But with rash it is faster (20m against "
+            "40m).\n");
+    POLICIES({"one", 100, 10, 0}, {"chance", 100, 12, 0}, {"seconds", 101, 10, 0});
+    answers("The choice makes no difference here");
+    POLICIES({"own", 100, 10, 3});
+    answers("90 % of the runs finish within 1h40m. 3.0 % of the runs are aborted, and quorum is "
+            "lost in 10 %.\n");
+}
+
+static void test_aborting_is_no_merit(void)
+{
+    POLICIES({"hasty", 10, 0, 95}, {"slow", 100, 20, 0});
+    answers("Choose slow: more runs finish than with hasty (100 % against 5.0 %).\n");
+    POLICIES({"hasty", 10, 0, 20}, {"slow", 100, 20, 0});
+    answers("Choose hasty: quorum is lost less often than with slow (0 % against 20 %). But with "
+            "slow more runs finish (100 % against 80 %).\n");
+    print_report((enum summary_event)CAMPAIGN_CANCELED);
+    says("Choose slow: the run is canceled less often than with hasty (0 % against 20 %).");
+}
+
+static void write_plan(const char *text)
+{
+    CAU_OWNED char *path = cau_sentence("%s/plan.json", folder);
+    unlink(path);
+    FILE *file = text == NULL ? NULL : fopen(path, "w");
+    if (file != NULL) {
+        fputs(text, file);
+        fclose(file);
+    }
+}
+
+/* Four values of x, with the three newest columns. With 0, nodes stay unpatched; with 3, more are
+ * lost; 2 has a little more downtime than 1. Run 0 of the value 1 loses quorum. */
+static void write_values(int runs)
+{
+    CAU_OWNED char *path = cau_sentence("%s/results.csv", folder);
+    FILE *file = fopen(path, "w");
+    CU_ASSERT_PTR_NOT_NULL_FATAL(file);
+    fputs("cell,policy,x,seed,run,weather,outcome,length_ms,nodes_failed,quorum_losses,"
+          "left_suspended,worst_service_down_ms,nodes_unpatched,nodes_lost\n",
+          file);
+    for (int x = 0; x < 4; x++) {
+        for (int run = 0; run < runs; run++) {
+            fprintf(file, "%d,own,%d,1,%d,%d,Succeeded,600000,0,%d,0,%d,%d,%d\n", x, x, run, run,
+                    x == 1 && run == 0, x == 2 ? 62000 : 60000, x == 0 ? 5 : 1, x == 3);
         }
     }
     fclose(file);
 }
 
-/* The best policy is the fastest of those that do no more harm than the first one. */
-static void test_answer(void)
+static void test_option(void)
 {
-    static const char *const names[] = {"own", "rash", "two", "three"};
-    static const int minutes[] = {100, 20, 60, 40}, lost[] = {10, 50, 10, 10};
-    write_policies(names, minutes, lost, 4);
-    answers("three is the best policy: nine in ten of its runs end within 40 minutes, with own "
-            "within 100, and nothing bad happens more often.");
-    write_policies(names, minutes, lost, 2);
-    answers("No policy is better than own: rash is faster, but does more harm.");
-    write_policies(names, (const int[]){100, 100}, lost, 2);
-    answers("No policy is better than own: none is faster.");
-    write_policies(names, minutes, lost, 1);
-    answers("Nine in ten runs end within 100 minutes; quorum is lost in 10 of 100.");
+    write_values(50);
+    write_plan("{\"factors\":[{\"name\":\"x\",\"path\":\"policy.max_failed_nodes\"}]}");
+    answers("Choose x=1: fewer nodes are lost than with x=3 (0.00 against 1.00), and fewer nodes "
+            "stay unpatched than with x=0 (1.00 against 5.00); 1 other row is as good.\n\n"
+            "       Duration       Run      Nodes  Nodes     Worst  Quorum\n"
+            "       90th pct  finishes  unpatched   lost  downtime    lost\n"
+            "  x=0       10m     100 %       5.00   0.00        1m     0 %\n"
+            "* x=1       10m     100 %       1.00   0.00        1m   2.0 %\n"
+            "  x=2       10m     100 %       1.00   0.00      1m2s     0 %\n"
+            "  x=3       10m     100 %       1.00   1.00        1m     0 %\n");
+    write_plan(NULL);
 }
 
-/* Half of the runs of `hasty` are canceled: that fewer of them fail is said together with it. Of
- * one point nothing is said about all points. */
-static void test_findings_of_who_gives_up(void)
+/* A condition cannot be chosen, and one run of each case gives no interval. */
+static void test_sweep(void)
 {
-    FILE *file = begin();
-    for (int run = 0; run < 100; run++) {
-        put_run(file, 0, "slow", run, 100 + run % 7, run % 5 == 0 ? "Failed" : "Succeeded",
-                run % 10 == 0);
-    }
-    for (int run = 0; run < 100; run++) {
-        put_run(file, 1, "hasty", run, 90, run % 2 == 0 ? "Canceled" : "Succeeded", run % 10 == 1);
-    }
-    fclose(file);
-    findings_of();
-    says("hasty compared with slow: shorter, by 12.9 minutes (12.3 to 13.6) on average of the runs "
-         "in which all nodes had their turn under both; quorum is lost about as often (-8.81 to "
-         "8.81 of 100 runs); runs fail less often, by 20 of "
-         "100 runs (11.7 to 27.5); but 50 % of its runs (Canceled) ended before all "
-         "nodes had their turn, with slow 20 % (Failed): what is cut short has less time to go "
-         "wrong.\n");
-    says("With slow, x=x, quorum is lost most often: in 10 % of the runs (5.52 to 17.4 %); "
-         "compared with hasty this may be chance.\n");
-    CU_ASSERT_PTR_NULL(strstr(said, "point"));
+    write_values(1);
+    write_plan("{\"factors\":[{\"name\":\"x\",\"path\":\"faults[0].node\"}]}");
+    answers("Quorum is lost in 1 of the 4 cases tried. The duration is about 10m.\n");
+    says("\n  x=3 ");
+    says("is not a probability");
+    CU_ASSERT_PTR_NULL(strstr(printed, "confidence"));
+    write_plan(NULL);
 }
 
 /* Twelve points of two factors, none of whose values is taken twice, and three policies: the larger
@@ -263,53 +301,34 @@ static void write_space(void)
     fclose(file);
 }
 
-static char *named(const struct report *r, const struct report_effect *effect, size_t level)
-{
-    static char ret[100];
-    FILE *to = fmemopen(ret, sizeof ret, "w");
-    report_say_level(to, r, effect, level);
-    fclose(to);
-    return ret;
-}
-
 /* Where no value is taken twice, thirds are compared; a policy that is never through anywhere is no
  * part of it, and one that is not at a point is not taken for what it is at the others. */
 static void test_effects_in_space(void)
 {
     write_space();
     struct report r = read_it();
-    struct report_effect *e = NULL;
-    CU_ASSERT_EQUAL_FATAL(report_effects(&r, &e), 0);
+    const struct report_effect *e = r.effects;
     for (size_t f = 0; f < 2; f++) {
-        CU_ASSERT_TRUE(e[f].thirds);
         CU_ASSERT_EQUAL_FATAL(e[f].count, 3);
         CU_ASSERT_EQUAL(e[f].levels[0].cells + e[f].levels[1].cells + e[f].levels[2].cells, 24);
     }
     near(e[0].levels[0].p90, 101.5);
     near(e[0].levels[2].p90, 109.5); /* 108 108 109 109 110 110 111 and never */
     CU_ASSERT_EQUAL(e[0].levels[2].never, 1);
-    CU_ASSERT_STRING_EQUAL(named(&r, &e[0], 0), "0.1 to 0.13");
-    CU_ASSERT_STRING_EQUAL(named(&r, &e[1], 2), "9m to 12m");
+    CU_ASSERT_STRING_EQUAL(e[0].levels[0].name, "0.1 to 0.13");
+    CU_ASSERT_STRING_EQUAL(e[1].levels[2].name, "9m to 12m");
     CU_ASSERT_TRUE(e[0].chance < 0.01);
     CU_ASSERT_TRUE(e[1].chance > 0.5);
-    CU_ASSERT_FALSE(e[2].thirds);
     CU_ASSERT_EQUAL(e[2].count, 3);
     CU_ASSERT_TRUE(isinf(e[2].levels[1].p90));
     CU_ASSERT_EQUAL(e[2].levels[1].never, 12);
     near(e[2].levels[2].p90, 105.5);
     CU_ASSERT_EQUAL(e[2].levels[2].never, 1);
-    CU_ASSERT_STRING_EQUAL(named(&r, &e[2], 2), "half");
-    report_effects_done(&r, e);
+    CU_ASSERT_STRING_EQUAL(e[2].levels[2].name, "half");
     report_done(&r);
-    findings_of();
-    says(
-        "With sorry more than one run in ten gives up at every point: it says nothing about "
-        "factors.\n"
-        "Minutes within which nine in ten runs end, for each factor the fewest and the most, as "
-        "medians over all else: policy, 106 with plain and no end with sorry (in 13 of 36 cells "
-        "too many runs give up); x in thirds, 102 with 0.1 to 0.13 and 110 with 0.18 to 0.21 (in 1 "
-        "of 24 cells too many runs give up); y in thirds, ");
-    says(" (which may be chance: p = ");
+    print_report(SUMMARY_QUORUM_LOST);
+    says("where x is 0.1 to 0.13, and 1h50m where it is 0.18 to 0.21.\n");
+    says("; that may be chance (p = ");
 }
 
 /* In a grid each value is a level, and there is nothing that chance may have placed. */
@@ -317,17 +336,14 @@ static void test_effects_in_a_grid(void)
 {
     write_example();
     struct report r = read_it();
-    struct report_effect *e = NULL;
-    CU_ASSERT_EQUAL_FATAL(report_effects(&r, &e), 0);
+    const struct report_effect *e = r.effects;
     CU_ASSERT_EQUAL_FATAL(e[0].count, 2);
-    CU_ASSERT_FALSE(e[0].thirds);
     CU_ASSERT_TRUE(isnan(e[0].chance));
     near(e[0].levels[0].p90, 184); /* 189 and 179 */
     near(e[0].levels[1].p90, 234);
-    CU_ASSERT_STRING_EQUAL(named(&r, &e[0], 1), "a,\"b");
+    CU_ASSERT_STRING_EQUAL(e[0].levels[1].name, "a,\"b");
     near(e[1].levels[0].p90, 214);
     near(e[1].levels[1].p90, 204);
-    report_effects_done(&r, e);
     report_done(&r);
 }
 
@@ -346,13 +362,9 @@ static void test_labels(void)
         {"[1,\"a:\\\"b\\\"\"]", "[1, a:\"b\"]"},
     };
     for (size_t i = 0; i < sizeof values / sizeof values[0]; i++) {
-        char *text = NULL;
-        size_t size = 0;
-        FILE *to = open_memstream(&text, &size);
-        report_say_value(to, values[i][0]);
-        fclose(to);
-        CU_ASSERT_STRING_EQUAL(text, values[i][1]);
-        free(text);
+        CAU_TEXT(text);
+        report_append_value(&text, values[i][0]);
+        CU_ASSERT_STRING_EQUAL(text.data, values[i][1]);
     }
 }
 
@@ -388,7 +400,7 @@ static void test_wrong_results(void)
         {"", "is empty"},
         {"cell,policy\n", "has no column seed"},
         {"cell,policy,seed,run,outcome\n", "has no column weather"},
-        {NULL, "holds no run"},
+        {NULL, "contains no runs"},
         {"0,a,x,1,0,0,Succeeded\n", "line 2: must have 23 fields"},
         {"0,a,x,1,0,0,Won,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,0\n", "line 2: outcome: cannot be \"Won\""},
         {"0,a,x,1,0,0,Failed,1x,1,1,1,1,1,1,1,1,1,1,1,1,1,1,0\n",
@@ -404,7 +416,7 @@ static void test_wrong_results(void)
          "line 3: cell: cannot be \"0\""},
         {"0,a,x,1,0,0,Failed,,1,1,1,1,1,1,1,1,1,1,1,1,1,1,0\n",
          "line 2: length_ms: cannot be \"\""},
-        {"0,a,x,1,0,0,Failed,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,0", "line 2: is cut off"},
+        {"0,a,x,1,0,0,Failed,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,0", "line 2: is truncated"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         char path[200], *why = NULL;
@@ -464,8 +476,8 @@ static void read_text(const char *name, char *ret, size_t size)
     fclose(file);
 }
 
-/* What is open or never is no number; who is never through is in the picture, and on its front when
- * nobody is as safe. */
+/* What is open or never is no number; a policy that always aborts is in the picture, but is not
+ * among the best trade-offs. */
 static void check_figures(void)
 {
     static char text[8000];
@@ -473,16 +485,15 @@ static void check_figures(void)
     CU_ASSERT_PTR_NOT_NULL(strstr(text, "\n0,0,20,102,101,104,105,104,NaN,0.1,"));
     CU_ASSERT_PTR_NOT_NULL(strstr(text, "\n1,1,20,NaN,NaN,NaN,NaN,NaN,NaN,0,"));
     read_text("figures/risk.csv", text, sizeof text);
-    CU_ASSERT_PTR_NOT_NULL(strstr(text, "\npolicy,1,NaN,0,sorry\n"));
-    CU_ASSERT_PTR_NOT_NULL(strstr(text, "\nfront,0,105,0.1,plain\nfront,1,NaN,0,sorry\n"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(text, "\npolicy,1,NaN,0,sorry,"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(text, "\nfront,0,105,0.1,plain,"));
+    CU_ASSERT_PTR_NULL(strstr(text, "\nfront,1,"));
     read_text("figures/convergence.csv", text, sizeof text);
     CU_ASSERT_PTR_NOT_NULL(strstr(text, "\n0,plain,20,102,101,104,105,104,NaN\n1,sorry,20,NaN,"));
     read_text("campaign.html", text, sizeof text);
-    CU_ASSERT_PTR_NOT_NULL(strstr(text,
-                                  "<td class=\"n\">105.0 <span class=\"soft\">(104.0 to never)"
-                                  "</span></td>"));
-    CU_ASSERT_PTR_NOT_NULL(strstr(text, "<td class=\"n\">never</td>"));
-    CU_ASSERT_PTR_NOT_NULL(strstr(text, "<td class=\"n Failed\">100 % &uarr;</td>"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(text, "<td class=\"n\">1h45m</td><td class=\"n\">100 %</td>"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(text, "! never</td><td class=\"n Failed\">! 0 %</td>"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(text, "no-such-gnuplot is not installed"));
 }
 
 /* Twenty runs of one policy that is through and loses quorum twice, and one that is safe and never
@@ -508,7 +519,7 @@ static void test_without_pictures(void)
     CU_ASSERT_PTR_NOT_NULL(strstr(why, "no-such-gnuplot is not installed"));
     char *other = NULL;
     r.missing = why;
-    CU_ASSERT_EQUAL(report_page(&r, &other), 0);
+    CU_ASSERT_EQUAL(report_put(&r, "campaign.html", report_write_page, &other), 0);
     free(why);
     check_figures();
     snprintf(path, sizeof path, "%s/campaign.html", folder);
@@ -532,7 +543,9 @@ int main(void)
         {"comparison", test_comparison},
         {"findings", test_findings},
         {"the answer", test_answer},
-        {"findings of who gives up", test_findings_of_who_gives_up},
+        {"aborting is no merit", test_aborting_is_no_merit},
+        {"an option", test_option},
+        {"a sweep", test_sweep},
         {"effects in space", test_effects_in_space},
         {"effects in a grid", test_effects_in_a_grid},
         {"labels", test_labels},

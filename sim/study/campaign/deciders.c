@@ -1,11 +1,10 @@
 /* Who decides in a cell: the policy's decider, with what factors make of its settings. */
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
+#include "sim/engine/memory.h"
 #include "sim/study/campaign/design.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
 
 /* The setting that a factor varies, or NULL. */
 static const char *varied(const struct campaign_factor *factor)
@@ -42,10 +41,10 @@ static bool anybody_has(const struct design *design, const char *name)
 int design_deciders_init(struct design *design, char **reterr_why)
 {
     const struct campaign *campaign = design->campaign;
-    char *why = NULL;
+    CAU_OWNED char *why = NULL;
     int rc = 0;
-    design->deciders = calloc(campaign->policy_count, sizeof *design->deciders);
-    for (uint32_t p = 0; design->deciders != NULL && rc == 0 && p < campaign->policy_count; p++) {
+    design->deciders = sim_zeroed(campaign->policy_count, sizeof *design->deciders);
+    for (uint32_t p = 0; rc == 0 && p < campaign->policy_count; p++) {
         const struct campaign_policy *policy = &campaign->policies[p];
         const char *key = "decider: ";
         if (!rival_is_known(policy->decider)) {
@@ -60,8 +59,7 @@ int design_deciders_init(struct design *design, char **reterr_why)
             *reterr_why = cau_sentence("policies[%" PRIu32 "].%s%s", p, key, why);
         }
     }
-    free(why);
-    for (uint32_t f = 0; design->deciders != NULL && rc == 0 && f < campaign->factor_count; f++) {
+    for (uint32_t f = 0; rc == 0 && f < campaign->factor_count; f++) {
         const char *name = varied(&campaign->factors[f]);
         if (name != NULL && !anybody_has(design, name)) {
             *reterr_why =
@@ -71,7 +69,7 @@ int design_deciders_init(struct design *design, char **reterr_why)
             rc = -EINVAL;
         }
     }
-    return design->deciders == NULL ? -ENOMEM : rc;
+    return rc;
 }
 
 /* ---- the settings of a cell ---- */
@@ -79,7 +77,7 @@ int design_deciders_init(struct design *design, char **reterr_why)
 struct owns {
     char **list; /* "NAME=VALUE" */
     uint32_t count;
-    bool varied, failed;
+    bool varied;
 };
 
 static void owns_done(struct owns *owns)
@@ -94,10 +92,6 @@ static void owns_done(struct owns *owns)
 static void put(struct owns *owns, char *text)
 {
     uint32_t at = 0;
-    if (text == NULL) {
-        owns->failed = true;
-        return;
-    }
     size_t size = strcspn(text, "=") + 1;
     while (at < owns->count && strncmp(owns->list[at], text, size) != 0) {
         at++;
@@ -124,30 +118,18 @@ static void owns_of(const struct design *design, uint32_t cell, struct owns *ret
     uint32_t index = design_policy(design, cell);
     const struct campaign_policy *policy = &campaign->policies[index];
     *ret = (struct owns){
-        .list = calloc(policy->own_count + campaign->factor_count + 1, sizeof *ret->list)};
-    ret->failed = ret->list == NULL;
-    for (uint32_t i = 0; !ret->failed && i < policy->own_count; i++) {
-        put(ret, strdup(policy->owns[i]));
+        .list = sim_zeroed(policy->own_count + campaign->factor_count + 1, sizeof *ret->list)};
+    for (uint32_t i = 0; i < policy->own_count; i++) {
+        put(ret, cau_sentence("%s", policy->owns[i]));
     }
-    for (uint32_t f = 0; !ret->failed && f < campaign->factor_count; f++) {
+    for (uint32_t f = 0; f < campaign->factor_count; f++) {
         const char *name = varied(&campaign->factors[f]);
         if (name != NULL && has(design->deciders[index].rival, name)) {
-            char *value = design_value(design, cell, f);
-            put(ret, value == NULL ? NULL : setting_text(name, value));
+            CAU_OWNED char *value = design_value(design, cell, f);
+            put(ret, setting_text(name, value));
             ret->varied = true;
-            free(value);
         }
     }
-}
-
-static bool any_varied(const struct campaign *campaign)
-{
-    for (uint32_t f = 0; f < campaign->factor_count; f++) {
-        if (varied(&campaign->factors[f]) != NULL) {
-            return true;
-        }
-    }
-    return false;
 }
 
 const struct rival *design_rival(const struct design *design, uint32_t cell)
@@ -161,13 +143,11 @@ const struct rival_decider *design_decider(const struct design *design, uint32_t
     const struct rival_decider *ret = &design->deciders[design_policy(design, cell)];
     struct owns owns;
     *reterr_why = NULL;
-    if (ret->rival == NULL || !any_varied(design->campaign)) {
+    if (ret->rival == NULL) {
         return ret;
     }
     owns_of(design, cell, &owns);
-    if (owns.failed) {
-        ret = NULL;
-    } else if (owns.varied) {
+    if (owns.varied) {
         int rc = rival_decider_init(room, ret->rival->name, owns.list, owns.count, reterr_why);
         ret = rc == 0 ? room : NULL;
     }
@@ -177,15 +157,13 @@ const struct rival_decider *design_decider(const struct design *design, uint32_t
 
 char *design_decider_word(const struct design *design, uint32_t cell)
 {
-    struct cau_text text;
+    CAU_TEXT(text);
     struct owns owns;
     owns_of(design, cell, &owns);
-    cau_text_init(&text);
     cau_text_say(&text, design->campaign->policies[design_policy(design, cell)].decider);
     for (uint32_t i = 0; i < owns.count; i++) {
         cau_text_printf(&text, "%s%s", i == 0 ? ":" : ",", owns.list[i]);
     }
-    text.failed |= owns.failed;
     owns_done(&owns);
-    return cau_text_take(&text);
+    return cau_sentence("%s", text.data);
 }

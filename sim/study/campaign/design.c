@@ -1,8 +1,9 @@
 #include "sim/study/campaign/design.h"
 
 #include "core/cli/units.h"
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
 #include "scenarios/format/json.h"
+#include "sim/engine/memory.h"
 #include "sim/world/chance.h"
 
 #include <errno.h>
@@ -10,8 +11,6 @@
 #include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #define MS 1e6 /* ns; durations are whole milliseconds */
 
@@ -38,7 +37,7 @@ static char *number_text(double value, bool duration, bool whole)
             snprintf(text, sizeof text, "%.17g", value);
         }
     }
-    return strdup(text);
+    return cau_sentence("%s", text);
 }
 
 static double within(double value, double from, double to)
@@ -60,7 +59,7 @@ static char *range_text(const struct campaign_factor *factor, double t)
 static char *level_text(const struct campaign_factor *factor, uint32_t level)
 {
     if (factor->value_count > 0) {
-        return strdup(factor->values[level]);
+        return cau_sentence("%s", factor->values[level]);
     }
     if (factor->range.given) {
         return range_text(factor, (double)level / (factor->range.steps - 1));
@@ -73,7 +72,7 @@ static char *level_text(const struct campaign_factor *factor, uint32_t level)
 static char *place_text(const struct campaign_factor *factor, double u)
 {
     if (factor->value_count > 0) {
-        return strdup(factor->values[(uint32_t)(u * factor->value_count)]);
+        return cau_sentence("%s", factor->values[(uint32_t)(u * factor->value_count)]);
     }
     if (!factor->range.given) {
         return number_text((double)sim_chance_quantile(&factor->distribution, u), true, false);
@@ -87,11 +86,10 @@ static char *place_text(const struct campaign_factor *factor, double u)
 
 char *design_shown(const char *json)
 {
-    char *why = NULL;
+    CAU_OWNED char *why = NULL;
     struct scn_json *value = scn_json_parse(json, strlen(json), &why);
     bool is_text = value != NULL && scn_json_kind(value) == SCN_JSON_TEXT;
-    char *shown = strdup(is_text ? scn_json_text(value) : json);
-    free(why);
+    char *shown = cau_sentence("%s", is_text ? scn_json_text(value) : json);
     scn_json_free(value);
     return shown;
 }
@@ -143,20 +141,14 @@ static int by_text(const void *a, const void *b)
 /* The levels of a factor can be told apart in the results. */
 static int check_levels(const struct campaign *campaign, uint32_t f, char **reterr_why)
 {
-    uint32_t count = levels_of(&campaign->factors[f]), made = 0;
-    char **levels = calloc(count, sizeof *levels);
-    for (; levels != NULL && made < count; made++) {
-        char *json = level_text(&campaign->factors[f], made);
-        levels[made] = json == NULL ? NULL : design_shown(json);
-        free(json);
-        if (levels[made] == NULL) {
-            break;
-        }
+    uint32_t count = levels_of(&campaign->factors[f]);
+    CAU_OWNED char **levels = sim_zeroed(count, sizeof *levels);
+    int rc = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        CAU_OWNED char *json = level_text(&campaign->factors[f], i);
+        levels[i] = design_shown(json);
     }
-    int rc = levels == NULL || made < count ? -ENOMEM : 0;
-    if (rc == 0) {
-        qsort(levels, count, sizeof *levels, by_text);
-    }
+    qsort(levels, count, sizeof *levels, by_text);
     for (uint32_t i = 1; rc == 0 && i < count; i++) {
         if (strcmp(levels[i - 1], levels[i]) == 0) {
             *reterr_why =
@@ -164,10 +156,9 @@ static int check_levels(const struct campaign *campaign, uint32_t f, char **rete
             rc = -EINVAL;
         }
     }
-    for (uint32_t i = 0; i < made; i++) {
+    for (uint32_t i = 0; i < count; i++) {
         free(levels[i]);
     }
-    free(levels);
     return rc;
 }
 
@@ -242,17 +233,13 @@ int design_init(struct design *design, const struct campaign *campaign, char **r
     if (rc != 0 || campaign->design.kind == CAMPAIGN_GRID) {
         return rc;
     }
-    if (rc == 0) {
-        design->places =
-            calloc((size_t)design->points * campaign->factor_count, sizeof *design->places);
-        rc = design->places == NULL ? -ENOMEM : 0;
+    design->places =
+        sim_zeroed((size_t)design->points * campaign->factor_count, sizeof *design->places);
+    if (campaign->design.kind == CAMPAIGN_SOBOL) {
+        return sobol(design);
     }
-    if (rc == 0 && campaign->design.kind == CAMPAIGN_SOBOL) {
-        rc = sobol(design);
-    } else if (rc == 0) {
-        latin_hypercube(design);
-    }
-    return rc;
+    latin_hypercube(design);
+    return 0;
 }
 
 void design_done(struct design *design)
@@ -285,22 +272,18 @@ char *design_value(const struct design *design, uint32_t cell, uint32_t factor)
 
 static void free_values(const struct design *design, char **values)
 {
-    for (uint32_t f = 0; values != NULL && f < design->campaign->factor_count; f++) {
+    for (uint32_t f = 0; f < design->campaign->factor_count; f++) {
         free(values[f]);
     }
     free(values);
 }
 
-/* One for each factor; NULL: no memory. */
+/* One for each factor. */
 static char **values_of(const struct design *design, uint32_t cell)
 {
-    char **values = calloc(design->campaign->factor_count + 1, sizeof *values);
-    for (uint32_t f = 0; values != NULL && f < design->campaign->factor_count; f++) {
+    char **values = sim_zeroed(design->campaign->factor_count, sizeof *values);
+    for (uint32_t f = 0; f < design->campaign->factor_count; f++) {
         values[f] = design_value(design, cell, f);
-        if (values[f] == NULL) {
-            free_values(design, values);
-            return NULL;
-        }
     }
     return values;
 }
@@ -308,34 +291,29 @@ static char **values_of(const struct design *design, uint32_t cell)
 char *design_name(const struct design *design, uint32_t cell)
 {
     const struct campaign *campaign = design->campaign;
-    char **values = values_of(design, cell);
-    struct cau_text text;
-    cau_text_init(&text);
-    cau_text_printf(&text, "cell %" PRIu32 " (%s", cell,
-                    campaign->policies[design_policy(design, cell)].name);
-    for (uint32_t f = 0; values != NULL && f < campaign->factor_count; f++) {
-        cau_text_printf(&text, ", %s=%s", campaign->factors[f].name, values[f]);
+    CAU_TEXT(point);
+    for (uint32_t f = 0; f < campaign->factor_count; f++) {
+        CAU_OWNED char *value = design_value(design, cell, f);
+        cau_text_printf(&point, ", %s=%s", campaign->factors[f].name, value);
     }
-    cau_text_say(&text, ")");
-    free_values(design, values);
-    return cau_text_take(&text);
+    return cau_sentence("cell %" PRIu32 " (%s%s)", cell,
+                        campaign->policies[design_policy(design, cell)].name, point.data);
 }
 
 struct scenario *design_scenario(const struct design *design, uint32_t cell, char **reterr_why)
 {
-    char *why = NULL, **values = values_of(design, cell);
+    CAU_OWNED char *why = NULL;
+    char **values = values_of(design, cell);
     struct scenario *scenario = NULL;
-    *reterr_why = NULL;
     struct rival_decider room;
-    if (values != NULL && design_decider(design, cell, &room, &why) != NULL) {
+    *reterr_why = NULL;
+    if (design_decider(design, cell, &room, &why) != NULL) {
         scenario = campaign_cell(design->campaign, design_policy(design, cell), values, &why);
     }
     if (scenario == NULL && why != NULL) {
-        char *name = design_name(design, cell);
-        *reterr_why = cau_sentence("%s: %s", name == NULL ? "a cell" : name, why);
-        free(name);
+        CAU_OWNED char *name = design_name(design, cell);
+        *reterr_why = cau_sentence("%s: %s", name, why);
     }
-    free(why);
     free_values(design, values);
     return scenario;
 }
@@ -373,8 +351,8 @@ static uint32_t make_probes(const struct design *design, uint32_t f, struct prob
     const struct campaign_factor *factor = &design->campaign->factors[f];
     bool listed = design->places == NULL || factor->value_count > 0;
     uint32_t count = listed ? levels_of(factor) : 2;
-    *ret = calloc(count, sizeof **ret);
-    for (uint32_t i = 0; *ret != NULL && i < count; i++) {
+    *ret = sim_zeroed(count, sizeof **ret);
+    for (uint32_t i = 0; i < count; i++) {
         (*ret)[i].place = i;
         (*ret)[i].value = listed ? level_text(factor, i) : place_text(factor, i == 0 ? 0.01 : 0.99);
     }
@@ -414,22 +392,18 @@ static int add_scenarios(const struct design *design, uint32_t f, uint32_t polic
                          struct probe *probes, uint32_t count)
 {
     char **values = values_of(design, cell);
-    int rc = values == NULL ? -ENOMEM : 0;
+    CAU_OWNED char *own = values[f];
+    int rc = 0;
     for (uint32_t i = 0; rc == 0 && i < count; i++) {
-        char *why = NULL, *own = values[f], *text = NULL;
-        struct scenario *scenario = NULL;
+        CAU_OWNED char *why = NULL;
         values[f] = probes[i].value;
-        if (values[f] != NULL) {
-            scenario = campaign_cell(design->campaign, policy, values, &why);
-        }
-        text = scenario == NULL ? NULL : scenario_write(scenario);
+        struct scenario *scenario = campaign_cell(design->campaign, policy, values, &why);
+        CAU_OWNED char *text = scenario == NULL ? NULL : scenario_write(scenario);
         rc = text == NULL ? -EINVAL : 0;
         probes[i].hash = text == NULL ? 0 : scenario_hash(probes[i].hash ^ SCENARIO_HASH, text);
-        values[f] = own;
         scenario_free(scenario);
-        free(text);
-        free(why);
     }
+    values[f] = NULL;
     free_values(design, values);
     return rc;
 }
@@ -456,16 +430,16 @@ static int check_effect(const struct design *design, uint32_t f, char **reterr_w
     const struct campaign_factor *factor = &design->campaign->factors[f];
     struct probe *probes = NULL;
     uint32_t count = make_probes(design, f, &probes);
-    const struct probe *same = probes == NULL ? NULL : same_scenarios(design, f, probes, count);
+    const struct probe *same = same_scenarios(design, f, probes, count);
     if (same != NULL && probes[0].hash == probes[count - 1].hash) {
-        *reterr_why = cau_sentence("factors[%" PRIu32 "].path: %s changes nothing: no policy's "
-                                   "scenario is another one by it",
-                                   f, factor->path);
+        *reterr_why = cau_sentence(
+            "factors[%" PRIu32 "].path: %s changes nothing: all its values give the same scenario",
+            f, factor->path);
     } else if (same != NULL) {
-        *reterr_why = cau_sentence("factors[%" PRIu32 "]: %s and %s make the same of %s", f,
+        *reterr_why = cau_sentence("factors[%" PRIu32 "]: %s and %s give the same value of %s", f,
                                    same[0].value, same[1].value, factor->path);
     }
-    for (uint32_t i = 0; probes != NULL && i < count; i++) {
+    for (uint32_t i = 0; i < count; i++) {
         free(probes[i].value);
     }
     free(probes);

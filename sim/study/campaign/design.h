@@ -30,14 +30,13 @@ uint32_t design_policy(const struct design *design, uint32_t cell);
 const struct rival *design_rival(const struct design *design, uint32_t cell);
 const struct rival_decider *design_decider(const struct design *design, uint32_t cell,
                                            struct rival_decider *room, char **reterr_why);
-/* The same as `caucus simulate --decider` takes it, malloc'd; NULL: no memory. */
+/* The same as `caucus simulate --decider` takes it, malloc'd. */
 char *design_decider_word(const struct design *design, uint32_t cell);
 
-/* The value of a factor in a cell, as JSON text, malloc'd; NULL: no memory. */
+/* The value of a factor in a cell, as JSON text, malloc'd. */
 char *design_value(const struct design *design, uint32_t cell, uint32_t factor);
 
-/* JSON text as the results show it: a text without quotes and escapes; malloc'd; NULL: no memory.
- */
+/* JSON text as the results show it: a text without quotes and escapes; malloc'd. */
 char *design_shown(const char *json);
 
 /* The scenario of a cell; NULL with a sentence (malloc'd) that names the cell. */
@@ -54,7 +53,7 @@ uint64_t design_weather(const struct design *design, uint32_t cell, uint64_t run
  * (malloc'd). */
 int design_check(const struct design *design, char **reterr_why);
 
-/* "cell 7 (careful, boot=2m)", malloc'd; NULL: no memory. */
+/* "cell 7 (careful, boot=2m)", malloc'd. */
 char *design_name(const struct design *design, uint32_t cell);
 
 /* deciders.c, for design_init: as there. */

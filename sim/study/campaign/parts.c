@@ -61,7 +61,7 @@ int sim_parts_parse_scheduler(void *into, const struct cau_flag *flag, const cha
     parts->scheduled = true;
     if (strcmp(text, "slurm") != 0) {
         return usage_error(parts, flag->name,
-                           "must be slurm; for any other one there are --shard and merge");
+                           "must be slurm; with any other scheduler, use --shard and merge");
     }
     return 0;
 }

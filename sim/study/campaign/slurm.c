@@ -88,8 +88,8 @@ int slurm_check(char **reterr_why)
         return rc;
     }
     if (rc > 0) {
-        *reterr_why = cau_sentence("--scheduler slurm: no Slurm cluster answers here; `sinfo` says "
-                                   "more");
+        *reterr_why =
+            cau_sentence("--scheduler slurm: Slurm does not respond; run `sinfo` for details");
         return -ENOTCONN;
     }
     return 0;

@@ -2,14 +2,12 @@
  * share, which a network's file system has not. */
 #include "sim/study/campaign/store.h"
 
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
+#include "sim/engine/memory.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <sqlite3.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #define ROWS_AT_ONCE 4096 /* in one transaction */
 
@@ -23,9 +21,8 @@ struct store {
 static int fail(struct store *store, char **reterr_why)
 {
     bool busy = sqlite3_errcode(store->db) == SQLITE_BUSY;
-    *reterr_why =
-        cau_sentence("%s: %s", store->path,
-                     busy ? "another process is at work on it" : sqlite3_errmsg(store->db));
+    *reterr_why = cau_sentence("%s: %s", store->path,
+                               busy ? "another process is using it" : sqlite3_errmsg(store->db));
     return -EIO;
 }
 
@@ -41,25 +38,16 @@ static int prepare(struct store *store, const char *sql, sqlite3_stmt **ret, cha
     return rc == SQLITE_OK ? 0 : fail(store, reterr_why);
 }
 
-/* "outcome, length_ms, ...", each with what comes before and after its name. */
-static void say_columns(struct cau_text *text, const char *before, const char *after)
-{
-    for (size_t i = 0; i < RESULT_COLUMNS; i++) {
-        cau_text_printf(text, "%s%s%s%s", i > 0 ? "," : "", before, result_columns[i].name, after);
-    }
-}
-
 static int make_tables(struct store *store, char **reterr_why)
 {
-    struct cau_text text;
-    cau_text_init(&text);
-    cau_text_say(&text, "CREATE TABLE IF NOT EXISTS words(name TEXT PRIMARY KEY, value TEXT);"
-                        "CREATE TABLE IF NOT EXISTS runs(cell INTEGER, run INTEGER,");
-    say_columns(&text, "", " INTEGER");
-    cau_text_say(&text, ",PRIMARY KEY(cell, run)) WITHOUT ROWID;");
-    int rc = text.failed ? -ENOMEM : execute(store, text.data, reterr_why);
-    cau_text_done(&text);
-    return rc;
+    CAU_TEXT(sql);
+    cau_text_say(&sql, "CREATE TABLE IF NOT EXISTS words(name TEXT PRIMARY KEY, value TEXT);"
+                       "CREATE TABLE IF NOT EXISTS runs(cell INTEGER, run INTEGER,");
+    for (size_t i = 0; i < RESULT_COLUMNS; i++) {
+        cau_text_printf(&sql, "%s INTEGER,", result_columns[i].name);
+    }
+    cau_text_say(&sql, "PRIMARY KEY(cell, run)) WITHOUT ROWID;");
+    return execute(store, sql.data, reterr_why);
 }
 
 /* A store of an earlier version lacks the last columns. Its runs had no windows to count; what
@@ -71,36 +59,30 @@ static int add_columns(struct store *store, char **reterr_why)
     int there = sqlite3_column_count(select) - 2;
     sqlite3_finalize(select);
     for (int i = there; rc == 0 && there > RESULT_DIGEST && i < RESULT_COLUMNS; i++) {
-        char *sql = cau_sentence("ALTER TABLE runs ADD %s INTEGER DEFAULT %s",
-                                 result_columns[i].name, i < RESULT_FIRST_OPTIONAL ? "0" : "NULL");
+        CAU_OWNED char *sql =
+            cau_sentence("ALTER TABLE runs ADD %s INTEGER DEFAULT %s", result_columns[i].name,
+                         i < RESULT_FIRST_OPTIONAL ? "0" : "NULL");
         rc = execute(store, sql, reterr_why);
-        free(sql);
     }
     return rc;
 }
 
 static int prepare_insert(struct store *store, char **reterr_why)
 {
-    struct cau_text text;
-    cau_text_init(&text);
+    CAU_TEXT(text);
     cau_text_say(&text, "INSERT OR REPLACE INTO runs VALUES(?,?");
     for (size_t i = 0; i < RESULT_COLUMNS; i++) {
         cau_text_say(&text, ",?");
     }
     cau_text_say(&text, ")");
-    int rc = text.failed ? -ENOMEM : prepare(store, text.data, &store->insert, reterr_why);
-    cau_text_done(&text);
-    return rc;
+    return prepare(store, text.data, &store->insert, reterr_why);
 }
 
 struct store *store_open(const char *path, char **reterr_why)
 {
-    struct store *store = calloc(1, sizeof *store);
+    struct store *store = sim_zeroed(1, sizeof *store);
+    store->path = cau_sentence("%s", path);
     *reterr_why = NULL;
-    if (store == NULL || (store->path = strdup(path)) == NULL) {
-        free(store);
-        return NULL;
-    }
     int rc = sqlite3_open(path, &store->db) == SQLITE_OK ? 0 : fail(store, reterr_why);
     if (rc == 0) {
         sqlite3_busy_timeout(store->db, 1000);
@@ -173,9 +155,9 @@ static int read_row(struct store *store, sqlite3_stmt *select, struct result *re
     if (good && outcome >= 0 && outcome < RESULT_OUTCOMES) {
         return 0;
     }
-    *reterr_why = cau_sentence(
-        "%s: is damaged: no run gives what stands in cell %" PRId64 ", run %" PRId64, store->path,
-        (int64_t)sqlite3_column_int64(select, 0), (int64_t)sqlite3_column_int64(select, 1));
+    *reterr_why = cau_sentence("%s: is damaged: invalid values in cell %" PRId64 ", run %" PRId64,
+                               store->path, (int64_t)sqlite3_column_int64(select, 0),
+                               (int64_t)sqlite3_column_int64(select, 1));
     return -EINVAL;
 }
 
@@ -242,9 +224,8 @@ int store_pick(struct store *store, uint32_t cell, uint64_t *ret_run, char **ret
 /* The columns of both, or a file of another version is taken for one of this. */
 static int same_rows(struct store *store, const char *path, char **reterr_why)
 {
-    struct cau_text text;
+    CAU_TEXT(text);
     sqlite3_stmt *select = NULL;
-    cau_text_init(&text);
     cau_text_say(&text,
                  "SELECT b.cell, b.run FROM runs a JOIN other.runs b USING(cell, run) WHERE ");
     for (size_t i = 0; i < RESULT_COLUMNS; i++) {
@@ -253,19 +234,18 @@ static int same_rows(struct store *store, const char *path, char **reterr_why)
         cau_text_printf(&text, "%sa.%s %s b.%s", i > 0 ? " OR " : "", name, differs, name);
     }
     cau_text_say(&text, " LIMIT 1");
-    int rc = text.failed ? -ENOMEM : prepare(store, text.data, &select, reterr_why);
+    int rc = prepare(store, text.data, &select, reterr_why);
     int step = rc == 0 ? sqlite3_step(select) : SQLITE_DONE;
     if (step == SQLITE_ROW) {
-        *reterr_why = cau_sentence("%s: run %" PRId64 " of cell %" PRId64 " is another one than "
-                                   "that of %s",
-                                   path, (int64_t)sqlite3_column_int64(select, 1),
-                                   (int64_t)sqlite3_column_int64(select, 0), store->path);
+        *reterr_why =
+            cau_sentence("%s: run %" PRId64 " of cell %" PRId64 " differs from the one in %s", path,
+                         (int64_t)sqlite3_column_int64(select, 1),
+                         (int64_t)sqlite3_column_int64(select, 0), store->path);
         rc = -EINVAL;
     } else if (step != SQLITE_DONE) {
         rc = fail(store, reterr_why);
     }
     sqlite3_finalize(select);
-    cau_text_done(&text);
     return rc;
 }
 

@@ -1,0 +1,160 @@
+/* The parts of the report that need the plan, which only `caucus campaign` can interpret: its notes
+ * on the plan, and timelines of a typical run and of the longest one. */
+#include "analysis/campaign/report.h"
+
+#include "analysis/markup.h"
+#include "analysis/tables.h"
+#include "analysis/timeline.h"
+#include "core/shell/file.h"
+#include "core/shell/owned.h"
+
+#include <fcntl.h>
+#include <ftw.h>
+#include <inttypes.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+/* Runs `caucus campaign ...` and returns what it printed (malloc'd); NULL: it did not run. `words`
+ * are up to six, and end with NULL. */
+static char *run_campaign(const char *const *words)
+{
+    CAU_OWNED char *program = cau_beside("caucus");
+    union {
+        const char *lent[9];
+        char *argv[9];
+    } command = {{program, "campaign"}};
+    posix_spawn_file_actions_t actions;
+    int output[2];
+    size_t size = 0;
+    pid_t pid = 0;
+    for (size_t i = 0; words[i] != NULL; i++) {
+        command.lent[2 + i] = words[i];
+    }
+    if (program == NULL || pipe2(output, O_CLOEXEC) != 0) {
+        return NULL;
+    }
+    posix_spawn_file_actions_init(&actions);
+    posix_spawn_file_actions_adddup2(&actions, output[1], STDOUT_FILENO);
+    posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
+    int error = posix_spawn(&pid, program, &actions, NULL, command.argv, environ);
+    posix_spawn_file_actions_destroy(&actions);
+    close(output[1]);
+    char *text = error == 0 ? cau_read_all(output[0], SIZE_MAX / 2, &size) : NULL;
+    close(output[0]);
+    if (error == 0) {
+        waitpid(pid, NULL, 0);
+    }
+    return text;
+}
+
+void report_check_plan(struct report *report)
+{
+    CAU_OWNED char *plan = cau_sentence("%s/plan.json", report->dir);
+    CAU_OWNED char *prefix = cau_sentence("%s: note: ", plan);
+    CAU_OWNED char *output = run_campaign((const char *const[]){"check", plan, NULL});
+    CAU_TEXT(text);
+    for (char *rest = output; rest != NULL;) {
+        const char *line = strsep(&rest, "\n");
+        if (strncmp(line, prefix, strlen(prefix)) == 0) {
+            cau_text_printf(&text, "Note: %s.\n", line + strlen(prefix));
+        }
+    }
+    report->notes = memcpy(report_alloc(report, text.size + 1, 1), text.data, text.size);
+}
+
+/* ---- timelines ---- */
+
+/* Of the first candidate and of the chosen one, under the first condition. */
+static const struct timeline {
+    const char *name;
+    bool chosen, longest;
+} timelines[] = {{"best-median", true, false},
+                 {"best-worst", true, true},
+                 {"first-median", false, false},
+                 {"first-worst", false, true}};
+#define TIMELINES (sizeof timelines / sizeof timelines[0])
+
+/* NULL: the first candidate is the chosen one, and is drawn once. */
+static const struct report_cell *cell_of(const struct report *report, const struct timeline *which,
+                                         uint64_t *ret_run)
+{
+    const struct report_row *first = report->candidates;
+    const struct report_cell *cell = (which->chosen ? first->best : first)->cells[0];
+    *ret_run = which->longest ? cell->summary.worst_run : cell->summary.median_run;
+    return which->chosen && first->best == first ? NULL : cell;
+}
+
+static int remove_one(const char *path, const struct stat *info, int type, struct FTW *ftw)
+{
+    (void)info;
+    (void)type;
+    (void)ftw;
+    return remove(path);
+}
+
+/* What the lanes are drawn from: which node was in which state from when to when. */
+static bool write_states(const struct run *run, const char *dir)
+{
+    CAU_OWNED char *path = cau_sentence("%s/timeline.csv", dir);
+    FILE *file = fopen(path, "we");
+    bool good = file != NULL && tables_write(file, run, "states") == 0;
+    return file != NULL && fclose(file) == 0 && good;
+}
+
+/* Simulates the run again, and makes figures/NAME.svg, .png and .csv of it; or removes them. */
+static void draw(const struct report *report, const char *gnuplot, const struct timeline *which)
+{
+    static const char *const extensions[] = {"csv", "svg", "png"};
+    uint64_t number = 0;
+    const struct report_cell *cell = cell_of(report, which, &number);
+    CAU_OWNED char *why = NULL;
+    CAU_OWNED char *out =
+        cau_sentence("%s/figures/.%s-%ld", report->dir, which->name, (long)getpid());
+    if (cell != NULL) {
+        CAU_OWNED char *of = cau_sentence("%" PRIu64, cell->summary.cell);
+        CAU_OWNED char *run = cau_sentence("%" PRIu64, number);
+        free(run_campaign(
+            (const char *const[]){"repeat", report->dir, of, run, "--out", out, NULL}));
+    }
+    struct run *run = run_load(out, &why);
+    bool drawn =
+        run != NULL && write_states(run, out) && timeline_draw(run, gnuplot, out, true, &why) == 0;
+    for (size_t i = 0; i < sizeof extensions / sizeof extensions[0]; i++) {
+        CAU_OWNED char *from = cau_sentence("%s/timeline.%s", out, extensions[i]);
+        CAU_OWNED char *to =
+            cau_sentence("%s/figures/%s.%s", report->dir, which->name, extensions[i]);
+        if (!drawn || rename(from, to) != 0) {
+            unlink(to);
+        }
+    }
+    run_free(run);
+    nftw(out, remove_one, 16, FTW_DEPTH | FTW_PHYS);
+}
+
+void report_draw_timelines(const struct report *report, const char *gnuplot)
+{
+    for (size_t i = 0; i < TIMELINES; i++) {
+        draw(report, gnuplot, &timelines[i]);
+    }
+}
+
+void report_print_timelines(FILE *to, const struct report *report)
+{
+    CAU_OWNED char *dir = cau_sentence("%s/figures", report->dir);
+    for (const struct timeline *which = timelines; which < timelines + TIMELINES; which++) {
+        uint64_t run = 0;
+        const struct report_cell *cell = cell_of(report, which, &run);
+        CAU_OWNED char *path = cau_sentence("%s/%s.svg", dir, which->name);
+        if (cell == NULL || access(path, R_OK) != 0 ||
+            (which->longest && run == cell->summary.median_run)) {
+            continue;
+        }
+        CAU_OWNED char *caption = cau_sentence(
+            "To simulate it again: caucus campaign repeat DIR %" PRIu64 " %" PRIu64 " --out RUNDIR",
+            cell->summary.cell, run);
+        markup_say(to, "<h2>%s run with %s</h2>\n", which->longest ? "The longest" : "A typical",
+                   cell->row.name);
+        markup_picture(to, dir, which->name, caption);
+    }
+}
