@@ -1,81 +1,80 @@
-/* caucus tune report DIR: DIR/front.svg and front.png, made of DIR/candidates.csv alone. */
+/* caucus tune report DIR: draws DIR/front.svg and front.png from DIR/candidates.csv. */
 #include "analysis/tune/cmd.h"
 
 #include "analysis/plot.h"
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
 #include "core/shell/file.h"
-#include "core/shell/text.h"
-
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
+#include "core/shell/owned.h"
 
 static const char usage[] =
-    "usage: caucus tune report DIR\n"
-    "\n"
-    "Draws DIR/front.svg and DIR/front.png of DIR/candidates.csv, which `caucus tune` writes: the\n"
-    "length of each policy that was tried to the end, its risk and its exposure, and which of "
-    "them\n"
-    "nothing beats.\n"
-    "\n"
-    "Exit code: 0, also where gnuplot is missing and nothing could be drawn; 64 wrong use; 65 DIR "
-    "holds\n"
-    "no candidates.\n";
+    "usage: caucus tune report DIR\n\n"
+    "Draws DIR/front.svg and DIR/front.png from DIR/candidates.csv, which `caucus tune --out`\n"
+    "writes: the run time of each policy that was tried, and how often its runs had a failure.\n\n"
+    "Exit code: 0, also if gnuplot is missing or there is nothing to draw; 64 usage error; 65 DIR\n"
+    "holds no candidates.\n";
 
-/* What the picture counts on. */
+/* The columns that every version has written. */
 static const char head[] = "candidate,settings,beside,runs,objective_min,objective_low,"
                            "objective_high,exposed_min,suspended_min,role_down_min,risk,front,"
                            "recommended";
 
-/* The runs of those that were raced to the end: the most that any has. */
-static unsigned long last_round(const char *text)
+/* Does a policy other than the present one, which is number 0, have a run time? */
+static bool has_marks(const char *table)
 {
-    unsigned long most = 0;
-    for (const char *line = strchr(text, '\n'); line != NULL; line = strchr(line + 1, '\n')) {
-        const char *runs = strstr(line, "\",");
-        if (runs == NULL) {
-            break;
+    for (const char *line = strchr(table, '\n'); line != NULL; line = strchr(line + 1, '\n')) {
+        const char *comma = strstr(line, "\","); /* behind `settings` */
+        for (int i = 0; comma != NULL && i < 3; i++) {
+            comma = strchr(comma + 1, ',');
         }
-        runs = strchr(runs + 2, ','); /* behind `beside` */
-        unsigned long count = runs == NULL ? 0 : strtoul(runs + 1, NULL, 10);
-        most = count > most ? count : most;
+        if (line[1] != '0' && comma != NULL && comma[1] != ',') {
+            return true;
+        }
     }
-    return most;
+    return false;
+}
+
+/* The last cell names the objective. In tables without it, the risk is a sum over events. */
+static char *settings_of(const char *table)
+{
+    bool current = strstr(table, ",rejected,objective\n") != NULL;
+    const char *cell = strrchr(table, ',') + 1;
+    int size = current ? (int)strspn(cell, "abcdefghijklmnopqrstuvwxyz0123456789 ") : 0;
+    return cau_sentence("current = %d\nobjective = '%s%.*s'\n", current, current ? ", " : "", size,
+                        cell);
 }
 
 static int draw(const char *dir)
 {
-    char settings[64], *why = NULL, *path = cau_sentence("%s/candidates.csv", dir);
+    char *why = NULL;
     size_t size = 0;
-    char *data = path == NULL ? NULL : cau_read_file(path, &size, &why);
-    int code = 0;
-    if (data == NULL) {
-        code = cau_say_why("tune", why, CAU_EXIT_INPUT);
-    } else if (strncmp(data, head, sizeof head - 1) != 0 || data[size - 1] != '\n') {
-        cau_say("tune", "%s: must be what `caucus tune` wrote, whole", path);
-        code = CAU_EXIT_INPUT;
-    } else if (last_round(data) == 0) {
-        cau_say("tune", "%s: holds no candidates", path);
-        code = CAU_EXIT_INPUT;
-    } else {
-        snprintf(settings, sizeof settings, "last_round = %lu\n", last_round(data));
-        const struct plot plot = {"front",
-                                  "Length against risk of the policies that were tried",
-                                  analysis_tune_front_gp,
-                                  settings,
-                                  data,
-                                  true};
-        int rc = plot_draw(&plot, "gnuplot", dir, &why);
-        if (rc == 0) {
-            printf("Picture   %s/front.svg\n", dir);
-        } else {
-            code = cau_say_why("tune", why, rc < 0 ? CAU_EXIT_INPUT : 0);
-        }
+    CAU_OWNED char *path = cau_sentence("%s/candidates.csv", dir);
+    CAU_OWNED char *table = cau_read_file(path, &size, &why);
+    if (table == NULL) {
+        return cau_say_why("tune", why, CAU_EXIT_INPUT);
     }
-    free(data);
-    free(path);
-    return code;
+    if (strncmp(table, head, strlen(head)) != 0 || table[size - 1] != '\n' ||
+        strstr(table, "\n0,\"") == NULL) {
+        cau_say("tune", "%s: is not a complete table of candidates from `caucus tune`", path);
+        return CAU_EXIT_INPUT;
+    }
+    if (!has_marks(table)) {
+        puts("Nothing to draw: there is no other policy whose runs finish often enough.");
+        return 0;
+    }
+    CAU_OWNED char *settings = settings_of(table);
+    const struct plot plot = {"front",
+                              "Run time and risk of the policies that were tried",
+                              analysis_tune_front_gp,
+                              settings,
+                              table,
+                              true};
+    int rc = plot_draw(&plot, "gnuplot", dir, &why);
+    if (rc != 0) {
+        return cau_say_why("tune", why, rc < 0 ? CAU_EXIT_INPUT : 0);
+    }
+    printf("Picture    %s/front.svg\n", dir);
+    return 0;
 }
 
 int tune_cmd_report(int argc, char **argv)
@@ -89,6 +88,6 @@ int tune_cmd_report(int argc, char **argv)
     if (argc == 3 && *argv[2] != '-') {
         return draw(argv[2]);
     }
-    cau_say("tune", "report: one directory must be given, and nothing else");
+    cau_say("tune", "report: exactly one directory must be given");
     return CAU_EXIT_USAGE;
 }

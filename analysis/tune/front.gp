@@ -1,32 +1,59 @@
-# What has to be paid for ending sooner?
+# Does a faster policy fail more often?
 #
-# Each mark is a policy that was tried: how soon nine in ten of its runs end (or whatever the objective
-# was) against how often something went wrong; the redder, the longer one vote more would have cost
-# quorum. Large: nobody beats it in length, risk, exposure and downtime at once; the circle is what is
-# recommended. Called with the directory of settings.gp (last_round) and data.txt, which is candidates.csv.
+# Each mark is a policy that was tried: its run time against the share of its runs with any failure.
+# Called with the directory of settings.gp (current: the table has the columns of this version;
+# objective) and data.txt, which is candidates.csv.
 
 dir = ARG1
 load dir.'/settings.gp'
 plot_name = 'front'
-width = 1000
-height = 520
+width = 1100
+height = 560
 load dir.'/terminal.gp'
 set datafile separator ','
-set xlabel 'minutes: the length that is to become small' textcolor rgb '#333333'
-set ylabel 'percent of the runs with one of the events' textcolor rgb '#333333'
-set cblabel 'minutes in which one more vote was not to be lost' textcolor rgb '#333333'
-set xrange [0:*]
-set yrange [0:*]
-set palette defined (0 '#1f4e8c', 0.5 '#8a6d1d', 1 '#b5452f')
+set datafile columnheaders
+data = dir.'/data.txt'
+minutes(x) = valid(5) ? column(5) : 0
+rejected(by) = current ? strcol('rejected') eq by : by eq 'no'
+stats data using (minutes(0)):(valid(5) || $1 == 0 ? $11 : 0) nooutput name 'all'
+stats data using ($1 == 0 ? minutes(0) : 0):($13 == 1 ? minutes(0) : 0) nooutput name 'chosen'
+stats data using (rejected('fault')):(rejected('limit')) nooutput name 'rejected'
+stats data using ($1 > 0 && $12 == 1 && $13 == 0) nooutput name 'front'
+present = chosen_max_x
+best = chosen_max_y
+
+set title (best == 0 ? 'The present policy stays: no other was shown to be faster within the limits' \
+           : present == 0 ? 'The recommended policy finishes, while the present one is aborted too often' \
+           : sprintf('The recommended policy takes %.0f minutes instead of %.0f', best, present)) \
+    font 'DejaVu Sans,13'
+# Where nothing fails, the risk would put all marks on one line.
+risky = all_max_y > 0
+y(x) = risky ? 100 * column(11) : column(1)
+top = risky ? 100 * all_max_y : all_records
+x(never) = valid(5) ? column(5) : never
+set xlabel 'Run time'.objective.' (minutes)' textcolor rgb '#333333'
+set ylabel (!risky ? 'Candidate number (no run had a failure)' \
+            : current ? 'Runs with any failure (%)' : 'Failures in 100 runs') textcolor rgb '#333333'
+set xrange [0:1.15 * all_max_x]
+set yrange [-0.04 * top:1.1 * top]
 set grid linetype 1 linewidth 0.5 linecolor rgb '#d0d0d0'
 set border 3 linecolor rgb '#808080'
 set tics nomirror
-set key top right
+set key outside right top Left reverse samplen 1 spacing 2
+set bmargin 5
+set label 'Most small marks are rough estimates from 64 runs.' at screen 0.01, screen 0.02 \
+    textcolor rgb '#555555'
 
-plot dir.'/data.txt' every ::1 using ($4 >= last_round && $12 == 0 ? $5 : NaN):($11 * 100):8 \
-         with points pointtype 7 pointsize 0.6 linecolor palette title 'tried to the end', \
-     '' every ::1 using ($12 == 1 ? $5 : NaN):($11 * 100):8 \
-         with points pointtype 5 pointsize 1.4 linecolor palette title 'nothing beats it', \
-     '' every ::1 using ($13 == 1 ? $5 : NaN):($11 * 100) \
-         with points pointtype 6 pointsize 3 linewidth 2 linecolor rgb '#222222' title 'recommended', \
-     '' every ::1::1 using 5:($11 * 100):('as it is') with labels offset 0,1 textcolor rgb '#333333' title ''
+plot data using (rejected('fault') ? x(NaN) : NaN):(y(0)) with points pointtype 2 linecolor rgb '#b5452f' \
+         title (rejected_max_x > 0 ? 'Rejected: one fault would cost more' : ''), \
+     '' using (rejected('limit') ? x(NaN) : NaN):(y(0)) with points pointtype 1 linecolor rgb '#8a6d1d' \
+         title (rejected_max_y > 0 ? 'Rejected: not within the limits' : ''), \
+     '' using ($1 > 0 && rejected('no') ? x(NaN) : NaN):(y(0)) with points pointtype 7 pointsize 0.6 \
+         linecolor rgb '#909090' title 'Other candidates', \
+     '' using ($1 > 0 && $12 == 1 && $13 == 0 ? x(NaN) : NaN):(y(0)) with points pointtype 9 \
+         pointsize 1.1 linecolor rgb '#1f4e8c' title (front_max > 0 ? 'Best trade-offs found' : ''), \
+     '' using ($1 == 0 ? x(1.1 * all_max_x) : NaN):(y(0)) with points pointtype 4 pointsize 2.2 \
+         linewidth 2 linecolor rgb '#222222' \
+         title (present > 0 ? 'Present policy' : 'Present policy (never finishes)'), \
+     '' using ($13 == 1 ? x(NaN) : NaN):(y(0)) with points pointtype 6 pointsize 2.4 linewidth 2.5 \
+         linecolor rgb '#2e7d4f' title (best > 0 ? 'Recommended' : '')

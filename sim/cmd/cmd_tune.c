@@ -1,23 +1,27 @@
-/* caucus tune: which policy ends soonest within given limits, and how sure that is. */
+/* caucus tune: the fastest policy that is no riskier than the present one. */
 #include "core/cli/run_count.h"
 #include "core/cli/talk.h"
-#include "core/cli/units.h"
 #include "core/shell/exit.h"
-#include "core/shell/rundir.h"
-#include "core/shell/text.h"
-#include "scenarios/format/file.h"
+#include "core/shell/owned.h"
 #include "sim/cmd/commands.h"
-#include "sim/study/over.h"
-#include "sim/study/tune/verdict.h"
+#include "sim/cmd/out_dir.h"
+#include "sim/cmd/required.h"
+#include "sim/cmd/vary.h"
+#include "sim/study/tune/report.h"
 
-#include <errno.h>
-#include <inttypes.h>
-#include <math.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
+
+#define KNOB_FLAGS_MAX (2 * TUNE_KNOBS_MAX)
+
+struct arguments {
+    struct question question; /* must be first */
+    struct required required;
+    const char *knobs[KNOB_FLAGS_MAX]; /* of --vary and --hold, in order */
+    bool holds[KNOB_FLAGS_MAX];
+    uint32_t knob_count, candidates, runs, held_out;
+    double quantile;
+};
 
 static volatile sig_atomic_t stopped;
 
@@ -26,95 +30,40 @@ static void on_signal(int number)
     stopped = number;
 }
 
-static int wrong(const char *word, const char *what)
+static int usage_error(const char *flag, const char *message)
 {
-    cau_say("tune", "%s: %s", word, what);
+    cau_say("tune", "%s: %s", flag, message);
     return CAU_EXIT_USAGE;
 }
 
-static int wrong_why(const char *word, char *why)
+static int set_objective(void *into, const struct cau_flag *flag, const char *value)
 {
-    char *sentence = why == NULL ? NULL : cau_sentence("%s: %s", word, why);
-    free(why);
-    return cau_say_why("tune", sentence, CAU_EXIT_USAGE);
-}
-
-/* ---- the command line ---- */
-
-struct words {
-    struct sim_over over;
-    const char *scenario, *out, *engine;
-    const char *varied[2 * TUNE_KNOBS_MAX]; /* --vary and --hold, in order */
-    bool holds[2 * TUNE_KNOBS_MAX];
-    uint32_t varied_count, jobs, held_out;
-    uint64_t seed;
-    bool seed_given;
-    struct tune_goal goal;
-};
-
-static int take_limit(void *into, const struct cau_flag *flag, const char *text)
-{
-    struct tune_goal *goal = &((struct words *)into)->goal;
-    if (goal->limit_count + TUNE_USUAL == TUNE_REQUIRES_MAX) {
-        return wrong(flag->name, "at most 16 times");
-    }
-    struct sim_requirement *limit = &goal->limits[goal->limit_count++];
-    limit->text = text;
-    char *why = strstr(text, "down") != NULL ? cau_sentence("tune does not count downtime")
-                                             : sim_requirement_parse(limit, NULL, true);
-    return why == NULL ? 0 : wrong_why(flag->name, why);
-}
-
-/* What nobody wants more of is limited, unless somebody has said how much of it there may be. */
-static void add_usual(struct tune_goal *goal)
-{
-    static const char *const usual[TUNE_USUAL] = {
-        "P(failed)<=own",         "P(partially_failed)<=own", "P(canceled)<=own",
-        "P(refused)<=own",        "P(node_failed)<=own",      "P(quorum_lost)<=own",
-        "P(left_suspended)<=own", "P(not_ended)<=own"};
-    const uint32_t given = goal->limit_count;
-    for (size_t i = 0; i < TUNE_USUAL; i++) {
-        struct sim_requirement *limit = &goal->limits[goal->limit_count];
-        *limit = (struct sim_requirement){.text = usual[i]};
-        char *why = sim_requirement_parse(limit, NULL, true);
-        bool is_new = why == NULL;
-        for (uint32_t k = 0; k < given; k++) {
-            is_new = is_new && goal->limits[k].event != limit->event;
-        }
-        goal->limit_count += is_new;
-        free(why);
-    }
-}
-
-static int take_objective(void *into, const struct cau_flag *flag, const char *value)
-{
-    struct tune_goal *goal = &((struct words *)into)->goal;
     static const struct {
-        const char *word;
+        const char *name;
         double quantile;
     } all[] = {{"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}, {"mean", 0}};
     for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
-        if (strcmp(all[i].word, value) == 0) {
-            goal->quantile = all[i].quantile;
+        if (strcmp(all[i].name, value) == 0) {
+            ((struct arguments *)into)->quantile = all[i].quantile;
             return 0;
         }
     }
-    return wrong(flag->name, "must be p50, p90, p99 or mean");
+    return usage_error(flag->name, "must be p50, p90, p99 or mean");
 }
 
-static int take_vary(void *into, const struct cau_flag *flag, const char *value)
+static int add_knob_flag(void *into, const struct cau_flag *flag, const char *value)
 {
-    struct words *words = into;
-    if (words->varied_count == 2 * TUNE_KNOBS_MAX) {
-        return wrong(flag->name, "at most 32 times");
+    struct arguments *arguments = into;
+    if (arguments->knob_count == KNOB_FLAGS_MAX) {
+        return usage_error(flag->name, "at most 36 times");
     }
-    for (size_t i = 0; i < words->varied_count && strchr(value, '=') != NULL; i++) {
-        if (strncmp(words->varied[i], value, strcspn(value, "=") + 1) == 0) {
-            cau_say("tune", CAU_FLAG_REPEATED, flag->name, value, words->varied[i]);
+    for (size_t i = 0; i < arguments->knob_count && strchr(value, '=') != NULL; i++) {
+        if (strncmp(arguments->knobs[i], value, strcspn(value, "=") + 1) == 0) {
+            cau_say("tune", CAU_FLAG_REPEATED, flag->name, value, arguments->knobs[i]);
         }
     }
-    words->holds[words->varied_count] = strcmp(flag->name, "--hold") == 0;
-    words->varied[words->varied_count++] = value;
+    arguments->holds[arguments->knob_count] = strcmp(flag->name, "--hold") == 0;
+    arguments->knobs[arguments->knob_count++] = value;
     return 0;
 }
 
@@ -122,213 +71,221 @@ static int refuse_decider(void *into, const struct cau_flag *flag, const char *v
 {
     (void)into;
     (void)value;
-    return wrong(flag->name, "the core's options are what is tuned; `caucus campaign` varies a "
-                             "rival's settings");
+    return usage_error(flag->name, "only the options of Caucus can be tuned; `caucus campaign` "
+                                   "varies the settings of other tools");
 }
-
-static int take_scenario(void *into, const char *word)
-{
-    struct words *words = into;
-    if (words->scenario != NULL) {
-        return wrong(word, "one scenario is enough");
-    }
-    words->scenario = word;
-    return 0;
-}
-
-#define AT(member) CAU_FLAG_AT(words, member)
 
 static const struct cau_flag flag_list[] = {
-    {"--out", "DIR", "where the results go: a new or empty directory", CAU_FLAG_TEXT, AT(out)},
+    {"--require", "'P(EVENT)<X'...",
+     "what must hold, with 95 % confidence, in place of the default limit on EVENT. "
+     "'P(EVENT)<=own' means: no more often than with the present policy",
+     CAU_FLAG_CALL, .take = required_add, .offset = offsetof(struct arguments, required)},
+    {"--subject-to", "'P(EVENT)<X'...", "the same as --require", CAU_FLAG_CALL,
+     .take = required_add, .offset = offsetof(struct arguments, required)},
     {"--objective", "p90|p50|p99|mean",
-     "which duration to shorten: the one that nine in ten runs do not exceed (p90, the default), "
-     "half of them, 99 in 100, or the mean",
-     CAU_FLAG_CALL, .take = take_objective},
-    {"--subject-to", "'P(EVENT)<X'...",
-     "a limit, as --require of `caucus policy validate` has it. 'P(EVENT)<=own' means: no more "
-     "probable than with the present policy, give or take one run in 100. This holds for each "
-     "event without a limit",
-     CAU_FLAG_CALL, .take = take_limit},
-    SIM_OVER_FLAGS,
+     "what to minimize: a percentile of the duration, or its mean [p90]", CAU_FLAG_CALL,
+     .take = set_objective},
     {"--vary", "NAME=FROM..TO...",
-     "also vary this option, or within these bounds: reboot_timeout_minutes=5m..40m", CAU_FLAG_CALL,
-     .take = take_vary},
-    {"--hold", "NAME...", "leave this option as it is", CAU_FLAG_CALL, .take = take_vary},
+     "also vary this option, or change its range: reboot_timeout_minutes=5m..40m", CAU_FLAG_CALL,
+     .take = add_knob_flag},
+    {"--hold", "NAME...", "do not vary this option", CAU_FLAG_CALL, .take = add_knob_flag},
     {"--candidates", "N", "how many policies the search starts with [48]",
-     CAU_FLAG_NUMBER(words, goal.candidates, 1, 10000)},
-    {"--runs", "N", "runs of each policy in the last round, at least 64 [1024]",
-     CAU_FLAG_NUMBER(words, goal.runs, 64, 1000000)},
+     CAU_FLAG_NUMBER(arguments, candidates, 1, 10000)},
+    {"--runs", "N", "runs of each finalist in the search, at least 64 [1024]",
+     CAU_FLAG_NUMBER(arguments, runs, 64, 1000000)},
     {"--held-out", "N",
-     "runs that the search does not see, kept for the final test, at least 100 [4000]. Up to as "
-     "many more show that the limits are kept",
-     CAU_FLAG_NUMBER(words, held_out, 100, 10000000)},
-    {"--seed", "N", "without it the scenario's", .given_offset = offsetof(struct words, seed_given),
-     CAU_FLAG_NUMBER(words, seed, 0, UINT64_MAX)},
-    {"--engine", "heap|simgrid", "heap is the default", CAU_FLAG_WORD, AT(engine)},
-    {"--jobs", "N", "processes; without it one for each processor",
-     CAU_FLAG_NUMBER(words, jobs, 1, 1024)},
-    {"--decider", "NAME", "only the core's policy can be tuned", CAU_FLAG_CALL,
+     "runs for the final test, which the search does not see, at least 100 [4000]",
+     CAU_FLAG_NUMBER(arguments, held_out, 100, 10000000)},
+    QUESTION_FLAGS,
+    {"--engine", "heap|simgrid", "simgrid models shared links, but is 30 to 50 times slower [heap]",
+     CAU_FLAG_WORD, CAU_FLAG_AT(question, engine)},
+    {"--out", "DIR",
+     "write profile.json for `caucus run --profile`, report.txt, and candidates.csv with every "
+     "policy that was tried",
+     CAU_FLAG_TEXT, CAU_FLAG_AT(question, out)},
+    {"--decider", "NAME", "not supported: only the options of Caucus can be tuned", CAU_FLAG_CALL,
      .take = refuse_decider},
 };
 
 static const struct cau_flags flags = {.command = "tune",
                                        .list = flag_list,
                                        .count = sizeof flag_list / sizeof flag_list[0],
-                                       .word = take_scenario,
+                                       .word = question_set_subject,
                                        .option = sim_over_option};
 
 static void help(void)
 {
-    puts(
-        "usage: caucus tune SCENARIO --out DIR [OPTION]...\n\n"
-        "Looks for the options with which runs of SCENARIO end soonest within the limits. Those\n"
-        "that lead the search have to show that they are faster and keep every limit, on runs\n"
-        "that the search has not seen; the first one that does is recommended, else the policy\n"
-        "as it is. DIR gets profile.json, for `caucus run --profile`, candidates.csv (everything\n"
-        "that was tried) and report.txt, which is printed. `caucus tune report DIR` draws them.\n");
+    puts("usage: caucus tune SCENARIO|CLUSTER [OPTION]...\n"
+         "       caucus tune report DIR\n\n"
+         "Searches for the options that make runs fastest. It recommends them only if, compared\n"
+         "with the present policy and in runs that the search has not seen,\n"
+         "  - quorum is lost no more often, and services are down at most 10 % longer;\n"
+         "  - time with no spare vote, and services left down, do not increase significantly;\n"
+         "  - no other event is significantly more frequent, or by over one percentage point;\n"
+         "and if no single fault of `caucus verify` costs quorum or a service that it does not\n"
+         "cost now. On more than eight nodes, a sample of those faults is "
+         "tried.\n\n" QUESTION_CLUSTER_HELP "`report` draws the candidates of DIR.\n");
     cau_flags_help(stdout, &flags);
+    required_help();
     puts("\nOptions of a run (`caucus policy explain`) work here, too: --max-failed-nodes 1. They\n"
          "override the profile and are not varied.\n\n"
-         "Exit code: 0 the profile is shown to be faster and to keep the limits; 1 nothing better\n"
-         "was found, and it holds the present policy; 64 wrong use; 65 bad scenario or\n"
-         "profile; 70 a defect of Caucus.");
+         "Exit code: 0 a faster policy is recommended; 1 none was found, and the profile holds\n"
+         "the present policy; 64 usage error; 65 bad scenario or profile; 70 a defect of Caucus.");
 }
 
-static int read_words(struct words *ret, char **words)
+static void add_site_orders(struct tune_space *space)
 {
-    long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    *ret = (struct words){.engine = "heap",
-                          .jobs = processors > 0 ? (uint32_t)processors : 1,
-                          .held_out = 4000,
-                          .goal = {.quantile = 0.9, .candidates = 48, .runs = 1024}};
-    int code = cau_flags_read(&flags, ret, words);
-    if (code != 0) {
-        return code;
-    }
-    add_usual(&ret->goal);
-    if (ret->scenario == NULL) {
-        return wrong("SCENARIO", "must be given");
-    }
-    return ret->out == NULL ? wrong("--out", "a directory must be given") : 0;
-}
-
-/* ---- the whole ---- */
-
-/* What was said on the command line is meant. */
-static int hold_given(const struct sim_over *over, struct tune_space *space, char **reterr_why)
-{
-    int rc = 0;
-    for (size_t i = 0; i < over->count && rc == 0; i++) {
-        const char *setting = over->settings[i];
-        const char *name = strncmp(setting, "policy.", 7) == 0 ? setting + 7 : setting;
-        char *alone = strndup(name, strcspn(name, "="));
-        rc = alone == NULL ? -ENOMEM : tune_space_hold(space, alone, reterr_why);
-        free(alone);
-    }
-    return rc;
-}
-
-static int prepare(const struct words *words, struct tune_space *space, uint64_t *ret_seed)
-{
-    const struct scenario_over over = sim_over_of(&words->over, "tune");
-    char *why = NULL;
-    size_t size = 0;
-    struct scenario *scenario = scenario_read_file(words->scenario, &over, &why);
-    char *text = scenario == NULL ? NULL : scn_read_text(words->scenario, &size, &why);
-    if (text == NULL) {
-        scenario_free(scenario);
-        return cau_say_why("tune", why, CAU_EXIT_INPUT);
-    }
-    tune_space_init(space, text, scenario, &words->over);
-    *ret_seed = words->seed_given ? words->seed : scenario->seed;
-    const char *wrong_flag = hold_given(&words->over, space, &why) == 0 ? NULL : "--set";
-    for (uint32_t i = 0; i < words->varied_count && wrong_flag == NULL; i++) {
-        bool holds = words->holds[i];
-        int rc = (holds ? tune_space_hold : tune_space_vary)(space, words->varied[i], &why);
-        wrong_flag = rc == 0 ? NULL : holds ? "--hold" : "--vary";
-    }
-    tune_space_cover(space, scenario);
-    scenario_free(scenario);
-    if (wrong_flag != NULL) {
-        return wrong_why(wrong_flag, why);
-    }
-    return tune_space_check(space, &why) == 0 ? 0 : wrong_why("--vary", why);
-}
-
-/* What the search costs is not lost at its end: the directory is made now, when it is not there,
- * and must be one that can be written. */
-static int take_out(const char *out, bool *ret_made)
-{
-    int free = cau_rundir_is_free(out);
-    *ret_made = free > 0 && mkdir(out, 0777) == 0;
-    if (free > 0 && (*ret_made || errno == EEXIST) && access(out, W_OK | X_OK) == 0) {
-        return 0;
-    }
-    cau_say("tune", "%s: %s", out,
-            free == 0  ? "holds files; give an empty directory, or none"
-            : free < 0 ? strerror(-free)
-                       : strerror(errno));
-    return CAU_EXIT_INPUT;
-}
-
-static int tune(const struct words *words)
-{
-    struct tune_space space = {0};
-    struct tune_verdict verdict = {.goal = &words->goal, .held_out_runs = words->held_out};
-    char *why = NULL;
-    uint64_t seed = 0;
-    bool made = false;
-    int code = prepare(words, &space, &seed);
-    code = code == 0 ? take_out(words->out, &made) : code;
-    verdict.search = (struct tune_trials){.space = &space,
-                                          .scenario = words->scenario,
-                                          .engine = words->engine,
-                                          .jobs = words->jobs,
-                                          .seed = seed,
-                                          .stop = &stopped};
-    if (code == 0) {
-        cau_run_count_begin();
-        int rc = tune_verdict_find(&verdict, &why);
-        cau_run_count_end();
-        rc = rc == 0 ? tune_verdict_write(&verdict, words->scenario, words->out, &why) : rc;
-        bool defect = verdict.search.defect || verdict.held_out.defect;
-        code = rc < 0   ? cau_say_why("tune", why, defect ? CAU_EXIT_INTERNAL : CAU_EXIT_INPUT)
-               : rc > 0 ? CAU_EXIT_INTERNAL
-                        : (verdict.shown ? 0 : 1);
-        if (rc != 0 && made) {
-            rmdir(words->out); /* unless something is in it */
+    const char *name = "site_aware_updating_order";
+    struct vary vary = {
+        .command = "tune", .axes = {{cau_option_find(name), "all"}}, .axis_count = 1};
+    uint32_t sites = space->base->site_count;
+    if (sites > 1 && sites <= VARY_ROWS_MAX && vary_expand(&vary, space->base) == 0) {
+        for (uint32_t row = 0; row < vary.row_count; row++) {
+            tune_space_add_choice(space, name, cau_sentence("%s", vary_value(&vary, row, 0)));
         }
     }
-    tune_verdict_done(&verdict);
-    tune_space_done(&space);
-    return code;
+    vary_done(&vary);
 }
 
-static int tune_until_stopped(const struct words *words)
+static int set_knobs(struct tune_space *space, const struct arguments *arguments)
 {
-    struct sigaction action = {.sa_handler = on_signal};
+    const struct sim_over *over = &arguments->question.over;
+    add_site_orders(space);
+    for (size_t i = 0; i < over->count; i++) { /* options on the command line are not varied */
+        const char *key = over->settings[i];
+        key += strncmp(key, "policy.", strlen("policy.")) == 0 ? strlen("policy.") : 0;
+        CAU_OWNED char *name = cau_sentence("%.*s", (int)strcspn(key, "="), key);
+        free(tune_space_hold(space, name)); /* start= is not an option */
+    }
+    for (uint32_t i = 0; i < arguments->knob_count; i++) {
+        bool holds = arguments->holds[i];
+        CAU_OWNED char *why =
+            (holds ? tune_space_hold : tune_space_vary)(space, arguments->knobs[i]);
+        if (why != NULL) {
+            return usage_error(holds ? "--hold" : "--vary", why);
+        }
+    }
+    CAU_OWNED char *why = tune_space_finish(space);
+    return why == NULL ? 0 : usage_error("--vary", why);
+}
+
+static int set_limits(struct tune *tune, struct required *required)
+{
+    for (uint32_t i = 0; i < required->count; i++) {
+        CAU_OWNED char *why = sim_requirement_parse(&required->list[i], tune->space->base, true);
+        if (why != NULL) {
+            return usage_error("--require", why);
+        }
+    }
+    tune_limits_init(&tune->limits, required->list, required->count);
+    return 0;
+}
+
+static int write_files(const struct tune *tune, const char *dir, const char *report)
+{
+    CAU_OWNED char *profile = tune_profile(tune);
+    CAU_TEXT(candidates);
+    tune_append_candidates(&candidates, tune);
+    for (int png = 0; png <= 1; png++) { /* of an earlier answer */
+        CAU_OWNED char *picture = cau_sentence("%s/front.%s", dir, png ? "png" : "svg");
+        unlink(picture);
+    }
+    int code = out_dir_write("tune", dir, "profile.json", profile);
+    code = code != 0 ? code : out_dir_write("tune", dir, "candidates.csv", candidates.data);
+    return code != 0 ? code : out_dir_write("tune", dir, "report.txt", report);
+}
+
+static int answer(const struct tune *tune, struct question *question)
+{
+    const struct scenario *base = tune->space->base;
+    CAU_OWNED char *note = NULL;
+    CAU_TEXT(policy);
+    CAU_TEXT(report);
+    tune_candidate_settings(tune->space, &tune->trials[tune->best].candidate, &question->over);
+    vary_append_flags(&policy, &(struct vary){0}, 0, base, &question->over);
+    tune_append_report(&report, tune, policy.data);
+    if (strcmp(question_engine(question, base, &note), tune->again.engine) != 0) {
+        note = cau_sentence("shared links change the duration; --engine simgrid models them");
+    }
+    if (note != NULL) {
+        cau_text_printf(&report, "\nNote       %s\n", note);
+    }
+    if (question->out != NULL) {
+        cau_text_printf(&report, "\nProfile    %s/profile.json\n", question->out);
+    }
+    fputs(report.data, stdout);
+    int code = question->out != NULL ? write_files(tune, question->out, report.data) : 0;
+    return code != 0 ? code : tune->best == 0;
+}
+
+/* The directory is checked and created first, so that a long search is not lost at its end. */
+static int search(struct tune *tune, struct question *question)
+{
+    static const char *const marks[] = {"candidates.csv", NULL};
+    const struct sigaction action = {.sa_handler = on_signal};
+    const char *out = question->out;
+    bool is_new = out != NULL && access(out, F_OK) != 0;
+    if (out != NULL &&
+        (out_dir_check("tune", out, marks) != 0 || out_dir_create("tune", out) != 0)) {
+        return CAU_EXIT_INPUT;
+    }
     sigaction(SIGINT, &action, NULL);
     sigaction(SIGTERM, &action, NULL);
-    int code = tune(words);
-    if (stopped != 0) {
-        cau_say("tune", "given up");
-        signal(stopped, SIG_DFL);
-        raise(stopped);
+    cau_run_count_begin();
+    int rc = tune_run(tune);
+    cau_run_count_end();
+    if (rc == 0) {
+        return answer(tune, question);
     }
-    return code;
+    if (is_new) {
+        rmdir(out);
+    }
+    cau_say("tune", "%s", rc > 0 ? "interrupted" : tune->why != NULL ? tune->why : strerror(-rc));
+    return rc > 0 || rc == SIM_ESTIMATE_DEFECT ? CAU_EXIT_INTERNAL : CAU_EXIT_INPUT;
+}
+
+static int tune_scenario(struct arguments *arguments, const struct scenario *scenario)
+{
+    struct question *question = &arguments->question;
+    CAU_AT_END(tune_space_done) struct tune_space space;
+    tune_space_init(&space, scenario);
+    CAU_AT_END(tune_done)
+    struct tune tune = {.space = &space,
+                        .quantile = arguments->quantile,
+                        .candidates = arguments->candidates,
+                        .runs = arguments->runs,
+                        .test_runs = arguments->held_out,
+                        .jobs = question->jobs,
+                        .again = question_again(question),
+                        .stop = &stopped};
+    tune.again.seed = question->seed;
+    tune.again.engine = question->engine != NULL ? question->engine : "heap";
+    int code = set_limits(&tune, &arguments->required);
+    code = code != 0 ? code : set_knobs(&space, arguments);
+    return code != 0 ? code : search(&tune, question);
 }
 
 int sim_cmd_tune(int argc, char **argv)
 {
-    struct words words;
+    struct arguments arguments = {.question = question_new("tune"),
+                                  .candidates = 48,
+                                  .runs = 1024,
+                                  .held_out = 4000,
+                                  .quantile = MEASURE_DURATION_QUANTILE};
+    struct scenario *scenario = NULL;
     (void)argc;
-    int code = read_words(&words, argv + 1);
+    int code = cau_flags_read(&flags, &arguments, argv + 1);
     if (code == CAU_FLAGS_HELP) {
         help();
         code = 0;
-    } else if (code == 0) {
-        code = tune_until_stopped(&words);
+    } else if (code == 0 && (code = question_load(&arguments.question, &scenario)) == 0) {
+        code = tune_scenario(&arguments, scenario);
     }
-    sim_over_done(&words.over);
+    scenario_free(scenario);
+    sim_over_done(&arguments.question.over);
+    if (stopped != 0) {
+        signal(stopped, SIG_DFL);
+        raise(stopped);
+    }
     return code;
 }

@@ -165,7 +165,7 @@ want "no profile" grep -q "^caucus policy: --decider: only the core takes a prof
 ends 64 policy rare --on "$night" --require 'P(failed)<1e-3' --decider mco
 want "no copies" grep -q "^caucus policy: --decider: only the core's runs are copied; " err
 ends 64 tune "$night" --out tuned --decider mco
-want "nothing to tune" grep -q "^caucus tune: --decider: the core's options are what is tuned; " err
+want "nothing to tune" grep -q "^caucus tune: --decider: only the options of Caucus can be tuned; " err
 want "nothing half-done" [ ! -e tuned ]
 
 # ---- what the service guard is worth

@@ -1,110 +1,125 @@
 #!/bin/sh
-# caucus tune: finds what is known to be faster, says so only where it is shown, writes a profile that
-# `caucus simulate` takes; the same from any number of processes.
+# caucus tune: recommends what is known to be faster and no riskier, and nothing else; its flags and its profile give
+# the policy that was simulated; the answer is the same from any number of processes.
 . tests/golden/rig.sh
 scenarios=$PWD/scenarios
+released=$PWD/tests/released
 cd "$tmp"
 
-# call CODE WORDS...: `caucus tune WORDS`.
-call() {
-    call_want=$1
-    shift
-    ends "$call_want" tune "$@"
-}
+# small CODE WORDS...: a short search.
 small() {
     small_code=$1
     shift
-    call "$small_code" "$scenarios/a-bad-night.json" --candidates 10 --runs 64 --held-out 300 "$@"
+    ends "$small_code" tune --candidates 8 --runs 64 --held-out 600 "$@"
+}
+# cell DIR COLUMN [PATTERN]: that column of candidates.csv, for the first candidate whose settings match.
+cell() {
+    python3 -c 'import csv, re, sys
+print(next(r[sys.argv[2]] for r in csv.DictReader(open(sys.argv[1])) if re.search(sys.argv[3], r["settings"])))' \
+        "$1/candidates.csv" "$2" "${3:-}"
+}
+stays() {
+    [ "$(head -n 1 out)" = "Keep the present policy: no other was shown to be faster within the limits." ]
 }
 
-limits="--subject-to P(failed)<5% --subject-to P(quorum_lost)<6%"
-# shellcheck disable=SC2086 # four words
-small 0 --out a --jobs 1 $limits
-cp out said
-want "the report is kept" cmp out a/report.txt
-want "it is faster" grep -q '^Verdict   faster, and within the limits$' out
-want "several at once is what makes it so" grep -q '"max_parallel_nodes": [23]' a/profile.json
-want "what changes nothing is not in it: $(grep '^Policy' out)" \
-    [ "$(sed -n 's/^Policy *//p' out | tr ' ' '\n' | grep -c 'suspend_retries_per_node\|max_failed_nodes')" -eq 0 ]
-want "why" grep -q '^Because   without max_parallel_nodes=[23]: nine in ten end +[0-9]' out
-want "limits that nobody has given" grep -q '^  P(left_suspended)<=own: shown: ' out
-want "are none where one was: $(grep '^  P(failed)' out)" [ "$(grep -c '^  P(failed)' out)" -eq 1 ]
-# shellcheck disable=SC2086
-small 0 --out b --jobs 3 $limits
-want "the same from three processes" cmp a/candidates.csv b/candidates.csv
-want "the same profile" cmp a/profile.json b/profile.json
-sed 's/b\/profile/a\/profile/' out >renamed
-want "the same report" cmp said renamed
-code=0
-"$CAUCUS" simulate "$scenarios/a-bad-night.json" --profile a/profile.json --engine heap --seed 1 --run 3 >out 2>err || code=$?
-want "the profile is one: $(cat err)" [ $code -lt 4 ]
-
-jq -e '.max_failed_nodes == 2' a/profile.json >/dev/null || fail "the profile is the whole policy that was simulated"
-call 65 "$scenarios/a-bad-night.json" --out a
-want "a directory that holds files is not written into" grep -q 'a: holds files; give an empty directory, or none$' err
-# nights of the verdict are others than those of the search: of as many the policy as it is takes another time
-"$CAUCUS" tune "$scenarios/a-bad-night.json" --candidates 8 --runs 100 --held-out 100 --out nights >out 2>err || :
-searched=$(awk -F, '$1 == 0 { printf "%.1f", $5 }' nights/candidates.csv)
-judged=$(sed -n 's/^  as it is *\([0-9.]*\) .*/\1/p' nights/report.txt)
-want "held out: $searched and $judged min" [ -n "$judged" -a "$searched" != "$judged" ]
-want "what was tried is a table whose names may hold commas" \
-    awk -F'","|",|,"' 'NR == 1 { next } /^[0-9]+,"/ { n++ } END { exit n != NR - 1 }' a/candidates.csv
-want "orders are tried" grep -q 'site_aware_updating_order=munich,berlin' a/candidates.csv
-want "what nothing beats is told" grep -q '^Front     on the runs of the search' said
-want "and the recommended one is one of them" grep -q '^\* .*max_parallel_nodes=[23]' said
-if command -v gnuplot >/dev/null; then
-    call 0 report a
-    want "its picture" grep -q '<svg' a/front.svg
-    want "and for those who cannot see it" grep -q '<title>Length against risk' a/front.svg
-    want "as PNG" [ -s a/front.png ]
-fi
-mkdir foreign
-echo candidate >foreign/candidates.csv
-call 65 report foreign
-call 65 report nowhere
-call 64 report
-call 64 report a b
-call 0 report --help
-small 1 --out c --hold max_parallel_nodes --vary max_retries_per_node=3..4
-want "nothing better is said first where nothing is" [ "$(head -n 1 out)" = "Policy    as it is: no other proved to be better, so that is what c/profile.json holds" ]
-small 1 --out d --subject-to 'P(node_failed)<1e-6'
-want "what is not shown is not recommended" grep -q 'that it keeps P(node_failed)<1e-6; try a larger --held-out' out
-want "but the policy as it is" grep -q '^Policy    as it is: ' out
-want "which the profile then holds: $(cat d/profile.json)" [ "$(jq -c . d/profile.json)" = "$(jq -c .policy "$scenarios/a-bad-night.json")" ]
-want "and nothing is drawn as recommended" [ "$(awk -F'"' '{ split($NF, of, ","); n += of[12] == 1 } END { print n }' d/candidates.csv)" -eq 0 ]
-
-# A node whose update is not tried again is soon done with: that gains minutes and costs nodes.
-cat >five.json <<'END'
-{"caucus": 1, "name": "five", "cluster": {"name": "five"},
- "nodes": [{"name": "n%", "count": 5, "boot": {"lognormal": {"median": "6m", "sigma": 0.3}}}],
- "updates": [{"id": "kernel", "size": "80MB", "install": "3m", "restart": true, "failure": 0.05}]}
+# Three nodes go one at a time. The soak of 20 minutes is all that can be saved.
+cat >three.json <<'END'
+{"caucus": 1, "cluster": {"name": "three"},
+ "nodes": [{"name": "n%", "count": 3, "boot": {"lognormal": {"median": "4m", "sigma": 0.3}}}],
+ "roles": [{"name": "db", "node": "n1"}],
+ "updates": [{"id": "kernel", "install": "3m", "restart": true, "failure": 0.3}],
+ "policy": {"soak": "20m", "max_retries_per_node": 1, "max_failed_nodes": 2}}
 END
-call 1 five.json --candidates 10 --runs 64 --held-out 300 --hold max_parallel_nodes --hold node_order --out five
-want "what fails nodes is not recommended" grep -q '^Policy    as it is: ' out
-want "nor written: $(cat five/profile.json)" [ "$(jq -c . five/profile.json)" = '{"max_failed_nodes":1}' ]
-want "though it is faster: a partial failure is limited where nobody asked for it" \
-    awk -F'"' '/"as it is"/ { split($3, own, ",") }
-        /max_retries_per_node=0 .*,surely breaks P\(partially_failed\)<=own$/ { split($3, it, ","); n += it[4] < own[4] }
-        END { exit n == 0 }' five/candidates.csv
+soak="three.json --hold node_order --hold max_retries_per_node --hold max_failed_nodes --vary soak=0m..20m"
+# shellcheck disable=SC2086 # several words
+small 0 $soak --jobs 1 --require 'P(down:db>5m)<1%' --subject-to 'P(failed)<5%' --out a
+want "the report is kept" cmp out a/report.txt
+want "the first line is the answer, without needless settings: $(head -n 1 out)" \
+    grep -q '^Use --soak 30s: runs take [0-9]*m instead of 1h[0-9]*m (90th percentile), within all limits.$' out
+want "the reason" grep -q '^Reasons    without soak, runs take [0-9]* % longer$' out
+want "what it trades" grep -q '^Trade-off  none' out
+want "every fault was tried" grep -q '^  *\([0-9]*\) of the \1 cases' out
+want "downtime can be required" grep -q '^  P(down:db>5m)<1% .* PASS with 95 % confidence$' out
+want "other events have a limit" grep -q '^  P(quorum_lost)<=own .* PASS: no more often$' out
+want "unless one was given" [ "$(grep -c '^  P(failed)' out)" -eq 1 ]
+want "the best trade-offs" grep -q '^\* .* soak=30s$' out
+want "the profile is the whole policy: $(cat a/profile.json)" \
+    [ "$(jq -cS . a/profile.json)" = '{"max_failed_nodes":2,"max_retries_per_node":1,"soak":"30s"}' ]
+want "overlapping events are counted once: $(cell a risk)" [ "$(cell a risk)" = "$(cell a 'P(node_failed)<=own')" ]
+want "and they do overlap" [ "$(cell a 'P(partially_failed)<=own')" != 0 ]
+cp -r a first
+if command -v gnuplot >/dev/null; then
+    ends 0 tune report a
+    want "the picture has a title" grep -q 'The recommended policy takes [0-9]* minutes instead of' a/front.svg
+    want "and names the objective" grep -q 'Run time, 90th percentile (minutes)' a/front.svg
+    want "also as PNG" [ -s a/front.png ]
+    cp -r "$released/d4bfd33/tuned" old
+    ends 0 tune report old
+    want "an old table's risk is a sum" grep -q 'Failures in 100 runs' old/front.svg
+fi
+# shellcheck disable=SC2086
+small 0 $soak --jobs 3 --require 'P(down:db>5m)<1%' --subject-to 'P(failed)<5%' --out a
+want "the same files from three processes, and no stale picture" diff -r first a
 
-echo '{"max_parallel_nodes": 6}' >many.json
-small 1 --out e --profile many.json --hold max_parallel_nodes
-want "more at once than quorum lets" grep -q '^Note      at most 4 nodes can be out of service at once without loss of quorum, so max_parallel_nodes 6 has no effect beyond that$' out
+# shellcheck disable=SC2086
+small 1 $soak --require 'P(down:db>1s)<1%'
+want "a requirement that no policy meets" stays
+want "is named" grep -q '^Rejected .* because it fails the limit P(down:db>1s)<1% (100 % against 100 % now' out
+# shellcheck disable=SC2086
+small 1 $soak --require 'P(canceled)<1e-6' --out unproven
+want "what is not shown is not recommended" grep -q 'inconclusive for the limit P(canceled)<1e-6 .* in 600 held-out runs' out
+want "the profile then holds the present policy" [ "$(jq -cS . unproven/profile.json)" = "$(jq -cS .policy three.json)" ]
+want "no candidate is marked" [ "$(cell unproven recommended soak=30s)" = 0 ]
 
-call 64
-call 64 "$scenarios/a-bad-night.json"
-call 64 "$scenarios/a-bad-night.json" --out ""
-want "no directory" grep -q '^caucus tune: --out: the value is empty$' err
-call 64 "$scenarios/a-bad-night.json" --out x --objective luck
-call 64 "$scenarios/a-bad-night.json" --out x --subject-to 'P(luck)<1'
-call 64 "$scenarios/a-bad-night.json" --out x --vary luck=1..2
-call 64 "$scenarios/contoso-fc1.json" --out x --vary max_failed_nodes=0..5
-want "more than the cluster has" grep -q '^caucus tune: --vary: policy.max_failed_nodes: must be 0..3 with 4 nodes, is 5$' err
-want "nothing half-done" [ ! -e x ]
-call 64 "$scenarios/a-bad-night.json" --out x --hold luck
-call 64 "$scenarios/a-bad-night.json" --out x --runs 5
-call 64 "$scenarios/a-bad-night.json" --out x --luck 5
-call 65 nowhere.json --out x
-want "nothing was made for wrong words" [ ! -e x ]
+# A node whose update is not retried is soon done with: that gains minutes and costs nodes.
+small 1 three.json --soak 0s --vary max_retries_per_node=0..1 --hold max_failed_nodes --objective p50 --assume typical --out retries
+want "what fails nodes is not recommended" stays
+want "though it is faster" grep -q '^Rejected .* because it fails the limit P(partially_failed)<=own' out
+want "assumptions are named" grep -q '^Assumed    typical' out
+
+# Nothing ever fails in this scenario, so no number of runs shows a risk. But if nodes of both sites restart at once and
+# the sites lose each other, neither has quorum.
+jq 'del(.faults) | del(.updates[].failure) | del(.roles)' "$scenarios/six-nodes.json" >quiet.json
+small 1 quiet.json --vary max_parallel_nodes=1..2 --out quiet
+want "a single fault may not cost quorum" stays
+want "the report says what speed would cost" \
+    grep -q '^Rejected   a policy that saves [0-9]* %, because quorum is lost if site leeds is cut off .* restarts:$' out
+want "so does the table" [ "$(cell quiet rejected max_parallel_nodes=2)" = fault ]
+want "orders of sites are tried" grep -q 'site_aware_updating_order=leeds,london' quiet/candidates.csv
+if command -v gnuplot >/dev/null; then
+    ends 0 tune report quiet
+    want "no axis for a risk that is always 0" grep -q 'no run had a failure' quiet/front.svg
+fi
+
+echo '{"max_parallel_nodes": 3}' >many.json
+small 1 three.json --profile many.json --hold node_order --hold max_failed_nodes --hold max_retries_per_node
+want "more at once than quorum allows" grep -q '^Note       at most 1 node.* max_parallel_nodes 3 has no effect' out
+
+mkdir foreign alone
+echo candidate >foreign/candidates.csv
+head -n 2 a/candidates.csv >alone/candidates.csv
+ends 0 tune report alone
+want "no empty chart" [ ! -e alone/front.svg ]
+ends 65 tune report foreign
+ends 65 tune report nowhere
+ends 64 tune report
+ends 64 tune report a b
+ends 0 tune report --help
+
+ends 64 tune
+ends 65 tune three.json --out .
+want "a directory with other files is not written into" grep -q 'must be empty, new, or hold an earlier answer' err
+ends 64 tune three.json --out ""
+ends 64 tune three.json --out x --objective luck
+ends 64 tune three.json --out x --subject-to 'P(luck)<1%'
+ends 64 tune three.json --out x --require 'P(down:web>1m)<1%'
+ends 64 tune three.json --out x --vary luck=1..2
+ends 64 tune three.json --out x --vary max_failed_nodes=0..5
+want "more than the cluster has" grep -q '^caucus tune: --vary: policy.max_failed_nodes: must be 0..2 with 3 nodes, is 5$' err
+ends 64 tune three.json --out x --hold luck
+ends 64 tune three.json --out x --runs 5
+ends 64 tune three.json --out x --luck 5
+ends 65 tune nowhere.json --out x
+want "nothing is created after an error" [ ! -e x ]
 
 finish "tune: $checks checks"

@@ -320,10 +320,10 @@ if [ -n "$nobody" ]; then
         simulate contoso-fc1.json --out new
     refused "caucus campaign: new: a run directory cannot be created there: Permission denied" \
         campaign plan.json --out new
-    refused "caucus tune: new: Permission denied" tune contoso-fc1.json --out new
+    refused "caucus tune: --out new: Permission denied" tune contoso-fc1.json --out new
     chmod 755 .
     # Before the search, which would take hours.
-    refused "caucus tune: bare: Permission denied" \
+    refused "caucus tune: --out bare: Permission denied" \
         tune contoso-fc1.json --out bare --runs 1000000 --held-out 10000000
     install -m 000 broken.json ../closed.json # not here, where what is left behind is looked for
     refused "caucus simulate: ../closed.json: Permission denied" simulate ../closed.json

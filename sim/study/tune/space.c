@@ -1,175 +1,25 @@
+/* See space.h. */
 #include "sim/study/tune/space.h"
 
-#include "core/cli/units.h"
-#include "core/shell/text.h"
+#include "core/shell/owned.h"
 #include "sim/run/room.h"
 #include "sim/study/tune/cover.h"
 
-#include <errno.h>
+#include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
-#define MINUTE   60000.0      /* ms */
-#define FINE     (MINUTE / 2) /* durations are told to the half minute: finer is not meant */
-#define NS_OF_MS 1000000
+#define MINUTE         60000.0      /* ms */
+#define GRAIN          (MINUTE / 2) /* durations are multiples of it */
+#define NS_PER_MS      1000000
+#define NODES_IN_ORDER 64u /* nobody would read a longer node_order */
 
 static void add(struct tune_space *space, const char *name, double from, double to, bool log)
 {
-    const struct cau_option *option = cau_option_find(name);
-    if (option != NULL && from < to) {
-        space->knobs[space->count++] =
-            (struct tune_knob){.option = option, .from = from, .to = to, .log = log, .free = true};
+    if (from < to) {
+        space->knobs[space->count++] = (struct tune_knob){
+            .option = cau_option_find(name), .from = from, .to = to, .log = log, .free = true};
     }
-}
-
-/* ---- orders ---- */
-
-#define ORDERS_MAX     8u
-#define NODES_IN_ORDER 64u /* more: a list that nobody reads */
-#define SITES_IN_ORDER 3u  /* all their orders; of more sites each comes first once */
-
-/* Takes the text over; one that is there already is no choice more. */
-static void add_choice(char **choices, uint32_t *count, char *text)
-{
-    for (uint32_t i = 0; text != NULL && i < *count; i++) {
-        if (strcmp(choices[i], text) == 0) {
-            free(text);
-            return;
-        }
-    }
-    if (text != NULL) {
-        choices[(*count)++] = text;
-    }
-}
-
-static void add_choices(struct tune_space *space, const char *name, char **choices, uint32_t count)
-{
-    add(space, name, 0, count - 1.0, false);
-    space->knobs[space->count - 1].choices = choices;
-}
-
-/* The names of sites or nodes in the given order, with commas. */
-static char *listed(const struct scenario *scenario, bool sites, const uint32_t *order,
-                    uint32_t count)
-{
-    struct cau_text text;
-    cau_text_init(&text);
-    for (uint32_t i = 0; i < count; i++) {
-        cau_text_printf(&text, "%s%s", i > 0 ? "," : "",
-                        sites ? scenario->sites[order[i]].name : scenario->nodes[order[i]].name);
-    }
-    return cau_text_take(&text);
-}
-
-static void order_sites(struct tune_space *space, const struct scenario *scenario)
-{
-    static const uint8_t of_three[][SITES_IN_ORDER] = {{0, 1, 2}, {0, 2, 1}, {1, 0, 2},
-                                                       {1, 2, 0}, {2, 0, 1}, {2, 1, 0}};
-    static const uint8_t of_two[][SITES_IN_ORDER] = {{0, 1}, {1, 0}};
-    char **choices = calloc(ORDERS_MAX, sizeof *choices);
-    uint32_t sites = scenario->site_count, count = 0;
-    uint32_t orders = sites == 2 ? 2 : sites == 3 ? 6 : sites < ORDERS_MAX ? sites : ORDERS_MAX - 1;
-    uint32_t *order = calloc(sites, sizeof *order);
-    if (choices == NULL || order == NULL) {
-        abort();
-    }
-    add_choice(choices, &count, strdup(""));
-    for (uint32_t i = 0; i < orders; i++) {
-        for (uint32_t k = 0; k < sites; k++) {
-            order[k] = sites == 2 ? of_two[i][k] : sites == 3 ? of_three[i][k] : (i + k) % sites;
-        }
-        add_choice(choices, &count, listed(scenario, true, order, sites));
-    }
-    free(order);
-    add_choices(space, "site_aware_updating_order", choices, count);
-}
-
-static uint32_t roles_of(const struct scenario *scenario, uint32_t node)
-{
-    uint32_t roles = 0;
-    for (uint32_t i = 0; i < scenario->role_count; i++) {
-        roles += scenario->roles[i].node == node;
-    }
-    return roles;
-}
-
-/* Nodes with a promoted role come last, as they do without an order: else the role moves twice. */
-static void promoted_last(const struct scenario *scenario, uint32_t *order)
-{
-    uint32_t last[NODES_IN_ORDER], count = 0, kept = 0;
-    for (uint32_t i = 0; i < scenario->node_count; i++) {
-        bool promoted = false;
-        for (uint32_t k = 0; k < scenario->role_count; k++) {
-            promoted |= scenario->roles[k].promoted && scenario->roles[k].node == order[i];
-        }
-        if (promoted) {
-            last[count++] = order[i];
-        } else {
-            order[kept++] = order[i];
-        }
-    }
-    memcpy(order + kept, last, count * sizeof *last);
-}
-
-/* As listed, the other way round, and the busiest first; by itself it is the least busy. */
-static void order_nodes(struct tune_space *space, const struct scenario *scenario)
-{
-    uint32_t nodes = scenario->node_count, count = 0, busiest[NODES_IN_ORDER];
-    uint32_t there[NODES_IN_ORDER], back[NODES_IN_ORDER];
-    char **choices = calloc(ORDERS_MAX, sizeof *choices);
-    if (choices == NULL) {
-        abort();
-    }
-    for (uint32_t i = 0; i < nodes; i++) {
-        uint32_t at = i;
-        there[i] = i;
-        back[i] = nodes - 1 - i;
-        for (; at > 0 && roles_of(scenario, busiest[at - 1]) < roles_of(scenario, i); at--) {
-            busiest[at] = busiest[at - 1];
-        }
-        busiest[at] = i;
-    }
-    promoted_last(scenario, there);
-    promoted_last(scenario, back);
-    promoted_last(scenario, busiest);
-    add_choice(choices, &count, strdup(""));
-    add_choice(choices, &count, listed(scenario, false, there, nodes));
-    add_choice(choices, &count, listed(scenario, false, back, nodes));
-    add_choice(choices, &count, listed(scenario, false, busiest, nodes));
-    add_choices(space, "node_order", choices, count);
-}
-
-void tune_space_init(struct tune_space *space, char *scenario_text, const struct scenario *scenario,
-                     const struct sim_over *over)
-{
-    double nodes = scenario->node_count;
-    *space = (struct tune_space){.scenario_text = scenario_text, .over = over};
-    add(space, "max_failed_nodes", 0, nodes - 1, false);
-    add(space, "max_retries_per_node", 0, 6, false);
-    add(space, "suspend_retries_per_node", 0, 6, false);
-    add(space, "reboot_timeout_minutes", 5 * MINUTE, 60 * MINUTE, true);
-    add(space, "quorum_wait_minutes", 1 * MINUTE, 60 * MINUTE, true);
-    add(space, "max_parallel_nodes", 1, sim_room(scenario), false);
-    if (scenario->site_count > 1) {
-        order_sites(space, scenario);
-    }
-    if (scenario->node_count > 1 && scenario->node_count <= NODES_IN_ORDER) {
-        order_nodes(space, scenario);
-    }
-}
-
-void tune_space_done(struct tune_space *space)
-{
-    for (uint32_t i = 0; i < space->count; i++) {
-        for (uint32_t k = 0; space->knobs[i].choices != NULL && k < ORDERS_MAX; k++) {
-            free(space->knobs[i].choices[k]);
-        }
-        free(space->knobs[i].choices);
-    }
-    free(space->scenario_text);
-    *space = (struct tune_space){0};
 }
 
 static struct tune_knob *find(struct tune_space *space, const struct cau_option *option)
@@ -182,7 +32,91 @@ static struct tune_knob *find(struct tune_space *space, const struct cau_option 
     return NULL;
 }
 
-static bool read_end(const struct cau_option *option, const char *text, double *ret)
+/* Choice 0 is the present policy. */
+void tune_space_add_choice(struct tune_space *space, const char *name, char *text)
+{
+    struct tune_knob *knob = find(space, cau_option_find(name));
+    if (knob == NULL) {
+        knob = &space->knobs[space->count++];
+        *knob = (struct tune_knob){.option = cau_option_find(name), .free = true};
+    }
+    uint32_t count = (uint32_t)knob->to;
+    bool is_new = count < TUNE_CHOICES_MAX;
+    for (uint32_t i = 0; i < count; i++) {
+        is_new = is_new && strcmp(knob->choices[i], text) != 0;
+    }
+    if (is_new) {
+        knob->choices[count] = text;
+        knob->to++;
+    } else {
+        free(text);
+    }
+}
+
+enum node_order { AS_LISTED, REVERSED, BUSIEST_FIRST, NODE_ORDERS };
+
+/* Higher ranks go first. Nodes with a promoted role go last, or that role would move twice. */
+static int64_t rank_of(const struct scenario *scenario, uint32_t node, enum node_order order)
+{
+    int64_t roles = 0;
+    bool promoted = false;
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
+        roles += scenario->roles[i].node == node;
+        promoted |= scenario->roles[i].node == node && scenario->roles[i].promoted;
+    }
+    int64_t rank = order == REVERSED ? node : order == BUSIEST_FIRST ? roles : 0;
+    return promoted ? rank - UINT32_MAX : rank;
+}
+
+static void add_node_order(struct tune_space *space, enum node_order order)
+{
+    const struct scenario *scenario = space->base;
+    uint32_t nodes[NODES_IN_ORDER];
+    CAU_TEXT(text);
+    for (uint32_t node = 0; node < scenario->node_count; node++) {
+        uint32_t at = node;
+        int64_t rank = rank_of(scenario, node, order);
+        for (; at > 0 && rank_of(scenario, nodes[at - 1], order) < rank; at--) {
+            nodes[at] = nodes[at - 1];
+        }
+        nodes[at] = node;
+    }
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        cau_text_printf(&text, "%s%s", i > 0 ? "," : "", scenario->nodes[nodes[i]].name);
+    }
+    tune_space_add_choice(space, "node_order", cau_sentence("%s", text.data));
+}
+
+void tune_space_init(struct tune_space *space, const struct scenario *base)
+{
+    double nodes = base->node_count, at_once = sim_room(base);
+    *space = (struct tune_space){.base = base, .text = scenario_write(base)};
+    if (space->text == NULL) {
+        abort(); /* out of memory */
+    }
+    add(space, "max_failed_nodes", 0, nodes - 1, false);
+    add(space, "max_retries_per_node", 0, 6, false);
+    add(space, "suspend_retries_per_node", 0, 6, false);
+    add(space, "reboot_timeout_minutes", 5 * MINUTE, 60 * MINUTE, true);
+    add(space, "quorum_wait_minutes", 1 * MINUTE, 60 * MINUTE, true);
+    add(space, "max_parallel_nodes", 1, at_once, false);
+    add(space, "min_spare_votes", 0, floor(at_once / 2), false);
+    for (enum node_order i = 0; nodes > 1 && nodes <= NODES_IN_ORDER && i < NODE_ORDERS; i++) {
+        add_node_order(space, i);
+    }
+}
+
+void tune_space_done(struct tune_space *space)
+{
+    for (uint32_t i = 0; i < space->count; i++) {
+        for (uint32_t k = 0; k < TUNE_CHOICES_MAX; k++) {
+            free(space->knobs[i].choices[k]);
+        }
+    }
+    free(space->text);
+}
+
+static bool parse_bound(const struct cau_option *option, const char *text, double *ret)
 {
     uint64_t number;
     int64_t ns;
@@ -191,213 +125,155 @@ static bool read_end(const struct cau_option *option, const char *text, double *
         return true;
     }
     if (option->type == CAU_OPTION_DURATION && cau_duration_read(text, false, &ns) == 0) {
-        int64_t ms = ns / NS_OF_MS;
+        int64_t ms = ns / NS_PER_MS;
         *ret = (double)ms;
         return true;
     }
     return false;
 }
 
-int tune_space_vary(struct tune_space *space, const char *text, char **reterr_why)
+char *tune_space_vary(struct tune_space *space, const char *text)
 {
     char name[64] = "", from[32] = "", to[32] = "", rest = '\0';
-    struct tune_knob knob = {.free = true};
     if (sscanf(text, "%63[^=]=%31[^.]..%31[^.]%c", name, from, to, &rest) != 3) {
-        *reterr_why =
-            cau_sentence("must be NAME=FROM..TO, like max_failed_nodes=0..4, is %s", text);
-        return -EINVAL;
+        return cau_sentence("must be NAME=FROM..TO, like max_failed_nodes=0..4, is %s", text);
     }
-    knob.option = cau_option_find_any(name);
-    if (knob.option == NULL ||
-        (knob.option->type != CAU_OPTION_COUNT && knob.option->type != CAU_OPTION_DURATION)) {
-        *reterr_why = cau_sentence("%s is no option that is a number or a duration", name);
-        return -EINVAL;
+    const struct cau_option *option = cau_option_find_any(name);
+    struct tune_knob knob = {.option = option, .free = true}, *old = find(space, option);
+    if (option == NULL ||
+        (option->type != CAU_OPTION_COUNT && option->type != CAU_OPTION_DURATION)) {
+        return cau_sentence("%s is not an option that takes a number or a duration", name);
     }
-    if (!read_end(knob.option, from, &knob.from) || !read_end(knob.option, to, &knob.to) ||
-        !(knob.from < knob.to) || knob.from < (double)knob.option->min ||
-        (knob.option->max != CAU_NEVER && knob.to > (double)knob.option->max)) {
-        *reterr_why =
-            cau_sentence("%s: must go from one value that the option may have to a larger "
-                         "one, is %s..%s",
-                         knob.option->name, from, to);
-        return -EINVAL;
+    if (!parse_bound(option, from, &knob.from) || !parse_bound(option, to, &knob.to) ||
+        !(knob.from < knob.to) || knob.from < (double)option->min ||
+        (option->max != CAU_NEVER && knob.to > (double)option->max)) {
+        return cau_sentence("%s: must be two valid values, the smaller one first, is %s..%s",
+                            option->name, from, to);
     }
-    knob.log = knob.option->type == CAU_OPTION_DURATION && knob.from > 0;
-    struct tune_knob *there = find(space, knob.option);
-    if (there != NULL && !there->free) {
-        *reterr_why = cau_sentence("%s is held, and cannot be varied as well", knob.option->name);
-        return -EINVAL;
+    if (old != NULL && !old->free) {
+        return cau_sentence("%s is held, and cannot be varied as well", option->name);
     }
-    if (there == NULL && space->count == TUNE_KNOBS_MAX) {
-        *reterr_why = cau_sentence("at most %u options can be varied", TUNE_KNOBS_MAX);
-        return -EINVAL;
+    if (old == NULL && space->count == TUNE_KNOBS_MAX) {
+        return cau_sentence("at most %u options can be varied", TUNE_KNOBS_MAX);
     }
-    *(there != NULL ? there : &space->knobs[space->count++]) = knob;
-    return 0;
+    knob.log = option->type == CAU_OPTION_DURATION && knob.from > 0;
+    *(old != NULL ? old : &space->knobs[space->count++]) = knob;
+    return NULL;
 }
 
-int tune_space_hold(struct tune_space *space, const char *name, char **reterr_why)
+char *tune_space_hold(struct tune_space *space, const char *name)
 {
     const struct cau_option *option = cau_option_find_any(name);
-    if (option == NULL) {
-        *reterr_why = cau_sentence("%s is no option", name);
-        return -EINVAL;
+    struct tune_knob *knob = find(space, option);
+    if (knob != NULL) {
+        knob->free = false;
     }
-    struct tune_knob *there = find(space, option);
-    if (there != NULL) {
-        there->free = false;
-    }
-    return 0;
+    return option != NULL ? NULL : cau_sentence("%s is not an option", name);
 }
 
-void tune_space_cover(struct tune_space *space, const struct scenario *scenario)
+char *tune_space_finish(struct tune_space *space)
 {
+    char *why = NULL;
     for (uint32_t i = 0; i < space->count; i++) {
         struct tune_knob *knob = &space->knobs[i];
-        double least = ceil(tune_has_to_cover(scenario, knob->option) / FINE) * FINE;
+        double least = ceil(tune_has_to_cover(space->base, knob->option) / GRAIN) * GRAIN;
         if (knob->free && least > knob->from) {
             knob->from = least;
             knob->too_short = least >= knob->to;
             knob->free = !knob->too_short;
         }
+        for (int end = 0; end <= 1 && why == NULL && knob->free && knob->choices[0] == NULL;
+             end++) {
+            struct tune_candidate candidate = tune_candidate_present();
+            candidate.values[i] = tune_knob_value(knob, end);
+            scenario_free(tune_candidate_scenario(space, &candidate, &why));
+        }
     }
+    return why;
 }
-
-/* ---- candidates ---- */
 
 static bool is_whole(const struct tune_knob *knob)
 {
-    return knob->choices != NULL || knob->option->type == CAU_OPTION_COUNT;
+    return knob->option->type != CAU_OPTION_DURATION;
 }
 
-static double value_at(const struct tune_knob *knob, double at)
+double tune_knob_value(const struct tune_knob *knob, double place)
 {
-    if (knob->log) {
-        return knob->from * pow(knob->to / knob->from, at);
+    double range = knob->to - knob->from;
+    place = fmin(fmax(place, 0), 1);
+    if (is_whole(knob)) {
+        double value = fmin(floor(knob->from + place * (range + 1)), knob->to);
+        return knob->choices[0] != NULL && value < 1 ? NAN : value;
+    }
+    double ms =
+        knob->log ? knob->from * pow(knob->to / knob->from, place) : knob->from + place * range;
+    return GRAIN * fmax(1, round(ms / GRAIN));
+}
+
+double tune_knob_place(const struct tune_knob *knob, double value)
+{
+    double range = knob->to - knob->from;
+    if (isnan(value)) {
+        return knob->choices[0] != NULL ? 0.5 / (range + 1) : 0.5;
     }
     if (is_whole(knob)) {
-        double whole = floor(knob->from + at * (knob->to - knob->from + 1));
-        return whole < knob->to ? whole : knob->to;
+        return (value - knob->from + 0.5) / (range + 1);
     }
-    return knob->from + at * (knob->to - knob->from);
+    return knob->log ? log(value / knob->from) / log(knob->to / knob->from)
+                     : (value - knob->from) / range;
 }
 
 double tune_knob_step(const struct tune_knob *knob, double share)
 {
-    double one = 1 / (knob->to - knob->from + 1);
-    return is_whole(knob) && share < one ? one : share;
+    return is_whole(knob) ? fmax(share, 1 / (knob->to - knob->from + 1)) : share;
 }
 
-static char *setting_of(const struct tune_knob *knob, double at)
+const char *tune_knob_text(const struct tune_knob *knob, double value, char buf[CAU_UNIT_MAX])
 {
-    double value = value_at(knob, at);
-    char text[CAU_UNIT_MAX];
-    if (knob->choices != NULL) {
-        return cau_sentence("policy.%s=%s", knob->option->name, knob->choices[(uint32_t)value]);
+    if (knob->choices[0] != NULL) {
+        return knob->choices[(uint32_t)value - 1];
     }
-    if (knob->option->type == CAU_OPTION_DURATION) {
-        int64_t half_minutes = (int64_t)fmax(1, round(value / FINE));
-        cau_duration_write(half_minutes * (int64_t)FINE * NS_OF_MS, text);
-    } else {
-        snprintf(text, sizeof text, "%.0f", value);
+    if (!is_whole(knob)) {
+        return cau_duration_write((int64_t)value * NS_PER_MS, buf);
     }
-    return cau_sentence("policy.%s=%s", knob->option->name, text);
+    snprintf(buf, CAU_UNIT_MAX, "%.0f", value);
+    return buf;
 }
 
-int tune_candidate_make(const struct tune_space *space, struct tune_candidate *candidate)
+struct tune_candidate tune_candidate_present(void)
 {
+    struct tune_candidate candidate;
+    for (uint32_t i = 0; i < TUNE_KNOBS_MAX; i++) {
+        candidate.values[i] = NAN;
+    }
+    return candidate;
+}
+
+void tune_candidate_settings(const struct tune_space *space, const struct tune_candidate *candidate,
+                             struct sim_over *over)
+{
+    const struct cau_options *present = &space->base->options;
+    char buf[CAU_UNIT_MAX];
+    bool sets_failed = false, sets_lost = present->max_lost_nodes_given;
     for (uint32_t i = 0; i < space->count; i++) {
         const struct tune_knob *knob = &space->knobs[i];
-        bool own = knob->choices != NULL &&
-                   knob->choices[(uint32_t)value_at(knob, candidate->at[i])][0] == '\0';
-        if (knob->free && !own) {
-            candidate->settings[i] = setting_of(&space->knobs[i], candidate->at[i]);
-            if (candidate->settings[i] == NULL) {
-                return -ENOMEM;
-            }
+        if (!isnan(candidate->values[i])) {
+            sim_over_option(over, knob->option, tune_knob_text(knob, candidate->values[i], buf));
+            sets_failed |= strcmp(knob->option->name, "max_failed_nodes") == 0;
+            sets_lost |= strcmp(knob->option->name, "max_lost_nodes") == 0;
         }
     }
-    return 0;
-}
-
-int tune_candidate_copy(const struct tune_space *space, const struct tune_candidate *from,
-                        uint32_t without, struct tune_candidate *ret)
-{
-    *ret = (struct tune_candidate){.parent = UINT32_MAX};
-    memcpy(ret->at, from->at, sizeof ret->at);
-    for (uint32_t k = 0; k < space->count; k++) {
-        if (from->settings[k] != NULL && (without >> k & 1) == 0) {
-            ret->settings[k] = strdup(from->settings[k]);
-            if (ret->settings[k] == NULL) {
-                tune_candidate_done(ret);
-                return -ENOMEM;
-            }
-        }
+    if (sets_failed && !sets_lost) { /* max_lost_nodes would follow it */
+        snprintf(buf, sizeof buf, "%" PRIu32, present->policy.max_lost_nodes);
+        sim_over_option(over, cau_option_find("max_lost_nodes"), buf);
     }
-    return 0;
-}
-
-void tune_candidate_done(struct tune_candidate *candidate)
-{
-    for (uint32_t i = 0; i < TUNE_KNOBS_MAX; i++) {
-        free(candidate->settings[i]);
-        candidate->settings[i] = NULL;
-    }
-}
-
-bool tune_candidate_equal(const struct tune_space *space, const struct tune_candidate *a,
-                          const struct tune_candidate *b)
-{
-    for (uint32_t i = 0; i < space->count; i++) {
-        const char *x = a->settings[i], *y = b->settings[i];
-        if ((x == NULL) != (y == NULL) || (x != NULL && strcmp(x, y) != 0)) {
-            return false;
-        }
-    }
-    return true;
 }
 
 struct scenario *tune_candidate_scenario(const struct tune_space *space,
                                          const struct tune_candidate *candidate, char **reterr_why)
 {
-    const char *settings[SIM_OVER_MAX + TUNE_KNOBS_MAX];
-    struct scenario_over over = {.settings = settings};
-    if (space->over != NULL) {
-        over.profile = space->over->profile;
-        over.setting_count = space->over->count;
-        memcpy(settings, space->over->settings, over.setting_count * sizeof *settings);
-    }
-    for (uint32_t i = 0; i < space->count; i++) {
-        if (candidate->settings[i] != NULL) {
-            settings[over.setting_count++] = candidate->settings[i];
-        }
-    }
-    return scenario_read(space->scenario_text, strlen(space->scenario_text), &over, reterr_why);
-}
-
-/* With one knob at one end, all else as the policy has it. */
-static int check_end(const struct tune_space *space, uint32_t k, double at, char **reterr_why)
-{
-    struct tune_candidate candidate = {.parent = UINT32_MAX};
-    candidate.settings[k] = setting_of(&space->knobs[k], at);
-    struct scenario *scenario = candidate.settings[k] == NULL
-                                    ? NULL
-                                    : tune_candidate_scenario(space, &candidate, reterr_why);
-    bool good = scenario != NULL;
-    scenario_free(scenario);
-    tune_candidate_done(&candidate);
-    return good ? 0 : -EINVAL;
-}
-
-int tune_space_check(const struct tune_space *space, char **reterr_why)
-{
-    int rc = 0;
-    *reterr_why = NULL;
-    for (uint32_t k = 0; k < space->count && rc == 0; k++) {
-        if (space->knobs[k].free && space->knobs[k].choices == NULL) {
-            rc = check_end(space, k, 0, reterr_why);
-            rc = rc == 0 ? check_end(space, k, 1, reterr_why) : rc;
-        }
-    }
-    return rc;
+    CAU_AT_END(sim_over_done) struct sim_over over = {0};
+    tune_candidate_settings(space, candidate, &over);
+    const struct scenario_over settings = sim_over_of(&over, NULL);
+    return scenario_read(space->text, strlen(space->text), &settings, reterr_why);
 }

@@ -1,69 +1,66 @@
-/* What is tuned: options of the policy, each between two values or one of a few, and the candidates
- * among them. */
+/* The options that `tune` varies ("knobs"), and the candidate policies that they span. */
 #ifndef TUNE_SPACE_H
 #define TUNE_SPACE_H
 
 #include "core/cli/options.h"
-#include "scenarios/format/scenario.h"
+#include "core/cli/units.h"
 #include "sim/study/over.h"
 
-#define TUNE_KNOBS_MAX 16u
+#define TUNE_KNOBS_MAX   18u
+#define TUNE_CHOICES_MAX 64u
 
 struct tune_knob {
     const struct cau_option *option;
-    double from, to; /* of a duration milliseconds; of choices the first and the last */
-    char **choices;  /* texts, "": as the policy says; NULL: it is a number */
+    double from, to;                 /* of a duration in ms; choices are numbered from 1 */
+    char *choices[TUNE_CHOICES_MAX]; /* malloc'd; none: it is a number */
     bool log;
-    bool free;      /* false: it is held at what the scenario's policy says, */
-    bool too_short; /* because all its values lie among the times that it has to cover */
+    bool free;      /* false: it keeps its present value, */
+    bool too_short; /* because all its values are shorter than the times that it has to cover */
 };
 
 struct tune_space {
     struct tune_knob knobs[TUNE_KNOBS_MAX];
     uint32_t count;
-    char *scenario_text;
-    const struct sim_over *over; /* the policy that is tuned, over the scenario's own; or NULL */
+    const struct scenario *base; /* with the present policy; lent */
+    char *text;                  /* the same as JSON */
 };
 
-/* One policy: the scenario's own where `own`, else with every free knob at its place. */
+/* A value for each knob. NAN: that of the present policy. */
 struct tune_candidate {
-    double at[TUNE_KNOBS_MAX];      /* 0 .. 1 */
-    char *settings[TUNE_KNOBS_MAX]; /* "policy.NAME=VALUE"; NULL: as the scenario's policy says */
-    uint32_t parent;                /* it was found beside this one, or UINT32_MAX */
+    double values[TUNE_KNOBS_MAX];
 };
 
-/* The knobs that matter for most clusters, with bounds made for this one. `scenario_text` is taken
- * over. */
-void tune_space_init(struct tune_space *space, char *scenario_text, const struct scenario *scenario,
-                     const struct sim_over *over);
+/* The knobs that matter for most clusters, with bounds that suit this one. */
+void tune_space_init(struct tune_space *space, const struct scenario *base);
 void tune_space_done(struct tune_space *space);
 
-/* "NAME=FROM..TO" adds or changes a knob; an option that is held is left alone, whether it would be
- * varied or not. 0, or -EINVAL with a sentence (malloc'd). */
-int tune_space_vary(struct tune_space *space, const char *text, char **reterr_why);
-int tune_space_hold(struct tune_space *space, const char *name, char **reterr_why);
+/* Adds a value to the knob of an option that is no number. Takes `text` over. */
+void tune_space_add_choice(struct tune_space *space, const char *name, char *text);
 
-/* No timeout is tried that lies among the times that it has to cover. */
-void tune_space_cover(struct tune_space *space, const struct scenario *scenario);
+/* The next three return NULL, or what is wrong (malloc'd). */
+/* "NAME=FROM..TO" adds a knob or changes its bounds. */
+char *tune_space_vary(struct tune_space *space, const char *text);
+/* The option keeps its present value, whether or not it is a knob. */
+char *tune_space_hold(struct tune_space *space, const char *name);
+/* Raises timeouts above the times that they have to cover, and checks both ends of each knob. */
+char *tune_space_finish(struct tune_space *space);
 
-/* Does the scenario take both ends of each knob that is varied? 0, or -EINVAL with a sentence. */
-int tune_space_check(const struct tune_space *space, char **reterr_why);
+/* Converts between a value and its place in the knob's range, 0 to 1. */
+double tune_knob_value(const struct tune_knob *knob, double place);
+double tune_knob_place(const struct tune_knob *knob, double value);
+/* `share` of the range, but at least the distance between two whole values. */
+double tune_knob_step(const struct tune_knob *knob, double share);
+/* As the option's parser reads it. May return `buf`. */
+const char *tune_knob_text(const struct tune_knob *knob, double value, char buf[CAU_UNIT_MAX]);
 
-/* Fills `settings` from `at`. 0 or -ENOMEM. */
-int tune_candidate_make(const struct tune_space *space, struct tune_candidate *candidate);
+struct tune_candidate tune_candidate_present(void);
 
-/* A copy in which the knobs `without` (bits) are as the policy has them. 0 or -ENOMEM. */
-int tune_candidate_copy(const struct tune_space *space, const struct tune_candidate *from,
-                        uint32_t without, struct tune_candidate *ret);
-void tune_candidate_done(struct tune_candidate *candidate);
-bool tune_candidate_equal(const struct tune_space *space, const struct tune_candidate *a,
-                          const struct tune_candidate *b);
+/* Appends the settings that turn the present policy into the candidate. */
+void tune_candidate_settings(const struct tune_space *space, const struct tune_candidate *candidate,
+                             struct sim_over *over);
 
-/* The scenario under a candidate; NULL with a sentence. */
+/* The scenario with the candidate as its policy; NULL with a message (malloc'd). */
 struct scenario *tune_candidate_scenario(const struct tune_space *space,
                                          const struct tune_candidate *candidate, char **reterr_why);
-
-/* A step from one value to the next in terms of `at`: at least one whole number. */
-double tune_knob_step(const struct tune_knob *knob, double share);
 
 #endif

@@ -1,0 +1,189 @@
+/* See faults.h. Most placements cost nothing, and most bad policies fail early. So the check stops
+ * at the first new loss, and searches the present policy only for faults that cost something. */
+#include "sim/study/tune/faults.h"
+
+#include "core/shell/owned.h"
+#include "sim/engine/memory.h"
+#include "sim/study/verify/describe.h"
+
+/* Downtime beyond a failover that is no loss. For the present policy it is that of `verify`. A
+ * candidate gets more, since in another order of nodes a role may well move once or twice more. */
+#define PRESENT_SLACK   (30 * VERIFY_SECOND)
+#define CANDIDATE_SLACK (120 * VERIFY_SECOND)
+
+/* Budgets, in placements times nodes, since the cost of a run grows with its nodes. Faults of
+ * nodes, sites, the witness and the coordinator each get a share. */
+#define QUICK    60000u
+#define THOROUGH 400000u
+#define SHARES   4u
+
+#define OTHER_TIMINGS 16u
+#define QUICK_KINDS                                                                                \
+    (1u << VERIFY_CRASH | 1u << VERIFY_SITE_POWER | 1u << VERIFY_SITE_LINK |                       \
+     1u << VERIFY_WITNESS | 1u << VERIFY_UPDATE_FAILS | 1u << VERIFY_UPDATE_KILLS |                \
+     1u << VERIFY_UPDATE_BREAKS)
+
+enum loss { NO_LOSS, FOR_A_WHILE, FOR_GOOD };
+
+bool tune_faults_init(struct tune_faults *ret, const struct scenario *present, uint64_t seed,
+                      char **reterr_why)
+{
+    const struct verify_space_options options = {.seed = seed, .kinds = VERIFY_ALL_KINDS};
+    *ret = (struct tune_faults){0};
+    if (!verify_space_init(&ret->space, present, &options, reterr_why)) {
+        return false;
+    }
+    verify_costs_init(&ret->index, &ret->space.catalog);
+    ret->next = sim_zeroed(ret->index.count, sizeof *ret->next);
+    ret->losses = sim_zeroed(ret->index.count, present->service_count + 1);
+    return true;
+}
+
+void tune_faults_done(struct tune_faults *faults)
+{
+    if (faults->next != NULL) {
+        verify_space_done(&faults->space);
+    }
+    free(faults->index.list);
+    free(faults->next);
+    free(faults->losses);
+}
+
+/* Raises `losses` to what the placement costs. Returns false if it breaks an invariant. */
+static bool run(struct verify_space *space, const struct verify_placement *placement,
+                sim_nsec slack, uint8_t *losses)
+{
+    const struct verify_judge *judge = &space->judge;
+    uint32_t services = space->base.scenario.service_count;
+    struct verify_measures measures;
+    uint64_t extensions;
+    verify_space_run(space, placement, &measures, &extensions);
+    for (uint32_t i = 0; i <= services; i++) {
+        sim_nsec down = i < services ? measures.down[i] : measures.no_quorum;
+        bool is_outage =
+            i < services ? down - judge->planned.down[i] > judge->failover[i] + slack : down > 0;
+        uint8_t loss = down == SIM_NEVER ? FOR_GOOD : is_outage ? FOR_A_WHILE : NO_LOSS;
+        losses[i] = loss > losses[i] ? loss : losses[i];
+    }
+    free(measures.down);
+    return measures.violation[0] == '\0';
+}
+
+/* Finds the placement with that number, unless `stride` skips it. Each fault skips other moments,
+ * so that together they cover the run. */
+static bool find(struct verify_space *space, uint64_t number, uint64_t stride,
+                 struct verify_placement *ret)
+{
+    uint32_t fault, moment;
+    verify_space_split(space, number, &fault, &moment);
+    return (moment == UINT32_MAX || (moment + fault) % stride == 0) &&
+           verify_space_find(space, (struct verify_id){number, 1}, ret);
+}
+
+/* The stride at which so many faults fit into their share of the budget. */
+static uint64_t stride_for(const struct verify_space *space, uint64_t faults, uint64_t budget)
+{
+    uint64_t nodes = space->base.scenario.node_count;
+    return space->plain.size * nodes <= budget
+               ? 1
+               : 1 + faults * space->plain.moments.count * nodes / (budget / SHARES);
+}
+
+static const struct verify_fault *fault_of(const struct verify_space *space, uint64_t number)
+{
+    uint32_t fault, moment;
+    verify_space_split(space, number, &fault, &moment);
+    return &space->catalog.faults[fault];
+}
+
+/* Does this fault cause that loss with the present policy too, at some moment? */
+static bool is_known(struct tune_faults *faults, const struct verify_fault *fault, uint32_t what,
+                     uint8_t loss)
+{
+    struct verify_space *space = &faults->space;
+    size_t index = (size_t)(verify_costs_find(&faults->index, fault) - faults->index.list);
+    uint8_t *known = &faults->losses[index * (space->base.scenario.service_count + 1)];
+    uint64_t stride = stride_for(space, space->catalog.duration_count, THOROUGH);
+    while (known[what] < loss && faults->next[index] < space->plain.size) {
+        uint64_t number = faults->next[index]++;
+        const struct verify_fault *other = fault_of(space, number);
+        struct verify_placement placement;
+        if (other->kind == fault->kind && other->target == fault->target &&
+            other->detail == fault->detail && find(space, number, stride, &placement)) {
+            run(space, &placement, PRESENT_SLACK, known);
+        }
+    }
+    return known[what] >= loss;
+}
+
+static char *check_placement(struct tune_faults *faults, struct verify_space *space,
+                             const struct verify_placement *placement)
+{
+    const struct scenario *scenario = &space->base.scenario;
+    uint32_t quorum = scenario->service_count;
+    CAU_OWNED uint8_t *losses = sim_zeroed(quorum + 1, 1);
+    CAU_TEXT(text);
+    if (!run(space, placement, CANDIDATE_SLACK, losses)) {
+        cau_text_say(&text, "`caucus verify` finds a defect of Caucus");
+    }
+    for (uint32_t what = quorum + 1; text.size == 0 && what-- > 0;) {
+        if (losses[what] > NO_LOSS && !is_known(faults, placement->faults, what, losses[what])) {
+            cau_text_printf(&text, "%s is %s%s",
+                            what == quorum ? "quorum" : scenario->services[what].name,
+                            what == quorum ? "lost" : "down",
+                            losses[what] == FOR_GOOD ? " for good"
+                            : what == quorum         ? ""
+                                                     : " for minutes");
+        }
+    }
+    if (text.size == 0) {
+        return NULL;
+    }
+    cau_text_say(&text, " if ");
+    verify_describe_faults(&text, scenario, &(struct verify_result){.placement = *placement});
+    return cau_sentence("%s", text.data);
+}
+
+static char *check_timing(struct tune_faults *faults, const struct scenario *candidate,
+                          const struct verify_space_options *options, uint64_t budget)
+{
+    struct verify_space space;
+    uint64_t by_cause[VERIFY_CAUSES] = {0}, tried = 0;
+    char *why = NULL;
+    if (!verify_space_init(&space, candidate, options, &why)) {
+        return why;
+    }
+    for (uint32_t i = space.catalog.timeless; i < space.catalog.count; i++) {
+        by_cause[verify_kinds[space.catalog.faults[i].kind].cause]++;
+    }
+    for (uint64_t number = 0; why == NULL && number < space.plain.size; number++) {
+        uint64_t alike = by_cause[verify_kinds[fault_of(&space, number)->kind].cause];
+        struct verify_placement placement;
+        if (find(&space, number, stride_for(&space, alike, budget), &placement)) {
+            why = check_placement(faults, &space, &placement);
+            tried++;
+        }
+    }
+    faults->tried = tried;
+    faults->total = space.plain.size;
+    verify_space_done(&space);
+    return why;
+}
+
+char *tune_faults_check(struct tune_faults *faults, const struct scenario *candidate,
+                        enum tune_check check)
+{
+    bool thorough = check == TUNE_THOROUGH;
+    struct verify_space_options options = {.seed = faults->space.judge.seed,
+                                           .kinds = thorough ? VERIFY_ALL_KINDS : QUICK_KINDS,
+                                           .permanent = !thorough};
+    if (check != TUNE_RETIMED) {
+        return check_timing(faults, candidate, &options, thorough ? THOROUGH : QUICK);
+    }
+    char *why = NULL;
+    for (uint32_t i = 0; i < OTHER_TIMINGS && why == NULL; i++) {
+        options.seed++;
+        why = check_timing(faults, candidate, &options, QUICK / 2);
+    }
+    return why;
+}

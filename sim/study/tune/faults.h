@@ -1,0 +1,35 @@
+/* The rule that sampling cannot check: under the search of `verify`, no single fault may cost
+ * quorum or a service that it does not cost with the present policy.
+ *
+ * A fault costs a service if it adds the downtime of a failover and more than two minutes. Losing
+ * something for good is worse than losing it for a while. */
+#ifndef TUNE_FAULTS_H
+#define TUNE_FAULTS_H
+
+#include "sim/study/verify/costs.h"
+
+/* Points into itself: do not move it. */
+struct tune_faults {
+    struct verify_space space; /* of the present policy, which is searched on demand */
+    struct verify_costs index; /* numbers the faults, whatever their moment and duration */
+    uint64_t *next;            /* by fault: the number at which its search continues */
+    uint8_t *losses;           /* by fault: the worst so far for each service, then for quorum */
+    uint64_t tried, total;     /* placements of the last check */
+};
+
+/* Returns false with a message (malloc'd). */
+bool tune_faults_init(struct tune_faults *ret, const struct scenario *present, uint64_t seed,
+                      char **reterr_why);
+void tune_faults_done(struct tune_faults *faults);
+
+enum tune_check {
+    TUNE_QUICK,    /* a sample of the likeliest culprits, in about half a second */
+    TUNE_THOROUGH, /* every placement on up to eight nodes, and a sample on more */
+    TUNE_RETIMED   /* quick, under other seeds: the timing decides whether two restarts overlap */
+};
+
+/* Returns NULL, or the first new loss (malloc'd): "quorum is lost if n1 hangs while n2 restarts" */
+char *tune_faults_check(struct tune_faults *faults, const struct scenario *candidate,
+                        enum tune_check check);
+
+#endif

@@ -1,0 +1,180 @@
+/* See limit.h. */
+#include "sim/study/tune/limit.h"
+
+#include "core/shell/owned.h"
+#include "sim/engine/memory.h"
+
+#include <math.h>
+
+#define CONFIDENCE 0.95
+
+static void add_event(struct tune_limits *limits, struct sim_requirement requirement)
+{
+    bool is_grave =
+        requirement.event == CAMPAIGN_QUORUM_LOST || requirement.event == SIM_EVENT_DOWN;
+    enum tune_rule own = is_grave ? TUNE_NOT_MORE : TUNE_WITHIN_MARGIN;
+    limits->list[limits->count++] =
+        (struct tune_limit){requirement, MEASURES, requirement.own ? own : TUNE_BELOW};
+}
+
+static void add_measure(struct tune_limits *limits, const char *text, enum measure measure,
+                        enum tune_rule rule)
+{
+    limits->list[limits->count++] = (struct tune_limit){{.text = text}, measure, rule};
+}
+
+void tune_limits_init(struct tune_limits *ret, const struct sim_requirement *given, uint32_t count)
+{
+    static const char *const defaults[CAMPAIGN_EVENTS] = {
+        "P(failed)<=own",         "P(partially_failed)<=own", "P(canceled)<=own",
+        "P(refused)<=own",        "P(node_failed)<=own",      "P(quorum_lost)<=own",
+        "P(left_suspended)<=own", "P(not_ended)<=own"};
+    uint32_t covered = 0; /* a bit for each event */
+    bool may_risk_quorum = false;
+    *ret = (struct tune_limits){0};
+    for (uint32_t i = 0; i < count; i++) {
+        add_event(ret, given[i]);
+        covered |= 1u << given[i].event;
+        may_risk_quorum |= given[i].event == CAMPAIGN_QUORUM_LOST && !given[i].own;
+    }
+    for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
+        struct sim_requirement requirement = {.text = defaults[i]};
+        free(sim_requirement_parse(&requirement, NULL, true));
+        if ((covered >> requirement.event & 1) == 0) {
+            add_event(ret, requirement);
+        }
+    }
+    ret->event_count = ret->count;
+    add_measure(ret, "the worst downtime", MEASURE_DOWNTIME, TUNE_NOT_MORE);
+    add_measure(ret, "the total downtime", MEASURE_TOTAL_DOWNTIME, TUNE_NOT_MORE);
+    add_measure(ret, "services left down", MEASURE_SERVICE_LOST, TUNE_NOT_SIGNIFICANTLY);
+    /* Two faults at once are too rare to be sampled. The time in which a first one has left no vote
+     * to spare is not, and the chance that a second one costs quorum is proportional to it. */
+    if (!may_risk_quorum) {
+        add_measure(ret, "time with no spare vote", MEASURE_NO_SPARE_VOTE, TUNE_NOT_SIGNIFICANTLY);
+    }
+}
+
+struct tune_sample tune_first(struct tune_sample sample, uint32_t runs)
+{
+    return (struct tune_sample){sample.rows, runs < sample.runs ? runs : sample.runs};
+}
+
+static double value_of(const struct tune_limit *limit, const struct result *row)
+{
+    return limit->measure < MEASURES ? measure_of(limit->measure, row)
+                                     : sim_requirement_happened(&limit->requirement, row);
+}
+
+static double sum_of(const struct tune_limit *limit, struct tune_sample sample)
+{
+    double sum = 0;
+    for (uint32_t i = 0; i < sample.runs; i++) {
+        sum += value_of(limit, &sample.rows[i]);
+    }
+    return sum;
+}
+
+double tune_mean(const struct tune_limit *limit, struct tune_sample sample)
+{
+    return sum_of(limit, sample) / sample.runs;
+}
+
+struct stats_interval tune_excess(const struct tune_limit *limit, struct tune_sample a,
+                                  struct tune_sample b, double factor)
+{
+    uint32_t runs = tune_first(a, b.runs).runs;
+    CAU_OWNED double *excess = sim_zeroed(runs, sizeof *excess);
+    uint64_t only_a = 0, only_b = 0;
+    for (uint32_t i = 0; i < runs; i++) {
+        excess[i] = value_of(limit, &a.rows[i]) - factor * value_of(limit, &b.rows[i]);
+        only_a += excess[i] > 0;
+        only_b += excess[i] < 0;
+    }
+    return limit->measure == MEASURES ? stats_paired_proportions(only_a, only_b, runs, CONFIDENCE)
+                                      : stats_mean(excess, runs, CONFIDENCE);
+}
+
+enum sim_verdict tune_verdict(const struct tune_limit *limit, struct tune_sample sample,
+                              struct tune_sample present)
+{
+    double sum = sum_of(limit, sample);
+    if (limit->rule == TUNE_BELOW) {
+        struct stats_interval p =
+            stats_clopper_pearson((uint64_t)sum, sample.runs, 2 * SIM_CONFIDENCE - 1);
+        const struct sim_count count = {.low = p.low, .high = p.high};
+        return sim_verdict_of(&count, limit->requirement.below);
+    }
+    double factor = 1 + (limit->measure < MEASURES ? measures[limit->measure].share : 0);
+    struct stats_interval excess = tune_excess(limit, sample, present, factor);
+    if (excess.low > 0) {
+        return SIM_FAIL;
+    }
+    bool passes = limit->rule == TUNE_WITHIN_MARGIN ? excess.high <= TUNE_MARGIN
+                  : limit->rule == TUNE_NOT_MORE
+                      ? sum <= factor * sum_of(limit, tune_first(present, sample.runs))
+                      : true;
+    return passes ? SIM_PASS : SIM_INCONCLUSIVE;
+}
+
+bool tune_is_promising(const struct tune_limit *limit, struct tune_sample sample,
+                       struct tune_sample present)
+{
+    if (limit->rule == TUNE_BELOW) {
+        return tune_mean(limit, sample) < limit->requirement.below;
+    }
+    if (limit->rule == TUNE_WITHIN_MARGIN) { /* the confidence interval needs most of the margin */
+        double more = sum_of(limit, sample) - sum_of(limit, tune_first(present, sample.runs));
+        return more <= fmax(1, TUNE_MARGIN / 4 * sample.runs);
+    }
+    return tune_verdict(limit, sample, present) == SIM_PASS;
+}
+
+/* To be freed. */
+static double *minutes_of(struct tune_sample sample)
+{
+    double *minutes = sim_zeroed(sample.runs, sizeof *minutes);
+    for (uint32_t i = 0; i < sample.runs; i++) {
+        minutes[i] = measure_of(MEASURE_DURATION, &sample.rows[i]) / RESULT_MINUTE;
+    }
+    return minutes;
+}
+
+struct stats_interval tune_duration(struct tune_sample sample, double q)
+{
+    CAU_OWNED double *minutes = minutes_of(sample);
+    struct stats_interval duration = q > 0 ? stats_quantile(minutes, sample.runs, q, CONFIDENCE)
+                                           : stats_mean(minutes, sample.runs, CONFIDENCE);
+    return isfinite(duration.value) ? duration
+                                    : (struct stats_interval){INFINITY, duration.low, INFINITY};
+}
+
+double tune_ratio(struct tune_sample a, struct tune_sample b, double q)
+{
+    double ratio = tune_duration(tune_first(a, b.runs), q).value /
+                   tune_duration(tune_first(b, a.runs), q).value;
+    return isnan(ratio) ? 1 : ratio;
+}
+
+struct stats_interval tune_ratio_interval(struct tune_sample a, struct tune_sample b, double q)
+{
+    const struct stats_interval unknown = {1, 0, INFINITY};
+    struct stats_interval of_a = tune_duration(a, q), of_b = tune_duration(b, q), ratio, more;
+    if (!isfinite(of_a.high) || !isfinite(of_b.high)) { /* too many runs are aborted */
+        return isfinite(of_a.high) && of_b.low > 0
+                   ? (struct stats_interval){of_a.value / of_b.value, 0, of_a.high / of_b.low}
+                   : unknown;
+    }
+    if (q <= 0) {
+        const struct tune_limit duration = {.measure = MEASURE_DURATION};
+        double mean = of_b.value * RESULT_MINUTE;
+        more = tune_excess(&duration, a, b, 1);
+        return (struct stats_interval){1 + more.value / mean, 1 + more.low / mean,
+                                       1 + more.high / mean};
+    }
+    CAU_OWNED double *first = minutes_of(a);
+    CAU_OWNED double *second = minutes_of(b);
+    uint32_t runs = tune_first(a, b.runs).runs;
+    return stats_paired_quantiles(first, second, runs, q, CONFIDENCE, &more, &ratio) == 0 ? ratio
+                                                                                          : unknown;
+}

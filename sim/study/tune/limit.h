@@ -1,0 +1,69 @@
+/* What a policy's runs say about its duration, and about the limits that it must keep.
+ *
+ * Run i has the same random conditions under every policy, so comparisons are paired. Where two
+ * samples differ in size, they use the runs that both have. */
+#ifndef TUNE_LIMIT_H
+#define TUNE_LIMIT_H
+
+#include "sim/study/estimate.h"
+#include "sim/study/stats/measures.h"
+#include "sim/study/stats/stats.h"
+
+#define TUNE_EVENTS_MAX (SIM_REQUIREMENTS_MAX + CAMPAIGN_EVENTS)
+#define TUNE_LIMITS_MAX (TUNE_EVENTS_MAX + MEASURES)
+#define TUNE_MARGIN     0.01 /* of TUNE_WITHIN_MARGIN */
+
+struct tune_sample {
+    struct result *rows;
+    uint32_t runs;
+};
+
+enum tune_rule {
+    TUNE_BELOW,         /* the probability is shown to be below the requirement's own */
+    TUNE_WITHIN_MARGIN, /* not significantly above the present one, and shown within the margin */
+    /* These two are relative: they allow the measure's `share` more, and nothing absolute. */
+    TUNE_NOT_MORE,          /* the mean of the sample is within that */
+    TUNE_NOT_SIGNIFICANTLY, /* it is not significantly beyond that */
+};
+
+struct tune_limit {
+    struct sim_requirement requirement; /* of a measure, only its `text` */
+    enum measure measure;               /* MEASURES: it limits the requirement's event */
+    enum tune_rule rule;
+};
+
+struct tune_limits {
+    struct tune_limit list[TUNE_LIMITS_MAX]; /* events first */
+    uint32_t count, event_count;
+};
+
+/* The given requirements, and for all that they leave open: no worse than the present policy. */
+void tune_limits_init(struct tune_limits *ret, const struct sim_requirement *given, uint32_t count);
+
+/* At most the first `runs` of it. */
+struct tune_sample tune_first(struct tune_sample sample, uint32_t runs);
+
+/* The probability of the limit's event, or the mean of its measure. */
+double tune_mean(const struct tune_limit *limit, struct tune_sample sample);
+
+/* The mean of a - factor * b, with its 95 % confidence interval. */
+struct stats_interval tune_excess(const struct tune_limit *limit, struct tune_sample a,
+                                  struct tune_sample b, double factor);
+
+enum sim_verdict tune_verdict(const struct tune_limit *limit, struct tune_sample sample,
+                              struct tune_sample present);
+
+/* Does the estimate suggest that more runs would give PASS? */
+bool tune_is_promising(const struct tune_limit *limit, struct tune_sample sample,
+                       struct tune_sample present);
+
+/* The quantile `q` of the duration in minutes, or its mean if q is 0. An aborted run never ends. */
+struct stats_interval tune_duration(struct tune_sample sample, double q);
+
+/* That duration of `a` divided by that of `b`: 1 if neither has one. */
+double tune_ratio(struct tune_sample a, struct tune_sample b, double q);
+
+/* The same with its 95 % confidence interval, which takes much longer. */
+struct stats_interval tune_ratio_interval(struct tune_sample a, struct tune_sample b, double q);
+
+#endif

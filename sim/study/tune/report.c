@@ -1,0 +1,431 @@
+/* See report.h. */
+#include "sim/study/tune/report.h"
+
+#include "core/shell/csv.h"
+#include "core/shell/owned.h"
+#include "scenarios/format/profile.h"
+#include "sim/run/room.h"
+
+#include <inttypes.h>
+#include <math.h>
+
+#define INDENT      "           "
+#define VALUE_SHOWN 24 /* bytes of a value in a list of settings */
+#define FRONT_SHOWN 8u
+
+static const char *objective_name(const struct tune *tune)
+{
+    double q = tune->quantile;
+    return q > 0.95 ? "99th percentile" : q > 0.5 ? "90th percentile" : q > 0 ? "median" : "mean";
+}
+
+/* "max_parallel_nodes=3 ...", with values cut to `most` bytes. */
+static void append_settings(struct cau_text *text, const struct tune *tune, uint32_t index,
+                            int most)
+{
+    size_t start = text->size;
+    for (uint32_t k = 0; k < tune->space->count; k++) {
+        const struct tune_knob *knob = &tune->space->knobs[k];
+        double value = tune->trials[index].candidate.values[k];
+        char buf[CAU_UNIT_MAX];
+        if (!isnan(value)) {
+            const char *shown = tune_knob_text(knob, value, buf);
+            cau_text_printf(text, "%s%s=%.*s%s", text->size > start ? " " : "", knob->option->name,
+                            most, shown, strlen(shown) > (size_t)most ? "..." : "");
+        }
+    }
+}
+
+static double mean_of(enum measure measure, struct tune_sample sample)
+{
+    return tune_mean(&(struct tune_limit){.measure = measure}, sample);
+}
+
+/* ---- the best trade-offs ---- */
+
+enum { DURATION, RISK, NO_SPARE_VOTE, DOWNTIME, COSTS };
+
+/* The risk is the share of the runs in which any limited event happens. */
+static void costs_of(const struct tune *tune, uint32_t index, double ret[COSTS])
+{
+    struct tune_sample sample = tune->trials[index].samples[TUNE_SEARCH];
+    double failures = 0;
+    for (uint32_t run = 0; run < sample.runs; run++) {
+        bool any = false;
+        for (uint32_t i = 0; i < tune->limits.event_count; i++) {
+            any |= sim_requirement_happened(&tune->limits.list[i].requirement, &sample.rows[run]);
+        }
+        failures += any;
+    }
+    ret[DURATION] = tune_duration(sample, tune->quantile).value;
+    ret[RISK] = failures / sample.runs;
+    ret[NO_SPARE_VOTE] = mean_of(MEASURE_NO_SPARE_VOTE, sample);
+    ret[DOWNTIME] = mean_of(MEASURE_DOWNTIME, sample);
+}
+
+static bool is_finalist(const struct tune *tune, uint32_t index)
+{
+    const struct tune_trial *trial = &tune->trials[index];
+    return trial->rejected == NULL && trial->samples[TUNE_SEARCH].runs == tune->runs;
+}
+
+/* Is no other finalist as good in all costs? Of similar ones, the best or else the first counts. */
+static bool is_on_front(const struct tune *tune, uint32_t index)
+{
+    double mine[COSTS], other[COSTS];
+    bool beaten = !is_finalist(tune, index);
+    costs_of(tune, index, mine);
+    for (uint32_t i = 0; i < tune->count && !beaten; i++) {
+        if (i != index && is_finalist(tune, i)) {
+            bool worse = false, better = i == tune->best || (i < index && index != tune->best);
+            costs_of(tune, i, other);
+            for (uint32_t k = 0; k < COSTS; k++) {
+                worse |= other[k] > mine[k] * (1 + TUNE_NOTICEABLE);
+                better |= other[k] * (1 + TUNE_NOTICEABLE) < mine[k];
+            }
+            beaten = better && !worse;
+        }
+    }
+    return !beaten;
+}
+
+static void append_front(struct cau_text *text, const struct tune *tune)
+{
+    cau_text_printf(text,
+                    "\nBest trade-offs found, in the %" PRIu32 " runs of the search\n"
+                    "  Duration  Any failure  No spare vote  Downtime  Policy (* recommended)\n",
+                    tune->runs);
+    for (uint32_t i = 0, shown = 0; i < tune->count; i++) {
+        char buf[COSTS][MEASURE_TEXT_MAX];
+        double costs[COSTS];
+        if (i != tune->best && i != 0 && (!is_on_front(tune, i) || shown++ >= FRONT_SHOWN)) {
+            continue;
+        }
+        costs_of(tune, i, costs);
+        cau_text_printf(text, "%c %8s  %11s  %13s  %8s  %s", i == tune->best ? '*' : ' ',
+                        measure_format(MEASURE_DURATION, costs[DURATION] * RESULT_MINUTE, buf[0]),
+                        measure_percent(costs[RISK], buf[1]),
+                        measure_format(MEASURE_NO_SPARE_VOTE, costs[NO_SPARE_VOTE], buf[2]),
+                        measure_format(MEASURE_DOWNTIME, costs[DOWNTIME], buf[3]),
+                        i == 0 ? "present" : "");
+        append_settings(text, tune, i, VALUE_SHOWN);
+        cau_text_say(text, "\n");
+    }
+}
+
+/* ---- the report ---- */
+
+static const char *format_figure(const struct tune *tune, enum measure measure, uint32_t index,
+                                 char buf[MEASURE_TEXT_MAX])
+{
+    struct tune_sample sample = tune->trials[index].samples[TUNE_TEST];
+    double figure = measure == MEASURE_DURATION
+                        ? tune_duration(sample, tune->quantile).value * RESULT_MINUTE
+                        : mean_of(measure, sample);
+    return measure_format(measure, figure, buf);
+}
+
+static bool applies(const struct tune *tune, enum measure measure)
+{
+    return measure != MEASURE_OVERRUN || tune->space->base->options.window_count > 0;
+}
+
+/* Every measure in which the recommended policy is significantly worse, however little. */
+static void append_trades(struct cau_text *text, const struct tune *tune)
+{
+    const char *label = "Trade-off  ";
+    for (enum measure i = 0; i < MEASURE_DURATION; i++) {
+        char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
+        struct stats_interval more = tune_excess(&(struct tune_limit){.measure = i},
+                                                 tune->trials[tune->best].samples[TUNE_TEST],
+                                                 tune->trials[0].samples[TUNE_TEST], 1);
+        const char *present = format_figure(tune, i, 0, a);
+        const char *best = format_figure(tune, i, tune->best, b);
+        if (applies(tune, i) && more.low > 0 && strcmp(present, best) != 0) {
+            cau_text_printf(text, "%swith the present policy %s (%s against %s)\n", label,
+                            measures[i].better, present, best);
+            label = INDENT;
+        }
+    }
+    if (tune->caveat != NULL) {
+        cau_text_printf(
+            text,
+            "%squorum is lost less often overall, but with the timing of some other seeds\n" INDENT
+            "%s\n",
+            label, tune->caveat);
+    } else if (*label != ' ') {
+        cau_text_printf(text, "%snone: it is significantly worse in no measure\n", label);
+    }
+}
+
+static void append_recommendation(struct cau_text *text, const struct tune *tune, const char *flags)
+{
+    const struct tune_trial *best = &tune->trials[tune->best];
+    struct stats_interval ratio = tune_ratio_interval(
+        best->samples[TUNE_TEST], tune->trials[0].samples[TUNE_TEST], tune->quantile);
+    char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
+    const char *label = "Reasons    ";
+    cau_text_printf(text, "Use %s: runs take %s instead of %s (%s), within all limits.\n\n", flags,
+                    format_figure(tune, MEASURE_DURATION, tune->best, a),
+                    format_figure(tune, MEASURE_DURATION, 0, b), objective_name(tune));
+    cau_text_printf(
+        text, "Gain       %.1f %% of the duration (95 %% confidence interval: %.1f to %.1f)\n",
+        100 * (1 - ratio.value), 100 * (1 - ratio.high), 100 * (1 - ratio.low));
+    append_trades(text, tune);
+    for (uint32_t k = 0; k < tune->space->count; k++) {
+        if (tune->reasons[k] != NULL && !isnan(best->candidate.values[k])) {
+            cau_text_printf(text, "%swithout %s, %s\n", label, tune->space->knobs[k].option->name,
+                            tune->reasons[k]);
+            label = INDENT;
+        }
+    }
+    cau_text_printf(
+        text,
+        "Faults     no single fault costs quorum or a service that it does not cost "
+        "now;\n" INDENT "%" PRIu64 " of the %" PRIu64
+        " cases of `caucus verify --faults 1` were tried, with the timing of this seed\n",
+        tune->tried, tune->placements);
+}
+
+/* What more speed would cost: the fastest rejected policy, if possible one that a fault rules out.
+ */
+static void append_rejected(struct cau_text *text, const struct tune *tune)
+{
+    struct tune_sample best = tune->trials[tune->best].samples[TUNE_SEARCH];
+    double least = 1;
+    uint32_t fastest = 0;
+    for (uint32_t i = 1; i < tune->count; i++) {
+        const struct tune_trial *trial = &tune->trials[i];
+        double ratio = tune_ratio(trial->samples[TUNE_SEARCH], best, tune->quantile);
+        if (trial->rejected != NULL && ratio < 1 - TUNE_NOTICEABLE &&
+            (trial->by_fault == tune->trials[fastest].by_fault ? ratio < least : trial->by_fault)) {
+            least = ratio;
+            fastest = i;
+        }
+    }
+    if (fastest != 0) {
+        cau_text_printf(text, "Rejected   a policy that saves %s%.0f %%, because %s:\n" INDENT,
+                        tune->best != 0 ? "another " : "", 100 * (1 - least),
+                        tune->trials[fastest].rejected);
+        append_settings(text, tune, fastest, VALUE_SHOWN);
+        cau_text_say(text, "\n");
+    }
+    if (tune->failed_tests > 0) {
+        cau_text_printf(text,
+                        "Note       %" PRIu32
+                        " of the search's winners failed the final test, the last because\n" INDENT
+                        "%s\n",
+                        tune->failed_tests, tune->trials[tune->failed].rejected);
+    }
+}
+
+static void append_notes(struct cau_text *text, const struct tune *tune)
+{
+    const struct tune_space *space = tune->space;
+    CAU_OWNED char *assumed = scenario_assumptions(space->base);
+    CAU_OWNED char *room = tune->best == 0 ? sim_room_note(space->base) : NULL;
+    bool scripted = false;
+    if (assumed != NULL) {
+        cau_text_printf(text, "Assumed    %s\n", assumed);
+    }
+    if (room != NULL) {
+        cau_text_printf(text, "Note       %s\n", room);
+    }
+    for (uint32_t k = 0; k < space->count; k++) {
+        if (space->knobs[k].too_short) {
+            cau_text_printf(text,
+                            "Note       %s was not varied: its range is shorter than the slowest "
+                            "step that it must cover\n",
+                            space->knobs[k].option->name);
+        }
+    }
+    for (uint32_t i = 0; i < space->base->fault_count; i++) {
+        scripted |= !space->base->faults[i].when.repeats;
+    }
+    if (scripted) {
+        cau_text_say(text,
+                     "Note       some faults strike at the same moment in every run, so the "
+                     "result may suit\n" INDENT "only that moment; `every` makes them random\n");
+    }
+}
+
+static void append_row(struct cau_text *text, const char *title, const char *present,
+                       const char *best, const char *limit)
+{
+    cau_text_printf(text, "  %-28s %9s", title, present);
+    if (best != NULL) {
+        cau_text_printf(text, " %12s%s%s", best, *limit != '\0' ? "  " : "", limit);
+    }
+    cau_text_say(text, "\n");
+}
+
+/* A recommended policy has passed every limit. */
+static const char *passed(const struct tune_limit *limit)
+{
+    static const char *const rules[] = {[TUNE_BELOW] = "PASS with 95 % confidence",
+                                        [TUNE_WITHIN_MARGIN] =
+                                            "PASS: at most one percentage point more",
+                                        [TUNE_NOT_MORE] = "PASS: no more often",
+                                        [TUNE_NOT_SIGNIFICANTLY] = "PASS: no significant increase"};
+    return limit->measure < MEASURES && limit->rule == TUNE_NOT_MORE ? "PASS: at most 10 % more"
+                                                                     : rules[limit->rule];
+}
+
+static void append_table(struct cau_text *text, const struct tune *tune)
+{
+    const struct tune_limits *limits = &tune->limits;
+    bool both = tune->best != 0;
+    char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
+    CAU_OWNED char *head = cau_sentence("In %" PRIu32 " held-out runs", tune->test_runs);
+    cau_text_say(text, "\n");
+    append_row(text, head, "Present", both ? "Recommended" : NULL, "Limit");
+    for (enum measure i = MEASURES; i-- > MEASURE_SERVICE_LOST;) {
+        const char *limit = "";
+        CAU_OWNED char *title =
+            cau_sentence("%s %s", measures[i].title[0],
+                         i == MEASURE_DURATION ? objective_name(tune) : measures[i].title[1]);
+        for (uint32_t k = limits->event_count; k < limits->count; k++) {
+            limit = limits->list[k].measure == i ? passed(&limits->list[k]) : limit;
+        }
+        if (applies(tune, i)) {
+            append_row(text, title, format_figure(tune, i, 0, a),
+                       both ? format_figure(tune, i, tune->best, b) : NULL, limit);
+        }
+    }
+    for (uint32_t i = 0; i < limits->event_count; i++) {
+        const struct tune_limit *limit = &limits->list[i];
+        measure_percent(tune_mean(limit, tune->trials[0].samples[TUNE_TEST]), a);
+        measure_percent(tune_mean(limit, tune->trials[tune->best].samples[TUNE_TEST]), b);
+        append_row(text, limit->requirement.text, a, both ? b : NULL, passed(limit));
+    }
+}
+
+void tune_append_report(struct cau_text *text, const struct tune *tune, const char *flags)
+{
+    uint64_t runs = 0;
+    for (uint32_t i = 0; i < tune->count; i++) {
+        runs += tune->trials[i].samples[TUNE_SEARCH].runs + tune->trials[i].samples[TUNE_TEST].runs;
+    }
+    if (tune->best != 0) {
+        append_recommendation(text, tune, flags);
+    } else {
+        cau_text_say(text, "Keep the present policy: no other was shown to be faster within the "
+                           "limits.\n\n");
+    }
+    append_rejected(text, tune);
+    cau_text_printf(text,
+                    "Based on   %" PRIu32 " candidates and %" PRIu64 " simulated runs of %s, seed "
+                    "%" PRIu64 ", engine %s\n",
+                    tune->count - 1, runs,
+                    tune->again.scenario != NULL ? tune->again.scenario : "the captured cluster",
+                    tune->again.seed, tune->again.engine);
+    append_notes(text, tune);
+    append_table(text, tune);
+    if (tune->best != 0) {
+        append_front(text, tune);
+    }
+}
+
+/* ---- files ---- */
+
+/* Empty where there is no number. */
+static void append_number(struct cau_text *text, double number)
+{
+    cau_text_printf(text, isfinite(number) ? ",%.6g" : ",", number);
+}
+
+static void append_minutes(struct cau_text *text, struct tune_sample sample,
+                           enum result_column column)
+{
+    double sum = 0;
+    for (uint32_t i = 0; i < sample.runs; i++) {
+        sum += (double)sample.rows[i].of[column];
+    }
+    append_number(text, sum / sample.runs / RESULT_MINUTE);
+}
+
+/* The measures that have no column of their own. */
+static const enum measure appended[] = {MEASURE_SERVICE_LOST, MEASURE_NODES_LOST, MEASURE_UNPATCHED,
+                                        MEASURE_ABORTED,      MEASURE_DOWNTIME,   MEASURE_OVERRUN};
+
+static void append_candidate(struct cau_text *text, const struct tune *tune, uint32_t index)
+{
+    const struct tune_trial *trial = &tune->trials[index];
+    struct tune_sample sample = trial->samples[TUNE_SEARCH];
+    struct stats_interval duration = tune_duration(sample, tune->quantile);
+    double costs[COSTS];
+    costs_of(tune, index, costs);
+    cau_text_printf(text, "%" PRIu32 ",\"%s", index, index == 0 ? "as it is" : "");
+    append_settings(text, tune, index, INT32_MAX);
+    cau_text_say(text, "\"");
+    append_number(text, trial->parent == UINT32_MAX ? NAN : (double)trial->parent);
+    cau_text_printf(text, ",%" PRIu32, sample.runs);
+    append_number(text, duration.value);
+    append_number(text, duration.low);
+    append_number(text, duration.high);
+    append_minutes(text, sample, RESULT_EXPOSED);
+    append_minutes(text, sample, RESULT_SUSPENDED);
+    append_minutes(text, sample, RESULT_ROLE_DOWN);
+    cau_text_printf(text, ",%.6g,%d,%d", costs[RISK], is_on_front(tune, index),
+                    index == tune->best && index != 0);
+    for (uint32_t i = 0; i < tune->limits.event_count; i++) {
+        append_number(text, tune_mean(&tune->limits.list[i], sample));
+    }
+    append_minutes(text, sample, RESULT_SERVICE_DOWN);
+    cau_text_say(text, ",");
+    if (index != 0 && index != tune->best) {
+        cau_csv_add(text, trial->rejected != NULL ? trial->rejected : "no better than another");
+    }
+    for (size_t i = 0; i < sizeof appended / sizeof appended[0]; i++) {
+        const struct measure_info *info = &measures[appended[i]];
+        double mean = applies(tune, appended[i]) ? mean_of(appended[i], sample) : NAN;
+        append_number(text, info->inverted             ? 1 - mean
+                            : info->unit == MEASURE_MS ? mean / RESULT_SECOND
+                                                       : mean);
+    }
+    cau_text_printf(text, ",%s,%s\n",
+                    trial->rejected == NULL ? "no"
+                    : trial->by_fault       ? "fault"
+                                            : "limit",
+                    objective_name(tune));
+}
+
+void tune_append_candidates(struct cau_text *text, const struct tune *tune)
+{
+    cau_text_say(text, "candidate,settings,beside,runs,objective_min,objective_low,objective_high,"
+                       "exposed_min,suspended_min,role_down_min,risk,front,recommended");
+    for (uint32_t i = 0; i < tune->limits.event_count; i++) {
+        cau_text_printf(text, ",\"%s\"", tune->limits.list[i].requirement.text);
+    }
+    cau_text_say(text, ",service_down_min,why_out");
+    for (size_t i = 0; i < sizeof appended / sizeof appended[0]; i++) {
+        cau_text_printf(text, ",%s", measures[appended[i]].key);
+    }
+    cau_text_say(text, ",rejected,objective\n");
+    for (uint32_t i = 0; i < tune->count; i++) {
+        append_candidate(text, tune, i);
+    }
+}
+
+char *tune_profile(const struct tune *tune)
+{
+    CAU_OWNED char *why = NULL;
+    struct scenario *scenario =
+        tune_candidate_scenario(tune->space, &tune->trials[tune->best].candidate, &why);
+    struct cau_options defaults;
+    if (scenario == NULL || cau_options_init(&defaults) < 0) {
+        scenario_free(scenario);
+        return NULL;
+    }
+    struct cau_options *options = &scenario->options;
+    /* The profile sets max_failed_nodes, and max_lost_nodes follows unless it is set as well. */
+    defaults.policy.max_lost_nodes = options->policy.max_failed_nodes;
+    cau_options_begin_layer(options);
+    for (size_t i = 0; i < cau_option_count; i++) {
+        options->given.has[i] = !cau_option_equal(options, &defaults, &cau_option_table[i]);
+    }
+    char *text = scenario_profile_write(options);
+    cau_options_done(&defaults);
+    scenario_free(scenario);
+    return text;
+}

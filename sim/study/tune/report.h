@@ -1,0 +1,18 @@
+/* What `tune` prints and writes, after tune_run has succeeded. */
+#ifndef TUNE_REPORT_H
+#define TUNE_REPORT_H
+
+#include "core/shell/text.h"
+#include "sim/study/tune/search.h"
+
+/* `flags` are those of the recommended policy. */
+void tune_append_report(struct cau_text *text, const struct tune *tune, const char *flags);
+
+/* candidates.csv */
+void tune_append_candidates(struct cau_text *text, const struct tune *tune);
+
+/* The whole recommended policy as a profile: every option that is not at its default. Malloc'd;
+ * NULL: out of memory. */
+char *tune_profile(const struct tune *tune);
+
+#endif

@@ -1,0 +1,420 @@
+/* See search.h.
+ *
+ * Candidates are spread over the space, and each challenges the best one so far. Its runs double as
+ * long as it is faster and breaks no limit, so most runs go to the few that may win. Neighbours of
+ * the winner challenge it in turn. A winner has also had luck, so it must pass a test on other
+ * runs; if it fails, the contest is repeated without it, on the runs that are already there. */
+#include "sim/study/tune/search.h"
+
+#include "core/cli/run_count.h"
+#include "core/shell/owned.h"
+#include "sim/engine/memory.h"
+#include "sim/study/sample.h"
+
+#include <gsl/gsl_qrng.h>
+#include <inttypes.h>
+#include <math.h>
+
+#define FIRST_RUNS 64u
+#define TASK_RUNS  16u
+#define TESTS_MAX  8u                  /* with many more, some candidate would pass by luck */
+#define BACK_OFF   0.04                /* of the duration, for each test that has failed */
+#define TEST_FIRST (UINT64_C(1) << 40) /* the number of the first held-out run */
+
+/* ---- runs ---- */
+
+struct sampler {
+    struct tune *tune;
+    struct tune_trial *trial;
+    enum tune_phase phase;
+    uint32_t handed_out, runs;
+};
+
+static bool next_task(void *ctx, struct sim_task *ret)
+{
+    struct sampler *sampler = ctx;
+    return sim_task_cut(ret, TASK_RUNS, &sampler->handed_out, sampler->runs);
+}
+
+static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **reterr_why)
+{
+    const struct sampler *sampler = ctx;
+    (void)cell;
+    ret->scenario =
+        tune_candidate_scenario(sampler->tune->space, &sampler->trial->candidate, reterr_why);
+    ret->first = sampler->phase == TUNE_TEST ? TEST_FIRST : 0;
+    return ret->scenario != NULL;
+}
+
+static char *describe_defect(const struct sampler *sampler, uint64_t run, const char *what)
+{
+    CAU_AT_END(sim_over_done) struct sim_over over = {0};
+    CAU_TEXT(command);
+    struct sim_again again = sampler->tune->again;
+    tune_candidate_settings(sampler->tune->space, &sampler->trial->candidate, &over);
+    again.scenario = again.scenario != NULL ? again.scenario : "CAPTURED.json";
+    again.settings = over.settings;
+    again.setting_count = over.count;
+    again.run = run + (sampler->phase == TUNE_TEST ? TEST_FIRST : 0);
+    sim_again_say(&command, &again);
+    return cau_sentence("a run %s, which is a defect of Caucus; `%s` shows it", what, command.data);
+}
+
+static bool store_row(void *ctx, uint32_t cell, uint64_t run, const struct result *result,
+                      char **reterr_why)
+{
+    const struct sampler *sampler = ctx;
+    (void)cell;
+    if (result == NULL || result->of[RESULT_VIOLATIONS] > 0) {
+        *reterr_why =
+            describe_defect(sampler, run, result == NULL ? "crashed" : "broke an invariant");
+        sampler->tune->rc = SIM_ESTIMATE_DEFECT;
+        return false;
+    }
+    sampler->trial->samples[sampler->phase].rows[run] = *result;
+    cau_run_count_add();
+    return true;
+}
+
+static bool may_continue(struct tune *tune)
+{
+    tune->rc = tune->rc == 0 && tune->stop != NULL && *tune->stop != 0 ? 1 : tune->rc;
+    return tune->rc == 0;
+}
+
+/* Makes the runs that are missing. False: the search has failed, or was stopped. */
+static bool simulate(struct tune *tune, uint32_t index, enum tune_phase phase, uint32_t runs)
+{
+    struct tune_sample *sample = &tune->trials[index].samples[phase];
+    if (!may_continue(tune) || sample->runs >= runs) {
+        return tune->rc == 0;
+    }
+    struct sim_requirement events[TUNE_EVENTS_MAX];
+    for (uint32_t i = 0; i < tune->limits.event_count; i++) {
+        events[i] = tune->limits.list[i].requirement;
+    }
+    struct sampler sampler = {tune, &tune->trials[index], phase, sample->runs, runs};
+    const struct sim_sample how = {.ctx = &sampler,
+                                   .engine = tune->again.engine,
+                                   .seed = tune->again.seed,
+                                   .requirements = events,
+                                   .requirement_count = tune->limits.event_count,
+                                   .jobs = tune->jobs,
+                                   .stop = tune->stop,
+                                   .next = next_task,
+                                   .open = open_cell,
+                                   .took = store_row};
+    CAU_OWNED struct result *old = sample->rows;
+    sample->rows = sim_zeroed(runs, sizeof *old);
+    if (old != NULL) {
+        memcpy(sample->rows, old, sample->runs * sizeof *old);
+    }
+    int rc = sim_sample_run(&how, &tune->why);
+    tune->rc = tune->rc != 0 ? tune->rc : rc;
+    sample->runs = runs;
+    return tune->rc == 0;
+}
+
+static struct tune_sample sample_of(const struct tune *tune, uint32_t index)
+{
+    return tune->trials[index].samples[TUNE_SEARCH];
+}
+
+/* Returns the index of the candidate, which gets its first runs if it is new. */
+static uint32_t add(struct tune *tune, const struct tune_candidate *candidate, uint32_t parent)
+{
+    for (uint32_t i = 0; i < tune->count; i++) {
+        bool same = true;
+        for (uint32_t k = 0; k < TUNE_KNOBS_MAX; k++) {
+            double a = tune->trials[i].candidate.values[k], b = candidate->values[k];
+            same = same && isnan(a) == isnan(b) && !islessgreater(a, b);
+        }
+        if (same) {
+            return i;
+        }
+    }
+    tune->trials = sim_grown(tune->trials, tune->count, sizeof *tune->trials);
+    tune->trials[tune->count] = (struct tune_trial){.candidate = *candidate, .parent = parent};
+    simulate(tune, tune->count, TUNE_SEARCH, FIRST_RUNS);
+    return tune->count++;
+}
+
+/* ---- judging one candidate ---- */
+
+/* Rejects it for the first limit that fails; in the final round, also for one that is in doubt. */
+static const struct tune_limit *check_limits(struct tune *tune, uint32_t index,
+                                             enum tune_phase phase, struct tune_sample sample)
+{
+    struct tune_sample present = tune_first(tune->trials[0].samples[phase], sample.runs);
+    for (uint32_t i = 0; i < tune->limits.count; i++) {
+        const struct tune_limit *limit = &tune->limits.list[i];
+        enum sim_verdict verdict = tune_verdict(limit, sample, present);
+        bool in_doubt = phase == TUNE_TEST ? verdict != SIM_PASS
+                                           : sample.runs == tune->runs &&
+                                                 !tune_is_promising(limit, sample, present);
+        if (verdict == SIM_FAIL || in_doubt) {
+            char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
+            enum measure unit = limit->measure < MEASURES ? limit->measure : MEASURE_QUORUM_LOST;
+            tune->trials[index].rejected =
+                cau_sentence("%s the limit %s%s (%s against %s now, in %" PRIu32 " %sruns)",
+                             verdict == SIM_FAIL ? "it fails" : "the result is inconclusive for",
+                             limit->measure < MEASURES ? "on " : "", limit->requirement.text,
+                             measure_format(unit, tune_mean(limit, sample), a),
+                             measure_format(unit, tune_mean(limit, present), b), sample.runs,
+                             phase == TUNE_TEST ? "held-out " : "");
+            return limit;
+        }
+    }
+    return NULL;
+}
+
+/* Rejects it if a single fault costs more than with the present policy. */
+static bool check_faults(struct tune *tune, uint32_t index, enum tune_check check)
+{
+    struct tune_trial *trial = &tune->trials[index];
+    struct scenario *scenario =
+        tune_candidate_scenario(tune->space, &trial->candidate, &trial->rejected);
+    if (scenario != NULL) {
+        trial->rejected = tune_faults_check(&tune->faults, scenario, check);
+    }
+    scenario_free(scenario);
+    trial->screened = true;
+    trial->by_fault = trial->rejected != NULL;
+    return trial->rejected == NULL;
+}
+
+/* Does it take at most `ratio` times as long as `other`, and keep the limits, in all its runs? */
+static bool challenge(struct tune *tune, uint32_t index, uint32_t other, double ratio)
+{
+    for (uint32_t runs = FIRST_RUNS; tune->trials[index].rejected == NULL; runs *= 2) {
+        if (!simulate(tune, index, TUNE_SEARCH, runs < tune->runs ? runs : tune->runs)) {
+            return false;
+        }
+        struct tune_sample sample = sample_of(tune, index);
+        if (tune_ratio(sample, sample_of(tune, other), tune->quantile) > ratio ||
+            check_limits(tune, index, TUNE_SEARCH, sample) != NULL ||
+            (!tune->trials[index].screened && !check_faults(tune, index, TUNE_QUICK))) {
+            return false;
+        }
+        if (sample.runs == tune->runs) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The search leads to the edge of a limit, where many candidates are alike and a little too risky.
+ * Once one of them has failed its test, the others must be slower, or safer where it failed. */
+static void reject_if_similar(struct tune *tune, uint32_t index)
+{
+    const struct tune_limit *limit = tune->failed_limit;
+    struct tune_sample sample = sample_of(tune, index), failed = sample_of(tune, tune->failed);
+    bool is_safer = limit != NULL && tune_excess(limit, sample, failed, 1).value < 0;
+    if (tune->failed != 0 && tune->trials[index].rejected == NULL && !is_safer &&
+        tune_ratio(sample, failed, tune->quantile) < 1 + BACK_OFF * tune->failed_tests) {
+        tune->trials[index].rejected = cau_sentence(
+            "it is too close to candidate %" PRIu32 ", which failed the final test", tune->failed);
+    }
+}
+
+static bool loses_quorum_less(const struct tune *tune, uint32_t index)
+{
+    const struct tune_limit quorum = {.measure = MEASURE_QUORUM_LOST};
+    return tune_excess(&quorum, tune->trials[index].samples[TUNE_TEST],
+                       tune->trials[0].samples[TUNE_TEST], 1)
+               .high < 0;
+}
+
+/* The thorough check of single faults, then the held-out runs. If it passes, it is recommended.
+ * Returns the limit that it failed, if any. */
+static const struct tune_limit *test(struct tune *tune, uint32_t index)
+{
+    struct tune_trial *trial = &tune->trials[index];
+    if (!may_continue(tune) || !check_faults(tune, index, TUNE_THOROUGH) ||
+        !simulate(tune, index, TUNE_TEST, tune->test_runs)) {
+        return NULL;
+    }
+    uint64_t tried = tune->faults.tried, placements = tune->faults.total;
+    struct tune_sample sample = trial->samples[TUNE_TEST];
+    const struct tune_limit *limit = check_limits(tune, index, TUNE_TEST, sample);
+    if (limit != NULL) {
+        return limit;
+    }
+    if (tune_ratio_interval(sample, tune->trials[0].samples[TUNE_TEST], tune->quantile).high >= 1) {
+        trial->rejected = cau_sentence("it is not significantly faster in the held-out runs");
+        return NULL;
+    }
+    /* Other timings stand in for runs that are too rare to be sampled. If the runs prove that
+     * quorum is lost less often all the same, what these timings show is only a trade-off. */
+    if (check_faults(tune, index, TUNE_RETIMED) || loses_quorum_less(tune, index)) {
+        cau_replace(&tune->caveat, trial->rejected);
+        trial->rejected = NULL;
+        trial->by_fault = false;
+        tune->best = index;
+        tune->tried = tried;
+        tune->placements = placements;
+    }
+    return NULL;
+}
+
+/* ---- the search ---- */
+
+static void spread(struct tune *tune)
+{
+    const struct tune_space *space = tune->space;
+    gsl_qrng *sequence = gsl_qrng_alloc(gsl_qrng_sobol, space->count); /* GSL aborts on failure */
+    for (uint32_t i = 0; i < tune->candidates && may_continue(tune); i++) {
+        struct tune_candidate candidate = tune_candidate_present();
+        double places[TUNE_KNOBS_MAX];
+        gsl_qrng_get(sequence, places);
+        for (uint32_t k = 0; k < space->count; k++) {
+            if (space->knobs[k].free) {
+                candidate.values[k] = tune_knob_value(&space->knobs[k], places[k]);
+            }
+        }
+        add(tune, &candidate, UINT32_MAX);
+    }
+    gsl_qrng_free(sequence);
+}
+
+/* One step up and one down on each knob; from the middle of its range if it is not set. */
+static void add_neighbours(struct tune *tune, uint32_t index, double share)
+{
+    for (uint32_t k = 0; k < tune->space->count; k++) {
+        const struct tune_knob *knob = &tune->space->knobs[k];
+        for (int side = -1; knob->free && side <= 1; side++) {
+            struct tune_candidate next = tune->trials[index].candidate;
+            double place = tune_knob_place(knob, next.values[k]);
+            next.values[k] = tune_knob_value(knob, place + side * tune_knob_step(knob, share));
+            add(tune, &next, index);
+        }
+    }
+}
+
+struct entrant {
+    uint32_t index;
+    double ratio;
+};
+
+static int fastest_first(const void *a, const void *b)
+{
+    const struct entrant *x = a, *y = b;
+    return islessgreater(x->ratio, y->ratio) ? (x->ratio < y->ratio ? -1 : 1)
+                                             : (x->index > y->index) - (x->index < y->index);
+}
+
+/* All candidates challenge the winner so far, the fastest first. Returns the new one. */
+static uint32_t contest(struct tune *tune, uint32_t winner)
+{
+    CAU_OWNED struct entrant *order = sim_zeroed(tune->count, sizeof *order);
+    for (uint32_t i = 0; i < tune->count && may_continue(tune); i++) {
+        order[i] =
+            (struct entrant){i, tune_ratio(sample_of(tune, i), sample_of(tune, 0), tune->quantile)};
+    }
+    qsort(order, tune->count, sizeof *order, fastest_first);
+    for (uint32_t i = 0; i < tune->count; i++) {
+        uint32_t index = order[i].index;
+        if (index != 0) {
+            reject_if_similar(tune, index);
+            winner = challenge(tune, index, winner, 1 - TUNE_NOTICEABLE) ? index : winner;
+        }
+    }
+    return winner;
+}
+
+/* Moves to a better neighbour as long as there is one, first in large steps. */
+static uint32_t climb(struct tune *tune, uint32_t winner)
+{
+    static const double steps[] = {0.15, 0.05};
+    for (size_t i = 0; i < sizeof steps / sizeof steps[0];) {
+        add_neighbours(tune, winner, steps[i]);
+        uint32_t next = contest(tune, winner);
+        i += next == winner;
+        winner = next;
+    }
+    return winner;
+}
+
+/* Why the best policy needs the setting that `simpler` lacks (malloc'd); NULL: it does not. */
+static char *reason_to_keep(struct tune *tune, uint32_t simpler)
+{
+    struct tune_sample best = sample_of(tune, tune->best);
+    if (simpler == 0 || !challenge(tune, simpler, tune->best, 1 + TUNE_NOTICEABLE)) {
+        double ratio = tune_ratio(sample_of(tune, simpler), best, tune->quantile);
+        const char *rejected = tune->trials[simpler].rejected;
+        return rejected != NULL  ? cau_sentence("%s", rejected)
+               : isfinite(ratio) ? cau_sentence("runs take %.0f %% longer", 100 * (ratio - 1))
+                                 : cau_sentence("too many runs are aborted");
+    }
+    for (uint32_t i = 0; i < tune->limits.count; i++) {
+        const struct tune_limit *limit = &tune->limits.list[i];
+        const char *text = limit->requirement.text;
+        double factor = 1 + (limit->measure < MEASURES ? measures[limit->measure].share : 0);
+        if (tune_excess(limit, sample_of(tune, simpler), best, factor).low > 0) {
+            return cau_sentence("%.*s increases", (int)strcspn(text, "<"), text);
+        }
+    }
+    return NULL;
+}
+
+/* Drops one needless setting after the other. The result must pass the test, too. */
+static void simplify(struct tune *tune)
+{
+    uint32_t simplest = tune->best;
+    for (uint32_t k = 0; k < tune->space->count; k++) {
+        struct tune_candidate without = tune->trials[simplest].candidate;
+        without.values[k] = NAN;
+        uint32_t simpler = add(tune, &without, simplest);
+        if (simpler != simplest && may_continue(tune)) {
+            tune->reasons[k] = reason_to_keep(tune, simpler);
+            simplest = tune->reasons[k] == NULL ? simpler : simplest;
+        }
+    }
+    if (simplest != tune->best) {
+        test(tune, simplest);
+    }
+}
+
+int tune_run(struct tune *tune)
+{
+    const struct tune_candidate present = tune_candidate_present();
+    add(tune, &present, UINT32_MAX);
+    if (!simulate(tune, 0, TUNE_SEARCH, tune->runs) ||
+        !simulate(tune, 0, TUNE_TEST, tune->test_runs)) {
+        return tune->rc;
+    }
+    if (!tune_faults_init(&tune->faults, tune->space->base, tune->again.seed, &tune->why)) {
+        return tune->rc = -EINVAL;
+    }
+    spread(tune);
+    while (tune->failed_tests < TESTS_MAX) {
+        uint32_t winner = climb(tune, contest(tune, 0));
+        if (winner == 0) {
+            break;
+        }
+        tune->failed_limit = test(tune, winner);
+        if (tune->best != 0) {
+            simplify(tune);
+            break;
+        }
+        tune->failed = winner;
+        tune->failed_tests++;
+    }
+    return tune->rc;
+}
+
+void tune_done(struct tune *tune)
+{
+    for (uint32_t i = 0; i < tune->count; i++) {
+        free(tune->trials[i].samples[TUNE_SEARCH].rows);
+        free(tune->trials[i].samples[TUNE_TEST].rows);
+        free(tune->trials[i].rejected);
+    }
+    for (uint32_t k = 0; k < TUNE_KNOBS_MAX; k++) {
+        free(tune->reasons[k]);
+    }
+    tune_faults_done(&tune->faults);
+    free(tune->caveat);
+    free(tune->trials);
+    free(tune->why);
+}

@@ -1,0 +1,52 @@
+/* Searches for the fastest policy that keeps the limits, and tests it on runs that the search has
+ * not seen. */
+#ifndef TUNE_SEARCH_H
+#define TUNE_SEARCH_H
+
+#include "sim/study/tune/faults.h"
+#include "sim/study/tune/limit.h"
+#include "sim/study/tune/space.h"
+
+#include <signal.h>
+
+#define TUNE_NOTICEABLE 0.01 /* a smaller share of the duration makes no policy better */
+
+enum tune_phase { TUNE_SEARCH, TUNE_TEST, TUNE_PHASES };
+
+struct tune_trial {
+    struct tune_candidate candidate;
+    uint32_t parent; /* the trial that it differs from in one knob, or UINT32_MAX */
+    struct tune_sample samples[TUNE_PHASES];
+    bool screened;  /* it has had the quick check of single faults */
+    bool by_fault;  /* a single fault is why it is rejected */
+    char *rejected; /* why; malloc'd. NULL: it is not */
+};
+
+struct tune {
+    /* Set by the caller. */
+    const struct tune_space *space;
+    struct tune_limits limits;
+    double quantile; /* of the duration, which is minimized; 0: its mean */
+    uint32_t candidates, runs, test_runs, jobs;
+    struct sim_again again; /* the seed, the engine, and how a message names a run */
+    const volatile sig_atomic_t *stop;
+
+    struct tune_trial *trials; /* the first is the present policy */
+    uint32_t count;
+    uint32_t best;                 /* the recommended one; 0: the policy stays */
+    uint32_t failed_tests, failed; /* winners that failed the final test, and the last of them */
+    const struct tune_limit *failed_limit; /* of that one; NULL: it failed for another reason */
+    char *reasons[TUNE_KNOBS_MAX]; /* what happens without each setting; malloc'd, or NULL */
+    struct tune_faults faults;
+    uint64_t tried, placements; /* of single faults, with the recommended policy */
+    char *caveat; /* a new loss that it has only under another timing; malloc'd, or NULL */
+
+    int rc;    /* 1: stopped; < 0: failed, SIM_ESTIMATE_DEFECT by a defect of Caucus */
+    char *why; /* of rc < 0; malloc'd */
+};
+
+/* Returns tune->rc. tune_done is due in any case. */
+int tune_run(struct tune *tune);
+void tune_done(struct tune *tune);
+
+#endif
