@@ -29,16 +29,23 @@ static void append_figures(struct cau_text *text, const struct report *report,
 
 /* ---- the answer ---- */
 
-/* For each criterion that ruled out candidates, the one that the choice beats by most. */
+/* The first criterion in which each safe candidate is worse than the choice; of several
+ * candidates, the worst is named. */
 static void append_reasons(struct cau_text *text, const struct report *report)
 {
-    const struct report_row *rows = report->candidates;
-    for (size_t c = REPORT_RISK, given = 0; c < REPORT_CRITERIA && given < REASONS_MAX; c++) {
-        const struct report_row *worst = rows->best;
-        for (size_t i = 0; i < report->candidate_count; i++) {
-            worst = rows[i].beaten_in == c && rows[i].means[c] > worst->means[c] ? &rows[i] : worst;
+    const struct report_row *rows = report->candidates, *beaten[REPORT_CRITERIA] = {NULL};
+    for (size_t i = 0; i < report->candidate_count; i++) {
+        size_t c = 0;
+        while (c < REPORT_CRITERIA && !report_is_worse(report, &rows[i], rows->best, c)) {
+            c++;
         }
-        if (worst != rows->best) {
+        if (c < REPORT_CRITERIA && (beaten[c] == NULL || rows[i].means[c] > beaten[c]->means[c])) {
+            beaten[c] = &rows[i];
+        }
+    }
+    for (size_t c = REPORT_RISK, given = 0; c < REPORT_CRITERIA && given < REASONS_MAX; c++) {
+        const struct report_row *worst = beaten[c];
+        if (worst != NULL) {
             cau_text_printf(text, "%s%s than with %s", given++ > 0 ? ", and " : ": ",
                             report->criteria[c].info.better, worst->name);
             append_figures(text, report, rows->best, worst, c);
@@ -229,18 +236,17 @@ static void append_effects(struct cau_text *text, const struct report *report)
         if (!effect->matters || report->cell_count == effect->count) { /* that is in the table */
             continue;
         }
-        cau_text_printf(
-            text, "The duration (90th percentile) is %s where %s is %s, and %s where it is %s",
-            measure_format(MEASURE_DURATION, effect->shortest->p90 * RESULT_MINUTE, buf[0]),
-            effect->name, effect->shortest->name,
-            isinf(effect->longest->p90)
-                ? "unbounded"
-                : measure_format(MEASURE_DURATION, effect->longest->p90 * RESULT_MINUTE, buf[1]),
-            effect->longest->name);
+        const char *longest =
+            measure_format(MEASURE_DURATION, effect->longest->p90 * RESULT_MINUTE, buf[1]);
         cau_text_printf(
             text,
-            effect->chance > 1 - SUMMARY_CONFIDENCE ? "; that may be chance (p = %.2g).\n" : ".\n",
-            effect->chance);
+            "Where %s is %s, the typical duration (90th percentile) is %s; where it is %s, %s",
+            effect->name, effect->shortest->name,
+            measure_format(MEASURE_DURATION, effect->shortest->p90 * RESULT_MINUTE, buf[0]),
+            effect->longest->name,
+            isinf(effect->longest->p90) ? "too many runs are aborted" : longest);
+        cau_text_printf(text, effect->uncertain ? ". That may be chance (p = %.2g).\n" : ".\n",
+                        effect->chance);
     }
 }
 

@@ -30,9 +30,9 @@ set key right outside Left reverse
 array colours[9] = [0x1f4e8c, 0xb5452f, 0x2e7d4f, 0x8a6d1d, 0x6d4a8f, 0x444444, 0x1c8a99, 0xc2569b, 0x7a9a01]
 
 plot for [p = 0:rows - 1] dir.'/data.txt' every ::1 \
-         using ($1 == p ? $3 * (1 + 0.2 * p / rows) : NaN):7:(valid(8) ? $8 : $7):(valid(9) ? $9 : $7) \
+         using ($1 == p ? $3 * (1 + 0.08 * p / rows) : NaN):7:(valid(8) ? $8 : $7):(valid(9) ? $9 : $7) \
          with yerrorlines pointtype 5 + p % 5 * 2 pointsize 0.6 \
          linewidth 1.4 linecolor rgb colours[p % 9 + 1] title names[p + 1], \
      for [p = 0:rows - 1] '' every ::1 \
-         using ($1 == p && valid(7) && !valid(9) ? $3 * (1 + 0.2 * p / rows) : NaN):7:(0):(top - $7) \
+         using ($1 == p && valid(7) && !valid(9) ? $3 * (1 + 0.08 * p / rows) : NaN):7:(0):(top - $7) \
          with vectors head filled size screen 0.008,20 fixed linecolor rgb colours[p % 9 + 1] title ''

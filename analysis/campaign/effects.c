@@ -186,5 +186,6 @@ void report_find_effects(struct report *report)
         }
         fill_levels(&all[f]);
         report->effects[f].chance = sampled ? chance_of(&all[f]) : NAN;
+        report->effects[f].uncertain = report->effects[f].chance > 1 - SUMMARY_CONFIDENCE;
     }
 }

@@ -13,21 +13,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define ROWS_MAX  60u /* of one picture */
-#define LABEL_MAX 70u /* characters */
-
-/* gnuplot takes NaN for "nothing here"; an interval without a bound is drawn as open. */
-static void print_number(FILE *to, double number)
-{
-    fprintf(to, isfinite(number) ? ",%.6g" : ",NaN", number);
-}
-
-static void print_interval(FILE *to, const struct stats_interval *interval)
-{
-    print_number(to, interval->value);
-    print_number(to, interval->low);
-    print_number(to, interval->high);
-}
+#define ROWS_MAX  60u   /* of one picture */
+#define LABEL_MAX 70u   /* characters */
+#define NONE      "NaN" /* for gnuplot: nothing here */
 
 static void print_text(FILE *to, const char *text)
 {
@@ -79,11 +67,11 @@ static void cells_data(FILE *to, const struct report *report)
     for (size_t i = 0; i < report->cell_count; i++) {
         const struct summary *s = &report->cells[i].summary;
         fprintf(to, "%zu,%zu,%" PRIu64, i, report->cells[i].policy_index, s->runs);
-        print_interval(to, &s->length[SUMMARY_P50]);
-        print_interval(to, &s->length[SUMMARY_P90]);
-        print_interval(to, &s->events[report->risk]);
+        report_print_interval(to, &s->length[SUMMARY_P50], NONE);
+        report_print_interval(to, &s->length[SUMMARY_P90], NONE);
+        report_print_interval(to, &s->events[report->risk], NONE);
         for (int o = 0; o < RESULT_OUTCOMES; o++) {
-            print_number(to, (double)s->outcomes[o] / (double)s->runs);
+            report_print_number(to, (double)s->outcomes[o] / (double)s->runs, NONE);
         }
         fputc('\n', to);
     }
@@ -135,13 +123,12 @@ static void print_mark(FILE *to, const char *kind, size_t candidate, const struc
 {
     const struct stats_interval *risk = &row->cells[0]->summary.events[report->risk];
     fprintf(to, "%s,%zu", kind, candidate);
-    print_number(to, minutes_of(row));
-    print_number(to, row->figures[REPORT_RISK]);
-    print_text(to, report->policy_count == report->candidate_count
-                       ? row->cells[0]->policy
-                       : report->candidates[candidate].name);
-    print_number(to, row->count == 1 ? risk->low : NAN);
-    print_number(to, row->count == 1 ? risk->high : NAN);
+    report_print_number(to, minutes_of(row), NONE);
+    report_print_number(to, row->figures[REPORT_RISK], NONE);
+    bool options = report->candidate_count > report->policy_count;
+    print_text(to, options ? report->candidates[candidate].name : row->cells[0]->policy);
+    report_print_number(to, row->count == 1 ? risk->low : NAN, NONE);
+    report_print_number(to, row->count == 1 ? risk->high : NAN, NONE);
     fputc('\n', to);
 }
 
@@ -211,7 +198,7 @@ static void heat_data(FILE *to, const struct report *report)
     fputs("point,policy,p90_min\n", to);
     for (size_t i = 0; i < report->cell_count; i++) {
         fprintf(to, "%zu,%zu", report->cells[i].point, report->cells[i].policy_index);
-        print_number(to, minutes_of(&report->cells[i].row));
+        report_print_number(to, minutes_of(&report->cells[i].row), NONE);
         fputc('\n', to);
     }
 }
@@ -254,8 +241,8 @@ static void sensitivity_data(FILE *to, const struct report *report)
         const struct report_effect *effect = &report->effects[f];
         for (size_t l = 0; l < effect->count; l++) {
             fprintf(to, "%zu,%zu,%zu", f, effect->levels[l].cells, effect->levels[l].never);
-            print_number(to, effect->levels[l].p90);
-            print_number(to, effect->chance);
+            report_print_number(to, effect->levels[l].p90, NONE);
+            report_print_number(to, effect->chance, NONE);
             print_text(to, effect->name);
             print_text(to, effect->levels[l].name);
             fputc('\n', to);
@@ -273,10 +260,9 @@ static void sensitivity_settings(FILE *to, const struct report *report)
     size_t width = 0, note_width = 0;
     for (size_t f = 0; f < effect_rows(report); f++) {
         const struct report_effect *effect = &report->effects[f];
-        CAU_OWNED char *note =
-            cau_sentence("%sshortest: %s; longest: %s",
-                         effect->chance > 1 - SUMMARY_CONFIDENCE ? "may be chance; " : "",
-                         effect->shortest->name, effect->longest->name);
+        CAU_OWNED char *ends = cau_sentence("shortest: %s; longest: %s", effect->shortest->name,
+                                            effect->longest->name);
+        const char *note = effect->uncertain ? "may be chance" : ends;
         print_tic(to, "ytics", effect->name, f, &width);
         print_tic(to, "y2tics", effect->matters ? note : "no difference that matters", f,
                   &note_width);
@@ -290,7 +276,7 @@ static bool has_effects(const struct report *report)
 {
     bool any = false;
     for (size_t f = 0; f <= report->factor_count; f++) {
-        any |= report->effects[f].matters;
+        any |= report->effects[f].matters && !report->effects[f].uncertain;
     }
     return any && report->factor_count > 0 &&
            (effect_rows(report) > 1 || report->cell_count > ROWS_MAX);

@@ -2,23 +2,25 @@
  * has no room for seventeen digits, nor for the braces of a distribution. */
 #include "analysis/campaign/report.h"
 
+#include "core/cli/units.h"
 #include "core/shell/owned.h"
 
-/* Four digits are enough of what is longer; whole numbers stay. */
+/* Four digits are enough, and whole seconds of a long time; whole numbers stay. */
 static void say_plain(struct cau_text *to, const char *text, size_t size)
 {
-    char token[64];
-    char *end = token;
-    if (size < sizeof token) {
-        memcpy(token, text, size);
-        token[size] = '\0';
-        double number = strtod(token, &end);
-        if (size > 0 && *end == '\0' && strcspn(token, ".eE") < size) {
-            cau_text_printf(to, "%.4g", number);
-            return;
-        }
+    const int64_t second = 1000000000;
+    CAU_OWNED char *token = cau_sentence("%.*s", (int)size, text);
+    char *end = NULL, buf[CAU_UNIT_MAX];
+    double number = strtod(token, &end);
+    int64_t ns = 0;
+    if (size > 0 && *end == '\0' && strcspn(token, ".eE") < size) {
+        cau_text_printf(to, "%.4g", number);
+    } else if (cau_duration_read(token, false, &ns) == 0 && ns % second != 0 &&
+               ns > 1000 * second) {
+        cau_text_say(to, cau_duration_write(ns - ns % second, buf));
+    } else {
+        cau_text_say(to, token);
     }
-    cau_text_add(to, text, size);
 }
 
 /* What stands between the words of JSON, outside and inside of the outermost braces. */

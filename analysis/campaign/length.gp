@@ -31,7 +31,7 @@ array titles[2] = ['Median', '90th percentile']
 plot dir.'/data.txt' every ::1::rows using 4:1:($7 - $4):(0) with vectors nohead \
          linewidth 5 linecolor rgb '#c9d6e6' title '', \
      for [q = 1:2] '' every ::1::rows \
-         using (valid(3 * q + 3) ? NaN : column(3 * q + 1)):1:(last - column(3 * q + 1)):(0) \
+         using (valid(3 * q + 3) || $3 == 1 ? NaN : column(3 * q + 1)):1:(last - column(3 * q + 1)):(0) \
          with vectors head filled size screen 0.008,20 fixed linecolor rgb colours[q] title '', \
      for [q = 1:2] '' every ::1::rows using (x = column(3 * q + 1)):1: \
          (valid(3 * q + 2) ? column(3 * q + 2) : x):(valid(3 * q + 3) ? column(3 * q + 3) : x) \

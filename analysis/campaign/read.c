@@ -16,21 +16,16 @@ void *report_alloc(const struct report *report, size_t count, size_t size)
 }
 
 /* The quantiles of a cell after 64, 128, ... runs and after all. NaN: nothing to draw. */
-static void add_convergence(struct report *report, struct cau_text *csv,
-                            const struct result_cell *cell)
+static void add_convergence(struct report *report, FILE *csv, const struct result_cell *cell)
 {
     for (size_t n = FIRST_LOOK; n < 2 * cell->count || n == FIRST_LOOK; n *= 2) {
         struct stats_interval lengths[SUMMARY_QUANTILES];
         size_t runs = n < cell->count ? n : cell->count;
         summary_lengths(cell, runs, lengths);
-        cau_text_printf(csv, "%zu,%s,%zu", report->cell_count, cell->policy, runs);
-        for (int q = SUMMARY_P50; q <= SUMMARY_P90; q++) {
-            const double all[] = {lengths[q].value, lengths[q].low, lengths[q].high};
-            for (size_t i = 0; i < 3; i++) {
-                cau_text_printf(csv, isfinite(all[i]) ? ",%.6g" : ",NaN", all[i]);
-            }
-        }
-        cau_text_say(csv, "\n");
+        fprintf(csv, "%zu,%s,%zu", report->cell_count, cell->policy, runs);
+        report_print_interval(csv, &lengths[SUMMARY_P50], "NaN");
+        report_print_interval(csv, &lengths[SUMMARY_P90], "NaN");
+        fputc('\n', csv);
         report->converges |= n > FIRST_LOOK && isfinite(lengths[SUMMARY_P90].value);
     }
 }
@@ -50,8 +45,9 @@ static int read_cells(struct report *report, struct results *results, char **ret
 {
     struct result_cell next = {0}, baseline = {0};
     int rc;
-    CAU_TEXT(csv);
-    cau_text_say(&csv, "index,policy,runs,p50_min,p50_low,p50_high,p90_min,p90_low,p90_high\n");
+    size_t size = 0;
+    FILE *csv = results_allocated(open_memstream(&report->convergence, &size));
+    fputs("index,policy,runs,p50_min,p50_low,p50_high,p90_min,p90_low,p90_high\n", csv);
     while ((rc = results_next(results, &next, reterr_why)) == 0) {
         report->cells = results_allocated(
             realloc(report->cells, (report->cell_count + 1) * sizeof *report->cells));
@@ -61,7 +57,7 @@ static int read_cells(struct report *report, struct results *results, char **ret
         summary_make(&next, &cell->summary);
         report_measure(report, cell, &next);
         if (cell->point == 0) {
-            add_convergence(report, &csv, &next);
+            add_convergence(report, csv, &next);
         }
         if (cell->policy_index == 0) {
             struct result_cell spare = baseline;
@@ -74,7 +70,7 @@ static int read_cells(struct report *report, struct results *results, char **ret
     }
     free(next.rows);
     free(baseline.rows);
-    report->convergence = cau_sentence("%s", csv.data);
+    results_allocated(fclose(csv) == 0 ? report->convergence : NULL);
     if (rc > 0 && report->cell_count == 0) {
         *reterr_why = cau_sentence("%s/results.csv: contains no runs", report->dir);
         return -EINVAL;

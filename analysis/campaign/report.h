@@ -64,7 +64,7 @@ struct report_effect {
     struct report_level *levels;
     size_t count;
     const struct report_level *shortest, *longest;
-    bool matters;  /* the difference between these two */
+    bool matters, uncertain; /* the difference between these two; it may be chance */
     double chance; /* that points differ so without an effect; NAN: a grid, or the policy */
 };
 
@@ -119,6 +119,10 @@ typedef void report_writer(FILE *to, const struct report *report);
 char *report_render(const struct report *report, report_writer *write);
 int report_put(const struct report *report, const char *name, report_writer *write,
                char **reterr_why);
+
+/* Fields of a CSV, each after a comma; `none` stands for a number that is not finite. */
+void report_print_number(FILE *to, double number, const char *none);
+void report_print_interval(FILE *to, const struct stats_interval *interval, const char *none);
 
 /* The files; 0, or < 0 with a message. report_figures may also return PLOT_NO_GNUPLOT. */
 int report_tables(const struct report *report, char **reterr_why);

@@ -9,17 +9,17 @@
 #include <inttypes.h>
 #include <math.h>
 
-/* Empty where there is no bound, or no number. */
-static void say_number(FILE *to, double number)
+void report_print_number(FILE *to, double number, const char *none)
 {
-    fprintf(to, isfinite(number) ? ",%.6g" : ",", number);
+    fputc(',', to);
+    fprintf(to, isfinite(number) ? "%.6g" : none, number);
 }
 
-static void say_interval(FILE *to, const struct stats_interval *interval)
+void report_print_interval(FILE *to, const struct stats_interval *interval, const char *none)
 {
-    say_number(to, interval->value);
-    say_number(to, interval->low);
-    say_number(to, interval->high);
+    report_print_number(to, interval->value, none);
+    report_print_number(to, interval->low, none);
+    report_print_number(to, interval->high, none);
 }
 
 static void say_names(FILE *to, const char *name, const char *suffix)
@@ -73,7 +73,7 @@ static void print_means(FILE *file, const struct stats_interval *means, int from
 {
     for (int c = from; c < to; c++) {
         if (result_columns[c].mean != NULL) {
-            say_interval(file, &means[c]);
+            report_print_interval(file, &means[c], "");
         }
     }
 }
@@ -91,7 +91,7 @@ static void say_shared(FILE *to, const struct stats_interval *events,
                        const struct stats_interval *means)
 {
     for (int e = 0; e < SUMMARY_EVENTS; e++) {
-        say_interval(to, &events[e]);
+        report_print_interval(to, &events[e], "");
     }
     print_means(to, means, 0, LATER);
 }
@@ -119,7 +119,7 @@ static void write_summary(FILE *to, const struct report *report)
             fprintf(to, ",%" PRIu64, s->outcomes[o]);
         }
         for (int q = 0; q < SUMMARY_QUANTILES; q++) {
-            say_interval(to, &s->length[q]);
+            report_print_interval(to, &s->length[q], "");
         }
         say_shared(to, s->events, s->means);
         fprintf(to, ",%" PRIu64 ",%" PRIu64, s->median_run, s->worst_run);
@@ -145,7 +145,7 @@ static void write_comparison(FILE *to, const struct report *report)
         fputc(',', to);
         cau_csv_print(to, report->cells[0].policy);
         fprintf(to, ",%" PRIu64 ",%" PRIu64, c->pairs, c->through);
-        say_interval(to, &c->length);
+        report_print_interval(to, &c->length, "");
         say_shared(to, c->events, c->means);
         print_means(to, c->means, LATER, RESULT_COLUMNS);
         fputc('\n', to);

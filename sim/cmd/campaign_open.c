@@ -3,7 +3,6 @@
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
 
-#include <errno.h>
 #include <inttypes.h>
 
 int campaign_wrong(const char *word, const char *what)
@@ -33,16 +32,12 @@ int campaign_check_cell(const struct open_campaign *c, uint32_t cell)
     return 0;
 }
 
-int campaign_lay_out(struct open_campaign *c, char **reterr_why)
-{
-    return c->campaign == NULL ? -EINVAL : design_init(&c->design, c->campaign, reterr_why);
-}
-
 int campaign_open_plan(struct open_campaign *c, const char *path)
 {
     char *why = NULL;
     *c = (struct open_campaign){.campaign = folder_campaign(path, &why)};
-    return campaign_lay_out(c, &why) == 0 ? 0 : campaign_say_why(why, CAU_EXIT_INPUT);
+    bool good = c->campaign != NULL && design_init(&c->design, c->campaign, &why) == 0;
+    return good ? 0 : campaign_say_why(why, CAU_EXIT_INPUT);
 }
 
 int campaign_open(struct open_campaign *c, const char *path)

@@ -17,9 +17,6 @@ int campaign_open_plan(struct open_campaign *c, const char *path); /* without it
 int campaign_check_cell(const struct open_campaign *c, uint32_t cell);
 void campaign_close(struct open_campaign *c);
 
-/* The design of a campaign that was read, or not: < 0 then. */
-int campaign_lay_out(struct open_campaign *c, char **reterr_why);
-
 /* A sentence about the command line, or about what went wrong (malloc'd, freed; NULL: no memory);
  * each returns the exit code. */
 int campaign_wrong(const char *word, const char *what);

@@ -21,8 +21,8 @@ struct check {
     bool one;                 /* only that one */
     bool earlier;             /* the rows are from before the service guard */
     uint64_t count, differing;
-    void (*differs)(struct check *check, uint32_t cell, uint64_t run, const char *what);
-    char *first;                  /* a sentence about the first that differs; for a sample */
+    bool quiet;                   /* differences are not printed */
+    char *first;                  /* a message about the first run that differs, if quiet */
     char *why;                    /* why a row could not be picked */
     struct rival_decider decider; /* in a worker */
 };
@@ -76,10 +76,13 @@ static bool took(void *ctx, uint32_t cell, uint64_t run, const struct result *is
     check->count++;
     check->earlier |= was.of[RESULT_SERVICE_DOWN] == RESULT_NONE;
     CAU_OWNED char *what = is != NULL ? difference(&was, is) : cau_sentence("has crashed");
-    if (what != NULL) {
-        check->differing++;
-        check->differs(check, cell, run, what);
+    if (what != NULL && !check->quiet) {
+        printf("run %" PRIu64 " of cell %" PRIu32 ": %s\n", run, cell, what);
+    } else if (what != NULL && check->first == NULL) {
+        check->first = cau_sentence(
+            "run %" PRIu64 " of cell %" PRIu32 " was made by another version: %s", run, cell, what);
     }
+    check->differing += what != NULL;
     return true;
 }
 
@@ -102,12 +105,6 @@ static int make_again(struct check *check, char **reterr_why)
 }
 
 /* ---- the command ---- */
-
-static void tell(struct check *check, uint32_t cell, uint64_t run, const char *what)
-{
-    (void)check;
-    printf("run %" PRIu64 " of cell %" PRIu32 ": %s\n", run, cell, what);
-}
 
 static int finish(struct check *check, const char *dir)
 {
@@ -137,8 +134,7 @@ static int verify(const char *dir, const uint64_t *place)
     struct open_campaign c;
     char *why = NULL;
     int code = campaign_open(&c, dir);
-    struct check check = {
-        .c = &c, .end = c.design.cells, .step = 1, .one = place != NULL, .differs = tell};
+    struct check check = {.c = &c, .end = c.design.cells, .step = 1, .one = place != NULL};
     if (code == 0 && place != NULL) {
         check.cell = (uint32_t)place[0];
         check.end = check.cell + 1;
@@ -155,20 +151,10 @@ static int verify(const char *dir, const uint64_t *place)
 
 /* ---- before others are added ---- */
 
-static void keep_first(struct check *check, uint32_t cell, uint64_t run, const char *what)
-{
-    if (check->first == NULL) {
-        check->first = cau_sentence(
-            "run %" PRIu64 " of cell %" PRIu32 " was made by another version: %s", run, cell, what);
-    }
-}
-
 int campaign_check_sample(struct open_campaign *c, const char *path)
 {
-    struct check check = {.c = c,
-                          .end = c->design.cells,
-                          .step = c->design.cells / SAMPLE + 1,
-                          .differs = keep_first};
+    struct check check = {
+        .c = c, .end = c->design.cells, .step = c->design.cells / SAMPLE + 1, .quiet = true};
     char *why = NULL;
     int code = make_again(&check, &why) < 0 ? campaign_say_why(why, CAU_EXIT_INPUT) : 0;
     if (code == 0 && check.differing > 0) {

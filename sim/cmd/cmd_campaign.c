@@ -19,10 +19,14 @@
 #include <string.h>
 #include <unistd.h>
 
-static int lay_out_checked(struct open_campaign *c, char **reterr_why)
+/* Reads a plan and checks all its cells; campaign_close is due in any case. */
+static int open_plan(struct open_campaign *c, const char *plan)
 {
-    int rc = campaign_lay_out(c, reterr_why);
-    return rc == 0 ? design_check(&c->design, reterr_why) : rc;
+    char *why = NULL;
+    c->campaign = campaign_read_file(plan, &why);
+    bool good = c->campaign != NULL && design_init(&c->design, c->campaign, &why) == 0 &&
+                design_check(&c->design, &why) == 0;
+    return good ? 0 : campaign_say_why(why, CAU_EXIT_INPUT);
 }
 
 /* ---- the work ---- */
@@ -37,13 +41,6 @@ static void show_progress(void *ctx, uint64_t in, uint64_t most)
 {
     (void)ctx;
     dprintf(STDERR_FILENO, "\r%" PRIu64 " of at most %" PRIu64 " runs\033[K", in, most);
-}
-
-static void end_progress(bool shown)
-{
-    if (shown) {
-        dprintf(STDERR_FILENO, "\r\033[K");
-    }
 }
 
 /* The first of them, and how to see it. */
@@ -94,7 +91,9 @@ static int work_on(struct open_campaign *c, const struct request *request)
     char *why = NULL;
     sim_catch_signals();
     int rc = work_run(&work, &end, &why);
-    end_progress(shown);
+    if (shown) {
+        dprintf(STDERR_FILENO, "\r\033[K");
+    }
     if (rc < 0) {
         return campaign_say_why(why, CAU_EXIT_INPUT);
     }
@@ -106,25 +105,25 @@ static int work_on(struct open_campaign *c, const struct request *request)
     return finish(c, request->out, &end, request->parts.shards == 1);
 }
 
-/* A directory is of one part, or of all of them. */
-static int check_shard(struct open_campaign *c, const struct request *request)
+/* Opens the directory of --out, to add runs to it. It holds one part, or all of them. */
+static int open_out(struct open_campaign *c, const struct request *request)
 {
-    char word[64], *why = NULL, *is = store_word(c->store, "shard");
-    snprintf(word, sizeof word, "%" PRIu32 "/%" PRIu32, request->parts.shard,
-             request->parts.shards);
-    int code = 0;
-    if (is == NULL) {
-        code = campaign_say_why(NULL, CAU_EXIT_INTERNAL);
-    } else if (*is == '\0') {
-        code = store_set(c->store, "shard", word, &why) == 0
-                   ? 0
-                   : campaign_say_why(why, CAU_EXIT_INPUT);
-    } else if (strcmp(is, word) != 0) {
-        cau_say("campaign", "%s: holds part %s of this campaign, not %s", request->out, is, word);
-        code = CAU_EXIT_INPUT;
+    char *why = NULL;
+    int code = campaign_open(c, request->out);
+    if (code != 0) {
+        return code;
     }
-    free(is);
-    return code;
+    CAU_OWNED char *is = store_word(c->store, "shard");
+    CAU_OWNED char *word =
+        cau_sentence("%" PRIu32 "/%" PRIu32, request->parts.shard, request->parts.shards);
+    if (is == NULL || (*is == '\0' && store_set(c->store, "shard", word, &why) != 0)) {
+        return campaign_say_why(why, CAU_EXIT_INPUT);
+    }
+    if (*is != '\0' && strcmp(is, word) != 0) {
+        cau_say("campaign", "%s: holds part %s of this campaign, not %s", request->out, is, word);
+        return CAU_EXIT_INPUT;
+    }
+    return campaign_check_sample(c, request->out);
 }
 
 static int merge(const char *dir, char **parts);
@@ -149,17 +148,14 @@ static int schedule(const struct request *request)
 static int run(const struct request *request)
 {
     char *why = NULL;
-    struct open_campaign c = {.campaign = campaign_read_file(request->plan, &why)};
-    int code = lay_out_checked(&c, &why) == 0 ? 0 : campaign_say_why(why, CAU_EXIT_INPUT);
+    struct open_campaign plan = {0}, c = {0};
+    int code = open_plan(&plan, request->plan);
     code = code == 0 ? sim_parts_check_scheduler(&request->parts) : code;
-    if (code == 0 && folder_make(request->out, c.campaign, &why) != 0) {
+    if (code == 0 && folder_make(request->out, plan.campaign, &why) != 0) {
         code = campaign_say_why(why, CAU_EXIT_INPUT);
     }
-    campaign_close(&c);
-    c = (struct open_campaign){0};
-    code = code == 0 ? campaign_open(&c, request->out) : code;
-    code = code == 0 ? check_shard(&c, request) : code;
-    code = code == 0 ? campaign_check_sample(&c, request->out) : code;
+    campaign_close(&plan);
+    code = code == 0 ? open_out(&c, request) : code;
     if (code == 0 && !request->parts.scheduled) {
         code = work_on(&c, request);
     }
@@ -202,11 +198,11 @@ static void print_notes(const char *plan, const struct design *design)
     }
 }
 
-static int check(const char *plan)
+static int do_check(char **words)
 {
-    char *why = NULL;
-    struct open_campaign c = {.campaign = campaign_read_file(plan, &why)};
-    int code = lay_out_checked(&c, &why) == 0 ? 0 : campaign_say_why(why, CAU_EXIT_INPUT);
+    const char *plan = words[0];
+    struct open_campaign c = {0};
+    int code = open_plan(&c, plan);
     if (code == 0) {
         printf("%s: %" PRIu32 " cell%s, %s%" PRIu32 " runs of each\n", plan, c.design.cells,
                c.design.cells == 1 ? "" : "s", c.campaign->until.given ? "at most " : "",
@@ -217,35 +213,23 @@ static int check(const char *plan)
     return code;
 }
 
-/* Its rows are there, and this version's. */
-static int check_part(const char *part, const char *db)
+/* The first part also creates the directory and opens `c`. */
+static int merge_part(struct open_campaign *c, const struct request *request, const char *dir)
 {
-    struct open_campaign c = {0};
+    CAU_OWNED char *db = cau_sentence("%s/" FOLDER_DB, dir);
+    struct open_campaign part = {0};
+    char *why = NULL;
     if (access(db, R_OK) != 0) {
         cau_say("campaign", "%s: %s", db, strerror(errno));
         return CAU_EXIT_INPUT;
     }
-    int code = campaign_open(&c, part);
-    code = code == 0 ? campaign_check_sample(&c, part) : code;
-    campaign_close(&c);
-    return code;
-}
-
-static int merge_part(struct open_campaign *c, const struct request *request, const char *part)
-{
-    CAU_OWNED char *db = cau_sentence("%s/" FOLDER_DB, part);
-    char *why = NULL;
-    int code = check_part(part, db);
-    struct campaign *campaign = code == 0 ? folder_campaign(part, &why) : NULL;
-    if (code == 0 && (campaign == NULL || folder_make(request->out, campaign, &why) != 0)) {
+    int code = campaign_open(&part, dir);
+    code = code == 0 ? campaign_check_sample(&part, dir) : code;
+    if (code == 0 && folder_make(request->out, part.campaign, &why) != 0) {
         code = campaign_say_why(why, CAU_EXIT_INPUT);
     }
-    campaign_free(campaign);
-    if (code == 0 && c->store == NULL) {
-        code = campaign_open(c, request->out);
-        code = code == 0 ? check_shard(c, request) : code;
-        code = code == 0 ? campaign_check_sample(c, request->out) : code;
-    }
+    campaign_close(&part); /* a store is locked while it is open */
+    code = code == 0 && c->store == NULL ? open_out(c, request) : code;
     if (code == 0 && store_merge(c->store, db, &why) != 0) {
         code = campaign_say_why(why, CAU_EXIT_INPUT);
     }
@@ -374,11 +358,6 @@ static int run_words(char **words)
                                : run(&request);
 }
 
-static int do_check(char **words)
-{
-    return check(words[0]);
-}
-
 static int do_merge(char **words)
 {
     return merge(words[0], words + 1);
@@ -386,13 +365,12 @@ static int do_merge(char **words)
 
 static int do_schema(char **words)
 {
-    char *text = campaign_schema();
+    CAU_OWNED char *text = campaign_schema();
     (void)words;
     if (text == NULL) {
         return campaign_say_why(NULL, CAU_EXIT_INTERNAL);
     }
     puts(text);
-    free(text);
     return 0;
 }
 

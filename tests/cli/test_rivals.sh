@@ -163,7 +163,7 @@ echo '{"max_failed_nodes": 1}' >profile.json
 ends 64 policy validate profile.json --on "$night" --decider mco
 want "no profile" grep -q "^caucus policy: --decider: only the core takes a profile and options; " err
 ends 64 policy rare --on "$night" --require 'P(failed)<1e-3' --decider mco
-want "no copies" grep -q "^caucus policy: --decider: only the core's runs are copied; " err
+want "no copies" grep -q "^caucus policy: --decider: only runs of the core on the heap engine can be copied; " err
 ends 64 tune "$night" --out tuned --decider mco
 want "nothing to tune" grep -q "^caucus tune: --decider: only the options of Caucus can be tuned; " err
 want "nothing half-done" [ ! -e tuned ]

@@ -160,8 +160,8 @@ static void test_findings(void)
             "Runs: 400, in 4 cells of 100. Aborted: 2; they count as never finishing.\n"
             "With fast, x=plain, quorum is lost most often: in 10 of 100 runs (95 % confidence "
             "interval: 5.5 % to 17 %).\n"
-            "The duration (90th percentile) is 3h4m where x is plain, and 3h54m where it is "
-            "a,\"b.\n"
+            "Where x is plain, the typical duration (90th percentile) is 3h4m; where it is a,\"b, "
+            "3h54m.\n"
             "fast has a safety violation in 6 of 200 runs, first in run 0 of cell 1.\n");
 }
 
@@ -203,6 +203,13 @@ static void test_answer(void)
     POLICIES({"own", 100, 10, 3});
     answers("90 % of the runs finish within 1h40m. 3.0 % of the runs are aborted, and quorum is "
             "lost in 10 %.\n");
+}
+
+/* `middle` loses quorum more often than `safe`, but is not worse than the choice in that. */
+static void test_reasons_are_about_the_choice(void)
+{
+    POLICIES({"safe", 100, 10, 0}, {"middle", 200, 18, 0}, {"fast", 50, 14, 0});
+    answers("Choose fast: it is faster than with middle (50m against 3h20m).\n");
 }
 
 static void test_aborting_is_no_merit(void)
@@ -327,8 +334,9 @@ static void test_effects_in_space(void)
     CU_ASSERT_STRING_EQUAL(e[2].levels[2].name, "half");
     report_done(&r);
     print_report(SUMMARY_QUORUM_LOST);
-    says("where x is 0.1 to 0.13, and 1h50m where it is 0.18 to 0.21.\n");
-    says("; that may be chance (p = ");
+    says("Where x is 0.1 to 0.13, the typical duration (90th percentile) is 1h42m; where it is "
+         "0.18 to 0.21, 1h50m.\n");
+    says(". That may be chance (p = ");
 }
 
 /* In a grid each value is a level, and there is nothing that chance may have placed. */
@@ -354,7 +362,8 @@ static void test_labels(void)
         {"0.22499999999999998", "0.225"},
         {"1e-05", "1e-05"},
         {"123456789", "123456789"},
-        {"1h2m3.456s", "1h2m3.456s"},
+        {"1h2m3.456s", "1h2m3s"},
+        {"2m3.456s", "2m3.456s"},
         {"", ""},
         {"{\"exponential\":{\"mean\":\"10h\"}}", "exponential (mean 10h)"},
         {"{\"weibull\":{\"shape\":0.70000000000000007,\"scale\":\"2h\"}}",
@@ -543,6 +552,7 @@ int main(void)
         {"comparison", test_comparison},
         {"findings", test_findings},
         {"the answer", test_answer},
+        {"reasons are about the choice", test_reasons_are_about_the_choice},
         {"aborting is no merit", test_aborting_is_no_merit},
         {"an option", test_option},
         {"a sweep", test_sweep},

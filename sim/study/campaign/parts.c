@@ -4,6 +4,7 @@
 #include "core/cli/talk.h"
 #include "core/shell/exit.h"
 #include "core/shell/text.h"
+#include "sim/engine/memory.h"
 #include "sim/study/campaign/slurm.h"
 
 #include <inttypes.h>
@@ -85,10 +86,7 @@ int sim_parts_schedule(const struct sim_parts *parts, const char *out, const cha
     if (rc != 0) {
         return rc < 0 ? cau_say_why(parts->command, why, CAU_EXIT_INPUT) : sim_end_by_signal();
     }
-    char **dirs = calloc(parts->count + 1, sizeof *dirs);
-    if (dirs == NULL) {
-        return cau_say_why(parts->command, NULL, CAU_EXIT_INTERNAL);
-    }
+    char **dirs = sim_zeroed(parts->count + 1, sizeof *dirs);
     for (uint32_t i = 0; i < parts->count; i++) {
         dirs[i] = cau_sentence("%s/parts/%" PRIu32, out, i + 1);
     }
