@@ -85,7 +85,7 @@ static void append_choice(struct cau_text *text, const struct report *report)
     for (size_t i = 0; i < count; i++) {
         equal += report->candidates[i].beaten_in == REPORT_CRITERIA;
         unsafe += report->candidates[i].beaten_in == REPORT_VIOLATIONS;
-        any_finishes |= report->candidates[i].means[REPORT_ABORTED] < REPORT_MOSTLY;
+        any_finishes |= report->candidates[i].means[REPORT_ABORTED] < MEASURE_MOSTLY;
     }
     cau_text_say(text, any_finishes ? "" : "Most runs are aborted in every row. ");
     if (equal == count) {

@@ -156,7 +156,7 @@ static void choose(const struct report *report, struct report_row **rows, size_t
         const struct report_row *best = lowest(rows, count, REPORT_ABORTED, INFINITY);
         bool timed = best != NULL && (c == REPORT_RISK || c == REPORT_QUORUM);
         best =
-            lowest(rows, count, c, timed ? best->means[REPORT_ABORTED] + REPORT_MOSTLY : INFINITY);
+            lowest(rows, count, c, timed ? best->means[REPORT_ABORTED] + MEASURE_MOSTLY : INFINITY);
         for (size_t i = 0; best != NULL && i < count; i++) {
             if (rows[i]->beaten_in == REPORT_CRITERIA && rows[i] != best &&
                 report_is_worse(report, rows[i], best, c)) {

@@ -22,9 +22,6 @@ enum {
 #define REPORT_ABORTED  (REPORT_MEASURE + MEASURE_ABORTED)
 #define REPORT_QUORUM   (REPORT_MEASURE + MEASURE_QUORUM_LOST)
 
-/* A row that aborts this share of the runs more than another one is mostly cut short. */
-#define REPORT_MOSTLY 0.5
-
 struct report_criterion {
     struct measure_info info;
     enum measure like; /* is formatted like it, and has its thresholds */

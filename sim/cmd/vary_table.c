@@ -9,7 +9,6 @@
 #include <math.h>
 
 #define REASONS_MAX 2u
-#define MOSTLY      0.5 /* of the runs */
 #define FEW_RUNS    1000u
 
 static const enum measure columns[MEASURES] = {
@@ -181,7 +180,7 @@ static void append_answer(struct cau_text *text, const struct vary_table *table)
     uint32_t eligible = 0, equal = 0;
     bool any_finishes = false;
     for (uint32_t i = 0; i < vary->row_count; i++) {
-        any_finishes |= table->rows[i].means[MEASURE_ABORTED] < MOSTLY;
+        any_finishes |= table->rows[i].means[MEASURE_ABORTED] < MEASURE_MOSTLY;
         eligible += table->rows[i].eligible;
         equal += table->rows[i].eligible && table->rows[i].beaten_in == MEASURES;
     }

@@ -104,6 +104,13 @@ first '^Choose max_parallel_nodes=2: it is faster'
 ends 0 forecast "$scenarios/which-max-failed-nodes.json" --vary max_retries_per_node=0,5 --runs 10
 first '^Most runs are aborted in every row; .* makes no difference'
 
+echo "nor is it safer: with 0, the run is over before the crashes"
+jq '.faults = [{kind: "crash", at: "15m", nodes: ["node1", "node2", "node3"], repair: "1m"}]' \
+    "$scenarios/which-max-failed-nodes.json" >late.json
+ends 0 forecast late.json --vary max_failed_nodes=0,3 --runs 10 --format json
+is '[.Rows[] | .QuorumLost, .Finishes]' '[0,0,1,1]'
+is .Choice 1
+
 echo "a crash that has nothing to do with the run loses no node"
 jq '.faults = [{kind: "crash", at: "20m", nodes: ["node1"]}]' five.json >crash.json
 ends 0 forecast crash.json --vary soak=0s,1m --runs 10 --format json

@@ -24,6 +24,10 @@ enum measure {
 /* Of many runs, MEASURE_DURATION is given as this quantile, and the others as their mean. */
 #define MEASURE_DURATION_QUANTILE 0.9
 
+/* A policy that aborts this share of the runs more than another cannot win by losing quorum less.
+ */
+#define MEASURE_MOSTLY 0.5
+
 enum measure_unit { MEASURE_SHARE /* 0 or 1 in one run */, MEASURE_NODES, MEASURE_MS };
 
 struct measure_info {
