@@ -18,7 +18,7 @@ rejected(by) = current ? strcol('rejected') eq by : by eq 'no'
 stats data using (minutes(0)):(valid(5) || $1 == 0 ? $11 : 0) nooutput name 'all'
 stats data using ($1 == 0 ? minutes(0) : 0):($13 == 1 ? minutes(0) : 0) nooutput name 'chosen'
 stats data using (rejected('fault')):(rejected('limit')) nooutput name 'rejected'
-stats data using ($1 > 0 && $12 == 1 && $13 == 0) nooutput name 'front'
+stats data using ($1 > 0 && rejected('no') && valid(5)):($1 > 0 && $12 == 1 && $13 == 0) nooutput name 'kept'
 present = chosen_max_x
 best = chosen_max_y
 
@@ -41,19 +41,19 @@ set border 3 linecolor rgb '#808080'
 set tics nomirror
 set key outside right top Left reverse samplen 1 spacing 2
 set bmargin 5
-set label 'Most small marks are rough estimates from 64 runs.' at screen 0.01, screen 0.02 \
-    textcolor rgb '#555555'
+set label 'From the runs of the search. Most small marks are rough estimates from 64 runs.' \
+    at screen 0.01, screen 0.02 textcolor rgb '#555555'
 
 plot data using (rejected('fault') ? x(NaN) : NaN):(y(0)) with points pointtype 2 linecolor rgb '#b5452f' \
          title (rejected_max_x > 0 ? 'Rejected: one fault would cost more' : ''), \
      '' using (rejected('limit') ? x(NaN) : NaN):(y(0)) with points pointtype 1 linecolor rgb '#8a6d1d' \
          title (rejected_max_y > 0 ? 'Rejected: not within the limits' : ''), \
      '' using ($1 > 0 && rejected('no') ? x(NaN) : NaN):(y(0)) with points pointtype 7 pointsize 0.6 \
-         linecolor rgb '#909090' title 'Other candidates', \
+         linecolor rgb '#909090' title (kept_max_x > 0 ? 'Other candidates' : ''), \
      '' using ($1 > 0 && $12 == 1 && $13 == 0 ? x(NaN) : NaN):(y(0)) with points pointtype 9 \
-         pointsize 1.1 linecolor rgb '#1f4e8c' title (front_max > 0 ? 'Best trade-offs found' : ''), \
+         pointsize 1.1 linecolor rgb '#1f4e8c' title (kept_max_y > 0 ? 'Best trade-offs found' : ''), \
      '' using ($1 == 0 ? x(1.1 * all_max_x) : NaN):(y(0)) with points pointtype 4 pointsize 2.2 \
          linewidth 2 linecolor rgb '#222222' \
-         title (present > 0 ? 'Present policy' : 'Present policy (never finishes)'), \
+         title (present > 0 ? 'Present policy' : 'Present policy (aborted too often)'), \
      '' using ($13 == 1 ? x(NaN) : NaN):(y(0)) with points pointtype 6 pointsize 2.4 linewidth 2.5 \
          linecolor rgb '#2e7d4f' title (best > 0 ? 'Recommended' : '')

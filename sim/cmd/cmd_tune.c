@@ -123,8 +123,8 @@ static void help(void)
          "  - time with no spare vote, and services left down, do not increase significantly;\n"
          "  - no other event is significantly more frequent, or by over one percentage point;\n"
          "and if no single fault of `caucus verify` costs quorum or a service that it does not\n"
-         "cost now. On more than eight nodes, a sample of those faults is "
-         "tried.\n\n" QUESTION_CLUSTER_HELP "`report` draws the candidates of DIR.\n");
+         "cost now, with the same seed. On more than eight nodes it tries a sample of them.\n"
+         "\n" QUESTION_CLUSTER_HELP "`report` draws the candidates of DIR.\n");
     cau_flags_help(stdout, &flags);
     required_help();
     puts("\nOptions of a run (`caucus policy explain`) work here, too: --max-failed-nodes 1. They\n"

@@ -26,7 +26,7 @@ caucus_step(1 "${caucus}" policy validate --on "${SOURCE}/scenarios/sixteen-on-a
 caucus_step(1 "${caucus}" policy validate --on "${SOURCE}/scenarios/sixteen-on-a-bad-night.json" --runs 400
             --max-parallel-nodes 3)
 caucus_step(1 "${caucus}" tune "${SOURCE}/scenarios/a-bad-night.json" --candidates 8 --runs 64 --held-out 100
-            --out "${INTO}/tuned")
+            --hold max_parallel_nodes --out "${INTO}/tuned")
 if(NOT rc EQUAL 0)
     file(REMOVE_RECURSE "${INTO}/data")
     message("The simulator is built without a profile: ${INTO}/log says why.")

@@ -259,23 +259,32 @@ static void test_a_fault_may_not_cost_a_service(void)
 
 /* ---- the search ---- */
 
-/* Two at a time leave seven nodes a vote to spare, and three do not. Nothing else matters here. */
+/* Varies nothing but max_parallel_nodes and the retries. */
+static void search(struct tune *ret, struct tune_space *space, uint64_t seed)
+{
+    *ret = (struct tune){.space = space,
+                         .quantile = 0.9,
+                         .candidates = 8,
+                         .runs = 64,
+                         .test_runs = 400,
+                         .jobs = 1,
+                         .again = {.engine = "heap", .seed = seed}};
+    for (uint32_t i = 0; i < space->count; i++) {
+        const char *name = space->knobs[i].option->name;
+        space->knobs[i].free =
+            strcmp(name, "max_parallel_nodes") == 0 || strcmp(name, "max_retries_per_node") == 0;
+    }
+    tune_limits_init(&ret->limits, NULL, 0);
+    CU_ASSERT_EQUAL_FATAL(tune_run(ret), 0);
+}
+
+/* Two at a time leave seven nodes a vote to spare, and three do not. Retries do not matter. */
 static void test_search(void)
 {
     SPACE(space, seven);
-    CAU_AT_END(tune_done)
-    struct tune tune = {.space = space,
-                        .quantile = 0.9,
-                        .candidates = 8,
-                        .runs = 64,
-                        .test_runs = 400,
-                        .jobs = 1,
-                        .again = {.engine = "heap", .seed = 5}};
     CAU_AT_END(sim_over_done) struct sim_over over = {0};
-    CU_ASSERT_PTR_NULL(tune_space_hold(space, "min_spare_votes"));
-    CU_ASSERT_PTR_NULL(tune_space_hold(space, "node_order"));
-    tune_limits_init(&tune.limits, NULL, 0);
-    CU_ASSERT_EQUAL_FATAL(tune_run(&tune), 0);
+    CAU_AT_END(tune_done) struct tune tune;
+    search(&tune, space, 5);
     tune_candidate_settings(space, &tune.trials[tune.best].candidate, &over);
     CU_ASSERT_EQUAL_FATAL(over.count, 1);
     CU_ASSERT_STRING_EQUAL(over.settings[0], "policy.max_parallel_nodes=2");
@@ -283,6 +292,36 @@ static void test_search(void)
     const struct tune_sample *present = tune.trials[0].samples;
     CU_ASSERT_NOT_EQUAL(present[TUNE_SEARCH].rows[0].of[RESULT_DIGEST],
                         present[TUNE_TEST].rows[0].of[RESULT_DIGEST]);
+}
+
+/* Two sites of three, updated two at a time: the last node of one site has its turn beside the
+ * first of the other. If the link fails while both restart, no site has quorum. Whether they do
+ * restart together depends on the timing, so one seed can miss it. */
+static void test_other_timings(void)
+{
+    static const char sites[] =
+        "{\"caucus\": 1, \"cluster\": {\"name\": \"c\", \"quorum\": {\"witness\": {\"algorithm\": "
+        "\"ffsplit\"}}}, \"sites\": [{\"name\": \"a\"}, {\"name\": \"b\"}], \"nodes\": [{\"name\": "
+        "\"a%\", \"count\": 3, \"site\": \"a\"}, {\"name\": \"b%\", \"count\": 3, \"site\": "
+        "\"b\"}], "
+        "\"node_defaults\": {\"boot\": \"20s\"}, " UPDATE;
+    SPACE(space, sites);
+    struct scenario *two = scenario_of(sites, "policy.max_parallel_nodes=2");
+    uint64_t seed = 0;
+    for (bool found = true; found && seed < 50;) {
+        CAU_AT_END(tune_faults_done) struct tune_faults faults;
+        CAU_OWNED char *why = NULL;
+        CU_ASSERT_TRUE_FATAL(tune_faults_init(&faults, space->base, ++seed, &why));
+        why = tune_faults_check(&faults, two, TUNE_QUICK);
+        found = why != NULL;
+    }
+    scenario_free(two);
+    CAU_AT_END(tune_done) struct tune tune;
+    search(&tune, space, seed);
+    CU_ASSERT_EQUAL(tune.best, 0);
+    CU_ASSERT_EQUAL_FATAL(tune.failed_tests, 1); /* those that are like it get no test */
+    CU_ASSERT_EQUAL(tune.trials[tune.failed].samples[TUNE_TEST].runs, 400);
+    CU_ASSERT_PTR_NOT_NULL(strstr(tune.trials[tune.failed].rejected, "quorum is lost if site b"));
 }
 
 int main(void)
@@ -299,6 +338,7 @@ int main(void)
         {"a fault may not cost quorum", test_a_fault_may_not_cost_quorum},
         {"a fault may not cost a service", test_a_fault_may_not_cost_a_service},
         {"search", test_search},
+        {"other timings", test_other_timings},
     };
     return UNIT_MAIN("tune", tests);
 }

@@ -204,8 +204,11 @@ static void append_rejected(struct cau_text *text, const struct tune *tune)
         }
     }
     if (fastest != 0) {
-        cau_text_printf(text, "Rejected   a policy that saves %s%.0f %%, because %s:\n" INDENT,
-                        tune->best != 0 ? "another " : "", 100 * (1 - least),
+        CAU_OWNED char *gain =
+            least > 0 ? cau_sentence("saves %s%.0f %%", tune->best != 0 ? "another " : "",
+                                     100 * (1 - least))
+                      : cau_sentence("is aborted less often");
+        cau_text_printf(text, "Rejected   a policy that %s, because %s:\n" INDENT, gain,
                         tune->trials[fastest].rejected);
         append_settings(text, tune, fastest, VALUE_SHOWN);
         cau_text_say(text, "\n");

@@ -155,13 +155,15 @@ static const struct tune_limit *check_limits(struct tune *tune, uint32_t index,
         if (verdict == SIM_FAIL || in_doubt) {
             char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
             enum measure unit = limit->measure < MEASURES ? limit->measure : MEASURE_QUORUM_LOST;
-            tune->trials[index].rejected =
-                cau_sentence("%s the limit %s%s (%s against %s now, in %" PRIu32 " %sruns)",
-                             verdict == SIM_FAIL ? "it fails" : "the result is inconclusive for",
-                             limit->measure < MEASURES ? "on " : "", limit->requirement.text,
-                             measure_format(unit, tune_mean(limit, sample), a),
-                             measure_format(unit, tune_mean(limit, present), b), sample.runs,
-                             phase == TUNE_TEST ? "held-out " : "");
+            tune->trials[index].rejected = cau_sentence(
+                "%s the limit %s%s (%s against %s now, in %" PRIu32 " %sruns%s)",
+                verdict == SIM_FAIL ? "it fails" : "the result is inconclusive for",
+                limit->measure < MEASURES ? "on " : "", limit->requirement.text,
+                measure_format(unit, tune_mean(limit, sample), a),
+                measure_format(unit, tune_mean(limit, present), b), sample.runs,
+                phase == TUNE_TEST ? "held-out " : "",
+                phase == TUNE_TEST && verdict != SIM_FAIL ? "; a larger --held-out may decide it"
+                                                          : "");
             return limit;
         }
     }

@@ -40,17 +40,17 @@ void tune_space_add_choice(struct tune_space *space, const char *name, char *tex
         knob = &space->knobs[space->count++];
         *knob = (struct tune_knob){.option = cau_option_find(name), .free = true};
     }
-    uint32_t count = (uint32_t)knob->to;
-    bool is_new = count < TUNE_CHOICES_MAX;
-    for (uint32_t i = 0; i < count; i++) {
-        is_new = is_new && strcmp(knob->choices[i], text) != 0;
+    for (uint32_t i = 0; i < TUNE_CHOICES_MAX; i++) {
+        if (knob->choices[i] == NULL) {
+            knob->choices[i] = text;
+            knob->to++;
+            return;
+        }
+        if (strcmp(knob->choices[i], text) == 0) {
+            break;
+        }
     }
-    if (is_new) {
-        knob->choices[count] = text;
-        knob->to++;
-    } else {
-        free(text);
-    }
+    free(text);
 }
 
 enum node_order { AS_LISTED, REVERSED, BUSIEST_FIRST, NODE_ORDERS };
