@@ -88,7 +88,7 @@ static void test_node_orders(void)
     CU_ASSERT_STRING_EQUAL(order->choices[1], "n4,n3,n2,n1");
     CU_ASSERT_STRING_EQUAL(order->choices[2], "n3,n2,n4,n1");
     CU_ASSERT_TRUE(isnan(tune_knob_value(order, 0))); /* the present order */
-    CU_ASSERT_DOUBLE_EQUAL(tune_knob_step(order, 0.07), 0.25, 1e-9);
+    CU_ASSERT_EQUAL(tune_knob_move(order, NAN, 1, 0.07), 1);
     SPACE(idle, six);
     CU_ASSERT_EQUAL(knob(idle, "node_order")->to, 2); /* no node is busier than another */
 }
@@ -126,7 +126,7 @@ static void test_values(void)
     for (uint32_t i = 0; i < space->count; i++) {
         const struct tune_knob *one = &space->knobs[i];
         high.values[i] = tune_knob_value(one, 1);
-        CU_ASSERT_EQUAL(tune_knob_value(one, tune_knob_place(one, high.values[i])), high.values[i]);
+        CU_ASSERT_EQUAL(tune_knob_move(one, high.values[i], 0, 0.15), high.values[i]);
     }
     tune_candidate_settings(space, &high, &over);
     CU_ASSERT_STRING_EQUAL(over.settings[0], "policy.max_failed_nodes=5");

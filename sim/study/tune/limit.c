@@ -31,7 +31,7 @@ void tune_limits_init(struct tune_limits *ret, const struct sim_requirement *giv
         "P(left_suspended)<=own", "P(not_ended)<=own"};
     uint32_t covered = 0; /* a bit for each event */
     bool may_risk_quorum = false;
-    *ret = (struct tune_limits){0};
+    *ret = (struct tune_limits){.given = given, .given_count = count};
     for (uint32_t i = 0; i < count; i++) {
         add_event(ret, given[i]);
         covered |= 1u << given[i].event;

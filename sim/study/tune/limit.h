@@ -9,8 +9,7 @@
 #include "sim/study/stats/measures.h"
 #include "sim/study/stats/stats.h"
 
-#define TUNE_EVENTS_MAX (SIM_REQUIREMENTS_MAX + CAMPAIGN_EVENTS)
-#define TUNE_LIMITS_MAX (TUNE_EVENTS_MAX + MEASURES)
+#define TUNE_LIMITS_MAX (SIM_REQUIREMENTS_MAX + CAMPAIGN_EVENTS + MEASURES)
 #define TUNE_MARGIN     0.01 /* of TUNE_WITHIN_MARGIN */
 
 struct tune_sample {
@@ -34,7 +33,8 @@ struct tune_limit {
 
 struct tune_limits {
     struct tune_limit list[TUNE_LIMITS_MAX]; /* events first */
-    uint32_t count, event_count;
+    const struct sim_requirement *given;     /* lent */
+    uint32_t count, event_count, given_count;
 };
 
 /* The given requirements, and for all that they leave open: no worse than the present policy. */

@@ -347,10 +347,6 @@ static void append_minutes(struct cau_text *text, struct tune_sample sample,
     append_number(text, sum / sample.runs / RESULT_MINUTE);
 }
 
-/* The measures that have no column of their own. */
-static const enum measure appended[] = {MEASURE_SERVICE_LOST, MEASURE_NODES_LOST, MEASURE_UNPATCHED,
-                                        MEASURE_ABORTED,      MEASURE_DOWNTIME,   MEASURE_OVERRUN};
-
 static void append_candidate(struct cau_text *text, const struct tune *tune, uint32_t index)
 {
     const struct tune_trial *trial = &tune->trials[index];
@@ -379,9 +375,9 @@ static void append_candidate(struct cau_text *text, const struct tune *tune, uin
     if (index != 0 && index != tune->best) {
         cau_csv_add(text, trial->rejected != NULL ? trial->rejected : "no better than another");
     }
-    for (size_t i = 0; i < sizeof appended / sizeof appended[0]; i++) {
-        const struct measure_info *info = &measures[appended[i]];
-        double mean = applies(tune, appended[i]) ? mean_of(appended[i], sample) : NAN;
+    for (enum measure i = 0; i < MEASURE_DURATION; i++) {
+        const struct measure_info *info = &measures[i];
+        double mean = applies(tune, i) ? mean_of(i, sample) : NAN;
         append_number(text, info->inverted             ? 1 - mean
                             : info->unit == MEASURE_MS ? mean / RESULT_SECOND
                                                        : mean);
@@ -401,8 +397,8 @@ void tune_append_candidates(struct cau_text *text, const struct tune *tune)
         cau_text_printf(text, ",\"%s\"", tune->limits.list[i].requirement.text);
     }
     cau_text_say(text, ",service_down_min,why_out");
-    for (size_t i = 0; i < sizeof appended / sizeof appended[0]; i++) {
-        cau_text_printf(text, ",%s", measures[appended[i]].key);
+    for (enum measure i = 0; i < MEASURE_DURATION; i++) {
+        cau_text_printf(text, ",%s", measures[i].key);
     }
     cau_text_say(text, ",rejected,objective\n");
     for (uint32_t i = 0; i < tune->count; i++) {

@@ -89,16 +89,12 @@ static bool simulate(struct tune *tune, uint32_t index, enum tune_phase phase, u
     if (!may_continue(tune) || sample->runs >= runs) {
         return tune->rc == 0;
     }
-    struct sim_requirement events[TUNE_EVENTS_MAX];
-    for (uint32_t i = 0; i < tune->limits.event_count; i++) {
-        events[i] = tune->limits.list[i].requirement;
-    }
     struct sampler sampler = {tune, &tune->trials[index], phase, sample->runs, runs};
     const struct sim_sample how = {.ctx = &sampler,
                                    .engine = tune->again.engine,
                                    .seed = tune->again.seed,
-                                   .requirements = events,
-                                   .requirement_count = tune->limits.event_count,
+                                   .requirements = tune->limits.given,
+                                   .requirement_count = tune->limits.given_count,
                                    .jobs = tune->jobs,
                                    .stop = tune->stop,
                                    .next = next_task,
@@ -219,14 +215,6 @@ static void reject_if_similar(struct tune *tune, uint32_t index)
     }
 }
 
-static bool loses_quorum_less(const struct tune *tune, uint32_t index)
-{
-    const struct tune_limit quorum = {.measure = MEASURE_QUORUM_LOST};
-    return tune_excess(&quorum, tune->trials[index].samples[TUNE_TEST],
-                       tune->trials[0].samples[TUNE_TEST], 1)
-               .high < 0;
-}
-
 /* The thorough check of single faults, then the held-out runs. If it passes, it is recommended.
  * Returns the limit that it failed, if any. */
 static const struct tune_limit *test(struct tune *tune, uint32_t index)
@@ -237,18 +225,21 @@ static const struct tune_limit *test(struct tune *tune, uint32_t index)
         return NULL;
     }
     uint64_t tried = tune->faults.tried, placements = tune->faults.total;
-    struct tune_sample sample = trial->samples[TUNE_TEST];
+    struct tune_sample sample = trial->samples[TUNE_TEST],
+                       present = tune->trials[0].samples[TUNE_TEST];
     const struct tune_limit *limit = check_limits(tune, index, TUNE_TEST, sample);
     if (limit != NULL) {
         return limit;
     }
-    if (tune_ratio_interval(sample, tune->trials[0].samples[TUNE_TEST], tune->quantile).high >= 1) {
+    if (tune_ratio_interval(sample, present, tune->quantile).high >= 1) {
         trial->rejected = cau_sentence("it is not significantly faster in the held-out runs");
         return NULL;
     }
     /* Other timings stand in for runs that are too rare to be sampled. If the runs prove that
      * quorum is lost less often all the same, what these timings show is only a trade-off. */
-    if (check_faults(tune, index, TUNE_RETIMED) || loses_quorum_less(tune, index)) {
+    const struct tune_limit quorum = {.measure = MEASURE_QUORUM_LOST};
+    if (check_faults(tune, index, TUNE_RETIMED) ||
+        tune_excess(&quorum, sample, present, 1).high < 0) {
         cau_replace(&tune->caveat, trial->rejected);
         trial->rejected = NULL;
         trial->by_fault = false;
@@ -286,40 +277,28 @@ static void add_neighbours(struct tune *tune, uint32_t index, double share)
         const struct tune_knob *knob = &tune->space->knobs[k];
         for (int side = -1; knob->free && side <= 1; side++) {
             struct tune_candidate next = tune->trials[index].candidate;
-            double place = tune_knob_place(knob, next.values[k]);
-            next.values[k] = tune_knob_value(knob, place + side * tune_knob_step(knob, share));
+            next.values[k] = tune_knob_move(knob, next.values[k], side, share);
             add(tune, &next, index);
         }
     }
 }
 
-struct entrant {
-    uint32_t index;
-    double ratio;
-};
-
-static int fastest_first(const void *a, const void *b)
-{
-    const struct entrant *x = a, *y = b;
-    return islessgreater(x->ratio, y->ratio) ? (x->ratio < y->ratio ? -1 : 1)
-                                             : (x->index > y->index) - (x->index < y->index);
-}
-
 /* All candidates challenge the winner so far, the fastest first. Returns the new one. */
 static uint32_t contest(struct tune *tune, uint32_t winner)
 {
-    CAU_OWNED struct entrant *order = sim_zeroed(tune->count, sizeof *order);
-    for (uint32_t i = 0; i < tune->count && may_continue(tune); i++) {
-        order[i] =
-            (struct entrant){i, tune_ratio(sample_of(tune, i), sample_of(tune, 0), tune->quantile)};
-    }
-    qsort(order, tune->count, sizeof *order, fastest_first);
-    for (uint32_t i = 0; i < tune->count; i++) {
-        uint32_t index = order[i].index;
-        if (index != 0) {
-            reject_if_similar(tune, index);
-            winner = challenge(tune, index, winner, 1 - TUNE_NOTICEABLE) ? index : winner;
+    CAU_OWNED uint32_t *order = sim_zeroed(tune->count, sizeof *order);
+    CAU_OWNED double *ratios = sim_zeroed(tune->count, sizeof *ratios);
+    for (uint32_t i = 1; i < tune->count && may_continue(tune); i++) {
+        uint32_t at = i;
+        ratios[i] = tune_ratio(sample_of(tune, i), sample_of(tune, 0), tune->quantile);
+        for (; at > 1 && ratios[order[at - 1]] > ratios[i]; at--) {
+            order[at] = order[at - 1];
         }
+        order[at] = i;
+    }
+    for (uint32_t i = 1; i < tune->count && may_continue(tune); i++) {
+        reject_if_similar(tune, order[i]);
+        winner = challenge(tune, order[i], winner, 1 - TUNE_NOTICEABLE) ? order[i] : winner;
     }
     return winner;
 }

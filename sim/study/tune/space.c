@@ -3,7 +3,7 @@
 
 #include "core/shell/owned.h"
 #include "sim/run/room.h"
-#include "sim/study/tune/cover.h"
+#include "sim/world/chance.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -13,6 +13,11 @@
 #define GRAIN          (MINUTE / 2) /* durations are multiples of it */
 #define NS_PER_MS      1000000
 #define NODES_IN_ORDER 64u /* nobody would read a longer node_order */
+
+static bool is(const struct cau_option *option, const char *name)
+{
+    return strcmp(option->name, name) == 0;
+}
 
 static void add(struct tune_space *space, const char *name, double from, double to, bool log)
 {
@@ -171,12 +176,48 @@ char *tune_space_hold(struct tune_space *space, const char *name)
     return option != NULL ? NULL : cau_sentence("%s is not an option", name);
 }
 
+/* In ms. A distribution may have no longest time, so one in ten thousand may take longer. */
+static double longest(const struct scenario_dist *dist)
+{
+    sim_nsec most = dist->law != LAW_SEQUENCE ? sim_chance_quantile(dist, 1 - 1e-4) : 0;
+    for (uint32_t i = 0; dist->law == LAW_SEQUENCE && i < dist->count; i++) {
+        most = dist->values[i] > most ? dist->values[i] : most;
+    }
+    return (double)most / NS_PER_MS;
+}
+
+/* The slowest step that this timeout must cover, in ms. A shorter one fails nodes that are only
+ * slow, and the search would reward that. */
+static double time_to_cover(const struct scenario *scenario, const struct cau_option *option)
+{
+    double restart = 0, scan = 0, install = 0;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        const struct scenario_node *node = &scenario->nodes[i];
+        restart = fmax(restart,
+                       longest(&node->shutdown) + longest(&node->boot) + longest(&node->startup));
+    }
+    for (uint32_t i = 0; i < scenario->plugin_count; i++) {
+        scan = fmax(scan, longest(&scenario->plugins[i].scan));
+    }
+    for (uint32_t i = 0; i < scenario->update_count; i++) {
+        install += longest(&scenario->updates[i].install);
+    }
+    if (is(option, "reboot_timeout_minutes") || is(option, "quorum_wait_minutes")) {
+        return restart;
+    }
+    if (is(option, "suspend_cluster_node_timeout_minutes") ||
+        is(option, "wait_for_storage_repair_timeout_minutes")) {
+        return longest(&scenario->storage_resync);
+    }
+    return is(option, "scan_limit") ? scan : is(option, "install_limit") ? install : 0;
+}
+
 char *tune_space_finish(struct tune_space *space)
 {
     char *why = NULL;
     for (uint32_t i = 0; i < space->count; i++) {
         struct tune_knob *knob = &space->knobs[i];
-        double least = ceil(tune_has_to_cover(space->base, knob->option) / GRAIN) * GRAIN;
+        double least = ceil(time_to_cover(space->base, knob->option) / GRAIN) * GRAIN;
         if (knob->free && least > knob->from) {
             knob->from = least;
             knob->too_short = least >= knob->to;
@@ -210,22 +251,17 @@ double tune_knob_value(const struct tune_knob *knob, double place)
     return GRAIN * fmax(1, round(ms / GRAIN));
 }
 
-double tune_knob_place(const struct tune_knob *knob, double value)
+double tune_knob_move(const struct tune_knob *knob, double value, int side, double share)
 {
     double range = knob->to - knob->from;
-    if (isnan(value)) {
-        return knob->choices[0] != NULL ? 0.5 / (range + 1) : 0.5;
-    }
     if (is_whole(knob)) {
-        return (value - knob->from + 0.5) / (range + 1);
+        value = !isnan(value) ? value : knob->choices[0] != NULL ? 0 : knob->from + range / 2;
+        double moved = value + side * fmax(1, share * (range + 1));
+        return tune_knob_value(knob, (moved - knob->from + 0.5) / (range + 1));
     }
-    return knob->log ? log(value / knob->from) / log(knob->to / knob->from)
-                     : (value - knob->from) / range;
-}
-
-double tune_knob_step(const struct tune_knob *knob, double share)
-{
-    return is_whole(knob) ? fmax(share, 1 / (knob->to - knob->from + 1)) : share;
+    double place = knob->log ? log(value / knob->from) / log(knob->to / knob->from)
+                             : (value - knob->from) / range;
+    return tune_knob_value(knob, (isnan(value) ? 0.5 : place) + side * share);
 }
 
 const char *tune_knob_text(const struct tune_knob *knob, double value, char buf[CAU_UNIT_MAX])
@@ -259,8 +295,8 @@ void tune_candidate_settings(const struct tune_space *space, const struct tune_c
         const struct tune_knob *knob = &space->knobs[i];
         if (!isnan(candidate->values[i])) {
             sim_over_option(over, knob->option, tune_knob_text(knob, candidate->values[i], buf));
-            sets_failed |= strcmp(knob->option->name, "max_failed_nodes") == 0;
-            sets_lost |= strcmp(knob->option->name, "max_lost_nodes") == 0;
+            sets_failed |= is(knob->option, "max_failed_nodes");
+            sets_lost |= is(knob->option, "max_lost_nodes");
         }
     }
     if (sets_failed && !sets_lost) { /* max_lost_nodes would follow it */

@@ -45,11 +45,10 @@ char *tune_space_hold(struct tune_space *space, const char *name);
 /* Raises timeouts above the times that they have to cover, and checks both ends of each knob. */
 char *tune_space_finish(struct tune_space *space);
 
-/* Converts between a value and its place in the knob's range, 0 to 1. */
+/* The value at a place in the knob's range, 0 to 1. */
 double tune_knob_value(const struct tune_knob *knob, double place);
-double tune_knob_place(const struct tune_knob *knob, double value);
-/* `share` of the range, but at least the distance between two whole values. */
-double tune_knob_step(const struct tune_knob *knob, double share);
+/* Moves a value by `side` (-1, 0 or 1) times that share of the range, or by at least 1. */
+double tune_knob_move(const struct tune_knob *knob, double value, int side, double share);
 /* As the option's parser reads it. May return `buf`. */
 const char *tune_knob_text(const struct tune_knob *knob, double value, char buf[CAU_UNIT_MAX]);
 
