@@ -76,6 +76,9 @@ static void write_lines(FILE *to, const char *text, bool labelled)
         int width = labelled && size > LABEL_WIDTH ? LABEL_WIDTH : 0;
         CAU_OWNED char *label = cau_sentence("%.*s", width, text);
         CAU_OWNED char *rest = cau_sentence("%.*s", (int)size - width, text + width);
+        for (char *quote = rest; (quote = strchr(quote, '`')) != NULL;) {
+            *quote = '"';
+        }
         markup_say(to, labelled ? "<dt>%s</dt><dd>%s</dd>\n" : "<p class=\"outcome\">%s%s</p>\n",
                    label, rest);
     }

@@ -165,14 +165,14 @@ static int compare(struct request *request, struct sim_estimate_options *options
                                       : sim_runs_needed(required->list, required->count,
                                                         least_runs(request, options->engine));
     if (code == 0 && options->runs > RUNS_VARY_MAX) {
-        cau_say(COMMAND, "--vary: %u runs a row are %s, and the limit is %u", options->runs,
+        cau_say(COMMAND, "--vary: %u runs per row are %s, and the limit is %u", options->runs,
                 request->runs > 0 ? "asked for" : "needed for --require", RUNS_VARY_MAX);
         code = CAU_EXIT_USAGE;
     }
     code = code == 0 ? run_rows(&table, *options) : code;
     cau_text_printf(&details,
                     "Based on   %" PRIu32
-                    " simulated runs a row, under the same random conditions.\n"
+                    " simulated runs per row, under the same random conditions.\n"
                     "           Nodes, downtime and time without a spare vote are means. An "
                     "aborted run never finishes.\n",
                     options->runs);

@@ -138,7 +138,6 @@ static void say_order(const struct answer *answer)
     cau_text_say(text, unknown ? "; a gate that closes adds to the time\n" : "\n");
 }
 
-/* In place of the duration, most of which is waiting. */
 static void say_windows(const struct answer *answer, sim_nsec most)
 {
     const struct forecast *forecast = answer->forecast;
@@ -159,8 +158,11 @@ static void say_windows(const struct answer *answer, sim_nsec most)
                          cau_msec_max(start, first.opens) + most / 1000000 + 59999, end);
         cau_text_printf(answer->text, "; 90 %% finish by %s", end);
     }
-    cau_text_printf(answer->text, "; %.1f to %.1f %% of nodes end after their window\n",
-                    100 * forecast->late_share.low, 100 * forecast->late_share.high);
+    if (forecast->late > 0) {
+        cau_text_printf(answer->text, "; %.1f to %.1f %% of nodes end after their window",
+                        100 * forecast->late_share.low, 100 * forecast->late_share.high);
+    }
+    cau_text_say(answer->text, "\n");
 }
 
 static void say_length(const struct answer *answer)
@@ -181,7 +183,9 @@ static void say_length(const struct answer *answer)
     }
     if (forecast->begun > 0) {
         say_windows(answer, most);
-        return;
+    }
+    if (forecast->begun > 0 && forecast->overruns >= estimate->runs / 2) {
+        return; /* most of the duration is waiting */
     }
     cau_text_printf(text, "Duration   about %s", forecast_span(median, one));
     if (most == SIM_NEVER) {
@@ -190,7 +194,7 @@ static void say_length(const struct answer *answer)
     } else if (strcmp(one, forecast_span(most, other)) != 0) {
         cau_text_printf(text, ", 90th percentile %s", other);
     }
-    if (answer->scenario->start_ms != START_MS) {
+    if (answer->scenario->start_ms != START_MS && forecast->begun == 0) {
         cau_text_printf(text, "; started at %s, it ends at %s",
                         say_clock(answer->scenario, 0, begin),
                         say_clock(answer->scenario, median, then));
@@ -284,8 +288,8 @@ static void say_errors(const struct answer *answer)
 
 /* The rest is implied: who fails has nodes that failed. */
 static const char *const risks[CAMPAIGN_EVENTS] = {
-    [CAMPAIGN_FAILED] = "the run fails",
-    [CAMPAIGN_PARTIALLY_FAILED] = "the run ends with failed nodes",
+    [CAMPAIGN_FAILED] = "the run is aborted as Failed",
+    [CAMPAIGN_PARTIALLY_FAILED] = "the run finishes with failed nodes",
     [CAMPAIGN_CANCELED] = "the run is canceled",
     [CAMPAIGN_REFUSED] = "the run is refused",
     [CAMPAIGN_QUORUM_LOST] = "quorum is lost",

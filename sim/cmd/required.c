@@ -133,8 +133,10 @@ void required_append_one(struct cau_text *text, const struct sim_requirement *re
     } else {
         cau_text_printf(text, "%" PRIu32 " of %" PRIu32 " runs", count->hits, estimate->runs);
     }
-    if (count->roots == 0 && requirement->event == CAMPAIGN_EVENTS && estimate->aborted > 0) {
-        cau_text_printf(text, " (%" PRIu32 " were aborted)", estimate->aborted);
+    if (count->roots == 0 && requirement->event == CAMPAIGN_EVENTS) {
+        cau_text_say(text, " do not finish in time");
+        cau_text_printf(text, estimate->aborted > 0 ? " (%" PRIu32 " are aborted)" : "",
+                        estimate->aborted);
     }
     if (verdict == SIM_INCONCLUSIVE) {
         cau_text_printf(text, ", so between %g%s and %g%s; more %s may decide it\n", low, unit,

@@ -8,8 +8,7 @@
 #include <inttypes.h>
 #include <math.h>
 
-#define REASONS_MAX 2u
-#define FEW_RUNS    1000u
+#define FEW_RUNS 1000u
 
 static const enum measure columns[MEASURES] = {
     MEASURE_DURATION,    MEASURE_ABORTED,      MEASURE_OVERRUN,        MEASURE_UNPATCHED,
@@ -78,23 +77,21 @@ static void append_label(struct cau_text *text, const struct vary_table *table, 
     const char *joint = "";
     for (uint32_t i = 0; i < vary->axis_count; i++) {
         const char *value = vary_value(vary, row, i);
-        bool named = row == table->choice || vary->axis_count > 1;
         if (row == table->choice || value != vary_value(vary, table->choice, i)) {
-            cau_text_printf(text, "%s%s%s%s", joint, named ? vary->axes[i].option->name : "",
-                            named ? "=" : "", value);
+            cau_text_printf(text, "%s%s=%s", joint, vary->axes[i].option->name, value);
             joint = " and ";
         }
     }
 }
 
-/* The row that the measure ruled out and the choice beats by most, or the number of rows. */
+/* The best row that the measure ruled out, or the number of rows. */
 static uint32_t beaten_row(const struct vary_table *table, enum measure measure)
 {
     const struct sim_variant *rows = table->rows;
     uint32_t count = table->vary->row_count, found = count;
     for (uint32_t i = 0; i < count; i++) {
         if (rows[i].beaten_in == measure &&
-            (found == count || rows[i].means[measure] > rows[found].means[measure])) {
+            (found == count || rows[i].means[measure] < rows[found].means[measure])) {
             found = i;
         }
     }
@@ -113,11 +110,16 @@ static void append_figures(struct cau_text *text, const struct sim_variant *bett
         by_means ? ", on average over the runs that finish" : "");
 }
 
+/* The first measure that ruled a row out, and the last, which decided against the runner-up. */
 static void append_reasons(struct cau_text *text, const struct vary_table *table, uint32_t given)
 {
-    for (enum measure measure = 0; measure < MEASURES && given < REASONS_MAX; measure++) {
+    enum measure last = 0;
+    for (enum measure measure = 0; measure < MEASURES; measure++) {
+        last = beaten_row(table, measure) < table->vary->row_count ? measure : last;
+    }
+    for (enum measure measure = 0; measure < MEASURES; measure++) {
         uint32_t other = beaten_row(table, measure);
-        if (other < table->vary->row_count) {
+        if (other < table->vary->row_count && (given == 0 || measure == last)) {
             cau_text_printf(text, "%s%s than with ", given++ > 0 ? ", and " : ": ",
                             measures[measure].better);
             append_label(text, table, other);
@@ -137,7 +139,7 @@ static void append_price(struct cau_text *text, const struct vary_table *table)
                 sim_variant_is_worse(chosen, &rows[i], measure)) {
                 cau_text_say(text, " But with ");
                 append_label(text, table, i);
-                cau_text_printf(text, " %s", measures[measure].better);
+                cau_text_printf(text, ", %s", measures[measure].better);
                 append_figures(text, &rows[i], chosen, measure);
                 cau_text_say(text, ".");
                 return;
@@ -164,6 +166,8 @@ static void append_indifference(struct cau_text *text, const struct vary_table *
         cau_text_say(text, " Keep ");
         append_label(text, table, table->choice);
         cau_text_say(text, ".");
+    } else {
+        cau_text_say(text, " Any row will do.");
     }
     if (any_failure && table->rows[0].estimate.runs < FEW_RUNS) {
         cau_text_say(text, " More --runs may show a difference.");
@@ -209,6 +213,9 @@ static void append_answer(struct cau_text *text, const struct vary_table *table)
     }
     cau_text_say(text, ".");
     append_price(text, table);
+    if (is_sampled(table) && table->rows[0].estimate.runs < FEW_RUNS) {
+        cau_text_say(text, " More --runs may change the choice.");
+    }
     cau_text_say(text, "\n");
 }
 
@@ -297,7 +304,7 @@ static void append_details(struct cau_text *text, const struct vary_table *table
     }
     if (chosen->worst != CAU_NO_NODE) {
         cau_text_printf(text, "Downtime   In row *, the service that is down longest is %s%s.\n",
-                        is_sampled(table) ? "mostly " : "",
+                        is_sampled(table) ? "usually " : "",
                         chosen->scenario->services[chosen->worst].name);
     }
     if (chosen->worst != CAU_NO_NODE && table->base->captured) {

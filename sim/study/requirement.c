@@ -127,11 +127,12 @@ char *sim_requirement_parse(struct sim_requirement *requirement, const struct sc
     int open = 0;
     sscanf(text, " P (%n", &open);
     if (open == 0 || close == NULL || !parse_limit(close + 1, may_own, requirement)) {
-        return cau_sentence("must be P(EVENT)<X, like 'P(quorum_lost)<1e-4', is %s", text);
+        return cau_sentence(
+            "must be P(EVENT)<X, like 'P(longer:4h)<5%%' or 'P(quorum_lost)<1e-4', is %s", text);
     }
     double below = requirement->below;
     if (!requirement->own && !(below >= SIM_REQUIREMENT_LEAST && below < 1)) {
-        return cau_sentence("X must be at least 1e-6 and less than 1, as in P(EVENT)<X, is %s",
+        return cau_sentence("X must be at least 1e-6 and less than 1, like 0.05 or 5%%, is %s",
                             text);
     }
     CAU_OWNED char *event = cau_sentence("%.*s", (int)(close - text) - open, text + open);

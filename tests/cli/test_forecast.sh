@@ -91,7 +91,7 @@ want "no risk" [ "$(grep -c '^Risk' out)" = 0 ]
 
 # Where a scenario says how often nodes fail, there are probabilities instead.
 ends 0 forecast "$scenarios/a-bad-night.json"
-want "risks in numbers" grep -q '^Risk       the run ends with failed nodes in [0-9.]* %, .* of the runs$' out
+want "risks in numbers" grep -q '^Risk       the run finishes with failed nodes in [0-9.]* %, .* of the runs$' out
 want "a dozen lines at most" [ "$(sed '/^Worst case/,$d' out | wc -l)" -le 12 ]
 
 ends 0 forecast shop.json --format json --runs 50

@@ -25,9 +25,9 @@ is '[.Rows[] | [.Finishes, .NodesUnpatched, .NodesLost, (.DurationSeconds // 0) 
     '[[0,4,0,0],[0,4,0,0],[1,2,0,20],[1,2,0,20]]'
 is .Choice 2
 ends 0 forecast "$scenarios/which-max-failed-nodes.json" --vary max_failed_nodes=0..3 --max-failed-nodes 3 --runs 20
-first '^Choose max_failed_nodes=3: .*; 1 other row is as good[.]$'
+first '^Choose max_failed_nodes=3: .*; 1 other row is as good[.] More --runs may change the choice[.]$'
 ends 0 forecast "$scenarios/shop.json" --vary max_failed_nodes=0,1 --runs 10
-first '^Choose max_failed_nodes=1: more runs finish than with 0 (100 % against 0 %)[.]$'
+first '^Choose max_failed_nodes=1: more runs finish than with max_failed_nodes=0 (100 % against 0 %)[.]'
 
 echo "only the named option varies, and the flags reproduce the row"
 jq '.nodes = 9 | .updates[0].restart = true | del(.scripts, .policy, .expect) |
@@ -42,7 +42,7 @@ want "two nodes must be lost: $(cat out)" [ "$(grep -c '^node. .* RebootTimeout'
 ends 0 forecast lost.json --vary MaxFailedNodes=3,2 --vary max-lost-nodes=0..2 --soak 1m --runs 10 --format json
 is '[.Rows[] | [.Options[], .NodesLost] | join(" ")]' '["3 0 1","3 1 2","3 2 3","2 0 1","2 1 2","2 2 3"]'
 is '.Rows[.Choice].Flags' '"--soak 1m --max-failed-nodes 3 --max-lost-nodes 0"'
-is '.Text | test("Choose max_failed_nodes=3 and max_lost_nodes=0: fewer nodes are lost than with max_lost_nodes=2 ")' true
+is '.Text | test("Choose max_failed_nodes=3 and max_lost_nodes=0: fewer nodes are lost than with max_lost_nodes=1 ")' true
 
 ends 1 simulate lost.json --max-failed-nodes 3
 want "the flag alone must say what else it does: $(cat err)" grep -q 'also raises max_lost_nodes from 1 to 3' err
@@ -85,9 +85,9 @@ done
 
 echo "speed is not bought with the last spare vote; a requirement comes first"
 ends 0 forecast five.json --vary max_parallel_nodes=1,2 --runs 30
-first '^Choose max_parallel_nodes=1: there is less time without a spare vote than with 2 '
+first '^Choose max_parallel_nodes=1: there is less time without a spare vote than with max_parallel_nodes=2 '
 ends 0 forecast five.json --vary max_parallel_nodes=1,2 --runs 30 --require 'P(longer:45 min) <= 20 %'
-first '^Choose max_parallel_nodes=2: only this meets the requirements[.] But with 1 there is less time without a spare '
+first '^Choose max_parallel_nodes=2: only this meets the requirements[.] But with max_parallel_nodes=1, there is less time without a spare '
 ends 1 forecast five.json --vary max_parallel_nodes=1,2 --runs 30 --require 'P(longer:1m)<20%'
 first '^No row meets the requirements[.] '
 ends 0 forecast five.json --vary max_retries_per_node=1-2 --runs 10
@@ -95,9 +95,16 @@ first '^max_retries_per_node makes no difference here: no node fails in any run'
 ends 0 forecast five.json --vary max_parallel_nodes=1,2 --window '00:00-00:50 UTC' --runs 10 --format json
 is '[.Rows[].FitsWindow]' '[0,1]'
 
+echo "fitting the window outweighs a second move of the database; a twentieth of a node does not outweigh aborts"
+ends 0 forecast "$scenarios/six-nodes.json" --vary max_parallel_nodes=1,2 --window 'Sat 22:00-00:45 UTC' --runs 100
+first '^Choose max_parallel_nodes=2: more runs fit into one window .* But with max_parallel_nodes=1, there is less downtime'
+jq '.nodes = 9 | .faults = [{kind: "no_return", probability: 0.05}]' lost.json >some-lost.json
+ends 0 forecast some-lost.json --vary max_lost_nodes=0,2 --runs 1000
+first '^Choose max_lost_nodes=2: fewer nodes stay unpatched'
+
 echo "long runs differ too, and aborting sooner is not faster"
 ends 0 forecast five.json --vary 'window=Sat,Sun 00:00-00:20 UTC; Sun 00:00-00:20 UTC' --turn-time 15m --runs 10
-first '^Choose window=Sat,Sun 00:00-00:20 UTC: it is faster than with Sun '
+first '^Choose window=Sat,Sun 00:00-00:20 UTC: it is faster than with window=Sun '
 jq '.nodes = 12' five.json >twelve.json
 ends 0 forecast twelve.json --vary max_parallel_nodes=1,2 --window 'Sun 00:00-00:20 UTC' --turn-time 15m --runs 10
 first '^Choose max_parallel_nodes=2: it is faster'
@@ -132,7 +139,7 @@ first '^Choose site_aware_updating_order=leeds,london: there is less downtime in
 
 echo "an aborted run never fits; downtime can be required"
 ends 1 forecast lost.json --require 'P(longer:4h)<10%' --runs 20
-first '^P(longer:4h)<10%: FAIL: 20 of 20 runs (20 were aborted)'
+first '^P(longer:4h)<10%: FAIL: 20 of 20 runs do not finish in time (20 are aborted)'
 want "nor has it a duration: $(cat out)" grep -q '^Duration   100 % of the runs are aborted, typically after ' out
 want "one can be replayed: $(cat out)" grep -q '^Example    caucus simulate lost.json .*--run 0$' out
 ends 1 forecast "$scenarios/which-site-first.json" --runs 50 --format json --require 'P(down:db>29s)<10%' \
@@ -146,7 +153,7 @@ want "a service that stays down counts" grep -q '^P(down>9h)<10%: FAIL' out
 echo "failures are shown although the scenario has no failure rates"
 jq '.node_defaults.boot = {lognormal: {median: "8m", sigma: 0.5}}' five.json >slow.json
 ends 0 forecast slow.json
-want "the risk must be named: $(cat out)" grep -q '^Risk  .*the run ends with failed nodes in' out
+want "the risk must be named: $(cat out)" grep -q '^Risk  .*the run finishes with failed nodes in' out
 
 echo "eight downloads of 900 MB share 20 Mbit/s: 48 minutes, not 6"
 cat >thin.json <<'END'

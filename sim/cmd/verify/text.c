@@ -113,8 +113,10 @@ static void append_worst_pair(struct cau_text *text, const struct verify_answer 
         cau_text_printf(text, "; after two faults, %s",
                         verify_happens_anyway(pair) ? "with or without a run, " : "");
         verify_describe_cost(text, &answer->search->space->base.scenario, pair);
+        cau_text_say(text, " if ");
+        verify_describe_faults(text, &answer->search->space->base.scenario, pair);
     } else if (verify_findings_tried(answer->findings, 2) > 0) {
-        cau_text_say(text, "; no pair of faults that was tried costs twice as much");
+        cau_text_say(text, "; no pair of faults that was tried is much worse");
     }
 }
 
@@ -136,7 +138,7 @@ char *verify_headline(const struct verify_answer *answer)
         const uint64_t *by_harm = answer->findings->by_harm[1];
         if (worst[0]->result.with_run.no_quorum == 0 &&
             by_harm[VERIFY_QUORUM] + by_harm[VERIFY_QUORUM_ANYWAY] > 0) {
-            cau_text_say(&text, "; after another, quorum is lost");
+            cau_text_say(&text, "; a different fault can cost quorum");
         }
     }
     append_worst_pair(&text, answer);

@@ -21,7 +21,7 @@ static void set_figures(struct sim_variant *row, const struct verify_costs *cost
         figures[MEASURE_SERVICE_LOST] += cost->service_lost;
         figures[MEASURE_NODES_LOST] += cost->out;
         figures[MEASURE_UNPATCHED] += cost->unpatched;
-        figures[MEASURE_ABORTED] += cost->aborted;
+        figures[MEASURE_ABORTED] += cost->tried > 0 ? (double)cost->aborted / cost->tried : 0;
         if (cost->down > longest) {
             longest = cost->down;
             row->worst = cost->service;
@@ -86,10 +86,10 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
         cau_sentence(",\"Seed\":\"%" PRIu64 "\",\"Faults\":%" PRIu32, options->seed, faults);
     CAU_OWNED char *details = cau_sentence(
         "Based on   %" PRIu32
-        " single faults, each at its worst moment; they are not equally likely.\n"
-        "           Percentages are shares of these faults, and nodes are means over them.\n"
-        "           The downtime is the longest that ends. The duration is that without a "
-        "fault.\n%s",
+        " single faults at every moment. They are not equally likely, so the\n"
+        "           percentages are no probabilities. Nodes are means, and the downtime is the\n"
+        "           longest that ends. All but \"Run finishes\" take each fault at its worst "
+        "moment.\n%s",
         faults,
         search->faults > 1 ? "           Combinations of faults count only for the requirements.\n"
                            : "");

@@ -16,7 +16,7 @@ const struct measure_info measures[MEASURES] = {
         MEASURE_SHARE, false, 0, 0},
     [MEASURE_NODES_LOST] = {"NodesLost", {"Nodes", "lost"}, "fewer nodes are lost",
         "mean number of nodes that the run takes out of service and does not bring back",
-        MEASURE_NODES, false, 0.05, 0.1},
+        MEASURE_NODES, false, 0.25, 0.25},
     [MEASURE_UNPATCHED] = {"NodesUnpatched", {"Nodes", "unpatched"}, "fewer nodes stay unpatched",
         "mean number of nodes that are not excluded and have not succeeded",
         MEASURE_NODES, false, 0.1, 0.1},

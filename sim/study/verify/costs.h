@@ -7,7 +7,8 @@
 
 struct verify_fault_cost {
     struct verify_fault fault; /* its kind, target and detail */
-    bool quorum_lost, aborted;
+    uint32_t tried, aborted;   /* runs */
+    bool quorum_lost;
     bool service_lost; /* one stays down */
     sim_nsec down;     /* the longest downtime of a service that comes back */
     uint32_t service;  /* which one that is */

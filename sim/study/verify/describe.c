@@ -26,7 +26,7 @@ static void append_moment(struct cau_text *text, const struct scenario *scenario
         [CAU_NODE_PRE_GATE] = "waits for the gates",
         [CAU_NODE_PRE_SCRIPT] = "runs the pre-update script",
         [CAU_NODE_WAITING_FOR_STORAGE] = "waits for storage",
-        [CAU_NODE_SUSPENDING] = "is drained",
+        [CAU_NODE_SUSPENDING] = "is being drained",
         [CAU_NODE_INSTALLING] = "installs updates",
         [CAU_NODE_RESTARTING] = "restarts",
         [CAU_NODE_VERIFYING] = "rejoins after its restart",
@@ -206,8 +206,8 @@ void verify_describe_cost_without_run(struct cau_text *text, const struct scenar
     }
     if (mentions_nodes(result) || all == 0) {
         append_joint(text, all, &left);
-        cau_text_printf(text, "%" PRIu32 " node%s out of service", cost->out,
-                        cost->out == 1 ? " is" : "s are");
+        cau_text_printf(text, cost->out > 0 ? "%" PRIu32 : "no", cost->out);
+        cau_text_printf(text, " node%s out of service", cost->out == 1 ? " is" : "s are");
     }
 }
 

@@ -30,7 +30,7 @@ const struct verify_kind_info verify_kinds[VERIFY_KINDS] = {
     [VERIFY_WITNESS] = {"witness_lost", "witness loss", VERIFY_BY_WITNESS, false, false},
     [VERIFY_COORDINATOR_DEATH] = {"coordinator_death", "coordinator death", VERIFY_BY_COORDINATOR,
                                   false, true},
-    [VERIFY_COORDINATOR_CUT] = {"coordinator_cut", "coordinator cut off", VERIFY_BY_COORDINATOR,
+    [VERIFY_COORDINATOR_CUT] = {"coordinator_cut", "coordinator isolation", VERIFY_BY_COORDINATOR,
                                 false, true},
     [VERIFY_STOP] = {"stop", "stop request", VERIFY_BY_COORDINATOR, false, true},
 };
