@@ -53,8 +53,8 @@ static void append_reasons(struct cau_text *text, const struct report *report)
     }
 }
 
-/* What the choice costs. A candidate that is aborted more often does less work, and does not count;
- * nor does one that is unsafe. */
+/* What the choice costs. A candidate that is aborted more often does less work, so only what it
+ * saves of quorum, services and nodes counts. One that is unsafe does not count. */
 static void append_price(struct cau_text *text, const struct report *report)
 {
     const struct report_row *rows = report->candidates, *chosen = rows->best, *last = chosen;
@@ -62,14 +62,15 @@ static void append_price(struct cau_text *text, const struct report *report)
         const struct report_row *best = chosen;
         for (size_t i = 0; i < report->candidate_count; i++) {
             if (rows[i].beaten_in != REPORT_VIOLATIONS && rows[i].means[c] < best->means[c] &&
-                !report_is_worse(report, &rows[i], chosen, REPORT_ABORTED) &&
+                (c < REPORT_MEASURE + MEASURE_UNPATCHED ||
+                 !report_is_worse(report, &rows[i], chosen, REPORT_ABORTED)) &&
                 report_is_worse(report, chosen, &rows[i], c)) {
                 best = &rows[i];
             }
         }
         if (best != chosen) {
             cau_text_say(text, given++ > 0 ? ", and " : " But ");
-            cau_text_printf(text, best != last ? "with %s " : "", best->name);
+            cau_text_printf(text, best != last ? "with %s, " : "", best->name);
             cau_text_say(text, report->criteria[c].info.better);
             append_figures(text, report, best, chosen, c);
             last = best;

@@ -1,5 +1,5 @@
 /* Chooses a candidate by the rule of `forecast --vary`: criterion by criterion, those that are
- * worse than the best one that is left are ruled out. */
+ * worse than another one that is left are ruled out. */
 #include "analysis/campaign/report.h"
 
 #include "core/shell/owned.h"
@@ -134,33 +134,26 @@ bool report_is_worse(const struct report *report, const struct report_row *a,
            measure_matters(report->criteria[criterion].like, more.value, b->means[criterion]);
 }
 
-/* Of the rows that are left, the one with the lowest mean of those that abort less than `limit`. */
-static const struct report_row *lowest(struct report_row **rows, size_t count, size_t c,
-                                       double limit)
+static bool beats(const struct report *report, const struct report_row *a,
+                  const struct report_row *b, size_t c)
 {
-    const struct report_row *best = NULL;
-    for (size_t i = 0; i < count; i++) {
-        if (rows[i]->beaten_in == REPORT_CRITERIA && rows[i]->means[REPORT_ABORTED] < limit &&
-            (best == NULL || isnan(best->means[c]) || rows[i]->means[c] < best->means[c])) {
-            best = rows[i];
-        }
-    }
-    return best;
+    bool is_harm = c >= REPORT_RISK && c < REPORT_MEASURE + MEASURE_UNPATCHED;
+    return a->means[c] < b->means[c] &&
+           !(is_harm &&
+             measure_owed_to_aborts(report->criteria[c].like, a->means[c], a->means[REPORT_ABORTED],
+                                    b->means[c], b->means[REPORT_ABORTED])) &&
+           report_is_worse(report, b, a, c);
 }
 
-/* A run that is cut short has less time to lose quorum, so that alone does not win. */
 static void choose(const struct report *report, struct report_row **rows, size_t count)
 {
     const struct report_row *choice = NULL;
     for (size_t c = 0; c < REPORT_CRITERIA; c++) {
-        const struct report_row *best = lowest(rows, count, REPORT_ABORTED, INFINITY);
-        bool timed = best != NULL && (c == REPORT_RISK || c == REPORT_QUORUM);
-        best =
-            lowest(rows, count, c, timed ? best->means[REPORT_ABORTED] + MEASURE_MOSTLY : INFINITY);
-        for (size_t i = 0; best != NULL && i < count; i++) {
-            if (rows[i]->beaten_in == REPORT_CRITERIA && rows[i] != best &&
-                report_is_worse(report, rows[i], best, c)) {
-                rows[i]->beaten_in = c;
+        for (size_t i = 0; i < count; i++) {
+            for (size_t k = 0; k < count && rows[i]->beaten_in == REPORT_CRITERIA; k++) {
+                if (rows[k]->beaten_in >= c && beats(report, rows[k], rows[i], c)) {
+                    rows[i]->beaten_in = c;
+                }
             }
         }
     }

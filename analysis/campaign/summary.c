@@ -41,7 +41,7 @@ static double number_of(const struct result_row *row, const struct result_row *o
 {
     int64_t value = row->result.of[column], less = other == NULL ? 0 : other->result.of[column];
     bool known = value != RESULT_NONE && less != RESULT_NONE;
-    return known ? (double)(value - less) / result_columns[column].per : NAN;
+    return known ? ((double)value - (double)less) / result_columns[column].per : NAN;
 }
 
 /* The run that took so long, the first of them. */

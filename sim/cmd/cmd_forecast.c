@@ -202,6 +202,7 @@ static int execute(struct request *request)
                                                .seed = question->seed,
                                                .jobs = question->jobs,
                                                .again = question_again(question)};
+        scenario->options.max_lost_nodes_given |= vary_pins_max_lost(&request->vary);
         cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
         code = (request->vary.axis_count > 0 ? compare : forecast)(request, &options);
     }

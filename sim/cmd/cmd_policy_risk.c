@@ -100,9 +100,8 @@ static void help(const struct cau_flags *flags)
               "verdict on each requirement, of which there may be none or several.");
     cau_flags_help(stdout, flags);
     required_help();
-    puts("\nThe options in PROFILE override the scenario's, and options of a run on the command "
-         "line\n"
-         "(`caucus policy explain`) override both: --max-failed-nodes 1.\n\n"
+    puts("\nOptions of a run (`caucus policy explain`) work here, too: --max-failed-nodes 1. They\n"
+         "override those in PROFILE, which override the scenario's.\n\n"
          "Exit code: 0 all requirements pass; 1 one fails or is inconclusive; 64 usage error;\n"
          "65 bad scenario or profile; 70 a defect of Caucus.");
 }

@@ -120,10 +120,12 @@ static void help(void)
          "Searches for the options that make runs fastest. It recommends them only if, compared\n"
          "with the present policy and in runs that the search has not seen,\n"
          "  - quorum is lost no more often, and services are down at most 10 % longer;\n"
-         "  - time with no spare vote, and services left down, do not increase significantly;\n"
+         "  - services are not left down significantly more often;\n"
+         "  - time with no spare vote does not grow by significantly more than 20 %;\n"
          "  - no other event is significantly more frequent, or by over one percentage point;\n"
          "and if no single fault of `caucus verify` costs quorum or a service that it does not\n"
-         "cost now, with the same seed. On more than eight nodes it tries a sample of them.\n"
+         "cost now, with the same seed; up to two minutes more than a failover are not counted.\n"
+         "On more than eight nodes it tries a sample of the faults.\n"
          "\n" QUESTION_CLUSTER_HELP "`report` draws the candidates of DIR.\n");
     cau_flags_help(stdout, &flags);
     required_help();

@@ -20,6 +20,7 @@
 
 #define NAMES_MAX   8 /* in a list; more are counted */
 #define REASONS_MAX 2u
+#define DAY_MS      86400000
 #define START_MS    INT64_C(1893456000000) /* of a scenario that names no time */
 
 struct answer {
@@ -350,6 +351,18 @@ void forecast_append_assumptions(struct cau_text *text, const struct scenario *s
     CAU_OWNED char *assumed = scenario_assumptions(scenario);
     if (assumed != NULL) {
         cau_text_printf(text, "Assumed    %s\n", assumed);
+    }
+    const struct cau_options *options = &scenario->options;
+    struct cau_window first;
+    char left[CAU_UNIT_MAX];
+    if (cau_calendar_windows(options->windows, options->window_count, scenario->start_ms - 1000,
+                             &first, 1) == 1 &&
+        first.opens < scenario->start_ms && first.closes > scenario->start_ms &&
+        first.closes - scenario->start_ms < DAY_MS) {
+        cau_text_printf(text,
+                        "Note       the run starts inside a window, with %s of it left; --set "
+                        "start=TIME changes that\n",
+                        forecast_span((first.closes - scenario->start_ms) * 1000000, left));
     }
 }
 

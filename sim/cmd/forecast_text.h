@@ -19,7 +19,8 @@ void forecast_text(struct cau_text *ret, const struct scenario *scenario,
                    const struct forecast *forecast, const struct cau_names *names,
                    const char *worst_case);
 
-/* A line if the scenario has example failure rates from --assume. */
+/* A line if the scenario has example failure rates from --assume, and one if its first window is
+ * cut short by the start. */
 void forecast_append_assumptions(struct cau_text *text, const struct scenario *scenario);
 
 #endif

@@ -151,10 +151,15 @@ int vary_expand(struct vary *vary, const struct scenario *scenario)
         struct vary_axis *axis = &vary->axes[i];
         if (strcmp(axis->text, "all") != 0) {
             add_list(axis);
-        } else if (!add_all(axis, scenario)) {
+        } else if (!add_all(axis, scenario) &&
+                   !is_named(axis->option, "site_aware_updating_order")) {
             cau_say(vary->command,
                     "--vary: %s: \"all\" is too many; list the values, like 1..3 or 5m,15m",
                     axis->option->name);
+            return CAU_EXIT_USAGE;
+        }
+        if (is_named(axis->option, "site_aware_updating_order") && scenario->site_count < 2) {
+            cau_say(vary->command, "--vary: %s: the cluster has only one site", axis->option->name);
             return CAU_EXIT_USAGE;
         }
         if (axis->count < 2) {

@@ -8,7 +8,8 @@
 #include <inttypes.h>
 #include <math.h>
 
-#define FEW_RUNS 1000u
+#define PRICES_MAX 2u
+#define FEW_RUNS   1000u
 
 static const enum measure columns[MEASURES] = {
     MEASURE_DURATION,    MEASURE_ABORTED,      MEASURE_OVERRUN,        MEASURE_UNPATCHED,
@@ -91,6 +92,7 @@ static uint32_t beaten_row(const struct vary_table *table, enum measure measure)
     uint32_t count = table->vary->row_count, found = count;
     for (uint32_t i = 0; i < count; i++) {
         if (rows[i].beaten_in == measure &&
+            sim_variant_is_worse(&rows[i], &rows[table->choice], measure) &&
             (found == count || rows[i].means[measure] < rows[found].means[measure])) {
             found = i;
         }
@@ -128,24 +130,36 @@ static void append_reasons(struct cau_text *text, const struct vary_table *table
     }
 }
 
-/* What the choice costs: the first measure in which another row is better. A row that
- * is aborted more often does less work, and does not count. */
+/* What the choice costs: the first measures in which another row is better. A row that is aborted
+ * more often does less work, so only what it saves of quorum, services and nodes counts. */
 static void append_price(struct cau_text *text, const struct vary_table *table)
 {
     const struct sim_variant *rows = table->rows, *chosen = &rows[table->choice];
-    for (enum measure measure = 0; measure < MEASURES; measure++) {
+    uint32_t given = 0, last = table->choice;
+    for (enum measure measure = 0; measure < MEASURES && given < PRICES_MAX; measure++) {
+        uint32_t best = table->choice;
         for (uint32_t i = 0; i < table->vary->row_count; i++) {
-            if (!sim_variant_is_worse(&rows[i], chosen, MEASURE_ABORTED) &&
+            bool counts = measure < MEASURE_UNPATCHED ||
+                          !sim_variant_is_worse(&rows[i], chosen, MEASURE_ABORTED);
+            if (counts && rows[i].means[measure] < rows[best].means[measure] &&
                 sim_variant_is_worse(chosen, &rows[i], measure)) {
-                cau_text_say(text, " But with ");
-                append_label(text, table, i);
-                cau_text_printf(text, ", %s", measures[measure].better);
-                append_figures(text, &rows[i], chosen, measure);
-                cau_text_say(text, ".");
-                return;
+                best = i;
             }
         }
+        if (best == table->choice) {
+            continue;
+        }
+        cau_text_say(text, given++ > 0 ? ", and " : " But ");
+        if (best != last) {
+            cau_text_say(text, "with ");
+            append_label(text, table, best);
+            cau_text_say(text, ", ");
+        }
+        cau_text_say(text, measures[measure].better);
+        append_figures(text, &rows[best], chosen, measure);
+        last = best;
     }
+    cau_text_say(text, given > 0 ? "." : "");
 }
 
 static void append_indifference(struct cau_text *text, const struct vary_table *table)

@@ -108,29 +108,23 @@ static bool is_left(const struct sim_variant *variant)
     return variant->eligible && variant->beaten_in == MEASURES;
 }
 
-/* The best of those that are left and abort at most this share of their runs; or NULL. */
-static const struct sim_variant *best_left(const struct sim_variant *variants, uint32_t count,
-                                           enum measure measure, double aborted)
+static bool beats(const struct sim_variant *a, const struct sim_variant *b, enum measure measure)
 {
-    const struct sim_variant *best = NULL;
-    for (uint32_t i = 0; i < count; i++) {
-        if (is_left(&variants[i]) && variants[i].means[MEASURE_ABORTED] <= aborted &&
-            (best == NULL || variants[i].means[measure] < best->means[measure])) {
-            best = &variants[i];
-        }
-    }
-    return best;
+    return a->means[measure] < b->means[measure] &&
+           !(measure < MEASURE_UNPATCHED &&
+             measure_owed_to_aborts(measure, a->means[measure], a->means[MEASURE_ABORTED],
+                                    b->means[measure], b->means[MEASURE_ABORTED])) &&
+           sim_variant_is_worse(b, a, measure);
 }
 
-/* A run that is cut short has less time to lose quorum, so that alone does not win. */
 static void rule_out(struct sim_variant *variants, uint32_t count, enum measure measure)
 {
-    double least = best_left(variants, count, MEASURE_ABORTED, 1)->means[MEASURE_ABORTED];
-    const struct sim_variant *best = best_left(
-        variants, count, measure, measure == MEASURE_QUORUM_LOST ? least + MEASURE_MOSTLY : 1);
     for (uint32_t i = 0; i < count; i++) {
-        if (is_left(&variants[i]) && sim_variant_is_worse(&variants[i], best, measure)) {
-            variants[i].beaten_in = (uint8_t)measure;
+        for (uint32_t k = 0; k < count && is_left(&variants[i]); k++) {
+            if (variants[k].eligible && variants[k].beaten_in >= measure &&
+                beats(&variants[k], &variants[i], measure)) {
+                variants[i].beaten_in = (uint8_t)measure;
+            }
         }
     }
 }

@@ -28,7 +28,7 @@ void sim_variant_done(struct sim_variant *variant);
 bool sim_variant_is_worse(const struct sim_variant *a, const struct sim_variant *b,
                           enum measure measure);
 
-/* Measure by measure, rules out the variants that are worse than the best one that is left.
+/* Measure by measure, rules out the variants that are worse than another one that is left.
  * Returns the index of the choice. */
 uint32_t sim_variants_choose(struct sim_variant *variants, uint32_t count);
 

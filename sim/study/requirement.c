@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define NAMES_SHOWN 8u
 
@@ -27,7 +28,8 @@ char *sim_find_service(const struct scenario *scenario, char *name, uint32_t *re
     struct cau_text why;
     uint32_t shown = 0, matches = 0;
     for (uint32_t i = 0; i < scenario->service_count; i++) {
-        if (scenario->services[i].guarded && scenario_service_is_named(scenario, i, &name, 1)) {
+        if (scenario->services[i].guarded && (scenario_service_is_named(scenario, i, &name, 1) ||
+                                              strcasecmp(scenario->services[i].name, name) == 0)) {
             *ret = i;
             matches++;
             if (strcmp(scenario->services[i].name, name) == 0) {

@@ -96,7 +96,8 @@ ends 0 forecast five.json --vary max_parallel_nodes=1,2 --window '00:00-00:50 UT
 is '[.Rows[].FitsWindow]' '[0,1]'
 
 echo "fitting the window outweighs a second move of the database; a twentieth of a node does not outweigh aborts"
-ends 0 forecast "$scenarios/six-nodes.json" --vary max_parallel_nodes=1,2 --window 'Sat 22:00-00:45 UTC' --runs 100
+jq 'del(.faults)' "$scenarios/six-nodes.json" >calm.json
+ends 0 forecast calm.json --vary max_parallel_nodes=1,2 --window 'Sat 22:00-00:45 UTC' --runs 100
 first '^Choose max_parallel_nodes=2: more runs fit into one window .* But with max_parallel_nodes=1, there is less downtime'
 jq '.nodes = 9 | .faults = [{kind: "no_return", probability: 0.05}]' lost.json >some-lost.json
 ends 0 forecast some-lost.json --vary max_lost_nodes=0,2 --runs 1000
@@ -111,12 +112,16 @@ first '^Choose max_parallel_nodes=2: it is faster'
 ends 0 forecast "$scenarios/which-max-failed-nodes.json" --vary max_retries_per_node=0,5 --runs 10
 first '^Most runs are aborted in every row; .* makes no difference'
 
-echo "nor is it safer: with 0, the run is over before the crashes"
+echo "aborting is safer only where it prevents the harm: with 0, the run is over before the crashes"
 jq '.faults = [{kind: "crash", at: "15m", nodes: ["node1", "node2", "node3"], repair: "1m"}]' \
     "$scenarios/which-max-failed-nodes.json" >late.json
 ends 0 forecast late.json --vary max_failed_nodes=0,3 --runs 10 --format json
 is '[.Rows[] | .QuorumLost, .Finishes]' '[0,0,1,1]'
-is .Choice 1
+is .Choice 0
+ends 0 forecast some-lost.json --vary stop_after=30m,9h --max-failed-nodes 8 --runs 500
+first '^Choose stop_after=9h: .* But with stop_after=30m, fewer nodes are lost'
+ends 0 forecast calm.json --window 'daily 22:00-02:00 UTC' --runs 10
+want "a window that is half over must be named: $(cat out)" grep -q '^Note  .*inside a window, with 2h of it left' out
 
 echo "a crash that has nothing to do with the run loses no node"
 jq '.faults = [{kind: "crash", at: "20m", nodes: ["node1"]}]' five.json >crash.json
@@ -143,7 +148,7 @@ first '^P(longer:4h)<10%: FAIL: 20 of 20 runs do not finish in time (20 are abor
 want "nor has it a duration: $(cat out)" grep -q '^Duration   100 % of the runs are aborted, typically after ' out
 want "one can be replayed: $(cat out)" grep -q '^Example    caucus simulate lost.json .*--run 0$' out
 ends 1 forecast "$scenarios/which-site-first.json" --runs 50 --format json --require 'P(down:db>29s)<10%' \
-    --require 'P(down:db > 31s)<10%' --require 'P(down>29s)<10%' --require 'P(down>1m)<1%'
+    --require 'P(down:DB > 31s)<10%' --require 'P(down>29s)<10%' --require 'P(down>1m)<1%'
 is '[.Requirements[].Verdict]' '["FAIL","PASS","FAIL","INCONCLUSIVE"]'
 jq '.roles[0].nodes = ["lon1"] | .faults = [{kind: "crash", at: "1m", nodes: ["lon1"]}]' \
     "$scenarios/which-site-first.json" >stays-down.json
@@ -179,6 +184,8 @@ refused 'limit of 64 rows' --vary max_retries_per_node=0..99999999999
 refused 'max_failed_nodes: must be 0..1' --vary max_failed_nodes=0..3
 refused 'the limit is 100000' --vary canary=0,1 --require 'P(failed)<1e-6'
 refused 'there is no service "web"; the cluster has db' --require 'P(down:web>1m)<1%'
+ends 64 forecast five.json --vary site_aware_updating_order=all
+want "no sites: $(cat err)" grep -q 'only one site' err
 refused 'needs a limit' --require 'P(down:db)<1%'
 
 finish "forecast compares policies and checks requirements"

@@ -40,7 +40,7 @@ want "the reason" grep -q '^Reasons    without soak, runs take [0-9]* % longer$'
 want "what it trades" grep -q '^Trade-off  none' out
 want "every fault was tried" grep -q '^  *\([0-9]*\) of the \1 cases' out
 want "downtime can be required" grep -q '^  P(down:db>5m)<1% .* PASS with 95 % confidence$' out
-want "other events have a limit" grep -q '^  P(quorum_lost)<=own .* PASS: no more often$' out
+want "other events have a limit" grep -q '^  Event quorum_lost .* PASS: no more often$' out
 want "unless one was given" [ "$(grep -c '^  P(failed)' out)" -eq 1 ]
 want "the best trade-offs" grep -q '^\* .* soak=30s$' out
 want "the profile is the whole policy: $(cat a/profile.json)" \

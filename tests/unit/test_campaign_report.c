@@ -196,7 +196,7 @@ static void test_answer(void)
 {
     POLICIES({"one", 100, 10, 0}, {"rash", 20, 50, 0}, {"two", 60, 10, 0}, {"three", 40, 10, 0});
     answers("Choose three: quorum is lost less often than with rash (10 % against 50 %), and it is "
-            "faster than with one (40m against 1h40m). But with rash it is faster (20m against "
+            "faster than with one (40m against 1h40m). But with rash, it is faster (20m against "
             "40m).\n");
     POLICIES({"one", 100, 10, 0}, {"chance", 100, 12, 0}, {"seconds", 101, 10, 0});
     answers("The choice makes no difference here");
@@ -215,10 +215,11 @@ static void test_reasons_are_about_the_choice(void)
 static void test_aborting_is_no_merit(void)
 {
     POLICIES({"hasty", 10, 0, 95}, {"slow", 100, 20, 0});
-    answers("Choose slow: more runs finish than with hasty (100 % against 5.0 %).\n");
+    answers("Choose slow: more runs finish than with hasty (100 % against 5.0 %). But with hasty, "
+            "quorum is lost less often (0 % against 20 %).\n");
     POLICIES({"hasty", 10, 0, 20}, {"slow", 100, 20, 0});
     answers("Choose hasty: quorum is lost less often than with slow (0 % against 20 %). But with "
-            "slow more runs finish (100 % against 80 %).\n");
+            "slow, more runs finish (100 % against 80 %).\n");
     print_report((enum summary_event)CAMPAIGN_CANCELED);
     says("Choose slow: the run is canceled less often than with hasty (0 % against 20 %).");
 }

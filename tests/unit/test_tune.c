@@ -196,6 +196,19 @@ static void test_ordinary_events_have_a_margin(void)
     CU_ASSERT_EQUAL(verdict_of("P(failed)<1%", RESULT_OUTCOME, RESULT_FAILED, 80, 80), SIM_FAIL);
 }
 
+static void test_fewer_aborts_are_no_worse(void)
+{
+    static struct result a[RUNS], b[RUNS];
+    struct tune_sample finishes = sample_of(a, RESULT_OUTCOME, RESULT_PARTIALLY_FAILED, 100);
+    struct tune_limits limits;
+    tune_limits_init(&limits, NULL, 0);
+    const struct tune_limit *limit = &limits.list[CAMPAIGN_PARTIALLY_FAILED];
+    CU_ASSERT_EQUAL(tune_verdict(limit, finishes, sample_of(b, RESULT_OUTCOME, RESULT_FAILED, 100)),
+                    SIM_PASS);
+    CU_ASSERT_EQUAL(tune_verdict(limit, finishes, sample_of(b, RESULT_OUTCOME, RESULT_FAILED, 50)),
+                    SIM_FAIL);
+}
+
 static void test_quorum_and_downtime_have_none(void)
 {
     CU_ASSERT_EQUAL(verdict_of(NULL, RESULT_QUORUM_LOSSES, 1, 1, 1), SIM_PASS);
@@ -333,6 +346,7 @@ int main(void)
         {"values", test_values},
         {"timeouts cover", test_timeouts_cover},
         {"ordinary events have a margin", test_ordinary_events_have_a_margin},
+        {"fewer aborts are no worse", test_fewer_aborts_are_no_worse},
         {"quorum and downtime have none", test_quorum_and_downtime_have_none},
         {"aborted runs never finish", test_aborted_runs_never_finish},
         {"a fault may not cost quorum", test_a_fault_may_not_cost_quorum},

@@ -432,7 +432,10 @@ static int execute(struct request *request)
     int code = request->question.out != NULL ? verify_out_check(request->question.out) : 0;
     code = code == 0 ? sim_parts_check_scheduler(&request->parts) : code;
     code = code == 0 ? question_load(&request->question, &scenario) : code;
-    code = scenario != NULL ? verify(request, scenario) : code;
+    if (scenario != NULL) {
+        scenario->options.max_lost_nodes_given |= vary_pins_max_lost(&request->vary);
+        code = verify(request, scenario);
+    }
     scenario_free(scenario);
     return code;
 }

@@ -83,6 +83,15 @@ bool measure_matters(enum measure measure, double more, double than)
     return more > measures[measure].amount && more > measures[measure].share * than;
 }
 
+bool measure_owed_to_aborts(enum measure measure, double harm, double aborted, double other_harm,
+                            double other_aborted)
+{
+    double more = aborted - other_aborted;
+    double enough = measures[measure].unit == MEASURE_NODES ? 1 : MEASURE_MOSTLY; /* for an abort */
+    return other_harm - harm < enough * more &&
+           (more >= MEASURE_MOSTLY || harm * (1 - other_aborted) >= other_harm * (1 - aborted));
+}
+
 const char *measure_percent(double share, char buf[MEASURE_TEXT_MAX])
 {
     double percent = 100 * share, rest = fmin(percent, 100 - percent);

@@ -24,9 +24,7 @@ enum measure {
 /* Of many runs, MEASURE_DURATION is given as this quantile, and the others as their mean. */
 #define MEASURE_DURATION_QUANTILE 0.9
 
-/* A policy that aborts this share of the runs more than another cannot win by losing quorum less.
- */
-#define MEASURE_MOSTLY 0.5
+#define MEASURE_MOSTLY 0.5 /* of the runs */
 
 enum measure_unit { MEASURE_SHARE /* 0 or 1 in one run */, MEASURE_NODES, MEASURE_MS };
 
@@ -46,6 +44,13 @@ double measure_of(enum measure measure, const struct result *result);
 
 /* Does it matter that a mean is `more` higher than `than`? */
 bool measure_matters(enum measure measure, double more, double than);
+
+/* A run that is cut short has less time to do harm, and has to be repeated. So does a policy with
+ * less harm (a mean) owe that merely to aborting more of its runs (a share)? Not if most of these
+ * aborts prevent harm, as the stop after a bad update does. Otherwise it does if it has no less
+ * harm for each run that finishes, or aborts half of its runs more. */
+bool measure_owed_to_aborts(enum measure measure, double harm, double aborted, double other_harm,
+                            double other_aborted);
 
 /* "2.5 %", "1.30", "6m30s", "never"; inverted where the title is. May return `buf`. */
 #define MEASURE_TEXT_MAX 48

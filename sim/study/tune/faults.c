@@ -124,6 +124,7 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
     CAU_OWNED uint8_t *losses = sim_zeroed(quorum + 1, 1);
     CAU_TEXT(text);
     if (!run(space, placement, CANDIDATE_SLACK, losses)) {
+        faults->defect = true;
         cau_text_say(&text, "`caucus verify` finds a defect of Caucus");
     }
     for (uint32_t what = quorum + 1; text.size == 0 && what-- > 0;) {
@@ -133,12 +134,13 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
                             what == quorum ? "lost" : "down",
                             losses[what] == FOR_GOOD ? " for good"
                             : what == quorum         ? ""
-                                                     : " for minutes");
+                                                     : " for minutes longer");
         }
     }
     if (text.size == 0) {
         return NULL;
     }
+    faults->about_quorum = losses[quorum] > NO_LOSS && !faults->defect;
     cau_text_say(&text, " if ");
     verify_describe_faults(&text, scenario, &(struct verify_result){.placement = *placement});
     return cau_sentence("%s", text.data);

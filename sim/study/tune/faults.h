@@ -15,6 +15,8 @@ struct tune_faults {
     uint64_t *next;            /* by fault: the number at which its search continues */
     uint8_t *losses;           /* by fault: the worst so far for each service, then for quorum */
     uint64_t tried, total;     /* placements of the last check */
+    bool about_quorum;         /* the latest finding is a loss of quorum */
+    bool defect;               /* some placement has broken an invariant */
 };
 
 /* Returns false with a message (malloc'd). */

@@ -14,13 +14,13 @@ static void add_event(struct tune_limits *limits, struct sim_requirement require
         requirement.event == CAMPAIGN_QUORUM_LOST || requirement.event == SIM_EVENT_DOWN;
     enum tune_rule own = is_grave ? TUNE_NOT_MORE : TUNE_WITHIN_MARGIN;
     limits->list[limits->count++] =
-        (struct tune_limit){requirement, MEASURES, requirement.own ? own : TUNE_BELOW};
+        (struct tune_limit){requirement, MEASURES, requirement.own ? own : TUNE_BELOW, false};
 }
 
 static void add_measure(struct tune_limits *limits, const char *text, enum measure measure,
                         enum tune_rule rule)
 {
-    limits->list[limits->count++] = (struct tune_limit){{.text = text}, measure, rule};
+    limits->list[limits->count++] = (struct tune_limit){{.text = text}, measure, rule, false};
 }
 
 void tune_limits_init(struct tune_limits *ret, const struct sim_requirement *given, uint32_t count)
@@ -42,6 +42,9 @@ void tune_limits_init(struct tune_limits *ret, const struct sim_requirement *giv
         free(sim_requirement_parse(&requirement, NULL, true));
         if ((covered >> requirement.event & 1) == 0) {
             add_event(ret, requirement);
+            ret->list[ret->count - 1].with_failed =
+                requirement.event == CAMPAIGN_PARTIALLY_FAILED &&
+                (covered >> CAMPAIGN_FAILED & 1) == 0;
         }
     }
     ret->event_count = ret->count;
@@ -60,10 +63,16 @@ struct tune_sample tune_first(struct tune_sample sample, uint32_t runs)
     return (struct tune_sample){sample.rows, runs < sample.runs ? runs : sample.runs};
 }
 
-static double value_of(const struct tune_limit *limit, const struct result *row)
+static double measured(const struct tune_limit *limit, const struct result *row)
 {
     return limit->measure < MEASURES ? measure_of(limit->measure, row)
                                      : sim_requirement_happened(&limit->requirement, row);
+}
+
+/* What is compared. */
+static double value_of(const struct tune_limit *limit, const struct result *row)
+{
+    return measured(limit, row) + (limit->with_failed && row->of[RESULT_OUTCOME] == RESULT_FAILED);
 }
 
 static double sum_of(const struct tune_limit *limit, struct tune_sample sample)
@@ -77,7 +86,11 @@ static double sum_of(const struct tune_limit *limit, struct tune_sample sample)
 
 double tune_mean(const struct tune_limit *limit, struct tune_sample sample)
 {
-    return sum_of(limit, sample) / sample.runs;
+    double sum = 0;
+    for (uint32_t i = 0; i < sample.runs; i++) {
+        sum += measured(limit, &sample.rows[i]);
+    }
+    return sum / sample.runs;
 }
 
 struct stats_interval tune_excess(const struct tune_limit *limit, struct tune_sample a,

@@ -29,6 +29,8 @@ struct tune_limit {
     struct sim_requirement requirement; /* of a measure, only its `text` */
     enum measure measure;               /* MEASURES: it limits the requirement's event */
     enum tune_rule rule;
+    bool with_failed; /* Failed counts too: to turn it into PartiallyFailed is no change for the
+                         worse */
 };
 
 struct tune_limits {

@@ -197,6 +197,10 @@ static void append_rejected(struct cau_text *text, const struct tune *tune)
     for (uint32_t i = 1; i < tune->count; i++) {
         const struct tune_trial *trial = &tune->trials[i];
         double ratio = tune_ratio(trial->samples[TUNE_SEARCH], best, tune->quantile);
+        /* of a few runs, a high percentile may be lower by luck */
+        ratio = isfinite(tune_duration(best, tune->quantile).value)
+                    ? fmax(ratio, tune_ratio(trial->samples[TUNE_SEARCH], best, 0.5))
+                    : ratio;
         if (trial->rejected != NULL && ratio < 1 - TUNE_NOTICEABLE &&
             (trial->by_fault == tune->trials[fastest].by_fault ? ratio < least : trial->by_fault)) {
             least = ratio;
@@ -242,6 +246,11 @@ static void append_notes(struct cau_text *text, const struct tune *tune)
                             space->knobs[k].option->name);
         }
     }
+    if (tune->faults.defect) {
+        cau_text_say(
+            text,
+            "Note       a candidate was rejected for a defect of Caucus; see candidates.csv\n");
+    }
     for (uint32_t i = 0; i < space->base->fault_count; i++) {
         scripted |= !space->base->faults[i].when.repeats;
     }
@@ -270,8 +279,10 @@ static const char *passed(const struct tune_limit *limit)
                                             "PASS: at most one percentage point more",
                                         [TUNE_NOT_MORE] = "PASS: no more often",
                                         [TUNE_NOT_SIGNIFICANTLY] = "PASS: no significant increase"};
-    return limit->measure < MEASURES && limit->rule == TUNE_NOT_MORE ? "PASS: at most 10 % more"
-                                                                     : rules[limit->rule];
+    return limit->with_failed                        ? "PASS: the same, together with failed"
+           : limit->measure == MEASURE_NO_SPARE_VOTE ? "PASS: not significantly over 20 % more"
+           : limit->measure < MEASURES && limit->rule == TUNE_NOT_MORE ? "PASS: at most 10 % more"
+                                                                       : rules[limit->rule];
 }
 
 static void append_table(struct cau_text *text, const struct tune *tune)
@@ -299,7 +310,13 @@ static void append_table(struct cau_text *text, const struct tune *tune)
         const struct tune_limit *limit = &limits->list[i];
         measure_percent(tune_mean(limit, tune->trials[0].samples[TUNE_TEST]), a);
         measure_percent(tune_mean(limit, tune->trials[tune->best].samples[TUNE_TEST]), b);
-        append_row(text, limit->requirement.text, a, both ? b : NULL, passed(limit));
+        const char *title = limit->requirement.text;
+        CAU_OWNED char *event =
+            cau_sentence("Event %s", limit->requirement.event < CAMPAIGN_EVENTS
+                                         ? campaign_event_words.list[limit->requirement.event]
+                                         : "");
+        append_row(text, i < limits->given_count ? title : event, a, both ? b : NULL,
+                   passed(limit));
     }
 }
 

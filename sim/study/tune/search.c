@@ -236,10 +236,10 @@ static const struct tune_limit *test(struct tune *tune, uint32_t index)
         return NULL;
     }
     /* Other timings stand in for runs that are too rare to be sampled. If the runs prove that
-     * quorum is lost less often all the same, what these timings show is only a trade-off. */
+     * quorum is lost less often all the same, a loss of it in these timings is only a trade-off. */
     const struct tune_limit quorum = {.measure = MEASURE_QUORUM_LOST};
     if (check_faults(tune, index, TUNE_RETIMED) ||
-        tune_excess(&quorum, sample, present, 1).high < 0) {
+        (tune->faults.about_quorum && tune_excess(&quorum, sample, present, 1).high < 0)) {
         cau_replace(&tune->caveat, trial->rejected);
         trial->rejected = NULL;
         trial->by_fault = false;
@@ -338,22 +338,30 @@ static char *reason_to_keep(struct tune *tune, uint32_t simpler)
     return NULL;
 }
 
-/* Drops one needless setting after the other. The result must pass the test, too. */
-static void simplify(struct tune *tune)
+/* Drops one needless setting after the other, and tests the result; if `stepwise`, each step.
+ * False: the result has failed the test. */
+static bool simplify(struct tune *tune, bool stepwise)
 {
     uint32_t simplest = tune->best;
     for (uint32_t k = 0; k < tune->space->count; k++) {
         struct tune_candidate without = tune->trials[simplest].candidate;
         without.values[k] = NAN;
         uint32_t simpler = add(tune, &without, simplest);
-        if (simpler != simplest && may_continue(tune)) {
-            tune->reasons[k] = reason_to_keep(tune, simpler);
-            simplest = tune->reasons[k] == NULL ? simpler : simplest;
+        if (simpler == simplest || !may_continue(tune)) {
+            continue;
         }
+        cau_replace(&tune->reasons[k], reason_to_keep(tune, simpler));
+        if (stepwise && tune->reasons[k] == NULL) {
+            test(tune, simpler);
+            const char *rejected = tune->trials[simpler].rejected;
+            tune->reasons[k] = rejected != NULL ? cau_sentence("%s", rejected) : NULL;
+        }
+        simplest = tune->reasons[k] == NULL ? simpler : simplest;
     }
     if (simplest != tune->best) {
         test(tune, simplest);
     }
+    return simplest == tune->best;
 }
 
 int tune_run(struct tune *tune)
@@ -375,7 +383,9 @@ int tune_run(struct tune *tune)
         }
         tune->failed_limit = test(tune, winner);
         if (tune->best != 0) {
-            simplify(tune);
+            if (!simplify(tune, false)) {
+                simplify(tune, true);
+            }
             break;
         }
         tune->failed = winner;

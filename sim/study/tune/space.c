@@ -141,7 +141,9 @@ char *tune_space_vary(struct tune_space *space, const char *text)
 {
     char name[64] = "", from[32] = "", to[32] = "", rest = '\0';
     if (sscanf(text, "%63[^=]=%31[^.]..%31[^.]%c", name, from, to, &rest) != 3) {
-        return cau_sentence("must be NAME=FROM..TO, like max_failed_nodes=0..4, is %s", text);
+        return cau_sentence("must be NAME=FROM..TO, like max_failed_nodes=0..4, is %s; `caucus "
+                            "forecast --vary` compares a list",
+                            text);
     }
     const struct cau_option *option = cau_option_find_any(name);
     struct tune_knob knob = {.option = option, .free = true}, *old = find(space, option);
