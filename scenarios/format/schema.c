@@ -105,7 +105,7 @@ static void put_value(struct cau_text *to, const struct scn_row *row, bool count
         cau_text_say(to, row->form);
     } else if ((row->type == SCN_REAL || row->type == SCN_CHANCE) && row->max == 1) {
         cau_text_say(to, EITHER("{'type':'number','minimum':0,'maximum':1}", LIKE(PERCENT)));
-    } else if (row->type == SCN_INT || row->type == SCN_REAL) {
+    } else if (row->type == SCN_INT || row->type == SCN_REAL || row->type == SCN_CHANCE) {
         put_range(to, row->type == SCN_INT ? "integer" : "number", row->min, row->max);
     } else if (row->type == SCN_SPAN) {
         cau_text_say(to, row->min < 0 ? REF("signedDuration")

@@ -76,7 +76,7 @@ static int capture(const char *command, const char *cluster, const struct sim_ov
 
 int question_load(struct question *question, struct scenario **ret)
 {
-    const char *command = question->command, *engine = question->engine;
+    const char *command = question->command;
     const struct scenario_over settings = sim_over_of(&question->over, command);
     char *why = NULL;
     int code = 0;
@@ -84,7 +84,7 @@ int question_load(struct question *question, struct scenario **ret)
         cau_say(command, "a scenario or a cluster must be given; see `caucus %s --help`", command);
         return CAU_EXIT_USAGE;
     }
-    if (!CAUCUS_WITH_SIMGRID && engine != NULL && strcmp(engine, "heap") != 0) {
+    if (!CAUCUS_WITH_SIMGRID && question->engine != NULL && strcmp(question->engine, "heap") != 0) {
         cau_say(command, "--engine simgrid: this build has only the heap engine");
         return CAU_EXIT_INPUT;
     }
@@ -93,7 +93,7 @@ int question_load(struct question *question, struct scenario **ret)
     } else if ((*ret = scenario_read_file(question->subject, &settings, &why)) == NULL) {
         code = cau_say_why(command, why, CAU_EXIT_INPUT);
     }
-    if (code == 0 && !question->seed_given) {
+    if (code == 0 && *ret != NULL && !question->seed_given) {
         question->seed = (*ret)->seed;
     }
     return code;

@@ -26,7 +26,9 @@ campaign() { timed "campaign$1" '%U %S' taskset -c 0 "$2" campaign "$tmp/plan.js
 
 for _ in 1 2 3 4 5; do
     campaign 1 "$1" &
-    campaign 2 "$2"
+    first=$!
+    campaign 2 "$2" & # in a shell of its own, whose `time` cannot include the other
+    wait "$first"
     wait $!
     for side in 1 2; do timed "tune$side" '%R' "${!side}" tune "$top/tests/tune/two-sites.json"; done
 done

@@ -22,9 +22,9 @@ agree() {
 compare() { # NAME SEED
     name=$1
     set -- --seed "$2" --runs $runs --engine heap
-    "$CAUCUS" forecast "$name.json" "$@" --format json --jobs 3 >forecast 2>err
+    "$CAUCUS" forecast "$name.json" "$@" --format json --jobs 3 >forecast.out 2>err
     "$CAUCUS" forecast "$name.json" "$@" --format json --vary soak=0s,1s >table 2>err
-    "$CAUCUS" policy validate --on "$name.json" "$@" --format json --jobs 1 >validate
+    "$CAUCUS" policy validate --on "$name.json" "$@" --format json --jobs 1 >validate.out
     "$CAUCUS" tune "$name.json" "$@" --candidates 1 --held-out 100 --out "$name.tune" >out 2>err || [ $? = 1 ]
     printf '{"campaign": 1, "scenario": "%s.json", "seed": %s, "runs": %s, "engine": "heap"}' "$name" "$2" $runs >plan
     "$CAUCUS" campaign plan --out "$name.campaign" >out
@@ -34,9 +34,9 @@ compare() { # NAME SEED
 
     events='["failed", "partially_failed", "node_failed", "quorum_lost", "left_suspended"][]'
     minutes='if . then . * 60 else . end'
-    jq -c "[.DurationSeconds[\"0.9\"], .Events[$events].Runs / $runs]" forecast >wanted
+    jq -c "[.DurationSeconds[\"0.9\"], .Events[$events].Runs / $runs]" forecast.out >wanted
     cp wanted "$name.events"
-    agree "policy validate" validate "[.LengthSeconds[\"0.9\"], .Events[$events].Runs / $runs]"
+    agree "policy validate" validate.out "[.LengthSeconds[\"0.9\"], .Events[$events].Runs / $runs]"
     agree campaign campaign "[(.length_p90_min | $minutes), .[$events]]"
     agree tune tune "[(.objective_min | $minutes), .[\"P(\" + $events + \")<=own\"]]"
     jq -c '[.[0], .[4]]' "$name.events" >wanted

@@ -181,7 +181,7 @@ static void append_recommendation(struct cau_text *text, const struct tune *tune
     }
     cau_text_printf(
         text,
-        "Faults     no single fault costs quorum or a service that it does not cost "
+        "Faults     no single fault that was tried costs quorum or a service that it does not cost "
         "now;\n" INDENT "%" PRIu64 " of the %" PRIu64
         " cases of `caucus verify --faults 1` were tried, with the timing of this seed\n",
         tune->tried, tune->placements);
