@@ -108,7 +108,7 @@ call 0 validate --on "$fc1" --require ' P( quorum_lost ) < 0.29 %'
 says "as many runs as it needs" '^ P( quorum_lost ) < 0.29 %: PASS: 0 of 10[0-9][0-9] runs, so less than 0.29 %$'
 call 1 validate --on "$fc1" --runs 50 --require 'P(longer:1s)<0.5' \
     --require 'P(failed)<0.1'
-says "what always happens" '^P(longer:1s)<0.5: FAIL: 50 of 50 runs, so more than 0.94$'
+says "what always happens" '^P(longer:1s)<0.5: FAIL: 50 of 50 runs do not finish in time, so more than 0.94$'
 says "what never happens" '^P(failed)<0.1: PASS: 0 of 50 runs, so less than 0.059$'
 
 call 0 validate --on "$scenarios/two-nodes-plain.json" --runs 50 --format json
