@@ -28,8 +28,11 @@ c_files() {
     mkdir -p "$logs/lint"
     jq 'map(.command |= gsub(" -(fprofile-|mstringop-|-param=|fno-(inline-functions|move-loop|tree-loop)-)[^ ]*"; ""))' \
         "$logs/compile_commands.json" >"$logs/lint/compile_commands.json"
+    # Each process has a filter of its own: it writes that count in pieces, which would mix with another's.
+    # shellcheck disable=SC2016 # the inner shell expands it
     ! jq -r '.[].file' "$logs/compile_commands.json" | grep -v -e "^$PWD/build" -e /tidy/bad/ |
-        xargs -P "$(nproc)" -n 1 clang-tidy -p "$logs/lint" --quiet 2>&1 | grep -v '^[0-9]* warnings* generated[.]$'
+        xargs -P "$(nproc)" -n 1 sh -c 'clang-tidy -p "$0" --quiet "$1" 2>&1 |
+            grep -v "^[0-9]* warnings* generated[.]\$"' "$logs/lint" | grep .
 }
 
 newest=$(find build*/compile_commands.json -printf '%T@ %h\n' | sort -n | tail -n 1)
