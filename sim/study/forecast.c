@@ -367,6 +367,5 @@ void forecast_done(struct forecast *forecast)
 
 const char *forecast_span(sim_nsec span, char buf[CAU_UNIT_MAX])
 {
-    const sim_nsec second = 1000000000, unit = span >= 600 * second ? 60 * second : second;
-    return span == SIM_NEVER ? "never" : cau_duration_write((span + unit / 2) / unit * unit, buf);
+    return measure_format(MEASURE_DURATION, span == SIM_NEVER ? INFINITY : (double)span / 1e6, buf);
 }

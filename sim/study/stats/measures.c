@@ -1,8 +1,6 @@
 /* See measures.h. */
 #include "sim/study/stats/measures.h"
 
-#include "core/cli/units.h"
-
 #include <math.h>
 
 /* clang-format off */

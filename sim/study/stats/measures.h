@@ -3,6 +3,7 @@
 #ifndef MEASURES_H
 #define MEASURES_H
 
+#include "core/cli/units.h"
 #include "sim/study/stats/result.h"
 
 /* In the order in which they decide. Less is better. A policy that gives up early has little
@@ -53,7 +54,7 @@ bool measure_owed_to_aborts(enum measure measure, double harm, double aborted, d
                             double other_aborted);
 
 /* "2.5 %", "1.30", "6m30s", "never"; inverted where the title is. May return `buf`. */
-#define MEASURE_TEXT_MAX 48
+#define MEASURE_TEXT_MAX CAU_UNIT_MAX
 const char *measure_format(enum measure measure, double value, char buf[MEASURE_TEXT_MAX]);
 
 /* A probability as a percentage. Neither it nor its opposite is ever rounded to 0. */
