@@ -359,44 +359,53 @@ int verify_open_space(struct verify_space *ret, const struct scenario *scenario,
     return 0;
 }
 
+static int verify_one(const struct request *request, const struct scenario *scenario,
+                      struct verify_search search, const struct verify_space_options *options)
+{
+    struct verify_space space;
+    int code = verify_open_space(&space, scenario, options);
+    if (code != 0) {
+        return code;
+    }
+    CAU_OWNED struct verify_findings *findings = verify_findings_new(&space);
+    search.space = &space;
+    code = request->question.out != NULL ? out_dir_create(COMMAND, request->question.out) : 0;
+    if (code == 0) {
+        cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
+        code = find(request, scenario, &search, findings);
+    }
+    if (code == 0 && !request->parts.sharded) {
+        code = give_answer(request, scenario, &search, findings);
+    }
+    verify_space_done(&space);
+    return code;
+}
+
 static int verify(struct request *request, const struct scenario *scenario)
 {
     const struct question *question = &request->question;
     struct verify_requirement requirements[VERIFY_REQUIREMENTS_MAX];
-    struct verify_space space;
     const struct verify_space_options options = {
         .seed = question->seed, .kinds = request->kinds != 0 ? request->kinds : VERIFY_ALL_KINDS};
     uint32_t required_faults = request->faults_given ? request->faults : 1;
     bool varies = request->vary.axis_count > 0;
-    const struct verify_search search = {.space = &space,
-                                         .faults = varies ? required_faults : request->faults,
+    const struct verify_search search = {.faults = varies ? required_faults : request->faults,
                                          .budget = request->budget,
                                          .jobs = question->jobs,
                                          .requirements = requirements,
                                          .requirement_count = request->requirement_count,
                                          .required_faults = required_faults};
     int code = parse_requirements(request, scenario, requirements);
-    code = code == 0 ? verify_open_space(&space, scenario, &options) : code;
-    if (code != 0) {
-        return code;
+    if (code != 0 || !varies) {
+        return code != 0 ? code : verify_one(request, scenario, search, &options);
     }
-    struct verify_findings *findings = verify_findings_new(&space);
     struct vary_table table = {.question = question,
                                .base = scenario,
                                .vary = &request->vary,
                                .has_requirements = request->requirement_count > 0};
     code = question->out != NULL ? out_dir_create(COMMAND, question->out) : 0;
-    if (code == 0) {
-        cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
-        code = varies ? verify_compare_values(&table, &search, &options)
-                      : find(request, scenario, &search, findings);
-    }
-    if (code == 0 && !varies && !request->parts.sharded) {
-        code = give_answer(request, scenario, &search, findings);
-    }
-    free(findings);
-    verify_space_done(&space);
-    return code;
+    cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
+    return code != 0 ? code : verify_compare_values(&table, &search, &options);
 }
 
 /* Arguments that are missing or do not go together; NULL: none. */
