@@ -217,6 +217,8 @@ static void test_aborting_is_no_merit(void)
     POLICIES({"hasty", 10, 0, 95}, {"slow", 100, 20, 0});
     answers("Choose slow: more runs finish than with hasty (100 % against 5.0 %). But with hasty, "
             "quorum is lost less often (0 % against 20 %).\n");
+    POLICIES({"hasty", 10, 40, 40}, {"slow", 100, 55, 0}); /* worse for each run that finishes */
+    answers("Choose slow: more runs finish than with hasty");
     POLICIES({"hasty", 10, 0, 20}, {"slow", 100, 20, 0});
     answers("Choose hasty: quorum is lost less often than with slow (0 % against 20 %). But with "
             "slow, more runs finish (100 % against 80 %).\n");
