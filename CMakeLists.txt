@@ -101,12 +101,13 @@ caucus_library(core core core/quorum)
 set_target_properties(caucus_core PROPERTIES C_EXTENSIONS OFF)
 target_compile_options(caucus_core PRIVATE -U_GNU_SOURCE)
 
-caucus_library(shell core/shell core/shell/report LINK caucus_core PkgConfig::CJSON)
-caucus_library(cli core/cli LINK caucus_shell ${MATH_LIBRARY})
-caucus_library(scenarios scenarios/format LINK caucus_cli caucus_shell PkgConfig::CJSON PkgConfig::LIBXML)
+caucus_library(util core/util LINK PkgConfig::CJSON)
+caucus_library(driver core/driver core/driver/report LINK caucus_core caucus_util)
+caucus_library(cli core/cli LINK caucus_driver ${MATH_LIBRARY})
+caucus_library(scenarios scenarios/format LINK caucus_cli caucus_driver PkgConfig::CJSON PkgConfig::LIBXML)
 
 caucus_library(stats sim/study/stats LINK caucus_cli PkgConfig::GSL ${MATH_LIBRARY})
-caucus_library(analysis analysis LINK caucus_shell PkgConfig::CJSON ${MATH_LIBRARY})
+caucus_library(analysis analysis LINK caucus_driver PkgConfig::CJSON ${MATH_LIBRARY})
 caucus_library(campaign_report analysis/campaign LINK caucus_analysis caucus_stats caucus_cli)
 caucus_library(tune_report analysis/tune LINK caucus_analysis caucus_stats caucus_cli)
 caucus_library(verify_report analysis/verify LINK caucus_analysis caucus_cli)
@@ -125,7 +126,7 @@ elseif(NOT SIMGRID_FOUND)
 else()
     set(have_simgrid TRUE)
 endif()
-caucus_library(rivals sim/rivals LINK caucus_cli caucus_shell)
+caucus_library(rivals sim/rivals LINK caucus_cli caucus_driver)
 set(simulated sim/engine sim/world sim/run sim/study sim/study/verify)
 if(have_simgrid)
     caucus_library(sim ${simulated} LINK caucus_rivals caucus_stats caucus_scenarios
@@ -138,7 +139,7 @@ caucus_library(tune sim/study/tune LINK caucus_sim)
 caucus_library(campaign sim/study/campaign LINK caucus_sim PkgConfig::SQLITE)
 caucus_library(commands sim/cmd sim/cmd/verify LINK caucus_tune caucus_campaign caucus_analysis)
 
-caucus_library(node real-backend/node real-backend/node/* LINK caucus_shell)
+caucus_library(node real-backend/protocol real-backend/node real-backend/node/* LINK caucus_driver)
 # Static where possible, so that a coordinator copied to a node runs there without GSL. A package depends on it.
 find_library(GSL_ARCHIVE libgsl.a)
 set(capture_gsl PkgConfig::GSL)
@@ -186,7 +187,7 @@ target_compile_definitions(caucus_sim PUBLIC CAUCUS_WITH_SIMGRID=$<BOOL:${have_s
 
 # The simulator by a profile of itself, worth a tenth of its time. It is made once a build folder, and fits less and
 # less as the code changes: without BUILD/profile it is made anew.
-set(simulator core shell cli scenarios stats rivals sim tune campaign commands)
+set(simulator core util driver cli scenarios stats rivals sim tune campaign commands)
 set(by_profile "")
 if(DEFINED CAUCUS_COUNT_INTO) # by sim/cmd/profile.cmake
     set(by_profile "-fprofile-generate=${CAUCUS_COUNT_INTO}" "-fprofile-prefix-path=${CMAKE_BINARY_DIR}")
@@ -225,14 +226,14 @@ if(whole_objects AND NOT by_profile AND NOT CAUCUS_SANITIZE)
     set(tuned --param=max-inline-insns-auto=200 --param=max-inline-insns-single=400 --param=early-inlining-insns=14
               --param=inline-unit-growth=200 --param=large-function-insns=20000 --param=large-stack-frame=4000
               -fno-inline-functions-called-once -fno-move-loop-invariants -fno-tree-loop-im)
-    file(GLOB in_each_step core/*.c core/quorum/*.c core/shell/decider.c core/shell/turn.c sim/engine/*.c sim/world/*.c
+    file(GLOB in_each_step core/*.c core/quorum/*.c core/driver/decider.c core/driver/turn.c sim/engine/*.c sim/world/*.c
          sim/run/*.c sim/study/measure.c sim/study/service_meter.c)
     set_property(SOURCE ${in_each_step} APPEND PROPERTY COMPILE_OPTIONS ${tuned})
 endif()
 
 # Everything there is, for programs that may need any of it.
 add_library(caucus_all INTERFACE)
-foreach(name IN ITEMS campaign_report commands campaign tune sim rivals stats testbed run real node analysis scenarios cli shell core)
+foreach(name IN ITEMS campaign_report commands campaign tune sim rivals stats testbed run real node analysis scenarios cli driver util core)
     target_link_libraries(caucus_all INTERFACE caucus_${name})
 endforeach()
 
@@ -258,9 +259,9 @@ caucus_executable(caucus-testbed real-backend/testbed/main.c caucus_testbed)
 # uses no cJSON, which Debian has no static library of.
 add_executable(caucus-node real-backend/node/main.c)
 target_include_directories(caucus-node PRIVATE "${CMAKE_SOURCE_DIR}")
-add_dependencies(caucus-node caucus_node caucus_shell caucus_core)
+add_dependencies(caucus-node caucus_node caucus_driver caucus_util caucus_core)
 target_link_libraries(caucus-node PRIVATE "$<TARGET_FILE:caucus_node>"
-                      "$<TARGET_FILE:caucus_shell>" "$<TARGET_FILE:caucus_core>")
+                      "$<TARGET_FILE:caucus_driver>" "$<TARGET_FILE:caucus_util>" "$<TARGET_FILE:caucus_core>")
 if(NOT CAUCUS_SANITIZE)
     target_link_options(caucus-node PRIVATE "$<IF:$<BOOL:${have_static_pie}>,-static-pie,-no-pie;-static>")
 endif()

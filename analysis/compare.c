@@ -9,8 +9,8 @@
 #include "analysis/timeline.h"
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -1,11 +1,11 @@
-/* See decisions.h. The journal is told as the trace tells it (core/shell/trace.c), and the trace
+/* See decisions.h. The journal is told as the trace tells it (core/driver/trace.c), and the trace
  * is taken apart. */
 #include "analysis/decisions.h"
 
 #include "analysis/memory.h"
-#include "core/shell/journal.h"
-#include "core/shell/text.h"
-#include "core/shell/trace.h"
+#include "core/driver/journal.h"
+#include "core/driver/trace.h"
+#include "core/util/text.h"
 
 #include <errno.h>
 #include <stdbool.h>

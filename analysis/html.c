@@ -8,8 +8,8 @@
 #include "analysis/quorum.h"
 #include "analysis/services.h"
 #include "analysis/timeline.h"
-#include "core/shell/file.h"
-#include "core/shell/text.h"
+#include "core/util/file.h"
+#include "core/util/text.h"
 
 #include <errno.h>
 #include <inttypes.h>

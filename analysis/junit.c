@@ -4,7 +4,7 @@
 
 #include "analysis/markup.h"
 #include "analysis/services.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <inttypes.h>
 #include <string.h>

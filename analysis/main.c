@@ -12,7 +12,7 @@
 #include "analysis/verify/cmd.h"
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
 
 #include <stdio.h>
 #include <stdlib.h>

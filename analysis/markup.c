@@ -1,7 +1,7 @@
 /* See markup.h. */
 #include "analysis/markup.h"
 #include "analysis/memory.h"
-#include "core/shell/text.h"
+#include "core/util/text.h"
 
 #include <errno.h>
 #include <stdarg.h>

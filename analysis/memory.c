@@ -1,9 +1,9 @@
 /* The allocator of a loaded run: blocks in a list, freed together. */
 #include "analysis/memory.h"
 
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
-#include "core/shell/utf8.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
+#include "core/util/utf8.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -3,7 +3,7 @@
 #include "analysis/markup.h"
 #include "analysis/memory.h"
 #include "analysis/rests.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <ctype.h>
 #include <errno.h>

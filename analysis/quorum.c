@@ -2,7 +2,7 @@
 #include "analysis/quorum.h"
 #include "analysis/plot.h"
 #include "analysis/rests.h"
-#include "core/shell/text.h"
+#include "core/util/text.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

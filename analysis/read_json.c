@@ -1,8 +1,8 @@
 /* The only file of this folder, beside the readers, that knows how JSON is parsed. */
 #include "analysis/read_json.h"
 
-#include "core/shell/owned.h"
-#include "core/shell/redact.h"
+#include "core/driver/redact.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -1,6 +1,6 @@
 /* The run's own account: records.ndjson line by line, then what report.json adds. */
 #include "analysis/read_json.h"
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 
 #include <errno.h>
 #include <string.h>

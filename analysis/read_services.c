@@ -1,8 +1,8 @@
 /* The services of a run, from its report.json. A real run's roles are taken from them, too. */
 #include "analysis/read_json.h"
-#include "core/shell/members.h"
-#include "core/shell/owned.h"
-#include "core/shell/report/downtime_summary.h"
+#include "core/driver/report/downtime_summary.h"
+#include "core/util/members.h"
+#include "core/util/owned.h"
 
 _Static_assert(CAU_NO_DURATION == RUN_NO_TIME, "durations are copied as they are");
 

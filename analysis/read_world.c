@@ -1,6 +1,6 @@
 /* What surrounds a run: the faults that happened, the votes, the scenario, the versions. */
 #include "analysis/read_json.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 #include <math.h>

@@ -4,7 +4,7 @@
 
 #include "analysis/memory.h"
 #include "analysis/run.h"
-#include "core/shell/times.h"
+#include "core/driver/times.h"
 
 struct cJSON;
 

@@ -1,7 +1,7 @@
 /* See rests.h. */
 #include "analysis/rests.h"
 #include "analysis/reader.h"
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 
 #include <inttypes.h>
 #include <stdio.h>

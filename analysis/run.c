@@ -1,7 +1,7 @@
 /* Loading a run directory: the files in turn, then everything moved to the run's zero point. */
 #include "analysis/run.h"
 #include "analysis/reader.h"
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -100,7 +100,7 @@ struct run_error {
     const char *state, *reason, *why;
 };
 
-/* See core/shell/report/left_out.h. */
+/* See core/driver/report/left_out.h. */
 struct run_omission {
     const char *kind, *message;
 };
@@ -135,7 +135,7 @@ struct run_outage {
     bool planned, ended;
 };
 
-/* See core/shell/report/downtime.h. */
+/* See core/driver/report/downtime.h. */
 struct run_service {
     const char *name;
     const char *message;                /* why its downtime was unexpected, or "" */

@@ -3,8 +3,8 @@
 
 #include "analysis/left_out.h"
 #include "analysis/markup.h"
-#include "core/shell/owned.h"
-#include "core/shell/report/downtime_summary.h"
+#include "core/driver/report/downtime_summary.h"
+#include "core/util/owned.h"
 
 #include <inttypes.h>
 

@@ -2,7 +2,7 @@
  * type, what it means, and how it is read off a row. */
 #include "analysis/tables.h"
 
-#include "core/shell/csv.h"
+#include "core/util/csv.h"
 
 #include <inttypes.h>
 #include <string.h>

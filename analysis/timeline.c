@@ -5,7 +5,7 @@
 #include "analysis/quorum.h"
 #include "analysis/rests.h"
 #include "analysis/services.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -25,7 +25,7 @@ set(test_environment "CAUCUS_BUILD=${CMAKE_BINARY_DIR}" "CAUCUS_WITH_SIMGRID=$<B
 # Which of our libraries a source includes that is not built here: set in ret, empty when none.
 function(caucus_missing_for source ret)
     set(missing "")
-    foreach(folder IN ITEMS core=core core/quorum=core core/shell=shell core/shell/report=shell core/cli=cli scenarios/format=scenarios
+    foreach(folder IN ITEMS core=core core/quorum=core core/driver=driver core/driver/report=driver core/cli=cli scenarios/format=scenarios
                             sim/engine=sim sim/world=sim sim/run=sim sim/study=sim sim/study/stats=stats
                             sim/study/tune=tune sim/study/campaign=campaign sim/rivals=rivals sim/cmd=commands
                             real-backend/seam=real real-backend/capture=real real-backend/node=node real-backend/node/base=node

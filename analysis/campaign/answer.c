@@ -1,7 +1,7 @@
 /* The report in sentences: the answer, and further findings. */
 #include "analysis/campaign/report.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <ctype.h>
 #include <inttypes.h>

@@ -2,7 +2,7 @@
  * worse than another one that is left are ruled out. */
 #include "analysis/campaign/report.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <math.h>
 

@@ -3,8 +3,8 @@
 #include "analysis/campaign/report.h"
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
 
 static const char usage[] =
     "usage: caucus campaign report DIR [--risk EVENT]\n"

@@ -7,8 +7,8 @@
  * many aborted runs count as the longest of all. */
 #include "analysis/campaign/report.h"
 
-#include "core/cli/units.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
+#include "core/util/units.h"
 
 #include <math.h>
 

@@ -4,8 +4,8 @@
 
 #include "analysis/markup.h"
 #include "analysis/plot.h"
-#include "core/shell/csv.h"
-#include "core/shell/owned.h"
+#include "core/util/csv.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -2,8 +2,8 @@
  * has no room for seventeen digits, nor for the braces of a distribution. */
 #include "analysis/campaign/report.h"
 
-#include "core/cli/units.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
+#include "core/util/units.h"
 
 /* Four digits are enough, and whole seconds of a long time; whole numbers stay. */
 static void say_plain(struct cau_text *to, const char *text, size_t size)

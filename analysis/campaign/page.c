@@ -3,7 +3,7 @@
 
 #include "analysis/markup.h"
 #include "analysis/plot.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <math.h>
 

@@ -5,8 +5,8 @@
 #include "analysis/markup.h"
 #include "analysis/tables.h"
 #include "analysis/timeline.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 
 #include <fcntl.h>
 #include <ftw.h>

@@ -2,7 +2,7 @@
  * point is over. */
 #include "analysis/campaign/report.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <cjson/cJSON.h>
 #include <errno.h>

@@ -7,7 +7,7 @@
 #define CAMPAIGN_REPORT_H
 
 #include "analysis/campaign/summary.h"
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "sim/study/stats/measures.h"
 
 /* What decides between rows, in this order: safety violations, the event of --risk, and the

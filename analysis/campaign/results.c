@@ -1,9 +1,9 @@
 #include "analysis/campaign/results.h"
 
 #include "core/cli/talk.h"
-#include "core/shell/csv.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/csv.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 #include <unistd.h>

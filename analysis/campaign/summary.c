@@ -1,6 +1,6 @@
 #include "analysis/campaign/summary.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "sim/study/stats/measures.h"
 
 #include <math.h>

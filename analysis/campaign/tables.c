@@ -2,9 +2,9 @@
  * policy of its point. */
 #include "analysis/campaign/report.h"
 
-#include "core/shell/csv.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
+#include "core/util/csv.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 
 #include <inttypes.h>
 #include <math.h>

@@ -3,7 +3,7 @@
 #include "analysis/serve/http.h"
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
 
 #include <stdio.h>
 

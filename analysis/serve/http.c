@@ -2,9 +2,9 @@
 #include "analysis/serve/http.h"
 #include "analysis/serve/page.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
-#include "core/shell/rundir.h"
+#include "core/driver/exit.h"
+#include "core/driver/rundir.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 #include <microhttpd.h>

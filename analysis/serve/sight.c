@@ -2,12 +2,12 @@
 #include "analysis/serve/sight.h"
 #include "analysis/memory.h"
 #include "core/cli/runs_home.h"
-#include "core/shell/owned.h"
-#include "core/shell/report/downtime.h"
-#include "core/shell/report/downtime_summary.h"
-#include "core/shell/rundir.h"
-#include "core/shell/times.h"
-#include "core/shell/words.h"
+#include "core/driver/report/downtime.h"
+#include "core/driver/report/downtime_summary.h"
+#include "core/driver/rundir.h"
+#include "core/driver/times.h"
+#include "core/driver/words.h"
+#include "core/util/owned.h"
 
 #include <cjson/cJSON.h>
 #include <dirent.h>

@@ -3,9 +3,9 @@
 
 #include "analysis/plot.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 
 static const char usage[] =
     "usage: caucus tune report DIR\n\n"

@@ -1,8 +1,8 @@
 /* See answer.h. */
 #include "analysis/verify/answer.h"
 
-#include "core/cli/units.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
+#include "core/util/units.h"
 
 #include <errno.h>
 #include <math.h>

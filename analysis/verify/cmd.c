@@ -3,9 +3,9 @@
 
 #include "analysis/verify/answer.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 #include <unistd.h>

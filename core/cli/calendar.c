@@ -2,7 +2,7 @@
  * by the environment, which is changed for a moment. */
 #include "core/cli/calendar.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <time.h>
 

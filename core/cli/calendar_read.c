@@ -1,8 +1,8 @@
 /* Reads one rule of a calendar: see calendar.h. Its parts may come in any order. */
 #include "core/cli/calendar.h"
 
-#include "core/cli/units.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
+#include "core/util/units.h"
 
 #include <ctype.h>
 #include <dirent.h>

@@ -5,7 +5,7 @@
 #ifndef CAU_COLUMNS_H
 #define CAU_COLUMNS_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 
 #include <stdint.h>
 

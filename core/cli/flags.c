@@ -1,9 +1,9 @@
 #include "core/cli/flags.h"
 
 #include "core/cli/talk.h"
-#include "core/cli/units.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
+#include "core/util/units.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
  * may hold a secret: it names a file that does. */
 #include "core/cli/hooks.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 static const struct {
     const char *name, *value;

@@ -5,11 +5,11 @@
 #include "core/cli/help.h"
 #include "core/cli/options.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/journal.h"
-#include "core/shell/json.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/driver/journal.h"
+#include "core/util/file.h"
+#include "core/util/json_cursor.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 #include <inttypes.h>

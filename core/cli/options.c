@@ -4,8 +4,8 @@
  * way as a value from a file, so that both are checked by the same lines. */
 #include "core/cli/options.h"
 
-#include "core/cli/units.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
+#include "core/util/units.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -10,8 +10,8 @@
 #define CAU_OPTIONS_H
 
 #include "core/cli/tables.h"
-#include "core/cli/units.h"
 #include "core/plan.h"
+#include "core/util/units.h"
 
 #include <stdbool.h>
 #include <stddef.h>

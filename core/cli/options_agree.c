@@ -1,9 +1,9 @@
 /* Whether options go together, and with the cluster: see options.h. */
 #include "core/cli/calendar.h"
 #include "core/cli/options.h"
-#include "core/cli/units.h"
+#include "core/util/units.h"
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -1,6 +1,6 @@
 /* Finding an option by its name, and what somebody may have meant who names none; see options.h. */
 #include "core/cli/options.h"
-#include "core/shell/text.h"
+#include "core/util/text.h"
 
 #include <ctype.h>
 #include <string.h>

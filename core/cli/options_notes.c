@@ -2,8 +2,8 @@
 #include "core/cli/options_notes.h"
 
 #include "core/cli/talk.h"
-#include "core/shell/owned.h"
-#include "core/shell/redact.h"
+#include "core/driver/redact.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 

@@ -1,8 +1,8 @@
 /* Options that name a file for what it says: see cau_options_resolve. */
 #include "core/cli/options.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
-#include "core/shell/report/summary.h"
+#include "core/driver/report/summary.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 #include <stdlib.h>

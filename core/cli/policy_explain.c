@@ -2,8 +2,8 @@
 #include "core/cli/flags.h"
 #include "core/cli/help.h"
 #include "core/cli/options.h"
-#include "core/cli/units.h"
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
+#include "core/util/units.h"
 
 #include <ctype.h>
 #include <inttypes.h>

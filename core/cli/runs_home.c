@@ -1,7 +1,7 @@
 /* See runs_home.h. */
 #include "core/cli/runs_home.h"
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 #include "core/cli/calendar.h"
 #include "core/cli/columns.h"
 #include "core/cli/tell.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 #include <inttypes.h>

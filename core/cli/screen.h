@@ -12,8 +12,8 @@
 #ifndef CAU_SCREEN_H
 #define CAU_SCREEN_H
 
-#include "core/shell/text.h"
-#include "core/shell/words.h"
+#include "core/driver/words.h"
+#include "core/util/text.h"
 
 /* What the last view says of quorum. */
 struct cau_screen_quorum {

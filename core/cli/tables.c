@@ -1,7 +1,7 @@
 /* See tables.h. */
 #include "core/cli/tables.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -1,8 +1,8 @@
 #include "core/cli/talk.h"
 
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
-#include "core/shell/plain.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
+#include "core/util/plain.h"
 
 #include <errno.h>
 #include <stdio.h>

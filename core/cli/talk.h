@@ -6,7 +6,7 @@
 #include <stddef.h>
 
 /* First in a program's main: from now on nobody's words on stdout or stderr command a terminal
- * (core/shell/plain.h). What is meant to is written to the descriptor. */
+ * (core/util/plain.h). What is meant to is written to the descriptor. */
 void cau_talk_begin(void);
 
 /* One sentence; `command` may be "". */

@@ -3,7 +3,7 @@
 #ifndef CAU_TELL_H
 #define CAU_TELL_H
 
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 
 #include <stdio.h>
 

@@ -1,6 +1,6 @@
 #include "core/cli/terminal.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -2,9 +2,9 @@
  * agents set, and rules ask for attributes that others do. */
 #include "real-backend/capture/tree.h"
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/capture/cib.h"
-#include "real-backend/node/base/wire.h"
+#include "real-backend/protocol/wire.h"
 #include "real-backend/seam/xml.h"
 
 #include <limits.h>

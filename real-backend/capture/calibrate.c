@@ -3,14 +3,14 @@
 
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
-#include "core/cli/units.h"
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
-#include "core/shell/rundir.h"
+#include "core/driver/exit.h"
+#include "core/driver/rundir.h"
+#include "core/util/file.h"
+#include "core/util/json.h"
+#include "core/util/owned.h"
+#include "core/util/units.h"
 #include "real-backend/capture/fit.h"
 #include "real-backend/capture/measured_services.h"
-#include "scenarios/format/json.h"
 
 #include <stdio.h>
 #include <stdlib.h>

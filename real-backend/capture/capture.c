@@ -5,9 +5,9 @@
 
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/corosync.h"
 #include "real-backend/capture/describe.h"

@@ -2,7 +2,7 @@
 #ifndef CAPTURE_CAPTURE_H
 #define CAPTURE_CAPTURE_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/seam/snapshot.h"
 
 /* Returns the command's exit code. */

@@ -6,7 +6,7 @@
 
 #include "core/plan.h"
 #include "real-backend/capture/tree.h"
-#include "real-backend/node/base/wire.h"
+#include "real-backend/protocol/wire.h"
 #include "real-backend/seam/xml.h"
 
 #include <inttypes.h>

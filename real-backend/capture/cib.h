@@ -3,7 +3,7 @@
 #ifndef CAPTURE_CIB_H
 #define CAPTURE_CIB_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/seam/services.h"
 
 #include <stdbool.h>

@@ -3,7 +3,7 @@
  * is the configured one here. */
 #include "real-backend/capture/corosync.h"
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 
 #include <stdio.h>
 #include <stdlib.h>

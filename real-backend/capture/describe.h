@@ -2,7 +2,7 @@
 #ifndef CAPTURE_DESCRIBE_H
 #define CAPTURE_DESCRIBE_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/capture/scheduler.h"
 #include "real-backend/seam/real.h"
 

@@ -1,7 +1,7 @@
 /* See fit.h. */
 #include "real-backend/capture/fit.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <gsl/gsl_cdf.h>
 #include <gsl/gsl_statistics_double.h>

@@ -2,7 +2,7 @@
 #include "real-backend/capture/history.h"
 
 #include "core/cli/talk.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/capture/measured_services.h"
 
 #include <dirent.h>

@@ -2,9 +2,9 @@
  * how long the first took. */
 #include "real-backend/capture/measured.h"
 
-#include "core/shell/file.h"
-#include "core/shell/journal.h"
-#include "core/shell/owned.h"
+#include "core/driver/journal.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 #include "real-backend/capture/fit.h"
 #include "real-backend/capture/measured_services.h"
 

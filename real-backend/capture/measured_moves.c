@@ -2,7 +2,7 @@
  * that were measured: see measured_services.h. The estimates here follow the simulated cluster. */
 #include "real-backend/capture/measured_services.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <stdlib.h>
 

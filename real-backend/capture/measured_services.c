@@ -3,9 +3,9 @@
  */
 #include "real-backend/capture/measured_services.h"
 
-#include "core/shell/owned.h"
-#include "core/shell/times.h"
-#include "scenarios/format/json.h"
+#include "core/driver/times.h"
+#include "core/util/json.h"
+#include "core/util/owned.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,8 +1,8 @@
 /* See names.h. */
 #include "real-backend/capture/names.h"
 
-#include "core/shell/owned.h"
-#include "core/shell/utf8.h"
+#include "core/util/owned.h"
+#include "core/util/utf8.h"
 #include "scenarios/format/scenario.h"
 
 #include <inttypes.h>

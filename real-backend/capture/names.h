@@ -4,7 +4,7 @@
 #define CAPTURE_NAMES_H
 
 #include "core/cli/options.h"
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/seam/snapshot.h"
 
 bool capture_is_name(const char *text);

@@ -5,7 +5,7 @@
  * are followed back until they reach the start of another one. */
 #include "real-backend/capture/placement_table.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/capture/roles.h"
 #include "real-backend/capture/tree.h"
 #include "real-backend/seam/xml.h"

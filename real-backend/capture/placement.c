@@ -5,7 +5,7 @@
  * also what other orders, accidents and other modes of failback lead to. */
 #include "real-backend/capture/placement.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/placement_table.h"
 #include "real-backend/capture/roles.h"

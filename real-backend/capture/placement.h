@@ -3,7 +3,7 @@
 #ifndef CAPTURE_PLACEMENT_H
 #define CAPTURE_PLACEMENT_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/capture/scheduler.h"
 #include "real-backend/seam/snapshot.h"
 

@@ -1,7 +1,7 @@
 /* Writes the scheduler's answers as the key "placement" of a scenario: see placement_table.h. */
 #include "real-backend/capture/placement_table.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/capture/roles.h"
 #include "real-backend/capture/scenario.h"
 

@@ -6,7 +6,7 @@
 #ifndef CAPTURE_PLACEMENT_TABLE_H
 #define CAPTURE_PLACEMENT_TABLE_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/capture/scheduler.h"
 #include "real-backend/seam/snapshot.h"
 #include "scenarios/format/scenario.h"

@@ -1,7 +1,7 @@
 /* See roles.h. */
 #include "real-backend/capture/roles.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/capture/times.h"
 #include "real-backend/capture/tree.h"

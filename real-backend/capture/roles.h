@@ -5,7 +5,7 @@
 #ifndef CAPTURE_ROLES_H
 #define CAPTURE_ROLES_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/capture/placement.h"
 #include "real-backend/seam/snapshot.h"
 

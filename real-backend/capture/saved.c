@@ -1,8 +1,8 @@
 /* See saved.h. Nothing is unpacked to disk: a CIB holds passwords. */
 #include "real-backend/capture/saved.h"
 
+#include "core/util/decode.h"
 #include "real-backend/node/base/job.h"
-#include "scenarios/format/decode.h"
 #include "scenarios/format/file.h"
 
 #include <string.h>

@@ -3,8 +3,8 @@
  * an administrator knows. */
 #include "real-backend/capture/scenario.h"
 
-#include "core/shell/owned.h"
-#include "core/shell/text.h"
+#include "core/util/owned.h"
+#include "core/util/text.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/seam/snapshot_xml.h"
 

@@ -3,7 +3,7 @@
 #include "real-backend/capture/sites.h"
 
 #include "real-backend/capture/tree.h"
-#include "real-backend/node/base/wire.h"
+#include "real-backend/protocol/wire.h"
 #include "real-backend/seam/snapshot_xml.h"
 #include "real-backend/seam/xml.h"
 

@@ -2,7 +2,7 @@
 #ifndef CAPTURE_SITES_H
 #define CAPTURE_SITES_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/seam/snapshot.h"
 
 /* Nodes that share a fencing device in the fencing levels of `cib` are taken to be one site, named

@@ -2,7 +2,7 @@
  * most clusters have no stop on record and hardly any has a demote. */
 #include "real-backend/capture/times.h"
 
-#include "real-backend/node/base/wire.h"
+#include "real-backend/protocol/wire.h"
 #include "real-backend/seam/xml.h"
 
 #include <stdlib.h>

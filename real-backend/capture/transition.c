@@ -1,10 +1,10 @@
 /* See transition.h. */
 #include "real-backend/capture/transition.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/tree.h"
-#include "real-backend/node/base/wire.h"
+#include "real-backend/protocol/wire.h"
 #include "real-backend/seam/xml.h"
 
 #include <stdlib.h>

@@ -1,8 +1,8 @@
 /* See tree.h. */
 #include "real-backend/capture/tree.h"
 
-#include "core/shell/text.h"
-#include "real-backend/node/base/wire.h"
+#include "core/util/text.h"
+#include "real-backend/protocol/wire.h"
 #include "real-backend/seam/nvpair.h"
 #include "real-backend/seam/xml.h"
 

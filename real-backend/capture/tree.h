@@ -2,7 +2,7 @@
 #ifndef CAPTURE_TREE_H
 #define CAPTURE_TREE_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 
 #include <libxml/tree.h>
 #include <stdbool.h>

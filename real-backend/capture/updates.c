@@ -1,8 +1,8 @@
 /* See updates.h. An update that several nodes want is one: what it is called says which. */
 #include "real-backend/capture/updates.h"
 
-#include "core/shell/owned.h"
-#include "core/shell/text.h"
+#include "core/util/owned.h"
+#include "core/util/text.h"
 #include "real-backend/seam/ask_each.h"
 
 #include <inttypes.h>

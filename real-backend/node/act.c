@@ -4,7 +4,7 @@
  * then it is asked whether the lock is still held under the caller's key. In this order a
  * successor, who takes the lock and then looks, either is seen here or sees the mark. */
 #define _GNU_SOURCE 1
-#include "core/shell/file.h"
+#include "core/util/file.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/confine.h"
 

@@ -1,7 +1,7 @@
 /* See confine.h. */
 #include "real-backend/node/confine.h"
 
-#include "core/shell/rows.h"
+#include "core/driver/rows.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/base/owner.h"
 

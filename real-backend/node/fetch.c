@@ -1,5 +1,5 @@
 /* Sends the stored files of runs to a successor, to `caucus capture` and to `caucus report`. */
-#include "core/shell/json.h"
+#include "core/util/json_cursor.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/base/say.h"
 #include "real-backend/node/save.h"

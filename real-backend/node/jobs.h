@@ -2,7 +2,7 @@
 #ifndef NODE_JOBS_H
 #define NODE_JOBS_H
 
-#include "real-backend/node/base/wire.h"
+#include "real-backend/protocol/wire.h"
 
 #include <sys/types.h>
 

@@ -1,5 +1,5 @@
 /* Questions about the cluster that are asked once: its configuration, and "what if". */
-#include "core/shell/file.h"
+#include "core/util/file.h"
 #include "real-backend/node/cluster/look_cluster.h"
 #include "real-backend/node/cluster/patience.h"
 

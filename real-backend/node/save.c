@@ -1,12 +1,12 @@
 /* Files of a run on this node: its report and what a successor needs. */
 #include "real-backend/node/save.h"
 
-#include "core/shell/file.h"
-#include "core/shell/json.h"
+#include "core/util/file.h"
+#include "core/util/json_cursor.h"
 
 #include "real-backend/node/cluster/store.h"
 
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -7,7 +7,7 @@
 #define _GNU_SOURCE 1
 #include "real-backend/node/storage.h"
 
-#include "core/shell/file.h"
+#include "core/util/file.h"
 #include "real-backend/node/base/owner.h"
 
 #include <fcntl.h>

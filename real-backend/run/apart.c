@@ -1,6 +1,6 @@
 /* Nodes that a run must not take out together, because a role would have no place: Pacemaker's
  * scheduler knows them, and the plan's conflict groups keep them apart. */
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/capture/describe.h"
 #include "real-backend/run/drive.h"
 

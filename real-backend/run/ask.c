@@ -1,8 +1,8 @@
 /* What an operator writes into the cluster's store, from any machine. `caucus stop`, `pause` and
  * `continue` leave a numbered request for whoever drives the run; `caucus run --suspend-node` and
  * `--resume-node` set a mark that all following runs heed. */
-#include "core/shell/exit.h"
-#include "core/shell/text.h"
+#include "core/driver/exit.h"
+#include "core/util/text.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/run/holder.h"

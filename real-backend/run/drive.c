@@ -10,10 +10,10 @@
 
 #include "core/cli/talk.h"
 #include "core/cli/tell.h"
-#include "core/shell/exit.h"
-#include "core/shell/report/report.h"
-#include "core/shell/text.h"
-#include "core/shell/trust.h"
+#include "core/driver/exit.h"
+#include "core/driver/report/report.h"
+#include "core/util/text.h"
+#include "core/util/trust.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -4,7 +4,7 @@
 #define RUN_DRIVE_H
 
 #include "core/cli/screen.h"
-#include "core/shell/journal.h"
+#include "core/driver/journal.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/downtime/downtime.h"
 #include "real-backend/run/ends.h"

@@ -3,8 +3,8 @@
 #define RUN_ENDS_H
 
 #include "core/cli/ends.h"
-#include "core/shell/text.h"
-#include "scenarios/format/json.h"
+#include "core/util/json.h"
+#include "core/util/text.h"
 
 /* False: there are none in it. run_courses_done is due in any case. */
 bool run_courses_read(struct run_courses *ret, const struct scn_json *forecast);

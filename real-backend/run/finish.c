@@ -1,8 +1,8 @@
 /* What a coordinator leaves and prints when its run has ended, or is left to the next one. */
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
-#include "core/shell/report/summary.h"
+#include "core/driver/exit.h"
+#include "core/driver/report/summary.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/forecast.h"
 

@@ -2,14 +2,14 @@
 #include "real-backend/run/forecast.h"
 
 #include "core/cli/options_notes.h"
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/file.h"
+#include "core/util/json.h"
+#include "core/util/owned.h"
 #include "real-backend/capture/capture.h"
 #include "real-backend/capture/describe.h"
 #include "real-backend/capture/history.h"
 #include "real-backend/node/base/job.h"
-#include "scenarios/format/json.h"
 #include "scenarios/format/write.h"
 
 #include <limits.h>

@@ -3,11 +3,11 @@
 #include "real-backend/run/holder.h"
 
 #include "core/caucus.h"
-#include "core/shell/exit.h"
-#include "core/shell/plain.h"
-#include "core/shell/text.h"
-#include "core/shell/words.h"
-#include "scenarios/format/json.h"
+#include "core/driver/exit.h"
+#include "core/driver/words.h"
+#include "core/util/json.h"
+#include "core/util/plain.h"
+#include "core/util/text.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

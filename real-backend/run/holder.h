@@ -3,8 +3,8 @@
 #ifndef RUN_HOLDER_H
 #define RUN_HOLDER_H
 
-#include "core/cli/units.h"
-#include "core/shell/text.h"
+#include "core/util/text.h"
+#include "core/util/units.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/ends.h"
 

@@ -7,8 +7,8 @@
 #define RUN_LEFT_OUT_H
 
 #include "core/action.h"
-#include "core/shell/text.h"
-#include "real-backend/node/base/wire.h"
+#include "core/util/text.h"
+#include "real-backend/protocol/wire.h"
 
 #define RUN_LEFT_OUT_FILE "left-out.json"
 

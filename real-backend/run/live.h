@@ -10,8 +10,8 @@
 #ifndef RUN_LIVE_H
 #define RUN_LIVE_H
 
-#include "core/shell/trust.h"
-#include "core/shell/turn.h"
+#include "core/driver/turn.h"
+#include "core/util/trust.h"
 #include "real-backend/seam/texts.h"
 #include "scenarios/format/scenario.h"
 

@@ -2,7 +2,7 @@
 #include "core/cli/flags.h"
 #include "core/cli/help.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
 #include "real-backend/capture/calibrate.h"
 #include "real-backend/capture/capture.h"
 #include "real-backend/run/command.h"

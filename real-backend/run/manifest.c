@@ -2,11 +2,11 @@
 #include "real-backend/run/manifest.h"
 
 #include "core/caucus.h"
-#include "core/shell/file.h"
-#include "core/shell/rundir.h"
-#include "core/shell/text.h"
-#include "core/shell/words.h"
-#include "scenarios/format/json.h"
+#include "core/driver/rundir.h"
+#include "core/driver/words.h"
+#include "core/util/file.h"
+#include "core/util/json.h"
+#include "core/util/text.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* See nodes.h. */
 #include "real-backend/run/nodes.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/run/command.h"
 #include "real-backend/seam/ask_each.h"
 #include "real-backend/seam/snapshot_xml.h"

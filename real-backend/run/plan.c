@@ -1,8 +1,8 @@
 /* `caucus run` and `caucus recover`: from a command line and a look at the cluster to a plan. */
 #include "core/cli/calendar.h"
 #include "core/cli/options_notes.h"
-#include "core/shell/exit.h"
-#include "core/shell/text.h"
+#include "core/driver/exit.h"
+#include "core/util/text.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/check/check.h"

@@ -1,8 +1,8 @@
 /* `caucus plugin`: one request to all nodes at once. Nodes that answer alike are shown together. */
 #include "real-backend/node/plugin/plugin.h"
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/plain.h"
+#include "core/driver/exit.h"
+#include "core/util/file.h"
+#include "core/util/plain.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"

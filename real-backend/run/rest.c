@@ -2,8 +2,8 @@
 #include "real-backend/run/rest.h"
 
 #include "core/cli/calendar.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
 #include "real-backend/run/holder.h"
 
 #define USUAL_TURN_MS (INT64_C(30) * 60000)

@@ -4,9 +4,9 @@
  * A replay writes every line again. What is in the files already is passed over line by line, the
  * rest is appended, so that no byte a person has seen changes. Only the journal was synced at each
  * turn: where trace or records differ, or go on beyond it, they are cut off. */
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
-#include "core/shell/redact.h"
+#include "core/driver/exit.h"
+#include "core/driver/redact.h"
+#include "core/util/owned.h"
 #include "real-backend/node/cluster/trim.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/forecast.h"

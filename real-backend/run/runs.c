@@ -2,7 +2,7 @@
  * be resumed. See live.h. */
 #include "core/cli/runs_home.h"
 #include "core/cli/talk.h"
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/run/live.h"
 #include "real-backend/run/manifest.h"
 #include "real-backend/seam/cluster.h"

@@ -1,10 +1,10 @@
 /* `caucus scan`: every node is asked at once, its plug-ins one after the other. No lock is taken
  * and no key shown: a node's helper lets anybody look. */
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/plain.h"
-#include "core/shell/report/report.h"
-#include "core/shell/text.h"
+#include "core/driver/exit.h"
+#include "core/driver/report/report.h"
+#include "core/util/plain.h"
+#include "core/util/text.h"
 #include "real-backend/node/plugin/plugin.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/seam/session.h"

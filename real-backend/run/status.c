@@ -1,7 +1,7 @@
 /* `caucus status`: what the cluster itself knows about a run, from any machine. */
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
-#include "core/shell/words.h"
+#include "core/driver/exit.h"
+#include "core/driver/words.h"
+#include "core/util/owned.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/history/wait.h"
 #include "real-backend/run/holder.h"

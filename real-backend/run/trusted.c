@@ -2,8 +2,8 @@
 #include "real-backend/run/trusted.h"
 
 #include "core/cli/hooks.h"
-#include "core/shell/owned.h"
-#include "core/shell/trust.h"
+#include "core/util/owned.h"
+#include "core/util/trust.h"
 #include "scenarios/format/profile.h"
 
 #include <errno.h>

@@ -1,7 +1,7 @@
 /* See waiting.h. */
 #include "real-backend/run/waiting.h"
 
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
 #include "real-backend/node/cluster/waiting.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"

@@ -1,8 +1,8 @@
 /* What an operator should know before a run: CAU's analyser, as far as one look at the cluster
  * tells. Nothing here refuses; what must be refused the core's preflight refuses. */
+#include "core/driver/words.h"
 #include "core/quorum/quorum.h"
-#include "core/shell/text.h"
-#include "core/shell/words.h"
+#include "core/util/text.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/nodes.h"

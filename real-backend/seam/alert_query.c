@@ -2,7 +2,7 @@
  * asks for by name. */
 #include "real-backend/seam/alert_query.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <stdbool.h>
 

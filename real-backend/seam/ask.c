@@ -6,8 +6,8 @@
  * silent: its tools may need ten seconds and more when the node is busy. */
 #include "real-backend/seam/real.h"
 
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
 #include "real-backend/seam/session.h"
 
 #include <errno.h>

@@ -1,7 +1,7 @@
 /* See ask_each.h: one loop with a session for each node. */
 #include "real-backend/seam/ask_each.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/seam/session.h"
 
 #include <signal.h>

@@ -2,7 +2,7 @@
 #ifndef REAL_ASK_EACH_H
 #define REAL_ASK_EACH_H
 
-#include "real-backend/node/base/wire.h"
+#include "real-backend/protocol/wire.h"
 #include "real-backend/seam/cluster.h"
 
 struct real_asked {

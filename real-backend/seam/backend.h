@@ -11,7 +11,7 @@
 #ifndef REAL_BACKEND_H
 #define REAL_BACKEND_H
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/seam/outside.h"
 #include "real-backend/seam/real.h"
 #include "real-backend/seam/session.h"

@@ -1,7 +1,7 @@
 /* See download.h. */
 #include "real-backend/seam/download.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 static uint32_t index_of(const struct download_cache *cache, const char *name)
 {

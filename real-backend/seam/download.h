@@ -3,7 +3,7 @@
 #ifndef REAL_DOWNLOAD_H
 #define REAL_DOWNLOAD_H
 
-#include "real-backend/node/base/wire.h"
+#include "real-backend/protocol/wire.h"
 
 /* The longest copy of each file so far. Starts zeroed. */
 struct download_cache {

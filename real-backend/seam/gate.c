@@ -2,7 +2,7 @@
  * child asks the others in their order, and the first that is not open answers for all. */
 #include "real-backend/seam/gate.h"
 
-#include "core/shell/redact.h"
+#include "core/driver/redact.h"
 #include "real-backend/seam/alert_query.h"
 #include "real-backend/seam/backend.h"
 

@@ -5,7 +5,7 @@
 #define REAL_GUARD_H
 
 #include "core/cli/options.h"
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/seam/snapshot.h"
 
 struct guard_rules {

@@ -1,7 +1,7 @@
 /* What every part of the backend stands on: its clock, its messages and its links to the nodes. */
 #include "real-backend/seam/backend.h"
 
-#include "core/shell/plain.h"
+#include "core/util/plain.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,8 +1,8 @@
 /* See outside.h. */
 #include "real-backend/seam/outside.h"
 
-#include "core/shell/plain.h"
-#include "core/shell/trust.h"
+#include "core/util/plain.h"
+#include "core/util/trust.h"
 #include "real-backend/node/base/job.h"
 
 #include <fcntl.h>

@@ -1,8 +1,8 @@
 /* See pins.h. */
 #include "real-backend/seam/pins.h"
 
-#include "core/shell/owned.h"
-#include "core/shell/rows.h"
+#include "core/driver/rows.h"
+#include "core/util/owned.h"
 
 struct pin {
     const char *plugin, *name, *version;

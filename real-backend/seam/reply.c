@@ -1,7 +1,7 @@
 /* See reply.h. */
 #include "real-backend/seam/reply.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/node/base/secrets.h"
 #include "real-backend/node/plugin/plugin.h"
 

@@ -8,7 +8,7 @@
 #define REAL_SESSION_H
 
 #include "core/time.h"
-#include "real-backend/node/base/wire.h"
+#include "real-backend/protocol/wire.h"
 #include "real-backend/seam/cluster.h"
 
 #include <uv.h>

@@ -1,7 +1,7 @@
 /* The parts of a snapshot, which its readers fill: see snapshot.h. */
 #include "real-backend/seam/snapshot_xml.h"
 
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 #include "real-backend/node/cluster/store.h"
 
 #include <stdio.h>

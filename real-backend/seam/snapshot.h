@@ -6,7 +6,7 @@
 #define REAL_SNAPSHOT_H
 
 #include "core/event.h"
-#include "real-backend/node/base/wire.h"
+#include "real-backend/protocol/wire.h"
 #include "real-backend/seam/services.h"
 
 /* A resource or group that a location constraint can name, or an instance of a clone. */

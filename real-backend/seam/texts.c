@@ -6,7 +6,7 @@
 #define _GNU_SOURCE 1 /* tdestroy */
 #include "real-backend/seam/texts.h"
 
-#include "core/shell/rows.h"
+#include "core/driver/rows.h"
 #include "real-backend/node/plugin/plugin.h"
 
 #include <errno.h>

@@ -6,8 +6,8 @@
 #ifndef REAL_TEXTS_H
 #define REAL_TEXTS_H
 
-#include "core/shell/words.h"
-#include "real-backend/node/base/wire.h"
+#include "core/driver/words.h"
+#include "real-backend/protocol/wire.h"
 
 struct real_texts;
 

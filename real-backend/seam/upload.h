@@ -6,7 +6,7 @@
 #ifndef REAL_UPLOAD_H
 #define REAL_UPLOAD_H
 
-#include "real-backend/node/base/wire.h"
+#include "real-backend/protocol/wire.h"
 
 struct real_backend;
 struct upload_file;

@@ -1,7 +1,7 @@
 /* Joining looks: see view.h. */
 #include "real-backend/seam/view.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/seam/snapshot_xml.h"
 #include "real-backend/seam/view_cluster.h"
 

@@ -8,7 +8,7 @@
 #ifndef REAL_VIEW_H
 #define REAL_VIEW_H
 
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 #include "real-backend/seam/guard.h"
 
 struct real_view;

@@ -1,7 +1,7 @@
 /* See xml.h. */
 #include "real-backend/seam/xml.h"
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 
 #include <libxml/SAX2.h>
 #include <libxml/parser.h>

@@ -7,12 +7,12 @@
 #include "real-backend/testbed/fault.h"
 
 #include "core/cli/talk.h"
-#include "core/cli/units.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
-#include "core/shell/words.h"
+#include "core/driver/exit.h"
+#include "core/driver/words.h"
+#include "core/util/json.h"
+#include "core/util/owned.h"
+#include "core/util/units.h"
 #include "real-backend/testbed/testbed.h"
-#include "scenarios/format/json.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* caucus-testbed: what the front runs for `caucus testbed`. */
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
 #include "real-backend/testbed/testbed.h"
 #include "real-backend/testbed/up.h"
 

@@ -1,8 +1,8 @@
 /* The commands' end of the control socket, and where to find it. */
-#include "core/shell/owned.h"
+#include "core/util/json.h"
+#include "core/util/owned.h"
 #include "real-backend/testbed/testbed.h"
 #include "real-backend/testbed/up.h"
-#include "scenarios/format/json.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,5 +1,5 @@
 /* A scenario for who just wants a cluster: `up --nodes N --sites K`. */
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/testbed/up.h"
 
 /* Two nodes keep quorum only by two_node. Each node runs a role of its own, the first one a

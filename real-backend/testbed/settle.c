@@ -1,13 +1,13 @@
 /* When is a cluster ready? When each node says so by itself: the others may not have noticed yet
  * that one is gone or not yet back. */
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/json.h"
+#include "core/util/owned.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/room/node.h"
 #include "real-backend/testbed/room/room.h"
 #include "real-backend/testbed/testbed.h"
 #include "real-backend/testbed/up.h"
-#include "scenarios/format/json.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -1,12 +1,12 @@
 /* caucus testbed status, order, shell and connect. */
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/json.h"
+#include "core/util/owned.h"
 #include "real-backend/testbed/room/node.h"
 #include "real-backend/testbed/testbed.h"
 #include "real-backend/testbed/up.h"
-#include "scenarios/format/json.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -3,8 +3,8 @@
 
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
 #include "real-backend/testbed/image/suite.h"
 #include "real-backend/testbed/testbed.h"
 

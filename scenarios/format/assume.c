@@ -3,9 +3,9 @@
  * The result is an ordinary scenario. New faults follow its own, whose draws are keyed by their
  * index and so stay the same. scenarios/README.md lists the rates. */
 #include "core/cli/talk.h"
-#include "core/cli/units.h"
-#include "core/shell/text.h"
-#include "core/shell/turn.h"
+#include "core/driver/turn.h"
+#include "core/util/text.h"
+#include "core/util/units.h"
 #include "scenarios/format/read.h"
 
 #include <math.h>

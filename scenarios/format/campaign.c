@@ -2,8 +2,8 @@
 #define _GNU_SOURCE 1
 #include "scenarios/format/campaign.h"
 
-#include "core/cli/units.h"
-#include "core/shell/text.h"
+#include "core/util/text.h"
+#include "core/util/units.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/read.h"
 #include "scenarios/format/rows.h"

@@ -6,7 +6,7 @@
 #ifndef SCENARIO_CAMPAIGN_H
 #define SCENARIO_CAMPAIGN_H
 
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 #include "scenarios/format/scenario.h"
 
 #define CAMPAIGN_RUNS_MAX  10000000u /* of a cell */

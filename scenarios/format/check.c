@@ -1,6 +1,6 @@
 /* What rows cannot say about single elements; see read.h. */
-#include "core/shell/exit.h"
-#include "core/shell/turn.h"
+#include "core/driver/exit.h"
+#include "core/driver/turn.h"
 #include "scenarios/format/read.h"
 
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* Do the options of a run fit the scenario? See read.h. */
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "scenarios/format/read.h"
 
 #include <errno.h>

@@ -4,8 +4,8 @@
 #include "scenarios/format/clixml.h"
 
 #include "core/cli/options.h"
-#include "core/shell/text.h"
-#include "core/shell/utf8.h"
+#include "core/util/text.h"
+#include "core/util/utf8.h"
 
 #include <inttypes.h>
 #include <libxml/parser.h>

@@ -1,10 +1,10 @@
 /* See expect.h. */
 #include "scenarios/format/expect.h"
 
-#include "core/cli/units.h"
-#include "core/shell/text.h"
-#include "core/shell/words.h"
-#include "scenarios/format/json.h"
+#include "core/driver/words.h"
+#include "core/util/json.h"
+#include "core/util/text.h"
+#include "core/util/units.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -2,9 +2,9 @@
 #define _GNU_SOURCE 1
 #include "scenarios/format/file.h"
 
-#include "core/shell/text.h"
+#include "core/util/decode.h"
+#include "core/util/text.h"
 #include "scenarios/format/clixml.h"
-#include "scenarios/format/decode.h"
 #include "scenarios/format/profile.h"
 #include "scenarios/format/read.h"
 

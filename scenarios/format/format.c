@@ -1,7 +1,7 @@
 /* The tables of the format; see format.h. Rows are in the order in which they are written. */
 #include "scenarios/format/format.h"
 
-#include "core/shell/turn.h"
+#include "core/driver/turn.h"
 #include "scenarios/format/read.h"
 #include "scenarios/format/rows.h"
 

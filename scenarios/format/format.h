@@ -7,8 +7,8 @@
 #ifndef SCENARIO_FORMAT_H
 #define SCENARIO_FORMAT_H
 
-#include "core/shell/words.h"
-#include "scenarios/format/json.h"
+#include "core/driver/words.h"
+#include "core/util/json.h"
 #include "scenarios/format/scenario.h"
 
 #define NS_MAX (INT64_C(36525) * 86400 * 1000000000) /* the longest duration: a hundred years */

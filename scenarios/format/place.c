@@ -3,8 +3,8 @@
 #include "scenarios/format/read.h"
 
 #include "core/cli/options.h"
-#include "core/cli/units.h"
-#include "core/shell/text.h"
+#include "core/util/text.h"
+#include "core/util/units.h"
 
 #include <inttypes.h>
 #include <math.h>

@@ -2,7 +2,7 @@
 #include "scenarios/format/plan.h"
 
 #include "core/cli/calendar.h"
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "scenarios/format/read.h"
 
 #include <errno.h>

@@ -2,7 +2,7 @@
 #ifndef SCENARIO_PLAN_H
 #define SCENARIO_PLAN_H
 
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 #include "scenarios/format/scenario.h"
 
 struct scenario_plan_update {

@@ -1,7 +1,7 @@
 /* Quantities of a scenario: durations, sizes, rates, distributions. */
 #include "scenarios/format/read.h"
 
-#include "core/cli/units.h"
+#include "core/util/units.h"
 
 #include <math.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 #include "scenarios/format/read.h"
 
 #include "core/cli/calendar.h"
-#include "core/cli/units.h"
+#include "core/util/units.h"
 
 #include <ctype.h>
 #include <errno.h>

@@ -2,7 +2,7 @@
  * many rows share stands once, in $defs. */
 #include "scenarios/format/schema.h"
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "scenarios/format/format.h"
 
 #include <cjson/cJSON.h>

@@ -7,9 +7,9 @@
 #include "scenarios/format/format.h"
 #include "scenarios/format/profile.h"
 
-#include "core/cli/units.h"
-#include "core/shell/owned.h"
-#include "core/shell/redact.h"
+#include "core/driver/redact.h"
+#include "core/util/owned.h"
+#include "core/util/units.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -4,8 +4,8 @@
 
 #include "scenarios/format/scenario.h"
 
-/* As scenario_write, without the values of options that may hold secrets (core/shell/redact.h). The
- * simulator does not use those, so it gives the same runs. */
+/* As scenario_write, without the values of options that may hold secrets (core/driver/redact.h).
+ * The simulator does not use those, so it gives the same runs. */
 char *scenario_write_redacted(const struct scenario *scenario);
 
 #endif

@@ -3,8 +3,8 @@
 
 #include "analysis/markup.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
 #include "sim/cmd/out_dir.h"
 
 #include <math.h>

@@ -1,7 +1,7 @@
 #include "sim/cmd/campaign_open.h"
 
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
 
 #include <inttypes.h>
 

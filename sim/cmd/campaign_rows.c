@@ -1,10 +1,10 @@
 /* Single rows of a campaign: their scenario, and the whole of their run. */
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
-#include "core/cli/units.h"
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
+#include "core/util/units.h"
 #include "sim/cmd/campaign_open.h"
 #include "sim/cmd/commands.h"
 

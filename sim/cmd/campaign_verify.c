@@ -1,9 +1,9 @@
 /* `caucus campaign verify`: makes runs again, in processes of their own as they were made, and
  * holds them to their rows; and results.csv to all of them. */
 #include "core/cli/talk.h"
-#include "core/cli/units.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
+#include "core/util/units.h"
 #include "sim/cmd/campaign_open.h"
 
 #include <errno.h>

@@ -1,8 +1,8 @@
 /* caucus campaign: many runs of many cells, and what is needed to trust the table of them. */
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
 #include "scenarios/format/schema.h"
 #include "sim/cmd/campaign_open.h"
 #include "sim/cmd/commands.h"

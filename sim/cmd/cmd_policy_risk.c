@@ -3,8 +3,8 @@
  * them. */
 #include "core/cli/run_count.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/forecast_text.h"
 #include "sim/cmd/required.h"

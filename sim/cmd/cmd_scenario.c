@@ -1,7 +1,7 @@
 /* caucus scenario check|expand|test FILE... */
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
 #include "scenarios/format/schema.h"
 #include "sim/cmd/commands.h"
 #include "sim/run/checker.h"

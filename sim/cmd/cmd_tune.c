@@ -1,8 +1,8 @@
 /* caucus tune: the fastest policy that is no riskier than the present one. */
 #include "core/cli/run_count.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/out_dir.h"
 #include "sim/cmd/required.h"

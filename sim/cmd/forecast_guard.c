@@ -1,7 +1,7 @@
 /* See forecast_guard.h. */
 #include "sim/cmd/forecast_guard.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "sim/cmd/forecast_text.h"
 #include "sim/study/forecast_services.h"
 

@@ -3,8 +3,8 @@
 #ifndef SIM_CMD_FORECAST_GUARD_H
 #define SIM_CMD_FORECAST_GUARD_H
 
-#include "core/shell/text.h"
-#include "core/shell/words.h"
+#include "core/driver/words.h"
+#include "core/util/text.h"
 #include "sim/study/forecast.h"
 
 /* Each appends whole lines, or none. */

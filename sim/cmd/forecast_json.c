@@ -1,7 +1,7 @@
 /* See forecast_json.h. */
 #include "sim/cmd/forecast_json.h"
 
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 #include "scenarios/format/plan.h"
 #include "sim/cmd/forecast_text.h"
 

@@ -5,9 +5,9 @@
 #include "sim/cmd/forecast_text.h"
 
 #include "core/cli/calendar.h"
-#include "core/cli/units.h"
-#include "core/shell/owned.h"
-#include "core/shell/words.h"
+#include "core/driver/words.h"
+#include "core/util/owned.h"
+#include "core/util/units.h"
 #include "scenarios/format/plan.h"
 #include "sim/cmd/forecast_guard.h"
 #include "sim/study/stats/measures.h"

@@ -2,9 +2,9 @@
 #ifndef SIM_CMD_FORECAST_TEXT_H
 #define SIM_CMD_FORECAST_TEXT_H
 
-#include "core/cli/units.h"
-#include "core/shell/text.h"
-#include "core/shell/words.h"
+#include "core/driver/words.h"
+#include "core/util/text.h"
+#include "core/util/units.h"
 #include "sim/study/forecast.h"
 
 #define FORECAST_INDENT "           " /* a line that goes on with the one above */

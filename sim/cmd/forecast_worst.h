@@ -3,7 +3,7 @@
 #ifndef SIM_CMD_FORECAST_WORST_H
 #define SIM_CMD_FORECAST_WORST_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "sim/study/forecast.h"
 
 /* Nodes up to which the search is made. */

@@ -1,6 +1,6 @@
 /* caucus-sim: what the front runs for the commands that read scenarios and profiles. */
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
 #include "sim/cmd/commands.h"
 #include "sim/run/stage.h"
 

@@ -2,10 +2,10 @@
 #include "sim/cmd/out_dir.h"
 
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
-#include "core/shell/rundir.h"
+#include "core/driver/exit.h"
+#include "core/driver/rundir.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 #include <sys/stat.h>

@@ -2,9 +2,9 @@
 #include "sim/cmd/question.h"
 
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 #include "sim/study/child.h"
 #include "sim/study/estimate.h"
 

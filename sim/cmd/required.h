@@ -2,7 +2,7 @@
 #ifndef SIM_CMD_REQUIRED_H
 #define SIM_CMD_REQUIRED_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "sim/cmd/question.h"
 #include "sim/study/estimate.h"
 

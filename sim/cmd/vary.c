@@ -2,8 +2,8 @@
 #include "sim/cmd/vary.h"
 
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

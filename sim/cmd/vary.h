@@ -2,7 +2,7 @@
 #ifndef SIM_CMD_VARY_H
 #define SIM_CMD_VARY_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "sim/study/over.h"
 
 #define VARY_OPTIONS_MAX 2u

@@ -1,8 +1,8 @@
 /* See vary_table.h. */
 #include "sim/cmd/vary_table.h"
 
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
 #include "sim/cmd/answer.h"
 
 #include <inttypes.h>

@@ -9,7 +9,7 @@
  * only which nodes are left out of the run. */
 #include "core/caucus.h"
 #include "core/cli/options.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "sim/rivals/all.h"
 
 #include <errno.h>

@@ -1,8 +1,8 @@
 /* See rivals.h: the list of rivals, and how settings are read. */
 #include "sim/rivals/rivals.h"
 
-#include "core/cli/units.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
+#include "core/util/units.h"
 #include "sim/rivals/all.h"
 
 #include <errno.h>

@@ -7,7 +7,7 @@
 #ifndef SIM_RIVALS_H
 #define SIM_RIVALS_H
 
-#include "core/shell/turn.h"
+#include "core/driver/turn.h"
 
 #define RIVAL_SETTINGS_MAX 8u
 

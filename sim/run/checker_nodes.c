@@ -1,5 +1,5 @@
 /* The invariants about taking nodes out, S1 to S13, S32 and L4, and the books that they need. */
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 #include "sim/run/checker_books.h"
 
 /* Nodes that are out by this owner and have no result yet. */

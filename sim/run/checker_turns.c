@@ -1,6 +1,6 @@
 /* The invariants about when a node may be worked on: S6, S10, S20 to S26 and L5. They follow the
  * run that has the lock, across all its coordinators. */
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 #include "sim/run/checker_books.h"
 
 #include <string.h>

@@ -1,9 +1,9 @@
 /* See event_log.h. One table gives each event its word and its sentence. */
 #include "sim/run/event_log.h"
 
-#include "core/shell/pages.h"
-#include "core/shell/text.h"
-#include "core/shell/words.h"
+#include "core/driver/words.h"
+#include "core/util/pages.h"
+#include "core/util/text.h"
 
 #include <errno.h>
 #include <stdlib.h>

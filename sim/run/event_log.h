@@ -4,7 +4,7 @@
 #ifndef SIM_EVENT_LOG_H
 #define SIM_EVENT_LOG_H
 
-#include "core/shell/sink.h"
+#include "core/driver/sink.h"
 #include "sim/run/service_log.h"
 #include "sim/world/world.h"
 

@@ -1,6 +1,6 @@
 #include "sim/run/expect.h"
 
-#include "core/shell/report/report.h"
+#include "core/driver/report/report.h"
 #include "scenarios/format/expect.h"
 #include "sim/engine/memory.h"
 

@@ -2,8 +2,8 @@
  * dies between two turns, or within one, after a given part; the turn in which that has to happen
  * is found by letting a copy of the decider look ahead. */
 #define _GNU_SOURCE 1
-#include "core/shell/exit.h"
-#include "core/shell/journal.h"
+#include "core/driver/exit.h"
+#include "core/driver/journal.h"
 #include "sim/engine/memory.h"
 #include "sim/run/play.h"
 

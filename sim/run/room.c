@@ -1,6 +1,6 @@
 #include "sim/run/room.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "sim/engine/memory.h"
 #include "sim/world/world.h"
 

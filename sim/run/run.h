@@ -2,7 +2,7 @@
 #ifndef SIM_RUN_H
 #define SIM_RUN_H
 
-#include "core/shell/turn.h"
+#include "core/driver/turn.h"
 #include "sim/run/event_log.h"
 #include "sim/world/world.h"
 

@@ -1,7 +1,7 @@
 /* See service_log.h. */
 #include "sim/run/service_log.h"
 
-#include "core/shell/report/downtime.h"
+#include "core/driver/report/downtime.h"
 #include "sim/engine/memory.h"
 
 #include <stdlib.h>

@@ -1,9 +1,9 @@
 /* What became of each service in a simulated run, kept as data until somebody asks for its
- * services.ndjson (core/shell/report/downtime.h). */
+ * services.ndjson (core/driver/report/downtime.h). */
 #ifndef SIM_SERVICE_LOG_H
 #define SIM_SERVICE_LOG_H
 
-#include "core/shell/sink.h"
+#include "core/driver/sink.h"
 #include "sim/world/world.h"
 
 struct sim_service_entry {

@@ -1,7 +1,7 @@
 #include "sim/run/show.h"
 
 #include "core/cli/tell.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <signal.h>
 #include <stdlib.h>

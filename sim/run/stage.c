@@ -2,7 +2,7 @@
 #define _GNU_SOURCE 1
 #include "sim/run/stage.h"
 
-#include "core/shell/pages.h"
+#include "core/util/pages.h"
 
 #include <assert.h>
 #include <errno.h>

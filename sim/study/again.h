@@ -2,7 +2,7 @@
 #ifndef SIM_AGAIN_H
 #define SIM_AGAIN_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "sim/study/over.h"
 
 #include <stddef.h>

@@ -1,7 +1,7 @@
 /* See child.h. */
 #include "sim/study/child.h"
 
-#include "core/shell/file.h"
+#include "core/util/file.h"
 
 #include <errno.h>
 #include <fcntl.h>

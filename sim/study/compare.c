@@ -1,7 +1,7 @@
 /* See compare.h. */
 #include "sim/study/compare.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "sim/engine/memory.h"
 #include "sim/study/stats/stats.h"
 

@@ -2,7 +2,7 @@
 #include "sim/study/estimate.h"
 
 #include "core/cli/run_count.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "sim/engine/memory.h"
 #include "sim/study/sample.h"
 #include "sim/study/stats/stats.h"

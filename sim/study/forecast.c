@@ -1,7 +1,7 @@
 /* See forecast.h. */
 #include "sim/study/forecast.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "sim/engine/memory.h"
 #include "sim/run/run.h"
 #include "sim/study/forecast_services.h"

@@ -2,7 +2,7 @@
 #ifndef SIM_FORECAST_H
 #define SIM_FORECAST_H
 
-#include "core/cli/units.h"
+#include "core/util/units.h"
 #include "sim/study/estimate.h"
 #include "sim/study/stats/stats.h"
 #include "sim/world/world.h"

@@ -1,8 +1,8 @@
 #include "sim/study/over.h"
 
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/text.h"
+#include "core/driver/exit.h"
+#include "core/util/text.h"
 
 #include <stdlib.h>
 

@@ -5,7 +5,7 @@
 #define _GNU_SOURCE 1
 #include "sim/study/pool.h"
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -1,8 +1,8 @@
 #include "sim/study/requirement.h"
 
-#include "core/cli/units.h"
-#include "core/shell/owned.h"
-#include "core/shell/text.h"
+#include "core/util/owned.h"
+#include "core/util/text.h"
+#include "core/util/units.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -9,7 +9,7 @@
 #ifndef SIM_SPLIT_H
 #define SIM_SPLIT_H
 
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 #include "sim/run/run.h"
 #include "sim/study/requirement.h"
 

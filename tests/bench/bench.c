@@ -11,7 +11,7 @@
  * usage: bench heap|simgrid NODES RUNS [faults] [quiet] [texts] [parallel N]
  */
 #include "core/caucus.h"
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "scenarios/format/plan.h"
 #include "sim/run/run.h"
 #include "sim/run/stage.h"

@@ -5,7 +5,7 @@
  * The cluster's lock must be free, its nodes in service; each is suspended, resumed and worked on,
  * the last one restarted. Exit 0: no rule was broken; 1: one was, told; others as of the commands.
  */
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
 #include "real-backend/seam/real.h"
 #include "tests/conformance/suite.h"
 

@@ -2,7 +2,7 @@
 #ifndef TESTS_FUZZ_H
 #define TESTS_FUZZ_H
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <assert.h>
 #include <stddef.h>

@@ -1,8 +1,8 @@
 /* Journals, and progress records (inputs that begin with "CAUP"). A journal that was read, written
  * and read again is the same, and its replay does not crash. */
-#include "core/shell/journal.h"
+#include "core/driver/journal.h"
 
-#include "core/shell/fields.h"
+#include "core/driver/fields.h"
 #include "tests/fuzz/fuzz.h"
 #include "tests/lib/puppet.h"
 

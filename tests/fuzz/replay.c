@@ -1,5 +1,5 @@
 /* The main program of a fuzz target without libFuzzer: passes each file to the target once. */
-#include "core/shell/file.h"
+#include "core/util/file.h"
 #include "tests/fuzz/fuzz.h"
 
 #include <err.h>

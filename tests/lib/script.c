@@ -2,7 +2,7 @@
  */
 #include "tests/lib/script.h"
 
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 
 #include <assert.h>
 #include <stdarg.h>

@@ -1,7 +1,7 @@
 /* What a script can set: the policy, the plan, facts of nodes, and the puppet's behaviour. */
 #include "tests/lib/script.h"
 
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 #ifndef SERVICE_RIG_H
 #define SERVICE_RIG_H
 
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 #include "tests/lib/puppet.h"
 #include "tests/lib/unit.h"
 

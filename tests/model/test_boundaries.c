@@ -2,7 +2,7 @@
  *
  * A run without the limit is measured first; then the limit is set to just that moment, to one
  * millisecond less and to one more. So the numbers of the model may change and the test stays. */
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
 #include "tests/lib/unit.h"
 #include "tests/model/trial.h"
 

@@ -6,7 +6,7 @@
  * comes at several moments after the death: at once, so that what was in flight still is, and late,
  * so that all of it has come to its end unseen. Whatever the point, the truth must be the same at
  * the end: nothing was done twice, nothing was left undone or left behind. */
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
 #include "tests/lib/unit.h"
 #include "tests/model/trial.h"
 

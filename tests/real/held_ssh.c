@@ -19,7 +19,7 @@
  * Save/NAME for a Save of that file.
  * Each request that passes is a line of the file `log`: milliseconds since 1970, destination, WHAT.
  * CAUCUS_HELD_SSH is the real ssh; /usr/bin/ssh if it is not set. */
-#include "real-backend/node/base/wire.h"
+#include "real-backend/protocol/wire.h"
 
 #include <errno.h>
 #include <fcntl.h>

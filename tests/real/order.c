@@ -1,6 +1,6 @@
 /* order WORD...: gives the testbed's supervisor one order (real-backend/testbed/testbed.h) and
  * prints its answer. For tests that need what is no fault of a scenario. */
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/testbed/testbed.h"
 
 #include <stdio.h>

@@ -1,5 +1,5 @@
 /* What is said before a run: who can be missed, and whose clock is wrong. */
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/run/command.h"
 #include "real-backend/seam/real.h"
 #include "tests/lib/unit.h"

@@ -9,7 +9,7 @@
  * lock has been read. A coordinator is driven by the core until it would begin to work (the first
  * scan): then it holds the lock, and is left there, as if it had died. */
 #include "core/caucus.h"
-#include "core/shell/turn.h"
+#include "core/driver/turn.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/seam/real.h"
 #include "scenarios/format/plan.h"

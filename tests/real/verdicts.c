@@ -4,9 +4,9 @@
  * One line for each member in service: NODE, the refusal's reason or "Allowed", and the refusal's
  * message or what the services lack after the return; separated by tabs. */
 #include "core/cli/talk.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
-#include "core/shell/words.h"
+#include "core/driver/words.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/seam/guard.h"
 

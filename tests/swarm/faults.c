@@ -1,7 +1,7 @@
 /* See faults.h. A fault is drawn by the traits of its kind, so a new kind needs no line here. */
 #include "tests/swarm/faults.h"
 
-#include "core/shell/turn.h"
+#include "core/driver/turn.h"
 
 #include <string.h>
 

@@ -2,7 +2,7 @@
 #ifndef MUTANTS_H
 #define MUTANTS_H
 
-#include "core/shell/turn.h"
+#include "core/driver/turn.h"
 
 struct mutant {
     const char *name;

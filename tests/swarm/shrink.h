@@ -2,7 +2,7 @@
 #ifndef TESTS_SWARM_SHRINK_H
 #define TESTS_SWARM_SHRINK_H
 
-#include "core/shell/turn.h"
+#include "core/driver/turn.h"
 
 /* Drops every key and element without which it still breaks the same invariant; malloc'd. One that
  * breaks nothing stays as it is. */

@@ -6,7 +6,7 @@
 #ifndef TESTS_SWARM_SWARM_H
 #define TESTS_SWARM_SWARM_H
 
-#include "core/shell/turn.h"
+#include "core/driver/turn.h"
 #include "tests/swarm/faults.h"
 
 #define SWARM_FINDING_MAX 256

@@ -4,7 +4,7 @@
 #ifndef BACKEND_RIG_H
 #define BACKEND_RIG_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/seam/backend.h"
 #include "tests/lib/unit.h"
 #include "tests/unit/fake_cluster.h"

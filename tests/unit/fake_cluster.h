@@ -6,8 +6,8 @@
 #ifndef FAKE_CLUSTER_H
 #define FAKE_CLUSTER_H
 
-#include "core/shell/text.h"
-#include "real-backend/node/base/wire.h"
+#include "core/util/text.h"
+#include "real-backend/protocol/wire.h"
 #include "real-backend/seam/cluster.h"
 
 #define FAKE_NODES 4u

@@ -4,7 +4,7 @@
 #ifndef NODE_RIG_H
 #define NODE_RIG_H
 
-#include "core/shell/file.h"
+#include "core/util/file.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/session.h"
 #include "tests/lib/unit.h"

@@ -3,7 +3,7 @@
 #ifndef RUN_CHILD_H
 #define RUN_CHILD_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "tests/lib/unit.h"
 #include "tests/unit/run_still.h"
 

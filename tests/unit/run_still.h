@@ -7,8 +7,8 @@
 #ifndef RUN_STILL_H
 #define RUN_STILL_H
 
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
 #include "real-backend/run/command.h"
 #include "real-backend/seam/ask_each.h"
 #include "tests/lib/unit.h"

@@ -1,4 +1,4 @@
-/* What the tests of core/shell stand on: a driver with everything around it made small.
+/* What the tests of core/driver stand on: a driver with everything around it made small.
  *
  * A decider stands for the core: what it asks for depends on the event and on how many there were,
  * so that a missed, doubled or changed event shows. Each effect leaves a letter in a log: e event
@@ -7,7 +7,7 @@
 #ifndef SHELL_RIG_H
 #define SHELL_RIG_H
 
-#include "core/shell/journal.h"
+#include "core/driver/journal.h"
 
 extern char rig_log[4000];
 

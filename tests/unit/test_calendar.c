@@ -1,6 +1,6 @@
 /* Windows and schedules: from what people write to moments. */
 #include "core/cli/calendar.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "tests/lib/unit.h"
 
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* Plans of campaigns: reading, the points of a design, the scenario of a cell. */
+#include "core/util/json.h"
 #include "scenarios/format/format.h"
-#include "scenarios/format/json.h"
 #include "sim/study/campaign/design.h"
 #include "tests/lib/unit.h"
 

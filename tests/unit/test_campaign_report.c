@@ -1,6 +1,6 @@
 /* What is made of a campaign's results.csv: reading, summing up, comparing, finding. */
 #include "analysis/campaign/report.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "tests/lib/unit.h"
 
 #include <ctype.h>

@@ -1,6 +1,6 @@
 /* A node's report on replication, as the coordinator parses it. tests/cli/test_replication.sh has
  * the node make such reports of a real PostgreSQL. */
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/seam/replication.h"
 #include "tests/lib/unit.h"
 

@@ -1,5 +1,5 @@
 /* Running programs on a node: whatever they do, the answer is one, whole and in time. */
-#include "core/shell/file.h"
+#include "core/util/file.h"
 #include "real-backend/node/base/job.h"
 
 #include "tests/lib/unit.h"

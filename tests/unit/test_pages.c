@@ -1,6 +1,6 @@
-/* core/shell/pages.h: blocks of all sizes around a large page are as large as they say, zeroed
+/* core/util/pages.h: blocks of all sizes around a large page are as large as they say, zeroed
  * where they say so, and whole to their last byte. */
-#include "core/shell/pages.h"
+#include "core/util/pages.h"
 #include "tests/lib/unit.h"
 
 #include <stdalign.h>

@@ -1,5 +1,5 @@
 /* What is printed commands no terminal, and is else the same byte for byte. */
-#include "core/shell/plain.h"
+#include "core/util/plain.h"
 #include "tests/lib/unit.h"
 
 #include <string.h>

@@ -1,5 +1,5 @@
 /* Which default exclusions the query of the gate `prometheus` keeps beside the user's labels. */
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/seam/alert_query.h"
 #include "tests/lib/unit.h"
 

@@ -1,6 +1,6 @@
 /* CLUSTER: what may be written, what ssh is called with, what is refused and how. */
-#include "core/shell/exit.h"
-#include "core/shell/text.h"
+#include "core/driver/exit.h"
+#include "core/util/text.h"
 #include "real-backend/seam/cluster.h"
 #include "tests/lib/unit.h"
 

@@ -2,9 +2,9 @@
  *
  * The clusters have the nodes n1 to n3. Their status is written here in crm_mon's form; the tests
  * cli.guard_* run the guard with Pacemaker's own tools. */
+#include "core/driver/words.h"
 #include "core/record.h"
-#include "core/shell/owned.h"
-#include "core/shell/words.h"
+#include "core/util/owned.h"
 #include "real-backend/seam/guard.h"
 #include "tests/lib/unit.h"
 

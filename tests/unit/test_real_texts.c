@@ -1,5 +1,5 @@
 /* What updates are called, pins and offers: kept as lines, read back the same. */
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/seam/texts.h"
 #include "tests/lib/unit.h"
 

@@ -1,4 +1,4 @@
-/* core/shell: what a recording has kept is told as it would have been told at once, byte for byte:
+/* core/driver: what a recording has kept is told as it would have been told at once, byte for byte:
  * in the rig, cut after each part and gone on with, and in whole simulated runs, whose recordings
  * are held to a driver with sinks that goes through the same events. */
 #include "scenarios/format/plan.h"

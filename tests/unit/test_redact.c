@@ -1,6 +1,6 @@
 /* Which texts count as secrets. */
-#include "core/shell/owned.h"
-#include "core/shell/redact.h"
+#include "core/driver/redact.h"
+#include "core/util/owned.h"
 #include "real-backend/node/base/secrets.h"
 #include "tests/lib/unit.h"
 

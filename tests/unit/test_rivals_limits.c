@@ -1,6 +1,6 @@
 /* sim/rivals: how long each rival waits, for what, and what else it takes into account; as
  * test_rivals.c, which has the rest of what their files state. */
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 #include "tests/lib/night.h"
 #include "tests/lib/unit.h"
 

@@ -1,7 +1,7 @@
 /* From what a live cluster's tools printed (tests/data/real) to a scenario; and which clusters are
  * refused, by whose name. The first argument is the top of the checkout. */
-#include "core/shell/file.h"
-#include "core/shell/text.h"
+#include "core/util/file.h"
+#include "core/util/text.h"
 #include "real-backend/capture/scenario.h"
 #include "tests/lib/unit.h"
 

@@ -1,6 +1,6 @@
 /* The outages of a real service, from snapshots that come late and from Pacemaker's history. */
-#include "core/shell/owned.h"
-#include "core/shell/report/downtime.h"
+#include "core/driver/report/downtime.h"
+#include "core/util/owned.h"
 #include "real-backend/run/downtime/service_tracker.h"
 #include "tests/lib/unit.h"
 

@@ -4,13 +4,13 @@
  *
  * Every command runs in a child process, so that a death is a real one: nothing is flushed, nothing
  * is freed. The cluster has a clock of its own and is never waited for. */
-#include "core/shell/exit.h"
-#include "core/shell/journal.h"
-#include "core/shell/report/summary.h"
-#include "core/shell/text.h"
+#include "core/driver/exit.h"
+#include "core/driver/journal.h"
+#include "core/driver/report/summary.h"
+#include "core/util/json.h"
+#include "core/util/text.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/live.h"
-#include "scenarios/format/json.h"
 #include "tests/lib/unit.h"
 #include "tests/unit/run_child.h"
 

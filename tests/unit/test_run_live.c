@@ -1,8 +1,8 @@
 /* The directory of a run that is under way: made, cut by a death, found and opened again, reported
  * with what predecessors elsewhere left. */
-#include "core/shell/exit.h"
-#include "core/shell/report/summary.h"
-#include "core/shell/text.h"
+#include "core/driver/exit.h"
+#include "core/driver/report/summary.h"
+#include "core/util/text.h"
 #include "real-backend/run/live.h"
 #include "real-backend/run/manifest.h"
 #include "tests/lib/unit.h"

@@ -1,8 +1,8 @@
 /* `run --resume` where another coordinator has the run by now: said at once, with who it is, and
  * nothing of the run here is touched. */
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/text.h"
+#include "core/driver/exit.h"
+#include "core/util/file.h"
+#include "core/util/text.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/live.h"
 #include "tests/lib/unit.h"

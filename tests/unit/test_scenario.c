@@ -1,5 +1,5 @@
 /* Reader and writer of scenarios. The first argument is the top of the checkout. */
-#include "core/shell/turn.h"
+#include "core/driver/turn.h"
 #include "scenarios/format/format.h"
 #include "scenarios/format/plan.h"
 #include "tests/unit/scenario_text.h"

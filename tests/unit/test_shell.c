@@ -1,4 +1,4 @@
-/* core/shell: the order of a turn, its cuts and failures, the loop, the trace. */
+/* core/driver: the order of a turn, its cuts and failures, the loop, the trace. */
 #include "tests/lib/unit.h"
 #include "tests/unit/shell_rig.h"
 

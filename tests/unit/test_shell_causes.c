@@ -2,8 +2,8 @@
 #include "analysis/run.h"
 #include "analysis/tables.h"
 #include "analysis/text.h"
-#include "core/shell/report/report.h"
-#include "core/shell/report/summary.h"
+#include "core/driver/report/report.h"
+#include "core/driver/report/summary.h"
 #include "tests/lib/unit.h"
 
 #include <stdio.h>

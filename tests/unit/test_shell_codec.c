@@ -1,7 +1,7 @@
-/* core/shell: the words, and the codec of journals held to lines written by hand and to random
+/* core/driver: the words, and the codec of journals held to lines written by hand and to random
  * values of every member. */
-#include "core/shell/fields.h"
-#include "core/shell/journal.h"
+#include "core/driver/fields.h"
+#include "core/driver/journal.h"
 #include "tests/lib/unit.h"
 
 #include <inttypes.h>

@@ -1,5 +1,5 @@
-/* core/shell/csv: what a spreadsheet makes of a cell, and what our readers make of it. */
-#include "core/shell/csv.h"
+/* core/driver/csv: what a spreadsheet makes of a cell, and what our readers make of it. */
+#include "core/util/csv.h"
 #include "tests/lib/unit.h"
 
 static void cells(void)

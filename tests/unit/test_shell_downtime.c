@@ -1,11 +1,11 @@
 /* From the changes of services and a run's records to the report's outages and their causes. */
-#include "core/shell/members.h"
-#include "core/shell/owned.h"
-#include "core/shell/report/downtime.h"
-#include "core/shell/report/downtime_summary.h"
-#include "core/shell/report/report.h"
-#include "core/shell/report/summary.h"
-#include "core/shell/times.h"
+#include "core/driver/report/downtime.h"
+#include "core/driver/report/downtime_summary.h"
+#include "core/driver/report/report.h"
+#include "core/driver/report/summary.h"
+#include "core/driver/times.h"
+#include "core/util/members.h"
+#include "core/util/owned.h"
 #include "tests/lib/unit.h"
 
 #define T0 INT64_C(1893456000000)

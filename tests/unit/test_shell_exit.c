@@ -1,5 +1,5 @@
-/* core/shell: how a run went as an exit code. */
-#include "core/shell/exit.h"
+/* core/driver: how a run went as an exit code. */
+#include "core/driver/exit.h"
 #include "tests/lib/unit.h"
 
 static void test_exit_codes(void)

@@ -1,9 +1,9 @@
-/* core/shell: records and their fold, run directories, file sinks. */
+/* core/driver: records and their fold, run directories, file sinks. */
 #ifndef _GNU_SOURCE
 #define _GNU_SOURCE 1 /* nftw */
 #endif
-#include "core/shell/report/report.h"
-#include "core/shell/rundir.h"
+#include "core/driver/report/report.h"
+#include "core/driver/rundir.h"
 #include "tests/lib/unit.h"
 
 #include <dirent.h>

@@ -1,4 +1,4 @@
-/* core/shell: a journal is read back, torn, damaged, replayed and gone on with. */
+/* core/driver: a journal is read back, torn, damaged, replayed and gone on with. */
 #include "tests/lib/unit.h"
 #include "tests/unit/shell_rig.h"
 

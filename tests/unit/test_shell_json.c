@@ -1,5 +1,5 @@
-/* core/shell: the JSON scanner passes over whole values, and over nothing else. */
-#include "core/shell/json.h"
+/* core/driver: the JSON scanner passes over whole values, and over nothing else. */
+#include "core/util/json_cursor.h"
 #include "tests/lib/unit.h"
 
 #include <string.h>

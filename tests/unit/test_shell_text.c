@@ -1,5 +1,5 @@
-/* core/shell: a sentence is always there. */
-#include "core/shell/text.h"
+/* core/driver: a sentence is always there. */
+#include "core/util/text.h"
 #include "tests/lib/unit.h"
 
 #include <stdlib.h>

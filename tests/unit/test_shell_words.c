@@ -1,5 +1,5 @@
-/* core/shell: every value has a word, words are unique, and the ones that scripts rely on stay. */
-#include "core/shell/words.h"
+/* core/driver: every value has a word, words are unique, and the ones that scripts rely on stay. */
+#include "core/driver/words.h"
 #include "tests/lib/unit.h"
 
 #include <inttypes.h>

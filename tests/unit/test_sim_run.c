@@ -1,6 +1,6 @@
 /* Whole runs on the heap engine: coordinators that die, go on, take over; outcomes and event logs.
  */
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
 #include "sim/run/backend.h"
 #include "sim/run/checker.h"
 #include "sim/run/run.h"

@@ -1,6 +1,6 @@
-/* core/shell: a recording that cannot grow is the driver's error, wherever that is: nothing is
+/* core/driver: a recording that cannot grow is the driver's error, wherever that is: nothing is
  * submitted that is not on it, and what is on it can be told. */
-#include "core/shell/pages.h"
+#include "core/util/pages.h"
 #include "tests/lib/unit.h"
 #include "tests/unit/shell_rig.h"
 
@@ -22,7 +22,7 @@ static void *some_memory(size_t size)
 #define cau_pages_size(size)        (size)
 #define cau_pages_new(size)         some_memory(size)
 #define cau_pages_free(block, size) ((void)(size), free(block))
-#include "core/shell/recording.c" // NOLINT(bugprone-suspicious-include): with the functions above
+#include "core/driver/recording.c" // NOLINT(bugprone-suspicious-include): with the functions above
 
 /* How much of the journal, which is told at once as well, the recording tells. */
 static size_t told(const struct shell_rig *rig, const struct cau_recording *recording)

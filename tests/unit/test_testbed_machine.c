@@ -1,6 +1,6 @@
 /* The testbed's machine room, as far as it needs no privileges: the scenario for who wants nodes
  * only, the state directory's lock, orders that go nowhere. */
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/testbed.h"
 #include "real-backend/testbed/texts.h"

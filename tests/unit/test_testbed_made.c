@@ -1,7 +1,7 @@
 /* What a testbed is made of: the fault table against the scenario's words, what is refused, and the
  * files of golden layer, repository and profiles. */
-#include "core/shell/file.h"
-#include "core/shell/words.h"
+#include "core/driver/words.h"
+#include "core/util/file.h"
 #include "real-backend/testbed/base/tree.h"
 #include "real-backend/testbed/fault.h"
 #include "real-backend/testbed/image/made.h"

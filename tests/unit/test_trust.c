@@ -1,7 +1,7 @@
 /* Files that nobody else can change: which are, which are not, and what is said of those. What only
  * root can set up, files of other users, is left out for others. */
-#include "core/shell/text.h"
-#include "core/shell/trust.h"
+#include "core/util/text.h"
+#include "core/util/trust.h"
 #include "tests/lib/unit.h"
 
 #include <errno.h>

@@ -1,5 +1,5 @@
 /* The parts of `tune`: knobs and their values, limits, the check of single faults, the search. */
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "sim/study/tune/search.h"
 #include "tests/lib/unit.h"
 

@@ -1,5 +1,5 @@
 /* Durations, sizes and rates, as people write them and as Caucus prints them. */
-#include "core/cli/units.h"
+#include "core/util/units.h"
 #include "tests/lib/unit.h"
 
 #include <errno.h>

@@ -1,6 +1,6 @@
 /* What can go wrong in the simulated cluster: every kind of fault is told by the words of the
  * scenario's table, happens, and is documented; and the younger kinds do what they say. */
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 #include "sim/run/run.h"
 #include "tests/lib/rig.h"
 #include "tests/lib/unit.h"

@@ -1,7 +1,7 @@
 /* Files of the helper's: paths, and reading them whole. */
 #include "real-backend/node/base/job.h"
 
-#include "core/shell/file.h"
+#include "core/util/file.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -6,8 +6,8 @@
 #ifndef NODE_JOB_H
 #define NODE_JOB_H
 
-#include "core/shell/owned.h"
-#include "real-backend/node/base/wire.h"
+#include "core/util/owned.h"
+#include "real-backend/protocol/wire.h"
 
 struct node_job {
     const struct wire_request *request;

@@ -1,7 +1,7 @@
 /* See modules.h. */
 #include "real-backend/node/base/modules.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/node/base/kernel.h"
 
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* Notes are lines of a file that goes with the boot: see note.h. */
 #include "real-backend/node/base/note.h"
 
-#include "core/shell/file.h"
+#include "core/util/file.h"
 #include "real-backend/node/base/job.h"
 
 #include <fcntl.h>

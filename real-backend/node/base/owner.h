@@ -1,4 +1,4 @@
-/* Checks that no other account can change a file or the path to it. core/shell/trust.h looks users
+/* Checks that no other account can change a file or the path to it. core/util/trust.h looks users
  * up by name, which a static program cannot do on another distribution. */
 #ifndef NODE_OWNER_H
 #define NODE_OWNER_H

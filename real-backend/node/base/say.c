@@ -2,7 +2,7 @@
  * failure: the work goes on. */
 #include "real-backend/node/base/say.h"
 
-#include "core/shell/file.h"
+#include "core/util/file.h"
 #include "real-backend/node/base/job.h"
 
 #include <stdarg.h>

@@ -1,8 +1,8 @@
 /* See secrets.h. */
 #include "real-backend/node/base/secrets.h"
 
-#include "core/shell/owned.h"
-#include "core/shell/redact.h"
+#include "core/driver/redact.h"
+#include "core/util/owned.h"
 
 char *secrets_remove(const char *text, const struct wire_pair *arguments, uint32_t count,
                      size_t max)

@@ -2,7 +2,7 @@
 #ifndef NODE_SECRETS_H
 #define NODE_SECRETS_H
 
-#include "real-backend/node/base/wire.h"
+#include "real-backend/protocol/wire.h"
 
 /* A malloc'd copy without the values of the arguments that have a secret's name, and without what
  * cau_redact recognizes. A text of at most `max` bytes stays within them. NULL gives NULL. */

@@ -4,8 +4,8 @@
 #define _GNU_SOURCE 1
 #include "real-backend/node/base/settle.h"
 
-#include "core/shell/file.h"
-#include "core/shell/text.h"
+#include "core/util/file.h"
+#include "core/util/text.h"
 #include "real-backend/node/base/job.h"
 
 #include <stdio.h>

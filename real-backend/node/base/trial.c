@@ -8,7 +8,7 @@
  * Without the variable it does nothing. */
 #include "real-backend/node/base/trial.h"
 
-#include "core/shell/file.h"
+#include "core/util/file.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/base/note.h"
 

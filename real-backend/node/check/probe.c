@@ -1,7 +1,7 @@
 /* The verb Check, and the probes that are not about packages: see probe.h. */
 #include "real-backend/node/check/probe.h"
 
-#include "core/shell/plain.h"
+#include "core/util/plain.h"
 #include "real-backend/node/base/distribution.h"
 #include "real-backend/node/confine.h"
 #include "real-backend/node/packages/packages.h"

@@ -3,7 +3,7 @@
  * What comes back is XML that libxml2 printed: attributes in double quotes, entities for what is
  * special. Of it only values of nvpairs are wanted here, so a scan from tag to tag is enough; the
  * coordinator reads the rest with a real parser. */
-#include "core/shell/utf8.h"
+#include "core/util/utf8.h"
 #include "real-backend/node/cluster/patience.h"
 #include "real-backend/node/cluster/store.h"
 

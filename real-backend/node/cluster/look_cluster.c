@@ -18,7 +18,7 @@
 #define _GNU_SOURCE 1
 #include "real-backend/node/cluster/look_cluster.h"
 
-#include "core/shell/file.h"
+#include "core/util/file.h"
 #include "real-backend/node/cluster/fencing.h"
 #include "real-backend/node/cluster/patience.h"
 #include "real-backend/node/cluster/simulate.h"

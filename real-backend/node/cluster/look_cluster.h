@@ -2,7 +2,7 @@
 #ifndef NODE_LOOK_CLUSTER_H
 #define NODE_LOOK_CLUSTER_H
 
-#include "real-backend/node/base/wire.h"
+#include "real-backend/protocol/wire.h"
 
 /* The texts of a wire_cluster, owned: malloc'd, NULL where a tool did not answer. */
 struct look_cluster {

@@ -1,7 +1,7 @@
 /* See role.h. */
 #include "real-backend/node/cluster/role.h"
 
-#include "core/shell/file.h"
+#include "core/util/file.h"
 #include "real-backend/node/cluster/attributes.h"
 #include "real-backend/node/cluster/store.h"
 

@@ -1,7 +1,7 @@
 /* What both kinds of store share: keys, requests, the newest epoch. See store.h. */
 #include "real-backend/node/cluster/store.h"
 
-#include "core/shell/rows.h"
+#include "core/driver/rows.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -2,7 +2,7 @@
 #ifndef NODE_TRIM_H
 #define NODE_TRIM_H
 
-#include "real-backend/node/base/wire.h"
+#include "real-backend/protocol/wire.h"
 
 #define TRIM_MIN_SIZE (1u << 20) /* smaller CIBs are not worth it */
 

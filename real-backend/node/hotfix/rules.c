@@ -1,7 +1,7 @@
 /* See rules.h. */
 #include "real-backend/node/hotfix/rules.h"
 
-#include "core/shell/rows.h"
+#include "core/driver/rows.h"
 
 #include <strings.h>
 

@@ -6,7 +6,7 @@
  * comes of a script that ends with it, the remainder by 256 (3010 is 194). */
 #include "real-backend/node/plugin/exec.h"
 
-#include "core/shell/json.h"
+#include "core/util/json_cursor.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/base/owner.h"
 #include "real-backend/node/plugin/ledger.h"

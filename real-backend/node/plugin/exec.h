@@ -2,7 +2,7 @@
 #ifndef NODE_EXEC_H
 #define NODE_EXEC_H
 
-#include "real-backend/node/base/wire.h"
+#include "real-backend/protocol/wire.h"
 
 /* Runs the command that these arguments of exec describe, and reports its update but no result.
  * Returns true if it succeeded. Then `done` is the content of `ledger` (see ledger.h), or else

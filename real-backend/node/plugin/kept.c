@@ -8,7 +8,7 @@
 #include "real-backend/node/base/say.h"
 #include "real-backend/node/plugin/plugin.h"
 
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 
 #include <fcntl.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* The node's side of `caucus plugin`. Each note is a line for the user. */
-#include "core/shell/file.h"
+#include "core/util/file.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/plugin/plugin.h"
 

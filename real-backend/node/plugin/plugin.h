@@ -11,8 +11,8 @@
 #ifndef NODE_PLUGIN_H
 #define NODE_PLUGIN_H
 
-#include "core/shell/owned.h"
-#include "real-backend/node/base/wire.h"
+#include "core/util/owned.h"
+#include "real-backend/protocol/wire.h"
 
 #define PLUGIN_PROTOCOL         1u
 #define PLUGIN_LINE_MAX         (1u << 20)  /* bytes of a line */

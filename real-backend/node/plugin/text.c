@@ -2,8 +2,8 @@
  * says. See plugin.h. */
 #include "real-backend/node/plugin/plugin.h"
 
-#include "core/shell/file.h"
-#include "core/shell/utf8.h"
+#include "core/util/file.h"
+#include "core/util/utf8.h"
 
 #include <stdarg.h>
 #include <stdio.h>

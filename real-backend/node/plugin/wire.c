@@ -1,5 +1,5 @@
 /* The lines of the plug-in protocol, as tables: see plugin.h. */
-#include "core/shell/rows.h"
+#include "core/driver/rows.h"
 #include "real-backend/node/plugin/plugin.h"
 
 #include <inttypes.h>

@@ -1,7 +1,7 @@
 /* See sources.h. In both forms of sources.list(5) a suite is a word of its own. */
 #include "real-backend/node/release/sources.h"
 
-#include "core/shell/file.h"
+#include "core/util/file.h"
 #include "real-backend/node/base/job.h"
 
 #include <errno.h>

@@ -1,7 +1,7 @@
 /* Locks for one command: see locks.h, and locks(5) for the format. */
 #include "real-backend/node/zypper/locks.h"
 
-#include "core/shell/file.h"
+#include "core/util/file.h"
 
 #include <sys/mman.h>
 #include <unistd.h>

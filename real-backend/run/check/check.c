@@ -1,7 +1,7 @@
 /* Applying the rules: see check.h. */
 #include "real-backend/run/check/check.h"
 
-#include "core/shell/plain.h"
+#include "core/util/plain.h"
 #include "real-backend/capture/tree.h"
 #include "real-backend/seam/xml.h"
 

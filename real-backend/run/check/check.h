@@ -3,7 +3,7 @@
 #ifndef RUN_CHECK_H
 #define RUN_CHECK_H
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/node/cluster/role.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/nodes.h"

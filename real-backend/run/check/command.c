@@ -1,5 +1,5 @@
 /* `caucus check`: the findings as text or JSON, and the exit code. */
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/role/role.h"

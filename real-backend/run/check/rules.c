@@ -1,5 +1,5 @@
 /* The rules of `caucus check`; their table is at the end. real-backend/CHECK.md describes them. */
-#include "core/shell/file.h"
+#include "core/util/file.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/capture/tree.h"
 #include "real-backend/node/plugin/plugin.h"

@@ -1,8 +1,8 @@
 /* See downtime.h. */
 #include "real-backend/run/downtime/downtime.h"
 
-#include "core/shell/owned.h"
-#include "core/shell/report/downtime.h"
+#include "core/driver/report/downtime.h"
+#include "core/util/owned.h"
 #include "real-backend/run/drive.h"
 
 static cau_msec clock_ahead(void *ctx, const char *node)

@@ -1,7 +1,7 @@
 /* See operations.h. */
 #include "real-backend/run/downtime/operations.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/seam/xml.h"
 
 #include <errno.h>

@@ -1,8 +1,8 @@
 /* See service_tracker.h. */
 #include "real-backend/run/downtime/service_tracker.h"
 
-#include "core/shell/owned.h"
-#include "core/shell/report/downtime.h"
+#include "core/driver/report/downtime.h"
+#include "core/util/owned.h"
 #include "real-backend/seam/snapshot_xml.h"
 
 #include <errno.h>

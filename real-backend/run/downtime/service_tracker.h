@@ -1,5 +1,5 @@
 /* Follows the services of a real cluster from snapshot to snapshot, and writes their changes as
- * lines of services.ndjson (core/shell/report/downtime.h).
+ * lines of services.ndjson (core/driver/report/downtime.h).
  *
  * Snapshots come late and miss short outages, so the times are those of Pacemaker's operations: a
  * service is down from the beginning of its stop or demotion to the end of its start or promotion.
@@ -7,7 +7,7 @@
 #ifndef RUN_SERVICE_TRACKER_H
 #define RUN_SERVICE_TRACKER_H
 
-#include "core/shell/sink.h"
+#include "core/driver/sink.h"
 #include "real-backend/run/downtime/operations.h"
 #include "real-backend/seam/guard.h"
 

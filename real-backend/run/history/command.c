@@ -1,7 +1,7 @@
 /* The command line of `caucus report list|show|export|keep`, and which runs it means. */
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/history/history.h"
 

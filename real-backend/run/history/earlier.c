@@ -1,8 +1,8 @@
 /* What predecessors elsewhere saved on the cluster's nodes. A successor puts their records before
  * its own, so that the report is whole, adopts their pinned versions, and says what it could not
  * get. */
-#include "core/shell/owned.h"
-#include "core/shell/report/downtime.h"
+#include "core/driver/report/downtime.h"
+#include "core/util/owned.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/history/records.h"
 #include "real-backend/seam/download.h"

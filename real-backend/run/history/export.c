@@ -1,9 +1,9 @@
 /* `caucus report show` and `export`: a merged run becomes a run directory, which caucus-report
  * renders. */
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/rundir.h"
+#include "core/driver/exit.h"
+#include "core/driver/rundir.h"
+#include "core/util/file.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/history/history.h"
 

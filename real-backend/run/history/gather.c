@@ -1,7 +1,7 @@
 /* Fetching the nodes' copies of runs, and merging them. */
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/report/report.h"
+#include "core/driver/exit.h"
+#include "core/driver/report/report.h"
 #include "real-backend/run/history/history.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/seam/ask_each.h"

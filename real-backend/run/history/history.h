@@ -2,13 +2,13 @@
 #ifndef HISTORY_H
 #define HISTORY_H
 
-#include "core/shell/owned.h"
-#include "core/shell/report/downtime_summary.h"
-#include "core/shell/report/left_out.h"
+#include "core/driver/report/downtime_summary.h"
+#include "core/driver/report/left_out.h"
+#include "core/util/json.h"
+#include "core/util/owned.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/history/records.h"
 #include "real-backend/run/nodes.h"
-#include "scenarios/format/json.h"
 
 int history_command(char **argv);
 

@@ -1,9 +1,9 @@
 /* See left_out.h. */
 #include "real-backend/run/left_out.h"
 
-#include "core/shell/owned.h"
-#include "core/shell/report/left_out.h"
-#include "core/shell/times.h"
+#include "core/driver/report/left_out.h"
+#include "core/driver/times.h"
+#include "core/util/owned.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/nodes.h"
 

@@ -1,8 +1,8 @@
 /* The list of runs, in each of its formats. */
-#include "core/shell/csv.h"
-#include "core/shell/plain.h"
-#include "core/shell/times.h"
-#include "core/shell/words.h"
+#include "core/driver/times.h"
+#include "core/driver/words.h"
+#include "core/util/csv.h"
+#include "core/util/plain.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/run/history/history.h"
 

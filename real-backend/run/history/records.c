@@ -1,7 +1,7 @@
 /* See records.h. */
 #include "real-backend/run/history/records.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 struct history_file {
     uint64_t epoch;

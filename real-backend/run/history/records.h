@@ -2,7 +2,7 @@
 #ifndef HISTORY_RECORDS_H
 #define HISTORY_RECORDS_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 
 struct history_records {
     struct history_file *files; /* by epoch */

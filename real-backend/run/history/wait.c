@@ -1,8 +1,8 @@
 /* See wait.h. */
 #include "real-backend/run/history/wait.h"
 
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
 #include "real-backend/run/holder.h"
 
 #include <poll.h>

@@ -2,8 +2,8 @@
  * and why stand beside the lock, and for earlier versions also where a run has its progress. */
 #include "real-backend/run/lock/grip.h"
 
-#include "core/shell/exit.h"
-#include "core/shell/text.h"
+#include "core/driver/exit.h"
+#include "core/util/text.h"
 #include "real-backend/capture/scenario.h"
 
 #include <errno.h>

@@ -6,9 +6,9 @@
  * and comes back after it: freed is only what was taken here. */
 #include "real-backend/run/lock/hold.h"
 
-#include "core/shell/exit.h"
-#include "core/shell/text.h"
-#include "core/shell/words.h"
+#include "core/driver/exit.h"
+#include "core/driver/words.h"
+#include "core/util/text.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -2,10 +2,10 @@
  *
  * Like every lock it expires after an hour of silence: `take` again renews it, `take ... --
  * COMMAND` does so by itself. */
-#include "core/cli/units.h"
-#include "core/shell/exit.h"
-#include "core/shell/text.h"
-#include "core/shell/words.h"
+#include "core/driver/exit.h"
+#include "core/driver/words.h"
+#include "core/util/text.h"
+#include "core/util/units.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/lock/hold.h"
 

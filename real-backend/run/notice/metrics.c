@@ -1,10 +1,10 @@
 /* How the run stands, as a file for the textfile collector of Prometheus' node exporter. */
 #include "core/cli/talk.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
-#include "core/shell/plain.h"
-#include "core/shell/report/downtime_summary.h"
-#include "core/shell/report/left_out.h"
+#include "core/driver/report/downtime_summary.h"
+#include "core/driver/report/left_out.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
+#include "core/util/plain.h"
 #include "real-backend/run/notice/receiver.h"
 
 #include <inttypes.h>

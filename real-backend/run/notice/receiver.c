@@ -1,11 +1,11 @@
 /* Delivers a notice: see receiver.h. */
 #include "real-backend/run/notice/receiver.h"
 
-#include "core/shell/owned.h"
-#include "core/shell/plain.h"
-#include "core/shell/redact.h"
-#include "core/shell/trust.h"
-#include "core/shell/words.h"
+#include "core/driver/redact.h"
+#include "core/driver/words.h"
+#include "core/util/owned.h"
+#include "core/util/plain.h"
+#include "core/util/trust.h"
 #include "real-backend/run/notice/notice.h"
 #include "real-backend/seam/outside.h"
 

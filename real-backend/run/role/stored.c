@@ -1,8 +1,8 @@
 /* The role as the cluster's configuration has it: see role.h. */
 #include "core/cli/calendar.h"
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 #include "real-backend/run/role/role.h"
 #include "real-backend/seam/xml.h"
 #include "scenarios/format/profile.h"

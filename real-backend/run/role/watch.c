@@ -1,9 +1,9 @@
 /* The role at work on its node: waits for the schedule, starts `caucus run`, and moves on when that
  * hands the run over. All it remembers stands in the cluster, so it may be killed at any moment. */
 #include "core/cli/calendar.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
-#include "core/shell/trust.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
+#include "core/util/trust.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/notice/notice.h"

@@ -1,8 +1,8 @@
 /* Compares the services with a node's note: the facts for R2, R3 and R4. */
 #include "real-backend/seam/guard.h"
 
-#include "core/shell/owned.h"
-#include "core/shell/words.h"
+#include "core/driver/words.h"
+#include "core/util/owned.h"
 #include "real-backend/seam/snapshot_xml.h"
 
 #include <stdlib.h>

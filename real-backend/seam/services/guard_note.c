@@ -10,8 +10,8 @@
 #include "real-backend/seam/guard.h"
 
 #include "core/caucus.h"
-#include "core/shell/owned.h"
-#include "core/shell/words.h"
+#include "core/driver/words.h"
+#include "core/util/owned.h"
 #include "real-backend/seam/snapshot_xml.h"
 
 #include <stdlib.h>

@@ -1,9 +1,9 @@
 /* May a node be drained? R0 by the snapshot, R1 by the scheduler's what-if. */
 #include "real-backend/seam/guard.h"
 
+#include "core/driver/words.h"
 #include "core/record.h"
-#include "core/shell/owned.h"
-#include "core/shell/words.h"
+#include "core/util/owned.h"
 #include "real-backend/node/cluster/role.h"
 
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* See replication.h. */
 #include "real-backend/seam/replication.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/node/replication/probe.h"
 
 #include <strings.h>

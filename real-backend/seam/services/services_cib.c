@@ -2,7 +2,7 @@
  * configuration, promotion scores and failures from its status. */
 #include "real-backend/seam/services/services_xml.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/seam/nvpair.h"
 #include "real-backend/seam/snapshot_xml.h"
 

@@ -1,7 +1,7 @@
 /* Reads services and their instances from a cluster status of crm_mon or crm_simulate. */
 #include "real-backend/seam/services/services_xml.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/node/cluster/role.h"
 
 #include <errno.h>

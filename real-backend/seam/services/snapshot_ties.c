@@ -1,7 +1,7 @@
 /* Colocations of the CIB, taken apart: see snapshot_ties.h. */
 #include "real-backend/seam/snapshot_ties.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/seam/snapshot_xml.h"
 
 #include <stdlib.h>

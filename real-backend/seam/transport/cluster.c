@@ -2,10 +2,10 @@
  * in cluster_ssh.c. */
 #include "real-backend/seam/cluster.h"
 
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
-#include "core/shell/trust.h"
+#include "core/driver/exit.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
+#include "core/util/trust.h"
 #include "real-backend/seam/cluster_making.h"
 
 #include <errno.h>

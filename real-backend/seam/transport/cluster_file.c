@@ -5,11 +5,11 @@
  * read; the same goes for the ssh configuration that it names. */
 #include "real-backend/seam/cluster_making.h"
 
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
-#include "core/shell/trust.h"
-#include "scenarios/format/json.h"
+#include "core/driver/exit.h"
+#include "core/util/file.h"
+#include "core/util/json.h"
+#include "core/util/owned.h"
+#include "core/util/trust.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -5,8 +5,8 @@
  * stand after them as well. */
 #include "real-backend/seam/cluster_making.h"
 
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* The program that is copied to nodes: see helper.h. */
 #include "real-backend/seam/helper.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/node/base/self.h"
 
 #include <stdio.h>

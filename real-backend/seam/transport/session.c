@@ -16,7 +16,7 @@
  * reaches the coordinator only. */
 #include "real-backend/seam/session.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/seam/session_command.h"
 #include "real-backend/seam/session_text.h"

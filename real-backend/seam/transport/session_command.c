@@ -4,7 +4,7 @@
  * no single quote, backslash, exclamation mark or line break inside. */
 #include "real-backend/seam/session_command.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -16,7 +16,7 @@
 
 /* The shell function `safe PATH` succeeds if only root can change PATH and the directories above
  * it, as far as they exist, before and after links are resolved. Otherwise $fix has the commands
- * that make it so. The rules are those of core/shell/trust.h: a sticky directory will do, and so
+ * that make it so. The rules are those of core/util/trust.h: a sticky directory will do, and so
  * will write access for root's own group, unless there is an ACL. */
 #define SAFE_FUNCTION                                                                              \
     "walk() { p=$1; while test -n \"$p\"; do set -- $(ls -ldn \"$p\" 2>/dev/null); "               \

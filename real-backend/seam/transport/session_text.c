@@ -1,8 +1,8 @@
 /* See session_text.h. */
 #include "real-backend/seam/session_text.h"
 
-#include "core/shell/owned.h"
-#include "core/shell/plain.h"
+#include "core/util/owned.h"
+#include "core/util/plain.h"
 
 #include <ctype.h>
 

@@ -1,6 +1,6 @@
 #include "real-backend/testbed/base/spawn.h"
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,6 +1,6 @@
 #include "real-backend/testbed/base/tree.h"
 
-#include "core/shell/file.h"
+#include "core/util/file.h"
 
 #include <errno.h>
 #include <fcntl.h>

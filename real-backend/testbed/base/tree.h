@@ -5,7 +5,7 @@
 #ifndef TESTBED_TREE_H
 #define TESTBED_TREE_H
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <sys/types.h>
 

@@ -2,9 +2,9 @@
  *
  * Debian 12 unless another one is asked for, whatever the machine is: programs built there run on
  * it and on later ones. */
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
-#include "core/shell/trust.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
+#include "core/util/trust.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/image/suite.h"
 #include "real-backend/testbed/up.h"

@@ -4,7 +4,7 @@
  * node to node is done by a script that the node's init runs at its first boot. The packages of the
  * scenario's updates are entered into dpkg's database here, in their first version: on every node
  * they look like any package that apt can update. */
-#include "core/shell/file.h"
+#include "core/util/file.h"
 #include "real-backend/testbed/base/tree.h"
 #include "real-backend/testbed/image/made.h"
 #include "real-backend/testbed/image/services.h"

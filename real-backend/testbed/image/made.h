@@ -3,7 +3,7 @@
 #ifndef TESTBED_MADE_H
 #define TESTBED_MADE_H
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "scenarios/format/scenario.h"
 
 #define TB_OLD "1.0" /* version of every package when the cluster begins */

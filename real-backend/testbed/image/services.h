@@ -2,7 +2,7 @@
 #ifndef TESTBED_SERVICES_H
 #define TESTBED_SERVICES_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "scenarios/format/scenario.h"
 
 /* What the agent cannot play: a message (malloc'd) that begins with the JSON path, or NULL. */

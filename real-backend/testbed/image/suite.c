@@ -1,7 +1,7 @@
 /* The Debians that nodes can run: names, and what is installed from each. */
 #include "real-backend/testbed/image/suite.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 
 #include <string.h>
 

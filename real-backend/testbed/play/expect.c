@@ -5,11 +5,11 @@
  * not of the program that is being looked at. */
 #include "real-backend/testbed/play/play.h"
 
-#include "core/shell/file.h"
-#include "core/shell/report/report.h"
-#include "core/shell/words.h"
+#include "core/driver/report/report.h"
+#include "core/driver/words.h"
+#include "core/util/file.h"
+#include "core/util/json.h"
 #include "scenarios/format/expect.h"
-#include "scenarios/format/json.h"
 
 #include <limits.h>
 #include <stdio.h>

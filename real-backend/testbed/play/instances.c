@@ -2,8 +2,8 @@
  * testbed's own agent, and nodes that lost power. Neither Caucus nor Pacemaker is asked. */
 #include "real-backend/testbed/play/play.h"
 
+#include "core/util/json.h"
 #include "real-backend/testbed/testbed.h"
-#include "scenarios/format/json.h"
 
 #include <string.h>
 #include <time.h>

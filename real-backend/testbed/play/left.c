@@ -7,9 +7,9 @@
 #include "real-backend/testbed/play/play.h"
 #include "real-backend/testbed/testbed.h"
 
+#include "core/driver/report/summary.h"
 #include "core/record.h"
-#include "core/shell/report/summary.h"
-#include "scenarios/format/json.h"
+#include "core/util/json.h"
 
 #include <limits.h>
 #include <stdio.h>

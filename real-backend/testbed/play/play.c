@@ -4,9 +4,9 @@
 
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/report/summary.h"
+#include "core/driver/exit.h"
+#include "core/driver/report/summary.h"
+#include "core/util/file.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/base/tree.h"
 #include "real-backend/testbed/testbed.h"

@@ -3,7 +3,7 @@
 #ifndef TESTBED_PLAY_H
 #define TESTBED_PLAY_H
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/testbed/up.h"
 #include "scenarios/format/scenario.h"
 

@@ -1,9 +1,9 @@
 /* The processes of a play: coordinators, whose records come up a pipe by line, and requests. */
-#include "core/shell/exit.h"
-#include "core/shell/words.h"
+#include "core/driver/exit.h"
+#include "core/driver/words.h"
+#include "core/util/json.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/play/stage.h"
-#include "scenarios/format/json.h"
 
 #include <inttypes.h>
 #include <limits.h>

@@ -8,7 +8,7 @@
 #include "real-backend/testbed/play/stage.h"
 #include "real-backend/testbed/testbed.h"
 
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,5 +1,5 @@
 /* Answers to those who gave the supervisor an order. */
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/room/room.h"
 #include "real-backend/testbed/up.h"

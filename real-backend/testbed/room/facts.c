@@ -3,7 +3,7 @@
  * One line a fact, each in one write and at once, so that whoever measures a run can read them
  * while it goes on. `at` is UTC in milliseconds, of the machine's clock, which is the nodes' as
  * well. */
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "real-backend/testbed/room/room.h"
 
 #include <inttypes.h>

@@ -6,7 +6,7 @@
  * waits. When the supervisor has ended, however it did, the kernel has removed everything but the
  * state directory: that goes here. When the owner ends, or the keeper itself, the supervisor dies.
  */
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/base/tree.h"
 #include "real-backend/testbed/room/room.h"

@@ -2,7 +2,7 @@
  *
  * It is the first process of its pid namespace and the owner of its mount and network namespaces,
  * so nothing of what it made outlives it. It never mounts a /proc of its own. */
-#include "core/shell/exit.h"
+#include "core/driver/exit.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/base/tree.h"
 #include "real-backend/testbed/room/room.h"

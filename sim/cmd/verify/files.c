@@ -1,7 +1,7 @@
 /* The directory of --out: a scenario for each case, the answer as JSON, and the page. */
 #include "core/cli/talk.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 #include "scenarios/format/write.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/out_dir.h"

@@ -1,6 +1,6 @@
 /* The answer as JSON. Durations are seconds; null where one has no end. */
-#include "core/shell/owned.h"
-#include "core/shell/words.h"
+#include "core/driver/words.h"
+#include "core/util/owned.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/study/verify/describe.h"
 

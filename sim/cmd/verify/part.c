@@ -2,9 +2,9 @@
 #include "sim/cmd/verify/part.h"
 
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 #include "scenarios/format/write.h"
 
 #include <inttypes.h>

@@ -1,8 +1,8 @@
 /* The answer on one screen: the worst case, the groups, the requirements, and what was covered. */
 #include "core/cli/flags.h"
-#include "core/cli/units.h"
-#include "core/shell/owned.h"
-#include "core/shell/words.h"
+#include "core/driver/words.h"
+#include "core/util/owned.h"
+#include "core/util/units.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/study/forecast.h"
 #include "sim/study/verify/describe.h"

@@ -1,7 +1,7 @@
 /* `caucus verify --vary`: the search for each value, and one row for the worst that it finds. */
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/owned.h"
+#include "core/driver/exit.h"
+#include "core/util/owned.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/study/verify/costs.h"
 

@@ -1,5 +1,5 @@
 /* Who decides in a cell: the policy's decider, with what factors make of its settings. */
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "sim/engine/memory.h"
 #include "sim/study/campaign/design.h"
 

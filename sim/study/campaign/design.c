@@ -1,8 +1,8 @@
 #include "sim/study/campaign/design.h"
 
-#include "core/cli/units.h"
-#include "core/shell/owned.h"
-#include "scenarios/format/json.h"
+#include "core/util/json.h"
+#include "core/util/owned.h"
+#include "core/util/units.h"
 #include "sim/engine/memory.h"
 #include "sim/world/chance.h"
 

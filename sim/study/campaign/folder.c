@@ -1,10 +1,10 @@
 #include "sim/study/campaign/folder.h"
 
-#include "core/shell/csv.h"
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
-#include "core/shell/rundir.h"
-#include "scenarios/format/json.h"
+#include "core/driver/rundir.h"
+#include "core/util/csv.h"
+#include "core/util/file.h"
+#include "core/util/json.h"
+#include "core/util/owned.h"
 #include "sim/engine/memory.h"
 
 #include <errno.h>

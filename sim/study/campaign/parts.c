@@ -2,8 +2,8 @@
 #include "sim/study/campaign/parts.h"
 
 #include "core/cli/talk.h"
-#include "core/shell/exit.h"
-#include "core/shell/text.h"
+#include "core/driver/exit.h"
+#include "core/util/text.h"
 #include "sim/engine/memory.h"
 #include "sim/study/campaign/slurm.h"
 

@@ -2,8 +2,8 @@
  * what they need as arguments of a script, so that no shell reads a name. */
 #include "sim/study/campaign/slurm.h"
 
-#include "core/shell/file.h"
-#include "core/shell/owned.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 #include "sim/study/child.h"
 
 #include <errno.h>

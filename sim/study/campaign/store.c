@@ -2,7 +2,7 @@
  * share, which a network's file system has not. */
 #include "sim/study/campaign/store.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "sim/engine/memory.h"
 
 #include <errno.h>

@@ -3,8 +3,8 @@
  * rule says depends on these runs alone, so that it is the same however the work was shared. */
 #include "sim/study/campaign/work.h"
 
-#include "core/cli/units.h"
-#include "core/shell/text.h"
+#include "core/util/text.h"
+#include "core/util/units.h"
 #include "sim/engine/memory.h"
 #include "sim/study/stats/stats.h"
 

@@ -3,7 +3,7 @@
 #ifndef MEASURES_H
 #define MEASURES_H
 
-#include "core/cli/units.h"
+#include "core/util/units.h"
 #include "sim/study/stats/result.h"
 
 /* In the order in which they decide. Less is better. A policy that gives up early has little

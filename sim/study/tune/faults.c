@@ -2,7 +2,7 @@
  * at the first new loss, and searches the present policy only for faults that cost something. */
 #include "sim/study/tune/faults.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "sim/engine/memory.h"
 #include "sim/study/verify/describe.h"
 

@@ -1,7 +1,7 @@
 /* See limit.h. */
 #include "sim/study/tune/limit.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "sim/engine/memory.h"
 
 #include <math.h>

@@ -1,8 +1,8 @@
 /* See report.h. */
 #include "sim/study/tune/report.h"
 
-#include "core/shell/csv.h"
-#include "core/shell/owned.h"
+#include "core/util/csv.h"
+#include "core/util/owned.h"
 #include "scenarios/format/profile.h"
 #include "sim/run/room.h"
 

@@ -2,7 +2,7 @@
 #ifndef TUNE_REPORT_H
 #define TUNE_REPORT_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "sim/study/tune/search.h"
 
 /* `flags` are those of the recommended policy. */

@@ -7,7 +7,7 @@
 #include "sim/study/tune/search.h"
 
 #include "core/cli/run_count.h"
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "sim/engine/memory.h"
 #include "sim/study/sample.h"
 

@@ -1,7 +1,7 @@
 /* See space.h. */
 #include "sim/study/tune/space.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "sim/run/room.h"
 #include "sim/world/chance.h"
 

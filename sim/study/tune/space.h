@@ -3,7 +3,7 @@
 #define TUNE_SPACE_H
 
 #include "core/cli/options.h"
-#include "core/cli/units.h"
+#include "core/util/units.h"
 #include "sim/study/over.h"
 
 #define TUNE_KNOBS_MAX   18u

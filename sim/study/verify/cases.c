@@ -1,7 +1,7 @@
 /* See cases.h. The replays run in the pool, because a defect may crash them. */
 #include "sim/study/verify/cases.h"
 
-#include "core/shell/owned.h"
+#include "core/util/owned.h"
 #include "scenarios/format/write.h"
 #include "sim/engine/memory.h"
 #include "sim/study/pool.h"

@@ -1,7 +1,7 @@
 /* See describe.h. */
 #include "sim/study/verify/describe.h"
 
-#include "core/cli/units.h"
+#include "core/util/units.h"
 #include "sim/study/forecast.h"
 
 #include <inttypes.h>

@@ -2,7 +2,7 @@
 #ifndef VERIFY_DESCRIBE_H
 #define VERIFY_DESCRIBE_H
 
-#include "core/shell/text.h"
+#include "core/util/text.h"
 #include "sim/study/verify/cases.h"
 
 /* "node2 loses power for 3m while node1 restarts, and then the witness fails for good" */

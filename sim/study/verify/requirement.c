@@ -2,9 +2,9 @@
 #define _GNU_SOURCE 1
 #include "sim/study/verify/requirement.h"
 
-#include "core/cli/units.h"
-#include "core/shell/owned.h"
-#include "core/shell/text.h"
+#include "core/util/owned.h"
+#include "core/util/text.h"
+#include "core/util/units.h"
 #include "sim/engine/memory.h"
 #include "sim/study/requirement.h"
 

@@ -1,7 +1,7 @@
 /* See variant.h. */
 #include "sim/study/verify/variant.h"
 
-#include "core/shell/turn.h"
+#include "core/driver/turn.h"
 #include "sim/engine/memory.h"
 
 #include <stdlib.h>

@@ -1,2 +1,2 @@
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 #include "sim/world/world.h"

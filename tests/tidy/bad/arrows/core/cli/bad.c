@@ -1,2 +1,2 @@
-#include "core/shell/words.h"
+#include "core/driver/words.h"
 #include "scenarios/format/scenario.h"

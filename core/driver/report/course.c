@@ -1,0 +1,123 @@
+/* See course.h. */
+#include "core/driver/report/course.h"
+
+#include "core/driver/times.h"
+#include "core/driver/words.h"
+#include "core/util/members.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static bool add_period(struct cau_course *course, struct cau_period period, const char *node)
+{
+    if (course->count == course->capacity) {
+        size_t capacity = 2 * course->capacity + 16;
+        struct cau_period *grown = realloc(course->periods, capacity * sizeof *grown);
+        if (grown == NULL) {
+            return false;
+        }
+        course->periods = grown;
+        course->capacity = capacity;
+    }
+    period.node = node != NULL ? strdup(node) : NULL;
+    course->periods[course->count++] = period;
+    return node == NULL || period.node != NULL;
+}
+
+/* The open period of that node, or (NULL) of any node. */
+static struct cau_period *open_period(struct cau_course *course, const char *node)
+{
+    for (size_t i = course->first_open; i < course->count; i++) {
+        struct cau_period *period = &course->periods[i];
+        bool open = period->node != NULL && period->to == CAU_NEVER;
+        if (open && (node == NULL || strcmp(period->node, node) == 0)) {
+            return period;
+        }
+        course->first_open += !open && i == course->first_open;
+    }
+    return NULL;
+}
+
+static void end_activity(struct cau_course *course, cau_msec at)
+{
+    for (size_t i = 0; i < course->count; i++) {
+        struct cau_period *period = &course->periods[i];
+        if (period->kind == CAU_PERIOD_ACTIVE && period->to == CAU_NEVER) {
+            period->to = at;
+        }
+    }
+}
+
+static bool is_resting(struct cau_course *course)
+{
+    return course->rest_due && open_period(course, NULL) == NULL;
+}
+
+static bool add_coordinator(struct cau_course *course, cau_msec at)
+{
+    struct cau_period period = {CAU_PERIOD_TAKEOVER, course->last_at, at, NULL};
+    if (course->count == 0 || course->ended || is_resting(course)) {
+        end_activity(course, course->last_at);
+        period = (struct cau_period){CAU_PERIOD_ACTIVE, at, CAU_NEVER, NULL};
+    }
+    course->rest_due = course->ended = false;
+    return add_period(course, period, NULL);
+}
+
+/* A result has no state, and ends the node's turn like any state outside it. */
+static bool add_state(struct cau_course *course, const cJSON *record, int state, cau_msec at)
+{
+    const char *node = cau_member_text(record, "Node", "");
+    int why = cau_word_value(&cau_words_reason, cau_member_text(record, "Reason", ""));
+    bool in_turn = state >= CAU_NODE_SUSPENDING && state <= CAU_NODE_RESUMING;
+    enum cau_period_kind kind = state == CAU_NODE_SUSPENDING ? CAU_PERIOD_DRAIN
+                                : state == CAU_NODE_RESUMING ? CAU_PERIOD_FAILBACK
+                                                             : CAU_PERIOD_UPDATE;
+    struct cau_period *open = open_period(course, node);
+    if (why == CAU_WHY_WINDOW_CLOSED || why == CAU_WHY_HAND_OVER) {
+        course->rest_due = true;
+    }
+    if (open != NULL && in_turn && open->kind == kind) {
+        return true;
+    }
+    if (open != NULL) {
+        open->to = at;
+    }
+    return !in_turn || add_period(course, (struct cau_period){kind, at, CAU_NEVER, NULL}, node);
+}
+
+bool cau_course_add(struct cau_course *course, int type, const cJSON *record)
+{
+    cau_msec at;
+    bool good = true;
+    if (!cau_parse_time(cau_member_text(record, "Timestamp", ""), &at)) {
+        return true;
+    }
+    if (type == CAU_REC_ACTIVITY_ID_MAP) {
+        good = add_coordinator(course, at);
+    } else if (type == CAU_REC_NODE_STATUS && course->count > 0) {
+        const char *state = cau_member_text(record, "Status", "");
+        good = add_state(course, record, cau_word_value(&cau_words_node_state, state), at);
+    } else if (type == CAU_REC_NODE_RESULT) {
+        good = add_state(course, record, -1, at);
+    } else if (type == CAU_REC_CLUSTER_RESULT) {
+        course->ended = true;
+    }
+    course->last_at = at;
+    return good;
+}
+
+void cau_course_finish(struct cau_course *course, cau_msec now)
+{
+    bool over = course->ended || is_resting(course);
+    end_activity(course, over ? course->last_at : cau_msec_max(course->last_at, now));
+}
+
+void cau_course_clear(struct cau_course *course)
+{
+    for (size_t i = 0; i < course->count; i++) {
+        free(course->periods[i].node);
+    }
+    free(course->periods);
+    *course = (struct cau_course){0};
+}

@@ -1,0 +1,370 @@
+/* Turns the changes of each service into outages, and judges them by the course of the run. */
+#include "core/driver/report/downtime_fold.h"
+
+#include "core/driver/report/downtime.h"
+#include "core/driver/times.h"
+#include "core/driver/words.h"
+#include "core/util/members.h"
+#include "core/util/owned.h"
+
+#define NONE INT64_MIN
+
+/* Pacemaker gives an operation's start in whole seconds of another clock, so it may seem to come
+ * before the step of the run that caused it. */
+#define EARLY_MS 2000
+
+/* A service was down far longer than forecast above FACTOR * the worst simulated run + MARGIN. */
+#define FORECAST_FACTOR    2
+#define FORECAST_MARGIN_MS 30000
+
+#define ADDRESSES_MAX 16 /* of one service, that are down at once */
+
+enum cause { DRAIN, FAILBACK, MAY_STOP, FAILURE, NOT_MOVED, OTHER };
+
+static const struct {
+    const char *name, *message; /* planned causes have no message */
+} causes[] = {
+    [DRAIN] = {"Drain", NULL},
+    [FAILBACK] = {"Failback", NULL},
+    [MAY_STOP] = {"MayStop", NULL},
+    [FAILURE] = {"Failure", "it failed, or its node did"},
+    [NOT_MOVED] = {"NotMoved", "it was stopped and did not start on another node"},
+    [OTHER] = {"Other", "it stopped while the run was not moving anything"},
+};
+
+struct outage {
+    cau_msec from, to;
+    const char *node, *to_node;
+    bool failed, ended;
+};
+
+/* One service, while its changes go by. */
+struct service {
+    const struct cau_course *course;
+    cJSON *outages, *no_spare, *operations;
+    const struct cau_service_change *own; /* its last one, or NULL */
+    const char *addresses_down[ADDRESSES_MAX];
+    size_t addresses_down_count;
+    struct outage outage;    /* from is NONE while there is none */
+    cau_msec no_spare_since; /* or NONE */
+    cau_msec down_ms, no_spare_ms;
+    const char *first_node, *last_node;
+    const char *message; /* about its first outage that was not planned */
+    uint32_t moves;
+    uint8_t state; /* enum cau_service_state; IGNORED also until it is first up */
+    bool had_spare, may_stop, out_of_memory;
+};
+
+/* ---- JSON ---- */
+
+static void add(struct service *service, cJSON *object, const char *name, cJSON *value)
+{
+    if (!cJSON_AddItemToObject(object, name, value)) {
+        cJSON_Delete(value);
+        service->out_of_memory = true;
+    }
+}
+
+static cJSON *text_or_null(const char *text)
+{
+    return text != NULL ? cJSON_CreateString(text) : cJSON_CreateNull();
+}
+
+static cJSON *duration_or_null(cau_msec ms)
+{
+    char text[32];
+    return text_or_null(ms != NONE ? cau_word_duration(ms, text) : NULL);
+}
+
+static cJSON *append_interval(struct service *service, cJSON *list, cau_msec from, cau_msec to)
+{
+    char time[32];
+    cJSON *item = cJSON_CreateObject();
+    if (!cJSON_AddItemToArray(list, item)) {
+        cJSON_Delete(item);
+        item = NULL;
+    }
+    add(service, item, "StartTimestamp", cJSON_CreateString(cau_word_time(from, time)));
+    add(service, item, "Duration", duration_or_null(to - from));
+    return item;
+}
+
+/* ---- causes ---- */
+
+/* The latest end of the periods of that kind (and node, unless NULL) that hold `at`, or NONE. */
+static cau_msec end_of(const struct cau_course *course, enum cau_period_kind kind, const char *node,
+                       cau_msec at)
+{
+    cau_msec end = NONE;
+    for (size_t i = 0; i < course->count && course->periods[i].from - EARLY_MS <= at; i++) {
+        const struct cau_period *period = &course->periods[i];
+        if (period->kind == kind && at <= period->to &&
+            (node == NULL || strcmp(period->node, node) == 0)) {
+            end = cau_msec_max(end, period->to);
+        }
+    }
+    return end;
+}
+
+static enum cause cause_of(const struct service *service, const struct outage *outage)
+{
+    const struct cau_course *course = service->course;
+    cau_msec drain_end = end_of(course, CAU_PERIOD_DRAIN, NULL, outage->from);
+    bool failback = end_of(course, CAU_PERIOD_FAILBACK, NULL, outage->from) != NONE;
+    bool takeover = end_of(course, CAU_PERIOD_TAKEOVER, NULL, outage->from) != NONE;
+    /* Without a drain the restart of its node ends a service, which looks like a failure. */
+    bool with_node = outage->node != NULL &&
+                     end_of(course, CAU_PERIOD_UPDATE, outage->node, outage->from) != NONE;
+    bool allowed = service->may_stop && (with_node || (drain_end != NONE && !outage->failed));
+    if (outage->failed && !allowed) {
+        return FAILURE;
+    }
+    if (!outage->ended && course->ended) {
+        return allowed || failback || drain_end != NONE ? NOT_MOVED : OTHER;
+    }
+    if (outage->to <= drain_end) {
+        return DRAIN;
+    }
+    if (allowed) {
+        return MAY_STOP;
+    }
+    if (drain_end != NONE && !failback && !takeover) {
+        return NOT_MOVED;
+    }
+    /* The records of a dead coordinator's last steps may be lost. */
+    return failback ? FAILBACK : takeover ? DRAIN : OTHER;
+}
+
+/* ---- one service ---- */
+
+static void end_outage(struct service *service, cau_msec at, const char *node, bool ended)
+{
+    struct outage outage = service->outage;
+    service->outage.from = NONE;
+    if (outage.from == NONE || (ended && at <= outage.from)) {
+        return;
+    }
+    outage.to = at;
+    outage.ended = ended;
+    enum cause cause = cause_of(service, &outage);
+    cJSON *item = append_interval(service, service->outages, outage.from, at);
+    add(service, item, "Node", text_or_null(outage.node));
+    add(service, item, "ToNode", text_or_null(node));
+    add(service, item, "Cause", cJSON_CreateString(causes[cause].name));
+    add(service, item, "Planned", cJSON_CreateBool(causes[cause].message == NULL));
+    add(service, item, "Ended", cJSON_CreateBool(ended));
+    service->down_ms += at - outage.from;
+    service->message = service->message != NULL ? service->message : causes[cause].message;
+}
+
+static void end_no_spare(struct service *service, cau_msec at)
+{
+    if (service->no_spare_since != NONE && at > service->no_spare_since) {
+        append_interval(service, service->no_spare, service->no_spare_since, at);
+        service->no_spare_ms += at - service->no_spare_since;
+    }
+    service->no_spare_since = NONE;
+}
+
+static void note_node(struct service *service, const char *node)
+{
+    if (node != NULL) {
+        service->moves += service->last_node != NULL && strcmp(service->last_node, node) != 0;
+        service->first_node = service->first_node != NULL ? service->first_node : node;
+        service->last_node = node;
+    }
+}
+
+static void apply(struct service *service, const struct cau_service_change *change, cau_msec at)
+{
+    bool down = change->state == CAU_SERVICE_DOWN;
+    service->may_stop = change->may_stop;
+    if (down && service->state == CAU_SERVICE_IGNORED) {
+        return;
+    }
+    if (down && service->state != CAU_SERVICE_DOWN) {
+        const char *node = change->node != NULL ? change->node : service->last_node;
+        service->outage = (struct outage){.from = at, .node = node};
+    }
+    if (down) {
+        service->outage.failed |= change->failed;
+    } else {
+        end_outage(service, at, change->node, true);
+        note_node(service, change->node);
+    }
+    service->state = change->state;
+    service->had_spare |= change->state == CAU_SERVICE_REDUNDANT;
+    if (!service->had_spare || !(down || change->state == CAU_SERVICE_UP)) {
+        end_no_spare(service, at);
+    } else if (service->no_spare_since == NONE) {
+        service->no_spare_since = at;
+    }
+}
+
+static void remember(struct service *service, const struct cau_service_change *change)
+{
+    size_t kept = 0;
+    if (change->via == NULL) {
+        service->own = change;
+        return;
+    }
+    for (size_t i = 0; i < service->addresses_down_count; i++) {
+        if (strcmp(service->addresses_down[i], change->via) != 0) {
+            service->addresses_down[kept++] = service->addresses_down[i];
+        }
+    }
+    if (change->state == CAU_SERVICE_DOWN && kept < ADDRESSES_MAX) {
+        service->addresses_down[kept++] = change->via;
+    }
+    service->addresses_down_count = kept;
+}
+
+/* Its own state, unless an address of it is down. */
+static void apply_state(struct service *service, cau_msec at, bool failed)
+{
+    if (service->own == NULL) {
+        return;
+    }
+    struct cau_service_change seen = *service->own;
+    if (seen.state != CAU_SERVICE_IGNORED && service->addresses_down_count > 0) {
+        seen.state = CAU_SERVICE_DOWN;
+    }
+    seen.failed = failed;
+    apply(service, &seen, at);
+}
+
+static void add_operation(struct service *service, const struct cau_service_change *change)
+{
+    cJSON *item =
+        append_interval(service, service->operations, change->at, change->at + change->duration);
+    add(service, item, "Operation", cJSON_CreateString(change->operation));
+    add(service, item, "Node", text_or_null(change->node));
+}
+
+/* One period of activity: it begins in the state of the last change before it. */
+static void sweep(struct service *service, const struct cau_service_change *changes, size_t count,
+                  const struct cau_period *active)
+{
+    size_t i = 0;
+    service->own = NULL;
+    service->addresses_down_count = 0;
+    for (; i < count && changes[i].at <= active->from; i++) {
+        if (changes[i].operation == NULL) {
+            remember(service, &changes[i]);
+        }
+    }
+    service->state = CAU_SERVICE_IGNORED;
+    apply_state(service, active->from, false);
+    for (; i < count && changes[i].at <= active->to; i++) {
+        if (changes[i].operation != NULL) {
+            add_operation(service, &changes[i]);
+        } else {
+            remember(service, &changes[i]);
+            apply_state(service, changes[i].at, changes[i].failed);
+        }
+    }
+    end_outage(service, active->to, NULL, false);
+    end_no_spare(service, active->to);
+}
+
+static cau_msec seconds_of(const cJSON *object, const char *name)
+{
+    const cJSON *item = cau_member(object, name);
+    bool valid = cJSON_IsNumber(item) && item->valuedouble >= 0 && item->valuedouble < 1e9;
+    return valid ? (cau_msec)(item->valuedouble * 1000 + 0.5) : NONE;
+}
+
+static void add_forecast(struct service *service, cJSON *result, const cJSON *forecasts,
+                         const char *name)
+{
+    const cJSON *forecast = forecasts != NULL ? forecasts->child : NULL;
+    while (forecast != NULL && strcmp(cau_member_text(forecast, "Name", ""), name) != 0) {
+        forecast = forecast->next;
+    }
+    if (forecast == NULL) {
+        return;
+    }
+    cau_msec typical = seconds_of(forecast, "DownSeconds");
+    cau_msec most = seconds_of(forecast, "DownSecondsAtMost");
+    add(service, result, "ForecastDownDuration",
+        duration_or_null(cau_member_is_true(forecast, "Unknown") ? NONE : typical));
+    add(service, result, "ForecastDownDurationAtMost", duration_or_null(most));
+    if (service->message == NULL && most != NONE &&
+        service->down_ms > FORECAST_FACTOR * most + FORECAST_MARGIN_MS) {
+        service->message = "it was down far longer than forecast";
+    }
+}
+
+static bool add_service(cJSON *result, const struct cau_course *course,
+                        const struct cau_service_change *changes, size_t count,
+                        const cJSON *forecasts)
+{
+    struct service service = {.course = course,
+                              .outages = cJSON_CreateArray(),
+                              .no_spare = cJSON_CreateArray(),
+                              .operations = cJSON_CreateArray(),
+                              .outage.from = NONE,
+                              .no_spare_since = NONE};
+    for (size_t i = 0; i < course->count; i++) {
+        if (course->periods[i].kind == CAU_PERIOD_ACTIVE) {
+            sweep(&service, changes, count, &course->periods[i]);
+        }
+    }
+    bool up = service.state >= CAU_SERVICE_UP;
+    add(&service, result, "Name", cJSON_CreateString(changes->service));
+    add(&service, result, "FirstNode", text_or_null(service.first_node));
+    add(&service, result, "LastNode", text_or_null(up ? service.last_node : NULL));
+    add(&service, result, "Moves", cJSON_CreateNumber(service.moves));
+    add(&service, result, "DownDuration", duration_or_null(service.down_ms));
+    add(&service, result, "NoSpareDuration",
+        duration_or_null(service.had_spare ? service.no_spare_ms : NONE));
+    add_forecast(&service, result, forecasts, changes->service);
+    add(&service, result, "Unexpected", cJSON_CreateBool(service.message != NULL));
+    if (service.message != NULL) {
+        add(&service, result, "Message", cJSON_CreateString(service.message));
+    }
+    add(&service, result, "Outages", service.outages);
+    add(&service, result, "NoSpare", service.no_spare);
+    add(&service, result, "Operations", service.operations);
+    return !service.out_of_memory;
+}
+
+/* ---- all of them ---- */
+
+static bool add_services(cJSON *list, const struct cau_course *course,
+                         const struct cau_service_log *log, const cJSON *forecasts)
+{
+    bool good = list != NULL;
+    for (size_t first = 0, end = 0; good && first < log->count; first = end) {
+        const struct cau_service_change *changes = &log->changes[first];
+        while (end < log->count && strcmp(log->changes[end].service, changes->service) == 0) {
+            end++;
+        }
+        cJSON *result = cJSON_CreateObject();
+        good = cJSON_AddItemToArray(list, result) &&
+               add_service(result, course, changes, end - first, forecasts);
+    }
+    return good;
+}
+
+bool cau_downtime_fold(cJSON *result, struct cau_course *course, const char *services,
+                       const char *forecast)
+{
+    CAU_AT_END(cau_service_log_clear) struct cau_service_log log = {0};
+    if (cau_service_log_parse(&log, services) != 0) {
+        return false;
+    }
+    if (log.count == 0 || course->count == 0) {
+        return true;
+    }
+    cau_msec latest = NONE;
+    for (size_t i = 0; i < log.count; i++) {
+        latest = cau_msec_max(latest, log.changes[i].at);
+    }
+    cau_course_finish(course, latest);
+    cJSON *expected = cJSON_Parse(forecast);
+    bool good = add_services(cJSON_AddArrayToObject(result, "Services"), course, &log,
+                             cau_member(expected, "Services"));
+    cJSON_Delete(expected);
+    return good;
+}

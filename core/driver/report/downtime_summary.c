@@ -1,0 +1,168 @@
+/* See downtime_summary.h. */
+#include "core/driver/report/downtime_summary.h"
+
+#include "core/driver/times.h"
+#include "core/util/members.h"
+#include "core/util/owned.h"
+#include "core/util/plain.h"
+
+#define NAME_COLUMNS 60 /* a longer name shifts only its own row */
+
+static cau_msec duration_of(const cJSON *object, const char *name)
+{
+    cau_msec ms;
+    return cau_parse_duration(cau_member_text(object, name, ""), &ms) ? ms : CAU_NO_DURATION;
+}
+
+static struct cau_service_result result_of(const cJSON *json)
+{
+    const cJSON *outages = cau_member(json, "Outages");
+    int count = cJSON_GetArraySize(outages);
+    bool unexpected = cau_member_is_true(json, "Unexpected");
+    return (struct cau_service_result){
+        .json = json,
+        .name = cau_member_text(json, "Name", ""),
+        .message = unexpected ? cau_member_text(json, "Message", "") : NULL,
+        .down_ms = cau_msec_max(0, duration_of(json, "DownDuration")),
+        .no_spare_ms = duration_of(json, "NoSpareDuration"),
+        .forecast_ms = duration_of(json, "ForecastDownDuration"),
+        .forecast_most_ms = duration_of(json, "ForecastDownDurationAtMost"),
+        .outages = (uint32_t)count,
+        .still_down = cJSON_IsFalse(cau_member(cJSON_GetArrayItem(outages, count - 1), "Ended")) &&
+                      cau_member_text(json, "LastNode", NULL) == NULL};
+}
+
+static int worst_first(const void *a, const void *b)
+{
+    const struct cau_service_result *x = a, *y = b;
+    if ((x->message != NULL) != (y->message != NULL)) {
+        return x->message != NULL ? -1 : 1;
+    }
+    if (x->down_ms != y->down_ms) {
+        return x->down_ms > y->down_ms ? -1 : 1;
+    }
+    if (x->no_spare_ms != y->no_spare_ms) {
+        return x->no_spare_ms > y->no_spare_ms ? -1 : 1;
+    }
+    return strcmp(x->name, y->name);
+}
+
+void cau_downtime_read(struct cau_downtime *ret, const cJSON *result)
+{
+    const cJSON *list = cau_member(result, "Services"), *item;
+    size_t count = cJSON_IsArray(list) ? (size_t)cJSON_GetArraySize(list) : 0;
+    *ret =
+        (struct cau_downtime){.services = count > 0 ? calloc(count, sizeof *ret->services) : NULL};
+    if (ret->services == NULL) {
+        return;
+    }
+    cJSON_ArrayForEach(item, list)
+    {
+        struct cau_service_result service = result_of(item);
+        ret->services[ret->count++] = service;
+        ret->unexpected += service.message != NULL;
+        ret->affected += service.message != NULL || service.down_ms > 0 || service.no_spare_ms > 0;
+    }
+    qsort(ret->services, ret->count, sizeof *ret->services, worst_first);
+}
+
+void cau_downtime_parse(struct cau_downtime *ret, const char *report)
+{
+    cJSON *root = cJSON_Parse(report);
+    cau_downtime_read(ret, cau_member(root, "ClusterResult"));
+    ret->report = root;
+}
+
+void cau_downtime_clear(struct cau_downtime *downtime)
+{
+    free(downtime->services);
+    cJSON_Delete(downtime->report);
+    *downtime = (struct cau_downtime){0};
+}
+
+char *cau_downtime_forecast(const struct cau_service_result *service, char buf[CAU_FORECAST_MAX])
+{
+    char most[32];
+    *buf = '\0';
+    if (service->forecast_ms != CAU_NO_DURATION) {
+        cau_format_duration(service->forecast_ms, buf);
+    } else if (service->forecast_most_ms != CAU_NO_DURATION) {
+        snprintf(buf, CAU_FORECAST_MAX, "unknown, at most %s",
+                 cau_format_duration(service->forecast_most_ms, most));
+    }
+    return buf;
+}
+
+char *cau_downtime_warning(const struct cau_service_result *service, size_t others)
+{
+    char down[32];
+    CAU_TEXT(more);
+    if (others > 0) {
+        cau_text_printf(&more, "; %zu more service%s had unexpected downtime", others,
+                        others == 1 ? "" : "s");
+    }
+    return cau_plain_line(cau_sentence(
+        service->still_down ? "service %s is still down after %s: %s%s"
+                            : "service %s was down unexpectedly, %s in all: %s%s",
+        service->name, cau_format_duration(service->down_ms, down), service->message, more.data));
+}
+
+/* ---- the table ---- */
+
+static void print_row(FILE *file, const struct cau_service_result *service, int width,
+                      bool forecasts)
+{
+    char down[32], no_spare[32], forecast[CAU_FORECAST_MAX];
+    CAU_OWNED char *name = cau_plain_line(cau_sentence("%s", service->name));
+    fprintf(file, "%-*s  %11s  %7u  %13s", width, name, cau_format_duration(service->down_ms, down),
+            service->outages,
+            service->no_spare_ms != CAU_NO_DURATION
+                ? cau_format_duration(service->no_spare_ms, no_spare)
+                : "-");
+    if (forecasts) {
+        fprintf(file, "  %13s", *cau_downtime_forecast(service, forecast) != '\0' ? forecast : "-");
+    }
+    fputs(service->still_down        ? "  STILL DOWN\n"
+          : service->message != NULL ? "  UNEXPECTED\n"
+                                     : "\n",
+          file);
+}
+
+static void print_rest(FILE *file, const struct cau_downtime *downtime, size_t listed)
+{
+    char down[32];
+    cau_msec longest = 0;
+    for (size_t i = listed; i < downtime->count; i++) {
+        longest = cau_msec_max(longest, downtime->services[i].down_ms);
+    }
+    if (longest > 0) {
+        fprintf(file, "and %zu more, down for at most %s each\n", downtime->count - listed,
+                cau_format_duration(longest, down));
+    } else if (listed < downtime->count) {
+        fprintf(file, "and %zu more, not interrupted\n", downtime->count - listed);
+    }
+}
+
+void cau_downtime_print(FILE *file, const struct cau_downtime *downtime)
+{
+    size_t listed =
+        downtime->affected < CAU_SERVICES_LISTED ? downtime->affected : CAU_SERVICES_LISTED;
+    size_t width = strlen("Service");
+    bool forecasts = false;
+    if (listed == 0) {
+        fputs(downtime->count > 0 ? "\nNo service was interrupted.\n" : "", file);
+        return;
+    }
+    for (size_t i = 0; i < listed; i++) {
+        char forecast[CAU_FORECAST_MAX];
+        size_t length = strlen(downtime->services[i].name);
+        width = length > width && length <= NAME_COLUMNS ? length : width;
+        forecasts |= *cau_downtime_forecast(&downtime->services[i], forecast) != '\0';
+    }
+    fprintf(file, "\n%-*s  %11s  %7s  %13s%s\n", (int)width, "Service", "Down", "Outages",
+            "No spare copy", forecasts ? "  Forecast down" : "");
+    for (size_t i = 0; i < listed; i++) {
+        print_row(file, &downtime->services[i], (int)width, forecasts);
+    }
+    print_rest(file, downtime, listed);
+}

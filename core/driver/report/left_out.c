@@ -1,0 +1,121 @@
+/* See left_out.h. */
+#include "core/driver/report/left_out.h"
+
+#include "core/util/owned.h"
+#include "core/util/plain.h"
+
+#include <cjson/cJSON.h>
+
+#define LINES_BYTES 4096 /* a mail must have room for the rest of the summary */
+
+static const char *const kinds[CAU_OMISSION_KINDS] = {
+    [CAU_OMISSION_HELD] = "held",         [CAU_OMISSION_BLOCKED] = "blocked",
+    [CAU_OMISSION_EXCLUDED] = "excluded", [CAU_OMISSION_SOURCE] = "source",
+    [CAU_OMISSION_MODULE] = "module",     [CAU_OMISSION_DRIFT] = "drift",
+};
+const struct cau_words cau_words_omission = {"kind of omission", kinds, CAU_OMISSION_KINDS};
+
+static const char *get_string(const cJSON *object, const char *name)
+{
+    const char *text = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(object, name));
+    return text != NULL ? text : "";
+}
+
+static struct cau_omission *find_or_add(struct cau_left_out *left_out, const cJSON *omission)
+{
+    CAU_OWNED char *kind = cau_plain_line(cau_sentence("%s", get_string(omission, "Kind")));
+    CAU_OWNED char *message = cau_plain_line(cau_sentence("%s", get_string(omission, "Message")));
+    for (size_t i = 0; i < left_out->count; i++) {
+        struct cau_omission *known = &left_out->list[i];
+        if (strcmp(known->kind, kind) == 0 && strcmp(known->message, message) == 0) {
+            return known;
+        }
+    }
+    struct cau_omission *list = realloc(left_out->list, (left_out->count + 1) * sizeof *list);
+    if (list == NULL) {
+        abort(); /* the run would look complete */
+    }
+    left_out->list = list;
+    list[left_out->count] = (struct cau_omission){.kind = kind, .message = message};
+    kind = message = NULL;
+    return &list[left_out->count++];
+}
+
+void cau_left_out_add_node(struct cau_left_out *left_out, const char *node, const cJSON *omissions)
+{
+    bool has_kind[CAU_OMISSION_KINDS] = {false};
+    const cJSON *omission;
+    left_out->nodes += cJSON_GetArraySize(omissions) > 0;
+    cJSON_ArrayForEach(omission, omissions)
+    {
+        struct cau_omission *known = find_or_add(left_out, omission);
+        if (known->last_node != left_out->nodes) {
+            known->last_node = left_out->nodes;
+            cau_replace(&known->nodes, known->nodes == NULL
+                                           ? cau_sentence("%s", node)
+                                           : cau_sentence("%s, %s", known->nodes, node));
+        }
+        int kind = cau_word_value(&cau_words_omission, known->kind);
+        if (kind >= 0 && !has_kind[kind]) {
+            has_kind[kind] = true;
+            left_out->nodes_by_kind[kind]++;
+        }
+    }
+}
+
+void cau_left_out_read(struct cau_left_out *ret, const cJSON *nodes)
+{
+    const cJSON *node;
+    *ret = (struct cau_left_out){0};
+    cJSON_ArrayForEach(node, nodes)
+    {
+        cau_left_out_add_node(ret, get_string(node, "Node"),
+                              cJSON_GetObjectItemCaseSensitive(node, "LeftOut"));
+    }
+}
+
+void cau_left_out_parse(struct cau_left_out *ret, const char *report)
+{
+    cJSON *root = cJSON_Parse(report);
+    const cJSON *cluster = cJSON_GetObjectItemCaseSensitive(root, "ClusterResult");
+    cau_left_out_read(ret, cJSON_GetObjectItemCaseSensitive(cluster, "NodeResults"));
+    cJSON_Delete(root);
+}
+
+void cau_left_out_clear(struct cau_left_out *left_out)
+{
+    for (size_t i = 0; i < left_out->count; i++) {
+        free(left_out->list[i].kind);
+        free(left_out->list[i].message);
+        free(left_out->list[i].nodes);
+    }
+    free(left_out->list);
+    *left_out = (struct cau_left_out){0};
+}
+
+char *cau_left_out_brief(const struct cau_left_out *left_out)
+{
+    CAU_TEXT(text);
+    for (size_t i = 0; i < CAU_OMISSION_KINDS; i++) {
+        if (left_out->nodes_by_kind[i] > 0) {
+            cau_text_printf(&text, "%s%s", text.size > 0 ? ", " : "", kinds[i]);
+        }
+    }
+    if (left_out->nodes > 0) {
+        cau_text_printf(&text, " on %zu node%s", left_out->nodes, left_out->nodes == 1 ? "" : "s");
+    }
+    return cau_sentence("%s", text.data);
+}
+
+void cau_left_out_append(struct cau_text *out, const struct cau_left_out *left_out, size_t max)
+{
+    size_t i = 0;
+    for (size_t start = out->size;
+         i < left_out->count && i < max && out->size - start < LINES_BYTES; i++) {
+        cau_text_printf(out, "%-9s %s: %s\n", i == 0 ? "Left out" : "", left_out->list[i].nodes,
+                        left_out->list[i].message);
+    }
+    if (left_out->count > i) {
+        cau_text_printf(out, "%-9s and %zu more: see the report\n", "", left_out->count - i);
+    }
+}
