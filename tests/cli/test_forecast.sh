@@ -115,18 +115,18 @@ true
 END
 want "the same as JSON" diff -u want now
 
-ends 0 forecast "$scenarios/three-at-once-in-racks.json"
+ends 0 forecast "$scenarios/cases/three-at-once-in-racks.json"
 want "nodes that are out together" grep -q '^Order      a1, b1, c1, .* and 1 more; up to 3 at once$' out
 want "and that quorum does without them" grep -q '^Quorum     holds, with 1 vote to spare while a1, b1, c1 are out$' out
 
 ends 0 forecast shop.json --nodes bert
 want "options of a run count" grep -q '^Order      bert$' out
 want "nodes that are left out do not fail: $(cat out)" [ "$(grep -c '^Fails' out)" -eq 0 ]
-ends 0 forecast "$scenarios/window-closes.json"
+ends 0 forecast "$scenarios/cases/window-closes.json"
 want "nor do those whose turn never comes" grep -q '^Skipped    node3: ' out
 ends 0 forecast "$scenarios/kernel-on-trial.json"
 want "not even for the reason that another one fails for" grep -q '^Fails      node1: a new kernel' out
-ends 2 simulate "$scenarios/real-12-unmovable.json" --engine heap --out stuck
+ends 2 simulate "$scenarios/testbed/real-12-unmovable.json" --engine heap --out stuck
 want "the summary names the role" grep -q "^node.: service licence would stop" out
 ends 0 report stuck --format csv --table states
 want "a node that is never drained is never out" [ "$(grep ^node2, out | cut -d , -f 8 | sort -u)" = false ]

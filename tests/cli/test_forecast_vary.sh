@@ -9,22 +9,22 @@ first() { want "the first line must match '$1', is: $(head -n 1 out)" [ "$(head 
 refused() { # MESSAGE ARGUMENT...
     message=$1
     shift
-    ends 64 forecast "$scenarios/which-site-first.json" "$@"
+    ends 64 forecast "$scenarios/cases/which-site-first.json" "$@"
     want "$*: must print '$message': $(cat err)" grep -qF -e "$message" err
 }
 
 echo "the order of sites: db moves twice or once, in 10 + 20 s each"
-ends 0 forecast "$scenarios/which-site-first.json" --vary site_aware_updating_order=all --runs 20 --format json
+ends 0 forecast "$scenarios/cases/which-site-first.json" --vary site_aware_updating_order=all --runs 20 --format json
 is '[.Rows[] | [.Options[], .DowntimeSeconds, .Finishes, .NodesUnpatched, .QuorumLost]]' \
     '[["london,leeds",60,1,0,0],["leeds,london",30,1,0,0]]'
 is '.Rows[.Choice].Flags' '"--site-aware-updating-order leeds,london"'
 
 echo "max_failed_nodes: two nodes fail, and the other two take 10 minutes each"
-ends 0 forecast "$scenarios/which-max-failed-nodes.json" --vary max_failed_nodes=0..3 --runs 20 --format json
+ends 0 forecast "$scenarios/cases/which-max-failed-nodes.json" --vary max_failed_nodes=0..3 --runs 20 --format json
 is '[.Rows[] | [.Finishes, .NodesUnpatched, .NodesLost, (.DurationSeconds // 0) / 60 | floor]]' \
     '[[0,4,0,0],[0,4,0,0],[1,2,0,20],[1,2,0,20]]'
 is .Choice 2
-ends 0 forecast "$scenarios/which-max-failed-nodes.json" --vary max_failed_nodes=0..3 --max-failed-nodes 3 --runs 20
+ends 0 forecast "$scenarios/cases/which-max-failed-nodes.json" --vary max_failed_nodes=0..3 --max-failed-nodes 3 --runs 20
 first '^Choose max_failed_nodes=3: .*; 1 other row is as good[.] More --runs may change the choice[.]$'
 ends 0 forecast "$scenarios/shop.json" --vary max_failed_nodes=0,1 --runs 10
 first '^Choose max_failed_nodes=1: more runs finish than with max_failed_nodes=0 (100 % against 0 %)[.]'
@@ -32,7 +32,7 @@ first '^Choose max_failed_nodes=1: more runs finish than with max_failed_nodes=0
 echo "only the named option varies, and the flags reproduce the row"
 jq '.nodes = 9 | .updates[0].restart = true | del(.scripts, .policy, .expect) |
     .faults = [{kind: "no_return", at: "0s", nodes: ["node1", "node2", "node3", "node4"]}]' \
-    "$scenarios/which-max-failed-nodes.json" >lost.json
+    "$scenarios/cases/which-max-failed-nodes.json" >lost.json
 ends 0 forecast lost.json --vary max_failed_nodes=2,3 --runs 10 --format json
 is '[.Rows[].NodesLost]' '[2,2]'
 is '.Text | test("at most 1 node may fail to come back")' true
@@ -60,14 +60,14 @@ want "the page has the answer and the rows" [ "$(grep -c 'Choose max_parallel_no
 want "the JSON is kept" cmp out page/comparison.json
 ends 1 verify five.json --vary max_parallel_nodes=1,2 --fault-kinds crash --require quorum --faults 2 --budget 2000
 first '^No row meets the requirements'
-ends 0 verify "$scenarios/which-site-first.json" --vary site_aware_updating_order=all --fault-kinds stop --format json
+ends 0 verify "$scenarios/cases/which-site-first.json" --vary site_aware_updating_order=all --fault-kinds stop --format json
 is '[.Choice, (.Rows[] | .DowntimeSeconds, .NodesUnpatched)]' '[1,60,2,30,2]'
 ends 0 verify five.json --fault-kinds crash --budget 2000 --format json
 is '.WorstCase | test("; after two faults, quorum is lost")' true
 ends 64 verify five.json --vary soak=1m,2m --shard 1/2 --out part
 
 echo "the page shows names as text"
-jq '.roles[0].service = "<i>db" | del(.expect)' "$scenarios/which-site-first.json" >names.json
+jq '.roles[0].service = "<i>db" | del(.expect)' "$scenarios/cases/which-site-first.json" >names.json
 ends 0 forecast names.json --vary site_aware_updating_order=all --runs 10 --out names
 ends 0 forecast names.json --runs 10 --out single
 want "no markup from the scenario" [ "$(cat names/index.html single/index.html | grep -c '<i>')" = 0 ]
@@ -77,7 +77,7 @@ ends 65 forecast names.json --out .
 
 echo "downtime is that of all runs: db cannot move, so it waits for 11 minutes and a boot of 1 or 11"
 jq '.roles[0].nodes = ["lon1"] | .policy.may_stop = ["db"] | .node_defaults.boot = {empirical: ["1m", "11m"]}' \
-    "$scenarios/which-site-first.json" >varies.json
+    "$scenarios/cases/which-site-first.json" >varies.json
 for seed in 1 2 3; do
     ends 0 forecast varies.json --seed $seed
     want "seed $seed: $(cat out)" grep -qx 'Downtime   db for 12m to 22m' out
@@ -109,12 +109,12 @@ first '^Choose window=Sat,Sun 00:00-00:20 UTC: it is faster than with window=Sun
 jq '.nodes = 12' five.json >twelve.json
 ends 0 forecast twelve.json --vary max_parallel_nodes=1,2 --window 'Sun 00:00-00:20 UTC' --turn-time 15m --runs 10
 first '^Choose max_parallel_nodes=2: it is faster'
-ends 0 forecast "$scenarios/which-max-failed-nodes.json" --vary max_retries_per_node=0,5 --runs 10
+ends 0 forecast "$scenarios/cases/which-max-failed-nodes.json" --vary max_retries_per_node=0,5 --runs 10
 first '^Most runs are aborted in every row; .* makes no difference'
 
 echo "aborting is safer only where it prevents the harm: with 0, the run is over before the crashes"
 jq '.faults = [{kind: "crash", at: "15m", nodes: ["node1", "node2", "node3"], repair: "1m"}]' \
-    "$scenarios/which-max-failed-nodes.json" >late.json
+    "$scenarios/cases/which-max-failed-nodes.json" >late.json
 ends 0 forecast late.json --vary max_failed_nodes=0,3 --runs 10 --format json
 is '[.Rows[] | .QuorumLost, .Finishes]' '[0,0,1,1]'
 is .Choice 0
@@ -147,11 +147,11 @@ ends 1 forecast lost.json --require 'P(longer:4h)<10%' --runs 20
 first '^P(longer:4h)<10%: FAIL: 20 of 20 runs do not finish in time (20 are aborted)'
 want "nor has it a duration: $(cat out)" grep -q '^Duration   100 % of the runs are aborted, typically after ' out
 want "one can be replayed: $(cat out)" grep -q '^Example    caucus simulate lost.json .*--run 0$' out
-ends 1 forecast "$scenarios/which-site-first.json" --runs 50 --format json --require 'P(down:db>29s)<10%' \
+ends 1 forecast "$scenarios/cases/which-site-first.json" --runs 50 --format json --require 'P(down:db>29s)<10%' \
     --require 'P(down:DB > 31s)<10%' --require 'P(down>29s)<10%' --require 'P(down>1m)<1%'
 is '[.Requirements[].Verdict]' '["FAIL","PASS","FAIL","INCONCLUSIVE"]'
 jq '.roles[0].nodes = ["lon1"] | .faults = [{kind: "crash", at: "1m", nodes: ["lon1"]}]' \
-    "$scenarios/which-site-first.json" >stays-down.json
+    "$scenarios/cases/which-site-first.json" >stays-down.json
 ends 1 policy validate --on stays-down.json --runs 20 --require 'P(down>9h)<10%'
 want "a service that stays down counts" grep -q '^P(down>9h)<10%: FAIL' out
 

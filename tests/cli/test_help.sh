@@ -129,7 +129,7 @@ while read -r flag value; do
     *) continue ;;
     esac
     code=0
-    "$CAUCUS" simulate scenarios/nothing-to-do.json --engine heap --set "policy.$name=$value" \
+    "$CAUCUS" simulate scenarios/cases/nothing-to-do.json --engine heap --set "policy.$name=$value" \
         >"$tmp/out" 2>"$tmp/err" || code=$?
     want "simulate --set policy.$name=$value: $(cat "$tmp/err")" [ "$code" -eq 0 ]
     set_here=$((set_here + 1))

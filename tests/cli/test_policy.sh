@@ -111,12 +111,12 @@ call 1 validate --on "$fc1" --runs 50 --require 'P(longer:1s)<0.5' \
 says "what always happens" '^P(longer:1s)<0.5: FAIL: 50 of 50 runs do not finish in time, so more than 0.94$'
 says "what never happens" '^P(failed)<0.1: PASS: 0 of 50 runs, so less than 0.059$'
 
-call 0 validate --on "$scenarios/two-nodes-plain.json" --runs 50 --format json
+call 0 validate --on "$scenarios/cases/two-nodes-plain.json" --runs 50 --format json
 says "what always happens, exactly" '"failed":{"Runs":50,"FirstRun":0,"Low":0.941845,"High":1}'
 
 # ---- what no expectation of a scenario tells
 
-call 0 validate --on "$scenarios/lock-held.json" --runs 5 --format json
+call 0 validate --on "$scenarios/cases/lock-held.json" --runs 5 --format json
 says "another holds the lock" '"refused":{"Runs":5,"FirstRun":0,'
 # small FILE COORDINATOR MORE
 small() {

@@ -78,7 +78,7 @@ call 0 demo.json --out "by slurm" --scheduler slurm --parts 5
 want "again: nothing is left to do" grep -q ', 0 of them new$' out
 
 # The tasks must get the options of the run, of the search, and the requirements.
-set -- verify "$scenarios/real-01-clean.json" --max-parallel-nodes 2 --fault-kinds crash,stop --seed 7 \
+set -- verify "$scenarios/testbed/real-01-clean.json" --max-parallel-nodes 2 --fault-kinds crash,stop --seed 7 \
     --budget $((runs * 20)) --require 'quorum survives any one fault' --require 'down:web<=1h'
 ends 1 "$@" --out search
 cp out search.txt

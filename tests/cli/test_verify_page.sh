@@ -2,7 +2,7 @@
 # The page and the chart of `caucus verify --out`, and `caucus verify report`.
 . tests/golden/rig.sh
 command -v gnuplot >/dev/null || { echo "skipped: gnuplot is missing"; exit 77; }
-scenario=$PWD/scenarios/real-01-clean.json
+scenario=$PWD/scenarios/testbed/real-01-clean.json
 cd "$tmp"
 
 has() { # FILE TEXT

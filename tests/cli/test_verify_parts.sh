@@ -3,8 +3,8 @@
 . tests/golden/rig.sh
 without_pictures
 CAUCUS=$plain
-cp scenarios/real-01-clean.json "$tmp/three.json"
-cp scenarios/real-06-witness-lost.json "$tmp/two.json"
+cp scenarios/testbed/real-01-clean.json "$tmp/three.json"
+cp scenarios/testbed/real-06-witness-lost.json "$tmp/two.json"
 cd "$tmp"
 
 search() { # CODE ARGUMENT...

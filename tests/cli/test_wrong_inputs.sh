@@ -11,7 +11,7 @@ chmod 755 "$tmp" "$tmp/bin"
 mkdir "$tmp/here"
 cd "$tmp/here"
 here=$(pwd -P)
-cp "$scenarios/contoso-fc1.json" "$scenarios/two-nodes-plain.json" .
+cp "$scenarios/contoso-fc1.json" "$scenarios/cases/two-nodes-plain.json" .
 run "$here/rundir" contoso-fc1.json || fail "contoso-fc1.json must run"
 echo '{"caucus": 1,' >broken.json
 : >empty.json

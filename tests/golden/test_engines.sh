@@ -39,7 +39,7 @@ compare() {
     mkdir "$tmp/runs"
     run "$tmp/runs/simgrid" "$1" --seed "$2" --engine simgrid || fail "$what on SimGrid"
     others=$factories
-    [ "$1" != scenarios/thousand-nodes.json ] || others= # the engines are enough for 70 MB of journal
+    [ "$1" != scenarios/cases/thousand-nodes.json ] || others= # the engines are enough for 70 MB of journal
     for factory in $others; do
         run "$tmp/runs/$factory" "$1" --seed "$2" --engine simgrid --context-factory "$factory" ||
             fail "$what under $factory"
@@ -67,7 +67,7 @@ for seed in 1 2 3 4 5 6 7 8; do
 done
 
 # The comparison can fail: where links are shared, the engines do tell different stories.
-shared=scenarios/eight-nodes-one-uplink.json
+shared=scenarios/cases/eight-nodes-one-uplink.json
 run "$tmp/shared-simgrid" "$shared" --engine simgrid || fail "$shared on SimGrid"
 run "$tmp/shared-heap" "$shared" --engine heap || fail "$shared on the heap"
 if cmp -s "$tmp/shared-simgrid/trace.txt" "$tmp/shared-heap/trace.txt"; then

@@ -6,7 +6,7 @@ without_pictures
 
 # moves MODE: how often the primary was moved.
 moves() {
-    run "$tmp/$1" scenarios/primary-last.json --engine heap --set "policy.failback_mode=$1" &&
+    run "$tmp/$1" scenarios/cases/primary-last.json --engine heap --set "policy.failback_mode=$1" &&
         "$CAUCUS" report "$tmp/$1" --format csv --table roles | awk -F, '$1 == "primary" { print $4 }'
 }
 

@@ -148,13 +148,13 @@ END
 
 # A run that was taken over is one story: what the dead coordinator did stands before what its
 # successor did, in the report and in earlier.ndjson.
-run "$tmp/taken" scenarios/coordinator-lost-in-restarting.json
+run "$tmp/taken" scenarios/cases/coordinator-lost-in-restarting.json
 holds taken "the states before and after the take-over" '
     [$c.NodeResults[0].TimingBreakdownUTC[].State]
         == ["Scanning", "Staging", "Waiting", "Suspending", "Installing", "Restarting", "Verifying", "Rescanning",
             "Resuming"]'
 want "the records of the one before" grep -q '"Status":"Suspending"' "$tmp/taken/earlier.ndjson"
-run "$tmp/outlived" scenarios/taken-over-while-a-node-is-away.json
+run "$tmp/outlived" scenarios/cases/taken-over-while-a-node-is-away.json
 "$CAUCUS" report "$tmp/outlived" --format text >"$tmp/outlived.txt"
 want "an installation that outlived its coordinator" grep -q '^  update .*: no longer pending' "$tmp/outlived.txt"
 want "and none where nobody was before" [ ! -e "$tmp/contoso-fc1/earlier.ndjson" ]

@@ -49,7 +49,7 @@ nothing-to-do max_duration|s/"max_duration": "1m"/"max_duration": "1s"/|duration
 END
 
 # node1, the first to be asked, is back before it knows of quorum: another one takes the writes.
-"$CAUCUS" simulate scenarios/real-20-two-at-once.json --engine heap --out "$tmp/two" >/dev/null 2>&1
+"$CAUCUS" simulate scenarios/testbed/real-20-two-at-once.json --engine heap --out "$tmp/two" >/dev/null 2>&1
 want "no write must go through a node that does not know of quorum yet" \
     sh -c 'grep -q "LockWrite.* OK" "$1" && ! grep NoQuorum "$1"' sh "$tmp/two/trace.txt"
 

@@ -37,7 +37,7 @@ count=0
 program=$plain
 for engine in $engines; do
     for scenario in scenarios/*.json tests/golden/weather.json; do
-        [ "$scenario" != scenarios/thousand-nodes.json ] || [ "$engine" = heap ] || continue
+        [ "$scenario" != scenarios/cases/thousand-nodes.json ] || [ "$engine" = heap ] || continue
         twice "$scenario" --engine "$engine"
         count=$((count + 1))
     done
@@ -76,7 +76,7 @@ other() {
         grep -v 'cluster run .* orchestrator=' "$tmp/$which/trace.txt" >"$tmp/$which.trace"
     done
 }
-for scenario in tests/golden/weather.json scenarios/eight-nodes-one-uplink.json; do
+for scenario in tests/golden/weather.json scenarios/cases/eight-nodes-one-uplink.json; do
     other "$scenario"
     if cmp -s "$tmp/one.trace" "$tmp/two.trace"; then
         fail "$scenario: another seed must give another trace"

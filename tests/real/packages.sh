@@ -74,7 +74,7 @@ build_rpm() { # rpm does not know what dpkg has installed, hence --nodeps
 }
 
 use_deb() {
-    local scenario=/usr/share/caucus/scenarios/nothing-to-do.json
+    local scenario=/usr/share/caucus/scenarios/cases/nothing-to-do.json
     install_packages /mnt/caucus_*.deb
     use /usr
     [ -z "$(find /usr/lib -name 'libsimgrid*')" ]

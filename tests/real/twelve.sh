@@ -1,5 +1,5 @@
 #!/bin/bash
-# twelve.sh [--keep DIR] [NAME|FILE...] - plays scenarios/real-*.json (or those whose file name contains a NAME, or
+# twelve.sh [--keep DIR] [NAME|FILE...] - plays scenarios/testbed/real-*.json (or those whose file name contains a NAME, or
 # any FILE.json) twice: simulated, and on real nodes in a testbed of this machine; prints what came of each.
 #
 # Every one must end as it expects in both worlds (`expect` in the file, and nothing left behind), with the same
@@ -36,7 +36,7 @@ files=()
 for word in "$@"; do
     case $word in
         *.json) [ ! -e "$word" ] || files+=("$word") ;;
-        *) for file in "$top"/scenarios/real-*"${word#real-}"*.json; do [ ! -e "$file" ] || files+=("$file"); done ;;
+        *) for file in "$top"/scenarios/testbed/real-*"${word#real-}"*.json; do [ ! -e "$file" ] || files+=("$file"); done ;;
     esac
 done
 [ ${#files[@]} -gt 0 ] || { echo "twelve.sh: no scenario is called like that" >&2; exit 64; }

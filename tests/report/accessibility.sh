@@ -17,7 +17,7 @@ sed "s|\"runs\": 2500|\"runs\": 70|; s|\.\./|$top/scenarios/|" "$top/scenarios/c
 "$caucus" campaign "$work/demo.json" --out "$work/demo" >"$work/said" 2>&1
 "$caucus" campaign report "$work/demo" >"$work/said" 2>&1
 pages+=("campaign=$work/demo/campaign.html")
-"$caucus" verify "$top/scenarios/real-06-witness-lost.json" --budget 500 --require quorum --require 'out<=2' \
+"$caucus" verify "$top/scenarios/testbed/real-06-witness-lost.json" --budget 500 --require quorum --require 'out<=2' \
     --out "$work/verify" >"$work/said" 2>&1 || [ $? = 1 ]
 pages+=("verify=$work/verify/index.html")
 cd "$keep"

@@ -172,7 +172,7 @@ static void test_the_same_from_any_number_of_processes(void)
 
 static void test_what_cannot_happen(void)
 {
-    struct scenario *s = load("scenarios/nothing-to-do.json");
+    struct scenario *s = load("scenarios/cases/nothing-to-do.json");
     struct sim_rare never = rare(s, "P(quorum_lost)<1e-3", 4, 2, 50, 0);
     CU_ASSERT_EQUAL(never.sum.hits, 0);
     CU_ASSERT(never.p.value == 0 && never.p.low == 0);

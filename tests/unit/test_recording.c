@@ -309,12 +309,12 @@ static void test_whole_runs(void)
 {
     static const char *const files[] = {
         "scenarios/contoso-fc1-two-plugins.json",
-        "scenarios/coordinator-lost-in-installing.json",
-        "scenarios/coordinator-lost-in-scanning.json",
-        "scenarios/kinds-of-failure.json",
+        "scenarios/cases/coordinator-lost-in-installing.json",
+        "scenarios/cases/coordinator-lost-in-scanning.json",
+        "scenarios/cases/kinds-of-failure.json",
         "scenarios/partition-mid-run.json",
-        "scenarios/rolling-upgrade.json",
-        "scenarios/two-coordinators-alive.json",
+        "scenarios/cases/rolling-upgrade.json",
+        "scenarios/cases/two-coordinators-alive.json",
     };
     for (size_t i = 0; i < COUNT(files); i++) {
         char *why = NULL;

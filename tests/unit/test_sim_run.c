@@ -386,9 +386,9 @@ static void copies_of(const struct scenario *s)
 static void test_copies_go_on_as_the_original(void)
 {
     static const char *const files[] = {
-        "scenarios/a-bad-night.json",       "scenarios/coordinator-lost-in-installing.json",
-        "scenarios/partition-mid-run.json", "scenarios/eight-nodes-one-uplink.json",
-        "scenarios/lossy-network.json",     "scenarios/slow-link.json"};
+        "scenarios/a-bad-night.json",         "scenarios/cases/coordinator-lost-in-installing.json",
+        "scenarios/partition-mid-run.json",   "scenarios/cases/eight-nodes-one-uplink.json",
+        "scenarios/cases/lossy-network.json", "scenarios/cases/slow-link.json"};
 
     for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
         char *why = NULL;
