@@ -265,7 +265,7 @@ static char *temporary(void)
 {
     const char *tmp = getenv("TMPDIR");
     char *folder =
-        cau_sentence("%s/caucus-compare.XXXXXX", tmp != NULL && *tmp != '\0' ? tmp : "/tmp");
+        xasprintf("%s/caucus-compare.XXXXXX", tmp != NULL && *tmp != '\0' ? tmp : "/tmp");
     if (folder != NULL && mkdtemp(folder) == NULL) {
         free(folder);
         folder = NULL;
@@ -275,7 +275,7 @@ static char *temporary(void)
 
 static void remove_drawing(char *dir)
 {
-    char *drawn = dir == NULL ? NULL : cau_sentence("%s/timeline.svg", dir);
+    char *drawn = dir == NULL ? NULL : xasprintf("%s/timeline.svg", dir);
     if (drawn != NULL) {
         unlink(drawn);
         rmdir(dir);
@@ -293,7 +293,7 @@ static int draw(struct side sides[2], const char *path, char **reterr_why)
     int error = dirs[1] == NULL ? -errno : 0;
     if (error != 0) {
         *reterr_why =
-            cau_sentence("no temporary folder can be made, see TMPDIR: %s", strerror(-error));
+            xasprintf("no temporary folder can be made, see TMPDIR: %s", strerror(-error));
     }
     for (int i = 0; i < 2 && error == 0; i++) {
         sides[i].run->axis_ms = a > b ? a : b;
@@ -307,7 +307,7 @@ static int draw(struct side sides[2], const char *path, char **reterr_why)
         error = -errno;
     }
     if (error != 0 && *reterr_why == NULL) {
-        *reterr_why = cau_sentence("%s: cannot be written: %s", path, strerror(-error));
+        *reterr_why = xasprintf("%s: cannot be written: %s", path, strerror(-error));
     }
     for (int i = 0; i < 2; i++) {
         remove_drawing(dirs[i]);

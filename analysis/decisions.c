@@ -45,7 +45,7 @@ static char *trace_of(struct cau_journal_reader *reader, char **reterr_why)
         .names = cau_journal_names(reader), .label = "", .trace = &sink.sink};
     int rc = tell(reader, &writer, reterr_why);
     cau_trace_forget(&writer);
-    char *text = rc == 0 && sink.data != NULL ? strdup(sink.data) : NULL;
+    char *text = rc == 0 && sink.data != NULL ? xstrdup(sink.data) : NULL;
     cau_sink_memory_done(&sink);
     return text;
 }
@@ -91,7 +91,7 @@ static bool grow(void *list, size_t count, size_t size)
 {
     void *longer = *(void **)list;
     if ((count & (count - 1)) == 0) {
-        longer = realloc(longer, (count == 0 ? 1 : count * 2) * size);
+        longer = xrealloc(longer, (count == 0 ? 1 : count * 2) * size);
         *(void **)list = longer != NULL ? longer : *(void **)list;
     }
     return longer != NULL;
@@ -196,11 +196,11 @@ static bool sort_in(struct decisions *ret, char *trace)
 
 static bool list_nodes(struct decisions *ret, const struct cau_names *names)
 {
-    ret->nodes = calloc(names->node_count + 1, sizeof *ret->nodes);
+    ret->nodes = xcalloc(names->node_count + 1, sizeof *ret->nodes);
     while (ret->nodes != NULL && ret->node_count <= names->node_count) {
         const char *name =
             ret->node_count < names->node_count ? names->nodes[ret->node_count] : CLUSTER;
-        ret->nodes[ret->node_count++].name = strdup(name);
+        ret->nodes[ret->node_count++].name = xstrdup(name);
         if (ret->nodes[ret->node_count - 1].name == NULL) {
             return false;
         }
@@ -215,15 +215,14 @@ int decisions_read(struct decisions *ret, const char *dir, char **reterr_why)
     *ret = (struct decisions){0};
     int rc = run_read_file(dir, "journal.ndjson", &text, &size);
     if (rc != 0) {
-        *reterr_why = cau_sentence("%s/journal.ndjson: cannot be read: %s", dir, strerror(-rc));
+        *reterr_why = xasprintf("%s/journal.ndjson: cannot be read: %s", dir, strerror(-rc));
         return rc;
     }
     struct cau_journal_reader *reader = cau_journal_open(text, size, &why);
     bool fine = reader != NULL && list_nodes(ret, cau_journal_names(reader)) &&
                 (ret->trace = trace_of(reader, &why)) != NULL && sort_in(ret, ret->trace);
     if (!fine) {
-        *reterr_why =
-            cau_sentence("%s/journal.ndjson: %s", dir, why != NULL ? why : "out of memory");
+        *reterr_why = xasprintf("%s/journal.ndjson: %s", dir, why != NULL ? why : "out of memory");
     }
     cau_journal_free(reader);
     free(text);

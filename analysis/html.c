@@ -461,7 +461,7 @@ static void say_facts(FILE *to, const char *title, const struct run_facts *facts
 /* What was forecast of a real run, and how it differed. */
 static void say_forecast(FILE *to, const char *dir)
 {
-    char *path = cau_sentence("%s/forecast.txt", dir), *why = NULL;
+    char *path = xasprintf("%s/forecast.txt", dir), *why = NULL;
     size_t size = 0;
     char *text = path == NULL ? NULL : cau_read_file(path, &size, &why);
     if (text != NULL) {
@@ -499,7 +499,7 @@ static int say_page(FILE *to, const struct run *run, const char *missing, const 
 
 int html_write(const struct run *run, const char *missing, const char *dir, char **reterr_why)
 {
-    char *path = cau_sentence("%s/report.html", dir);
+    char *path = xasprintf("%s/report.html", dir);
     FILE *to = path ? fopen(path, "wbe") : NULL;
     int error = to ? 0 : path ? -errno : -ENOMEM;
     *reterr_why = NULL;
@@ -513,7 +513,7 @@ int html_write(const struct run *run, const char *missing, const char *dir, char
         }
     }
     if (error) {
-        *reterr_why = cau_sentence("%s: %s", path ? path : dir, strerror(-error));
+        *reterr_why = xasprintf("%s: %s", path ? path : dir, strerror(-error));
     }
     free(path);
     return error;

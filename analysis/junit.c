@@ -95,7 +95,7 @@ static void begin_case(FILE *to, const struct run *run, const char *name, int64_
 /* Its time is the downtime. */
 static void write_service(FILE *to, const struct run *run, const struct run_service *service)
 {
-    CAU_OWNED char *name = cau_sentence("service %s", service->name);
+    CAU_OWNED char *name = xasprintf("service %s", service->name);
     CAU_OWNED char *times = services_describe(service);
     begin_case(to, run, name, service->down_ms);
     if (service->unexpected) {
@@ -110,7 +110,7 @@ static void write_omission(FILE *to, const struct run *run, const struct run_nod
 {
     const struct run_omission *omission = &node->omissions[index];
     CAU_OWNED char *name =
-        cau_sentence("left out on %s: %s (%zu)", node->name, omission->kind, index + 1);
+        xasprintf("left out on %s: %s (%zu)", node->name, omission->kind, index + 1);
     begin_case(to, run, name, 0);
     say_verdict(to, "Canceled", "", omission->message);
     fputs("    </testcase>\n", to);

@@ -137,7 +137,7 @@ int markup_svg(FILE *to, const char *dir, const char *name, const char *prefix,
                const char *attributes)
 {
     static const char *const names[] = {"id='", "id=\"", "href='#", "href=\"#", "url(#"};
-    char *file = cau_sentence("%s.svg", name), *svg = NULL;
+    char *file = xasprintf("%s.svg", name), *svg = NULL;
     size_t size = 0;
     int error = file ? run_read_file(dir, file, &svg, &size) : -ENOMEM;
     free(file);

@@ -26,7 +26,7 @@ struct run_memory {
 
 struct run_memory *run_memory_new(void)
 {
-    return calloc(1, sizeof(struct run_memory));
+    return xcalloc(1, sizeof(struct run_memory));
 }
 
 void run_memory_free(struct run_memory *memory)
@@ -48,7 +48,7 @@ bool run_memory_ok(const struct run_memory *memory)
 
 void *run_memory_get(struct run_memory *memory, size_t size)
 {
-    struct block *block = memory->failed ? NULL : calloc(1, sizeof(*block) + size);
+    struct block *block = memory->failed ? NULL : xcalloc(1, sizeof(*block) + size);
     if (!block) {
         memory->failed = true;
         return NULL;
@@ -148,7 +148,7 @@ char *run_sentence(const char *form, ...)
 
 int run_read_file(const char *dir, const char *name, char **ret_text, size_t *ret_size)
 {
-    CAU_OWNED char *path = cau_sentence("%s/%s", dir, name);
+    CAU_OWNED char *path = xasprintf("%s/%s", dir, name);
     int fd = open(path, O_RDONLY | O_CLOEXEC);
     if (fd < 0) {
         return -errno;

@@ -32,7 +32,7 @@ static const char terminals[2][300] = {
 
 static int file_write(const char *dir, const char *name, const char *text, size_t size)
 {
-    char *path = cau_sentence("%s/%s", dir, name);
+    char *path = xasprintf("%s/%s", dir, name);
     FILE *file = path ? fopen(path, "wbe") : NULL;
     int error = file ? 0 : path ? -errno : -ENOMEM;
     free(path);
@@ -62,7 +62,7 @@ static char *first_line(const char *work)
             break;
         }
     }
-    char *copy = line ? cau_sentence("%.200s", line) : NULL;
+    char *copy = line ? xasprintf("%.200s", line) : NULL;
     free(text);
     return copy;
 }
@@ -72,9 +72,8 @@ static char *first_line(const char *work)
  * -errno when it could not be started. */
 static int gnuplot_run(const char *gnuplot, const char *work)
 {
-    CAU_OWNED char *errors = cau_sentence("%s/%s", work, file_names[ERRORS]);
-    CAU_OWNED char *path =
-        cau_sentence("PATH=%s", getenv("PATH") ? getenv("PATH") : "/usr/bin:/bin");
+    CAU_OWNED char *errors = xasprintf("%s/%s", work, file_names[ERRORS]);
+    CAU_OWNED char *path = xasprintf("PATH=%s", getenv("PATH") ? getenv("PATH") : "/usr/bin:/bin");
     const char *arguments[] = {gnuplot, "-d", "-c", file_names[TEMPLATE], ".", NULL};
     const char *environment[] = {"LC_ALL=C.UTF-8", path, NULL};
     posix_spawn_file_actions_t actions;
@@ -143,19 +142,19 @@ static char *picture_clean(const char *svg, const struct plot *plot)
 static int picture_save(const struct plot *plot, const char *work, const char *dir, bool png,
                         char **reterr_why)
 {
-    CAU_OWNED char *name = cau_sentence("%s.%s", plot->name, png ? "png" : "svg");
+    CAU_OWNED char *name = xasprintf("%s.%s", plot->name, png ? "png" : "svg");
     CAU_OWNED char *picture = NULL;
     size_t size = 0;
     if (run_read_file(work, file_names[png ? PNG : PICTURE], &picture, &size) == 0 && !png) {
         cau_replace(&picture, picture_clean(picture, plot));
     }
     if (!picture) {
-        *reterr_why = cau_sentence("gnuplot left no whole picture for %s", name);
+        *reterr_why = xasprintf("gnuplot left no whole picture for %s", name);
         return -EIO;
     }
     int error = file_write(dir, name, picture, png ? size : strlen(picture));
     if (error) {
-        *reterr_why = cau_sentence("%s/%s: %s", dir, name, strerror(-error));
+        *reterr_why = xasprintf("%s/%s: %s", dir, name, strerror(-error));
     }
     return error;
 }
@@ -166,18 +165,17 @@ static int draw_with(const struct plot *plot, const char *gnuplot, const char *w
     int error = file_write(work, file_names[TERMINAL], terminals[png], strlen(terminals[png]));
     int status = error ? error : gnuplot_run(gnuplot, work);
     if (status == -ENOENT || status == 127) {
-        *reterr_why = cau_sentence("%s is not installed, so no pictures were drawn "
-                                   "(Debian's package is gnuplot-nox)",
-                                   gnuplot);
+        *reterr_why = xasprintf("%s is not installed, so no pictures were drawn "
+                                "(Debian's package is gnuplot-nox)",
+                                gnuplot);
         return PLOT_NO_GNUPLOT;
     }
     if (status != 0) {
         char *line = first_line(work);
-        *reterr_why =
-            cau_sentence("%s failed on %s.%s: %s", gnuplot, plot->name, png ? "png" : "svg",
-                         line         ? line
-                         : status < 0 ? strerror(-status)
-                                      : "it gave no reason");
+        *reterr_why = xasprintf("%s failed on %s.%s: %s", gnuplot, plot->name, png ? "png" : "svg",
+                                line         ? line
+                                : status < 0 ? strerror(-status)
+                                             : "it gave no reason");
         free(line);
         return status < 0 ? status : -EIO;
     }
@@ -191,7 +189,7 @@ static int draw_in(const struct plot *plot, const char *gnuplot, const char *wor
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         int error = file_write(work, file_names[i], texts[i], strlen(texts[i]));
         if (error) {
-            *reterr_why = cau_sentence("%s/%s: %s", work, file_names[i], strerror(-error));
+            *reterr_why = xasprintf("%s/%s: %s", work, file_names[i], strerror(-error));
             return error;
         }
     }
@@ -201,16 +199,16 @@ static int draw_in(const struct plot *plot, const char *gnuplot, const char *wor
 
 int plot_draw(const struct plot *plot, const char *gnuplot, const char *dir, char **reterr_why)
 {
-    CAU_OWNED char *work = cau_sentence("%s/.plot-XXXXXX", dir);
+    CAU_OWNED char *work = xasprintf("%s/.plot-XXXXXX", dir);
     *reterr_why = NULL;
     if (!mkdtemp(work)) {
         int error = -errno;
-        *reterr_why = cau_sentence("%s: %s", dir, strerror(-error));
+        *reterr_why = xasprintf("%s: %s", dir, strerror(-error));
         return error;
     }
     int error = draw_in(plot, gnuplot, work, dir, reterr_why);
     for (size_t i = 0; i < FILES; i++) {
-        CAU_OWNED char *path = cau_sentence("%s/%s", work, file_names[i]);
+        CAU_OWNED char *path = xasprintf("%s/%s", work, file_names[i]);
         unlink(path);
     }
     rmdir(work);
@@ -237,7 +235,7 @@ int plot_write(struct plot plot, void (*write)(FILE *settings, FILE *data, void 
         plot.data = texts[1];
         error = plot_draw(&plot, gnuplot, dir, reterr_why);
     } else {
-        *reterr_why = cau_sentence("out of memory");
+        *reterr_why = xasprintf("out of memory");
     }
     free(texts[0]);
     free(texts[1]);
@@ -374,7 +372,7 @@ void plot_axis_settings(FILE *to, const struct plot_axis *axis, const struct run
         fprintf(to, "set xtics 0,%.6f\n", axis->step);
     }
     fprintf(to, "x_end = %.6f\nx_text = ", axis->end);
-    char *text = *run->zero ? cau_sentence("%s since %s", unit, run->zero) : strdup(unit);
+    char *text = *run->zero ? xasprintf("%s since %s", unit, run->zero) : xstrdup(unit);
     plot_quote(to, text ? text : unit, 80);
     fputc('\n', to);
     free(text);

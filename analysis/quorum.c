@@ -20,20 +20,20 @@ char *quorum_sentence(const struct run *run)
     char duration[32];
     int64_t margin = run_least_margin(run), lost_ms = run_unquorate_ms(run);
     if (lost_ms > 0) {
-        return cau_sentence("The cluster was without quorum for %s.",
-                            run_word_duration(lost_ms, duration));
+        return xasprintf("The cluster was without quorum for %s.",
+                         run_word_duration(lost_ms, duration));
     }
     if (run->quorum_lost) {
-        return cau_sentence("The cluster was without quorum for a time.");
+        return xasprintf("The cluster was without quorum for a time.");
     }
     if (run->vote_count == 0) {
-        return cau_sentence("No votes were recorded in this run.");
+        return xasprintf("No votes were recorded in this run.");
     }
     if (margin == 0) {
-        return cau_sentence("Quorum held throughout, at one point with no vote to spare.");
+        return xasprintf("Quorum held throughout, at one point with no vote to spare.");
     }
-    return cau_sentence("Quorum held throughout, with at least %" PRId64 " vote%s to spare.",
-                        margin, margin == 1 ? "" : "s");
+    return xasprintf("Quorum held throughout, with at least %" PRId64 " vote%s to spare.", margin,
+                     margin == 1 ? "" : "s");
 }
 
 /* The legend, in the right margin. */

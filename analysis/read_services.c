@@ -1,7 +1,7 @@
 /* The services of a run, from its report.json. A real run's roles are taken from them, too. */
 #include "analysis/read_json.h"
 #include "core/driver/report/downtime_summary.h"
-#include "core/util/members.h"
+#include "core/util/json.h"
 #include "core/util/owned.h"
 
 _Static_assert(CAU_NO_DURATION == RUN_NO_TIME, "durations are copied as they are");
@@ -17,8 +17,8 @@ static struct run_outage *read_intervals(struct reader *reader, const cJSON *lis
     cJSON_ArrayForEach(item, list)
     {
         int64_t from = 0, length = 0;
-        if (all && cau_parse_time(cau_member_text(item, "StartTimestamp", ""), &from) &&
-            cau_parse_duration(cau_member_text(item, "Duration", ""), &length)) {
+        if (all && cau_parse_time(json_get_string(item, "StartTimestamp", ""), &from) &&
+            cau_parse_duration(json_get_string(item, "Duration", ""), &length)) {
             all[(*ret_count)++] = (struct run_outage){.from_ms = from,
                                                       .to_ms = from + length,
                                                       .node = json_text(reader, item, "Node"),
@@ -49,9 +49,9 @@ static struct run_service read_service(struct reader *reader,
         .moves = (uint32_t)json_number(result->json, "Moves", 0),
         .unexpected = result->message != NULL};
     service.outages =
-        read_intervals(reader, cau_member(result->json, "Outages"), &service.outage_count);
+        read_intervals(reader, json_get(result->json, "Outages"), &service.outage_count);
     service.no_spare =
-        read_intervals(reader, cau_member(result->json, "NoSpare"), &service.no_spare_count);
+        read_intervals(reader, json_get(result->json, "NoSpare"), &service.no_spare_count);
     for (size_t i = 0; i < service.outage_count; i++) {
         const struct run_outage *outage = &service.outages[i];
         service.longest_ms = cau_msec_max(service.longest_ms, outage->to_ms - outage->from_ms);

@@ -170,7 +170,7 @@ static int take_event(struct reader *reader, const cJSON *object)
 
 int reader_world(struct reader *reader)
 {
-    CAU_OWNED char *path = cau_sentence("%s/world.ndjson", reader->dir);
+    CAU_OWNED char *path = xasprintf("%s/world.ndjson", reader->dir);
     bool there = access(path, R_OK) == 0;
     reader->run->simulated |= there;
     if (!there) {

@@ -29,7 +29,7 @@ char *services_describe_outage(const struct run_outage *outage)
     for (size_t i = 0; i < sizeof(causes) / sizeof(causes[0]); i++) {
         text = strcmp(outage->cause, causes[i].cause) == 0 ? causes[i].text : text;
     }
-    return cau_sentence("%s%s", text, outage->ended ? "" : "; still down when last seen");
+    return xasprintf("%s%s", text, outage->ended ? "" : "; still down when last seen");
 }
 
 /* ---- the page ---- */
@@ -185,7 +185,7 @@ char *services_describe(const struct run_service *service)
         cau_text_printf(&text, ", no spare copy %s",
                         run_word_duration(service->no_spare_ms, duration));
     }
-    return cau_sentence("%s", text.data);
+    return xasprintf("%s", text.data);
 }
 
 void services_text(FILE *to, const struct run *run)

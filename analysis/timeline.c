@@ -520,12 +520,12 @@ char *timeline_headline(const struct run *run)
 {
     char duration[32];
     run_word_duration(run->end_ms - run->start_ms, duration);
-    return cau_sentence(
-        "%s%s: %s, %s%s%s%s", *run->cluster ? run->cluster : "(unnamed cluster)",
-        run->simulated ? " (simulated)" : "", *run->status ? run->status : "no result",
-        *run->zero ? duration : "nothing was recorded", quorum_was_lost(run) ? ", quorum lost" : "",
-        run->unexpected_count ? ", unexpected downtime" : "",
-        left_out_nodes(run) ? ", omissions" : "");
+    return xasprintf("%s%s: %s, %s%s%s%s", *run->cluster ? run->cluster : "(unnamed cluster)",
+                     run->simulated ? " (simulated)" : "", *run->status ? run->status : "no result",
+                     *run->zero ? duration : "nothing was recorded",
+                     quorum_was_lost(run) ? ", quorum lost" : "",
+                     run->unexpected_count ? ", unexpected downtime" : "",
+                     left_out_nodes(run) ? ", omissions" : "");
 }
 
 static void titles(const struct drawing *drawing)
@@ -588,7 +588,7 @@ int timeline_draw(const struct run *run, const char *gnuplot, const char *dir, b
                   char **reterr_why)
 {
     struct drawing drawing = {.run = run,
-                              .mark_y = calloc(run->mark_count + 1, sizeof(*drawing.mark_y))};
+                              .mark_y = xcalloc(run->mark_count + 1, sizeof(*drawing.mark_y))};
     CAU_OWNED char *title = drawing.mark_y ? timeline_headline(run) : NULL;
     int error = plot_write(
         (struct plot){

@@ -173,7 +173,7 @@ static void risk_settings(FILE *to, const struct report *report)
                              : row == row->best                    ? " (the choice)"
                              : contender                           ? ""
                                                                    : " (worse in other ways)";
-        CAU_OWNED char *name = cau_sentence("%s%s", row->name, remark);
+        CAU_OWNED char *name = xasprintf("%s%s", row->name, remark);
         print_name(to, i, name);
         fprintf(to, "filled[%zu] = %d\n", i + 1, contender);
         width = plot_length(name) > width ? plot_length(name) : width;
@@ -260,8 +260,8 @@ static void sensitivity_settings(FILE *to, const struct report *report)
     size_t width = 0, note_width = 0;
     for (size_t f = 0; f < effect_rows(report); f++) {
         const struct report_effect *effect = &report->effects[f];
-        CAU_OWNED char *ends = cau_sentence("shortest: %s; longest: %s", effect->shortest->name,
-                                            effect->longest->name);
+        CAU_OWNED char *ends =
+            xasprintf("shortest: %s; longest: %s", effect->shortest->name, effect->longest->name);
         const char *note = effect->uncertain ? "may be chance" : ends;
         print_tic(to, "ytics", effect->name, f, &width);
         print_tic(to, "y2tics", effect->matters ? note : "no difference that matters", f,
@@ -340,12 +340,12 @@ static const struct figure {
 static int draw(const struct report *report, const struct figure *figure, const char *gnuplot,
                 const char *dir, char **reterr_why)
 {
-    CAU_OWNED char *svg = cau_sentence("%s/%s.svg", dir, figure->name);
-    CAU_OWNED char *png = cau_sentence("%s/%s.png", dir, figure->name);
+    CAU_OWNED char *svg = xasprintf("%s/%s.svg", dir, figure->name);
+    CAU_OWNED char *png = xasprintf("%s/%s.png", dir, figure->name);
     int rc = -ENODATA;
     if (figure->has_content(report)) {
         CAU_OWNED char *own = report_render(report, figure->settings);
-        CAU_OWNED char *settings = cau_sentence("plot_title = '%s'\n%s", figure->title, own);
+        CAU_OWNED char *settings = xasprintf("plot_title = '%s'\n%s", figure->title, own);
         CAU_OWNED char *data = report_render(report, figure->data);
         const struct plot plot = {figure->name, figure->title, figure->template,
                                   settings,     data,          true};
@@ -361,14 +361,14 @@ static int draw(const struct report *report, const struct figure *figure, const 
 
 int report_figures(const struct report *report, const char *gnuplot, char **reterr_why)
 {
-    CAU_OWNED char *dir = cau_sentence("%s/figures", report->dir);
+    CAU_OWNED char *dir = xasprintf("%s/figures", report->dir);
     int rc = 0;
     if (mkdir(dir, 0755) != 0 && errno != EEXIST) {
-        *reterr_why = cau_sentence("%s: %s", dir, strerror(errno));
+        *reterr_why = xasprintf("%s: %s", dir, strerror(errno));
         return -EIO;
     }
     for (size_t i = 0; rc == 0 && i < FIGURES; i++) {
-        CAU_OWNED char *name = cau_sentence("figures/%s.csv", figures[i].name);
+        CAU_OWNED char *name = xasprintf("figures/%s.csv", figures[i].name);
         rc = report_put(report, name, figures[i].data, reterr_why);
     }
     for (size_t i = 0; rc == 0 && i < FIGURES; i++) {
@@ -379,9 +379,9 @@ int report_figures(const struct report *report, const char *gnuplot, char **rete
 
 void report_print_figures(FILE *to, const struct report *report)
 {
-    CAU_OWNED char *dir = cau_sentence("%s/figures", report->dir);
+    CAU_OWNED char *dir = xasprintf("%s/figures", report->dir);
     for (size_t i = 0; i < FIGURES; i++) {
-        CAU_OWNED char *path = cau_sentence("%s/%s.svg", dir, figures[i].name);
+        CAU_OWNED char *path = xasprintf("%s/%s.svg", dir, figures[i].name);
         if (access(path, R_OK) == 0) {
             markup_say(to, "<h2>%s</h2>\n", figures[i].heading);
             markup_picture(to, dir, figures[i].name, figures[i].caption);

@@ -9,7 +9,7 @@
 static void say_plain(struct cau_text *to, const char *text, size_t size)
 {
     const int64_t second = 1000000000;
-    CAU_OWNED char *token = cau_sentence("%.*s", (int)size, text);
+    CAU_OWNED char *token = xasprintf("%.*s", (int)size, text);
     char *end = NULL, buf[CAU_UNIT_MAX];
     double number = strtod(token, &end);
     int64_t ns = 0;

@@ -138,7 +138,7 @@ static void print_table(FILE *to, const struct table *table, const char *heading
 void report_write_page(FILE *to, const struct report *report)
 {
     const struct table table = table_of(report, false), cells = table_of(report, true);
-    CAU_OWNED char *title = cau_sentence("%s (simulated)", report->name);
+    CAU_OWNED char *title = xasprintf("%s (simulated)", report->name);
     CAU_TEXT(answer);
     CAU_TEXT(findings);
     report_append_answer(&answer, report);

@@ -50,8 +50,8 @@ static char *run_campaign(const char *const *words)
 
 void report_check_plan(struct report *report)
 {
-    CAU_OWNED char *plan = cau_sentence("%s/plan.json", report->dir);
-    CAU_OWNED char *prefix = cau_sentence("%s: note: ", plan);
+    CAU_OWNED char *plan = xasprintf("%s/plan.json", report->dir);
+    CAU_OWNED char *prefix = xasprintf("%s: note: ", plan);
     CAU_OWNED char *output = run_campaign((const char *const[]){"check", plan, NULL});
     CAU_TEXT(text);
     for (char *rest = output; rest != NULL;) {
@@ -96,7 +96,7 @@ static int remove_one(const char *path, const struct stat *info, int type, struc
 /* What the lanes are drawn from: which node was in which state from when to when. */
 static bool write_states(const struct run *run, const char *dir)
 {
-    CAU_OWNED char *path = cau_sentence("%s/timeline.csv", dir);
+    CAU_OWNED char *path = xasprintf("%s/timeline.csv", dir);
     FILE *file = fopen(path, "we");
     bool good = file != NULL && tables_write(file, run, "states") == 0;
     return file != NULL && fclose(file) == 0 && good;
@@ -109,11 +109,10 @@ static void draw(const struct report *report, const char *gnuplot, const struct 
     uint64_t number = 0;
     const struct report_cell *cell = cell_of(report, which, &number);
     CAU_OWNED char *why = NULL;
-    CAU_OWNED char *out =
-        cau_sentence("%s/figures/.%s-%ld", report->dir, which->name, (long)getpid());
+    CAU_OWNED char *out = xasprintf("%s/figures/.%s-%ld", report->dir, which->name, (long)getpid());
     if (cell != NULL) {
-        CAU_OWNED char *of = cau_sentence("%" PRIu64, cell->summary.cell);
-        CAU_OWNED char *run = cau_sentence("%" PRIu64, number);
+        CAU_OWNED char *of = xasprintf("%" PRIu64, cell->summary.cell);
+        CAU_OWNED char *run = xasprintf("%" PRIu64, number);
         free(run_campaign(
             (const char *const[]){"repeat", report->dir, of, run, "--out", out, NULL}));
     }
@@ -121,9 +120,8 @@ static void draw(const struct report *report, const char *gnuplot, const struct 
     bool drawn =
         run != NULL && write_states(run, out) && timeline_draw(run, gnuplot, out, true, &why) == 0;
     for (size_t i = 0; i < sizeof extensions / sizeof extensions[0]; i++) {
-        CAU_OWNED char *from = cau_sentence("%s/timeline.%s", out, extensions[i]);
-        CAU_OWNED char *to =
-            cau_sentence("%s/figures/%s.%s", report->dir, which->name, extensions[i]);
+        CAU_OWNED char *from = xasprintf("%s/timeline.%s", out, extensions[i]);
+        CAU_OWNED char *to = xasprintf("%s/figures/%s.%s", report->dir, which->name, extensions[i]);
         if (!drawn || rename(from, to) != 0) {
             unlink(to);
         }
@@ -141,16 +139,16 @@ void report_draw_timelines(const struct report *report, const char *gnuplot)
 
 void report_print_timelines(FILE *to, const struct report *report)
 {
-    CAU_OWNED char *dir = cau_sentence("%s/figures", report->dir);
+    CAU_OWNED char *dir = xasprintf("%s/figures", report->dir);
     for (const struct timeline *which = timelines; which < timelines + TIMELINES; which++) {
         uint64_t run = 0;
         const struct report_cell *cell = cell_of(report, which, &run);
-        CAU_OWNED char *path = cau_sentence("%s/%s.svg", dir, which->name);
+        CAU_OWNED char *path = xasprintf("%s/%s.svg", dir, which->name);
         if (cell == NULL || access(path, R_OK) != 0 ||
             (which->longest && run == cell->summary.median_run)) {
             continue;
         }
-        CAU_OWNED char *caption = cau_sentence(
+        CAU_OWNED char *caption = xasprintf(
             "To simulate it again: caucus campaign repeat DIR %" PRIu64 " %" PRIu64 " --out RUNDIR",
             cell->summary.cell, run);
         markup_say(to, "<h2>%s run with %s</h2>\n", which->longest ? "The longest" : "A typical",

@@ -50,7 +50,7 @@ static int read_cells(struct report *report, struct results *results, char **ret
     fputs("index,policy,runs,p50_min,p50_low,p50_high,p90_min,p90_low,p90_high\n", csv);
     while ((rc = results_next(results, &next, reterr_why)) == 0) {
         report->cells = results_allocated(
-            realloc(report->cells, (report->cell_count + 1) * sizeof *report->cells));
+            xrealloc(report->cells, (report->cell_count + 1) * sizeof *report->cells));
         struct report_cell *cell = &report->cells[report->cell_count];
         *cell = (struct report_cell){.policy = next.policy, .values = next.values};
         number_cell(report, cell);
@@ -72,7 +72,7 @@ static int read_cells(struct report *report, struct results *results, char **ret
     free(baseline.rows);
     results_allocated(fclose(csv) == 0 ? report->convergence : NULL);
     if (rc > 0 && report->cell_count == 0) {
-        *reterr_why = cau_sentence("%s/results.csv: contains no runs", report->dir);
+        *reterr_why = xasprintf("%s/results.csv: contains no runs", report->dir);
         return -EINVAL;
     }
     return rc > 0 ? 0 : rc;

@@ -85,15 +85,14 @@ static int read_line(struct results_file *f, char **reterr_why)
     }
     f->number++;
     if (f->line[size - 1] != '\n') {
-        *reterr_why = cau_sentence("%s: line %zu: is truncated", f->path, f->number);
+        *reterr_why = xasprintf("%s: line %zu: is truncated", f->path, f->number);
         return -EINVAL;
     }
     while (size > 0 && (f->line[size - 1] == '\n' || f->line[size - 1] == '\r')) {
         f->line[--size] = '\0';
     }
     if (!split(f) || (f->run > 0 && f->field_count != f->width)) {
-        *reterr_why =
-            cau_sentence("%s: line %zu: must have %zu fields", f->path, f->number, f->width);
+        *reterr_why = xasprintf("%s: line %zu: must have %zu fields", f->path, f->number, f->width);
         return -EINVAL;
     }
     f->read = true;
@@ -115,7 +114,7 @@ static int need(const struct results_file *f, const char *name, size_t *ret, cha
 {
     *ret = find(f, name);
     if (*ret == f->field_count) {
-        *reterr_why = cau_sentence("%s: has no column %s", f->path, name);
+        *reterr_why = xasprintf("%s: has no column %s", f->path, name);
         return -EINVAL;
     }
     return 0;
@@ -138,7 +137,7 @@ static int take_head(struct results *results, char **reterr_why)
     rc = rc == 0 ? need(f, "weather", &f->weather, reterr_why) : rc;
     for (size_t i = 0; rc == 0 && i < RESULT_COLUMNS; i++) {
         const char *name = result_columns[i].name;
-        CAU_OWNED char *renamed = cau_sentence("%s" RESULT_SUFFIX, name);
+        CAU_OWNED char *renamed = xasprintf("%s" RESULT_SUFFIX, name);
         f->places[i] = find(f, find(f, name) < seed ? renamed : name);
         rc = may_be_missing(i) ? 0 : need(f, name, &f->places[i], reterr_why);
     }
@@ -146,8 +145,7 @@ static int take_head(struct results *results, char **reterr_why)
         return rc;
     }
     if (seed <= first || first != 1) {
-        *reterr_why =
-            cau_sentence("%s: must begin with cell,policy,... as caucus writes it", f->path);
+        *reterr_why = xasprintf("%s: must begin with cell,policy,... as caucus writes it", f->path);
         return -EINVAL;
     }
     f->width = f->field_count;
@@ -160,7 +158,7 @@ static int take_head(struct results *results, char **reterr_why)
 /* Why there is no results.csv. */
 static const char *excuse(const char *dir)
 {
-    CAU_OWNED char *db = cau_sentence("%s/results.db", dir);
+    CAU_OWNED char *db = xasprintf("%s/results.db", dir);
     return access(db, F_OK) == 0
                ? "; it is written when all runs are done: resume the campaign, or merge its parts"
                : "; this is not a campaign directory";
@@ -173,17 +171,17 @@ int results_open(struct results *results, const char *dir, struct run_memory *me
     *results = (struct results){.file = f};
     f->memory = memory;
     f->width = FIELDS_MAX;
-    f->path = cau_sentence("%s/results.csv", dir);
+    f->path = xasprintf("%s/results.csv", dir);
     f->file = fopen(f->path, "re");
     if (f->file == NULL) {
         int error = errno;
         *reterr_why =
-            cau_sentence("%s: %s%s", f->path, strerror(error), error == ENOENT ? excuse(dir) : "");
+            xasprintf("%s: %s%s", f->path, strerror(error), error == ENOENT ? excuse(dir) : "");
         return -EINVAL;
     }
     int rc = read_line(f, reterr_why);
     if (rc > 0) {
-        *reterr_why = cau_sentence("%s: is empty", f->path);
+        *reterr_why = xasprintf("%s: is empty", f->path);
         return -EINVAL;
     }
     return rc == 0 ? take_head(results, reterr_why) : rc;
@@ -203,8 +201,7 @@ void results_close(struct results *results)
 static int refuse(const struct results_file *f, const char *column, const char *is,
                   char **reterr_why)
 {
-    *reterr_why =
-        cau_sentence("%s: line %zu: %s: cannot be \"%s\"", f->path, f->number, column, is);
+    *reterr_why = xasprintf("%s: line %zu: %s: cannot be \"%s\"", f->path, f->number, column, is);
     return -EINVAL;
 }
 
@@ -241,7 +238,7 @@ static int take_row(struct results_file *f, struct result_cell *cell, char **ret
 {
     if (cell->count == cell->capacity) {
         cell->capacity = cell->capacity == 0 ? 256 : 2 * cell->capacity;
-        cell->rows = results_allocated(realloc(cell->rows, cell->capacity * sizeof *cell->rows));
+        cell->rows = results_allocated(xrealloc(cell->rows, cell->capacity * sizeof *cell->rows));
     }
     struct result_row *row = &cell->rows[cell->count++];
     int rc = read_whole(f, "run", f->run, &row->run, reterr_why);

@@ -164,11 +164,11 @@ char *report_render(const struct report *report, report_writer *write)
 int report_put(const struct report *report, const char *name, report_writer *write,
                char **reterr_why)
 {
-    CAU_OWNED char *path = cau_sentence("%s/%s", report->dir, name);
+    CAU_OWNED char *path = xasprintf("%s/%s", report->dir, name);
     CAU_OWNED char *text = report_render(report, write);
     int rc = cau_file_replace(path, 0644, text, strlen(text));
     if (rc < 0) {
-        *reterr_why = cau_sentence("%s: %s", path, strerror(-rc));
+        *reterr_why = xasprintf("%s: %s", path, strerror(-rc));
     }
     return rc;
 }

@@ -81,7 +81,7 @@ static void say_waits(FILE *to, const struct run *run, int64_t least_ms)
 /* What stands between backquotes is a command. */
 static void say_sentence(FILE *to, const char *sentence)
 {
-    CAU_OWNED char *copy = *sentence ? strdup(sentence) : NULL;
+    CAU_OWNED char *copy = *sentence ? xstrdup(sentence) : NULL;
     char *rest = copy;
     if (copy) {
         fputs("<p class=\"sentence\">", to);

@@ -24,7 +24,7 @@ static int64_t ms_of(struct timespec at)
 
 static bool stat_in(const char *dir, const char *name, struct stat *ret)
 {
-    CAU_OWNED char *path = cau_sentence("%s/%s", dir, name);
+    CAU_OWNED char *path = xasprintf("%s/%s", dir, name);
     return path && stat(path, ret) == 0;
 }
 
@@ -68,7 +68,7 @@ static char *find_newest(const char *locks, char **reterr_why)
 {
     CAU_OWNED char *home = cau_runs_home();
     if (!home) {
-        *reterr_why = cau_sentence("HOME is not set, so name a run directory");
+        *reterr_why = xasprintf("HOME is not set, so name a run directory");
         return NULL;
     }
     DIR *list = opendir(home);
@@ -76,7 +76,7 @@ static char *find_newest(const char *locks, char **reterr_why)
     char *newest = NULL;
     int64_t highest = 0;
     for (const struct dirent *entry; list && (entry = readdir(list));) {
-        CAU_OWNED char *dir = cau_sentence("%s/%s", home, entry->d_name);
+        CAU_OWNED char *dir = xasprintf("%s/%s", home, entry->d_name);
         int64_t rank = dir && entry->d_name[0] != '.' ? rank_of(dir, locks) : 0;
         if (rank > highest) {
             highest = rank;
@@ -88,8 +88,8 @@ static char *find_newest(const char *locks, char **reterr_why)
         closedir(list);
     }
     if (!newest) {
-        *reterr_why = error == ENOENT ? cau_sentence("There is no run in %s yet", home)
-                                      : cau_sentence("%s: %s", home, strerror(error));
+        *reterr_why = error == ENOENT ? xasprintf("There is no run in %s yet", home)
+                                      : xasprintf("%s: %s", home, strerror(error));
     }
     return newest;
 }
@@ -168,7 +168,7 @@ static struct run_courses read_courses(const char *dir)
     const cJSON *list = cJSON_GetObjectItemCaseSensitive(forecast, "Courses");
     const cJSON *course = cJSON_GetArrayItem(list, 0);
     struct run_courses ret = {.size = (uint32_t)cJSON_GetArraySize(course)};
-    ret.seconds = ret.size ? calloc(ret.size, RUN_ENDS_MAX * sizeof *ret.seconds) : NULL;
+    ret.seconds = ret.size ? xcalloc(ret.size, RUN_ENDS_MAX * sizeof *ret.seconds) : NULL;
     for (; ret.seconds && course && ret.count < RUN_ENDS_MAX; course = course->next) {
         uint32_t *to = &ret.seconds[(size_t)ret.count++ * ret.size], i = 0;
         for (const cJSON *at = course->child; at && i < ret.size; at = at->next) {

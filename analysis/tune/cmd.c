@@ -40,15 +40,15 @@ static char *settings_of(const char *table)
     bool current = strstr(table, ",rejected,objective\n") != NULL;
     const char *cell = strrchr(table, ',') + 1;
     int size = current ? (int)strspn(cell, "abcdefghijklmnopqrstuvwxyz0123456789 ") : 0;
-    return cau_sentence("current = %d\nobjective = '%s%.*s'\n", current, current ? ", " : "", size,
-                        cell);
+    return xasprintf("current = %d\nobjective = '%s%.*s'\n", current, current ? ", " : "", size,
+                     cell);
 }
 
 static int draw(const char *dir)
 {
     char *why = NULL;
     size_t size = 0;
-    CAU_OWNED char *path = cau_sentence("%s/candidates.csv", dir);
+    CAU_OWNED char *path = xasprintf("%s/candidates.csv", dir);
     CAU_OWNED char *table = cau_read_file(path, &size, &why);
     if (table == NULL) {
         return cau_say_why("tune", why, CAU_EXIT_INPUT);

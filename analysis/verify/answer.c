@@ -119,14 +119,14 @@ int answer_read(struct answer *ret, const char *dir, char **reterr_why)
     *ret = (struct answer){.dir = dir, .memory = run_memory_new()};
     int rc = ret->memory != NULL ? run_read_file(dir, "verify.json", &text, &size) : -ENOMEM;
     if (rc < 0) {
-        *reterr_why = cau_sentence("%s/verify.json: %s%s", dir, strerror(-rc),
-                                   rc == -ENOENT ? "; `caucus verify --out DIR` writes it" : "");
+        *reterr_why = xasprintf("%s/verify.json: %s%s", dir, strerror(-rc),
+                                rc == -ENOENT ? "; `caucus verify --out DIR` writes it" : "");
         return rc;
     }
     ret->root = cJSON_ParseWithLength(text, size);
     const char *problem = check(ret->root);
     if (problem != NULL) {
-        *reterr_why = cau_sentence("%s/verify.json: %s", dir, problem);
+        *reterr_why = xasprintf("%s/verify.json: %s", dir, problem);
         return -EINVAL;
     }
     return 0;

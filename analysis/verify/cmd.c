@@ -23,7 +23,7 @@ static const char usage[] =
 
 static int write_page(const struct answer *answer, const char *no_chart)
 {
-    CAU_OWNED char *path = cau_sentence("%s/index.html", answer->dir);
+    CAU_OWNED char *path = xasprintf("%s/index.html", answer->dir);
     CAU_OWNED char *text = NULL;
     size_t size = 0;
     FILE *to = open_memstream(&text, &size);
@@ -51,7 +51,7 @@ static int report(const char *dir)
         return CAU_EXIT_INPUT;
     }
     if (answer_draw_chart(&answer, &why) != 0) {
-        CAU_OWNED char *earlier = cau_sentence("%s/" ANSWER_CHART ".svg", dir);
+        CAU_OWNED char *earlier = xasprintf("%s/" ANSWER_CHART ".svg", dir);
         unlink(earlier);
         cau_say(COMMAND, "note: %s", why);
     }

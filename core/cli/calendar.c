@@ -16,7 +16,7 @@
 static char *enter_zone(const char *zone)
 {
     const char *now = getenv("TZ");
-    char *before = now != NULL ? strdup(now) : NULL;
+    char *before = now != NULL ? xstrdup(now) : NULL;
     if (*zone != '\0') {
         setenv("TZ", zone, 1);
     }
@@ -194,7 +194,7 @@ uint32_t cau_calendar_windows(char *const *rules, uint32_t count, cau_msec after
     int32_t first = (int32_t)(after / 1000 / CAU_DAY_S) - margin;
     uint32_t found = 0;
     for (int32_t days = DAYS_FIRST; count > 0 && days <= DAYS_MAX; days *= 7) {
-        CAU_OWNED struct edge *edges = malloc(2 * ((size_t)days * count + 1) * sizeof *edges);
+        CAU_OWNED struct edge *edges = xmalloc(2 * ((size_t)days * count + 1) * sizeof *edges);
         if (edges == NULL) {
             return 0;
         }

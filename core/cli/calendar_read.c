@@ -329,7 +329,7 @@ static bool part_interval(struct reader *r)
 static void fit_case(char *path)
 {
     char *name = strrchr(path, '/') + 1;
-    CAU_OWNED char *folder = strndup(path, (size_t)(name - path));
+    CAU_OWNED char *folder = xstrndup(path, (size_t)(name - path));
     DIR *dir = folder != NULL && access(path, F_OK) != 0 ? opendir(folder) : NULL;
     if (dir == NULL) {
         return;
@@ -349,7 +349,7 @@ static bool find_zone(char *name)
 {
     const char *folder = getenv("TZDIR");
     CAU_OWNED char *path =
-        cau_sentence("%s/%s", folder != NULL ? folder : "/usr/share/zoneinfo", name);
+        xasprintf("%s/%s", folder != NULL ? folder : "/usr/share/zoneinfo", name);
     if (path == NULL || strchr(name, '.') != NULL || *name == '/') {
         return false;
     }
@@ -454,28 +454,28 @@ static char *refuse_part(struct reader *r)
     const char *word = r->at;
     int size = (int)strcspn(word, BLANKS);
     if (memchr(word, '/', (size_t)size) != NULL) {
-        return cau_sentence("this machine knows no time zone %.*s; expected a name from "
-                            "`timedatectl list-timezones`",
-                            size, word);
+        return xasprintf("this machine knows no time zone %.*s; expected a name from "
+                         "`timedatectl list-timezones`",
+                         size, word);
     }
     if (is_abbreviation(word, (size_t)size)) {
-        return cau_sentence("the abbreviation %.*s does not identify a time zone; expected a name "
-                            "such as Europe/London, or an offset such as UTC+1",
-                            size, word);
+        return xasprintf("the abbreviation %.*s does not identify a time zone; expected a name "
+                         "such as Europe/London, or an offset such as UTC+1",
+                         size, word);
     }
     if (take_word(r, "midnight")) {
-        return cau_sentence("midnight is ambiguous here; write 00:00 for the start of the day, or "
-                            "24:00 for its end");
+        return xasprintf("midnight is ambiguous here; write 00:00 for the start of the day, or "
+                         "24:00 for its end");
     }
     if (take_word(r, "for")) {
-        CAU_OWNED char *next = strndup(r->at, strspn(r->at, BLANKS "0123456789:"));
-        return cau_sentence("\"for\" needs one duration in whole seconds, as in \"for 4h\"%s",
-                            next != NULL ? cau_duration_hint(next, (char[CAU_HINT_MAX]){0}) : "");
+        CAU_OWNED char *next = xstrndup(r->at, strspn(r->at, BLANKS "0123456789:"));
+        return xasprintf("\"for\" needs one duration in whole seconds, as in \"for 4h\"%s",
+                         next != NULL ? cau_duration_hint(next, (char[CAU_HINT_MAX]){0}) : "");
     }
-    return cau_sentence("cannot read \"%.*s\"; expected days (Mon-Fri, 2nd Sat, 15th, "
-                        "12th-18th, Sat after 2nd Tue, 2026-12-26), months (Feb,Aug), one "
-                        "time or range (22:00-04:00) and a zone (Europe/Berlin)",
-                        size, word);
+    return xasprintf("cannot read \"%.*s\"; expected days (Mon-Fri, 2nd Sat, 15th, "
+                     "12th-18th, Sat after 2nd Tue, 2026-12-26), months (Feb,Aug), one "
+                     "time or range (22:00-04:00) and a zone (Europe/Berlin)",
+                     size, word);
 }
 
 /* Makes a range of a time and a length. Returns NULL, or what is wrong with the times. */
@@ -483,15 +483,15 @@ static char *check_times(const struct reader *r)
 {
     struct cau_calendar_rule *rule = r->rule;
     if (r->clocks == (CLOCK_12 | CLOCK_EITHER)) {
-        return cau_sentence("only one end of the range has am or pm; write it at both, as in "
-                            "\"10pm-2am\", or at neither, as in \"22:00-02:00\"");
+        return xasprintf("only one end of the range has am or pm; write it at both, as in "
+                         "\"10pm-2am\", or at neither, as in \"22:00-02:00\"");
     }
     if (rule->length > 0 && rule->times != 1) {
-        return cau_sentence("\"for\" needs one time of day, as in \"Sat 22:00 for 4h\"");
+        return xasprintf("\"for\" needs one time of day, as in \"Sat 22:00 for 4h\"");
     }
     if (rule->length > CAU_DAY_S) {
-        return cau_sentence("\"for\" must be at most 24h; give further days a rule of their own, "
-                            "and windows that touch are joined");
+        return xasprintf("\"for\" must be at most 24h; give further days a rule of their own, "
+                         "and windows that touch are joined");
     }
     rule->times = rule->length > 0 ? 2 : rule->times;
     return NULL;
@@ -512,24 +512,24 @@ char *cau_calendar_read(struct cau_calendar_rule *ret, const char *text)
         return why;
     }
     if (r.grouped && (ret->places != 0 || ret->weekdays_after != 0)) {
-        return cau_sentence("weekends and weekdays cannot be counted; name the days, as in \"1st "
-                            "Sat\" or \"Sun after 1st Sat\"");
+        return xasprintf("weekends and weekdays cannot be counted; name the days, as in \"1st "
+                         "Sat\" or \"Sun after 1st Sat\"");
     }
     if (ret->every > ret->period && ret->last_day - ret->first_day == (r.dated ? 0 : INT32_MAX)) {
-        return cau_sentence(
+        return xasprintf(
             "an interval needs its first day, as in \"every 2 weeks from 2026-12-26\"");
     }
     if (ret->period == 7 && ret->weekdays == 0 && ret->weekdays_after == 0) {
-        return cau_sentence("an interval of weeks needs a day of the week");
+        return xasprintf("an interval of weeks needs a day of the week");
     }
     if (ret->weekdays != 0 && ret->places >= 1u << 6) {
-        return cau_sentence("a weekday comes at most five times in a month");
+        return xasprintf("a weekday comes at most five times in a month");
     }
     if (ret->days_after != 0 && ret->places == 0 && ret->month_days == 0) {
-        return cau_sentence("\"after\" needs a day of the month, as in \"Sat after 2nd Tue\"");
+        return xasprintf("\"after\" needs a day of the month, as in \"Sat after 2nd Tue\"");
     }
     bool days = r.dated || ret->weekdays != 0 || ret->places != 0 || ret->months != 0;
-    return days || ret->times > 0 ? NULL : cau_sentence("names neither days nor a time");
+    return days || ret->times > 0 ? NULL : xasprintf("names neither days nor a time");
 }
 
 bool cau_calendar_has_equal_ends(char *const *rules, uint32_t count)
@@ -550,8 +550,8 @@ static char *check(const char *text, bool moment)
     if (why != NULL || moment == (rule.times == 1)) {
         return why;
     }
-    return cau_sentence(moment ? "needs one time of day, as in \"Sat 22:00\""
-                               : "needs an end, as in \"Sat 22:00-04:00\"");
+    return xasprintf(moment ? "needs one time of day, as in \"Sat 22:00\""
+                            : "needs an end, as in \"Sat 22:00-04:00\"");
 }
 
 char *cau_calendar_check_window(const char *text)

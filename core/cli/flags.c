@@ -189,7 +189,7 @@ static void note_repeated(const struct cau_flags *flags, const struct cau_flag *
                           const char **previous, const char *text)
 {
     if (*previous != NULL && strcmp(*previous, text) != 0 && strstr(flag->value, "...") == NULL) {
-        CAU_OWNED char *command = strndup(flags->command, strcspn(flags->command, " "));
+        CAU_OWNED char *command = xstrndup(flags->command, strcspn(flags->command, " "));
         cau_say(command != NULL ? command : "", CAU_FLAG_REPEATED, flag->name, text, *previous);
     }
     *previous = *text != '\0' ? text : NULL;
@@ -257,7 +257,7 @@ int cau_flags_read(const struct cau_flags *flags, void *into, char **argv)
             return CAU_FLAGS_HELP;
         }
     }
-    CAU_OWNED const char **values = calloc(flags->count + 1, sizeof *values);
+    CAU_OWNED const char **values = xcalloc(flags->count + 1, sizeof *values);
     if (values == NULL) {
         return cau_say_why("", NULL, CAU_EXIT_INTERNAL);
     }

@@ -34,19 +34,19 @@ static char *check_value(struct cau_hook hook)
 {
     const char *url = strstr(hook.value, "://");
     if ((*hook.value == '\0') != (*kinds[hook.kind].value == '\0')) {
-        return cau_sentence("must be written %s%s", hook.name, kinds[hook.kind].value);
+        return xasprintf("must be written %s%s", hook.name, kinds[hook.kind].value);
     }
     if (hook.kind == CAU_HOOK_WEBHOOK && url != NULL) {
-        return cau_sentence("the address of a webhook is a secret; put it into a file and write "
-                            "webhook=FILE");
+        return xasprintf("the address of a webhook is a secret; put it into a file and write "
+                         "webhook=FILE");
     }
     if (hook.kind == CAU_HOOK_PROMETHEUS && url != NULL &&
         url[3 + strcspn(url + 3, "@/{")] == '@') {
-        return cau_sentence("this address holds a secret; put it into a file and write "
-                            "prometheus=FILE");
+        return xasprintf("this address holds a secret; put it into a file and write "
+                         "prometheus=FILE");
     }
     if (hook.kind != CAU_HOOK_COMMAND && strpbrk(hook.value, "\r\n") != NULL) {
-        return cau_sentence("%s%s must be one line", hook.name, kinds[hook.kind].value);
+        return xasprintf("%s%s must be one line", hook.name, kinds[hook.kind].value);
     }
     return NULL;
 }
@@ -61,8 +61,8 @@ static char *check(const char *text, enum cau_hook_kind first, enum cau_hook_kin
     for (enum cau_hook_kind kind = first; kind <= last; kind++) {
         cau_text_printf(&all, "%s%s, ", kinds[kind].name, kinds[kind].value);
     }
-    return cau_sentence("must be one of %sis \"%.*s\"%s", all.data, (int)strcspn(text, "=:"), text,
-                        strchr(text, ',') != NULL ? "; repeat the option for several" : "");
+    return xasprintf("must be one of %sis \"%.*s\"%s", all.data, (int)strcspn(text, "=:"), text,
+                     strchr(text, ',') != NULL ? "; repeat the option for several" : "");
 }
 
 char *cau_hook_check_gate(const char *text)

@@ -32,7 +32,7 @@ static int refuse(char **ret, const struct cau_option *option, const char *forma
     vsnprintf(text, sizeof text, format, args);
     va_end(args);
     size_t size = strlen(option->name) + strlen(text) + 3;
-    *ret = malloc(size);
+    *ret = xmalloc(size);
     if (!*ret) {
         return -ENOMEM;
     }
@@ -216,13 +216,13 @@ static int set_names(struct cau_options *options, const struct cau_option *optio
             return refuse(reterr_why, option, "must not hold an empty name");
         }
     }
-    char **copy = value->count ? calloc(value->count, sizeof *copy) : NULL;
+    char **copy = value->count ? xcalloc(value->count, sizeof *copy) : NULL;
     char ***old = place(options, option);
     if (value->count && !copy) {
         return -ENOMEM;
     }
     for (uint32_t n = 0; n < value->count; n++) {
-        copy[n] = strdup(value->names[n]);
+        copy[n] = xstrdup(value->names[n]);
         if (!copy[n]) {
             free_names(copy, n);
             return -ENOMEM;
@@ -246,7 +246,7 @@ static int set_text(struct cau_options *options, const struct cau_option *option
                       option->max, strlen(value->text));
     }
     bool kept = *value->text && strcmp(value->text, usual_text(option)) != 0;
-    char *copy = kept ? strdup(value->text) : NULL, **old = place(options, option);
+    char *copy = kept ? xstrdup(value->text) : NULL, **old = place(options, option);
     if (kept && !copy) {
         return -ENOMEM;
     }
@@ -339,8 +339,8 @@ static int set_list(struct cau_options *options, const struct cau_option *option
 {
     bool empties = !*text || (option->check && strcmp(text, "none") == 0);
     size_t kept = cau_option_is_given(options, option) && !empties ? *count_of(options, option) : 0;
-    CAU_OWNED char *copy = strdup(text);
-    CAU_OWNED char **names = calloc(kept + strlen(text) + 1, sizeof *names);
+    CAU_OWNED char *copy = xstrdup(text);
+    CAU_OWNED char **names = xcalloc(kept + strlen(text) + 1, sizeof *names);
     struct cau_value value = {.kind = CAU_VALUE_NAMES, .names = names, .count = kept};
 
     if (!copy || !names) {
@@ -366,7 +366,7 @@ static int set_table(struct cau_options *options, const struct cau_option *optio
     bool given = cau_option_is_given(options, option);
     struct cau_table *const *old = place(options, option);
     size_t before = given ? *count_of(options, option) : 0;
-    struct cau_table *tables = calloc(before + 1, sizeof *tables), one = {0};
+    struct cau_table *tables = xcalloc(before + 1, sizeof *tables), one = {0};
     struct cau_value value = {.kind = CAU_VALUE_TABLES, .tables = tables, .count = before + 1};
     const char *why = NULL;
     int r = tables ? cau_table_read(&one, text, &why) : -ENOMEM;

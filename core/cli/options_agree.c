@@ -18,17 +18,17 @@ static int refuse(char **ret, char *sentence)
 static int check_contradictions(const struct cau_options *options, char **reterr_why)
 {
     if (options->attempt_soft_reboot && options->reboot_mode != CAU_REBOOT_ORCHESTRATOR_DEFAULT) {
-        return refuse(reterr_why, cau_sentence("attempt_soft_reboot: does not go with a "
-                                               "reboot_mode other than OrchestratorDefault"));
+        return refuse(reterr_why, xasprintf("attempt_soft_reboot: does not go with a "
+                                            "reboot_mode other than OrchestratorDefault"));
     }
     if (options->policy.drain_only_for_restart && options->policy.pause != CAU_PAUSE_AUTO) {
-        return refuse(reterr_why, cau_sentence("drain_only_for_restart: does not go with a "
-                                               "force_pause option, which drains first"));
+        return refuse(reterr_why, xasprintf("drain_only_for_restart: does not go with a "
+                                            "force_pause option, which drains first"));
     }
     if (options->policy.stop_stack == CAU_STOP_STACK_ALWAYS &&
         options->policy.pause == CAU_PAUSE_NO_DRAIN) {
-        return refuse(reterr_why, cau_sentence("stop_cluster_stack: Always does not go with "
-                                               "force_pause_no_drain, which leaves roles running"));
+        return refuse(reterr_why, xasprintf("stop_cluster_stack: Always does not go with "
+                                            "force_pause_no_drain, which leaves roles running"));
     }
     return 0;
 }
@@ -48,8 +48,8 @@ int cau_options_check_sets(const struct cau_options *options, char **reterr_why)
     for (size_t k = 0; k < sizeof all / sizeof all[0]; k++) {
         for (size_t i = 0; i < cau_option_count && all[k].wanted; i++) {
             if (options->given.has[i] && !(cau_option_table[i].sets & all[k].set)) {
-                return refuse(reterr_why, cau_sentence("%s: does not go with %s",
-                                                       cau_option_table[i].name, all[k].name));
+                return refuse(reterr_why, xasprintf("%s: does not go with %s",
+                                                    cau_option_table[i].name, all[k].name));
             }
         }
     }
@@ -67,28 +67,27 @@ int cau_options_fit(struct cau_options *options, uint32_t node_count, char **ret
         policy->max_lost_nodes = options->max_failed_nodes_given ? policy->max_failed_nodes : 1;
     }
     if (policy->max_failed_nodes >= node_count && policy->max_failed_nodes > 0) {
-        return refuse(reterr_why,
-                      cau_sentence("max_failed_nodes: must be 0..%" PRIu32 " with %" PRIu32
-                                   " node%s, is %" PRIu32,
-                                   node_count - 1, node_count, node_count == 1 ? "" : "s",
-                                   policy->max_failed_nodes));
+        return refuse(reterr_why, xasprintf("max_failed_nodes: must be 0..%" PRIu32 " with %" PRIu32
+                                            " node%s, is %" PRIu32,
+                                            node_count - 1, node_count, node_count == 1 ? "" : "s",
+                                            policy->max_failed_nodes));
     }
     if (policy->raise_level && !policy->os_rolling_upgrade) {
         return refuse(
             reterr_why,
-            cau_sentence("update_cluster_functional_level: goes with os_rolling_upgrade only"));
+            xasprintf("update_cluster_functional_level: goes with os_rolling_upgrade only"));
     }
     if (policy->canary >= node_count && policy->canary > 0) {
-        return refuse(reterr_why, cau_sentence("canary: must be 0..%" PRIu32 " with %" PRIu32
-                                               " node%s, is %" PRIu32,
-                                               node_count - 1, node_count,
-                                               node_count == 1 ? "" : "s", policy->canary));
+        return refuse(reterr_why, xasprintf("canary: must be 0..%" PRIu32 " with %" PRIu32
+                                            " node%s, is %" PRIu32,
+                                            node_count - 1, node_count, node_count == 1 ? "" : "s",
+                                            policy->canary));
     }
     if (policy->max_parallel_nodes > node_count) {
-        return refuse(reterr_why, cau_sentence("max_parallel_nodes: must be 1..%" PRIu32
-                                               " with %" PRIu32 " node%s, is %" PRIu32,
-                                               node_count, node_count, node_count == 1 ? "" : "s",
-                                               policy->max_parallel_nodes));
+        return refuse(reterr_why, xasprintf("max_parallel_nodes: must be 1..%" PRIu32
+                                            " with %" PRIu32 " node%s, is %" PRIu32,
+                                            node_count, node_count, node_count == 1 ? "" : "s",
+                                            policy->max_parallel_nodes));
     }
     return check_contradictions(options, reterr_why);
 }

@@ -64,9 +64,9 @@ char *cau_option_unknown(const char *what, const char *name)
     size_t dashes = strspn(name, "-");
     const struct cau_option *meant = nearest(name + dashes);
     if (meant == NULL) {
-        return cau_sentence("%s", what);
+        return xasprintf("%s", what);
     }
-    char *ret = cau_sentence("%s; did you mean %s%s?", what, dashes > 0 ? "--" : "", meant->name);
+    char *ret = xasprintf("%s; did you mean %s%s?", what, dashes > 0 ? "--" : "", meant->name);
     for (char *p = ret != NULL && dashes > 0 ? strrchr(ret, ' ') : NULL; p != NULL && *p; p++) {
         *p = *p == '_' ? '-' : *p;
     }

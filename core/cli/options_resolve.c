@@ -19,9 +19,9 @@ static int take_failed(struct cau_options *options, const char *report, char **r
         struct cau_value value = {.kind = CAU_VALUE_NAMES, .names = names, .count = count};
         rc = cau_option_set(options, cau_option_find("nodes"), &value, reterr_why);
     } else if (rc != -ENOMEM) {
-        *reterr_why = cau_sentence(rc == 0 ? NAME ": no node failed in %s"
-                                           : NAME ": %s/report.json is no report",
-                                   options->only_failed_of);
+        *reterr_why = xasprintf(rc == 0 ? NAME ": no node failed in %s"
+                                        : NAME ": %s/report.json is no report",
+                                options->only_failed_of);
         rc = -EINVAL;
     }
     cau_report_failed_free(names, count);
@@ -34,17 +34,17 @@ int cau_options_resolve(struct cau_options *options, char **reterr_why)
         return 0;
     }
     if (options->only_node_count > 0) {
-        *reterr_why = cau_sentence(NAME ": does not go with nodes");
+        *reterr_why = xasprintf(NAME ": does not go with nodes");
         return -EINVAL;
     }
     size_t size = 0;
-    CAU_OWNED char *why = NULL, *path = cau_sentence("%s/report.json", options->only_failed_of);
+    CAU_OWNED char *why = NULL, *path = xasprintf("%s/report.json", options->only_failed_of);
     CAU_OWNED char *report = path != NULL ? cau_read_file(path, &size, &why) : NULL;
     int rc = why != NULL ? -EINVAL : -ENOMEM;
     if (report != NULL) {
         rc = take_failed(options, report, reterr_why);
     } else if (why != NULL) {
-        *reterr_why = cau_sentence(NAME ": %s", why);
+        *reterr_why = xasprintf(NAME ": %s", why);
     }
     if (rc == 0) {
         cau_replace(&options->only_failed_of, NULL);

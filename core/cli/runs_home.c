@@ -13,13 +13,13 @@ char *cau_runs_home(void)
     const char *said = getenv("CAUCUS_RUNS");
     char *path = NULL;
     if (said != NULL && said[0] == '/') {
-        path = strdup(said);
+        path = xstrdup(said);
     } else if (geteuid() == 0) {
-        path = strdup(CAU_RUNS_OF_ROOT);
+        path = xstrdup(CAU_RUNS_OF_ROOT);
     } else if (state != NULL && state[0] == '/') {
-        path = cau_sentence("%s/caucus/runs", state);
+        path = xasprintf("%s/caucus/runs", state);
     } else if (home != NULL && home[0] == '/') {
-        path = cau_sentence("%s/.local/state/caucus/runs", home);
+        path = xasprintf("%s/.local/state/caucus/runs", home);
     }
     return path;
 }

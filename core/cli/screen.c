@@ -21,7 +21,7 @@ int cau_screen_init(struct cau_screen *screen, const struct cau_names *names,
 {
     *screen = (struct cau_screen){
         .names = names, .label = "", .max_failed_nodes = plan->policy.max_failed_nodes};
-    screen->nodes = calloc(names->node_count, sizeof *screen->nodes);
+    screen->nodes = xcalloc(names->node_count, sizeof *screen->nodes);
     return screen->nodes != NULL ? 0 : -ENOMEM;
 }
 
@@ -314,7 +314,7 @@ static void put_why(struct line *line, const struct cau_status_node *node, const
         put(line, cau_columns(does) <= line->left ? does : "", line->left, false);
         return;
     }
-    char *cause = strndup(why, strcspn(why, ";"));
+    char *cause = xstrndup(why, strcspn(why, ";"));
     if (cause != NULL && cau_columns(why) > line->left) {
         bool word = cau_columns(cause) > line->left && line->left < WHY_LEAST && node->service == 0;
         why = word ? cau_word_reason(node->why) : cause;
@@ -363,8 +363,8 @@ static void draw_advice(const struct cau_screen *screen, uint32_t index, uint32_
     const struct cau_status_node *node = &screen->nodes[index];
     char sentence[CAU_SENTENCE_MAX];
     CAU_OWNED char *text =
-        cau_sentence("%s: %s", screen->names->nodes[index],
-                     cau_sentence_node(screen->names, index, node->why, node->service, sentence));
+        xasprintf("%s: %s", screen->names->nodes[index],
+                  cau_sentence_node(screen->names, index, node->why, node->service, sentence));
     struct line line = {ret, width};
     size_t begin = ret->size;
     for (char *rest = text, *word; (word = strsep(&rest, " ")) != NULL;) {
@@ -394,7 +394,7 @@ static void draw_rest(const uint32_t *rest, uint32_t width, struct cau_text *ret
             count += rest[state];
         }
     }
-    CAU_OWNED char *whole = cau_sentence("and %" PRIu32 " more: %s", count, text.data);
+    CAU_OWNED char *whole = xasprintf("and %" PRIu32 " more: %s", count, text.data);
     if (whole != NULL) {
         size_t begin = ret->size;
         put(&line, whole, width, false);

@@ -9,13 +9,13 @@
 
 int cau_table_add(struct cau_table *table, const char *name, const char *value)
 {
-    struct cau_pair *grown = realloc(table->pairs, (table->count + 1) * sizeof *grown);
+    struct cau_pair *grown = xrealloc(table->pairs, (table->count + 1) * sizeof *grown);
 
     if (!grown) {
         return -ENOMEM;
     }
     table->pairs = grown;
-    grown[table->count] = (struct cau_pair){strdup(name), strdup(value)};
+    grown[table->count] = (struct cau_pair){xstrdup(name), xstrdup(value)};
     if (!grown[table->count].name || !grown[table->count].value) {
         free(grown[table->count].name);
         free(grown[table->count].value);
@@ -109,7 +109,8 @@ static int read_pairs(struct cau_table *ret, const char *text, char *name, char 
 int cau_table_read(struct cau_table *ret, const char *text, const char **reterr_why)
 {
     size_t size = strlen(text) + 1;
-    CAU_OWNED char *copy = strdup(skip_blanks(text)), *name = malloc(size), *value = malloc(size);
+    CAU_OWNED char *copy = xstrdup(skip_blanks(text)), *name = xmalloc(size),
+                   *value = xmalloc(size);
     int r = -ENOMEM;
 
     *ret = (struct cau_table){0};
@@ -145,7 +146,7 @@ void cau_tables_free(struct cau_table *tables, size_t count)
 
 int cau_tables_copy(struct cau_table **ret, const struct cau_table *tables, size_t count)
 {
-    struct cau_table *copy = calloc(count ? count : 1, sizeof *copy);
+    struct cau_table *copy = xcalloc(count ? count : 1, sizeof *copy);
     int r = copy ? 0 : -ENOMEM;
 
     for (size_t i = 0; i < count && r == 0; i++) {

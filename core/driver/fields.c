@@ -1,6 +1,8 @@
 /* The codec: walks a table to write a struct, or to read one. The tables are in tables.c. */
 #include "core/driver/fields.h"
 
+#include "core/util/alloc.h"
+
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -26,7 +28,7 @@ bool cau_pool_keep(struct cau_pool *pool, struct cau_json *json, void *memory)
 {
     if (pool->count == pool->capacity) {
         size_t capacity = pool->capacity * 2 + 8;
-        void **list = realloc(pool->list, capacity * sizeof(*list));
+        void **list = xrealloc(pool->list, capacity * sizeof(*list));
         if (list == NULL) {
             free(memory);
             return cau_json_fail(json, "does not fit into memory");
@@ -255,12 +257,11 @@ static void write_more(struct cau_text *text, const struct cau_field *field, con
 /* The key with its comma, or at the beginning with a brace in its place. */
 static void write_key(struct cau_text *text, const struct cau_field *field, char before)
 {
-    if (cau_text_room(text, sizeof(field->key))) {
-        char *at = text->data + text->size;
-        memcpy(at, field->key, sizeof(field->key));
-        at[0] = before;
-        text->size += field->key_size;
-    }
+    cau_text_reserve(text, sizeof(field->key));
+    char *at = text->data + text->size;
+    memcpy(at, field->key, sizeof(field->key));
+    at[0] = before;
+    text->size += field->key_size;
 }
 
 void cau_fields_write(struct cau_text *text, const struct cau_fields *fields, const void *value)
@@ -391,7 +392,7 @@ static bool read_rows(const struct reader *reader, const struct cau_field *field
         }
         if (count == capacity) {
             capacity = capacity * 2 + 4;
-            char *grown = realloc(rows, capacity * size);
+            char *grown = xrealloc(rows, capacity * size);
             if (grown == NULL) {
                 good = cau_json_fail(json, "does not fit into memory");
                 break;
@@ -427,7 +428,7 @@ static bool read_blob(const struct reader *reader, const struct cau_field *field
     if (!cau_json_raw(json, &word, &size)) {
         return false;
     }
-    char *bytes = malloc(size / 2 + 1);
+    char *bytes = xmalloc(size / 2 + 1);
     if (bytes == NULL) {
         return cau_json_fail(json, "does not fit into memory");
     }

@@ -85,8 +85,8 @@ static void blame_line(const struct cau_journal_reader *reader, const struct cau
                        char **reterr_why)
 {
     CAU_OWNED char *sentence = cau_json_sentence(json);
-    *reterr_why = cau_sentence("journal line %" PRIu64 ": %s", reader->line,
-                               sentence == NULL ? "out of memory" : sentence);
+    *reterr_why = xasprintf("journal line %" PRIu64 ": %s", reader->line,
+                            sentence == NULL ? "out of memory" : sentence);
 }
 
 static bool check_head(const struct cau_journal_head *head, struct cau_json *json)
@@ -126,9 +126,9 @@ static bool read_head(struct cau_journal_reader *reader, struct cau_json *json, 
 struct cau_journal_reader *cau_journal_open(const char *text, size_t size, char **reterr_why)
 {
     *reterr_why = NULL;
-    struct cau_journal_reader *reader = calloc(1, sizeof(*reader));
+    struct cau_journal_reader *reader = xcalloc(1, sizeof(*reader));
     if (reader == NULL) {
-        *reterr_why = cau_sentence("out of memory");
+        *reterr_why = xasprintf("out of memory");
         return NULL;
     }
     reader->at = text;
@@ -137,8 +137,8 @@ struct cau_journal_reader *cau_journal_open(const char *text, size_t size, char 
     const char *line;
     size_t line_size;
     if (!next_line(reader, &line, &line_size)) {
-        *reterr_why = cau_sentence("journal line 1: expected a header, found %s",
-                                   size == 0 ? "nothing" : "an incomplete line");
+        *reterr_why = xasprintf("journal line 1: expected a header, found %s",
+                                size == 0 ? "nothing" : "an incomplete line");
     } else if (read_head(reader, &json, line, line_size)) {
         return reader;
     } else {

@@ -74,7 +74,7 @@ static void say_log(struct cau_text *text, const char *log)
     const char *before = ",\"ErrorLog\":[";
     for (size_t size; *log != '\0'; log += size + (log[size] != '\0')) {
         size = strcspn(log, "\n");
-        CAU_OWNED char *line = strndup(log, size);
+        CAU_OWNED char *line = xstrndup(log, size);
         cau_text_say(text, before);
         cau_text_quote(text, line != NULL ? line : "");
         text->failed |= line == NULL;

@@ -36,9 +36,9 @@ static int hold_line(struct holder *holder, const char *data, size_t size)
     }
     size_t old = (size_t)(end + 1 - holder->at);
     if (!holder->header_next && (old != size || memcmp(holder->at, data, size) != 0)) {
-        holder->why = cau_sentence(
-            "journal line %" PRIu64 " differs:\n  journal: %.*s\n  now:     %.*s", holder->line,
-            quote_limit(old - 1), holder->at, quote_limit(size - 1), data);
+        holder->why =
+            xasprintf("journal line %" PRIu64 " differs:\n  journal: %.*s\n  now:     %.*s",
+                      holder->line, quote_limit(old - 1), holder->at, quote_limit(size - 1), data);
         return holder->why == NULL ? -ENOMEM : -EILSEQ;
     }
     holder->header_next = false;
@@ -78,8 +78,7 @@ static int check_same_plan(const struct cau_plan *journal, const struct cau_plan
     if (theirs == NULL || ours == NULL) {
         rc = -ENOMEM;
     } else if (strcmp(theirs, ours) != 0) {
-        *ret_why =
-            cau_sentence("journal line 1: plan: must be the plan of the run to be continued");
+        *ret_why = xasprintf("journal line 1: plan: must be the plan of the run to be continued");
         rc = -EINVAL;
     }
     return rc;
@@ -92,9 +91,9 @@ static int check_start(const struct cau_journal_reader *reader, const struct cau
     if ((event->kind == CAU_EV_START) == (events == 0)) {
         return 0;
     }
-    *ret_why = cau_sentence("journal line %" PRIu64 ": event.kind: %s", cau_journal_line(reader),
-                            events == 0 ? "the first event must be Start"
-                                        : "only the first event may be Start");
+    *ret_why = xasprintf("journal line %" PRIu64 ": event.kind: %s", cau_journal_line(reader),
+                         events == 0 ? "the first event must be Start"
+                                     : "only the first event may be Start");
     return -EINVAL;
 }
 
@@ -110,8 +109,8 @@ static int check_whole(const char *text, size_t size, char **ret_why)
     int rc = reader == NULL ? -EINVAL : 0;
     if (rc == 0 && cau_journal_core_version(reader) != CAU_CORE_VERSION) {
         *ret_why =
-            cau_sentence("journal line 1: core: only version %u can be replayed, this is %" PRIu32,
-                         CAU_CORE_VERSION, cau_journal_core_version(reader));
+            xasprintf("journal line 1: core: only version %u can be replayed, this is %" PRIu32,
+                      CAU_CORE_VERSION, cau_journal_core_version(reader));
         rc = -EINVAL;
     }
     while (rc == 0) {
@@ -142,10 +141,9 @@ static int feed(struct cau_journal_reader *reader, struct cau_driver *driver, st
             continue; /* an action, already held to what the turn wrote */
         }
         if (entry == CAU_JOURNAL_ACTION) {
-            *ret_why =
-                cau_sentence("journal line %" PRIu64 " differs:\n  journal: %.*s\n  now:     "
-                             "no such action",
-                             cau_journal_line(reader), quote_limit(size), line);
+            *ret_why = xasprintf("journal line %" PRIu64 " differs:\n  journal: %.*s\n  now:     "
+                                 "no such action",
+                                 cau_journal_line(reader), quote_limit(size), line);
             return 1;
         }
         cau_turn(driver, event);
@@ -178,7 +176,7 @@ static int replay(struct cau_journal_reader *reader, const char *text, size_t si
     driver->on_action = NULL;
     int rc = cau_driver_init(driver, &why);
     if (rc < 0) {
-        *ret_why = cau_sentence("journal line 1: plan: %s", why);
+        *ret_why = xasprintf("journal line 1: plan: %s", why);
     } else {
         rc = feed(reader, driver, &holder, &ret->events, ret_why);
         ret->actions = holder.line - 2 - ret->events;
@@ -217,7 +215,7 @@ int cau_replay(const char *text, size_t size, struct cau_driver *driver, struct 
     }
     ret->ended = rc == 0 && cau_driver_ended(driver == NULL ? &own : driver);
     if (rc < 0 && *ret_why == NULL) {
-        *ret_why = cau_sentence("the replay failed: %s", strerror(-rc));
+        *ret_why = xasprintf("the replay failed: %s", strerror(-rc));
     }
     cau_driver_done(&own);
     cau_journal_free(reader);

@@ -22,7 +22,7 @@
 /* "PATH: WHAT: reason of `error`" and -error. */
 static int refuse(char **reterr_why, const char *path, const char *what, int error)
 {
-    *reterr_why = cau_sentence("%s: %s: %s", path, what, strerror(error));
+    *reterr_why = xasprintf("%s: %s: %s", path, what, strerror(error));
     return -error;
 }
 
@@ -77,7 +77,7 @@ int cau_rundir_is_free(const char *path)
 
 static bool is_rundir(const char *path)
 {
-    CAU_OWNED char *mark = cau_sentence("%s/%s", path, CAU_RUNDIR_MARK);
+    CAU_OWNED char *mark = xasprintf("%s/%s", path, CAU_RUNDIR_MARK);
     return mark != NULL && access(mark, F_OK) == 0;
 }
 
@@ -90,12 +90,12 @@ static int check_place(const char *path, bool force, char **reterr_why)
     }
     if (rc == 0 && !force) {
         *reterr_why =
-            cau_sentence("%s: is not empty; --force replaces it if it is a run directory", path);
+            xasprintf("%s: is not empty; --force replaces it if it is a run directory", path);
         return -EEXIST;
     }
     if (rc == 0 && !is_rundir(path)) {
-        *reterr_why = cau_sentence("%s: is no run directory, so it is not replaced: it has no %s",
-                                   path, CAU_RUNDIR_MARK);
+        *reterr_why = xasprintf("%s: is no run directory, so it is not replaced: it has no %s",
+                                path, CAU_RUNDIR_MARK);
         return -EEXIST;
     }
     return 0;
@@ -107,7 +107,7 @@ static char *place_of(const char *path)
 {
     char *real = realpath(path, NULL);
     /* other programs get the name as an argument, and must not read an option */
-    char *place = real != NULL ? real : cau_sentence("%s%s", *path == '-' ? "./" : "", path);
+    char *place = real != NULL ? real : xasprintf("%s%s", *path == '-' ? "./" : "", path);
     for (size_t size = place == NULL ? 0 : strlen(place); size > 1 && place[size - 1] == '/';) {
         place[--size] = '\0';
     }
@@ -118,8 +118,8 @@ static char *place_of(const char *path)
 static int make_beside(const char *path, const char *what, char **ret)
 {
     for (unsigned i = 0; i < 100; i++) {
-        char *name = i == 0 ? cau_sentence("%s.%s-%ld", path, what, (long)getpid())
-                            : cau_sentence("%s.%s-%ld-%u", path, what, (long)getpid(), i);
+        char *name = i == 0 ? xasprintf("%s.%s-%ld", path, what, (long)getpid())
+                            : xasprintf("%s.%s-%ld-%u", path, what, (long)getpid(), i);
         if (name == NULL) {
             return -ENOMEM;
         }
@@ -143,7 +143,7 @@ static int make_beside(const char *path, const char *what, char **ret)
 
 static void mark_stage(struct cau_rundir *dir)
 {
-    CAU_OWNED char *path = cau_sentence("%s/" STAGE_MARK, dir->stage);
+    CAU_OWNED char *path = xasprintf("%s/" STAGE_MARK, dir->stage);
     dir->mark = fopen(path, "wxe");
     if (dir->mark != NULL && flock(fileno(dir->mark), LOCK_EX) == 0) {
         fputc('\n', dir->mark);
@@ -154,7 +154,7 @@ static void mark_stage(struct cau_rundir *dir)
 static void unmark_stage(struct cau_rundir *dir)
 {
     if (dir->mark != NULL) {
-        CAU_OWNED char *path = cau_sentence("%s/" STAGE_MARK, dir->stage);
+        CAU_OWNED char *path = xasprintf("%s/" STAGE_MARK, dir->stage);
         unlink(path);
         fclose(dir->mark);
         dir->mark = NULL;
@@ -165,7 +165,7 @@ enum stage_state { STAGE_UNKNOWN, STAGE_IN_USE, STAGE_ABANDONED };
 
 static enum stage_state stage_state(const char *stage)
 {
-    CAU_OWNED char *path = cau_sentence("%s/" STAGE_MARK, stage);
+    CAU_OWNED char *path = xasprintf("%s/" STAGE_MARK, stage);
     struct stat folder, mark;
     if (lstat(stage, &folder) != 0 || !S_ISDIR(folder.st_mode) || folder.st_uid != geteuid()) {
         return STAGE_UNKNOWN;
@@ -191,8 +191,8 @@ static char *scan_stages(const char *path, bool sweep)
 {
     const char *slash = strrchr(path, '/');
     int size = slash != NULL ? (int)(slash - path) + 1 : 0;
-    CAU_OWNED char *parent = cau_sentence("%.*s.", size, path);
-    CAU_OWNED char *prefix = cau_sentence("%s.part-", path + size);
+    CAU_OWNED char *parent = xasprintf("%.*s.", size, path);
+    CAU_OWNED char *prefix = xasprintf("%s.part-", path + size);
     char *in_use = NULL;
     DIR *dir = opendir(parent);
     if (dir == NULL) {
@@ -202,10 +202,10 @@ static char *scan_stages(const char *path, bool sweep)
         if (strncmp(entry->d_name, prefix, strlen(prefix)) != 0) {
             continue;
         }
-        CAU_OWNED char *stage = cau_sentence("%s/%s", parent, entry->d_name);
+        CAU_OWNED char *stage = xasprintf("%s/%s", parent, entry->d_name);
         enum stage_state state = stage_state(stage);
         if (state == STAGE_IN_USE) {
-            cau_replace(&in_use, cau_sentence("%s", stage));
+            cau_replace(&in_use, xasprintf("%s", stage));
         } else if (state == STAGE_ABANDONED && sweep) {
             remove_tree(stage);
         }
@@ -218,7 +218,7 @@ char *cau_rundir_find_snapshot(const char *path)
 {
     CAU_OWNED char *place = place_of(path);
     CAU_OWNED char *stage = scan_stages(place, false);
-    char *snapshot = stage != NULL ? cau_sentence("%s/" SNAPSHOT, stage) : NULL;
+    char *snapshot = stage != NULL ? xasprintf("%s/" SNAPSHOT, stage) : NULL;
     if (snapshot != NULL && !is_rundir(snapshot)) {
         cau_replace(&snapshot, NULL);
     }
@@ -228,7 +228,7 @@ char *cau_rundir_find_snapshot(const char *path)
 int cau_rundir_open_snapshot(const struct cau_rundir *dir, struct cau_rundir *ret,
                              char **reterr_why)
 {
-    CAU_OWNED char *path = cau_sentence("%s/" SNAPSHOT, dir->stage);
+    CAU_OWNED char *path = xasprintf("%s/" SNAPSHOT, dir->stage);
     int rc = cau_rundir_open(ret, path, true, reterr_why);
     ret->unsynced = true;
     return rc;
@@ -316,7 +316,7 @@ int cau_rundir_put(struct cau_rundir *dir, const char *name, const char *data, s
     if (!is_inside(name)) {
         return refuse(reterr_why, name, "must be a name inside the run directory", EINVAL);
     }
-    CAU_OWNED char *file = cau_sentence("%s/%s", dir->stage, name);
+    CAU_OWNED char *file = xasprintf("%s/%s", dir->stage, name);
     int rc = file == NULL ? -ENOMEM : make_parents(file, strlen(dir->stage) + 1);
     if (rc == 0) {
         rc = write_file(file, data, size, !dir->unsynced);
@@ -330,9 +330,9 @@ int cau_rundir_put(struct cau_rundir *dir, const char *name, const char *data, s
 static int sync_parent(const char *path)
 {
     const char *slash = strrchr(path, '/');
-    CAU_OWNED char *parent = slash == NULL   ? strdup(".")
-                             : slash == path ? strdup("/")
-                                             : strndup(path, (size_t)(slash - path));
+    CAU_OWNED char *parent = slash == NULL   ? xstrdup(".")
+                             : slash == path ? xstrdup("/")
+                                             : xstrndup(path, (size_t)(slash - path));
     return parent == NULL ? -ENOMEM : sync_dir(parent);
 }
 
@@ -362,7 +362,7 @@ int cau_rundir_commit(struct cau_rundir *dir, char **reterr_why)
 {
     *reterr_why = NULL;
     unmark_stage(dir);
-    CAU_OWNED char *snapshot = cau_sentence("%s/" SNAPSHOT, dir->stage);
+    CAU_OWNED char *snapshot = xasprintf("%s/" SNAPSHOT, dir->stage);
     remove_tree(snapshot);
     int rc = dir->unsynced ? 0 : nftw(dir->stage, sync_one, 16, FTW_PHYS);
     if (rc == 0) {

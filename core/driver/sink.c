@@ -1,6 +1,8 @@
 /* Sinks: a file, and memory. */
 #include "core/driver/sink.h"
 
+#include "core/util/alloc.h"
+
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -36,7 +38,7 @@ static int memory_write(struct cau_sink *sink, const char *data, size_t size)
     struct cau_sink_memory *self = (struct cau_sink_memory *)sink;
     if (size >= self->capacity - self->size) {
         size_t capacity = 2 * self->capacity + size + 1;
-        char *grown = realloc(self->data, capacity);
+        char *grown = xrealloc(self->data, capacity);
         if (grown == NULL) {
             return -ENOMEM;
         }

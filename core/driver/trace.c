@@ -48,7 +48,7 @@ static int by_id(const void *a, const void *b)
 
 static bool remember(struct cau_log_writer *writer, const struct flight *what)
 {
-    struct flight *flight = malloc(sizeof(*flight));
+    struct flight *flight = xmalloc(sizeof(*flight));
     if (flight == NULL) {
         return false;
     }

@@ -1,6 +1,7 @@
 /* The turn and the loop around it: see turn.h for the order of effects and why it is this one. */
 #include "core/driver/turn.h"
 
+#include "core/util/alloc.h"
 #include "core/util/pages.h"
 
 #include <assert.h>
@@ -12,11 +13,11 @@ static int make_state(struct cau_driver *driver, const char **reterr_why)
 {
     /* zeroed, so that padding is the same in every process */
     size_t size = driver->ops->size(driver->plan);
-    driver->state = calloc(1, size == 0 ? 1 : size);
+    driver->state = xcalloc(1, size == 0 ? 1 : size);
     driver->actions.capacity = driver->plan->max_actions_per_step;
     /* megabytes, of which a step uses little: not zeroed, a decider writes all of an action */
-    driver->actions.list = malloc(driver->actions.capacity * sizeof(*driver->actions.list));
-    driver->sharers = calloc(1, sizeof(*driver->sharers));
+    driver->actions.list = xmalloc(driver->actions.capacity * sizeof(*driver->actions.list));
+    driver->sharers = xcalloc(1, sizeof(*driver->sharers));
     if (driver->sharers != NULL) {
         *driver->sharers = 1;
     }
@@ -73,7 +74,7 @@ int cau_driver_copy(struct cau_driver *to, const struct cau_driver *from)
 {
     size_t size = from->ops->size(from->plan);
     assert(from->tell.trace == NULL);
-    to->state = malloc(size == 0 ? 1 : size);
+    to->state = xmalloc(size == 0 ? 1 : size);
     to->actions.count = 0;
     to->progress = NULL;
     to->progress_size = 0;
@@ -161,7 +162,7 @@ static bool take_progress(struct cau_driver *driver, size_t *ret_size)
 {
     size_t size = write_progress(driver);
     if (size > driver->progress_size) {
-        void *grown = realloc(driver->progress, size);
+        void *grown = xrealloc(driver->progress, size);
         if (grown == NULL) {
             return went_well(driver, -ENOMEM);
         }

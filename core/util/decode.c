@@ -1,5 +1,6 @@
 #include "core/util/decode.h"
 
+#include "core/util/alloc.h"
 #include "core/util/utf8.h"
 
 #include <stdint.h>
@@ -45,11 +46,11 @@ static char *put_utf16(char *to, const unsigned char *text, size_t size, enum en
     return to;
 }
 
-char *scn_decode(const char *text, size_t size, size_t *ret_size)
+char *cau_decode(const char *text, size_t size, size_t *ret_size)
 {
     static const char mark[] = "\xef\xbb\xbf";
     enum encoding encoding = encoding_of((const unsigned char *)text, size);
-    char *ret = malloc(encoding == UTF_8 ? size + 1 : size / 2 * 3 + 2), *end = ret;
+    char *ret = xmalloc(encoding == UTF_8 ? size + 1 : size / 2 * 3 + 2), *end = ret;
 
     if (!ret) {
         return NULL;

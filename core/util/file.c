@@ -6,6 +6,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
 #include <limits.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -33,9 +34,9 @@ char *cau_read_all(int fd, size_t max, size_t *ret_size)
     size_t size = 0;
     size_t capacity = fstat(fd, &about) == 0 && about.st_size > 0 ? (size_t)about.st_size : 0;
     capacity = (capacity < max ? capacity : max) + 4096; /* /proc says 0 */
-    char *data = malloc(capacity);
+    char *data = xmalloc(capacity);
     for (;;) {
-        ssize_t got = data == NULL ? -1 : read(fd, data + size, capacity - size - 1);
+        ssize_t got = read(fd, data + size, capacity - size - 1);
         if (got < 0) {
             free(data);
             return NULL;
@@ -47,72 +48,103 @@ char *cau_read_all(int fd, size_t max, size_t *ret_size)
             return data;
         }
         if (size == capacity - 1) {
-            char *longer = size > max ? NULL : realloc(data, capacity *= 2);
-            if (longer == NULL) {
+            if (size > max) {
                 free(data);
                 errno = EFBIG;
                 return NULL;
             }
-            data = longer;
+            data = xrealloc(data, capacity *= 2);
         }
     }
 }
 
+char *cau_read_path(const char *path, size_t max, size_t *ret_size)
+{
+    size_t size = 0;
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) {
+        return NULL;
+    }
+    char *data = cau_read_all(fd, max, ret_size != NULL ? ret_size : &size);
+    int error = errno;
+    close(fd);
+    errno = error;
+    return data;
+}
+
 char *cau_read_file(const char *path, size_t *ret_size, char **reterr_why)
 {
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    char *data = fd < 0 ? NULL : cau_read_all(fd, PTRDIFF_MAX / 4, ret_size);
+    char *data = cau_read_path(path, PTRDIFF_MAX / 4, ret_size);
     if (data == NULL) {
-        *reterr_why = cau_sentence("%s: cannot be read: %s", path, strerror(errno));
-    }
-    if (fd >= 0) {
-        close(fd);
+        *reterr_why = xasprintf("%s: cannot be read: %s", path, strerror(errno));
     }
     return data;
 }
 
 char *cau_beside(const char *name)
 {
-    char self[PATH_MAX], *ret = NULL;
+    char self[PATH_MAX];
     ssize_t size = readlink("/proc/self/exe", self, sizeof self - 1);
     if (size <= 0) {
         return NULL;
     }
     self[size] = '\0';
     int folder = (int)(strrchr(self, '/') - self);
-    return asprintf(&ret, "%.*s/%s", folder, self, name) < 0 ? NULL : ret;
+    return xasprintf("%.*s/%s", folder, self, name);
 }
 
-/* The name itself must be on the disk as well. */
-static int sync_folder(const char *path)
+int cau_sync_dir(const char *path)
 {
-    const char *slash = strrchr(path, '/');
-    CAU_OWNED char *folder =
-        slash == NULL ? strdup(".") : strndup(path, (size_t)(slash - path) + 1);
-    int fd = folder == NULL ? -1 : open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    int rc = fd < 0 || fsync(fd) < 0 ? -errno : 0;
-    if (fd >= 0) {
-        close(fd);
+    int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (fd < 0) {
+        return -errno;
     }
+    int rc = fsync(fd) < 0 ? -errno : 0;
+    close(fd);
     return rc;
 }
 
 int cau_file_replace(const char *path, unsigned mode, const char *text, size_t size)
 {
-    char *fresh;
-    if (asprintf(&fresh, "%s.XXXXXX", path) < 0) {
-        return -ENOMEM;
-    }
+    CAU_OWNED char *fresh = xasprintf("%s.XXXXXX", path);
     int fd = mkostemp(fresh, O_CLOEXEC);
-    int rc = fd < 0 || fchmod(fd, mode) < 0 ? -errno : cau_write_all(fd, text, size);
-    rc = rc == 0 && fsync(fd) < 0 ? -errno : rc;
-    if (fd >= 0) {
-        close(fd);
-        rc = rc == 0 && rename(fresh, path) < 0 ? -errno : rc;
-        if (rc != 0) {
-            unlink(fresh);
+    if (fd < 0) {
+        return -errno;
+    }
+    int rc = fchmod(fd, mode) < 0 ? -errno : cau_write_all(fd, text, size);
+    if (rc == 0 && (fsync(fd) < 0 || rename(fresh, path) < 0)) {
+        rc = -errno;
+    }
+    close(fd);
+    if (rc != 0) {
+        unlink(fresh);
+        return rc;
+    }
+    const char *slash = strrchr(path, '/'); /* the new name must be on the disk as well */
+    CAU_OWNED char *parent = slash ? xstrndup(path, (size_t)(slash - path) + 1) : xstrdup(".");
+    return cau_sync_dir(parent);
+}
+
+int cau_make_dirs(const char *path, unsigned mode)
+{
+    for (size_t end = 0; path[end] != '\0';) {
+        end += 1 + strcspn(path + end + 1, "/");
+        CAU_OWNED char *part = xstrndup(path, end);
+        if (mkdir(part, mode) < 0 && errno != EEXIST) {
+            return -errno;
         }
     }
-    free(fresh);
-    return rc == 0 ? sync_folder(path) : rc;
+    return 0;
+}
+
+static int remove_entry(const char *path, const struct stat *about, int type, struct FTW *place)
+{
+    (void)about, (void)type, (void)place;
+    return remove(path);
+}
+
+int cau_remove_tree(const char *path, bool one_file_system)
+{
+    int rc = nftw(path, remove_entry, 16, FTW_DEPTH | FTW_PHYS | (one_file_system ? FTW_MOUNT : 0));
+    return rc == 0 || errno == ENOENT ? 0 : -errno;
 }

@@ -2,6 +2,7 @@
 #ifndef CAU_SHELL_FILE_H
 #define CAU_SHELL_FILE_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 /* Writes all of it. 0 or -errno. */
@@ -21,5 +22,18 @@ char *cau_beside(const char *name);
  * in its place, and on the disk when this returns. Returns 0 or -errno; then the old one is there,
  * or the new one whole. */
 int cau_file_replace(const char *path, unsigned mode, const char *text, size_t size);
+
+/* Like cau_read_all, for the file at `path`. `ret_size` may be NULL. */
+char *cau_read_path(const char *path, size_t max, size_t *ret_size);
+
+/* Creates a directory and its missing parents. Returns 0 or -errno. */
+int cau_make_dirs(const char *path, unsigned mode);
+
+/* Removes a file or a directory tree. It does not follow links, nor, with `one_file_system`, enter
+ * what is mounted in it. A path that does not exist is no error. Returns 0 or -errno. */
+int cau_remove_tree(const char *path, bool one_file_system);
+
+/* Flushes a directory's entries to disk. Returns 0 or -errno. */
+int cau_sync_dir(const char *path);
 
 #endif

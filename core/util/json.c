@@ -1,11 +1,9 @@
-/* See json.h. A tree is a cJSON tree; nobody else needs to know. */
+/* See json.h. */
 #include "core/util/json.h"
 
 #include "core/util/decode.h"
 #include "core/util/json_cursor.h"
 #include "core/util/text.h"
-
-#include <cjson/cJSON.h>
 
 #include <ctype.h>
 #include <errno.h>
@@ -26,7 +24,7 @@ static bool is_grouped(const char *number, size_t size)
 static char *describe(const char *text, const struct cau_json *json)
 {
     size_t line = 1, column = 1;
-    char found[32], *why = NULL;
+    char found[32];
 
     for (const char *p = text; p < json->wrong; p++) {
         if (*p == '\n') {
@@ -43,11 +41,8 @@ static char *describe(const char *text, const struct cau_json *json)
     } else {
         snprintf(found, sizeof found, "byte 0x%02x", (unsigned)(unsigned char)*json->wrong);
     }
-    if (asprintf(&why, "line %zu, column %zu: expected %s, found %s", line, column, json->expected,
-                 found) < 0) {
-        return NULL;
-    }
-    return why;
+    return xasprintf("line %zu, column %zu: expected %s, found %s", line, column, json->expected,
+                     found);
 }
 
 /* Keeps the text of each number that may have a separator of thousands, from `at` on in a text
@@ -68,7 +63,7 @@ static const char *keep_written(cJSON *item, const char *at)
             size_t size = strspn(at, "+-.0123456789Ee");
 
             if (is_grouped(at, size)) {
-                item->valuestring = strndup(at, size);
+                item->valuestring = xstrndup(at, size);
             }
             at += size;
         }
@@ -140,26 +135,21 @@ static char *check_size(const char *text)
     uint64_t needed = values * VALUE_BYTES + strings * STRING_BYTES + 2 * (uint64_t)(at - text);
 
     if (needed >= (1u << 20) && needed >= memory_limit()) {
-        return cau_sentence("its %" PRIu64 " values need %" PRIu64
-                            " MiB of memory, more than the limit of %" PRIu64 " MiB here",
-                            values, needed >> 20, memory_limit() >> 20);
+        return xasprintf("its %" PRIu64 " values need %" PRIu64
+                         " MiB of memory, more than the limit of %" PRIu64 " MiB here",
+                         values, needed >> 20, memory_limit() >> 20);
     }
     return longest < MEMBERS_MAX
                ? NULL
-               : cau_sentence("a list or object has more than the limit of %u members",
-                              MEMBERS_MAX);
+               : xasprintf("a list or object has more than the limit of %u members", MEMBERS_MAX);
 }
 
-struct scn_json *scn_json_parse(const char *text, size_t size, char **reterr_why)
+cJSON *json_parse(const char *text, size_t size, char **reterr_why)
 {
-    char *copy = scn_decode(text, size, &size);
+    char *copy = cau_decode(text, size, &size);
     struct cau_json json;
     cJSON *ret = NULL;
 
-    *reterr_why = NULL;
-    if (!copy) {
-        return NULL;
-    }
     cau_json_init(&json, copy, size);
     json.by_hand = true;
     *reterr_why = check_size(copy); /* first, because it is much faster than the syntax check */
@@ -174,199 +164,92 @@ struct scn_json *scn_json_parse(const char *text, size_t size, char **reterr_why
         }
     }
     free(copy);
-    return (struct scn_json *)ret;
+    return ret;
 }
 
-void scn_json_free(struct scn_json *json)
+size_t json_count(const cJSON *parent)
 {
-    cJSON_Delete((cJSON *)json);
+    return (size_t)cJSON_GetArraySize(parent);
 }
 
-static const cJSON *tree(const struct scn_json *json)
+const cJSON *json_get(const cJSON *object, const char *key)
 {
-    return (const cJSON *)json;
+    return cJSON_GetObjectItemCaseSensitive(object, key);
 }
 
-enum scn_json_kind scn_json_kind(const struct scn_json *json)
+const cJSON *json_get_array(const cJSON *object, const char *key)
 {
-    const cJSON *item = tree(json);
-
-    return cJSON_IsObject(item)   ? SCN_JSON_OBJECT
-           : cJSON_IsArray(item)  ? SCN_JSON_LIST
-           : cJSON_IsString(item) ? SCN_JSON_TEXT
-           : cJSON_IsNumber(item) ? SCN_JSON_NUMBER
-           : cJSON_IsBool(item)   ? SCN_JSON_BOOL
-                                  : SCN_JSON_NULL;
+    const cJSON *member = json_get(object, key);
+    return cJSON_IsArray(member) ? member : NULL;
 }
 
-const char *scn_json_kind_word(const struct scn_json *json)
+const cJSON *json_get_object(const cJSON *object, const char *key)
 {
-    static const char *const words[] = {
-        [SCN_JSON_NULL] = "null",       [SCN_JSON_BOOL] = "true or false",
-        [SCN_JSON_NUMBER] = "a number", [SCN_JSON_TEXT] = "a text",
-        [SCN_JSON_LIST] = "a list",     [SCN_JSON_OBJECT] = "an object",
+    const cJSON *member = json_get(object, key);
+    return cJSON_IsObject(member) ? member : NULL;
+}
+
+const char *json_get_string(const cJSON *object, const char *key, const char *fallback)
+{
+    const cJSON *member = json_get(object, key);
+    return cJSON_IsString(member) ? member->valuestring : fallback;
+}
+
+double json_get_number(const cJSON *object, const char *key, double fallback)
+{
+    const cJSON *member = json_get(object, key);
+    return cJSON_IsNumber(member) ? member->valuedouble : fallback;
+}
+
+bool json_get_bool(const cJSON *object, const char *key)
+{
+    return cJSON_IsTrue(json_get(object, key));
+}
+
+int64_t json_get_int(const cJSON *object, const char *key, int64_t fallback)
+{
+    double number = json_get_number(object, key, 0x1p54);
+    return number >= -0x1p53 && number <= 0x1p53 ? (int64_t)number : fallback;
+}
+
+enum json_kind json_kind(const cJSON *value)
+{
+    return cJSON_IsObject(value)   ? JSON_OBJECT
+           : cJSON_IsArray(value)  ? JSON_ARRAY
+           : cJSON_IsString(value) ? JSON_STRING
+           : cJSON_IsNumber(value) ? JSON_NUMBER
+           : cJSON_IsBool(value)   ? JSON_BOOL
+                                   : JSON_NULL;
+}
+
+const char *json_kind_name(const cJSON *value)
+{
+    static const char *const names[] = {
+        [JSON_NULL] = "null",     [JSON_BOOL] = "true or false", [JSON_NUMBER] = "a number",
+        [JSON_STRING] = "a text", [JSON_ARRAY] = "a list",       [JSON_OBJECT] = "an object",
     };
-
-    return words[scn_json_kind(json)];
+    return names[json_kind(value)];
 }
 
-bool scn_json_truth(const struct scn_json *json)
+const char *json_grouped(const cJSON *value)
 {
-    return cJSON_IsTrue(tree(json));
+    return cJSON_IsNumber(value) ? value->valuestring : NULL;
 }
 
-double scn_json_number(const struct scn_json *json)
+char *json_print(const cJSON *value)
 {
-    return tree(json)->valuedouble;
+    return xcheck(cJSON_PrintUnformatted(value));
 }
 
-const char *scn_json_grouped(const struct scn_json *json)
+const cJSON *json_first_difference(const cJSON *object, const cJSON *other)
 {
-    return cJSON_IsNumber(tree(json)) ? tree(json)->valuestring : NULL;
-}
-
-const char *scn_json_text(const struct scn_json *json)
-{
-    return tree(json)->valuestring;
-}
-
-const struct scn_json *scn_json_first(const struct scn_json *json)
-{
-    return (const struct scn_json *)tree(json)->child;
-}
-
-const struct scn_json *scn_json_next(const struct scn_json *json)
-{
-    return (const struct scn_json *)tree(json)->next;
-}
-
-const char *scn_json_key(const struct scn_json *json)
-{
-    return tree(json)->string;
-}
-
-size_t scn_json_count(const struct scn_json *json)
-{
-    return (size_t)cJSON_GetArraySize(tree(json));
-}
-
-const struct scn_json *scn_json_get(const struct scn_json *object, const char *key)
-{
-    for (const struct scn_json *p = scn_json_first(object); p; p = scn_json_next(p)) {
-        if (scn_json_key(p) && strcmp(scn_json_key(p), key) == 0) {
-            return p;
-        }
-    }
-    return NULL;
-}
-
-const struct scn_json *scn_json_unlike(const struct scn_json *object, const struct scn_json *other)
-{
-    if (!cJSON_IsObject(tree(object)) || !cJSON_IsObject(tree(other))) {
+    if (!cJSON_IsObject(object) || !cJSON_IsObject(other)) {
         return NULL;
     }
-    for (const struct scn_json *p = scn_json_first(object); p; p = scn_json_next(p)) {
-        if (!cJSON_Compare(tree(p), tree(scn_json_get(other, scn_json_key(p))), true)) {
-            return p;
+    JSON_FOR_EACH (member, object) {
+        if (!cJSON_Compare(member, json_get(other, member->string), true)) {
+            return member;
         }
     }
     return NULL;
-}
-
-/* ---- putting a value into a tree by a path ---- */
-
-struct way {
-    const char *path; /* all of it, for sentences */
-    const cJSON *value;
-    char **reterr_why;
-};
-
-static int refuse(const struct way *way, const char *at, const char *what)
-{
-    *way->reterr_why = cau_sentence("%.*s: %s", (int)(at - way->path), way->path, what);
-    return -EINVAL;
-}
-
-static int put(const struct way *way, cJSON *into, const char *at);
-
-static int put_index(const struct way *way, cJSON *into, const char *at)
-{
-    char *end = NULL;
-    bool all = at[1] == '*';
-    unsigned long index = all ? 0 : strtoul(at + 1, &end, 10);
-    const char *close = all ? at + 2 : end;
-    if ((!all && !isdigit((unsigned char)at[1])) || *close != ']') {
-        return refuse(way, at + 1, "a number or * and ] must follow");
-    }
-    const char *next = close[1] == '.' ? close + 2 : close + 1;
-    if (!cJSON_IsArray(into)) {
-        return refuse(way, at, "is no list");
-    }
-    unsigned long count = (unsigned long)cJSON_GetArraySize(into);
-    if (!all && index >= count) {
-        return refuse(way, close + 1, "the list has no such element");
-    }
-    int rc = 0;
-    for (unsigned long i = all ? 0 : index; rc == 0 && i < (all ? count : index + 1); i++) {
-        if (close[1] != '\0') {
-            rc = put(way, cJSON_GetArrayItem(into, (int)i), next);
-        } else {
-            cJSON *copy = cJSON_Duplicate(way->value, true);
-            rc = copy != NULL && cJSON_ReplaceItemInArray(into, (int)i, copy) ? 0 : -ENOMEM;
-        }
-    }
-    return rc;
-}
-
-static int put_key(const struct way *way, cJSON *into, const char *at)
-{
-    size_t size = strcspn(at, ".[");
-    const char *rest = at + size;
-    char *key = strndup(at, size);
-    cJSON *place = key == NULL ? NULL : cJSON_GetObjectItemCaseSensitive(into, key);
-    int rc = 0;
-    if (key == NULL) {
-        return -ENOMEM;
-    }
-    if (*rest == '\0') {
-        cJSON *copy = cJSON_Duplicate(way->value, true);
-        bool done = place == NULL ? cJSON_AddItemToObject(into, key, copy)
-                                  : cJSON_ReplaceItemInObjectCaseSensitive(into, key, copy);
-        rc = done ? 0 : -ENOMEM;
-    } else {
-        place = place == NULL && *rest == '.' ? cJSON_AddObjectToObject(into, key) : place;
-        rc = place == NULL ? refuse(way, rest, "there is no such list")
-                           : put(way, place, *rest == '.' ? rest + 1 : rest);
-    }
-    free(key);
-    return rc;
-}
-
-static int put(const struct way *way, cJSON *into, const char *at)
-{
-    if (*at == '[') {
-        return put_index(way, into, at);
-    }
-    if (strcspn(at, ".[]") == 0) {
-        return refuse(way, at, "a name must follow");
-    }
-    if (!cJSON_IsObject(into)) {
-        return refuse(way, at > way->path ? at - 1 : at, "is no object");
-    }
-    return put_key(way, into, at);
-}
-
-int scn_json_put(struct scn_json *root, const char *path, const char *value, char **reterr_why)
-{
-    cJSON *tree = cJSON_Parse(value);
-    struct way way = {.path = path, .value = tree, .reterr_why = reterr_why};
-    *reterr_why = NULL;
-    int rc = tree == NULL ? -ENOMEM : put(&way, (cJSON *)root, path);
-    cJSON_Delete(tree);
-    return rc;
-}
-
-char *scn_json_print(const struct scn_json *json)
-{
-    return cJSON_PrintUnformatted((const cJSON *)json);
 }

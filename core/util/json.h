@@ -1,56 +1,62 @@
-/* JSON as this folder reads it: strict, and with a place for every complaint.
+/* Reads JSON into a cJSON tree, and gets typed members from it.
  *
- * cJSON builds the tree, but lets much pass (repeated keys, trailing text, "01", infinite numbers),
- * so the text is first checked here against RFC 8259, with line and column. People may write
- * comments as in C, and a comma before a closing bracket; nothing keeps them. */
-#ifndef SCENARIO_JSON_H
-#define SCENARIO_JSON_H
+ * cJSON accepts much that is not JSON (trailing text, "01", infinite numbers), so json_parse first
+ * checks the text against RFC 8259 and reports the line and column. It allows what people write by
+ * hand: comments as in C, and a comma before a closing bracket. Streams, and the helper on the
+ * nodes, use json_cursor.h instead. */
+#ifndef CAU_JSON_H
+#define CAU_JSON_H
 
-#include <stdbool.h>
-#include <stddef.h>
+#include "core/util/owned.h"
 
-struct scn_json; /* one value in a tree */
+#include <cjson/cJSON.h>
 
-enum scn_json_kind {
-    SCN_JSON_NULL,
-    SCN_JSON_BOOL,
-    SCN_JSON_NUMBER,
-    SCN_JSON_TEXT,
-    SCN_JSON_LIST,
-    SCN_JSON_OBJECT
-};
-
-/* Parses one text; on failure NULL and one sentence (malloc'd; itself NULL when out of memory):
+/* Returns NULL on failure, with a malloc'd message such as
  * "line 3, column 14: expected ',' or '}', found '\"'". */
-struct scn_json *scn_json_parse(const char *text, size_t size, char **reterr_why);
-void scn_json_free(struct scn_json *json);
+cJSON *json_parse(const char *text, size_t size, char **reterr_why);
 
-enum scn_json_kind scn_json_kind(const struct scn_json *json);
-const char *scn_json_kind_word(const struct scn_json *json); /* "a number", ... */
-bool scn_json_truth(const struct scn_json *json);
-double scn_json_number(const struct scn_json *json);
-/* A number like 1.000, as it was written: a count may mean a thousand by it. NULL: any other. */
-const char *scn_json_grouped(const struct scn_json *json);
-const char *scn_json_text(const struct scn_json *json);
+static inline void json_delete_at(cJSON **tree)
+{
+    cJSON_Delete(*tree);
+}
 
-/* Members of a list or an object, in their order. */
-const struct scn_json *scn_json_first(const struct scn_json *json);
-const struct scn_json *scn_json_next(const struct scn_json *json);
-const char *scn_json_key(const struct scn_json *json);
-size_t scn_json_count(const struct scn_json *json);
+/* A tree that is freed at the end of its block: JSON_OWNED *tree = json_parse(...). */
+#define JSON_OWNED CAU_AT_END(json_delete_at) cJSON
 
-/* A member by its exact key, or NULL; a list has none. */
-const struct scn_json *scn_json_get(const struct scn_json *object, const char *key);
+/* Loops over an array or an object, which may be NULL. */
+#define JSON_FOR_EACH(item, parent)                                                                \
+    for (const cJSON *item = json_first(parent); item != NULL; item = item->next)
 
-/* The value as JSON text without blanks, malloc'd; NULL: no memory. */
-char *scn_json_print(const struct scn_json *json);
+static inline const cJSON *json_first(const cJSON *parent)
+{
+    return parent != NULL ? parent->child : NULL;
+}
 
-/* Puts a value, given as JSON text, at a path into an object: "nodes[0].boot", "nodes[*].boot" for
- * all elements of a list. Objects on the way that are missing are made, what was there is replaced.
- * Returns 0, or -EINVAL with one sentence (malloc'd; NULL: no memory) that begins with the path. */
-int scn_json_put(struct scn_json *root, const char *path, const char *value, char **reterr_why);
+size_t json_count(const cJSON *parent);
 
-/* The first member of an object that another has not, or not alike; NULL: none, or no objects. */
-const struct scn_json *scn_json_unlike(const struct scn_json *object, const struct scn_json *other);
+/* The getters accept anything as `object`, including NULL. A member that is missing or has another
+ * type gives the fallback, false or NULL. */
+const cJSON *json_get(const cJSON *object, const char *key);
+const cJSON *json_get_array(const cJSON *object, const char *key);
+const cJSON *json_get_object(const cJSON *object, const char *key);
+const char *json_get_string(const cJSON *object, const char *key, const char *fallback);
+double json_get_number(const cJSON *object, const char *key, double fallback);
+bool json_get_bool(const cJSON *object, const char *key);
+
+/* Drops a fraction. A number beyond 2^53, which a tree cannot hold exactly, gives the fallback. */
+int64_t json_get_int(const cJSON *object, const char *key, int64_t fallback);
+
+enum json_kind { JSON_NULL, JSON_BOOL, JSON_NUMBER, JSON_STRING, JSON_ARRAY, JSON_OBJECT };
+enum json_kind json_kind(const cJSON *value);
+const char *json_kind_name(const cJSON *value); /* "a number", ... */
+
+/* The source text of a number like 1.000, which may be meant as a thousand. NULL for any other. */
+const char *json_grouped(const cJSON *value);
+
+/* The value as compact JSON, malloc'd. */
+char *json_print(const cJSON *value);
+
+/* The first member of an object that is missing or different in another, or NULL. */
+const cJSON *json_first_difference(const cJSON *object, const cJSON *other);
 
 #endif

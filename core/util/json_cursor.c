@@ -418,6 +418,6 @@ bool cau_json_blame_index(struct cau_json *json, size_t index)
 
 char *cau_json_sentence(const struct cau_json *json)
 {
-    return json->path[0] == '\0' ? cau_sentence("%s", json->why)
-                                 : cau_sentence("%s: %s", json->path, json->why);
+    return json->path[0] == '\0' ? xasprintf("%s", json->why)
+                                 : xasprintf("%s: %s", json->path, json->why);
 }

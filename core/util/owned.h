@@ -1,6 +1,6 @@
 /* Locals that end with their block, however it is left: nothing is to be freed on each way out.
  *
- *     CAU_OWNED char *path = cau_sentence("%s/log", folder);
+ *     CAU_OWNED char *path = xasprintf("%s/log", folder);
  *     CAU_TEXT(line);
  *
  * Every one has a value from its beginning on; NULL is one. What is handed on is set to NULL. */
@@ -10,15 +10,6 @@
 #include "core/util/text.h"
 
 #include <stdlib.h>
-
-#ifdef __clang_analyzer__ /* it does not know of `cleanup`, and would take each one for a leak */
-char *cau_unseen(const void *from, ...);
-#define malloc(size)         ((void *)cau_unseen(NULL, (size_t)(size)))
-#define calloc(count, size)  ((void *)cau_unseen(NULL, (size_t)(count), (size_t)(size)))
-#define realloc(block, size) ((void *)cau_unseen(block, (size_t)(size)))
-#define strdup(text)         cau_unseen(text)
-#define strndup(text, size)  cau_unseen(text, (size_t)(size))
-#endif
 
 /* `end` gets the address of the variable. */
 #define CAU_AT_END(end) __attribute__((cleanup(end)))

@@ -27,21 +27,14 @@ void cau_text_clear(struct cau_text *text)
     text->data[0] = '\0';
 }
 
-bool cau_text_grow(struct cau_text *text, size_t size)
+void cau_text_grow(struct cau_text *text, size_t size)
 {
-    size_t capacity = 2 * text->capacity + size;
     bool fixed = text->data == text->fixed;
-    char *data = realloc(fixed ? NULL : text->data, capacity);
-    if (data == NULL) {
-        text->failed = true;
-        return false;
-    }
+    text->capacity = 2 * text->capacity + size;
+    text->data = xrealloc(fixed ? NULL : text->data, text->capacity);
     if (fixed) {
-        memcpy(data, text->fixed, text->size + 1);
+        memcpy(text->data, text->fixed, text->size + 1);
     }
-    text->data = data;
-    text->capacity = capacity;
-    return true;
 }
 
 #define DIGITS_MAX 20 /* of 64 bits, in decimal */
@@ -82,22 +75,20 @@ void cau_text_hex(struct cau_text *text, uint64_t value)
     cau_text_add(text, digits + at, DIGITS_MAX - at);
 }
 
-static void add_printf(struct cau_text *text, const char *format, va_list args)
+void cau_text_vprintf(struct cau_text *text, const char *format, va_list args)
 {
     va_list again;
     va_copy(again, args);
-    size_t room = text->capacity - text->size;
-    int size = vsnprintf(text->data + text->size, room, format, args);
-    if (size >= 0 && (size_t)size >= room && cau_text_grow(text, (size_t)size)) {
-        room = text->capacity - text->size;
-        vsnprintf(text->data + text->size, room, format, again);
+    size_t space = text->capacity - text->size;
+    int size = vsnprintf(text->data + text->size, space, format, args);
+    if (size < 0) { /* more than INT_MAX bytes */
+        out_of_memory();
     }
-    if (size >= 0 && (size_t)size < room) {
-        text->size += (size_t)size;
-    } else { /* what did not fit is not there */
-        text->data[text->size] = '\0';
-        text->failed = true;
+    if ((size_t)size >= space) {
+        cau_text_grow(text, (size_t)size);
+        vsnprintf(text->data + text->size, (size_t)size + 1, format, again);
     }
+    text->size += (size_t)size;
     va_end(again);
 }
 
@@ -105,7 +96,16 @@ void cau_text_printf(struct cau_text *text, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
-    add_printf(text, format, args);
+    cau_text_vprintf(text, format, args);
+    va_end(args);
+}
+
+void cau_text_item(struct cau_text *text, const char *separator, const char *format, ...)
+{
+    cau_text_say(text, text->size > 0 ? separator : "");
+    va_list args;
+    va_start(args, format);
+    cau_text_vprintf(text, format, args);
     va_end(args);
 }
 
@@ -151,26 +151,7 @@ void cau_text_word(struct cau_text *text, const char *word)
 
 char *cau_text_take(struct cau_text *text)
 {
-    char *data = NULL;
-    if (!text->failed) {
-        data = text->data == text->fixed ? strdup(text->data) : text->data;
-    } else {
-        cau_text_done(text);
-    }
+    char *data = text->data == text->fixed ? xstrdup(text->data) : text->data;
     text->data = text->fixed;
     return data;
-}
-
-char *cau_sentence(const char *format, ...)
-{
-    CAU_TEXT(text);
-    va_list args;
-    va_start(args, format);
-    add_printf(&text, format, args);
-    va_end(args);
-    char *sentence = cau_text_take(&text);
-    if (sentence == NULL) {
-        abort(); /* where a sentence says what failed, none would mean that all is well */
-    }
-    return sentence;
 }

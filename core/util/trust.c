@@ -35,7 +35,7 @@ struct walk {
 
 static int fail(struct walk *walk, int error)
 {
-    walk->why = cau_sentence("%s: cannot be read: %s", walk->path, strerror(error));
+    walk->why = xasprintf("%s: cannot be read: %s", walk->path, strerror(error));
     return -error;
 }
 
@@ -65,8 +65,7 @@ static bool is_trusted(enum cau_trust whom, uid_t owner)
 static char *name_of(uid_t user)
 {
     const struct passwd *entry = getpwuid(user);
-    return entry != NULL ? cau_sentence("%s", entry->pw_name)
-                         : cau_sentence("%lu", (unsigned long)user);
+    return entry != NULL ? xasprintf("%s", entry->pw_name) : xasprintf("%lu", (unsigned long)user);
 }
 
 /* Many systems give each user a group of their own, which may write what they make. */
@@ -104,21 +103,21 @@ static char *remedy(const struct walk *walk, const char *reached, bool last, boo
     bool root = walk->whom == CAU_TRUST_ROOT;
     const char *whose = root ? "root" : "you";
     if ((walk->about.st_mode & S_ISVTX) != 0) {
-        return cau_sentence("use a directory owned by %s", whose);
+        return xasprintf("use a directory owned by %s", whose);
     }
     if (owned) {
-        return cau_sentence("fix it with `chmod go-w %s`", reached);
+        return xasprintf("fix it with `chmod go-w %s`", reached);
     }
     CAU_OWNED char *self = name_of(root ? 0 : geteuid());
     if (S_ISLNK(walk->about.st_mode)) {
-        return cau_sentence("fix it with `chown -h %s %s`", self, reached);
+        return xasprintf("fix it with `chown -h %s %s`", self, reached);
     }
     if (!last) {
-        return cau_sentence("use a directory owned by %s, or `chown %s %s`", whose, self, reached);
+        return xasprintf("use a directory owned by %s, or `chown %s %s`", whose, self, reached);
     }
     return others_may_write(walk)
-               ? cau_sentence("fix it with `chown %s %s && chmod go-w %s`", self, reached, reached)
-               : cau_sentence("fix it with `chown %s %s`", self, reached);
+               ? xasprintf("fix it with `chown %s %s && chmod go-w %s`", self, reached, reached)
+               : xasprintf("fix it with `chown %s %s`", self, reached);
 }
 
 /* 0, or -EPERM with the sentence. */
@@ -138,10 +137,10 @@ static int check(struct walk *walk, bool last)
     CAU_OWNED char *mend = remedy(walk, reached.data, last, owned),
                    *owner = name_of(walk->about.st_uid);
     if (mend != NULL && owner != NULL) {
-        walk->why = owned ? cau_sentence("%s: unsafe, because others can write to %s; %s",
-                                         walk->path, what.data, mend)
-                          : cau_sentence("%s: unsafe, because %s belongs to %s; %s", walk->path,
-                                         what.data, owner, mend);
+        walk->why = owned ? xasprintf("%s: unsafe, because others can write to %s; %s", walk->path,
+                                      what.data, mend)
+                          : xasprintf("%s: unsafe, because %s belongs to %s; %s", walk->path,
+                                      what.data, owner, mend);
     }
     return -EPERM;
 }
@@ -238,7 +237,7 @@ int cau_trust_open(const char *path, enum cau_trust whom, char **ret_path, char 
     int rc = begin(&walk, path);
     rc = rc == 0 ? go(&walk) : rc;
     if (rc == 0 && !S_ISREG(walk.about.st_mode) && !S_ISDIR(walk.about.st_mode)) {
-        walk.why = cau_sentence("%s: must be a file or a directory", path);
+        walk.why = xasprintf("%s: must be a file or a directory", path);
         rc = -EINVAL;
     }
     if (rc == 0) { /* what was looked at, whatever has its name by now */
@@ -247,7 +246,7 @@ int cau_trust_open(const char *path, enum cau_trust whom, char **ret_path, char 
         rc = rc >= 0 ? rc : fail(&walk, errno);
     }
     if (rc >= 0 && ret_path != NULL) {
-        *ret_path = strdup(*walk.reached != '\0' ? walk.reached : "/");
+        *ret_path = xstrdup(*walk.reached != '\0' ? walk.reached : "/");
     }
     if (walk.fd >= 0) {
         close(walk.fd);
@@ -287,7 +286,7 @@ char *cau_trust_read(const char *path, size_t *ret_size, char **reterr_why)
     *reterr_why = cau_trust_check(path, CAU_TRUST_CALLER);
     struct stat about;
     if (*reterr_why == NULL && stat(path, &about) == 0 && about.st_size > READ_MAX) {
-        *reterr_why = cau_sentence("%s: is larger than the limit of %d MiB", path, READ_MAX >> 20);
+        *reterr_why = xasprintf("%s: is larger than the limit of %d MiB", path, READ_MAX >> 20);
     }
     return *reterr_why == NULL ? cau_read_file(path, ret_size, reterr_why) : NULL;
 }
@@ -298,7 +297,7 @@ char *cau_trust_check_command(const char *command)
     const char *word = command + strspn(command, " \t\n");
     bool quoted = *word == '\'' || *word == '"';
     size_t size = quoted ? strcspn(word + 1, (char[]){*word, '\0'}) : strcspn(word, ends);
-    CAU_OWNED char *path = cau_sentence("%.*s", (int)size, word + quoted);
+    CAU_OWNED char *path = xasprintf("%.*s", (int)size, word + quoted);
     bool is_file = strchr(path, '/') != NULL && access(path, F_OK) == 0;
     return is_file ? cau_trust_check(path, CAU_TRUST_CALLER) : NULL;
 }

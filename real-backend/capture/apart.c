@@ -1,6 +1,7 @@
 /* Which members must not be out together: see placement_table.h. */
 #include "real-backend/capture/placement_table.h"
 
+#include "core/util/alloc.h"
 #include "real-backend/capture/describe.h"
 
 #include <stdlib.h>
@@ -102,10 +103,10 @@ static bool is_barred(const struct table *table, uint32_t a, uint32_t b)
 
 uint32_t *table_apart(struct table *table, bool few, struct cau_text *notes)
 {
-    uint32_t all = table->up_count, *groups = calloc(all + 1, sizeof *groups);
-    uint32_t *by_node = calloc(table->snapshot->node_count + 1, sizeof *by_node);
-    struct question *questions = calloc((size_t)all * all + 1, sizeof *questions);
-    bool *barred = calloc((size_t)all * all + 1, sizeof *barred);
+    uint32_t all = table->up_count, *groups = xcalloc(all + 1, sizeof *groups);
+    uint32_t *by_node = xcalloc(table->snapshot->node_count + 1, sizeof *by_node);
+    struct question *questions = xcalloc((size_t)all * all + 1, sizeof *questions);
+    bool *barred = xcalloc((size_t)all * all + 1, sizeof *barred);
     bool fine = groups != NULL && by_node != NULL && questions != NULL && barred != NULL;
     if (fine) {
         ask_pairs(table, questions, few);

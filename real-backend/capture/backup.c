@@ -27,9 +27,9 @@ static void invent(struct invented *all, char *name, const char *value)
             return;
         }
     }
-    char **names = realloc(all->names, (all->count + 1) * sizeof *names);
+    char **names = xrealloc(all->names, (all->count + 1) * sizeof *names);
     all->names = names == NULL ? all->names : names;
-    char **values = realloc(all->values, (all->count + 1) * sizeof *values);
+    char **values = xrealloc(all->values, (all->count + 1) * sizeof *values);
     all->values = values == NULL ? all->values : values;
     if (name == NULL || names == NULL || values == NULL) {
         free(name);
@@ -37,7 +37,7 @@ static void invent(struct invented *all, char *name, const char *value)
         return;
     }
     all->names[all->count] = name;
-    all->values[all->count++] = strdup(value);
+    all->values[all->count++] = xstrdup(value);
 }
 
 /* Is it a clone or a bundle whose instances are promoted? */
@@ -58,7 +58,7 @@ static void invent_scores(struct invented *all, const xmlNode *resources, bool p
 {
     for (const xmlNode *at = resources->children; at != NULL; at = at->next) {
         if (promotable && xml_is(at, "primitive")) {
-            invent(all, cau_sentence("master-%s", wire_text(xml_attribute(at, "id"))), "10");
+            invent(all, xasprintf("master-%s", wire_text(xml_attribute(at, "id"))), "10");
         } else if (is_promotable(at) || (promotable && xml_is(at, "group"))) {
             invent_scores(all, at, true);
         }
@@ -81,7 +81,7 @@ static void invent_asked(struct invented *all, const xmlNode *from, const xmlNod
 {
     const char *name = xml_is(from, "expression") ? xml_attribute(from, "attribute") : NULL;
     if (name != NULL && *name != '#' && !is_given(nodes, name)) {
-        invent(all, strdup(name), "1000");
+        invent(all, xstrdup(name), "1000");
     }
     for (const xmlNode *at = from->children; at != NULL; at = at->next) {
         if (at->type == XML_ELEMENT_NODE) {
@@ -104,7 +104,7 @@ static void add_state(xmlNode *status, const xmlNode *node, const struct invente
     }
     tree_set(attributes, "id", id);
     attributes = tree_add(attributes, "instance_attributes");
-    char *set_id = cau_sentence(OURS "-%s", id);
+    char *set_id = xasprintf(OURS "-%s", id);
     tree_set(attributes, "id", set_id == NULL ? OURS : set_id);
     free(set_id);
     for (size_t i = 0; i < all->count; i++) {
@@ -236,7 +236,7 @@ char *capture_cib_promoted(const char *text, const char *resource, const char *f
     const xmlNode *cib = doc == NULL ? NULL : xmlDocGetRootElement(doc);
     xmlNode *old = score_of(cib, resource, from), *fresh = score_of(cib, resource, to);
     if (old != NULL && fresh != NULL) {
-        char *better = strdup(wire_text(xml_attribute(old, "value")));
+        char *better = xstrdup(wire_text(xml_attribute(old, "value")));
         tree_set(old, "value", wire_text(xml_attribute(fresh, "value")));
         tree_set(fresh, "value", wire_text(better));
         free(better);
@@ -289,7 +289,7 @@ static void fill_score(xmlNode *status, const char *resource)
         const xmlNode *sets = xml_child(state, "transient_attributes");
         xmlNode *one = tree_child(sets, "instance_attributes");
         if (one != NULL && score_in(sets, resource) == NULL && !runs(state, resource)) {
-            char *name = cau_sentence("%s%s", before, resource);
+            char *name = xasprintf("%s%s", before, resource);
             tree_add_pair(one, wire_text(xml_attribute(state, "id")), name, value);
             free(name);
         }

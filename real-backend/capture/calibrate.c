@@ -170,12 +170,12 @@ static bool is_simulated(const char *dir)
     size_t size = 0;
     CAU_OWNED char *unreadable = NULL;
     CAU_OWNED char *malformed = NULL;
-    CAU_OWNED char *path = cau_sentence("%s/" CAU_RUNDIR_MARK, dir);
+    CAU_OWNED char *path = xasprintf("%s/" CAU_RUNDIR_MARK, dir);
     CAU_OWNED char *text = cau_read_file(path, &size, &unreadable);
-    struct scn_json *manifest = text == NULL ? NULL : scn_json_parse(text, size, &malformed);
-    const struct scn_json *flag = manifest == NULL ? NULL : scn_json_get(manifest, "simulated");
-    bool simulated = flag != NULL && scn_json_truth(flag);
-    scn_json_free(manifest);
+    cJSON *manifest = text == NULL ? NULL : json_parse(text, size, &malformed);
+    const cJSON *flag = manifest == NULL ? NULL : json_get(manifest, "simulated");
+    bool simulated = flag != NULL && cJSON_IsTrue(flag);
+    cJSON_Delete(manifest);
     return simulated;
 }
 

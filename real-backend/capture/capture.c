@@ -178,7 +178,7 @@ static int read_conf(struct capture *capture)
 {
     const char *path = capture->request->corosync;
     char *why = NULL,
-         *conf = path == NULL ? strdup("") : capture_saved(path, "corosync.conf", &why);
+         *conf = path == NULL ? xstrdup("") : capture_saved(path, "corosync.conf", &why);
     if (conf == NULL) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }
@@ -199,8 +199,8 @@ static int read_conf(struct capture *capture)
     }
     struct real_answer *answer = &capture->answer;
     answer->nodelist = keys;
-    answer->quorum = keys == NULL ? NULL : strdup(keys);
-    answer->totem = keys == NULL ? NULL : strdup(*keys == '\0' ? "\n" : keys);
+    answer->quorum = keys == NULL ? NULL : xstrdup(keys);
+    answer->totem = keys == NULL ? NULL : xstrdup(*keys == '\0' ? "\n" : keys);
     return answer->totem == NULL ? cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL) : 0;
 }
 
@@ -216,12 +216,12 @@ static int from_file(struct capture *capture)
         text == NULL ? NULL : capture_cib_prepare(text, feature_set, &capture->notes, &why);
     free(feature_set);
     if (capture->prepared != NULL && strlen(capture->prepared) > NODE_OUTPUT_MAX) {
-        why = cau_sentence("the CIB is larger than the limit of %u MiB", NODE_OUTPUT_MAX >> 20);
+        why = xasprintf("the CIB is larger than the limit of %u MiB", NODE_OUTPUT_MAX >> 20);
         cau_replace(&capture->prepared, NULL);
     }
     if (text != NULL && why != NULL) {
         char *wrong = why;
-        why = cau_sentence("%s: %s", path, wrong);
+        why = xasprintf("%s: %s", path, wrong);
         free(wrong);
     }
     free(text);
@@ -241,8 +241,8 @@ static int from_file(struct capture *capture)
                                          .nodelist = capture->answer.nodelist};
     if (mon == NULL || snapshot_read_file(&capture->answer.snapshot, &cluster) != 0) {
         code = cau_say_why(COMMAND,
-                           cau_sentence("%s: Pacemaker's tools here can make nothing of it%s%s",
-                                        path, home.why == NULL ? "" : ": ", wire_text(home.why)),
+                           xasprintf("%s: Pacemaker's tools here can make nothing of it%s%s", path,
+                                     home.why == NULL ? "" : ": ", wire_text(home.why)),
                            CAU_EXIT_INPUT);
     }
     capture->rest = home.rest;
@@ -262,7 +262,7 @@ static int assume_quorum(struct capture *capture)
     }
     if (members == 2) {
         free(answer->quorum);
-        answer->quorum = strdup("quorum.two_node (u8) = 1\n");
+        answer->quorum = xstrdup("quorum.two_node (u8) = 1\n");
     }
     cau_text_printf(
         &capture->notes,
@@ -306,8 +306,8 @@ static int set_sites(struct capture *capture)
     struct snapshot *snapshot = &capture->answer.snapshot;
     for (size_t i = 0; i < capture->request->site_count; i++) {
         const char *text = capture->request->sites[i], *equals = strchr(text, '=');
-        char *name = strndup(text, (size_t)(equals - text)),
-             *site = strndup(equals + 1, (size_t)(text + item_size(text) - equals - 1));
+        char *name = xstrndup(text, (size_t)(equals - text)),
+             *site = xstrndup(equals + 1, (size_t)(text + item_size(text) - equals - 1));
         struct snapshot_node *node = name == NULL ? NULL : snapshot_find_node(snapshot, name);
         free(name);
         if (node == NULL) {
@@ -345,7 +345,7 @@ static char *calibrate(struct capture *capture, const struct capture_subject *su
     struct scenario *scenario = scenario_read(text, strlen(text), NULL, reterr_why);
     bool fine = scenario != NULL && capture_history(subject, capture->home, scenario);
     uint32_t runs = fine ? scenario->measured.runs : 0;
-    char *whole = !fine ? NULL : runs == 0 ? strdup(text) : scenario_write(scenario);
+    char *whole = !fine ? NULL : runs == 0 ? xstrdup(text) : scenario_write(scenario);
     if (runs > 0) {
         cau_text_printf(&capture->notes, "durations: those of %u earlier run%s\n", runs,
                         runs == 1 ? "" : "s");

@@ -5,6 +5,7 @@
 #include "real-backend/capture/cib.h"
 
 #include "core/plan.h"
+#include "core/util/alloc.h"
 #include "real-backend/capture/tree.h"
 #include "real-backend/protocol/wire.h"
 #include "real-backend/seam/xml.h"
@@ -35,7 +36,7 @@ char *capture_cib_feature_set(const char *text)
     static const char name[] = " crm_feature_set=\"";
     const char *tag = strstr(text, "<cib "), *value = tag == NULL ? NULL : strstr(tag, name);
     return value == NULL ? NULL
-                         : strndup(value + strlen(name), strcspn(value + strlen(name), "\""));
+                         : xstrndup(value + strlen(name), strcspn(value + strlen(name), "\""));
 }
 
 /* Nothing is said to be newer than the scheduler here. True: something was. */
@@ -133,18 +134,18 @@ char *capture_cib_prepare(const char *text, const char *feature_set, struct cau_
         const char *message =
             wrong == NULL || wrong->message == NULL ? "it is empty" : wrong->message;
         *reterr_why =
-            cau_sentence("is not XML (line %d: %.*s); save the configuration with `cibadmin "
-                         "--query` or `crm configure save xml`",
-                         wrong == NULL ? 1 : wrong->line, (int)strcspn(message, "\n"), message);
+            xasprintf("is not XML (line %d: %.*s); save the configuration with `cibadmin "
+                      "--query` or `crm configure save xml`",
+                      wrong == NULL ? 1 : wrong->line, (int)strcspn(message, "\n"), message);
         return NULL;
     }
     if (cib == NULL || !xml_is(cib, "cib") || config == NULL) {
-        *reterr_why = cau_sentence("is not a CIB: `cibadmin --query` prints one, with <cib> around "
-                                   "its <configuration>");
+        *reterr_why = xasprintf("is not a CIB: `cibadmin --query` prints one, with <cib> around "
+                                "its <configuration>");
     } else if (xml_child(tree_child(config, "nodes"), "node") == NULL) {
-        *reterr_why = cau_sentence("names no nodes below <configuration><nodes>");
+        *reterr_why = xasprintf("names no nodes below <configuration><nodes>");
     } else if (xmlChildElementCount(tree_child(config, "nodes")) > CAU_NODES_MAX) {
-        *reterr_why = cau_sentence("has more than the limit of %u nodes", CAU_NODES_MAX);
+        *reterr_why = xasprintf("has more than the limit of %u nodes", CAU_NODES_MAX);
     }
     if (*reterr_why != NULL || cib == NULL || config == NULL) {
         xmlFreeDoc(doc);
@@ -206,7 +207,7 @@ char *capture_cib_without(const char *text, const char *const *nodes, uint32_t c
         undo(node);
         if (is_among(nodes, count, xml_attribute(node, "uname"))) {
             const char *about = wire_text(xml_attribute(node, "id"));
-            char *id = cau_sentence("%s%s", set_id, about);
+            char *id = xasprintf("%s%s", set_id, about);
             /* a run of Caucus leaves standby=off: which of two sets counts is a matter of score */
             xmlNode *first = xmlNewNode(NULL, (const xmlChar *)"instance_attributes");
             tree_set(first, "id", id == NULL ? set_id : id);
@@ -238,10 +239,10 @@ char *capture_cib_drawn(const char *text, const struct services *services, const
                         const char *node)
 {
     xmlDoc *doc = tree_parse(text);
-    char *words = strdup(resources), *rest = words, *word;
+    char *words = xstrdup(resources), *rest = words, *word;
     xmlNode *config = doc == NULL ? NULL : tree_child(xmlDocGetRootElement(doc), "configuration");
     while (config != NULL && (word = strsep(&rest, " ")) != NULL) {
-        char *id = *word == '\0' ? NULL : cau_sentence("%s%s", set_id, word);
+        char *id = *word == '\0' ? NULL : xasprintf("%s%s", set_id, word);
         if (id != NULL) {
             xmlNode *constraint = tree_add(tree_need(config, "constraints"), "rsc_location");
             tree_set(constraint, "id", id);

@@ -69,12 +69,12 @@ char *capture_corosync(const char *conf, char **reterr_why)
             word[size - 1] == '{' || (brace != NULL && brace[1 + strspn(brace + 1, " \t")] == '#');
         if (opens && depth == DEPTH_MAX) {
             *reterr_why =
-                cau_sentence("line %u: sections are nested deeper than the limit of %d levels",
-                             number, DEPTH_MAX);
+                xasprintf("line %u: sections are nested deeper than the limit of %d levels", number,
+                          DEPTH_MAX);
         } else if (opens) {
             enter(&key, sections, depth++, word, name);
         } else if (*word == '}' && depth == 0) {
-            *reterr_why = cau_sentence("line %u: \"}\" closes no section", number);
+            *reterr_why = xasprintf("line %u: \"}\" closes no section", number);
         } else if (*word == '}') {
             leave(&key, sections[--depth].key_size);
         } else if (colon != NULL && depth > 0) {
@@ -85,8 +85,8 @@ char *capture_corosync(const char *conf, char **reterr_why)
     }
     if (depth > 0 && *reterr_why == NULL) {
         *reterr_why =
-            cau_sentence("is cut short: at its end, line %u, the section %.*s lacks its \"}\"",
-                         number, (int)key.size - 1, key.data);
+            xasprintf("is cut short: at its end, line %u, the section %.*s lacks its \"}\"", number,
+                      (int)key.size - 1, key.data);
     }
     cau_text_done(&key);
     return cau_text_take(&text);

@@ -1,6 +1,7 @@
 /* See describe.h. */
 #include "real-backend/capture/describe.h"
 
+#include "core/util/alloc.h"
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/capture/placement.h"
@@ -82,7 +83,7 @@ char *capture_describe(const struct capture_subject *subject, struct cau_text *n
                        char **reterr_why)
 {
     const struct real_answer *answer = subject->answer;
-    char **plugins = calloc(subject->scan_count, sizeof *plugins), *why = NULL;
+    char **plugins = xcalloc(subject->scan_count, sizeof *plugins), *why = NULL;
     for (uint32_t i = 0; plugins != NULL && i < subject->scan_count; i++) {
         plugins[i] = (char *)(uintptr_t)subject->scans[i].plugin;
     }

@@ -49,7 +49,7 @@ static void add_from_host(struct measured *measured, const char *home, const cha
     for (int i = scandir(home, &list, NULL, alphasort) - 1; i >= 0; i--) {
         const char *name = list[i]->d_name;
         CAU_OWNED char *why = NULL;
-        CAU_OWNED char *dir = cau_sentence("%s/%s", home, name);
+        CAU_OWNED char *dir = xasprintf("%s/%s", home, name);
         if (dir != NULL && measured->runs < WIRE_LATEST_RUNS && strncmp(name, cluster, size) == 0 &&
             name[size] == '-' && strspn(name + size + 1, "0123456789") == 8) {
             measured_add(measured, dir, &why);

@@ -46,7 +46,7 @@ bool measured_set_add(struct measured_set *set, sim_nsec value)
 {
     if ((set->count & (set->count - 1)) == 0) { /* full at each power of two */
         sim_nsec *longer =
-            realloc(set->values, (set->count == 0 ? 1 : set->count * 2) * sizeof *longer);
+            xrealloc(set->values, (set->count == 0 ? 1 : set->count * 2) * sizeof *longer);
         if (longer == NULL) {
             return false;
         }
@@ -166,7 +166,7 @@ static int read_all(struct measured *measured, struct cau_journal_reader *reader
     bool torn = false, fine = true;
     int entry = CAU_JOURNAL_EVENT;
     uint32_t nodes = cau_journal_names(reader)->node_count;
-    struct place *places = calloc(nodes + 1, sizeof *places);
+    struct place *places = xcalloc(nodes + 1, sizeof *places);
     cau_msec began = 0, scanned = 0; /* the first event; the end of the first scans */
     struct idle_clock idle = {0};
     bool early = cau_journal_plan(reader)->window_count == 0 &&
@@ -202,7 +202,7 @@ static int read_all(struct measured *measured, struct cau_journal_reader *reader
 static bool note_run(struct measured *measured, const struct measured *before)
 {
     struct measured_run *longer =
-        realloc(measured->each, (measured->runs + 1) * sizeof *measured->each);
+        xrealloc(measured->each, (measured->runs + 1) * sizeof *measured->each);
     if (longer == NULL) {
         return false;
     }
@@ -233,14 +233,14 @@ int measured_add(struct measured *measured, const char *dir, char **reterr_why)
 {
     size_t size = 0;
     CAU_OWNED char *why = NULL;
-    CAU_OWNED char *path = cau_sentence("%s/journal.ndjson", dir);
+    CAU_OWNED char *path = xasprintf("%s/journal.ndjson", dir);
     CAU_OWNED char *text = path == NULL ? NULL : cau_read_file(path, &size, reterr_why);
     int rc = text == NULL ? -ENOENT : measured_add_journal(measured, text, size, &why);
     if (why != NULL) {
-        *reterr_why = cau_sentence("%s: %s", path, why);
+        *reterr_why = xasprintf("%s: %s", path, why);
     }
     CAU_OWNED char *missing = NULL;
-    CAU_OWNED char *report_path = rc != 0 ? NULL : cau_sentence("%s/report.json", dir);
+    CAU_OWNED char *report_path = rc != 0 ? NULL : xasprintf("%s/report.json", dir);
     CAU_OWNED char *report =
         report_path == NULL ? NULL : cau_read_file(report_path, &size, &missing);
     return report == NULL || measured_add_report(measured, report, size) ? rc : -ENOMEM;
@@ -342,7 +342,7 @@ bool measured_apply(const struct measured *measured, struct scenario *scenario)
 {
     const struct measured_set *sets = measured->sets;
     struct scenario_node *nodes = scenario->nodes;
-    CAU_OWNED bool *fixed = calloc(scenario->role_count + 1, sizeof *fixed);
+    CAU_OWNED bool *fixed = xcalloc(scenario->role_count + 1, sizeof *fixed);
     if (fixed == NULL) {
         return false;
     }

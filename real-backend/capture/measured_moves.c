@@ -50,7 +50,7 @@ static bool moves_with(const struct scenario_role *role, uint32_t node, bool bac
 static sim_nsec longest_chain(const struct change *change, uint32_t node, bool back)
 {
     const struct scenario *scenario = change->scenario;
-    CAU_OWNED sim_nsec *wait = calloc(scenario->role_count + 1, sizeof *wait);
+    CAU_OWNED sim_nsec *wait = xcalloc(scenario->role_count + 1, sizeof *wait);
     sim_nsec longest = 0;
     for (uint32_t i = 0; wait != NULL && !back && i < scenario->role_count; i++) {
         const struct scenario_role *role = &scenario->roles[i];

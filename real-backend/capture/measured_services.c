@@ -30,39 +30,37 @@ struct measured_service *measured_service(struct measured *measured, const char 
     if (service != NULL) {
         return service;
     }
-    service = realloc(measured->services, (measured->service_count + 1) * sizeof *service);
+    service = xrealloc(measured->services, (measured->service_count + 1) * sizeof *service);
     if (service == NULL) {
         return NULL;
     }
     measured->services = service;
     service += measured->service_count;
-    *service = (struct measured_service){.name = strdup(name)};
+    *service = (struct measured_service){.name = xstrdup(name)};
     measured->service_count += service->name != NULL;
     return service->name == NULL ? NULL : service;
 }
 
 /* NULL unless the object has a member of that kind. */
-static const struct scn_json *member(const struct scn_json *object, const char *key,
-                                     enum scn_json_kind kind)
+static const cJSON *member(const cJSON *object, const char *key, enum json_kind kind)
 {
-    const struct scn_json *value = object == NULL ? NULL : scn_json_get(object, key);
-    return value != NULL && scn_json_kind(value) == kind ? value : NULL;
+    const cJSON *value = object == NULL ? NULL : json_get(object, key);
+    return value != NULL && json_kind(value) == kind ? value : NULL;
 }
 
-static const char *text_of(const struct scn_json *object, const char *key)
+static const char *text_of(const cJSON *object, const char *key)
 {
-    const struct scn_json *value = member(object, key, SCN_JSON_TEXT);
-    return value == NULL ? "" : scn_json_text(value);
+    const cJSON *value = member(object, key, JSON_STRING);
+    return value == NULL ? "" : value->valuestring;
 }
 
-static const struct scn_json *first_of(const struct scn_json *object, const char *key)
+static const cJSON *first_of(const cJSON *object, const char *key)
 {
-    const struct scn_json *list = member(object, key, SCN_JSON_LIST);
-    return list == NULL ? NULL : scn_json_first(list);
+    const cJSON *list = member(object, key, JSON_ARRAY);
+    return list == NULL ? NULL : json_first(list);
 }
 
-static bool add_duration(struct measured *measured, const struct scn_json *of, int kind,
-                         const struct scn_json *entry)
+static bool add_duration(struct measured *measured, const cJSON *of, int kind, const cJSON *entry)
 {
     const cau_msec week = INT64_C(7) * 24 * 3600 * 1000;
     cau_msec ms;
@@ -73,18 +71,18 @@ static bool add_duration(struct measured *measured, const struct scn_json *of, i
     return service != NULL && measured_set_add(&service->sets[kind], ms * MSEC);
 }
 
-static bool parse_service(struct measured *measured, const struct scn_json *service)
+static bool parse_service(struct measured *measured, const cJSON *service)
 {
     bool fine = true;
-    for (const struct scn_json *at = first_of(service, "Outages"); at; at = scn_json_next(at)) {
-        const struct scn_json *ended = member(at, "Ended", SCN_JSON_BOOL);
+    for (const cJSON *at = first_of(service, "Outages"); at; at = at->next) {
+        const cJSON *ended = member(at, "Ended", JSON_BOOL);
         const char *cause = text_of(at, "Cause");
-        if (ended != NULL && scn_json_truth(ended) &&
+        if (ended != NULL && cJSON_IsTrue(ended) &&
             (strcmp(cause, "Drain") == 0 || strcmp(cause, "Failback") == 0)) {
             fine = fine && add_duration(measured, service, MEASURED_OUTAGE, at);
         }
     }
-    for (const struct scn_json *at = first_of(service, "Operations"); at; at = scn_json_next(at)) {
+    for (const cJSON *at = first_of(service, "Operations"); at; at = at->next) {
         int op = capture_parse_operation(text_of(at, "Operation"));
         fine = fine && (op == SERVICE_OPS || add_duration(measured, service, op, at));
     }
@@ -94,13 +92,13 @@ static bool parse_service(struct measured *measured, const struct scn_json *serv
 bool measured_add_report(struct measured *measured, const char *text, size_t size)
 {
     CAU_OWNED char *why = NULL;
-    struct scn_json *report = scn_json_parse(text, size, &why);
-    const struct scn_json *result = member(report, "ClusterResult", SCN_JSON_OBJECT);
+    cJSON *report = json_parse(text, size, &why);
+    const cJSON *result = member(report, "ClusterResult", JSON_OBJECT);
     bool fine = true;
-    for (const struct scn_json *at = first_of(result, "Services"); at; at = scn_json_next(at)) {
+    for (const cJSON *at = first_of(result, "Services"); at; at = at->next) {
         fine = fine && parse_service(measured, at);
     }
-    scn_json_free(report);
+    cJSON_Delete(report);
     return fine;
 }
 

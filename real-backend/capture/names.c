@@ -45,13 +45,13 @@ static void append_character(struct cau_text *name, uint32_t code)
 static char *with_hash(const char *name, const char *text)
 {
     uint64_t hash = scenario_hash(SCENARIO_HASH, text);
-    return cau_sentence("%.*s~%08" PRIx32, MAPPED_LENGTH_MAX, name, (uint32_t)(hash ^ hash >> 32));
+    return xasprintf("%.*s~%08" PRIx32, MAPPED_LENGTH_MAX, name, (uint32_t)(hash ^ hash >> 32));
 }
 
 char *capture_legal_name(const char *text)
 {
     if (capture_is_name(text)) {
-        return cau_sentence("%s", text);
+        return xasprintf("%s", text);
     }
     CAU_TEXT(name);
     for (const char *at = text, *end = text + strlen(text); at < end;) {
@@ -60,8 +60,7 @@ char *capture_legal_name(const char *text)
         append_character(&name, size > 0 ? code : (unsigned char)*at);
         at += size > 0 ? size : 1;
     }
-    return name.size > MAPPED_LENGTH_MAX ? with_hash(name.data, text)
-                                         : cau_sentence("%s", name.data);
+    return name.size > MAPPED_LENGTH_MAX ? with_hash(name.data, text) : xasprintf("%s", name.data);
 }
 
 static const char *site_at(const struct snapshot *snapshot, uint32_t index)
@@ -86,7 +85,7 @@ static char *unique_name(const struct snapshot *snapshot, text_getter *text_at, 
             return with_hash(name, text);
         }
     }
-    return cau_sentence("%s", name);
+    return xasprintf("%s", name);
 }
 
 char *capture_site_name(const struct snapshot *snapshot, const char *site)
@@ -155,7 +154,7 @@ void capture_fit_case(const struct snapshot *snapshot, const struct cau_options 
 {
     const struct services *services = &snapshot->services;
     uint32_t count = snapshot->node_count;
-    CAU_OWNED const char **known = calloc(count + 4 * (size_t)services->count + 1, sizeof *known);
+    CAU_OWNED const char **known = xcalloc(count + 4 * (size_t)services->count + 1, sizeof *known);
     if (known == NULL) {
         return;
     }

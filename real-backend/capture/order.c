@@ -80,7 +80,7 @@ static void add_order(struct table *table, struct scenario_order order)
             return;
         }
     }
-    struct scenario_order *longer = realloc(table->order, (table->order_count + 1) * sizeof order);
+    struct scenario_order *longer = xrealloc(table->order, (table->order_count + 1) * sizeof order);
     if (longer == NULL) {
         table->failed = true;
         return;
@@ -135,9 +135,9 @@ bool *table_learn_order(struct table *table, const char *text, const uint32_t *b
     }
     xmlDoc *doc = tree_parse(text);
     xmlNode *root = xmlDocGetRootElement(doc);
-    CAU_OWNED struct action *actions = calloc(xmlChildElementCount(root) + 1, sizeof *actions);
+    CAU_OWNED struct action *actions = xcalloc(xmlChildElementCount(root) + 1, sizeof *actions);
     struct graph graph = {.table = table, .before = before, .after = after, .actions = actions};
-    graph.restarts = calloc(table->snapshot->role_count + 1, sizeof *graph.restarts);
+    graph.restarts = xcalloc(table->snapshot->role_count + 1, sizeof *graph.restarts);
     if (actions == NULL || graph.restarts == NULL) {
         table->failed = true;
         xmlFreeDoc(doc);

@@ -28,7 +28,7 @@
  * other of its kind that is left over. */
 static void locate(const struct snapshot *home, const struct snapshot *then, uint32_t *at)
 {
-    bool *taken = calloc(then->role_count + 1, sizeof *taken);
+    bool *taken = xcalloc(then->role_count + 1, sizeof *taken);
     for (uint32_t i = 0; i < home->role_count; i++) {
         at[i] = NOWHERE;
     }
@@ -66,8 +66,9 @@ static uint32_t known_place(const struct table *table, const uint32_t *at)
 static uint32_t add_place(struct table *table, uint32_t *at)
 {
     uint32_t known = known_place(table, at);
-    struct place *longer =
-        known != NOWHERE ? NULL : realloc(table->places, (table->place_count + 1) * sizeof *longer);
+    struct place *longer = known != NOWHERE
+                               ? NULL
+                               : xrealloc(table->places, (table->place_count + 1) * sizeof *longer);
     if (longer == NULL) {
         free(at);
         table->failed = table->failed || known == NOWHERE;
@@ -83,13 +84,13 @@ static uint32_t *where(struct table *table, const struct node_settle *one)
 {
     struct snapshot then = {0}, folded = {0};
     struct services services = {0};
-    uint32_t *at = malloc((table->snapshot->role_count + 1) * sizeof *at);
+    uint32_t *at = xmalloc((table->snapshot->role_count + 1) * sizeof *at);
     bool has_bundles = one->answer != NULL && strstr(one->answer, "<bundle ") != NULL;
     if (one->answer == NULL || at == NULL || snapshot_then(&then, one->answer) != 0 ||
         (has_bundles && services_parse_what_if(&services, one->answer) != 0) ||
         !capture_fold_bundles(&folded, &then, &services)) {
         table->failed = table->failed || at == NULL;
-        table->why = table->why != NULL || one->why == NULL ? table->why : strdup(one->why);
+        table->why = table->why != NULL || one->why == NULL ? table->why : xstrdup(one->why);
         free(at);
         at = NULL;
     } else {
@@ -147,7 +148,7 @@ const struct move *table_find(const struct table *table, const struct question *
 /* Takes what the move points to. */
 static void add_move(struct table *table, struct move move)
 {
-    struct move *longer = realloc(table->moves, (table->move_count + 1) * sizeof *longer);
+    struct move *longer = xrealloc(table->moves, (table->move_count + 1) * sizeof *longer);
     table->failed = table->failed || longer == NULL || move.rest == NULL;
     table->moves = longer == NULL ? table->moves : longer;
     if (longer == NULL || move.rest == NULL || move.to == NOWHERE) {
@@ -204,7 +205,7 @@ static void settle(struct table *table, struct node_settle *tries, uint32_t coun
 
 void table_ask(struct table *table, const struct question *questions, uint32_t count)
 {
-    struct node_settle *tries = calloc(count + 1, sizeof *tries);
+    struct node_settle *tries = xcalloc(count + 1, sizeof *tries);
     for (uint32_t i = 0; tries != NULL && i < count; i++) {
         const struct question *q = &questions[i];
         const char *names[] = {table->up[q->out[0]], table->up[q->out[1]]};
@@ -242,7 +243,7 @@ static struct question returns(const struct table *table, uint32_t place, uint32
 void table_ask_each(struct table *table, uint32_t place, bool back)
 {
     uint32_t all = table->up_count;
-    struct question *questions = calloc(all, sizeof *questions);
+    struct question *questions = xcalloc(all, sizeof *questions);
     table->places[place].done = true;
     table->failed = table->failed || questions == NULL;
     for (int step = 0; questions != NULL && step < (back ? 2 : 1); step++) {
@@ -272,7 +273,7 @@ static void allow_returns(struct table *table)
         const struct move *move = &table->moves[i];
         struct place *place = &table->places[move->to];
         if (move->out_count == 0 && place->cib == NULL) {
-            place->cib = strdup(move->rest);
+            place->cib = xstrdup(move->rest);
         }
     }
 }
@@ -283,7 +284,7 @@ static void allow_returns(struct table *table)
 static char *to_bring(const struct table *table, uint32_t place, uint32_t now, uint32_t node)
 {
     const struct snapshot *snapshot = table->snapshot;
-    char *away = strdup("");
+    char *away = xstrdup("");
     for (uint32_t i = 0; away != NULL && i < snapshot->role_count; i++) {
         const struct snapshot_role *role = &snapshot->roles[i];
         if (table->places[place].at[i] == node && table->places[now].at[i] != node &&
@@ -367,12 +368,12 @@ static uint32_t fail_back(struct table *table, uint32_t from, const char *cib, u
         add_move(table, (struct move){.from = move.to,
                                       .to = move.to,
                                       .failback = NOWHERE,
-                                      .rest = strdup(move.rest)});
+                                      .rest = xstrdup(move.rest)});
     }
     table_ask(table, &alone, 1);
     const struct move *after = table_find(table, &alone);
     if (after != NULL && table->places[after->to].cib == NULL) {
-        table->places[after->to].cib = strdup(after->rest);
+        table->places[after->to].cib = xstrdup(after->rest);
     }
     return after == NULL ? NOWHERE : after->to;
 }
@@ -395,7 +396,7 @@ static uint32_t take_turn(struct table *table, uint32_t place, uint32_t member)
         return fail_back(table, move->to, move->rest, node, roles);
     }
     if (table->places[move->to].cib == NULL) {
-        table->places[move->to].cib = strdup(move->rest);
+        table->places[move->to].cib = xstrdup(move->rest);
     }
     return move->to;
 }
@@ -421,7 +422,7 @@ static int by_activity(const void *a, const void *b)
 
 static void follow_run(struct table *table)
 {
-    struct activity *order = calloc(table->up_count, sizeof *order);
+    struct activity *order = xcalloc(table->up_count, sizeof *order);
     for (uint32_t i = 0; order != NULL && i < table->up_count; i++) {
         const struct cau_node_facts *facts =
             &snapshot_find_node(table->snapshot, table->up[i])->facts;
@@ -449,8 +450,8 @@ static void follow_run(struct table *table)
 static void list_up(struct table *table)
 {
     const struct snapshot *snapshot = table->snapshot;
-    table->up = calloc(snapshot->node_count + 1, sizeof *table->up);
-    table->left_from = calloc(snapshot->node_count + 1, sizeof *table->left_from);
+    table->up = xcalloc(snapshot->node_count + 1, sizeof *table->up);
+    table->left_from = xcalloc(snapshot->node_count + 1, sizeof *table->left_from);
     table->failed = table->up == NULL || table->left_from == NULL;
     for (uint32_t i = 0; !table->failed && i < snapshot->node_count; i++) {
         const struct cau_node_facts *facts = &snapshot->nodes[i].facts;
@@ -466,7 +467,7 @@ static bool ask_home(struct table *table, const char *cib)
     capture_settle(table->scheduler, &home, 1);
     take_answer(table, &(struct question){.from = 0}, &home); /* it is at rest: it stays */
     if (table->move_count > 0) {
-        table->places[0].cib = strdup(table->moves[0].rest);
+        table->places[0].cib = xstrdup(table->moves[0].rest);
         table->scores = home.answer;
         home.answer = NULL;
     }
@@ -547,7 +548,7 @@ bool capture_placement(struct capture_placement *ret, const struct snapshot *sna
                        struct cau_text *notes, char **reterr_why)
 {
     *ret = (struct capture_placement){
-        .stops_to_move = calloc(snapshot->role_count + 1, sizeof *ret->stops_to_move)};
+        .stops_to_move = xcalloc(snapshot->role_count + 1, sizeof *ret->stops_to_move)};
     struct table table = {
         .snapshot = snapshot, .scheduler = scheduler, .stops_to_move = ret->stops_to_move};
     if (begin(&table, cib)) {
@@ -560,7 +561,7 @@ bool capture_placement(struct capture_placement *ret, const struct snapshot *sna
     table_done(&table);
     *reterr_why = table.why != NULL || table.up_count > 0
                       ? table.why
-                      : cau_sentence("no member is online and in service");
+                      : xasprintf("no member is online and in service");
     return ret->json != NULL;
 }
 

@@ -39,7 +39,7 @@ static uint32_t *nodes_of(struct cau_text *text, const struct table *table, uint
                           bool *restarts)
 {
     size_t size = table->snapshot->role_count * sizeof(uint32_t);
-    uint32_t *at = malloc(size + 1);
+    uint32_t *at = xmalloc(size + 1);
     if (at == NULL) {
         text->failed = true;
         return NULL;

@@ -27,7 +27,7 @@ bool capture_fold_bundles(struct snapshot *ret, const struct snapshot *snapshot,
     }
     *ret = *snapshot;
     ret->role_count = 0;
-    ret->roles = calloc(capacity, sizeof *ret->roles);
+    ret->roles = xcalloc(capacity, sizeof *ret->roles);
     for (uint32_t i = 0; ret->roles != NULL && i < snapshot->role_count; i++) {
         const struct service *service = services_find(services, snapshot->roles[i].id);
         if (service == NULL || service->kind != SERVICE_BUNDLE) {
@@ -369,7 +369,7 @@ char *capture_roles(const struct snapshot *snapshot, const char *cib,
     CAU_TEXT(text);
     xmlDoc *doc = cib == NULL ? NULL : tree_parse(cib);
     CAU_OWNED struct capture_times *times = capture_times(&snapshot->services, xml_root(doc));
-    CAU_OWNED const struct service **parts = calloc(snapshot->services.count + 1, sizeof *parts);
+    CAU_OWNED const struct service **parts = xcalloc(snapshot->services.count + 1, sizeof *parts);
     struct writer writer = {.text = &text,
                             .snapshot = snapshot,
                             .placement = placement,
@@ -396,5 +396,5 @@ char *capture_roles(const struct snapshot *snapshot, const char *cib,
                             "and at most its timeout\n");
     }
     xmlFreeDoc(doc);
-    return text.failed ? NULL : strdup(text.data);
+    return text.failed ? NULL : xstrdup(text.data);
 }

@@ -27,14 +27,14 @@ static char *extract(const char *path, const char *member, char **reterr_why)
     const char *const bzip2[] = {"bzip2", "--decompress", "--stdout", "--", path, NULL};
     struct node_tool tool = {.argv = capture_is_archive(path) ? tar : bzip2, .limit_ms = LIMIT_MS};
     bool whole = node_tool_run(&tool) == 0 && tool.status == 0 && !tool.output_truncated;
-    char *text = whole ? strdup(tool.output) : NULL;
+    char *text = whole ? xstrdup(tool.output) : NULL;
     if (tool.output_truncated) {
-        *reterr_why = cau_sentence("%s: its %s is larger than the limit of %u MiB", path, member,
-                                   NODE_OUTPUT_MAX >> 20);
+        *reterr_why = xasprintf("%s: its %s is larger than the limit of %u MiB", path, member,
+                                NODE_OUTPUT_MAX >> 20);
     } else if (text == NULL) {
         const char *errors = wire_text(tool.errors);
-        *reterr_why = cau_sentence("%s: cannot read its %s: %.*s", path, member,
-                                   (int)strcspn(errors, "\n"), errors);
+        *reterr_why = xasprintf("%s: cannot read its %s: %.*s", path, member,
+                                (int)strcspn(errors, "\n"), errors);
     }
     node_tool_done(&tool);
     return text;
@@ -47,7 +47,7 @@ char *capture_saved(const char *path, const char *member, char **reterr_why)
     }
     size_t size = 0;
     CAU_OWNED char *bytes = scn_read_text(path, &size, reterr_why); /* XML comes as it is */
-    char *text = bytes == NULL ? NULL : scn_decode(bytes, size, &(size_t){0});
+    char *text = bytes == NULL ? NULL : cau_decode(bytes, size, &(size_t){0});
     bool recoded = text != NULL && strlen(bytes) < size;
     char *end = recoded && strncmp(text, "<?xml", 5) == 0 ? strstr(text, "?>") : NULL;
     if (end != NULL) { /* the encoding that it declares is no longer true */

@@ -24,7 +24,7 @@ static char *cmap_get(const char *text, const char *key)
                                 ? memmem(line, length, " = ", 3)
                                 : NULL;
         if (value != NULL) {
-            return strndup(value + 3, (size_t)(line + length - value) - 3);
+            return xstrndup(value + 3, (size_t)(line + length - value) - 3);
         }
         line += length;
         line += *line == '\n';
@@ -50,9 +50,9 @@ static char *refuse_nodes(const struct snapshot *snapshot)
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
         if (!capture_is_name(node->name)) {
-            return cau_sentence("node \"%s\": its name may only have letters, digits and ._-+~:@, "
-                                "at most 255 characters",
-                                node->name);
+            return xasprintf("node \"%s\": its name may only have letters, digits and ._-+~:@, "
+                             "at most 255 characters",
+                             node->name);
         }
     }
     return NULL;
@@ -64,7 +64,7 @@ static char *device_algorithm(const char *quorum)
 {
     char *algorithm = cmap_get(quorum, "quorum.device.net.algorithm");
     CAU_OWNED char *model = cmap_get(quorum, "quorum.device.model");
-    return algorithm == NULL && model != NULL ? strdup("ffsplit") : algorithm;
+    return algorithm == NULL && model != NULL ? xstrdup("ffsplit") : algorithm;
 }
 
 static char *refuse_quorum(const char *quorum)
@@ -73,11 +73,11 @@ static char *refuse_quorum(const char *quorum)
     char *model = cmap_get(quorum, "quorum.device.model");
     char *why = NULL;
     if (model != NULL && strcmp(model, "net") != 0) {
-        why = cau_sentence("quorum.device.model: only net is supported, is %s", model);
+        why = xasprintf("quorum.device.model: only net is supported, is %s", model);
     } else if (model != NULL && algorithm != NULL && strcmp(algorithm, "ffsplit") != 0 &&
                strcmp(algorithm, "lms") != 0) {
-        why = cau_sentence("quorum.device.net.algorithm: only ffsplit and lms are supported, is %s",
-                           algorithm);
+        why = xasprintf("quorum.device.net.algorithm: only ffsplit and lms are supported, is %s",
+                        algorithm);
     }
     free(algorithm);
     free(model);
@@ -96,10 +96,10 @@ static char *refuse(const struct real_answer *answer)
 {
     const struct snapshot *snapshot = &answer->snapshot;
     if (snapshot->node_count == 0) {
-        return cau_sentence("the cluster has no nodes");
+        return xasprintf("the cluster has no nodes");
     }
     if (*capture_name(answer) == '\0') {
-        return cau_sentence("the cluster has no name; set the property cluster-name");
+        return xasprintf("the cluster has no name; set the property cluster-name");
     }
     char *why = refuse_nodes(snapshot);
     return why != NULL ? why : refuse_quorum(answer->quorum);
@@ -293,7 +293,7 @@ static int by_id(const void *a, const void *b)
 static bool say_nodes(struct cau_text *text, const struct snapshot *snapshot,
                       const uint32_t *conflicts)
 {
-    const struct snapshot_node **order = calloc(snapshot->node_count, sizeof *order);
+    const struct snapshot_node **order = xcalloc(snapshot->node_count, sizeof *order);
     if (order == NULL) {
         return false;
     }
@@ -329,7 +329,7 @@ char *capture_role_name(const struct snapshot *snapshot, uint32_t index)
         return NULL;
     }
     CAU_OWNED char *name = capture_resource_name(snapshot, id);
-    return is_named_before(snapshot, index) ? cau_sentence("%s@%u", name, index) : strdup(name);
+    return is_named_before(snapshot, index) ? xasprintf("%s@%u", name, index) : xstrdup(name);
 }
 
 /* The active roles, with no more than a plan needs: it takes its limits from the longest move. */
@@ -471,7 +471,7 @@ struct scenario *capture_scenario(const struct real_answer *answer, char *const 
         char *why = NULL;
         scenario = scenario_read(text, strlen(text), NULL, &why);
         if (scenario == NULL && why != NULL) {
-            *reterr_why = cau_sentence("cannot work with this cluster: %s", why);
+            *reterr_why = xasprintf("cannot work with this cluster: %s", why);
         }
         free(why);
     }

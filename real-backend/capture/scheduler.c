@@ -41,17 +41,17 @@ static void take(void *ctx, const struct wire_said *said)
                       : strcmp(name, "graph") == 0 ? &one->graph
                                                    : &one->answer;
         free(*text);
-        *text = strdup(wire_text(said->text));
+        *text = xstrdup(wire_text(said->text));
     } else if (said->kind == WIRE_END && said->code != CAU_RC_OK) {
-        one->why = strdup(wire_text(said->text));
+        one->why = xstrdup(wire_text(said->text));
     }
 }
 
 static void settle_there(const struct capture_scheduler *scheduler, struct node_settle *tries,
                          size_t count)
 {
-    struct wire_request *requests = calloc(count + 1, sizeof *requests);
-    struct asking asking = {.tries = calloc(count + 1, sizeof(struct node_settle *))};
+    struct wire_request *requests = xcalloc(count + 1, sizeof *requests);
+    struct asking asking = {.tries = xcalloc(count + 1, sizeof(struct node_settle *))};
     uint32_t asked = 0;
     for (size_t i = 0; requests != NULL && asking.tries != NULL && i < count; i++) {
         tries[i] = (struct node_settle){.cib = tries[i].cib, .scores = tries[i].scores};
@@ -73,9 +73,8 @@ static void settle_there(const struct capture_scheduler *scheduler, struct node_
     for (uint32_t i = 0; i < asked; i++) {
         struct node_settle *one = asking.tries[i];
         if (one->rest == NULL && one->why == NULL) {
-            one->why =
-                cau_sentence("%s did not say what its scheduler makes of it",
-                             *scheduler->contact == '\0' ? "this machine" : scheduler->contact);
+            one->why = xasprintf("%s did not say what its scheduler makes of it",
+                                 *scheduler->contact == '\0' ? "this machine" : scheduler->contact);
         }
     }
     free(requests);
@@ -115,9 +114,9 @@ char *capture_feature_set(char **reterr_why)
     bool fine = node_tool_run(&tool) == 0 && tool.status == 0;
     const char *value = fine ? strstr(tool.output, name) : NULL;
     char *version =
-        value == NULL ? NULL : strndup(value + strlen(name), strcspn(value + strlen(name), "\""));
+        value == NULL ? NULL : xstrndup(value + strlen(name), strcspn(value + strlen(name), "\""));
     node_tool_done(&tool);
-    *reterr_why = version == NULL ? cau_sentence("%s", MISSING) : NULL;
+    *reterr_why = version == NULL ? xasprintf("%s", MISSING) : NULL;
     return version;
 }
 
@@ -158,7 +157,7 @@ static char *escaped_id(const char *id)
         }
         at += size > 1 ? size : 1;
     }
-    return cau_sentence("%s", text.data);
+    return xasprintf("%s", text.data);
 }
 
 /* By a line
@@ -183,8 +182,8 @@ static bool has_score(const char *scores, const char *role, const char *node)
 /* By a line <promotion_score id="ROLE:0" score="-INFINITY" node="n1"/>. */
 static bool has_negative_promotion_score(const char *scores, const char *role, const char *node)
 {
-    CAU_OWNED char *start = cau_sentence("<promotion_score id=\"%s", role);
-    CAU_OWNED char *where = cau_sentence(" node=\"%s\"", node);
+    CAU_OWNED char *start = xasprintf("<promotion_score id=\"%s", role);
+    CAU_OWNED char *where = xasprintf(" node=\"%s\"", node);
     for (const char *at = scores; at && start && where && (at = strstr(at, start)) != NULL;) {
         at += strlen(start);
         size_t size = strcspn(at, ">");

@@ -2,6 +2,7 @@
  * own management board fences that node alone, and so tells nothing. */
 #include "real-backend/capture/sites.h"
 
+#include "core/util/alloc.h"
 #include "real-backend/capture/tree.h"
 #include "real-backend/protocol/wire.h"
 #include "real-backend/seam/snapshot_xml.h"
@@ -37,13 +38,13 @@ static bool is_about(const xmlNode *level, const xmlNode *node)
 /* The devices that fence a node, apart by blanks; malloc'd. */
 static char *devices_of(const xmlNode *config, const char *name)
 {
-    char *list = strdup("");
+    char *list = xstrdup("");
     EACH(node, xml_child(config, "nodes"), "node")
     {
         EACH(level, xml_child(config, "fencing-topology"), "fencing-level")
         {
             char *words = xml_attribute_is(node, "uname", name) && is_about(level, node)
-                              ? strdup(wire_text(xml_attribute(level, "devices")))
+                              ? xstrdup(wire_text(xml_attribute(level, "devices")))
                               : NULL;
             char *rest = words, *word;
             while (list != NULL && (word = strsep(&rest, ", ")) != NULL) {
@@ -61,7 +62,7 @@ static char *devices_of(const xmlNode *config, const char *name)
 static char *shared(const char *one, const char *other)
 {
     for (const char *at = one; *at != '\0'; at += strcspn(at, " "), at += *at == ' ') {
-        char *word = strndup(at, strcspn(at, " "));
+        char *word = xstrndup(at, strcspn(at, " "));
         if (word != NULL && snapshot_has_word(other, word)) {
             return word;
         }
@@ -81,9 +82,9 @@ static bool divide(const struct snapshot *snapshot, char *const *devices, char *
                                ? NULL
                                : shared(devices[i], devices[k]);
             if (device != NULL && sites[k] != NULL) {
-                sites[i] = strdup(sites[k]);
+                sites[i] = xstrdup(sites[k]);
             } else if (device != NULL && k > i) {
-                sites[i] = strdup(device);
+                sites[i] = xstrdup(device);
                 count++;
             }
             free(device);
@@ -101,7 +102,7 @@ bool capture_sites(struct snapshot *snapshot, const char *cib, struct cau_text *
     xmlDoc *doc = cib == NULL ? NULL : tree_parse(cib);
     const xmlNode *config =
         doc == NULL ? NULL : xml_child(xmlDocGetRootElement(doc), "configuration");
-    char **devices = calloc(all + 1, sizeof *devices), **sites = calloc(all + 1, sizeof *sites);
+    char **devices = xcalloc(all + 1, sizeof *devices), **sites = xcalloc(all + 1, sizeof *sites);
     for (uint32_t i = 0; devices != NULL && i < all; i++) {
         devices[i] = devices_of(config, snapshot->nodes[i].name);
     }

@@ -2,6 +2,7 @@
  * most clusters have no stop on record and hardly any has a demote. */
 #include "real-backend/capture/times.h"
 
+#include "core/util/alloc.h"
 #include "real-backend/protocol/wire.h"
 #include "real-backend/seam/xml.h"
 
@@ -42,7 +43,7 @@ static bool is_container(const struct service *service, const char *id)
 
 struct capture_times *capture_times(const struct services *services, const xmlNode *cib)
 {
-    struct capture_times *all = calloc(services->count + 1, sizeof *all);
+    struct capture_times *all = xcalloc(services->count + 1, sizeof *all);
     EACH(state, all == NULL ? NULL : xml_child(cib, "status"), "node_state")
     {
         EACH(history, xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource")

@@ -87,7 +87,7 @@ static xmlNode *history_of(const xmlNode *state, const char *resource)
  * without which the scheduler would restart the resource. NULL: there is none. */
 static xmlNode *copy_last_operation(const xmlNode *status, const char *resource)
 {
-    CAU_OWNED char *id = cau_sentence("%s_last_0", resource);
+    CAU_OWNED char *id = xasprintf("%s_last_0", resource);
     EACH(state, status, "node_state")
     {
         xmlNode *last = find_child(history_of(state, resource), "lrm_rsc_op", "id", id);
@@ -140,8 +140,8 @@ static bool record(const xmlNode *status, const xmlNode *action, const char *ope
     }
     xmlNode *history = history_of(state, resource);
     history = history != NULL ? history : add_history(state, primitive);
-    CAU_OWNED char *call = cau_sentence("%ld", clear_history(history) + 1);
-    CAU_OWNED char *key = cau_sentence("%s_%s_0", resource, operation);
+    CAU_OWNED char *call = xasprintf("%ld", clear_history(history) + 1);
+    CAU_OWNED char *key = xasprintf("%s_%s_0", resource, operation);
     xmlAddChild(history, op);
     tree_set(op, "operation", operation);
     tree_set(op, "operation_key", key);
@@ -183,8 +183,8 @@ static char *as_revised(const char *answer)
     const char *open = strstr(answer, "<cluster_status>");
     const char *close = open == NULL ? NULL : strstr(open, "</cluster_status>");
     return close == NULL ? NULL
-                         : cau_sentence("%.*s<revised_%.*s</revised_%s", (int)(open - answer),
-                                        answer, (int)(close - open - 1), open + 1, close + 2);
+                         : xasprintf("%.*s<revised_%.*s</revised_%s", (int)(open - answer), answer,
+                                     (int)(close - open - 1), open + 1, close + 2);
 }
 
 /* Completes `one` if `plan` says that its CIB is at rest. Otherwise returns the CIB after the
@@ -199,7 +199,7 @@ static char *handle_plan(struct node_settle *one, struct node_settle *plan)
         plan->graph = NULL;
     }
     if (effect == EFFECT_NONE && (one->answer = as_revised(plan->answer)) != NULL) {
-        one->rest = strdup(plan->cib);
+        one->rest = xstrdup(plan->cib);
     }
     xmlFreeDoc(graph);
     return next;
@@ -207,8 +207,8 @@ static char *handle_plan(struct node_settle *one, struct node_settle *plan)
 
 void capture_settle_here(struct node_settle *tries, size_t count)
 {
-    CAU_OWNED struct node_settle *asked = calloc(count + 1, sizeof *asked);
-    CAU_OWNED char **applied = calloc(count + 1, sizeof *applied);
+    CAU_OWNED struct node_settle *asked = xcalloc(count + 1, sizeof *asked);
+    CAU_OWNED char **applied = xcalloc(count + 1, sizeof *applied);
     if (asked == NULL || applied == NULL) {
         node_settle(tries, count, 0);
         return;

@@ -22,7 +22,7 @@ char *tree_print(xmlDoc *doc)
     xmlChar *dump = NULL;
     int size = 0;
     xmlDocDumpMemory(doc, &dump, &size);
-    char *text = dump == NULL ? NULL : strndup((const char *)dump, (size_t)size);
+    char *text = dump == NULL ? NULL : xstrndup((const char *)dump, (size_t)size);
     xmlFree(dump);
     xmlFreeDoc(doc);
     return text;
@@ -51,7 +51,7 @@ void tree_set(xmlNode *node, const char *name, const char *value)
 
 void tree_add_pair(xmlNode *to, const char *about, const char *name, const char *value)
 {
-    char *id = cau_sentence(OURS "-%s-%s", about, name);
+    char *id = xasprintf(OURS "-%s-%s", about, name);
     xmlNode *pair = tree_add(to, "nvpair");
     tree_set(pair, "id", id == NULL ? OURS : id);
     tree_set(pair, "name", name);

@@ -41,7 +41,7 @@ static char *id_of(const struct asking_all *all, const struct wire_update *updat
     static const char others[] = "._-+~:@";
     bool other = strcmp(all->plugin, all->first) != 0;
     char *id =
-        cau_sentence("%s%s%s", other ? all->plugin : "", other ? ":" : "", wire_text(update->id));
+        xasprintf("%s%s%s", other ? all->plugin : "", other ? ":" : "", wire_text(update->id));
     for (char *at = id; at != NULL && *at != '\0'; at++) {
         bool plain = (*at >= 'a' && *at <= 'z') || (*at >= 'A' && *at <= 'Z') ||
                      (*at >= '0' && *at <= '9') || strchr(others, *at) != NULL;
@@ -59,8 +59,8 @@ static struct update *update_of(struct asking_all *all, const struct wire_update
             return &all->updates[i];
         }
     }
-    struct update *longer = realloc(all->updates, (all->count + 1) * sizeof *longer);
-    bool *nodes = calloc(all->snapshot->node_count, sizeof *nodes);
+    struct update *longer = xrealloc(all->updates, (all->count + 1) * sizeof *longer);
+    bool *nodes = xcalloc(all->snapshot->node_count, sizeof *nodes);
     all->updates = longer == NULL ? all->updates : longer;
     if (id == NULL || longer == NULL || nodes == NULL) {
         free(id);
@@ -82,9 +82,9 @@ static void take(void *ctx, const struct wire_said *said)
             update->nodes[asking->node] = true;
         }
     } else if (said->kind == WIRE_LOOKED) {
-        cau_replace(&asking->manager, strdup(wire_usual_plugin(&said->look.node)));
+        cau_replace(&asking->manager, xstrdup(wire_usual_plugin(&said->look.node)));
     } else if (said->kind == WIRE_END && said->code != CAU_RC_OK && asking->why == NULL) {
-        asking->why = strdup(wire_text(said->text));
+        asking->why = xstrdup(wire_text(said->text));
     }
 }
 
@@ -144,8 +144,8 @@ static void ask(struct asking_all *all, const struct capture_subject *subject,
                 const struct wire_request *scan, struct cau_text *notes)
 {
     const struct snapshot *snapshot = all->snapshot;
-    struct asking *asking = calloc(snapshot->node_count + 1, sizeof *asking);
-    struct real_asked *asked = calloc(snapshot->node_count + 1, sizeof *asked);
+    struct asking *asking = xcalloc(snapshot->node_count + 1, sizeof *asking);
+    struct real_asked *asked = xcalloc(snapshot->node_count + 1, sizeof *asked);
     const struct wire_request requests[] = {*scan, {.verb = WIRE_LOOK}};
     uint32_t count = 0;
     all->plugin = scan->plugin;
@@ -203,7 +203,7 @@ char *capture_updates(const struct capture_subject *subject, struct cau_text *no
 char *capture_updates_assumed(const char *plugin, struct cau_text *notes)
 {
     cau_text_say(notes, "updates: one for each node, which restarts it\n");
-    return cau_sentence(
+    return xasprintf(
         "[\n    {\"id\": \"assumed\", \"title\": \"An update that restarts the node\", "
         "\"plugin\": \"%s\", \"install\": \"1m\", \"restart\": true}]",
         plugin);

@@ -119,9 +119,9 @@ static void run_script(struct node_job *job, const struct confine *confine, cons
     memcpy(argv + confine->count, words, count * sizeof *words);
     argv[confine->count + count] = path;
     uname(&uts);
-    CAU_OWNED char *name = cau_sentence("CAUCUS_SCRIPT=%s", wire_text(request->name));
-    CAU_OWNED char *run = cau_sentence("CAUCUS_RUN=%s", wire_text(request->run));
-    CAU_OWNED char *node = cau_sentence("CAUCUS_NODE=%s", uts.nodename);
+    CAU_OWNED char *name = xasprintf("CAUCUS_SCRIPT=%s", wire_text(request->name));
+    CAU_OWNED char *run = xasprintf("CAUCUS_RUN=%s", wire_text(request->run));
+    CAU_OWNED char *node = xasprintf("CAUCUS_NODE=%s", uts.nodename);
     const char *const env[] = {name, run, node, NULL};
     NODE_TOOL tool = {.argv = argv, .env = env, .limit_ms = SCRIPT_MS, .grace_ms = GRACE_MS};
     int rc = name != NULL && run != NULL && node != NULL ? node_tool_run(&tool) : -ENOMEM;

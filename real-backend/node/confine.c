@@ -40,20 +40,20 @@ static void add(struct confine *confine, char *word)
 static void add_limit(struct confine *confine, const char *option, uint64_t limit)
 {
     if (limit > 0) {
-        add(confine, cau_sentence("--%s=%" PRIu64, option, limit));
+        add(confine, xasprintf("--%s=%" PRIu64, option, limit));
     }
 }
 
 static void make_words(struct confine *ret, const struct profile *profile)
 {
     if (profile->user != NULL && *profile->user != '\0') {
-        add(ret, strdup("runuser"));
-        add(ret, strdup("-u"));
-        add(ret, strdup(profile->user));
-        add(ret, strdup("--"));
+        add(ret, xstrdup("runuser"));
+        add(ret, xstrdup("-u"));
+        add(ret, xstrdup(profile->user));
+        add(ret, xstrdup("--"));
     }
     size_t before = ret->count;
-    add(ret, strdup("prlimit"));
+    add(ret, xstrdup("prlimit"));
     add_limit(ret, "nofile", profile->open_files);
     add_limit(ret, "nproc", profile->processes);
     add_limit(ret, "cpu", profile->cpu_seconds);
@@ -63,8 +63,8 @@ static void make_words(struct confine *ret, const struct profile *profile)
         ret->count = before;
     }
     if (profile->path != NULL && *profile->path != '\0') {
-        add(ret, strdup("env"));
-        add(ret, cau_sentence("PATH=%s", profile->path));
+        add(ret, xstrdup("env"));
+        add(ret, xasprintf("PATH=%s", profile->path));
     }
 }
 
@@ -78,14 +78,13 @@ static char *take(const char *path, const char *text, size_t size, struct confin
     cau_json_init(&json, text, size);
     if (!cau_fields_read(&json, &cau_fields_profile, &profile, &pool, 1) || !cau_json_end(&json)) {
         CAU_OWNED char *wrong = cau_json_sentence(&json);
-        why = cau_sentence("%s: %s", path, wrong == NULL ? "" : wrong);
+        why = xasprintf("%s: %s", path, wrong == NULL ? "" : wrong);
     } else if (profile.user != NULL && !is_user(profile.user)) {
-        why =
-            cau_sentence("%s: user: must be the name of an account, is \"%s\"", path, profile.user);
+        why = xasprintf("%s: user: must be the name of an account, is \"%s\"", path, profile.user);
     } else {
         make_words(ret, &profile);
         for (size_t i = 0; i < ret->count && why == NULL; i++) {
-            why = ret->list[i] == NULL ? cau_sentence("%s: not enough memory", path) : NULL;
+            why = ret->list[i] == NULL ? xasprintf("%s: not enough memory", path) : NULL;
         }
     }
     return why;
@@ -103,12 +102,12 @@ int confine_read(const char *name, struct confine *ret, char **reterr_why)
     size_t size = 0;
     int rc = 0;
     if (path == NULL || access(path, F_OK) != 0) {
-        *reterr_why = cau_sentence("there is no configuration \"%s\" in " FOLDER, name);
+        *reterr_why = xasprintf("there is no configuration \"%s\" in " FOLDER, name);
         rc = -ENOENT;
     } else if ((*reterr_why = node_check_file(path)) != NULL) {
         rc = -EINVAL;
     } else if ((text = node_read_file(path, &size)) == NULL) {
-        *reterr_why = cau_sentence("%s: %s", path, strerror(errno));
+        *reterr_why = xasprintf("%s: %s", path, strerror(errno));
         rc = -EINVAL;
     } else if ((*reterr_why = take(path, text, size, ret)) != NULL) {
         rc = -EINVAL;

@@ -11,6 +11,8 @@
 #define _GNU_SOURCE 1
 #include "real-backend/node/storage.h"
 
+#include "core/util/alloc.h"
+
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -42,7 +44,7 @@ static struct volume *volume_of(struct resource *r, unsigned long number)
             return &r->volumes[r->at];
         }
     }
-    struct volume *longer = realloc(r->volumes, (r->volume_count + 1) * sizeof *longer);
+    struct volume *longer = xrealloc(r->volumes, (r->volume_count + 1) * sizeof *longer);
     if (longer == NULL) {
         r->at = 0;
         return r->volumes;

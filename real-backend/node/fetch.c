@@ -33,7 +33,7 @@ static void send_file(struct node_job *job, const char *name, const char *text)
     size_t size = strlen(text), at = known_bytes(request, name, text, size);
     do {
         size_t length = request->pieces ? wire_piece_size(text + at, size - at) : size - at;
-        CAU_OWNED char *piece = cau_sentence("%.*s", (int)length, text + at);
+        CAU_OWNED char *piece = xasprintf("%.*s", (int)length, text + at);
         node_say(job->out, &(struct wire_said){.kind = WIRE_NOTE,
                                                .n = request->n,
                                                .name = name,
@@ -65,7 +65,7 @@ static void send_files(void *ctx, const char *folder)
         const char *name = list[i]->d_name;
         bool wanted = stored_is_name(name) && strncmp(name, prefix, strlen(prefix)) == 0;
         wanted &= *prefix != '\0' || !job->request->pieces || is_for_successor(name);
-        CAU_OWNED char *path = wanted ? cau_sentence("%s/%s", folder, name) : NULL;
+        CAU_OWNED char *path = wanted ? xasprintf("%s/%s", folder, name) : NULL;
         CAU_OWNED char *text = path == NULL ? NULL : stored_read(path, &(size_t){0});
         if (text != NULL) {
             send_file(job, name, text);
@@ -145,8 +145,8 @@ static void send_history(void *ctx, const char *folder)
     for (int i = 0; i < count; i++) {
         const char *file = list[i]->d_name;
         size_t size = 0;
-        CAU_OWNED char *name = cau_sentence("%s/%s", run, file),
-                       *path = cau_sentence("%s/%s", folder, file);
+        CAU_OWNED char *name = xasprintf("%s/%s", run, file),
+                       *path = xasprintf("%s/%s", folder, file);
         CAU_OWNED char *text = stored_read(path, &size);
         CAU_TEXT(readable);
         bool report = strcmp(file, "report.json") == 0;

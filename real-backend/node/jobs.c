@@ -131,7 +131,7 @@ static bool make_room(struct lines *lines, size_t size)
 {
     if (lines->data == NULL || lines->capacity - lines->size < size) {
         size_t capacity = lines->capacity * 2 + size + 1;
-        char *data = realloc(lines->data, capacity);
+        char *data = xrealloc(lines->data, capacity);
         if (data == NULL) {
             return false;
         }

@@ -9,6 +9,8 @@
 #define _GNU_SOURCE 1
 #include "real-backend/node/look.h"
 
+#include "core/util/alloc.h"
+#include "core/util/clock.h"
 #include "real-backend/node/base/busy.h"
 #include "real-backend/node/base/distribution.h"
 #include "real-backend/node/base/kernel.h"
@@ -81,7 +83,7 @@ char *look_boot(void)
 {
     char *boot = node_read_file("/proc/sys/kernel/random/boot_id", NULL);
     if (boot == NULL) {
-        return calloc(1, 1);
+        return xcalloc(1, 1);
     }
     boot[strcspn(boot, "\n")] = '\0';
     return boot;
@@ -100,9 +102,9 @@ static char *startup_of(struct node_tool *tool)
     char *word = NULL;
     int rc = node_tool_end(tool);
     if (rc == -ENOENT || (rc == 0 && tool->status == 127)) {
-        word = strdup("offline");
+        word = xstrdup("offline");
     } else if (rc == 0) {
-        word = strndup(tool->output, strcspn(tool->output, " \n"));
+        word = xstrndup(tool->output, strcspn(tool->output, " \n"));
     }
     node_tool_done(tool);
     return word;
@@ -162,19 +164,19 @@ static bool see_node(struct watch *watch, struct node_tool *begun)
 {
     struct node_texts *texts = &watch->now;
     const struct node_texts *told = &watch->told;
-    cau_msec now = node_now();
+    cau_msec now = clock_monotonic_ms();
     if (begun != NULL || now >= watch->startup_at) {
         see_startup(watch, now, begun);
     }
     if (!watch->clusterless) {
-        cau_replace(&texts->replication, strdup(replication_probe_report(&watch->replication)));
+        cau_replace(&texts->replication, xstrdup(replication_probe_report(&watch->replication)));
     }
     if (watch->recovers) {
         stack_recover();
     }
     cau_replace(&texts->busy, node_busy_read());
     cau_replace(&texts->note, node_notes());
-    cau_replace(&texts->storage, strdup(storage_see(&watch->storage, begun != NULL)));
+    cau_replace(&texts->storage, xstrdup(storage_see(&watch->storage, begun != NULL)));
     kernel_see(&watch->kernel, &watch->uts, watch->boot);
     texts->restart_needed = watch->kernel.restart || node_has("/run/reboot-required") ||
                             node_has("/run/reboot-needed") ||
@@ -208,7 +210,7 @@ static bool cluster_differs(struct watch *watch, cau_msec now)
     if (differs) {
         watch->quick_until = now + CHANGES_MS;
     }
-    now = node_now();
+    now = clock_monotonic_ms();
     pace_asked(&watch->pace, now, now < watch->quick_until);
     return differs;
 }
@@ -217,7 +219,7 @@ static bool cluster_differs(struct watch *watch, cau_msec now)
  * better to look a little later. */
 static bool see_cluster(struct watch *watch, bool may_wait)
 {
-    cau_msec now = node_now();
+    cau_msec now = clock_monotonic_ms();
     if (watch->clusterless) {
         cau_replace(&watch->store, local_text());
         cau_replace(&watch->holder, local_holder());
@@ -284,12 +286,12 @@ static void tell(struct watch *watch, cau_msec at, cau_msec age, uint64_t asked)
 static void remember(struct watch *watch)
 {
     struct node_texts *told = &watch->told, *now = &watch->now;
-    cau_replace(&told->startup, strdup(wire_text(now->startup)));
-    cau_replace(&told->failed, strdup(wire_text(now->failed)));
-    cau_replace(&told->busy, strdup(wire_text(now->busy)));
-    cau_replace(&told->storage, strdup(wire_text(now->storage)));
-    cau_replace(&told->replication, strdup(wire_text(now->replication)));
-    cau_replace(&told->note, strdup(wire_text(now->note)));
+    cau_replace(&told->startup, xstrdup(wire_text(now->startup)));
+    cau_replace(&told->failed, xstrdup(wire_text(now->failed)));
+    cau_replace(&told->busy, xstrdup(wire_text(now->busy)));
+    cau_replace(&told->storage, xstrdup(wire_text(now->storage)));
+    cau_replace(&told->replication, xstrdup(wire_text(now->replication)));
+    cau_replace(&told->note, xstrdup(wire_text(now->note)));
     told->restart_needed = now->restart_needed;
     told->apart = now->apart;
 }
@@ -298,7 +300,7 @@ static void remember(struct watch *watch)
  * only the cluster has changed, and nobody asks. */
 static void look(struct watch *watch, bool may_wait)
 {
-    cau_msec at = node_time(), begun = node_now();
+    cau_msec at = clock_wall_ms(), begun = clock_monotonic_ms();
     const struct look_cluster *cluster = &watch->seen;
     struct node_tool startup = startup_tool();
     bool asked = watch->asked_count > 0;
@@ -318,7 +320,7 @@ static void look(struct watch *watch, bool may_wait)
             watch->cluster ? cib_value(wire_text(cluster->cib), STORE_LOCK_ID) : look_lock();
         cau_replace(&watch->now.lock, lock);
     }
-    cau_msec ended = node_now();
+    cau_msec ended = clock_monotonic_ms();
     watch->partial = watch->cluster && !watch->clusterless &&
                      (cluster->quorum == NULL || cluster->mon == NULL || cluster->simulate == NULL);
     watch->partials = watch->partial ? watch->partials + 1 : 0;
@@ -334,7 +336,7 @@ static void look(struct watch *watch, bool may_wait)
 
 static int tick_of(const struct watch *watch)
 {
-    return node_now() < watch->quick_until ? QUICK_MS : TICK_MS;
+    return clock_monotonic_ms() < watch->quick_until ? QUICK_MS : TICK_MS;
 }
 
 /* Waits a tick for who asks, or for a hint; false when nobody can ask any more. */
@@ -405,7 +407,7 @@ void look_watch(int out, int asked, bool cluster, bool clusterless)
     bool heard = hear(&watch, asked, FIRST_MS);
     look(&watch, false);
     while (heard && hear(&watch, asked, tick_of(&watch)) && !node_canceled()) {
-        cau_msec now = node_now();
+        cau_msec now = clock_monotonic_ms();
         if (watch.asked_count > 0 || see_node(&watch, NULL)) {
             look(&watch, false);
         } else if (watch.cluster && now >= watch.cluster_at &&

@@ -49,12 +49,11 @@ static size_t list(const char *path, DIR *folder, bool (*ours)(const char *name)
         struct entry *longer = NULL;
         if (ours(at->d_name) &&
             fstatat(dirfd(folder), at->d_name, &about, AT_SYMLINK_NOFOLLOW) == 0) {
-            longer = realloc(*ret, (count + 1) * sizeof *longer);
+            longer = xrealloc(*ret, (count + 1) * sizeof *longer);
         }
         if (longer != NULL) {
             *ret = longer;
-            longer[count++] =
-                (struct entry){cau_sentence("%s/%s", path, at->d_name), about.st_mtim};
+            longer[count++] = (struct entry){xasprintf("%s/%s", path, at->d_name), about.st_mtim};
         }
     }
     return count;

@@ -67,7 +67,7 @@ static bool stand_by(const char *copy, const char *node, const char *value)
 {
     const char *const argv[] = {"crm_attribute", "-N", node,      "-n", "standby", "-v",
                                 value,           "-l", "forever", NULL};
-    CAU_OWNED char *env = cau_sentence("CIB_file=%s", copy);
+    CAU_OWNED char *env = xasprintf("CIB_file=%s", copy);
     const char *const envs[] = {env, NULL};
     NODE_TOOL tool = {.argv = argv, .env = envs, .limit_ms = COMPUTING_MS};
     return env != NULL && node_tool_run(&tool) == 0 && tool.status == 0;

@@ -60,9 +60,9 @@ static char *order(const char *what, bool *ret_hung, int *ret_status)
     int rc = node_tool_run(&tool);
     *ret_hung = rc == 0 && tool.timed_out;
     *ret_status = rc == 0 ? tool.status : -rc;
-    return *ret_status == 0 ? strdup("")
-                            : cau_sentence("systemctl %s: %.300s", what,
-                                           rc != 0 ? strerror(-rc) : wire_text(tool.errors));
+    return *ret_status == 0 ? xstrdup("")
+                            : xasprintf("systemctl %s: %.300s", what,
+                                        rc != 0 ? strerror(-rc) : wire_text(tool.errors));
 }
 
 static char *order_full(struct node_job *job, bool *ret_hung, int *ret_status)
@@ -73,7 +73,7 @@ static char *order_full(struct node_job *job, bool *ret_hung, int *ret_status)
     enum trial_result trial =
         waiting == NULL ? TRIAL_UNAVAILABLE : trial_prepare(waiting, running.release, &message);
     if (trial == TRIAL_ERROR) {
-        return strdup(message);
+        return xstrdup(message);
     }
     char *why = order("reboot", ret_hung, ret_status);
     if (*ret_status != 0 && !*ret_hung) {
@@ -91,7 +91,7 @@ static void note_no_trial(struct node_job *job, const char *reason)
     uname(&running);
     CAU_OWNED char *waiting = kernel_waiting(&running);
     if (waiting != NULL) {
-        CAU_OWNED char *message = cau_sentence("kernel %s has no trial boot: %s", waiting, reason);
+        CAU_OWNED char *message = xasprintf("kernel %s has no trial boot: %s", waiting, reason);
         node_say_note(job, "no-trial", message);
     }
 }
@@ -158,8 +158,8 @@ static void go(const struct node_job *job, enum cau_boot boot, enum cau_soft_boo
     }
     CAU_OWNED char *why = why_up();
     CAU_OWNED char *note =
-        cau_sentence("the restart was ordered %u s ago, and the machine is still up%s%s", slow,
-                     *wire_text(why) == '\0' ? "" : ": ", wire_text(why));
+        xasprintf("the restart was ordered %u s ago, and the machine is still up%s%s", slow,
+                  *wire_text(why) == '\0' ? "" : ": ", wire_text(why));
     node_note(wire_text(note));
     if (sleep(limit - slow) == 0 && !node_canceled()) {
         service_forget();

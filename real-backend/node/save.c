@@ -91,7 +91,7 @@ void node_keep(struct node_job *job)
  * made of them. */
 static void drop_damaged(void *count, const char *folder)
 {
-    CAU_OWNED char *path = cau_sentence("%s/report.json", folder);
+    CAU_OWNED char *path = xasprintf("%s/report.json", folder);
     size_t size = 0;
     CAU_OWNED char *text = path == NULL ? NULL : stored_read(path, &size);
     struct stat was;
@@ -145,7 +145,7 @@ static int store(const struct wire_request *request, const char *folder, const c
     if (offset == 0 && !request->more) {
         return cau_file_replace(path, 0600, text, strlen(text));
     }
-    CAU_OWNED char *part = cau_sentence("%s/.%s.part", folder, request->name);
+    CAU_OWNED char *part = xasprintf("%s/.%s.part", folder, request->name);
     int rc = write_at(part, offset == 0 ? O_CREAT | O_TRUNC : 0, offset, text, !request->more);
     rc = rc == 0 && !request->more ? rename_synced(part, path, folder) : rc;
     if (rc != 0) {
@@ -171,7 +171,7 @@ void node_save(struct node_job *job)
         node_latest(NODE_STATE "/runs", stored_is_run, SIZE_MAX, drop_damaged, &count);
         CAU_OWNED char *said =
             count == 0 ? NULL
-                       : cau_sentence("%zu damaged report%s dropped", count, count == 1 ? "" : "s");
+                       : xasprintf("%zu damaged report%s dropped", count, count == 1 ? "" : "s");
         node_say_note(job, "dropped", wire_text(said));
     }
     CAU_OWNED char *folder = node_path(NODE_STATE "/runs/%s", run);

@@ -5,6 +5,8 @@
  * after which it is void, and the units, a line each; whoever removes it starts them. */
 #include "real-backend/node/service.h"
 
+#include "core/util/alloc.h"
+#include "core/util/clock.h"
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/base/note.h"
 #include "real-backend/node/stack.h"
@@ -29,7 +31,7 @@ static char *ask(const char *verb, const char *unit)
     const char *const argv[] = {"systemctl", verb, unit, NULL};
     NODE_TOOL tool = {.argv = argv, .limit_ms = TOOL_MS};
     bool answered = node_tool_run(&tool) == 0;
-    return answered ? strndup(tool.output, strcspn(tool.output, " \n")) : strdup("");
+    return answered ? xstrndup(tool.output, strcspn(tool.output, " \n")) : xstrdup("");
 }
 
 static bool says(const char *verb, const char *unit, const char *word)
@@ -41,11 +43,11 @@ static bool says(const char *verb, const char *unit, const char *word)
 /* The units that a property of this one lists; malloc'd. */
 static char *related_units(const char *property, const char *unit)
 {
-    CAU_OWNED char *flag = cau_sentence("--property=%s", property);
+    CAU_OWNED char *flag = xasprintf("--property=%s", property);
     const char *const argv[] = {"systemctl", "show", flag, "--value", unit, NULL};
     NODE_TOOL tool = {.argv = argv, .limit_ms = TOOL_MS};
     const char *list = node_tool_run(&tool) == 0 && tool.status == 0 ? tool.output : "";
-    return cau_sentence("%.*s", (int)strcspn(list, "\n"), list);
+    return xasprintf("%.*s", (int)strcspn(list, "\n"), list);
 }
 
 /* A timer is the usual way to keep a fenced node from coming back too early. */
@@ -109,7 +111,7 @@ void service_expect(const char *boot, cau_msec limit_ms)
     CAU_OWNED char *text =
         list == NULL || *list == '\0'
             ? NULL
-            : cau_sentence("%s\n%" PRId64 "\n%s\n", boot, node_time() + limit_ms, list);
+            : xasprintf("%s\n%" PRId64 "\n%s\n", boot, clock_wall_ms() + limit_ms, list);
     service_forget(); /* one of an earlier restart */
     if (text != NULL) {
         node_write(MEMORY, text);
@@ -120,7 +122,7 @@ void service_expect(const char *boot, cau_msec limit_ms)
 static void start(char *list, const char *after)
 {
     const char *argv[sizeof units / sizeof *units + 3] = {"systemctl", "start"};
-    CAU_OWNED char *names = strdup(list);
+    CAU_OWNED char *names = xstrdup(list);
     char *rest = list;
     for (size_t i = 2; rest != NULL && i < sizeof argv / sizeof *argv - 1; i++) {
         argv[i] = strsep(&rest, " ");
@@ -128,12 +130,12 @@ static void start(char *list, const char *after)
     NODE_TOOL tool = {.argv = argv, .limit_ms = START_MS, .steady = true};
     bool good = node_tool_run(&tool) == 0 && tool.status == 0;
     CAU_OWNED char *why =
-        good || tool.errors == NULL ? NULL : strndup(tool.errors, strcspn(tool.errors, "\n"));
+        good || tool.errors == NULL ? NULL : xstrndup(tool.errors, strcspn(tool.errors, "\n"));
     CAU_OWNED char *note =
-        good ? cau_sentence("started after the %s, since nothing starts it at boot: %s", after,
-                            wire_text(names))
-             : cau_sentence("could not be started, and nothing starts it at boot: %s: %s",
-                            wire_text(names), wire_text(why));
+        good ? xasprintf("started after the %s, since nothing starts it at boot: %s", after,
+                         wire_text(names))
+             : xasprintf("could not be started, and nothing starts it at boot: %s: %s",
+                         wire_text(names), wire_text(why));
     node_note(wire_text(note));
 }
 
@@ -145,7 +147,7 @@ void service_start_again(const char *boot)
     const char *until = rest == NULL ? "0" : strsep(&rest, "\n");
     char *list = rest == NULL ? NULL : strsep(&rest, "\n");
     if (list != NULL && strcmp(before, boot) != 0 && claim() &&
-        node_time() < strtoll(until, NULL, 10) && fork() == 0) {
+        clock_wall_ms() < strtoll(until, NULL, 10) && fork() == 0) {
         close_range(3, ~0u, 0); /* it goes on when the session ends */
         setsid();
         start(list, "restart");

@@ -8,6 +8,7 @@
  * coordinator go away, the session ends; a job under way then talks to nobody and goes on. */
 #include "real-backend/node/session.h"
 
+#include "core/util/clock.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/jobs.h"
 #include "real-backend/node/look.h"
@@ -99,11 +100,11 @@ static struct child *add_child(struct session *session)
 {
     if (session->child_count == session->child_capacity) {
         size_t capacity = session->child_capacity * 2 + 8;
-        struct child *children = realloc(session->children, capacity * sizeof *session->children);
+        struct child *children = xrealloc(session->children, capacity * sizeof *session->children);
         if (children != NULL) {
             session->children = children;
         }
-        struct pollfd *fds = realloc(session->fds, (capacity + 2) * sizeof *fds);
+        struct pollfd *fds = xrealloc(session->fds, (capacity + 2) * sizeof *fds);
         if (fds != NULL) {
             session->fds = fds;
         }
@@ -141,7 +142,7 @@ static void pass_looks(struct session *session, size_t from)
 static void start_watcher(struct session *session)
 {
     struct child *child = add_child(session);
-    session->watcher_at = node_now() + AGAIN_MS;
+    session->watcher_at = clock_monotonic_ms() + AGAIN_MS;
     if (child != NULL && watcher_start(child, session->watch_cluster, session->clusterless) == 0) {
         session->child_count++;
         pass_looks(session, 0);
@@ -191,7 +192,7 @@ static void cancel(struct session *session, const struct wire_request *request)
 
 static void ask_look(struct session *session, uint64_t n, bool lock)
 {
-    uint64_t *looks = realloc(session->looks, (session->look_count + 1) * sizeof *looks);
+    uint64_t *looks = xrealloc(session->looks, (session->look_count + 1) * sizeof *looks);
     if (looks == NULL) {
         session->failed = true;
         return;
@@ -278,7 +279,7 @@ static int patience(struct session *session)
     if (!session->watching || watcher(session) != NULL) {
         return -1;
     }
-    cau_msec left = session->watcher_at - node_now();
+    cau_msec left = session->watcher_at - clock_monotonic_ms();
     return left > 0 ? (int)left : 0;
 }
 
@@ -335,7 +336,7 @@ int node_session(bool clusterless)
     signal(SIGPIPE, SIG_IGN);
     fcntl(STDOUT_FILENO, F_SETFL, flags | O_NONBLOCK);
     struct wire_said hello = {
-        .kind = WIRE_HELLO, .version = WIRE_VERSION, .at = node_time(), .name = CAUCUS_VERSION};
+        .kind = WIRE_HELLO, .version = WIRE_VERSION, .at = clock_wall_ms(), .name = CAUCUS_VERSION};
     if (add_child(&session) != NULL) {
         say(&session, &hello);
         while (turn(&session)) {

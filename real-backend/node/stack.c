@@ -5,6 +5,7 @@
  * stopped by hand, and follows Corosync both ways. */
 #include "real-backend/node/stack.h"
 
+#include "core/util/clock.h"
 #include "real-backend/node/base/busy.h"
 #include "real-backend/node/base/note.h"
 #include "real-backend/node/cluster/look_cluster.h"
@@ -31,25 +32,25 @@ static const char *const stack_units[] = {"corosync", "corosync-qdevice", "coros
 /* Runs `systemctl COMMAND UNIT...`, even after a cancel. NULL, or what went wrong, malloc'd. */
 static char *systemctl(const char *command, const char *units, cau_msec limit_ms)
 {
-    PKG_WORDS argv = {0};
-    pkg_words_of(&argv, "systemctl");
-    pkg_words_of(&argv, command);
-    pkg_words_of(&argv, units);
+    STRV argv = {0};
+    strv_split(&argv, "systemctl", " ");
+    strv_split(&argv, command, " ");
+    strv_split(&argv, units, " ");
     NODE_TOOL tool = {.argv = (const char *const *)argv.list, .limit_ms = limit_ms, .steady = true};
     int rc = node_tool_run(&tool);
     if (rc == 0 && tool.status == 0) {
         return NULL;
     }
     const char *error = rc != 0 ? strerror(-rc) : tool.timed_out ? "timed out" : tool.errors;
-    return cau_sentence("systemctl %s %s: %.*s", command, units, (int)strcspn(error, "\n"), error);
+    return xasprintf("systemctl %s %s: %.*s", command, units, (int)strcspn(error, "\n"), error);
 }
 
-static void list_active(struct pkg_words *ret)
+static void list_active(struct strv *ret)
 {
     for (size_t i = 0; i < sizeof stack_units / sizeof *stack_units; i++) {
         CAU_OWNED char *inactive = systemctl("is-active", stack_units[i], QUERY_MS);
         if (inactive == NULL) {
-            pkg_words_of(ret, stack_units[i]);
+            strv_split(ret, stack_units[i], " ");
         }
     }
 }
@@ -57,28 +58,27 @@ static void list_active(struct pkg_words *ret)
 /* NULL, or why the installation must not begin. */
 static char *stop_stack(void)
 {
-    PKG_WORDS active = {0};
+    STRV active = {0};
     list_active(&active);
-    if (!pkg_words_have(&active, "pacemaker")) {
-        return cau_sentence("the cluster stack cannot be stopped: Pacemaker does not run as a unit "
-                            "of systemd; see the option stop_cluster_stack");
+    if (!strv_contains(&active, "pacemaker")) {
+        return xasprintf("the cluster stack cannot be stopped: Pacemaker does not run as a unit "
+                         "of systemd; see the option stop_cluster_stack");
     }
-    CAU_OWNED char *units = pkg_words_join(&active, " ");
+    CAU_OWNED char *units = strv_join(&active, " ");
     int rc = node_write(STACK_MARKER, units);
     if (rc < 0) {
-        return cau_sentence("the cluster stack was not stopped: %s: %s", STACK_MARKER,
-                            strerror(-rc));
+        return xasprintf("the cluster stack was not stopped: %s: %s", STACK_MARKER, strerror(-rc));
     }
     CAU_OWNED char *failed = node_path(STACK_FAILED);
     unlink(wire_text(failed)); /* an earlier installation's */
     for (uint32_t i = active.count; i-- > 0;) {
         CAU_OWNED char *error = systemctl("stop", active.list[i], STOP_MS);
         if (error != NULL) {
-            return cau_sentence("the cluster stack could not be stopped: %s", error);
+            return xasprintf("the cluster stack could not be stopped: %s", error);
         }
     }
     free(systemctl("mask --runtime", units, QUERY_MS)); /* it works without */
-    return node_canceled() ? cau_sentence("canceled before the installation began") : NULL;
+    return node_canceled() ? xasprintf("canceled before the installation began") : NULL;
 }
 
 /* What follows an installation asks this node for the lock, so it has to be a member again. If it
@@ -89,8 +89,9 @@ static void await_membership(void)
     uname(&uts);
     CAU_OWNED char *own = look_own_name();
     const char *name = own != NULL ? own : uts.nodename;
-    cau_msec deadline = node_now() + JOIN_MS;
-    while (!(cib_quorate() && look_is_online(name)) && node_now() < deadline && !node_canceled()) {
+    cau_msec deadline = clock_monotonic_ms() + JOIN_MS;
+    while (!(cib_quorate() && look_is_online(name)) && clock_monotonic_ms() < deadline &&
+           !node_canceled()) {
         poll(NULL, 0, POLL_MS);
     }
 }
@@ -107,7 +108,7 @@ static char *start_stack(void)
     CAU_OWNED char *error = systemctl("start", units, START_MS);
     if (error != NULL) {
         node_write(STACK_FAILED, error);
-        return cau_sentence("the cluster stack could not be started again: %s", error);
+        return xasprintf("the cluster stack could not be started again: %s", error);
     }
     unlink(path);
     await_membership();

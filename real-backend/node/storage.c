@@ -7,6 +7,8 @@
 #define _GNU_SOURCE 1
 #include "real-backend/node/storage.h"
 
+#include "core/util/alloc.h"
+#include "core/util/clock.h"
 #include "core/util/file.h"
 #include "real-backend/node/base/owner.h"
 
@@ -42,11 +44,11 @@ static char *ask_drbd(void)
         if (tool.status == 0) {
             wrong = storage_drbd9(tool.output);
         } else if (proc != NULL) {
-            wrong = strdup(tool.timed_out ? "DRBD: drbdsetup status does not answer"
-                                          : "DRBD: drbdsetup status fails");
+            wrong = xstrdup(tool.timed_out ? "DRBD: drbdsetup status does not answer"
+                                           : "DRBD: drbdsetup status fails");
         }
     }
-    return wrong != NULL ? wrong : strdup("");
+    return wrong != NULL ? wrong : xstrdup("");
 }
 
 /* ---- the probe ---- */
@@ -62,18 +64,16 @@ static char *run_probe(const char *path)
     }
     int rc = node_tool_run(&tool);
     if (rc != 0) {
-        return cau_sentence("%s cannot be run: %s", STORAGE_PROBE, strerror(-rc));
+        return xasprintf("%s cannot be run: %s", STORAGE_PROBE, strerror(-rc));
     }
     int size = (int)strcspn(tool.output, "\r\n");
     size = size < LINE_MAX_BYTES ? size : LINE_MAX_BYTES;
     const char *between = size == 0 ? "" : ": ";
-    return tool.timed_out
-               ? cau_sentence("%s did not end within %d s", STORAGE_PROBE, PROBE_MS / 1000)
-           : tool.status == 0 ? strdup("")
-           : tool.status == 1
-               ? cau_sentence("storage is degraded%s%.*s", between, size, tool.output)
-               : cau_sentence("%s failed with exit code %d%s%.*s", STORAGE_PROBE, tool.status,
-                              between, size, tool.output);
+    return tool.timed_out ? xasprintf("%s did not end within %d s", STORAGE_PROBE, PROBE_MS / 1000)
+           : tool.status == 0 ? xstrdup("")
+           : tool.status == 1 ? xasprintf("storage is degraded%s%.*s", between, size, tool.output)
+                              : xasprintf("%s failed with exit code %d%s%.*s", STORAGE_PROBE,
+                                          tool.status, between, size, tool.output);
 }
 
 /* In a process of its own, which holds nothing open but the way back. */
@@ -83,7 +83,7 @@ static void begin_probe(struct storage *storage, const char *path)
     if (pipe2(ends, O_CLOEXEC) < 0) {
         return;
     }
-    storage->probe_begun = node_now();
+    storage->probe_begun = clock_monotonic_ms();
     storage->asked = fork();
     if (storage->asked == 0) {
         dup2(ends[1], 3);
@@ -110,9 +110,9 @@ static void hear_probe(struct storage *storage, cau_msec patience)
         return;
     }
     ssize_t got = read(storage->answer, text, sizeof text - 1);
-    cau_msec now = node_now(), took = now - storage->probe_begun;
+    cau_msec now = clock_monotonic_ms(), took = now - storage->probe_begun;
     cau_replace(&storage->probe,
-                strdup(got > 0 ? text : "the process that runs the storage probe has died"));
+                xstrdup(got > 0 ? text : "the process that runs the storage probe has died"));
     close(storage->answer);
     waitpid(storage->asked, NULL, 0);
     storage->asked = 0;
@@ -124,15 +124,16 @@ static void see_probe(struct storage *storage, bool now)
 {
     CAU_OWNED char *path = node_path("%s", STORAGE_PROBE);
     if (path == NULL || (storage->asked == 0 && !node_has("%s", STORAGE_PROBE))) {
-        cau_replace(&storage->probe, strdup(""));
+        cau_replace(&storage->probe, xstrdup(""));
         return;
     }
-    if (storage->asked == 0 && node_now() >= (now ? storage->probe_fresh : storage->probe_at)) {
+    if (storage->asked == 0 &&
+        clock_monotonic_ms() >= (now ? storage->probe_fresh : storage->probe_at)) {
         begin_probe(storage, path);
     }
     hear_probe(storage, storage->probe == NULL ? FIRST_MS : now ? PATIENCE_MS : 0);
     if (storage->probe == NULL) {
-        storage->probe = strdup(STORAGE_PROBE " has not answered yet");
+        storage->probe = xstrdup(STORAGE_PROBE " has not answered yet");
     }
 }
 
@@ -140,14 +141,14 @@ static void see_probe(struct storage *storage, bool now)
 
 const char *storage_see(struct storage *storage, bool now)
 {
-    if (now || node_now() >= storage->drbd_at) {
+    if (now || clock_monotonic_ms() >= storage->drbd_at) {
         cau_replace(&storage->drbd, ask_drbd());
-        storage->drbd_at = node_now() + DRBD_MS;
+        storage->drbd_at = clock_monotonic_ms() + DRBD_MS;
     }
     see_probe(storage, now);
     const char *drbd = wire_text(storage->drbd), *probe = wire_text(storage->probe);
     const char *between = *drbd != '\0' && *probe != '\0' ? "; " : "";
-    cau_replace(&storage->sentence, cau_sentence("%s%s%s", drbd, between, probe));
+    cau_replace(&storage->sentence, xasprintf("%s%s%s", drbd, between, probe));
     return wire_text(storage->sentence);
 }
 

@@ -2,6 +2,7 @@
 #include "real-backend/protocol/wire.h"
 
 #include "core/driver/rows.h"
+#include "core/util/alloc.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -317,7 +318,7 @@ static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwx
 char *wire_base64(const void *data, size_t size)
 {
     const uint8_t *bytes = data;
-    char *text = malloc((size + 2) / 3 * 4 + 1), *to = text;
+    char *text = xmalloc((size + 2) / 3 * 4 + 1), *to = text;
     for (size_t i = 0; text != NULL && i < size; i += 3) {
         uint32_t bits = (uint32_t)bytes[i] << 16;
         bits |= i + 1 < size ? (uint32_t)bytes[i + 1] << 8 : 0;
@@ -336,7 +337,7 @@ char *wire_base64(const void *data, size_t size)
 void *wire_base64_read(const char *text, size_t *ret_size)
 {
     size_t length = strcspn(text, "="), size = 0;
-    uint8_t *bytes = malloc(length + 1);
+    uint8_t *bytes = xmalloc(length + 1);
     uint32_t bits = 0, held = 0;
     for (size_t i = 0; bytes != NULL && i < length; i++) {
         const char *digit = strchr(digits, text[i]);

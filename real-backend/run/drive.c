@@ -279,14 +279,14 @@ static char *saved_file(void *ctx, uint32_t index, char **ret_name)
     uint64_t epoch = status_of(run).epoch;
     char *why = NULL;
     if (index == REPORT) {
-        *ret_name = cau_sentence("%s", files[REPORT]);
+        *ret_name = xasprintf("%s", files[REPORT]);
         run_downtime_save(run);
         run_left_out_save(run);
     } else if (index == RECORDS) {
-        *ret_name = cau_sentence("records-%" PRIu64 ".ndjson", epoch);
+        *ret_name = xasprintf("records-%" PRIu64 ".ndjson", epoch);
     } else if (index == JOURNAL) {
-        *ret_name = cau_sentence("journal-%" PRIu64 ".ndjson",
-                                 run->first_epoch != 0 ? run->first_epoch : epoch);
+        *ret_name = xasprintf("journal-%" PRIu64 ".ndjson",
+                              run->first_epoch != 0 ? run->first_epoch : epoch);
     } else {
         return NULL;
     }
@@ -337,7 +337,7 @@ struct wire_pair *run_arguments(const struct cau_options *options, uint32_t plug
                                 uint32_t *ret_count)
 {
     const struct cau_table *table = &options->plugin_arguments[plugin];
-    struct wire_pair *pairs = calloc(table->count + 1, sizeof *pairs);
+    struct wire_pair *pairs = xcalloc(table->count + 1, sizeof *pairs);
     for (uint32_t i = 0; pairs != NULL && i < table->count; i++) {
         pairs[i] = (struct wire_pair){table->pairs[i].name, table->pairs[i].value};
     }
@@ -359,11 +359,11 @@ int run_prepare(struct run *run)
         }
         run->arguments[i] = run_arguments(options, i, &run->argument_counts[i]);
     }
-    run->states = calloc(run->plan.node_count, sizeof *run->states);
-    run->states_due = calloc(run->plan.node_count, sizeof *run->states_due);
-    run->out = calloc(run->plan.node_count, sizeof *run->out);
-    run->gone_since = calloc(run->plan.node_count, sizeof *run->gone_since);
-    run->sites = calloc(run->plan.node_count, sizeof *run->sites);
+    run->states = xcalloc(run->plan.node_count, sizeof *run->states);
+    run->states_due = xcalloc(run->plan.node_count, sizeof *run->states_due);
+    run->out = xcalloc(run->plan.node_count, sizeof *run->out);
+    run->gone_since = xcalloc(run->plan.node_count, sizeof *run->gone_since);
+    run->sites = xcalloc(run->plan.node_count, sizeof *run->sites);
     for (uint32_t i = 0; run->sites != NULL && i < run->plan.node_count; i++) {
         run->sites[i] = run->scenario->sites[run->scenario->nodes[i].site].name;
     }

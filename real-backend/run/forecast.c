@@ -32,13 +32,13 @@ static int call(const char *name, const char *const *argv, const char *input, ch
         .program = program, .argv = argv, .input = input, .limit_ms = LIMIT_MS};
     int status = -1;
     if (program == NULL || access(program, X_OK) != 0) {
-        *reterr_why = cau_sentence("the program %s is not installed", name);
+        *reterr_why = xasprintf("the program %s is not installed", name);
     } else if (node_tool_run(&tool) == 0) {
         status = tool.status;
         *ret_output = tool.output;
         tool.output = NULL;
         if (status != 0) {
-            *reterr_why = cau_sentence("%.*s", (int)strcspn(tool.errors, "\n"), tool.errors);
+            *reterr_why = xasprintf("%.*s", (int)strcspn(tool.errors, "\n"), tool.errors);
         }
         node_tool_done(&tool);
     }
@@ -62,15 +62,15 @@ static char *simulate(const char *scenario, char **reterr_why)
 static void take(struct run *run, const char *answer)
 {
     char *why = NULL;
-    struct scn_json *json = scn_json_parse(answer, strlen(answer), &why);
-    const struct scn_json *text = json == NULL ? NULL : scn_json_get(json, "Text");
-    if (text != NULL && scn_json_kind(text) == SCN_JSON_TEXT) {
-        run->forecast_text = strdup(scn_json_text(text));
+    cJSON *json = json_parse(answer, strlen(answer), &why);
+    const cJSON *text = json == NULL ? NULL : json_get(json, "Text");
+    if (text != NULL && json_kind(text) == JSON_STRING) {
+        run->forecast_text = xstrdup(text->valuestring);
     }
     if (json != NULL) {
         run_courses_read(&run->courses, json);
     }
-    scn_json_free(json);
+    cJSON_Delete(json);
     free(why);
 }
 
@@ -207,8 +207,8 @@ void run_forecast_again(struct run *run)
 /* The dozen lines of before, and where the run went another way: for the report's page. */
 static void write_down(struct run *run, const char *compared)
 {
-    char *why = NULL, *text = cau_sentence("%s\nA: the forecast. B: the run.\n\n%s",
-                                           wire_text(run->forecast_text), wire_text(compared));
+    char *why = NULL, *text = xasprintf("%s\nA: the forecast. B: the run.\n\n%s",
+                                        wire_text(run->forecast_text), wire_text(compared));
     if (text != NULL) {
         run_live_write(&run->live, RUN_LIVE_WENT, text, strlen(text), &why);
     }
@@ -218,9 +218,9 @@ static void write_down(struct run *run, const char *compared)
 
 char *run_forecast_check(struct run *run)
 {
-    char *scenario = cau_sentence("%s/" RUN_LIVE_FORECAST, run->live.path), *why = NULL,
+    char *scenario = xasprintf("%s/" RUN_LIVE_FORECAST, run->live.path), *why = NULL,
          *output = NULL, *ret = NULL;
-    char *rehearsed = cau_sentence("%s/" REHEARSED, run->live.path);
+    char *rehearsed = xasprintf("%s/" REHEARSED, run->live.path);
     const char *const again[] = {"simulate", scenario,  "--engine", "heap",
                                  "--out",    rehearsed, NULL};
     const char *const compare[] = {"compare", rehearsed, run->live.path, NULL};
@@ -232,10 +232,10 @@ char *run_forecast_check(struct run *run)
         int code = call("caucus-report", compare, NULL, &output, &why);
         if (code == 0 || code == CAU_EXIT_FAILED) {
             write_down(run, output);
-            ret = cau_sentence("%s: caucus compare %s %s",
-                               code == 0 ? "every decision was as foreseen"
-                                         : "the run went differently",
-                               rehearsed, run->live.path);
+            ret =
+                xasprintf("%s: caucus compare %s %s",
+                          code == 0 ? "every decision was as foreseen" : "the run went differently",
+                          rehearsed, run->live.path);
         }
     }
     free(output);

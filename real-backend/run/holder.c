@@ -75,57 +75,57 @@ char *run_holder_write(const struct run_holder *holder)
 }
 
 /* The object in a base64 text, or NULL: it holds something else. */
-static struct scn_json *read_object(const char *coded)
+static cJSON *read_object(const char *coded)
 {
     size_t size = 0;
     char *why = NULL;
     void *plain = wire_base64_read(wire_text(coded), &size);
-    struct scn_json *json = plain != NULL && size > 0 && *(const char *)plain == '{'
-                                ? scn_json_parse(plain, size, &why)
-                                : NULL;
+    cJSON *json = plain != NULL && size > 0 && *(const char *)plain == '{'
+                      ? json_parse(plain, size, &why)
+                      : NULL;
     free(plain);
     free(why);
     return json;
 }
 
-static char *text_of(const struct scn_json *json, const char *key)
+static char *text_of(const cJSON *json, const char *key)
 {
-    const struct scn_json *member = json != NULL ? scn_json_get(json, key) : NULL;
-    bool is = member != NULL && scn_json_kind(member) == SCN_JSON_TEXT;
-    char *text = strdup(is ? scn_json_text(member) : "");
+    const cJSON *member = json != NULL ? json_get(json, key) : NULL;
+    bool is = member != NULL && json_kind(member) == JSON_STRING;
+    char *text = xstrdup(is ? member->valuestring : "");
     return text != NULL ? cau_plain_line(text) : NULL;
 }
 
-static int64_t number_of(const struct scn_json *json, const char *key)
+static int64_t number_of(const cJSON *json, const char *key)
 {
-    const struct scn_json *member = json != NULL ? scn_json_get(json, key) : NULL;
-    bool is = member != NULL && scn_json_kind(member) == SCN_JSON_NUMBER;
-    double number = is ? scn_json_number(member) : 0;
+    const cJSON *member = json != NULL ? json_get(json, key) : NULL;
+    bool is = member != NULL && json_kind(member) == JSON_NUMBER;
+    double number = is ? member->valuedouble : 0;
     return number > 0 && number < 9e15 ? (int64_t)number : 0;
 }
 
-static uint8_t word_of(const struct scn_json *json, const char *key, const struct cau_words *words)
+static uint8_t word_of(const cJSON *json, const char *key, const struct cau_words *words)
 {
-    const struct scn_json *member = json != NULL ? scn_json_get(json, key) : NULL;
+    const cJSON *member = json != NULL ? json_get(json, key) : NULL;
     const char *word =
-        member != NULL && scn_json_kind(member) == SCN_JSON_TEXT ? scn_json_text(member) : "";
+        member != NULL && json_kind(member) == JSON_STRING ? member->valuestring : "";
     int found = cau_word_value(words, word);
     return found > 0 ? (uint8_t)found : 0;
 }
 
-static bool read_nodes(struct run_holder *ret, const struct scn_json *json)
+static bool read_nodes(struct run_holder *ret, const cJSON *json)
 {
-    const struct scn_json *list = json != NULL ? scn_json_get(json, "nodes") : NULL;
-    if (list == NULL || scn_json_kind(list) != SCN_JSON_LIST) {
+    const cJSON *list = json != NULL ? json_get(json, "nodes") : NULL;
+    if (list == NULL || json_kind(list) != JSON_ARRAY) {
         return true;
     }
-    ret->nodes = calloc(scn_json_count(list) + 1, sizeof *ret->nodes);
+    ret->nodes = xcalloc(json_count(list) + 1, sizeof *ret->nodes);
     if (ret->nodes == NULL) {
         return false;
     }
-    for (const struct scn_json *at = scn_json_first(list); at != NULL; at = scn_json_next(at)) {
+    JSON_FOR_EACH (at, list) {
         struct run_holder_node *node = &ret->nodes[ret->node_count];
-        if (scn_json_kind(at) == SCN_JSON_OBJECT && (node->name = text_of(at, "name")) != NULL) {
+        if (json_kind(at) == JSON_OBJECT && (node->name = text_of(at, "name")) != NULL) {
             node->since = number_of(at, "since");
             node->gone = number_of(at, "gone");
             node->state = word_of(at, "state", &cau_words_node_state);
@@ -135,17 +135,16 @@ static bool read_nodes(struct run_holder *ret, const struct scn_json *json)
     return true;
 }
 
-static bool read_waits(struct run_holder *ret, const struct scn_json *json)
+static bool read_waits(struct run_holder *ret, const cJSON *json)
 {
-    const struct scn_json *list = json != NULL ? scn_json_get(json, "waits") : NULL;
-    if (list == NULL || scn_json_kind(list) != SCN_JSON_LIST) {
+    const cJSON *list = json != NULL ? json_get(json, "waits") : NULL;
+    if (list == NULL || json_kind(list) != JSON_ARRAY) {
         return true;
     }
-    ret->waits = calloc(scn_json_count(list) + 1, sizeof *ret->waits);
+    ret->waits = xcalloc(json_count(list) + 1, sizeof *ret->waits);
     bool whole = ret->waits != NULL;
-    for (const struct scn_json *at = scn_json_first(list); whole && at != NULL;
-         at = scn_json_next(at)) {
-        if (scn_json_kind(at) == SCN_JSON_OBJECT) {
+    for (const cJSON *at = json_first(list); whole && at != NULL; at = at->next) {
+        if (json_kind(at) == JSON_OBJECT) {
             struct run_holder_wait wait = {text_of(at, "node"), text_of(at, "reason"),
                                            text_of(at, "service"), text_of(at, "message")};
             ret->waits[ret->wait_count++] = wait;
@@ -158,9 +157,9 @@ static bool read_waits(struct run_holder *ret, const struct scn_json *json)
 
 bool run_holder_read(struct run_holder *ret, const struct snapshot *snapshot)
 {
-    struct scn_json *beside = read_object(snapshot->holder);
-    struct scn_json *by_hand = read_object(snapshot->progress);
-    const struct scn_json *json = beside != NULL ? beside : by_hand;
+    cJSON *beside = read_object(snapshot->holder);
+    cJSON *by_hand = read_object(snapshot->progress);
+    const cJSON *json = beside != NULL ? beside : by_hand;
     size_t size = 0;
     *ret = (struct run_holder){.who = text_of(json, "who"),
                                .why = text_of(json, "why"),
@@ -178,8 +177,8 @@ bool run_holder_read(struct run_holder *ret, const struct snapshot *snapshot)
         ret->since = began; /* of the run, a predecessor's part included */
     }
     free(progress);
-    scn_json_free(beside);
-    scn_json_free(by_hand);
+    cJSON_Delete(beside);
+    cJSON_Delete(by_hand);
     return whole;
 }
 
@@ -264,15 +263,15 @@ char *run_holder_sentence(const struct run_holder *holder, const struct snapshot
     char guid[37], since[RUN_AGO], heard[RUN_AGO];
     cau_msec now = run_now();
     bool named = *holder->who != '\0', reason = *holder->why != '\0';
-    return cau_sentence(
-        "%s%s %s%s%s%s%s%s, last seen %s ago", named ? "" : "coordinator ",
-        named ? holder->who : cau_word_guid(snapshot->lock.owner, guid),
-        !holder->by_hand       ? "has been updating the cluster"
-        : holder->process == 0 ? "has been holding the cluster's lock by hand"
-                               : "has been holding the cluster's lock for a command",
-        holder->since > 0 ? ", for " : "",
-        holder->since > 0 ? run_ago(now - holder->since, since) : "", reason ? " (reason: " : "",
-        holder->why, reason ? ")" : "", run_ago(now - snapshot->lock.stamp, heard));
+    return xasprintf("%s%s %s%s%s%s%s%s, last seen %s ago", named ? "" : "coordinator ",
+                     named ? holder->who : cau_word_guid(snapshot->lock.owner, guid),
+                     !holder->by_hand       ? "has been updating the cluster"
+                     : holder->process == 0 ? "has been holding the cluster's lock by hand"
+                                            : "has been holding the cluster's lock for a command",
+                     holder->since > 0 ? ", for " : "",
+                     holder->since > 0 ? run_ago(now - holder->since, since) : "",
+                     reason ? " (reason: " : "", holder->why, reason ? ")" : "",
+                     run_ago(now - snapshot->lock.stamp, heard));
 }
 
 static const char *host_of(const struct run_holder *holder)

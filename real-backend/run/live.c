@@ -31,14 +31,14 @@
 
 static int refuse(char **ret, int code, const char *path, const char *what, int error)
 {
-    *ret = error != 0 ? cau_sentence("%s: %s: %s", path, what, strerror(error))
-                      : cau_sentence("%s: %s", path, what);
+    *ret = error != 0 ? xasprintf("%s: %s: %s", path, what, strerror(error))
+                      : xasprintf("%s: %s", path, what);
     return code;
 }
 
 static char *file_of(const struct run_live *live, const char *name)
 {
-    return cau_sentence("%s/%s", live->path, name);
+    return xasprintf("%s/%s", live->path, name);
 }
 
 /* ---- opening -------------------------------------------------------------------------------- */
@@ -84,8 +84,8 @@ static char *locker_of(int fd)
             snprintf(place, sizeof place, "/proc/%ld", pid);
             const struct passwd *user =
                 stat(place, &process) == 0 ? getpwuid(process.st_uid) : NULL;
-            who = user != NULL ? cau_sentence(" (process %ld of %s)", pid, user->pw_name)
-                               : cau_sentence(" (process %ld)", pid);
+            who = user != NULL ? xasprintf(" (process %ld of %s)", pid, user->pw_name)
+                               : xasprintf(" (process %ld)", pid);
         }
     }
     free(line);
@@ -105,9 +105,8 @@ static int take_lock(struct run_live *live, char **reterr_why)
         refuse(reterr_why, code, path != NULL ? path : live->path, "cannot be opened", errno);
     } else if (flock(live->lock, LOCK_EX | LOCK_NB) != 0) {
         char *who = locker_of(live->lock);
-        *reterr_why =
-            cau_sentence("%s: another process on this host is already executing this run%s",
-                         live->path, who != NULL ? who : "");
+        *reterr_why = xasprintf("%s: another process on this host is already executing this run%s",
+                                live->path, who != NULL ? who : "");
         free(who);
         code = CAU_EXIT_LOCKED;
     } else {
@@ -150,7 +149,7 @@ int run_live_open(struct run_live *ret, const char *path, char **reterr_why)
     if (run_manifest_read(&manifest, path, reterr_why) != 0) {
         return CAU_EXIT_INPUT;
     }
-    ret->path = cau_sentence("%s%s", *path == '-' ? "./" : "", path); /* no option for others */
+    ret->path = xasprintf("%s%s", *path == '-' ? "./" : "", path); /* no option for others */
     ret->cluster = manifest.cluster;
     ret->spelled = manifest.spelled;
     ret->credential = manifest.credential;
@@ -291,7 +290,7 @@ static void list_run(struct run_live *live, const char *listed)
 {
     char *real = listed == NULL ? NULL : realpath(live->path, NULL);
     if (real != NULL && strcmp(real, listed) != 0 && symlink(real, listed) == 0) {
-        live->link = strdup(listed);
+        live->link = xstrdup(listed);
     }
     free(real);
 }
@@ -308,7 +307,7 @@ int run_live_create(struct run_live *ret, const struct run_live_new *what, char 
     struct cau_rundir dir;
     *ret = (struct run_live){.lock = -1};
     if (run_live_is_there(what->path)) {
-        *reterr_why = cau_sentence(RUN_LIVE_IS_THERE, what->path, what->path);
+        *reterr_why = xasprintf(RUN_LIVE_IS_THERE, what->path, what->path);
         free(real);
         return CAU_EXIT_INPUT;
     }
@@ -366,7 +365,7 @@ static char *all_records(struct run_live *live, size_t *ret_size, char **reterr_
     char *earlier = own != NULL ? run_live_read(live, RUN_LIVE_EARLIER, &before, &unread) : NULL;
     free(unread); /* most runs have none */
     if (earlier != NULL) {
-        char *grown = realloc(earlier, before + size + 1);
+        char *grown = xrealloc(earlier, before + size + 1);
         if (grown != NULL) {
             memcpy(grown + before, own, size + 1);
         } else {

@@ -42,49 +42,49 @@ char *run_manifest_text(const struct run_manifest *manifest)
     return cau_text_take(&text);
 }
 
-static const char *text_of(const struct scn_json *json, const char *name)
+static const char *text_of(const cJSON *json, const char *name)
 {
-    const struct scn_json *member = scn_json_get(json, name);
-    return member != NULL && scn_json_kind(member) == SCN_JSON_TEXT ? scn_json_text(member) : NULL;
+    const cJSON *member = json_get(json, name);
+    return member != NULL && json_kind(member) == JSON_STRING ? member->valuestring : NULL;
 }
 
-static bool take(struct run_manifest *ret, const struct scn_json *json)
+static bool take(struct run_manifest *ret, const cJSON *json)
 {
     const char *cluster = text_of(json, "cluster"), *spelled = text_of(json, "reached_by");
     const char *backend = text_of(json, "backend"), *run = text_of(json, "run");
     const char *orchestrator = text_of(json, "orchestrator");
     const char *credential = text_of(json, "credential");
-    const struct scn_json *exit_code = scn_json_get(json, "exit");
+    const cJSON *exit_code = json_get(json, "exit");
     if (cluster == NULL || spelled == NULL || backend == NULL || run == NULL ||
         orchestrator == NULL || !cau_guid_by_word(run, strlen(run), &ret->run) ||
         !cau_guid_by_word(orchestrator, strlen(orchestrator), &ret->orchestrator)) {
         return false;
     }
-    ret->cluster = strdup(cluster);
-    ret->spelled = strdup(spelled);
-    ret->credential = credential != NULL ? strdup(credential) : NULL;
+    ret->cluster = xstrdup(cluster);
+    ret->spelled = xstrdup(spelled);
+    ret->credential = credential != NULL ? xstrdup(credential) : NULL;
     ret->clusterless = strcmp(backend, "local") == 0;
     ret->ended = exit_code != NULL;
-    if (ret->ended && scn_json_kind(exit_code) == SCN_JSON_NUMBER) {
-        ret->exit_code = (int)scn_json_number(exit_code);
+    if (ret->ended && json_kind(exit_code) == JSON_NUMBER) {
+        ret->exit_code = (int)exit_code->valuedouble;
     }
     return ret->cluster != NULL && ret->spelled != NULL;
 }
 
 int run_manifest_read(struct run_manifest *ret, const char *directory, char **reterr_why)
 {
-    char *path = cau_sentence("%s/%s", directory, CAU_RUNDIR_MARK), *why = NULL;
+    char *path = xasprintf("%s/%s", directory, CAU_RUNDIR_MARK), *why = NULL;
     size_t size = 0;
     *ret = (struct run_manifest){0};
     *reterr_why = NULL;
     char *text = path != NULL ? cau_read_file(path, &size, reterr_why) : NULL;
-    struct scn_json *json = text != NULL ? scn_json_parse(text, size, &why) : NULL;
-    bool good = json != NULL && scn_json_kind(json) == SCN_JSON_OBJECT && take(ret, json);
+    cJSON *json = text != NULL ? json_parse(text, size, &why) : NULL;
+    bool good = json != NULL && json_kind(json) == JSON_OBJECT && take(ret, json);
     if (text != NULL && !good) {
-        *reterr_why = why != NULL ? cau_sentence("%s: %s", path, why)
-                                  : cau_sentence("%s: is not the manifest of a real run", path);
+        *reterr_why = why != NULL ? xasprintf("%s: %s", path, why)
+                                  : xasprintf("%s: is not the manifest of a real run", path);
     }
-    scn_json_free(json);
+    cJSON_Delete(json);
     free(text);
     free(path);
     free(why);

@@ -24,11 +24,10 @@ bool run_pairs_add(struct run_pairs *pairs, const char *name, const char *value)
     if (run_pairs_have(pairs, name, value)) {
         return true;
     }
-    struct wire_pair *more = realloc(pairs->list, (pairs->count + 1) * sizeof *more);
+    struct wire_pair *more = xrealloc(pairs->list, (pairs->count + 1) * sizeof *more);
     if (more != NULL) {
         pairs->list = more;
-        more[pairs->count++] =
-            (struct wire_pair){cau_sentence("%s", name), cau_sentence("%s", value)};
+        more[pairs->count++] = (struct wire_pair){xasprintf("%s", name), xasprintf("%s", value)};
     }
     return more != NULL;
 }
@@ -64,10 +63,10 @@ static void take(void *ctx, const struct wire_said *said)
         free(asking->told->storage);
         free(asking->told->not_at_boot);
         free(asking->told->packages);
-        cau_replace(&asking->told->replication, strdup(wire_text(self->replication)));
-        asking->told->packages = strdup(wire_usual_plugin(self));
-        asking->told->storage = strdup(wire_text(self->storage));
-        asking->told->not_at_boot = strdup(wire_text(self->not_at_boot));
+        cau_replace(&asking->told->replication, xstrdup(wire_text(self->replication)));
+        asking->told->packages = xstrdup(wire_usual_plugin(self));
+        asking->told->storage = xstrdup(wire_text(self->storage));
+        asking->told->not_at_boot = xstrdup(wire_text(self->not_at_boot));
         asking->told->ahead = real_clock_ahead(&said->look, asking->since, run_now());
     } else if (said->kind == WIRE_NOTE && strcmp(wire_text(said->name), "simulate") == 0) {
         services_clear(&asking->told->drained);
@@ -81,7 +80,7 @@ static void take(void *ctx, const struct wire_said *said)
         run_pairs_add(&asking->told->notes, wire_text(said->name), wire_text(said->text));
     } else if (said->kind == WIRE_END && said->code != CAU_RC_OK &&
                asking->requests[said->n - asking->asked->first].verb == WIRE_CHECK) {
-        cau_replace(&asking->told->failure, strdup(wire_text(said->text)));
+        cau_replace(&asking->told->failure, xstrdup(wire_text(said->text)));
     }
 }
 
@@ -91,9 +90,9 @@ static struct run_told *ask_nodes(const struct real_cluster *cluster, struct sna
                                   const struct wire_request *extra, cau_msec patience_ms)
 {
     uint32_t count = 0;
-    struct run_told *told = calloc(snapshot->node_count + 1, sizeof *told);
-    struct asking *asking = calloc(snapshot->node_count + 1, sizeof *asking);
-    struct real_asked *asked = calloc(snapshot->node_count + 1, sizeof *asked);
+    struct run_told *told = xcalloc(snapshot->node_count + 1, sizeof *told);
+    struct asking *asking = xcalloc(snapshot->node_count + 1, sizeof *asking);
+    struct real_asked *asked = xcalloc(snapshot->node_count + 1, sizeof *asked);
     bool fine = told != NULL && asking != NULL && asked != NULL;
     for (uint32_t i = 0; fine && i < snapshot->node_count; i++) {
         struct snapshot_node *node = &snapshot->nodes[i];
@@ -129,7 +128,7 @@ static struct run_told *ask_nodes(const struct real_cluster *cluster, struct sna
     for (uint32_t i = 0; i < count; i++) {
         struct run_told *own = ((struct asking *)asked[i].ctx)->told;
         if (!asked[i].answered) {
-            cau_replace(&own->failure, strdup(asked[i].why));
+            cau_replace(&own->failure, xstrdup(asked[i].why));
         }
         own->answered = own->failure == NULL;
     }
@@ -188,13 +187,13 @@ char *run_nodes_plugin(const struct real_answer *answer, const struct run_told *
             first = node->name;
             plugin = told[i].packages;
         } else if (strcmp(plugin, told[i].packages) != 0) {
-            *reterr_why = cau_sentence("%s uses %s and %s uses %s, so they cannot get the same "
-                                       "updates; leave one kind out with --exclude",
-                                       first, plugin, node->name, told[i].packages);
+            *reterr_why = xasprintf("%s uses %s and %s uses %s, so they cannot get the same "
+                                    "updates; leave one kind out with --exclude",
+                                    first, plugin, node->name, told[i].packages);
             return NULL;
         }
     }
-    return strdup(plugin);
+    return xstrdup(plugin);
 }
 
 struct replies {

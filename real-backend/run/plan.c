@@ -267,7 +267,7 @@ static int check_kinds(const struct run *run)
             continue;
         }
         char *longer =
-            cau_sentence("%s%s%s", wire_text(names), count > 0 ? "," : "", run->names.nodes[i]);
+            xasprintf("%s%s%s", wire_text(names), count > 0 ? "," : "", run->names.nodes[i]);
         free(names);
         names = longer;
         count++;
@@ -423,9 +423,9 @@ static char *usual_place(const struct run *run)
     char *home = run_live_home(), *path = NULL;
     if (home != NULL && gmtime_r(&now, &utc) != NULL &&
         strftime(when, sizeof when, "%Y%m%dT%H%M%SZ", &utc) > 0) {
-        path = cau_sentence("%s/%s-%s-%.8s%s", home, run->names.cluster, when,
-                            cau_word_guid(run->plan.run, guid),
-                            run->request->as_role != NULL ? WIRE_ROLE_ENDING : "");
+        path = xasprintf("%s/%s-%s-%.8s%s", home, run->names.cluster, when,
+                         cau_word_guid(run->plan.run, guid),
+                         run->request->as_role != NULL ? WIRE_ROLE_ENDING : "");
     }
     free(home);
     return path;

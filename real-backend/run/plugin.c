@@ -32,8 +32,8 @@ struct reply {
 
 static void add_line(struct reply *reply, const char *prefix, const char *text)
 {
-    CAU_OWNED char *line = cau_plain_line(cau_sentence("%s%s", prefix, wire_text(text)));
-    cau_replace(&reply->lines, cau_sentence("%s  %s\n", wire_text(reply->lines), line));
+    CAU_OWNED char *line = cau_plain_line(xasprintf("%s%s", prefix, wire_text(text)));
+    cau_replace(&reply->lines, xasprintf("%s  %s\n", wire_text(reply->lines), line));
 }
 
 static void hear(void *ctx, const struct wire_said *said)
@@ -63,8 +63,8 @@ static void print_alike(struct reply *replies, uint32_t count)
 static int ask_nodes(const struct run_request *request, const struct real_cluster *cluster,
                      const struct snapshot *snapshot, const struct wire_request *question)
 {
-    CAU_OWNED struct reply *replies = calloc(snapshot->node_count + 1, sizeof *replies);
-    CAU_OWNED struct real_asked *asked = calloc(snapshot->node_count + 1, sizeof *asked);
+    CAU_OWNED struct reply *replies = xcalloc(snapshot->node_count + 1, sizeof *replies);
+    CAU_OWNED struct real_asked *asked = xcalloc(snapshot->node_count + 1, sizeof *asked);
     uint32_t count = 0, good = 0;
     if (replies == NULL || asked == NULL) {
         return run_say_why(request, NULL, CAU_EXIT_INTERNAL);

@@ -137,8 +137,8 @@ char *run_who(void)
     char host[256] = "";
     const struct passwd *user = getpwuid(geteuid());
     gethostname(host, sizeof host - 1);
-    return user != NULL ? cau_sentence("%s@%s", user->pw_name, host)
-                        : cau_sentence("%ld@%s", (long)geteuid(), host);
+    return user != NULL ? xasprintf("%s@%s", user->pw_name, host)
+                        : xasprintf("%ld@%s", (long)geteuid(), host);
 }
 
 bool run_draw_guid(struct cau_guid *ret)
@@ -273,8 +273,8 @@ static int take_skip(void *into, const struct cau_flag *flag, const char *text)
     if (*text == '\0') {
         return wrong(request, flag->name, "the value is empty");
     }
-    cau_replace(&request->skip, cau_sentence("%s%s%s", wire_text(request->skip),
-                                             request->skip != NULL ? "," : "", text));
+    cau_replace(&request->skip, xasprintf("%s%s%s", wire_text(request->skip),
+                                          request->skip != NULL ? "," : "", text));
     return 0;
 }
 
@@ -451,7 +451,7 @@ void run_on_reply(void *ctx, const struct wire_said *said)
     struct run_reply *end = ctx;
     if (said->kind == WIRE_END) {
         end->code = said->code;
-        end->text = cau_sentence("%s", wire_text(said->text));
+        end->text = xasprintf("%s", wire_text(said->text));
     }
 }
 
@@ -469,11 +469,11 @@ int run_reach(const struct run_request *request, struct real_cluster *ret_cluste
     const char *asked = request->options.cluster_name;
     const char *name = code == 0 ? capture_name(ret_answer) : "";
     if (code == 0 && expected != NULL && strcmp(expected, name) != 0) {
-        why = cau_sentence("%s: name: the cluster is called \"%s\", not \"%s\"", request->cluster,
-                           name, expected);
+        why = xasprintf("%s: name: the cluster is called \"%s\", not \"%s\"", request->cluster,
+                        name, expected);
         code = CAU_EXIT_INPUT;
     } else if (code == 0 && asked != NULL && strcmp(asked, name) != 0) {
-        why = cau_sentence("cluster_name: the cluster is called \"%s\", not \"%s\"", name, asked);
+        why = xasprintf("cluster_name: the cluster is called \"%s\", not \"%s\"", name, asked);
         code = CAU_EXIT_USAGE;
     } else if (code == 0) {
         ret_cluster->large_look_ms = trim_look_ms(&ret_answer->look);

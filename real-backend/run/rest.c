@@ -13,17 +13,16 @@ static bool take_estimates(struct run *run)
 {
     CAU_OWNED char *why = NULL;
     const char *text = wire_text(run->forecast);
-    struct scn_json *json = scn_json_parse(text, strlen(text), &why);
-    const struct scn_json *turns = json != NULL ? scn_json_get(json, "TurnSeconds") : NULL;
+    cJSON *json = json_parse(text, strlen(text), &why);
+    const cJSON *turns = json != NULL ? json_get(json, "TurnSeconds") : NULL;
     bool known = false;
     for (uint32_t i = 0; i < run->plan.node_count; i++) {
-        const struct scn_json *one =
-            turns != NULL ? scn_json_get(turns, run->names.nodes[i]) : NULL;
-        cau_msec turn = one != NULL ? (cau_msec)(scn_json_number(one) * 1000) : 0;
+        const cJSON *one = turns != NULL ? json_get(turns, run->names.nodes[i]) : NULL;
+        cau_msec turn = one != NULL ? (cau_msec)(one->valuedouble * 1000) : 0;
         run->made.nodes[i].turn_ms = turn > 0 ? turn : USUAL_TURN_MS;
         known |= turn > 0;
     }
-    scn_json_free(json);
+    cJSON_Delete(json);
     return known;
 }
 
@@ -67,19 +66,18 @@ char *run_rest_sentence(const struct run *run, const struct cau_status_run *stat
     const struct cau_options *options = &run->scenario->options;
     char until[CAU_MOMENT_MAX];
     if (status->rests_until == CAU_NEVER) {
-        return strdup(cau_sentence_reason(CAU_WHY_HAND_OVER));
+        return xstrdup(cau_sentence_reason(CAU_WHY_HAND_OVER));
     }
     cau_calendar_say(options->windows, options->window_count, status->rests_until, until);
     if (status->rests_for == CAU_WHY_GATE_CLOSED || status->rests_for == CAU_WHY_NOT_NOW) {
-        return cau_sentence("%s still says \"not now\"; %u of %u nodes are done, and the run waits "
-                            "for the window of %s (wait %u of %u)",
-                            status->rests_for == CAU_WHY_NOT_NOW ? "the pre-update script"
-                                                                 : "a gate",
-                            status->nodes_done, run->plan.node_count, until, status->windows_lost,
-                            options->policy.not_now_windows);
+        return xasprintf("%s still says \"not now\"; %u of %u nodes are done, and the run waits "
+                         "for the window of %s (wait %u of %u)",
+                         status->rests_for == CAU_WHY_NOT_NOW ? "the pre-update script" : "a gate",
+                         status->nodes_done, run->plan.node_count, until, status->windows_lost,
+                         options->policy.not_now_windows);
     }
     return !status->touched
-               ? cau_sentence("the next window opens on %s", until)
-               : cau_sentence("%u of %u nodes are done; the others follow in the window of %s",
-                              status->nodes_done, run->plan.node_count, until);
+               ? xasprintf("the next window opens on %s", until)
+               : xasprintf("%u of %u nodes are done; the others follow in the window of %s",
+                           status->nodes_done, run->plan.node_count, until);
 }

@@ -87,7 +87,7 @@ static char *find(const struct run_request *request, char **reterr_why)
     char *home = NULL, *path = NULL;
     if (request->resume_dir != NULL) {
         bool good = run_live_check(request->resume_dir, CAU_TRUST_CALLER, &home, reterr_why) == 0;
-        path = good ? strdup(request->resume_dir) : NULL;
+        path = good ? xstrdup(request->resume_dir) : NULL;
     } else if ((home = run_live_home()) != NULL) {
         path = run_live_unfinished(home, request->cluster, reterr_why);
     }
@@ -134,11 +134,11 @@ static int read_scenario(struct run *run)
     CAU_OWNED char *text = run_live_read(&run->live, "scenario.json", &(size_t){0}, &unread);
     bool hides = strstr(wire_text(text), CAU_REDACTED) != NULL;
     CAU_OWNED char *path =
-        cau_sentence("%s/%s", run->live.path, hides ? RUN_LIVE_PRIVATE : "scenario.json");
+        xasprintf("%s/%s", run->live.path, hides ? RUN_LIVE_PRIVATE : "scenario.json");
     run->scenario = scenario_read_file(path, NULL, &why);
     if (run->scenario == NULL && hides) {
         cau_replace(&why,
-                    cau_sentence("%s; without the run's options, use --take-over", wire_text(why)));
+                    xasprintf("%s; without the run's options, use --take-over", wire_text(why)));
     }
     return run->scenario != NULL ? 0 : run_say_why(run->request, why, CAU_EXIT_INPUT);
 }
@@ -174,7 +174,7 @@ static int read_journal(struct run *run, size_t *ret_size)
     char *why = NULL;
     run->journal = run_live_read(&run->live, "journal.ndjson", ret_size, &why);
     if (run->journal != NULL && *ret_size == 0) {
-        why = cau_sentence("%s: this run never started; start a new one", run->live.path);
+        why = xasprintf("%s: this run never started; start a new one", run->live.path);
     } else if (run->journal != NULL) {
         run->reader = cau_journal_open(run->journal, *ret_size, &why);
     }
@@ -183,10 +183,9 @@ static int read_journal(struct run *run, size_t *ret_size)
     }
     uint32_t core = cau_journal_core_version(run->reader);
     if (core != CAU_CORE_VERSION) {
-        return refuse(run,
-                      cau_sentence("it was started by another version of Caucus, which decides "
-                                   "differently (core %" PRIu32 ", here %u)",
-                                   core, CAU_CORE_VERSION));
+        return refuse(run, xasprintf("it was started by another version of Caucus, which decides "
+                                     "differently (core %" PRIu32 ", here %u)",
+                                     core, CAU_CORE_VERSION));
     }
     run->plan = *cau_journal_plan(run->reader);
     run->names = *cau_journal_names(run->reader);
@@ -303,7 +302,7 @@ static int replay(struct run *run, size_t size, uint64_t *ret_events)
         int cut = passer_done(all[i]);
         if (rc == 0 && cut != 0) {
             rc = cut;
-            why = cau_sentence("%s: cannot be cut: %s", live->path, strerror(-cut));
+            why = xasprintf("%s: cannot be cut: %s", live->path, strerror(-cut));
         }
     }
     return rc == 0 ? 0 : refuse(run, why);

@@ -48,11 +48,11 @@ int run_live_check(const char *path, enum cau_trust whom, char **ret_path, char 
     int fd = cau_trust_open(path, whom, &real, reterr_why), rc = fd < 0 ? fd : 0;
     DIR *dir = fd < 0 ? NULL : fdopendir(fd);
     if (fd >= 0 && (dir == NULL || real == NULL)) {
-        *reterr_why = cau_sentence("%s: is not a run directory", path);
+        *reterr_why = xasprintf("%s: is not a run directory", path);
         rc = -ENOTDIR;
     }
     for (const struct dirent *entry; rc == 0 && (entry = readdir(dir)) != NULL;) {
-        char *name = entry->d_name[0] != '.' ? cau_sentence("%s/%s", real, entry->d_name) : NULL;
+        char *name = entry->d_name[0] != '.' ? xasprintf("%s/%s", real, entry->d_name) : NULL;
         int file = name != NULL ? cau_trust_open(name, whom, NULL, reterr_why) : -1;
         if (file >= 0) {
             close(file);
@@ -104,7 +104,7 @@ static bool is_unfinished(const char *path, const char *cluster, struct timespec
 {
     struct run_manifest manifest = {0};
     struct stat info;
-    char *why = NULL, *journal = cau_sentence("%s/journal.ndjson", path);
+    char *why = NULL, *journal = xasprintf("%s/journal.ndjson", path);
     bool is = run_manifest_read(&manifest, path, &why) == 0 && !manifest.ended &&
               is_about(&manifest, cluster) && journal != NULL && stat(journal, &info) == 0;
     if (is) {
@@ -130,7 +130,7 @@ char *run_live_unfinished(const char *home, const char *cluster, char **reterr_w
     for (const struct dirent *entry; dir != NULL && (entry = readdir(dir)) != NULL;) {
         /* the role sees to its own runs; if it is disabled, nobody must */
         bool ours = entry->d_name[0] != '.' && fnmatch(WIRE_ROLE_RUNS, entry->d_name, 0) != 0;
-        char *path = ours ? cau_sentence("%s/%s", home, entry->d_name) : NULL;
+        char *path = ours ? xasprintf("%s/%s", home, entry->d_name) : NULL;
         char *real = NULL, *why = NULL;
         int rc = path != NULL ? run_live_check(path, CAU_TRUST_CALLER, &real, &why) : -ENOENT;
         if (rc == 0 && is_unfinished(real, cluster, &last) &&

@@ -57,7 +57,7 @@ static void fail_place(struct place *place, const char *why)
 {
     place->failed = true;
     if (place->why == NULL) {
-        place->why = cau_plain_line(strdup(why));
+        place->why = cau_plain_line(xstrdup(why));
     }
 }
 
@@ -112,7 +112,7 @@ static void take_update(struct place *place, const struct wire_update *update)
         end_place(place);
         return;
     }
-    struct offer *grown = realloc(place->offers, (place->offer_count + 1) * sizeof *place->offers);
+    struct offer *grown = xrealloc(place->offers, (place->offer_count + 1) * sizeof *place->offers);
     if (grown == NULL) {
         fail_place(place, "out of memory");
         return;
@@ -193,7 +193,7 @@ static void print_offer(const struct scan *scan, const struct offer *offer)
     if (update->size > 0 && update->size <= CAU_SIZE_MAX) {
         cau_size_write(update->size, size);
     }
-    char *line = cau_plain_line(cau_sentence(
+    char *line = cau_plain_line(xasprintf(
         "  %-12s  %-36s  %-8s  %10s  %s%s", cau_name_plugin(&scan->run->names, offer->plugin), id,
         update->restart ? "restart" : "", size, strcmp(title, id) != 0 ? title : "",
         update->feature_set ? "  (changes the cluster's software)" : ""));
@@ -272,7 +272,7 @@ static void start(struct scan *scan)
 
 static int scan_nodes(struct run *run)
 {
-    struct scan scan = {.run = run, .places = calloc(run->plan.node_count, sizeof *scan.places)};
+    struct scan scan = {.run = run, .places = xcalloc(run->plan.node_count, sizeof *scan.places)};
     if (scan.places == NULL || uv_loop_init(&scan.loop) != 0) {
         free(scan.places);
         return run_say_why(run->request, NULL, CAU_EXIT_INTERNAL);

@@ -5,6 +5,7 @@
  * first; the next turn, or the next second, shows it again below. */
 #include "core/cli/tell.h"
 #include "core/cli/terminal.h"
+#include "core/util/alloc.h"
 #include "real-backend/run/check/duplicates.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"
@@ -87,18 +88,17 @@ static bool is_in_turn(uint8_t state)
 
 static void add_waits(const struct run *run, struct run_holder *holder)
 {
-    holder->waits = calloc(WAITS_MAX, sizeof *holder->waits);
+    holder->waits = xcalloc(WAITS_MAX, sizeof *holder->waits);
     for (uint32_t i = 0; holder->waits != NULL && i < run->plan.node_count; i++) {
         struct cau_status_node node;
         char sentence[CAU_SENTENCE_MAX];
         cau_status_of_node(run->driver.state, i, &node);
         if (cau_why_names_service(node.why) && holder->wait_count < WAITS_MAX) {
             holder->waits[holder->wait_count++] = (struct run_holder_wait){
-                cau_sentence("%s", run->names.nodes[i]),
-                cau_sentence("%s", cau_word_reason(node.why)),
-                cau_sentence("%s", wire_text(cau_name_service(&run->names, node.service))),
-                cau_sentence("%s",
-                             cau_sentence_node(&run->names, i, node.why, node.service, sentence))};
+                xasprintf("%s", run->names.nodes[i]), xasprintf("%s", cau_word_reason(node.why)),
+                xasprintf("%s", wire_text(cau_name_service(&run->names, node.service))),
+                xasprintf("%s",
+                          cau_sentence_node(&run->names, i, node.why, node.service, sentence))};
         }
     }
 }
@@ -114,7 +114,7 @@ char *run_tell_holder(void *ctx)
                                 .ends = ends_of(run)};
     run->driver.ops->status(run->driver.state, &status);
     holder.since = status.began;
-    holder.nodes = calloc(run->plan.node_count, sizeof *holder.nodes);
+    holder.nodes = xcalloc(run->plan.node_count, sizeof *holder.nodes);
     for (uint32_t i = 0; holder.nodes != NULL && i < run->plan.node_count; i++) {
         struct cau_status_node node;
         cau_status_of_node(run->driver.state, i, &node);

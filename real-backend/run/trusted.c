@@ -11,7 +11,7 @@
 /* No argument of these plug-ins names a program. `names` is a list with commas. */
 static bool are_package_managers(const char *names)
 {
-    CAU_OWNED char *copy = cau_sentence("%s", names);
+    CAU_OWNED char *copy = xasprintf("%s", names);
     for (char *rest = copy, *name; (name = strsep(&rest, ",")) != NULL;) {
         if (strcmp(name, "apt") != 0 && strcmp(name, "dnf") != 0 && strcmp(name, "zypper") != 0) {
             return false;
@@ -74,7 +74,7 @@ int run_trusted_profile(struct run_request *request, char **reterr_why)
     int rc = scenario_profile_read(path, &request->options, reterr_why);
     const char *option = rc == 0 && unsafe != NULL ? option_that_runs(request) : NULL;
     if (option != NULL) {
-        *reterr_why = cau_sentence("%s (its option %s decides what is run)", unsafe, option);
+        *reterr_why = xasprintf("%s (its option %s decides what is run)", unsafe, option);
         return -EPERM;
     }
     return rc;

@@ -146,12 +146,12 @@ static void warn_boot(const struct run *run, const struct snapshot *snapshot,
         if (*missing == '\0' || planned(run, snapshot->nodes[i].name) == CAU_NO_NODE) {
             continue;
         }
-        char *longer = cau_sentence("%s%s%s", wire_text(nodes), nodes != NULL ? ", " : "",
-                                    snapshot->nodes[i].name);
+        char *longer = xasprintf("%s%s%s", wire_text(nodes), nodes != NULL ? ", " : "",
+                                 snapshot->nodes[i].name);
         free(nodes);
         nodes = longer;
         free(services);
-        services = strdup(missing);
+        services = xstrdup(missing);
     }
     if (nodes != NULL && services != NULL) {
         run_say(run->request,

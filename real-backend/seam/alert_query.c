@@ -27,14 +27,14 @@ static char *parse_token(const char **cursor)
     const char *begin = *cursor + strspn(*cursor, BLANKS), *end;
     if (*begin == '\0' || strchr(QUOTES, *begin) == NULL) {
         *cursor = begin + strcspn(begin, BLANKS "=!,}");
-        return strndup(begin, (size_t)(*cursor - begin));
+        return xstrndup(begin, (size_t)(*cursor - begin));
     }
     const char quote = *begin++;
     for (end = begin; *end != '\0' && *end != quote; end++) {
         end += *end == '\\' && quote != '`' && end[1] != '\0';
     }
     *cursor = end + (*end != '\0');
-    return strndup(begin, (size_t)(end - begin));
+    return xstrndup(begin, (size_t)(end - begin));
 }
 
 /* Returns false at the end of the selector, and at anything that is not a matcher. */
@@ -82,8 +82,8 @@ char *alert_query(const char *selector)
             with_severity_none |= lists_name(&matcher, "none");
         }
     }
-    return cau_sentence("count by (alertname) (ALERTS%s and "
-                        "ALERTS{alertstate=\"firing\",alertname!~\"Caucus.*\"%s%s})",
-                        selector, with_watchdog ? "" : ",alertname!=\"Watchdog\"",
-                        with_severity_none ? "" : ",severity!=\"none\"");
+    return xasprintf("count by (alertname) (ALERTS%s and "
+                     "ALERTS{alertstate=\"firing\",alertname!~\"Caucus.*\"%s%s})",
+                     selector, with_watchdog ? "" : ",alertname!=\"Watchdog\"",
+                     with_severity_none ? "" : ",severity!=\"none\"");
 }

@@ -149,15 +149,15 @@ static void take_look(struct asking *asking, const struct wire_look *look)
         answer->ahead = real_clock_ahead(look, asking->since, wall());
         asking->looked = true;
     } else if (rc == -EFBIG) {
-        blame(asking, cau_sentence("%s", answer->snapshot.refusal));
+        blame(asking, xasprintf("%s", answer->snapshot.refusal));
         give_up(asking);
     } else if (rc == -ENOTSUP) {
-        blame(asking, cau_sentence("Corosync there counts no votes; corosync.conf must have "
-                                   "\"provider: corosync_votequorum\" in its section quorum"));
+        blame(asking, xasprintf("Corosync there counts no votes; corosync.conf must have "
+                                "\"provider: corosync_votequorum\" in its section quorum"));
         give_up(asking);
     } else {
-        blame(asking, cau_sentence("the cluster's tools there do not answer; is the cluster "
-                                   "running on it?"));
+        blame(asking, xasprintf("the cluster's tools there do not answer; is the cluster "
+                                "running on it?"));
         uv_timer_start(&asking->again, look_again, AGAIN_MS, 0);
     }
 }
@@ -172,7 +172,7 @@ static void take_note(struct asking *asking, const struct wire_said *said)
         {"nodelist", &answer->nodelist}, {"quorum", &answer->quorum}, {"totem", &answer->totem}};
     for (size_t i = 0; i < sizeof kept / sizeof kept[0]; i++) {
         if (strcmp(wire_text(said->name), kept[i].name) == 0) {
-            cau_replace(kept[i].text, strdup(wire_text(said->text)));
+            cau_replace(kept[i].text, xstrdup(wire_text(said->text)));
         }
     }
 }
@@ -186,8 +186,7 @@ static void cluster_said(struct asking *asking, const struct wire_said *said)
     } else if (said->kind == WIRE_END && said->n == asking->config) {
         asking->configured = true;
         if (said->code != CAU_RC_OK) {
-            blame(asking,
-                  cau_sentence("its configuration cannot be read: %s", wire_text(said->text)));
+            blame(asking, xasprintf("its configuration cannot be read: %s", wire_text(said->text)));
             give_up(asking);
         }
     }
@@ -232,7 +231,7 @@ static void down(void *ctx, const char *why)
 {
     struct asking *asking = ctx;
     if (!asking->over) {
-        blame(asking, strdup(why));
+        blame(asking, xstrdup(why));
         give_up(asking);
     }
 }
@@ -251,7 +250,7 @@ static void out_of_time(uv_timer_t *timer)
     for (size_t i = 0; i < question->count; i++) {
         struct asking *asking = &question->list[i];
         if (asking->why == NULL) {
-            blame(asking, cau_sentence("no answer in time"));
+            blame(asking, xasprintf("no answer in time"));
         }
     }
     uv_stop(&question->loop);
@@ -296,7 +295,7 @@ static void begin_next(struct question *question)
     asking->session =
         real_session_new(&question->loop, question->cluster, asking->destination, &calls, asking);
     if (asking->session == NULL) {
-        blame(asking, cau_sentence("not enough memory"));
+        blame(asking, xasprintf("not enough memory"));
         give_up(asking);
     }
 }
@@ -340,8 +339,8 @@ static char *failures_of(struct question *question)
     char *sentence = NULL;
     for (size_t i = 0; i < question->count; i++) {
         struct asking *asking = &question->list[i];
-        char *longer = cau_sentence("%s%s%s: %s", wire_text(sentence), i == 0 ? "" : "; ",
-                                    called(asking->destination), wire_text(asking->why));
+        char *longer = xasprintf("%s%s%s: %s", wire_text(sentence), i == 0 ? "" : "; ",
+                                 called(asking->destination), wire_text(asking->why));
         cau_replace(&sentence, longer);
     }
     return sentence;
@@ -351,12 +350,12 @@ int real_ask_cluster(const struct real_cluster *cluster, cau_msec patience_ms,
                      struct real_answer *ret, char **reterr_why)
 {
     struct question question = {.cluster = cluster,
-                                .list = calloc(cluster->contact_count + 1, sizeof(struct asking)),
+                                .list = xcalloc(cluster->contact_count + 1, sizeof(struct asking)),
                                 .count = cluster->contact_count};
     *ret = (struct real_answer){0};
     *reterr_why = NULL;
     if (question.list == NULL) {
-        *reterr_why = cau_sentence("not enough memory");
+        *reterr_why = xasprintf("not enough memory");
         return CAU_EXIT_UNREACHABLE;
     }
     for (size_t i = 0; i < question.count; i++) {
@@ -368,9 +367,9 @@ int real_ask_cluster(const struct real_cluster *cluster, cau_msec patience_ms,
         question.winner->answer = (struct real_answer){0};
         char **texts[] = {&ret->nodelist, &ret->quorum, &ret->totem};
         for (size_t i = 0; i < 3; i++) {
-            *texts[i] = *texts[i] == NULL ? strdup("") : *texts[i];
+            *texts[i] = *texts[i] == NULL ? xstrdup("") : *texts[i];
         }
-        ret->contact = strdup(question.winner->destination);
+        ret->contact = xstrdup(question.winner->destination);
     } else {
         *reterr_why = failures_of(&question);
     }

@@ -78,7 +78,7 @@ void real_ask_each(const struct real_cluster *cluster, struct real_asked *asked,
                    cau_msec patience_ms)
 {
     struct all all = {0};
-    CAU_OWNED struct each *each = calloc(count + 1, sizeof *each);
+    CAU_OWNED struct each *each = xcalloc(count + 1, sizeof *each);
     if (each == NULL || uv_loop_init(&all.loop) != 0) {
         return;
     }

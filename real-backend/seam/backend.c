@@ -6,6 +6,7 @@
  * `submit` writes to pipes at most. */
 #include "real-backend/seam/backend.h"
 
+#include "core/util/alloc.h"
 #include "real-backend/node/cluster/trim.h"
 
 #include <errno.h>
@@ -54,7 +55,7 @@ static void on_up(void *ctx, const struct wire_said *hello)
     struct link *link = ctx;
     (void)hello;
     if (link->down_said && !link->restarting) {
-        backend_say(link->backend, link->node, cau_sentence("answers again"));
+        backend_say(link->backend, link->node, xasprintf("answers again"));
     }
     link->down_said = link->restarting = link->wrong = false;
     link->floor = backend_now(link->backend);
@@ -81,7 +82,7 @@ static void on_down(void *ctx, const char *why)
 {
     struct link *link = ctx;
     if (!link->restarting && !link->down_said) {
-        backend_say(link->backend, link->node, cau_sentence("cannot be reached: %s", why));
+        backend_say(link->backend, link->node, xasprintf("cannot be reached: %s", why));
         link->down_said = true;
     }
     lost(link);
@@ -90,7 +91,7 @@ static void on_down(void *ctx, const char *why)
 static void on_copied(void *ctx)
 {
     struct link *link = ctx;
-    backend_say(link->backend, link->node, cau_sentence("the helper was copied there"));
+    backend_say(link->backend, link->node, xasprintf("the helper was copied there"));
 }
 
 /* An address that leads to another node of the plan: whatever was done there would be done to the
@@ -132,9 +133,9 @@ static void pass_note(struct link *link, const char *note)
     if (before != NULL && *note != '\0') {
         size_t old = strncmp(note, before, strlen(before)) == 0 ? strlen(before) : 0;
         const char *news = note + old + (old > 0 ? strspn(note + old, "; ") : 0);
-        backend_say(link->backend, link->node, cau_sentence("%s", news));
+        backend_say(link->backend, link->node, xasprintf("%s", news));
     }
-    cau_replace(&link->note, strdup(note));
+    cau_replace(&link->note, xstrdup(note));
 }
 
 /* What a node tells for people: each sentence once, and the end of a trouble with storage. */
@@ -144,7 +145,7 @@ static void pass_sentences(struct link *link, const struct wire_node *node)
     const char *before = real_view_storage(link->backend->view, link->node);
     if (strcmp(storage, before) != 0) {
         backend_say(link->backend, link->node,
-                    cau_sentence("%s", *storage != '\0' ? storage : "its storage is whole again"));
+                    xasprintf("%s", *storage != '\0' ? storage : "its storage is whole again"));
     }
     pass_note(link, wire_text(node->note));
 }
@@ -171,7 +172,7 @@ static void take_look(struct link *link, const struct wire_look *look)
     if (is_wrong(link, name)) {
         link->wrong = true;
         backend_say(backend, link->node,
-                    cau_sentence("is not what answers at its address: that is %s", name));
+                    xasprintf("is not what answers at its address: that is %s", name));
         lost(link);
         return;
     }
@@ -182,11 +183,11 @@ static void take_look(struct link *link, const struct wire_look *look)
     real_view_look(backend->view, link->node, look, seen_at, now);
     const char *refusal = real_view_refusal(backend->view, link->node);
     if (refusal != NULL) {
-        backend_say(backend, link->node, cau_sentence("cannot show the cluster: %s", refusal));
+        backend_say(backend, link->node, xasprintf("cannot show the cluster: %s", refusal));
     }
     backend->dirty = true;
     if (look->has_cluster) {
-        cau_replace(&link->cib, strdup(wire_text(look->cluster.cib)));
+        cau_replace(&link->cib, xstrdup(wire_text(look->cluster.cib)));
         link->cib_at = seen_at;
         link->cib_passed = false;
     }
@@ -411,7 +412,7 @@ static bool open_links(struct real_backend *backend)
     const struct real_options *options = &backend->options;
     uint32_t count = options->names->node_count;
     backend->view = real_view_new(options->names, options->sites, options->cluster->clusterless);
-    backend->links = calloc(count, sizeof *backend->links);
+    backend->links = xcalloc(count, sizeof *backend->links);
     if (backend->view == NULL || backend->links == NULL) {
         return false;
     }
@@ -441,11 +442,11 @@ struct real_backend *real_backend_new(const struct real_options *options, char *
 {
     static const struct cau_backend_ops ops = {
         .name = "pacemaker", .submit = submit, .wait = wait_event};
-    struct real_backend *backend = calloc(1, sizeof *backend);
+    struct real_backend *backend = xcalloc(1, sizeof *backend);
     *reterr_why = NULL;
     if (backend == NULL || uv_loop_init(&backend->loop) < 0) {
         free(backend);
-        *reterr_why = cau_sentence("not enough memory");
+        *reterr_why = xasprintf("not enough memory");
         return NULL;
     }
     backend->base.ops = &ops;
@@ -464,7 +465,7 @@ struct real_backend *real_backend_new(const struct real_options *options, char *
     signal(SIGPIPE, SIG_IGN); /* a session that breaks is told by its end */
     if (!open_links(backend)) {
         real_backend_free(backend);
-        *reterr_why = cau_sentence("not enough memory");
+        *reterr_why = xasprintf("not enough memory");
         return NULL;
     }
     return backend;

@@ -2,6 +2,8 @@
  * overtaken by a newer one of its kind. See backend.h. */
 #include "real-backend/seam/backend.h"
 
+#include "core/util/alloc.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <sys/utsname.h>
@@ -63,8 +65,8 @@ static void send_ask(struct real_backend *backend, cau_msec now)
     }
     struct utsname here;
     const char *user = getenv("USER");
-    CAU_OWNED char *who = cau_sentence("%s@%s", user == NULL ? "root" : user,
-                                       uname(&here) == 0 ? here.nodename : "?");
+    CAU_OWNED char *who =
+        xasprintf("%s@%s", user == NULL ? "root" : user, uname(&here) == 0 ? here.nodename : "?");
     struct wire_request request = {
         .verb = WIRE_ASK, .name = cau_word(&cau_words_request, what), .text = wire_text(who)};
     backend->ask_sent = what;
@@ -89,7 +91,7 @@ static void ask_ended(struct real_backend *backend, const struct wire_said *said
 void real_backend_tell_state(struct real_backend *backend, uint32_t node, const char *state)
 {
     struct link *link = &backend->links[node];
-    cau_replace(&link->node_state, strdup(state));
+    cau_replace(&link->node_state, xstrdup(state));
     backend->dirty = true;
 }
 
@@ -105,7 +107,7 @@ static void send_node_state(struct real_backend *backend, struct link *link)
                                    .node = backend->options.names->nodes[link->node],
                                    .text = link->node_state};
     if (link_send(&backend->links[speaker], &request) != 0) {
-        cau_replace(&link->node_state_told, strdup(link->node_state));
+        cau_replace(&link->node_state_told, xstrdup(link->node_state));
         link->node_state_at = speaker;
     }
 }
@@ -115,7 +117,7 @@ static void send_node_state(struct real_backend *backend, struct link *link)
 void real_backend_save(struct real_backend *backend, const char *name, const char *text)
 {
     if (*backend->key != '\0') {
-        upload_put(backend, backend->key, name, strdup(text));
+        upload_put(backend, backend->key, name, xstrdup(text));
         upload_move(backend);
     }
 }

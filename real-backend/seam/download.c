@@ -23,7 +23,7 @@ static void append(struct download *download, const char *text, size_t size)
 {
     char *longer = download->broken || download->size + size > WIRE_FILE_MAX
                        ? NULL
-                       : realloc(download->text, download->size + size + 1);
+                       : xrealloc(download->text, download->size + size + 1);
     download->broken = longer == NULL;
     if (longer != NULL) {
         memcpy(longer + download->size, text, size);
@@ -42,7 +42,7 @@ bool download_add(struct download *download, const struct download_cache *cache,
     }
     if (!download->partial) {
         download_done(download);
-        download->name = cau_sentence("%s", wire_text(note->name));
+        download->name = xasprintf("%s", wire_text(note->name));
         uint32_t i = index_of(cache, download->name);
         if (note->offset > 0 && i < cache->count) {
             append(download, cache->texts[i], strlen(cache->texts[i]));
@@ -64,14 +64,14 @@ void download_done(struct download *download)
 
 static bool add_entry(struct download_cache *cache, const char *name)
 {
-    struct wire_pair *digests = realloc(cache->digests, (cache->count + 1) * sizeof *digests);
+    struct wire_pair *digests = xrealloc(cache->digests, (cache->count + 1) * sizeof *digests);
     cache->digests = digests != NULL ? digests : cache->digests;
-    char **texts = realloc(cache->texts, (cache->count + 1) * sizeof *texts);
+    char **texts = xrealloc(cache->texts, (cache->count + 1) * sizeof *texts);
     cache->texts = texts != NULL ? texts : cache->texts;
     if (digests == NULL || texts == NULL) {
         return false;
     }
-    digests[cache->count] = (struct wire_pair){.name = cau_sentence("%s", name)};
+    digests[cache->count] = (struct wire_pair){.name = xasprintf("%s", name)};
     texts[cache->count++] = NULL;
     return true;
 }
@@ -88,9 +88,8 @@ void download_cache_put(struct download_cache *cache, const struct download *dow
     }
     char digest[WIRE_DIGEST];
     free((char *)cache->digests[i].value);
-    cache->digests[i].value =
-        cau_sentence("%s", wire_digest(download->text, download->size, digest));
-    cau_replace(&cache->texts[i], cau_sentence("%s", download->text));
+    cache->digests[i].value = xasprintf("%s", wire_digest(download->text, download->size, digest));
+    cau_replace(&cache->texts[i], xasprintf("%s", download->text));
     cache->bytes += download->size - had;
 }
 

@@ -6,6 +6,7 @@
  * the roles home once the cluster has settled. */
 #include "real-backend/seam/backend.h"
 
+#include "core/util/alloc.h"
 #include "real-backend/seam/replication.h"
 #include "real-backend/seam/snapshot_xml.h"
 
@@ -32,8 +33,8 @@ static void roles_clear(struct roles *roles)
 
 static bool roles_split(struct roles *ret, const char *list)
 {
-    ret->words = strdup(wire_text(list));
-    ret->names = calloc(strlen(wire_text(list)) / 2 + 1, sizeof *ret->names);
+    ret->words = xstrdup(wire_text(list));
+    ret->names = xcalloc(strlen(wire_text(list)) / 2 + 1, sizeof *ret->names);
     if (ret->words == NULL || ret->names == NULL) {
         return false;
     }
@@ -82,7 +83,7 @@ static char *roles_to_drain(const struct snapshot *snapshot, const struct snapsh
 {
     char *list = NULL;
     if (node->facts.standby == CAU_STANDBY_OURS) {
-        return strdup(node->away);
+        return xstrdup(node->away);
     }
     for (uint32_t i = 0; i < snapshot->role_count; i++) {
         const struct snapshot_role *role = &snapshot->roles[i];
@@ -91,7 +92,7 @@ static char *roles_to_drain(const struct snapshot *snapshot, const struct snapsh
             snapshot_add_word(&list, role->home);
         }
     }
-    return list == NULL ? strdup("") : list;
+    return list == NULL ? xstrdup("") : list;
 }
 
 static bool is_guarded(const struct op *op, const struct snapshot_node *node)
@@ -131,7 +132,7 @@ static bool judge_and_send(struct real_backend *backend, struct op *op,
     needed_set_detail(backend, link, wire_text(verdict.message));
     if (verdict.why != CAU_WHY_NONE) {
         CAU_OWNED char *message = verdict.message;
-        backend_say(backend, link->node, cau_sentence("is not suspended: %s", wire_text(message)));
+        backend_say(backend, link->node, xasprintf("is not suspended: %s", wire_text(message)));
         op->result.why = verdict.why;
         op->result.service = verdict.service;
         op_finish(op, CAU_RC_REFUSED, 0);
@@ -140,7 +141,7 @@ static bool judge_and_send(struct real_backend *backend, struct op *op,
     CAU_OWNED char *note = guard_note_print(&guard, node, after);
     link->undrained = op->action.mode == CAU_PAUSE_NO_DRAIN;
     cau_replace(&op->away, roles_to_drain(snapshot, node));
-    cau_replace(&link->away, strdup(wire_text(op->away)));
+    cau_replace(&link->away, xstrdup(wire_text(op->away)));
     if (!link->undrained && has_probed_primary(snapshot, node->name)) {
         cau_msec left = op->action.deadline - backend_now(backend);
         struct wire_request request = {.verb = WIRE_DEMOTING, .limit_s = limit_seconds(left)};
@@ -217,9 +218,9 @@ void drain_on_what_if(struct real_backend *backend, struct op *op, const struct 
     op->part_count = 0;
     op->step = OP_QUEUED;
     if (node == NULL || services_parse_what_if(&after, op->simulate) != 0) {
-        backend_say(backend, op->action.node,
-                    cau_sentence("what would become of its roles is not known: %s",
-                                 wire_text(reply->text)));
+        backend_say(
+            backend, op->action.node,
+            xasprintf("what would become of its roles is not known: %s", wire_text(reply->text)));
         op_finish(op, CAU_RC_REFUSED, reply->error);
     } else if (!probe_replication(backend, op, snapshot, node->name) &&
                !judge_and_send(backend, op, node, &after)) {
@@ -234,7 +235,7 @@ static char *roles_to_return(const struct snapshot *snapshot, const char *away, 
 {
     switch ((enum cau_failback)failback) {
     case CAU_FAILBACK_IMMEDIATE:
-        return strdup(away);
+        return xstrdup(away);
     case CAU_FAILBACK_LATER:
     case CAU_FAILBACK_KEEP_PROMOTED:
         return snapshot_not_promoted(snapshot, away);
@@ -242,7 +243,7 @@ static char *roles_to_return(const struct snapshot *snapshot, const char *away, 
     case CAU_FAILBACK_POLICY:
         break;
     }
-    return strdup("");
+    return xstrdup("");
 }
 
 /* One point more than the role's stickiness; without that point if it follows a node attribute,
@@ -313,9 +314,9 @@ static bool waits_for_startup(struct real_backend *backend, struct op *op)
         }
     }
     backend_say(backend, op->action.node,
-                cau_sentence("is still starting its units; it stays out of service until they are "
-                             "up, for at most %d minutes",
-                             (int)(STARTUP_MS / 60000)));
+                xasprintf("is still starting its units; it stays out of service until they are "
+                          "up, for at most %d minutes",
+                          (int)(STARTUP_MS / 60000)));
     op->wait_until = until;
     return true;
 }
@@ -374,9 +375,9 @@ bool drain_refuses_to_leave(struct real_backend *backend, struct op *op)
     if (dlm == NULL) {
         return false;
     }
-    char *message = cau_sentence("dlm (%s) is active there, so the node would be fenced as soon as "
-                                 "Corosync stops; run without --force-pause-no-drain",
-                                 dlm->name);
+    char *message = xasprintf("dlm (%s) is active there, so the node would be fenced as soon as "
+                              "Corosync stops; run without --force-pause-no-drain",
+                              dlm->name);
     real_texts_failed(backend->options.texts, op->action.node, 0, wire_text(message), NULL);
     backend_say(backend, op->action.node, message);
     op_finish(op, CAU_RC_FAILED, 0);

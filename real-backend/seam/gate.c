@@ -3,6 +3,7 @@
 #include "real-backend/seam/gate.h"
 
 #include "core/driver/redact.h"
+#include "core/util/alloc.h"
 #include "real-backend/seam/alert_query.h"
 #include "real-backend/seam/backend.h"
 
@@ -37,7 +38,7 @@ static struct verdict verdict_of(enum cau_result_code code, struct cau_hook gate
 static char *not_idle(const struct real_backend *backend, const struct snapshot *snapshot)
 {
     (void)backend;
-    return snapshot->idle ? NULL : strdup(cau_sentence_reason(CAU_WHY_NOT_IDLE));
+    return snapshot->idle ? NULL : xstrdup(cau_sentence_reason(CAU_WHY_NOT_IDLE));
 }
 
 /* Nobody counts on a node in standby, be it ours or not. */
@@ -48,11 +49,11 @@ static char *not_healthy(const struct real_backend *backend, const struct snapsh
         const struct snapshot_node *node = &snapshot->nodes[i];
         if (!node->facts.clean || (!node->facts.member && node->facts.standby == CAU_STANDBY_NO &&
                                    node->facts.kind == CAU_KIND_MEMBER)) {
-            return cau_sentence("%s is %s", node->name, node->facts.clean ? "offline" : "unclean");
+            return xasprintf("%s is %s", node->name, node->facts.clean ? "offline" : "unclean");
         }
     }
     return snapshot->unwell == NULL ? NULL
-                                    : cau_sentence("failed or not running: %s", snapshot->unwell);
+                                    : xasprintf("failed or not running: %s", snapshot->unwell);
 }
 
 static char *has_fail_counts(const struct real_backend *backend, const struct snapshot *snapshot)
@@ -60,13 +61,13 @@ static char *has_fail_counts(const struct real_backend *backend, const struct sn
     (void)backend;
     return snapshot->fail_counts == NULL
                ? NULL
-               : cau_sentence("failures of %s are on record; `crm_resource --cleanup` clears them",
-                              snapshot->fail_counts);
+               : xasprintf("failures of %s are on record; `crm_resource --cleanup` clears them",
+                           snapshot->fail_counts);
 }
 
 static char *is_degraded(const struct real_backend *backend, const struct snapshot *snapshot)
 {
-    return request_storage_degraded(backend, snapshot) ? strdup("it is degraded or resyncing")
+    return request_storage_degraded(backend, snapshot) ? xstrdup("it is degraded or resyncing")
                                                        : NULL;
 }
 
@@ -84,8 +85,8 @@ static char *alerts_in(const char *answer)
         cau_text_printf(&names, " %s", wire_text(cJSON_GetStringValue(name)));
     }
     cJSON_Delete(json);
-    return !understood      ? strdup("what answers there is not Prometheus")
-           : names.size > 0 ? cau_sentence("firing:%s", names.data)
+    return !understood      ? xstrdup("what answers there is not Prometheus")
+           : names.size > 0 ? xasprintf("firing:%s", names.data)
                             : NULL;
 }
 
@@ -94,16 +95,16 @@ static char *alerts_in(const char *answer)
 static struct verdict ask_prometheus(struct cau_hook gate)
 {
     size_t size = strcspn(gate.value, "{");
-    CAU_OWNED char *where = strndup(gate.value, size);
+    CAU_OWNED char *where = xstrndup(gate.value, size);
     CAU_OWNED char *alerts = alert_query(gate.value + size);
-    CAU_OWNED char *query = cau_sentence("query=%s", alerts);
+    CAU_OWNED char *query = xasprintf("query=%s", alerts);
     CAU_TEXT(more);
     cau_text_say(&more, "get\ndata-urlencode = ");
     cau_text_quote(&more, query);
     CAU_AT_END(real_said_done)
     struct real_said said = real_outside_http(where, "/api/v1/query", more.data);
     return verdict_of(CAU_RC_REFUSED, gate,
-                      said.status == 0 ? alerts_in(said.output) : strdup(said.why));
+                      said.status == 0 ? alerts_in(said.output) : xstrdup(said.why));
 }
 
 static struct verdict ask_command(struct cau_hook gate)
@@ -112,7 +113,7 @@ static struct verdict ask_command(struct cau_hook gate)
     CAU_AT_END(real_said_done) struct real_said said = real_outside_run(argv, NULL, 0);
     bool later = said.status == EX_TEMPFAIL || said.status == REAL_NO_ANSWER;
     return verdict_of(later ? CAU_RC_REFUSED : CAU_RC_FAILED, gate,
-                      said.status == 0 ? NULL : strdup(said.why));
+                      said.status == 0 ? NULL : xstrdup(said.why));
 }
 
 static const struct {
@@ -135,7 +136,7 @@ char *gate_test(struct cau_hook gate)
     struct verdict verdict = kinds[gate.kind].outside(gate);
     bool closed = verdict.code == CAU_RC_REFUSED &&
                   (gate.kind == CAU_HOOK_COMMAND || strstr(verdict.why, ": firing:") != NULL);
-    return verdict.code == CAU_RC_OK || closed ? NULL : cau_sentence("%s", verdict.why);
+    return verdict.code == CAU_RC_OK || closed ? NULL : xasprintf("%s", verdict.why);
 }
 
 struct question {
@@ -169,7 +170,7 @@ static void answer(struct real_backend *backend, struct op *op, const struct ver
 {
     real_texts_failed(backend->options.texts, op->action.node, 0, verdict->why, NULL);
     if (verdict->code != CAU_RC_OK) {
-        backend_say(backend, op->action.node, strdup(verdict->why));
+        backend_say(backend, op->action.node, xstrdup(verdict->why));
     }
     op_finish(op, verdict->code, 0);
 }

@@ -1,6 +1,7 @@
 /* What every part of the backend stands on: its clock, its messages and its links to the nodes. */
 #include "real-backend/seam/backend.h"
 
+#include "core/util/alloc.h"
 #include "core/util/plain.h"
 
 #include <stdlib.h>
@@ -27,7 +28,7 @@ void backend_say(struct real_backend *backend, uint32_t node, char *sentence)
     CAU_OWNED char *whole =
         node == CAU_NO_NODE || sentence == NULL
             ? NULL
-            : cau_sentence("%s: %s", backend->options.names->nodes[node], sentence);
+            : xasprintf("%s: %s", backend->options.names->nodes[node], sentence);
     const char *text = whole == NULL ? sentence : whole;
     struct link *link = node == CAU_NO_NODE ? NULL : &backend->links[node];
     bool again =
@@ -36,7 +37,7 @@ void backend_say(struct real_backend *backend, uint32_t node, char *sentence)
         backend->options.say(backend->options.ctx, text);
     }
     if (link != NULL && text != NULL && !again) {
-        cau_replace(&link->said, strdup(text));
+        cau_replace(&link->said, xstrdup(text));
     }
     free(sentence);
 }

@@ -5,6 +5,8 @@
  * services still lack is logged, and kept as the detail of the node's error. */
 #include "real-backend/seam/backend.h"
 
+#include "core/util/alloc.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -34,7 +36,7 @@ void needed_set_detail(struct real_backend *backend, struct link *link, const ch
     if (*detail != '\0' || strcmp(cause, before) == 0) { /* another failure's cause stays */
         real_texts_failed(backend->options.texts, link->node, 0, detail, NULL);
     }
-    cau_replace(&link->needed.detail, strdup(detail));
+    cau_replace(&link->needed.detail, xstrdup(detail));
 }
 
 /* Only a settled cluster is worth describing. Several notes may lack the same: it is logged once.
@@ -61,8 +63,8 @@ static void explain(struct real_backend *backend, struct link *link, const struc
     if (news && (backend->last >= backend->explain_at || facts.service_failed != 0) &&
         !link->needed.failed) {
         backend->explain_at = backend->last + EXPLAIN_MS;
-        cau_replace(&backend->explained, strdup(text.data));
-        backend_say(backend, CAU_NO_NODE, strdup(text.data));
+        cau_replace(&backend->explained, xstrdup(text.data));
+        backend_say(backend, CAU_NO_NODE, xstrdup(text.data));
     }
     link->needed.failed = facts.service_failed != 0;
     cau_text_say(&text, "; repair that (see `crm_mon -1rf`), then run again");

@@ -9,6 +9,7 @@
 #include "real-backend/seam/backend.h"
 
 #include "core/caucus.h"
+#include "core/util/alloc.h"
 #include "real-backend/seam/pins.h"
 
 #include <stdlib.h>
@@ -73,7 +74,7 @@ static bool is_new(struct real_backend *backend, uint64_t id)
     }
     if (backend->id_count == backend->id_capacity) {
         size_t capacity = backend->id_capacity == 0 ? 256 : 2 * backend->id_capacity;
-        uint64_t *longer = realloc(backend->ids, capacity * sizeof *longer);
+        uint64_t *longer = xrealloc(backend->ids, capacity * sizeof *longer);
         if (longer == NULL) {
             abort(); /* an operation without a result would hang the run for ever */
         }
@@ -101,7 +102,7 @@ void op_submit(struct real_backend *backend, const struct cau_action *action)
     if (!is_new(backend, action->id)) {
         return;
     }
-    struct op *op = calloc(1, sizeof *op);
+    struct op *op = xcalloc(1, sizeof *op);
     if (op == NULL) {
         abort();
     }

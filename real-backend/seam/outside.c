@@ -78,14 +78,14 @@ static char *last_line(const char *text)
     }
     const char *begin = memrchr(text, '\n', end);
     begin = begin != NULL ? begin + 1 : text;
-    return end == 0 ? NULL : cau_plain_line(cau_sentence("%.*s", (int)(text + end - begin), begin));
+    return end == 0 ? NULL : cau_plain_line(xasprintf("%.*s", (int)(text + end - begin), begin));
 }
 
 char *real_outside_find(const char *program)
 {
-    CAU_OWNED char *folders = cau_sentence("%s:/usr/sbin:/usr/bin", wire_text(getenv("PATH")));
+    CAU_OWNED char *folders = xasprintf("%s:/usr/sbin:/usr/bin", wire_text(getenv("PATH")));
     for (char *rest = folders, *folder; (folder = strsep(&rest, ":")) != NULL;) {
-        char *path = cau_sentence("%s/%s", folder, program);
+        char *path = xasprintf("%s/%s", folder, program);
         if (*folder == '/' && access(path, X_OK) == 0) {
             return path;
         }
@@ -108,13 +108,13 @@ struct real_said real_outside_run(const char *const *argv, const char *input, ca
     if (rc != 0 || tool.timed_out) {
         return (struct real_said){
             .status = REAL_NO_ANSWER,
-            .why = rc != 0 ? cau_sentence("%s: %s", argv[0], strerror(-rc))
-                           : cau_sentence("no answer within %d s", (int)(limit_ms / 1000))};
+            .why = rc != 0 ? xasprintf("%s: %s", argv[0], strerror(-rc))
+                           : xasprintf("no answer within %d s", (int)(limit_ms / 1000))};
     }
     struct real_said said = {tool.status, tool.output, last_line(tool.errors)};
     tool.output = NULL;
     said.why = said.why != NULL ? said.why : last_line(said.output);
-    said.why = said.why != NULL ? said.why : cau_sentence("exit code %d", said.status);
+    said.why = said.why != NULL ? said.why : xasprintf("exit code %d", said.status);
     return said;
 }
 
@@ -131,7 +131,7 @@ static char *say_address(struct cau_text *config, const char *where, const char 
 {
     char *why = NULL;
     CAU_OWNED char *text =
-        is_url(where) ? strdup(where) : cau_trust_read(where, &(size_t){0}, &why);
+        is_url(where) ? xstrdup(where) : cau_trust_read(where, &(size_t){0}, &why);
     char *rest = text != NULL && strncmp(text, "\xef\xbb\xbf", 3) == 0 ? text + 3 : text;
     bool found = false;
     for (char *line; (line = strsep(&rest, "\r\n")) != NULL;) {
@@ -144,7 +144,7 @@ static char *say_address(struct cau_text *config, const char *where, const char 
         }
         int size = (int)strcspn(line, " \t");
         size -= *path == '/' && line[size - 1] == '/';
-        CAU_OWNED char *url = cau_sentence("%.*s%s", size, line, path);
+        CAU_OWNED char *url = xasprintf("%.*s%s", size, line, path);
         cau_text_say(config, found ? "header = " : "url = ");
         cau_text_quote(config, found ? line : url);
         cau_text_say(config, "\n");
@@ -152,14 +152,14 @@ static char *say_address(struct cau_text *config, const char *where, const char 
     }
     return found || why != NULL
                ? why
-               : cau_sentence("%s: must begin with an address, http://... or https://...", where);
+               : xasprintf("%s: must begin with an address, http://... or https://...", where);
 }
 
 char *real_outside_check_http(const char *where)
 {
     CAU_OWNED char *curl = real_outside_find("curl");
     CAU_TEXT(config);
-    return curl != NULL ? say_address(&config, where, "") : cau_sentence("needs the program curl");
+    return curl != NULL ? say_address(&config, where, "") : xasprintf("needs the program curl");
 }
 
 struct real_said real_outside_http(const char *where, const char *path, const char *more)

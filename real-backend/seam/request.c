@@ -1,5 +1,6 @@
 /* From the core's actions to the helper's requests, and from its answers to results: see
  * backend.h. */
+#include "core/util/alloc.h"
 #include "real-backend/seam/backend.h"
 #include "real-backend/seam/reply.h"
 
@@ -15,7 +16,7 @@ bool request_on_node(uint8_t kind)
 
 static bool add_part(struct op *op, uint32_t node, uint64_t n)
 {
-    struct op_part *longer = realloc(op->parts, (op->part_count + 1) * sizeof *longer);
+    struct op_part *longer = xrealloc(op->parts, (op->part_count + 1) * sizeof *longer);
     if (longer == NULL) {
         abort(); /* its answer would be nobody's */
     }
@@ -236,9 +237,9 @@ static void take_note(struct real_backend *backend, struct op *op, const struct 
 {
     const char *name = wire_text(said->name);
     if (strcmp(name, "simulate") == 0) {
-        cau_replace(&op->simulate, strdup(wire_text(said->text)));
+        cau_replace(&op->simulate, xstrdup(wire_text(said->text)));
     } else if (strcmp(name, "progress") != 0 && wire_text(said->text)[0] != '\0') {
-        backend_say(backend, op->action.node, cau_sentence("%s", said->text));
+        backend_say(backend, op->action.node, xasprintf("%s", said->text));
     }
 }
 
@@ -248,9 +249,8 @@ static void take_lock(struct real_backend *backend, struct op *op, const struct 
     bool read = op->action.kind == CAU_ACT_LOCK_READ;
     bool known = said->code == CAU_RC_OK || said->code == CAU_RC_REFUSED;
     if (known && said->lock != NULL && !wire_lock_scan(said->lock, &result->lock)) {
-        backend_say(
-            backend, CAU_NO_NODE,
-            cau_sentence("the lock in the cluster is none of Caucus': \"%.80s\"", said->lock));
+        backend_say(backend, CAU_NO_NODE,
+                    xasprintf("the lock in the cluster is none of Caucus': \"%.80s\"", said->lock));
         op_finish(op, read ? CAU_RC_FAILED : CAU_RC_UNKNOWN, 0);
         return;
     }
@@ -274,7 +274,7 @@ void request_report_ended(struct real_backend *backend, struct op *op)
     upload_stop(backend); /* nothing may delay the release of the lock */
     if (code != CAU_RC_OK) {
         backend_say(backend, CAU_NO_NODE,
-                    cau_sentence("no node has stored the whole report; keep the run directory"));
+                    xasprintf("no node has stored the whole report; keep the run directory"));
     }
     op_finish(op, code, 0);
 }
@@ -304,7 +304,7 @@ static void ended(struct real_backend *backend, struct op *op, struct op_part *p
         if (op->action.node != CAU_NO_NODE) {
             real_texts_failed(backend->options.texts, node, 0, said->text, NULL);
         }
-        backend_say(backend, node, cau_sentence("%s", said->text));
+        backend_say(backend, node, xasprintf("%s", said->text));
     }
     if (op->step == OP_WHAT_IF) {
         drain_on_what_if(backend, op, said);

@@ -4,6 +4,7 @@
  * last scan, less those that could not be staged. */
 #include "real-backend/seam/backend.h"
 
+#include "core/util/alloc.h"
 #include "real-backend/node/plugin/plugin.h"
 #include "real-backend/seam/pins.h"
 
@@ -21,7 +22,7 @@ static bool collect_asked(struct real_backend *backend, struct op *op)
         real_texts_offered(backend->options.texts, op->action.node, op->action.plugin, &ids);
     free(op->asked);
     op->asked_count = 0;
-    op->asked = calloc((size_t)count + 1, sizeof *op->asked);
+    op->asked = xcalloc((size_t)count + 1, sizeof *op->asked);
     for (uint32_t i = 0; op->asked != NULL && i < count; i++) {
         const struct wire_update *update = real_texts_get(backend->options.texts, ids[i]);
         if (update != NULL) {
@@ -93,7 +94,7 @@ static void note_drift(struct real_backend *backend, const struct op *op, uint64
         real_texts_pin(options->texts, op->action.plugin, update->name, update->version);
     if (strcmp(pin, update->version) != 0) {
         CAU_OWNED char *text =
-            cau_sentence("installed %s %s (the run has %s)", update->name, update->version, pin);
+            xasprintf("installed %s %s (the run has %s)", update->name, update->version, pin);
         options->on_reply(options->ctx, &op->action,
                           &(struct wire_said){.kind = WIRE_NOTE, .name = "drift", .text = text});
     }
@@ -106,7 +107,7 @@ void request_plugin_update(struct real_backend *backend, struct op *op,
 {
     bool scan = op->action.kind == CAU_ACT_SCAN, asked = scan;
     if (!real_texts_fit(update)) {
-        refuse(backend, op, cau_sentence("says more of an update than its helper may"));
+        refuse(backend, op, xasprintf("says more of an update than its helper may"));
         return;
     }
     for (uint32_t i = 0; i < op->asked_count && !asked; i++) {
@@ -138,12 +139,12 @@ void request_plugin_update(struct real_backend *backend, struct op *op,
         }
     }
     if (op->update_count == PLUGIN_UPDATES_MAX) {
-        refuse(backend, op, cau_sentence("offers more than %u updates", PLUGIN_UPDATES_MAX));
+        refuse(backend, op, xasprintf("offers more than %u updates", PLUGIN_UPDATES_MAX));
         return;
     }
     if ((op->update_count & (op->update_count - 1)) == 0) { /* a power of two: full */
         size_t capacity = op->update_count == 0 ? 1 : 2 * (size_t)op->update_count;
-        struct cau_update *longer = realloc(op->updates, capacity * sizeof *longer);
+        struct cau_update *longer = xrealloc(op->updates, capacity * sizeof *longer);
         if (longer == NULL) {
             abort(); /* an update that is forgotten would be taken for one that is not there */
         }
@@ -169,8 +170,8 @@ static bool pin_updates(struct real_backend *backend, const struct op *op, bool 
         drift = drift || other;
         if (other && tell) {
             backend_say(backend, op->action.node,
-                        cau_sentence("offers %s in version %s, while another node has %s",
-                                     update->name, update->version, pinned));
+                        xasprintf("offers %s in version %s, while another node has %s",
+                                  update->name, update->version, pinned));
         }
     }
     return drift;
@@ -180,7 +181,7 @@ static bool pin_updates(struct real_backend *backend, const struct op *op, bool 
 static void offer(struct real_backend *backend, const struct op *op,
                   enum cau_update_outcome outcome)
 {
-    CAU_OWNED uint64_t *ids = calloc((size_t)op->update_count + 1, sizeof *ids);
+    CAU_OWNED uint64_t *ids = xcalloc((size_t)op->update_count + 1, sizeof *ids);
     uint32_t count = 0;
     if (ids == NULL) {
         abort();
@@ -204,7 +205,7 @@ static bool store_pins(struct real_backend *backend, struct op *op)
     if (pins == NULL) {
         return false;
     }
-    CAU_OWNED char *name = cau_sentence(PINS_PREFIX "%" PRIu64 ".ndjson", op->action.epoch);
+    CAU_OWNED char *name = xasprintf(PINS_PREFIX "%" PRIu64 ".ndjson", op->action.epoch);
     upload_put(backend, request_key(&op->action, key), name, pins);
     op->wait_until = backend_now(backend) + PINS_WAIT_MS;
     return upload_pending(backend, PINS_PREFIX);

@@ -2,6 +2,7 @@
 #include "real-backend/seam/snapshot_xml.h"
 
 #include "core/driver/words.h"
+#include "core/util/alloc.h"
 #include "real-backend/node/cluster/store.h"
 
 #include <stdio.h>
@@ -27,7 +28,7 @@ bool snapshot_add_word(char **list, const char *word)
         return true;
     }
     const char *old = wire_text(*list);
-    char *longer = cau_sentence("%s%s%s", old, *old == '\0' ? "" : " ", word);
+    char *longer = xasprintf("%s%s%s", old, *old == '\0' ? "" : " ", word);
     if (longer == NULL) {
         return false;
     }
@@ -37,8 +38,8 @@ bool snapshot_add_word(char **list, const char *word)
 
 char *snapshot_not_promoted(const struct snapshot *snapshot, const char *away)
 {
-    CAU_OWNED char *words = strdup(away);
-    char *rest = words, *word, *list = strdup("");
+    CAU_OWNED char *words = xstrdup(away);
+    char *rest = words, *word, *list = xstrdup("");
     bool whole = words != NULL && list != NULL;
     while (whole && (word = strsep(&rest, " ")) != NULL) {
         bool stays = strstr(word, STORE_PROMOTED) != NULL ||
@@ -102,19 +103,19 @@ struct snapshot_node *snapshot_add_node(struct snapshot *snapshot, const char *n
         return node;
     }
     struct snapshot_node *longer =
-        realloc(snapshot->nodes, (snapshot->node_count + 1) * sizeof *longer);
+        xrealloc(snapshot->nodes, (snapshot->node_count + 1) * sizeof *longer);
     if (longer == NULL) {
         return NULL;
     }
     snapshot->nodes = longer;
     node = &longer[snapshot->node_count];
-    *node = (struct snapshot_node){.name = strdup(name),
-                                   .id = strdup(id == NULL ? name : id),
-                                   .site = strdup(""),
-                                   .away = strdup(""),
-                                   .note = strdup(""),
-                                   .mark = strdup(""),
-                                   .node_state = strdup("")};
+    *node = (struct snapshot_node){.name = xstrdup(name),
+                                   .id = xstrdup(id == NULL ? name : id),
+                                   .site = xstrdup(""),
+                                   .away = xstrdup(""),
+                                   .note = xstrdup(""),
+                                   .mark = xstrdup(""),
+                                   .node_state = xstrdup("")};
     node->facts.node = snapshot->node_count++;
     node->facts.clean = true; /* nobody waits for the fencing of one that nobody has heard of */
     node->facts.storage_ok = true;

@@ -2,6 +2,7 @@
  * print, and the store of a machine without Pacemaker. */
 #include "real-backend/seam/snapshot_xml.h"
 
+#include "core/util/alloc.h"
 #include "real-backend/node/cluster/store.h"
 
 #include <errno.h>
@@ -37,7 +38,7 @@ static uint32_t number_after(const char *text, const char *name)
 static bool has_flag(const char *text, const char *flag)
 {
     const char *flags = after(text, "Flags");
-    CAU_OWNED char *line = flags == NULL ? NULL : strndup(flags, strcspn(flags, "\n"));
+    CAU_OWNED char *line = flags == NULL ? NULL : xstrndup(flags, strcspn(flags, "\n"));
     return line != NULL && snapshot_has_word(line, flag);
 }
 
@@ -145,7 +146,7 @@ static bool read_nodelist(struct snapshot *snapshot, const char *nodelist, const
     for (const char *at = nodelist; (at = strchr(at, '\n')) != NULL; at++) {
         lines++;
     }
-    CAU_OWNED struct member *members = calloc(lines, sizeof *members);
+    CAU_OWNED struct member *members = xcalloc(lines, sizeof *members);
     uint32_t count = members == NULL ? 0 : read_members(members, nodelist);
     uint32_t reporter = number_after(quorum, "Node ID");
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
@@ -213,11 +214,11 @@ static bool name_cluster(struct snapshot *snapshot, const char *nodelist)
     const char *name = configured(nodelist, "totem.cluster_name (str) = ");
     bool named = *snapshot->cluster_name != '\0';
     if (!named && name != NULL) {
-        cau_replace(&snapshot->cluster_name, strndup(name, strcspn(name, "\n")));
+        cau_replace(&snapshot->cluster_name, xstrndup(name, strcspn(name, "\n")));
         named = snapshot->cluster_name == NULL || *snapshot->cluster_name != '\0';
     }
     if (!named && snapshot->node_count > 0) {
-        cau_replace(&snapshot->cluster_name, strdup(snapshot->nodes[0].name));
+        cau_replace(&snapshot->cluster_name, xstrdup(snapshot->nodes[0].name));
     }
     return snapshot->cluster_name != NULL;
 }
@@ -233,8 +234,8 @@ static int read_cluster(struct snapshot *ret, const struct wire_cluster *cluster
 {
     const char *quorum = wire_text(cluster->quorum);
     if (cluster->too_large) {
-        ret->refusal = cau_sentence("the CIB with its status exceeds the limit of %u MiB",
-                                    NODE_OUTPUT_MAX >> 20);
+        ret->refusal =
+            xasprintf("the CIB with its status exceeds the limit of %u MiB", NODE_OUTPUT_MAX >> 20);
         return -EFBIG;
     }
     if (!counts_votes(quorum)) {
@@ -276,10 +277,10 @@ static int read_store(struct snapshot *ret, const struct wire_node *self,
         struct snapshot_node *node = snapshot_add_node(ret, wire_text(self->name), "1");
         snprintf(done, sizeof done, "%llu", (unsigned long long)store.ack);
         snapshot_read_request(&ret->request, store.request, done);
-        ret->cluster_name = strdup(wire_text(self->name));
-        ret->lock_text = strdup(wire_text(store.lock));
-        ret->progress = strdup(wire_text(store.progress));
-        ret->holder = strdup(wire_text(cluster->holder));
+        ret->cluster_name = xstrdup(wire_text(self->name));
+        ret->lock_text = xstrdup(wire_text(store.lock));
+        ret->progress = xstrdup(wire_text(store.progress));
+        ret->holder = xstrdup(wire_text(cluster->holder));
         ret->votes = (struct cau_votes){.expected = 1, .total = 1, .needed = 1, .members = 1};
         ret->observer = (struct cau_observer){.ring = NO_RING, .node = 0, .quorate = true};
         ret->idle = true;
@@ -292,7 +293,7 @@ static int read_store(struct snapshot *ret, const struct wire_node *self,
             node->facts.standby = ours ? CAU_STANDBY_OURS : CAU_STANDBY_NO;
             node->facts.maintenance = store.maintenance;
             node->undrained = ours && store.maintenance;
-            cau_replace(&node->mark, strdup(wire_text(store.by)));
+            cau_replace(&node->mark, xstrdup(wire_text(store.by)));
             whole = node->mark != NULL && wire_lock_scan(ret->lock_text, &ret->lock);
         }
         rc = whole ? 0 : -ENOMEM;

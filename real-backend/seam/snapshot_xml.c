@@ -4,6 +4,7 @@
  * are enough. What fails for want of memory is counted and told at the end. */
 #include "real-backend/seam/snapshot_xml.h"
 
+#include "core/util/alloc.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/seam/nvpair.h"
 #include "real-backend/seam/services/services_xml.h"
@@ -48,7 +49,7 @@ static const char *stored_value(const xmlNode *options, const char *id)
 /* A copy of the text, "" for NULL; no memory is told in *ret_failed. */
 static char *copy(const char *text, bool *ret_failed)
 {
-    char *made = strdup(wire_text(text));
+    char *made = xstrdup(wire_text(text));
     *ret_failed = *ret_failed || made == NULL;
     return made;
 }
@@ -227,7 +228,7 @@ static void add_role(struct snapshot *snapshot, const struct role *role, const c
         cau_text_printf(&home, "%s" STORE_PROMOTED, role->clone);
     }
     struct snapshot_role *longer =
-        realloc(snapshot->roles, (snapshot->role_count + 1) * sizeof *longer);
+        xrealloc(snapshot->roles, (snapshot->role_count + 1) * sizeof *longer);
     if (longer == NULL) {
         cau_text_done(&home);
         *ret_failed = true;
@@ -429,8 +430,8 @@ static void read_fail_counts(struct snapshot *snapshot, const xmlNode *history, 
         EACH(at, node, "resource_history")
         {
             if (xml_attribute(at, "fail-count") != NULL) {
-                CAU_OWNED char *word = cau_sentence("%s@%s", wire_text(xml_attribute(at, "id")),
-                                                    wire_text(xml_attribute(node, "name")));
+                CAU_OWNED char *word = xasprintf("%s@%s", wire_text(xml_attribute(at, "id")),
+                                                 wire_text(xml_attribute(node, "name")));
                 *ret_failed |= !snapshot_add_word(&snapshot->fail_counts, word);
             }
         }
@@ -477,7 +478,7 @@ int snapshot_xml_read(struct snapshot *ret, const struct wire_cluster *cluster)
     xmlDoc *simulate = xml_parse(cluster->simulate), *fencing = xml_parse(cluster->fencing);
     int rc = -EAGAIN;
     if (why != NULL) {
-        ret->refusal = cau_sentence("the CIB: %s", why);
+        ret->refusal = xasprintf("the CIB: %s", why);
         rc = -EFBIG;
     } else if (xml_child(xml_child(xml_root(cib), "configuration"), "nodes") != NULL &&
                xml_child(xml_root(mon), "nodes") != NULL &&
@@ -514,7 +515,7 @@ char *snapshot_homeless(const struct snapshot *snapshot, const char *node, const
 {
     struct snapshot after;
     bool failed = snapshot_then(&after, simulate_xml) != 0;
-    char *list = failed ? NULL : strdup("");
+    char *list = failed ? NULL : xstrdup("");
     for (uint32_t i = 0; list != NULL && i < snapshot->role_count; i++) {
         const struct snapshot_role *role = &snapshot->roles[i];
         bool nowhere = role->movable && strcmp(role->node, node) == 0 &&

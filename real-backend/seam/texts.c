@@ -7,6 +7,7 @@
 #include "real-backend/seam/texts.h"
 
 #include "core/driver/rows.h"
+#include "core/util/alloc.h"
 #include "real-backend/node/plugin/plugin.h"
 
 #include <errno.h>
@@ -103,7 +104,7 @@ static void *checked(void *memory)
 
 static char *copy(const char *text)
 {
-    return text == NULL ? NULL : checked(strdup(text));
+    return text == NULL ? NULL : checked(xstrdup(text));
 }
 
 static void say(struct real_texts *texts, const struct line *line)
@@ -144,7 +145,7 @@ static struct known *entry_of(const struct real_texts *texts, uint64_t id)
 static void insert(struct real_texts *texts, uint64_t id, uint8_t plugin,
                    const struct wire_update *update)
 {
-    struct known *entry = checked(calloc(1, sizeof *entry));
+    struct known *entry = checked(xcalloc(1, sizeof *entry));
     entry->id = id;
     entry->plugin = plugin;
     entry->update = *update;
@@ -203,7 +204,7 @@ const char *real_texts_pin(struct real_texts *texts, uint8_t plugin, const char 
             return pins->list[i].value;
         }
     }
-    pins->list = checked(realloc(pins->list, (pins->count + 1) * sizeof *pins->list));
+    pins->list = checked(xrealloc(pins->list, (pins->count + 1) * sizeof *pins->list));
     struct wire_pair *pin = &pins->list[pins->count++];
     *pin = (struct wire_pair){.name = copy(name), .value = copy(version)};
     say(texts,
@@ -236,15 +237,15 @@ void real_texts_offer(struct real_texts *texts, uint32_t node, uint8_t plugin,
     struct offer *offer = offer_of(texts, node, plugin);
     if (offer == NULL) {
         texts->offers =
-            checked(realloc(texts->offers, (texts->offer_count + 1) * sizeof *texts->offers));
+            checked(xrealloc(texts->offers, (texts->offer_count + 1) * sizeof *texts->offers));
         offer = &texts->offers[texts->offer_count++];
         *offer = (struct offer){.node = node, .plugin = plugin};
     } else if (offer->count == count &&
                (count == 0 || memcmp(offer->updates, updates, count * sizeof *updates) == 0)) {
         return;
     }
-    CAU_OWNED struct ref *refs = checked(calloc((size_t)count + 1, sizeof *refs));
-    offer->updates = checked(realloc(offer->updates, ((size_t)count + 1) * sizeof *updates));
+    CAU_OWNED struct ref *refs = checked(xcalloc((size_t)count + 1, sizeof *refs));
+    offer->updates = checked(xrealloc(offer->updates, ((size_t)count + 1) * sizeof *updates));
     offer->count = count;
     for (uint32_t i = 0; i < count; i++) {
         offer->updates[i] = updates[i];
@@ -287,7 +288,7 @@ static char *cut(const char *text, size_t max)
             size--;
         }
     }
-    return checked(strndup(wire_text(text), size));
+    return checked(xstrndup(wire_text(text), size));
 }
 
 static struct failure *failure_of(const struct real_texts *texts, uint32_t node, uint64_t id)
@@ -305,8 +306,8 @@ void real_texts_failed(struct real_texts *texts, uint32_t node, uint64_t id, con
 {
     struct failure *failure = failure_of(texts, node, id);
     if (failure == NULL) {
-        texts->failures =
-            checked(realloc(texts->failures, (texts->failure_count + 1) * sizeof *texts->failures));
+        texts->failures = checked(
+            xrealloc(texts->failures, (texts->failure_count + 1) * sizeof *texts->failures));
         failure = &texts->failures[texts->failure_count++];
     } else {
         free(failure->cause);
@@ -337,7 +338,8 @@ void real_texts_on_line(struct real_texts *texts,
 
 static void take_offer(struct real_texts *texts, const struct line *line)
 {
-    CAU_OWNED uint64_t *updates = checked(calloc((size_t)line->offered_count + 1, sizeof *updates));
+    CAU_OWNED uint64_t *updates =
+        checked(xcalloc((size_t)line->offered_count + 1, sizeof *updates));
     for (uint32_t i = 0; i < line->offered_count; i++) {
         updates[i] = line->offered[i].id;
     }
@@ -392,7 +394,7 @@ static bool read_line(struct real_texts *texts, const char *text, size_t size, c
     if (!read) {
         *reterr_why = cau_json_sentence(&json);
     } else if (!take_line(texts, &line)) {
-        *reterr_why = cau_sentence("must be an update, a pin, an offer or a failure");
+        *reterr_why = xasprintf("must be an update, a pin, an offer or a failure");
         read = false;
     }
     return read;
@@ -409,7 +411,7 @@ int real_texts_read(struct real_texts *texts, const char *data, size_t size, cha
         size_t length = stop == NULL ? (size_t)(end - at) : (size_t)(stop - at);
         CAU_OWNED char *why = NULL;
         if (length > 0 && !read_line(texts, at, length, &why)) {
-            *reterr_why = cau_sentence("line %u: %s", number, why == NULL ? "" : why);
+            *reterr_why = xasprintf("line %u: %s", number, why == NULL ? "" : why);
             rc = -EINVAL;
         }
         at += length + 1;
@@ -431,7 +433,7 @@ void real_texts_of(const struct cau_names *self, uint64_t id, const char **ret_n
 
 struct real_texts *real_texts_new(void)
 {
-    return calloc(1, sizeof(struct real_texts));
+    return xcalloc(1, sizeof(struct real_texts));
 }
 
 static void free_text(const char *text)

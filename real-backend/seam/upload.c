@@ -1,6 +1,7 @@
 /* See upload.h, and WIRE_SAVE in wire.h. */
 #include "real-backend/seam/upload.h"
 
+#include "core/util/alloc.h"
 #include "real-backend/seam/backend.h"
 
 #include <errno.h>
@@ -45,11 +46,11 @@ static struct upload_file *find_or_add(struct real_backend *backend, const char 
         at = &(*at)->next;
     }
     if (*at == NULL) {
-        *at = calloc(1, sizeof **at + backend->link_count * sizeof(struct copy));
+        *at = xcalloc(1, sizeof **at + backend->link_count * sizeof(struct copy));
         if (*at == NULL) {
             abort(); /* the report would pass for stored without this file */
         }
-        (*at)->name = cau_sentence("%s", name);
+        (*at)->name = xasprintf("%s", name);
     }
     return *at;
 }
@@ -66,8 +67,8 @@ void upload_put(struct real_backend *backend, const char *key, const char *name,
     size_t size = strlen(wire_text(text));
     if (size > WIRE_FILE_MAX && !file->unusable) {
         backend_say(backend, CAU_NO_NODE,
-                    cau_sentence("%s is not stored on the nodes: it exceeds the limit of %zu MiB",
-                                 name, WIRE_FILE_MAX >> 20));
+                    xasprintf("%s is not stored on the nodes: it exceeds the limit of %zu MiB",
+                              name, WIRE_FILE_MAX >> 20));
     }
     file->unusable = text == NULL || size > WIRE_FILE_MAX;
     if (file->unusable) {
@@ -132,7 +133,7 @@ static void send_piece(struct real_backend *backend, struct link *link, struct u
     const struct copy *copy = &file->copies[link->node];
     size_t size = wire_piece_size(file->text + copy->done, file->size - copy->done);
     bool last = copy->done + size == file->size;
-    CAU_OWNED char *piece = cau_sentence("%.*s", (int)size, file->text + copy->done);
+    CAU_OWNED char *piece = xasprintf("%.*s", (int)size, file->text + copy->done);
     struct wire_request request = {.verb = WIRE_SAVE,
                                    .key = backend->uploads.key,
                                    .run = backend->uploads.run,
@@ -180,7 +181,7 @@ void upload_on_end(struct real_backend *backend, uint32_t node, const struct wir
         copy->done = copy->in_place ? copy->done : 0;
         copy->state = COPY_FAILED;
         if (end->code != CAU_RC_STALE) { /* the run reports a lost lock itself */
-            backend_say(backend, node, cau_sentence("%s", wire_text(end->text)));
+            backend_say(backend, node, xasprintf("%s", wire_text(end->text)));
         }
     }
 }

@@ -63,7 +63,7 @@ static const char *replication_at(const void *ctx, const char *name)
 struct real_view *real_view_new(const struct cau_names *names, const char *const *sites,
                                 bool clusterless)
 {
-    struct real_view *view = calloc(1, sizeof *view);
+    struct real_view *view = xcalloc(1, sizeof *view);
     if (view == NULL) {
         return NULL;
     }
@@ -73,10 +73,10 @@ struct real_view *real_view_new(const struct cau_names *names, const char *const
     view->rules = (struct guard_rules){.replication = replication_at, .ctx = view};
     view->clusterless = clusterless;
     view->speaker = CAU_NO_NODE;
-    view->seen = calloc(count, sizeof *view->seen);
-    view->facts = calloc(count, sizeof *view->facts);
-    view->told = calloc(count, sizeof *view->told);
-    view->listed = calloc(count, sizeof *view->listed);
+    view->seen = xcalloc(count, sizeof *view->seen);
+    view->facts = xcalloc(count, sizeof *view->facts);
+    view->told = xcalloc(count, sizeof *view->told);
+    view->listed = xcalloc(count, sizeof *view->listed);
     if (!view->seen || !view->facts || !view->told || !view->listed) {
         real_view_free(view);
         return NULL;
@@ -153,7 +153,7 @@ void real_view_down(struct real_view *view, uint32_t node)
 /* Did each unit that has failed now fail before the run as well? */
 static bool failed_before(const char *failed, const char *first)
 {
-    CAU_OWNED char *units = strdup(wire_text(failed));
+    CAU_OWNED char *units = xstrdup(wire_text(failed));
     char *rest = units, *unit;
     bool all = units != NULL;
     while (units != NULL && (unit = strsep(&rest, " ")) != NULL) {
@@ -168,7 +168,7 @@ static void take_node(struct seen *seen, const struct wire_node *node, cau_msec 
     uint64_t boot_id = snapshot_boot(wire_text(node->boot));
     bool same_boot = seen->looked && boot_id == seen->boot_id;
     if (seen->failed_first == NULL) {
-        seen->failed_first = strdup(wire_text(node->failed));
+        seen->failed_first = xstrdup(wire_text(node->failed));
     }
     if (*startup != '\0' || !same_boot) { /* a systemctl that does not answer says nothing */
         seen->startup_done =
@@ -181,9 +181,9 @@ static void take_node(struct seen *seen, const struct wire_node *node, cau_msec 
                                : same_boot ? cau_msec_min(seen->starting_since, now)
                                            : now;
     }
-    cau_replace(&seen->boot, strdup(wire_text(node->boot)));
-    cau_replace(&seen->storage, strdup(wire_text(node->storage)));
-    cau_replace(&seen->replication, strdup(wire_text(node->replication)));
+    cau_replace(&seen->boot, xstrdup(wire_text(node->boot)));
+    cau_replace(&seen->storage, xstrdup(wire_text(node->storage)));
+    cau_replace(&seen->replication, xstrdup(wire_text(node->replication)));
     seen->boot_id = boot_id;
     seen->restart_needed = node->restart_needed;
     seen->kernel_failed = node->kernel_failed;
@@ -218,7 +218,7 @@ void real_view_look(struct real_view *view, uint32_t node, const struct wire_loo
     }
     seen->look_ms = look->age_ms;
     int rc = snapshot_read_look(&snapshot, look, view->clusterless);
-    cau_replace(&seen->refusal, rc == -EFBIG ? strdup(snapshot.refusal) : NULL);
+    cau_replace(&seen->refusal, rc == -EFBIG ? xstrdup(snapshot.refusal) : NULL);
     if (rc < 0) {
         snapshot_done(&snapshot);
         seen->bad_since = cau_msec_min(seen->bad_since, now);

@@ -29,9 +29,9 @@ static void on_element(void *ctx, const xmlChar *name, const xmlChar *prefix, co
 {
     xmlParserCtxt *parser = ctx;
     if (parser->nodeNr > XML_DEPTH_MAX) {
-        stop_parser(parser, cau_sentence("line %d: elements are nested deeper than the limit of %d "
-                                         "levels",
-                                         xmlSAX2GetLineNumber(ctx), XML_DEPTH_MAX));
+        stop_parser(parser, xasprintf("line %d: elements are nested deeper than the limit of %d "
+                                      "levels",
+                                      xmlSAX2GetLineNumber(ctx), XML_DEPTH_MAX));
     } else {
         xmlSAX2StartElementNs(ctx, name, prefix, uri, namespace_count, namespaces, attribute_count,
                               defaulted_count, attributes);
@@ -47,9 +47,9 @@ static void on_entity(void *ctx, const xmlChar *name, int type, const xmlChar *p
     (void)public_id;
     (void)system_id;
     (void)content;
-    stop_parser(ctx, cau_sentence("line %d: its DOCTYPE declares an entity; the limit is 0 "
-                                  "entities, since a CIB has none",
-                                  xmlSAX2GetLineNumber(ctx)));
+    stop_parser(ctx, xasprintf("line %d: its DOCTYPE declares an entity; the limit is 0 "
+                               "entities, since a CIB has none",
+                               xmlSAX2GetLineNumber(ctx)));
 }
 
 /* The place after the next `end`, or the end of the text. */
@@ -75,15 +75,14 @@ static char *check_counts(const char *at)
             at = after(at + 1, *at == '"' ? "\"" : "'");
         }
         if (attributes > XML_ATTRIBUTES_MAX) {
-            return cau_sentence("has an element with more than the limit of %d attributes",
-                                XML_ATTRIBUTES_MAX);
+            return xasprintf("has an element with more than the limit of %d attributes",
+                             XML_ATTRIBUTES_MAX);
         }
         items += 1 + attributes;
     }
     return items <= XML_ITEMS_MAX
                ? NULL
-               : cau_sentence("has more than the limit of %d elements and attributes",
-                              XML_ITEMS_MAX);
+               : xasprintf("has more than the limit of %d elements and attributes", XML_ITEMS_MAX);
 }
 
 xmlDoc *xml_read(const char *text, int options, char **reterr_why)

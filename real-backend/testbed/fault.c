@@ -143,18 +143,17 @@ static int heal(const char *state, const struct scenario *s, const char *node, c
 }
 
 /* On the node of this name, or (NULL) everywhere. */
-static int heal_all(const char *state, const struct scenario *s, const struct scn_json *status,
+static int heal_all(const char *state, const struct scenario *s, const cJSON *status,
                     const char *only)
 {
-    const struct scn_json *nodes = scn_json_get(status, "nodes");
+    const cJSON *nodes = json_get(status, "nodes");
     int code = only == NULL ? heal(state, s, NULL, "") : 0;
     bool found = only == NULL;
-    for (const struct scn_json *n = nodes != NULL ? scn_json_first(nodes) : NULL; n != NULL;
-         n = scn_json_next(n)) {
-        const char *name = scn_json_text(scn_json_get(n, "name"));
+    for (const cJSON *n = nodes != NULL ? json_first(nodes) : NULL; n != NULL; n = n->next) {
+        const char *name = json_get(n, "name")->valuestring;
         if (only == NULL || strcmp(only, name) == 0) {
             found = true;
-            int one = heal(state, s, name, scn_json_text(scn_json_get(n, "power")));
+            int one = heal(state, s, name, json_get(n, "power")->valuestring);
             code = one != 0 ? one : code;
         }
     }
@@ -177,13 +176,13 @@ int tb_cmd_heal(int argc, char **argv)
     if (state == NULL) {
         return cau_say_why("testbed heal", why, CAU_EXIT_UNREACHABLE);
     }
-    CAU_OWNED char *path = cau_sentence("%s/scenario.json", state);
+    CAU_OWNED char *path = xasprintf("%s/scenario.json", state);
     struct scenario *s = path != NULL ? scenario_read_file(path, NULL, &why) : NULL;
     status = s != NULL ? tb_order(state, &why, "status") : NULL;
-    struct scn_json *json = status != NULL ? scn_json_parse(status, strlen(status), &why) : NULL;
+    cJSON *json = status != NULL ? json_parse(status, strlen(status), &why) : NULL;
     int code = json == NULL ? cau_say_why("testbed heal", why, CAU_EXIT_FAILED)
                             : heal_all(state, s, json, argc == 2 ? argv[1] : NULL);
-    scn_json_free(json);
+    cJSON_Delete(json);
     scenario_free(s);
     return code;
 }

@@ -45,17 +45,17 @@ char *tb_cache(char **reterr_why)
     const struct passwd *entry = user > 0 ? getpwuid((uid_t)user) : NULL;
     home = entry != NULL ? entry->pw_dir : home;
     if ((cache == NULL || *cache != '/') && (home == NULL || *home != '/')) {
-        *reterr_why = cau_sentence("HOME: an absolute path was expected in the environment");
+        *reterr_why = xasprintf("HOME: an absolute path was expected in the environment");
         return NULL;
     }
     const bool by_home = cache == NULL || *cache != '/' || entry != NULL;
-    char *parts[2] = {by_home ? cau_sentence("%s/.cache", home) : cau_sentence("%s", cache), NULL};
-    parts[1] = parts[0] == NULL ? NULL : cau_sentence("%s/caucus", parts[0]);
+    char *parts[2] = {by_home ? xasprintf("%s/.cache", home) : xasprintf("%s", cache), NULL};
+    parts[1] = parts[0] == NULL ? NULL : xasprintf("%s/caucus", parts[0]);
     for (size_t i = 0; i < 2 && parts[1] != NULL; i++) {
         if (mkdir(parts[i], 0755) == 0) {
             tb_give(parts[i]);
         } else if (errno != EEXIST) {
-            *reterr_why = cau_sentence("%s: %s", parts[i], strerror(errno));
+            *reterr_why = xasprintf("%s: %s", parts[i], strerror(errno));
             cau_replace(&parts[1], NULL);
         }
     }
@@ -66,7 +66,7 @@ char *tb_cache(char **reterr_why)
 /* The keeper holds the lock as long as the testbed lives. */
 bool tb_alive(const char *state)
 {
-    CAU_OWNED char *path = cau_sentence("%s/lock", state);
+    CAU_OWNED char *path = xasprintf("%s/lock", state);
     int lock = path == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC);
     if (lock < 0) {
         return false;
@@ -84,7 +84,7 @@ char *tb_state(char **reterr_why)
         state = realpath(named, NULL);
     } else {
         CAU_OWNED char *cache = tb_cache(reterr_why);
-        CAU_OWNED char *link = cache == NULL ? NULL : cau_sentence("%s/" TB_CURRENT, cache);
+        CAU_OWNED char *link = cache == NULL ? NULL : xasprintf("%s/" TB_CURRENT, cache);
         state = link == NULL ? NULL : realpath(link, NULL);
         if (cache == NULL) {
             return NULL;
@@ -92,7 +92,7 @@ char *tb_state(char **reterr_why)
     }
     if (state == NULL || !tb_alive(state)) {
         free(state);
-        *reterr_why = cau_sentence("no testbed is running here; `caucus testbed up` starts one");
+        *reterr_why = xasprintf("no testbed is running here; `caucus testbed up` starts one");
         return NULL;
     }
     return state;
@@ -140,10 +140,10 @@ int tb_pass_file(int socket, int file, const char *text, int flags)
     return sendmsg(socket, &message, flags) < 0 ? -errno : 0;
 }
 
-const char *tb_text(const struct scn_json *object, const char *key)
+const char *tb_text(const cJSON *object, const char *key)
 {
-    const struct scn_json *member = object != NULL ? scn_json_get(object, key) : NULL;
-    return member != NULL && scn_json_kind(member) == SCN_JSON_TEXT ? scn_json_text(member) : "";
+    const cJSON *member = object != NULL ? json_get(object, key) : NULL;
+    return member != NULL && json_kind(member) == JSON_STRING ? member->valuestring : "";
 }
 
 static int take_file(struct msghdr *message)
@@ -193,18 +193,18 @@ static char *give_order(const char *state, const char *order, int *ret_file, cha
     int control = connect_to(state);
     *ret_file = -1;
     if (control < 0) {
-        *reterr_why = cau_sentence("%s: the testbed cannot be asked: %s", state, strerror(errno));
+        *reterr_why = xasprintf("%s: the testbed cannot be asked: %s", state, strerror(errno));
         return NULL;
     }
     CAU_TEXT(answer);
     if (dprintf(control, "%s\n", order) < 0 || !read_answer(control, &answer, ret_file)) {
-        *reterr_why = cau_sentence("%s: the testbed did not answer", order);
+        *reterr_why = xasprintf("%s: the testbed did not answer", order);
     } else {
         answer.data[answer.size - 1] = '\0';
         const bool done = strncmp(answer.data, "ok", 2) == 0;
         const char *text = answer.data + (answer.size > 3 ? 3 : answer.size - 1);
-        result = done ? strdup(text) : NULL;
-        *reterr_why = done ? NULL : cau_sentence("%s: %s", order, text);
+        result = done ? xstrdup(text) : NULL;
+        *reterr_why = done ? NULL : xasprintf("%s: %s", order, text);
     }
     if (result == NULL && *ret_file >= 0) {
         close(*ret_file);
@@ -249,7 +249,7 @@ int tb_order_file(const char *state, char **reterr_why, const char *format, ...)
     CAU_OWNED char *answer = give_orders(state, &file, reterr_why, format, args);
     va_end(args);
     if (answer != NULL && file < 0) {
-        *reterr_why = cau_sentence("the testbed's answer came without a descriptor");
+        *reterr_why = xasprintf("the testbed's answer came without a descriptor");
     }
     return file;
 }

@@ -32,7 +32,7 @@ static int run_on(const char *state, const char *node, const char *const argv[],
     }
     if (pid > 0 && WIFEXITED(status) && WEXITSTATUS(status) == 126) {
         const char *words[WORDS_MAX + 5] = {"ssh", "-F", NULL, node};
-        CAU_OWNED char *config = cau_sentence("%s/ssh_config", state);
+        CAU_OWNED char *config = xasprintf("%s/ssh_config", state);
         words[2] = config;
         for (size_t i = 0; i < WORDS_MAX && argv[i] != NULL; i++) {
             words[i + 4] = argv[i];
@@ -48,7 +48,7 @@ static char *ask(const char *state, const char *node, const char *const argv[])
     char *printed = NULL;
     int into = memfd_create("printed", MFD_CLOEXEC);
     off_t size = into >= 0 && run_on(state, node, argv, into) == 0 ? lseek(into, 0, SEEK_END) : -1;
-    if (size >= 0 && (printed = malloc((size_t)size + 1)) != NULL) {
+    if (size >= 0 && (printed = xmalloc((size_t)size + 1)) != NULL) {
         ssize_t got = pread(into, printed, (size_t)size, 0);
         printed[got < 0 ? 0 : got] = '\0';
     }
@@ -99,14 +99,14 @@ static bool idle(const char *state, const char *node)
 }
 
 /* Why not yet, or NULL when it is ready. */
-static const char *missing(const char *state, const struct scn_json *status, unsigned nodes_wanted,
+static const char *missing(const char *state, const cJSON *status, unsigned nodes_wanted,
                            const char **ret_node)
 {
-    const struct scn_json *nodes = scn_json_get(status, "nodes");
+    const cJSON *nodes = json_get(status, "nodes");
     const bool witness = strcmp(tb_text(status, "witness"), "on") == 0;
     const char *first = NULL;
     unsigned powered = 0;
-    for (const struct scn_json *n = scn_json_first(nodes); n != NULL; n = scn_json_next(n)) {
+    JSON_FOR_EACH (n, nodes) {
         *ret_node = tb_text(n, "name");
         powered += strcmp(tb_text(n, "power"), "on") == 0;
         if (strcmp(tb_text(n, "power"), "dark") == 0) {
@@ -121,7 +121,7 @@ static const char *missing(const char *state, const struct scn_json *status, uns
         *ret_node = "the testbed";
         return "has nodes without power; its log may say why";
     }
-    for (const struct scn_json *n = scn_json_first(nodes); n != NULL; n = scn_json_next(n)) {
+    JSON_FOR_EACH (n, nodes) {
         if (strcmp(tb_text(n, "power"), "on") == 0) {
             *ret_node = tb_text(n, "name");
             first = first == NULL ? *ret_node : first;
@@ -142,17 +142,16 @@ int tb_settle(const char *state, unsigned nodes, int64_t patience_ms, char **ret
     const int64_t until = tb_now() + patience_ms;
     for (;;) {
         CAU_OWNED char *status = tb_order(state, reterr_why, "status");
-        struct scn_json *json =
-            status == NULL ? NULL : scn_json_parse(status, strlen(status), reterr_why);
+        cJSON *json = status == NULL ? NULL : json_parse(status, strlen(status), reterr_why);
         if (json == NULL) {
             return CAU_EXIT_FAILED;
         }
         const char *node = "", *what = missing(state, json, nodes, &node);
         if (what != NULL && tb_now() > until) {
             *reterr_why =
-                cau_sentence("after %lld s %s %s", (long long)patience_ms / 1000, node, what);
+                xasprintf("after %lld s %s %s", (long long)patience_ms / 1000, node, what);
         }
-        scn_json_free(json);
+        cJSON_Delete(json);
         if (what == NULL || tb_now() > until) {
             return what == NULL ? 0 : CAU_EXIT_FAILED;
         }

@@ -16,21 +16,20 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-static bool is_true(const struct scn_json *object, const char *key)
+static bool is_true(const cJSON *object, const char *key)
 {
-    const struct scn_json *member = scn_json_get(object, key);
-    return member != NULL && scn_json_kind(member) == SCN_JSON_BOOL && scn_json_truth(member);
+    const cJSON *member = json_get(object, key);
+    return member != NULL && json_kind(member) == JSON_BOOL && cJSON_IsTrue(member);
 }
 
-static void print_table(const char *state, const struct scn_json *json)
+static void print_table(const char *state, const cJSON *json)
 {
     printf("%-16s %-12s %-12s %-6s %-10s %5s\n", "NODE", "SITE", "ADDRESS", "POWER", "STATE",
            "BOOTS");
-    for (const struct scn_json *n = scn_json_first(scn_json_get(json, "nodes")); n != NULL;
-         n = scn_json_next(n)) {
+    JSON_FOR_EACH (n, json_get(json, "nodes")) {
         printf("%-16s %-12s %-12s %-6s %-10s %5.0f%s%s\n", tb_text(n, "name"), tb_text(n, "site"),
                tb_text(n, "address"), tb_text(n, "power"), tb_text(n, "state"),
-               scn_json_number(scn_json_get(n, "boots")), is_true(n, "cut") ? "  cable out" : "",
+               json_get(n, "boots")->valuedouble, is_true(n, "cut") ? "  cable out" : "",
                is_true(n, "full") ? "  disk full" : "");
     }
     if (strcmp(tb_text(json, "witness"), "none") != 0) {
@@ -54,14 +53,14 @@ int tb_cmd_status(int argc, char **argv)
     }
     CAU_OWNED char *state = tb_state(&why);
     CAU_OWNED char *answer = state == NULL ? NULL : tb_order(state, &why, "status");
-    struct scn_json *json = answer == NULL ? NULL : scn_json_parse(answer, strlen(answer), &why);
+    cJSON *json = answer == NULL ? NULL : json_parse(answer, strlen(answer), &why);
     if (json != NULL && json_wanted) {
         puts(answer);
     } else if (json != NULL) {
         print_table(state, json);
     }
     const int code = json != NULL ? 0 : cau_say_why("testbed status", why, CAU_EXIT_FAILED);
-    scn_json_free(json);
+    cJSON_Delete(json);
     return code;
 }
 
@@ -92,8 +91,8 @@ int tb_cmd_order(int argc, char **argv)
 /* By ssh, when the namespaces are not this user's to enter: there a shell reads the command. */
 static int shell_by_ssh(const char *state, int argc, char **argv)
 {
-    char *config = cau_sentence("%s/ssh_config", state);
-    const char **words = calloc((size_t)argc + 4, sizeof *words);
+    char *config = xasprintf("%s/ssh_config", state);
+    const char **words = xcalloc((size_t)argc + 4, sizeof *words);
     if (config == NULL || words == NULL) {
         return cau_say_why("testbed shell", NULL, CAU_EXIT_FAILED);
     }
@@ -104,7 +103,7 @@ static int shell_by_ssh(const char *state, int argc, char **argv)
         words[i + 2] = argv[i];
     }
     execvp("ssh", (char *const *)words);
-    return cau_say_why("testbed shell", cau_sentence("ssh: %s", strerror(errno)), CAU_EXIT_FAILED);
+    return cau_say_why("testbed shell", xasprintf("ssh: %s", strerror(errno)), CAU_EXIT_FAILED);
 }
 
 int tb_cmd_shell(int argc, char **argv)
@@ -145,7 +144,7 @@ int tb_cmd_connect(int argc, char **argv)
               stderr);
         return CAU_EXIT_USAGE;
     }
-    state = named ? strdup(argv[2]) : tb_state(&why);
+    state = named ? xstrdup(argv[2]) : tb_state(&why);
     int connection = state == NULL ? -1 : tb_order_file(state, &why, "connect %s", argv[argc - 1]);
     free(state);
     if (connection < 0) {
@@ -154,7 +153,7 @@ int tb_cmd_connect(int argc, char **argv)
     /* To who called, ssh, whose end of a socket is standard output. */
     int result = tb_pass_file(STDOUT_FILENO, connection, "\n", 0);
     if (result < 0) {
-        why = cau_sentence("standard output cannot take a connection: %s", strerror(-result));
+        why = xasprintf("standard output cannot take a connection: %s", strerror(-result));
         return cau_say_why("testbed connect", why, CAU_EXIT_USAGE);
     }
     return 0;

@@ -131,14 +131,14 @@ static char *make_state(char **reterr_why)
     const char *named = getenv("CAUCUS_TESTBED"), *temporary = getenv("TMPDIR");
     if (named != NULL && *named != '\0') {
         if (strpbrk(named, "\"\n") != NULL) {
-            *reterr_why = cau_sentence("CAUCUS_TESTBED: a path without quotation marks and line "
-                                       "ends was expected");
+            *reterr_why = xasprintf("CAUCUS_TESTBED: a path without quotation marks and line "
+                                    "ends was expected");
         } else if (mkdir(named, 0700) < 0 && errno != EEXIST) {
-            *reterr_why = cau_sentence("%s: %s", named, strerror(errno));
+            *reterr_why = xasprintf("%s: %s", named, strerror(errno));
         } else if (!is_empty(named)) {
-            *reterr_why = cau_sentence("%s: %s", named,
-                                       tb_alive(named) ? "a testbed is running here already"
-                                                       : "an empty directory was expected");
+            *reterr_why = xasprintf("%s: %s", named,
+                                    tb_alive(named) ? "a testbed is running here already"
+                                                    : "an empty directory was expected");
         } else {
             return realpath(named, NULL);
         }
@@ -146,15 +146,15 @@ static char *make_state(char **reterr_why)
     }
     CAU_OWNED char *why = NULL, *current = tb_state(&why);
     if (current != NULL) {
-        *reterr_why = cau_sentence("a testbed is running already (`caucus testbed down`, or set "
-                                   "CAUCUS_TESTBED): %s",
-                                   current);
+        *reterr_why = xasprintf("a testbed is running already (`caucus testbed down`, or set "
+                                "CAUCUS_TESTBED): %s",
+                                current);
         return NULL;
     }
-    char *state = cau_sentence("%s/caucus-testbed.XXXXXX",
-                               temporary != NULL && *temporary == '/' ? temporary : "/tmp");
+    char *state = xasprintf("%s/caucus-testbed.XXXXXX",
+                            temporary != NULL && *temporary == '/' ? temporary : "/tmp");
     if (state != NULL && mkdtemp(state) == NULL) {
-        *reterr_why = cau_sentence("%s: %s", state, strerror(errno));
+        *reterr_why = xasprintf("%s: %s", state, strerror(errno));
         cau_replace(&state, NULL);
     }
     return state;
@@ -177,11 +177,11 @@ static int bring_up(const struct wish *wish, char **ret_state, char **reterr_why
     const struct tb_suite *suite = tb_suite_find(wish->suite, reterr_why);
     int code = suite == NULL ? CAU_EXIT_USAGE : read_scenario(wish, &scenario, reterr_why);
     if (code == 0 && readlink("/proc/self/exe", program, sizeof program - 1) < 0) {
-        *reterr_why = cau_sentence("/proc/self/exe: %s", strerror(errno));
+        *reterr_why = xasprintf("/proc/self/exe: %s", strerror(errno));
         code = CAU_EXIT_FAILED;
     }
     if (code == 0 && wish->owner > 0 && kill(wish->owner, 0) < 0 && errno == ESRCH) {
-        *reterr_why = cau_sentence("--owner: there is no process %d", wish->owner);
+        *reterr_why = xasprintf("--owner: there is no process %d", wish->owner);
         code = CAU_EXIT_USAGE;
     }
     code = code != 0 ? code : tb_need_programs(geteuid() != 0, reterr_why);
@@ -245,7 +245,7 @@ int tb_cmd_wait(int argc, char **argv)
 /* By its pid, when the control socket does not answer. */
 static void kill_supervisor(const char *state)
 {
-    CAU_OWNED char *path = cau_sentence("%s/pid", state);
+    CAU_OWNED char *path = xasprintf("%s/pid", state);
     FILE *file = path == NULL ? NULL : fopen(path, "re");
     char line[32] = "";
     if (file != NULL && fgets(line, sizeof line, file) != NULL && tb_alive(state)) {
@@ -264,7 +264,7 @@ static void kill_supervisor(const char *state)
  * is opened once. */
 static int wait_for_end(const char *state)
 {
-    CAU_OWNED char *path = cau_sentence("%s/lock", state);
+    CAU_OWNED char *path = xasprintf("%s/lock", state);
     int lock = path == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC);
     if (lock >= 0) {
         for (int i = 0; i < 1000 && flock(lock, LOCK_EX | LOCK_NB) < 0; i++) {

@@ -67,7 +67,7 @@ int tb_cmd_order(int argc, char **argv); /* status.c */
 int tb_pass_file(int socket, int file, const char *text, int flags);
 
 /* A member of an object that is a text; "" if it is none, or there is no object. */
-struct scn_json;
-const char *tb_text(const struct scn_json *object, const char *key);
+#include "core/util/json.h"
+const char *tb_text(const cJSON *object, const char *key);
 
 #endif

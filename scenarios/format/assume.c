@@ -185,7 +185,7 @@ void scn_assume(struct scn_reader *reader, const struct scn_at *at)
                      reader->over.assume);
         return;
     }
-    struct scenario_fault *faults = realloc(scenario->faults, capacity * sizeof *faults);
+    struct scenario_fault *faults = xrealloc(scenario->faults, capacity * sizeof *faults);
     if (!faults) {
         reader->failed = true;
         return;
@@ -198,8 +198,8 @@ void scn_assume(struct scn_reader *reader, const struct scn_at *at)
     if (added.size > 0) {
         char *earlier = scenario->assumed;
 
-        scenario->assumed = cau_sentence("%s%s%s rates, not measured on this cluster:%s", earlier,
-                                         *earlier ? "; " : "", rates->name, added.data + 1);
+        scenario->assumed = xasprintf("%s%s%s rates, not measured on this cluster:%s", earlier,
+                                      *earlier ? "; " : "", rates->name, added.data + 1);
         free(earlier);
     } else if (reader->over.command) {
         cau_say(reader->over.command,
@@ -214,7 +214,7 @@ char *scenario_assumptions(const struct scenario *scenario)
     if (!scenario->assumed || !*scenario->assumed) {
         return NULL;
     }
-    char *line = cau_sentence("%s", scenario->assumed);
+    char *line = xasprintf("%s", scenario->assumed);
 
     for (char *c = line; *c; c++) { /* it may come from a file */
         *c = (unsigned char)*c < ' ' || *c == 0x7f ? ' ' : *c;

@@ -5,6 +5,7 @@
 #include "core/util/text.h"
 #include "core/util/units.h"
 #include "scenarios/format/file.h"
+#include "scenarios/format/put.h"
 #include "scenarios/format/read.h"
 #include "scenarios/format/rows.h"
 
@@ -99,7 +100,7 @@ const struct scn_table campaign_root = {ROWS("campaign", root_rows, campaign),
 static bool read_number(const char *text, struct campaign_number *ret)
 {
     char *why = NULL;
-    struct scn_at at = {.json = scn_json_parse(text, strlen(text), &why)};
+    struct scn_at at = {.json = json_parse(text, strlen(text), &why)};
     int64_t ns = 0;
     free(why);
     *ret = (struct campaign_number){at.json != NULL ? scn_number(&at) : NAN, false};
@@ -107,25 +108,25 @@ static bool read_number(const char *text, struct campaign_number *ret)
         cau_duration_read(scn_text_of(&at), false, &ns) == 0) {
         *ret = (struct campaign_number){(double)ns, true};
     }
-    scn_json_free((struct scn_json *)(uintptr_t)at.json);
+    cJSON_Delete((cJSON *)(uintptr_t)at.json);
     return !isnan(ret->value);
 }
 
 /* "NAME=VALUE" as on the command line, malloc'd; NULL: no memory. */
-static char *setting_text(const struct scn_json *member, const char *before)
+static char *setting_text(const cJSON *member, const char *before)
 {
     struct cau_text text;
     cau_text_init(&text);
-    cau_text_printf(&text, "%s%s=", before, scn_json_key(member));
-    if (scn_json_kind(member) == SCN_JSON_TEXT) {
-        cau_text_say(&text, scn_json_text(member));
-    } else if (scn_json_kind(member) == SCN_JSON_LIST) {
-        for (const struct scn_json *m = scn_json_first(member); m; m = scn_json_next(m)) {
-            cau_text_printf(&text, "%s%s", m == scn_json_first(member) ? "" : ",",
-                            scn_json_kind(m) == SCN_JSON_TEXT ? scn_json_text(m) : "?");
+    cau_text_printf(&text, "%s%s=", before, member->string);
+    if (json_kind(member) == JSON_STRING) {
+        cau_text_say(&text, member->valuestring);
+    } else if (json_kind(member) == JSON_ARRAY) {
+        JSON_FOR_EACH (m, member) {
+            cau_text_printf(&text, "%s%s", m == json_first(member) ? "" : ",",
+                            json_kind(m) == JSON_STRING ? m->valuestring : "?");
         }
     } else {
-        char *value = scn_json_print(member);
+        char *value = json_print(member);
         text.failed |= value == NULL;
         cau_text_say(&text, value != NULL ? value : "");
         free(value);
@@ -139,20 +140,20 @@ static void take_members(struct scn_reader *reader, const char *text, const char
                          char ***list, uint32_t *count)
 {
     char *why = NULL;
-    struct scn_json *json = scn_json_parse(text, strlen(text), &why);
-    *list = json == NULL ? NULL : scn_alloc(reader, scn_json_count(json), sizeof **list);
+    cJSON *json = json_parse(text, strlen(text), &why);
+    *list = json == NULL ? NULL : scn_alloc(reader, json_count(json), sizeof **list);
     reader->failed |= json == NULL; /* it was read before: no memory */
     free(why);
-    for (const struct scn_json *m = *list ? scn_json_first(json) : NULL; m; m = scn_json_next(m)) {
-        if (before != NULL && scn_json_kind(m) == SCN_JSON_NULL) {
+    for (const cJSON *m = *list ? json_first(json) : NULL; m; m = m->next) {
+        if (before != NULL && json_kind(m) == JSON_NULL) {
             continue; /* not given */
         }
-        char *one = before == NULL ? scn_json_print(m) : setting_text(m, before);
+        char *one = before == NULL ? json_print(m) : setting_text(m, before);
         reader->failed |= one == NULL;
         (*list)[*count] = one;
         *count += one != NULL;
     }
-    scn_json_free(json);
+    cJSON_Delete(json);
 }
 
 static void check_range(struct scn_reader *reader, const struct scn_at *at,
@@ -267,7 +268,7 @@ void campaign_free(struct campaign *campaign)
 
 static char *path_from(const struct campaign *campaign, const char *path)
 {
-    return *path == '/' ? strdup(path) : cau_sentence("%s/%s", campaign->folder, path);
+    return *path == '/' ? xstrdup(path) : xasprintf("%s/%s", campaign->folder, path);
 }
 
 const char *campaign_engine(const struct campaign *campaign)
@@ -295,7 +296,7 @@ static int read_scenario(struct campaign *campaign, char **reterr_why)
 
 static char *folder_of(const char *path)
 {
-    char *copy = strdup(path), *ret = copy == NULL ? NULL : strdup(dirname(copy));
+    char *copy = xstrdup(path), *ret = copy == NULL ? NULL : xstrdup(dirname(copy));
     free(copy);
     return ret;
 }
@@ -304,7 +305,7 @@ struct campaign *campaign_read_file(const char *path, char **reterr_why)
 {
     size_t size = 0;
     struct scn_reader reader = {0};
-    struct campaign *campaign = calloc(1, sizeof *campaign);
+    struct campaign *campaign = xcalloc(1, sizeof *campaign);
     char *why = NULL;
     int rc = -ENOMEM;
     *reterr_why = NULL;
@@ -317,8 +318,7 @@ struct campaign *campaign_read_file(const char *path, char **reterr_why)
     if (campaign != NULL && campaign->folder != NULL && campaign->plan_text != NULL) {
         rc = scn_read_document(&reader, &campaign_root, "campaign", campaign, campaign->plan_text,
                                size, &why);
-        *reterr_why =
-            rc < 0 && why != NULL ? cau_sentence("%s: %s", scn_file_name(path), why) : NULL;
+        *reterr_why = rc < 0 && why != NULL ? xasprintf("%s: %s", scn_file_name(path), why) : NULL;
         free(why);
         rc = rc < 0 ? rc : read_scenario(campaign, reterr_why);
     }
@@ -329,7 +329,7 @@ struct campaign *campaign_read_file(const char *path, char **reterr_why)
     return NULL;
 }
 
-static int put_text(struct scn_json *root, const char *path, const char *text, char **reterr_why)
+static int put_text(cJSON *root, const char *path, const char *text, char **reterr_why)
 {
     struct cau_text value;
     cau_text_init(&value);
@@ -342,7 +342,7 @@ static int put_text(struct scn_json *root, const char *path, const char *text, c
 char *campaign_moved(const struct campaign *campaign, const char *scenario, char *const *profiles)
 {
     char *why = NULL, path[64], *ret = NULL;
-    struct scn_json *root = scn_json_parse(campaign->plan_text, strlen(campaign->plan_text), &why);
+    cJSON *root = json_parse(campaign->plan_text, strlen(campaign->plan_text), &why);
     int rc = root == NULL ? -ENOMEM : put_text(root, "scenario", scenario, &why);
     for (uint32_t i = 0; i < campaign->policy_count && rc == 0; i++) {
         if (profiles[i] != NULL) {
@@ -350,9 +350,9 @@ char *campaign_moved(const struct campaign *campaign, const char *scenario, char
             rc = put_text(root, path, profiles[i], &why);
         }
     }
-    ret = rc == 0 ? scn_json_print(root) : NULL;
+    ret = rc == 0 ? json_print(root) : NULL;
     free(why);
-    scn_json_free(root);
+    cJSON_Delete(root);
     return ret;
 }
 
@@ -363,10 +363,10 @@ static char *setting_of(const char *path, const char *value)
 {
     size_t size = strlen(value);
     bool text = size >= 2 && value[0] == '"';
-    return cau_sentence("%s=%.*s", path, (int)(text ? size - 2 : size), text ? value + 1 : value);
+    return xasprintf("%s=%.*s", path, (int)(text ? size - 2 : size), text ? value + 1 : value);
 }
 
-static int put_factors(const struct campaign *campaign, char *const *values, struct scn_json *root,
+static int put_factors(const struct campaign *campaign, char *const *values, cJSON *root,
                        char **settings, size_t *setting_count, char **reterr_why)
 {
     int rc = 0;
@@ -391,17 +391,16 @@ struct scenario *campaign_cell(const struct campaign *campaign, uint32_t policy,
 {
     const struct campaign_policy *p = &campaign->policies[policy];
     size_t own = p->setting_count, count = own;
-    char **settings = calloc(own + 2 * (size_t)campaign->factor_count + 1, sizeof *settings);
+    char **settings = xcalloc(own + 2 * (size_t)campaign->factor_count + 1, sizeof *settings);
     char *profile = campaign_profile_path(campaign, policy), *text = NULL;
     struct scenario *scenario = NULL;
-    struct scn_json *root =
-        scn_json_parse(campaign->scenario_text, strlen(campaign->scenario_text), reterr_why);
+    cJSON *root = json_parse(campaign->scenario_text, strlen(campaign->scenario_text), reterr_why);
     if (settings != NULL && root != NULL) {
         for (size_t i = 0; i < own; i++) {
             settings[i] = p->settings[i];
         }
         if (put_factors(campaign, values, root, settings, &count, reterr_why) == 0) {
-            text = scn_json_print(root);
+            text = json_print(root);
         }
     }
     if (text != NULL) {
@@ -418,6 +417,6 @@ struct scenario *campaign_cell(const struct campaign *campaign, uint32_t policy,
     free(settings);
     free(profile);
     free(text);
-    scn_json_free(root);
+    cJSON_Delete(root);
     return scenario;
 }

@@ -1,6 +1,7 @@
 /* What rows cannot say about single elements; see read.h. */
 #include "core/driver/exit.h"
 #include "core/driver/turn.h"
+#include "core/util/alloc.h"
 #include "scenarios/format/read.h"
 
 #include <stdlib.h>
@@ -42,7 +43,7 @@ void scn_check_update(struct scn_reader *reader, const struct scn_at *at, void *
         return;
     }
     free(update->title);
-    update->title = strdup(update->id);
+    update->title = xstrdup(update->id);
     reader->failed |= !update->title;
 }
 

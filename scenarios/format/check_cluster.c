@@ -2,6 +2,8 @@
  * would start with, updates that require each other. See read.h. */
 #include "scenarios/format/read.h"
 
+#include "core/util/alloc.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -104,7 +106,7 @@ static void check_tie_breaker(struct scn_reader *reader, const struct scn_at *at
     }
     for (rest += strspn(rest, " "); *rest && !reader->failed; rest += strspn(rest, " ")) {
         int size = (int)strcspn(rest, " ");
-        char *name = strndup(rest, (size_t)size);
+        char *name = xstrndup(rest, (size_t)size);
         uint32_t node = name ? scn_index_find(&reader->index[SCN_REF_NODE], name) : CAU_NO_NODE;
 
         free(name);

@@ -11,8 +11,8 @@
 static char *check_names(const char *option, const char *one, char *const *names, uint32_t count,
                          const void *all, uint32_t all_count, size_t size)
 {
-    bool *seen = calloc(all_count, sizeof *seen);
-    const char **known = calloc(all_count, sizeof *known);
+    bool *seen = xcalloc(all_count, sizeof *seen);
+    const char **known = xcalloc(all_count, sizeof *known);
     struct scn_index index = {.names = known};
     char *why = NULL;
     uint32_t again;
@@ -22,7 +22,7 @@ static char *check_names(const char *option, const char *one, char *const *names
     }
     bool ready = seen && known && scn_index_build(&index, known, all_count, &again) == 0;
     if (!ready) {
-        why = cau_sentence("%s: out of memory", option);
+        why = xasprintf("%s: out of memory", option);
     }
     for (uint32_t i = 0; ready && i < count && !why; i++) {
         if (scn_index_find(&index, names[i]) == CAU_NO_NODE) {
@@ -31,9 +31,9 @@ static char *check_names(const char *option, const char *one, char *const *names
         uint32_t found = scn_index_find(&index, names[i]);
 
         if (found == CAU_NO_NODE) {
-            why = cau_sentence("%s: there is no %s \"%s\"", option, one, names[i]);
+            why = xasprintf("%s: there is no %s \"%s\"", option, one, names[i]);
         } else if (seen[found]) {
-            why = cau_sentence("%s: %s \"%s\" is there twice", option, one, names[i]);
+            why = xasprintf("%s: %s \"%s\" is there twice", option, one, names[i]);
         } else {
             seen[found] = true;
         }
@@ -60,7 +60,7 @@ static char *check_plugins(const struct scenario *scenario, const struct cau_opt
     uint32_t count = options->plugin_name_count;
 
     if (count > CAU_PLUGINS_MAX) {
-        return cau_sentence("cau_plugin_name: must be at most 8 plug-ins");
+        return xasprintf("cau_plugin_name: must be at most 8 plug-ins");
     }
     for (uint32_t i = 0; i < count; i++) {
         uint32_t j = 0;
@@ -70,14 +70,14 @@ static char *check_plugins(const struct scenario *scenario, const struct cau_opt
             j++;
         }
         if (j == scenario->plugin_count) {
-            return cau_sentence("cau_plugin_name: the scenario has no plug-in \"%s\"",
-                                options->plugin_names[i]);
+            return xasprintf("cau_plugin_name: the scenario has no plug-in \"%s\"",
+                             options->plugin_names[i]);
         }
     }
     if (options->plugin_argument_count > 0 &&
         options->plugin_argument_count != (count > 0 ? count : scenario->plugin_count)) {
-        return cau_sentence("cau_plugin_arguments: must be as many tables as there are plug-ins; "
-                            "separate the arguments of one plug-in with \";\", as in 'A=1;B=2'");
+        return xasprintf("cau_plugin_arguments: must be as many tables as there are plug-ins; "
+                         "separate the arguments of one plug-in with \";\", as in 'A=1;B=2'");
     }
     return NULL;
 }
@@ -88,9 +88,9 @@ static char *check_services(const struct scenario *scenario, const char *option,
     if (count == 0) {
         return NULL;
     }
-    const char **known = calloc(scenario_service_names(scenario, NULL) + 1, sizeof *known);
+    const char **known = xcalloc(scenario_service_names(scenario, NULL) + 1, sizeof *known);
     uint32_t known_count = known ? scenario_service_names(scenario, known) : 0;
-    char *why = known ? NULL : cau_sentence("%s: out of memory", option);
+    char *why = known ? NULL : xasprintf("%s: out of memory", option);
 
     for (uint32_t i = 0; i < count && !why; i++) {
         uint32_t k = 0;
@@ -100,8 +100,8 @@ static char *check_services(const struct scenario *scenario, const char *option,
             k++;
         }
         if (k == known_count) {
-            why = cau_sentence("%s: there is no service, group, clone or bundle \"%s\"", option,
-                               names[i]);
+            why = xasprintf("%s: there is no service, group, clone or bundle \"%s\"", option,
+                            names[i]);
         }
     }
     free(known);
@@ -113,19 +113,19 @@ static char *check_rest(const struct scenario *scenario, const struct cau_option
     char *why = NULL;
 
     if (!some_left(scenario, options)) {
-        return cau_sentence("exclude: leaves no node to update");
+        return xasprintf("exclude: leaves no node to update");
     }
     if (options->pre_script && !scenario->pre.present) {
-        return cau_sentence("pre_update_script: needs scripts.pre, what it does here");
+        return xasprintf("pre_update_script: needs scripts.pre, what it does here");
     }
     if (options->post_script && !scenario->post.present) {
-        return cau_sentence("post_update_script: needs scripts.post, what it does here");
+        return xasprintf("post_update_script: needs scripts.post, what it does here");
     }
     why = check_plugins(scenario, options);
     if (!why && options->reboot_mode == CAU_REBOOT_PLUGIN_CUSTOM &&
         !scenario_restarter(scenario, options)) {
-        return cau_sentence("reboot_mode: PluginCustomReboot needs one of the run's plug-ins to "
-                            "have a restart of its own, plugins[].reboot");
+        return xasprintf("reboot_mode: PluginCustomReboot needs one of the run's plug-ins to "
+                         "have a restart of its own, plugins[].reboot");
     }
     return why;
 }
@@ -148,8 +148,8 @@ int scn_check_options(const struct scenario *scenario, struct cau_options *optio
     /* A cluster without a name is refused later, with its place in the file. */
     if (options->cluster_name && scenario->cluster &&
         strcmp(options->cluster_name, scenario->cluster) != 0) {
-        why = cau_sentence("cluster_name: must be the scenario's, \"%s\", is \"%s\"",
-                           scenario->cluster, options->cluster_name);
+        why = xasprintf("cluster_name: must be the scenario's, \"%s\", is \"%s\"",
+                        scenario->cluster, options->cluster_name);
     }
     for (size_t i = 0; i < 4 && !why; i++) {
         if (lists[i].count > 0 && i < 3) {

@@ -86,7 +86,7 @@ static bool escaped(const char *text, uint32_t *ret)
 static char *text_of(xmlNode *node)
 {
     xmlChar *content = xmlNodeGetContent(node);
-    char *text = content != NULL ? strdup((const char *)content) : NULL, *to = text;
+    char *text = content != NULL ? xstrdup((const char *)content) : NULL, *to = text;
     uint32_t c, low;
     xmlFree(content);
     for (const char *from = text; from != NULL;) {
@@ -145,7 +145,7 @@ static void put_scalar(struct translation *t, const char *name, xmlNode *value)
     } else if (strcmp(kind, "B") == 0 && (among(text, yes) || among(text, no))) {
         cau_text_say(&t->json, among(text, yes) ? "true" : "false");
     } else {
-        refuse(t, cau_sentence("%s: <%s>%s</%s> is no value of an option", name, kind, text, kind));
+        refuse(t, xasprintf("%s: <%s>%s</%s> is no value of an option", name, kind, text, kind));
     }
     free(text);
 }
@@ -185,7 +185,7 @@ static void each_entry(struct translation *t, xmlNode *object,
             name = (char *)xmlGetProp(at, (const xmlChar *)"N");
         }
         if (name == NULL || value == NULL) {
-            refuse(t, cau_sentence("an entry must have a name and a value"));
+            refuse(t, xasprintf("an entry must have a name and a value"));
         } else if (!is(value, "Nil")) {
             take(t, name, value);
         }
@@ -218,7 +218,7 @@ static void put_value(struct translation *t, const char *name, xmlNode *value)
         each_entry(t, value, put_member);
         cau_text_say(&t->json, "}");
     } else {
-        refuse(t, cau_sentence("%s: must be a value, a list or a hash table", name));
+        refuse(t, xasprintf("%s: must be a value, a list or a hash table", name));
     }
 }
 
@@ -229,7 +229,7 @@ static void put_parameter(struct translation *t, const char *name, xmlNode *valu
 {
     const struct cau_option *option = cau_option_find_any(name);
     if (option == NULL) {
-        refuse(t, cau_sentence("%s: no such parameter", name));
+        refuse(t, xasprintf("%s: no such parameter", name));
         return;
     }
     bool one = (option->type == CAU_OPTION_NAMES || option->type == CAU_OPTION_TABLES) &&
@@ -257,7 +257,7 @@ static void translate(struct translation *t, xmlDoc *document)
     xmlNode *root = xmlDocGetRootElement(document), *object = child(root, "Obj");
     if (xmlGetIntSubset(document) != NULL || root == NULL || !is(root, "Objs") || object == NULL ||
         next_object(object) != NULL) {
-        refuse(t, cau_sentence("must be one hash table or object as Export-Clixml writes it"));
+        refuse(t, xasprintf("must be one hash table or object as Export-Clixml writes it"));
         return;
     }
     cau_text_say(&t->json, "{");
@@ -282,7 +282,7 @@ char *scn_clixml_to_json(const char *text, size_t size, char **reterr_why)
                                        XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
     if (document == NULL) {
         const xmlError *error = xmlGetLastError();
-        refuse(&t, cau_sentence("line %d: is no well-formed XML", error != NULL ? error->line : 1));
+        refuse(&t, xasprintf("line %d: is no well-formed XML", error != NULL ? error->line : 1));
     } else {
         translate(&t, document);
         xmlFreeDoc(document);

@@ -22,25 +22,24 @@ void scenario_differ(struct scenario_differences *to, const char *format, ...)
     to->tell(to->ctx, sentence);
 }
 
-static const char *text_of(const struct scn_json *object, const char *key, const char *otherwise)
+static const char *text_of(const cJSON *object, const char *key, const char *otherwise)
 {
-    const struct scn_json *value = object != NULL ? scn_json_get(object, key) : NULL;
-    return value != NULL && scn_json_kind(value) == SCN_JSON_TEXT ? scn_json_text(value)
-                                                                  : otherwise;
+    const cJSON *value = object != NULL ? json_get(object, key) : NULL;
+    return value != NULL && json_kind(value) == JSON_STRING ? value->valuestring : otherwise;
 }
 
-static const struct scn_json *result_of(const struct scn_json *cluster, const char *node)
+static const cJSON *result_of(const cJSON *cluster, const char *node)
 {
-    const struct scn_json *list = scn_json_get(cluster, "NodeResults");
-    const struct scn_json *one = list != NULL ? scn_json_first(list) : NULL;
+    const cJSON *list = json_get(cluster, "NodeResults");
+    const cJSON *one = list != NULL ? json_first(list) : NULL;
     while (one != NULL && strcmp(text_of(one, "Node", ""), node) != 0) {
-        one = scn_json_next(one);
+        one = one->next;
     }
     return one;
 }
 
 static void compare_nodes(const struct scenario *scenario, const struct scenario_expect *expect,
-                          const struct scn_json *cluster, struct scenario_differences *to)
+                          const cJSON *cluster, struct scenario_differences *to)
 {
     for (uint32_t i = 0; i < expect->node_count; i++) {
         const char *name = scenario->nodes[expect->nodes[i].of].name;
@@ -52,9 +51,9 @@ static void compare_nodes(const struct scenario *scenario, const struct scenario
     }
     for (uint32_t i = 0; i < expect->attempt_count; i++) {
         const char *name = scenario->nodes[expect->attempts[i].of].name;
-        const struct scn_json *result = result_of(cluster, name);
-        const struct scn_json *count = result != NULL ? scn_json_get(result, "Attempts") : NULL;
-        uint32_t is = count != NULL ? (uint32_t)scn_json_number(count) : 0;
+        const cJSON *result = result_of(cluster, name);
+        const cJSON *count = result != NULL ? json_get(result, "Attempts") : NULL;
+        uint32_t is = count != NULL ? (uint32_t)count->valuedouble : 0;
         if (is != expect->attempts[i].value) {
             scenario_differ(to, "attempts on %s: expected %u, are %u", name,
                             expect->attempts[i].value, is);
@@ -62,10 +61,10 @@ static void compare_nodes(const struct scenario *scenario, const struct scenario
     }
     for (uint32_t i = 0; i < expect->error_count; i++) {
         const char *name = scenario->nodes[expect->errors[i].of].name;
-        const struct scn_json *result = result_of(cluster, name);
+        const cJSON *result = result_of(cluster, name);
         uint32_t why = expect->errors[i].value;
         const char *wanted = why != CAU_WHY_NONE ? cau_word_reason((uint8_t)why) : "none";
-        const char *is = text_of(result != NULL ? scn_json_get(result, "ErrorRecordData") : NULL,
+        const char *is = text_of(result != NULL ? json_get(result, "ErrorRecordData") : NULL,
                                  "FullyQualifiedErrorId", "none");
         if (strcmp(wanted, is) != 0) {
             scenario_differ(to, "error of %s: expected %s, is %s", name, wanted, is);
@@ -96,35 +95,35 @@ static void compare_sides(struct sides *sides, const char *what, const char *non
 }
 
 static void compare_owed(const struct scenario *scenario, const struct scenario_expect *expect,
-                         const struct scn_json *cluster, struct scenario_differences *to)
+                         const cJSON *cluster, struct scenario_differences *to)
 {
     struct sides sides;
     cau_text_init(&sides.wanted);
     cau_text_init(&sides.is);
     for (uint32_t i = 0; i < scenario->node_count; i++) {
-        const struct scn_json *result = result_of(cluster, scenario->nodes[i].name);
-        const struct scn_json *owed = result ? scn_json_get(result, "RestartPending") : NULL;
+        const cJSON *result = result_of(cluster, scenario->nodes[i].name);
+        const cJSON *owed = result ? json_get(result, "RestartPending") : NULL;
         bool wanted = false;
         for (uint32_t k = 0; k < expect->owed_count; k++) {
             wanted |= expect->owed[k] == i;
         }
         add_name(&sides.wanted, scenario->nodes[i].name, wanted);
-        add_name(&sides.is, scenario->nodes[i].name, owed != NULL && scn_json_truth(owed));
+        add_name(&sides.is, scenario->nodes[i].name, owed != NULL && cJSON_IsTrue(owed));
     }
     compare_sides(&sides, "nodes that owe a restart", "nobody", to);
 }
 
-static void compare_notes(const struct scenario_expect *expect, const struct scn_json *cluster,
+static void compare_notes(const struct scenario_expect *expect, const cJSON *cluster,
                           struct scenario_differences *to)
 {
-    const struct scn_json *notes = scn_json_get(cluster, "Notes");
+    const cJSON *notes = json_get(cluster, "Notes");
     struct sides sides;
     cau_text_init(&sides.wanted);
     cau_text_init(&sides.is);
     for (uint32_t i = 0; i < cau_words_note.count; i++) {
-        const struct scn_json *note = notes != NULL ? scn_json_first(notes) : NULL;
+        const cJSON *note = notes != NULL ? json_first(notes) : NULL;
         while (note != NULL && strcmp(text_of(note, "Id", ""), cau_words_note.list[i]) != 0) {
-            note = scn_json_next(note);
+            note = note->next;
         }
         add_name(&sides.wanted, cau_words_note.list[i], expect->notes >> i & 1);
         add_name(&sides.is, cau_words_note.list[i], note != NULL);
@@ -132,7 +131,7 @@ static void compare_notes(const struct scenario_expect *expect, const struct scn
     compare_sides(&sides, "notes", "none", to);
 }
 
-static void compare_duration(const struct scenario_expect *expect, const struct scn_json *cluster,
+static void compare_duration(const struct scenario_expect *expect, const cJSON *cluster,
                              struct scenario_differences *to)
 {
     char wanted[CAU_UNIT_MAX], found[CAU_UNIT_MAX];
@@ -148,16 +147,16 @@ static void compare_duration(const struct scenario_expect *expect, const struct 
 }
 
 static void compare_downtime(const struct scenario *scenario, const struct scenario_expect *expect,
-                             const struct scn_json *cluster, struct scenario_differences *to)
+                             const cJSON *cluster, struct scenario_differences *to)
 {
-    const struct scn_json *list = scn_json_get(cluster, "Services");
+    const cJSON *list = json_get(cluster, "Services");
     for (uint32_t i = 0; i < expect->max_downtime_count; i++) {
         const char *name = scenario->services[expect->max_downtime[i].of].name;
-        const struct scn_json *one = list != NULL ? scn_json_first(list) : NULL;
+        const cJSON *one = list != NULL ? json_first(list) : NULL;
         char wanted[CAU_UNIT_MAX], found[CAU_UNIT_MAX];
         int64_t is = 0;
         while (one != NULL && strcmp(text_of(one, "Name", ""), name) != 0) {
-            one = scn_json_next(one);
+            one = one->next;
         }
         cau_duration_read(text_of(one, "DownDuration", "0s"), false, &is);
         if (one == NULL) {
@@ -174,8 +173,8 @@ void scenario_expect_report(const struct scenario *scenario, const struct scenar
                             const char *report, struct scenario_differences *to)
 {
     char *why = NULL;
-    struct scn_json *root = report != NULL ? scn_json_parse(report, strlen(report), &why) : NULL;
-    const struct scn_json *cluster = root != NULL ? scn_json_get(root, "ClusterResult") : NULL;
+    cJSON *root = report != NULL ? json_parse(report, strlen(report), &why) : NULL;
+    const cJSON *cluster = root != NULL ? json_get(root, "ClusterResult") : NULL;
     if (cluster == NULL) {
         bool wanted = expect->node_count > 0 || expect->attempt_count > 0 ||
                       expect->error_count > 0 || expect->owed != NULL ||
@@ -195,7 +194,7 @@ void scenario_expect_report(const struct scenario *scenario, const struct scenar
         compare_duration(expect, cluster, to);
         compare_downtime(scenario, expect, cluster, to);
     }
-    scn_json_free(root);
+    cJSON_Delete(root);
     free(why);
 }
 

@@ -87,17 +87,17 @@ char *scn_read_text(const char *path, size_t *ret_size, char **reterr_why)
         fclose(file);
     }
     if (text && scn_is_xml(text, *ret_size)) {
-        ret = malloc(*ret_size + 1);
+        ret = xmalloc(*ret_size + 1);
         if (ret) {
             memcpy(ret, text, *ret_size + 1);
         }
     } else if (text) {
-        ret = scn_decode(text, *ret_size, ret_size);
+        ret = cau_decode(text, *ret_size, ret_size);
     } else if (error == EFBIG) {
-        *reterr_why = cau_sentence("%s: File too large: exceeds the limit of %zu MiB",
-                                   scn_file_name(path), FILE_MAX >> 20);
+        *reterr_why = xasprintf("%s: File too large: exceeds the limit of %zu MiB",
+                                scn_file_name(path), FILE_MAX >> 20);
     } else {
-        *reterr_why = cau_sentence("%s: %s", scn_file_name(path), strerror(error));
+        *reterr_why = xasprintf("%s: %s", scn_file_name(path), strerror(error));
     }
     free(bytes);
     return ret;
@@ -120,7 +120,7 @@ struct scenario *scenario_read_file(const char *path, const struct scenario_over
 int scenario_profile_read(const char *path, struct cau_options *options, char **reterr_why)
 {
     struct scn_reader reader = {0};
-    struct scn_json *json = NULL;
+    cJSON *json = NULL;
     size_t size = 0;
     char *text = scn_read_text(path, &size, reterr_why);
 
@@ -134,7 +134,7 @@ int scenario_profile_read(const char *path, struct cau_options *options, char **
         text = translated;
         size = text ? strlen(text) : 0;
     }
-    json = text ? scn_json_parse(text, size, &reader.why) : NULL;
+    json = text ? json_parse(text, size, &reader.why) : NULL;
     free(text);
     reader.failed = !json;
     if (json) {
@@ -143,7 +143,7 @@ int scenario_profile_read(const char *path, struct cau_options *options, char **
         cau_options_begin_layer(options);
         scn_read_options(&reader, &top, options);
     }
-    scn_json_free(json);
+    cJSON_Delete(json);
     if (!reader.failed) {
         return 0;
     }

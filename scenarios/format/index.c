@@ -2,6 +2,8 @@
  */
 #include "scenarios/format/read.h"
 
+#include "core/util/alloc.h"
+
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -23,7 +25,7 @@ int scn_index_build(struct scn_index *index, const char **names, uint32_t count,
 {
     index->names = names;
     index->slot_count = (size_t)count * 2 + 1;
-    index->slots = calloc(index->slot_count, sizeof *index->slots);
+    index->slots = xcalloc(index->slot_count, sizeof *index->slots);
     if (!index->slots) {
         return -ENOMEM;
     }
@@ -41,9 +43,9 @@ int scn_index_build(struct scn_index *index, const char **names, uint32_t count,
 
 int scn_index_init(struct scn_index *index, uint32_t capacity)
 {
-    index->names = calloc((size_t)capacity + 1, sizeof *index->names);
+    index->names = xcalloc((size_t)capacity + 1, sizeof *index->names);
     index->slot_count = (size_t)capacity * 2 + 1;
-    index->slots = calloc(index->slot_count, sizeof *index->slots);
+    index->slots = xcalloc(index->slot_count, sizeof *index->slots);
     return index->names && index->slots ? 0 : -ENOMEM;
 }
 

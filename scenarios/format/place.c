@@ -79,7 +79,7 @@ void scn_fail_with(struct scn_reader *reader, const struct scn_at *at, char *sen
 
 void *scn_alloc(struct scn_reader *reader, size_t count, size_t size)
 {
-    void *p = calloc(count ? count : 1, size);
+    void *p = xcalloc(count ? count : 1, size);
 
     reader->failed |= !p;
     return p;
@@ -87,31 +87,31 @@ void *scn_alloc(struct scn_reader *reader, size_t count, size_t size)
 
 struct scn_at scn_member(const struct scn_at *at, const char *key)
 {
-    return (struct scn_at){.parent = at, .key = key, .json = scn_json_get(at->json, key)};
+    return (struct scn_at){.parent = at, .key = key, .json = json_get(at->json, key)};
 }
 
 bool scn_given(const struct scn_at *at, const char *key)
 {
-    const struct scn_json *member = scn_json_get(at->json, key);
+    const cJSON *member = json_get(at->json, key);
 
-    return member && scn_json_kind(member) != SCN_JSON_NULL;
+    return member && json_kind(member) != JSON_NULL;
 }
 
 bool scn_next(const struct scn_reader *reader, struct scn_at *one)
 {
     one->index += one->json != NULL;
-    one->json = one->json ? scn_json_next(one->json) : scn_json_first(one->parent->json);
-    one->key = one->json ? scn_json_key(one->json) : NULL;
+    one->json = one->json ? one->json->next : json_first(one->parent->json);
+    one->key = one->json ? one->json->string : NULL;
     return one->json && !reader->failed;
 }
 
-bool scn_is(struct scn_reader *reader, const struct scn_at *at, enum scn_json_kind kind,
+bool scn_is(struct scn_reader *reader, const struct scn_at *at, enum json_kind kind,
             const char *what)
 {
-    if (scn_json_kind(at->json) != kind) {
-        scn_fail(reader, at, "must be %s, is %s", what, scn_json_kind_word(at->json));
+    if (json_kind(at->json) != kind) {
+        scn_fail(reader, at, "must be %s, is %s", what, json_kind_name(at->json));
     }
-    return scn_json_kind(at->json) == kind;
+    return json_kind(at->json) == kind;
 }
 
 const char *scn_trim(const char *text, char *to, size_t size)
@@ -129,8 +129,8 @@ double scn_number(const struct scn_at *at)
 {
     const char *text = scn_text_of(at);
 
-    if (scn_json_kind(at->json) == SCN_JSON_NUMBER) {
-        return scn_json_number(at->json);
+    if (json_kind(at->json) == JSON_NUMBER) {
+        return at->json->valuedouble;
     }
     return *text && !text[strspn(text, "-.0123456789")] && !cau_is_grouped(text)
                ? strtod(text, NULL)
@@ -139,7 +139,7 @@ double scn_number(const struct scn_at *at)
 
 const char *scn_text_of(const struct scn_at *at)
 {
-    return scn_json_kind(at->json) == SCN_JSON_TEXT ? scn_json_text(at->json) : "";
+    return json_kind(at->json) == JSON_STRING ? at->json->valuestring : "";
 }
 
 /* % is the element's number, %% that of at least two digits, and so on. */
@@ -169,7 +169,7 @@ void scn_check_keys(struct scn_reader *reader, const struct scn_at *at,
                     bool (*known)(const void *ctx, const char *key), const void *ctx)
 {
     for (struct scn_at one = {.parent = at}; scn_next(reader, &one);) {
-        if (scn_json_get(at->json, one.key) != one.json) {
+        if (json_get(at->json, one.key) != one.json) {
             scn_fail(reader, &one, "is there twice");
         } else if (!known(ctx, one.key)) {
             scn_fail(reader, &one, "unknown key");

@@ -1,6 +1,8 @@
 /* The key "placement": the texts of its places as numbers. */
 #include "scenarios/format/read.h"
 
+#include "core/util/alloc.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,7 +11,7 @@ static void move_role(struct scn_reader *reader, const struct scn_at *at, const 
                       uint32_t *nodes)
 {
     const char *equals = strchr(moved, '=');
-    char *name = equals == NULL ? NULL : strndup(moved, (size_t)(equals - moved));
+    char *name = equals == NULL ? NULL : xstrndup(moved, (size_t)(equals - moved));
     uint32_t role = name == NULL ? CAU_NO_NODE : scn_index_find(&reader->index[SCN_REF_ROLE], name);
 
     if (equals == NULL) {
@@ -28,7 +30,7 @@ static void move_role(struct scn_reader *reader, const struct scn_at *at, const 
 /* Without a circle, no chain of roles is longer than there are roles. */
 bool scenario_order_is_circular(const struct scenario_order *order, uint32_t count, uint32_t roles)
 {
-    uint32_t *depth = calloc(roles + 1, sizeof *depth), deepest = 0;
+    uint32_t *depth = xcalloc(roles + 1, sizeof *depth), deepest = 0;
 
     for (bool grown = depth != NULL; grown && deepest <= roles;) {
         grown = false;
@@ -59,7 +61,7 @@ void scn_check_placement(struct scn_reader *reader, const struct scn_at *at, voi
         scn_fail_key(reader, at, "order", "roles must not wait for each other in a circle");
         return;
     }
-    scenario->place_nodes = calloc((size_t)roles * count + 1, sizeof *scenario->place_nodes);
+    scenario->place_nodes = xcalloc((size_t)roles * count + 1, sizeof *scenario->place_nodes);
     reader->failed |= scenario->place_nodes == NULL;
     for (uint32_t i = 0; scenario->place_nodes != NULL && i < count; i++) {
         struct scenario_place *place = &scenario->places[i];

@@ -118,12 +118,12 @@ static int plan_nodes(struct scenario_plan *ret, const struct cau_options *optio
 {
     const struct scenario *scenario = ret->scenario;
     uint32_t n = scenario->node_count, again;
-    const char **sorted = calloc(n, sizeof *sorted), **names = calloc(n, sizeof *names);
-    struct cau_plan_node *nodes = calloc(n, sizeof *nodes);
+    const char **sorted = xcalloc(n, sizeof *sorted), **names = xcalloc(n, sizeof *names);
+    struct cau_plan_node *nodes = xcalloc(n, sizeof *nodes);
     struct scn_index index = {0};
 
     ret->nodes = nodes;
-    ret->node_names = calloc(n, sizeof *ret->node_names);
+    ret->node_names = xcalloc(n, sizeof *ret->node_names);
     for (uint32_t i = 0; sorted && names && nodes && ret->node_names && i < n; i++) {
         const struct scenario_node *node = &scenario->nodes[i];
 
@@ -188,7 +188,7 @@ uint32_t scenario_tie_breaker(const struct scenario *scenario)
 
 static int plan_votes(struct cau_plan *plan, const struct scenario *scenario)
 {
-    struct cau_quorum_node *nodes = calloc(scenario->node_count, sizeof *nodes);
+    struct cau_quorum_node *nodes = xcalloc(scenario->node_count, sizeof *nodes);
     struct cau_quorum_rules rules;
 
     if (!nodes) {
@@ -214,7 +214,7 @@ static int plan_plugins(struct scenario_plan *ret, const struct cau_options *opt
     bool all = options->plugin_name_count == 0;
     uint32_t count = all ? scenario->plugin_count : options->plugin_name_count;
 
-    ret->plugin_names = calloc(count, sizeof *ret->plugin_names);
+    ret->plugin_names = xcalloc(count, sizeof *ret->plugin_names);
     if (!ret->plugin_names) {
         return -ENOMEM;
     }
@@ -255,7 +255,7 @@ static int plan_updates(struct scenario_plan *ret, char **reterr_why)
     uint64_t rows = CAU_STEP_HEADROOM;
 
     ret->updates =
-        calloc(scenario->update_count ? scenario->update_count : 1, sizeof *ret->updates);
+        xcalloc(scenario->update_count ? scenario->update_count : 1, sizeof *ret->updates);
     if (!ret->updates) {
         return -ENOMEM;
     }
@@ -338,7 +338,7 @@ static int plan_stuck(struct scenario_plan *ret)
 {
     const struct scenario *scenario = ret->scenario;
 
-    ret->stuck = calloc(scenario->node_count + 1, sizeof *ret->stuck);
+    ret->stuck = xcalloc(scenario->node_count + 1, sizeof *ret->stuck);
     for (uint32_t i = 0; ret->stuck && i < scenario->role_count; i++) {
         const struct scenario_role *role = &scenario->roles[i];
         char **list = &ret->stuck[role->node], *longer;
@@ -366,8 +366,8 @@ int scenario_plan_windows(struct cau_plan *plan, const struct cau_options *optio
         return 0;
     }
     *reterr_why =
-        cau_sentence("window: there is none after the start, %s",
-                     cau_calendar_say(options->windows, options->window_count, after, moment));
+        xasprintf("window: there is none after the start, %s",
+                  cau_calendar_say(options->windows, options->window_count, after, moment));
     return -EINVAL;
 }
 
@@ -440,7 +440,7 @@ static int make(struct scenario_plan *ret, const struct scenario *scenario, uint
     r = r == 0 ? plan_updates(ret, reterr_why) : r;
     r = r == 0 ? plan_stuck(ret) : r;
     ret->service_names =
-        calloc(scenario_service_names(scenario, NULL) + 1, sizeof *ret->service_names);
+        xcalloc(scenario_service_names(scenario, NULL) + 1, sizeof *ret->service_names);
     r = r == 0 && !ret->service_names ? -ENOMEM : r;
     r = r == 0 ? scenario_plan_windows(&ret->plan, &options, scenario->start_ms, reterr_why) : r;
     if (r == 0) {

@@ -2,6 +2,8 @@
  * stands for itself, then the references. */
 #include "scenarios/format/read.h"
 
+#include "core/util/alloc.h"
+
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,19 +39,19 @@ static void read_fallback(struct scn_reader *reader, const struct scn_row *row,
                           const struct scn_at *parent, void *base, enum scn_pass pass)
 {
     const char *text = row->fallback ? row->fallback : row->type == SCN_OBJECT ? "{}" : NULL;
-    struct scn_json *json;
+    cJSON *json;
     char *why;
 
     if (!text || !is_of_pass(row, pass)) {
         return;
     }
-    json = scn_json_parse(text, strlen(text), &why);
+    json = json_parse(text, strlen(text), &why);
     if (json) {
         read_row(reader, row, &(struct scn_at){parent, row->key, 0, json}, base, pass, false);
     }
     reader->failed |= !json; /* a default is valid JSON: out of memory */
     free(why);
-    scn_json_free(json);
+    cJSON_Delete(json);
 }
 
 void scn_read_rows(struct scn_reader *reader, const struct scn_table *table,
@@ -114,7 +116,7 @@ static void read_object(struct scn_reader *reader, const struct scn_row *row,
 {
     void *inside = (char *)base + row->offset;
 
-    if (!scn_is(reader, at, SCN_JSON_OBJECT, "an object")) {
+    if (!scn_is(reader, at, JSON_OBJECT, "an object")) {
         return;
     }
     if (pass == SCN_VALUES) {
@@ -143,7 +145,7 @@ static void check_version(struct scn_reader *reader, const struct scn_at *at, co
     struct scn_at version = scn_member(at, key);
 
     for (size_t i = 0; i < 2 && !version.json; i++) {
-        if (scn_json_get(at->json, kinds[i][0])) {
+        if (json_get(at->json, kinds[i][0])) {
             scn_fail(reader, at, "is %s; what is wanted here has \"%s\": %d", kinds[i][1], key,
                      FORMAT_VERSION);
         }
@@ -159,14 +161,14 @@ int scn_read_document(struct scn_reader *reader, const struct scn_table *table,
                       const char *version_key, void *base, const char *text, size_t size,
                       char **reterr_why)
 {
-    struct scn_json *root = scn_json_parse(text, size, reterr_why);
+    cJSON *root = json_parse(text, size, reterr_why);
     struct scn_at at = {.json = root};
 
     if (!root) {
         return -EINVAL;
     }
     reader->root = root;
-    if (!reader->failed && scn_is(reader, &at, SCN_JSON_OBJECT, "an object")) {
+    if (!reader->failed && scn_is(reader, &at, JSON_OBJECT, "an object")) {
         check_version(reader, &at, version_key);
         scn_check_table_keys(reader, &at, table, false);
         scn_check_given(reader, table, &at, base);
@@ -179,11 +181,11 @@ int scn_read_document(struct scn_reader *reader, const struct scn_table *table,
     for (size_t i = 0; i < SCN_REFS; i++) {
         scn_index_done(&reader->index[i]);
     }
-    scn_json_free(root);
+    cJSON_Delete(root);
     if (!reader->failed) {
         return 0;
     }
-    *reterr_why = reader->why ? reader->why : strdup("out of memory");
+    *reterr_why = reader->why ? reader->why : xstrdup("out of memory");
     return -EINVAL;
 }
 

@@ -12,7 +12,7 @@ struct scn_at {
     const struct scn_at *parent;
     const char *key; /* of a member of an object; NULL: of a list */
     size_t index;
-    const struct scn_json *json;
+    const cJSON *json;
 };
 
 /* Where a row's value goes, and the count of one that is an array. */
@@ -33,7 +33,7 @@ struct scn_reader {
     struct scenario *scenario; /* NULL: another kind of file is read */
     sim_nsec ***value_lists;   /* where lists of times go, and how many there are */
     uint32_t *value_list_count;
-    const struct scn_json *root;
+    const cJSON *root;
     struct scenario_over over;
     struct cau_option_rows over_given; /* which options it gives */
     struct scn_index index[SCN_REFS];
@@ -69,7 +69,7 @@ bool scn_given(const struct scn_at *at, const char *key);
 bool scn_next(const struct scn_reader *reader, struct scn_at *one);
 
 /* Is the value of this kind? A failure says that it must be `what`. */
-bool scn_is(struct scn_reader *reader, const struct scn_at *at, enum scn_json_kind kind,
+bool scn_is(struct scn_reader *reader, const struct scn_at *at, enum json_kind kind,
             const char *what);
 
 /* A text without the blanks around it, as far as there is room. Returns `to`. */

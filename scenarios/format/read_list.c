@@ -2,6 +2,8 @@
  */
 #include "scenarios/format/read.h"
 
+#include "core/util/alloc.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
@@ -40,7 +42,7 @@ static void copy_texts(struct scn_reader *reader, const struct scn_row *row, voi
     }
     for (uint32_t i = 0; place && i < count; i++) {
         if (old[i]) {
-            place[i] = strdup(old[i]);
+            place[i] = xstrdup(old[i]);
             reader->failed |= !place[i];
         }
     }
@@ -54,7 +56,7 @@ static void *append(struct list *list)
 
     if (list->count == list->capacity) {
         uint32_t capacity = list->capacity ? list->capacity * 2 : 8;
-        void *grown = realloc(list->elements, (size_t)capacity * table->size);
+        void *grown = xrealloc(list->elements, (size_t)capacity * table->size);
 
         if (!grown) {
             list->reader->failed = true;
@@ -83,12 +85,12 @@ static void make_template(struct list *list)
         return;
     }
     scn_read_defaults(reader, table, list->at, list->template);
-    if (!scn_given(&root, over.key) || !scn_is(reader, &over, SCN_JSON_OBJECT, "an object")) {
+    if (!scn_given(&root, over.key) || !scn_is(reader, &over, JSON_OBJECT, "an object")) {
         return;
     }
     scn_check_table_keys(reader, &over, table, false);
     for (size_t i = 0; i < table->count; i++) {
-        if (table->rows[i].required && scn_json_get(over.json, table->rows[i].key)) {
+        if (table->rows[i].required && json_get(over.json, table->rows[i].key)) {
             scn_fail_key(reader, &over, table->rows[i].key, "belongs to each %s", table->one);
         }
     }
@@ -120,7 +122,7 @@ static void read_elements(struct list *list, enum scn_pass pass)
         struct scn_at count = scn_member(&at, "count");
         bool counted = table->expands && count.json;
 
-        if (!scn_is(reader, &at, SCN_JSON_OBJECT, "an object")) {
+        if (!scn_is(reader, &at, JSON_OBJECT, "an object")) {
             return;
         }
         if (pass == SCN_VALUES) {
@@ -151,10 +153,10 @@ static void read_elements(struct list *list, enum scn_pass pass)
 /* A name that is there as often as its count says. */
 static bool is_counted(const struct list *list, const char *name)
 {
-    for (const struct scn_json *m = scn_json_first(list->at->json); m; m = scn_json_next(m)) {
+    JSON_FOR_EACH (m, list->at->json) {
         struct scn_at one = {.json = m}, given = scn_member(&one, "name");
 
-        if (scn_json_get(m, "count") && given.json && strcmp(scn_text_of(&given), name) == 0) {
+        if (json_get(m, "count") && given.json && strcmp(scn_text_of(&given), name) == 0) {
             return true;
         }
     }
@@ -190,20 +192,20 @@ void scn_read_list(struct scn_reader *reader, const struct scn_at *at, const str
 {
     const struct scn_table *table = to->row->table;
     struct list list = {.reader = reader, .row = to->row, .table = table, .at = at};
-    struct scn_json *made = NULL;
+    cJSON *made = NULL;
     struct scn_at short_form = *at;
     char text[128], *why = NULL;
 
-    if (table->expands && scn_json_kind(at->json) == SCN_JSON_NUMBER) {
+    if (table->expands && json_kind(at->json) == JSON_NUMBER) {
         snprintf(text, sizeof text, "[{\"count\": %" PRIu32 ", \"name\": \"%s%%\"}]",
                  read_number(&list, at, "a list, or "), table->one);
-        made = scn_json_parse(text, strlen(text), &why);
+        made = json_parse(text, strlen(text), &why);
         free(why);
         short_form.json = made;
         list.at = &short_form;
         reader->failed |= !made;
     }
-    if (!reader->failed && scn_is(reader, list.at, SCN_JSON_LIST, "a list")) {
+    if (!reader->failed && scn_is(reader, list.at, JSON_ARRAY, "a list")) {
         make_template(&list);
         read_elements(&list, SCN_VALUES);
         *(void **)to->place = list.elements;
@@ -221,5 +223,5 @@ void scn_read_list(struct scn_reader *reader, const struct scn_at *at, const str
         }
         free(list.template);
     }
-    scn_json_free(made);
+    cJSON_Delete(made);
 }

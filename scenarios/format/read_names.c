@@ -26,8 +26,8 @@ void scn_read_reference(struct scn_reader *reader, const struct scn_at *at,
     uint32_t *ret = to->place;
     char *name;
 
-    if (scn_json_kind(at->json) != SCN_JSON_TEXT) {
-        scn_fail(reader, at, "must be the name of a %s, is %s", word, scn_json_kind_word(at->json));
+    if (json_kind(at->json) != JSON_STRING) {
+        scn_fail(reader, at, "must be the name of a %s, is %s", word, json_kind_name(at->json));
         return;
     }
     name = scn_expand(reader, scn_text_of(at));
@@ -44,11 +44,11 @@ void scn_read_references(struct scn_reader *reader, const struct scn_at *at,
 {
     uint32_t *list;
 
-    if (!scn_is(reader, at, SCN_JSON_LIST, "a list of names") ||
-        (!scn_json_first(at->json) && strcmp(to->row->fallback, "null") != 0)) {
+    if (!scn_is(reader, at, JSON_ARRAY, "a list of names") ||
+        (!json_first(at->json) && strcmp(to->row->fallback, "null") != 0)) {
         return;
     }
-    list = scn_alloc(reader, scn_json_count(at->json), sizeof *list);
+    list = scn_alloc(reader, json_count(at->json), sizeof *list);
     *(uint32_t **)to->place = list;
     for (struct scn_at one = {.parent = at}; scn_next(reader, &one); ++*to->count) {
         uint32_t *found = &list[*to->count];
@@ -67,7 +67,7 @@ void scn_read_pair(struct scn_reader *reader, const struct scn_at *at, const str
 {
     uint32_t *pair = to->place, first;
 
-    if (scn_json_kind(at->json) != SCN_JSON_LIST || scn_json_count(at->json) != 2) {
+    if (json_kind(at->json) != JSON_ARRAY || json_count(at->json) != 2) {
         scn_fail(reader, at, "must be a list of two sites");
         return;
     }
@@ -101,7 +101,7 @@ void scn_read_trigger(struct scn_reader *reader, const struct scn_at *at, const 
     when->node = CAU_NO_NODE;
     when->after = 0;
     when->by_run_state = run.json;
-    if (!scn_is(reader, at, SCN_JSON_OBJECT, "an object")) {
+    if (!scn_is(reader, at, JSON_OBJECT, "an object")) {
         return;
     }
     scn_check_keys(reader, at, trigger_key, NULL);
@@ -123,20 +123,20 @@ void scn_read_results(struct scn_reader *reader, const struct scn_at *at, const 
     const struct scn_table *table = to->row->table;
     struct scenario_expect_result *list;
 
-    if (!scn_is(reader, at, SCN_JSON_OBJECT, "an object with names as keys")) {
+    if (!scn_is(reader, at, JSON_OBJECT, "an object with names as keys")) {
         return;
     }
-    list = scn_alloc(reader, scn_json_count(at->json), sizeof *list);
+    list = scn_alloc(reader, json_count(at->json), sizeof *list);
     *(struct scenario_expect_result **)to->place = list;
     for (struct scn_at one = {.parent = at}; scn_next(reader, &one); ++*to->count) {
         struct scenario_expect_result *result = &list[*to->count];
 
         result->of = scn_index_find(&reader->index[table->ref], one.key);
-        if (scn_json_get(at->json, one.key) != one.json) {
+        if (json_get(at->json, one.key) != one.json) {
             scn_fail(reader, &one, "is there twice");
         } else if (result->of == CAU_NO_NODE) {
             scn_fail(reader, at, "there is no %s \"%s\"", table->one, one.key);
-        } else if (scn_json_kind(one.json) == SCN_JSON_NULL && !table->rows->nullable) {
+        } else if (json_kind(one.json) == JSON_NULL && !table->rows->nullable) {
             scn_fail(reader, &one, "must not be null");
         }
         scn_read_value(reader, &one,

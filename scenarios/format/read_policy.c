@@ -14,16 +14,16 @@
 static void add_value(struct scn_reader *reader, const struct scn_at *at, const char *name,
                       struct cau_table *table)
 {
-    enum scn_json_kind kind = scn_json_kind(at->json);
+    enum json_kind kind = json_kind(at->json);
     char number[64];
     const char *value = number;
 
-    if (kind == SCN_JSON_TEXT) {
-        value = scn_json_text(at->json);
-    } else if (kind == SCN_JSON_BOOL) {
-        value = scn_json_truth(at->json) ? "true" : "false";
-    } else if (kind == SCN_JSON_NUMBER) {
-        snprintf(number, sizeof number, "%.15g", scn_json_number(at->json));
+    if (kind == JSON_STRING) {
+        value = at->json->valuestring;
+    } else if (kind == JSON_BOOL) {
+        value = cJSON_IsTrue(at->json) ? "true" : "false";
+    } else if (kind == JSON_NUMBER) {
+        snprintf(number, sizeof number, "%.15g", at->json->valuedouble);
     } else {
         scn_fail(reader, at, "must be a text, a number, true, false, or a list of these");
         return;
@@ -41,21 +41,21 @@ static bool any_key(const void *ctx, const char *key)
 static struct cau_table *read_tables(struct scn_reader *reader, const struct scn_at *at,
                                      size_t *ret_count)
 {
-    struct cau_table *tables = scn_alloc(reader, scn_json_count(at->json), sizeof *tables);
+    struct cau_table *tables = scn_alloc(reader, json_count(at->json), sizeof *tables);
 
-    *ret_count = tables ? scn_json_count(at->json) : 0;
-    if (!tables || !scn_is(reader, at, SCN_JSON_LIST, "a list of objects, one for each plug-in")) {
+    *ret_count = tables ? json_count(at->json) : 0;
+    if (!tables || !scn_is(reader, at, JSON_ARRAY, "a list of objects, one for each plug-in")) {
         return tables;
     }
     for (struct scn_at one = {.parent = at}; scn_next(reader, &one);) {
-        if (!scn_is(reader, &one, SCN_JSON_OBJECT, "an object")) {
+        if (!scn_is(reader, &one, JSON_OBJECT, "an object")) {
             break;
         }
         scn_check_keys(reader, &one, any_key, NULL);
         for (struct scn_at member = {.parent = &one}; scn_next(reader, &member);) {
             struct scn_at value = {.parent = &member};
 
-            if (scn_json_kind(member.json) != SCN_JSON_LIST) {
+            if (json_kind(member.json) != JSON_ARRAY) {
                 add_value(reader, &member, member.key, &tables[one.index]);
                 continue;
             }
@@ -70,26 +70,25 @@ static struct cau_table *read_tables(struct scn_reader *reader, const struct scn
 /* ---- options ---- */
 
 /* A member as the option table takes it; `names` has room for its texts. */
-static struct cau_value value_of(const struct scn_json *json, char **names)
+static struct cau_value value_of(const cJSON *json, char **names)
 {
-    struct cau_value value = {
-        .kind = CAU_VALUE_OTHER, .names = names, .count = scn_json_count(json)};
+    struct cau_value value = {.kind = CAU_VALUE_OTHER, .names = names, .count = json_count(json)};
     bool texts = true;
 
-    switch (scn_json_kind(json)) {
-    case SCN_JSON_BOOL:
-        return (struct cau_value){.kind = CAU_VALUE_BOOL, .truth = scn_json_truth(json)};
-    case SCN_JSON_NUMBER:
-        return (struct cau_value){.kind = CAU_VALUE_NUMBER, .number = scn_json_number(json)};
-    case SCN_JSON_TEXT:
-        return (struct cau_value){.kind = CAU_VALUE_TEXT, .text = scn_json_text(json)};
-    case SCN_JSON_NULL:
-    case SCN_JSON_OBJECT:
+    switch (json_kind(json)) {
+    case JSON_BOOL:
+        return (struct cau_value){.kind = CAU_VALUE_BOOL, .truth = cJSON_IsTrue(json)};
+    case JSON_NUMBER:
+        return (struct cau_value){.kind = CAU_VALUE_NUMBER, .number = json->valuedouble};
+    case JSON_STRING:
+        return (struct cau_value){.kind = CAU_VALUE_TEXT, .text = json->valuestring};
+    case JSON_NULL:
+    case JSON_OBJECT:
         break;
-    case SCN_JSON_LIST:
-        for (const struct scn_json *p = scn_json_first(json); p; p = scn_json_next(p)) {
-            texts &= scn_json_kind(p) == SCN_JSON_TEXT;
-            *names++ = texts ? (char *)(uintptr_t)scn_json_text(p) : NULL;
+    case JSON_ARRAY:
+        JSON_FOR_EACH (p, json) {
+            texts &= json_kind(p) == JSON_STRING;
+            *names++ = texts ? (char *)(uintptr_t)p->valuestring : NULL;
         }
         value.kind = texts ? CAU_VALUE_NAMES : CAU_VALUE_OTHER;
         break;
@@ -220,9 +219,9 @@ static void apply_over(struct scn_reader *reader, struct cau_options *options)
 static void read_option(struct scn_reader *reader, const struct scn_at *at, struct cau_options *ret)
 {
     const struct cau_option *option = cau_option_find(at->key);
-    char **names = scn_alloc(reader, scn_json_count(at->json), sizeof *names), *why = NULL;
+    char **names = scn_alloc(reader, json_count(at->json), sizeof *names), *why = NULL;
     struct cau_table *tables = NULL;
-    bool typed = scn_json_kind(at->json) == SCN_JSON_TEXT && option->type != CAU_OPTION_TEXT &&
+    bool typed = json_kind(at->json) == JSON_STRING && option->type != CAU_OPTION_TEXT &&
                  option->type != CAU_OPTION_TABLES; /* as on a command line */
     struct cau_value value;
     size_t count = 0;
@@ -255,7 +254,7 @@ void scn_read_options(struct scn_reader *reader, const struct scn_at *at, struct
 {
     char *why = NULL;
 
-    if (!scn_is(reader, at, SCN_JSON_OBJECT, "an object")) {
+    if (!scn_is(reader, at, JSON_OBJECT, "an object")) {
         return;
     }
     for (struct scn_at one = {.parent = at}; scn_next(reader, &one);) {

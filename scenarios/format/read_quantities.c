@@ -1,6 +1,7 @@
 /* Quantities of a scenario: durations, sizes, rates, distributions. */
 #include "scenarios/format/read.h"
 
+#include "core/util/alloc.h"
 #include "core/util/units.h"
 
 #include <math.h>
@@ -16,14 +17,14 @@ static void refuse_form(struct scn_reader *reader, const struct scn_at *at, cons
 {
     char units[CAU_UNIT_MAX], hint[CAU_HINT_MAX];
 
-    if (scn_json_kind(at->json) == SCN_JSON_TEXT) {
+    if (json_kind(at->json) == JSON_STRING) {
         scn_fail(reader, at, "must be %s, is \"%s\"; units are %s%s", form, scn_text_of(at),
                  cau_units_write(what, units),
                  what == CAU_DURATIONS ? cau_duration_hint(scn_text_of(at), hint) : "");
-    } else if (scn_json_kind(at->json) == SCN_JSON_NUMBER) {
-        scn_fail(reader, at, "must be %s, is %.15g", form, scn_json_number(at->json));
+    } else if (json_kind(at->json) == JSON_NUMBER) {
+        scn_fail(reader, at, "must be %s, is %.15g", form, at->json->valuedouble);
     } else {
-        scn_is(reader, at, SCN_JSON_TEXT, form);
+        scn_is(reader, at, JSON_STRING, form);
     }
 }
 
@@ -104,7 +105,7 @@ static void read_law(struct scn_reader *reader, const struct scn_law *law, const
 {
     struct scn_at shape = scn_member(at, law->shape ? law->shape : "");
 
-    if (!scn_is(reader, at, SCN_JSON_OBJECT, "an object")) {
+    if (!scn_is(reader, at, JSON_OBJECT, "an object")) {
         return;
     }
     scn_check_keys(reader, at, law_key, law);
@@ -130,7 +131,7 @@ static void read_law(struct scn_reader *reader, const struct scn_law *law, const
 static sim_nsec *new_values(struct scn_reader *reader, size_t count)
 {
     uint32_t *lists = reader->value_list_count;
-    sim_nsec **longer = realloc(*reader->value_lists, (*lists + 1) * sizeof *longer);
+    sim_nsec **longer = xrealloc(*reader->value_lists, (*lists + 1) * sizeof *longer);
     sim_nsec *ret = longer ? scn_alloc(reader, count, sizeof *ret) : NULL;
 
     reader->failed |= !longer;
@@ -152,10 +153,10 @@ static int rising(const void *a, const void *b)
 static void read_times(struct scn_reader *reader, enum scenario_law law, int64_t max,
                        const struct scn_at *at, struct scenario_dist *dist)
 {
-    size_t count = scn_json_count(at->json);
+    size_t count = json_count(at->json);
     sim_nsec *values;
 
-    if (!scn_is(reader, at, SCN_JSON_LIST, "a list")) {
+    if (!scn_is(reader, at, JSON_ARRAY, "a list")) {
         return;
     }
     if (count == 0 || count > VALUES_MAX) {
@@ -180,11 +181,11 @@ void scn_read_dist(struct scn_reader *reader, const struct scn_at *at, const str
     size_t i = 0;
 
     *dist = (struct scenario_dist){.law = LAW_FIXED};
-    if (scn_json_kind(at->json) != SCN_JSON_OBJECT) {
+    if (json_kind(at->json) != JSON_OBJECT) {
         span(reader, at, 0, to->row->max, &dist->a);
         return;
     }
-    if (scn_next(reader, &only) && !scn_json_next(only.json)) {
+    if (scn_next(reader, &only) && !only.json->next) {
         while (i < 4 && strcmp(only.key, scn_laws[i].name) != 0) {
             i++;
         }

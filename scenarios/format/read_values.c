@@ -2,6 +2,7 @@
 #include "scenarios/format/read.h"
 
 #include "core/cli/calendar.h"
+#include "core/util/alloc.h"
 #include "core/util/units.h"
 
 #include <ctype.h>
@@ -29,7 +30,7 @@ static void read_text(struct scn_reader *reader, const struct scn_at *at, const 
 {
     char **ret = to->place, *text;
 
-    if (!scn_is(reader, at, SCN_JSON_TEXT, "a text")) {
+    if (!scn_is(reader, at, JSON_STRING, "a text")) {
         return;
     }
     text = scn_expand(reader, scn_text_of(at));
@@ -45,7 +46,7 @@ static void read_json(struct scn_reader *reader, const struct scn_at *at, const 
     char **ret = to->place;
 
     free(*ret);
-    *ret = scn_json_print(at->json);
+    *ret = json_print(at->json);
     reader->failed |= !*ret;
 }
 
@@ -54,18 +55,18 @@ static void read_texts(struct scn_reader *reader, const struct scn_at *at,
 {
     char **texts;
 
-    if (!scn_is(reader, at, SCN_JSON_LIST, "a list of names")) {
+    if (!scn_is(reader, at, JSON_ARRAY, "a list of names")) {
         return;
     }
     scn_texts_done(to->place, to->count); /* those of node_defaults, say */
-    if (!scn_json_first(at->json)) {
+    if (!json_first(at->json)) {
         return;
     }
-    texts = scn_alloc(reader, scn_json_count(at->json), sizeof *texts);
+    texts = scn_alloc(reader, json_count(at->json), sizeof *texts);
     *(char ***)to->place = texts;
     for (struct scn_at one = {.parent = at}; scn_next(reader, &one);) {
-        if (scn_is(reader, &one, SCN_JSON_TEXT, "a name")) {
-            texts[*to->count] = strdup(scn_text_of(&one));
+        if (scn_is(reader, &one, JSON_STRING, "a name")) {
+            texts[*to->count] = xstrdup(scn_text_of(&one));
             reader->failed |= !texts[*to->count];
             *to->count += !reader->failed;
         }
@@ -97,16 +98,15 @@ static void read_bool(struct scn_reader *reader, const struct scn_at *at, const 
     const char *text = scn_text_of(at);
     bool yes = strcasecmp(text, "true") == 0;
 
-    if (yes || strcasecmp(text, "false") == 0 ||
-        scn_is(reader, at, SCN_JSON_BOOL, "true or false")) {
-        yes |= scn_json_truth(at->json);
+    if (yes || strcasecmp(text, "false") == 0 || scn_is(reader, at, JSON_BOOL, "true or false")) {
+        yes |= cJSON_IsTrue(at->json);
         store(to, to->row->type == SCN_BOOL ? yes : yes ? CAU_QUORUM_ON : CAU_QUORUM_OFF);
     }
 }
 
 void scn_check_grouped(struct scn_reader *reader, const struct scn_at *at)
 {
-    const char *written = scn_json_grouped(at->json);
+    const char *written = json_grouped(at->json);
 
     if (written) {
         scn_fail(reader, at, CAU_GROUPED ", is %s", written);
@@ -119,7 +119,7 @@ static void read_int(struct scn_reader *reader, const struct scn_at *at, const s
             max = to->row->type == SCN_SEED ? (int64_t)CAU_SIZE_MAX : to->row->max;
     double value = scn_number(at);
 
-    if (isnan(value) && !scn_is(reader, at, SCN_JSON_NUMBER, "a number")) {
+    if (isnan(value) && !scn_is(reader, at, JSON_NUMBER, "a number")) {
         return;
     }
     scn_check_grouped(reader, at);
@@ -132,7 +132,7 @@ static void read_int(struct scn_reader *reader, const struct scn_at *at, const s
 
 static void read_seed(struct scn_reader *reader, const struct scn_at *at, const struct scn_slot *to)
 {
-    if (scn_json_kind(at->json) == SCN_JSON_NUMBER) {
+    if (json_kind(at->json) == JSON_NUMBER) {
         read_int(reader, at, to);
     } else if (!cau_whole_read(scn_text_of(at), 0, UINT64_MAX, to->place)) {
         scn_fail(reader, at, "must be a number, 0..9007199254740991, or digits in quotes");
@@ -195,8 +195,7 @@ static int find_word(const struct cau_words *words, const char *text)
 void scn_read_word(struct scn_reader *reader, const struct scn_at *at, const struct scn_slot *to)
 {
     const struct cau_words *words = to->row->words;
-    const char *text = scn_text_of(at),
-               *mark = scn_json_kind(at->json) == SCN_JSON_TEXT ? "\"" : "";
+    const char *text = scn_text_of(at), *mark = json_kind(at->json) == JSON_STRING ? "\"" : "";
     int found = find_word(words, text);
     char all[512];
     int size = snprintf(all, sizeof all, "a %s", words->what);
@@ -211,7 +210,7 @@ void scn_read_word(struct scn_reader *reader, const struct scn_at *at, const str
                          words->list[i]);
     }
     scn_fail(reader, at, "must be %s, is %s%s%s", all, mark,
-             *mark ? text : scn_json_kind_word(at->json), mark);
+             *mark ? text : json_kind_name(at->json), mark);
 }
 
 static void read_version(struct scn_reader *reader, const struct scn_at *at,
@@ -225,7 +224,7 @@ static void read_version(struct scn_reader *reader, const struct scn_at *at,
         snprintf(written, sizeof written, "%u.%u.%u", part[0], part[1], part[2]);
     }
     *(uint32_t *)to->place = (part[0] * 1000 + part[1]) * 1000 + part[2];
-    if (scn_json_kind(at->json) != SCN_JSON_TEXT || strcmp(written, text) != 0 ||
+    if (json_kind(at->json) != JSON_STRING || strcmp(written, text) != 0 ||
         (*text && *(uint32_t *)to->place == 0)) {
         scn_fail(reader, at, "must be a feature set like \"3.16.2\", or \"\" for not known");
     }
@@ -238,7 +237,7 @@ static void read_bits(struct scn_reader *reader, const struct scn_at *at, const 
     uint32_t bit = 0, *bits = to->place;
 
     *bits = 0;
-    if (!scn_is(reader, at, SCN_JSON_LIST, word.words ? "a list" : "a list of numbers, 0..31")) {
+    if (!scn_is(reader, at, JSON_ARRAY, word.words ? "a list" : "a list of numbers, 0..31")) {
         return;
     }
     for (struct scn_at one = {.parent = at}; scn_next(reader, &one);) {
@@ -392,7 +391,7 @@ void scn_read_value(struct scn_reader *reader, const struct scn_at *at, const st
 {
     struct scenario_when *when = to->place;
 
-    if (scn_json_kind(at->json) != SCN_JSON_NULL || to->row->type == SCN_TEXT) {
+    if (json_kind(at->json) != JSON_NULL || to->row->type == SCN_TEXT) {
         readers[to->row->type](reader, at, to);
     } else if (to->row->type == SCN_TRIGGER) { /* null: what stands for "none" */
         when->node = CAU_NO_NODE;

@@ -1,6 +1,8 @@
 /* A scenario in memory: letting go of it, its updates' ids, who restarts, can flows meet. */
 #include "scenarios/format/format.h"
 
+#include "core/util/alloc.h"
+
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -181,9 +183,9 @@ int scenario_set_values(struct scenario *scenario, struct scenario_dist *dist,
                         const sim_nsec *values, uint32_t count)
 {
     sim_nsec **longer =
-        realloc(scenario->value_lists, (scenario->value_list_count + 1) * sizeof *longer);
+        xrealloc(scenario->value_lists, (scenario->value_list_count + 1) * sizeof *longer);
     scenario->value_lists = longer != NULL ? longer : scenario->value_lists;
-    sim_nsec *copy = longer != NULL ? malloc(count * sizeof *copy) : NULL;
+    sim_nsec *copy = longer != NULL ? xmalloc(count * sizeof *copy) : NULL;
     if (copy == NULL) {
         return -ENOMEM;
     }

@@ -343,7 +343,7 @@ static void write_exactly(cJSON *item)
         write_exactly(item->child);
         if (cJSON_IsNumber(item) && item->valuedouble == strtod(MOST, NULL)) {
             item->type = cJSON_Raw;
-            item->valuestring = strdup(MOST);
+            item->valuestring = xstrdup(MOST);
         }
     }
 }

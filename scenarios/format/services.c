@@ -1,6 +1,8 @@
 /* The services of a scenario: which roles are instances of which, and whether their keys fit. */
 #include "scenarios/format/read.h"
 
+#include "core/util/alloc.h"
+
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
@@ -104,13 +106,13 @@ static char *service_name(const struct scenario *scenario, const struct scenario
     const char *mark = strrchr(role->name, '@');
 
     if (*role->service_name != '\0') {
-        return strdup(role->service_name);
+        return xstrdup(role->service_name);
     }
     if (scenario->captured && mark != NULL && mark > role->name &&
         isdigit((unsigned char)mark[1]) && mark[1 + strspn(mark + 1, "0123456789")] == '\0') {
-        return strndup(role->name, (size_t)(mark - role->name));
+        return xstrndup(role->name, (size_t)(mark - role->name));
     }
-    return strdup(role->name);
+    return xstrdup(role->name);
 }
 
 /* Gives each role its service, and each service its name and its number of roles. */

@@ -74,8 +74,8 @@ static void write_lines(FILE *to, const char *text, bool labelled)
     for (size_t size; *text != '\0'; text += size + (text[size] == '\n')) {
         size = strcspn(text, "\n");
         int width = labelled && size > LABEL_WIDTH ? LABEL_WIDTH : 0;
-        CAU_OWNED char *label = cau_sentence("%.*s", width, text);
-        CAU_OWNED char *rest = cau_sentence("%.*s", (int)size - width, text + width);
+        CAU_OWNED char *label = xasprintf("%.*s", width, text);
+        CAU_OWNED char *rest = xasprintf("%.*s", (int)size - width, text + width);
         for (char *quote = rest; (quote = strchr(quote, '`')) != NULL;) {
             *quote = '"';
         }
@@ -87,7 +87,7 @@ static void write_lines(FILE *to, const char *text, bool labelled)
 /* malloc'd; NULL without memory. */
 static char *make_page(const struct question *question, const struct answer_parts *parts)
 {
-    CAU_OWNED char *title = cau_sentence("caucus %s: %s", question->command, parts->cluster);
+    CAU_OWNED char *title = xasprintf("caucus %s: %s", question->command, parts->cluster);
     char *page = NULL;
     size_t size = 0;
     FILE *to = open_memstream(&page, &size);

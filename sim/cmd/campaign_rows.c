@@ -62,14 +62,14 @@ static int repeat(const char *dir, uint32_t cell, uint64_t run, const char *out,
         cau_say("campaign", "RUN: must be 0..%" PRIu32 ", is %" PRIu64, c.campaign->runs - 1, run);
         return CAU_EXIT_USAGE;
     }
-    CAU_OWNED char *path = cau_sentence("%s/.cell-%" PRIu32 ".json", dir, cell);
+    CAU_OWNED char *path = xasprintf("%s/.cell-%" PRIu32 ".json", dir, cell);
     int rc = cau_file_replace(path, 0644, scenario, strlen(scenario));
     if (rc != 0) {
         cau_say("campaign", "%s: %s", path, strerror(-rc));
         return CAU_EXIT_INPUT;
     }
-    CAU_OWNED char *seed = cau_sentence("%" PRIu64, c.campaign->seed);
-    CAU_OWNED char *number = cau_sentence("%" PRIu64, design_weather(&c.design, cell, run));
+    CAU_OWNED char *seed = xasprintf("%" PRIu64, c.campaign->seed);
+    CAU_OWNED char *number = xasprintf("%" PRIu64, design_weather(&c.design, cell, run));
     CAU_OWNED char *decider = design_decider_word(&c.design, cell);
     union {
         const char *lent[14];

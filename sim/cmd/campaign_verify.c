@@ -54,8 +54,8 @@ static char *difference(const struct result *was, const struct result *is)
 {
     for (size_t i = 0; i < RESULT_COLUMNS; i++) {
         if (was->of[i] != is->of[i] && (i < RESULT_FIRST_OPTIONAL || was->of[i] != RESULT_NONE)) {
-            return cau_sentence("%s was %" PRId64 ", is %" PRId64, result_columns[i].name,
-                                was->of[i], is->of[i]);
+            return xasprintf("%s was %" PRId64 ", is %" PRId64, result_columns[i].name, was->of[i],
+                             is->of[i]);
         }
     }
     return NULL;
@@ -68,18 +68,18 @@ static bool took(void *ctx, uint32_t cell, uint64_t run, const struct result *is
     int rc = store_get(check->c->store, cell, run, &was, reterr_why);
     if (rc != 0) {
         if (rc > 0) {
-            *reterr_why = cau_sentence("run %" PRIu64 " of cell %" PRIu32 " is not in the results",
-                                       run, cell);
+            *reterr_why =
+                xasprintf("run %" PRIu64 " of cell %" PRIu32 " is not in the results", run, cell);
         }
         return false;
     }
     check->count++;
     check->earlier |= was.of[RESULT_SERVICE_DOWN] == RESULT_NONE;
-    CAU_OWNED char *what = is != NULL ? difference(&was, is) : cau_sentence("has crashed");
+    CAU_OWNED char *what = is != NULL ? difference(&was, is) : xasprintf("has crashed");
     if (what != NULL && !check->quiet) {
         printf("run %" PRIu64 " of cell %" PRIu32 ": %s\n", run, cell, what);
     } else if (what != NULL && check->first == NULL) {
-        check->first = cau_sentence(
+        check->first = xasprintf(
             "run %" PRIu64 " of cell %" PRIu32 " was made by another version: %s", run, cell, what);
     }
     check->differing += what != NULL;

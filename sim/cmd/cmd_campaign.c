@@ -2,12 +2,12 @@
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
 #include "core/driver/exit.h"
+#include "core/util/alloc.h"
 #include "core/util/owned.h"
 #include "scenarios/format/schema.h"
 #include "sim/cmd/campaign_open.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/question.h"
-#include "sim/engine/memory.h"
 #include "sim/run/room.h"
 #include "sim/study/campaign/parts.h"
 #include "sim/study/campaign/work.h"
@@ -115,7 +115,7 @@ static int open_out(struct open_campaign *c, const struct request *request)
     }
     CAU_OWNED char *is = store_word(c->store, "shard");
     CAU_OWNED char *word =
-        cau_sentence("%" PRIu32 "/%" PRIu32, request->parts.shard, request->parts.shards);
+        xasprintf("%" PRIu32 "/%" PRIu32, request->parts.shard, request->parts.shards);
     if (is == NULL || (*is == '\0' && store_set(c->store, "shard", word, &why) != 0)) {
         return campaign_say_why(why, CAU_EXIT_INPUT);
     }
@@ -136,7 +136,7 @@ static int schedule(const struct request *request)
         cau_say("campaign", "%s: %s", request->out, strerror(errno));
         return CAU_EXIT_INPUT;
     }
-    CAU_OWNED char *plan = cau_sentence("%s/plan.json", out);
+    CAU_OWNED char *plan = xasprintf("%s/plan.json", out);
     const char *const arguments[] = {"campaign", plan, NULL};
     char **dirs = NULL;
     int code = sim_parts_schedule(&request->parts, out, arguments, &dirs);
@@ -168,7 +168,7 @@ static int run(const struct request *request)
 /* Options that have less or more effect than the plan's author may expect. */
 static void print_notes(const char *plan, const struct design *design)
 {
-    CAU_OWNED bool *noted = sim_zeroed(design->campaign->policy_count, sizeof *noted);
+    CAU_OWNED bool *noted = xcalloc(design->campaign->policy_count, sizeof *noted);
     uint32_t least = UINT32_MAX, most = 0; /* max_lost_nodes, where it is not given */
     for (uint32_t cell = 0; cell < design->cells; cell++) {
         CAU_OWNED char *why = NULL;
@@ -216,7 +216,7 @@ static int do_check(char **words)
 /* The first part also creates the directory and opens `c`. */
 static int merge_part(struct open_campaign *c, const struct request *request, const char *dir)
 {
-    CAU_OWNED char *db = cau_sentence("%s/" FOLDER_DB, dir);
+    CAU_OWNED char *db = xasprintf("%s/" FOLDER_DB, dir);
     struct open_campaign part = {0};
     char *why = NULL;
     if (access(db, R_OK) != 0) {

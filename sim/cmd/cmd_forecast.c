@@ -178,8 +178,8 @@ static int compare(struct request *request, struct sim_estimate_options *options
                     options->runs);
     forecast_append_assumptions(&details, options->scenario);
     CAU_OWNED char *keys =
-        cau_sentence(",\"Runs\":%" PRIu32 ",\"Seed\":\"%" PRIu64 "\",\"Engine\":\"%s\"",
-                     options->runs, options->seed, options->engine);
+        xasprintf(",\"Runs\":%" PRIu32 ",\"Seed\":\"%" PRIu64 "\",\"Engine\":\"%s\"", options->runs,
+                  options->seed, options->engine);
     return code == 0
                ? vary_table_answer(&table, &(struct vary_extras){details.data, keys, required})
                : code;

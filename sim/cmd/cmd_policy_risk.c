@@ -174,7 +174,7 @@ static void print_counts(const struct request *request, const struct sim_estimat
            "Probability, 90 % confidence interval");
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         const struct sim_count *count = &estimate->events[i];
-        CAU_OWNED char *first = cau_sentence("%" PRIu32, count->first);
+        CAU_OWNED char *first = xasprintf("%" PRIu32, count->first);
         printf("%-17s  %8" PRIu32 "  %9s  %.2g .. %.2g\n", campaign_event_words.list[i],
                count->hits, count->hits > 0 ? first : "-", required_round(count->low, floor),
                required_round(count->high, ceil));

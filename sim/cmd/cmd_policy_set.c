@@ -38,7 +38,7 @@ static int set_one(struct cau_options *options, struct cau_option_rows *taken_ou
 {
     word += strspn(word, "-"); /* --NAME=VALUE, as for `caucus run` */
     const char *equals = cau_flags_separator(word);
-    char *why = NULL, *name = equals != NULL ? strndup(word, (size_t)(equals - word)) : NULL;
+    char *why = NULL, *name = equals != NULL ? xstrndup(word, (size_t)(equals - word)) : NULL;
     if (equals == NULL || strcmp(equals, ":") == 0) {
         free(name);
         cau_say("policy", "%s: expected NAME=VALUE", word);
@@ -75,7 +75,7 @@ static char *pair_of(char ***words)
         bool truth = option->type == CAU_OPTION_SWITCH || option->type == CAU_OPTION_PAUSE;
         value = truth ? "true" : **words != NULL ? *(*words)++ : NULL;
     }
-    return value != NULL ? cau_sentence("%s=%s", word, value) : strdup(word);
+    return value != NULL ? xasprintf("%s=%s", word, value) : xstrdup(word);
 }
 
 static bool is_xml(const char *path)

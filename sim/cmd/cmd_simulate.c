@@ -164,7 +164,7 @@ struct writer {
 /* Frees `text`, which is NULL if it could not be made. */
 static void put(struct writer *to, const char *prefix, const char *name, char *text)
 {
-    CAU_OWNED char *path = cau_sentence("%s%s", prefix, name);
+    CAU_OWNED char *path = xasprintf("%s%s", prefix, name);
     if (to->error == 0) {
         to->error =
             text != NULL ? cau_rundir_put(to->dir, path, text, strlen(text), &to->why) : -ENOMEM;
@@ -200,7 +200,7 @@ static char *manifest_of(const struct request *r, const struct scenario *scenari
 /* The command that makes this run again, from the scenario beside it. */
 static char *command_of(const struct request *r)
 {
-    return cau_sentence(
+    return xasprintf(
         "#!/bin/sh\n# Simulates this run again: sh cmd.sh --out DIR. Set CAUCUS to use another "
         "program.\nexec \"${CAUCUS:-caucus}\" simulate \"$(dirname \"$0\")/scenario.json\" "
         "--seed %llu --run %llu --engine %s%s%s \"$@\"\n",
@@ -236,7 +236,7 @@ static void put_run(struct writer *to, const struct request *r, const struct sce
     put(to, "", "votes.csv", sim_outcome_text(outcome, 0, SIM_TEXT_VOTES, NULL));
     put(to, "", CAU_SERVICES_FILE, sim_outcome_text(outcome, 0, SIM_TEXT_SERVICES, NULL));
     for (uint32_t i = 0; i < outcome->coordinator_count; i++) {
-        CAU_OWNED char *prefix = cau_sentence("coordinators/%u/", i);
+        CAU_OWNED char *prefix = xasprintf("coordinators/%u/", i);
         if (outcome->coordinators[i].started || i == principal) {
             put_coordinator(to, i == principal ? "" : prefix, i);
         }
@@ -311,7 +311,7 @@ static void write_snapshot(void *ctx, sim_nsec at)
         to.outcome = &so_far;
         put_run(&to, s->request, s->scenario);
         put(&to, "", CAU_RUNDIR_NOW,
-            strdup(cau_word_time(s->scenario->start_ms + at / 1000000, now)));
+            xstrdup(cau_word_time(s->scenario->start_ms + at / 1000000, now)));
         finish(&to);
         free(so_far.coordinators);
         s->due = began + cau_msec_max(1000000000, 20 * (cau_clock_real.now(NULL) - began));

@@ -143,7 +143,7 @@ static void add_site_orders(struct tune_space *space)
     uint32_t sites = space->base->site_count;
     if (sites > 1 && sites <= VARY_ROWS_MAX && vary_expand(&vary, space->base) == 0) {
         for (uint32_t row = 0; row < vary.row_count; row++) {
-            tune_space_add_choice(space, name, cau_sentence("%s", vary_value(&vary, row, 0)));
+            tune_space_add_choice(space, name, xasprintf("%s", vary_value(&vary, row, 0)));
         }
     }
     vary_done(&vary);
@@ -156,7 +156,7 @@ static int set_knobs(struct tune_space *space, const struct arguments *arguments
     for (size_t i = 0; i < over->count; i++) { /* options on the command line are not varied */
         const char *key = over->settings[i];
         key += strncmp(key, "policy.", strlen("policy.")) == 0 ? strlen("policy.") : 0;
-        CAU_OWNED char *name = cau_sentence("%.*s", (int)strcspn(key, "="), key);
+        CAU_OWNED char *name = xasprintf("%.*s", (int)strcspn(key, "="), key);
         free(tune_space_hold(space, name)); /* start= is not an option */
     }
     for (uint32_t i = 0; i < arguments->knob_count; i++) {
@@ -189,7 +189,7 @@ static int write_files(const struct tune *tune, const char *dir, const char *rep
     CAU_TEXT(candidates);
     tune_append_candidates(&candidates, tune);
     for (int png = 0; png <= 1; png++) { /* of an earlier answer */
-        CAU_OWNED char *picture = cau_sentence("%s/front.%s", dir, png ? "png" : "svg");
+        CAU_OWNED char *picture = xasprintf("%s/front.%s", dir, png ? "png" : "svg");
         unlink(picture);
     }
     int code = out_dir_write("tune", dir, "profile.json", profile);
@@ -207,7 +207,7 @@ static int answer(const struct tune *tune, struct question *question)
     vary_append_flags(&policy, &(struct vary){0}, 0, base, &question->over);
     tune_append_report(&report, tune, policy.data);
     if (strcmp(question_engine(question, base, &note), tune->again.engine) != 0) {
-        note = cau_sentence("shared links change the duration; --engine simgrid models them");
+        note = xasprintf("shared links change the duration; --engine simgrid models them");
     }
     if (note != NULL) {
         cau_text_printf(&report, "\nNote       %s\n", note);

@@ -89,7 +89,7 @@ static void append_outage(struct cau_text *text, const char *name,
 static void append_interrupted(struct cau_text *text, const struct scenario *scenario,
                                const struct forecast *forecast)
 {
-    CAU_OWNED bool *listed = calloc(scenario->service_count + 1, sizeof *listed);
+    CAU_OWNED bool *listed = xcalloc(scenario->service_count + 1, sizeof *listed);
     const char *between = ", ";
     uint32_t shown = 0, long_ones = 0, brief = 0, next;
     char span[CAU_UNIT_MAX];
@@ -182,7 +182,7 @@ static void append_wait(struct cau_text *text, const struct scenario *scenario,
 void forecast_append_waits(struct cau_text *text, const struct scenario *scenario,
                            const struct forecast *forecast, const struct cau_names *names)
 {
-    CAU_OWNED bool *listed = calloc(scenario->node_count, sizeof *listed);
+    CAU_OWNED bool *listed = xcalloc(scenario->node_count, sizeof *listed);
     text->failed |= listed == NULL;
     for (uint32_t line = 0; listed != NULL && line < WAITS_MAX; line++) {
         uint32_t node = CAU_NO_NODE;

@@ -255,7 +255,7 @@ static void say_reason(const struct answer *answer, uint32_t node, bool several,
 static void say_errors(const struct answer *answer)
 {
     const struct forecast *forecast = answer->forecast;
-    uint32_t all = answer->scenario->node_count, *nodes = calloc(all, sizeof *nodes);
+    uint32_t all = answer->scenario->node_count, *nodes = xcalloc(all, sizeof *nodes);
     uint32_t lines = 0, more = 0;
     for (uint32_t group = 0; nodes != NULL && group < 2 * CAU_WHYS; group++) {
         uint32_t count = 0, why = group % CAU_WHYS;

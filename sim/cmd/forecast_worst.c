@@ -1,8 +1,8 @@
 /* See forecast_worst.h. */
 #include "sim/cmd/forecast_worst.h"
 
+#include "core/util/alloc.h"
 #include "sim/cmd/forecast_text.h"
-#include "sim/engine/memory.h"
 #include "sim/study/forecast_services.h"
 #include "sim/study/verify/describe.h"
 
@@ -118,7 +118,7 @@ static int search_and_describe(struct forecast_worst *ret, struct verify_space *
 {
     const struct scenario *scenario = &space->base.scenario;
     struct collector collector = {
-        scenario, ret, sim_zeroed(scenario->node_count + scenario->site_count + 1, sizeof(bool))};
+        scenario, ret, xcalloc(scenario->node_count + scenario->site_count + 1, sizeof(bool))};
     const struct verify_search search = {
         .space = space, .faults = 1, .jobs = jobs, .ctx = &collector, .report = collect};
     struct verify_findings *findings = verify_findings_new(space);
@@ -159,7 +159,7 @@ int forecast_worst_make(struct forecast_worst *ret, const struct sim_estimate_op
     if (!verify_space_init(&space, options->scenario, &search, reterr_why)) {
         return -1;
     }
-    ret->losses = sim_zeroed(nodes, sizeof *ret->losses);
+    ret->losses = xcalloc(nodes, sizeof *ret->losses);
     ret->loss_count = nodes;
     for (uint32_t node = 0; node < nodes; node++) {
         ret->losses[node].out = CAU_NO_NODE;

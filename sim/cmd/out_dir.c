@@ -15,7 +15,7 @@ int out_dir_check(const char *command, const char *dir, const char *const *marks
 {
     int usable = cau_rundir_is_free(dir);
     for (; usable == 0 && *marks != NULL; marks++) {
-        CAU_OWNED char *path = cau_sentence("%s/%s", dir, *marks);
+        CAU_OWNED char *path = xasprintf("%s/%s", dir, *marks);
         usable = access(path, F_OK) == 0;
     }
     if (usable < 0) {
@@ -38,7 +38,7 @@ int out_dir_create(const char *command, const char *dir)
 
 int out_dir_write(const char *command, const char *dir, const char *name, const char *text)
 {
-    CAU_OWNED char *path = cau_sentence("%s/%s", dir, name);
+    CAU_OWNED char *path = xasprintf("%s/%s", dir, name);
     int rc = text != NULL ? cau_file_replace(path, 0644, text, strlen(text)) : -ENOMEM;
     if (rc < 0) {
         cau_say(command, "%s: cannot be written: %s", path, strerror(-rc));

@@ -118,8 +118,8 @@ const char *question_engine(const struct question *question, const struct scenar
     }
     *ret_note = !left_out
                     ? NULL
-                    : cau_sentence("%s, which is left out: %s", shared,
-                                   question->engine == NULL ? "SimGrid is not available"
-                                                            : "the heap engine does not model it");
+                    : xasprintf("%s, which is left out: %s", shared,
+                                question->engine == NULL ? "SimGrid is not available"
+                                                         : "the heap engine does not model it");
     return engine;
 }

@@ -31,18 +31,18 @@ int vary_add(void *into, const struct cau_flag *flag, const char *text)
     struct vary *vary = (struct vary *)(void *)((char *)into + flag->offset);
     size_t size = strcspn(text, "= ");
     const char *values = text + size + strspn(text + size, " ");
-    CAU_OWNED char *name = cau_sentence("%.*s", (int)size, text);
+    CAU_OWNED char *name = xasprintf("%.*s", (int)size, text);
     const struct cau_option *option = cau_option_find_any(name + strspn(name, "-"));
     CAU_OWNED char *why = NULL;
     if (*values != '=' || values[1] == '\0') {
-        why = cau_sentence("must be OPTION=VALUES, like max_failed_nodes=0..3, is %s", text);
+        why = xasprintf("must be OPTION=VALUES, like max_failed_nodes=0..3, is %s", text);
     } else if (option == NULL) {
         CAU_OWNED char *unknown = cau_option_unknown("unknown option", name);
-        why = cau_sentence("%s: %s", name, unknown);
+        why = xasprintf("%s: %s", name, unknown);
     } else if (varies(vary, option->name)) {
-        why = cau_sentence("%s is given twice; list its values with commas", option->name);
+        why = xasprintf("%s is given twice; list its values with commas", option->name);
     } else if (vary->axis_count == VARY_OPTIONS_MAX) {
-        why = cau_sentence("at most two options; `caucus campaign` compares more");
+        why = xasprintf("at most two options; `caucus campaign` compares more");
     } else {
         vary->axes[vary->axis_count++] = (struct vary_axis){.option = option, .text = values + 1};
         return 0;
@@ -87,7 +87,7 @@ static void add_site_orders(struct vary_axis *axis, const struct scenario *scena
             cau_text_printf(&order, "%s%s", placed > 0 ? "," : "", scenario->sites[site].name);
         }
         if (placed == length) {
-            add_value(axis, cau_sentence("%s", order.data));
+            add_value(axis, xasprintf("%s", order.data));
         }
     }
 }
@@ -97,11 +97,11 @@ static bool add_all(struct vary_axis *axis, const struct scenario *scenario)
 {
     const struct cau_option *option = axis->option;
     if (option->type == CAU_OPTION_SWITCH || option->type == CAU_OPTION_PAUSE) {
-        add_value(axis, cau_sentence("false"));
-        add_value(axis, cau_sentence("true"));
+        add_value(axis, xasprintf("false"));
+        add_value(axis, xasprintf("true"));
     }
     for (size_t i = 0; option->type == CAU_OPTION_CHOICE && option->choices[i] != NULL; i++) {
-        add_value(axis, cau_sentence("%s", option->choices[i]));
+        add_value(axis, xasprintf("%s", option->choices[i]));
     }
     if (is_named(option, "site_aware_updating_order")) {
         add_site_orders(axis, scenario);
@@ -118,15 +118,15 @@ static void add_item(struct vary_axis *axis, const char *item, size_t size)
     bool is_range = first > 0 && second > first && second < size &&
                     second + strspn(item + second, digits) == size;
     if (!is_range) {
-        add_value(axis, cau_sentence("%.*s", (int)size, item));
+        add_value(axis, xasprintf("%.*s", (int)size, item));
         return;
     }
     uint64_t value = strtoull(item, NULL, 10), last = strtoull(item + second, NULL, 10);
     while (value != last && axis->count <= VARY_ROWS_MAX) {
-        add_value(axis, cau_sentence("%" PRIu64, value));
+        add_value(axis, xasprintf("%" PRIu64, value));
         value = value < last ? value + 1 : value - 1;
     }
-    add_value(axis, cau_sentence("%" PRIu64, last));
+    add_value(axis, xasprintf("%" PRIu64, last));
 }
 
 /* Semicolons separate values that have commas in them, as windows and gates may. */
@@ -194,7 +194,7 @@ int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *
     }
     for (uint32_t i = 0; i < vary->axis_count; i++) {
         settings[i] =
-            cau_sentence("policy.%s=%s", vary->axes[i].option->name, vary_value(vary, row, i));
+            xasprintf("policy.%s=%s", vary->axes[i].option->name, vary_value(vary, row, i));
     }
     const struct scenario_over over = {.settings = (const char *const *)settings,
                                        .setting_count = vary->axis_count};
@@ -230,7 +230,7 @@ static void append_setting(struct cau_text *text, const struct vary *vary, const
 {
     const char *key = setting + (strncmp(setting, "policy.", 7) == 0 ? 7 : 0);
     size_t size = strcspn(key, "=");
-    CAU_OWNED char *name = cau_sentence("%.*s", (int)size, key);
+    CAU_OWNED char *name = xasprintf("%.*s", (int)size, key);
     const struct cau_option *option = cau_option_find_any(name);
     if (option != NULL && key[size] == '=' && !varies(vary, option->name) &&
         !(vary_pins_max_lost(vary) && is_named(option, "max_lost_nodes"))) {

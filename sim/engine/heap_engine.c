@@ -5,6 +5,8 @@
  * flow out of it and keeps what is left; a heal puts it back. */
 #include "sim/engine/transfers.h"
 
+#include "core/util/alloc.h"
+
 #include <stdlib.h>
 
 struct heap_work {
@@ -166,7 +168,7 @@ static const struct sim_engine_ops heap_ops = {
 
 struct sim_engine *sim_heap_new(const struct scenario *scenario)
 {
-    struct heap_engine *heap = calloc(1, sizeof *heap);
+    struct heap_engine *heap = xcalloc(1, sizeof *heap);
     if (!heap) {
         abort();
     }
@@ -178,7 +180,7 @@ struct sim_engine *sim_heap_new(const struct scenario *scenario)
 struct sim_engine *sim_heap_copy(const struct sim_engine *engine)
 {
     const struct heap_engine *from = (const struct heap_engine *)engine;
-    struct heap_engine *heap = calloc(1, sizeof *heap);
+    struct heap_engine *heap = xcalloc(1, sizeof *heap);
     if (!heap) {
         abort();
     }

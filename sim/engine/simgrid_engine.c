@@ -19,6 +19,7 @@
  *
  * Latency is not SimGrid's business here (platform.c says why): a flow sets out when its latency
  * has passed, and one that is cut then waits for the heal. */
+#include "core/util/alloc.h"
 #include "sim/engine/platform.h"
 #include "sim/engine/simgrid_compat.h"
 #include "sim/engine/transfers.h"
@@ -435,7 +436,7 @@ struct sim_engine *sim_simgrid_new(const struct scenario *scenario, const char *
 {
     const char *why = refuse(context_factory);
     if (why) {
-        *reterr_why = strdup(why);
+        *reterr_why = xstrdup(why);
         return NULL;
     }
     char *path = sim_platform_write(scenario, reterr_why);
@@ -447,7 +448,7 @@ struct sim_engine *sim_simgrid_new(const struct scenario *scenario, const char *
     unlink(path);
     free(path);
     simgrid_run_until(0); /* seals the platform, so that forked children need not */
-    struct simgrid_engine *sim = calloc(1, sizeof *sim);
+    struct simgrid_engine *sim = xcalloc(1, sizeof *sim);
     if (!sim) {
         abort();
     }

@@ -1,7 +1,7 @@
 /* The engines' common books: see transfers.h. */
 #include "sim/engine/transfers.h"
 
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -14,7 +14,7 @@ static void *make_room(void *array, size_t count, size_t *capacity, size_t size)
         return array;
     }
     *capacity = *capacity ? *capacity * 2 : 64;
-    array = realloc(array, *capacity * size);
+    array = xrealloc(array, *capacity * size);
     if (!array) {
         abort();
     }
@@ -95,10 +95,10 @@ void sim_transfers_init(struct sim_transfers *ret, struct sim_engine *engine,
     *ret = (struct sim_transfers){
         .engine = engine,
         .scenario = scenario,
-        .off = sim_zeroed(places, sizeof(bool)),
-        .isolated = sim_zeroed(places, sizeof(bool)),
-        .cut = sim_zeroed(sites * sites, sizeof(bool)),
-        .more = sim_zeroed(sites * sites, sizeof(sim_nsec)),
+        .off = xcalloc(places, sizeof(bool)),
+        .isolated = xcalloc(places, sizeof(bool)),
+        .cut = xcalloc(sites * sites, sizeof(bool)),
+        .more = xcalloc(sites * sites, sizeof(sim_nsec)),
     };
 }
 
@@ -127,15 +127,15 @@ void sim_transfers_copy(struct sim_transfers *ret, const struct sim_transfers *f
     *ret = *from;
     ret->engine = engine;
     ret->spare = NULL;
-    ret->off = sim_same(from->off, places, sizeof *from->off);
-    ret->isolated = sim_same(from->isolated, places, sizeof *from->isolated);
-    ret->cut = sim_same(from->cut, sites * sites, sizeof *from->cut);
-    ret->more = sim_same(from->more, sites * sites, sizeof *from->more);
-    ret->lines = sim_zeroed(from->capacity, sizeof *ret->lines);
-    ret->reports.works = sim_zeroed(from->reports.capacity, sizeof(struct sim_work *));
+    ret->off = xmemdup(from->off, places, sizeof *from->off);
+    ret->isolated = xmemdup(from->isolated, places, sizeof *from->isolated);
+    ret->cut = xmemdup(from->cut, sites * sites, sizeof *from->cut);
+    ret->more = xmemdup(from->more, sites * sites, sizeof *from->more);
+    ret->lines = xcalloc(from->capacity, sizeof *ret->lines);
+    ret->reports.works = xcalloc(from->reports.capacity, sizeof(struct sim_work *));
     for (size_t i = 0; i < from->count; i++) {
         const struct sim_work *original = from->lines[i].work;
-        struct sim_work *work = original ? sim_same(original, 1, size) : NULL;
+        struct sim_work *work = original ? xmemdup(original, 1, size) : NULL;
         ret->lines[i] = (struct sim_line){from->lines[i].id, work};
         if (work && work->queue) {
             work->queue = &ret->reports;
@@ -178,7 +178,7 @@ static struct sim_work *new_work(struct sim_transfers *transfers, size_t size)
 {
     struct sim_work *work = transfers->spare;
     if (!work) {
-        return sim_zeroed(1, size);
+        return xcalloc(1, size);
     }
     transfers->spare = work->next_spare;
     return memset(work, 0, size);

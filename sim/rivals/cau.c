@@ -36,7 +36,7 @@ static int init(void *state, const struct cau_plan *plan, const void *settings,
                 const char **reterr_why)
 {
     struct cau_plan usual = *plan;
-    CAU_OWNED struct cau_plan_node *nodes = calloc(plan->node_count, sizeof *nodes);
+    CAU_OWNED struct cau_plan_node *nodes = xcalloc(plan->node_count, sizeof *nodes);
     int rc = nodes == NULL ? -ENOMEM : usual_policy(plan->node_count, &usual.policy);
     (void)settings;
     for (uint32_t i = 0; rc == 0 && i < plan->node_count; i++) {

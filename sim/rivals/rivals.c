@@ -89,12 +89,12 @@ static char *wrong_value(const struct rival_setting *row, const char *text)
 {
     char from[CAU_UNIT_MAX], to[CAU_UNIT_MAX];
     if (row->type == RIVAL_DURATION) {
-        return cau_sentence("settings.%s: must be a duration, \"%s\"..\"%s\", is \"%s\"", row->name,
-                            cau_duration_write(row->min * MS, from),
-                            cau_duration_write(row->max * MS, to), text);
+        return xasprintf("settings.%s: must be a duration, \"%s\"..\"%s\", is \"%s\"", row->name,
+                         cau_duration_write(row->min * MS, from),
+                         cau_duration_write(row->max * MS, to), text);
     }
-    return cau_sentence("settings.%s: must be a whole number, %" PRId64 "..%" PRId64 "%s, is %s",
-                        row->name, row->min, row->max, types[row->type].or_so, text);
+    return xasprintf("settings.%s: must be a whole number, %" PRId64 "..%" PRId64 "%s, is %s",
+                     row->name, row->min, row->max, types[row->type].or_so, text);
 }
 
 static char *unknown_setting(const struct rival *rival, const char *text, size_t size)
@@ -140,7 +140,7 @@ static bool is_repeated(char *const *settings, uint32_t at)
 
 static int repeated(const char *text, char **reterr_why)
 {
-    *reterr_why = cau_sentence("settings.%.*s: is given twice", (int)strcspn(text, "="), text);
+    *reterr_why = xasprintf("settings.%.*s: is given twice", (int)strcspn(text, "="), text);
     return -EINVAL;
 }
 
@@ -153,7 +153,7 @@ int rival_decider_init(struct rival_decider *ret, const char *name, char *const 
     *ret = (struct rival_decider){.ops = cau_decider_core, .rival = rival};
     if (rival == NULL) {
         if (count > 0) {
-            *reterr_why = cau_sentence(
+            *reterr_why = xasprintf(
                 "settings: work only with a decider other than the core, which has options");
         }
         return count > 0 ? -EINVAL : 0;
@@ -175,7 +175,7 @@ int rival_decider_init(struct rival_decider *ret, const char *name, char *const 
 
 int rival_decider_read(struct rival_decider *ret, const char *word, char **reterr_why)
 {
-    char *copy = strdup(word), *list[WORDS_MAX];
+    char *copy = xstrdup(word), *list[WORDS_MAX];
     uint32_t count = 0;
     int rc = copy == NULL ? -ENOMEM : 0;
     *reterr_why = NULL;

@@ -2,6 +2,8 @@
 #define _GNU_SOURCE 1
 #include "sim/run/backend.h"
 
+#include "core/util/alloc.h"
+
 #include <assert.h>
 #include <errno.h>
 #include <stdio.h>
@@ -21,7 +23,7 @@ struct sim_inbox {
 
 static void *copy_of(const void *data, size_t size)
 {
-    void *copy = size > 0 ? malloc(size) : NULL;
+    void *copy = size > 0 ? xmalloc(size) : NULL;
 
     if (size > 0 && copy == NULL) {
         abort();
@@ -45,7 +47,7 @@ static void throw_away(struct letter *letter)
 static void deliver(void *ctx, uint32_t coordinator, const struct cau_event *event)
 {
     struct sim_backend *b = ctx;
-    struct letter *letter = calloc(1, sizeof *letter);
+    struct letter *letter = xcalloc(1, sizeof *letter);
 
     (void)coordinator;
     if (letter == NULL) {
@@ -144,8 +146,8 @@ int sim_backend_open(struct sim_backend *backend, const struct sim_setup *setup,
     struct sim_ports ports = {.ctx = backend, .deliver = deliver, .news = news};
 
     *backend = (struct sim_backend){.base = {.ops = &ops}, .coordinator = coordinator};
-    backend->stage = calloc(1, sizeof *backend->stage);
-    backend->inbox = calloc(1, sizeof *backend->inbox);
+    backend->stage = xcalloc(1, sizeof *backend->stage);
+    backend->inbox = xcalloc(1, sizeof *backend->inbox);
     if (backend->stage == NULL || backend->inbox == NULL) {
         abort();
     }

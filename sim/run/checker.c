@@ -1,8 +1,8 @@
 /* See checker.h. This file has the checker's life cycle and what holds at the end. */
 #include "sim/run/checker.h"
 
+#include "core/util/alloc.h"
 #include "scenarios/format/plan.h"
-#include "sim/engine/memory.h"
 #include "sim/run/checker_books.h"
 
 #include <stdarg.h>
@@ -146,7 +146,7 @@ static size_t block_size(const struct scenario *scenario)
 
 struct sim_checker *sim_checker_new(const struct scenario *scenario)
 {
-    struct sim_checker *c = sim_zeroed(1, block_size(scenario));
+    struct sim_checker *c = xcalloc(1, block_size(scenario));
     c->scenario = scenario;
     lay_out(c, (char *)c);
     c->last_loss = c->last_accident = c->last_heal = c->last_obstacle = LONG_AGO;
@@ -179,7 +179,7 @@ struct sim_checker *sim_checker_new(const struct scenario *scenario)
 
 struct sim_checker *sim_checker_copy(const struct sim_checker *from)
 {
-    struct sim_checker *c = sim_same(from, 1, block_size(from->scenario));
+    struct sim_checker *c = xmemdup(from, 1, block_size(from->scenario));
     lay_out(c, (char *)c);
     c->services = service_checker_copy(from->services, c);
     return c;

@@ -1,7 +1,7 @@
 /* See checker_services.h. */
 #include "sim/run/checker_services.h"
 
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 #include "sim/run/checker_books.h"
 
 #include <stdlib.h>
@@ -317,7 +317,7 @@ static void list_hosts(struct entry *entry, const struct sim_world *world, uint3
 {
     const struct scenario_service *s = &sim_world_scenario(world)->services[entry->service];
 
-    entry->hosts = s->role_count > 1 ? sim_zeroed(s->role_count, sizeof *entry->hosts) : NULL;
+    entry->hosts = s->role_count > 1 ? xcalloc(s->role_count, sizeof *entry->hosts) : NULL;
     for (uint32_t i = 0; entry->hosts != NULL && i < s->role_count; i++) {
         struct sim_role_truth role;
 
@@ -336,7 +336,7 @@ static void list_services(struct service_checker *c, const struct sim_world *wor
     struct sim_role_truth truth;
 
     sim_world_node(world, what->node, &node);
-    drain->entries = sim_zeroed(node.roles + 1, sizeof *drain->entries);
+    drain->entries = xcalloc(node.roles + 1, sizeof *drain->entries);
     for (uint32_t i = node.first_role; i != CAU_NO_NODE; i = truth.next) {
         const struct scenario_role *role = &c->scenario->roles[i];
 
@@ -368,7 +368,7 @@ static void on_suspended(struct service_checker *c, const struct sim_world *worl
         .began = what->at,
         .emptied = what->at,
         .early_for = CAU_NO_NODE,
-        .excused = ailing ? sim_zeroed(c->scenario->service_count, sizeof(bool)) : NULL,
+        .excused = ailing ? xcalloc(c->scenario->service_count, sizeof(bool)) : NULL,
         .guarded = options_of(c, what->coordinator)->policy.pause == CAU_PAUSE_AUTO &&
                    c->scenario->node_count > 1,
         .out = true};
@@ -448,7 +448,7 @@ static void on_start_failed(struct service_checker *c, const struct sim_world *w
     (void)world;
     c->last_trouble = c->last_change = what->at;
     if (book->failed == NULL) {
-        book->failed = sim_zeroed(c->scenario->service_count, sizeof *book->failed);
+        book->failed = xcalloc(c->scenario->service_count, sizeof *book->failed);
     }
     book->failed[service] = c->start_failed = true;
     if (book->failed_at == SIM_NEVER && book->drain.returned &&
@@ -523,14 +523,14 @@ void service_checker_record(struct service_checker *c, uint32_t coordinator,
 struct service_checker *service_checker_new(struct sim_checker *parent)
 {
     const struct scenario *scenario = parent->scenario;
-    struct service_checker *c = sim_zeroed(1, sizeof *c);
+    struct service_checker *c = xcalloc(1, sizeof *c);
 
     *c = (struct service_checker){
         .scenario = scenario,
         .parent = parent,
-        .nodes = sim_zeroed(scenario->node_count, sizeof *c->nodes),
-        .recovering = sim_zeroed(scenario->node_count, sizeof *c->recovering),
-        .down_since = sim_zeroed(scenario->service_count + 1, sizeof *c->down_since),
+        .nodes = xcalloc(scenario->node_count, sizeof *c->nodes),
+        .recovering = xcalloc(scenario->node_count, sizeof *c->recovering),
+        .down_since = xcalloc(scenario->service_count + 1, sizeof *c->down_since),
         .last_split = LONG_AGO,
         .last_trouble = LONG_AGO,
         .last_change = LONG_AGO};
@@ -546,19 +546,19 @@ struct service_checker *service_checker_new(struct sim_checker *parent)
 
 static void *copy_of(const void *data, size_t count, size_t size)
 {
-    return data != NULL ? sim_same(data, count, size) : NULL;
+    return data != NULL ? xmemdup(data, count, size) : NULL;
 }
 
 struct service_checker *service_checker_copy(const struct service_checker *from,
                                              struct sim_checker *parent)
 {
     const struct scenario *s = from->scenario;
-    struct service_checker *c = sim_same(from, 1, sizeof *c);
+    struct service_checker *c = xmemdup(from, 1, sizeof *c);
 
     c->parent = parent;
-    c->nodes = sim_same(c->nodes, s->node_count, sizeof *c->nodes);
-    c->recovering = sim_same(c->recovering, s->node_count, sizeof *c->recovering);
-    c->down_since = sim_same(c->down_since, s->service_count, sizeof *c->down_since);
+    c->nodes = xmemdup(c->nodes, s->node_count, sizeof *c->nodes);
+    c->recovering = xmemdup(c->recovering, s->node_count, sizeof *c->recovering);
+    c->down_since = xmemdup(c->down_since, s->service_count, sizeof *c->down_since);
     for (uint32_t n = 0; n < s->node_count; n++) {
         struct drain *drain = &c->nodes[n].drain;
 

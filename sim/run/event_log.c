@@ -64,7 +64,7 @@ static void *grown(void *block, size_t count, size_t *capacity, size_t size)
         return block;
     }
     *capacity = 2 * *capacity + 64;
-    block = realloc(block, *capacity * size);
+    block = xrealloc(block, *capacity * size);
     if (block == NULL) {
         abort();
     }

@@ -1,8 +1,8 @@
 #include "sim/run/expect.h"
 
 #include "core/driver/report/report.h"
+#include "core/util/alloc.h"
 #include "scenarios/format/expect.h"
-#include "sim/engine/memory.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -42,7 +42,7 @@ static char *join(char *first, char *then)
         free(first);
         return then;
     }
-    char *both = sim_zeroed(size + more + 1, 1);
+    char *both = xcalloc(size + more + 1, 1);
     memcpy(both, first, size);
     memcpy(both + size, then, more);
     free(first);

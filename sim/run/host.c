@@ -4,7 +4,7 @@
 #define _GNU_SOURCE 1
 #include "core/driver/exit.h"
 #include "core/driver/journal.h"
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 #include "sim/run/play.h"
 
 #include <assert.h>
@@ -15,7 +15,7 @@
 
 static char *sentence(const char *text)
 {
-    char *copy = text ? strdup(text) : NULL;
+    char *copy = text ? xstrdup(text) : NULL;
 
     if (text != NULL && copy == NULL) {
         abort();
@@ -125,9 +125,9 @@ static void look_ahead(struct sim_host *h, const struct cau_event *event)
     }
     struct cau_event copy = *event;
     size = d->ops->size(d->plan);
-    actions = (struct cau_actions){.list = sim_zeroed(d->actions.capacity, sizeof *actions.list),
+    actions = (struct cau_actions){.list = xcalloc(d->actions.capacity, sizeof *actions.list),
                                    .capacity = d->actions.capacity};
-    void *state = sim_zeroed(1, size);
+    void *state = xcalloc(1, size);
     memcpy(state, d->state, size);
     copy.at = cau_msec_max(copy.at, d->last_at);
     d->ops->step(state, &copy, &actions);

@@ -1,5 +1,5 @@
 /* What has come of a run: its texts are made from recordings and event log when somebody asks. */
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 #include "sim/run/play.h"
 
 #include <stdlib.h>
@@ -44,7 +44,7 @@ char *sim_outcome_text(const struct sim_outcome *outcome, uint32_t coordinator, 
     if (ret_size != NULL) {
         *ret_size = sink.size;
     }
-    return sink.data != NULL ? sink.data : sim_zeroed(1, 1);
+    return sink.data != NULL ? sink.data : xcalloc(1, 1);
 }
 
 bool sim_paused(const struct sim_outcome *outcome)

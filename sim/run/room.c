@@ -1,7 +1,7 @@
 #include "sim/run/room.h"
 
+#include "core/util/alloc.h"
 #include "core/util/owned.h"
-#include "sim/engine/memory.h"
 #include "sim/world/world.h"
 
 #include <inttypes.h>
@@ -53,7 +53,7 @@ static uint32_t count_out(const struct scenario *s, const struct cau_quorum_fact
                           uint32_t spare)
 {
     struct cau_quorum_going going = {.lost = spare};
-    CAU_OWNED bool *out = sim_zeroed(s->node_count, sizeof *out);
+    CAU_OWNED bool *out = xcalloc(s->node_count, sizeof *out);
     uint32_t count = 0, next, tie = scenario_tie_breaker(s);
 
     going.tie_breaker = tie == CAU_NO_NODE || spare > 0;
@@ -73,7 +73,7 @@ static uint32_t count_out(const struct scenario *s, const struct cau_quorum_fact
 static uint32_t room_with(const struct scenario *scenario, uint32_t spare)
 {
     const struct sim_setup setup = {.scenario = scenario, .seed = scenario->seed};
-    CAU_OWNED struct sim_world *world = sim_zeroed(1, sim_world_size(&setup));
+    CAU_OWNED struct sim_world *world = xcalloc(1, sim_world_size(&setup));
     struct cau_quorum_facts facts;
     struct sim_best best;
     uint32_t ret = 0;
@@ -115,13 +115,13 @@ static char *margin_note(const struct scenario *s, uint32_t wanted)
         voteless += is_candidate(&s->nodes[i]) && s->nodes[i].votes == 0;
     }
     if (room <= voteless) {
-        return cau_sentence("min_spare_votes %" PRIu32 " cannot be kept even with one node out of "
-                            "service, so nodes%s are updated one at a time",
-                            spare, voteless > 0 ? " with votes" : "");
+        return xasprintf("min_spare_votes %" PRIu32 " cannot be kept even with one node out of "
+                         "service, so nodes%s are updated one at a time",
+                         spare, voteless > 0 ? " with votes" : "");
     }
-    return cau_sentence("min_spare_votes %" PRIu32 " allows at most %" PRIu32
-                        " node%s out of service at once",
-                        spare, room, room == 1 ? "" : "s");
+    return xasprintf("min_spare_votes %" PRIu32 " allows at most %" PRIu32
+                     " node%s out of service at once",
+                     spare, room, room == 1 ? "" : "s");
 }
 
 char *sim_room_note(const struct scenario *scenario)
@@ -138,14 +138,14 @@ char *sim_room_note(const struct scenario *scenario)
         return NULL; /* quorum holds none of them back */
     }
     if (room == 0) {
-        return cau_sentence(
+        return xasprintf(
             "quorum does not let any node go out of service, so no node will be updated");
     }
     if (most <= room) {
         return NULL;
     }
-    return cau_sentence("at most %" PRIu32
-                        " node%s can be out of service at once without loss of quorum, "
-                        "so max_parallel_nodes %" PRIu32 " has no effect beyond that",
-                        room, room == 1 ? "" : "s", most);
+    return xasprintf("at most %" PRIu32
+                     " node%s can be out of service at once without loss of quorum, "
+                     "so max_parallel_nodes %" PRIu32 " has no effect beyond that",
+                     room, room == 1 ? "" : "s", most);
 }

@@ -1,7 +1,7 @@
 /* See run.h. What the world calls goes to the coordinators (host.c), to the outcome and to whoever
  * watches. */
 #define _GNU_SOURCE 1
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 #include "sim/run/play.h"
 #include "sim/run/turns.h"
 
@@ -31,7 +31,7 @@ static void news(void *ctx, uint32_t coordinator, enum sim_news what, uint32_t d
 
 static void push(uint32_t **list, uint32_t *count, uint32_t value)
 {
-    *list = sim_grown(*list, *count, sizeof **list);
+    *list = array_grow(*list, *count, sizeof **list);
     (*list)[(*count)++] = value;
 }
 
@@ -198,7 +198,7 @@ static int make_plans(struct sim_play *play, size_t *ret_progress_max, char **re
     const struct scenario *s = play->scenario;
 
     play->plans =
-        sim_zeroed(1, sizeof *play->plans + s->coordinator_count * sizeof play->plans->of[0]);
+        xcalloc(1, sizeof *play->plans + s->coordinator_count * sizeof play->plans->of[0]);
     play->plans->users = 1;
     *ret_progress_max = 0;
     for (uint32_t c = 0; c < s->coordinator_count; c++) {
@@ -243,16 +243,16 @@ struct cau_log_writer sim_plans_log_writer(const struct sim_plans *plans, uint32
 static struct sim_play *new_play(const struct sim_run_options *options)
 {
     const struct scenario *s = options->scenario;
-    struct sim_play *play = sim_zeroed(1, sizeof *play);
+    struct sim_play *play = xcalloc(1, sizeof *play);
 
     play->options = *options;
     play->options.limit = options->limit > 0 ? options->limit : LIMIT;
     play->scenario = s;
-    play->hosts = sim_zeroed(s->coordinator_count, sizeof *play->hosts);
+    play->hosts = xcalloc(s->coordinator_count, sizeof *play->hosts);
     play->outcome = (struct sim_outcome){
-        .coordinators = sim_zeroed(s->coordinator_count, sizeof *play->outcome.coordinators),
+        .coordinators = xcalloc(s->coordinator_count, sizeof *play->outcome.coordinators),
         .coordinator_count = s->coordinator_count,
-        .faults = sim_zeroed(s->fault_count, sizeof *play->outcome.faults),
+        .faults = xcalloc(s->fault_count, sizeof *play->outcome.faults),
         .fault_count = s->fault_count};
     play->event_log.scenario = s;
     return play;
@@ -292,13 +292,13 @@ struct sim_play *sim_play_begin(const struct sim_run_options *options, char **re
 static void copy_outcome(struct sim_outcome *to, const struct sim_outcome *from)
 {
     struct sim_outcome_coordinator *coordinators =
-        sim_same(from->coordinators, from->coordinator_count, sizeof *from->coordinators);
+        xmemdup(from->coordinators, from->coordinator_count, sizeof *from->coordinators);
 
     free(to->coordinators);
     free(to->faults);
     *to = *from;
     to->coordinators = coordinators;
-    to->faults = sim_same(from->faults, from->fault_count, sizeof *from->faults);
+    to->faults = xmemdup(from->faults, from->fault_count, sizeof *from->faults);
     to->suspends = to->restarts = NULL;
     to->suspend_count = to->restart_count = 0;
     for (uint32_t i = 0; i < from->suspend_count; i++) {
@@ -310,7 +310,7 @@ static void copy_outcome(struct sim_outcome *to, const struct sim_outcome *from)
     for (uint32_t c = 0; c < to->coordinator_count; c++) {
         if (coordinators[c].error != NULL) {
             coordinators[c].error =
-                sim_same(coordinators[c].error, strlen(coordinators[c].error) + 1, 1);
+                xmemdup(coordinators[c].error, strlen(coordinators[c].error) + 1, 1);
         }
     }
 }
@@ -341,7 +341,7 @@ struct sim_outcome sim_play_so_far(struct sim_play *play)
 
     ret.event_log = play->event_log;
     ret.plans = play->plans;
-    ret.coordinators = sim_zeroed(ret.coordinator_count, sizeof *ret.coordinators);
+    ret.coordinators = xcalloc(ret.coordinator_count, sizeof *ret.coordinators);
     for (uint32_t c = 0; c < ret.coordinator_count; c++) {
         struct sim_host *h = &play->hosts[c];
 
@@ -365,8 +365,7 @@ static void gather(struct sim_play *play)
     o->plans = play->plans;
     o->plans->users++;
     o->counts = sim_world_counts(play->stage.world);
-    o->roles =
-        play->options.quiet ? NULL : sim_zeroed(play->scenario->role_count, sizeof *o->roles);
+    o->roles = play->options.quiet ? NULL : xcalloc(play->scenario->role_count, sizeof *o->roles);
     for (uint32_t r = 0; o->roles != NULL && r < play->scenario->role_count; r++) {
         struct sim_role_truth role;
 

@@ -2,7 +2,7 @@
 #include "sim/run/service_log.h"
 
 #include "core/driver/report/downtime.h"
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 
 #include <stdlib.h>
 
@@ -10,7 +10,7 @@ void sim_service_log_begin(struct sim_service_log *log, const struct sim_world *
 {
     uint32_t count = sim_world_scenario(world)->service_count;
 
-    log->last = sim_zeroed(count, sizeof *log->last);
+    log->last = xcalloc(count, sizeof *log->last);
     for (uint32_t i = 0; i < count; i++) {
         sim_service_log_add(log, world, i);
     }
@@ -38,7 +38,7 @@ void sim_service_log_add(struct sim_service_log *log, const struct sim_world *wo
     }
     if (log->count == log->capacity) {
         log->capacity = 2 * log->capacity + 64;
-        log->entries = realloc(log->entries, log->capacity * sizeof now);
+        log->entries = xrealloc(log->entries, log->capacity * sizeof now);
         if (log->entries == NULL) {
             abort();
         }

@@ -164,8 +164,8 @@ void sim_show_init(struct sim_show *show, const struct scenario *scenario, FILE 
             {.clock = clock, .factor = speed, .stop = &stopped_by, .draw = draw_paced, .ctx = show},
     };
     cau_text_init(&show->label);
-    show->seen = calloc(scenario->coordinator_count, sizeof *show->seen);
-    show->screen.nodes = calloc(scenario->node_count, sizeof *show->screen.nodes);
+    show->seen = xcalloc(scenario->coordinator_count, sizeof *show->seen);
+    show->screen.nodes = xcalloc(scenario->node_count, sizeof *show->screen.nodes);
     if (show->seen == NULL || show->screen.nodes == NULL) {
         abort();
     }

@@ -2,7 +2,7 @@
  * probability 1 - k / (n + 1), whatever their distribution. */
 #include "sim/run/turns.h"
 
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 #include "sim/run/run.h"
 
 #include <math.h>
@@ -72,7 +72,7 @@ static void rehearse(const struct scenario *scenario, uint32_t coordinator, uint
     plain.coordinators = &one;
     plain.coordinator_count = 1;
     plain.request_count = plain.fault_count = 0;
-    plain.faults = sim_zeroed(scenario->fault_count, sizeof *plain.faults);
+    plain.faults = xcalloc(scenario->fault_count, sizeof *plain.faults);
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct scenario_fault *fault = &scenario->faults[i];
         if (fault->when.repeats && !(scenario_fault_traits[fault->kind] & HITS_COORDINATOR)) {
@@ -106,10 +106,10 @@ static void estimate(const struct scenario *scenario, uint32_t coordinator)
 {
     double probability = scenario->coordinators[coordinator].options.window_probability;
     uint32_t runs = (uint32_t)fmax(RUNS_LEAST, ceil(2 / (1 - probability)));
-    struct sample *samples = sim_zeroed(scenario->node_count, sizeof *samples);
+    struct sample *samples = xcalloc(scenario->node_count, sizeof *samples);
     cau_msec longest = 0;
     for (uint32_t i = 0; i < scenario->node_count; i++) {
-        samples[i].lengths = sim_zeroed(runs, sizeof *samples[i].lengths);
+        samples[i].lengths = xcalloc(runs, sizeof *samples[i].lengths);
     }
     rehearse(scenario, coordinator, runs, samples);
     for (uint32_t i = 0; i < scenario->node_count; i++) {

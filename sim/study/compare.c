@@ -1,8 +1,8 @@
 /* See compare.h. */
 #include "sim/study/compare.h"
 
+#include "core/util/alloc.h"
 #include "core/util/owned.h"
-#include "sim/engine/memory.h"
 #include "sim/study/stats/stats.h"
 
 #include <math.h>
@@ -60,10 +60,10 @@ static void summarize(struct sim_variant *variant, const int64_t *down)
 int sim_variant_run(struct sim_variant *variant, struct sim_estimate_options options,
                     char **reterr_why)
 {
-    CAU_OWNED int64_t *down = sim_zeroed(variant->scenario->service_count + 1, sizeof *down);
+    CAU_OWNED int64_t *down = xcalloc(variant->scenario->service_count + 1, sizeof *down);
     struct collector collector = {variant, down};
     for (enum measure i = 0; i < MEASURES; i++) {
-        variant->values[i] = sim_zeroed(options.runs, sizeof *variant->values[i]);
+        variant->values[i] = xcalloc(options.runs, sizeof *variant->values[i]);
     }
     options.scenario = variant->scenario;
     options.each = collect;
@@ -94,7 +94,7 @@ bool sim_variant_is_worse(const struct sim_variant *a, const struct sim_variant 
     if (a->values[measure] == NULL) {
         return measure_matters(measure, a->means[measure] - b->means[measure], b->means[measure]);
     }
-    CAU_OWNED double *differences = sim_zeroed(runs, sizeof *differences);
+    CAU_OWNED double *differences = xcalloc(runs, sizeof *differences);
     for (uint32_t i = 0; i < runs; i++) {
         double difference = a->values[measure][i] - b->values[measure][i];
         differences[i] = isfinite(difference) ? difference : 0; /* MEASURE_ABORTED has those */

@@ -2,8 +2,8 @@
 #include "sim/study/estimate.h"
 
 #include "core/cli/run_count.h"
+#include "core/util/alloc.h"
 #include "core/util/owned.h"
-#include "sim/engine/memory.h"
 #include "sim/study/sample.h"
 #include "sim/study/stats/stats.h"
 
@@ -207,11 +207,11 @@ static int find_defect(const struct sim_estimate *estimate,
                          : broken->first;
     CAU_OWNED char *command = sim_estimate_replay(options, first);
     *reterr_why =
-        cau_sentence("of %" PRIu32 " runs %" PRIu32 " broke an invariant and %" PRIu32
-                     " died: a defect of Caucus, and no answer; the first is run %" PRIu64 "%s%s%s",
-                     estimate->runs, violations, died->hits, options->first_run + first,
-                     command != NULL ? ": `" : "", command != NULL ? command : "",
-                     command != NULL ? "` shows it" : "");
+        xasprintf("of %" PRIu32 " runs %" PRIu32 " broke an invariant and %" PRIu32
+                  " died: a defect of Caucus, and no answer; the first is run %" PRIu64 "%s%s%s",
+                  estimate->runs, violations, died->hits, options->first_run + first,
+                  command != NULL ? ": `" : "", command != NULL ? command : "",
+                  command != NULL ? "` shows it" : "");
     return SIM_ESTIMATE_DEFECT;
 }
 
@@ -231,7 +231,7 @@ int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_option
                                       .measure = options->courses ? measure_with_course : NULL,
                                       .took = collect};
     *ret = (struct sim_estimate){.runs = options->runs,
-                                 .lengths = sim_zeroed(options->runs, sizeof *ret->lengths)};
+                                 .lengths = xcalloc(options->runs, sizeof *ret->lengths)};
     int rc = sim_sample_run(&sample, reterr_why);
     qsort(ret->lengths, ret->runs, sizeof *ret->lengths, by_length);
     bound(ret->events, CAMPAIGN_EVENTS, ret->runs);

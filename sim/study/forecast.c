@@ -1,8 +1,8 @@
 /* See forecast.h. */
 #include "sim/study/forecast.h"
 
+#include "core/util/alloc.h"
 #include "core/util/owned.h"
-#include "sim/engine/memory.h"
 #include "sim/run/run.h"
 #include "sim/study/forecast_services.h"
 #include "sim/study/stats/measures.h"
@@ -64,7 +64,7 @@ static void pick_courses(struct many *many)
 {
     struct forecast *forecast = many->forecast;
     uint32_t runs = many->kept, nodes = 0;
-    const struct sim_run_figures **rows = sim_zeroed(runs, sizeof *rows);
+    const struct sim_run_figures **rows = xcalloc(runs, sizeof *rows);
     bool all = many->options->scenario->options.window_count == 0;
     for (uint32_t i = 0; i < runs; i++) {
         rows[i] = &many->rows[i];
@@ -75,7 +75,7 @@ static void pick_courses(struct many *many)
         qsort(rows, runs, sizeof *rows, by_row_length);
         forecast->course_size = nodes + 1;
         forecast->courses =
-            sim_zeroed((size_t)FORECAST_COURSES * (nodes + 1), sizeof *forecast->courses);
+            xcalloc((size_t)FORECAST_COURSES * (nodes + 1), sizeof *forecast->courses);
     }
     for (uint32_t i = 0; forecast->courses != NULL && i < FORECAST_COURSES; i++) {
         const struct sim_run_figures *row = rows[(2 * i + 1) * runs / (2 * FORECAST_COURSES)];
@@ -107,7 +107,7 @@ static void sum_up(struct many *many)
 {
     struct forecast *forecast = many->forecast;
     uint32_t runs = many->options->runs;
-    CAU_OWNED double *sorted = sim_same(many->ranks, runs, sizeof *sorted);
+    CAU_OWNED double *sorted = xmemdup(many->ranks, runs, sizeof *sorted);
     double median = stats_quantile(sorted, runs, 0.5, SIM_CONFIDENCE).value;
     forecast->typical = pick_typical(many, median);
     forecast->ends_after = isinf(median) ? SIM_NEVER : (sim_nsec)fmod(median, ABORTED) * 1000000;
@@ -124,12 +124,12 @@ static int make_many(struct forecast *ret, const struct sim_estimate_options *op
     uint32_t stride = (options->runs + KEPT_MAX - 1) / KEPT_MAX;
     struct many many = {.options = options,
                         .forecast = ret,
-                        .ranks = sim_zeroed(options->runs, sizeof *many.ranks),
-                        .failed = sim_zeroed(options->runs, sizeof *many.failed),
+                        .ranks = xcalloc(options->runs, sizeof *many.ranks),
+                        .failed = xcalloc(options->runs, sizeof *many.failed),
                         .stride = stride,
                         .kept = (options->runs + stride - 1) / stride};
     struct sim_estimate_options all = *options;
-    many.rows = sim_zeroed(many.kept, sizeof *many.rows);
+    many.rows = xcalloc(many.kept, sizeof *many.rows);
     all.courses = true;
     all.each = collect;
     all.ctx = &many;
@@ -224,8 +224,8 @@ static void find_tightest(struct forecast *ret, const struct sim_event_log *log)
 
 static void list_order(struct forecast *ret, const struct sim_outcome *outcome, uint32_t nodes)
 {
-    bool *seen = sim_zeroed(nodes, sizeof *seen);
-    ret->order = sim_zeroed(nodes, sizeof *ret->order);
+    bool *seen = xcalloc(nodes, sizeof *seen);
+    ret->order = xcalloc(nodes, sizeof *ret->order);
     for (uint32_t i = 0; i < outcome->suspend_count; i++) {
         uint32_t node = outcome->suspends[i];
         if (!seen[node]) {
@@ -283,10 +283,10 @@ static int look_closely(struct forecast *ret, const struct sim_estimate_options 
                         char **reterr_why)
 {
     const struct scenario *scenario = options->scenario;
-    ret->tightest_out = sim_zeroed(scenario->node_count, sizeof *ret->tightest_out);
-    ret->errors = sim_zeroed(scenario->node_count, sizeof *ret->errors);
-    ret->error_services = sim_zeroed(scenario->node_count, sizeof *ret->error_services);
-    ret->skipped = sim_zeroed(scenario->node_count, sizeof *ret->skipped);
+    ret->tightest_out = xcalloc(scenario->node_count, sizeof *ret->tightest_out);
+    ret->errors = xcalloc(scenario->node_count, sizeof *ret->errors);
+    ret->error_services = xcalloc(scenario->node_count, sizeof *ret->error_services);
+    ret->skipped = xcalloc(scenario->node_count, sizeof *ret->skipped);
     struct watcher watcher = {.forecast = ret};
     struct sim_outcome outcome;
     int rc = watch_run(&watcher, scenario, options->seed, ret->typical, &outcome, reterr_why);
@@ -314,7 +314,7 @@ static int look_closely(struct forecast *ret, const struct sim_estimate_options 
 static void summarize_downtimes(struct forecast *ret, const struct sim_estimate_options *options)
 {
     uint32_t runs = options->detailed, count = options->scenario->service_count;
-    CAU_OWNED double *down = sim_zeroed(runs, sizeof *down);
+    CAU_OWNED double *down = xcalloc(runs, sizeof *down);
     for (uint32_t i = 0; i < count; i++) {
         struct forecast_service *service = &ret->services[i];
         for (uint32_t run = 0; run < runs; run++) {

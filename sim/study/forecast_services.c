@@ -1,7 +1,7 @@
 /* See forecast_services.h. */
 #include "sim/study/forecast_services.h"
 
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 
 #include <stdlib.h>
 
@@ -16,10 +16,10 @@ struct open_wait {
 void forecast_watch_init(struct forecast_watch *ret, const struct scenario *scenario)
 {
     *ret = (struct forecast_watch){
-        .services = sim_zeroed(scenario->service_count, sizeof *ret->services),
-        .waits = sim_zeroed(scenario->node_count, sizeof *ret->waits),
-        .open = sim_zeroed(scenario->node_count, sizeof *ret->open),
-        .stopped_on = sim_zeroed(scenario->role_count, sizeof *ret->stopped_on)};
+        .services = xcalloc(scenario->service_count, sizeof *ret->services),
+        .waits = xcalloc(scenario->node_count, sizeof *ret->waits),
+        .open = xcalloc(scenario->node_count, sizeof *ret->open),
+        .stopped_on = xcalloc(scenario->role_count, sizeof *ret->stopped_on)};
     service_meter_init(&ret->meter, scenario);
     for (uint32_t i = 0; i < scenario->role_count; i++) {
         ret->stopped_on[i] = CAU_NO_NODE;

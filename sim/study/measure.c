@@ -3,7 +3,7 @@
  * coordinator's start to the last one's end. */
 #include "sim/study/measure.h"
 
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 #include "sim/run/checker.h"
 #include "sim/run/expect.h"
 #include "sim/run/turns.h"
@@ -178,17 +178,17 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
 static struct meter *meter_new(const struct sim_measure_options *options)
 {
     const struct scenario *scenario = options->scenario;
-    struct meter *m = sim_zeroed(1, sizeof *m);
+    struct meter *m = xcalloc(1, sizeof *m);
     m->options = options;
     m->scenario = scenario;
     m->watch = (struct sim_watch){.ctx = m, .event = on_event, .record = on_record};
     m->checker = sim_checker_new(scenario);
     m->checks = sim_checker_watch(m->checker);
     m->begin = SIM_NEVER;
-    m->node_out = sim_zeroed(scenario->node_count, sizeof *m->node_out);
-    m->patched = sim_zeroed(scenario->node_count, sizeof *m->patched);
-    m->roles = sim_zeroed(scenario->role_count, sizeof *m->roles);
-    m->turns = sim_zeroed(scenario->node_count, sizeof *m->turns);
+    m->node_out = xcalloc(scenario->node_count, sizeof *m->node_out);
+    m->patched = xcalloc(scenario->node_count, sizeof *m->patched);
+    m->roles = xcalloc(scenario->role_count, sizeof *m->roles);
+    m->turns = xcalloc(scenario->node_count, sizeof *m->turns);
     service_meter_init(&m->services, scenario);
     return m;
 }

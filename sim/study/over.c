@@ -23,12 +23,12 @@ static int add(struct sim_over *over, char *setting)
 int sim_over_set(void *into, const struct cau_flag *flag, const char *text)
 {
     (void)flag;
-    return add(into, cau_sentence("%s", text));
+    return add(into, xasprintf("%s", text));
 }
 
 int sim_over_option(void *into, const struct cau_option *option, const char *text)
 {
-    return add(into, cau_sentence("policy.%s=%s", option->name, text));
+    return add(into, xasprintf("policy.%s=%s", option->name, text));
 }
 
 const char *sim_over_name(const struct sim_over *over)

@@ -288,7 +288,7 @@ static int hear(const struct sim_pool *pool, struct worker *workers, struct work
         struct message message;
         memcpy(&message, worker->batch + at, size);
         if (message.how == CANNOT) {
-            *reterr_why = strdup(message.row);
+            *reterr_why = xstrdup(message.row);
             return -EINVAL;
         }
         assert(message.run == worker->task.first);
@@ -356,8 +356,8 @@ static int run_all(const struct sim_pool *pool, struct worker *workers, struct p
 
 int sim_pool_run(const struct sim_pool *pool, char **reterr_why)
 {
-    struct worker *workers = calloc(pool->jobs, sizeof *workers);
-    struct pollfd *polls = calloc(pool->jobs, sizeof *polls);
+    struct worker *workers = xcalloc(pool->jobs, sizeof *workers);
+    struct pollfd *polls = xcalloc(pool->jobs, sizeof *polls);
     struct sigaction ignore = {.sa_handler = SIG_IGN}, before;
     int rc = -ENOMEM;
     assert(pool->row_size <= SIM_POOL_ROW_MAX);
@@ -371,7 +371,7 @@ int sim_pool_run(const struct sim_pool *pool, char **reterr_why)
     }
     sigaction(SIGPIPE, &before, NULL);
     if (rc < 0 && *reterr_why == NULL) {
-        *reterr_why = cau_sentence("a process for runs: %s", strerror(-rc));
+        *reterr_why = xasprintf("a process for runs: %s", strerror(-rc));
     }
     free(workers);
     free(polls);

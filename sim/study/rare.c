@@ -2,6 +2,7 @@
 #include "sim/study/rare.h"
 
 #include "core/cli/run_count.h"
+#include "core/util/alloc.h"
 #include "sim/study/pool.h"
 
 #include <errno.h>
@@ -228,7 +229,7 @@ static int gather(const struct sim_rare_options *options, double *weights, struc
 
 int sim_rare_run(const struct sim_rare_options *options, struct sim_rare *ret, char **reterr_why)
 {
-    double *weights = calloc(options->roots_max, sizeof *weights);
+    double *weights = xcalloc(options->roots_max, sizeof *weights);
     *ret = (struct sim_rare){0};
     for (uint32_t i = 0; i < SIM_LEVELS; i++) {
         ret->factors[i] = 1;

@@ -71,7 +71,7 @@ static char *parse_downtime(char *text, const struct scenario *scenario,
     ret->service = CAU_NO_NODE;
     if (limit == NULL || (strcmp(sim_trim(limit + 1), "0") != 0 &&
                           cau_duration_read(sim_trim(limit + 1), false, &ret->limit) != 0)) {
-        return cau_sentence("down%s needs a limit, like down:db>5m", text);
+        return xasprintf("down%s needs a limit, like down:db>5m", text);
     }
     *limit = '\0';
     text = sim_trim(text);
@@ -96,7 +96,7 @@ static char *parse_event(char *name, const struct scenario *scenario, struct sim
     }
     return cau_duration_read(sim_trim(name + strlen(longer)), false, &ret->limit) == 0
                ? NULL
-               : cau_sentence("%s needs a duration with a unit, like longer:4h", name);
+               : xasprintf("%s needs a duration with a unit, like longer:4h", name);
 }
 
 /* What follows the brackets: "<1e-4", "<= 5 %", or "<=own". False: none of these. */
@@ -129,15 +129,14 @@ char *sim_requirement_parse(struct sim_requirement *requirement, const struct sc
     int open = 0;
     sscanf(text, " P (%n", &open);
     if (open == 0 || close == NULL || !parse_limit(close + 1, may_own, requirement)) {
-        return cau_sentence(
+        return xasprintf(
             "must be P(EVENT)<X, like 'P(longer:4h)<5%%' or 'P(quorum_lost)<1e-4', is %s", text);
     }
     double below = requirement->below;
     if (!requirement->own && !(below >= SIM_REQUIREMENT_LEAST && below < 1)) {
-        return cau_sentence("X must be at least 1e-6 and less than 1, like 0.05 or 5%%, is %s",
-                            text);
+        return xasprintf("X must be at least 1e-6 and less than 1, like 0.05 or 5%%, is %s", text);
     }
-    CAU_OWNED char *event = cau_sentence("%.*s", (int)(close - text) - open, text + open);
+    CAU_OWNED char *event = xasprintf("%.*s", (int)(close - text) - open, text + open);
     return parse_event(sim_trim(event), scenario, requirement);
 }
 

@@ -1,21 +1,20 @@
 /* See service_meter.h. */
 #include "sim/study/service_meter.h"
 
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 
 #include <stdlib.h>
 
 void service_meter_init(struct service_meter *ret, const struct scenario *scenario)
 {
-    *ret = (struct service_meter){.scenario = scenario,
-                                  .services =
-                                      sim_zeroed(scenario->service_count, sizeof *ret->services)};
+    *ret = (struct service_meter){
+        .scenario = scenario, .services = xcalloc(scenario->service_count, sizeof *ret->services)};
 }
 
 void service_meter_copy(struct service_meter *ret, const struct service_meter *from)
 {
     *ret = *from;
-    ret->services = sim_same(from->services, from->scenario->service_count, sizeof *ret->services);
+    ret->services = xmemdup(from->services, from->scenario->service_count, sizeof *ret->services);
 }
 
 void service_meter_clear(struct service_meter *meter)

@@ -16,7 +16,7 @@ static void read_state(const char *text)
 static void read_changes(const char *text)
 {
     struct apt_changes changes;
-    PKG_WORDS missing = {0};
+    STRV missing = {0};
     apt_parse_simulation(&changes, text);
     apt_parse_uris(text, &changes, &missing);
     apt_parse_show(text, &changes);
@@ -49,7 +49,7 @@ static void read_id(const char *text)
 {
     CAU_OWNED char *name = NULL, *version = NULL;
     if (apt_id_scan(text, &name, &version)) {
-        CAU_OWNED char *again = cau_sentence("%s=%s", name, version);
+        CAU_OWNED char *again = xasprintf("%s=%s", name, version);
         fuzz_assert_equal(text, again);
         assert(*text != '-' && strpbrk(text, "/ \n") == NULL);
     }

@@ -1,5 +1,6 @@
 /* The output of dnf, zypper and rpm, and updateinfo.xml. The parsers sit inside the functions that
  * call these tools, so the linker replaces node_tool_run(): each tool "prints" the input. */
+#include "core/util/alloc.h"
 #include "real-backend/node/dnf/advisories.h"
 #include "tests/fuzz/fuzz.h"
 
@@ -12,8 +13,8 @@ int fuzz_tool_run(struct node_tool *tool)
 {
     const char *line;
     size_t size;
-    for (const char *rest = tool_output; pkg_line(&rest, &line, &size);) {
-        CAU_OWNED char *copy = pkg_copy(line, size);
+    for (const char *rest = tool_output; next_line(&rest, &line, &size);) {
+        CAU_OWNED char *copy = xstrndup(line, size);
         tool->line(tool->ctx, copy, size);
     }
     tool->errors = strdup(tool_output);
@@ -25,7 +26,7 @@ static void read_plan(struct rpm_task *task)
 {
     RPM_PLAN plan = {0};
     RPM_LIST found = {0};
-    PKG_WORDS names = {0};
+    STRV names = {0};
     const struct rpm_batch batch = {0};
     task->manager->plan(task, &batch, &plan);
     for (uint32_t i = 0; task->manager == &dnf_manager && i < plan.changes.count; i++) {

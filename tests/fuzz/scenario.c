@@ -38,7 +38,7 @@ static char *rewrite_profile(const char *text, size_t size, char **error)
     int fd = memfd_create("profile", MFD_CLOEXEC);
     ssize_t stored = write(fd, text, size);
     assert(rc == 0 && stored == (ssize_t)size);
-    CAU_OWNED char *path = cau_sentence("/proc/self/fd/%d", fd);
+    CAU_OWNED char *path = xasprintf("/proc/self/fd/%d", fd);
     rc = scenario_profile_read(path, &options, error);
     close(fd);
     return rc == 0 ? scenario_profile_write(&options) : NULL;

@@ -44,7 +44,7 @@ static void test_simulation(void)
     CU_ASSERT_STRING_EQUAL(changes.list[3].origins, "");
     CU_ASSERT_EQUAL_FATAL(changes.removed.count, 1);
     CU_ASSERT_STRING_EQUAL(changes.removed.list[0], "tb-gone");
-    char *kept = pkg_words_join(&changes.kept, ",");
+    char *kept = strv_join(&changes.kept, ",");
     CU_ASSERT_STRING_EQUAL(kept, "tb-held,tb-wide,tb-last");
     free(kept);
     apt_changes_done(&changes);
@@ -86,18 +86,18 @@ static void test_uris(void)
                                 {.name = (char[]){"tb-plus"}, .version = (char[]){"1:1.0+"}},
                                 {.name = (char[]){"tb-near"}, .version = (char[]){"2.0"}}};
     struct apt_changes changes = {.list = list, .count = 3};
-    struct pkg_words files = {0};
+    struct strv files = {0};
     CU_ASSERT_TRUE(apt_parse_uris(output, &changes, &files));
     CU_ASSERT_EQUAL(list[0].size, 20672);
     CU_ASSERT_EQUAL(list[1].size, 700);
     CU_ASSERT_EQUAL(list[2].size, 0);
-    char *names = pkg_words_join(&files, " ");
+    char *names = strv_join(&files, " ");
     CU_ASSERT_STRING_EQUAL(names, "tb-app=2.0-1 tb-plus=1:1.0+ tb-other_3_all.deb");
     free(names);
-    pkg_words_done(&files);
+    strv_clear(&files);
     CU_ASSERT_FALSE(apt_parse_uris("'http://a/b_1_all.deb' b_1_all.deb 7 \n", NULL, &files));
     CU_ASSERT_TRUE(apt_parse_uris("'cdrom:[Debian 12]/b.deb' b_1_all.deb 7 \n", NULL, &files));
-    pkg_words_done(&files);
+    strv_clear(&files);
 }
 
 static void test_sizes(void)

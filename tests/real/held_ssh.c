@@ -53,7 +53,7 @@ static const char *host_of(const char *destination)
 
 static char *path_of(const struct held *held, const char *name)
 {
-    return cau_sentence("%s/%s", held->directory, name);
+    return xasprintf("%s/%s", held->directory, name);
 }
 
 static int64_t now_ms(void)
@@ -176,8 +176,8 @@ static void wait_tick(void)
 
 static void log_request(const struct held *held, const char *what, const char *node)
 {
-    char *text = cau_sentence("%lld %s %s %s\n", (long long)now_ms(), host_of(held->destination),
-                              what, node);
+    char *text =
+        xasprintf("%lld %s %s %s\n", (long long)now_ms(), host_of(held->destination), what, node);
     if (text != NULL) {
         note(held, "log", O_APPEND, text);
     }
@@ -198,7 +198,7 @@ static bool meet(const struct held *held, const char *what, const char *node, co
     bool stop = strcmp(manner, "stop") == 0;
     kill(held->coordinator, stop ? SIGSTOP : SIGKILL);
     wait_stopped(held->coordinator);
-    char *text = cau_sentence("%d %s %s %s\n", (int)held->coordinator, what, node, line);
+    char *text = xasprintf("%d %s %s %s\n", (int)held->coordinator, what, node, line);
     if (text != NULL) {
         note(held, "held.part", O_TRUNC, text);
     }

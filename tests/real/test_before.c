@@ -50,7 +50,7 @@ static void test_who_can_be_missed(void)
     const char *nodelist = look.cluster.nodelist;
     for (size_t i = 0; i < sizeof clusters / sizeof *clusters; i++) {
         struct snapshot snapshot;
-        char *list = cau_sentence("%s%s", nodelist, clusters[i].tie);
+        char *list = xasprintf("%s%s", nodelist, clusters[i].tie);
         look.cluster.quorum = clusters[i].quorum;
         look.cluster.nodelist = list;
         CU_ASSERT_EQUAL_FATAL(snapshot_read(&snapshot, &look.cluster), 0);

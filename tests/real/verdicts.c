@@ -23,7 +23,7 @@ static char copy[] = "/tmp/caucus-verdicts.XXXXXX";
 /* The output of one of Pacemaker's tools that works on the copy; NULL if it fails. */
 static char *run_tool(const char *const *argv)
 {
-    CAU_OWNED char *variable = cau_sentence("CIB_file=%s", copy);
+    CAU_OWNED char *variable = xasprintf("CIB_file=%s", copy);
     const char *const env[] = {variable, NULL};
     struct node_tool tool = {.argv = argv, .env = env, .limit_ms = TOOL_MS};
     node_tool_run(&tool);

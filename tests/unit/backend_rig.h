@@ -56,7 +56,7 @@ static inline char *report(void *ctx, uint32_t index, char **ret_name)
     if (index >= 2) {
         return NULL;
     }
-    *ret_name = cau_sentence("file-%u", index);
+    *ret_name = xasprintf("file-%u", index);
     return strdup("text");
 }
 

@@ -28,8 +28,8 @@ static inline int command_in_child(const char *const *words)
         {"plugin", RUN_PLUGIN, 1, run_cmd_plugin, "", ""},
         {"lock", RUN_LOCK, 1, run_cmd_lock, "", ""},
     };
-    char *argv[16] = {NULL}, *copies[16], *out = cau_sentence("%s/out", tmp),
-         *err = cau_sentence("%s/err", tmp);
+    char *argv[16] = {NULL}, *copies[16], *out = xasprintf("%s/out", tmp),
+         *err = xasprintf("%s/err", tmp);
     struct run_request request;
     int argc = 0, null = open(terminal != NULL ? terminal : "/dev/null", O_RDONLY | O_NOCTTY);
     for (; words[argc] != NULL; argc++) {
@@ -74,12 +74,12 @@ static inline int command(const char *const *words)
 
 static inline char *place(const char *name)
 {
-    return cau_sentence("%s/%s", tmp, name);
+    return xasprintf("%s/%s", tmp, name);
 }
 
 static inline char *text_of(const char *directory, const char *name)
 {
-    char *path = cau_sentence("%s/%s", directory, name), *text = NULL;
+    char *path = xasprintf("%s/%s", directory, name), *text = NULL;
     FILE *file = fopen(path, "r");
     size_t capacity = 0;
     if (file != NULL) {

@@ -84,7 +84,7 @@ int real_cluster_init(struct real_cluster *ret, const char *spelled, const char 
     (void)credential;
     if (strcmp(spelled, "nowhere") == 0) {
         free(ret->spelled);
-        *reterr_why = cau_sentence("nowhere: cannot be reached");
+        *reterr_why = xasprintf("nowhere: cannot be reached");
         return CAU_EXIT_UNREACHABLE;
     }
     return 0;
@@ -173,9 +173,9 @@ int real_ask_cluster(const struct real_cluster *cluster, cau_msec patience_ms,
                                                     .node_state = strdup(world->node_state[i]),
                                                     .facts = facts_of(i)};
         snapshot->nodes[i].facts.restart_needed = false; /* only the node itself knows */
-        snapshot->roles[i] = (struct snapshot_role){.id = cau_sentence("r%u", i + 1),
+        snapshot->roles[i] = (struct snapshot_role){.id = xasprintf("r%u", i + 1),
                                                     .node = strdup(names[i]),
-                                                    .home = cau_sentence("r%u", i + 1),
+                                                    .home = xasprintf("r%u", i + 1),
                                                     .movable = true};
         cau_text_printf(&status, "<resource id='r%u' active='true'><node name='%s'/></resource>",
                         i + 1, names[i]);
@@ -220,7 +220,7 @@ int real_ask(const struct real_cluster *cluster, const char *destination,
     (void)cluster;
     (void)patience_ms;
     if (request->verb == WIRE_FETCH && world->fetch_fails && strcmp(destination, "n2") == 0) {
-        *reterr_why = cau_sentence("n2: connection refused");
+        *reterr_why = xasprintf("n2: connection refused");
         return CAU_EXIT_UNREACHABLE;
     }
     for (unsigned i = 0; request->verb == WIRE_FETCH && i < world->file_count; i++) {
@@ -265,7 +265,7 @@ void real_ask_each(const struct real_cluster *cluster, struct real_asked *asked,
             }
             continue;
         }
-        char *simulated = cau_sentence(
+        char *simulated = xasprintf(
             "<pacemaker-result><revised_cluster_status><resources><resource id=\"r%u\" "
             "role=\"Started\" active=\"%s\">%s</resource></resources></revised_cluster_status>"
             "</pacemaker-result>",

@@ -228,7 +228,7 @@ static void test_aborting_is_no_merit(void)
 
 static void write_plan(const char *text)
 {
-    CAU_OWNED char *path = cau_sentence("%s/plan.json", folder);
+    CAU_OWNED char *path = xasprintf("%s/plan.json", folder);
     unlink(path);
     FILE *file = text == NULL ? NULL : fopen(path, "w");
     if (file != NULL) {
@@ -241,7 +241,7 @@ static void write_plan(const char *text)
  * lost; 2 has a little more downtime than 1. Run 0 of the value 1 loses quorum. */
 static void write_values(int runs)
 {
-    CAU_OWNED char *path = cau_sentence("%s/results.csv", folder);
+    CAU_OWNED char *path = xasprintf("%s/results.csv", folder);
     FILE *file = fopen(path, "w");
     CU_ASSERT_PTR_NOT_NULL_FATAL(file);
     fputs("cell,policy,x,seed,run,weather,outcome,length_ms,nodes_failed,quorum_losses,"

@@ -23,9 +23,9 @@ static void begin(void)
                         first + 110);
     }
     cau_text_say(&text, "]}");
-    struct scn_json *json = scn_json_parse(text.data, text.size, &why);
+    cJSON *json = json_parse(text.data, text.size, &why);
     CU_ASSERT_TRUE(run_courses_read(&courses, json));
-    scn_json_free(json);
+    cJSON_Delete(json);
     cau_text_done(&text);
 }
 
@@ -79,10 +79,10 @@ static void test_nothing_known(void)
     static const char *const others[] = {"{}", "[]", "{\"Courses\":[]}", "{\"Courses\":[[]]}",
                                          "{\"Courses\":3}"};
     for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
-        struct scn_json *json = scn_json_parse(others[i], strlen(others[i]), &why);
+        cJSON *json = json_parse(others[i], strlen(others[i]), &why);
         CU_ASSERT_FALSE(run_courses_read(&courses, json));
         run_courses_done(&courses);
-        scn_json_free(json);
+        cJSON_Delete(json);
     }
 }
 

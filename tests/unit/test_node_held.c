@@ -111,7 +111,7 @@ static void test_promoted_role(void)
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         cluster(HELD_2, "0", true);
         char *store = get("store");
-        char *cib = cau_sentence("<cib crm_feature_set=\"%s\">%s", cases[i].feature_set, store);
+        char *cib = xasprintf("<cib crm_feature_set=\"%s\">%s", cases[i].feature_set, store);
         put("store", cib, 0600);
         put("wrote", "", 0600);
         CU_ASSERT_EQUAL(ask(&talk, resume), CAU_RC_OK);

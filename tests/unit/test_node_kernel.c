@@ -21,7 +21,7 @@ static void clear(void)
         "cd \"$CAUCUS_NODE_ROOT\" && rm -rf .dockerenv boot lib run proc var && "
         "mkdir -p boot lib/modules run proc/1 var/lib",
         NULL};
-    char *set = cau_sentence("CAUCUS_NODE_ROOT=%s", root);
+    char *set = xasprintf("CAUCUS_NODE_ROOT=%s", root);
     const char *const env[] = {set, NULL};
     struct node_tool tool = {.argv = argv, .env = env};
     CU_ASSERT_EQUAL_FATAL(node_tool_run(&tool), 0);

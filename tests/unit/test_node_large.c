@@ -36,17 +36,17 @@ static void test_trim(void)
         {"unique:1", STARTED, ABSENT, false},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        CAU_OWNED char *kept = cau_sentence(
+        CAU_OWNED char *kept = xasprintf(
             "</crm_config><resources><clone id=\"c\"><primitive id=\"cloned\"/></clone>"
             "<primitive id=\"vm\"/><bundle id=\"b\"><primitive id=\"bundled\"/></bundle>"
             "</resources></configuration><status><lrm_resource id=\"%s\">%s</lrm_resource>",
             cases[i].id, cases[i].here);
         CAU_OWNED char *second =
-            cau_sentence("<lrm_resource id=\"%s\">%s</lrm_resource>", cases[i].id, cases[i].there);
+            xasprintf("<lrm_resource id=\"%s\">%s</lrm_resource>", cases[i].id, cases[i].there);
         CAU_OWNED char *cib =
-            cau_sentence("<cib><configuration><crm_config>%s%s</status></cib>", kept, second);
+            xasprintf("<cib><configuration><crm_config>%s%s</status></cib>", kept, second);
         CAU_OWNED char *wanted =
-            cau_sentence("%s%s</status></cib>", kept, cases[i].dropped ? "" : second);
+            xasprintf("%s%s</status></cib>", kept, cases[i].dropped ? "" : second);
         CAU_OWNED char *trimmed = cib_trim(cib);
         CU_ASSERT_FALSE(cib_is_trimmed(cib));
         CU_ASSERT_TRUE_FATAL(cib_is_trimmed(trimmed));

@@ -10,7 +10,7 @@
 /* As put(), and makes the folders above the file. */
 static void write_file(const char *name, const char *text)
 {
-    CAU_OWNED char *folder = cau_sentence("%s/%s", root, name);
+    CAU_OWNED char *folder = xasprintf("%s/%s", root, name);
     *strrchr(folder, '/') = '\0';
     CU_ASSERT_EQUAL(node_make_dir(folder), 0);
     put(name, text, 0700);
@@ -18,14 +18,14 @@ static void write_file(const char *name, const char *text)
 
 static void write_program(const char *name, const char *commands)
 {
-    CAU_OWNED char *file = cau_sentence("bin/%s", name);
-    CAU_OWNED char *text = cau_sentence("#!/bin/sh\ncd %s\n%s\n", root, commands);
+    CAU_OWNED char *file = xasprintf("bin/%s", name);
+    CAU_OWNED char *text = xasprintf("#!/bin/sh\ncd %s\n%s\n", root, commands);
     write_file(file, text);
 }
 
 static void link_file(const char *name, const char *target)
 {
-    CAU_OWNED char *path = cau_sentence("%s/%s", root, name);
+    CAU_OWNED char *path = xasprintf("%s/%s", root, name);
     CU_ASSERT_EQUAL(symlink(target, path), 0);
 }
 
@@ -231,7 +231,7 @@ static void test_secrets_in_urls(void)
         "http://gate.invalid/?me=secret@home",
     };
     for (size_t i = 0; i < sizeof urls / sizeof *urls; i++) {
-        CAU_OWNED char *text = cau_sentence("[main]\nproxy=%s\n", urls[i]);
+        CAU_OWNED char *text = xasprintf("[main]\nproxy=%s\n", urls[i]);
         write_file("etc/dnf/dnf.conf", text);
         expect("proxy", "", "the proxy http://gate.invalid => ${EDITOR:-vi} /etc/dnf/dnf.conf\n");
     }
@@ -256,8 +256,8 @@ static void test_zypper(void)
 /* PATH has only the node's own folder, so that no probe finds a program of this machine. */
 static void make_node(void)
 {
-    CAU_OWNED char *bin = cau_sentence("%s/bin", root);
-    CAU_OWNED char *apt = cau_sentence("Dir \"%s\";\nDir::Cache \"\";\n", root);
+    CAU_OWNED char *bin = xasprintf("%s/bin", root);
+    CAU_OWNED char *apt = xasprintf("Dir \"%s\";\nDir::Cache \"\";\n", root);
     write_file("etc/apt/apt.conf.d/empty", "");
     write_file("apt.conf", apt);
     write_program("apt-get", "APT_CONFIG=apt.conf exec " APT_GET " \"$@\"");

@@ -33,7 +33,7 @@ static void exec_is_denied(void)
     plugin_order_run(&(struct plugin_order){.name = "exec", .request = &request}, &end);
     CU_ASSERT_EQUAL(end.code, CAU_RC_FAILED);
     CAU_OWNED char *self = realpath("/proc/self/exe", NULL);
-    CAU_OWNED char *remedy = cau_sentence("fapolicyd-cli --file add %s ", self);
+    CAU_OWNED char *remedy = xasprintf("fapolicyd-cli --file add %s ", self);
     CU_ASSERT(strstr(end.text, remedy) != NULL);
 }
 

@@ -104,9 +104,9 @@ static void probes(void)
     put(STORAGE_PROBE, "#!/bin/sh\necho no ceph\nexit 7\n", 0700);
     says(STORAGE_PROBE " failed with exit code 7: no ceph");
     put(STORAGE_PROBE, "#!/bin/sh\nexit 0\n", 0722);
-    CAU_OWNED char *unsafe = cau_sentence("%s/storage-probe must belong to root and be writable by "
-                                          "nobody else; fix it with `chmod go-w %s/storage-probe`",
-                                          folder, folder);
+    CAU_OWNED char *unsafe = xasprintf("%s/storage-probe must belong to root and be writable by "
+                                       "nobody else; fix it with `chmod go-w %s/storage-probe`",
+                                       folder, folder);
     says(unsafe);
     put(STORAGE_PROBE, "#!/bin/sh\nexit 0\n", 0600);
     says(STORAGE_PROBE " cannot be run: Permission denied");

@@ -155,7 +155,7 @@ static void restart(const char *setup, uint8_t code, const char *note)
     struct utsname running;
     uname(&running);
     CAU_OWNED char *menu =
-        cau_sentence(ENTRY("99.%s", "ro") ENTRY("%s", "ro"), running.release, running.release);
+        xasprintf(ENTRY("99.%s", "ro") ENTRY("%s", "ro"), running.release, running.release);
     machine(menu);
     CU_ASSERT(shell("touch boot/vmlinuz-99.$(uname -r); : >systemctl"));
     CU_ASSERT(shell(setup));

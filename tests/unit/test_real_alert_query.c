@@ -32,9 +32,9 @@ static void default_exclusions(void)
     for (size_t i = 0; i < COUNT(cases); i++) {
         CAU_OWNED char *query = alert_query(cases[i][0]);
         CAU_OWNED char *expected =
-            cau_sentence("count by (alertname) (ALERTS%s and "
-                         "ALERTS{alertstate=\"firing\",alertname!~\"Caucus.*\"%s})",
-                         cases[i][0], cases[i][1]);
+            xasprintf("count by (alertname) (ALERTS%s and "
+                      "ALERTS{alertstate=\"firing\",alertname!~\"Caucus.*\"%s})",
+                      cases[i][0], cases[i][1]);
         if (strcmp(query, expected) != 0) {
             printf("\n%s", query);
             CU_FAIL("another query");

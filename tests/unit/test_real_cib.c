@@ -25,7 +25,7 @@ static void precedence(void)
         {"<utilization>" PAIR("a") "</utilization>" SET("id-ref='none'", ""), ""},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
-        CAU_OWNED char *text = cau_sentence("<node>%s</node>", rows[i].sets);
+        CAU_OWNED char *text = xasprintf("<node>%s</node>", rows[i].sets);
         xmlDoc *doc = xml_parse(text);
         CU_ASSERT_STRING_EQUAL(wire_text(nvpair_value(xml_root(doc), "set", "x")), rows[i].value);
         xmlFreeDoc(doc);
@@ -68,7 +68,7 @@ static void long_lists(void)
         cau_text_printf(&nodelist, "nodelist.node.%d.nodeid (u32) = %d\n", i, i);
         cau_text_printf(&refs, "<resource_ref id='r%d'/>", i);
     }
-    CAU_OWNED char *cib = cau_sentence(
+    CAU_OWNED char *cib = xasprintf(
         "<cib><configuration><nodes><node id='300' uname='last'/><node id='301' "
         "uname='stray'/></nodes>"
         "<resources><primitive id='r300'/></resources><constraints><rsc_colocation score='1'>"

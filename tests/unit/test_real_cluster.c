@@ -82,7 +82,7 @@ static void test_ports(void)
     };
     for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
         struct real_cluster cluster;
-        char *why = NULL, *wanted = cau_sentence(FIRST "%s" LAST, all[i].words);
+        char *why = NULL, *wanted = xasprintf(FIRST "%s" LAST, all[i].words);
         CU_ASSERT_EQUAL_FATAL(real_cluster_init(&cluster, all[i].spelled, NULL, false, &why), 0);
         CU_ASSERT_STRING_EQUAL(cluster.contacts[0], all[i].host);
         is_ssh(&cluster, wanted);

@@ -54,9 +54,9 @@ static struct guard_rules rules;
 
 static char *what_if_xml(const char *resources)
 {
-    return cau_sentence("<r><actions/><revised_cluster_status><resources>%s</resources>"
-                        "</revised_cluster_status></r>",
-                        resources);
+    return xasprintf("<r><actions/><revised_cluster_status><resources>%s</resources>"
+                     "</revised_cluster_status></r>",
+                     resources);
 }
 
 static void unload(void)
@@ -79,11 +79,11 @@ static void load(struct cluster c)
         cau_text_printf(&states, "<node name='n%d' type='member' online='%s' pending='false'/>",
                         i + 1, c.dead[i] ? "false" : "true");
     }
-    CAU_OWNED char *cib = cau_sentence(
+    CAU_OWNED char *cib = xasprintf(
         "<cib><configuration><nodes>%s</nodes>%s</configuration><status>%s</status></cib>",
         nodes.data, wire_text(c.config), wire_text(c.status));
-    CAU_OWNED char *mon = cau_sentence("<r><nodes>%s%s</nodes><resources>%s</resources></r>",
-                                       states.data, wire_text(c.guests), c.now);
+    CAU_OWNED char *mon = xasprintf("<r><nodes>%s%s</nodes><resources>%s</resources></r>",
+                                    states.data, wire_text(c.guests), c.now);
     CAU_OWNED char *planned = what_if_xml(c.planned != NULL ? c.planned : c.now);
     unload();
     const struct wire_cluster texts = {.cib = cib, .mon = mon, .simulate = planned};
@@ -363,12 +363,12 @@ static void test_sets(void)
         {"order", "sequential='false' require-all='false'", "a b c d "},
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
-        CAU_OWNED char *config = cau_sentence(
-            "<constraints><rsc_%s score='INFINITY'>"
-            "<resource_set %s><resource_ref id='a'/><resource_ref id='b'/></resource_set>"
-            "<resource_set %s><resource_ref id='c'/><resource_ref id='d'/></resource_set>"
-            "</rsc_%s></constraints>",
-            rows[i].constraint, rows[i].options, rows[i].options, rows[i].constraint);
+        CAU_OWNED char *config =
+            xasprintf("<constraints><rsc_%s score='INFINITY'>"
+                      "<resource_set %s><resource_ref id='a'/><resource_ref id='b'/></resource_set>"
+                      "<resource_set %s><resource_ref id='c'/><resource_ref id='d'/></resource_set>"
+                      "</rsc_%s></constraints>",
+                      rows[i].constraint, rows[i].options, rows[i].options, rows[i].constraint);
         load(
             (struct cluster){.now = RUNS("a", "n1") RUNS("b", "n1") RUNS("c", "n1") RUNS("d", "n1"),
                              .config = config});

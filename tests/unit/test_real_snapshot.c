@@ -194,7 +194,7 @@ static char *with(const char *text, const char *old, const char *fresh)
 {
     const char *at = strstr(text, old);
     CU_ASSERT_PTR_NOT_NULL_FATAL(at);
-    return cau_sentence("%.*s%s%s", (int)(at - text), text, fresh, at + strlen(old));
+    return xasprintf("%.*s%s%s", (int)(at - text), text, fresh, at + strlen(old));
 }
 
 static void test_not_whole(void)
@@ -223,8 +223,8 @@ static void test_votes(void)
 {
     struct wire_look look = read_look("idle.json");
     struct snapshot snapshot;
-    char *nodelist = cau_sentence("%snodelist.node.1.quorum_votes (u8) = 3\n", /* any order */
-                                  look.cluster.nodelist);
+    char *nodelist = xasprintf("%snodelist.node.1.quorum_votes (u8) = 3\n", /* any order */
+                               look.cluster.nodelist);
     look.cluster.nodelist = nodelist;
     look.cluster.quorum = "Nodes:            2\nNode ID:          3\nRing ID:          2.1f4\n"
                           "Quorate:          Yes\nExpected votes:   6\nHighest expected: 7\n"
@@ -263,7 +263,7 @@ static void test_rings(void)
     const char *quorum = look.cluster.quorum;
     for (size_t i = 0; i < sizeof rings / sizeof *rings; i++) {
         struct snapshot snapshot;
-        char *line = cau_sentence("Ring ID:          %s\n", rings[i].told);
+        char *line = xasprintf("Ring ID:          %s\n", rings[i].told);
         char *text = with(quorum, "Ring ID:          1.16\n", line);
         look.cluster.quorum = text;
         int rc = snapshot_read(&snapshot, &look.cluster);
@@ -342,7 +342,7 @@ static void test_a_young_cluster(void)
     struct wire_look look = read_look("idle.json");
     char *mon = strdup(look.cluster.mon), *from = strstr(mon, "<resources>");
     char *name = with(look.cluster.cib, "name=\"cluster-name\"", "name=\"another\"");
-    char *list = cau_sentence("%stotem.cluster_name (str) = my own\n", look.cluster.nodelist);
+    char *list = xasprintf("%stotem.cluster_name (str) = my own\n", look.cluster.nodelist);
     const char *to = strstr(mon, "</resources>") + strlen("</resources>");
     memmove(from, to, strlen(to) + 1);
     look.cluster.mon = mon;

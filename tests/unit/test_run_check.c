@@ -29,7 +29,7 @@ static char cib_path[] = "/tmp/caucus-check-XXXXXX";
 /* What a script prints, with the tools working on the file. */
 static char *shell(const char *script, const char *input)
 {
-    CAU_OWNED char *file = cau_sentence("CIB_file=%s", cib_path);
+    CAU_OWNED char *file = xasprintf("CIB_file=%s", cib_path);
     struct node_tool tool = {.argv = (const char *const[]){"sh", "-ec", script, NULL},
                              .env = (const char *const[]){file, NULL},
                              .input = input};
@@ -92,7 +92,7 @@ struct row {
 static void try_row(const struct row *row)
 {
     CAU_OWNED char *remedy = NULL;
-    CAU_OWNED char *cib = cau_sentence(
+    CAU_OWNED char *cib = xasprintf(
         "<cib validate-with='pacemaker-3.0' epoch='1' num_updates='0' admin_epoch='0' "
         "have-quorum='1' dc-uuid='1'><configuration><crm_config>" PAIR(
             "cluster_property_set", "options", "stonith-enabled",
@@ -100,7 +100,7 @@ static void try_row(const struct row *row)
                      "<resources>%s</resources><constraints>%s</constraints></"
                      "configuration><status/></cib>",
         row->resources, wire_text(row->constraints));
-    CAU_OWNED char *script = cau_sentence(
+    CAU_OWNED char *script = xasprintf(
         "cat >$CIB_file; crm_simulate -x $CIB_file -u a -u b -S -O $CIB_file; %s" SETTLE "%s",
         wire_text(row->before), wire_text(row->after));
     run(script, cib);

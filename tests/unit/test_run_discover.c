@@ -23,7 +23,7 @@ static const char totem[] = "runtime.config.totem.consensus (u32) = 1200\n"
 
 static void open_sample(struct sample *sample, const char *quorum)
 {
-    char *path = cau_sentence("%s/tests/data/real/idle.json", top), *why = NULL;
+    char *path = xasprintf("%s/tests/data/real/idle.json", top), *why = NULL;
     struct wire_said said;
     size_t size = 0;
     *sample = (struct sample){0};

@@ -234,7 +234,7 @@ static void test_damaged_tail(void)
         world->die_at = 30;
         CU_ASSERT_EQUAL_FATAL(COMMAND("run", "c1", "--force", "--out", dir), DIED);
         world->die_at = 0;
-        char *path = cau_sentence("%s/%s", dir, files[i]);
+        char *path = xasprintf("%s/%s", dir, files[i]);
         FILE *file = fopen(path, "r+");
         CU_ASSERT_PTR_NOT_NULL_FATAL(file);
         CU_ASSERT_EQUAL_FATAL(fseek(file, -200, SEEK_END), 0);

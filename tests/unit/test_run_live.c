@@ -22,7 +22,7 @@ static const char scenario_text[] = "{\"caucus\": 1, \"cluster\": {\"name\": \"c
 
 static char *place(const char *name)
 {
-    return cau_sentence("%s/%s", tmp, name);
+    return xasprintf("%s/%s", tmp, name);
 }
 
 static struct scenario *the_scenario(void)
@@ -52,7 +52,7 @@ static int make(struct run_live *live, const char *path, const char *spelled, ch
 
 static void add(const char *directory, const char *name, const char *text)
 {
-    char *path = cau_sentence("%s/%s", directory, name);
+    char *path = xasprintf("%s/%s", directory, name);
     FILE *file = fopen(path, "a");
     CU_ASSERT_PTR_NOT_NULL_FATAL(file);
     fputs(text, file);
@@ -109,14 +109,14 @@ static void test_made(void)
         free(text);
     }
     /* the command's words are what they were, for /bin/sh as well */
-    script = cau_sentence("%s/cmd.sh", path);
+    script = xasprintf("%s/cmd.sh", path);
     said = output_of(script);
     CU_ASSERT_STRING_EQUAL(said, "run it's $HOME --force\n");
     char *text = text_of(&live, "cmd.sh");
     CU_ASSERT_PTR_NOT_NULL(strstr(text, " run 'it'\\''s $HOME' --force "));
     free(text);
     CU_ASSERT_EQUAL(run_live_open(&second, path, &why), CAU_EXIT_LOCKED);
-    char *who = cau_sentence("already executing this run (process %ld of ", (long)getpid());
+    char *who = xasprintf("already executing this run (process %ld of ", (long)getpid());
     CU_ASSERT_PTR_NOT_NULL(strstr(why, who));
     free(who);
     free(why);
@@ -174,14 +174,14 @@ static void test_unfinished(void)
     struct timespec times[2] = {{.tv_sec = 1000}, {.tv_sec = 1000}};
     CU_ASSERT_EQUAL_FATAL(mkdir(home, 0755), 0);
     CU_ASSERT_PTR_NULL(run_live_unfinished(home, NULL, &why));
-    a = cau_sentence("%s/a", home);
-    b = cau_sentence("%s/b", home);
-    c = cau_sentence("%s/c", home);
+    a = xasprintf("%s/a", home);
+    b = xasprintf("%s/b", home);
+    c = xasprintf("%s/c", home);
     CU_ASSERT_EQUAL_FATAL(make(&live, a, "testbed", &why), 0);
     run_live_close(&live);
     CU_ASSERT_EQUAL_FATAL(make(&live, b, "root@n1", &why), 0);
     run_live_close(&live);
-    char *journal = cau_sentence("%s/journal.ndjson", b);
+    char *journal = xasprintf("%s/journal.ndjson", b);
     CU_ASSERT_EQUAL_FATAL(utimensat(AT_FDCWD, journal, times, 0), 0); /* b is the older one */
     CU_ASSERT_EQUAL_FATAL(mkdir(c, 0755), 0);                         /* no run at all */
     found = run_live_unfinished(home, "c1", &why);
@@ -311,7 +311,7 @@ static void test_manifests(void)
     free(why);
     CU_ASSERT_EQUAL_FATAL(mkdir(path, 0755), 0);
     for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
-        char *file = cau_sentence("%s/manifest.json", path);
+        char *file = xasprintf("%s/manifest.json", path);
         unlink(file);
         add(path, "manifest.json", all[i].text);
         why = NULL;

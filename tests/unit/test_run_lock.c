@@ -127,9 +127,9 @@ static void test_refused(void)
     hold_foreign(10000);
     write_holder(&(struct run_holder){.why = "new kernel", .since = run_now() - 250000});
     CU_ASSERT_EQUAL(COMMAND("run", "c1", "--force"), CAU_EXIT_LOCKED);
-    char *who = run_who(), *sentence = cau_sentence("%s has been updating the cluster, for 4m10s "
-                                                    "(reason: new kernel), last seen 10s ago",
-                                                    who);
+    char *who = run_who(), *sentence = xasprintf("%s has been updating the cluster, for 4m10s "
+                                                 "(reason: new kernel), last seen 10s ago",
+                                                 who);
     CU_ASSERT_TRUE(said(sentence));
     char *text = text_of(tmp, "err"), *resume = strstr(text, "caucus run --resume"),
          *recover = strstr(text, "caucus recover");

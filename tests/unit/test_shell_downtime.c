@@ -4,7 +4,7 @@
 #include "core/driver/report/report.h"
 #include "core/driver/report/summary.h"
 #include "core/driver/times.h"
-#include "core/util/members.h"
+#include "core/util/json.h"
 #include "core/util/owned.h"
 #include "tests/lib/unit.h"
 
@@ -97,11 +97,11 @@ static void expect(const char *expected)
     cau_downtime_parse(&downtime, report);
     CU_ASSERT_FATAL(downtime.count > 0 && strcmp(downtime.services->name, "db") == 0);
     const struct cau_service_result *db = downtime.services;
-    cJSON_ArrayForEach(outage, cau_member(db->json, "Outages"))
+    cJSON_ArrayForEach(outage, json_get(db->json, "Outages"))
     {
         cau_msec ms = 0;
-        CU_ASSERT_TRUE(cau_parse_duration(cau_member_text(outage, "Duration", ""), &ms));
-        cau_text_printf(&text, "%s %d, ", cau_member_text(outage, "Cause", ""), (int)(ms / 1000));
+        CU_ASSERT_TRUE(cau_parse_duration(json_get_string(outage, "Duration", ""), &ms));
+        cau_text_printf(&text, "%s %d, ", json_get_string(outage, "Cause", ""), (int)(ms / 1000));
     }
     cau_text_printf(&text, "down %d", (int)(db->down_ms / 1000));
     if (db->no_spare_ms != CAU_NO_DURATION) {
@@ -228,7 +228,7 @@ static void forecasts(void)
                  {"3", "Failback 35, down 35"},
                  {"null", "Failback 35, down 35"}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        CAU_OWNED char *text = cau_sentence(
+        CAU_OWNED char *text = xasprintf(
             "{\"Services\":[{\"Name\":\"db\",\"DownSeconds\":1,\"DownSecondsAtMost\":%s}]}",
             cases[i].most);
         begin();
@@ -267,7 +267,7 @@ static void summary_stays_short(void)
     forecast = "{\"Services\":[{\"Name\":\"s7\",\"DownSeconds\":2,\"DownSecondsAtMost\":210,"
                "\"Unknown\":true}]}";
     for (int i = 0; i < 500; i++) {
-        CAU_OWNED char *name = cau_sentence("s%d", i);
+        CAU_OWNED char *name = xasprintf("s%d", i);
         change_of(name, 0, UP, "n1", false);
         change_of(name, 102, DOWN, "n1", i == 7);
         change_of(name, i == 7 ? 103 : 105, UP, "n2", false);

@@ -17,7 +17,7 @@ static void test_no_memory(void)
         setrlimit(RLIMIT_CORE, &none);
         setrlimit(RLIMIT_AS, &none);
         close(STDERR_FILENO);
-        free(cau_sentence("%*d", 1 << 20, 1));
+        free(xasprintf("%*d", 1 << 20, 1));
         _exit(0);
     }
     int status = 0;

@@ -42,7 +42,7 @@ static void life_is_a_lock(void)
 {
     char state[] = "/tmp/caucus-unit.XXXXXX", *why = NULL;
     CU_ASSERT_PTR_NOT_NULL_FATAL(mkdtemp(state));
-    char *path = cau_sentence("%s/lock", state);
+    char *path = xasprintf("%s/lock", state);
     CU_ASSERT_FALSE(tb_alive(state));
     setenv("CAUCUS_TESTBED", state, 1);
     CU_ASSERT_PTR_NULL(tb_state(&why));

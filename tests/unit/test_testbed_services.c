@@ -24,7 +24,7 @@ static struct scenario *parse(const char *keys)
 {
     CAU_OWNED char *why = NULL;
     CAU_OWNED char *text =
-        with_quotes(cau_sentence("{'caucus':1,'cluster':{'name':'c'},'nodes':3,%s}", keys));
+        with_quotes(xasprintf("{'caucus':1,'cluster':{'name':'c'},'nodes':3,%s}", keys));
     struct scenario *s = scenario_read(text, strlen(text), NULL, &why);
     if (s == NULL) {
         printf("\n%s\n", why);
@@ -153,7 +153,7 @@ static void expectations_follow_the_agent(void)
     CU_ASSERT_EQUAL(
         tb_tree_put_text(&(struct tb_tree){state, NULL}, "facts.ndjson", 0644, &log, &why), 0);
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        CAU_OWNED char *keys = cau_sentence(DATABASE ",'expect':{%s}", cases[i].expect);
+        CAU_OWNED char *keys = xasprintf(DATABASE ",'expect':{%s}", cases[i].expect);
         CAU_TEXT(running);
         struct scenario *s = parse(keys);
         struct play play = {.scenario = s, .state = state};

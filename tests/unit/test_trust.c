@@ -22,7 +22,7 @@ static const char *at(const char *name)
     static char *paths[64];
     static size_t count;
     CU_ASSERT_FATAL(count < 64);
-    return paths[count++] = cau_sentence("%s/%s", dir, name);
+    return paths[count++] = xasprintf("%s/%s", dir, name);
 }
 
 static const char *put(const char *name, mode_t mode)

@@ -3,7 +3,7 @@
 
 #include "core/driver/times.h"
 #include "core/driver/words.h"
-#include "core/util/members.h"
+#include "core/util/json.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -12,14 +12,14 @@ static bool add_period(struct cau_course *course, struct cau_period period, cons
 {
     if (course->count == course->capacity) {
         size_t capacity = 2 * course->capacity + 16;
-        struct cau_period *grown = realloc(course->periods, capacity * sizeof *grown);
+        struct cau_period *grown = xrealloc(course->periods, capacity * sizeof *grown);
         if (grown == NULL) {
             return false;
         }
         course->periods = grown;
         course->capacity = capacity;
     }
-    period.node = node != NULL ? strdup(node) : NULL;
+    period.node = node != NULL ? xstrdup(node) : NULL;
     course->periods[course->count++] = period;
     return node == NULL || period.node != NULL;
 }
@@ -67,8 +67,8 @@ static bool add_coordinator(struct cau_course *course, cau_msec at)
 /* A result has no state, and ends the node's turn like any state outside it. */
 static bool add_state(struct cau_course *course, const cJSON *record, int state, cau_msec at)
 {
-    const char *node = cau_member_text(record, "Node", "");
-    int why = cau_word_value(&cau_words_reason, cau_member_text(record, "Reason", ""));
+    const char *node = json_get_string(record, "Node", "");
+    int why = cau_word_value(&cau_words_reason, json_get_string(record, "Reason", ""));
     bool in_turn = state >= CAU_NODE_SUSPENDING && state <= CAU_NODE_RESUMING;
     enum cau_period_kind kind = state == CAU_NODE_SUSPENDING ? CAU_PERIOD_DRAIN
                                 : state == CAU_NODE_RESUMING ? CAU_PERIOD_FAILBACK
@@ -90,13 +90,13 @@ bool cau_course_add(struct cau_course *course, int type, const cJSON *record)
 {
     cau_msec at;
     bool good = true;
-    if (!cau_parse_time(cau_member_text(record, "Timestamp", ""), &at)) {
+    if (!cau_parse_time(json_get_string(record, "Timestamp", ""), &at)) {
         return true;
     }
     if (type == CAU_REC_ACTIVITY_ID_MAP) {
         good = add_coordinator(course, at);
     } else if (type == CAU_REC_NODE_STATUS && course->count > 0) {
-        const char *state = cau_member_text(record, "Status", "");
+        const char *state = json_get_string(record, "Status", "");
         good = add_state(course, record, cau_word_value(&cau_words_node_state, state), at);
     } else if (type == CAU_REC_NODE_RESULT) {
         good = add_state(course, record, -1, at);

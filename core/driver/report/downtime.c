@@ -3,7 +3,7 @@
 
 #include "core/driver/times.h"
 #include "core/driver/words.h"
-#include "core/util/members.h"
+#include "core/util/json.h"
 #include "core/util/owned.h"
 
 #include <errno.h>
@@ -38,19 +38,19 @@ int cau_service_change_write(struct cau_sink *sink, const struct cau_service_cha
 
 static bool parse_change(const cJSON *line, struct cau_service_change *ret)
 {
-    int state = cau_word_value(&states, cau_member_text(line, "State", ""));
-    *ret = (struct cau_service_change){.service = cau_member_text(line, "Service", NULL),
-                                       .node = cau_member_text(line, "Node", NULL),
-                                       .address_of = cau_member_text(line, "AddressOf", NULL),
+    int state = cau_word_value(&states, json_get_string(line, "State", ""));
+    *ret = (struct cau_service_change){.service = json_get_string(line, "Service", NULL),
+                                       .node = json_get_string(line, "Node", NULL),
+                                       .address_of = json_get_string(line, "AddressOf", NULL),
                                        .state = (uint8_t)state,
-                                       .failed = cau_member_is_true(line, "Failed"),
-                                       .may_stop = cau_member_is_true(line, "MayStop"),
-                                       .operation = cau_member_text(line, "Operation", NULL)};
+                                       .failed = json_get_bool(line, "Failed"),
+                                       .may_stop = json_get_bool(line, "MayStop"),
+                                       .operation = json_get_string(line, "Operation", NULL)};
     bool valid = ret->operation == NULL
                      ? state >= 0
-                     : cau_parse_duration(cau_member_text(line, "Duration", ""), &ret->duration);
+                     : cau_parse_duration(json_get_string(line, "Duration", ""), &ret->duration);
     return valid && ret->service != NULL &&
-           cau_parse_time(cau_member_text(line, "Timestamp", ""), &ret->at);
+           cau_parse_time(json_get_string(line, "Timestamp", ""), &ret->at);
 }
 
 struct numbered {
@@ -77,8 +77,8 @@ int cau_service_log_parse(struct cau_service_log *ret, const char *text)
     for (const char *at = text; (at = strchr(at, '\n')) != NULL; at++) {
         lines++;
     }
-    CAU_OWNED struct numbered *sorted = calloc(2 * lines, sizeof *sorted);
-    *ret = (struct cau_service_log){.changes = calloc(2 * lines, sizeof *ret->changes),
+    CAU_OWNED struct numbered *sorted = xcalloc(2 * lines, sizeof *sorted);
+    *ret = (struct cau_service_log){.changes = xcalloc(2 * lines, sizeof *ret->changes),
                                     .lines = cJSON_CreateArray()};
     if (sorted == NULL || ret->changes == NULL || ret->lines == NULL) {
         return -ENOMEM;

@@ -4,7 +4,7 @@
 #include "core/driver/report/downtime.h"
 #include "core/driver/times.h"
 #include "core/driver/words.h"
-#include "core/util/members.h"
+#include "core/util/json.h"
 #include "core/util/owned.h"
 
 #define NONE INT64_MIN
@@ -269,7 +269,7 @@ static void sweep(struct service *service, const struct cau_service_change *chan
 
 static cau_msec seconds_of(const cJSON *object, const char *name)
 {
-    const cJSON *item = cau_member(object, name);
+    const cJSON *item = json_get(object, name);
     bool valid = cJSON_IsNumber(item) && item->valuedouble >= 0 && item->valuedouble < 1e9;
     return valid ? (cau_msec)(item->valuedouble * 1000 + 0.5) : NONE;
 }
@@ -278,7 +278,7 @@ static void add_forecast(struct service *service, cJSON *result, const cJSON *fo
                          const char *name)
 {
     const cJSON *forecast = forecasts != NULL ? forecasts->child : NULL;
-    while (forecast != NULL && strcmp(cau_member_text(forecast, "Name", ""), name) != 0) {
+    while (forecast != NULL && strcmp(json_get_string(forecast, "Name", ""), name) != 0) {
         forecast = forecast->next;
     }
     if (forecast == NULL) {
@@ -287,7 +287,7 @@ static void add_forecast(struct service *service, cJSON *result, const cJSON *fo
     cau_msec typical = seconds_of(forecast, "DownSeconds");
     cau_msec most = seconds_of(forecast, "DownSecondsAtMost");
     add(service, result, "ForecastDownDuration",
-        duration_or_null(cau_member_is_true(forecast, "Unknown") ? NONE : typical));
+        duration_or_null(json_get_bool(forecast, "Unknown") ? NONE : typical));
     add(service, result, "ForecastDownDurationAtMost", duration_or_null(most));
     if (service->message == NULL && most != NONE &&
         service->down_ms > FORECAST_FACTOR * most + FORECAST_MARGIN_MS) {
@@ -364,7 +364,7 @@ bool cau_downtime_fold(cJSON *result, struct cau_course *course, const char *ser
     cau_course_finish(course, latest);
     cJSON *expected = cJSON_Parse(forecast);
     bool good = add_services(cJSON_AddArrayToObject(result, "Services"), course, &log,
-                             cau_member(expected, "Services"));
+                             json_get(expected, "Services"));
     cJSON_Delete(expected);
     return good;
 }

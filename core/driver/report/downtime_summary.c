@@ -2,7 +2,7 @@
 #include "core/driver/report/downtime_summary.h"
 
 #include "core/driver/times.h"
-#include "core/util/members.h"
+#include "core/util/json.h"
 #include "core/util/owned.h"
 #include "core/util/plain.h"
 
@@ -11,25 +11,25 @@
 static cau_msec duration_of(const cJSON *object, const char *name)
 {
     cau_msec ms;
-    return cau_parse_duration(cau_member_text(object, name, ""), &ms) ? ms : CAU_NO_DURATION;
+    return cau_parse_duration(json_get_string(object, name, ""), &ms) ? ms : CAU_NO_DURATION;
 }
 
 static struct cau_service_result result_of(const cJSON *json)
 {
-    const cJSON *outages = cau_member(json, "Outages");
+    const cJSON *outages = json_get(json, "Outages");
     int count = cJSON_GetArraySize(outages);
-    bool unexpected = cau_member_is_true(json, "Unexpected");
+    bool unexpected = json_get_bool(json, "Unexpected");
     return (struct cau_service_result){
         .json = json,
-        .name = cau_member_text(json, "Name", ""),
-        .message = unexpected ? cau_member_text(json, "Message", "") : NULL,
+        .name = json_get_string(json, "Name", ""),
+        .message = unexpected ? json_get_string(json, "Message", "") : NULL,
         .down_ms = cau_msec_max(0, duration_of(json, "DownDuration")),
         .no_spare_ms = duration_of(json, "NoSpareDuration"),
         .forecast_ms = duration_of(json, "ForecastDownDuration"),
         .forecast_most_ms = duration_of(json, "ForecastDownDurationAtMost"),
         .outages = (uint32_t)count,
-        .still_down = cJSON_IsFalse(cau_member(cJSON_GetArrayItem(outages, count - 1), "Ended")) &&
-                      cau_member_text(json, "LastNode", NULL) == NULL};
+        .still_down = cJSON_IsFalse(json_get(cJSON_GetArrayItem(outages, count - 1), "Ended")) &&
+                      json_get_string(json, "LastNode", NULL) == NULL};
 }
 
 static int worst_first(const void *a, const void *b)
@@ -49,10 +49,10 @@ static int worst_first(const void *a, const void *b)
 
 void cau_downtime_read(struct cau_downtime *ret, const cJSON *result)
 {
-    const cJSON *list = cau_member(result, "Services"), *item;
+    const cJSON *list = json_get(result, "Services"), *item;
     size_t count = cJSON_IsArray(list) ? (size_t)cJSON_GetArraySize(list) : 0;
     *ret =
-        (struct cau_downtime){.services = count > 0 ? calloc(count, sizeof *ret->services) : NULL};
+        (struct cau_downtime){.services = count > 0 ? xcalloc(count, sizeof *ret->services) : NULL};
     if (ret->services == NULL) {
         return;
     }
@@ -69,7 +69,7 @@ void cau_downtime_read(struct cau_downtime *ret, const cJSON *result)
 void cau_downtime_parse(struct cau_downtime *ret, const char *report)
 {
     cJSON *root = cJSON_Parse(report);
-    cau_downtime_read(ret, cau_member(root, "ClusterResult"));
+    cau_downtime_read(ret, json_get(root, "ClusterResult"));
     ret->report = root;
 }
 
@@ -101,7 +101,7 @@ char *cau_downtime_warning(const struct cau_service_result *service, size_t othe
         cau_text_printf(&more, "; %zu more service%s had unexpected downtime", others,
                         others == 1 ? "" : "s");
     }
-    return cau_plain_line(cau_sentence(
+    return cau_plain_line(xasprintf(
         service->still_down ? "service %s is still down after %s: %s%s"
                             : "service %s was down unexpectedly, %s in all: %s%s",
         service->name, cau_format_duration(service->down_ms, down), service->message, more.data));
@@ -113,7 +113,7 @@ static void print_row(FILE *file, const struct cau_service_result *service, int 
                       bool forecasts)
 {
     char down[32], no_spare[32], forecast[CAU_FORECAST_MAX];
-    CAU_OWNED char *name = cau_plain_line(cau_sentence("%s", service->name));
+    CAU_OWNED char *name = cau_plain_line(xasprintf("%s", service->name));
     fprintf(file, "%-*s  %11s  %7u  %13s", width, name, cau_format_duration(service->down_ms, down),
             service->outages,
             service->no_spare_ms != CAU_NO_DURATION

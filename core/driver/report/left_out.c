@@ -23,15 +23,15 @@ static const char *get_string(const cJSON *object, const char *name)
 
 static struct cau_omission *find_or_add(struct cau_left_out *left_out, const cJSON *omission)
 {
-    CAU_OWNED char *kind = cau_plain_line(cau_sentence("%s", get_string(omission, "Kind")));
-    CAU_OWNED char *message = cau_plain_line(cau_sentence("%s", get_string(omission, "Message")));
+    CAU_OWNED char *kind = cau_plain_line(xasprintf("%s", get_string(omission, "Kind")));
+    CAU_OWNED char *message = cau_plain_line(xasprintf("%s", get_string(omission, "Message")));
     for (size_t i = 0; i < left_out->count; i++) {
         struct cau_omission *known = &left_out->list[i];
         if (strcmp(known->kind, kind) == 0 && strcmp(known->message, message) == 0) {
             return known;
         }
     }
-    struct cau_omission *list = realloc(left_out->list, (left_out->count + 1) * sizeof *list);
+    struct cau_omission *list = xrealloc(left_out->list, (left_out->count + 1) * sizeof *list);
     if (list == NULL) {
         abort(); /* the run would look complete */
     }
@@ -52,8 +52,8 @@ void cau_left_out_add_node(struct cau_left_out *left_out, const char *node, cons
         if (known->last_node != left_out->nodes) {
             known->last_node = left_out->nodes;
             cau_replace(&known->nodes, known->nodes == NULL
-                                           ? cau_sentence("%s", node)
-                                           : cau_sentence("%s, %s", known->nodes, node));
+                                           ? xasprintf("%s", node)
+                                           : xasprintf("%s, %s", known->nodes, node));
         }
         int kind = cau_word_value(&cau_words_omission, known->kind);
         if (kind >= 0 && !has_kind[kind]) {
@@ -104,7 +104,7 @@ char *cau_left_out_brief(const struct cau_left_out *left_out)
     if (left_out->nodes > 0) {
         cau_text_printf(&text, " on %zu node%s", left_out->nodes, left_out->nodes == 1 ? "" : "s");
     }
-    return cau_sentence("%s", text.data);
+    return xasprintf("%s", text.data);
 }
 
 void cau_left_out_append(struct cau_text *out, const struct cau_left_out *left_out, size_t max)

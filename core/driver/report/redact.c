@@ -109,7 +109,7 @@ char *cau_redact(const char *text)
             cau_text_add(&out, text++, 1);
         }
     }
-    return cau_sentence("%s", out.data);
+    return xasprintf("%s", out.data);
 }
 
 char *cau_redact_value(const char *text, const char *secret)
@@ -121,7 +121,7 @@ char *cau_redact_value(const char *text, const char *secret)
         cau_text_say(&out, CAU_REDACTED);
         text = at + size;
     }
-    return cau_sentence("%s%s", out.data, text);
+    return xasprintf("%s%s", out.data, text);
 }
 
 char *cau_redact_argument(const char *name, const char *value)
@@ -134,11 +134,11 @@ char *cau_redact_argument(const char *name, const char *value)
             return cau_redact(value);
         }
     }
-    return cau_sentence(CAU_REDACTED);
+    return xasprintf(CAU_REDACTED);
 }
 
 char *cau_redact_hook(const char *hook)
 {
-    return strncmp(hook, "command", strlen("command")) == 0 ? cau_sentence("command=" CAU_REDACTED)
+    return strncmp(hook, "command", strlen("command")) == 0 ? xasprintf("command=" CAU_REDACTED)
                                                             : cau_redact(hook);
 }

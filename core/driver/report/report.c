@@ -78,11 +78,11 @@ static void node_free(struct node *node)
 
 static struct node *node_new(const char *name)
 {
-    struct node *node = calloc(1, sizeof(*node));
+    struct node *node = xcalloc(1, sizeof(*node));
     if (node == NULL) {
         return NULL;
     }
-    node->name = strdup(name);
+    node->name = xstrdup(name);
     node->noted = cJSON_CreateObject();
     node->installs = cJSON_CreateArray();
     node->errors = cJSON_CreateArray();
@@ -99,7 +99,7 @@ static bool add_node(struct fold *fold, struct node *node)
 {
     if (fold->node_count == fold->node_capacity) {
         size_t capacity = fold->node_capacity * 2 + 16;
-        struct node **grown = realloc(fold->nodes, capacity * sizeof(struct node *));
+        struct node **grown = xrealloc(fold->nodes, capacity * sizeof(struct node *));
         if (grown == NULL) {
             return false;
         }
@@ -452,13 +452,13 @@ int cau_report_fold_services(const char *records, size_t size, const char *servi
     *reterr_why = NULL;
     if (fold_lines(&fold, records, size, &line)) {
         char *text = finish(&fold);
-        *ret_report = text == NULL ? NULL : cau_sentence("%s\n", text);
+        *ret_report = text == NULL ? NULL : xasprintf("%s\n", text);
         free(text);
     }
     if (*ret_report == NULL) {
         *reterr_why = fold.why[0] == '\0'
-                          ? cau_sentence("out of memory")
-                          : cau_sentence("records line %" PRIu64 ": %s", line, fold.why);
+                          ? xasprintf("out of memory")
+                          : xasprintf("records line %" PRIu64 ": %s", line, fold.why);
     }
     tdestroy(fold.tree, keep);
     for (size_t i = 0; i < fold.node_count; i++) {

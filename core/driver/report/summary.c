@@ -301,14 +301,14 @@ int cau_report_failed(const char *report, char ***ret_names, uint32_t *ret_count
     const cJSON *cluster = cJSON_GetObjectItemCaseSensitive(root, "ClusterResult"), *node;
     const cJSON *nodes = cJSON_GetObjectItemCaseSensitive(cluster, "NodeResults");
     int rc = cJSON_IsArray(nodes) ? 0 : -EINVAL;
-    char **names = rc == 0 ? calloc((size_t)cJSON_GetArraySize(nodes) + 1, sizeof *names) : NULL;
+    char **names = rc == 0 ? xcalloc((size_t)cJSON_GetArraySize(nodes) + 1, sizeof *names) : NULL;
     uint32_t count = 0;
     rc = rc == 0 && names == NULL ? -ENOMEM : rc;
     cJSON_ArrayForEach(node, nodes)
     {
         const char *name = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(node, "Node"));
         if (rc == 0 && name != NULL && has_failed(node)) {
-            names[count] = strdup(name);
+            names[count] = xstrdup(name);
             rc = names[count] == NULL ? -ENOMEM : rc;
             count++;
         }

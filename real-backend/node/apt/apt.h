@@ -33,8 +33,8 @@ struct apt_state {
 struct apt_changes {
     struct apt_change *list; /* in apt's order */
     uint32_t count, capacity;
-    struct pkg_words removed; /* Remv */
-    struct pkg_words kept;    /* "have been kept back" */
+    struct strv removed; /* Remv */
+    struct strv kept;    /* "have been kept back" */
 };
 
 /* Output of dpkg-query with APT_QUERY_FORMAT; `native` is dpkg's architecture. */
@@ -55,7 +55,7 @@ void apt_changes_done(struct apt_changes *changes);
 /* Output of apt-get --print-uris: sets the sizes of `changes` (may be NULL), and adds to `ret` each
  * file that is not on this machine, as NAME=VERSION. True: some are never downloaded, but read
  * where they lie (file:, and a disc in the drive, cdrom:). */
-bool apt_parse_uris(const char *output, struct apt_changes *changes, struct pkg_words *ret);
+bool apt_parse_uris(const char *output, struct apt_changes *changes, struct strv *ret);
 
 /* Output of apt-cache show: sets what `changes` take once they are unpacked. */
 void apt_parse_show(const char *output, struct apt_changes *changes);
@@ -121,8 +121,7 @@ struct apt_release {
 struct apt_options {
     const struct apt_release *release; /* or NULL */
     struct pkg_options common;
-    struct pkg_words
-        frozen; /* what simulations must not change: NAME=VERSION, or NAME- if absent */
+    struct strv frozen; /* what simulations must not change: NAME=VERSION, or NAME- if absent */
     bool conffiles_new;
     bool prefer_security; /* of two newer versions the one that a security archive has */
 };
@@ -135,24 +134,24 @@ struct apt_run {
 void apt_run_done(struct apt_run *run);
 
 /* argv of apt-get with what every call has. */
-void apt_get(struct pkg_words *argv, const struct apt_options *options);
+void apt_get(struct strv *argv, const struct apt_options *options);
 /* Runs it; `line` (may be NULL) hears standard output instead of `output`. Waits while somebody
  * else holds a lock that the tool does not wait for itself. */
-void apt_call(struct apt_run *ret, const struct pkg_words *argv, const struct apt_options *options,
+void apt_call(struct apt_run *ret, const struct strv *argv, const struct apt_options *options,
               void (*line)(void *ctx, const char *line, size_t size), void *ctx);
 
 /* The simulation of `verb` (dist-upgrade, install) with `words`; NULL, or a sentence. `exact`: what
  * is merely recommended is left out, since those that were wanted are among the words. */
 char *apt_simulate(struct apt_changes *ret, const struct apt_options *options, const char *verb,
-                   const struct pkg_words *words, bool exact);
+                   const struct strv *words, bool exact);
 /* Says who uses dpkg now, if somebody does, since apt-get will wait for that. */
 void apt_tell_lock(void);
 /* NAME=VERSION as words for apt-get: of a + at the end it would take one for itself. */
-void apt_add_ids(struct pkg_words *argv, const struct pkg_words *ids);
+void apt_add_ids(struct strv *argv, const struct strv *ids);
 /* Files that would have to be downloaded, NAME=VERSION; sets sizes. `*ret_in_place`: see
  * apt_parse_uris. NULL, or a sentence. */
-char *apt_missing(struct pkg_words *ret, bool *ret_in_place, struct apt_changes *changes,
-                  const struct apt_options *options, const struct pkg_words *ids);
+char *apt_missing(struct strv *ret, bool *ret_in_place, struct apt_changes *changes,
+                  const struct apt_options *options, const struct strv *ids);
 /* All that dpkg knows. NULL, or a sentence. */
 char *apt_state_read(struct apt_state *ret);
 /* Can apt get this version? */
@@ -171,7 +170,7 @@ char *apt_sentence(const char *what, const struct apt_run *run);
 /* Do the changes fit where they are written, and what has to be finished (`repairs`: names)? NULL,
  * or a sentence with each file system that is too full. */
 char *apt_room_lacks(const struct apt_state *state, const struct apt_changes *changes,
-                     const struct pkg_words *repairs);
+                     const struct strv *repairs);
 
 /* ---- restarts (restart.c) ---- */
 

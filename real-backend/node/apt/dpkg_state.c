@@ -51,8 +51,8 @@ static char *sentence_about(char *output)
     }
     CAU_OWNED char *list = cau_text_take(&names);
     return count == 0 ? NULL
-                      : cau_sentence("dpkg has not finished %s: %s",
-                                     count == 1 ? "a package" : "some packages", wire_text(list));
+                      : xasprintf("dpkg has not finished %s: %s",
+                                  count == 1 ? "a package" : "some packages", wire_text(list));
 }
 
 static char *broken_dependencies(void)
@@ -63,8 +63,8 @@ static char *broken_dependencies(void)
         return NULL;
     }
     CAU_OWNED char *unmet = apt_parse_unmet(wire_text(tool.output));
-    return cau_sentence("apt has installed only a part of its packages: %s",
-                        unmet != NULL ? unmet : "see apt-get check");
+    return xasprintf("apt has installed only a part of its packages: %s",
+                     unmet != NULL ? unmet : "see apt-get check");
 }
 
 char *node_packages_unfinished(void)
@@ -76,15 +76,14 @@ char *node_packages_unfinished(void)
     if (rc == -ENOENT || (rc == 0 && tool.status == 127)) {
         why = NULL; /* no dpkg */
     } else if (rc != 0 || tool.timed_out) {
-        why = cau_sentence("whether dpkg has unfinished packages is not known: dpkg-query: %s",
-                           rc != 0 ? strerror(-rc) : "no answer");
+        why = xasprintf("whether dpkg has unfinished packages is not known: dpkg-query: %s",
+                        rc != 0 ? strerror(-rc) : "no answer");
     } else if (tool.status == 0) {
         why = sentence_about(tool.output);
         why = why != NULL ? why : broken_dependencies();
     } else if (strstr(tool.errors, "no packages found") == NULL) {
         CAU_OWNED char *words = plugin_words(tool.errors, strlen(tool.errors), ERROR_MAX, true);
-        why =
-            cau_sentence("whether dpkg has unfinished packages is not known: %s", wire_text(words));
+        why = xasprintf("whether dpkg has unfinished packages is not known: %s", wire_text(words));
     }
     return why;
 }

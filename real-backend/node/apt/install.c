@@ -23,7 +23,7 @@ static void end_package(struct apt_work *work)
 {
     struct apt_failures *all = &work->spoken;
     if (work->current != NULL) {
-        all->list = pkg_grow(all->list, all->count, &all->capacity, sizeof(*all->list));
+        all->list = array_grow(all->list, all->count, sizeof(*all->list));
         all->list[all->count++] = (struct apt_failure){
             .name = work->current, .log = plugin_log(work->said.data, work->said.size)};
         work->current = NULL;
@@ -39,10 +39,10 @@ static void on_line(void *ctx, const char *line, size_t size)
     static const char *const steps[] = {"Unpacking ", "Setting up ", "Processing triggers for "};
     struct apt_work *work = ctx;
     for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
-        if (pkg_begins(line, size, steps[i])) {
+        if (starts_with_n(line, size, steps[i])) {
             const char *name = line + strlen(steps[i]);
             end_package(work);
-            work->current = pkg_copy(name, strcspn(name, " "));
+            work->current = xstrndup(name, strcspn(name, " "));
             plugin_say_progress("%.*s", (int)size, line);
             return;
         }
@@ -61,7 +61,7 @@ static void read_failures(struct apt_work *work, const char *errors)
         const struct apt_failure *spoken = apt_failure_find(&work->spoken, failure->name);
         char *both = spoken == NULL
                          ? NULL
-                         : cau_sentence("%s\n%s", wire_text(spoken->log), wire_text(failure->log));
+                         : xasprintf("%s\n%s", wire_text(spoken->log), wire_text(failure->log));
         if (both != NULL) {
             cau_replace(&failure->log, plugin_log(both, strlen(both)));
             free(both);
@@ -71,25 +71,24 @@ static void read_failures(struct apt_work *work, const char *errors)
 
 /* ---- the steps ---- */
 
-static void add_conffiles(struct pkg_words *argv, const struct apt_options *options,
-                          const char *prefix)
+static void add_conffiles(struct strv *argv, const struct apt_options *options, const char *prefix)
 {
     if (options->conffiles_new) {
-        pkg_words_say(argv, "%s--force-confnew", prefix);
+        strv_addf(argv, "%s--force-confnew", prefix);
     } else {
-        pkg_words_say(argv, "%s--force-confdef", prefix);
-        pkg_words_say(argv, "%s--force-confold", prefix);
+        strv_addf(argv, "%s--force-confdef", prefix);
+        strv_addf(argv, "%s--force-confold", prefix);
     }
 }
 
 static void repair(struct apt_work *work)
 {
-    PKG_WORDS argv = {0};
+    STRV argv = {0};
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
     plugin_say_progress("dpkg was interrupted: finishing what it began");
-    pkg_words_say(&argv, "dpkg");
+    strv_addf(&argv, "dpkg");
     add_conffiles(&argv, work->options, "");
-    pkg_words_of(&argv, "--configure -a");
+    strv_split(&argv, "--configure -a", " ");
     apt_call(&run, &argv, work->options, on_line, work);
     read_failures(work, run.errors);
     if (run.status != 0 && work->failures.count == 0) {
@@ -100,17 +99,17 @@ static void repair(struct apt_work *work)
 /* Was everything staged? `*ret_how`: the word for apt-get that keeps it from downloading. With that
  * word it does not take packages from where they lie either, and then fails in the middle
  * ("Pathname to install is not absolute"), so where there are such it goes without. */
-static bool is_staged(struct apt_work *work, const struct pkg_words *ids, const char **ret_how)
+static bool is_staged(struct apt_work *work, const struct strv *ids, const char **ret_how)
 {
-    struct pkg_words missing = {0};
+    struct strv missing = {0};
     bool in_place = false;
     work->why = apt_missing(&missing, &in_place, NULL, work->options, ids);
     if (work->why == NULL && missing.count > 0) {
         CAU_OWNED char *names = pkg_name_some(&missing);
         work->why =
-            cau_sentence("not downloaded, which an installation does not do: %s", wire_text(names));
+            xasprintf("not downloaded, which an installation does not do: %s", wire_text(names));
     }
-    pkg_words_done(&missing);
+    strv_clear(&missing);
     *ret_how = in_place ? "--download" : "--no-download";
     return work->why == NULL;
 }
@@ -122,15 +121,14 @@ static bool commit(struct apt_work *work)
     return work->why == NULL;
 }
 
-static void run_install(struct apt_work *work, const struct pkg_words *ids, const char *how,
-                        bool again)
+static void run_install(struct apt_work *work, const struct strv *ids, const char *how, bool again)
 {
-    PKG_WORDS argv = {0};
+    STRV argv = {0};
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
     apt_work_command(&argv, work->options, how, again);
     add_conffiles(&argv, work->options, "-oDpkg::Options::=");
     /* new packages are only what others need: apt may remove them later, old kernels above all */
-    pkg_words_of(&argv, "-oAPT::Get::Mark-Auto=true install");
+    strv_split(&argv, "-oAPT::Get::Mark-Auto=true install", " ");
     apt_add_ids(&argv, ids);
     apt_mark_begun(work->options);
     apt_call(&run, &argv, work->options, on_line, work);
@@ -145,7 +143,7 @@ static void run_install(struct apt_work *work, const struct pkg_words *ids, cons
 
 static void install_all(struct apt_work *work)
 {
-    struct pkg_words ids = {0};
+    struct strv ids = {0};
     const char *how;
     bool again;
     pkg_be_patient();
@@ -168,7 +166,7 @@ static void install_all(struct apt_work *work)
             apt_mark_finished();
         }
     }
-    pkg_words_done(&ids);
+    strv_clear(&ids);
     apt_state_done(&work->state);
     char *why = apt_state_read(&work->state);
     work->why = work->why != NULL ? work->why : why;
@@ -197,7 +195,7 @@ static bool named_in(const char *packages, const char *name)
 {
     const char *line;
     size_t size, plain = strcspn(name, ":");
-    while (packages != NULL && pkg_line(&packages, &line, &size)) {
+    while (packages != NULL && next_line(&packages, &line, &size)) {
         if (strcspn(line, ":\n") == plain && memcmp(line, name, plain) == 0) {
             return true;
         }
@@ -210,14 +208,14 @@ static char *common_reason(const struct apt_work *work, const struct wish *befor
                            const struct wish *after)
 {
     if (before->release && !node_has(APT_BEGUN)) {
-        return cau_sentence("the node has a new release");
+        return xasprintf("the node has a new release");
     }
     bool named = false;
     for (uint32_t i = 0; i < work->request->update_count; i++) {
         named = named || named_in(after->packages, work->items[i].name);
     }
     if (after->required != NULL && before->required == NULL && !named) {
-        return cau_sentence("/run/reboot-required was written");
+        return xasprintf("/run/reboot-required was written");
     }
     return NULL;
 }

@@ -1,6 +1,8 @@
 /* What apt and dpkg print, taken apart: see apt.h. Their words are those of LC_ALL=C. */
 #include "real-backend/node/apt/apt.h"
 
+#include "core/util/alloc.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,7 +20,7 @@ void apt_parse_state(struct apt_state *ret, const char *output, const char *nati
     const char *line;
     size_t size;
     *ret = (struct apt_state){0};
-    while (pkg_line(&output, &line, &size)) {
+    while (next_line(&output, &line, &size)) {
         enum { NAME, ARCH, VERSION, WANT, STATUS, FLAGS, SIZE, SUMMARY, COLUMNS };
         char *columns[COLUMNS];
         for (int i = 0; i < COLUMNS; i++) {
@@ -26,19 +28,19 @@ void apt_parse_state(struct apt_state *ret, const char *output, const char *nati
             while (width < size && (i == SUMMARY || line[width] != '\t')) {
                 width++;
             }
-            columns[i] = pkg_copy(line, width);
+            columns[i] = xstrndup(line, width);
             size_t taken = width < size ? width + 1 : width;
             line += taken;
             size -= taken;
         }
         bool foreign = strcmp(columns[ARCH], native) != 0 && strcmp(columns[ARCH], "all") != 0 &&
                        *columns[ARCH] != '\0';
-        struct pkg_words name = {0};
-        pkg_words_say(&name, "%.*s%s%s", (int)strcspn(columns[NAME], ":"), columns[NAME],
-                      foreign ? ":" : "", foreign ? columns[ARCH] : "");
-        ret->list = pkg_grow(ret->list, ret->count, &ret->capacity, sizeof(*ret->list));
+        struct strv name = {0};
+        strv_addf(&name, "%.*s%s%s", (int)strcspn(columns[NAME], ":"), columns[NAME],
+                  foreign ? ":" : "", foreign ? columns[ARCH] : "");
+        ret->list = array_grow(ret->list, ret->count, sizeof(*ret->list));
         ret->list[ret->count++] = (struct apt_package){
-            .name = pkg_copy(name.list[0], strlen(name.list[0])),
+            .name = xstrdup(name.list[0]),
             .full = columns[NAME],
             .version = columns[VERSION],
             .want = columns[WANT],
@@ -47,7 +49,7 @@ void apt_parse_state(struct apt_state *ret, const char *output, const char *nati
             .installed = strtoull(columns[SIZE], NULL, 10) << 10,
             .summary = columns[SUMMARY],
         };
-        pkg_words_done(&name);
+        strv_clear(&name);
         free(columns[SIZE]);
         free(columns[ARCH]);
     }
@@ -120,10 +122,10 @@ static bool parse_inst(struct apt_change *ret, const char *line, size_t size)
         origins_end--;
     }
     *ret = (struct apt_change){
-        .name = pkg_copy(name, (size_t)(space - name)),
-        .old = old_end == NULL ? pkg_copy("", 0) : pkg_copy(old + 1, (size_t)(old_end - old - 1)),
-        .version = pkg_copy(version, (size_t)(version_end - version)),
-        .origins = pkg_copy(origins, (size_t)(origins_end - origins)),
+        .name = xstrndup(name, (size_t)(space - name)),
+        .old = old_end == NULL ? xstrndup("", 0) : xstrndup(old + 1, (size_t)(old_end - old - 1)),
+        .version = xstrndup(version, (size_t)(version_end - version)),
+        .origins = xstrndup(origins, (size_t)(origins_end - origins)),
     };
     return true;
 }
@@ -134,19 +136,19 @@ void apt_parse_simulation(struct apt_changes *ret, const char *output)
     size_t size;
     bool kept = false;
     *ret = (struct apt_changes){0};
-    while (pkg_line(&output, &line, &size)) {
+    while (next_line(&output, &line, &size)) {
         struct apt_change change;
-        if (pkg_begins(line, size, "  ") && kept) {
-            pkg_words_split(&ret->kept, line, size);
+        if (starts_with_n(line, size, "  ") && kept) {
+            strv_split_n(&ret->kept, line, size, " ");
             continue;
         }
-        kept = pkg_begins(line, size, "The following packages have been kept back:");
-        if (pkg_begins(line, size, "Inst ") && parse_inst(&change, line, size)) {
-            ret->list = pkg_grow(ret->list, ret->count, &ret->capacity, sizeof(*ret->list));
+        kept = starts_with_n(line, size, "The following packages have been kept back:");
+        if (starts_with_n(line, size, "Inst ") && parse_inst(&change, line, size)) {
+            ret->list = array_grow(ret->list, ret->count, sizeof(*ret->list));
             ret->list[ret->count++] = change;
-        } else if (pkg_begins(line, size, "Remv ")) {
+        } else if (starts_with_n(line, size, "Remv ")) {
             const char *name = line + strlen("Remv ");
-            pkg_words_add(&ret->removed, name, strcspn(name, " \n"));
+            strv_add_n(&ret->removed, name, strcspn(name, " \n"));
         }
     }
 }
@@ -160,8 +162,8 @@ void apt_changes_done(struct apt_changes *changes)
         free(changes->list[i].origins);
     }
     free(changes->list);
-    pkg_words_done(&changes->removed);
-    pkg_words_done(&changes->kept);
+    strv_clear(&changes->removed);
+    strv_clear(&changes->kept);
     *changes = (struct apt_changes){0};
 }
 
@@ -187,17 +189,17 @@ static bool is_file_of(const char *file, size_t size, const char *name, const ch
     return at < size && file[at] == '_';
 }
 
-bool apt_parse_uris(const char *output, struct apt_changes *changes, struct pkg_words *ret)
+bool apt_parse_uris(const char *output, struct apt_changes *changes, struct strv *ret)
 {
     bool in_place = false;
     const char *line;
     size_t size;
-    while (pkg_line(&output, &line, &size)) {
+    while (next_line(&output, &line, &size)) {
         const char *end = size > 0 && *line == '\'' ? memchr(line + 1, '\'', size - 1) : NULL;
         if (end == NULL || end + 2 > line + size) {
             continue;
         }
-        if (pkg_begins(line, size, "'file:") || pkg_begins(line, size, "'cdrom:")) {
+        if (starts_with_n(line, size, "'file:") || starts_with_n(line, size, "'cdrom:")) {
             in_place = true;
             continue;
         }
@@ -209,12 +211,12 @@ bool apt_parse_uris(const char *output, struct apt_changes *changes, struct pkg_
             struct apt_change *change = &changes->list[i];
             if (is_file_of(file, width, change->name, change->version)) {
                 change->size = bytes;
-                pkg_words_say(ret, "%s=%s", change->name, change->version);
+                strv_addf(ret, "%s=%s", change->name, change->version);
                 known = true;
             }
         }
         if (!known) {
-            pkg_words_add(ret, file, width);
+            strv_add_n(ret, file, width);
         }
     }
     return in_place;
@@ -224,7 +226,7 @@ bool apt_parse_uris(const char *output, struct apt_changes *changes, struct pkg_
 static bool field_of(const char *line, size_t size, const char *field, const char **ret,
                      size_t *ret_size)
 {
-    bool is = pkg_begins(line, size, field);
+    bool is = starts_with_n(line, size, field);
     *ret = line + strlen(field);
     *ret_size = is ? size - strlen(field) : 0;
     return is;
@@ -236,7 +238,7 @@ void apt_parse_show(const char *output, struct apt_changes *changes)
     size_t size, width, name_size = 0, version_size = 0;
     uint64_t installed = 0;
     for (bool more = true; more;) {
-        more = pkg_line(&output, &line, &size);
+        more = next_line(&output, &line, &size);
         if (more && size > 0) {
             if (field_of(line, size, "Package: ", &value, &width)) {
                 name = value;
@@ -267,7 +269,7 @@ bool apt_parse_madison(const char *output, const char *name, const char *version
 {
     const char *line;
     size_t size, plain = strcspn(name, ":");
-    while (pkg_line(&output, &line, &size)) {
+    while (next_line(&output, &line, &size)) {
         /* "  tb-app |  2.0 | copy:/srv/repo/main ./ Packages" */
         size_t at = strspn(line, " "), width = strcspn(line + at, " |\n");
         if (width != plain || memcmp(line + at, name, plain) != 0) {
@@ -292,7 +294,7 @@ bool apt_origin_is_security(const char *origins)
         size_t size = strcspn(origins, ",");
         static const char end[] = "-security";
         size_t tail = sizeof(end) - 1;
-        if (pkg_begins(origins, size, "Debian-Security:") ||
+        if (starts_with_n(origins, size, "Debian-Security:") ||
             (size >= tail && memcmp(origins + size - tail, end, tail) == 0)) {
             return true;
         }
@@ -339,8 +341,8 @@ bool apt_id_scan(const char *id, char **ret_name, char **ret_version)
     good = good && size > 0 && version[size] == '\0' && version[size - 1] != '-' &&
            version[0] >= '0' && version[0] <= '9';
     if (good) {
-        *ret_name = pkg_copy(id, name);
-        *ret_version = pkg_copy(version, size);
+        *ret_name = xstrndup(id, name);
+        *ret_version = xstrndup(version, size);
     }
     return good;
 }

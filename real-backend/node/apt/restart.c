@@ -60,7 +60,7 @@ static bool release_finished_by_hand(const struct apt_options *options)
 static char *pending_reason(const struct apt_options *options)
 {
     return release_finished_by_hand(options)
-               ? cau_sentence("an interrupted release upgrade has been finished")
+               ? xasprintf("an interrupted release upgrade has been finished")
                : ask_needrestart(options, apt_parse_stale_services);
 }
 

@@ -60,7 +60,7 @@ static void add_file(struct room *room, const char *path, char **folder, dev_t *
         return;
     }
     if (*folder == NULL || strlen(*folder) != size || memcmp(*folder, path, size) != 0) {
-        cau_replace(folder, pkg_copy(path, size));
+        cau_replace(folder, xstrndup(path, size));
         *device = stat(*folder, &about) == 0 ? about.st_dev : file.st_dev;
     }
     room_place(room, *folder, *device)->files += (uint64_t)file.st_size + 1;
@@ -75,12 +75,12 @@ static void unpack_listed(struct room *room, const char *output, const struct ap
     CAU_OWNED char *folder = NULL;
     dev_t device = 0;
     for (uint32_t at = 0; at < count;) {
-        bool more = pkg_line(&output, &line, &size);
+        bool more = next_line(&output, &line, &size);
         if (!more || size == 0) {
             unpack(room, changes[at], before[at]);
             at++;
         } else if (*line == '/') {
-            char *path = pkg_copy(line, size);
+            char *path = xstrndup(line, size);
             add_file(room, path, &folder, &device);
             free(path);
         }
@@ -90,11 +90,11 @@ static void unpack_listed(struct room *room, const char *output, const struct ap
 static void unpack_all(struct room *room, const struct apt_state *state,
                        const struct apt_changes *changes)
 {
-    const struct apt_change **listed = calloc(changes->count + 1, sizeof *listed);
-    CAU_OWNED uint64_t *before = calloc(changes->count + 1, sizeof *before);
-    PKG_WORDS argv = {0};
+    const struct apt_change **listed = xcalloc(changes->count + 1, sizeof *listed);
+    CAU_OWNED uint64_t *before = xcalloc(changes->count + 1, sizeof *before);
+    STRV argv = {0};
     uint32_t count = 0;
-    pkg_words_of(&argv, "dpkg-query -L");
+    strv_split(&argv, "dpkg-query -L", " ");
     for (uint32_t i = 0; listed != NULL && before != NULL && i < changes->count; i++) {
         const struct apt_change *change = &changes->list[i];
         const struct apt_package *package = apt_state_find(state, change->name);
@@ -102,7 +102,7 @@ static void unpack_all(struct room *room, const struct apt_state *state,
         if (package == NULL || *change->old == '\0' || apt_is_kernel(change->name)) {
             unpack_to_usr(room, change, old);
         } else {
-            pkg_words_say(&argv, "%s", package->full);
+            strv_addf(&argv, "%s", package->full);
             listed[count] = change;
             before[count++] = old;
         }
@@ -123,7 +123,7 @@ static bool renews_initrd(const struct apt_state *state, const char *name)
     const struct apt_package *package = apt_state_find(state, name);
     bool renews = false;
     for (size_t i = 0; package != NULL && !renews && i < sizeof kinds / sizeof *kinds; i++) {
-        CAU_OWNED char *path = cau_sentence("/var/lib/dpkg/info/%s.%s", package->full, kinds[i]);
+        CAU_OWNED char *path = xasprintf("/var/lib/dpkg/info/%s.%s", package->full, kinds[i]);
         CAU_OWNED char *text = path == NULL ? NULL : node_read_file(path, NULL);
         renews = text != NULL && strstr(text, "update-initramfs") != NULL;
     }
@@ -131,7 +131,7 @@ static bool renews_initrd(const struct apt_state *state, const char *name)
 }
 
 static void boot_all(struct room *room, const struct apt_state *state,
-                     const struct apt_changes *changes, const struct pkg_words *repairs)
+                     const struct apt_changes *changes, const struct strv *repairs)
 {
     uint64_t kernels = 0, initrds = 0;
     bool renews = false;
@@ -150,7 +150,7 @@ static void boot_all(struct room *room, const struct apt_state *state,
 /* ---- all together ---- */
 
 char *apt_room_lacks(const struct apt_state *state, const struct apt_changes *changes,
-                     const struct pkg_words *repairs)
+                     const struct strv *repairs)
 {
     struct room room = {0};
     uint64_t download = 0;

@@ -23,11 +23,11 @@ struct scan {
     struct apt_state state;
     struct apt_changes upgrade; /* all that apt would do */
     struct apt_changes changes; /* what is offered */
-    struct pkg_words chosen;    /* NAME=VERSION */
-    struct pkg_words repairs;   /* names of what dpkg has begun and not finished */
+    struct strv chosen;         /* NAME=VERSION */
+    struct strv repairs;        /* names of what dpkg has begun and not finished */
     struct pkg_drift drift;
-    struct pkg_words excluded; /* names that Exclude fits and apt would change */
-    bool narrowed;             /* `chosen` is not simply all of `upgrade` */
+    struct strv excluded; /* names that Exclude fits and apt would change */
+    bool narrowed;        /* `chosen` is not simply all of `upgrade` */
 };
 
 static bool is_selected(const struct scan *scan, const struct apt_change *change)
@@ -47,10 +47,10 @@ static void choose_pinned(struct scan *scan, const char *name, const char *pin)
     if (*here != '\0' && (!apt_older(here, pin) || strcmp(package->want, "hold") == 0)) {
         pkg_drift_add(&scan->drift, name, here, pin);
     } else if (apt_available(&scan->options, name, pin)) {
-        pkg_words_say(&scan->chosen, "%s=%s", name, pin);
+        strv_addf(&scan->chosen, "%s=%s", name, pin);
         scan->narrowed = true;
     } else {
-        pkg_words_add_once(&scan->drift.unavailable, name);
+        strv_add_once(&scan->drift.unavailable, name);
     }
 }
 
@@ -78,7 +78,7 @@ static void choose(struct scan *scan)
         if (differs) {
             choose_pinned(scan, change->name, pin);
         } else {
-            pkg_words_say(&scan->chosen, "%s=%s", change->name, change->version);
+            strv_addf(&scan->chosen, "%s=%s", change->name, change->version);
         }
     }
     for (uint32_t i = 0; i < scan->request->pin_count; i++) {
@@ -98,14 +98,14 @@ static bool pin_needed(struct scan *scan)
     for (uint32_t i = 0; i < scan->changes.count; i++) {
         const struct apt_change *change = &scan->changes.list[i];
         const char *pin = pkg_pin(scan->request, change->name);
-        PKG_WORDS id = {0};
+        STRV id = {0};
         if (pin == NULL || strcmp(pin, change->version) == 0) {
             continue;
         }
-        pkg_words_say(&id, "%s=%s", change->name, pin);
-        if (!pkg_words_have(&scan->chosen, id.list[0]) &&
+        strv_addf(&id, "%s=%s", change->name, pin);
+        if (!strv_contains(&scan->chosen, id.list[0]) &&
             apt_available(&scan->options, change->name, pin)) {
-            pkg_words_say(&scan->chosen, "%s", id.list[0]);
+            strv_addf(&scan->chosen, "%s", id.list[0]);
             added = true;
         }
     }
@@ -119,14 +119,14 @@ static bool breaks_pin(const struct scan *scan, const struct apt_change *change)
 }
 
 /* Adds the argument that makes apt keep a package as it is. */
-static void add_frozen(struct pkg_words *frozen, const struct apt_state *state, const char *name)
+static void add_frozen(struct strv *frozen, const struct apt_state *state, const char *name)
 {
     const struct apt_package *package = apt_state_find(state, name);
     if (package == NULL || *package->version == '\0' ||
         strcmp(package->status, "config-files") == 0) {
-        pkg_words_say(frozen, "%s-", name);
+        strv_addf(frozen, "%s-", name);
     } else {
-        pkg_words_say(frozen, "%s=%s", name, package->version);
+        strv_addf(frozen, "%s=%s", name, package->version);
     }
 }
 
@@ -150,9 +150,9 @@ static char *simulate_chosen(struct scan *scan)
 static bool drop_dependents(struct scan *scan, bool conflict)
 {
     const struct apt_changes *suspects = conflict ? &scan->upgrade : &scan->changes;
-    PKG_WORDS frozen = {0}, all = {0};
+    STRV frozen = {0}, all = {0};
     CAU_AT_END(apt_changes_done) struct apt_changes possible = {0};
-    pkg_words_append(&frozen, &scan->options.frozen);
+    strv_add_all(&frozen, &scan->options.frozen);
     for (uint32_t i = 0; i < suspects->count; i++) {
         if (breaks_pin(scan, &suspects->list[i])) {
             add_frozen(&frozen, &scan->state, suspects->list[i].name);
@@ -168,14 +168,14 @@ static bool drop_dependents(struct scan *scan, bool conflict)
         return false;
     }
     all = scan->chosen;
-    scan->chosen = (struct pkg_words){0};
+    scan->chosen = (struct strv){0};
     for (uint32_t i = 0; i < all.count; i++) {
-        CAU_OWNED char *name = cau_sentence("%.*s", (int)strcspn(all.list[i], "="), all.list[i]);
+        CAU_OWNED char *name = xasprintf("%.*s", (int)strcspn(all.list[i], "="), all.list[i]);
         if (find_change(&scan->upgrade, name) != NULL && find_change(&possible, name) == NULL &&
             !(conflict && pkg_pin(scan->request, name) != NULL)) {
-            pkg_words_add_once(&scan->drift.dependents, name);
+            strv_add_once(&scan->drift.dependents, name);
         } else {
-            pkg_words_say(&scan->chosen, "%s", all.list[i]);
+            strv_addf(&scan->chosen, "%s", all.list[i]);
         }
     }
     return scan->chosen.count < all.count;
@@ -205,24 +205,24 @@ static char *close_set(struct scan *scan)
 
 static void say_unknown(const struct scan *scan)
 {
-    PKG_WORDS known = {0};
+    STRV known = {0};
     for (uint32_t i = 0; i < scan->state.count; i++) {
-        pkg_words_say(&known, "%s", scan->state.list[i].name);
+        strv_addf(&known, "%s", scan->state.list[i].name);
     }
-    pkg_words_append(&known, &scan->excluded);
+    strv_add_all(&known, &scan->excluded);
     pkg_note_unmatched(&scan->options.common, &known);
 }
 
 static void say_held(const struct scan *scan)
 {
     const struct pkg_options *options = &scan->options.common;
-    PKG_WORDS held = {0}, kept = {0};
+    STRV held = {0}, kept = {0};
     for (uint32_t i = 0; i < scan->upgrade.kept.count; i++) {
         const char *name = scan->upgrade.kept.list[i];
         const struct apt_package *package = apt_state_find(&scan->state, name);
         bool hold = package != NULL && strcmp(package->want, "hold") == 0;
-        if (pkg_is_queried(options, name) && !pkg_words_have(&scan->excluded, name)) {
-            pkg_words_say(hold ? &held : &kept, "%s", name);
+        if (pkg_is_queried(options, name) && !strv_contains(&scan->excluded, name)) {
+            strv_addf(hold ? &held : &kept, "%s", name);
         }
     }
     pkg_say_names("held", "on hold, not updated", &held);
@@ -251,13 +251,13 @@ static void offer_change(const struct scan *scan, const struct apt_change *chang
     const struct apt_package *package = apt_state_find(&scan->state, change->name);
     bool restart =
         scan->options.release != NULL || wants_restart(change->name) || has_kernel_image(package);
-    CAU_OWNED char *id = cau_sentence("%s=%s", change->name, change->version);
-    CAU_OWNED char *title = cau_sentence("%s %s", change->name, change->version);
+    CAU_OWNED char *id = xasprintf("%s=%s", change->name, change->version);
+    CAU_OWNED char *title = xasprintf("%s %s", change->name, change->version);
     CAU_OWNED char *description =
         *change->old == '\0'
-            ? cau_sentence("new on this node, from %s", change->origins)
-            : cau_sentence("%s; now %s, from %s", package == NULL ? change->name : package->summary,
-                           change->old, change->origins);
+            ? xasprintf("new on this node, from %s", change->origins)
+            : xasprintf("%s; now %s, from %s", package == NULL ? change->name : package->summary,
+                        change->old, change->origins);
     plugin_say_update(&(struct wire_update){
         .id = wire_text(id),
         .name = change->name,
@@ -279,19 +279,18 @@ static void find_repairs(struct scan *scan)
         const struct apt_package *package = &scan->state.list[i];
         if (*package->version != '\0' && dpkg_unfinished(package->status) &&
             find_change(&scan->changes, package->name) == NULL) {
-            pkg_words_say(&scan->repairs, "%s", package->name);
+            strv_addf(&scan->repairs, "%s", package->name);
         }
     }
 }
 
 static void offer_repair(const struct apt_package *package)
 {
-    CAU_OWNED char *id = cau_sentence("%s=%s", package->name, package->version);
-    CAU_OWNED char *title = cau_sentence("%s %s: repair", package->name, package->version);
-    CAU_OWNED char *description =
-        cau_sentence("dpkg left this package %s; it must be finished before "
-                     "anything else can be installed",
-                     package->status);
+    CAU_OWNED char *id = xasprintf("%s=%s", package->name, package->version);
+    CAU_OWNED char *title = xasprintf("%s %s: repair", package->name, package->version);
+    CAU_OWNED char *description = xasprintf("dpkg left this package %s; it must be finished before "
+                                            "anything else can be installed",
+                                            package->status);
     plugin_say_update(&(struct wire_update){
         .id = wire_text(id),
         .name = package->name,
@@ -305,19 +304,19 @@ static void offer_repair(const struct apt_package *package)
 
 static char *refresh(const struct apt_options *options)
 {
-    PKG_WORDS argv = {0};
+    STRV argv = {0};
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
     apt_get(&argv, options);
-    pkg_words_of(&argv, "-q -o APT::Update::Error-Mode=any update");
+    strv_split(&argv, "-q -o APT::Update::Error-Mode=any update", " ");
     apt_call(&run, &argv, options, NULL, NULL);
     return run.status == 0 ? NULL : apt_sentence("apt-get update", &run);
 }
 
 static bool has_security_label(const struct apt_options *options)
 {
-    PKG_WORDS argv = {0};
+    STRV argv = {0};
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
-    pkg_words_of(&argv, "apt-cache policy");
+    strv_split(&argv, "apt-cache policy", " ");
     apt_call(&run, &argv, options, NULL, NULL);
     return strstr(run.output, "l=Debian-Security") != NULL;
 }
@@ -344,11 +343,11 @@ static char *upgrade(struct scan *scan)
 /* Keeps a package as it is from now on, if Exclude fits it. */
 static void freeze(struct scan *scan, const char *name)
 {
-    if (!pkg_is_excluded(&scan->options.common, name) || pkg_words_have(&scan->excluded, name)) {
+    if (!pkg_is_excluded(&scan->options.common, name) || strv_contains(&scan->excluded, name)) {
         return;
     }
     add_frozen(&scan->options.frozen, &scan->state, name);
-    pkg_words_say(&scan->excluded, "%s", name);
+    strv_addf(&scan->excluded, "%s", name);
 }
 
 /* True if `changes` touch an excluded package that was not yet frozen. */
@@ -382,7 +381,7 @@ static char *check_excluded(const struct scan *scan)
     for (uint32_t i = 0; i < scan->changes.count; i++) {
         const char *name = scan->changes.list[i].name;
         if (pkg_is_excluded(&scan->options.common, name)) {
-            return cau_sentence("the selected updates need %s, which Exclude leaves out", name);
+            return xasprintf("the selected updates need %s, which Exclude leaves out", name);
         }
     }
     return NULL;
@@ -408,14 +407,14 @@ static char *look(struct scan *scan)
     why = why != NULL ? why : check_excluded(scan);
     why = why != NULL ? why : pkg_check_removals(&scan->changes.removed, &scan->options.common);
     if (why == NULL && scan->changes.count > 0) {
-        struct pkg_words ids = {0}, files = {0};
+        struct strv ids = {0}, files = {0};
         bool in_place;
         for (uint32_t i = 0; i < scan->changes.count; i++) {
-            pkg_words_say(&ids, "%s=%s", scan->changes.list[i].name, scan->changes.list[i].version);
+            strv_addf(&ids, "%s=%s", scan->changes.list[i].name, scan->changes.list[i].version);
         }
         why = apt_missing(&files, &in_place, &scan->changes, &scan->options, &ids);
-        pkg_words_done(&ids);
-        pkg_words_done(&files);
+        strv_clear(&ids);
+        strv_clear(&files);
         apt_read_sizes(&scan->changes, &scan->options);
     }
     find_repairs(scan);
@@ -448,9 +447,9 @@ void apt_scan(const struct plugin_request *request, const struct apt_options *op
     apt_state_done(&scan.state);
     apt_changes_done(&scan.upgrade);
     apt_changes_done(&scan.changes);
-    pkg_words_done(&scan.chosen);
-    pkg_words_done(&scan.repairs);
+    strv_clear(&scan.chosen);
+    strv_clear(&scan.repairs);
     pkg_drift_clear(&scan.drift);
-    pkg_words_done(&scan.excluded);
-    pkg_words_done(&scan.options.frozen);
+    strv_clear(&scan.excluded);
+    strv_clear(&scan.options.frozen);
 }

@@ -4,19 +4,19 @@
 #include <stdlib.h>
 
 /* Downloads `ids`; `ret_missing`: those that are not there afterwards. */
-static void download(struct apt_work *work, const struct pkg_words *ids, bool again,
-                     struct pkg_words *ret_missing)
+static void download(struct apt_work *work, const struct strv *ids, bool again,
+                     struct strv *ret_missing)
 {
-    PKG_WORDS argv = {0};
+    STRV argv = {0};
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
     CAU_AT_END(apt_changes_done) struct apt_changes changes = {0};
     bool in_place;
     apt_tell_lock();
     apt_work_command(&argv, work->options, "--download-only", again);
     if (apt_interrupted(&work->state)) {
-        pkg_words_say(&argv, "-oDebug::NoLocking=1"); /* else apt-get wants it repaired first */
+        strv_addf(&argv, "-oDebug::NoLocking=1"); /* else apt-get wants it repaired first */
     }
-    pkg_words_say(&argv, "install");
+    strv_addf(&argv, "install");
     apt_add_ids(&argv, ids);
     apt_call(&run, &argv, work->options, NULL, NULL);
     if (run.status != 0) {
@@ -35,7 +35,7 @@ static void download(struct apt_work *work, const struct pkg_words *ids, bool ag
 void apt_stage(const struct plugin_request *request, const struct apt_options *options)
 {
     struct apt_work work;
-    PKG_WORDS ids = {0}, missing = {0};
+    STRV ids = {0}, missing = {0};
     bool again, any = false;
     bool good = apt_work_init(&work, request, options);
     if (good) {
@@ -50,9 +50,8 @@ void apt_stage(const struct plugin_request *request, const struct apt_options *o
         }
         for (uint32_t i = 0; i < request->update_count; i++) {
             struct wire_update update = request->updates[i];
-            bool lacks =
-                pkg_words_have(&missing, update.id) ||
-                (work.why != NULL && missing.count == 0 && pkg_words_have(&ids, update.id));
+            bool lacks = strv_contains(&missing, update.id) ||
+                         (work.why != NULL && missing.count == 0 && strv_contains(&ids, update.id));
             update.outcome = lacks ? CAU_UPDATE_FAILED : CAU_UPDATE_SUCCEEDED;
             update.error = lacks ? APT_FAILED : 0;
             update.restart = false;

@@ -3,6 +3,7 @@
  */
 #include "real-backend/node/apt/apt.h"
 
+#include "core/util/clock.h"
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/base/job.h"
 
@@ -27,7 +28,7 @@ void apt_run_done(struct apt_run *run)
     *run = (struct apt_run){0};
 }
 
-static void run_once(struct apt_run *ret, const struct pkg_words *argv, bool conffiles_new,
+static void run_once(struct apt_run *ret, const struct strv *argv, bool conffiles_new,
                      cau_msec limit_ms, void (*line)(void *ctx, const char *line, size_t size),
                      void *ctx)
 {
@@ -58,8 +59,8 @@ static void run_once(struct apt_run *ret, const struct pkg_words *argv, bool con
         return;
     }
     node_tool_done(&tool);
-    ret->output = pkg_copy("", 0);
-    ret->errors = cau_sentence("E: %s cannot be started: %s", argv->list[0], strerror(-rc));
+    ret->output = xstrndup("", 0);
+    ret->errors = xasprintf("E: %s cannot be started: %s", argv->list[0], strerror(-rc));
 }
 
 /* Locks that apt-get and dpkg give up at once. */
@@ -69,14 +70,14 @@ static bool is_locked(const struct apt_run *run)
                                 strstr(run->errors, "lock was locked by another process") != NULL);
 }
 
-void apt_call(struct apt_run *ret, const struct pkg_words *argv, const struct apt_options *options,
+void apt_call(struct apt_run *ret, const struct strv *argv, const struct apt_options *options,
               void (*line)(void *ctx, const char *line, size_t size), void *ctx)
 {
-    cau_msec until = node_now() + options->common.lock_wait_ms;
+    cau_msec until = clock_monotonic_ms() + options->common.lock_wait_ms;
     bool told = false;
     for (;;) {
         run_once(ret, argv, options->conffiles_new, 0, line, ctx);
-        if (!is_locked(ret) || node_canceled() || node_now() + LOCK_RETRY_MS > until) {
+        if (!is_locked(ret) || node_canceled() || clock_monotonic_ms() + LOCK_RETRY_MS > until) {
             return;
         }
         if (!told) {
@@ -106,62 +107,64 @@ void apt_tell_lock(void)
     }
 }
 
-void apt_get(struct pkg_words *argv, const struct apt_options *options)
+void apt_get(struct strv *argv, const struct apt_options *options)
 {
     /* phased updates: the same on all nodes, not each node on its own day */
-    pkg_words_of(argv, "apt-get -y -o Dpkg::Use-Pty=0 "
-                       "-o APT::Get::Always-Include-Phased-Updates=true -o");
-    pkg_words_say(argv, "DPkg::Lock::Timeout=%lld", (long long)options->common.lock_wait_ms / 1000);
+    strv_split(argv,
+               "apt-get -y -o Dpkg::Use-Pty=0 "
+               "-o APT::Get::Always-Include-Phased-Updates=true -o",
+               " ");
+    strv_addf(argv, "DPkg::Lock::Timeout=%lld", (long long)options->common.lock_wait_ms / 1000);
     if (options->prefer_security) {
-        pkg_words_of(argv, "-o APT::Default-Release=/-security$/");
+        strv_split(argv, "-o APT::Default-Release=/-security$/", " ");
     }
     if (options->release != NULL) {
-        pkg_words_of(argv, options->release->options);
-        pkg_words_of(argv, "-oAPT::Get::Fix-Broken=true"); /* what an interrupted upgrade left */
+        strv_split(argv, options->release->options, " ");
+        strv_split(argv, "-oAPT::Get::Fix-Broken=true", " "); /* what an interrupted upgrade left */
     }
 }
 
-static void apt_cache(struct pkg_words *argv, const struct apt_options *options, const char *verb)
+static void apt_cache(struct strv *argv, const struct apt_options *options, const char *verb)
 {
-    pkg_words_of(argv, "apt-cache");
+    strv_split(argv, "apt-cache", " ");
     if (options->release != NULL) {
-        pkg_words_of(argv, options->release->options);
+        strv_split(argv, options->release->options, " ");
     }
-    pkg_words_of(argv, verb);
+    strv_split(argv, verb, " ");
 }
 
 char *apt_sentence(const char *what, const struct apt_run *run)
 {
     CAU_OWNED char *why = apt_parse_error(run->errors), *unmet = apt_parse_unmet(run->output);
-    return unmet != NULL ? cau_sentence("%s: unmet dependencies: %s", what, unmet)
-           : why == NULL ? cau_sentence("%s ended with exit code %d", what, run->status)
-                         : cau_sentence("%s: %s%s", what, why,
-                                        strstr(why, "cdrom:") == NULL
-                                            ? ""
-                                            : " (a source \"cdrom:\" needs its disc in the drive; "
-                                              "without one take it out of apt's sources)");
+    return unmet != NULL ? xasprintf("%s: unmet dependencies: %s", what, unmet)
+           : why == NULL ? xasprintf("%s ended with exit code %d", what, run->status)
+                         : xasprintf("%s: %s%s", what, why,
+                                     strstr(why, "cdrom:") == NULL
+                                         ? ""
+                                         : " (a source \"cdrom:\" needs its disc in the drive; "
+                                           "without one take it out of apt's sources)");
 }
 
-void apt_add_ids(struct pkg_words *argv, const struct pkg_words *ids)
+void apt_add_ids(struct strv *argv, const struct strv *ids)
 {
     for (uint32_t i = 0; ids != NULL && i < ids->count; i++) {
         const char *id = ids->list[i];
-        pkg_words_say(argv, "%s%s", id, id[strlen(id) - 1] == '+' ? "+" : "");
+        strv_addf(argv, "%s%s", id, id[strlen(id) - 1] == '+' ? "+" : "");
     }
 }
 
 char *apt_simulate(struct apt_changes *ret, const struct apt_options *options, const char *verb,
-                   const struct pkg_words *words, bool exact)
+                   const struct strv *words, bool exact)
 {
-    PKG_WORDS argv = {0};
+    STRV argv = {0};
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
     char *why = NULL;
     apt_get(&argv, options);
-    pkg_words_of(&argv, "-q -s -o Debug::NoLocking=1");
+    strv_split(&argv, "-q -s -o Debug::NoLocking=1", " ");
     if (exact) {
-        pkg_words_say(&argv, "--no-install-recommends");
+        strv_addf(&argv, "--no-install-recommends");
     }
-    pkg_words_say(&argv, "%s", verb);
+    strv_addf(&argv, "%s", verb);
     apt_add_ids(&argv, words);
     apt_add_ids(&argv, &options->frozen);
     run_once(&run, &argv, false, QUERY_MS, NULL, NULL);
@@ -170,20 +173,21 @@ char *apt_simulate(struct apt_changes *ret, const struct apt_options *options, c
         apt_parse_simulation(ret, run.output);
         why = options->release != NULL ? options->release->check(ret) : NULL;
     } else {
-        CAU_OWNED char *what = cau_sentence("apt-get -s %s", verb);
+        CAU_OWNED char *what = xasprintf("apt-get -s %s", verb);
         why = apt_sentence(wire_text(what), &run);
     }
     return why;
 }
 
-char *apt_missing(struct pkg_words *ret, bool *ret_in_place, struct apt_changes *changes,
-                  const struct apt_options *options, const struct pkg_words *ids)
+char *apt_missing(struct strv *ret, bool *ret_in_place, struct apt_changes *changes,
+                  const struct apt_options *options, const struct strv *ids)
 {
-    PKG_WORDS argv = {0};
+    STRV argv = {0};
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
     char *why = NULL;
     apt_get(&argv, options);
-    pkg_words_of(&argv, "-qq --print-uris --no-install-recommends -o Debug::NoLocking=1 install");
+    strv_split(&argv, "-qq --print-uris --no-install-recommends -o Debug::NoLocking=1 install",
+               " ");
     apt_add_ids(&argv, ids);
     run_once(&run, &argv, false, QUERY_MS, NULL, NULL);
     if (run.status == 0) {
@@ -196,9 +200,9 @@ char *apt_missing(struct pkg_words *ret, bool *ret_in_place, struct apt_changes 
 
 static void ask(struct apt_run *ret, const char *const *words)
 {
-    PKG_WORDS argv = {0};
+    STRV argv = {0};
     for (; *words != NULL; words++) {
-        pkg_words_say(&argv, "%s", *words);
+        strv_addf(&argv, "%s", *words);
     }
     run_once(ret, &argv, false, QUERY_MS, NULL, NULL);
 }
@@ -221,11 +225,11 @@ char *apt_state_read(struct apt_state *ret)
 
 void apt_read_sizes(struct apt_changes *changes, const struct apt_options *options)
 {
-    PKG_WORDS argv = {0};
+    STRV argv = {0};
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
     apt_cache(&argv, options, "show");
     for (uint32_t i = 0; i < changes->count; i++) {
-        pkg_words_say(&argv, "%s=%s", changes->list[i].name, changes->list[i].version);
+        strv_addf(&argv, "%s=%s", changes->list[i].name, changes->list[i].version);
     }
     run_once(&run, &argv, false, QUERY_MS, NULL, NULL);
     apt_parse_show(run.output, changes);
@@ -234,9 +238,9 @@ void apt_read_sizes(struct apt_changes *changes, const struct apt_options *optio
 bool apt_available(const struct apt_options *options, const char *name, const char *version)
 {
     CAU_AT_END(apt_run_done) struct apt_run run = {0};
-    PKG_WORDS argv = {0};
+    STRV argv = {0};
     apt_cache(&argv, options, "madison");
-    pkg_words_say(&argv, "%s", name);
+    strv_addf(&argv, "%s", name);
     run_once(&run, &argv, false, QUERY_MS, NULL, NULL);
     return run.status == 0 && apt_parse_madison(run.output, name, version);
 }

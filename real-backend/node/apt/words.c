@@ -1,6 +1,7 @@
 /* What apt, dpkg and needrestart say when something is wrong, taken apart: see apt.h. */
 #include "real-backend/node/apt/apt.h"
 
+#include "core/util/alloc.h"
 #include "real-backend/node/packages/restart.h"
 
 #include <stdio.h>
@@ -13,11 +14,11 @@ char *apt_parse_error(const char *errors)
 {
     const char *line;
     size_t size;
-    while (pkg_line(&errors, &line, &size)) {
-        if (pkg_begins(line, size, "E: ")) {
+    while (next_line(&errors, &line, &size)) {
+        if (starts_with_n(line, size, "E: ")) {
             return plugin_words(line + 3, size - 3, PLUGIN_TEXT_MAX / 2, true);
         }
-        if (pkg_begins(line, size, "dpkg: error: ")) {
+        if (starts_with_n(line, size, "dpkg: error: ")) {
             return plugin_words(line, size, PLUGIN_TEXT_MAX / 2, true);
         }
     }
@@ -45,11 +46,11 @@ static size_t failed_name(const char *line, size_t size, const char **ret)
 {
     static const char package[] = "dpkg: error processing package ";
     static const char archive[] = "dpkg: error processing archive ";
-    if (pkg_begins(line, size, package)) {
+    if (starts_with_n(line, size, package)) {
         *ret = line + sizeof(package) - 1;
         return strcspn(*ret, " \n");
     }
-    if (!pkg_begins(line, size, archive)) {
+    if (!starts_with_n(line, size, archive)) {
         return 0;
     }
     *ret = line + sizeof(archive) - 1;
@@ -74,21 +75,21 @@ void apt_parse_failures(struct apt_failures *ret, const char *errors)
     const char *line, *said = errors; /* what a script says begins after the failure before */
     size_t size;
     *ret = (struct apt_failures){0};
-    while (pkg_line(&errors, &line, &size)) {
+    while (next_line(&errors, &line, &size)) {
         const char *name;
         size_t length = failed_name(line, size, &name);
         if (length == 0) {
             continue;
         }
         struct apt_failure failure = {
-            .name = pkg_copy(name, length),
+            .name = xstrndup(name, length),
             .log = plugin_log(said, (size_t)(line - said)),
         };
-        if (pkg_line(&errors, &line, &size)) {
+        if (next_line(&errors, &line, &size)) {
             failure.reason = plugin_words(line, size, REASON_MAX, true);
             failure.error = status_in(line, size);
         }
-        ret->list = pkg_grow(ret->list, ret->count, &ret->capacity, sizeof(*ret->list));
+        ret->list = array_grow(ret->list, ret->count, sizeof(*ret->list));
         ret->list[ret->count++] = failure;
         said = errors;
     }
@@ -112,10 +113,10 @@ char *apt_failure_cause(const struct apt_failure *failure)
     bool told_before =
         strstr(reason, "script subprocess") != NULL || strstr(reason, "dependency") != NULL;
     if (*log == '\0' || !told_before) {
-        return strdup(reason); /* dpkg itself could not go on */
+        return xstrdup(reason); /* dpkg itself could not go on */
     }
     CAU_OWNED char *cause = plugin_cause(log);
-    return cau_sentence("%s (%s)", wire_text(cause), reason);
+    return xasprintf("%s (%s)", wire_text(cause), reason);
 }
 
 void apt_failures_done(struct apt_failures *failures)
@@ -132,12 +133,12 @@ void apt_failures_done(struct apt_failures *failures)
 char *apt_parse_stale_services(const char *output)
 {
     static const char service[] = "NEEDRESTART-SVC: ";
-    PKG_WORDS services = {0};
+    STRV services = {0};
     const char *line;
     size_t size;
-    while (pkg_line(&output, &line, &size)) {
-        if (pkg_begins(line, size, service)) {
-            pkg_words_add(&services, line + sizeof(service) - 1, size - sizeof(service) + 1);
+    while (next_line(&output, &line, &size)) {
+        if (starts_with_n(line, size, service)) {
+            strv_add_n(&services, line + sizeof(service) - 1, size - sizeof(service) + 1);
         }
     }
     return pkg_services_reason(&services);
@@ -150,17 +151,17 @@ char *apt_parse_needrestart(const char *output)
     CAU_OWNED char *services = apt_parse_stale_services(output);
     const char *line, *kernel = NULL;
     size_t size;
-    while (pkg_line(&output, &line, &size)) {
-        if (pkg_begins(line, size, "NEEDRESTART-KSTA: 2") ||
-            pkg_begins(line, size, "NEEDRESTART-KSTA: 3")) {
+    while (next_line(&output, &line, &size)) {
+        if (starts_with_n(line, size, "NEEDRESTART-KSTA: 2") ||
+            starts_with_n(line, size, "NEEDRESTART-KSTA: 3")) {
             kernel = "a newer kernel is installed than the one that runs";
-        } else if (pkg_begins(line, size, "NEEDRESTART-UCSTA: 2")) {
+        } else if (starts_with_n(line, size, "NEEDRESTART-UCSTA: 2")) {
             kernel = kernel == NULL ? "newer microcode is installed than what runs" : kernel;
         }
     }
     if (kernel == NULL && services == NULL) {
         return NULL;
     }
-    return cau_sentence("%s%s%s", wire_text(kernel), kernel != NULL && services != NULL ? "; " : "",
-                        wire_text(services));
+    return xasprintf("%s%s%s", wire_text(kernel), kernel != NULL && services != NULL ? "; " : "",
+                     wire_text(services));
 }

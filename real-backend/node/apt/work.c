@@ -1,6 +1,8 @@
 /* What a staging and an installation of the plug-in apt have in common: see work.h. */
 #include "real-backend/node/apt/work.h"
 
+#include "core/util/alloc.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,8 +11,8 @@
 static char *status_of(const struct apt_state *state, const char *name)
 {
     const struct apt_package *package = apt_state_find(state, name);
-    return package == NULL ? cau_sentence("%s", "")
-                           : cau_sentence("%s %s", package->version, package->status);
+    return package == NULL ? xasprintf("%s", "")
+                           : xasprintf("%s %s", package->version, package->status);
 }
 
 bool apt_work_init(struct apt_work *work, const struct plugin_request *request,
@@ -18,9 +20,9 @@ bool apt_work_init(struct apt_work *work, const struct plugin_request *request,
 {
     *work = (struct apt_work){.request = request, .options = options};
     cau_text_init(&work->said);
-    work->items = calloc(request->update_count + 1, sizeof(*work->items));
+    work->items = xcalloc(request->update_count + 1, sizeof(*work->items));
     if (work->items == NULL) {
-        work->why = cau_sentence("no memory");
+        work->why = xasprintf("no memory");
         return false;
     }
     work->why = apt_state_read(&work->state);
@@ -28,9 +30,9 @@ bool apt_work_init(struct apt_work *work, const struct plugin_request *request,
         struct apt_item *item = &work->items[i];
         item->update = &request->updates[i];
         if (!apt_id_scan(item->update->id, &item->name, &item->version)) {
-            work->why = cau_sentence("the update \"%.80s\" must be called NAME=VERSION, as a "
-                                     "package and its version may be called",
-                                     item->update->id);
+            work->why = xasprintf("the update \"%.80s\" must be called NAME=VERSION, as a "
+                                  "package and its version may be called",
+                                  item->update->id);
         } else {
             item->before = status_of(&work->state, item->name);
         }
@@ -55,7 +57,7 @@ void apt_work_done(struct apt_work *work)
     cau_text_done(&work->said);
 }
 
-void apt_work_todo(struct pkg_words *ret, const struct apt_work *work, bool *ret_again)
+void apt_work_todo(struct strv *ret, const struct apt_work *work, bool *ret_again)
 {
     *ret_again = false;
     for (uint32_t i = 0; i < work->request->update_count; i++) {
@@ -65,48 +67,48 @@ void apt_work_todo(struct pkg_words *ret, const struct apt_work *work, bool *ret
         bool again = same && (strcmp(package->flags, "ok") != 0 ||
                               strcmp(package->status, "half-installed") == 0);
         if (!same || again || strcmp(package->status, "config-files") == 0) {
-            pkg_words_say(ret, "%s", item->update->id);
+            strv_addf(ret, "%s", item->update->id);
             *ret_again = *ret_again || again;
         }
     }
 }
 
-bool apt_work_is_exact(struct apt_work *work, const struct pkg_words *ids)
+bool apt_work_is_exact(struct apt_work *work, const struct strv *ids)
 {
     CAU_AT_END(apt_changes_done) struct apt_changes changes = {0};
-    PKG_WORDS extra = {0};
+    STRV extra = {0};
     work->why = apt_simulate(&changes, work->options, "install", ids, true);
     for (uint32_t i = 0; i < changes.count; i++) {
-        CAU_OWNED char *id = cau_sentence("%s=%s", changes.list[i].name, changes.list[i].version);
-        if (id != NULL && !pkg_words_have(ids, id)) {
-            pkg_words_say(&extra, "%s", id);
+        CAU_OWNED char *id = xasprintf("%s=%s", changes.list[i].name, changes.list[i].version);
+        if (id != NULL && !strv_contains(ids, id)) {
+            strv_addf(&extra, "%s", id);
         }
     }
     if (work->why == NULL && extra.count > 0) {
         CAU_OWNED char *names = pkg_name_some(&extra);
         work->why =
-            cau_sentence("apt would also install what was not asked for: %s", wire_text(names));
+            xasprintf("apt would also install what was not asked for: %s", wire_text(names));
     } else if (work->why == NULL && changes.removed.count > 0 &&
                !work->options->common.allow_remove) {
         CAU_OWNED char *names = pkg_name_some(&changes.removed);
-        work->why = cau_sentence("apt would remove packages, and AllowRemove is false: %s",
-                                 wire_text(names));
+        work->why =
+            xasprintf("apt would remove packages, and AllowRemove is false: %s", wire_text(names));
     }
     return work->why == NULL;
 }
 
-void apt_work_command(struct pkg_words *argv, const struct apt_options *options, const char *how,
+void apt_work_command(struct strv *argv, const struct apt_options *options, const char *how,
                       bool again)
 {
     apt_get(argv, options);
-    pkg_words_say(argv, "-q");
-    pkg_words_say(argv, "%s", how);
-    pkg_words_say(argv, "--no-install-recommends"); /* those that belong to it are among the ids */
+    strv_addf(argv, "-q");
+    strv_addf(argv, "%s", how);
+    strv_addf(argv, "--no-install-recommends"); /* those that belong to it are among the ids */
     if (!options->common.allow_remove) {
-        pkg_words_say(argv, "--no-remove");
+        strv_addf(argv, "--no-remove");
     }
     if (again) {
-        pkg_words_say(argv, "--reinstall");
+        strv_addf(argv, "--reinstall");
     }
 }
 
@@ -133,12 +135,12 @@ static char *describe_failure(const struct apt_work *work, const struct apt_item
     }
     if (work->why != NULL && !work->ended) {
         *ret_log = work->log;
-        return strdup(work->why);
+        return xstrdup(work->why);
     }
     CAU_OWNED char *now = status_of(&work->state, item->name);
     const char *is = *wire_text(now) != '\0' ? now : "not there";
-    return cau_sentence("%sdpkg has it as: %s",
-                        work->ended ? "the installation was ended in the middle; " : "", is);
+    return xasprintf("%sdpkg has it as: %s",
+                     work->ended ? "the installation was ended in the middle; " : "", is);
 }
 
 void apt_work_report(const struct apt_work *work, const struct apt_item *item, bool restart)

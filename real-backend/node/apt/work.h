@@ -34,15 +34,15 @@ void apt_work_done(struct apt_work *work);
 
 /* NAME=VERSION of what apt-get has to do: not what is there, whole or to be configured only.
  * `*ret_again`: some of it is there, and to be unpacked once more. */
-void apt_work_todo(struct pkg_words *ret, const struct apt_work *work, bool *ret_again);
+void apt_work_todo(struct strv *ret, const struct apt_work *work, bool *ret_again);
 
 /* Nothing but what was asked for may be done: the other nodes were not asked for more either.
  * False: `why` says it. */
-bool apt_work_is_exact(struct apt_work *work, const struct pkg_words *ids);
+bool apt_work_is_exact(struct apt_work *work, const struct strv *ids);
 
 /* argv of an apt-get that installs or downloads exactly what will be said; NULL-ended `how` are
  * words of its own. */
-void apt_work_command(struct pkg_words *argv, const struct apt_options *options, const char *how,
+void apt_work_command(struct strv *argv, const struct apt_options *options, const char *how,
                       bool again);
 
 /* `what` has failed: `why` and `log` say it. */

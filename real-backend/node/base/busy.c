@@ -62,5 +62,5 @@ char *node_busy_read(void)
     if (fd >= 0) {
         close(fd);
     }
-    return strdup(text);
+    return xstrdup(text);
 }

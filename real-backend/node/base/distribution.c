@@ -20,10 +20,10 @@ char *node_os_release(const char *key)
     for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL;) {
         if (strcmp(strsep(&line, "="), key) == 0 && line != NULL) {
             line += strspn(line, "\"'");
-            return strndup(line, strcspn(line, "\"'"));
+            return xstrndup(line, strcspn(line, "\"'"));
         }
     }
-    return strdup("");
+    return xstrdup("");
 }
 
 /* By the names that are the value of `key`; or NULL. */
@@ -31,7 +31,7 @@ static const char *of_family(const char *key)
 {
     CAU_OWNED char *value = node_os_release(key);
     for (char *rest = value, *word; (word = strsep(&rest, " ")) != NULL;) {
-        CAU_OWNED char *family = cau_sentence(" %s ", word);
+        CAU_OWNED char *family = xasprintf(" %s ", word);
         for (size_t i = 0; i < MANAGERS; i++) {
             if (strstr(managers[i].families, family) != NULL) {
                 return managers[i].plugin;

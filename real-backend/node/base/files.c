@@ -47,7 +47,7 @@ bool node_has(const char *format, ...)
 
 int node_make_dir(const char *path)
 {
-    CAU_OWNED char *copy = strdup(path);
+    CAU_OWNED char *copy = xstrdup(path);
     int rc = copy == NULL ? -ENOMEM : 0;
     for (char *at = copy; rc == 0 && at != NULL;) {
         at = strchr(at + 1, '/');
@@ -67,7 +67,7 @@ static char *path_to(const char *where, int *ret_rc)
 {
     char *path = node_path("%s", where);
     CAU_OWNED char *folder =
-        path == NULL ? NULL : strndup(path, (size_t)(strrchr(path, '/') - path));
+        path == NULL ? NULL : xstrndup(path, (size_t)(strrchr(path, '/') - path));
     *ret_rc = folder == NULL ? -ENOMEM : node_make_dir(folder);
     if (*ret_rc != 0) {
         free(path);
@@ -124,21 +124,4 @@ char *node_read(const char *format, ...)
     CAU_OWNED char *path = path_of(format, arguments);
     va_end(arguments);
     return path == NULL ? NULL : node_read_file(path, NULL);
-}
-
-static cau_msec clock_ms(clockid_t clock)
-{
-    struct timespec now;
-    clock_gettime(clock, &now);
-    return (cau_msec)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
-
-cau_msec node_now(void)
-{
-    return clock_ms(CLOCK_MONOTONIC);
-}
-
-cau_msec node_time(void)
-{
-    return clock_ms(CLOCK_REALTIME);
 }

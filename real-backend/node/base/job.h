@@ -147,8 +147,4 @@ char *node_read_file(const char *path, size_t *ret_size);
 /* The same of "ROOT" + `format`. */
 char *node_read(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
-/* Milliseconds: since some moment, and since 1970. */
-cau_msec node_now(void);
-cau_msec node_time(void);
-
 #endif

@@ -131,7 +131,7 @@ static char *version_at(const char *image, size_t size, size_t offset)
     if (offset >= size || !isdigit((unsigned char)image[offset])) {
         return NULL;
     }
-    char *text = strndup(image + offset, size - offset < 400 ? size - offset : 400);
+    char *text = xstrndup(image + offset, size - offset < 400 ? size - offset : 400);
     if (text != NULL) {
         text[strcspn(text, "\n")] = '\0';
     }
@@ -229,7 +229,7 @@ static char *newest_image(const struct utsname *running)
         if (release != NULL && same_flavour(release, running->release) &&
             kernel_compare(release, best) >= (newest != NULL) &&
             is_complete(release, running->release)) {
-            cau_replace(&newest, strdup(at->d_name));
+            cau_replace(&newest, xstrdup(at->d_name));
         }
     }
     if (folder != NULL) {
@@ -242,11 +242,11 @@ char *kernel_waiting(const struct utsname *running)
 {
     CAU_OWNED char *image = is_container() ? NULL : newest_image(running);
     if (image == NULL || strcmp(release_of(image), running->release) != 0) {
-        return image == NULL ? NULL : strdup(release_of(image));
+        return image == NULL ? NULL : xstrdup(release_of(image));
     }
     CAU_OWNED char *path = node_path("/boot/%s", image),
                    *text = path == NULL ? NULL : text_of(path, running->version);
-    return text != NULL && strstr(text, running->version) == NULL ? strdup(text) : NULL;
+    return text != NULL && strstr(text, running->version) == NULL ? xstrdup(text) : NULL;
 }
 
 /* ---- what the boot loader made of it ---- */
@@ -259,7 +259,7 @@ struct memory {
 
 static void remember(const char *kernel, const char *before, bool told)
 {
-    CAU_OWNED char *text = cau_sentence("%s\n%s\n%s\n", kernel, before, told ? "told" : "");
+    CAU_OWNED char *text = xasprintf("%s\n%s\n%s\n", kernel, before, told ? "told" : "");
     if (text != NULL) {
         node_write(MEMORY, text);
     }
@@ -298,9 +298,9 @@ static bool is_wanted(const char *waiting, const struct utsname *running, const 
     bool wanted = strcmp(waiting, memory.kernel) != 0 || strcmp(boot, memory.before) == 0;
     if (!wanted && !memory.told) {
         CAU_OWNED char *note =
-            cau_sentence("the restart did not bring the kernel %s: the boot loader chose "
-                         "%s; no restart is asked for it again",
-                         waiting, running->release);
+            xasprintf("the restart did not bring the kernel %s: the boot loader chose "
+                      "%s; no restart is asked for it again",
+                      waiting, running->release);
         remember(waiting, memory.before, true);
         node_note(wire_text(note));
     }

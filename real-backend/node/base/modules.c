@@ -45,14 +45,14 @@ char *modules_missing(const char *status, const char *kernel)
     CAU_TEXT(names);
     const char *at = status;
     for (struct installed module; next_installed(&at, &module);) {
-        CAU_OWNED char *item = cau_sentence(", %s,", module.name);
-        CAU_OWNED char *listed = cau_sentence("%s,", names.data);
+        CAU_OWNED char *item = xasprintf(", %s,", module.name);
+        CAU_OWNED char *listed = xasprintf("%s,", names.data);
         if (kernel_compare(module.kernel, kernel) < 0 && strstr(listed, item) == NULL &&
             !is_installed(status, module.name, kernel)) {
             cau_text_printf(&names, ", %s", module.name);
         }
     }
-    return cau_sentence("%s", names.size > 0 ? names.data + 2 : "");
+    return xasprintf("%s", names.size > 0 ? names.data + 2 : "");
 }
 
 void modules_report(struct node_job *job)
@@ -72,7 +72,7 @@ void modules_report(struct node_job *job)
     kernel[strcspn(kernel, " ")] = '\0';
     CAU_OWNED char *missing = modules_missing(wire_text(tool.output), kernel);
     if (*missing != '\0') {
-        CAU_OWNED char *text = cau_sentence(
+        CAU_OWNED char *text = xasprintf(
             "kernel %s lacks DKMS modules that an older kernel has: %s; install its headers and "
             "run `dkms autoinstall -k %s`",
             kernel, missing, kernel);

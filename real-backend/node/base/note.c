@@ -16,7 +16,7 @@
 
 void node_note(const char *sentence)
 {
-    CAU_OWNED char *line = cau_sentence("%s\n", sentence);
+    CAU_OWNED char *line = xasprintf("%s\n", sentence);
     int fd = line == NULL ? -1 : node_create(NOTES, O_WRONLY | O_APPEND);
     if (fd >= 0) {
         cau_write_all(fd, line, strlen(line));

@@ -24,10 +24,10 @@ static char *check_target(const char *link, bool callers_too)
 {
     char target[PATH_MAX] = "";
     if (readlink(link, target, sizeof target - 1) < 0) {
-        return cau_sentence("%s: %s", link, strerror(errno));
+        return xasprintf("%s: %s", link, strerror(errno));
     }
     int folder = *target == '/' ? 0 : (int)(strrchr(link, '/') - link) + 1;
-    CAU_OWNED char *path = cau_sentence("%.*s%s", folder, link, target);
+    CAU_OWNED char *path = xasprintf("%.*s%s", folder, link, target);
     return check_path(path, callers_too);
 }
 
@@ -36,7 +36,7 @@ static char *check_part(const char *path, bool on_the_way, bool callers_too)
 {
     struct stat about;
     if (lstat(path, &about) < 0) {
-        return cau_sentence("%s: %s", path, strerror(errno));
+        return xasprintf("%s: %s", path, strerror(errno));
     }
     bool link = S_ISLNK(about.st_mode), sticky = on_the_way && (about.st_mode & S_ISVTX) != 0;
     bool private_group = callers_too && about.st_gid == about.st_uid;
@@ -56,19 +56,19 @@ static char *check_part(const char *path, bool on_the_way, bool callers_too)
         cau_text_say(&remedy, owned ? "chmod go-w " : " && chmod go-w ");
         cau_text_word(&remedy, path);
     }
-    return cau_sentence("%s must belong to root and be writable by nobody else; fix it with `%s`",
-                        path, remedy.data);
+    return xasprintf("%s must belong to root and be writable by nobody else; fix it with `%s`",
+                     path, remedy.data);
 }
 
 static char *check_path(const char *path, bool callers_too)
 {
     if (access(path, F_OK) < 0) { /* also where links form a circle */
-        return cau_sentence("%s: %s", path, strerror(errno));
+        return xasprintf("%s: %s", path, strerror(errno));
     }
     char *why = NULL;
     for (const char *end = path; why == NULL && *end != '\0';) {
         end += 1 + strcspn(end + 1, "/");
-        CAU_OWNED char *part = cau_sentence("%.*s", (int)(end - path), path);
+        CAU_OWNED char *part = xasprintf("%.*s", (int)(end - path), path);
         why = check_part(part, end[strspn(end, "/")] != '\0', callers_too);
     }
     return why;
@@ -83,7 +83,7 @@ char *node_check_file(const char *path)
 {
     struct stat about;
     if (lstat(path, &about) == 0 && !S_ISREG(about.st_mode)) {
-        return cau_sentence("%s must be a regular file", path);
+        return xasprintf("%s must be a regular file", path);
     }
     return check_path(path, false);
 }

@@ -37,10 +37,10 @@ char *node_self_exec_error(int error)
 {
     CAU_OWNED char *self = realpath("/proc/self/exe", NULL);
     if (error != EPERM || self == NULL) {
-        return cau_sentence("the helper cannot execute itself: %s", strerror(error));
+        return xasprintf("the helper cannot execute itself: %s", strerror(error));
     }
-    return cau_sentence("the helper cannot execute itself: %s; if fapolicyd runs there, install "
-                        "the same Caucus package on the node, or run `fapolicyd-cli --file add %s "
-                        "&& fapolicyd-cli --update`",
-                        strerror(error), self);
+    return xasprintf("the helper cannot execute itself: %s; if fapolicyd runs there, install "
+                     "the same Caucus package on the node, or run `fapolicyd-cli --file add %s "
+                     "&& fapolicyd-cli --update`",
+                     strerror(error), self);
 }

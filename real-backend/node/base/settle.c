@@ -81,7 +81,7 @@ static bool at_rest(const char *before, const char *now)
 static char *why_of(const struct node_tool *tool)
 {
     if (tool->timed_out) {
-        return cau_sentence("crm_simulate did not answer within %d minutes", LIMIT_MS / 60000);
+        return xasprintf("crm_simulate did not answer within %d minutes", LIMIT_MS / 60000);
     }
     size_t size = strlen(tool->errors);
     while (size > 0 && tool->errors[size - 1] == '\n') {
@@ -91,8 +91,8 @@ static char *why_of(const struct node_tool *tool)
     while (line > 0 && tool->errors[line - 1] != '\n') {
         line--;
     }
-    return cau_sentence("crm_simulate ended with %d: %.*s", tool->status, (int)(size - line),
-                        tool->errors + line);
+    return xasprintf("crm_simulate ended with %d: %.*s", tool->status, (int)(size - line),
+                     tool->errors + line);
 }
 
 /* Takes the answer of a wave. True: another one is due. */
@@ -123,7 +123,7 @@ static bool wave_end(struct wave *wave)
     } else {
         free(rest);
         if (one->rest == NULL) { /* else it stumbles over its own history: the last counts */
-            one->why = is_here ? why_of(tool) : cau_sentence("crm_simulate cannot be run");
+            one->why = is_here ? why_of(tool) : xasprintf("crm_simulate cannot be run");
         }
     }
     if (rc == 0) {
@@ -157,8 +157,8 @@ static void run_all(struct node_settle *tries, size_t count, size_t width, bool 
 {
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
     width = width > 0 ? width : processors > 0 ? (size_t)processors : 1;
-    CAU_OWNED bool *due = calloc(count + 1, sizeof *due);
-    CAU_OWNED struct wave *waves = calloc(width, sizeof *waves);
+    CAU_OWNED bool *due = xcalloc(count + 1, sizeof *due);
+    CAU_OWNED struct wave *waves = xcalloc(width, sizeof *waves);
     for (size_t i = 0; i < count; i++) {
         tries[i] = (struct node_settle){.cib = tries[i].cib, .scores = tries[i].scores};
         if (due != NULL) {

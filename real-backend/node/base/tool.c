@@ -6,6 +6,7 @@
  * programs under way each has its own loop, one after the other: what another says or owes
  * meanwhile waits in its pipes. */
 #include "core/time.h"
+#include "core/util/clock.h"
 #include "real-backend/node/base/job.h"
 
 #include "real-backend/node/base/busy.h"
@@ -147,7 +148,7 @@ static bool make_room(struct node_tool_run *run, int which)
     }
     if (stream->capacity < stream->max) {
         size_t capacity = stream->capacity == 0 ? 4096 : stream->capacity * 2;
-        char *data = realloc(stream->data, capacity);
+        char *data = xrealloc(stream->data, capacity);
         if (data != NULL) {
             stream->data = data;
             stream->capacity = capacity;
@@ -249,7 +250,7 @@ static void wait_for_more(struct node_tool_run *run)
     for (int i = 0; i < PIPES; i++) {
         fds[i] = (struct pollfd){.fd = run->fds[i], .events = i == IN ? POLLOUT : POLLIN};
     }
-    cau_msec left = patience(run, node_now());
+    cau_msec left = patience(run, clock_monotonic_ms());
     struct timespec limit = {.tv_sec = left / 1000, .tv_nsec = left % 1000 * 1000000};
     if (ppoll(fds, PIPES, left < 0 ? NULL : &limit, &signals.waiting) <= 0) {
         return;
@@ -276,7 +277,7 @@ static void count_owed(struct node_tool_run *run)
 static void follow(struct node_tool_run *run)
 {
     for (;;) {
-        cau_msec now = node_now();
+        cau_msec now = clock_monotonic_ms();
         if (!run->ended && waitpid(run->child, &run->wait_status, WNOHANG) == run->child) {
             run->ended = true;
             run->end_at = now + LINGER_MS;
@@ -312,7 +313,7 @@ static char **environment(const char *const *more)
     for (size_t i = 0; more != NULL && more[i] != NULL; i++) {
         count++;
     }
-    const char **list = calloc(count + 5, sizeof *list);
+    const char **list = xcalloc(count + 5, sizeof *list);
     size_t at = 0;
     if (list == NULL) {
         return NULL;
@@ -398,7 +399,7 @@ static int start(struct node_tool_run *run)
 static char *text_of(struct stream *stream)
 {
     if (stream->data == NULL) {
-        return calloc(1, 1);
+        return xcalloc(1, 1);
     }
     stream->data[stream->size] = '\0';
     return stream->data;
@@ -406,13 +407,14 @@ static char *text_of(struct stream *stream)
 
 int node_tool_begin(struct node_tool *tool)
 {
-    struct node_tool_run *run = calloc(1, sizeof *run);
+    struct node_tool_run *run = xcalloc(1, sizeof *run);
     tool->run = NULL;
     tool->error = run == NULL ? -ENOMEM : 0;
     if (run == NULL) {
         return tool->error;
     }
-    *run = (struct node_tool_run){.tool = tool, .fds = {-1, -1, -1}, .started = node_now()};
+    *run =
+        (struct node_tool_run){.tool = tool, .fds = {-1, -1, -1}, .started = clock_monotonic_ms()};
     run->streams[OUT].max = NODE_OUTPUT_MAX;
     /* An installer, whose output is read by lines, may name a failure long before it ends. */
     run->streams[ERR].max = tool->line != NULL ? NODE_OUTPUT_MAX : ERRORS_MAX;
@@ -437,7 +439,7 @@ int node_tool_end(struct node_tool *tool)
     if (run == NULL) {
         return tool->error != 0 ? tool->error : -ECHILD;
     }
-    run->begun = node_now(); /* what came before, nobody heard what it said */
+    run->begun = clock_monotonic_ms(); /* what came before, nobody heard what it said */
     follow(run);
     shut(&run->fds[OUT]);
     shut(&run->fds[ERR]);

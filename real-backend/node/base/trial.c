@@ -126,11 +126,11 @@ static char *run_tool(const char *const *argv, const char *input)
     NODE_TOOL tool = {.argv = argv, .input = input, .limit_ms = TOOL_MS, .steady = true};
     int rc = node_tool_run(&tool);
     if (rc < 0) {
-        return cau_sentence("%s: %s", argv[0], strerror(-rc));
+        return xasprintf("%s: %s", argv[0], strerror(-rc));
     }
     return tool.status == 0 ? NULL
-                            : cau_sentence("%s exited with status %d: %.*s", argv[0], tool.status,
-                                           (int)strcspn(tool.errors, "\n"), tool.errors);
+                            : xasprintf("%s exited with status %d: %.*s", argv[0], tool.status,
+                                        (int)strcspn(tool.errors, "\n"), tool.errors);
 }
 
 /* ---- the environment block ---- */
@@ -163,7 +163,7 @@ static bool grub_cannot_write(void)
 
 static bool is(const char *block, const char *name, const char *value)
 {
-    CAU_OWNED char *line = cau_sentence("\ncaucus_%s=%s\n", name, value);
+    CAU_OWNED char *line = xasprintf("\ncaucus_%s=%s\n", name, value);
     return block != NULL && strstr(block, line) != NULL;
 }
 
@@ -171,7 +171,7 @@ static void end_trial(void)
 {
     CAU_OWNED char *error = edit("unset", "caucus_trial", "caucus_kernel");
     if (error != NULL) {
-        CAU_OWNED char *note = cau_sentence(
+        CAU_OWNED char *note = xasprintf(
             "the trial boot could not be ended, so GRUB may start the old kernel: %s", error);
         node_note(note);
     }
@@ -211,28 +211,28 @@ static char *arm(const char *path, mode_t mode, const char *text, const char *wa
 {
     int rc = node_write(PREPARED, "");
     if (rc < 0) {
-        return cau_sentence(PREPARED ": %s", strerror(-rc));
+        return xasprintf(PREPARED ": %s", strerror(-rc));
     }
     rc = cau_file_replace(path, mode & 0777, text, strlen(text));
     if (rc < 0) {
-        return cau_sentence(CONFIG ": %s", strerror(-rc));
+        return xasprintf(CONFIG ": %s", strerror(-rc));
     }
-    CAU_OWNED char *kernel = cau_sentence("caucus_kernel=%s", waiting);
+    CAU_OWNED char *kernel = xasprintf("caucus_kernel=%s", waiting);
     return edit("set", "caucus_trial=due", kernel);
 }
 
 static enum trial_result unavailable(const char *waiting, const char *reason, char **ret_message)
 {
-    *ret_message = cau_sentence("kernel %s has no trial boot: %s", waiting, reason);
+    *ret_message = xasprintf("kernel %s has no trial boot: %s", waiting, reason);
     return TRIAL_UNAVAILABLE;
 }
 
 static enum trial_result failure(const char *waiting, const char *reason, char **ret_message)
 {
     *ret_message =
-        cau_sentence("not restarted, because the trial boot of kernel %s could not be "
-                     "set up: %s; fix that, or create " OPT_OUT " to restart without a fallback",
-                     waiting, reason);
+        xasprintf("not restarted, because the trial boot of kernel %s could not be "
+                  "set up: %s; fix that, or create " OPT_OUT " to restart without a fallback",
+                  waiting, reason);
     return TRIAL_ERROR;
 }
 
@@ -243,7 +243,7 @@ enum trial_result trial_prepare(const char *waiting, const char *running, char *
     CAU_OWNED char *config = lstat(path, &about) == 0 ? node_read_file(path, NULL) : NULL;
     int read_error = config == NULL ? errno : 0;
     if (read_error != 0 && read_error != ENOENT && !node_has(OPT_OUT)) {
-        CAU_OWNED char *error = cau_sentence(CONFIG ": %s", strerror(read_error));
+        CAU_OWNED char *error = xasprintf(CONFIG ": %s", strerror(read_error));
         return failure(waiting, error, ret_message);
     }
     const char *reason = obstacle(config, &about);
@@ -265,7 +265,7 @@ enum trial_result trial_prepare(const char *waiting, const char *running, char *
     if (error != NULL) {
         return failure(waiting, error, ret_message);
     }
-    *ret_message = cau_sentence("kernel %s is booted on trial", waiting);
+    *ret_message = xasprintf("kernel %s is booted on trial", waiting);
     return TRIAL_ARMED;
 }
 

@@ -1,4 +1,5 @@
 /* The probes of a node's package manager. None of them uses the network. */
+#include "core/util/alloc.h"
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/base/distribution.h"
 #include "real-backend/node/check/probe.h"
@@ -40,13 +41,13 @@ static char *setting(const char *text, const char *key, const char *usual)
 {
     const char *line, *value = usual;
     size_t size;
-    for (const char *rest = wire_text(text); pkg_line(&rest, &line, &size);) {
-        if (pkg_begins(line, size, key)) {
+    for (const char *rest = wire_text(text); next_line(&rest, &line, &size);) {
+        if (starts_with_n(line, size, key)) {
             line += strlen(key) + strspn(line + strlen(key), " \t");
             value = *line == '=' ? line + strspn(line, "= \t\"'") : value;
         }
     }
-    return pkg_copy(value, strcspn(value, " \t\r\n\"'"));
+    return xstrndup(value, strcspn(value, " \t\r\n\"'"));
 }
 
 static bool is_on(const char *text, const char *key, const char *usual)
@@ -66,7 +67,7 @@ static void hide_tokens(char *path)
 {
     while (*path == '/') {
         size_t size = strcspn(++path, "/");
-        CAU_OWNED char *part = pkg_copy(path, size);
+        CAU_OWNED char *part = xstrndup(path, size);
         if (size >= TOKEN_LEAST && strspn(part, "abcdefghijklmnopqrstuvwxyz-_.$") < size) {
             size_t shorter =
                 (size_t)snprintf(path, size, "#%04x", (unsigned)plugin_digest(part) & 0xFFFFu);
@@ -133,7 +134,7 @@ void probe_auto_updates(const struct probe *probe)
         const char *unit = timers[i].unit;
         if (node_has("/etc/systemd/system/timers.target.wants/%s", unit) &&
             !probe_is_masked(unit) && (timers[i].installs == NULL || timers[i].installs())) {
-            CAU_OWNED char *remedy = cau_sentence("systemctl disable --now %s", unit);
+            CAU_OWNED char *remedy = xasprintf("systemctl disable --now %s", unit);
             probe_say(probe, remedy, "installs updates by itself, through %s", unit);
         }
     }
@@ -180,7 +181,7 @@ void probe_sources(const struct probe *probe)
         return;
     }
     CAU_OWNED char *pattern = node_path("%s", where),
-                   *remedy = cau_sentence("${EDITOR:-vi} %s", where);
+                   *remedy = xasprintf("${EDITOR:-vi} %s", where);
     CAU_AT_END(globfree) glob_t files = {0};
     glob(wire_text(pattern), 0, NULL, &files);
     for (size_t i = 0; i < files.gl_pathc; i++) {
@@ -203,8 +204,8 @@ void probe_proxy(const struct probe *probe)
         NULL};
     const char *file = manager()->proxy_file;
     CAU_OWNED char *text = file != NULL ? node_read("%s", file) : probe_output(argv);
-    CAU_OWNED char *remedy = file != NULL ? cau_sentence("${EDITOR:-vi} %s", file)
-                                          : cau_sentence("grep -ril proxy /etc/apt");
+    CAU_OWNED char *remedy =
+        file != NULL ? xasprintf("${EDITOR:-vi} %s", file) : xasprintf("grep -ril proxy /etc/apt");
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
         CAU_OWNED char *url = setting(text, keys[i], "");
         if (*url != '\0' && is_on(text, "PROXY_ENABLED", "yes")) {

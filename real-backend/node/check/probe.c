@@ -21,7 +21,7 @@ void probe_say(const struct probe *probe, const char *remedy, const char *format
     va_start(args, format);
     vsnprintf(line, sizeof line, format, args);
     va_end(args);
-    CAU_OWNED char *text = cau_sentence("%s\n%s", cau_plain_line(line), remedy);
+    CAU_OWNED char *text = xasprintf("%s\n%s", cau_plain_line(line), remedy);
     node_say_note(probe->job, probe->rule, text);
 }
 
@@ -118,8 +118,8 @@ static void restart(const struct probe *probe)
     node_tool_run(&tool);
     CAU_OWNED char *locks = node_tool_take(&tool);
     for (char *rest = locks, *line; (line = strsep(&rest, "\n")) != NULL;) {
-        PKG_WORDS columns = {0}; /* the first says who, the last is the mode */
-        pkg_words_of(&columns, line);
+        STRV columns = {0}; /* the first says who, the last is the mode */
+        strv_split(&columns, line, " ");
         if (strstr(line, "shutdown") != NULL &&
             strcmp(columns.list[columns.count - 1], "block") == 0) {
             probe_say(probe, "systemd-inhibit --list", "%s inhibits restarts", columns.list[0]);
@@ -197,7 +197,7 @@ static void files(const struct probe *probe)
         say_file(probe, probe->operand);
     }
     for (int i = 0; i < count; i++) {
-        CAU_OWNED char *file = cau_sentence("%s/%s", probe->operand, list[i]->d_name);
+        CAU_OWNED char *file = xasprintf("%s/%s", probe->operand, list[i]->d_name);
         if (node_is_name(list[i]->d_name, PLUGIN_NAME_MAX)) {
             say_file(probe, file);
         }
@@ -206,21 +206,21 @@ static void files(const struct probe *probe)
 }
 
 /* `node` may be NULL. */
-static void list_devices(struct pkg_words *ret, const char *flag, const char *node)
+static void list_devices(struct strv *ret, const char *flag, const char *node)
 {
     static const char mark[] = "<item name=\"device\">";
     CAU_OWNED char *list =
         probe_output((const char *[]){"stonith_admin", "--output-as=xml", flag, node, NULL});
     for (const char *at = wire_text(list); (at = strstr(at, mark)) != NULL;) {
         at += strlen(mark);
-        pkg_words_add(ret, at, strcspn(at, "<"));
+        strv_add_n(ret, at, strcspn(at, "<"));
     }
 }
 
 /* The devices with which this node could fence another one. Nobody is fenced. */
 static void fences(const struct probe *probe)
 {
-    PKG_WORDS devices = {0};
+    STRV devices = {0};
     if (!is_self(probe)) {
         list_devices(&devices, "--list", probe->operand);
     }
@@ -232,7 +232,7 @@ static void fences(const struct probe *probe)
 /* The devices that answer. Pacemaker asks one only on the node where it is started. */
 static void devices_up(const struct probe *probe)
 {
-    PKG_WORDS devices = {0};
+    STRV devices = {0};
     list_devices(&devices, "--list-registered", NULL);
     for (uint32_t i = 0; i < devices.count; i++) {
         CAU_OWNED char *answer =
@@ -279,7 +279,7 @@ void node_check(struct node_job *job)
 {
     for (uint32_t i = 0; i < job->request->argument_count; i++) {
         const struct wire_pair *asked = &job->request->arguments[i];
-        CAU_OWNED char *rule = pkg_copy(asked->name, strcspn(asked->name, "/"));
+        CAU_OWNED char *rule = xstrndup(asked->name, strcspn(asked->name, "/"));
         for (size_t k = 0; k < sizeof probes / sizeof *probes; k++) {
             if (strcmp(probes[k].name, asked->name) == 0) {
                 probes[k].run(&(struct probe){job, rule, wire_text(asked->value)});

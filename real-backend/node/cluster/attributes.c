@@ -35,7 +35,7 @@ static const char *next_tag(const char *at, const char *end, const char *element
 static const char *content_end(const char *tag, const char *end, const char *element)
 {
     const char *close = cib_tag_end(tag);
-    CAU_OWNED char *name = cau_sentence("/%s", element);
+    CAU_OWNED char *name = xasprintf("/%s", element);
     const char *found = close[-1] == '/' ? NULL : next_tag(close, end, name);
     return found != NULL ? found : close;
 }
@@ -81,7 +81,7 @@ void attributes_erase(char *cib, const char *node, const char *name)
 static char *unshared_id(const struct attribute_sets *sets, const char *tag)
 {
     char *id = cib_attribute(tag, "id");
-    CAU_OWNED char *reference = cau_sentence(" id-ref=\"%s\"", wire_text(id));
+    CAU_OWNED char *reference = xasprintf(" id-ref=\"%s\"", wire_text(id));
     if (strstr(sets->document, reference) != NULL) {
         cau_replace(&id, NULL);
     }
@@ -119,7 +119,7 @@ static void append_attribute(struct cau_text *xml, const struct attribute_sets *
             (ops != NULL && set > ops && set < ops_end)) {
             continue;
         }
-        first = first != NULL ? first : cau_sentence("%s", set_id);
+        first = first != NULL ? first : xasprintf("%s", set_id);
         EACH_TAG(old, set, end, "nvpair")
         {
             CAU_OWNED char *id =
@@ -131,12 +131,11 @@ static void append_attribute(struct cau_text *xml, const struct attribute_sets *
         }
     }
     if (!exists) {
-        CAU_OWNED char *taken = cau_sentence(" id=\"%s\"", new_set);
+        CAU_OWNED char *taken = xasprintf(" id=\"%s\"", new_set);
         bool clashes = strstr(sets->document, taken) != NULL;
-        CAU_OWNED char *set = first != NULL
-                                  ? cau_sentence("%s", first)
-                                  : cau_sentence("%s%s", new_set, clashes ? "-caucus" : "");
-        CAU_OWNED char *id = cau_sentence("%s-%s", set, wire_text(pair->name));
+        CAU_OWNED char *set = first != NULL ? xasprintf("%s", first)
+                                            : xasprintf("%s%s", new_set, clashes ? "-caucus" : "");
+        CAU_OWNED char *id = xasprintf("%s-%s", set, wire_text(pair->name));
         append_pair(xml, sets->kind, set, id, pair);
     }
 }

@@ -3,6 +3,7 @@
  * What comes back is XML that libxml2 printed: attributes in double quotes, entities for what is
  * special. Of it only values of nvpairs are wanted here, so a scan from tag to tag is enough; the
  * coordinator reads the rest with a real parser. */
+#include "core/util/alloc.h"
 #include "core/util/utf8.h"
 #include "real-backend/node/cluster/patience.h"
 #include "real-backend/node/cluster/store.h"
@@ -31,15 +32,15 @@ enum cib_answer cib_modify(const struct cau_text *xpath, const struct cau_text *
         return CIB_SILENT;
     }
     if (node_tool_run(&tool) != 0) {
-        *ret_why = strdup("cibadmin could not be started");
+        *ret_why = xstrdup("cibadmin could not be started");
         return CIB_SILENT;
     }
     enum cib_answer answer = answer_of(tool.status);
     if (answer == CIB_SILENT) {
         tool.errors[strcspn(tool.errors, "\n")] = '\0';
         *ret_why = tool.timed_out
-                       ? strdup("cibadmin did not answer within 30 s")
-                       : cau_sentence("cibadmin ended with %d: %.300s", tool.status, tool.errors);
+                       ? xstrdup("cibadmin did not answer within 30 s")
+                       : xasprintf("cibadmin ended with %d: %.300s", tool.status, tool.errors);
     }
     return answer;
 }
@@ -53,8 +54,8 @@ enum cib_answer cib_upgrade(char **ret_why)
     if (rc == 0 && tool.status == 0) {
         return CIB_DONE;
     }
-    *ret_why = cau_sentence("cibadmin --upgrade: %.300s",
-                            rc != 0 ? strerror(-rc) : wire_text(tool.errors));
+    *ret_why =
+        xasprintf("cibadmin --upgrade: %.300s", rc != 0 ? strerror(-rc) : wire_text(tool.errors));
     bool silent = tool.timed_out || tool.status == RC_TIMEOUT || tool.status == RC_DISCONNECT;
     return rc == 0 && silent ? CIB_SILENT : CIB_REFUSED;
 }
@@ -187,7 +188,7 @@ static char *unescaped(const char *value, size_t size)
         char c;
     } entities[] = {
         {"&lt;", '<'}, {"&gt;", '>'}, {"&amp;", '&'}, {"&quot;", '"'}, {"&apos;", '\''}};
-    char *text = strndup(value, size), *to = text;
+    char *text = xstrndup(value, size), *to = text;
     for (const char *from = text; text != NULL && *from != '\0';) {
         size_t taken = decode_reference(from, &to);
         for (size_t i = 0; taken == 0 && *from == '&' && i < sizeof entities / sizeof *entities;
@@ -229,7 +230,7 @@ char *cib_value(const char *xml, const char *id)
         const char *own = attribute(tag, end, "id", &id_size);
         const char *value = attribute(tag, end, "value", &size);
         if (own != NULL && id_size == strlen(id) && strncmp(own, id, id_size) == 0) {
-            return value == NULL ? strdup("") : unescaped(value, size);
+            return value == NULL ? xstrdup("") : unescaped(value, size);
         }
         tag = end;
     }

@@ -2,6 +2,7 @@
  * it, replaced whole. The same answers as of the CIB; quorum is no question. */
 #include "real-backend/node/base/say.h"
 
+#include "core/util/alloc.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/node/cluster/waiting.h"
 
@@ -26,13 +27,13 @@ struct file {
 char *local_text(void)
 {
     char *text = node_read(STORE);
-    return text != NULL ? text : strdup("");
+    return text != NULL ? text : xstrdup("");
 }
 
 char *local_holder(void)
 {
     char *text = node_read(HOLDER);
-    return text != NULL ? text : strdup("");
+    return text != NULL ? text : xstrdup("");
 }
 
 static void end(struct file *file)
@@ -50,7 +51,7 @@ static bool begin(struct file *file)
     *file = (struct file){.lock = node_create(STORE ".lock", O_RDWR)};
     int rc = file->lock < 0 ? file->lock : flock(file->lock, LOCK_EX) < 0 ? -errno : 0;
     if (rc != 0) {
-        file->why = cau_sentence("%s cannot be used: %s", STORE, strerror(-rc));
+        file->why = xasprintf("%s cannot be used: %s", STORE, strerror(-rc));
         return false;
     }
     CAU_OWNED char *text = local_text();
@@ -64,7 +65,7 @@ static bool save(struct file *file)
     cau_text_say(&text, "\n");
     int rc = text.failed ? -ENOMEM : node_write(STORE, text.data);
     if (rc != 0) {
-        file->why = cau_sentence("%s could not be written: %s", STORE, strerror(-rc));
+        file->why = xasprintf("%s could not be written: %s", STORE, strerror(-rc));
     }
     return rc == 0;
 }
@@ -115,7 +116,7 @@ void local_lock_write(struct node_job *job)
 char *local_lock(void)
 {
     struct file file;
-    char *lock = begin(&file) ? strdup(file.store.lock) : NULL;
+    char *lock = begin(&file) ? xstrdup(file.store.lock) : NULL;
     end(&file);
     return lock;
 }

@@ -2,6 +2,7 @@
  *
  * A write that was refused is explained by reading again. The CIB believes in its quorum for some
  * seconds after Corosync has lost it, hence Corosync is asked after each write. */
+#include "core/util/alloc.h"
 #include "real-backend/node/base/say.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/node/cluster/waiting.h"
@@ -108,10 +109,10 @@ static void remember(const char *want)
 /* Not if a new run has the lock already. A note that stays is harmless: it names its run. */
 static void remove_notes(const char *lock)
 {
-    CAU_OWNED char *xpath = cau_sentence("/cib/configuration[crm_config/" LOCK_PATH
-                                         "[@value='%s']]/nodes/node/instance_attributes/"
-                                         "nvpair[@name='" STORE_SERVICES "']",
-                                         lock);
+    CAU_OWNED char *xpath = xasprintf("/cib/configuration[crm_config/" LOCK_PATH
+                                      "[@value='%s']]/nodes/node/instance_attributes/"
+                                      "nvpair[@name='" STORE_SERVICES "']",
+                                      lock);
     if (xpath != NULL) {
         cib_delete_all(xpath);
     }
@@ -157,7 +158,7 @@ static char *present_lock(const struct node_job *job, cau_msec total_ms)
         return local_lock();
     }
     bool known = cib_store_await(&store, total_ms) == CIB_DONE && cib_quorate();
-    char *lock = known ? strdup(wire_text(store.lock)) : NULL;
+    char *lock = known ? xstrdup(wire_text(store.lock)) : NULL;
     cib_store_done(&store);
     return lock;
 }
@@ -277,16 +278,16 @@ static enum cib_answer ask_once(const struct wire_request *request, char **ret_t
         }
         *ret_text = node_request_print(id + 1, wire_text(request->text), wire_text(request->name));
         if (store.request == NULL) {
-            condition = cau_sentence("not(" REQUEST_PATH ")");
+            condition = xasprintf("not(" REQUEST_PATH ")");
         } else if (strchr(present, '\'') == NULL) {
-            condition = cau_sentence(REQUEST_PATH "[@value='%s']", present);
+            condition = xasprintf(REQUEST_PATH "[@value='%s']", present);
         }
         answer = CIB_SILENT;
         if (condition != NULL && *ret_text != NULL) {
             answer = write_request(condition, STORE_REQUEST_ID, STORE_REQUEST, *ret_text, ret_why);
         }
     } else if (answer == CIB_NO_PLACE) {
-        *ret_why = strdup(no_quorum);
+        *ret_why = xstrdup(no_quorum);
         answer = CIB_SILENT;
     }
     return answer;

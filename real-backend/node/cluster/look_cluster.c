@@ -18,6 +18,8 @@
 #define _GNU_SOURCE 1
 #include "real-backend/node/cluster/look_cluster.h"
 
+#include "core/util/alloc.h"
+#include "core/util/clock.h"
 #include "core/util/file.h"
 #include "real-backend/node/cluster/fencing.h"
 #include "real-backend/node/cluster/patience.h"
@@ -72,7 +74,7 @@ static char *keys_of(const char *const *argv, bool *hung)
         return keys;
     }
     free(keys);
-    return strdup("\n");
+    return xstrdup("\n");
 }
 
 static const char *const tag_query[] = {"cibadmin", "--query", "--local", "--no-children", NULL};
@@ -130,11 +132,11 @@ static struct {
 
 static void see_quorum(const char *text)
 {
-    cau_msec at = node_time();
+    cau_msec at = clock_wall_ms();
     if (quorum_seen.text == NULL || strcmp(quorum_seen.text, text) != 0) {
         quorum_seen.change.before = quorum_seen.text == NULL ? 0 : quorum_seen.told_at;
         quorum_seen.change.after = at;
-        cau_replace(&quorum_seen.text, strdup(text));
+        cau_replace(&quorum_seen.text, xstrdup(text));
     }
     quorum_seen.told_at = at;
 }
@@ -182,7 +184,7 @@ char *look_tag_of(const char *cib)
     if (size > 0 && tag[size - 1] == '/') {
         size--;
     }
-    return tag == NULL ? NULL : strndup(tag, size);
+    return tag == NULL ? NULL : xstrndup(tag, size);
 }
 
 char *look_tag(void)
@@ -349,7 +351,7 @@ static bool is_online(const char *state)
 
 bool look_shows_online(const char *cib, const char *node)
 {
-    CAU_OWNED char *name = cau_sentence(" uname=\"%s\"", node);
+    CAU_OWNED char *name = xasprintf(" uname=\"%s\"", node);
     const char *state = cib == NULL || name == NULL ? NULL : strstr(cib, "<node_state ");
     bool online = false;
     for (; state != NULL && !online; state = strstr(state + 1, "<node_state ")) {
@@ -383,10 +385,10 @@ static bool any_pending(const char *cib)
 /* Reading a large CIB keeps its daemon busy for seconds, so its version is checked first. */
 static char *current_cib(struct look_cluster *cluster, bool *hung)
 {
-    if (cib_is_trimmed(cluster->cib) && node_now() - cluster->read_at < KEEP_MS) {
+    if (cib_is_trimmed(cluster->cib) && clock_monotonic_ms() - cluster->read_at < KEEP_MS) {
         CAU_OWNED char *tag = look_tag(), *known = look_tag_of(cluster->cib);
         if (same_text(tag, known)) {
-            return strdup(cluster->cib);
+            return xstrdup(cluster->cib);
         }
     }
     return read_cib(hung, &cluster->too_large);
@@ -403,7 +405,8 @@ bool look_cluster_renew(struct look_cluster *cluster, cau_msec waited)
     }
     char *cib = current_cib(cluster, &hung);
     bool keep = cluster->mon != NULL && cluster->simulate != NULL &&
-                node_now() - cluster->read_at < KEEP_MS && look_same_but_ours(cib, cluster->cib);
+                clock_monotonic_ms() - cluster->read_at < KEEP_MS &&
+                look_same_but_ours(cib, cluster->cib);
     if ((waited < OURS_MS && keep) || (waited < BUSY_MS && any_pending(cib))) {
         free(cib);
         return false;
@@ -417,7 +420,7 @@ bool look_cluster_renew(struct look_cluster *cluster, cau_msec waited)
     struct node_tool history = fencing_tool();
     if (!keep) {
         begin(&history, hung);
-        cluster->read_at = node_now();
+        cluster->read_at = clock_monotonic_ms();
         reading_begin(&reading, cluster->cib);
     }
     char *early = quorum_of(&beside, &hung), *late = quorum_of(&after, &hung);
@@ -496,8 +499,8 @@ char *look_own_name(void)
     CAU_OWNED char *keys = output_of(argv, &(bool){false});
     const char *place = keys == NULL ? NULL : strstr(keys, own);
     CAU_OWNED char *key = place == NULL ? NULL
-                                        : cau_sentence("nodelist.node.%ld.name (str) = ",
-                                                       strtol(place + strlen(own), NULL, 10));
+                                        : xasprintf("nodelist.node.%ld.name (str) = ",
+                                                    strtol(place + strlen(own), NULL, 10));
     const char *line = key == NULL ? NULL : strstr(keys, key);
-    return line == NULL ? NULL : strndup(line + strlen(key), strcspn(line + strlen(key), "\n"));
+    return line == NULL ? NULL : xstrndup(line + strlen(key), strcspn(line + strlen(key), "\n"));
 }

@@ -78,7 +78,7 @@ static char *by_text(const char *path)
     int fd = then != NULL && folder != NULL && node_make_dir(folder) == 0 ? mkstemp(then) : -1;
     if (fd >= 0) {
         close(fd);
-        env = cau_sentence("CIB_file=%s", then);
+        env = xasprintf("CIB_file=%s", then);
         const char *const try[] = {"crm_simulate", "-x", path, "-S", "-O", then, NULL};
         const char *const show[] = {"crm_mon", "-1", "--output-as=xml", NULL};
         const char *const envs[] = {env, NULL};

@@ -6,6 +6,7 @@
  * write, and with it come constraints that draw the roles home; they are removed once the roles
  * are there, or will not come, and are void by themselves should nobody be left to remove them.
  * The default failback makes two requests of that: see enum wire_failback. */
+#include "core/util/clock.h"
 #include "real-backend/node/cluster/attributes.h"
 #include "real-backend/node/cluster/located.h"
 #include "real-backend/node/cluster/look_cluster.h"
@@ -114,7 +115,7 @@ static enum cib_answer write_node(const struct wire_request *request, const stru
     }
     struct attribute_sets sets =
         attributes_find(nodes, "node", "id", request->node_id, "instance_attributes");
-    CAU_OWNED char *new_set = cau_sentence("nodes-%s", request->node_id);
+    CAU_OWNED char *new_set = xasprintf("nodes-%s", request->node_id);
     CAU_TEXT(xml);
     cau_text_printf(&xml, "<configuration><nodes><node id=\"%s\" uname=\"%s\">", request->node_id,
                     request->node);
@@ -363,7 +364,7 @@ static uint32_t count_back(const struct wire_request *request, const char *cib, 
     CAU_OWNED char *mon = look_mon(cib);
     CAU_OWNED char *there = located_roles(wire_text(mon), request->node);
     for (; back < request->away_count; back++) {
-        CAU_OWNED char *word = cau_sentence(" %s ", request->away[back]);
+        CAU_OWNED char *word = xasprintf(" %s ", request->away[back]);
         if (strstr(wire_text(there), word) == NULL) {
             break;
         }
@@ -376,13 +377,14 @@ static uint32_t count_back(const struct wire_request *request, const char *cib, 
  * only when the CIB has changed. */
 static bool wait_for_roles(const struct wire_request *request)
 {
-    cau_msec limit = node_now() + wait_ms(request), end = node_now() + lifetime_ms(request);
+    cau_msec limit = clock_monotonic_ms() + wait_ms(request),
+             end = clock_monotonic_ms() + lifetime_ms(request);
     int still_polls = request->failback == WIRE_FAILBACK_BY_SCORE ? 1 : STILL_POLLS;
     uint32_t back = 0;
     int still = 0;
     bool quiet = false, online = true;
     CAU_OWNED char *seen = NULL;
-    while (still < still_polls && node_now() < limit && !node_canceled()) {
+    while (still < still_polls && clock_monotonic_ms() < limit && !node_canceled()) {
         char *tag = look_tag();
         bool changed = tag == NULL || seen == NULL || strcmp(tag, seen) != 0;
         cau_replace(&seen, tag);
@@ -396,7 +398,7 @@ static bool wait_for_roles(const struct wire_request *request)
             quiet = online && look_is_still(cib);
         }
         if (!online) {
-            limit = cau_msec_min(node_now() + wait_ms(request), end);
+            limit = cau_msec_min(clock_monotonic_ms() + wait_ms(request), end);
         }
         still = quiet ? still + 1 : 0;
         usleep(POLL_MS * 1000);

@@ -13,7 +13,7 @@
 static enum cib_answer add_entry(const struct node_job *job, const char *run)
 {
     if (job->clusterless) {
-        CAU_OWNED char *file = cau_sentence(NODE_STATE "/" FILE_PREFIX "%s", run);
+        CAU_OWNED char *file = xasprintf(NODE_STATE "/" FILE_PREFIX "%s", run);
         return node_write(file, "") == 0 ? CIB_DONE : CIB_SILENT;
     }
     CAU_OWNED char *why = NULL;
@@ -30,7 +30,7 @@ static enum cib_answer add_entry(const struct node_job *job, const char *run)
 
 static enum cib_answer find_files(const char *run, bool remove)
 {
-    CAU_OWNED char *path = node_path(NODE_STATE), *prefix = cau_sentence(FILE_PREFIX "%s", run);
+    CAU_OWNED char *path = node_path(NODE_STATE), *prefix = xasprintf(FILE_PREFIX "%s", run);
     DIR *dir = opendir(wire_text(path));
     if (dir == NULL) {
         return errno == ENOENT ? CIB_NO_PLACE : CIB_SILENT;
@@ -49,7 +49,7 @@ static enum cib_answer find_pairs(const char *run, bool remove)
 {
     CAU_OWNED char *xml = NULL;
     CAU_OWNED char *xpath =
-        cau_sentence("//crm_config//nvpair[starts-with(@name,'" WAITING_PREFIX "%s')]", run);
+        xasprintf("//crm_config//nvpair[starts-with(@name,'" WAITING_PREFIX "%s')]", run);
     enum cib_answer answer = cib_query(xpath, &xml);
     return answer == CIB_DONE && remove ? cib_delete_all(xpath) : answer;
 }

@@ -33,7 +33,7 @@ static void add_packages(const struct reader *reader, const char *at)
         CAU_OWNED char *upstream = zypper_attribute(at, "version");
         CAU_OWNED char *release = zypper_attribute(at, "release");
         CAU_OWNED char *version =
-            cau_sentence("%s:%s-%s", *epoch == '\0' ? "0" : epoch, upstream, release);
+            xasprintf("%s:%s-%s", *epoch == '\0' ? "0" : epoch, upstream, release);
         const struct rpm_package *here =
             rpm_newest(reader->installed, &(struct rpm_package){.name = name, .arch = arch});
         if (here != NULL && rpm_compare(here->version, version) < 0) {
@@ -83,9 +83,9 @@ void dnf_read_updateinfo(const char *path, const struct rpm_list *installed, str
         return;
     }
     struct reader reader = {.installed = installed, .fixes = ret};
-    PKG_WORDS argv = {0};
-    pkg_words_of(&argv, command);
-    pkg_words_say(&argv, "%s", path);
+    STRV argv = {0};
+    strv_split(&argv, command, " ");
+    strv_addf(&argv, "%s", path);
     NODE_TOOL tool = {.argv = (const char *const *)argv.list, .line = on_line, .ctx = &reader};
     cau_text_init(&reader.update);
     if (node_tool_run(&tool) != 0 || tool.status != 0) {

@@ -1,4 +1,5 @@
 /* The plug-in dnf: the commands of dnf 4, and what they print. The rest is in rpm/. */
+#include "core/util/alloc.h"
 #include "real-backend/node/dnf/advisories.h"
 #include "real-backend/node/packages/restart.h"
 
@@ -18,35 +19,36 @@
 /* ---- commands ---- */
 
 /* `more` may be NULL. */
-static void call(struct rpm_task *task, const char *words, const struct pkg_words *more)
+static void call(struct rpm_task *task, const char *words, const struct strv *more)
 {
-    PKG_WORDS argv = {0};
-    pkg_words_of(&argv, COMMAND " " SKIP_DEAD);
+    STRV argv = {0};
+    strv_split(&argv, COMMAND " " SKIP_DEAD, " ");
     for (uint32_t i = 0; i < task->dead.count; i++) { /* or their old indexes would count */
-        pkg_words_say(&argv, "--disablerepo=%s", task->dead.list[i]);
+        strv_addf(&argv, "--disablerepo=%s", task->dead.list[i]);
     }
-    pkg_words_of(&argv, words);
-    pkg_words_append(&argv, more);
+    strv_split(&argv, words, " ");
+    strv_add_all(&argv, more);
     rpm_call(task, &argv);
 }
 
-static void exclude_frozen(struct pkg_words *argv, const struct rpm_task *task)
+static void exclude_frozen(struct strv *argv, const struct rpm_task *task)
 {
     for (uint32_t i = 0; i < task->frozen.count; i++) {
-        pkg_words_say(argv, "--exclude=%s", task->frozen.list[i]);
+        strv_addf(argv, "--exclude=%s", task->frozen.list[i]);
     }
 }
 
 /* -d2 here and below: how much dnf prints must not depend on dnf.conf. */
 static void call_batch(struct rpm_task *task, const char *words, const struct rpm_batch *batch)
 {
-    PKG_WORDS more = {0};
-    pkg_words_of(&more, "-d2 --setopt=install_weak_deps=0 --setopt=strict=1 --setopt=keepcache=1");
+    STRV more = {0};
+    strv_split(&more, "-d2 --setopt=install_weak_deps=0 --setopt=strict=1 --setopt=keepcache=1",
+               " ");
     exclude_frozen(&more, task);
-    pkg_words_of(&more, batch->again ? "reinstall" : "install");
+    strv_split(&more, batch->again ? "reinstall" : "install", " ");
     for (uint32_t i = 0; i < batch->packages.count; i++) {
         const struct rpm_package *package = &batch->packages.list[i];
-        pkg_words_say(&more, "%s-%s.%s", package->name, package->version, package->arch);
+        strv_addf(&more, "%s-%s.%s", package->name, package->version, package->arch);
     }
     call(task, words, &more);
 }
@@ -76,7 +78,7 @@ static struct rpm_list *section(struct rpm_plan *plan, const char *line, size_t 
         {"Skipping packages", &plan->skipped},  {"(add '", &plan->skipped},
     };
     for (size_t i = 0; i < sizeof sections / sizeof *sections; i++) {
-        if (pkg_begins(line, size, sections[i].heading)) {
+        if (starts_with_n(line, size, sections[i].heading)) {
             return sections[i].list;
         }
     }
@@ -97,28 +99,28 @@ static uint64_t bytes_of(const char *number, const char *unit)
 static void read_table(struct rpm_plan *ret, const char *text)
 {
     enum { NAME, ARCH, VERSION, REPOSITORY, SIZE, UNIT };
-    PKG_WORDS row = {0};
+    STRV row = {0};
     struct rpm_list *into = NULL;
     const char *line;
     size_t size;
-    while (pkg_line(&text, &line, &size)) {
+    while (next_line(&text, &line, &size)) {
         into = *line == ' ' ? into : section(ret, line, size);
         if (*line != ' ' || into == NULL) {
             continue;
         }
-        pkg_words_split(&row, line, size);
-        if (row.count == 3 && pkg_begins(line, size, "     replacing ")) {
-            CAU_OWNED char *id = cau_sentence("%s=%s", row.list[1], row.list[2]);
+        strv_split_n(&row, line, size, " ");
+        if (row.count == 3 && starts_with_n(line, size, "     replacing ")) {
+            CAU_OWNED char *id = xasprintf("%s=%s", row.list[1], row.list[2]);
             rpm_add_id(&ret->removed, id);
             if (into->count > 0) {
-                pkg_words_add_once(&ret->replacing, into->list[into->count - 1].name);
+                strv_add_once(&ret->replacing, into->list[into->count - 1].name);
             }
-            pkg_words_done(&row);
+            strv_clear(&row);
         } else if (row.count > SIZE) {
             uint64_t bytes = bytes_of(row.list[SIZE], row.list[UNIT]);
             rpm_add(into, row.list[NAME], row.list[ARCH], row.list[VERSION])->size = bytes;
             ret->download += into == &ret->changes ? bytes : 0;
-            pkg_words_done(&row);
+            strv_clear(&row);
         }
     }
 }
@@ -134,19 +136,19 @@ static bool refresh_failed(struct rpm_task *task)
     }
     name += strlen(REQUIRED);
     CAU_OWNED char *what =
-        cau_sentence("the repository %.*s cannot be read, and dnf's configuration requires it "
-                     "(skip_if_unavailable=1 or DeadSource=skip leaves it out)",
-                     (int)strcspn(name, "'"), name);
+        xasprintf("the repository %.*s cannot be read, and dnf's configuration requires it "
+                  "(skip_if_unavailable=1 or DeadSource=skip leaves it out)",
+                  (int)strcspn(name, "'"), name);
     return rpm_fail(task, what, task->errors);
 }
 
 static bool refresh(struct rpm_task *task)
 {
-    PKG_WORDS argv = {0};
+    STRV argv = {0};
     const char *line;
     size_t size;
-    pkg_words_of(&argv, COMMAND " -d2 -y --refresh makecache");
-    pkg_words_of(&argv, task->dead_source == RPM_DEAD_AS_CONFIGURED ? "" : SKIP_DEAD);
+    strv_split(&argv, COMMAND " -d2 -y --refresh makecache", " ");
+    strv_split(&argv, task->dead_source == RPM_DEAD_AS_CONFIGURED ? "" : SKIP_DEAD, " ");
     rpm_call(task, &argv);
     const char *dead = strstr(task->errors, IGNORING);
     if (task->status != 0 || dead == NULL) {
@@ -155,12 +157,12 @@ static bool refresh(struct rpm_task *task)
     plugin_say_note("refresh", "%.*s", (int)(dead - task->errors), task->errors);
     for (dead += strlen(IGNORING); (size = strcspn(dead, ",\n")) > 0;
          dead += size + strspn(dead + size, ", ")) {
-        pkg_words_add(&task->dead, dead, size);
+        strv_add_n(&task->dead, dead, size);
     }
     call(task, "-C -q repolist", NULL);
-    for (const char *text = task->output.data; pkg_line(&text, &line, &size);) {
-        if (!pkg_begins(line, size, "repo id ")) {
-            pkg_words_add(&task->alive, line, strcspn(line, " \n"));
+    for (const char *text = task->output.data; next_line(&text, &line, &size);) {
+        if (!starts_with_n(line, size, "repo id ")) {
+            strv_add_n(&task->alive, line, strcspn(line, " \n"));
         }
     }
     return succeeded(task, "dnf repolist");
@@ -169,7 +171,7 @@ static bool refresh(struct rpm_task *task)
 static bool plan(struct rpm_task *task, const struct rpm_batch *batch, struct rpm_plan *ret)
 {
     if (batch == NULL) {
-        PKG_WORDS more = {0};
+        STRV more = {0};
         exclude_frozen(&more, task);
         call(task, "-d2 -C --assumeno upgrade", &more);
     } else {
@@ -182,19 +184,19 @@ static bool plan(struct rpm_task *task, const struct rpm_batch *batch, struct rp
 
 /* repoquery does not heed versionlock. What dnf neither takes nor skips is hidden from it. */
 static bool newer(struct rpm_task *task, const struct rpm_plan *all, struct rpm_list *ret,
-                  struct pkg_words *ret_held)
+                  struct strv *ret_held)
 {
     call(task, "-C -q --disableexcludes=all repoquery --upgrades --latest-limit=1 " IDS, NULL);
     rpm_add_lines(ret, task->output.data);
     for (uint32_t i = 0; i < ret->count; i++) {
         if (rpm_newest(&all->skipped, &ret->list[i]) == NULL) {
-            pkg_words_say(ret_held, "%s", ret->list[i].name);
+            strv_addf(ret_held, "%s", ret->list[i].name);
         }
     }
     return succeeded(task, "dnf repoquery");
 }
 
-static bool versions(struct rpm_task *task, const struct pkg_words *names, struct rpm_list *ret)
+static bool versions(struct rpm_task *task, const struct strv *names, struct rpm_list *ret)
 {
     call(task, "-C -q repoquery " IDS, names);
     rpm_add_lines(ret, task->output.data);
@@ -218,9 +220,9 @@ static bool fixes(struct rpm_task *task, struct rpm_list *ret)
     const char *line;
     size_t size;
     call(task, "-C -q updateinfo list", NULL);
-    for (const char *text = task->output.data; pkg_line(&text, &line, &size);) {
-        PKG_WORDS row = {0};
-        pkg_words_split(&row, line, size);
+    for (const char *text = task->output.data; next_line(&text, &line, &size);) {
+        STRV row = {0};
+        strv_split_n(&row, line, size, " ");
         if (row.count != 3) {
             continue;
         }
@@ -243,7 +245,7 @@ static bool stage(struct rpm_task *task, const struct rpm_batch *batch)
 /* dnf's own cleaning would also take what is staged for the next batch. */
 static bool install(struct rpm_task *task, const struct rpm_batch *batch)
 {
-    PKG_WORDS files = {0};
+    STRV files = {0};
     call_batch(task, "-C -y", batch);
     rpm_downloads(&files, &batch->packages);
     for (uint32_t i = 0; task->status == 0 && i < files.count; i++) {
@@ -252,7 +254,7 @@ static bool install(struct rpm_task *task, const struct rpm_batch *batch)
     return succeeded(task, "dnf");
 }
 
-static void mark_dependencies(struct rpm_task *task, const struct pkg_words *keys)
+static void mark_dependencies(struct rpm_task *task, const struct strv *keys)
 {
     call(task, "-C -q mark remove", keys);
 }
@@ -261,12 +263,12 @@ static void mark_dependencies(struct rpm_task *task, const struct pkg_words *key
  * names; -s looks at processes, and fails without systemd's bus. */
 static char *restart(struct rpm_task *task)
 {
-    PKG_WORDS services = {0};
+    STRV services = {0};
     const char *line;
     size_t size;
     call(task, "-C needs-restarting -r", NULL);
     if (task->status == 1 && strstr(task->output.data, "Reboot is required") != NULL) {
-        return cau_sentence("dnf needs-restarting asks for a restart");
+        return xasprintf("dnf needs-restarting asks for a restart");
     }
     if (task->status == 0) {
         call(task, "-C -q needs-restarting -s", NULL);
@@ -274,10 +276,10 @@ static char *restart(struct rpm_task *task)
     if (task->status != 0) {
         return pkg_find_stale_services();
     }
-    for (const char *text = task->output.data; pkg_line(&text, &line, &size);) {
-        CAU_OWNED char *name = pkg_copy(line, size);
+    for (const char *text = task->output.data; next_line(&text, &line, &size);) {
+        CAU_OWNED char *name = xstrndup(line, size);
         if (fnmatch("*.service", name, 0) == 0) { /* plug-ins print here too */
-            pkg_words_add_once(&services, name);
+            strv_add_once(&services, name);
         }
     }
     return pkg_services_reason(&services);

@@ -46,7 +46,7 @@ struct task {
     struct cau_pool pool;
     struct fix *fixes; /* in the order of installation */
     uint32_t count, capacity;
-    struct pkg_words done, ignored;
+    struct strv done, ignored;
 };
 
 /* ---- reading the folder: each function returns NULL, or a sentence ---- */
@@ -61,13 +61,13 @@ static char *digest_file(const char *path, uint64_t *ret)
 {
     FILE *file = fopen(path, "re");
     if (file == NULL) {
-        return cau_sentence("%s: %s", path, strerror(errno));
+        return xasprintf("%s: %s", path, strerror(errno));
     }
     *ret = UINT64_C(0xcbf29ce484222325);
     for (int byte; (byte = getc_unlocked(file)) != EOF;) {
         *ret = (*ret ^ (unsigned)byte) * UINT64_C(0x100000001b3);
     }
-    char *why = ferror(file) ? cau_sentence("%s: %s", path, strerror(errno)) : NULL;
+    char *why = ferror(file) ? xasprintf("%s: %s", path, strerror(errno)) : NULL;
     fclose(file);
     return why;
 }
@@ -82,33 +82,33 @@ static char *add_fix(struct task *task, const char *path, const struct hotfix_ru
     CAU_OWNED char *program = hotfix_word(rule->command[0], path);
     uint64_t digest = 0;
     if (access(program, X_OK) < 0) {
-        return cau_sentence("%s cannot be started: %s", program, strerror(errno));
+        return xasprintf("%s cannot be started: %s", program, strerror(errno));
     }
     char *why = check_owner(task, path);
     why = why != NULL ? why : check_owner(task, program);
     why = why != NULL ? why : digest_file(path, &digest);
     if (why == NULL) {
-        task->fixes = pkg_grow(task->fixes, task->count, &task->capacity, sizeof *task->fixes);
+        task->fixes = array_grow(task->fixes, task->count, sizeof *task->fixes);
         task->fixes[task->count++] = (struct fix){
             .rule = rule,
-            .path = pkg_copy(path, strlen(path)),
-            .id = cau_sentence("%s@%016" PRIx64, below_root(task, path), digest),
+            .path = xstrdup(path),
+            .id = xasprintf("%s@%016" PRIx64, below_root(task, path), digest),
         };
     }
     return why;
 }
 
 /* The paths of what is in a folder and not hidden, by name. It need not exist. */
-static char *list_folder(const struct task *task, const char *folder, struct pkg_words *ret)
+static char *list_folder(const struct task *task, const char *folder, struct strv *ret)
 {
     struct dirent **entries;
     int count = scandir(folder, &entries, NULL, alphasort);
     if (count < 0) {
-        return errno == ENOENT ? NULL : cau_sentence("%s: %s", folder, strerror(errno));
+        return errno == ENOENT ? NULL : xasprintf("%s: %s", folder, strerror(errno));
     }
     for (int i = 0; i < count; i++) {
         if (entries[i]->d_name[0] != '.') {
-            pkg_words_say(ret, "%s/%s", folder, entries[i]->d_name);
+            strv_addf(ret, "%s/%s", folder, entries[i]->d_name);
         }
         free(entries[i]);
     }
@@ -119,13 +119,13 @@ static char *list_folder(const struct task *task, const char *folder, struct pkg
 /* `inherited`: the rule of this folder; NULL for that of a node, or of all. */
 static char *read_folder(struct task *task, const char *folder, const struct hotfix_rule *inherited)
 {
-    PKG_WORDS paths = {0};
+    STRV paths = {0};
     char *why = list_folder(task, folder, &paths);
     for (uint32_t i = 0; why == NULL && i < paths.count; i++) {
         const char *path = paths.list[i];
         struct stat about;
         if (stat(path, &about) < 0) {
-            return cau_sentence("%s: %s", path, strerror(errno));
+            return xasprintf("%s: %s", path, strerror(errno));
         }
         const struct hotfix_rule *rule =
             inherited != NULL
@@ -136,7 +136,7 @@ static char *read_folder(struct task *task, const char *folder, const struct hot
         } else if (rule != inherited && S_ISDIR(about.st_mode)) {
             why = read_folder(task, path, rule);
         } else {
-            pkg_words_say(&task->ignored, "%s", below_root(task, path));
+            strv_addf(&task->ignored, "%s", below_root(task, path));
         }
     }
     return why;
@@ -144,17 +144,17 @@ static char *read_folder(struct task *task, const char *folder, const struct hot
 
 static char *read_rules(struct task *task)
 {
-    CAU_OWNED char *path = cau_sentence("%s/%s", task->given[ROOT], task->given[CONFIG]);
+    CAU_OWNED char *path = xasprintf("%s/%s", task->given[ROOT], task->given[CONFIG]);
     char *why = check_owner(task, path);
     if (why != NULL) {
         return why;
     }
     CAU_OWNED char *text = node_read_file(path, NULL);
     if (text == NULL) {
-        return cau_sentence("%s: %s", path, strerror(errno));
+        return xasprintf("%s: %s", path, strerror(errno));
     }
     CAU_OWNED char *wrong = hotfix_rules_read(&task->rules, text, &task->pool);
-    return wrong == NULL ? NULL : cau_sentence("%s: %s", path, wrong);
+    return wrong == NULL ? NULL : xasprintf("%s: %s", path, wrong);
 }
 
 static char *read_arguments(struct task *task)
@@ -164,14 +164,13 @@ static char *read_arguments(struct task *task)
         given[i] = plugin_argument(task->request, arguments[i].name, arguments[i].fallback);
     }
     if (*given[ROOT] != '/') {
-        return cau_sentence("argument %s: must be an absolute path", arguments[ROOT].name);
+        return xasprintf("argument %s: must be an absolute path", arguments[ROOT].name);
     }
     if (plugin_duration(given[TIMEOUT]) <= 0) {
-        return cau_sentence("argument %s: must be a duration like 30 or 90s",
-                            arguments[TIMEOUT].name);
+        return xasprintf("argument %s: must be a duration like 30 or 90s", arguments[TIMEOUT].name);
     }
     if (strcasecmp(given[UNCHECKED], "true") != 0 && strcasecmp(given[UNCHECKED], "false") != 0) {
-        return cau_sentence("argument %s: must be false or true", arguments[UNCHECKED].name);
+        return xasprintf("argument %s: must be false or true", arguments[UNCHECKED].name);
     }
     return NULL;
 }
@@ -185,13 +184,13 @@ static char *read_all(struct task *task)
     CAU_OWNED char *done = NULL;
     char *why = ledger_read(DONE, &done);
     size_t size;
-    for (const char *rest = wire_text(done); pkg_line(&rest, &line, &size);) {
-        pkg_words_add(&task->done, line, size);
+    for (const char *rest = wire_text(done); next_line(&rest, &line, &size);) {
+        strv_add_n(&task->done, line, size);
     }
     why = why != NULL ? why : read_arguments(task);
     why = why != NULL ? why : read_rules(task);
     for (size_t i = 0; why == NULL && i < sizeof folders / sizeof *folders; i++) {
-        CAU_OWNED char *path = cau_sentence("%s/%s", task->given[ROOT], folders[i]);
+        CAU_OWNED char *path = xasprintf("%s/%s", task->given[ROOT], folders[i]);
         why = read_folder(task, path, NULL);
     }
     return why;
@@ -204,7 +203,7 @@ static char *scan(struct task *task)
     pkg_say_names("ignored", "no rule fits these", &task->ignored);
     for (uint32_t i = 0; i < task->count; i++) {
         const struct fix *fix = &task->fixes[i];
-        if (!pkg_words_have(&task->done, fix->id)) {
+        if (!strv_contains(&task->done, fix->id)) {
             plugin_say_update(&(struct wire_update){.id = fix->id,
                                                     .title = below_root(task, fix->path),
                                                     .restart = fix->rule->always_reboot});
@@ -229,13 +228,13 @@ static char *install_fix(struct task *task, const struct fix *fix)
         {"Timeout", task->given[TIMEOUT]},
     };
     hotfix_conditions(pairs, fix->rule);
-    CAU_OWNED char *before = pkg_words_join(&task->done, "\n");
+    CAU_OWNED char *before = strv_join(&task->done, "\n");
     CAU_OWNED char *after =
-        cau_sentence("%s%s%s", wire_text(before), task->done.count > 0 ? "\n" : "", fix->id);
+        xasprintf("%s%s%s", wire_text(before), task->done.count > 0 ? "\n" : "", fix->id);
     char *error;
     if (exec_run(pairs, sizeof pairs / sizeof *pairs, fix->rule->always_reboot, DONE, after,
                  &error)) {
-        pkg_words_say(&task->done, "%s", fix->id);
+        strv_addf(&task->done, "%s", fix->id);
     }
     return error;
 }
@@ -243,7 +242,7 @@ static char *install_fix(struct task *task, const struct fix *fix)
 /* Of an update that is not run now; `otherwise` is the cause if it has not been installed. */
 static void report(const struct task *task, const char *id, const char *otherwise)
 {
-    bool done = pkg_words_have(&task->done, id);
+    bool done = strv_contains(&task->done, id);
     plugin_say_update(
         &(struct wire_update){.id = id,
                               .outcome = done ? CAU_UPDATE_SUCCEEDED : CAU_UPDATE_FAILED,
@@ -252,24 +251,24 @@ static void report(const struct task *task, const char *id, const char *otherwis
 
 static char *install(struct task *task)
 {
-    PKG_WORDS there = {0}, due = {0};
+    STRV there = {0}, due = {0};
     char *why = NULL;
     for (uint32_t i = 0; i < task->count; i++) {
-        pkg_words_say(&there, "%s", task->fixes[i].id);
+        strv_addf(&there, "%s", task->fixes[i].id);
     }
     for (uint32_t i = 0; i < task->request->update_count; i++) {
         const char *id = task->request->updates[i].id;
-        if (pkg_words_have(&there, id) && !pkg_words_have(&task->done, id)) {
-            pkg_words_say(&due, "%s", id);
+        if (strv_contains(&there, id) && !strv_contains(&task->done, id)) {
+            strv_addf(&due, "%s", id);
         } else {
             report(task, id, "the file was changed or removed after the scan");
         }
     }
     pkg_be_patient();
     for (uint32_t i = 0; why == NULL && i < task->count; i++) {
-        if (pkg_words_have(&due, task->fixes[i].id)) {
+        if (strv_contains(&due, task->fixes[i].id)) {
             why = pkg_asked_to_end() || node_canceled()
-                      ? cau_sentence("the installation was ended before all was done")
+                      ? xasprintf("the installation was ended before all was done")
                       : install_fix(task, &task->fixes[i]);
         }
     }
@@ -301,8 +300,8 @@ static void answer(const struct plugin_request *request)
         free(task.fixes[i].id);
     }
     free(task.fixes);
-    pkg_words_done(&task.done);
-    pkg_words_done(&task.ignored);
+    strv_clear(&task.done);
+    strv_clear(&task.ignored);
     cau_pool_done(&task.pool);
 }
 

@@ -23,7 +23,7 @@ static bool read_codes(struct cau_json *json, struct cau_pool *pool, const char 
         cau_text_say(&text, text.size == 0 ? "" : ",");
         cau_text_uint(&text, code);
     }
-    char *codes = cau_sentence("%s", text.data);
+    char *codes = xasprintf("%s", text.data);
     *ret = codes;
     return cau_pool_keep(pool, json, codes) && good;
 }
@@ -72,17 +72,16 @@ char *hotfix_rules_read(struct hotfix_rules *ret, const char *text, struct cau_p
     cau_json_init(&json, text, strlen(text));
     if (!cau_fields_read(&json, &cau_fields_rules, ret, pool, 0) || !cau_json_end(&json)) {
         CAU_OWNED char *why = cau_json_sentence(&json);
-        return cau_sentence("%s", wire_text(why));
+        return xasprintf("%s", wire_text(why));
     }
     for (uint32_t i = 0; i < ret->count; i++) {
         const struct hotfix_rule *rule = &ret->rules[i];
         if ((rule->extension == NULL) == (rule->folder == NULL)) {
-            return cau_sentence("rules[%u]: must have either an extension or a folder", i);
+            return xasprintf("rules[%u]: must have either an extension or a folder", i);
         }
         if (rule->word_count == 0 ||
             (rule->command[0][0] != '/' && strcmp(rule->command[0], UPDATE) != 0)) {
-            return cau_sentence("rules[%u].command: must begin with an absolute path or " UPDATE,
-                                i);
+            return xasprintf("rules[%u].command: must begin with an absolute path or " UPDATE, i);
         }
     }
     return NULL;
@@ -117,7 +116,7 @@ char *hotfix_word(const char *word, const char *path)
         cau_text_add(&text, word, (size_t)(found - word));
         cau_text_say(&text, path);
     }
-    return cau_sentence("%s%s", text.data, word);
+    return xasprintf("%s%s", text.data, word);
 }
 
 void hotfix_conditions(struct wire_pair ret[HOTFIX_CONDITIONS], const struct hotfix_rule *rule)

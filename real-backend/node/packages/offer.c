@@ -7,7 +7,7 @@
 #define MESSAGE_BYTES 1500u                                   /* and in a message */
 
 /* Appends names from `*next` on until there are `bytes`, and moves `*next` past them. */
-static void append_names(struct cau_text *text, const struct pkg_words *names, uint32_t *next,
+static void append_names(struct cau_text *text, const struct strv *names, uint32_t *next,
                          size_t bytes)
 {
     for (; *next < names->count && text->size < bytes; (*next)++) {
@@ -15,7 +15,7 @@ static void append_names(struct cau_text *text, const struct pkg_words *names, u
     }
 }
 
-void pkg_say_names(const char *note, const char *words, const struct pkg_words *names)
+void pkg_say_names(const char *note, const char *words, const struct strv *names)
 {
     for (uint32_t next = 0; next < names->count;) {
         CAU_TEXT(list);
@@ -26,7 +26,7 @@ void pkg_say_names(const char *note, const char *words, const struct pkg_words *
 
 void pkg_drift_add(struct pkg_drift *drift, const char *name, const char *version, const char *pin)
 {
-    pkg_words_say(&drift->others, "%s %s (the run has %s)", name, version, pin);
+    strv_addf(&drift->others, "%s %s (the run has %s)", name, version, pin);
 }
 
 void pkg_drift_report(const struct pkg_drift *drift)
@@ -40,12 +40,12 @@ void pkg_drift_report(const struct pkg_drift *drift)
 
 void pkg_drift_clear(struct pkg_drift *drift)
 {
-    pkg_words_done(&drift->unavailable);
-    pkg_words_done(&drift->dependents);
-    pkg_words_done(&drift->others);
+    strv_clear(&drift->unavailable);
+    strv_clear(&drift->dependents);
+    strv_clear(&drift->others);
 }
 
-char *pkg_name_some(const struct pkg_words *names)
+char *pkg_name_some(const struct strv *names)
 {
     CAU_TEXT(list);
     uint32_t named = 0;
@@ -56,29 +56,28 @@ char *pkg_name_some(const struct pkg_words *names)
     return cau_text_take(&list);
 }
 
-static void note_unmatched(const char *words, const struct pkg_words *patterns,
-                           const struct pkg_words *known)
+static void note_unmatched(const char *words, const struct strv *patterns, const struct strv *known)
 {
-    PKG_WORDS unmatched = {0};
+    STRV unmatched = {0};
     for (uint32_t i = 0; i < patterns->count; i++) {
         bool matched = false;
         for (uint32_t k = 0; k < known->count && !matched; k++) {
             matched = fnmatch(patterns->list[i], known->list[k], 0) == 0;
         }
         if (!matched) {
-            pkg_words_say(&unmatched, "%s", patterns->list[i]);
+            strv_addf(&unmatched, "%s", patterns->list[i]);
         }
     }
     pkg_say_names("query", words, &unmatched);
 }
 
-void pkg_note_unmatched(const struct pkg_options *options, const struct pkg_words *known)
+void pkg_note_unmatched(const struct pkg_options *options, const struct strv *known)
 {
     note_unmatched("no package on this node fits Query", &options->query, known);
     note_unmatched("no package on this node fits Exclude", &options->exclude, known);
 }
 
-char *pkg_check_removals(const struct pkg_words *removed, const struct pkg_options *options)
+char *pkg_check_removals(const struct strv *removed, const struct pkg_options *options)
 {
     if (removed->count == 0 || options->allow_remove) {
         pkg_say_names("removed", "these packages will be removed", removed);
@@ -88,8 +87,8 @@ char *pkg_check_removals(const struct pkg_words *removed, const struct pkg_optio
     if (strlen(names) >= MESSAGE_BYTES) { /* the decision needs the whole list */
         pkg_say_names("removed", "these packages would be removed", removed);
     }
-    return cau_sentence(
-        "the updates would remove packages (set AllowRemove=true to allow that): %s", names);
+    return xasprintf("the updates would remove packages (set AllowRemove=true to allow that): %s",
+                     names);
 }
 
 /* Bytes of "UPSTREAM" in "EPOCH:UPSTREAM-REVISION", and where it begins. */
@@ -133,7 +132,7 @@ bool pkg_replaces_stack(const char *name, const char *old)
     /* no daemon has these loaded */
     static const char *const idle[] = {"*-dev",       "*-devel", "*-doc",           "*-dbgsym",
                                        "*-debuginfo", "*-cts",   "pacemaker-remote"};
-    CAU_OWNED char *plain = pkg_copy(name, strcspn(name, ":.")); /* without its architecture */
+    CAU_OWNED char *plain = xstrndup(name, strcspn(name, ":.")); /* without its architecture */
     return *old != '\0' && !pkg_fits_one(idle, sizeof idle / sizeof *idle, plain) &&
            (is_cluster_software(plain) ||
             pkg_fits_one(companions, sizeof companions / sizeof *companions, plain));

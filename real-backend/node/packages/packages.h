@@ -4,36 +4,11 @@
 
 #include "real-backend/node/plugin/plugin.h"
 
-/* ---- lists and lines (words.c) ---- */
+#include "core/util/strv.h"
 
-/* Words that belong together: names, an argv. All zero is an empty list. */
-struct pkg_words {
-    char **list; /* NULL-ended once there is one */
-    uint32_t count, capacity;
-};
-void pkg_words_add(struct pkg_words *words, const char *word, size_t size); /* a copy */
-/* Those that stand apart by blanks. */
-void pkg_words_split(struct pkg_words *words, const char *line, size_t size);
-void pkg_words_of(struct pkg_words *words, const char *line);
-void pkg_words_say(struct pkg_words *words, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-void pkg_words_append(struct pkg_words *words, const struct pkg_words *more); /* NULL: none */
-bool pkg_words_have(const struct pkg_words *words, const char *word);
-char *pkg_words_join(const struct pkg_words *words, const char *between); /* malloc'd */
-void pkg_words_add_once(struct pkg_words *words, const char *word);
-/* Does the name fit one of these patterns (fnmatch)? */
-bool pkg_words_fit(const struct pkg_words *patterns, const char *name);
-void pkg_words_done(struct pkg_words *words);
-#define PKG_WORDS CAU_AT_END(pkg_words_done) struct pkg_words
+/* ---- patterns (patterns.c) ---- */
 
-/* Room for one more element and an end; a copy of a text. No memory ends the plug-in, which is its
- * node's failure. */
-void *pkg_grow(void *list, uint32_t count, uint32_t *capacity, size_t size);
-char *pkg_copy(const char *text, size_t size);
-
-/* The next line of a text that ends with NUL, false at its end; and how a line begins. */
-bool pkg_line(const char **text, const char **ret, size_t *ret_size);
-bool pkg_begins(const char *line, size_t size, const char *with);
+bool pkg_words_fit(const struct strv *patterns, const char *name);
 
 /* Does the name fit one of `count` patterns? */
 bool pkg_fits_one(const char *const *patterns, size_t count, const char *name);
@@ -44,8 +19,8 @@ bool pkg_fits_one(const char *const *patterns, size_t count, const char *name);
 #define PKG_EXCLUDE   "patterns of package names, separated by commas: leave these out"
 
 struct pkg_options {
-    struct pkg_words query;   /* patterns; none = everything */
-    struct pkg_words exclude; /* patterns */
+    struct strv query;   /* patterns; none = everything */
+    struct strv exclude; /* patterns */
     cau_msec lock_wait_ms;
     bool security, allow_remove, need_restart;
 };
@@ -63,8 +38,7 @@ bool pkg_is_queried(const struct pkg_options *options, const char *name);
 bool pkg_is_excluded(const struct pkg_options *options, const char *name);
 
 /* The values of an argument that is a list, separated by commas or given several times. */
-void pkg_argument_list(struct pkg_words *ret, const struct plugin_request *request,
-                       const char *name);
+void pkg_argument_list(struct strv *ret, const struct plugin_request *request, const char *name);
 
 /* The version that the run has taken on other nodes, or NULL. */
 const char *pkg_pin(const struct plugin_request *request, const char *name);
@@ -74,13 +48,13 @@ const char *pkg_pin(const struct plugin_request *request, const char *name);
 #define PKG_LONG_RESTART ((uint64_t)100 << 20) /* bytes to download */
 
 /* As many notes "WORDS: NAME, NAME" as it takes to name all. */
-void pkg_say_names(const char *note, const char *words, const struct pkg_words *names);
+void pkg_say_names(const char *note, const char *words, const struct strv *names);
 
 /* How the packages of a node fail to match the versions that the run has pinned. */
 struct pkg_drift {
-    struct pkg_words unavailable; /* names whose pinned version this node cannot get */
-    struct pkg_words dependents;  /* names that are left out because they need another version */
-    struct pkg_words others;      /* see pkg_drift_add */
+    struct strv unavailable; /* names whose pinned version this node cannot get */
+    struct strv dependents;  /* names that are left out because they need another version */
+    struct strv others;      /* see pkg_drift_add */
 };
 
 /* The node has, or will have, `version` instead of `pin`. */
@@ -89,14 +63,14 @@ void pkg_drift_report(const struct pkg_drift *drift);
 void pkg_drift_clear(struct pkg_drift *drift);
 
 /* "NAME, NAME and 970 more", short enough for a message; malloc'd. */
-char *pkg_name_some(const struct pkg_words *names);
+char *pkg_name_some(const struct strv *names);
 
 /* Notes the patterns of Query and Exclude that fit none of the `known` names: they may be misspelt.
  */
-void pkg_note_unmatched(const struct pkg_options *options, const struct pkg_words *known);
+void pkg_note_unmatched(const struct pkg_options *options, const struct strv *known);
 
 /* A sentence if these may not be removed; else NULL, after a note that names them. */
-char *pkg_check_removals(const struct pkg_words *removed, const struct pkg_options *options);
+char *pkg_check_removals(const struct strv *removed, const struct pkg_options *options);
 
 /* Is it the cluster's own software, in another upstream version than before? */
 bool pkg_changes_feature_set(const char *name, const char *old, const char *version);

@@ -17,20 +17,19 @@ bool pkg_one_of(const struct plugin_request *request, const char *name, const ch
     return true;
 }
 
-static void split(struct pkg_words *ret, const char *text)
+static void split(struct strv *ret, const char *text)
 {
     while (*text != '\0') {
         text += strspn(text, ", ");
         size_t size = strcspn(text, ", ");
         if (size > 0) {
-            pkg_words_add(ret, text, size);
+            strv_add_n(ret, text, size);
         }
         text += size;
     }
 }
 
-void pkg_argument_list(struct pkg_words *ret, const struct plugin_request *request,
-                       const char *name)
+void pkg_argument_list(struct strv *ret, const struct plugin_request *request, const char *name)
 {
     for (uint32_t i = 0; i < request->argument_count; i++) {
         if (strcmp(request->arguments[i].name, name) == 0) {
@@ -40,8 +39,7 @@ void pkg_argument_list(struct pkg_words *ret, const struct plugin_request *reque
 }
 
 /* Taken as a name, "!name" would select or exclude nothing. */
-static bool read_patterns(struct pkg_words *ret, const struct plugin_request *request,
-                          const char *name)
+static bool read_patterns(struct strv *ret, const struct plugin_request *request, const char *name)
 {
     pkg_argument_list(ret, request, name);
     for (uint32_t i = 0; i < ret->count; i++) {
@@ -73,8 +71,8 @@ bool pkg_options_read(struct pkg_options *ret, const struct plugin_request *requ
 
 void pkg_options_clear(struct pkg_options *options)
 {
-    pkg_words_done(&options->query);
-    pkg_words_done(&options->exclude);
+    strv_clear(&options->query);
+    strv_clear(&options->exclude);
 }
 
 bool pkg_is_queried(const struct pkg_options *options, const char *name)
@@ -84,7 +82,7 @@ bool pkg_is_queried(const struct pkg_options *options, const char *name)
 
 bool pkg_is_excluded(const struct pkg_options *options, const char *name)
 {
-    CAU_OWNED char *plain = pkg_copy(name, strcspn(name, ":"));
+    CAU_OWNED char *plain = xstrndup(name, strcspn(name, ":"));
     return pkg_words_fit(&options->exclude, name) || pkg_words_fit(&options->exclude, plain);
 }
 

@@ -10,16 +10,16 @@
 
 /* ---- services that run replaced files ---- */
 
-char *pkg_services_reason(const struct pkg_words *services)
+char *pkg_services_reason(const struct strv *services)
 {
     CAU_OWNED char *names = pkg_name_some(services);
     return services->count == 0 ? NULL
-                                : cau_sentence("services still run their old version: %s", names);
+                                : xasprintf("services still run their old version: %s", names);
 }
 
 static char *read_process_file(const char *pid, const char *name)
 {
-    CAU_OWNED char *path = cau_sentence("/proc/%s/%s", pid, name);
+    CAU_OWNED char *path = xasprintf("/proc/%s/%s", pid, name);
     return node_read_file(path, NULL);
 }
 
@@ -33,7 +33,7 @@ static char *service_of(const char *pid)
         char *end = slice == NULL ? NULL : strstr(slice, suffix);
         if (end != NULL) {
             end[strlen(suffix)] = '\0';
-            return strdup(strrchr(slice, '/') + 1);
+            return xstrdup(strrchr(slice, '/') + 1);
         }
     }
     return NULL;
@@ -42,7 +42,7 @@ static char *service_of(const char *pid)
 /* The files of a container or a chroot are not those of the node's packages. */
 static bool has_our_root(const char *pid)
 {
-    CAU_OWNED char *path = cau_sentence("/proc/%s/root", pid);
+    CAU_OWNED char *path = xasprintf("/proc/%s/root", pid);
     struct stat ours, theirs;
     return stat("/", &ours) == 0 && stat(path, &theirs) == 0 && ours.st_dev == theirs.st_dev &&
            ours.st_ino == theirs.st_ino;
@@ -66,7 +66,7 @@ static bool runs_replaced_code(const char *pid)
 
 char *pkg_find_stale_services(void)
 {
-    PKG_WORDS services = {0};
+    STRV services = {0};
     DIR *processes = opendir("/proc");
     if (processes == NULL) {
         return NULL;
@@ -74,9 +74,9 @@ char *pkg_find_stale_services(void)
     for (const struct dirent *entry; (entry = readdir(processes)) != NULL;) {
         const char *pid = entry->d_name;
         CAU_OWNED char *service = isdigit((unsigned char)*pid) ? service_of(pid) : NULL;
-        if (service != NULL && !pkg_words_have(&services, service) && has_our_root(pid) &&
+        if (service != NULL && !strv_contains(&services, service) && has_our_root(pid) &&
             runs_replaced_code(pid)) {
-            pkg_words_say(&services, "%s", service);
+            strv_addf(&services, "%s", service);
         }
     }
     closedir(processes);

@@ -11,7 +11,7 @@
 #define PKG_RESTART_ID "pending-restart"
 
 /* The reason for a restart that these services give, malloc'd; NULL if there are none. */
-char *pkg_services_reason(const struct pkg_words *services);
+char *pkg_services_reason(const struct strv *services);
 
 /* The same for the system services that have a replaced program or library mapped, from /proc. For
  * nodes whose package manager cannot answer. */

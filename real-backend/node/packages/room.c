@@ -16,7 +16,7 @@
 /* The folder on which the file system of `path` is mounted, malloc'd. */
 static char *mounted_on(const char *path, dev_t device)
 {
-    char *found = pkg_copy(path, strlen(path));
+    char *found = xstrdup(path);
     for (char *slash; (slash = strrchr(found, '/')) != NULL && found[1] != '\0';) {
         struct stat above;
         char kept = slash == found ? found[1] : '\0';
@@ -36,7 +36,7 @@ struct place *room_place(struct room *room, const char *path, dev_t device)
             return &room->list[i];
         }
     }
-    room->list = pkg_grow(room->list, room->count, &room->capacity, sizeof(*room->list));
+    room->list = array_grow(room->list, room->count, sizeof(*room->list));
     room->list[room->count] = (struct place){.path = mounted_on(path, device), .device = device};
     return &room->list[room->count++];
 }
@@ -105,7 +105,7 @@ void room_begin(struct room *room)
 
 char *room_end(struct room *room)
 {
-    struct pkg_words lacking = {0};
+    struct strv lacking = {0};
     for (uint32_t i = 0; i < room->count; i++) {
         const struct place *place = &room->list[i];
         struct statvfs about;
@@ -114,13 +114,13 @@ char *room_end(struct room *room)
                              ? (uint64_t)about.f_bavail * about.f_frsize
                              : UINT64_MAX;
         if (needed > 0 && there < needed) {
-            pkg_words_say(&lacking, "%s has %" PRIu64 " MiB free, the updates need %" PRIu64,
-                          place->path, there >> 20, (needed + MIB - 1) / MIB);
+            strv_addf(&lacking, "%s has %" PRIu64 " MiB free, the updates need %" PRIu64,
+                      place->path, there >> 20, (needed + MIB - 1) / MIB);
         }
         free(place->path);
     }
-    char *sentence = lacking.count == 0 ? NULL : pkg_words_join(&lacking, "; ");
-    pkg_words_done(&lacking);
+    char *sentence = lacking.count == 0 ? NULL : strv_join(&lacking, "; ");
+    strv_clear(&lacking);
     free(room->list);
     return sentence;
 }

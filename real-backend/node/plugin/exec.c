@@ -80,7 +80,7 @@ static char *read_command(struct command *ret, const char *name, const char *tex
     char *word;
     cau_json_init(&json, text, strlen(text));
     if (!cau_json_sees(&json, '[')) {
-        return add_word(ret, strdup(text)) ? NULL : cau_sentence("no memory");
+        return add_word(ret, xstrdup(text)) ? NULL : xasprintf("no memory");
     }
     bool good = cau_json_expect(&json, '[');
     for (bool more = good && !cau_json_take(&json, ']'); more;) {
@@ -93,7 +93,7 @@ static char *read_command(struct command *ret, const char *name, const char *tex
         return NULL;
     }
     CAU_OWNED char *why = cau_json_sentence(&json);
-    return cau_sentence("argument %s: as a JSON list of texts, %s", name, wire_text(why));
+    return xasprintf("argument %s: as a JSON list of texts, %s", name, wire_text(why));
 }
 
 /* Is the code in a list like "3010,3011"? -1: it is no such list. */
@@ -151,8 +151,7 @@ static char *default_id(const struct command *command)
         }
     }
     const char *slash = strrchr(command->words[0], '/');
-    return cau_sentence("%s-%08" PRIx64, slash == NULL ? command->words[0] : slash + 1,
-                        digest >> 32);
+    return xasprintf("%s-%08" PRIx64, slash == NULL ? command->words[0] : slash + 1, digest >> 32);
 }
 
 /* Returns NULL, or a sentence. */
@@ -163,33 +162,32 @@ static char *task_init(struct task *task, const struct plugin_request *request)
     char *why = read_command(&task->command, "Command", plugin_argument(request, "Command", ""));
     for (uint32_t i = 0; why == NULL && i < request->argument_count; i++) {
         if (strcmp(request->arguments[i].name, "Argument") == 0 &&
-            !add_word(&task->command, strdup(wire_text(request->arguments[i].value)))) {
-            why = cau_sentence("argument Argument: more than %u words", WORDS_MAX);
+            !add_word(&task->command, xstrdup(wire_text(request->arguments[i].value)))) {
+            why = xasprintf("argument Argument: more than %u words", WORDS_MAX);
         }
     }
     why = why == NULL && check != NULL ? read_command(&task->check, "Check", check) : why;
     if (why == NULL &&
         (task->command.count == 0 || task->command.words[0][0] != '/' ||
          (check != NULL && (task->check.count == 0 || *task->check.words[0] != '/')))) {
-        why =
-            cau_sentence("arguments Command and Check: must begin with a program's absolute path");
+        why = xasprintf("arguments Command and Check: must begin with a program's absolute path");
     }
     for (size_t i = 0; why == NULL && i < sizeof(conditions) / sizeof(conditions[0]); i++) {
         if (code_listed(codes_of(task, conditions[i].name), 0) < 0) {
-            why = cau_sentence("argument %s: must be exit codes apart by commas, like 0,3010",
-                               conditions[i].name);
+            why = xasprintf("argument %s: must be exit codes apart by commas, like 0,3010",
+                            conditions[i].name);
         }
     }
     task->timeout_ms = plugin_duration(plugin_argument(request, "Timeout", TIMEOUT));
     if (why == NULL && task->timeout_ms <= 0) {
-        why = cau_sentence("argument Timeout: must be a duration like 90s or 30m");
+        why = xasprintf("argument Timeout: must be a duration like 90s or 30m");
     }
     if (why == NULL) {
         const char *id = plugin_argument(request, "Id", NULL);
-        task->id = id != NULL ? strdup(id) : default_id(&task->command);
+        task->id = id != NULL ? xstrdup(id) : default_id(&task->command);
         task->title = plugin_argument(request, "Title", task->id);
         bool line = task->id != NULL && *task->id != '\0' && strchr(task->id, '\n') == NULL;
-        why = line ? NULL : cau_sentence("argument Id: must be a line that is not empty");
+        why = line ? NULL : xasprintf("argument Id: must be a line that is not empty");
     }
     return why;
 }
@@ -215,20 +213,20 @@ static char *read_done(const struct task *task, char **ret_text)
 {
     const char *run = task->request->run;
     if (*run == '\0') {
-        *ret_text = strdup("");
+        *ret_text = xstrdup("");
         return NULL;
     }
     char *error = ledger_read(DONE, ret_text);
     size_t size = strlen(run);
     if (error == NULL && (strncmp(*ret_text, run, size) != 0 || (*ret_text)[size] != '\n')) {
-        cau_replace(ret_text, cau_sentence("%s\n", run));
+        cau_replace(ret_text, xasprintf("%s\n", run));
     }
     return error;
 }
 
 static bool has_line(const char *text, const char *line)
 {
-    CAU_OWNED char *whole = cau_sentence("\n%s\n", line);
+    CAU_OWNED char *whole = xasprintf("\n%s\n", line);
     return strstr(text, whole) != NULL;
 }
 
@@ -239,7 +237,7 @@ static char *arguments_digest(const struct plugin_request *request)
         cau_text_quote(&text, request->arguments[i].name);
         cau_text_quote(&text, wire_text(request->arguments[i].value));
     }
-    return cau_sentence("\t%016" PRIx64, plugin_digest(wire_text(text.data)));
+    return xasprintf("\t%016" PRIx64, plugin_digest(wire_text(text.data)));
 }
 
 /* ---- running ---- */
@@ -268,12 +266,10 @@ static char *look(struct task *task, bool *ret_due)
     int rc = node_tool_run(&tool);
     char *why = NULL;
     if (rc < 0) {
-        why =
-            cau_sentence("the check %s cannot be started: %s", task->check.words[0], strerror(-rc));
+        why = xasprintf("the check %s cannot be started: %s", task->check.words[0], strerror(-rc));
     } else if (tool.timed_out || tool.status > 128) {
-        why = cau_sentence("the check %s %s", task->check.words[0],
-                           tool.timed_out ? "did not end within 10 minutes"
-                                          : "was ended by a signal");
+        why = xasprintf("the check %s %s", task->check.words[0],
+                        tool.timed_out ? "did not end within 10 minutes" : "was ended by a signal");
     }
     *ret_due = rc == 0 && tool.status != 0;
     return why;
@@ -301,18 +297,18 @@ static char *judge(const struct task *task, const struct node_tool *tool, int rc
     ret->outcome = CAU_UPDATE_FAILED;
     ret->error = rc < 0 ? -rc : tool->status;
     if (rc < 0) {
-        return cau_sentence("%s cannot be started: %s", task->command.words[0], strerror(-rc));
+        return xasprintf("%s cannot be started: %s", task->command.words[0], strerror(-rc));
     }
     if (node_canceled()) {
         ret->outcome = CAU_UPDATE_CANCELED;
-        return cau_sentence("it was ended before it was done");
+        return xasprintf("it was ended before it was done");
     }
     CAU_OWNED char *last = plugin_cause(wire_text(ret->log));
     const char *words = wire_text(last);
     char *text = NULL;
     if (tool->timed_out) {
-        text = cau_sentence("it did not end within its Timeout%s%s", *words != '\0' ? ": " : "",
-                            words);
+        text =
+            xasprintf("it did not end within its Timeout%s%s", *words != '\0' ? ": " : "", words);
     }
     for (size_t i = 0; text == NULL && i < sizeof(conditions) / sizeof(conditions[0]); i++) {
         if (code_listed(codes_of(task, conditions[i].name), tool->status) == 1) {
@@ -320,13 +316,13 @@ static char *judge(const struct task *task, const struct node_tool *tool, int rc
             ret->outcome = conditions[i].outcome;
             ret->restart = conditions[i].restart || (i == 0 && task->always_restart);
             ret->error = failed ? tool->status : 0;
-            text = cau_sentence("%s%s%s", conditions[i].words, failed ? ": " : "",
-                                failed ? words : "");
+            text =
+                xasprintf("%s%s%s", conditions[i].words, failed ? ": " : "", failed ? words : "");
         }
     }
     if (text == NULL) {
-        text = cau_sentence("it ended with exit code %d%s%s", tool->status,
-                            *words != '\0' ? ": " : "", words);
+        text = xasprintf("it ended with exit code %d%s%s", tool->status, *words != '\0' ? ": " : "",
+                         words);
     }
     return text;
 }
@@ -384,7 +380,7 @@ static void install(struct task *task)
     if (error == NULL && has_line(done, digest)) {
         report_not_run(task, CAU_UPDATE_SUCCEEDED, "it has already succeeded in this run");
     } else if (error == NULL) {
-        cau_replace(&done, cau_sentence("%s%s\n%s\n", done, task->id, digest));
+        cau_replace(&done, xasprintf("%s%s\n%s\n", done, task->id, digest));
         outcome = run_command(task, *task->request->run == '\0' ? NULL : DONE, done, &error);
     }
     if (error != NULL) {

@@ -9,6 +9,7 @@
 #include "real-backend/node/plugin/plugin.h"
 
 #include "core/driver/words.h"
+#include "core/util/alloc.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -21,7 +22,7 @@ static char *place_of(const char *run, const char *plugin)
     struct cau_guid guid;
     bool fits = cau_guid_by_word(run, strlen(run), &guid) && plugin[0] != '\0' &&
                 strchr(plugin, '/') == NULL;
-    return fits ? cau_sentence(NODE_STATE "/runs/%s/installed-%s.ndjson", run, plugin) : NULL;
+    return fits ? xasprintf(NODE_STATE "/runs/%s/installed-%s.ndjson", run, plugin) : NULL;
 }
 
 void plugin_kept_add(const char *run, const char *plugin, const struct wire_update *update)
@@ -62,7 +63,7 @@ static void take_line(struct kept *kept, const char *line, size_t size, struct c
             return;
         }
     }
-    longer = realloc(kept->list, (kept->count + 1) * sizeof *longer);
+    longer = xrealloc(kept->list, (kept->count + 1) * sizeof *longer);
     if (longer != NULL) {
         kept->list = longer;
         kept->list[kept->count++] = said;

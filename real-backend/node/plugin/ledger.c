@@ -12,15 +12,15 @@
 
 static int write_file(const char *directory, const char *name, const char *suffix, const char *text)
 {
-    CAU_OWNED char *place = cau_sentence("%s/%s%s", directory, name, suffix);
+    CAU_OWNED char *place = xasprintf("%s/%s%s", directory, name, suffix);
     return node_write(place, text);
 }
 
 static char *not_recorded(const char *name, int rc)
 {
-    return cau_sentence("a command has succeeded, but that cannot be recorded in " NODE_STATE
-                        "/%s: %s; fix that before the node restarts",
-                        name, strerror(-rc));
+    return xasprintf("a command has succeeded, but that cannot be recorded in " NODE_STATE
+                     "/%s: %s; fix that before the node restarts",
+                     name, strerror(-rc));
 }
 
 static char *store_pending(const char *name)
@@ -48,10 +48,10 @@ char *ledger_read(const char *name, char **ret_text)
     CAU_OWNED char *path = node_path(NODE_STATE "/%s", name);
     char *text = node_read_file(path, NULL);
     if (text == NULL && errno != ENOENT) {
-        return cau_sentence("cannot read what has been run from " NODE_STATE "/%s: %s", name,
-                            strerror(errno));
+        return xasprintf("cannot read what has been run from " NODE_STATE "/%s: %s", name,
+                         strerror(errno));
     }
-    *ret_text = text != NULL ? text : cau_sentence("%s", "");
+    *ret_text = text != NULL ? text : xasprintf("%s", "");
     return NULL;
 }
 
@@ -68,14 +68,14 @@ char *ledger_reserve(const char *name, const char *text)
         rc = write_file(NODE_STATE, name, ".next", text);
     }
     return rc == 0 ? NULL
-                   : cau_sentence("not started, because its result could not be recorded "
-                                  "in " NODE_STATE "/%s: %s",
-                                  name, strerror(-rc));
+                   : xasprintf("not started, because its result could not be recorded "
+                               "in " NODE_STATE "/%s: %s",
+                               name, strerror(-rc));
 }
 
 static int rename_reserved(const char *name)
 {
-    CAU_OWNED char *directory = node_path(NODE_STATE), *next = cau_sentence("%s.next", name);
+    CAU_OWNED char *directory = node_path(NODE_STATE), *next = xasprintf("%s.next", name);
     int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (fd < 0) {
         return -errno;

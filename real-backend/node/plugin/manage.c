@@ -45,7 +45,7 @@ static char *ask(const char *name, const struct plugin_request *request, struct 
     struct plugin_order order = {
         .name = name, .request = request, .update = count_update, .note = drop_note, .ctx = offers};
     plugin_ask(&order, ret);
-    return ret->code == CAU_RC_OK ? NULL : cau_sentence("%s", wire_text(ret->text));
+    return ret->code == CAU_RC_OK ? NULL : xasprintf("%s", wire_text(ret->text));
 }
 
 static char *ask_capabilities(const char *name, struct plugin_end *ret)
@@ -60,7 +60,7 @@ static char *check_verbs(const char *name)
     char *why = ask_capabilities(name, &able);
     if (why == NULL && !(plugin_can(&able.capabilities, PLUGIN_SCAN) &&
                          plugin_can(&able.capabilities, PLUGIN_INSTALL))) {
-        why = cau_sentence("plug-in %s: it must have the verbs Scan and Install", name);
+        why = xasprintf("plug-in %s: it must have the verbs Scan and Install", name);
     }
     return why;
 }
@@ -73,8 +73,8 @@ static void list_one(struct node_job *job, const char *name, const char *path)
     const char *remark = why != NULL                          ? why
                          : strcmp(wire_text(used), path) != 0 ? "another one has its name"
                                                               : NULL;
-    say(job, remark == NULL ? cau_sentence("%-12s %s", name, place)
-                            : cau_sentence("%-12s %s, not used: %s", name, place, remark));
+    say(job, remark == NULL ? xasprintf("%-12s %s", name, place)
+                            : xasprintf("%-12s %s, not used: %s", name, place, remark));
 }
 
 static void list_folder(struct node_job *job, const char *where)
@@ -83,7 +83,7 @@ static void list_folder(struct node_job *job, const char *where)
     struct dirent **entries = NULL;
     int count = scandir(wire_text(folder), &entries, NULL, alphasort);
     for (int i = 0; i < count; i++) {
-        CAU_OWNED char *path = cau_sentence("%s/%s", wire_text(folder), entries[i]->d_name);
+        CAU_OWNED char *path = xasprintf("%s/%s", wire_text(folder), entries[i]->d_name);
         if (node_is_name(entries[i]->d_name, PLUGIN_NAME_MAX)) {
             list_one(job, entries[i]->d_name, path);
         }
@@ -115,14 +115,14 @@ static char *show(struct node_job *job, const char *name)
     for (uint32_t i = 0; i < able->verb_count; i++) {
         cau_text_printf(&verbs, " %s", able->verbs[i]);
     }
-    say(job, cau_sentence("verbs:%s", verbs.data));
-    say(job, cau_sentence("installs while the node is %s", able->live ? "in service" : "drained"));
+    say(job, xasprintf("verbs:%s", verbs.data));
+    say(job, xasprintf("installs while the node is %s", able->live ? "in service" : "drained"));
     for (uint32_t i = 0; i < able->argument_count; i++) {
         const struct plugin_argument *argument = &able->arguments[i];
         const char *usual = argument->required                       ? "required"
                             : *wire_text(argument->fallback) == '\0' ? "optional"
                                                                      : argument->fallback;
-        say(job, cau_sentence("%s [%s]: %s", argument->name, usual, wire_text(argument->explain)));
+        say(job, xasprintf("%s [%s]: %s", argument->name, usual, wire_text(argument->explain)));
     }
     return NULL;
 }
@@ -140,11 +140,11 @@ static char *test(struct node_job *job, const char *name)
         why = ask(name, &scan, &offers[i], &end);
     }
     if (why == NULL && offers[0].digest != offers[1].digest) {
-        why = cau_sentence("plug-in %s: two scans in a row offer different updates", name);
+        why = xasprintf("plug-in %s: two scans in a row offer different updates", name);
     }
     if (why == NULL) {
-        say(job, cau_sentence("%s passes, and offers %u update%s", name, offers[0].count,
-                              offers[0].count == 1 ? "" : "s"));
+        say(job, xasprintf("%s passes, and offers %u update%s", name, offers[0].count,
+                           offers[0].count == 1 ? "" : "s"));
     }
     return why;
 }
@@ -163,23 +163,23 @@ static char *register_it(struct node_job *job, const char *name)
 {
     size_t size = 0;
     CAU_OWNED char *program = wire_base64_read(wire_text(job->request->text), &size);
-    CAU_OWNED char *trial = cau_sentence("%.48s.new-%d", name, (int)getpid());
+    CAU_OWNED char *trial = xasprintf("%.48s.new-%d", name, (int)getpid());
     CAU_OWNED char *from = node_path(PLUGIN_LOCAL "/%s", trial),
                    *to = node_path(PLUGIN_LOCAL "/%s", name);
     if (wire_is_reserved(name) || node_has(PLUGIN_PACKAGED "/%s", name)) {
-        return cau_sentence("the name %s is taken by a built-in or packaged plug-in", name);
+        return xasprintf("the name %s is taken by a built-in or packaged plug-in", name);
     }
     if (program == NULL || from == NULL || to == NULL) {
-        return cau_sentence("out of memory");
+        return xasprintf("out of memory");
     }
     make_folders(from);
     int rc = cau_file_replace(from, 0755, program, size);
-    char *why = rc < 0 ? cau_sentence("%s: %s", to, strerror(-rc)) : check_verbs(trial);
+    char *why = rc < 0 ? xasprintf("%s: %s", to, strerror(-rc)) : check_verbs(trial);
     if (why == NULL && rename(from, to) < 0) {
-        why = cau_sentence("%s: %s", to, strerror(errno));
+        why = xasprintf("%s: %s", to, strerror(errno));
     }
     if (why == NULL) {
-        say(job, cau_sentence("%s is registered", name));
+        say(job, xasprintf("%s is registered", name));
     }
     unlink(from);
     return why;
@@ -190,13 +190,13 @@ static char *unregister_it(struct node_job *job, const char *name)
     CAU_OWNED char *path = node_path(PLUGIN_LOCAL "/%s", name);
     bool removed = unlink(wire_text(path)) == 0;
     if (!removed && errno != ENOENT) {
-        return cau_sentence("%s: %s", wire_text(path), strerror(errno));
+        return xasprintf("%s: %s", wire_text(path), strerror(errno));
     }
     if (!removed && (plugin_builtin(name) != NULL || node_has(PLUGIN_PACKAGED "/%s", name))) {
-        return cau_sentence("%s is built in or belongs to a package, and cannot be unregistered",
-                            name);
+        return xasprintf("%s is built in or belongs to a package, and cannot be unregistered",
+                         name);
     }
-    say(job, cau_sentence("%s %s", name, removed ? "is unregistered" : "was not registered"));
+    say(job, xasprintf("%s %s", name, removed ? "is unregistered" : "was not registered"));
     return NULL;
 }
 
@@ -211,11 +211,11 @@ void node_manage(struct node_job *job)
                    {"register", register_it},
                    {"unregister", unregister_it}};
     const char *name = wire_text(job->request->plugin);
-    CAU_OWNED char *why = cau_sentence("there is no such action");
+    CAU_OWNED char *why = xasprintf("there is no such action");
     for (size_t i = 0; i < sizeof actions / sizeof *actions; i++) {
         if (strcmp(actions[i].word, wire_text(job->request->name)) == 0) {
             bool named = actions[i].act == list || node_is_name(name, PLUGIN_NAME_MAX);
-            cau_replace(&why, named ? actions[i].act(job, name) : cau_sentence(PLUGIN_NAME_RULE));
+            cau_replace(&why, named ? actions[i].act(job, name) : xasprintf(PLUGIN_NAME_RULE));
         }
     }
     node_say_end(job, why == NULL ? CAU_RC_OK : CAU_RC_FAILED, 0, "%s", wire_text(why));

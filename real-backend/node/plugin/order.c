@@ -4,6 +4,7 @@
  * is wrong becomes the sentence of the end; nothing after it is believed. A plug-in that talks
  * nonsense is ended, but not in an installation: half of one is worse than a wrong report of a
  * whole one. A flood is ended in any case. */
+#include "core/util/clock.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/base/owner.h"
 #include "real-backend/node/base/self.h"
@@ -51,17 +52,17 @@ static char *find_in(const char *folder, const char *name, char **reterr_why)
     struct stat about;
     CAU_OWNED char *path = node_path("%s/%s", folder, name), *unsafe = NULL;
     if (path == NULL) {
-        *reterr_why = cau_sentence("plug-in %s: no memory", name);
+        *reterr_why = xasprintf("plug-in %s: no memory", name);
     } else if (lstat(path, &about) < 0) {
         if (errno != ENOENT && errno != ENOTDIR) {
-            *reterr_why = cau_sentence("plug-in %s: %s: %s", name, path, strerror(errno));
+            *reterr_why = xasprintf("plug-in %s: %s: %s", name, path, strerror(errno));
         }
     } else if ((unsafe = node_check_file(path)) != NULL) {
-        *reterr_why = cau_sentence("plug-in %s: %s", name, unsafe);
+        *reterr_why = xasprintf("plug-in %s: %s", name, unsafe);
     } else if ((about.st_mode & S_IXUSR) == 0) {
-        *reterr_why = cau_sentence("plug-in %s: %s must be executable", name, path);
+        *reterr_why = xasprintf("plug-in %s: %s must be executable", name, path);
     } else {
-        return strdup(path);
+        return xstrdup(path);
     }
     return NULL;
 }
@@ -70,7 +71,7 @@ char *plugin_find(const char *name, char **reterr_why)
 {
     *reterr_why = NULL;
     if (!node_is_name(name, PLUGIN_NAME_MAX)) {
-        *reterr_why = cau_sentence(PLUGIN_NAME_RULE);
+        *reterr_why = xasprintf(PLUGIN_NAME_RULE);
         return NULL;
     }
     for (size_t i = 0; !wire_is_reserved(name) && i < sizeof(folders) / sizeof(folders[0]); i++) {
@@ -80,11 +81,11 @@ char *plugin_find(const char *name, char **reterr_why)
         }
     }
     if (plugin_builtin(name) != NULL) {
-        return strdup(PLUGIN_SELF);
+        return xstrdup(PLUGIN_SELF);
     }
-    *reterr_why = cau_sentence("plug-in %s: there is no such program in %s or %s, and the built-in "
-                               "ones are apt, dnf, zypper, release-upgrade, hotfix and exec",
-                               name, folders[0], folders[1]);
+    *reterr_why = xasprintf("plug-in %s: there is no such program in %s or %s, and the built-in "
+                            "ones are apt, dnf, zypper, release-upgrade, hotfix and exec",
+                            name, folders[0], folders[1]);
     return NULL;
 }
 
@@ -130,8 +131,8 @@ static bool is_new_id(struct ear *ear, const char *id)
         blame(ear, "it offers more than %u updates", PLUGIN_UPDATES_MAX);
         return false;
     }
-    struct offered *ids = realloc(ear->ids, (ear->id_count + 1) * sizeof(*ids));
-    char *text = strdup(id);
+    struct offered *ids = xrealloc(ear->ids, (ear->id_count + 1) * sizeof(*ids));
+    char *text = xstrdup(id);
     ear->ids = ids == NULL ? ear->ids : ids;
     if (ids == NULL || text == NULL) {
         free(text);
@@ -198,7 +199,7 @@ static void hear_update(struct ear *ear, struct wire_update *update)
 
 static void hear_progress(struct ear *ear, const char *text)
 {
-    cau_msec now = node_now();
+    cau_msec now = clock_monotonic_ms();
     if (ear->progressed_at == 0 || now - ear->progressed_at >= PROGRESS_EVERY_MS) {
         ear->progressed_at = now;
         ear->order->note(ear->order->ctx, "progress", text);
@@ -214,7 +215,7 @@ static void hear_result(struct ear *ear, const struct plugin_line *line)
     ear->ok = line->ok;
     ear->end->unfit = line->unfit;
     ear->end->error = line->error;
-    ear->end->text = strdup(wire_text(line->text));
+    ear->end->text = xstrdup(wire_text(line->text));
 }
 
 /* Capabilities outlive their line. */
@@ -293,26 +294,26 @@ static char *lacking(const struct ear *ear)
     const struct node_tool *tool = ear->tool;
     char limit[32];
     if (tool->timed_out && ear->fault == NULL) {
-        return cau_sentence("it did not end within %s", cau_word_duration(tool->limit_ms, limit));
+        return xasprintf("it did not end within %s", cau_word_duration(tool->limit_ms, limit));
     }
     if (ear->fault != NULL) {
-        return strdup(ear->fault);
+        return xstrdup(ear->fault);
     }
     if (ear->result && !ear->ok) {
         return NULL; /* it says itself why */
     }
     if (tool->status > 128) {
-        return cau_sentence("it was ended by signal %d (%s)", tool->status - 128,
-                            strsignal(tool->status - 128));
+        return xasprintf("it was ended by signal %d (%s)", tool->status - 128,
+                         strsignal(tool->status - 128));
     }
     if (!ear->result) {
-        return cau_sentence("it ended with exit code %d and without a result", tool->status);
+        return xasprintf("it ended with exit code %d and without a result", tool->status);
     }
     if (tool->status != 0) {
-        return cau_sentence("it says ok, but ended with exit code %d", tool->status);
+        return xasprintf("it says ok, but ended with exit code %d", tool->status);
     }
     if (ear->order->request->verb == PLUGIN_CAPABILITIES && !ear->capable) {
-        return strdup("it does not tell its capabilities");
+        return xstrdup("it does not tell its capabilities");
     }
     return NULL;
 }
@@ -328,7 +329,7 @@ static void report_silence(struct ear *ear)
         struct wire_update update = request->updates[i];
         bool canceled = ear->end->code == CAU_RC_CANCELED;
         CAU_OWNED char *text =
-            cau_sentence("the plug-in %s said nothing about this update", ear->order->name);
+            xasprintf("the plug-in %s said nothing about this update", ear->order->name);
         update.outcome = canceled ? CAU_UPDATE_CANCELED : CAU_UPDATE_FAILED;
         update.error = canceled ? 0 : ear->end->error;
         update.restart = false;
@@ -348,11 +349,11 @@ static void conclude(struct ear *ear)
         last = plugin_words(errors, strlen(errors), LAST_WORDS, false);
         bool words = last != NULL && *last != '\0';
         char *text =
-            cau_sentence("plug-in %s: %s%s%s%s", ear->order->name,
-                         lack != NULL   ? lack
-                         : *own != '\0' ? own
-                                        : "it failed and does not say why",
-                         words ? " (its last words: " : "", words ? last : "", words ? ")" : "");
+            xasprintf("plug-in %s: %s%s%s%s", ear->order->name,
+                      lack != NULL   ? lack
+                      : *own != '\0' ? own
+                                     : "it failed and does not say why",
+                      words ? " (its last words: " : "", words ? last : "", words ? ")" : "");
         cau_replace(&end->text, text);
         end->code = CAU_RC_FAILED;
         if (end->error == 0 &&
@@ -378,7 +379,7 @@ static void run_it(struct ear *ear, const char *path, const char *input)
 {
     const char *argv[] = {path, NULL, NULL, NULL};
     const char *sudo = getenv("SUDO_UID");
-    CAU_OWNED char *caller = sudo != NULL ? cau_sentence("SUDO_UID=%s", sudo) : NULL;
+    CAU_OWNED char *caller = sudo != NULL ? xasprintf("SUDO_UID=%s", sudo) : NULL;
     const char *env[] = {caller, NULL}; /* for node_check_program */
     struct node_tool tool = {
         .argv = argv,
@@ -401,8 +402,8 @@ static void run_it(struct ear *ear, const char *path, const char *input)
         ear->end->error = -rc;
         CAU_OWNED char *why = strcmp(path, PLUGIN_SELF) == 0
                                   ? node_self_exec_error(-rc)
-                                  : cau_sentence("%s cannot be started: %s", path, strerror(-rc));
-        ear->end->text = cau_sentence("plug-in %s: %s", ear->order->name, why);
+                                  : xasprintf("%s cannot be started: %s", path, strerror(-rc));
+        ear->end->text = xasprintf("plug-in %s: %s", ear->order->name, why);
         report_silence(ear);
         return;
     }
@@ -417,13 +418,13 @@ void plugin_order_run(const struct plugin_order *order, struct plugin_end *ret)
     CAU_TEXT(input);
     plugin_write_request(&input, order->request);
     if (order->request->verb != PLUGIN_SCAN) {
-        ear.mentioned = calloc(order->request->update_count + 1, sizeof(*ear.mentioned));
+        ear.mentioned = xcalloc(order->request->update_count + 1, sizeof(*ear.mentioned));
     }
     char *why = NULL, *path = plugin_find(order->name, &why);
     bool memory = !input.failed && (order->request->verb == PLUGIN_SCAN || ear.mentioned != NULL);
     if (path == NULL || !memory) {
         ret->code = CAU_RC_FAILED;
-        ret->text = why != NULL ? why : cau_sentence("plug-in %s: no memory", order->name);
+        ret->text = why != NULL ? why : xasprintf("plug-in %s: no memory", order->name);
         report_silence(&ear);
     } else {
         run_it(&ear, path, input.data);
@@ -437,7 +438,7 @@ void plugin_order_run(const struct plugin_order *order, struct plugin_end *ret)
     free(path);
     cau_pool_done(&ear.pool);
     cau_text_done(&input);
-    ret->text = ret->text == NULL ? strdup("") : ret->text;
+    ret->text = ret->text == NULL ? xstrdup("") : ret->text;
 }
 
 void plugin_end_done(struct plugin_end *end)

@@ -71,10 +71,10 @@ static void prepare(const struct plugin_order *order, struct plugin_end *ret)
     CAU_OWNED char *wrong = plugin_arguments_wrong(&ret->capabilities, order->request->arguments,
                                                    order->request->argument_count);
     if (wrong == NULL && verb != PLUGIN_STAGE && !plugin_can(&ret->capabilities, verb)) {
-        wrong = cau_sentence("it does not have the verb %s", cau_word(&plugin_words_verb, verb));
+        wrong = xasprintf("it does not have the verb %s", cau_word(&plugin_words_verb, verb));
     }
     if (wrong != NULL) {
-        cau_replace(&ret->text, cau_sentence("plug-in %s: %s", order->name, wrong));
+        cau_replace(&ret->text, xasprintf("plug-in %s: %s", order->name, wrong));
         ret->code = CAU_RC_FAILED;
     }
 }
@@ -114,7 +114,7 @@ static bool brings_kernel(struct talk *talk)
     CAU_OWNED char *now = kernel_waiting(&talk->running);
     bool brings = now != NULL && strcmp(now, wire_text(talk->kernel)) != 0;
     if (brings && !talk->told) {
-        CAU_OWNED char *text = cau_sentence("the kernel %s waits for a restart", now);
+        CAU_OWNED char *text = xasprintf("the kernel %s waits for a restart", now);
         node_say_note(talk->job, "restart", wire_text(text));
         talk->told = true;
     }
@@ -184,7 +184,7 @@ static void run_between(const struct plugin_order *order, plugin_step *before, p
     if (late != NULL) {
         bool first = ret->code == CAU_RC_OK;
         cau_replace(&ret->text,
-                    first ? strdup(late) : cau_sentence("%s; %s", wire_text(ret->text), late));
+                    first ? xstrdup(late) : xasprintf("%s; %s", wire_text(ret->text), late));
         ret->code = first ? CAU_RC_FAILED : ret->code;
     }
 }
@@ -229,7 +229,7 @@ static void carry_out(struct node_job *job, const struct plugin_order *order, pl
 static char *run_of(const struct wire_request *request)
 {
     const char *run = wire_text(request->run), *key = wire_text(request->key);
-    return *run != '\0' ? strdup(run) : strndup(key, strcspn(key, ":"));
+    return *run != '\0' ? xstrdup(run) : xstrndup(key, strcspn(key, ":"));
 }
 
 void node_plugin_between(struct node_job *job, plugin_step *before, plugin_step *after)
@@ -403,8 +403,8 @@ static const char *take_words(struct plugin_request *request, char **words, stru
 static int try_it(const char *name, int count, char **words)
 {
     int verb = cau_word_value(&plugin_words_verb, words[0]);
-    CAU_OWNED struct wire_pair *pairs = calloc((size_t)count, sizeof(*pairs));
-    CAU_OWNED struct wire_update *updates = calloc((size_t)count, sizeof(*updates));
+    CAU_OWNED struct wire_pair *pairs = xcalloc((size_t)count, sizeof(*pairs));
+    CAU_OWNED struct wire_update *updates = xcalloc((size_t)count, sizeof(*updates));
     struct plugin_request request = {
         .verb = (uint8_t)verb, .run = "", .node = "", .arguments = pairs, .updates = updates};
     struct plugin_order order = {

@@ -56,7 +56,7 @@ char *plugin_arguments_wrong(const struct plugin_capabilities *capabilities,
             given = given || strcmp(capabilities->arguments[j].name, arguments[i].name) == 0;
         }
         if (!given) {
-            return cau_sentence("argument %s: must be given", capabilities->arguments[j].name);
+            return xasprintf("argument %s: must be given", capabilities->arguments[j].name);
         }
     }
     return NULL;

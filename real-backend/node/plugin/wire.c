@@ -1,5 +1,6 @@
 /* The lines of the plug-in protocol, as tables: see plugin.h. */
 #include "core/driver/rows.h"
+#include "core/util/alloc.h"
 #include "real-backend/node/plugin/plugin.h"
 
 #include <inttypes.h>
@@ -125,7 +126,7 @@ static bool read_value(struct cau_json *json, struct cau_pool *pool, struct pair
 {
     if (pairs->count == pairs->capacity) {
         uint32_t capacity = pairs->capacity * 2 + 8;
-        struct wire_pair *list = realloc(pairs->list, capacity * sizeof(*list));
+        struct wire_pair *list = xrealloc(pairs->list, capacity * sizeof(*list));
         if (list == NULL) {
             return cau_json_fail(json, "does not fit into memory");
         }

@@ -30,7 +30,7 @@ static char *check_step(const char *from, const char *to)
 {
     CAU_OWNED char *id = node_os_release("ID");
     if (strcmp(id, "debian") != 0) {
-        return cau_sentence("only Debian is supported, and this node runs \"%s\"", id);
+        return xasprintf("only Debian is supported, and this node runs \"%s\"", id);
     }
     if (strcmp(from, to) == 0) {
         return NULL; /* done, or interrupted after base-files */
@@ -39,18 +39,17 @@ static char *check_step(const char *from, const char *to)
         if (strcmp(from, releases[i]) == 0) {
             return strcmp(to, releases[i + 1]) == 0
                        ? NULL
-                       : cau_sentence(
-                             "argument Release: must be %s, which follows %s, is \"%.40s\"",
-                             releases[i + 1], from, to);
+                       : xasprintf("argument Release: must be %s, which follows %s, is \"%.40s\"",
+                                   releases[i + 1], from, to);
         }
     }
-    return cau_sentence("no known release follows \"%s\"", from);
+    return xasprintf("no known release follows \"%s\"", from);
 }
 
-static const char *first_vital(const struct pkg_words *names)
+static const char *first_vital(const struct strv *names)
 {
-    PKG_WORDS vital = {0};
-    pkg_words_of(&vital, VITAL);
+    STRV vital = {0};
+    strv_split(&vital, VITAL, " ");
     for (uint32_t i = 0; i < names->count; i++) {
         if (pkg_words_fit(&vital, names->list[i])) {
             return names->list[i];
@@ -63,13 +62,12 @@ static char *check_vital(const struct apt_changes *changes)
 {
     const char *removed = first_vital(&changes->removed), *kept = first_vital(&changes->kept);
     if (removed != NULL) {
-        return cau_sentence(
+        return xasprintf(
             "the upgrade would remove %s; if the node can do without it, remove it yourself",
             removed);
     }
-    return kept == NULL
-               ? NULL
-               : cau_sentence("the upgrade would keep %s back; see apt-mark showhold", kept);
+    return kept == NULL ? NULL
+                        : xasprintf("the upgrade would keep %s back; see apt-mark showhold", kept);
 }
 
 /* The version of base-files begins with the release's number. */
@@ -83,11 +81,10 @@ static char *check_arrival(const struct plugin_request *request, const struct ap
         arrives = strcmp(change->name, "base-files") == 0 &&
                   strtol(change->version, NULL, 10) == strtol(change->old, NULL, 10) + 1;
     }
-    return arrives
-               ? NULL
-               : cau_sentence("apt would not install the base-files of %s; Debian's sources must "
-                              "have the suite %s, and no preference may pin it",
-                              to, from);
+    return arrives ? NULL
+                   : xasprintf("apt would not install the base-files of %s; Debian's sources must "
+                               "have the suite %s, and no preference may pin it",
+                               to, from);
 }
 
 /* Before the first package: an interrupted upgrade can only be finished from the new sources. */

@@ -40,7 +40,7 @@ static char *moved(const char *old, const char *from, const char *to, bool *name
 
 static char *failure(const char *path, int error)
 {
-    return error == 0 ? NULL : cau_sentence("%s: %s", path, strerror(error));
+    return error == 0 ? NULL : xasprintf("%s: %s", path, strerror(error));
 }
 
 /* With the permissions of the file `like`: a source may hold a password. */
@@ -81,18 +81,18 @@ static char *move_all(const char *from, const char *to, bool draft)
         }
         CAU_OWNED char *text = moved(old, from, to, &named);
         if (draft) {
-            CAU_OWNED char *copy = cau_sentence(SOURCES_DRAFT "%s", path + strlen(OWN));
+            CAU_OWNED char *copy = xasprintf(SOURCES_DRAFT "%s", path + strlen(OWN));
             why = put(copy, text, path);
         } else if (strcmp(old, text) != 0) {
-            CAU_OWNED char *kept = cau_sentence("%s.%s.orig", path, from);
+            CAU_OWNED char *kept = xasprintf("%s.%s.orig", path, from);
             why = put(kept, old, path);
             why = why != NULL ? why : put(path, text, path);
         }
     }
     return why != NULL || named ? why
-                                : cau_sentence("no source in " OWN " has the suite %s; write that "
-                                               "in place of \"stable\" or \"oldstable\"",
-                                               from);
+                                : xasprintf("no source in " OWN " has the suite %s; write that "
+                                            "in place of \"stable\" or \"oldstable\"",
+                                            from);
 }
 
 char *sources_draft(const char *from, const char *to)

@@ -57,10 +57,9 @@ static void add_instance(struct pg_instances *instances, const char *service, bo
             return;
         }
     }
-    instances->list =
-        pkg_grow(instances->list, instances->count, &instances->capacity, sizeof *instances->list);
+    instances->list = array_grow(instances->list, instances->count, sizeof *instances->list);
     instances->list[instances->count++] =
-        (struct pg_instance){.service = pkg_copy(service, strlen(service)), .paf = is_paf};
+        (struct pg_instance){.service = xstrdup(service), .paf = is_paf};
 }
 
 bool pg_instances_discover(struct pg_instances *instances)
@@ -84,28 +83,27 @@ bool pg_instances_discover(struct pg_instances *instances)
 static char *parameter_value(struct node_tool *tool, const struct parameter *parameter)
 {
     if (parameter->name == NULL) {
-        return strdup(wire_text(parameter->fallback));
+        return xstrdup(wire_text(parameter->fallback));
     }
     bool answered = node_tool_end(tool) == 0 && (tool->status == 0 || tool->status == NO_MATCH);
     size_t size = answered && tool->status == 0 ? strcspn(tool->output, "\n") : 0;
     char *value = !answered   ? NULL
-                  : size == 0 ? strdup(parameter->fallback)
-                              : strndup(tool->output, size);
+                  : size == 0 ? xstrdup(parameter->fallback)
+                              : xstrndup(tool->output, size);
     node_tool_done(tool);
     return value;
 }
 
 static void set_parameters(struct pg_instance *instance, char *const values[PARAMETERS])
 {
-    cau_replace(&instance->user, strdup(values[USER]));
-    cau_replace(&instance->data, strdup(values[*values[DATADIR] != '\0' ? DATADIR : PGDATA]));
-    cau_replace(&instance->psql,
-                cau_sentence("%s%s", values[PROGRAM], instance->paf ? "/psql" : ""));
-    cau_replace(&instance->host, strdup(values[*values[HOST] != '\0' ? HOST : SOCKETS]));
-    cau_replace(&instance->port, strdup(values[PORT]));
-    cau_replace(&instance->database, strdup(values[DATABASE]));
-    cau_replace(&instance->password, strdup(values[PASSWORD]));
-    cau_replace(&instance->libs, strdup(values[LIBS]));
+    cau_replace(&instance->user, xstrdup(values[USER]));
+    cau_replace(&instance->data, xstrdup(values[*values[DATADIR] != '\0' ? DATADIR : PGDATA]));
+    cau_replace(&instance->psql, xasprintf("%s%s", values[PROGRAM], instance->paf ? "/psql" : ""));
+    cau_replace(&instance->host, xstrdup(values[*values[HOST] != '\0' ? HOST : SOCKETS]));
+    cau_replace(&instance->port, xstrdup(values[PORT]));
+    cau_replace(&instance->database, xstrdup(values[DATABASE]));
+    cau_replace(&instance->password, xstrdup(values[PASSWORD]));
+    cau_replace(&instance->libs, xstrdup(values[LIBS]));
     instance->replicates = strcmp(values[MODE], "none") != 0;
     instance->loaded = true;
 }
@@ -148,7 +146,7 @@ char *pg_instance_host(const struct pg_instance *instance)
             return node_path("%s", defaults[i]);
         }
     }
-    return strdup(instance->host);
+    return xstrdup(instance->host);
 }
 
 void pg_instances_clear(struct pg_instances *instances)

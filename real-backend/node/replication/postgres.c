@@ -7,6 +7,7 @@
  * describes the last write that was confirmed, not the backlog. */
 #include "real-backend/node/replication/postgres.h"
 
+#include "core/util/clock.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/replication/probe.h"
 
@@ -59,9 +60,9 @@ bool postgres_is_running(void)
 static char *run_query(const struct pg_instance *instance, gid_t group, const char *query,
                        char **reterr_why)
 {
-    CAU_OWNED char *gid = cau_sentence("%u", (unsigned)group);
-    CAU_OWNED char *password = cau_sentence("PGPASSWORD=%s", instance->password);
-    CAU_OWNED char *libs = cau_sentence("LD_LIBRARY_PATH=%s", instance->libs);
+    CAU_OWNED char *gid = xasprintf("%u", (unsigned)group);
+    CAU_OWNED char *password = xasprintf("PGPASSWORD=%s", instance->password);
+    CAU_OWNED char *libs = xasprintf("LD_LIBRARY_PATH=%s", instance->libs);
     CAU_OWNED char *host = pg_instance_host(instance);
     const char *const env[] = {"PGCONNECT_TIMEOUT=5", "PGAPPNAME=caucus", password, NULL};
     const char *const argv[] = {"setpriv",
@@ -95,7 +96,7 @@ static char *run_query(const struct pg_instance *instance, gid_t group, const ch
     const char *own = strstr(error, "psql: "); /* it may warn of its directory first */
     error = own != NULL ? own : error;
     size_t size = strcspn(error, "\t\r\n");
-    *reterr_why = cau_sentence("%.*s", (int)(size < ERROR_MAX ? size : ERROR_MAX), error);
+    *reterr_why = xasprintf("%.*s", (int)(size < ERROR_MAX ? size : ERROR_MAX), error);
     return NULL;
 }
 
@@ -200,9 +201,10 @@ static void append_instance(struct cau_text *report, struct pg_instance *instanc
 void postgres_report(struct postgres *postgres, struct cau_text *report)
 {
     struct pg_instances *instances = &postgres->instances;
-    bool discovered = node_now() >= postgres->discover_at && pg_instances_discover(instances);
+    bool discovered =
+        clock_monotonic_ms() >= postgres->discover_at && pg_instances_discover(instances);
     if (discovered) {
-        postgres->discover_at = node_now() + DISCOVER_MS;
+        postgres->discover_at = clock_monotonic_ms() + DISCOVER_MS;
     } else if (postgres->discover_at == 0) {
         append_unknown(report, PROBE_ANY, "Pacemaker does not answer on the primary's node");
     }

@@ -5,6 +5,7 @@
  * "SERIAL\nREPORT", with the newest number that the worker had received before it began. */
 #include "real-backend/node/replication/probe.h"
 
+#include "core/util/clock.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/replication/postgres.h"
 
@@ -54,11 +55,11 @@ static void run_worker(void)
 static void start_worker(struct replication_probe *probe)
 {
     int ends[2];
-    probe->start_at = node_now() + SEARCH_MS;
+    probe->start_at = clock_monotonic_ms() + SEARCH_MS;
     if (probe->report == NULL && !postgres_is_running()) {
         return;
     }
-    cau_replace(&probe->report, strdup(UNKNOWN("the primary has not been asked yet")));
+    cau_replace(&probe->report, xstrdup(UNKNOWN("the primary has not been asked yet")));
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) < 0) {
         return;
     }
@@ -97,14 +98,14 @@ static void receive(struct replication_probe *probe)
     ssize_t got = recv(probe->socket, packet, PACKET_MAX, 0);
     if (got <= 0) {
         stop_worker(probe);
-        cau_replace(&probe->report, strdup(UNKNOWN("the process that asks the primary has died")));
+        cau_replace(&probe->report, xstrdup(UNKNOWN("the process that asks the primary has died")));
         return;
     }
     char *report;
     packet[got] = '\0';
     probe->answered = strtoull(packet, &report, 10);
     if (probe->answered == probe->requested) {
-        cau_replace(&probe->report, strdup(report + 1));
+        cau_replace(&probe->report, xstrdup(report + 1));
     }
 }
 
@@ -115,7 +116,7 @@ void replication_probe_request(struct replication_probe *probe)
     }
     if (probe->worker != 0) {
         probe->requested++;
-        probe->deadline = node_now() + TIMEOUT_MS;
+        probe->deadline = clock_monotonic_ms() + TIMEOUT_MS;
         send(probe->socket, &probe->requested, sizeof probe->requested,
              MSG_NOSIGNAL | MSG_DONTWAIT);
     }
@@ -123,15 +124,16 @@ void replication_probe_request(struct replication_probe *probe)
 
 const char *replication_probe_report(struct replication_probe *probe)
 {
-    if (probe->worker == 0 && node_now() >= probe->start_at) {
+    if (probe->worker == 0 && clock_monotonic_ms() >= probe->start_at) {
         start_worker(probe);
     }
     while (probe->worker != 0) {
         bool pending = probe->answered != probe->requested;
-        cau_msec left = pending ? cau_msec_max(0, probe->deadline - node_now()) : 0;
+        cau_msec left = pending ? cau_msec_max(0, probe->deadline - clock_monotonic_ms()) : 0;
         if (poll(&(struct pollfd){.fd = probe->socket, .events = POLLIN}, 1, (int)left) <= 0) {
             if (pending) {
-                cau_replace(&probe->report, strdup(UNKNOWN("the primary does not answer in time")));
+                cau_replace(&probe->report,
+                            xstrdup(UNKNOWN("the primary does not answer in time")));
             }
             break;
         }

@@ -2,6 +2,7 @@
  */
 #include "real-backend/node/replication/senders.h"
 
+#include "core/util/clock.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/replication/instances.h"
 
@@ -154,15 +155,15 @@ static bool watch_instances(const struct pg_instances *instances)
 void node_demoting(struct node_job *job)
 {
     CAU_AT_END(pg_instances_clear) struct pg_instances instances = {0};
-    cau_msec limit = node_now() + (cau_msec)job->request->limit_s * 1000;
-    cau_msec stopped_at = node_now() + STOPPED_MS;
+    cau_msec limit = clock_monotonic_ms() + (cau_msec)job->request->limit_s * 1000;
+    cau_msec stopped_at = clock_monotonic_ms() + STOPPED_MS;
     pg_instances_discover(&instances);
     for (uint32_t i = 0; i < instances.count; i++) {
         pg_instance_load(&instances.list[i]);
     }
-    while (node_now() < cau_msec_min(limit, stopped_at) && !node_canceled()) {
+    while (clock_monotonic_ms() < cau_msec_min(limit, stopped_at) && !node_canceled()) {
         if (watch_instances(&instances)) {
-            stopped_at = node_now() + STOPPED_MS;
+            stopped_at = clock_monotonic_ms() + STOPPED_MS;
         }
         poll(NULL, 0, PERIOD_MS);
     }

@@ -4,6 +4,8 @@
  * before is the administrator's business. */
 #include "real-backend/node/rpm/rpm.h"
 
+#include "core/util/alloc.h"
+
 #define BROKEN    NODE_STATE "/rpm-broken"
 #define NEEDED    " is needed by "
 #define VERIFY_MS 600000
@@ -12,7 +14,7 @@ char *rpm_dependencies(void)
 {
     static const char *const argv[] = {"rpm", "-Va", "--nofiles", "--noscripts", NULL};
     NODE_TOOL tool = {.argv = argv, .limit_ms = VERIFY_MS, .steady = true};
-    return node_tool_run(&tool) == 0 && !tool.timed_out ? strdup(tool.output) : NULL;
+    return node_tool_run(&tool) == 0 && !tool.timed_out ? xstrdup(tool.output) : NULL;
 }
 
 void rpm_note_broken(const char *before)
@@ -38,7 +40,7 @@ char *rpm_broken(void)
     CAU_OWNED char *now = *wire_text(ours) == '\0' ? NULL : rpm_dependencies();
     for (char *rest = ours, *line; (line = strsep(&rest, "\n")) != NULL;) {
         if (*line != '\0' && (now == NULL || strstr(now, line) != NULL)) {
-            return cau_sentence("rpm has installed only a part of its transaction: %s", line);
+            return xasprintf("rpm has installed only a part of its transaction: %s", line);
         }
     }
     return NULL;

@@ -3,22 +3,22 @@
 
 #include <fts.h>
 
-void rpm_downloads(struct pkg_words *ret, const struct rpm_list *packages)
+void rpm_downloads(struct strv *ret, const struct rpm_list *packages)
 {
-    PKG_WORDS names = {0};
+    STRV names = {0};
     char cache[] = RPM_CACHE;
     for (uint32_t i = 0; i < packages->count; i++) {
         const struct rpm_package *package = &packages->list[i];
-        pkg_words_say(&names, "%s-%s.%s.rpm", package->name, rpm_without_epoch(package->version),
-                      package->arch);
+        strv_addf(&names, "%s-%s.%s.rpm", package->name, rpm_without_epoch(package->version),
+                  package->arch);
     }
     FTS *tree = fts_open((char *[]){cache, NULL}, FTS_PHYSICAL | FTS_NOCHDIR, NULL);
     if (tree == NULL) {
         return;
     }
     for (const FTSENT *file; (file = fts_read(tree)) != NULL;) {
-        if (pkg_words_have(&names, file->fts_name)) {
-            pkg_words_say(ret, "%s", file->fts_path);
+        if (strv_contains(&names, file->fts_name)) {
+            strv_addf(ret, "%s", file->fts_path);
         }
     }
     fts_close(tree);

@@ -6,6 +6,8 @@
  * version once more so that all its scripts run. */
 #include "real-backend/node/rpm/rpm.h"
 
+#include "core/util/alloc.h"
+
 #include <errno.h>
 #include <fnmatch.h>
 
@@ -59,31 +61,31 @@ static bool is_due(const struct work *work, const char *id)
            rpm_has(&work->batches[REPAIRS].packages, id);
 }
 
-static bool none_of(struct rpm_task *task, const struct pkg_words *names, const char *would)
+static bool none_of(struct rpm_task *task, const struct strv *names, const char *would)
 {
     CAU_OWNED char *list = pkg_name_some(names);
-    return names->count == 0 || rpm_check(task, cau_sentence("%s would %s: %s", task->manager->name,
-                                                             would, wire_text(list)));
+    return names->count == 0 || rpm_check(task, xasprintf("%s would %s: %s", task->manager->name,
+                                                          would, wire_text(list)));
 }
 
 /* Nothing but what was asked for may be done: the other nodes were not asked for more either. */
 static bool is_exact(struct work *work, const struct rpm_batch *batch, struct rpm_plan *plan)
 {
     struct rpm_task *task = work->task;
-    PKG_WORDS extra = {0}, older = {0}, losses = {0};
+    STRV extra = {0}, older = {0}, losses = {0};
     if (!task->manager->plan(task, batch, plan)) {
         return false;
     }
     for (uint32_t i = 0; i < plan->changes.count; i++) {
         if (!rpm_has(&work->asked, plan->changes.list[i].id)) {
-            pkg_words_say(&extra, "%s", plan->changes.list[i].id);
+            strv_addf(&extra, "%s", plan->changes.list[i].id);
         }
     }
     for (uint32_t i = 0; !batch->again && i < batch->packages.count; i++) {
         const struct rpm_package *package = &batch->packages.list[i];
         const struct rpm_package *here = rpm_newest(&task->state.installed, package);
         if (here != NULL && rpm_compare(package->version, here->version) < 0) {
-            pkg_words_say(&older, "%s", package->id);
+            strv_addf(&older, "%s", package->id);
         }
     }
     rpm_plan_losses(&losses, plan);
@@ -93,9 +95,9 @@ static bool is_exact(struct work *work, const struct rpm_batch *batch, struct rp
            (task->options.allow_remove ||
             none_of(task, &losses, "remove packages, and AllowRemove is false")) &&
            (!unstaged ||
-            rpm_check(task,
-                      cau_sentence(
-                          "not all packages are downloaded, which an installation does not do")));
+            rpm_check(
+                task,
+                xasprintf("not all packages are downloaded, which an installation does not do")));
 }
 
 /* ---- reporting ---- */
@@ -106,10 +108,9 @@ static bool is_exact(struct work *work, const struct rpm_batch *batch, struct rp
 static const char *script_failure(const char *said, const struct rpm_package *package)
 {
     CAU_OWNED char *by_rpm =
-        cau_sentence("(%s-%s.%s) scriptlet failed", package->name, package->version, package->arch);
-    CAU_OWNED char *by_zypper =
-        cau_sentence(" %s-%s.%s.rpm %%posttrans script failed", package->name,
-                     rpm_without_epoch(package->version), package->arch);
+        xasprintf("(%s-%s.%s) scriptlet failed", package->name, package->version, package->arch);
+    CAU_OWNED char *by_zypper = xasprintf(" %s-%s.%s.rpm %%posttrans script failed", package->name,
+                                          rpm_without_epoch(package->version), package->arch);
     const char *found = strstr(said, by_rpm);
     found = found != NULL ? found : strstr(said, by_zypper);
     return found == NULL ? NULL : found + strcspn(found, "\n");
@@ -121,10 +122,10 @@ static void report_script(struct wire_update update, const char *said, const cha
 {
     CAU_OWNED char *log = plugin_log(said, (size_t)(end - said));
     const char *last = strrchr(wire_text(log), '\n');
-    CAU_OWNED char *before = pkg_copy(wire_text(log), last == NULL ? 0 : (size_t)(last - log));
+    CAU_OWNED char *before = xstrndup(wire_text(log), last == NULL ? 0 : (size_t)(last - log));
     CAU_OWNED char *cause = plugin_cause(before);
     CAU_OWNED char *text =
-        cau_sentence("%s (%s)", wire_text(cause), last == NULL ? wire_text(log) : last + 1);
+        xasprintf("%s (%s)", wire_text(cause), last == NULL ? wire_text(log) : last + 1);
     update.error = (int32_t)strtol(strrchr(text, ' '), NULL, 10);
     update.description = text;
     update.log = log;
@@ -210,18 +211,18 @@ static bool note_begun(struct rpm_task *task, const struct rpm_list *batch,
         cau_text_printf(&text, "%s\n", open->list[i].id);
     }
     int rc = node_write(RPM_BEGUN, text.data);
-    return rc == 0 || rpm_check(task, cau_sentence(RPM_BEGUN ": %s", strerror(-rc)));
+    return rc == 0 || rpm_check(task, xasprintf(RPM_BEGUN ": %s", strerror(-rc)));
 }
 
 static bool remove_leftovers(struct rpm_task *task, const struct rpm_list *of)
 {
-    PKG_WORDS argv = {0};
-    pkg_words_of(&argv, "rpm -e");
+    STRV argv = {0};
+    strv_split(&argv, "rpm -e", " ");
     uint32_t bare = argv.count;
     for (uint32_t i = 0; i < task->state.leftovers.count; i++) {
         const struct rpm_package *old = &task->state.leftovers.list[i];
         if (rpm_newest(of, old) != NULL) {
-            pkg_words_say(&argv, "%s-%s.%s", old->name, old->version, old->arch);
+            strv_addf(&argv, "%s-%s.%s", old->name, old->version, old->arch);
             plugin_say_note("removed", "%s %s, which an interrupted update left behind", old->name,
                             old->version);
         }
@@ -236,7 +237,7 @@ static bool remove_leftovers(struct rpm_task *task, const struct rpm_list *of)
 /* Scripts of other packages, such as the one that makes a kernel's initrd. True if one failed. */
 static bool report_triggers(const char *said)
 {
-    CAU_OWNED char *copy = strdup(wire_text(said));
+    CAU_OWNED char *copy = xstrdup(wire_text(said));
     bool any = false;
     for (char *rest = copy, *line; (line = strsep(&rest, "\n")) != NULL;) {
         if (fnmatch("*%*trigger*(*) scriptlet failed*", line, 0) == 0) {
@@ -271,7 +272,7 @@ static void find_dependencies(struct rpm_list *ret, const struct rpm_state *stat
     for (uint32_t i = 0; i < plan->changes.count; i++) {
         const struct rpm_package *change = &plan->changes.list[i];
         if (rpm_newest(&state->installed, change) == NULL &&
-            !pkg_words_have(&plan->replacing, change->name)) {
+            !strv_contains(&plan->replacing, change->name)) {
             rpm_add_copy(ret, change);
         }
     }
@@ -280,10 +281,10 @@ static void find_dependencies(struct rpm_list *ret, const struct rpm_state *stat
 /* The tool has recorded them as the user's choice, since they were named on its command line. */
 static void mark_dependencies(struct rpm_task *task, const struct rpm_list *dependencies)
 {
-    PKG_WORDS keys = {0};
+    STRV keys = {0};
     for (uint32_t i = 0; i < dependencies->count; i++) {
         if (rpm_has(&task->state.installed, dependencies->list[i].id)) {
-            pkg_words_say(&keys, "%s", dependencies->list[i].key);
+            strv_addf(&keys, "%s", dependencies->list[i].key);
         }
     }
     if (keys.count > 0 && task->manager->mark_dependencies != NULL) {
@@ -308,7 +309,7 @@ static void install_batch(struct work *work, const struct rpm_batch *batch)
     bool good = task->manager->install(task, batch);
     rpm_note_broken(unsatisfied);
     cau_replace(&work->said,
-                cau_sentence("%s%s%s", wire_text(work->said), task->output.data, task->errors));
+                xasprintf("%s%s%s", wire_text(work->said), task->output.data, task->errors));
     bool trigger = report_triggers(work->said + told);
     /* zypper skips the %posttrans scripts of all packages when it gives up at one */
     bool killed = task->status > 128 && task->status != task->manager->locked;

@@ -1,6 +1,8 @@
 /* Lists of rpm packages, their names and the order of their versions: see rpm.h. */
 #include "real-backend/node/rpm/rpm.h"
 
+#include "core/util/alloc.h"
+
 #include <ctype.h>
 
 #define DIGITS  "0123456789"
@@ -12,13 +14,13 @@ struct rpm_package *rpm_add(struct rpm_list *to, const char *name, const char *a
                             const char *version)
 {
     version += strncmp(version, "0:", 2) == 0 ? 2 : 0;
-    to->list = pkg_grow(to->list, to->count, &to->capacity, sizeof *to->list);
+    to->list = array_grow(to->list, to->count, sizeof *to->list);
     to->list[to->count] = (struct rpm_package){
-        .name = pkg_copy(name, strlen(name)),
-        .arch = pkg_copy(arch, strlen(arch)),
-        .version = pkg_copy(version, strlen(version)),
-        .key = cau_sentence("%s.%s", name, arch),
-        .id = cau_sentence("%s.%s=%s", name, arch, version),
+        .name = xstrdup(name),
+        .arch = xstrdup(arch),
+        .version = xstrdup(version),
+        .key = xasprintf("%s.%s", name, arch),
+        .id = xasprintf("%s.%s=%s", name, arch, version),
     };
     return &to->list[to->count++];
 }
@@ -35,7 +37,7 @@ static bool consists_of(const char *text, const char *bytes)
 
 bool rpm_add_id(struct rpm_list *to, const char *id)
 {
-    CAU_OWNED char *name = pkg_copy(id, strcspn(id, "="));
+    CAU_OWNED char *name = xstrndup(id, strcspn(id, "="));
     const char *equals = strchr(id, '=');
     char *dot = strrchr(name, '.');
     if (equals == NULL || dot == NULL || !consists_of(name, LETTERS DIGITS "._+-") ||
@@ -51,8 +53,8 @@ void rpm_add_lines(struct rpm_list *to, const char *text)
 {
     const char *line;
     size_t size;
-    while (pkg_line(&text, &line, &size)) {
-        CAU_OWNED char *id = pkg_copy(line, size);
+    while (next_line(&text, &line, &size)) {
+        CAU_OWNED char *id = xstrndup(line, size);
         rpm_add_id(to, id);
     }
 }
@@ -119,9 +121,9 @@ bool rpm_brings_fix(const struct rpm_package *package, const struct rpm_list *in
 static bool is_built_for(const char *name, const struct rpm_package *kernel)
 {
     const char *version = rpm_without_epoch(kernel->version), *tag = strstr(version, ".el");
-    CAU_OWNED char *wanted = cau_sentence(
+    CAU_OWNED char *wanted = xasprintf(
         "-%.*s_", (int)(tag == NULL ? strlen(version) : (size_t)(tag - version)), version);
-    CAU_OWNED char *plain = cau_sentence("%s_", name);
+    CAU_OWNED char *plain = xasprintf("%s_", name);
     for (char *dot; (dot = strchr(wanted, '.')) != NULL || (dot = strchr(plain, '.')) != NULL;) {
         *dot = '_';
     }
@@ -140,11 +142,11 @@ static bool makes_way(const struct rpm_plan *plan, const struct rpm_package *rem
     return false;
 }
 
-void rpm_plan_losses(struct pkg_words *ret, const struct rpm_plan *plan)
+void rpm_plan_losses(struct strv *ret, const struct rpm_plan *plan)
 {
     for (uint32_t i = 0; i < plan->removed.count; i++) {
         if (!makes_way(plan, &plan->removed.list[i])) {
-            pkg_words_say(ret, "%s", plan->removed.list[i].name);
+            strv_addf(ret, "%s", plan->removed.list[i].name);
         }
     }
 }
@@ -154,7 +156,7 @@ void rpm_plan_done(struct rpm_plan *plan)
     rpm_list_done(&plan->changes);
     rpm_list_done(&plan->removed);
     rpm_list_done(&plan->skipped);
-    pkg_words_done(&plan->replacing);
+    strv_clear(&plan->replacing);
     *plan = (struct rpm_plan){0};
 }
 

@@ -73,7 +73,7 @@ bool rpm_is_kernel(const struct rpm_state *state, const char *name);
 bool rpm_wants_restart(const struct rpm_state *state, const char *name);
 
 /* Adds the values of `key` in a file of settings; without a key, all its words. */
-void rpm_read_setting(struct pkg_words *ret, const char *path, const char *key);
+void rpm_read_setting(struct strv *ret, const char *path, const char *key);
 
 /* A sentence if the node must not be restarted because of unfinished packages, else NULL. */
 char *rpm_unfinished(void);
@@ -96,13 +96,13 @@ struct rpm_task {
     const struct rpm_manager *manager;
     const struct plugin_request *request;
     struct pkg_options options;
-    struct pkg_words advisories, severities; /* the arguments; none = any */
+    struct strv advisories, severities; /* the arguments; none = any */
     enum rpm_dead_source dead_source;
     bool agree_to_licenses;
-    struct pkg_words frozen;      /* names that dry runs must not change */
-    struct pkg_words unlicensed;  /* those of them whose licence nobody has agreed to */
-    const char *variable;         /* NAME=VALUE for the next tools, or NULL */
-    struct pkg_words dead, alive; /* repositories, if a refresh has found a dead one */
+    struct strv frozen;      /* names that dry runs must not change */
+    struct strv unlicensed;  /* those of them whose licence nobody has agreed to */
+    const char *variable;    /* NAME=VALUE for the next tools, or NULL */
+    struct strv dead, alive; /* repositories, if a refresh has found a dead one */
     struct rpm_state state;
     struct cau_text output; /* of the last tool */
     char *errors;           /* likewise */
@@ -115,7 +115,7 @@ struct rpm_task {
 void rpm_task_clear(struct rpm_task *task);
 
 /* Runs a tool to its end, and again for as long as LockWait if it finds a lock held. */
-void rpm_call(struct rpm_task *task, const struct pkg_words *argv);
+void rpm_call(struct rpm_task *task, const struct strv *argv);
 
 /* Keeps a malloc'd sentence as the reason; true if it is NULL. */
 bool rpm_check(struct rpm_task *task, char *why);
@@ -135,14 +135,13 @@ void rpm_recall_sources(struct rpm_task *task);
 /* ---- staged files (downloads.c) ---- */
 
 /* Adds the paths of those that are in RPM_CACHE. */
-void rpm_downloads(struct pkg_words *ret, const struct rpm_list *packages);
+void rpm_downloads(struct strv *ret, const struct rpm_list *packages);
 
 /* ---- what a package manager adds ---- */
 
 struct rpm_plan {
     struct rpm_list changes, removed;
-    struct pkg_words
-        replacing;           /* names of changes that obsolete another package, where it says so */
+    struct strv replacing;   /* names of changes that obsolete another package, where it says so */
     struct rpm_list skipped; /* for their dependencies, where the tool says so */
     uint64_t download;       /* bytes */
     uint64_t growth;         /* bytes; 0 where the tool does not say */
@@ -153,7 +152,7 @@ void rpm_plan_done(struct rpm_plan *plan);
 
 /* Names of what a plan removes for good: not old kernels that make way for a new one, nor
  * the live patches and modules that were built for just those. */
-void rpm_plan_losses(struct pkg_words *ret, const struct rpm_plan *plan);
+void rpm_plan_losses(struct strv *ret, const struct rpm_plan *plan);
 
 /* One transaction: exactly these versions. */
 struct rpm_batch {
@@ -172,9 +171,9 @@ struct rpm_manager {
     /* Newer versions of installed packages, whether or not the plan of `all` updates has them; and
      * patterns for the names among them that the administrator holds back. */
     bool (*newer)(struct rpm_task *task, const struct rpm_plan *all, struct rpm_list *ret,
-                  struct pkg_words *ret_held);
+                  struct strv *ret_held);
     /* All versions of these packages that the repositories have. */
-    bool (*versions)(struct rpm_task *task, const struct pkg_words *names, struct rpm_list *ret);
+    bool (*versions)(struct rpm_task *task, const struct strv *names, struct rpm_list *ret);
     /* The versions that the selected advisories ask for. */
     bool (*fixes)(struct rpm_task *task, struct rpm_list *ret);
     /* The versions that advisories ask for which also ask for a restart. */
@@ -184,7 +183,7 @@ struct rpm_manager {
     /* True also if a script failed after its package was unpacked. */
     bool (*install)(struct rpm_task *task, const struct rpm_batch *batch);
     /* Records that these are installed only because others need them. NULL: the tool cannot. */
-    void (*mark_dependencies)(struct rpm_task *task, const struct pkg_words *keys);
+    void (*mark_dependencies)(struct rpm_task *task, const struct strv *keys);
     /* Why the node needs a restart, malloc'd, or NULL. */
     char *(*restart)(struct rpm_task *task);
 };

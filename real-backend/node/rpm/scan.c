@@ -24,7 +24,7 @@ static bool is_installed(const struct rpm_task *task, const char *name)
 static bool say_held(struct rpm_task *task, const struct rpm_plan *all)
 {
     RPM_LIST newer = {0};
-    PKG_WORDS patterns = {0}, held = {0}, kept = {0}, excluded = {0}, unlicensed = {0};
+    STRV patterns = {0}, held = {0}, kept = {0}, excluded = {0}, unlicensed = {0};
     if (!task->manager->newer(task, all, &newer, &patterns)) {
         return false;
     }
@@ -33,23 +33,23 @@ static bool say_held(struct rpm_task *task, const struct rpm_plan *all)
         const char *name = package->name;
         if (rpm_newest(&all->changes, package) != NULL ||
             rpm_newest(&all->removed, package) != NULL || !pkg_is_queried(&task->options, name) ||
-            pkg_words_have(&task->unlicensed, name)) {
+            strv_contains(&task->unlicensed, name)) {
             continue;
         }
-        pkg_words_add_once(pkg_is_excluded(&task->options, name) ? &excluded
-                           : pkg_words_fit(&patterns, name)      ? &held
-                                                                 : &kept,
-                           name);
+        strv_add_once(pkg_is_excluded(&task->options, name) ? &excluded
+                      : pkg_words_fit(&patterns, name)      ? &held
+                                                            : &kept,
+                      name);
     }
     for (uint32_t i = 0; i < task->frozen.count; i++) {
         const char *name = task->frozen.list[i];
         bool is_new = !is_installed(task, name); /* so something else needs it */
-        if (pkg_words_have(&task->unlicensed, name)) {
+        if (strv_contains(&task->unlicensed, name)) {
             if (pkg_is_queried(&task->options, name) || (is_new && kept.count > 0)) {
-                pkg_words_add_once(&unlicensed, name);
+                strv_add_once(&unlicensed, name);
             }
         } else if (is_new && pkg_is_queried(&task->options, name)) {
-            pkg_words_add_once(&excluded, name);
+            strv_add_once(&excluded, name);
         }
     }
     pkg_say_names("held", "locked or excluded, not updated", &held);
@@ -61,11 +61,11 @@ static bool say_held(struct rpm_task *task, const struct rpm_plan *all)
 
 static void say_unknown(const struct rpm_task *task)
 {
-    PKG_WORDS known = {0};
+    STRV known = {0};
     for (uint32_t i = 0; i < task->state.installed.count; i++) {
-        pkg_words_say(&known, "%s", task->state.installed.list[i].name);
+        strv_addf(&known, "%s", task->state.installed.list[i].name);
     }
-    pkg_words_append(&known, &task->frozen);
+    strv_add_all(&known, &task->frozen);
     pkg_note_unmatched(&task->options, &known);
 }
 
@@ -85,11 +85,11 @@ static void find_drift(const struct rpm_task *task, const struct rpm_plan *plan,
         int order = pin == NULL ? 0 : rpm_compare(here->version, pin);
         if (order == 0 || rpm_newest(&task->state.installed, here) != here ||
             rpm_newest(&plan->changes, here) != NULL ||
-            pkg_words_have(&drift->dependents, here->name)) {
+            strv_contains(&drift->dependents, here->name)) {
             continue;
         }
-        if (order < 0 && !pkg_words_have(&task->frozen, here->name)) {
-            pkg_words_add_once(&drift->unavailable, here->name);
+        if (order < 0 && !strv_contains(&task->frozen, here->name)) {
+            strv_add_once(&drift->unavailable, here->name);
         } else {
             pkg_drift_add(drift, here->name, here->version, pin);
         }
@@ -103,13 +103,13 @@ static void find_drift(const struct rpm_task *task, const struct rpm_plan *plan,
     }
 }
 
-static void say_not_replaced(const struct pkg_words *replaced, const struct rpm_plan *plan)
+static void say_not_replaced(const struct strv *replaced, const struct rpm_plan *plan)
 {
-    PKG_WORDS losses = {0}, kept = {0};
+    STRV losses = {0}, kept = {0};
     rpm_plan_losses(&losses, plan);
     for (uint32_t i = 0; i < replaced->count; i++) {
-        if (!pkg_words_have(&losses, replaced->list[i])) {
-            pkg_words_say(&kept, "%s", replaced->list[i]);
+        if (!strv_contains(&losses, replaced->list[i])) {
+            strv_addf(&kept, "%s", replaced->list[i]);
         }
     }
     pkg_say_names("kept", "replaced by a package that this run does not select", &kept);
@@ -123,7 +123,7 @@ static bool freeze_excluded(struct rpm_task *task, const struct rpm_list *packag
     uint32_t before = task->frozen.count;
     for (uint32_t i = 0; i < packages->count; i++) {
         if (pkg_is_excluded(&task->options, packages->list[i].name)) {
-            pkg_words_add_once(&task->frozen, packages->list[i].name);
+            strv_add_once(&task->frozen, packages->list[i].name);
         }
     }
     return task->frozen.count > before;
@@ -149,9 +149,9 @@ static bool spares_excluded(struct rpm_task *task, const struct rpm_list *touche
     for (uint32_t i = 0; i < touched->count; i++) {
         const char *name = touched->list[i].name;
         if (pkg_is_excluded(&task->options, name)) {
-            return rpm_check(task, cau_sentence("the selected updates would change %s, which "
-                                                "Exclude leaves out",
-                                                name));
+            return rpm_check(task, xasprintf("the selected updates would change %s, which "
+                                             "Exclude leaves out",
+                                             name));
         }
     }
     return true;
@@ -169,7 +169,7 @@ static bool is_selected(const struct rpm_task *task, const struct rpm_list *fixe
 {
     const struct rpm_package *here = rpm_newest(&task->state.installed, change);
     const struct rpm_package *fix = rpm_newest(fixes, change);
-    const struct pkg_words *query = &task->options.query;
+    const struct strv *query = &task->options.query;
     return (here != NULL || (replaced && (query->count > 0 || fix != NULL))) &&
            pkg_is_queried(&task->options, change->name) &&
            (!goes_by_advisories(task) ||
@@ -182,7 +182,7 @@ static void choose_pinned(const struct rpm_task *task, const struct rpm_list *av
                           struct rpm_list *chosen)
 {
     const struct rpm_package *here = rpm_newest(&task->state.installed, change);
-    CAU_OWNED char *id = cau_sentence("%s=%s", change->key, pin);
+    CAU_OWNED char *id = xasprintf("%s=%s", change->key, pin);
     if (strcmp(id, change->id) == 0 ||
         (rpm_has(available, id) && rpm_compare(pin, change->version) < 0 &&
          (here == NULL || rpm_compare(here->version, pin) < 0))) {
@@ -191,11 +191,11 @@ static void choose_pinned(const struct rpm_task *task, const struct rpm_list *av
 }
 
 static void add_pin_breakers(const struct rpm_task *task, const struct rpm_plan *plan,
-                             struct pkg_words *names)
+                             struct strv *names)
 {
     for (uint32_t i = 0; i < plan->changes.count; i++) {
         if (breaks_pin(task, &plan->changes.list[i])) {
-            pkg_words_say(names, "%s", plan->changes.list[i].name);
+            strv_addf(names, "%s", plan->changes.list[i].name);
         }
     }
 }
@@ -208,14 +208,14 @@ static bool plan_batch(struct rpm_task *task, const struct rpm_list *batch, stru
 }
 
 /* The plan of all updates that do not change `names`. */
-static bool plan_without(struct rpm_task *task, const struct pkg_words *names, struct rpm_plan *ret)
+static bool plan_without(struct rpm_task *task, const struct strv *names, struct rpm_plan *ret)
 {
-    PKG_WORDS before = {0};
-    pkg_words_append(&before, &task->frozen);
-    pkg_words_append(&task->frozen, names);
+    STRV before = {0};
+    strv_add_all(&before, &task->frozen);
+    strv_add_all(&task->frozen, names);
     bool ok = task->manager->plan(task, NULL, ret);
-    pkg_words_done(&task->frozen);
-    pkg_words_append(&task->frozen, &before);
+    strv_clear(&task->frozen);
+    strv_add_all(&task->frozen, &before);
     return ok;
 }
 
@@ -223,15 +223,15 @@ static bool plan_without(struct rpm_task *task, const struct pkg_words *names, s
  * they are what the tool keeps back when that is frozen. If the chosen ones conflict, any of the
  * `differing` packages may be the cause, and only unpinned ones are dropped. */
 static bool plan_chosen(struct rpm_task *task, const struct rpm_list *chosen,
-                        const struct pkg_words *differing, struct rpm_plan *plan,
-                        struct pkg_words *dependents)
+                        const struct strv *differing, struct rpm_plan *plan,
+                        struct strv *dependents)
 {
     RPM_PLAN possible = {0};
     RPM_LIST rest = {0};
-    PKG_WORDS suspects = {0};
+    STRV suspects = {0};
     bool conflict = !plan_batch(task, chosen, plan);
     if (conflict) {
-        pkg_words_append(&suspects, differing);
+        strv_add_all(&suspects, differing);
     } else {
         add_pin_breakers(task, plan, &suspects);
     }
@@ -248,7 +248,7 @@ static bool plan_chosen(struct rpm_task *task, const struct rpm_list *chosen,
             (conflict && pkg_pin(task->request, package->key) != NULL)) {
             rpm_add_copy(&rest, package);
         } else {
-            pkg_words_add_once(dependents, package->name);
+            strv_add_once(dependents, package->name);
         }
     }
     return plan_batch(task, &rest, plan);
@@ -258,7 +258,7 @@ static bool plan_chosen(struct rpm_task *task, const struct rpm_list *chosen,
 static bool narrow(struct rpm_task *task, struct rpm_plan *plan, struct pkg_drift *drift)
 {
     RPM_LIST fixes = {0}, available = {0}, chosen = {0};
-    PKG_WORDS differing = {0}, replaced = {0};
+    STRV differing = {0}, replaced = {0};
     rpm_plan_losses(&replaced, plan);
     add_pin_breakers(task, plan, &differing);
     if (differing.count == 0 && !goes_by_advisories(task) && task->options.query.count == 0) {
@@ -312,8 +312,8 @@ static void offer_change(const struct rpm_task *task, const struct rpm_package *
     const char *old = here == NULL ? "" : here->version;
     bool restart = rpm_wants_restart(&task->state, change->name) ||
                    rpm_brings_fix(change, &task->state.installed, restart_fixes);
-    CAU_OWNED char *title = cau_sentence("%s %s", change->name, change->version);
-    CAU_OWNED char *now = cau_sentence("now %s", old);
+    CAU_OWNED char *title = xasprintf("%s %s", change->name, change->version);
+    CAU_OWNED char *now = xasprintf("now %s", old);
     plugin_say_update(&(struct wire_update){
         .id = change->id,
         .name = change->key,
@@ -330,7 +330,7 @@ static void offer_change(const struct rpm_task *task, const struct rpm_package *
 
 static void offer_repair(const struct rpm_state *state, const struct rpm_package *package)
 {
-    CAU_OWNED char *title = cau_sentence("%s %s: repair", package->name, package->version);
+    CAU_OWNED char *title = xasprintf("%s %s: repair", package->name, package->version);
     plugin_say_update(&(struct wire_update){
         .id = package->id,
         .name = package->key,
@@ -344,7 +344,7 @@ static void offer_repair(const struct rpm_state *state, const struct rpm_package
 
 static bool look(struct rpm_task *task, struct rpm_plan *ret)
 {
-    PKG_WORDS losses = {0};
+    STRV losses = {0};
     CAU_AT_END(pkg_drift_clear) struct pkg_drift drift = {0};
     if (!rpm_refresh(task) || !rpm_check(task, rpm_state_read(&task->state)) ||
         !plan_all(task, ret) || !say_held(task, ret) || !narrow(task, ret, &drift) ||

@@ -5,20 +5,20 @@
 #define DEAD  RPM_CACHE "/dead-sources"
 #define ALIVE RPM_CACHE "/other-sources"
 
-static bool keep(struct rpm_task *task, const char *path, const struct pkg_words *names)
+static bool keep(struct rpm_task *task, const char *path, const struct strv *names)
 {
-    CAU_OWNED char *text = pkg_words_join(names, "\n"), *old = node_read("%s", path);
+    CAU_OWNED char *text = strv_join(names, "\n"), *old = node_read("%s", path);
     int rc = strcmp(wire_text(text), wire_text(old)) == 0 ? 0 : node_write(path, wire_text(text));
-    return rc == 0 || rpm_check(task, cau_sentence("%s: %s", path, strerror(-rc)));
+    return rc == 0 || rpm_check(task, xasprintf("%s: %s", path, strerror(-rc)));
 }
 
-static void recall(struct pkg_words *ret, const char *path)
+static void recall(struct strv *ret, const char *path)
 {
     CAU_OWNED char *text = node_read("%s", path);
     const char *line;
     size_t size;
-    for (const char *rest = wire_text(text); pkg_line(&rest, &line, &size);) {
-        pkg_words_add(ret, line, size);
+    for (const char *rest = wire_text(text); next_line(&rest, &line, &size);) {
+        strv_add_n(ret, line, size);
     }
 }
 
@@ -28,9 +28,9 @@ bool rpm_refresh(struct rpm_task *task)
         return false;
     }
     if (task->dead.count > 0 && (task->dead_source == RPM_DEAD_FAIL || task->alive.count == 0)) {
-        CAU_OWNED char *names = pkg_words_join(&task->dead, ", ");
+        CAU_OWNED char *names = strv_join(&task->dead, ", ");
         return rpm_check(task,
-                         cau_sentence("these repositories cannot be read: %s", wire_text(names)));
+                         xasprintf("these repositories cannot be read: %s", wire_text(names)));
     }
     pkg_say_names("source", "these repositories cannot be read, and are left out", &task->dead);
     return keep(task, DEAD, &task->dead) && keep(task, ALIVE, &task->alive);

@@ -4,6 +4,7 @@
  * rpm is asked, which needs neither a lock nor a repository. */
 #include "real-backend/node/rpm/rpm.h"
 
+#include "core/util/alloc.h"
 #include "real-backend/node/base/distribution.h"
 
 #include <dirent.h>
@@ -15,25 +16,25 @@
 #define MULTIVERSION "/etc/zypp/multiversion.d"
 
 /* The exit code counts the arguments that found nothing; a damaged database may give 0. */
-static char *query(struct rpm_list *ret, const struct pkg_words *argv)
+static char *query(struct rpm_list *ret, const struct strv *argv)
 {
     NODE_TOOL tool = {
         .argv = (const char *const *)argv->list, .limit_ms = QUERY_MS, .steady = true};
     int rc = node_tool_run(&tool);
     if (rc < 0) {
-        return cau_sentence("rpm cannot be started: %s", strerror(-rc));
+        return xasprintf("rpm cannot be started: %s", strerror(-rc));
     }
     if (tool.status > 128 || strstr(tool.errors, "error: ") != NULL) {
         CAU_OWNED char *words =
             plugin_words(tool.errors, strlen(tool.errors), PLUGIN_CAUSE_MAX, true);
-        return cau_sentence("rpm cannot read its database: %s",
-                            tool.status > 128 ? "no answer" : wire_text(words));
+        return xasprintf("rpm cannot read its database: %s",
+                         tool.status > 128 ? "no answer" : wire_text(words));
     }
     rpm_add_lines(ret, tool.output);
     return NULL;
 }
 
-void rpm_read_setting(struct pkg_words *ret, const char *path, const char *key)
+void rpm_read_setting(struct strv *ret, const char *path, const char *key)
 {
     static const char prefix[] = "provides:", separators[] = " \t,=";
     CAU_OWNED char *text = node_read_file(path, NULL);
@@ -46,7 +47,8 @@ void rpm_read_setting(struct pkg_words *ret, const char *path, const char *key)
             inside = strcmp(strsep(&line, separators), key) == 0;
         }
         for (char *word; inside && (word = strsep(&line, separators)) != NULL;) {
-            pkg_words_of(ret, word + (pkg_begins(word, strlen(word), prefix) ? strlen(prefix) : 0));
+            strv_split(ret, word + (starts_with_n(word, strlen(word), prefix) ? strlen(prefix) : 0),
+                       " ");
         }
     }
 }
@@ -54,16 +56,17 @@ void rpm_read_setting(struct pkg_words *ret, const char *path, const char *key)
 /* Packages that are meant to be installed in several versions. */
 static char *query_multiversion(struct rpm_list *ret)
 {
-    PKG_WORDS argv = {0};
-    pkg_words_of(&argv,
-                 QUERY " --whatprovides -- kernel kernel-PAE installonlypkg(kernel) "
-                       "installonlypkg(kernel-module) installonlypkg(vm) multiversion(kernel)");
+    STRV argv = {0};
+    strv_split(&argv,
+               QUERY " --whatprovides -- kernel kernel-PAE installonlypkg(kernel) "
+                     "installonlypkg(kernel-module) installonlypkg(vm) multiversion(kernel)",
+               " ");
     rpm_read_setting(&argv, "/etc/dnf/dnf.conf", "installonlypkgs");
     rpm_read_setting(&argv, ZYPP_CONF, "multiversion");
     struct dirent *entry;
     DIR *folder = opendir(MULTIVERSION);
     while (folder != NULL && (entry = readdir(folder)) != NULL) {
-        CAU_OWNED char *path = cau_sentence(MULTIVERSION "/%s", entry->d_name);
+        CAU_OWNED char *path = xasprintf(MULTIVERSION "/%s", entry->d_name);
         rpm_read_setting(&argv, path, NULL);
     }
     if (folder != NULL) {
@@ -74,9 +77,11 @@ static char *query_multiversion(struct rpm_list *ret)
 
 static char *query_kernels(struct rpm_list *ret)
 {
-    PKG_WORDS argv = {0};
-    pkg_words_of(&argv, QUERY " --whatprovides -- kernel kernel-uname-r installonlypkg(kernel) "
-                              "multiversion(kernel)");
+    STRV argv = {0};
+    strv_split(&argv,
+               QUERY " --whatprovides -- kernel kernel-uname-r installonlypkg(kernel) "
+                     "multiversion(kernel)",
+               " ");
     return query(ret, &argv);
 }
 
@@ -108,11 +113,11 @@ bool rpm_wants_restart(const struct rpm_state *state, const char *name)
 /* A line for each, with its mode as ls has it; malloc'd, or NULL. */
 static char *files_of(const struct rpm_package *package)
 {
-    CAU_OWNED char *name = cau_sentence("%s-%s.%s", package->name, package->version, package->arch);
+    CAU_OWNED char *name = xasprintf("%s-%s.%s", package->name, package->version, package->arch);
     const char *const argv[] = {"rpm", "-q", "--qf", "[%{FILEMODES:perms} %{FILENAMES}|\\n]",
                                 name,  NULL};
     NODE_TOOL tool = {.argv = argv, .limit_ms = QUERY_MS, .steady = true};
-    return node_tool_run(&tool) == 0 && tool.status == 0 ? strdup(tool.output) : NULL;
+    return node_tool_run(&tool) == 0 && tool.status == 0 ? xstrdup(tool.output) : NULL;
 }
 
 /* Versions that were put side by side on purpose have no regular file in common. */
@@ -130,12 +135,12 @@ static bool overlap(const struct rpm_package *a, const struct rpm_package *b)
 
 char *rpm_state_read(struct rpm_state *state)
 {
-    PKG_WORDS argv = {0};
+    STRV argv = {0};
     RPM_LIST begun = {0}, multiversion = {0};
     CAU_OWNED char *text = node_read(RPM_BEGUN);
     rpm_state_done(state);
     rpm_add_lines(&begun, wire_text(text));
-    pkg_words_of(&argv, QUERY " -a");
+    strv_split(&argv, QUERY " -a", " ");
     char *why = query(&state->installed, &argv);
     why = why != NULL ? why : query_multiversion(&multiversion);
     why = why != NULL ? why : query_kernels(&state->kernels);

@@ -1,6 +1,8 @@
 /* A request to dnf or zypper: its arguments, and the tools that it runs. See rpm.h. */
 #include "real-backend/node/rpm/rpm.h"
 
+#include "core/util/alloc.h"
+#include "core/util/clock.h"
 #include "real-backend/node/packages/restart.h"
 
 #include <errno.h>
@@ -42,7 +44,7 @@ static void on_line(void *ctx, const char *line, size_t size)
     }
 }
 
-static void run_once(struct rpm_task *task, const struct pkg_words *argv)
+static void run_once(struct rpm_task *task, const struct strv *argv)
 {
     const char *const env[] = {task->variable, NULL};
     NODE_TOOL tool = {.argv = (const char *const *)argv->list,
@@ -55,8 +57,8 @@ static void run_once(struct rpm_task *task, const struct pkg_words *argv)
     int rc = node_tool_run(&tool);
     task->status = tool.status;
     cau_replace(&task->errors,
-                rc == 0 ? pkg_copy(tool.errors, strlen(tool.errors))
-                        : cau_sentence("%s cannot be started: %s", argv->list[0], strerror(-rc)));
+                rc == 0 ? xstrdup(tool.errors)
+                        : xasprintf("%s cannot be started: %s", argv->list[0], strerror(-rc)));
 }
 
 static bool is_locked(const struct rpm_task *task, const char *program)
@@ -70,12 +72,12 @@ static bool is_locked(const struct rpm_task *task, const char *program)
            (strstr(task->errors, by_rpm) != NULL || strstr(task->output.data, by_rpm) != NULL);
 }
 
-void rpm_call(struct rpm_task *task, const struct pkg_words *argv)
+void rpm_call(struct rpm_task *task, const struct strv *argv)
 {
-    cau_msec until = node_now() + task->options.lock_wait_ms;
+    cau_msec until = clock_monotonic_ms() + task->options.lock_wait_ms;
     for (bool told = false;; told = true) {
         run_once(task, argv);
-        if (!is_locked(task, argv->list[0]) || node_now() >= until) {
+        if (!is_locked(task, argv->list[0]) || clock_monotonic_ms() >= until) {
             return;
         }
         if (!told) {
@@ -105,18 +107,18 @@ bool rpm_fail(struct rpm_task *task, const char *what, const char *complaint)
         return false;
     }
     CAU_OWNED char *words = plugin_words(complaint, strlen(complaint), PLUGIN_CAUSE_MAX, true);
-    CAU_OWNED char *both = cau_sentence("%s%s", task->output.data, task->errors);
+    CAU_OWNED char *both = xasprintf("%s%s", task->output.data, task->errors);
     task->log = plugin_log(both, strlen(both));
     task->error = task->status;
     task->why = *wire_text(words) == '\0'
-                    ? cau_sentence("%s ended with exit code %d", what, task->status)
-                    : cau_sentence("%s: %s", what, words);
+                    ? xasprintf("%s ended with exit code %d", what, task->status)
+                    : xasprintf("%s: %s", what, words);
     return false;
 }
 
 /* ---- arguments ---- */
 
-static bool has_severity(const struct pkg_words *severities, const char *severity)
+static bool has_severity(const struct strv *severities, const char *severity)
 {
     for (uint32_t i = 0; i < severities->count; i++) {
         if (strcasecmp(severities->list[i], severity) == 0) {
@@ -135,8 +137,8 @@ bool rpm_selects(const struct rpm_task *task, const char *id, bool security, con
 
 static bool read_severities(struct rpm_task *task)
 {
-    PKG_WORDS known = {0};
-    pkg_words_of(&known, "critical important moderate low");
+    STRV known = {0};
+    strv_split(&known, "critical important moderate low", " ");
     pkg_argument_list(&task->severities, task->request, "Severity");
     for (uint32_t i = 0; i < task->severities.count; i++) {
         if (!has_severity(&known, task->severities.list[i])) {
@@ -178,12 +180,12 @@ static void answer_restart(struct rpm_task *task)
 void rpm_task_clear(struct rpm_task *task)
 {
     pkg_options_clear(&task->options);
-    pkg_words_done(&task->frozen);
-    pkg_words_done(&task->unlicensed);
-    pkg_words_done(&task->advisories);
-    pkg_words_done(&task->severities);
-    pkg_words_done(&task->dead);
-    pkg_words_done(&task->alive);
+    strv_clear(&task->frozen);
+    strv_clear(&task->unlicensed);
+    strv_clear(&task->advisories);
+    strv_clear(&task->severities);
+    strv_clear(&task->dead);
+    strv_clear(&task->alive);
     rpm_state_done(&task->state);
     cau_text_done(&task->output);
     free(task->errors);

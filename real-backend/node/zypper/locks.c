@@ -22,13 +22,13 @@ static void append_file(struct cau_text *text, const char *path)
     cau_text_printf(text, "%s\n\n", wire_text(content));
 }
 
-bool zypper_locks_open(struct zypper_locks *ret, const struct pkg_words *names)
+bool zypper_locks_open(struct zypper_locks *ret, const struct strv *names)
 {
     const char *own = access(ZYPP_CONF, F_OK) == 0 ? ZYPP_CONF : "/usr" ZYPP_CONF;
-    PKG_WORDS paths = {0};
+    STRV paths = {0};
     CAU_TEXT(locks);
     CAU_TEXT(configuration);
-    pkg_words_of(&paths, "/etc/zypp/locks");
+    strv_split(&paths, "/etc/zypp/locks", " ");
     rpm_read_setting(&paths, own, "locksfile.path");
     append_file(&locks, paths.list[paths.count - 1]);
     for (uint32_t i = 0; i < names->count; i++) {
@@ -46,7 +46,7 @@ bool zypper_locks_open(struct zypper_locks *ret, const struct pkg_words *names)
                     "[main]\nlocksfile.apply = true\nlocksfile.path = /proc/%d/fd/%d\n", getpid(),
                     ret->locks);
     ret->configuration = memory_file(&configuration);
-    ret->variable = cau_sentence("ZYPP_CONF=/proc/%d/fd/%d", getpid(), ret->configuration);
+    ret->variable = xasprintf("ZYPP_CONF=/proc/%d/fd/%d", getpid(), ret->configuration);
     return ret->configuration >= 0;
 }
 

@@ -12,7 +12,7 @@ struct zypper_locks {
 
 /* Locks the packages of these names as well. False, with errno, if the files cannot be made.
  * zypper_locks_close is needed in either case. */
-bool zypper_locks_open(struct zypper_locks *ret, const struct pkg_words *names);
+bool zypper_locks_open(struct zypper_locks *ret, const struct strv *names);
 void zypper_locks_close(struct zypper_locks *locks);
 
 #endif

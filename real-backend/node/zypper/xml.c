@@ -10,12 +10,12 @@ static char *unescape(const char *text, size_t size)
         char plain;
     } entities[] = {
         {"&lt;", '<'}, {"&gt;", '>'}, {"&amp;", '&'}, {"&apos;", '\''}, {"&quot;", '"'}};
-    char *plain = pkg_copy(text, size), *to = plain;
+    char *plain = xstrndup(text, size), *to = plain;
     for (size_t at = 0; at < size; to++) {
         size_t width = 1;
         *to = text[at];
         for (size_t i = 0; i < sizeof entities / sizeof *entities; i++) {
-            if (pkg_begins(text + at, size - at, entities[i].entity)) {
+            if (starts_with_n(text + at, size - at, entities[i].entity)) {
                 *to = entities[i].plain;
                 width = strlen(entities[i].entity);
             }
@@ -37,7 +37,7 @@ bool zypper_next(const char **at, const char *opening)
 
 char *zypper_attribute(const char *at, const char *name)
 {
-    CAU_OWNED char *key = cau_sentence(" %s=", name);
+    CAU_OWNED char *key = xasprintf(" %s=", name);
     const char *blank = at - 1, *found = memmem(blank, strcspn(blank, ">"), key, strlen(key));
     const char *quote = found == NULL ? "" : found + strlen(key);
     if (*quote != '"' && *quote != '\'') {

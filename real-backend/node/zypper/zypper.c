@@ -1,4 +1,5 @@
 /* The plug-in zypper: its commands, and what they print. The rest is in rpm/. */
+#include "core/util/alloc.h"
 #include "real-backend/node/packages/restart.h"
 #include "real-backend/node/zypper/locks.h"
 #include "real-backend/node/zypper/xml.h"
@@ -22,35 +23,35 @@ enum {
 /* ---- commands ---- */
 
 /* `more` may be NULL. */
-static void call(struct rpm_task *task, const char *words, const struct pkg_words *more)
+static void call(struct rpm_task *task, const char *words, const struct strv *more)
 {
-    PKG_WORDS argv = {0};
-    pkg_words_of(&argv, "zypper --non-interactive --no-color --pkg-cache-dir " CACHE);
-    pkg_words_of(&argv, words);
-    pkg_words_append(&argv, more);
+    STRV argv = {0};
+    strv_split(&argv, "zypper --non-interactive --no-color --pkg-cache-dir " CACHE, " ");
+    strv_split(&argv, words, " ");
+    strv_add_all(&argv, more);
     rpm_call(task, &argv);
 }
 
 /* A command that reads the indexes as they are, but for the old ones of dead repositories. */
-static void call_indexed(struct rpm_task *task, const char *words, const struct pkg_words *more)
+static void call_indexed(struct rpm_task *task, const char *words, const struct strv *more)
 {
-    PKG_WORDS rest = {0};
-    pkg_words_of(&rest, words);
+    STRV rest = {0};
+    strv_split(&rest, words, " ");
     for (uint32_t i = 0; i < task->alive.count; i++) {
-        pkg_words_say(&rest, "--repo=%s", task->alive.list[i]);
+        strv_addf(&rest, "--repo=%s", task->alive.list[i]);
     }
-    pkg_words_append(&rest, more);
+    strv_add_all(&rest, more);
     call(task, "--no-refresh", &rest);
 }
 
 static void call_batch(struct rpm_task *task, const char *words, const struct rpm_batch *batch)
 {
-    PKG_WORDS more = {0};
-    pkg_words_of(&more, "--no-recommends --no-force-resolution --name");
-    pkg_words_of(&more, batch->again ? "--force" : "");
-    pkg_words_of(&more, task->agree_to_licenses ? AGREE : "");
+    STRV more = {0};
+    strv_split(&more, "--no-recommends --no-force-resolution --name", " ");
+    strv_split(&more, batch->again ? "--force" : "", " ");
+    strv_split(&more, task->agree_to_licenses ? AGREE : "", " ");
     for (uint32_t i = 0; i < batch->packages.count; i++) {
-        pkg_words_say(&more, "%s", batch->packages.list[i].id);
+        strv_addf(&more, "%s", batch->packages.list[i].id);
     }
     call_indexed(task, words, &more);
 }
@@ -73,7 +74,7 @@ static char *xml_complaint(const char *at)
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
         if (zypper_next(&at, kinds[i].opening)) {
             CAU_OWNED char *text = zypper_text(at);
-            return cau_sentence("%s%s", kinds[i].words, text);
+            return xasprintf("%s%s", kinds[i].words, text);
         }
     }
     return NULL;
@@ -81,14 +82,14 @@ static char *xml_complaint(const char *at)
 
 /* The names in "In order to install 'NAME', you must agree", if zypper gave up for a licence. It
  * asks about one licence, which may be that of several packages. */
-static void read_unlicensed(struct pkg_words *ret, const struct rpm_task *task)
+static void read_unlicensed(struct strv *ret, const struct rpm_task *task)
 {
     const char *at = task->output.data;
     if (task->status == 0 || strstr(at, "the need for license confirmation") == NULL) {
         return;
     }
     while (zypper_next(&at, "In order to install &apos;")) {
-        pkg_words_add(ret, at, strcspn(at, "&"));
+        strv_add_n(ret, at, strcspn(at, "&"));
     }
 }
 
@@ -99,8 +100,8 @@ static char *text_complaint(const struct rpm_task *task)
     CAU_TEXT(text);
     const char *line;
     size_t size;
-    for (const char *rest = task->output.data; pkg_line(&rest, &line, &size);) {
-        if (pkg_begins(line, size, "error: ")) {
+    for (const char *rest = task->output.data; next_line(&rest, &line, &size);) {
+        if (starts_with_n(line, size, "error: ")) {
             cau_text_printf(&text, "%.*s\n", (int)size, line);
         }
     }
@@ -116,12 +117,12 @@ static bool succeeded(struct rpm_task *task, const char *what)
             return true;
         }
     }
-    PKG_WORDS unlicensed = {0};
+    STRV unlicensed = {0};
     read_unlicensed(&unlicensed, task);
     CAU_OWNED char *names = pkg_name_some(&unlicensed);
     CAU_OWNED char *complaint =
         unlicensed.count > 0
-            ? cau_sentence("a licence must be agreed to (AgreeToLicenses=true): %s", names)
+            ? xasprintf("a licence must be agreed to (AgreeToLicenses=true): %s", names)
             : xml_complaint(after_dead(task->output.data));
     if (complaint == NULL) {
         complaint = text_complaint(task);
@@ -140,7 +141,7 @@ static void read_packages(struct rpm_list *ret, const char *at, const char *open
     while (zypper_next(&at, opening)) {
         CAU_OWNED char *name = zypper_attribute(at, "name"), *arch = zypper_attribute(at, "arch");
         CAU_OWNED char *version = zypper_attribute(at, "edition");
-        CAU_OWNED char *id = cau_sentence("%s.%s=%s", name, arch, version);
+        CAU_OWNED char *id = xasprintf("%s.%s=%s", name, arch, version);
         if ((zypper_attribute_is(at, "type", "package") ||
              zypper_attribute_is(at, "kind", "package")) &&
             !rpm_has(ret, id)) {
@@ -167,8 +168,8 @@ static void read_summary(struct rpm_plan *ret, const char *at)
     while (zypper_next(&at, "<to-")) {
         const char *begin = at;
         zypper_next(&at, "</to-");
-        CAU_OWNED char *list = pkg_copy(begin, (size_t)(at - begin));
-        bool removed = pkg_begins(list, strlen(list), "remove>");
+        CAU_OWNED char *list = xstrndup(begin, (size_t)(at - begin));
+        bool removed = starts_with_n(list, strlen(list), "remove>");
         read_packages(removed ? &ret->removed : &ret->changes, list, "<solvable ");
     }
 }
@@ -178,9 +179,9 @@ static void read_conflicts(struct rpm_list *ret, const char *text, const struct 
 {
     const char *line;
     size_t size;
-    while (pkg_line(&text, &line, &size)) {
-        PKG_WORDS row = {0};
-        pkg_words_split(&row, line, size);
+    while (next_line(&text, &line, &size)) {
+        STRV row = {0};
+        strv_split_n(&row, line, size, " ");
         if (row.count < 3 || strcmp(row.list[row.count - 2], "<") != 0) {
             continue;
         }
@@ -198,7 +199,7 @@ static void read_conflicts(struct rpm_list *ret, const char *text, const struct 
 
 static bool is_skipped(const char *errors, const char *repository)
 {
-    CAU_OWNED char *words = cau_sentence("Skipping repository '%s'", repository);
+    CAU_OWNED char *words = xasprintf("Skipping repository '%s'", repository);
     return strstr(errors, words) != NULL;
 }
 
@@ -206,10 +207,10 @@ static bool is_skipped(const char *errors, const char *repository)
  * a service has failed. */
 static bool refresh_services(struct rpm_task *task)
 {
-    PKG_WORDS dead = {0};
+    STRV dead = {0};
     call(task, "refresh-services", NULL);
     for (const char *at = task->errors; zypper_next(&at, "Skipping service '");) {
-        pkg_words_add(&dead, at, strcspn(at, "'"));
+        strv_add_n(&dead, at, strcspn(at, "'"));
     }
     if (dead.count == 0) {
         return task->status == NO_REPOSITORIES || succeeded(task, "zypper refresh-services");
@@ -217,7 +218,7 @@ static bool refresh_services(struct rpm_task *task)
     plugin_say_note("refresh", "%s", task->errors);
     if (task->dead_source == RPM_DEAD_FAIL) {
         CAU_OWNED char *names = pkg_name_some(&dead);
-        return rpm_check(task, cau_sentence("these services cannot be read: %s", names));
+        return rpm_check(task, xasprintf("these services cannot be read: %s", names));
     }
     pkg_say_names("source", "these services cannot be read, so repositories may be missing", &dead);
     return true;
@@ -232,14 +233,14 @@ static bool refresh(struct rpm_task *task)
     if (strstr(task->errors, "Skipping repository '") == NULL) {
         return succeeded(task, "zypper refresh");
     }
-    CAU_OWNED char *errors = pkg_copy(task->errors, strlen(task->errors));
+    CAU_OWNED char *errors = xstrdup(task->errors);
     plugin_say_note("refresh", "%s", errors);
     call(task, "--no-refresh --xmlout repos", NULL);
     for (const char *at = task->output.data; zypper_next(&at, "<repo ");) {
         CAU_OWNED char *alias = zypper_attribute(at, "alias"), *name = zypper_attribute(at, "name");
         bool dead = is_skipped(errors, name) || is_skipped(errors, alias);
         if (zypper_attribute_is(at, "enabled", "1")) {
-            pkg_words_say(dead ? &task->dead : &task->alive, "%s", alias);
+            strv_addf(dead ? &task->dead : &task->alive, "%s", alias);
         }
     }
     return succeeded(task, "zypper repos");
@@ -249,7 +250,7 @@ static bool dry_run(struct rpm_task *task, const struct rpm_batch *batch)
 {
     CAU_AT_END(zypper_locks_close) struct zypper_locks locks = {.locks = -1, .configuration = -1};
     if (task->frozen.count > 0 && !zypper_locks_open(&locks, &task->frozen)) {
-        return rpm_check(task, cau_sentence("cannot lock packages: %s", strerror(errno)));
+        return rpm_check(task, xasprintf("cannot lock packages: %s", strerror(errno)));
     }
     task->variable = locks.variable;
     if (batch != NULL) {
@@ -266,12 +267,12 @@ static bool dry_run(struct rpm_task *task, const struct rpm_batch *batch)
 /* True if the dry run has met a licence of a package that was not yet frozen. */
 static bool freeze_unlicensed(struct rpm_task *task)
 {
-    PKG_WORDS names = {0};
+    STRV names = {0};
     uint32_t before = task->frozen.count;
     read_unlicensed(&names, task);
     for (uint32_t i = 0; i < names.count; i++) {
-        pkg_words_add_once(&task->frozen, names.list[i]);
-        pkg_words_add_once(&task->unlicensed, names.list[i]);
+        strv_add_once(&task->frozen, names.list[i]);
+        strv_add_once(&task->unlicensed, names.list[i]);
     }
     return task->frozen.count > before;
 }
@@ -289,19 +290,19 @@ static bool plan(struct rpm_task *task, const struct rpm_batch *batch, struct rp
 }
 
 static bool newer(struct rpm_task *task, const struct rpm_plan *all, struct rpm_list *ret,
-                  struct pkg_words *ret_held)
+                  struct strv *ret_held)
 {
     (void)all;
     call(task, "--no-refresh --xmlout locks", NULL);
     for (const char *at = task->output.data; zypper_next(&at, "<name>");) {
-        pkg_words_add(ret_held, at, strcspn(at, "<"));
+        strv_add_n(ret_held, at, strcspn(at, "<"));
     }
     call_indexed(task, "--xmlout list-updates --all", NULL);
     read_packages(ret, task->output.data, "<update ");
     return succeeded(task, "zypper list-updates");
 }
 
-static bool versions(struct rpm_task *task, const struct pkg_words *names, struct rpm_list *ret)
+static bool versions(struct rpm_task *task, const struct strv *names, struct rpm_list *ret)
 {
     call_indexed(task, "--xmlout search --details --match-exact --type package", names);
     read_packages(ret, task->output.data, "<solvable ");
@@ -325,12 +326,12 @@ static bool asks_for_restart(const struct rpm_task *task, const char *at)
 static bool read_patches(struct rpm_task *task, struct rpm_list *ret,
                          bool (*wanted)(const struct rpm_task *task, const char *at))
 {
-    PKG_WORDS patches = {0};
+    STRV patches = {0};
     call_indexed(task, "--xmlout list-patches --with-optional", NULL);
     for (const char *at = task->output.data; zypper_next(&at, "<update ");) {
         CAU_OWNED char *id = zypper_attribute(at, "name");
         if (wanted(task, at)) {
-            pkg_words_say(&patches, "patch:%s", id);
+            strv_addf(&patches, "patch:%s", id);
         }
     }
     if (patches.count > 0) {
@@ -353,8 +354,8 @@ static bool restart_fixes(struct rpm_task *task, struct rpm_list *ret)
 /* zypper would notice a full disk only in the middle of the installation. */
 static bool test_downloads(struct rpm_task *task, const struct rpm_list *packages)
 {
-    PKG_WORDS test = {0};
-    pkg_words_of(&test, "rpm -U --test --nodeps --nosignature --replacepkgs --oldpackage");
+    STRV test = {0};
+    strv_split(&test, "rpm -U --test --nodeps --nosignature --replacepkgs --oldpackage", " ");
     uint32_t bare = test.count;
     rpm_downloads(&test, packages);
     if (test.count == bare) {
@@ -380,15 +381,15 @@ static char *restart(struct rpm_task *task)
 {
     call(task, "needs-rebooting", NULL);
     if (task->status == REBOOT_NEEDED) {
-        return cau_sentence("zypper needs-rebooting asks for a restart");
+        return xasprintf("zypper needs-rebooting asks for a restart");
     }
-    PKG_WORDS services = {0};
+    STRV services = {0};
     call(task, "ps --print service=%s", NULL);
     if (task->status != 0) { /* it needs lsof */
         return pkg_find_stale_services();
     }
     for (const char *at = task->output.data; zypper_next(&at, "service=");) {
-        pkg_words_add(&services, at, strcspn(at, "\n"));
+        strv_add_n(&services, at, strcspn(at, "\n"));
     }
     return pkg_services_reason(&services);
 }

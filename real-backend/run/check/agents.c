@@ -77,7 +77,7 @@ static char *lock_file(const struct check *check, const struct service *service)
         return NULL;
     }
     const char *dir = resource_value(check, service, "instance_attributes", "tmpdir", NULL);
-    return cau_sentence("%s/PGSQL.lock", dir != NULL ? dir : "/var/lib/pgsql/tmp");
+    return xasprintf("%s/PGSQL.lock", dir != NULL ? dir : "/var/lib/pgsql/tmp");
 }
 
 void check_pgsql_switchover(struct check *check)
@@ -91,7 +91,7 @@ void check_pgsql_switchover(struct check *check)
             }
             CAU_OWNED char *run = check_command("caucus run", check->request->cluster);
             CAU_OWNED char *exclude = check_command("--exclude", service->instances[i].host);
-            CAU_OWNED char *remedy = cau_sentence("%s %s", run, exclude);
+            CAU_OWNED char *remedy = xasprintf("%s %s", run, exclude);
             check_find(check, NULL, remedy,
                        "a former primary of %s keeps %s and does not start again, so a run stops "
                        "after the switchover; update the replicas, and switch over by hand",
@@ -126,7 +126,7 @@ void check_pgsql_lock(struct check *check)
             CAU_OWNED char *remove = check_command("rm", path);
             CAU_OWNED char *clean =
                 check_command("crm_resource --cleanup --resource", service->parent);
-            CAU_OWNED char *remedy = cau_sentence("%s && %s", remove, clean);
+            CAU_OWNED char *remedy = xasprintf("%s && %s", remove, clean);
             check_find(check, node, remedy,
                        "%s does not start while %s exists; first resynchronise its data from the "
                        "primary",

@@ -1,6 +1,7 @@
 /* Applying the rules: see check.h. */
 #include "real-backend/run/check/check.h"
 
+#include "core/util/alloc.h"
 #include "core/util/plain.h"
 #include "real-backend/capture/tree.h"
 #include "real-backend/seam/xml.h"
@@ -31,16 +32,16 @@ char *check_command(const char *before, const char *word)
 {
     CAU_TEXT(quoted);
     cau_text_word(&quoted, word);
-    return cau_sentence("%s %s", before, quoted.data);
+    return xasprintf("%s %s", before, quoted.data);
 }
 
 static char *usual_remedy(const struct check *check)
 {
     const char *remedy = wire_text(check->rule->remedy), *at = strstr(remedy, " CLUSTER");
     CAU_OWNED char *cluster = check_command("", check->request->cluster);
-    return at == NULL ? cau_sentence("%s", remedy)
-                      : cau_sentence("%.*s%s%s", (int)(at - remedy), remedy, cluster,
-                                     at + strlen(" CLUSTER"));
+    return at == NULL ? xasprintf("%s", remedy)
+                      : xasprintf("%.*s%s%s", (int)(at - remedy), remedy, cluster,
+                                  at + strlen(" CLUSTER"));
 }
 
 void check_find(struct check *check, const char *node, const char *remedy, const char *format, ...)
@@ -48,15 +49,15 @@ void check_find(struct check *check, const char *node, const char *remedy, const
     char *text = NULL;
     va_list args;
     struct check_finding *more =
-        realloc(check->findings, (check->finding_count + 1) * sizeof *more);
+        xrealloc(check->findings, (check->finding_count + 1) * sizeof *more);
     check->findings = more != NULL ? more : check->findings;
     va_start(args, format);
     if (more == NULL || vasprintf(&text, format, args) < 0) {
         check->failed = true;
     } else {
-        more[check->finding_count++] = (struct check_finding){
-            check->rule, node, cau_plain_line(text),
-            *remedy != '\0' ? cau_sentence("%s", remedy) : usual_remedy(check)};
+        more[check->finding_count++] =
+            (struct check_finding){check->rule, node, cau_plain_line(text),
+                                   *remedy != '\0' ? xasprintf("%s", remedy) : usual_remedy(check)};
     }
     va_end(args);
 }
@@ -64,8 +65,8 @@ void check_find(struct check *check, const char *node, const char *remedy, const
 static bool applies(const struct check *check)
 {
     unsigned traits = check->rule->traits;
-    CAU_OWNED char *skipped = cau_sentence(",%s,", wire_text(check->request->skip));
-    CAU_OWNED char *name = cau_sentence(",%s,", check->rule->name);
+    CAU_OWNED char *skipped = xasprintf(",%s,", wire_text(check->request->skip));
+    CAU_OWNED char *name = xasprintf(",%s,", check->rule->name);
     return strstr(skipped, name) == NULL && (!check->quick || (traits & CHECK_QUICK) != 0) &&
            (check->snapshot->node_count > 1 || (traits & CHECK_SEVERAL) == 0) &&
            (check->role != NULL || (traits & CHECK_WITH_ROLE) == 0);

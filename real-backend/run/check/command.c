@@ -1,5 +1,6 @@
 /* `caucus check`: the findings as text or JSON, and the exit code. */
 #include "core/driver/exit.h"
+#include "core/util/alloc.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/role/role.h"
@@ -76,7 +77,7 @@ static void print_json(struct check *check)
 
 static bool knows_skipped(const struct run_request *request)
 {
-    CAU_OWNED char *list = request->skip != NULL ? strdup(request->skip) : NULL;
+    CAU_OWNED char *list = request->skip != NULL ? xstrdup(request->skip) : NULL;
     for (char *rest = list, *name; (name = strsep(&rest, ",")) != NULL;) {
         const struct check_rule *rule = check_rules;
         CAU_TEXT(known);

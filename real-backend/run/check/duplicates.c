@@ -1,6 +1,7 @@
 /* See duplicates.h. */
 #include "real-backend/run/check/duplicates.h"
 
+#include "core/util/alloc.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/seam/nvpair.h"
 
@@ -26,7 +27,7 @@ static bool is_written_by_caucus(const char *name)
 static bool is_private(const struct search *search, const xmlNode *element)
 {
     const char *id = xml_attribute(element, "id");
-    CAU_OWNED char *reference = cau_sentence(" id-ref=\"%s\"", wire_text(id));
+    CAU_OWNED char *reference = xasprintf(" id-ref=\"%s\"", wire_text(id));
     return id != NULL && xml_child(element, "rule") == NULL &&
            strstr(search->cib, reference) == NULL;
 }
@@ -61,8 +62,8 @@ static void examine(const struct search *search, const xmlNode *pair, const char
     if (count < 2) {
         return;
     }
-    CAU_OWNED const xmlNode **copies = calloc(count, sizeof(void *));
-    CAU_OWNED const char **ids = calloc(count, sizeof *ids);
+    CAU_OWNED const xmlNode **copies = xcalloc(count, sizeof(void *));
+    CAU_OWNED const char **ids = xcalloc(count, sizeof *ids);
     bool mergeable = copies != NULL && ids != NULL;
     count = mergeable ? list_copies(owner, sets, name, copies) : 0;
     for (uint32_t i = 0; mergeable && i < count; i++) {
@@ -135,7 +136,7 @@ static void on_reply(void *ctx, const struct wire_said *reply)
 {
     struct repair *repair = ctx;
     if (reply->kind == WIRE_END && reply->code != CAU_RC_OK) {
-        cau_replace(&repair->error, cau_sentence("%s", wire_text(reply->text)));
+        cau_replace(&repair->error, xasprintf("%s", wire_text(reply->text)));
     }
 }
 

@@ -22,7 +22,7 @@ struct trial {
 
 static char *error_of(struct real_said said)
 {
-    char *error = said.status == 0 ? NULL : cau_sentence("%s", said.why);
+    char *error = said.status == 0 ? NULL : xasprintf("%s", said.why);
     real_said_done(&said);
     return error;
 }
@@ -37,7 +37,7 @@ static char *inspect_command(const char *command)
                                  "{ echo \"$2: no such program\" >&2; exit 1; }";
     size_t size = strspn(command, plain);
     CAU_OWNED char *program =
-        cau_sentence("%.*s", strchr(" ;", command[size]) != NULL ? (int)size : 0, command);
+        xasprintf("%.*s", strchr(" ;", command[size]) != NULL ? (int)size : 0, command);
     const char *const argv[] = {"sh", "-c", script, "sh", command, program, NULL};
     return error_of(real_outside_run(argv, NULL, 0));
 }
@@ -91,8 +91,8 @@ static void run_trial(const void *ctx, int socket)
     CAU_OWNED char *error =
         trial->is_gate ? try_gate(trial->check, hook) : try_receiver(trial->check, hook);
     CAU_OWNED char *message = error == NULL || trial->is_gate
-                                  ? cau_sentence("%s", wire_text(error))
-                                  : cau_sentence("notify: %s: %s", hook.name, error);
+                                  ? xasprintf("%s", wire_text(error))
+                                  : xasprintf("notify: %s: %s", hook.name, error);
     send(socket, message, strlen(message) + 1, MSG_NOSIGNAL);
 }
 
@@ -109,15 +109,15 @@ static char *try_hook(struct trial *trial)
         return lacking;
     }
     if (!real_child_begin(&child, run_trial, trial)) {
-        return cau_sentence("it cannot be tried: %s", strerror(errno));
+        return xasprintf("it cannot be tried: %s", strerror(errno));
     }
     bool answered = poll(&(struct pollfd){child.socket, POLLIN, 0}, 1, LIMIT_S * 1000) == 1 &&
                     recv(child.socket, message, sizeof message - 1, 0) > 0;
     real_child_end(&child);
     return !answered
-               ? cau_sentence("%s: %s: no answer within %d s", trial->is_gate ? "gate" : "notify",
-                              cau_hook_of(trial->text).name, LIMIT_S)
-           : *message != '\0' ? cau_sentence("%s", message)
+               ? xasprintf("%s: %s: no answer within %d s", trial->is_gate ? "gate" : "notify",
+                           cau_hook_of(trial->text).name, LIMIT_S)
+           : *message != '\0' ? xasprintf("%s", message)
                               : NULL;
 }
 

@@ -102,7 +102,7 @@ static void services(struct check *check)
     {
         const char *units = wire_text(check->told[i].not_at_boot);
         if (check_covers(check, i) && *units != '\0') {
-            CAU_OWNED char *remedy = cau_sentence("systemctl enable %s", units);
+            CAU_OWNED char *remedy = xasprintf("systemctl enable %s", units);
             check_find(check, name_of(check, i), remedy,
                        "the cluster services do not start at boot");
         }
@@ -154,7 +154,7 @@ static void ask_devices(struct check *check)
 
 static bool can_fence(const struct check *check, const char *device, const char *node)
 {
-    CAU_OWNED char *note = cau_sentence("%s\n%s", node, device);
+    CAU_OWNED char *note = xasprintf("%s\n%s", node, device);
     bool listed = false;
     EACH_NODE(i)
     {
@@ -189,7 +189,7 @@ static void fencing(struct check *check)
     const char *name =
         property(check, "fencing-enabled") != NULL ? "fencing-enabled" : "stonith-enabled";
     if (property(check, name) != NULL && !tree_is_true(property(check, name))) {
-        CAU_OWNED char *remedy = cau_sentence("crm_attribute --name %s --update true", name);
+        CAU_OWNED char *remedy = xasprintf("crm_attribute --name %s --update true", name);
         check_find(check, NULL, remedy,
                    "fencing is off: the roles of a node that hangs may run twice");
         return;
@@ -348,8 +348,8 @@ static void options_work(struct check *check)
         options, options->plugin_name_count > 0 ? options->plugin_name_count : 1, sentences,
         sizeof sentences / sizeof *sentences);
     for (size_t i = 0; i < count; i++) {
-        CAU_OWNED char *remedy = cau_sentence("caucus policy explain %.*s",
-                                              (int)strcspn(sentences[i], ":"), sentences[i]);
+        CAU_OWNED char *remedy =
+            xasprintf("caucus policy explain %.*s", (int)strcspn(sentences[i], ":"), sentences[i]);
         check_find(check, NULL, remedy, "%s", sentences[i]);
     }
 }

@@ -82,10 +82,10 @@ static const char *list_extras(const struct check *check, uint32_t node, uint32_
 
 static char *copy_command(const char *from, const char *path)
 {
-    CAU_OWNED char *folder = cau_sentence("%s", path), *source = cau_sentence("%s:%s", from, path);
+    CAU_OWNED char *folder = xasprintf("%s", path), *source = xasprintf("%s:%s", from, path);
     CAU_OWNED char *make = check_command("mkdir -p", dirname(folder));
     CAU_OWNED char *copy = check_command("scp -p", source),
-                   *both = cau_sentence("%s && %s", make, copy);
+                   *both = xasprintf("%s && %s", make, copy);
     return check_command(both, path);
 }
 
@@ -102,7 +102,7 @@ static void compare(struct check *check, bool files)
         if (extra == NULL && missing == NULL) {
             continue;
         }
-        CAU_OWNED char *remedy = !files ? cau_sentence("%s", extra != NULL ? extra : missing)
+        CAU_OWNED char *remedy = !files ? xasprintf("%s", extra != NULL ? extra : missing)
                                  : missing != NULL ? copy_command(other, missing)
                                                    : check_command("rm -i", extra);
         if (missing == NULL) {

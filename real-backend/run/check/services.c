@@ -1,4 +1,5 @@
 /* The rules about the state of the services: down, degraded, unmanaged, banned. */
+#include "core/util/alloc.h"
 #include "real-backend/capture/tree.h"
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/check/resources.h"
@@ -66,7 +67,7 @@ static bool stays_down(const struct check *check, const struct service *service)
 void check_services_down(struct check *check)
 {
     const struct services *services = &check->snapshot->services;
-    CAU_OWNED bool *intended = calloc((size_t)services->count + 1, sizeof *intended);
+    CAU_OWNED bool *intended = xcalloc((size_t)services->count + 1, sizeof *intended);
     check->failed |= intended == NULL;
     if (intended == NULL || !check->snapshot->observer.quorate) {
         return;
@@ -81,7 +82,7 @@ void check_services_down(struct check *check)
         CAU_OWNED char *remedy =
             failed    ? check_command("crm_resource --cleanup --resource", service->parent)
             : stopped ? check_command("crm_resource --why --resource", service->name)
-                      : cau_sentence("crm_simulate --live-check --show-scores");
+                      : xasprintf("crm_simulate --live-check --show-scores");
         check_find(check, NULL, remedy, "the service %s %s%s%s", service->name,
                    stopped ? "runs nowhere" : "has no promoted instance",
                    failed ? "; it has failed on " : "", service->failed_on);
@@ -160,11 +161,11 @@ static char *manage_command(const struct check *check, const struct service *ser
             continue;
         }
         CAU_OWNED char *command =
-            cau_sentence("crm_resource --meta --delete-parameter %s --resource", name);
+            xasprintf("crm_resource --meta --delete-parameter %s --resource", name);
         return own != NULL
                    ? check_command(command, owner)
-                   : cau_sentence(
-                         "cibadmin --delete --xpath '//rsc_defaults//nvpair[@name=\"%s\"]'", name);
+                   : xasprintf("cibadmin --delete --xpath '//rsc_defaults//nvpair[@name=\"%s\"]'",
+                               name);
     }
     const struct snapshot_node *at = snapshot_find_node(check->snapshot, node);
     return at != NULL && at->facts.maintenance
@@ -212,8 +213,8 @@ static bool is_guarded(const struct services *services, const char *name)
 static bool is_in_effect(const struct check *check, const struct service_ban *ban)
 {
     const char *mon = wire_text(check->answer->look.cluster.mon);
-    CAU_OWNED char *plain = cau_sentence("<ban id=\"%s\"", ban->id);
-    CAU_OWNED char *rule = cau_sentence("<ban id=\"%s-rule\"", ban->id);
+    CAU_OWNED char *plain = xasprintf("<ban id=\"%s\"", ban->id);
+    CAU_OWNED char *rule = xasprintf("<ban id=\"%s-rule\"", ban->id);
     return strstr(mon, plain) != NULL || strstr(mon, rule) != NULL;
 }
 
@@ -228,7 +229,7 @@ void check_bans(struct check *check)
         }
         CAU_OWNED char *clear = check_command("crm_resource --clear --resource", ban->resource);
         CAU_OWNED char *node = check_command("--node", ban->node);
-        CAU_OWNED char *remedy = cau_sentence("%s %s", clear, node);
+        CAU_OWNED char *remedy = xasprintf("%s %s", clear, node);
         check_find(check, NULL, remedy, "the constraint %s keeps %s off %s", ban->id, ban->resource,
                    ban->node);
     }

@@ -58,14 +58,14 @@ static bool add_entry(struct operations *all, const xmlNode *entry, const char *
         return true;
     }
     if ((all->count & (all->count - 1)) == 0) { /* grown at each power of two */
-        struct operation *grown = realloc(all->list, (2 * all->count + 1) * sizeof *grown);
+        struct operation *grown = xrealloc(all->list, (2 * all->count + 1) * sizeof *grown);
         if (grown == NULL) {
             return false;
         }
         all->list = grown;
     }
-    operation.service = strdup(service);
-    operation.node = strdup(node);
+    operation.service = xstrdup(service);
+    operation.node = xstrdup(node);
     all->list[all->count++] = operation;
     return operation.service != NULL && operation.node != NULL;
 }

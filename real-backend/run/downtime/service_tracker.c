@@ -58,13 +58,12 @@ struct departure {
 
 static bool servers_add(struct servers *servers, const char *node, const char *host, long call)
 {
-    struct server *grown = realloc(servers->list, (servers->count + 1) * sizeof *grown);
+    struct server *grown = xrealloc(servers->list, (servers->count + 1) * sizeof *grown);
     if (grown == NULL) {
         return false;
     }
     servers->list = grown;
-    grown[servers->count++] =
-        (struct server){cau_sentence("%s", node), cau_sentence("%s", host), call};
+    grown[servers->count++] = (struct server){xasprintf("%s", node), xasprintf("%s", host), call};
     return true;
 }
 
@@ -342,7 +341,7 @@ static void update_service(struct update *update)
     const struct service *addressed =
         tracked->address_of == NULL ? find_addressed(update->snapshot, update->service) : NULL;
     if (addressed != NULL) {
-        tracked->address_of = cau_sentence("%s", addressed->name);
+        tracked->address_of = xasprintf("%s", addressed->name);
     }
     if (tracked->state >= CAU_SERVICE_UP) {
         write_outage(update, &now);
@@ -381,12 +380,12 @@ static struct tracked_service *track(struct service_tracker *tracker, const char
         }
     }
     struct tracked_service *grown =
-        realloc(tracker->services, (tracker->count + 1) * sizeof *grown);
+        xrealloc(tracker->services, (tracker->count + 1) * sizeof *grown);
     if (grown == NULL) {
         return NULL;
     }
     tracker->services = grown;
-    grown[tracker->count] = (struct tracked_service){.name = cau_sentence("%s", name)};
+    grown[tracker->count] = (struct tracked_service){.name = xasprintf("%s", name)};
     return &grown[tracker->count++];
 }
 
@@ -405,7 +404,7 @@ int service_tracker_load(struct service_tracker *tracker, const char *text)
             return -ENOMEM;
         }
         if (change->address_of != NULL) {
-            cau_replace(&tracked->address_of, cau_sentence("%s", change->address_of));
+            cau_replace(&tracked->address_of, xasprintf("%s", change->address_of));
         }
         tracked->state = change->state;
         tracked->failed = change->failed;

@@ -224,7 +224,7 @@ static int keep(const struct request *request, struct history_source *source)
 static int carry_out(const struct verb *verb, char **words)
 {
     static const struct run_command command = {.name = "report"};
-    CAU_OWNED char *name = cau_sentence("report %s", verb->name);
+    CAU_OWNED char *name = xasprintf("report %s", verb->name);
     const struct cau_flags flags = {.command = name,
                                     .list = flag_list,
                                     .count = sizeof flag_list / sizeof *flag_list,

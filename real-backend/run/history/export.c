@@ -31,9 +31,8 @@ static const struct form of_list[] = {
 static int render(const struct cau_rundir *dir, const char *run, const struct form *form)
 {
     CAU_OWNED char *program = cau_beside("caucus-report");
-    CAU_OWNED char *folder =
-        cau_sentence("%s%s/%s", *dir->stage == '-' ? "./" : "", dir->stage, run);
-    CAU_OWNED char *file = cau_sentence("%s/%s", folder, wire_text(form->file));
+    CAU_OWNED char *folder = xasprintf("%s%s/%s", *dir->stage == '-' ? "./" : "", dir->stage, run);
+    CAU_OWNED char *file = xasprintf("%s/%s", folder, wire_text(form->file));
     const char *argv[] = {
         "report",    folder, "--format", form->format, form->table != NULL ? "--table" : NULL,
         form->table, NULL};
@@ -66,8 +65,8 @@ static int put(struct cau_rundir *dir, const char *name, const char *text)
 static int fetch(struct history_source *source, const char *run, struct cau_rundir *dir)
 {
     CAU_AT_END(history_done) struct history one = {0};
-    CAU_OWNED char *records = cau_sentence("%s/records.ndjson", run);
-    CAU_OWNED char *report = cau_sentence("%s/report.json", run);
+    CAU_OWNED char *records = xasprintf("%s/records.ndjson", run);
+    CAU_OWNED char *report = xasprintf("%s/report.json", run);
     int code = history_gather(source, run, &one);
     if (code == 0 && (one.count == 0 || one.runs->report == NULL)) {
         cau_say("report", "run %.8s: no node has a readable copy", run);
@@ -80,7 +79,7 @@ static int fetch(struct history_source *source, const char *run, struct cau_rund
 static int print_file(const struct cau_rundir *dir, const char *run, const char *format)
 {
     char *why = NULL;
-    CAU_OWNED char *path = cau_sentence("%s/%s/report.%s", dir->stage, run, format);
+    CAU_OWNED char *path = xasprintf("%s/%s/report.%s", dir->stage, run, format);
     CAU_OWNED char *text = cau_read_file(path, &(size_t){0}, &why);
     fputs(wire_text(text), stdout);
     return text != NULL ? 0 : cau_say_why("report", why, CAU_EXIT_INTERNAL);
@@ -91,13 +90,13 @@ int history_show(struct history_source *source, const char *run, const char *for
 {
     const char *tmp = *wire_text(getenv("TMPDIR")) != '\0' ? getenv("TMPDIR") : "/tmp";
     bool json = strcmp(format, "json") == 0;
-    struct cau_rundir dir = {.stage = cau_sentence("%s/caucus-report.XXXXXX", tmp)};
+    struct cau_rundir dir = {.stage = xasprintf("%s/caucus-report.XXXXXX", tmp)};
     if (mkdtemp(dir.stage) == NULL) {
         cau_say("report", "%s: %s", tmp, strerror(errno));
         free(dir.stage);
         return CAU_EXIT_INTERNAL;
     }
-    dir.path = cau_sentence("%s", dir.stage);
+    dir.path = xasprintf("%s", dir.stage);
     int code = fetch(source, run, &dir);
     if (code == 0 && !json) {
         code = render(&dir, run, &(struct form){format, table, NULL});
@@ -137,7 +136,7 @@ int history_export(struct history_source *source, const struct history *history,
     umask(077); /* like a run directory */
     int code = cau_rundir_open(&dir, out, false, &why);
     if (code == -EEXIST) {
-        cau_replace(&why, cau_sentence("--out: %s exists already; choose another name", out));
+        cau_replace(&why, xasprintf("--out: %s exists already; choose another name", out));
     }
     if (code != 0) {
         return cau_say_why("report", why, CAU_EXIT_INPUT);

@@ -2,6 +2,7 @@
 #include "core/cli/talk.h"
 #include "core/driver/exit.h"
 #include "core/driver/report/report.h"
+#include "core/util/alloc.h"
 #include "real-backend/run/history/history.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/seam/ask_each.h"
@@ -22,7 +23,7 @@ static void pass_on(void *ctx, const struct wire_said *said)
 {
     struct asking *asking = ctx;
     if (said->kind == WIRE_END && said->code != CAU_RC_OK) {
-        asking->failure = cau_sentence("%s", wire_text(said->text));
+        asking->failure = xasprintf("%s", wire_text(said->text));
     } else {
         asking->hear(asking->ctx, asking->node, said);
     }
@@ -47,8 +48,8 @@ static int ask_some(struct history_source *source, uint32_t first, uint32_t end,
                     const struct wire_request *request, history_hear *hear, void *ctx)
 {
     const struct snapshot *snapshot = &source->answer.snapshot;
-    CAU_OWNED struct asking *asking = calloc(snapshot->node_count + 1, sizeof *asking);
-    CAU_OWNED struct real_asked *asked = calloc(snapshot->node_count + 1, sizeof *asked);
+    CAU_OWNED struct asking *asking = xcalloc(snapshot->node_count + 1, sizeof *asking);
+    CAU_OWNED struct real_asked *asked = xcalloc(snapshot->node_count + 1, sizeof *asked);
     uint32_t count = 0;
     int code = CAU_EXIT_UNREACHABLE;
     if (asking == NULL || asked == NULL) {
@@ -89,38 +90,36 @@ int history_ask(struct history_source *source, const struct wire_request *reques
 
 /* ---- reports ---- */
 
-static struct scn_json *parse(const char *text, size_t size)
+static cJSON *parse(const char *text, size_t size)
 {
     CAU_OWNED char *why = NULL;
-    return scn_json_parse(text, size, &why);
+    return json_parse(text, size, &why);
 }
 
-static const struct scn_json *member(const struct scn_json *object, const char *key,
-                                     enum scn_json_kind kind)
+static const cJSON *member(const cJSON *object, const char *key, enum json_kind kind)
 {
-    const struct scn_json *value = object != NULL ? scn_json_get(object, key) : NULL;
-    return value != NULL && scn_json_kind(value) == kind ? value : NULL;
+    const cJSON *value = object != NULL ? json_get(object, key) : NULL;
+    return value != NULL && json_kind(value) == kind ? value : NULL;
 }
 
-static const char *text_of(const struct scn_json *object, const char *key)
+static const char *text_of(const cJSON *object, const char *key)
 {
-    const struct scn_json *value = member(object, key, SCN_JSON_TEXT);
-    return value != NULL ? scn_json_text(value) : "";
+    const cJSON *value = member(object, key, JSON_STRING);
+    return value != NULL ? value->valuestring : "";
 }
 
-static const struct scn_json *result_of(const struct scn_json *report)
+static const cJSON *result_of(const cJSON *report)
 {
-    return member(report, "ClusterResult", SCN_JSON_OBJECT);
+    return member(report, "ClusterResult", JSON_OBJECT);
 }
 
 /* A text by which the results of one run sort in the order in which they were written. */
-static char *age_of(const struct scn_json *result)
+static char *age_of(const cJSON *result)
 {
-    return cau_sentence("%24s%20s", text_of(result, "StartTimestamp"),
-                        text_of(result, "RunDuration"));
+    return xasprintf("%24s%20s", text_of(result, "StartTimestamp"), text_of(result, "RunDuration"));
 }
 
-static int compare_ages(const struct scn_json *result, const struct scn_json *other)
+static int compare_ages(const cJSON *result, const cJSON *other)
 {
     CAU_OWNED char *a = age_of(result), *b = age_of(other);
     return strcmp(a, b);
@@ -129,15 +128,15 @@ static int compare_ages(const struct scn_json *result, const struct scn_json *ot
 /* The later report stays, and of two of one moment the fuller. False: it is none of this run. */
 static bool offer_report(struct history_run *run, const char *text)
 {
-    struct scn_json *tree = parse(text, strlen(text));
+    cJSON *tree = parse(text, strlen(text));
     bool fits = strcmp(text_of(result_of(tree), "RunId"), run->id) == 0;
     int order = compare_ages(result_of(tree), result_of(run->tree));
     if (fits && (order > 0 || (order == 0 && strlen(text) > strlen(wire_text(run->report))))) {
-        cau_replace(&run->report, cau_sentence("%s", text));
-        scn_json_free(run->tree);
+        cau_replace(&run->report, xasprintf("%s", text));
+        cJSON_Delete(run->tree);
         run->tree = tree;
     } else {
-        scn_json_free(tree);
+        cJSON_Delete(tree);
     }
     return fits;
 }
@@ -171,7 +170,7 @@ static struct history_run *run_of(struct history *history, struct cau_guid guid)
             return &history->runs[i];
         }
     }
-    struct history_run *more = realloc(history->runs, (history->count + 1) * sizeof *more);
+    struct history_run *more = xrealloc(history->runs, (history->count + 1) * sizeof *more);
     if (more == NULL) {
         return NULL;
     }
@@ -232,19 +231,19 @@ static bool went_on(const struct history_run *run)
     if (last == NULL || strstr(last, "{\"Type\":\"ActivityIdMap\"") == NULL) {
         return false;
     }
-    struct scn_json *result = parse(last, strcspn(last, "\n"));
+    cJSON *result = parse(last, strcspn(last, "\n"));
     bool outdated = compare_ages(result_of(run->tree), result) <= 0;
-    scn_json_free(result);
+    cJSON_Delete(result);
     return outdated;
 }
 
 static void count_nodes(struct history_run *run)
 {
-    const struct scn_json *nodes = member(result_of(run->tree), "NodeResults", SCN_JSON_LIST);
-    for (const struct scn_json *node = nodes != NULL ? scn_json_first(nodes) : NULL; node != NULL;
-         node = scn_json_next(node)) {
-        const struct scn_json *updates = member(node, "NumberOfSucceededUpdates", SCN_JSON_NUMBER);
-        double count = updates != NULL ? scn_json_number(updates) : 0;
+    const cJSON *nodes = member(result_of(run->tree), "NodeResults", JSON_ARRAY);
+    for (const cJSON *node = nodes != NULL ? json_first(nodes) : NULL; node != NULL;
+         node = node->next) {
+        const cJSON *updates = member(node, "NumberOfSucceededUpdates", JSON_NUMBER);
+        double count = updates != NULL ? updates->valuedouble : 0;
         run->succeeded += strcmp(text_of(node, "Status"), "Succeeded") == 0;
         run->failed += strstr(text_of(node, "Status"), "Failed") != NULL;
         run->updates += count > 0 && count < UINT32_MAX ? (unsigned)count : 0;
@@ -258,15 +257,15 @@ static void merge(struct history_run *run, const struct snapshot *snapshot)
     char holder[37];
     CAU_TEXT(records);
     history_records_join(&run->files, "", &records);
-    run->records = cau_sentence("%s", records.data);
+    run->records = xasprintf("%s", records.data);
     CAU_OWNED char *folded = fold(run->records);
     offer_report(run, wire_text(folded));
     count_nodes(run);
     cau_downtime_parse(&run->downtime, run->report);
     cau_left_out_parse(&run->left_out, run->report);
 
-    const struct scn_json *result = result_of(run->tree);
-    struct scn_json *first = parse(run->records, strcspn(run->records, "\n"));
+    const cJSON *result = result_of(run->tree);
+    cJSON *first = parse(run->records, strcspn(run->records, "\n"));
     const char *start = text_of(result, "StartTimestamp"), *status = text_of(result, "Status");
     bool ended = *status != '\0' && !went_on(run);
     bool live = lock->phase != CAU_LOCK_FREE && run_now() - lock->stamp < CAU_LOCK_EXPIRY_MS &&
@@ -283,7 +282,7 @@ static void merge(struct history_run *run, const struct snapshot *snapshot)
              : rests          ? "Resting"
              : result != NULL ? "Unfinished"
                               : "Damaged");
-    scn_json_free(first);
+    cJSON_Delete(first);
 }
 
 static int by_start(const void *a, const void *b)
@@ -297,7 +296,7 @@ static int by_start(const void *a, const void *b)
 static int fetch_copies(struct history_source *source, const char *run, struct history *ret)
 {
     const struct snapshot *snapshot = &source->answer.snapshot;
-    CAU_OWNED struct download *downloads = calloc(snapshot->node_count + 1, sizeof *downloads);
+    CAU_OWNED struct download *downloads = xcalloc(snapshot->node_count + 1, sizeof *downloads);
     struct gathering gathering = {.history = ret, .snapshot = snapshot, .downloads = downloads};
     struct wire_request request = {.verb = WIRE_HISTORY, .run = run};
     bool answered = false;
@@ -336,7 +335,7 @@ void history_done(struct history *history)
         run_pairs_done(&run->copies);
         run_pairs_done(&run->damaged);
         history_records_done(&run->files);
-        scn_json_free(run->tree);
+        cJSON_Delete(run->tree);
         cau_downtime_clear(&run->downtime);
         cau_left_out_clear(&run->left_out);
         free(run->records);

@@ -22,7 +22,7 @@ struct history_run {
     struct run_pairs copies, damaged;         /* node -> "", node -> file */
     struct history_records files;
     char *records, *report; /* report: NULL if nothing can be read */
-    struct scn_json *tree;  /* of the report */
+    cJSON *tree;            /* of the report */
 };
 
 struct history {

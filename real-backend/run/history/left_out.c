@@ -98,14 +98,14 @@ static void update_members(struct run *run, uint32_t index)
             cau_text_printf(&text, ",\"%s\":%s", names[i], value);
         }
     }
-    cau_replace(&run->left_out.members[index], cau_sentence("%s", text.data));
+    cau_replace(&run->left_out.members[index], xasprintf("%s", text.data));
 }
 
 static void write_state(struct run *run)
 {
     char *why = NULL;
     CAU_OWNED char *json = cJSON_PrintUnformatted(run->left_out.nodes);
-    CAU_OWNED char *text = cau_sentence("%s\n", wire_text(json));
+    CAU_OWNED char *text = xasprintf("%s\n", wire_text(json));
     if (run_live_write(&run->live, RUN_LEFT_OUT_FILE, text, strlen(text), &why) != 0) {
         run_say_why(run->request, why, 0);
     }
@@ -124,7 +124,7 @@ void run_left_out_open(struct run *run)
     }
     state->scans = cJSON_CreateObject();
     state->member_count = run->plan.node_count;
-    state->members = calloc(state->member_count + 1, sizeof *state->members);
+    state->members = xcalloc(state->member_count + 1, sizeof *state->members);
     if (state->members == NULL) {
         abort();
     }
@@ -219,8 +219,8 @@ static void add_omission(cJSON *list, cJSON *omission)
         }
     }
     if (count == OMISSIONS_MAX) {
-        CAU_OWNED char *more = cau_sentence(
-            "more was left out than the %d notes that are kept of a node", OMISSIONS_MAX);
+        CAU_OWNED char *more =
+            xasprintf("more was left out than the %d notes that are kept of a node", OMISSIONS_MAX);
         set(omission, "Message", cJSON_CreateString(more));
     }
     cJSON_AddItemToArray(list, omission);
@@ -244,7 +244,7 @@ static cJSON *new_omission(const struct run *run, const struct cau_action *actio
     while (size > 0 && ((uint8_t)text[size] & 0xc0) == 0x80) { /* whole characters */
         size--;
     }
-    CAU_OWNED char *message = cau_sentence("%.*s", (int)size, text);
+    CAU_OWNED char *message = xasprintf("%.*s", (int)size, text);
     cJSON *omission = cJSON_CreateObject();
     set(omission, "Kind",
         cJSON_CreateString(cau_word(&cau_words_omission, (uint32_t)kind_of(note->name))));

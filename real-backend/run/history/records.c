@@ -31,7 +31,7 @@ void history_records_add(struct history_records *records, const char *name, cons
         i++;
     }
     if (i == records->count || records->files[i].epoch != epoch) {
-        struct history_file *more = realloc(records->files, (records->count + 1) * sizeof *more);
+        struct history_file *more = xrealloc(records->files, (records->count + 1) * sizeof *more);
         if (more == NULL) {
             return;
         }
@@ -42,7 +42,7 @@ void history_records_add(struct history_records *records, const char *name, cons
     struct history_file *file = &records->files[i];
     if ((size_t)(last - text) >= file->size) {
         file->size = (size_t)(last - text) + 1;
-        cau_replace(&file->text, cau_sentence("%.*s", (int)file->size, text));
+        cau_replace(&file->text, xasprintf("%.*s", (int)file->size, text));
     }
 }
 

@@ -36,7 +36,7 @@ static char *look_again(const struct real_cluster *cluster, struct real_answer *
                         uint32_t round)
 {
     const struct snapshot *snapshot = &answer->snapshot;
-    CAU_OWNED char **contacts = calloc(snapshot->node_count + 1, sizeof *contacts);
+    CAU_OWNED char **contacts = xcalloc(snapshot->node_count + 1, sizeof *contacts);
     struct real_cluster any = *cluster;
     struct real_answer fresh = {0};
     char *why = NULL;

@@ -83,7 +83,7 @@ static void take_end(void *ctx, const struct wire_said *said)
             return; /* no news of it */
         }
         free(grip->lock_text);
-        grip->lock_text = strdup(said->lock);
+        grip->lock_text = xstrdup(said->lock);
         if (!wire_lock_scan(wire_text(said->lock), &grip->lock)) {
             grip->lock = (struct cau_lock){0};
         }
@@ -99,7 +99,7 @@ struct words {
 /* Sends a write of the lock; what the store holds then is in `lock` and `lock_text`. */
 static int send_write(struct grip *grip, const struct words *want, char **reterr_why)
 {
-    char *expect = strdup(wire_text(grip->lock_text));
+    char *expect = xstrdup(wire_text(grip->lock_text));
     struct wire_request request = {
         .verb = WIRE_LOCK_WRITE,
         .expect = wire_text(expect),
@@ -125,7 +125,7 @@ static int look_again(struct grip *grip, char **reterr_why)
     grip->answer = fresh;
     free(grip->lock_text);
     grip->lock = grip->answer.snapshot.lock;
-    grip->lock_text = strdup(grip->answer.snapshot.lock_text);
+    grip->lock_text = xstrdup(grip->answer.snapshot.lock_text);
     return 0;
 }
 
@@ -185,7 +185,7 @@ static int write_phase(struct grip *grip, uint64_t epoch, enum cau_lock_phase ph
     bool free_it = phase == CAU_LOCK_FREE;
     const struct run_holder holder = {
         .why = grip->why, .since = grip->since, .process = grip->process, .by_hand = true};
-    struct words words = {.holder = free_it ? strdup("") : run_holder_write(&holder)};
+    struct words words = {.holder = free_it ? xstrdup("") : run_holder_write(&holder)};
     want.owner = free_it ? want.owner : grip->self;
     wire_lock(&want, words.lock);
     int code = words.holder != NULL ? swap(grip, &want, &words)

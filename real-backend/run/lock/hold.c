@@ -145,7 +145,7 @@ int run_hold(struct grip *grip, char **argv)
         return CAU_EXIT_INTERNAL;
     }
     grip->process = getpid();
-    char *words = cau_sentence("runs %s", basename(argv[0]));
+    char *words = xasprintf("runs %s", basename(argv[0]));
     grip->why = grip->why != NULL ? grip->why : words;
     int code = grip_take(grip);
     if (code == 0) {

@@ -121,7 +121,7 @@ int run_cmd_lock(struct run_request *request)
         return code;
     }
     grip.lock = grip.answer.snapshot.lock;
-    grip.lock_text = strdup(grip.answer.snapshot.lock_text);
+    grip.lock_text = xstrdup(grip.answer.snapshot.lock_text);
     grip.self = run_hold_self(&grip.lock);
     code = grip.lock_text != NULL ? act(&grip) : run_say_why(request, NULL, CAU_EXIT_INTERNAL);
     free(grip.lock_text);

@@ -14,7 +14,7 @@ enum service_gauge { DOWN, NO_SPARE, UNEXPECTED, SERVICE_GAUGES };
 static void append_service(struct cau_text *text, const char *gauge, const char *cluster,
                            const char *service, cau_msec thousandths)
 {
-    CAU_OWNED char *label = cau_plain_line(cau_sentence("%s", service));
+    CAU_OWNED char *label = cau_plain_line(xasprintf("%s", service));
     cau_text_printf(text, "caucus_service_%s{cluster=", gauge);
     cau_text_quote(text, cluster);
     cau_text_say(text, ",service=");
@@ -99,10 +99,10 @@ char *receiver_metrics(const char *folder, const struct notice *notice)
     }
     append_omissions(&text, notice->cluster, report);
     append_services(&text, notice->cluster, &downtime);
-    CAU_OWNED char *path = cau_sentence("%s/caucus-%s.prom", folder, notice->cluster);
+    CAU_OWNED char *path = xasprintf("%s/caucus-%s.prom", folder, notice->cluster);
     for (char *at = path + strlen(folder) + 1; (at = strchr(at, '/')) != NULL;) {
         *at = '_';
     }
     int rc = cau_file_replace(path, 0644, text.data, text.size);
-    return rc == 0 ? NULL : cau_sentence("%s: %s", path, strerror(-rc));
+    return rc == 0 ? NULL : xasprintf("%s: %s", path, strerror(-rc));
 }

@@ -60,7 +60,7 @@ static void log_undelivered(const struct cau_hook *hook, const struct notice *no
         return;
     }
     CAU_OWNED char *path =
-        cau_sentence("%.*s/" UNDELIVERED, (int)(slash - notice->report), notice->report);
+        xasprintf("%.*s/" UNDELIVERED, (int)(slash - notice->report), notice->report);
     FILE *file = fopen(path, "ae");
     char when[32];
     if (file != NULL) {
@@ -116,7 +116,8 @@ void notice_open(struct run *run, const struct cau_options *options)
     if (options->receiver_count == 0 || options->what_if) {
         return;
     }
-    struct notices *all = calloc(1, sizeof *all + options->receiver_count * sizeof *all->receivers);
+    struct notices *all =
+        xcalloc(1, sizeof *all + options->receiver_count * sizeof *all->receivers);
     for (uint32_t i = 0; all != NULL && i < options->receiver_count; i++) {
         struct receiver *receiver = &all->receivers[all->count];
         receiver->hook = cau_hook_of(options->receivers[i]);
@@ -203,7 +204,7 @@ static void post_node(struct run *run, enum notice_event event, uint32_t node, u
     const char *cause, *log;
     real_texts_failure(&run->names, node, 0, &cause, &log);
     post(run, event, node, why,
-         cau_sentence(
+         xasprintf(
              "%s %s: %s%s%s%s", run->names.nodes[node], does,
              cau_sentence_node(&run->names, node, why, service_id_of(run, node, why), sentence),
              *cause != '\0' ? " (" : "", cause, *cause != '\0' ? ")" : ""));
@@ -268,7 +269,7 @@ void notice_record(struct run *run, const struct cau_record *record)
 {
     struct notices *all = run->notices;
     if (all != NULL && all->nodes == NULL) {
-        all->nodes = calloc(run->plan.node_count, sizeof *all->nodes);
+        all->nodes = xcalloc(run->plan.node_count, sizeof *all->nodes);
     }
     if (all == NULL || all->nodes == NULL) {
         return;
@@ -279,8 +280,8 @@ void notice_record(struct run *run, const struct cau_record *record)
         bool again = all->locked || run->continues || run->request->resume;
         all->locked = true;
         post(run, again ? NOTICE_CONTINUE : NOTICE_BEGIN, CAU_NO_NODE, CAU_WHY_NONE,
-             cau_sentence("%s %s the update%s%s", who, again ? "continues" : "has begun",
-                          reason != NULL ? ": " : "", wire_text(reason)));
+             xasprintf("%s %s the update%s%s", who, again ? "continues" : "has begun",
+                       reason != NULL ? ": " : "", wire_text(reason)));
     } else if (record->type == CAU_REC_NODE_STATUS || record->type == CAU_REC_NODE_RESULT) {
         watch_node(run, record);
     } else if (record->type == CAU_REC_CLUSTER_RESULT) {
@@ -311,7 +312,7 @@ static void call_somebody(struct run *run, const struct cau_status_run *status)
     all->needs_somebody = memchr(now, true, sizeof now) != NULL;
     for (uint8_t why = 0; why < (uint8_t)CAU_WHYS; why++) {
         if (now[why] && !all->told[why] && whose[why] == CAU_NO_NODE) {
-            post(run, NOTICE_ATTENTION, CAU_NO_NODE, why, strdup(cau_sentence_reason(why)));
+            post(run, NOTICE_ATTENTION, CAU_NO_NODE, why, xstrdup(cau_sentence_reason(why)));
         } else if (now[why] && !all->told[why]) {
             post_node(run, NOTICE_ATTENTION, whose[why], why, "has been waiting for five minutes");
         }
@@ -386,7 +387,7 @@ static char *say_end(struct run *run, const struct cau_status_run *status)
     if (downtime.unexpected > 0) {
         CAU_OWNED char *warning = cau_downtime_warning(downtime.services, downtime.unexpected - 1);
         fprintf(file, "%s %s", status->why != CAU_WHY_NONE ? ";" : ":", warning);
-        run->notices->unexpected = cau_sentence("%s", downtime.services->name);
+        run->notices->unexpected = xasprintf("%s", downtime.services->name);
     }
     /* most receivers get this line only */
     if (left_out.count > 0 && strlen(left_out.list[0].message) <= HEADLINE_DETAIL_MAX) {
@@ -417,13 +418,13 @@ static void post_end(struct run *run, int exit_code)
     } else if (exit_code != CAU_EXIT_RESTING && status.touched) {
         run->notices->needs_somebody = true;
         post(run, NOTICE_ATTENTION, CAU_NO_NODE, why,
-             cau_sentence("the update was interrupted; %s continues it",
-                          run->request->as_role != NULL ? "the role" : "`caucus run --resume`"));
+             xasprintf("the update was interrupted; %s continues it",
+                       run->request->as_role != NULL ? "the role" : "`caucus run --resume`"));
     } else if (exit_code != CAU_EXIT_RESTING &&
                run->request->options.force) { /* nobody may be looking */
         post(run, NOTICE_END, CAU_NO_NODE, why,
-             cau_sentence("the update could not begin (exit code %d)%s%s", exit_code,
-                          why != CAU_WHY_NONE ? ": " : "", cau_sentence_reason(why)));
+             xasprintf("the update could not begin (exit code %d)%s%s", exit_code,
+                       why != CAU_WHY_NONE ? ": " : "", cau_sentence_reason(why)));
     }
 }
 
@@ -465,7 +466,7 @@ void notice_attention(const struct run_request *request, const struct cau_option
     struct run run = {.request = request, .names.cluster = cluster};
     notice_open(&run, options);
     if (run.notices != NULL) {
-        post(&run, NOTICE_ATTENTION, CAU_NO_NODE, CAU_WHY_NONE, strdup(text));
+        post(&run, NOTICE_ATTENTION, CAU_NO_NODE, CAU_WHY_NONE, xstrdup(text));
         let_go(&run);
     }
 }

@@ -50,8 +50,7 @@ static struct fields fields_of(const struct notice *notice, char run[37])
 
 static char *headline(const struct notice *notice)
 {
-    return cau_sentence("%s: %.*s", notice->cluster, (int)strcspn(notice->text, "\n"),
-                        notice->text);
+    return xasprintf("%s: %.*s", notice->cluster, (int)strcspn(notice->text, "\n"), notice->text);
 }
 
 /* Chat services show the member `text`. */
@@ -156,7 +155,7 @@ static char *to_journal(const char *nothing, const struct notice *notice)
     setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
     bool sent = sendto(fd, entry.data, entry.size, 0, (const struct sockaddr *)&address,
                        sizeof address) >= 0;
-    char *why = sent ? NULL : strdup(strerror(errno));
+    char *why = sent ? NULL : xstrdup(strerror(errno));
     close(fd);
     return why;
 }
@@ -167,24 +166,24 @@ static char *check_mailer(const char *address)
 {
     CAU_OWNED char *program = real_outside_find("sendmail");
     (void)address;
-    return program != NULL ? NULL : cau_sentence("needs a mailer that has the program sendmail");
+    return program != NULL ? NULL : xasprintf("needs a mailer that has the program sendmail");
 }
 
 static char *check_folder(const char *folder)
 {
-    CAU_OWNED char *inside = cau_sentence("%s/.", folder);
-    return access(inside, W_OK) == 0 ? NULL : cau_sentence("%s: %s", folder, strerror(errno));
+    CAU_OWNED char *inside = xasprintf("%s/.", folder);
+    return access(inside, W_OK) == 0 ? NULL : xasprintf("%s: %s", folder, strerror(errno));
 }
 
 static char *check_journal(const char *nothing)
 {
     (void)nothing;
-    return access(JOURNAL_SOCKET, W_OK) == 0 ? NULL : cau_sentence("journald does not run here");
+    return access(JOURNAL_SOCKET, W_OK) == 0 ? NULL : xasprintf("journald does not run here");
 }
 
 static char *check_prometheus(const char *value)
 {
-    CAU_OWNED char *where = strndup(value, strcspn(value, "{"));
+    CAU_OWNED char *where = xstrndup(value, strcspn(value, "{"));
     return real_outside_check_http(where);
 }
 
@@ -214,7 +213,7 @@ char *notice_check(const struct cau_options *options)
         CAU_OWNED char *why =
             kinds[hook.kind].check != NULL ? kinds[hook.kind].check(hook.value) : NULL;
         if (why != NULL) {
-            return cau_sentence("%s: %s: %s", gate ? "gate" : "notify", hook.name, why);
+            return xasprintf("%s: %s: %s", gate ? "gate" : "notify", hook.name, why);
         }
     }
     return NULL;

@@ -73,10 +73,10 @@ static void say_time(struct cau_text *json, const char *key, cau_msec at)
     }
 }
 
-static void show_json(const struct task *task, cau_msec next, const struct scn_json *options)
+static void show_json(const struct task *task, cau_msec next, const cJSON *options)
 {
     const struct role *role = &task->role;
-    CAU_OWNED char *plain = options != NULL ? scn_json_print(options) : NULL;
+    CAU_OWNED char *plain = options != NULL ? json_print(options) : NULL;
     CAU_TEXT(json);
     cau_text_printf(&json, "{\"Enabled\":%s,\"Node\":", role->enabled ? "true" : "false");
     cau_text_quote(&json, host_of(task));
@@ -95,7 +95,7 @@ static void show_json(const struct task *task, cau_msec next, const struct scn_j
     printf("%s,\"Options\":%s}\n", json.data, plain != NULL ? plain : "null");
 }
 
-static void show_text(const struct task *task, cau_msec next, const struct scn_json *options)
+static void show_text(const struct task *task, cau_msec next, const cJSON *options)
 {
     const struct role *role = &task->role;
     const char *host = host_of(task), *title = "Options";
@@ -122,10 +122,10 @@ static void show_text(const struct task *task, cau_msec next, const struct scn_j
                    ? "ended without the role; see `caucus report list`"
                    : cau_help_exit_meaning(role->last_code));
     }
-    for (const struct scn_json *at = options != NULL ? scn_json_first(options) : NULL; at != NULL;
-         at = scn_json_next(at)) {
-        CAU_OWNED char *value = scn_json_print(at);
-        printf("%-10s%s = %s\n", title, wire_text(scn_json_key(at)), wire_text(value));
+    for (const cJSON *at = options != NULL ? json_first(options) : NULL; at != NULL;
+         at = at->next) {
+        CAU_OWNED char *value = json_print(at);
+        printf("%-10s%s = %s\n", title, wire_text(at->string), wire_text(value));
         title = "";
     }
 }
@@ -135,11 +135,11 @@ static int show(struct task *task)
     const struct role *role = &task->role;
     CAU_OWNED char *why = NULL;
     const char *profile = wire_text(role->profile);
-    struct scn_json *options = scn_json_parse(profile, strlen(profile), &why);
+    cJSON *options = json_parse(profile, strlen(profile), &why);
     cau_msec next =
         role->enabled ? role_next(role->schedule, role->rule_count, run_now()) : CAU_NEVER;
     (task->request->json ? show_json : show_text)(task, next, options);
-    scn_json_free(options);
+    cJSON_Delete(options);
     return 0;
 }
 

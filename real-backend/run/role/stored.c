@@ -24,7 +24,7 @@ static void on_said(void *ctx, const struct wire_said *said)
 {
     struct answered *answered = ctx;
     cau_replace(said->kind == WIRE_END ? &answered->text : &answered->xml,
-                strdup(wire_text(said->text)));
+                xstrdup(wire_text(said->text)));
     answered->code = said->code;
 }
 
@@ -63,14 +63,14 @@ int role_write(const struct role_place *place, const char *action, const struct 
 
 int role_mark_begun(const struct role *role, const struct role_place *place)
 {
-    CAU_OWNED char *due = cau_sentence("%" PRId64, role->due / 1000);
+    CAU_OWNED char *due = xasprintf("%" PRId64, role->due / 1000);
     return role->begun ? 0 : role_write(place, "set", (struct wire_pair[]){{ROLE_BEGUN, due}, {0}});
 }
 
 int role_mark_ended(const struct role_place *place, int code)
 {
-    CAU_OWNED char *now = cau_sentence("%" PRId64, run_now() / 1000);
-    CAU_OWNED char *last = cau_sentence("%s %d", now, code);
+    CAU_OWNED char *now = xasprintf("%" PRId64, run_now() / 1000);
+    CAU_OWNED char *last = xasprintf("%s %d", now, code);
     const struct wire_pair over[] = {{ROLE_DUE, "0"}, {ROLE_SINCE, now}, {ROLE_LAST, last}, {0}};
     return role_write(place, "set", over);
 }
@@ -92,7 +92,7 @@ static const char *value_of(const xmlNode *primitive, const char *name)
 /* Somebody may have edited it by hand. A schedule without one of its rules is another schedule. */
 static void take_schedule(struct role *ret, const struct role_place *place, const char *text)
 {
-    CAU_OWNED char *copy = *text != '\0' ? strdup(text) : NULL;
+    CAU_OWNED char *copy = *text != '\0' ? xstrdup(text) : NULL;
     for (char *rest = copy, *rule;
          ret->rule_count < RUN_SCHEDULE_MAX && (rule = strsep(&rest, ";")) != NULL;) {
         CAU_OWNED char *why = cau_calendar_check_start(rule);
@@ -101,7 +101,7 @@ static void take_schedule(struct role *ret, const struct role_place *place, cons
             ret->rule_count = 0;
             return;
         }
-        ret->schedule[ret->rule_count++] = strdup(rule + strspn(rule, " "));
+        ret->schedule[ret->rule_count++] = xstrdup(rule + strspn(rule, " "));
     }
 }
 
@@ -112,7 +112,7 @@ static void take(struct role *ret, const xmlNode *primitive)
     char *code;
     ret->there = true;
     ret->enabled = strcasecmp(value_of(primitive, ROLE_TARGET), "Stopped") != 0;
-    ret->profile = strndup(wire_text(profile), size);
+    ret->profile = xstrndup(wire_text(profile), size);
     ret->since = (cau_msec)(uint32_t)strtoul(value_of(primitive, ROLE_SINCE), NULL, 10) * 1000;
     ret->due = (cau_msec)(uint32_t)strtoul(value_of(primitive, ROLE_DUE), NULL, 10) * 1000;
     ret->begun = ret->due != 0 &&

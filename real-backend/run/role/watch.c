@@ -235,7 +235,7 @@ static cau_msec try_run(const struct role *role, const struct role_place *place,
         move_on(place);
         call_somebody(role, place,
                       "the run waits because no other node takes the role; `crm_mon -1` shows why");
-        cau_replace(&effort->stuck_with, strdup(role->profile));
+        cau_replace(&effort->stuck_with, xstrdup(role->profile));
         return LOOK_S;
     }
     cau_msec tries = ++effort->tries;
@@ -286,7 +286,7 @@ static cau_msec look(const struct role_place *place, struct effort *effort)
     if (next > now) {
         return cau_msec_min(LOOK_S, (next - now) / 1000 + 1);
     }
-    CAU_OWNED char *due = cau_sentence("%" PRId64, next / 1000);
+    CAU_OWNED char *due = xasprintf("%" PRId64, next / 1000);
     return role_write(place, "set", (struct wire_pair[]){{ROLE_DUE, due}, {0}}) == 0 ? 0 : LOOK_S;
 }
 

@@ -1,6 +1,7 @@
 /* What the guard's rules have in common: escapes, replication, and what depends on what. */
 #include "real-backend/seam/guard.h"
 
+#include "core/util/alloc.h"
 #include "real-backend/seam/replication.h"
 
 #include <stdlib.h>
@@ -53,7 +54,7 @@ bool guard_is_behind(const struct guard *guard, const struct service *service, c
     }
     const char *report = rules->replication(rules->ctx, primary->node);
     if (report == NULL && ret_detail != NULL) {
-        *ret_detail = cau_sentence("the primary's node %s does not answer", primary->node);
+        *ret_detail = xasprintf("the primary's node %s does not answer", primary->node);
     }
     return report == NULL ||
            replication_of(report, service->primitive, node, ret_detail) == REPLICATION_BEHIND;
@@ -141,8 +142,8 @@ void guard_init(struct guard *ret, const struct guard_rules *rules, const struct
 {
     *ret = (struct guard){.rules = rules,
                           .snapshot = snapshot,
-                          .notes = calloc(snapshot->node_count + 1, sizeof *ret->notes),
-                          .marks = calloc(snapshot->services.count + 1, sizeof *ret->marks)};
+                          .notes = xcalloc(snapshot->node_count + 1, sizeof *ret->notes),
+                          .marks = xcalloc(snapshot->services.count + 1, sizeof *ret->marks)};
     if (ret->notes == NULL || ret->marks == NULL || !guard_notes_parse(ret)) {
         abort();
     }

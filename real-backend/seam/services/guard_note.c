@@ -201,7 +201,7 @@ static void parse_word(struct guard *guard, uint32_t node, char *word)
 static bool parse_note(struct guard *guard, uint32_t node)
 {
     const char *text = guard->snapshot->nodes[node].note;
-    CAU_OWNED char *words = strdup(text + strcspn(text, " "));
+    CAU_OWNED char *words = xstrdup(text + strcspn(text, " "));
     for (char *rest = words, *word; (word = strsep(&rest, " ")) != NULL;) {
         parse_word(guard, node, word);
     }
@@ -215,7 +215,7 @@ bool guard_notes_parse(struct guard *guard)
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         struct guard_note *note = &guard->notes[i];
         if (is_of_this_run(guard, snapshot->nodes[i].note)) {
-            note->services = calloc(snapshot->services.count + 1, sizeof *note->services);
+            note->services = xcalloc(snapshot->services.count + 1, sizeof *note->services);
             if (note->services == NULL) {
                 return false;
             }

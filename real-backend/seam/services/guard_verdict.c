@@ -200,7 +200,7 @@ struct guard_verdict guard_judge(const struct guard *guard, const struct snapsho
     static const uint8_t order[] = {CAU_WHY_ROLE_FIXED, CAU_WHY_NOTHING_TO_PROMOTE,
                                     CAU_WHY_REPLICA_BEHIND, CAU_WHY_SERVICE_WOULD_STOP};
     const struct services *services = &guard->snapshot->services;
-    CAU_OWNED uint8_t *marks = calloc(services->count + 1, sizeof *marks);
+    CAU_OWNED uint8_t *marks = xcalloc(services->count + 1, sizeof *marks);
     struct trial trial = {guard, node, guard_is_single(guard->snapshot) ? NULL : after, marks};
     if (marks == NULL) {
         abort(); /* as guard_init does */

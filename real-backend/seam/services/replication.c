@@ -11,7 +11,7 @@
 enum replication_state replication_of(const char *text, const char *service, const char *node,
                                       char **ret_detail)
 {
-    CAU_OWNED char *copy = text == NULL ? NULL : strdup(text);
+    CAU_OWNED char *copy = text == NULL ? NULL : xstrdup(text);
     const char *own = NULL, *fallback = NULL;
     for (char *rest = copy; rest != NULL;) {
         char *problem = strsep(&rest, "\n");
@@ -29,7 +29,7 @@ enum replication_state replication_of(const char *text, const char *service, con
     const char *problem = own != NULL ? own : fallback;
     bool behind = problem != NULL && *problem != '\0';
     if (ret_detail != NULL) {
-        *ret_detail = behind ? cau_sentence("the replica on %s %s", node, problem) : NULL;
+        *ret_detail = behind ? xasprintf("the replica on %s %s", node, problem) : NULL;
     }
     return behind            ? REPLICATION_BEHIND
            : problem == NULL ? REPLICATION_NOT_PROBED

@@ -1,6 +1,8 @@
 /* Looks up and counts services: see services.h. */
 #include "real-backend/seam/services/services_xml.h"
 
+#include "core/util/alloc.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -9,7 +11,7 @@
 
 char *services_copy(struct services_reader *reader, const char *text)
 {
-    char *copy = strdup(text == NULL ? "" : text);
+    char *copy = xstrdup(text == NULL ? "" : text);
     reader->failed = reader->failed || copy == NULL;
     return copy;
 }
@@ -20,7 +22,7 @@ void *services_append(struct services_reader *reader, void *array_address, uint3
     char *array;
     memcpy(&array, array_address, sizeof array);
     if ((*count & (*count - 1)) == 0) { /* full at each power of two */
-        array = realloc(array, (*count == 0 ? 1 : 2 * (size_t)*count) * size);
+        array = xrealloc(array, (*count == 0 ? 1 : 2 * (size_t)*count) * size);
         if (array == NULL) {
             reader->failed = true;
             return NULL;

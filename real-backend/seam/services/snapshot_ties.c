@@ -73,7 +73,7 @@ static uint32_t tied_by(const xmlNode *colocation, struct tied *ret)
 static bool add_tied(struct snapshot *snapshot, const xmlNode *config, const xmlNode *colocation,
                      bool *ret_failed)
 {
-    CAU_OWNED struct tied *tied = calloc(tied_capacity(colocation), sizeof *tied);
+    CAU_OWNED struct tied *tied = xcalloc(tied_capacity(colocation), sizeof *tied);
     *ret_failed = *ret_failed || tied == NULL;
     const char *score = xml_attribute(colocation, "score");
     uint32_t count = tied == NULL ? 0 : tied_by(colocation, tied);

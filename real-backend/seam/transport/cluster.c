@@ -29,13 +29,13 @@ bool cluster_fail(struct making *making, int rc, char *why)
 
 bool cluster_no_memory(struct making *making)
 {
-    return cluster_fail(making, CAU_EXIT_INTERNAL, cau_sentence("not enough memory"));
+    return cluster_fail(making, CAU_EXIT_INTERNAL, xasprintf("not enough memory"));
 }
 
 bool cluster_add_word(struct making *making, char ***list, size_t count, const char *word)
 {
-    char *copy = strdup(word);
-    char **longer = copy == NULL ? NULL : realloc(*list, (count + 2) * sizeof *longer);
+    char *copy = xstrdup(word);
+    char **longer = copy == NULL ? NULL : xrealloc(*list, (count + 2) * sizeof *longer);
     if (longer == NULL) {
         free(copy);
         return cluster_no_memory(making);
@@ -67,12 +67,12 @@ bool cluster_add_address(struct making *making, const char *node, const char *de
 {
     struct real_cluster *cluster = making->cluster;
     struct real_address *longer =
-        realloc(cluster->addresses, (cluster->address_count + 1) * sizeof *longer);
+        xrealloc(cluster->addresses, (cluster->address_count + 1) * sizeof *longer);
     if (longer == NULL) {
         return cluster_no_memory(making);
     }
     cluster->addresses = longer;
-    struct real_address address = {.node = strdup(node), .destination = strdup(destination)};
+    struct real_address address = {.node = xstrdup(node), .destination = xstrdup(destination)};
     longer[cluster->address_count++] = address;
     return address.node != NULL && address.destination != NULL ? true : cluster_no_memory(making);
 }
@@ -84,7 +84,7 @@ static bool from_here(struct making *making)
     struct utsname name;
     if (uname(&name) < 0) {
         return cluster_fail(making, CAU_EXIT_INTERNAL,
-                            cau_sentence("this machine's name is not known: %s", strerror(errno)));
+                            xasprintf("this machine's name is not known: %s", strerror(errno)));
     }
     return cluster_add_contact(making, "") && cluster_add_address(making, name.nodename, "");
 }
@@ -102,12 +102,11 @@ static bool from_testbed(struct making *making)
     const char *home = sudoer != NULL ? sudoer->pw_dir : getenv("HOME");
     CAU_OWNED char *path = NULL;
     if (named != NULL && *named != '\0') {
-        path = cau_sentence("%s/cluster.json", named);
+        path = xasprintf("%s/cluster.json", named);
     } else if (sudoer == NULL && cache != NULL && *cache == '/') {
-        path = cau_sentence("%s/caucus/current-testbed/cluster.json", cache);
+        path = xasprintf("%s/caucus/current-testbed/cluster.json", cache);
     } else {
-        path =
-            cau_sentence("%s/.cache/caucus/current-testbed/cluster.json", home == NULL ? "" : home);
+        path = xasprintf("%s/.cache/caucus/current-testbed/cluster.json", home == NULL ? "" : home);
     }
     if (path == NULL) {
         return cluster_no_memory(making);
@@ -115,8 +114,8 @@ static bool from_testbed(struct making *making)
     bool there = access(path, R_OK) == 0;
     if (!there) {
         cluster_fail(making, CAU_EXIT_UNREACHABLE,
-                     cau_sentence("no testbed runs here (%s: %s); `caucus testbed up` starts one",
-                                  path, strerror(errno)));
+                     xasprintf("no testbed runs here (%s: %s); `caucus testbed up` starts one",
+                               path, strerror(errno)));
     }
     return there && cluster_read_file(making, path);
 }
@@ -129,9 +128,8 @@ static bool find_helper(struct making *making)
     for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
         char *path = cau_beside(places[i]);
         if (path == NULL) {
-            return cluster_fail(
-                making, CAU_EXIT_INTERNAL,
-                cau_sentence("/proc/self/exe: cannot be read: %s", strerror(errno)));
+            return cluster_fail(making, CAU_EXIT_INTERNAL,
+                                xasprintf("/proc/self/exe: cannot be read: %s", strerror(errno)));
         }
         if (access(path, R_OK | X_OK) == 0) {
             making->cluster->helper = path;
@@ -142,8 +140,8 @@ static bool find_helper(struct making *making)
     CAU_OWNED char *first = cau_beside(places[0]);
     return cluster_fail(
         making, CAU_EXIT_INTERNAL,
-        cau_sentence("caucus-node, which runs on the nodes, is not beside this program (%s)",
-                     first != NULL ? first : places[0]));
+        xasprintf("caucus-node, which runs on the nodes, is not beside this program (%s)",
+                  first != NULL ? first : places[0]));
 }
 
 /* ---- life ---- */
@@ -157,8 +155,8 @@ static bool make(struct making *making)
                                                    : cluster_read_destination(making, spelled);
     if (known && making->cluster->clusterless && making->cluster->contact_count != 1) {
         return cluster_fail(making, CAU_EXIT_USAGE,
-                            cau_sentence("without Pacemaker there is one machine, but %s names %zu",
-                                         spelled, making->cluster->contact_count));
+                            xasprintf("without Pacemaker there is one machine, but %s names %zu",
+                                      spelled, making->cluster->contact_count));
     }
     return known && cluster_make_ssh(making) && find_helper(making);
 }
@@ -166,7 +164,7 @@ static bool make(struct making *making)
 int real_cluster_init(struct real_cluster *ret, const char *spelled, const char *credential,
                       bool clusterless, char **reterr_why)
 {
-    *ret = (struct real_cluster){.spelled = strdup(spelled), .clusterless = clusterless};
+    *ret = (struct real_cluster){.spelled = xstrdup(spelled), .clusterless = clusterless};
     struct making making = {.cluster = ret, .credential = credential};
     if (ret->spelled == NULL) {
         cluster_no_memory(&making);

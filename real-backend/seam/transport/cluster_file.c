@@ -29,8 +29,8 @@ static char *read_file(struct making *making, const char *path, size_t *ret_size
     struct stat about;
     if (stat(path, &about) == 0 && !S_ISREG(about.st_mode)) {
         cluster_fail(making, CAU_EXIT_INPUT,
-                     cau_sentence("%s: must be a cluster file, is %s", path,
-                                  S_ISDIR(about.st_mode) ? "a folder" : "none"));
+                     xasprintf("%s: must be a cluster file, is %s", path,
+                               S_ISDIR(about.st_mode) ? "a folder" : "none"));
         return NULL;
     }
     int fd = cau_trust_open(path, CAU_TRUST_CALLER, &making->dir, &why);
@@ -43,7 +43,7 @@ static char *read_file(struct making *making, const char *path, size_t *ret_size
     if (text == NULL || size > FILE_MAX) {
         bool large = text != NULL || errno == EFBIG;
         const char *what = large ? "it is larger than 1 MiB" : strerror(errno);
-        cluster_fail(making, CAU_EXIT_INPUT, cau_sentence("%s: cannot be read: %s", path, what));
+        cluster_fail(making, CAU_EXIT_INPUT, xasprintf("%s: cannot be read: %s", path, what));
         cau_replace(&text, NULL);
     }
     close(fd);
@@ -107,16 +107,15 @@ static bool add_option(struct making *making, size_t place, const char *option, 
     if (option == NULL && (word[0] != '-' || word[1] == '\0' || word[1] == '-')) {
         return cluster_fail(
             making, CAU_EXIT_INPUT,
-            cau_sentence("ssh[%zu]: must be an option of ssh, is \"%s\"", place, word));
+            xasprintf("ssh[%zu]: must be an option of ssh, is \"%s\"", place, word));
     }
     const char *path = option == NULL              ? NULL
                        : is_path_option(option)    ? word
                        : strcmp(option, "-o") == 0 ? path_in_setting(word)
                                                    : NULL;
-    CAU_OWNED char *made =
-        path != NULL && is_relative(path)
-            ? cau_sentence("%.*s%s/%s", (int)(path - word), word, making->dir, path)
-            : strdup(word);
+    CAU_OWNED char *made = path != NULL && is_relative(path)
+                               ? xasprintf("%.*s%s/%s", (int)(path - word), word, making->dir, path)
+                               : xstrdup(word);
     const char *config = option == NULL              ? (strncmp(word, "-F", 2) == 0 ? word + 2 : "")
                          : strcmp(option, "-F") == 0 ? made
                                                      : "";
@@ -124,17 +123,17 @@ static bool add_option(struct making *making, size_t place, const char *option, 
                         : check_config(making, config) && cluster_add_option(making, made);
 }
 
-static bool read_ssh(struct making *making, const struct scn_json *list)
+static bool read_ssh(struct making *making, const cJSON *list)
 {
     const char *option = NULL;
     size_t place = 0;
-    for (const struct scn_json *at = scn_json_first(list); at != NULL; at = scn_json_next(at)) {
-        if (scn_json_kind(at) != SCN_JSON_TEXT) {
+    JSON_FOR_EACH (at, list) {
+        if (json_kind(at) != JSON_STRING) {
             return cluster_fail(
                 making, CAU_EXIT_INPUT,
-                cau_sentence("ssh[%zu]: must be a text, is %s", place, scn_json_kind_word(at)));
+                xasprintf("ssh[%zu]: must be a text, is %s", place, json_kind_name(at)));
         }
-        const char *word = scn_json_text(at);
+        const char *word = at->valuestring;
         if (!add_option(making, place, option, word)) {
             return false;
         }
@@ -143,18 +142,18 @@ static bool read_ssh(struct making *making, const struct scn_json *list)
     }
     return option == NULL ||
            cluster_fail(making, CAU_EXIT_INPUT,
-                        cau_sentence("ssh[%zu]: %s needs a value after it", place - 1, option));
+                        xasprintf("ssh[%zu]: %s needs a value after it", place - 1, option));
 }
 
-static bool read_contacts(struct making *making, const struct scn_json *list)
+static bool read_contacts(struct making *making, const cJSON *list)
 {
     size_t place = 0;
-    for (const struct scn_json *at = scn_json_first(list); at != NULL; at = scn_json_next(at)) {
-        if (scn_json_kind(at) != SCN_JSON_TEXT || !cluster_is_address(scn_json_text(at))) {
+    JSON_FOR_EACH (at, list) {
+        if (json_kind(at) != JSON_STRING || !cluster_is_address(at->valuestring)) {
             return cluster_fail(making, CAU_EXIT_INPUT,
-                                cau_sentence("contacts[%zu]: must be an ssh destination", place));
+                                xasprintf("contacts[%zu]: must be an ssh destination", place));
         }
-        if (!cluster_add_contact(making, scn_json_text(at))) {
+        if (!cluster_add_contact(making, at->valuestring)) {
             return false;
         }
         place++;
@@ -162,47 +161,46 @@ static bool read_contacts(struct making *making, const struct scn_json *list)
     return true;
 }
 
-static bool read_nodes(struct making *making, const struct scn_json *object)
+static bool read_nodes(struct making *making, const cJSON *object)
 {
-    for (const struct scn_json *at = scn_json_first(object); at != NULL; at = scn_json_next(at)) {
-        if (scn_json_kind(at) != SCN_JSON_TEXT || !cluster_is_address(scn_json_text(at))) {
-            return cluster_fail(
-                making, CAU_EXIT_INPUT,
-                cau_sentence("nodes.%s: must be an ssh destination", scn_json_key(at)));
+    JSON_FOR_EACH (at, object) {
+        if (json_kind(at) != JSON_STRING || !cluster_is_address(at->valuestring)) {
+            return cluster_fail(making, CAU_EXIT_INPUT,
+                                xasprintf("nodes.%s: must be an ssh destination", at->string));
         }
-        if (!cluster_add_address(making, scn_json_key(at), scn_json_text(at))) {
+        if (!cluster_add_address(making, at->string, at->valuestring)) {
             return false;
         }
     }
     return true;
 }
 
-static bool read_version(struct making *making, const struct scn_json *number)
+static bool read_version(struct making *making, const cJSON *number)
 {
     (void)making;
-    return scn_json_number(number) == 1.0 ||
+    return number->valuedouble == 1.0 ||
            cluster_fail(making, CAU_EXIT_INPUT,
-                        cau_sentence("caucus_cluster: must be 1, is %g", scn_json_number(number)));
+                        xasprintf("caucus_cluster: must be 1, is %g", number->valuedouble));
 }
 
-static bool read_name(struct making *making, const struct scn_json *text)
+static bool read_name(struct making *making, const cJSON *text)
 {
-    making->cluster->expected_name = strdup(scn_json_text(text));
+    making->cluster->expected_name = xstrdup(text->valuestring);
     return making->cluster->expected_name != NULL || cluster_no_memory(making);
 }
 
 static const struct member {
     const char *key;
-    enum scn_json_kind kind;
+    enum json_kind kind;
     const char *kind_word;
     bool needed;
-    bool (*read)(struct making *making, const struct scn_json *value);
+    bool (*read)(struct making *making, const cJSON *value);
 } members[] = {
-    {"caucus_cluster", SCN_JSON_NUMBER, "the number 1", true, read_version},
-    {"name", SCN_JSON_TEXT, "a text", false, read_name},
-    {"contacts", SCN_JSON_LIST, "a list", true, read_contacts},
-    {"ssh", SCN_JSON_LIST, "a list", false, read_ssh},
-    {"nodes", SCN_JSON_OBJECT, "an object", false, read_nodes},
+    {"caucus_cluster", JSON_NUMBER, "the number 1", true, read_version},
+    {"name", JSON_STRING, "a text", false, read_name},
+    {"contacts", JSON_ARRAY, "a list", true, read_contacts},
+    {"ssh", JSON_ARRAY, "a list", false, read_ssh},
+    {"nodes", JSON_OBJECT, "an object", false, read_nodes},
 };
 #define MEMBERS (sizeof members / sizeof members[0])
 
@@ -216,44 +214,42 @@ static const struct member *find_member(const char *key)
     return NULL;
 }
 
-static bool read_members(struct making *making, const struct scn_json *root)
+static bool read_members(struct making *making, const cJSON *root)
 {
-    if (scn_json_kind(root) != SCN_JSON_OBJECT) {
-        return cluster_fail(making, CAU_EXIT_INPUT, cau_sentence("must be a JSON object"));
+    if (json_kind(root) != JSON_OBJECT) {
+        return cluster_fail(making, CAU_EXIT_INPUT, xasprintf("must be a JSON object"));
     }
-    for (const struct scn_json *at = scn_json_first(root); at != NULL; at = scn_json_next(at)) {
-        const struct member *member = find_member(scn_json_key(at));
+    JSON_FOR_EACH (at, root) {
+        const struct member *member = find_member(at->string);
         if (member == NULL) {
-            return cluster_fail(
-                making, CAU_EXIT_INPUT,
-                cau_sentence("%s: is not a member of a cluster file", scn_json_key(at)));
-        }
-        if (scn_json_kind(at) != member->kind) {
             return cluster_fail(making, CAU_EXIT_INPUT,
-                                cau_sentence("%s: must be %s, is %s", member->key,
-                                             member->kind_word, scn_json_kind_word(at)));
+                                xasprintf("%s: is not a member of a cluster file", at->string));
+        }
+        if (json_kind(at) != member->kind) {
+            return cluster_fail(making, CAU_EXIT_INPUT,
+                                xasprintf("%s: must be %s, is %s", member->key, member->kind_word,
+                                          json_kind_name(at)));
         }
         if (!member->read(making, at)) {
             return false;
         }
     }
     for (size_t i = 0; i < MEMBERS; i++) {
-        if (members[i].needed && scn_json_get(root, members[i].key) == NULL) {
+        if (members[i].needed && json_get(root, members[i].key) == NULL) {
             return cluster_fail(
                 making, CAU_EXIT_INPUT,
-                cau_sentence("%s: is missing, must be %s", members[i].key, members[i].kind_word));
+                xasprintf("%s: is missing, must be %s", members[i].key, members[i].kind_word));
         }
     }
     return making->cluster->contact_count > 0 ||
-           cluster_fail(making, CAU_EXIT_INPUT,
-                        cau_sentence("contacts: must name at least one node"));
+           cluster_fail(making, CAU_EXIT_INPUT, xasprintf("contacts: must name at least one node"));
 }
 
 /* Puts the file's name before a complaint about what is in it. */
 static void blame(struct making *making, const char *path)
 {
     if (making->rc != 0 && making->why != NULL) {
-        char *longer = cau_sentence("%s: %s", path, making->why);
+        char *longer = xasprintf("%s: %s", path, making->why);
         cau_replace(&making->why, longer);
     }
 }
@@ -265,14 +261,14 @@ bool cluster_read_file(struct making *making, const char *path)
     if (text == NULL) {
         return false;
     }
-    struct scn_json *root = making->dir == NULL ? NULL : scn_json_parse(text, size, &why);
+    cJSON *root = making->dir == NULL ? NULL : json_parse(text, size, &why);
     if (root == NULL) {
         cluster_fail(making, CAU_EXIT_INPUT, why);
     } else {
         read_members(making, root);
     }
     blame(making, path);
-    scn_json_free(root);
+    cJSON_Delete(root);
     free(text);
     return making->rc == 0;
 }

@@ -35,7 +35,7 @@ static bool is_port(const char *text)
 
 bool cluster_is_address(const char *text)
 {
-    CAU_OWNED char *copy = cluster_is_destination(text) ? strdup(text) : NULL;
+    CAU_OWNED char *copy = cluster_is_destination(text) ? xstrdup(text) : NULL;
     const char *port = copy != NULL ? real_destination_split(copy) : NULL;
     return copy != NULL && cluster_is_destination(copy) && (port == NULL || is_port(port));
 }
@@ -51,15 +51,15 @@ static bool take_destination(struct making *making, char *text)
     }
     const char *port = real_destination_split(host);
     if (!cluster_is_destination(host) || strchr(host, '/') != NULL) {
-        return cluster_fail(making, CAU_EXIT_USAGE,
-                            cau_sentence("CLUSTER: no host%s in \"%s\"",
-                                         at != NULL ? " after the @" : "", spelled));
+        return cluster_fail(
+            making, CAU_EXIT_USAGE,
+            xasprintf("CLUSTER: no host%s in \"%s\"", at != NULL ? " after the @" : "", spelled));
     }
     if (port != NULL && !is_port(port)) {
         return cluster_fail(making, CAU_EXIT_USAGE,
-                            cau_sentence("CLUSTER: the port must be a number from 1 to 65535, is "
-                                         "\"%s\"",
-                                         port));
+                            xasprintf("CLUSTER: the port must be a number from 1 to 65535, is "
+                                      "\"%s\"",
+                                      port));
     }
     if (at != NULL) {
         *at = '\0';
@@ -75,11 +75,11 @@ bool cluster_read_destination(struct making *making, const char *spelled)
 {
     if (!cluster_is_destination(spelled)) {
         return cluster_fail(making, CAU_EXIT_USAGE,
-                            cau_sentence("CLUSTER must be a cluster file, [USER@]HOST, local or "
-                                         "testbed, is \"%s\"",
-                                         spelled));
+                            xasprintf("CLUSTER must be a cluster file, [USER@]HOST, local or "
+                                      "testbed, is \"%s\"",
+                                      spelled));
     }
-    CAU_OWNED char *text = strdup(spelled + (strncmp(spelled, "ssh://", 6) == 0 ? 6 : 0));
+    CAU_OWNED char *text = xstrdup(spelled + (strncmp(spelled, "ssh://", 6) == 0 ? 6 : 0));
     return text != NULL ? take_destination(making, text) : cluster_no_memory(making);
 }
 
@@ -107,12 +107,12 @@ static bool put_credential(struct making *making, size_t *count)
 {
     const char *text = making->credential;
     size_t size = strcspn(text, ":");
-    CAU_OWNED char *user = strndup(text, size);
+    CAU_OWNED char *user = xstrndup(text, size);
     bool good = user != NULL && size > 0 && cluster_is_destination(user) &&
                 strchr(user, '@') == NULL && (text[size] == '\0' || text[size + 1] != '\0');
     if (!good) {
         cluster_fail(making, CAU_EXIT_USAGE,
-                     cau_sentence("credential: must be USER or USER:KEYFILE, is \"%s\"", text));
+                     xasprintf("credential: must be USER or USER:KEYFILE, is \"%s\"", text));
     }
     good = good && put(making, count, "-l") && put(making, count, user);
     if (good && text[size] == ':') {

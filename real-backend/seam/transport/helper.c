@@ -36,15 +36,15 @@ bool real_helper_choose(struct real_helper *helper, const char *own, const char 
 {
     size_t size = strspn(machine, "abcdefghijklmnopqrstuvwxyz0123456789_");
     if (size == 0 || size >= sizeof helper->machines || machine[size] != '\0') {
-        *reterr_why = cau_sentence("`uname -m` there does not name an architecture");
+        *reterr_why = xasprintf("`uname -m` there does not name an architecture");
         return false;
     }
-    CAU_OWNED char *path = cau_sentence("%s.%s", own, machine);
+    CAU_OWNED char *path = xasprintf("%s.%s", own, machine);
     if (path == NULL || access(path, R_OK) != 0) {
-        *reterr_why = cau_sentence("no helper for its architecture is installed here, so nothing "
-                                   "was copied; build Caucus with -DCAUCUS_HELPERS=%s, or run it "
-                                   "on a machine like the node",
-                                   machine);
+        *reterr_why = xasprintf("no helper for its architecture is installed here, so nothing "
+                                "was copied; build Caucus with -DCAUCUS_HELPERS=%s, or run it "
+                                "on a machine like the node",
+                                machine);
         return false;
     }
     describe(helper, path, machine);

@@ -81,17 +81,17 @@ static char *why_it_ended(struct real_session *session)
         return why;
     }
     if (strstr(words, "Could not resolve hostname") != NULL) {
-        return cau_sentence("%s; give its address in ~/.ssh/config or in a cluster file", words);
+        return xasprintf("%s; give its address in ~/.ssh/config or in a cluster file", words);
     }
     if (*words != '\0') {
-        return strdup(words);
+        return xstrdup(words);
     }
     if (session->term_signal != 0) {
-        return cau_sentence("the connection was ended by signal %d", session->term_signal);
+        return xasprintf("the connection was ended by signal %d", session->term_signal);
     }
     return session->state == UP
-               ? cau_sentence("the connection ended")
-               : cau_sentence("no helper answered (exit status %" PRId64 ")", session->exit_status);
+               ? xasprintf("the connection ended")
+               : xasprintf("no helper answered (exit status %" PRId64 ")", session->exit_status);
 }
 
 static void free_session(struct real_session *session)
@@ -156,8 +156,8 @@ static void on_timer(uv_timer_t *timer)
     } else if (session->exited) {
         close_child(session);
     } else {
-        end_child(session, cau_sentence("no answer within %d s",
-                                        (session->state == COPYING ? COPY_MS : START_MS) / 1000));
+        end_child(session, xasprintf("no answer within %d s",
+                                     (session->state == COPYING ? COPY_MS : START_MS) / 1000));
     }
 }
 
@@ -184,9 +184,9 @@ static void on_child_exit(uv_process_t *process, int64_t status, int term_signal
 static void greeted(struct real_session *session, const struct wire_said *said)
 {
     if (said->version != WIRE_VERSION) {
-        end_child(session, cau_sentence("the helper there speaks version %" PRIu64
-                                        " of the protocol, not %d",
-                                        said->version, WIRE_VERSION));
+        end_child(session,
+                  xasprintf("the helper there speaks version %" PRIu64 " of the protocol, not %d",
+                            said->version, WIRE_VERSION));
         return;
     }
     uv_timer_stop(&session->timer);
@@ -204,7 +204,7 @@ static char *machine_in(const char *line, size_t size)
     size_t marker = strlen(SESSION_OTHER_MACHINE);
     size_t before = blank == NULL ? 0 : (size_t)(blank - line) + 1;
     return before >= marker && memcmp(line + before - marker, SESSION_OTHER_MACHINE, marker) == 0
-               ? strndup(line + before, size - before)
+               ? xstrndup(line + before, size - before)
                : NULL;
 }
 
@@ -227,10 +227,10 @@ static void take_line(struct real_session *session, const char *line, size_t siz
         line = hello;
     }
     if (!wire_read_said(line, size, &said, &session->pool, &why)) {
-        end_child(session, cau_sentence("not a line of the helper's: %s", why == NULL ? "" : why));
+        end_child(session, xasprintf("not a line of the helper's: %s", why == NULL ? "" : why));
     } else if ((said.kind == WIRE_HELLO) != (session->state == STARTING)) {
-        end_child(session, cau_sentence("a line of the helper's out of place: %s",
-                                        cau_word(&wire_words_kind, said.kind)));
+        end_child(session, xasprintf("a line of the helper's out of place: %s",
+                                     cau_word(&wire_words_kind, said.kind)));
     } else if (said.kind == WIRE_HELLO) {
         greeted(session, &said);
     } else {
@@ -248,7 +248,7 @@ static bool keep(struct real_session *session, const char *data, size_t size)
     }
     if (needed > session->line_capacity) {
         size_t capacity = needed < LINE_MAX_SIZE / 2 ? 2 * needed : LINE_MAX_SIZE;
-        char *longer = realloc(session->line, capacity);
+        char *longer = xrealloc(session->line, capacity);
         if (longer == NULL) {
             return false;
         }
@@ -268,8 +268,8 @@ static void take_output(struct real_session *session, const char *data, size_t s
         if (session->line_size == 0 && stop != NULL && length <= LINE_MAX_SIZE) {
             take_line(session, data, length); /* whole: no need to keep it */
         } else if (!keep(session, data, length)) {
-            end_child(session, cau_sentence("the node sent a message above the limit of %u MiB",
-                                            LINE_MAX_SIZE >> 20));
+            end_child(session, xasprintf("the node sent a message above the limit of %u MiB",
+                                         LINE_MAX_SIZE >> 20));
         } else if (stop != NULL) {
             size_t whole = session->line_size;
             session->line_size = 0;
@@ -284,7 +284,7 @@ static void take_output(struct real_session *session, const char *data, size_t s
 static void give_room(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
 {
     (void)handle;
-    char *room = malloc(suggested);
+    char *room = xmalloc(suggested);
     *ret = uv_buf_init(room, room == NULL ? 0 : (unsigned)suggested);
 }
 
@@ -321,7 +321,7 @@ static void on_sent(uv_write_t *write, int status)
 /* Takes `data` over. */
 static bool send_bytes(struct real_session *session, char *data, size_t size)
 {
-    struct sending *sending = malloc(sizeof *sending);
+    struct sending *sending = xmalloc(sizeof *sending);
     if (sending == NULL || size > UINT32_MAX) {
         free(sending);
         free(data);
@@ -346,7 +346,7 @@ static void on_shut(uv_shutdown_t *request, int status)
 /* Ends the child's input after what was written. */
 static void end_input(struct real_session *session)
 {
-    uv_shutdown_t *request = malloc(sizeof *request);
+    uv_shutdown_t *request = xmalloc(sizeof *request);
     if (request == NULL || uv_shutdown(request, (uv_stream_t *)&session->in, on_shut) < 0) {
         free(request);
         end_child(session, NULL);
@@ -357,7 +357,7 @@ static void end_input(struct real_session *session)
 
 static int spawn(struct real_session *session, char *command)
 {
-    CAU_OWNED char *host = strdup(session->destination);
+    CAU_OWNED char *host = xstrdup(session->destination);
     CAU_OWNED char **argv =
         host == NULL || command == NULL ? NULL : session_argv(session->cluster, host, command);
     uv_stdio_container_t stdio[3] = {{.flags = (uv_stdio_flags)(UV_CREATE_PIPE | UV_READABLE_PIPE),
@@ -395,10 +395,10 @@ static void start(struct real_session *session, char *command, uint64_t limit_ms
     session->handles = session->process_open ? 4 : 3;
     if (rc < 0) {
         session->exited = true;
-        session->why = cau_sentence("%s: %s",
-                                    *session->destination == '\0' ? session->cluster->helper
-                                                                  : session->cluster->ssh[0],
-                                    uv_strerror(rc));
+        session->why = xasprintf("%s: %s",
+                                 *session->destination == '\0' ? session->cluster->helper
+                                                               : session->cluster->ssh[0],
+                                 uv_strerror(rc));
         close_child(session);
         return;
     }
@@ -427,7 +427,7 @@ static void begin_copy(struct real_session *session)
     } else if (bytes != NULL && send_bytes(session, bytes, size)) {
         end_input(session);
     } else {
-        end_child(session, cau_sentence("%s: cannot be read", session->helper.path));
+        end_child(session, xasprintf("%s: cannot be read", session->helper.path));
     }
 }
 
@@ -495,8 +495,8 @@ struct real_session *real_session_new(uv_loop_t *loop, const struct real_cluster
                                       const char *destination,
                                       const struct real_session_calls *calls, void *ctx)
 {
-    struct real_session *session = calloc(1, sizeof *session);
-    if (session == NULL || (session->destination = strdup(destination)) == NULL) {
+    struct real_session *session = xcalloc(1, sizeof *session);
+    if (session == NULL || (session->destination = xstrdup(destination)) == NULL) {
         free(session);
         return NULL;
     }

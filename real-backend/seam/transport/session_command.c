@@ -36,24 +36,24 @@ static char *as_root(const struct real_helper *helper, const char *script, const
     if (script == NULL || unprivileged == NULL) {
         return NULL;
     }
-    return cau_sentence("exec sh -c 'case $(uname -m) in %s) ;; "
-                        "*) echo \"" SESSION_OTHER_MACHINE "$(uname -m)\"; exit 1;; esac; "
-                        "if test $(id -u) -eq 0 || test -w " HELPERS
-                        " || test -w /var/lib/caucus; then :; "
-                        "elif why=$(sudo -n /bin/sh -c : 2>&1 </dev/null); then "
-                        "exec sudo -n /bin/sh -c \"umask 022; cd /; $1\"; "
-                        "elif %s; then :; "
-                        "else set -f; echo \"user $(id -un) cannot become root there (\"$why\"); "
-                        "allow sudo -n /bin/sh, or log in as root\" >&2; exit 1; fi; "
-                        "eval \"$1\"' sh '%s'",
-                        helper->machines, unprivileged, script);
+    return xasprintf("exec sh -c 'case $(uname -m) in %s) ;; "
+                     "*) echo \"" SESSION_OTHER_MACHINE "$(uname -m)\"; exit 1;; esac; "
+                     "if test $(id -u) -eq 0 || test -w " HELPERS
+                     " || test -w /var/lib/caucus; then :; "
+                     "elif why=$(sudo -n /bin/sh -c : 2>&1 </dev/null); then "
+                     "exec sudo -n /bin/sh -c \"umask 022; cd /; $1\"; "
+                     "elif %s; then :; "
+                     "else set -f; echo \"user $(id -un) cannot become root there (\"$why\"); "
+                     "allow sudo -n /bin/sh, or log in as root\" >&2; exit 1; fi; "
+                     "eval \"$1\"' sh '%s'",
+                     helper->machines, unprivileged, script);
 }
 
 /* An installed helper is preferred if it is the same program: hardened nodes run no other. */
 char *session_start_command(const struct real_helper *helper, bool clusterless)
 {
     const char *option = clusterless ? " --clusterless" : "";
-    CAU_OWNED char *script = cau_sentence(
+    CAU_OWNED char *script = xasprintf(
         SAFE_FUNCTION
         "v=%016" PRIx64 "; h=" HELPER "; other=; "
         "for i in " PACKAGED " " LOCAL " " LOCAL "-$v; do test -x $i || continue; "
@@ -70,10 +70,10 @@ char *session_start_command(const struct real_helper *helper, bool clusterless)
         "test -e $h || exit 127; exec " HELPER " session%s",
         helper->hash, helper->hash, option, helper->hash, option);
     /* Looking needs no root: Pacemaker answers the group haclient, too. */
-    CAU_OWNED char *may_look = cau_sentence(
-        "{ test -x " HELPER " || test -x " PACKAGED " || test -x " LOCAL " || test -x " LOCAL
-        "-%016" PRIx64 "; }%s",
-        helper->hash, helper->hash, clusterless ? "" : " && id -Gn | grep -qw haclient");
+    CAU_OWNED char *may_look =
+        xasprintf("{ test -x " HELPER " || test -x " PACKAGED " || test -x " LOCAL
+                  " || test -x " LOCAL "-%016" PRIx64 "; }%s",
+                  helper->hash, helper->hash, clusterless ? "" : " && id -Gn | grep -qw haclient");
     return as_root(helper, script, may_look);
 }
 
@@ -82,7 +82,7 @@ char *session_start_command(const struct real_helper *helper, bool clusterless)
  * file. */
 char *session_copy_command(const struct real_helper *helper, size_t size)
 {
-    CAU_OWNED char *script = cau_sentence(
+    CAU_OWNED char *script = xasprintf(
         "umask 022; new=" HELPERS "/.%016" PRIx64 ".$$; mkdir -p " HELPERS " && "
         "cat >$new && test $(wc -c <$new) -eq %zu && chmod 755 $new && "
         "{ sync $new 2>/dev/null || sync; } && mv -f $new " HELPER " || { rm -f $new; exit 1; }",
@@ -97,7 +97,7 @@ char **session_argv(const struct real_cluster *cluster, char *host, char *comman
     while (cluster->ssh[words] != NULL) {
         words++;
     }
-    char **argv = calloc(words + 6, sizeof *argv);
+    char **argv = xcalloc(words + 6, sizeof *argv);
     if (argv != NULL && *host == '\0') {
         argv[count++] = cluster->helper;
         argv[count++] = verb;

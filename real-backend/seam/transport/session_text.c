@@ -73,7 +73,7 @@ char *session_text_quote_banner(const struct session_text *text, char *why)
     }
     CAU_TEXT(banner);
     cau_plain_add(&banner, text->banner, text->banner_size);
-    cau_replace(&why, cau_sentence("%s; the login printed \"%s%s\"", why, banner.data,
-                                   text->banner_cut ? "..." : ""));
+    cau_replace(&why, xasprintf("%s; the login printed \"%s%s\"", why, banner.data,
+                                text->banner_cut ? "..." : ""));
     return why;
 }

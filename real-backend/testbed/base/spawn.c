@@ -28,12 +28,12 @@ int tb_spawn(const char *const argv[], int out, char **reterr_why)
     int error = posix_spawnp(&pid, argv[0], &files, NULL, (char *const *)argv, environ);
     posix_spawn_file_actions_destroy(&files);
     if (error != 0) {
-        *reterr_why = cau_sentence("%s: cannot be run: %s", argv[0], strerror(error));
+        *reterr_why = xasprintf("%s: cannot be run: %s", argv[0], strerror(error));
         return -error;
     }
     while (waitpid(pid, &status, 0) < 0) {
         if (errno != EINTR) {
-            *reterr_why = cau_sentence("%s: its end was lost: %s", argv[0], strerror(errno));
+            *reterr_why = xasprintf("%s: its end was lost: %s", argv[0], strerror(errno));
             return -errno;
         }
     }
@@ -43,12 +43,12 @@ int tb_spawn(const char *const argv[], int out, char **reterr_why)
 int tb_spawn_read(const char *const argv[], char **ret_printed, char **reterr_why)
 {
     int file = memfd_create("printed", MFD_CLOEXEC);
-    char *printed = calloc(1, PRINTED_MAX + 1);
+    char *printed = xcalloc(1, PRINTED_MAX + 1);
     int code = -ENOMEM;
     if (file >= 0 && printed != NULL) {
         code = tb_spawn(argv, file, reterr_why);
         if (code >= 0 && pread(file, printed, PRINTED_MAX, 0) < 0) {
-            *reterr_why = cau_sentence("%s: what it printed was lost", argv[0]);
+            *reterr_why = xasprintf("%s: what it printed was lost", argv[0]);
             code = -EIO;
         }
     }

@@ -14,7 +14,7 @@
 
 int tb_tree_fail(const char *what, int error, char **reterr_why)
 {
-    *reterr_why = cau_sentence("%s: %s", what, strerror(error));
+    *reterr_why = xasprintf("%s: %s", what, strerror(error));
     return -error;
 }
 

@@ -24,7 +24,7 @@ static bool in_path(const char *program)
     bool found = strchr(program, '/') != NULL && access(program, F_OK) == 0;
     for (path = path != NULL ? path : ""; !found && *path != '\0'; path += *path == ':') {
         int size = (int)strcspn(path, ":");
-        char *file = cau_sentence("%.*s/%s", size, path, program);
+        char *file = xasprintf("%.*s/%s", size, path, program);
         found = file != NULL && access(file, X_OK) == 0;
         free(file);
         path += size;
@@ -56,7 +56,7 @@ static int check_programs(unsigned needs, char **reterr_why)
     }
     const int code = missing.size > 0 ? CAU_EXIT_PRIVILEGES : 0;
     if (code != 0) {
-        *reterr_why = cau_sentence("packages are missing: apt-get install%s", missing.data);
+        *reterr_why = xasprintf("packages are missing: apt-get install%s", missing.data);
     }
     return code;
 }
@@ -84,7 +84,7 @@ static char *proxy_option(void)
     CAU_OWNED char *printed = NULL, *why = NULL;
     char *option = NULL;
     if (tb_spawn_read(ask, &printed, &why) == 0 && *printed != '\0') {
-        option = cau_sentence("--aptopt=Acquire::http::Proxy \"%s\"", printed);
+        option = xasprintf("--aptopt=Acquire::http::Proxy \"%s\"", printed);
     }
     return option;
 }
@@ -93,8 +93,8 @@ static int make(const char *path, const struct tb_suite *suite, char **reterr_wh
 {
     const char *mirror = getenv("CAUCUS_TESTBED_MIRROR");
     CAU_OWNED char *proxy = proxy_option();
-    CAU_OWNED char *include = cau_sentence("--include=%s", suite->packages);
-    CAU_OWNED char *part = cau_sentence("%s.part.tar.zst", path);
+    CAU_OWNED char *include = xasprintf("--include=%s", suite->packages);
+    CAU_OWNED char *part = xasprintf("%s.part.tar.zst", path);
     const char *const argv[] = {"mmdebstrap",
                                 "--quiet",
                                 "--variant=minbase",
@@ -111,11 +111,11 @@ static int make(const char *path, const struct tb_suite *suite, char **reterr_wh
                                 NULL};
     int code = include == NULL || part == NULL ? CAU_EXIT_FAILED : tb_spawn(argv, 2, reterr_why);
     if (code > 0) {
-        *reterr_why = cau_sentence("%s: mmdebstrap cannot make it (exit code %d)", path, code);
+        *reterr_why = xasprintf("%s: mmdebstrap cannot make it (exit code %d)", path, code);
         code = CAU_EXIT_FAILED;
     }
     if (code == 0 && rename(part, path) < 0) {
-        *reterr_why = cau_sentence("%s: %s", path, strerror(errno));
+        *reterr_why = xasprintf("%s: %s", path, strerror(errno));
         code = CAU_EXIT_FAILED;
     }
     if (code != 0 && part != NULL) {
@@ -143,7 +143,7 @@ char *tb_images(char *cache, const char *of_root, char **reterr_why)
     }
     free(cache);
     if (mkdir(of_root, 0755) < 0 && errno != EEXIST) {
-        *reterr_why = cau_sentence("%s: %s", of_root, strerror(errno));
+        *reterr_why = xasprintf("%s: %s", of_root, strerror(errno));
         return NULL;
     }
     int folder = cau_trust_open(of_root, CAU_TRUST_ROOT, NULL, reterr_why);
@@ -151,7 +151,7 @@ char *tb_images(char *cache, const char *of_root, char **reterr_why)
         return NULL;
     }
     close(folder);
-    return strdup(of_root);
+    return xstrdup(of_root);
 }
 
 static bool is_there(const char *path)
@@ -167,13 +167,13 @@ int tb_base(const struct tb_suite *suite, char **ret_path, void (*step)(const ch
     if (images == NULL) {
         return CAU_EXIT_FAILED;
     }
-    CAU_OWNED char *path = cau_sentence("%s/testbed-%s-%012" PRIx64 ".tar.zst", images, suite->name,
-                                        fingerprint(suite->packages) >> 16);
-    CAU_OWNED char *lock_path = cau_sentence("%s/testbed.lock", images);
+    CAU_OWNED char *path = xasprintf("%s/testbed-%s-%012" PRIx64 ".tar.zst", images, suite->name,
+                                     fingerprint(suite->packages) >> 16);
+    CAU_OWNED char *lock_path = xasprintf("%s/testbed.lock", images);
     int lock = lock_path == NULL ? -1 : open(lock_path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
     int code = 0;
     if (lock < 0 || flock(lock, LOCK_EX) < 0) {
-        *reterr_why = cau_sentence("%s: %s", lock_path, strerror(errno));
+        *reterr_why = xasprintf("%s: %s", lock_path, strerror(errno));
         code = CAU_EXIT_FAILED;
     } else if (!is_there(path)) {
         code = check_programs(NEED_BASE, reterr_why);

@@ -46,37 +46,37 @@ static char *check_node(const struct scenario *s, uint32_t i)
 {
     const struct scenario_node *n = &s->nodes[i];
     if (!made_of(n->name, "-") || !isalnum((unsigned char)n->name[0]) || strlen(n->name) > 63) {
-        return cau_sentence("nodes[%u].name: must be letters, digits and -, at most 63, is \"%s\"",
-                            i, n->name);
+        return xasprintf("nodes[%u].name: must be letters, digits and -, at most 63, is \"%s\"", i,
+                         n->name);
     }
     if (TAKEN(n->name, taken_nodes)) {
-        return cau_sentence("nodes[%u].name: \"%s\" is the testbed's own", i, n->name);
+        return xasprintf("nodes[%u].name: \"%s\" is the testbed's own", i, n->name);
     }
     if (n->kind != CAU_KIND_MEMBER) {
-        return cau_sentence("nodes[%u].kind: must be member on a testbed", i);
+        return xasprintf("nodes[%u].kind: must be member on a testbed", i);
     }
     if (n->feature_set != s->nodes[0].feature_set) {
-        return cau_sentence("nodes[%u].feature_set: must be that of nodes[0] on a testbed: every "
-                            "node runs the same Pacemaker",
-                            i);
+        return xasprintf("nodes[%u].feature_set: must be that of nodes[0] on a testbed: every "
+                         "node runs the same Pacemaker",
+                         i);
     }
     if (!is_fixed(&n->shutdown) || !is_fixed(&n->boot) || !is_fixed(&n->startup)) {
-        return cau_sentence("nodes[%u]: shutdown, boot and startup must be fixed times on a "
-                            "testbed",
-                            i);
+        return xasprintf("nodes[%u]: shutdown, boot and startup must be fixed times on a "
+                         "testbed",
+                         i);
     }
     if (n->speed < 1 || n->speed > 1) {
-        return cau_sentence("nodes[%u].speed: must be 1 on a testbed, is %g", i, n->speed);
+        return xasprintf("nodes[%u].speed: must be 1 on a testbed, is %g", i, n->speed);
     }
     if (n->storage_degraded) {
-        return cau_sentence("nodes[%u].storage_degraded: must be false on a testbed; use the fault "
-                            "storage_degraded",
-                            i);
+        return xasprintf("nodes[%u].storage_degraded: must be false on a testbed; use the fault "
+                         "storage_degraded",
+                         i);
     }
     if (n->conflict_groups != 0) {
-        return cau_sentence("nodes[%u].conflict_groups: must be empty on a testbed: a cluster does "
-                            "not know them",
-                            i);
+        return xasprintf("nodes[%u].conflict_groups: must be empty on a testbed: a cluster does "
+                         "not know them",
+                         i);
     }
     return NULL;
 }
@@ -87,15 +87,15 @@ static char *check_role(const struct scenario *s, uint32_t i)
     const bool named = *r->service_name != '\0';
     const char *key = named ? "service" : "name", *id = named ? r->service_name : r->name;
     if (!made_of(id, "-_.") || (!isalpha((unsigned char)id[0]) && id[0] != '_')) {
-        return cau_sentence("roles[%u].%s: must be letters, digits, - _ and ., beginning with a "
-                            "letter, is \"%s\"",
-                            i, key, id);
+        return xasprintf("roles[%u].%s: must be letters, digits, - _ and ., beginning with a "
+                         "letter, is \"%s\"",
+                         i, key, id);
     }
     if (TAKEN(id, taken_roles) || strncmp(id, "caucus-", 7) == 0) {
-        return cau_sentence("roles[%u].%s: \"%s\" is the testbed's own", i, key, id);
+        return xasprintf("roles[%u].%s: \"%s\" is the testbed's own", i, key, id);
     }
     if (r->promoted && !r->movable) {
-        return cau_sentence("roles[%u].movable: must be true for a promoted role on a testbed", i);
+        return xasprintf("roles[%u].movable: must be true for a promoted role on a testbed", i);
     }
     return NULL;
 }
@@ -105,18 +105,18 @@ static char *check_plugin(const struct scenario *s, uint32_t i)
     const struct scenario_plugin *p = &s->plugins[i];
     uint32_t own = 0;
     if (p->scan_failure > 0) {
-        return cau_sentence("plugins[%u].scan_failure: must be 0 on a testbed", i);
+        return xasprintf("plugins[%u].scan_failure: must be 0 on a testbed", i);
     }
     if (p->live) {
-        return cau_sentence("plugins[%u].live: must be false on a testbed", i);
+        return xasprintf("plugins[%u].live: must be false on a testbed", i);
     }
     for (uint32_t u = 0; u < s->update_count; u++) {
         own += s->updates[u].plugin == i;
     }
     if (tb_plugin_is_exec(s, i) && own != 1) {
-        return cau_sentence("plugins[%u]: one command is one update, so it must have exactly one, "
-                            "has %u",
-                            i, own);
+        return xasprintf("plugins[%u]: one command is one update, so it must have exactly one, "
+                         "has %u",
+                         i, own);
     }
     return NULL;
 }
@@ -125,28 +125,28 @@ static char *check_update(const struct scenario *s, uint32_t i)
 {
     const struct scenario_update *u = &s->updates[i];
     if (u->fate == FATE_LOOPS) {
-        return cau_sentence("updates[%u].fate: must not be loops on a testbed: apt does not offer "
-                            "again what is installed",
-                            i);
+        return xasprintf("updates[%u].fate: must not be loops on a testbed: apt does not offer "
+                         "again what is installed",
+                         i);
     }
     if (u->failure > 0 || u->stage_failure > 0) {
-        return cau_sentence("updates[%u]: failure and stage_failure must be 0 on a testbed; use "
-                            "fate or failures",
-                            i);
+        return xasprintf("updates[%u]: failure and stage_failure must be 0 on a testbed; use "
+                         "fate or failures",
+                         i);
     }
     if (u->cluster_stack && tb_plugin_is_exec(s, u->plugin)) {
-        return cau_sentence("updates[%u].cluster_stack: needs the plug-in apt on a testbed", i);
+        return xasprintf("updates[%u].cluster_stack: needs the plug-in apt on a testbed", i);
     }
     if (!is_fixed(&u->install)) {
-        return cau_sentence("updates[%u].install: must be a fixed time on a testbed", i);
+        return xasprintf("updates[%u].install: must be a fixed time on a testbed", i);
     }
     CAU_OWNED char *name = tb_package(u);
     char *why = NULL;
     for (uint32_t k = 0; k < i && why == NULL; k++) {
         CAU_OWNED char *other = tb_package(&s->updates[k]);
         if (name != NULL && other != NULL && strcmp(name, other) == 0) {
-            why = cau_sentence("updates[%u].id: \"%s\" and \"%s\" are both the package %s", i,
-                               u->id, s->updates[k].id, name);
+            why = xasprintf("updates[%u].id: \"%s\" and \"%s\" are both the package %s", i, u->id,
+                            s->updates[k].id, name);
         }
     }
     return why;
@@ -158,12 +158,12 @@ static char *check_scripts(const struct scenario *s)
     static const char *const names[] = {"pre", "post"};
     for (size_t i = 0; i < 2; i++) {
         if (scripts[i]->present && (!is_fixed(&scripts[i]->duration) || scripts[i]->failure > 0)) {
-            return cau_sentence("scripts.%s: must take a fixed time and fail by fails_on only, on "
-                                "a testbed",
-                                names[i]);
+            return xasprintf("scripts.%s: must take a fixed time and fail by fails_on only, on "
+                             "a testbed",
+                             names[i]);
         }
         if (scripts[i]->not_now_count > 0 && scripts[i]->not_now_until != SIM_NEVER) {
-            return cau_sentence("scripts.%s.not_now.until: must be never, on a testbed", names[i]);
+            return xasprintf("scripts.%s.not_now.until: must be never, on a testbed", names[i]);
         }
     }
     return NULL;
@@ -178,9 +178,9 @@ static char *check_cut(const struct scenario *s, uint32_t i)
     }
     if (s->faults[i].kind == FAULT_COORDINATOR_CUT &&
         (outside > 1 || s->coordinators[s->faults[i].coordinator].node != CAU_NO_NODE)) {
-        return cau_sentence("faults[%u].coordinator: must be the only one outside of all nodes, on "
-                            "a testbed; cut a node by isolate",
-                            i);
+        return xasprintf("faults[%u].coordinator: must be the only one outside of all nodes, on "
+                         "a testbed; cut a node by isolate",
+                         i);
     }
     return NULL;
 }
@@ -188,31 +188,31 @@ static char *check_cut(const struct scenario *s, uint32_t i)
 static char *check_play(const struct scenario *s)
 {
     if (s->message_loss > 0) {
-        return cau_sentence("network.message_loss: must be 0 on a testbed: ssh loses nothing");
+        return xasprintf("network.message_loss: must be 0 on a testbed: ssh loses nothing");
     }
     for (uint32_t i = 0; i < s->update_count; i++) {
         if (s->updates[i].fate == FATE_KILLS || s->updates[i].fate == FATE_FALLS_BACK) {
-            return cau_sentence("updates[%u].fate: a testbed's nodes cannot be killed by an update",
-                                i);
+            return xasprintf("updates[%u].fate: a testbed's nodes cannot be killed by an update",
+                             i);
         }
     }
     for (uint32_t i = 0; i < s->fault_count; i++) {
         if (s->faults[i].when.repeats) {
-            return cau_sentence("faults[%u].%s: a testbed plays a fault once; use at or when", i,
-                                s->faults[i].when.per != PER_NOTHING ? "probability" : "every");
+            return xasprintf("faults[%u].%s: a testbed plays a fault once; use at or when", i,
+                             s->faults[i].when.per != PER_NOTHING ? "probability" : "every");
         }
         if (!is_fixed(&s->faults[i].repair) && s->faults[i].repair.a != SIM_NEVER) {
-            return cau_sentence("faults[%u].repair: must be a fixed time or never on a testbed", i);
+            return xasprintf("faults[%u].repair: must be a fixed time or never on a testbed", i);
         }
         if (s->faults[i].lasts.law != LAW_FIXED) {
-            return cau_sentence("faults[%u].lasts: must be a fixed time or never on a testbed", i);
+            return xasprintf("faults[%u].lasts: must be a fixed time or never on a testbed", i);
         }
     }
     for (uint32_t i = 0; i < s->coordinator_count; i++) {
         if (s->coordinators[i].clock_skew != 0) {
-            return cau_sentence("coordinators[%u].clock_skew: must be 0 on a testbed: all nodes "
-                                "have one clock",
-                                i);
+            return xasprintf("coordinators[%u].clock_skew: must be 0 on a testbed: all nodes "
+                             "have one clock",
+                             i);
         }
     }
     return NULL;
@@ -232,14 +232,14 @@ static char *check_each(const struct scenario *s, uint32_t count,
 char *tb_check(const struct scenario *s)
 {
     if (s->node_count > TB_NODES_MAX) {
-        return cau_sentence("nodes: at most %u on a testbed, are %u", TB_NODES_MAX, s->node_count);
+        return xasprintf("nodes: at most %u on a testbed, are %u", TB_NODES_MAX, s->node_count);
     }
     if (s->quorum.family != CAU_QUORUM_VOTEQUORUM) {
-        return cau_sentence("cluster.quorum.rules: must be votequorum on a testbed, which runs "
-                            "Corosync");
+        return xasprintf("cluster.quorum.rules: must be votequorum on a testbed, which runs "
+                         "Corosync");
     }
     if (s->storage_resync.law != LAW_FIXED || s->storage_resync.a > 0) {
-        return cau_sentence("storage.resync: must be 0 on a testbed, which has no storage to sync");
+        return xasprintf("storage.resync: must be 0 on a testbed, which has no storage to sync");
     }
     char *why = check_each(s, s->node_count, check_node);
     why = why == NULL ? check_each(s, s->role_count, check_role) : why;

@@ -271,9 +271,9 @@ static int put_packages(const struct golden *g)
         if (name == NULL || asprintf(&line, "\nPackage: %s\n", name) < 0) {
             r = tb_tree_fail("packages", ENOMEM, g->reterr_why);
         } else if (strstr(base, line) != NULL) {
-            *g->reterr_why = cau_sentence("updates[%u].id: \"%s\" is a package of every node; it "
-                                          "must be another one",
-                                          i, name);
+            *g->reterr_why = xasprintf("updates[%u].id: \"%s\" is a package of every node; it "
+                                       "must be another one",
+                                       i, name);
             r = -EEXIST;
         } else if (!tb_plugin_is_exec(s, s->updates[i].plugin)) {
             r = put_installed(g, &s->updates[i], name, &status);

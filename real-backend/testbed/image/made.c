@@ -17,7 +17,7 @@ char *tb_package(const struct scenario_update *update)
     if (update->cluster_stack && strncmp(id, STACK_PREFIX, strlen(STACK_PREFIX)) != 0) {
         prefix = STACK_PREFIX;
     }
-    char *name = cau_sentence("%s%s", prefix, id);
+    char *name = xasprintf("%s%s", prefix, id);
     for (char *p = name; p != NULL && *p != '\0'; p++) {
         *p = (char)tolower((unsigned char)*p);
         if (!isalnum((unsigned char)*p) && *p != '+' && *p != '.') {

@@ -244,7 +244,7 @@ int tb_put_profiles(const struct tb_tree *tree, const char *dir, const char *at,
     r = r < 0 ? r : put_script(&p, scripts[0].file, &scenario->pre);
     r = r < 0 ? r : put_script(&p, scripts[1].file, &scenario->post);
     for (uint32_t i = 0; i < scenario->coordinator_count && r == 0; i++) {
-        CAU_OWNED char *file = cau_sentence("profile-%s.json", scenario->coordinators[i].name);
+        CAU_OWNED char *file = xasprintf("profile-%s.json", scenario->coordinators[i].name);
         p.options = &scenario->coordinators[i].options;
         r = file != NULL ? put_profile(&p, file) : tb_tree_fail("profile", ENOMEM, reterr_why);
     }

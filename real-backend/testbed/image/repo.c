@@ -3,6 +3,7 @@
  * dpkg-deb packs them (every Debian has it), the lists are written here. `after/NAME` is a list of
  * its own for each update that appears only once others are installed: a node knows that source
  * when it is time. Run by argument vectors, never by a shell. */
+#include "core/util/alloc.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/base/tree.h"
 #include "real-backend/testbed/image/made.h"
@@ -27,7 +28,7 @@ static int run(const char *const *argv, char **ret, char **reterr_why)
 {
     int r = tb_spawn_read(argv, ret, reterr_why);
     if (r > 0) {
-        *reterr_why = cau_sentence("%s: ended with exit code %d", argv[0], r);
+        *reterr_why = xasprintf("%s: ended with exit code %d", argv[0], r);
         cau_replace(ret, NULL);
     }
     return r > 0 ? -EIO : r;
@@ -81,7 +82,7 @@ static int write_contents(const struct tb_tree *tree, const struct scenario *s,
         return r;
     }
     size_t size = u->size < PADDING_MAX ? (size_t)u->size : PADDING_MAX;
-    CAU_OWNED char *padding = calloc(1, size);
+    CAU_OWNED char *padding = xcalloc(1, size);
     snprintf(path, sizeof path, "usr/share/%s/padding", name);
     r = padding == NULL ? tb_tree_fail(path, ENOMEM, reterr_why)
                         : tb_tree_put(tree, path, 0644, padding, size, reterr_why);

@@ -114,28 +114,28 @@ char *tb_check_services(const struct scenario *s)
 {
     const bool plays = tb_plays_services(s);
     if (s->other_service_count > 0) {
-        return cau_sentence("other_services: must be left out on a testbed");
+        return xasprintf("other_services: must be left out on a testbed");
     }
     if (plays && s->placement_given) {
-        return cau_sentence("placement: must be left out on a testbed with services, where "
-                            "Pacemaker places them");
+        return xasprintf("placement: must be left out on a testbed with services, where "
+                         "Pacemaker places them");
     }
     for (uint32_t i = 0; i < s->role_count; i++) {
         const char *key = unplayable_key(&s->roles[i]);
         const char *problem = plays ? instance_problem(s, &s->roles[i]) : NULL;
         if (key != NULL) {
-            return cau_sentence("roles[%u].%s: must be left out on a testbed", i, key);
+            return xasprintf("roles[%u].%s: must be left out on a testbed", i, key);
         }
         if (problem != NULL) {
-            return cau_sentence("roles[%u].%s on a testbed with services", i, problem);
+            return xasprintf("roles[%u].%s on a testbed with services", i, problem);
         }
     }
     for (uint32_t i = 0; i < s->expect.never_drained_count; i++) {
         uint32_t node = s->expect.never_drained[i];
         if (!has_managed_role(s, node)) {
-            return cau_sentence("expect.never_drained: %s needs a managed role on a testbed, whose "
-                                "agent reports the drain",
-                                s->nodes[node].name);
+            return xasprintf("expect.never_drained: %s needs a managed role on a testbed, whose "
+                             "agent reports the drain",
+                             s->nodes[node].name);
         }
     }
     return NULL;

@@ -31,6 +31,6 @@ const struct tb_suite *tb_suite_find(const char *name, char **reterr_why)
                                                                  : " or ",
                         suites[i].name);
     }
-    *reterr_why = cau_sentence("suite: must be %s, is \"%s\"", known.data, name);
+    *reterr_why = xasprintf("suite: must be %s, is \"%s\"", known.data, name);
     return NULL;
 }

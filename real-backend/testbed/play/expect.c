@@ -56,10 +56,10 @@ char *play_report(const struct play *play, uint32_t coordinator)
 
 /* ---- the report --------------------------------------------------------------------------- */
 
-const struct scn_json *play_object(const struct scn_json *object, const char *key)
+const cJSON *play_object(const cJSON *object, const char *key)
 {
-    const struct scn_json *value = object != NULL ? scn_json_get(object, key) : NULL;
-    return value != NULL && scn_json_kind(value) == SCN_JSON_OBJECT ? value : NULL;
+    const cJSON *value = object != NULL ? json_get(object, key) : NULL;
+    return value != NULL && json_kind(value) == JSON_OBJECT ? value : NULL;
 }
 
 /* What a coordinator's own last word is: "Succeeded", ..., "Died", "did not end". */
@@ -68,20 +68,20 @@ static void outcome_of(const struct play *play, uint32_t i, char ret[32], char r
     const struct play_coordinator *c = &play->coordinators[i];
     CAU_OWNED char *report = NULL;
     CAU_OWNED char *why = NULL;
-    struct scn_json *json = NULL;
+    cJSON *json = NULL;
     snprintf(ret, 32, "%s", c->killed ? "Died" : "did not end");
     ret_why[0] = '\0';
     if (!c->killed && c->ended &&
         cau_report_fold(c->records.data, c->records.size, &report, &why) == 0 &&
-        (json = scn_json_parse(report, strlen(report), &why)) != NULL) {
-        const struct scn_json *result = play_object(json, "ClusterResult");
+        (json = json_parse(report, strlen(report), &why)) != NULL) {
+        const cJSON *result = play_object(json, "ClusterResult");
         if (*tb_text(result, "Status") != '\0') {
             snprintf(ret, 32, "%s", tb_text(result, "Status"));
         }
         snprintf(ret_why, 64, "%s",
                  tb_text(play_object(result, "ErrorRecordData"), "FullyQualifiedErrorId"));
     }
-    scn_json_free(json);
+    cJSON_Delete(json);
 }
 
 static void expect_principal(struct play *play)
@@ -127,16 +127,16 @@ static void complain(void *ctx, const char *sentence)
 /* ---- what happened: records of all coordinators, facts of the supervisor ------------------ */
 
 /* Calls `each` for every line of a text that is a JSON object. */
-static void each_line(const char *text, size_t size,
-                      void (*each)(void *ctx, const struct scn_json *line), void *ctx)
+static void each_line(const char *text, size_t size, void (*each)(void *ctx, const cJSON *line),
+                      void *ctx)
 {
     for (const char *end; (end = memchr(text, '\n', size)) != NULL;) {
         CAU_OWNED char *why = NULL;
-        struct scn_json *json = scn_json_parse(text, (size_t)(end - text), &why);
-        if (json != NULL && scn_json_kind(json) == SCN_JSON_OBJECT) {
+        cJSON *json = json_parse(text, (size_t)(end - text), &why);
+        if (json != NULL && json_kind(json) == JSON_OBJECT) {
             each(ctx, json);
         }
-        scn_json_free(json);
+        cJSON_Delete(json);
         size -= (size_t)(end - text) + 1;
         text = end + 1;
     }
@@ -150,7 +150,7 @@ struct suspended {
 };
 
 /* Nodes in the order in which they first came to be suspended. */
-static void see_suspend(void *ctx, const struct scn_json *line)
+static void see_suspend(void *ctx, const cJSON *line)
 {
     struct suspended *s = ctx;
     if (strcmp(tb_text(line, "Type"), "NodeStatusNotification") != 0 ||
@@ -186,15 +186,14 @@ static void expect_order(struct play *play)
     }
 }
 
-static void see_restart(void *ctx, const struct scn_json *line)
+static void see_restart(void *ctx, const cJSON *line)
 {
     int *count = ctx;
     const char *fact = tb_text(line, "fact");
     *count += strcmp(fact, "reboot") == 0 || strcmp(fact, "kexec") == 0;
 }
 
-bool play_each_fact(struct play *play, void (*each)(void *ctx, const struct scn_json *fact),
-                    void *ctx)
+bool play_each_fact(struct play *play, void (*each)(void *ctx, const cJSON *fact), void *ctx)
 {
     char path[PATH_MAX];
     CAU_OWNED char *why = NULL;

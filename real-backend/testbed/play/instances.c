@@ -42,11 +42,11 @@ static void set_instance(struct history *history, uint32_t index, uint32_t node,
 }
 
 /* The text of the fact "service" is "NAME STATE". */
-static void handle_fact(void *ctx, const struct scn_json *fact)
+static void handle_fact(void *ctx, const cJSON *fact)
 {
     struct history *history = ctx;
     const struct scenario *s = history->scenario;
-    const struct scn_json *stamp = scn_json_get(fact, "at");
+    const cJSON *stamp = json_get(fact, "at");
     const char *kind = tb_text(fact, "fact"), *text = tb_text(fact, "text");
     uint32_t node = 0;
     while (node < s->node_count && strcmp(s->nodes[node].name, tb_text(fact, "node")) != 0) {
@@ -60,7 +60,7 @@ static void handle_fact(void *ctx, const struct scn_json *fact)
             history->drained[node] = true;
         } else if (reported || strcmp(kind, "off") == 0) {
             set_instance(history, i, node, reported ? text + size + 1 : "stopped",
-                         scn_json_number(stamp));
+                         stamp->valuedouble);
         }
     }
 }
@@ -69,7 +69,7 @@ static void handle_fact(void *ctx, const struct scn_json *fact)
 static bool read_history(struct play *play, struct history *ret)
 {
     *ret = (struct history){.scenario = play->scenario};
-    ret->services = calloc(play->scenario->service_count + 1, sizeof *ret->services);
+    ret->services = xcalloc(play->scenario->service_count + 1, sizeof *ret->services);
     if (ret->services == NULL) {
         play_complain(play, "out of memory");
         return false;

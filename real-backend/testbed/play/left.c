@@ -111,7 +111,7 @@ static void take_home(struct play *play, uint32_t role, const char *node, void *
 {
     const char *suspended = ctx;
     if (strcmp(node, suspended) == 0) {
-        cau_replace(&play->homes[role], strdup(node));
+        cau_replace(&play->homes[role], xstrdup(node));
     }
 }
 
@@ -132,7 +132,7 @@ static void note_place(struct play *play, uint32_t role, const char *node, void 
 
 uint32_t *play_roles(struct play *play)
 {
-    uint32_t count = play->scenario->role_count, *at = calloc(count + 1, sizeof *at);
+    uint32_t count = play->scenario->role_count, *at = xcalloc(count + 1, sizeof *at);
     for (uint32_t i = 0; at != NULL && i < count; i++) {
         at[i] = CAU_NO_NODE;
     }
@@ -154,7 +154,7 @@ static void is_home(struct play *play, uint32_t role, const char *node, void *ct
 static void left_roles(struct play *play, const char *report)
 {
     const struct scenario *s = play->scenario;
-    CAU_OWNED bool *home = calloc(s->role_count + 1, sizeof *home);
+    CAU_OWNED bool *home = xcalloc(s->role_count + 1, sizeof *home);
     if (home != NULL && s->options.policy.failback == CAU_FAILBACK_IMMEDIATE && report != NULL &&
         each_place(play, is_home, home)) {
         for (uint32_t i = 0; i < s->role_count; i++) {
@@ -183,15 +183,14 @@ static bool reported_suspended(const char *report, const char *node)
 {
     CAU_OWNED char *why = NULL;
     bool left = false;
-    struct scn_json *json = report != NULL ? scn_json_parse(report, strlen(report), &why) : NULL;
-    const struct scn_json *result = json != NULL ? play_object(json, "ClusterResult") : NULL;
-    const struct scn_json *list = result != NULL ? scn_json_get(result, "NodeResults") : NULL;
-    for (const struct scn_json *n = list != NULL ? scn_json_first(list) : NULL; n != NULL;
-         n = scn_json_next(n)) {
-        const struct scn_json *flag = scn_json_get(n, "LeftSuspended");
-        left |= strcmp(tb_text(n, "Node"), node) == 0 && flag != NULL && scn_json_truth(flag);
+    cJSON *json = report != NULL ? json_parse(report, strlen(report), &why) : NULL;
+    const cJSON *result = json != NULL ? play_object(json, "ClusterResult") : NULL;
+    const cJSON *list = result != NULL ? json_get(result, "NodeResults") : NULL;
+    for (const cJSON *n = list != NULL ? json_first(list) : NULL; n != NULL; n = n->next) {
+        const cJSON *flag = json_get(n, "LeftSuspended");
+        left |= strcmp(tb_text(n, "Node"), node) == 0 && flag != NULL && cJSON_IsTrue(flag);
     }
-    scn_json_free(json);
+    cJSON_Delete(json);
     return left;
 }
 

@@ -6,6 +6,7 @@
 #include "core/cli/talk.h"
 #include "core/driver/exit.h"
 #include "core/driver/report/summary.h"
+#include "core/util/alloc.h"
 #include "core/util/file.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/base/tree.h"
@@ -75,10 +76,10 @@ static void keep_state(const struct play *play)
 static int make_coordinators(struct play *play)
 {
     const struct scenario *s = play->scenario;
-    play->coordinators = calloc(s->coordinator_count, sizeof *play->coordinators);
-    play->fault_counts = calloc(s->fault_count + 1, sizeof *play->fault_counts);
-    play->homes = calloc(s->role_count + 1, sizeof *play->homes);
-    play->suspended = calloc(s->node_count, sizeof *play->suspended);
+    play->coordinators = xcalloc(s->coordinator_count, sizeof *play->coordinators);
+    play->fault_counts = xcalloc(s->fault_count + 1, sizeof *play->fault_counts);
+    play->homes = xcalloc(s->role_count + 1, sizeof *play->homes);
+    play->suspended = xcalloc(s->node_count, sizeof *play->suspended);
     if (play->coordinators == NULL || play->fault_counts == NULL || play->homes == NULL ||
         play->suspended == NULL) {
         return -ENOMEM;
@@ -87,9 +88,9 @@ static int make_coordinators(struct play *play)
         const struct scenario_coordinator *c = &s->coordinators[i];
         struct play_coordinator *to = &play->coordinators[i];
         cau_text_init(&to->records);
-        to->dir = c->resumes ? strdup(play->coordinators[c->predecessor].dir)
-                             : cau_sentence("%s/%s", c->node == CAU_NO_NODE ? play->out : "/root",
-                                            c->name);
+        to->dir = c->resumes
+                      ? xstrdup(play->coordinators[c->predecessor].dir)
+                      : xasprintf("%s/%s", c->node == CAU_NO_NODE ? play->out : "/root", c->name);
         if (to->dir == NULL) {
             return -ENOMEM;
         }
@@ -210,7 +211,7 @@ static char *own_directory(void)
     ssize_t size = readlink("/proc/self/exe", path, sizeof path - 1);
     path[size > 0 ? size : 0] = '\0';
     char *slash = strrchr(path, '/');
-    return slash != NULL ? strndup(path, (size_t)(slash - path)) : NULL;
+    return slash != NULL ? xstrndup(path, (size_t)(slash - path)) : NULL;
 }
 
 /* An empty place for the results, as an absolute name: the one asked for, or a fresh one. */
@@ -218,7 +219,7 @@ static char *make_out(const char *asked)
 {
     char fresh[] = "/tmp/caucus-play.XXXXXX";
     if (asked == NULL) {
-        return mkdtemp(fresh) != NULL ? strdup(fresh) : NULL;
+        return mkdtemp(fresh) != NULL ? xstrdup(fresh) : NULL;
     }
     if (mkdir(asked, 0755) != 0) {
         cau_say(NAME, "%s: %s", asked, strerror(errno));

@@ -63,12 +63,11 @@ uint32_t play_principal(const struct play *play);
 char *play_report(const struct play *play, uint32_t coordinator);
 
 /* A member of an object that is an object; NULL: it is none. */
-struct scn_json;
-const struct scn_json *play_object(const struct scn_json *object, const char *key);
+#include "core/util/json.h"
+const cJSON *play_object(const cJSON *object, const char *key);
 
 /* Calls `each` for every line of the supervisor's facts. False, after a complaint: unreadable. */
-bool play_each_fact(struct play *play, void (*each)(void *ctx, const struct scn_json *fact),
-                    void *ctx);
+bool play_each_fact(struct play *play, void (*each)(void *ctx, const cJSON *fact), void *ctx);
 
 /* ---- by the reports of the testbed's own agent (instances.c) ---- */
 

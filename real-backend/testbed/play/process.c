@@ -77,10 +77,10 @@ static uint32_t node_by_name(const struct scenario *s, const char *name)
 static void read_record(struct stage *stage, const char *line, size_t size)
 {
     CAU_OWNED char *why = NULL;
-    struct scn_json *json = scn_json_parse(line, size, &why);
-    if (json == NULL || scn_json_kind(json) != SCN_JSON_OBJECT) {
+    cJSON *json = json_parse(line, size, &why);
+    if (json == NULL || json_kind(json) != JSON_OBJECT) {
         play_complain(stage->play, "a coordinator said what is no record: %.*s", (int)size, line);
-        scn_json_free(json);
+        cJSON_Delete(json);
         return;
     }
     const char *type = tb_text(json, "Type");
@@ -100,7 +100,7 @@ static void read_record(struct stage *stage, const char *line, size_t size)
     } else if (strcmp(type, "NodeResult") == 0) {
         stage_tell(stage, "%s result %s", tb_text(json, "Node"), status);
     }
-    scn_json_free(json);
+    cJSON_Delete(json);
 }
 
 static void on_room(uv_handle_t *handle, size_t size, uv_buf_t *ret)
@@ -246,7 +246,7 @@ void stage_make_request(struct stage *stage, uint32_t index)
 {
     static const char *const words[] = {"status", "stop", "pause", "continue"};
     char cluster[PATH_MAX];
-    struct process *p = calloc(1, sizeof *p);
+    struct process *p = xcalloc(1, sizeof *p);
     const char *word = words[stage->play->scenario->requests[index].kind];
     const char *argv[] = {word, cluster, NULL};
     snprintf(cluster, sizeof cluster, "%s/cluster.json", stage->play->state);

@@ -9,6 +9,7 @@
 #include "real-backend/testbed/testbed.h"
 
 #include "core/driver/words.h"
+#include "core/util/alloc.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -259,14 +260,14 @@ int play_run(struct play *play, char **reterr_why)
     struct stage stage = {.play = play};
     char path[PATH_MAX];
     size_t count = s->coordinator_count + 2 * (size_t)s->fault_count + s->request_count;
-    stage.moments = calloc(count, sizeof *stage.moments);
-    stage.processes = calloc(s->coordinator_count, sizeof *stage.processes);
-    stage.traces = calloc(s->coordinator_count, sizeof(FILE *));
+    stage.moments = xcalloc(count, sizeof *stage.moments);
+    stage.processes = xcalloc(s->coordinator_count, sizeof *stage.processes);
+    stage.traces = xcalloc(s->coordinator_count, sizeof(FILE *));
     snprintf(path, sizeof path, "%s/coordinators.log", play->out);
     stage.log = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
     bool ready = stage.moments != NULL && stage.processes != NULL && stage.traces != NULL;
     if (stage.log < 0 || !ready) {
-        *reterr_why = cau_sentence("%s: %s", path, strerror(ready ? errno : ENOMEM));
+        *reterr_why = xasprintf("%s: %s", path, strerror(ready ? errno : ENOMEM));
     } else {
         uv_loop_init(&stage.loop);
         stage.begin = uv_now(&stage.loop);

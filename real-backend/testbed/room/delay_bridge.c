@@ -1,5 +1,7 @@
 #include "real-backend/testbed/room/delay_bridge.h"
 
+#include "core/util/alloc.h"
+
 #include <arpa/inet.h>
 #include <errno.h>
 #include <linux/if_ether.h>
@@ -63,7 +65,7 @@ static void put(struct carrier *c, uint32_t from, uint32_t to, size_t size, int6
     if (atomic_load(&c->wire->cut[from][to]) || queue->bytes + size > QUEUE_BYTES) {
         return;
     }
-    struct frame *frame = malloc(sizeof *frame + size);
+    struct frame *frame = xmalloc(sizeof *frame + size);
     if (frame == NULL) {
         return; /* lost, as on any network */
     }
@@ -198,7 +200,7 @@ int tb_bridge_new(const struct tb_net *net, uint32_t ports, struct tb_bridge **r
 {
     struct tb_bridge *wire =
         mmap(NULL, sizeof *wire, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    struct carrier *c = calloc(1, sizeof *c);
+    struct carrier *c = xcalloc(1, sizeof *c);
     if (wire == MAP_FAILED || c == NULL) {
         free(c);
         *reterr_part = "memory";

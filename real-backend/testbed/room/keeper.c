@@ -7,6 +7,7 @@
  * state directory: that goes here. When the owner ends, or the keeper itself, the supervisor dies.
  */
 #include "core/driver/exit.h"
+#include "core/util/alloc.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/base/tree.h"
 #include "real-backend/testbed/room/room.h"
@@ -51,7 +52,7 @@ static int make_key(const char *name, char **reterr_why)
                                 "-C",         "testbed", "-f", path,      NULL};
     int code = tb_spawn(argv, -1, reterr_why);
     if (code > 0) {
-        *reterr_why = cau_sentence("%s: ssh-keygen cannot make it (exit code %d)", path, code);
+        *reterr_why = xasprintf("%s: ssh-keygen cannot make it (exit code %d)", path, code);
     }
     tb_give(path);
     tb_give(public);
@@ -99,9 +100,9 @@ static int make_ssh_config(const struct tb_start *start, char **reterr_why)
     }
     cau_text_say(&text, "\n  User root\n  BatchMode yes\n  HostKeyAlias testbed\n"
                         "  StrictHostKeyChecking yes\n  IdentitiesOnly yes\n  IdentityFile ");
-    CAU_OWNED char *path = cau_sentence("%s/keys/admin", start->state);
+    CAU_OWNED char *path = xasprintf("%s/keys/admin", start->state);
     add_path(&text, path != NULL ? path : "", false);
-    cau_replace(&path, cau_sentence("%s/keys/known_hosts", start->state));
+    cau_replace(&path, xasprintf("%s/keys/known_hosts", start->state));
     cau_text_say(&text, "\n  UserKnownHostsFile ");
     add_path(&text, path != NULL ? path : "", false);
     cau_text_say(&text, "\n  KexAlgorithms curve25519-sha256\n  ConnectTimeout 3\n"
@@ -202,7 +203,7 @@ static int map_ids(pid_t pid, bool groups, char **reterr_why)
     unsigned long start = 0;
     if (!find_range(file, user != NULL ? user->pw_name : "", &start)) {
         *reterr_why =
-            cau_sentence("%s: without root a testbed needs 65,535 subordinate ids there", file);
+            xasprintf("%s: without root a testbed needs 65,535 subordinate ids there", file);
         return CAU_EXIT_PRIVILEGES;
     }
     snprintf(target, sizeof target, "%d", pid);
@@ -214,8 +215,7 @@ static int map_ids(pid_t pid, bool groups, char **reterr_why)
         return 0;
     }
     free(*reterr_why);
-    *reterr_why =
-        cau_sentence("%s: it does not map this user's ids (apt-get install uidmap)", tool);
+    *reterr_why = xasprintf("%s: it does not map this user's ids (apt-get install uidmap)", tool);
     return CAU_EXIT_PRIVILEGES;
 }
 
@@ -240,7 +240,7 @@ static pid_t clone_room(struct tb_room *room, int lock, int *ret_pidfd, char **r
 {
     int go[2], pidfd = -1;
     if (pipe2(go, O_CLOEXEC) < 0) {
-        *reterr_why = cau_sentence("a pipe: %s", strerror(errno));
+        *reterr_why = xasprintf("a pipe: %s", strerror(errno));
         return -CAU_EXIT_FAILED;
     }
     struct clone_args args = {
@@ -258,8 +258,8 @@ static pid_t clone_room(struct tb_room *room, int lock, int *ret_pidfd, char **r
     close(go[0]);
     int code = 0;
     if (pid < 0) {
-        *reterr_why = cau_sentence("this machine does not allow new namespaces%s: %s",
-                                   room->rootless ? " without root" : "", strerror(errno));
+        *reterr_why = xasprintf("this machine does not allow new namespaces%s: %s",
+                                room->rootless ? " without root" : "", strerror(errno));
         code = CAU_EXIT_PRIVILEGES;
     } else if (room->rootless) {
         code = map_ids(pid, false, reterr_why);
@@ -286,7 +286,7 @@ static void link_current(const char *state, bool set)
 {
     CAU_OWNED char *why = NULL, *cache = tb_cache(&why);
     char found[PATH_MAX] = "";
-    CAU_OWNED char *link = cache == NULL ? NULL : cau_sentence("%s/" TB_CURRENT, cache);
+    CAU_OWNED char *link = cache == NULL ? NULL : xasprintf("%s/" TB_CURRENT, cache);
     const char *named = getenv("CAUCUS_TESTBED");
     if (link != NULL && set && (named == NULL || *named == '\0')) {
         unlink(link);
@@ -355,7 +355,7 @@ static void write_to_log(void)
 
 static _Noreturn void keep(const struct tb_start *start, int tell)
 {
-    char *why = NULL, *programs = strdup(start->program);
+    char *why = NULL, *programs = xstrdup(start->program);
     int pidfd = -1;
     detach(&tell);
     prctl(PR_SET_NAME, "tb-keeper");
@@ -365,7 +365,7 @@ static _Noreturn void keep(const struct tb_start *start, int tell)
         say_no(tell, CAU_EXIT_FAILED, "the state directory cannot be locked");
         _exit(1);
     }
-    struct tb_room *room = calloc(1, sizeof *room);
+    struct tb_room *room = xcalloc(1, sizeof *room);
     pid_t pid = -CAU_EXIT_FAILED;
     if (room != NULL && make_state(start, &why) == 0) {
         *room = (struct tb_room){.scenario = start->scenario,
@@ -409,13 +409,13 @@ static int listen_to(int told, void (*step)(const char *what), char **reterr_why
         } else if (strncmp(line, "no ", 3) == 0) {
             char *why = line + 3;
             code = (int)strtol(why, &why, 10);
-            *reterr_why = cau_sentence("%s", why + strspn(why, " "));
+            *reterr_why = xasprintf("%s", why + strspn(why, " "));
         } else {
             code = 0;
         }
     }
     if (code < 0) {
-        *reterr_why = cau_sentence("the supervisor ended before the nodes had power");
+        *reterr_why = xasprintf("the supervisor ended before the nodes had power");
         code = CAU_EXIT_FAILED;
     }
     if (lines != NULL) {
@@ -428,7 +428,7 @@ int tb_start(const struct tb_start *start, char **reterr_why)
 {
     int told[2];
     if (pipe2(told, O_CLOEXEC) < 0) {
-        *reterr_why = cau_sentence("a pipe: %s", strerror(errno));
+        *reterr_why = xasprintf("a pipe: %s", strerror(errno));
         return CAU_EXIT_FAILED;
     }
     pid_t between = fork();

@@ -40,7 +40,7 @@ static int tell(struct tb_room *room, const char *what, const char *text)
 
 static int cannot(const char *what, int error, char **reterr_why)
 {
-    *reterr_why = cau_sentence("this machine does not allow %s: %s", what, strerror(-error));
+    *reterr_why = xasprintf("this machine does not allow %s: %s", what, strerror(-error));
     return CAU_EXIT_PRIVILEGES;
 }
 
@@ -83,7 +83,7 @@ static int set_up_disks(struct tb_room *room, char **reterr_why)
     }
     code = tb_spawn(unpack, -1, reterr_why);
     if (code > 0) {
-        *reterr_why = cau_sentence("%s: tar cannot unpack it (exit code %d)", room->base, code);
+        *reterr_why = xasprintf("%s: tar cannot unpack it (exit code %d)", room->base, code);
     }
     return code == 0 ? 0 : CAU_EXIT_FAILED;
 }
@@ -364,7 +364,7 @@ static int until(int64_t a, int64_t b)
 /* The keeper is gone, and cannot clear away any more. */
 static void clear_away(struct tb_room *room)
 {
-    CAU_OWNED char *why = NULL, *disks = cau_sentence("%s/disk", room->state);
+    CAU_OWNED char *why = NULL, *disks = xasprintf("%s/disk", room->state);
     if (disks != NULL && chdir("/") == 0 && umount2(disks, MNT_DETACH) == 0) {
         tb_tree_remove(room->state, &why);
     }

@@ -284,11 +284,11 @@ static int schedule(const struct request *request, const struct scenario *scenar
         cau_say(COMMAND, "--out %s: %s", request->question.out, strerror(errno));
         return CAU_EXIT_INPUT;
     }
-    CAU_OWNED char *folder = cau_sentence("%s/parts", out);
-    CAU_OWNED char *path = cau_sentence("%s/" VERIFY_TASK_FILE, out);
-    CAU_OWNED char *seed = cau_sentence("--seed=%" PRIu64, search->space->judge.seed);
-    CAU_OWNED char *budget = cau_sentence("--budget=%" PRIu64, request->budget);
-    CAU_OWNED char *faults = cau_sentence("--faults=%" PRIu32, request->faults);
+    CAU_OWNED char *folder = xasprintf("%s/parts", out);
+    CAU_OWNED char *path = xasprintf("%s/" VERIFY_TASK_FILE, out);
+    CAU_OWNED char *seed = xasprintf("--seed=%" PRIu64, search->space->judge.seed);
+    CAU_OWNED char *budget = xasprintf("--budget=%" PRIu64, request->budget);
+    CAU_OWNED char *faults = xasprintf("--faults=%" PRIu32, request->faults);
     CAU_TEXT(kinds);
     append_kind_words(&kinds, search->space->catalog.kinds);
     const char *arguments[2 * VERIFY_REQUIREMENTS_MAX + 8] = {
@@ -451,7 +451,7 @@ static int execute(struct request *request)
 
 int sim_cmd_verify(int argc, char **argv)
 {
-    CAU_OWNED char **merged = calloc((size_t)argc, sizeof *merged);
+    CAU_OWNED char **merged = xcalloc((size_t)argc, sizeof *merged);
     struct request request = {.question = question_new(COMMAND),
                               .vary.command = COMMAND,
                               .faults = 2,

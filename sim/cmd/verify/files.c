@@ -59,9 +59,9 @@ int verify_out_scenario(const char *dir, const char *name, const struct scenario
 /* The program that makes it sees only files. Without a page the answer is still whole. */
 static void write_page(const char *dir)
 {
-    CAU_OWNED char *page = cau_sentence("%s/index.html", dir);
-    CAU_OWNED char *chart = cau_sentence("%s/faults.svg", dir);
-    CAU_OWNED char *plain_dir = cau_sentence("%s%s", *dir == '-' ? "./" : "", dir);
+    CAU_OWNED char *page = xasprintf("%s/index.html", dir);
+    CAU_OWNED char *chart = xasprintf("%s/faults.svg", dir);
+    CAU_OWNED char *plain_dir = xasprintf("%s%s", *dir == '-' ? "./" : "", dir);
     CAU_OWNED char *reporter = cau_beside("caucus-report");
     CAU_OWNED char *front = cau_beside("caucus");
     const char *const argv[] = {front, "verify", "report", plain_dir, NULL};
@@ -82,7 +82,7 @@ int verify_out_write(const struct verify_answer *answer)
         code = write_file(answer->out, verify_case_file(i, name), verify_case_scenario(answer, i));
     }
     for (uint32_t i = answer->cases->count; code == 0; i++) { /* of an earlier answer */
-        CAU_OWNED char *path = cau_sentence("%s/%s", answer->out, verify_case_file(i, name));
+        CAU_OWNED char *path = xasprintf("%s/%s", answer->out, verify_case_file(i, name));
         if (unlink(path) != 0) {
             break;
         }

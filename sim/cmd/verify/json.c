@@ -244,7 +244,7 @@ char *verify_json(const struct verify_answer *answer)
 {
     const struct verify_space *space = answer->search->space;
     CAU_OWNED char *headline = verify_headline(answer);
-    CAU_OWNED char *seed = cau_sentence("%" PRIu64, space->judge.seed);
+    CAU_OWNED char *seed = xasprintf("%" PRIu64, space->judge.seed);
     cJSON *root = cJSON_CreateObject();
     add_text(root, "Cluster", space->base.scenario.cluster);
     add_text(root, "Seed", seed);
@@ -256,5 +256,5 @@ char *verify_json(const struct verify_answer *answer)
     add_timeline(cJSON_AddObjectToObject(root, "Timeline"), answer);
     CAU_OWNED char *text = cJSON_PrintUnformatted(root);
     cJSON_Delete(root);
-    return text != NULL ? cau_sentence("%s\n", text) : NULL;
+    return text != NULL ? xasprintf("%s\n", text) : NULL;
 }

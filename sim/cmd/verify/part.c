@@ -61,8 +61,8 @@ int verify_part_write(const char *dir, const struct verify_origin *origin,
                       const struct verify_search *search, const struct verify_findings *findings)
 {
     const size_t size = sizeof(struct header) + verify_findings_size(search->space);
-    CAU_OWNED char *path = cau_sentence("%s/" VERIFY_PART_FILE, dir);
-    CAU_OWNED struct header *header = malloc(size);
+    CAU_OWNED char *path = xasprintf("%s/" VERIFY_PART_FILE, dir);
+    CAU_OWNED struct header *header = xmalloc(size);
     if (header == NULL) {
         return cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL);
     }
@@ -109,12 +109,12 @@ static const char *check_part(const struct header *header, size_t size,
 static struct header *read_part(const char *dir, const struct verify_origin *origin,
                                 const struct verify_space *space, char **reterr_why)
 {
-    CAU_OWNED char *path = cau_sentence("%s/" VERIFY_PART_FILE, dir);
+    CAU_OWNED char *path = xasprintf("%s/" VERIFY_PART_FILE, dir);
     size_t size = 0;
     struct header *header = (void *)cau_read_file(path, &size, reterr_why);
     const char *problem = header != NULL ? check_part(header, size, origin, space) : NULL;
     if (problem != NULL) {
-        *reterr_why = cau_sentence("%s: %s", path, problem);
+        *reterr_why = xasprintf("%s: %s", path, problem);
         free(header);
         return NULL;
     }
@@ -139,7 +139,7 @@ struct collection {
 static int collect(struct collection *all, const char *dir, const struct header *header)
 {
     if (all->dirs == NULL) {
-        *all = (struct collection){calloc(header->shards, sizeof *all->dirs), dir, header->shards};
+        *all = (struct collection){xcalloc(header->shards, sizeof *all->dirs), dir, header->shards};
     }
     if (all->dirs == NULL) {
         return cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL);

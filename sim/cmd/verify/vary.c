@@ -83,8 +83,8 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
         code = search_row(table, i, *search, options, &faults);
     }
     CAU_OWNED char *keys =
-        cau_sentence(",\"Seed\":\"%" PRIu64 "\",\"Faults\":%" PRIu32, options->seed, faults);
-    CAU_OWNED char *details = cau_sentence(
+        xasprintf(",\"Seed\":\"%" PRIu64 "\",\"Faults\":%" PRIu32, options->seed, faults);
+    CAU_OWNED char *details = xasprintf(
         "Based on   %" PRIu32
         " single faults at every moment. They are not equally likely, so the\n"
         "           percentages are no probabilities. Nodes are means, and the downtime is the\n"

@@ -1,6 +1,6 @@
 /* Who decides in a cell: the policy's decider, with what factors make of its settings. */
+#include "core/util/alloc.h"
 #include "core/util/owned.h"
-#include "sim/engine/memory.h"
 #include "sim/study/campaign/design.h"
 
 #include <errno.h>
@@ -43,7 +43,7 @@ int design_deciders_init(struct design *design, char **reterr_why)
     const struct campaign *campaign = design->campaign;
     CAU_OWNED char *why = NULL;
     int rc = 0;
-    design->deciders = sim_zeroed(campaign->policy_count, sizeof *design->deciders);
+    design->deciders = xcalloc(campaign->policy_count, sizeof *design->deciders);
     for (uint32_t p = 0; rc == 0 && p < campaign->policy_count; p++) {
         const struct campaign_policy *policy = &campaign->policies[p];
         const char *key = "decider: ";
@@ -56,16 +56,16 @@ int design_deciders_init(struct design *design, char **reterr_why)
                                     policy->own_count, &why);
         }
         if (rc < 0 && why != NULL) {
-            *reterr_why = cau_sentence("policies[%" PRIu32 "].%s%s", p, key, why);
+            *reterr_why = xasprintf("policies[%" PRIu32 "].%s%s", p, key, why);
         }
     }
     for (uint32_t f = 0; rc == 0 && f < campaign->factor_count; f++) {
         const char *name = varied(&campaign->factors[f]);
         if (name != NULL && !anybody_has(design, name)) {
             *reterr_why =
-                cau_sentence("factors[%" PRIu32 "].path: no policy's decider has a setting \"%s\"; "
-                             "`caucus campaign deciders` lists them",
-                             f, name);
+                xasprintf("factors[%" PRIu32 "].path: no policy's decider has a setting \"%s\"; "
+                          "`caucus campaign deciders` lists them",
+                          f, name);
             rc = -EINVAL;
         }
     }
@@ -109,7 +109,7 @@ static char *setting_text(const char *name, const char *value)
 {
     size_t size = strlen(value);
     bool text = size >= 2 && value[0] == '"';
-    return cau_sentence("%s=%.*s", name, (int)(text ? size - 2 : size), text ? value + 1 : value);
+    return xasprintf("%s=%.*s", name, (int)(text ? size - 2 : size), text ? value + 1 : value);
 }
 
 static void owns_of(const struct design *design, uint32_t cell, struct owns *ret)
@@ -118,9 +118,9 @@ static void owns_of(const struct design *design, uint32_t cell, struct owns *ret
     uint32_t index = design_policy(design, cell);
     const struct campaign_policy *policy = &campaign->policies[index];
     *ret = (struct owns){
-        .list = sim_zeroed(policy->own_count + campaign->factor_count + 1, sizeof *ret->list)};
+        .list = xcalloc(policy->own_count + campaign->factor_count + 1, sizeof *ret->list)};
     for (uint32_t i = 0; i < policy->own_count; i++) {
-        put(ret, cau_sentence("%s", policy->owns[i]));
+        put(ret, xasprintf("%s", policy->owns[i]));
     }
     for (uint32_t f = 0; f < campaign->factor_count; f++) {
         const char *name = varied(&campaign->factors[f]);
@@ -165,5 +165,5 @@ char *design_decider_word(const struct design *design, uint32_t cell)
         cau_text_printf(&text, "%s%s", i == 0 ? ":" : ",", owns.list[i]);
     }
     owns_done(&owns);
-    return cau_sentence("%s", text.data);
+    return xasprintf("%s", text.data);
 }

@@ -1,9 +1,9 @@
 #include "sim/study/campaign/design.h"
 
+#include "core/util/alloc.h"
 #include "core/util/json.h"
 #include "core/util/owned.h"
 #include "core/util/units.h"
-#include "sim/engine/memory.h"
 #include "sim/world/chance.h"
 
 #include <errno.h>
@@ -37,7 +37,7 @@ static char *number_text(double value, bool duration, bool whole)
             snprintf(text, sizeof text, "%.17g", value);
         }
     }
-    return cau_sentence("%s", text);
+    return xasprintf("%s", text);
 }
 
 static double within(double value, double from, double to)
@@ -59,7 +59,7 @@ static char *range_text(const struct campaign_factor *factor, double t)
 static char *level_text(const struct campaign_factor *factor, uint32_t level)
 {
     if (factor->value_count > 0) {
-        return cau_sentence("%s", factor->values[level]);
+        return xasprintf("%s", factor->values[level]);
     }
     if (factor->range.given) {
         return range_text(factor, (double)level / (factor->range.steps - 1));
@@ -72,7 +72,7 @@ static char *level_text(const struct campaign_factor *factor, uint32_t level)
 static char *place_text(const struct campaign_factor *factor, double u)
 {
     if (factor->value_count > 0) {
-        return cau_sentence("%s", factor->values[(uint32_t)(u * factor->value_count)]);
+        return xasprintf("%s", factor->values[(uint32_t)(u * factor->value_count)]);
     }
     if (!factor->range.given) {
         return number_text((double)sim_chance_quantile(&factor->distribution, u), true, false);
@@ -87,10 +87,10 @@ static char *place_text(const struct campaign_factor *factor, double u)
 char *design_shown(const char *json)
 {
     CAU_OWNED char *why = NULL;
-    struct scn_json *value = scn_json_parse(json, strlen(json), &why);
-    bool is_text = value != NULL && scn_json_kind(value) == SCN_JSON_TEXT;
-    char *shown = cau_sentence("%s", is_text ? scn_json_text(value) : json);
-    scn_json_free(value);
+    cJSON *value = json_parse(json, strlen(json), &why);
+    bool is_text = value != NULL && json_kind(value) == JSON_STRING;
+    char *shown = xasprintf("%s", is_text ? value->valuestring : json);
+    cJSON_Delete(value);
     return shown;
 }
 
@@ -142,7 +142,7 @@ static int by_text(const void *a, const void *b)
 static int check_levels(const struct campaign *campaign, uint32_t f, char **reterr_why)
 {
     uint32_t count = levels_of(&campaign->factors[f]);
-    CAU_OWNED char **levels = sim_zeroed(count, sizeof *levels);
+    CAU_OWNED char **levels = xcalloc(count, sizeof *levels);
     int rc = 0;
     for (uint32_t i = 0; i < count; i++) {
         CAU_OWNED char *json = level_text(&campaign->factors[f], i);
@@ -152,7 +152,7 @@ static int check_levels(const struct campaign *campaign, uint32_t f, char **rete
     for (uint32_t i = 1; rc == 0 && i < count; i++) {
         if (strcmp(levels[i - 1], levels[i]) == 0) {
             *reterr_why =
-                cau_sentence("factors[%" PRIu32 "]: two levels are the same, %s", f, levels[i]);
+                xasprintf("factors[%" PRIu32 "]: two levels are the same, %s", f, levels[i]);
             rc = -EINVAL;
         }
     }
@@ -186,14 +186,14 @@ static int check_factors(const struct campaign *campaign, char **reterr_why)
         const struct campaign_factor *factor = &campaign->factors[f];
         bool whole = factor->range.given && factor->range.whole;
         if (is_taken(factor->name)) {
-            *reterr_why = cau_sentence("factors[%" PRIu32 "].name: %s is a column of the results",
-                                       f, factor->name);
+            *reterr_why = xasprintf("factors[%" PRIu32 "].name: %s is a column of the results", f,
+                                    factor->name);
             rc = -EINVAL;
         } else if (whole && (factor->range.from.duration ||
                              ceil(factor->range.from.value) > floor(factor->range.to.value))) {
-            *reterr_why = cau_sentence("factors[%" PRIu32 "].range.whole: there is no whole number "
-                                       "in the range",
-                                       f);
+            *reterr_why = xasprintf("factors[%" PRIu32 "].range.whole: there is no whole number "
+                                    "in the range",
+                                    f);
             rc = -EINVAL;
         } else if (campaign->design.kind == CAMPAIGN_GRID || factor->value_count > 0) {
             rc = check_levels(campaign, f, reterr_why);
@@ -215,7 +215,7 @@ static int count_points(struct design *design, char **reterr_why)
         points = points < most ? points : most + 1;
     }
     if (points > most) {
-        *reterr_why = cau_sentence("design: makes more than %u cells", CAMPAIGN_CELLS_MAX);
+        *reterr_why = xasprintf("design: makes more than %u cells", CAMPAIGN_CELLS_MAX);
         return -EINVAL;
     }
     design->points = (uint32_t)points;
@@ -234,7 +234,7 @@ int design_init(struct design *design, const struct campaign *campaign, char **r
         return rc;
     }
     design->places =
-        sim_zeroed((size_t)design->points * campaign->factor_count, sizeof *design->places);
+        xcalloc((size_t)design->points * campaign->factor_count, sizeof *design->places);
     if (campaign->design.kind == CAMPAIGN_SOBOL) {
         return sobol(design);
     }
@@ -281,7 +281,7 @@ static void free_values(const struct design *design, char **values)
 /* One for each factor. */
 static char **values_of(const struct design *design, uint32_t cell)
 {
-    char **values = sim_zeroed(design->campaign->factor_count, sizeof *values);
+    char **values = xcalloc(design->campaign->factor_count, sizeof *values);
     for (uint32_t f = 0; f < design->campaign->factor_count; f++) {
         values[f] = design_value(design, cell, f);
     }
@@ -296,8 +296,8 @@ char *design_name(const struct design *design, uint32_t cell)
         CAU_OWNED char *value = design_value(design, cell, f);
         cau_text_printf(&point, ", %s=%s", campaign->factors[f].name, value);
     }
-    return cau_sentence("cell %" PRIu32 " (%s%s)", cell,
-                        campaign->policies[design_policy(design, cell)].name, point.data);
+    return xasprintf("cell %" PRIu32 " (%s%s)", cell,
+                     campaign->policies[design_policy(design, cell)].name, point.data);
 }
 
 struct scenario *design_scenario(const struct design *design, uint32_t cell, char **reterr_why)
@@ -312,7 +312,7 @@ struct scenario *design_scenario(const struct design *design, uint32_t cell, cha
     }
     if (scenario == NULL && why != NULL) {
         CAU_OWNED char *name = design_name(design, cell);
-        *reterr_why = cau_sentence("%s: %s", name, why);
+        *reterr_why = xasprintf("%s: %s", name, why);
     }
     free_values(design, values);
     return scenario;
@@ -351,7 +351,7 @@ static uint32_t make_probes(const struct design *design, uint32_t f, struct prob
     const struct campaign_factor *factor = &design->campaign->factors[f];
     bool listed = design->places == NULL || factor->value_count > 0;
     uint32_t count = listed ? levels_of(factor) : 2;
-    *ret = sim_zeroed(count, sizeof **ret);
+    *ret = xcalloc(count, sizeof **ret);
     for (uint32_t i = 0; i < count; i++) {
         (*ret)[i].place = i;
         (*ret)[i].value = listed ? level_text(factor, i) : place_text(factor, i == 0 ? 0.01 : 0.99);
@@ -432,12 +432,12 @@ static int check_effect(const struct design *design, uint32_t f, char **reterr_w
     uint32_t count = make_probes(design, f, &probes);
     const struct probe *same = same_scenarios(design, f, probes, count);
     if (same != NULL && probes[0].hash == probes[count - 1].hash) {
-        *reterr_why = cau_sentence(
-            "factors[%" PRIu32 "].path: %s changes nothing: all its values give the same scenario",
-            f, factor->path);
+        *reterr_why = xasprintf("factors[%" PRIu32
+                                "].path: %s changes nothing: all its values give the same scenario",
+                                f, factor->path);
     } else if (same != NULL) {
-        *reterr_why = cau_sentence("factors[%" PRIu32 "]: %s and %s give the same value of %s", f,
-                                   same[0].value, same[1].value, factor->path);
+        *reterr_why = xasprintf("factors[%" PRIu32 "]: %s and %s give the same value of %s", f,
+                                same[0].value, same[1].value, factor->path);
     }
     for (uint32_t i = 0; i < count; i++) {
         free(probes[i].value);

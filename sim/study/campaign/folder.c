@@ -1,11 +1,11 @@
 #include "sim/study/campaign/folder.h"
 
 #include "core/driver/rundir.h"
+#include "core/util/alloc.h"
 #include "core/util/csv.h"
 #include "core/util/file.h"
 #include "core/util/json.h"
 #include "core/util/owned.h"
-#include "sim/engine/memory.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -44,26 +44,26 @@ static int add_input(struct inputs *inputs, char *name, char *text, size_t size)
 
 static int gather(struct inputs *inputs, const struct campaign *campaign, char **reterr_why)
 {
-    CAU_OWNED char **profiles = sim_zeroed(campaign->policy_count, sizeof *profiles);
+    CAU_OWNED char **profiles = xcalloc(campaign->policy_count, sizeof *profiles);
     int rc = 0;
-    inputs->list = sim_zeroed(campaign->policy_count + 2, sizeof *inputs->list);
+    inputs->list = xcalloc(campaign->policy_count + 2, sizeof *inputs->list);
     for (uint32_t i = 0; rc == 0 && i < campaign->policy_count; i++) {
         CAU_OWNED char *path = campaign_profile_path(campaign, i);
         size_t size = 0;
         if (path != NULL) {
             char *text = cau_read_file(path, &size, reterr_why);
-            profiles[i] = cau_sentence("inputs/profile-%s", campaign->policies[i].name);
+            profiles[i] = xasprintf("inputs/profile-%s", campaign->policies[i].name);
             rc = add_input(inputs, profiles[i], text, size);
         }
     }
     if (rc == 0) {
-        char *scenario = strdup(campaign->scenario_text);
-        rc = add_input(inputs, strdup("inputs/scenario.json"), scenario,
+        char *scenario = xstrdup(campaign->scenario_text);
+        rc = add_input(inputs, xstrdup("inputs/scenario.json"), scenario,
                        strlen(campaign->scenario_text));
     }
     if (rc == 0) {
         char *plan = campaign_moved(campaign, "inputs/scenario.json", profiles);
-        rc = add_input(inputs, strdup("plan.json"), plan, plan == NULL ? 0 : strlen(plan));
+        rc = add_input(inputs, xstrdup("plan.json"), plan, plan == NULL ? 0 : strlen(plan));
     }
     return rc;
 }
@@ -80,35 +80,35 @@ static bool is_where_we_are(const char *path)
 static char *member_that_differs(const char *one, const char *other)
 {
     CAU_OWNED char *why = NULL;
-    struct scn_json *a = scn_json_parse(one, strlen(one), &why);
-    struct scn_json *b = a == NULL ? NULL : scn_json_parse(other, strlen(other), &why);
-    const struct scn_json *m = b == NULL ? NULL : scn_json_unlike(a, b);
-    m = m == NULL && b != NULL ? scn_json_unlike(b, a) : m;
-    char *ret = cau_sentence("%s%s", m == NULL ? "" : " in ", m == NULL ? "" : scn_json_key(m));
-    scn_json_free(a);
-    scn_json_free(b);
+    cJSON *a = json_parse(one, strlen(one), &why);
+    cJSON *b = a == NULL ? NULL : json_parse(other, strlen(other), &why);
+    const cJSON *m = b == NULL ? NULL : json_first_difference(a, b);
+    m = m == NULL && b != NULL ? json_first_difference(b, a) : m;
+    char *ret = xasprintf("%s%s", m == NULL ? "" : " in ", m == NULL ? "" : m->string);
+    cJSON_Delete(a);
+    cJSON_Delete(b);
     return ret;
 }
 
 static int compare(const char *path, const struct inputs *inputs, char **reterr_why)
 {
-    CAU_OWNED char *scenario = cau_sentence("%s/inputs/scenario.json", path);
+    CAU_OWNED char *scenario = xasprintf("%s/inputs/scenario.json", path);
     if (access(scenario, F_OK) != 0) { /* its plan.json may be the plan itself, or anything */
-        *reterr_why = cau_sentence(
+        *reterr_why = xasprintf(
             "%s: has a plan.json but is not a campaign directory; use a new or empty one", path);
         return -EEXIST;
     }
     for (const struct input *input = inputs->list; input < inputs->list + inputs->count; input++) {
         size_t size = 0;
-        CAU_OWNED char *name = cau_sentence("%s/%s", path, input->name);
+        CAU_OWNED char *name = xasprintf("%s/%s", path, input->name);
         CAU_OWNED char *text = cau_read_file(name, &size, reterr_why);
         if (text == NULL) {
             return -EEXIST;
         }
         if (size != input->size || memcmp(text, input->text, size) != 0) {
             CAU_OWNED char *member = member_that_differs(text, input->text);
-            *reterr_why = cau_sentence("%s: holds a campaign of another plan: %s differs%s", path,
-                                       input->name, member);
+            *reterr_why = xasprintf("%s: holds a campaign of another plan: %s differs%s", path,
+                                    input->name, member);
             return -EEXIST;
         }
     }
@@ -119,11 +119,11 @@ static int create(const char *path, const struct inputs *inputs, char **reterr_w
 {
     struct cau_rundir dir;
     if (cau_rundir_is_free(path) == 0) {
-        *reterr_why = cau_sentence("%s: is neither empty nor a campaign directory", path);
+        *reterr_why = xasprintf("%s: is neither empty nor a campaign directory", path);
         return -EEXIST;
     }
     if (is_where_we_are(path)) {
-        *reterr_why = cau_sentence("%s: is the current directory; use a subdirectory", path);
+        *reterr_why = xasprintf("%s: is the current directory; use a subdirectory", path);
         return -EEXIST;
     }
     int rc = cau_rundir_open(&dir, path, 0, reterr_why);
@@ -144,7 +144,7 @@ static int create(const char *path, const struct inputs *inputs, char **reterr_w
 int folder_make(const char *path, const struct campaign *campaign, char **reterr_why)
 {
     CAU_AT_END(inputs_done) struct inputs inputs = {0};
-    CAU_OWNED char *plan = cau_sentence("%s/plan.json", path);
+    CAU_OWNED char *plan = xasprintf("%s/plan.json", path);
     *reterr_why = NULL;
     int rc = gather(&inputs, campaign, reterr_why);
     return rc != 0 ? rc : (access(plan, F_OK) == 0 ? compare : create)(path, &inputs, reterr_why);
@@ -152,13 +152,13 @@ int folder_make(const char *path, const struct campaign *campaign, char **reterr
 
 struct campaign *folder_campaign(const char *path, char **reterr_why)
 {
-    CAU_OWNED char *plan = cau_sentence("%s/plan.json", path);
+    CAU_OWNED char *plan = xasprintf("%s/plan.json", path);
     return campaign_read_file(plan, reterr_why);
 }
 
 struct store *folder_store(const char *path, char **reterr_why)
 {
-    CAU_OWNED char *name = cau_sentence("%s/" FOLDER_DB, path);
+    CAU_OWNED char *name = xasprintf("%s/" FOLDER_DB, path);
     return store_open(name, reterr_why);
 }
 
@@ -230,7 +230,7 @@ static int write_part(const char *path, const struct design *design, struct stor
     FILE *file = fopen(path, "we");
     struct writer writer = {.columns = columns, .file = file, .design = design, .cell = &cell};
     if (file == NULL) {
-        *reterr_why = cau_sentence("%s: %s", path, strerror(errno));
+        *reterr_why = xasprintf("%s: %s", path, strerror(errno));
         return -EIO;
     }
     write_head(file, design->campaign, columns);
@@ -238,7 +238,7 @@ static int write_part(const char *path, const struct design *design, struct stor
     bool written = ferror(file) == 0 && fflush(file) == 0 && fsync(fileno(file)) == 0;
     written = fclose(file) == 0 && written;
     if (rc == 0 && !written) {
-        *reterr_why = cau_sentence("%s: %s", path, strerror(errno));
+        *reterr_why = xasprintf("%s: %s", path, strerror(errno));
         rc = -EIO;
     }
     if (rc != 0) {
@@ -261,8 +261,8 @@ static size_t columns_in(const char *csv)
 int folder_check_results(const char *path, const struct design *design, struct store *store,
                          char **reterr_why)
 {
-    CAU_OWNED char *name = cau_sentence("%s/results.csv", path);
-    CAU_OWNED char *part = cau_sentence("%s/results.part", path);
+    CAU_OWNED char *name = xasprintf("%s/results.csv", path);
+    CAU_OWNED char *part = xasprintf("%s/results.part", path);
     size_t is_size = 0, should_size = 0;
     *reterr_why = NULL;
     if (access(name, F_OK) != 0) {
@@ -280,12 +280,12 @@ int folder_check_results(const char *path, const struct design *design, struct s
 int folder_results(const char *path, const struct design *design, struct store *store,
                    char **reterr_why)
 {
-    CAU_OWNED char *name = cau_sentence("%s/results.csv", path);
-    CAU_OWNED char *part = cau_sentence("%s/results.part", path);
+    CAU_OWNED char *name = xasprintf("%s/results.csv", path);
+    CAU_OWNED char *part = xasprintf("%s/results.part", path);
     *reterr_why = NULL;
     int rc = write_part(part, design, store, RESULT_COLUMNS, reterr_why);
     if (rc == 0 && rename(part, name) != 0) {
-        *reterr_why = cau_sentence("%s: %s", name, strerror(errno));
+        *reterr_why = xasprintf("%s: %s", name, strerror(errno));
         rc = -EIO;
     }
     return rc;

@@ -3,8 +3,8 @@
 
 #include "core/cli/talk.h"
 #include "core/driver/exit.h"
+#include "core/util/alloc.h"
 #include "core/util/text.h"
-#include "sim/engine/memory.h"
 #include "sim/study/campaign/slurm.h"
 
 #include <inttypes.h>
@@ -86,9 +86,9 @@ int sim_parts_schedule(const struct sim_parts *parts, const char *out, const cha
     if (rc != 0) {
         return rc < 0 ? cau_say_why(parts->command, why, CAU_EXIT_INPUT) : sim_end_by_signal();
     }
-    char **dirs = sim_zeroed(parts->count + 1, sizeof *dirs);
+    char **dirs = xcalloc(parts->count + 1, sizeof *dirs);
     for (uint32_t i = 0; i < parts->count; i++) {
-        dirs[i] = cau_sentence("%s/parts/%" PRIu32, out, i + 1);
+        dirs[i] = xasprintf("%s/parts/%" PRIu32, out, i + 1);
     }
     *ret_dirs = dirs;
     return 0;

@@ -62,16 +62,16 @@ static int submit(const struct slurm_job *job, const char *const *argv, char **r
     char id[64] = "";
     int rc = sim_child_start(argv, false, &pid, &output);
     if (rc != 0) {
-        *reterr_why = cau_sentence("sbatch: %s", strerror(-rc));
+        *reterr_why = xasprintf("sbatch: %s", strerror(-rc));
         return rc;
     }
     rc = attend(job, pid, output, id);
     close(output);
     if (sim_child_wait(pid) != 0 && rc == 0) {
         id[strcspn(id, ";\n")] = '\0';
-        *reterr_why = *id == '\0' ? cau_sentence("sbatch: the job was refused")
-                                  : cau_sentence("a task of job %s has failed; see %s/parts/*.log",
-                                                 id, job->out);
+        *reterr_why = *id == '\0' ? xasprintf("sbatch: the job was refused")
+                                  : xasprintf("a task of job %s has failed; see %s/parts/*.log", id,
+                                              job->out);
         return -EIO;
     }
     return rc;
@@ -82,14 +82,14 @@ int slurm_check(char **reterr_why)
     static const char *const argv[] = {"sinfo", "--noheader", NULL};
     int rc = sim_child_run(argv, true, NULL);
     if (rc < 0) {
-        *reterr_why = cau_sentence("--scheduler slurm: sinfo, a command of Slurm, cannot be run: "
-                                   "%s",
-                                   strerror(-rc));
+        *reterr_why = xasprintf("--scheduler slurm: sinfo, a command of Slurm, cannot be run: "
+                                "%s",
+                                strerror(-rc));
         return rc;
     }
     if (rc > 0) {
         *reterr_why =
-            cau_sentence("--scheduler slurm: Slurm does not respond; run `sinfo` for details");
+            xasprintf("--scheduler slurm: Slurm does not respond; run `sinfo` for details");
         return -ENOTCONN;
     }
     return 0;
@@ -97,12 +97,12 @@ int slurm_check(char **reterr_why)
 
 int slurm_run(const struct slurm_job *job, char **reterr_why)
 {
-    CAU_OWNED char *folder = cau_sentence("%s/parts", job->out);
-    CAU_OWNED char *path = cau_sentence("%s/task.sh", folder);
+    CAU_OWNED char *folder = xasprintf("%s/parts", job->out);
+    CAU_OWNED char *path = xasprintf("%s/task.sh", folder);
     CAU_OWNED char *program = cau_beside("caucus");
-    CAU_OWNED char *parts = cau_sentence("%u", job->parts);
-    CAU_OWNED char *array = cau_sentence("--array=1-%u", job->parts);
-    CAU_OWNED char *log = cau_sentence("--output=%s/%%a.log", folder);
+    CAU_OWNED char *parts = xasprintf("%u", job->parts);
+    CAU_OWNED char *array = xasprintf("--array=1-%u", job->parts);
+    CAU_OWNED char *log = xasprintf("--output=%s/%%a.log", folder);
     const char *const head[] = {"sbatch", "--wait", "--parsable", "--job-name=caucus",
                                 array,    log,      path,         job->out,
                                 parts,    program};
@@ -110,7 +110,7 @@ int slurm_run(const struct slurm_job *job, char **reterr_why)
     while (job->arguments[count] != NULL) {
         count++;
     }
-    CAU_OWNED const char **argv = calloc(head_count + count + 1, sizeof *argv);
+    CAU_OWNED const char **argv = xcalloc(head_count + count + 1, sizeof *argv);
     *reterr_why = NULL;
     if (program == NULL || argv == NULL) {
         return -ENOMEM;
@@ -121,7 +121,7 @@ int slurm_run(const struct slurm_job *job, char **reterr_why)
                  ? -errno
                  : cau_file_replace(path, 0755, script, strlen(script));
     if (rc < 0) {
-        *reterr_why = cau_sentence("%s: %s", path, strerror(-rc));
+        *reterr_why = xasprintf("%s: %s", path, strerror(-rc));
         return rc;
     }
     return submit(job, argv, reterr_why);

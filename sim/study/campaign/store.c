@@ -2,8 +2,8 @@
  * share, which a network's file system has not. */
 #include "sim/study/campaign/store.h"
 
+#include "core/util/alloc.h"
 #include "core/util/owned.h"
-#include "sim/engine/memory.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -21,8 +21,8 @@ struct store {
 static int fail(struct store *store, char **reterr_why)
 {
     bool busy = sqlite3_errcode(store->db) == SQLITE_BUSY;
-    *reterr_why = cau_sentence("%s: %s", store->path,
-                               busy ? "another process is using it" : sqlite3_errmsg(store->db));
+    *reterr_why = xasprintf("%s: %s", store->path,
+                            busy ? "another process is using it" : sqlite3_errmsg(store->db));
     return -EIO;
 }
 
@@ -60,8 +60,8 @@ static int add_columns(struct store *store, char **reterr_why)
     sqlite3_finalize(select);
     for (int i = there; rc == 0 && there > RESULT_DIGEST && i < RESULT_COLUMNS; i++) {
         CAU_OWNED char *sql =
-            cau_sentence("ALTER TABLE runs ADD %s INTEGER DEFAULT %s", result_columns[i].name,
-                         i < RESULT_FIRST_OPTIONAL ? "0" : "NULL");
+            xasprintf("ALTER TABLE runs ADD %s INTEGER DEFAULT %s", result_columns[i].name,
+                      i < RESULT_FIRST_OPTIONAL ? "0" : "NULL");
         rc = execute(store, sql, reterr_why);
     }
     return rc;
@@ -80,8 +80,8 @@ static int prepare_insert(struct store *store, char **reterr_why)
 
 struct store *store_open(const char *path, char **reterr_why)
 {
-    struct store *store = sim_zeroed(1, sizeof *store);
-    store->path = cau_sentence("%s", path);
+    struct store *store = xcalloc(1, sizeof *store);
+    store->path = xasprintf("%s", path);
     *reterr_why = NULL;
     int rc = sqlite3_open(path, &store->db) == SQLITE_OK ? 0 : fail(store, reterr_why);
     if (rc == 0) {
@@ -155,9 +155,9 @@ static int read_row(struct store *store, sqlite3_stmt *select, struct result *re
     if (good && outcome >= 0 && outcome < RESULT_OUTCOMES) {
         return 0;
     }
-    *reterr_why = cau_sentence("%s: is damaged: invalid values in cell %" PRId64 ", run %" PRId64,
-                               store->path, (int64_t)sqlite3_column_int64(select, 0),
-                               (int64_t)sqlite3_column_int64(select, 1));
+    *reterr_why = xasprintf("%s: is damaged: invalid values in cell %" PRId64 ", run %" PRId64,
+                            store->path, (int64_t)sqlite3_column_int64(select, 0),
+                            (int64_t)sqlite3_column_int64(select, 1));
     return -EINVAL;
 }
 
@@ -238,9 +238,9 @@ static int same_rows(struct store *store, const char *path, char **reterr_why)
     int step = rc == 0 ? sqlite3_step(select) : SQLITE_DONE;
     if (step == SQLITE_ROW) {
         *reterr_why =
-            cau_sentence("%s: run %" PRId64 " of cell %" PRId64 " differs from the one in %s", path,
-                         (int64_t)sqlite3_column_int64(select, 1),
-                         (int64_t)sqlite3_column_int64(select, 0), store->path);
+            xasprintf("%s: run %" PRId64 " of cell %" PRId64 " differs from the one in %s", path,
+                      (int64_t)sqlite3_column_int64(select, 1),
+                      (int64_t)sqlite3_column_int64(select, 0), store->path);
         rc = -EINVAL;
     } else if (step != SQLITE_DONE) {
         rc = fail(store, reterr_why);
@@ -296,9 +296,9 @@ char *store_word(struct store *store, const char *name)
         sqlite3_bind_text(select, 1, name, -1, SQLITE_STATIC);
         int step = sqlite3_step(select);
         if (step == SQLITE_ROW) {
-            ret = strdup((const char *)sqlite3_column_text(select, 0));
+            ret = xstrdup((const char *)sqlite3_column_text(select, 0));
         } else if (step == SQLITE_DONE) {
-            ret = strdup("");
+            ret = xstrdup("");
         }
     }
     free(why);

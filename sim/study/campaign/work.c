@@ -3,9 +3,9 @@
  * rule says depends on these runs alone, so that it is the same however the work was shared. */
 #include "sim/study/campaign/work.h"
 
+#include "core/util/alloc.h"
 #include "core/util/text.h"
 #include "core/util/units.h"
-#include "sim/engine/memory.h"
 #include "sim/study/stats/stats.h"
 
 #include <errno.h>
@@ -123,7 +123,7 @@ static int judge(struct state *state, uint32_t index, char **reterr_why)
     int rc = 0;
     cell->enough = cell->target >= campaign->runs;
     if (!cell->enough) {
-        look.lengths = sim_zeroed(cell->target, sizeof *look.lengths);
+        look.lengths = xcalloc(cell->target, sizeof *look.lengths);
         rc = store_keep(state->work->store, reterr_why);
         rc = rc == 0 ? store_each(state->work->store, index, look_at, &look, reterr_why) : rc;
         cell->enough = rc == 0 && is_narrow(&campaign->until, &look);
@@ -246,7 +246,7 @@ static int take_had(void *ctx, uint32_t index, uint64_t run, const struct result
         return -EINVAL; /* it is not of this plan */
     }
     if (cell->had == NULL) {
-        cell->had = sim_zeroed(state->campaign->runs / 8 + 1, 1);
+        cell->had = xcalloc(state->campaign->runs / 8 + 1, 1);
     }
     cell->had[run / 8] |= (uint8_t)(1u << run % 8);
     state->end->in++;
@@ -260,7 +260,7 @@ static int begin(struct state *state, char **reterr_why)
     int rc = store_each(state->work->store, STORE_ALL, take_had, state, reterr_why);
     uint32_t first = campaign->runs;
     if (rc == -EINVAL) {
-        *reterr_why = cau_sentence("the results contain runs that are not in this plan");
+        *reterr_why = xasprintf("the results contain runs that are not in this plan");
     }
     if (by_cells(state) && campaign->until.least_runs < first) {
         first = campaign->until.least_runs;
@@ -279,7 +279,7 @@ static int begin_state(struct state *state, const struct work *work, struct work
     *ret = (struct work_end){0};
     *reterr_why = NULL;
     *state = (struct state){.work = work, .campaign = work->design->campaign, .end = ret};
-    state->cells = sim_zeroed(work->design->cells, sizeof *state->cells);
+    state->cells = xcalloc(work->design->cells, sizeof *state->cells);
     return begin(state, reterr_why);
 }
 

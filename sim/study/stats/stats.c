@@ -1,5 +1,7 @@
 #include "sim/study/stats/stats.h"
 
+#include "core/util/alloc.h"
+
 #include <errno.h>
 #include <gsl/gsl_cdf.h>
 #include <gsl/gsl_rng.h>
@@ -137,9 +139,9 @@ static void ranked_done(struct ranked *ranked)
 
 static int rank_all(struct ranked *ret, const double *values, uint64_t count)
 {
-    struct given *all = calloc(count, sizeof *all);
-    *ret = (struct ranked){calloc(count, sizeof *ret->values), calloc(count, sizeof *ret->places),
-                           calloc(count, sizeof *ret->drawn)};
+    struct given *all = xcalloc(count, sizeof *all);
+    *ret = (struct ranked){xcalloc(count, sizeof *ret->values), xcalloc(count, sizeof *ret->places),
+                           xcalloc(count, sizeof *ret->drawn)};
     bool there = all != NULL && ret->values != NULL && ret->places != NULL && ret->drawn != NULL;
     for (uint64_t i = 0; there && i < count; i++) {
         all[i] = (struct given){values[i], (uint32_t)i};
@@ -195,7 +197,7 @@ int stats_paired_quantiles(const double *first, const double *second, uint64_t c
                            struct stats_interval *ret_ratio)
 {
     gsl_rng *rng = gsl_rng_alloc(gsl_rng_mt19937);
-    double *drawn = calloc(2 * RESAMPLES, sizeof *drawn);
+    double *drawn = xcalloc(2 * RESAMPLES, sizeof *drawn);
     struct ranked a = {0}, b = {0};
     int rc = rng == NULL || drawn == NULL ? -ENOMEM : rank_all(&a, first, count);
     rc = rc == 0 ? rank_all(&b, second, count) : rc;
@@ -241,7 +243,7 @@ static double rank_of(const double *values, size_t count, size_t which, size_t *
 double stats_kruskal_wallis(const double *values, const size_t *groups, size_t count,
                             size_t group_count)
 {
-    double *sums = calloc(2 * group_count + 1, sizeof *sums);
+    double *sums = xcalloc(2 * group_count + 1, sizeof *sums);
     if (sums == NULL) {
         return NAN;
     }

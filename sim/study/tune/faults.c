@@ -2,8 +2,8 @@
  * at the first new loss, and searches the present policy only for faults that cost something. */
 #include "sim/study/tune/faults.h"
 
+#include "core/util/alloc.h"
 #include "core/util/owned.h"
-#include "sim/engine/memory.h"
 #include "sim/study/verify/describe.h"
 
 /* Downtime beyond a failover that is no loss. For the present policy it is that of `verify`. A
@@ -34,8 +34,8 @@ bool tune_faults_init(struct tune_faults *ret, const struct scenario *present, u
         return false;
     }
     verify_costs_init(&ret->index, &ret->space.catalog);
-    ret->next = sim_zeroed(ret->index.count, sizeof *ret->next);
-    ret->losses = sim_zeroed(ret->index.count, present->service_count + 1);
+    ret->next = xcalloc(ret->index.count, sizeof *ret->next);
+    ret->losses = xcalloc(ret->index.count, present->service_count + 1);
     return true;
 }
 
@@ -121,7 +121,7 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
 {
     const struct scenario *scenario = &space->base.scenario;
     uint32_t quorum = scenario->service_count;
-    CAU_OWNED uint8_t *losses = sim_zeroed(quorum + 1, 1);
+    CAU_OWNED uint8_t *losses = xcalloc(quorum + 1, 1);
     CAU_TEXT(text);
     if (!run(space, placement, CANDIDATE_SLACK, losses)) {
         faults->defect = true;
@@ -143,7 +143,7 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
     faults->about_quorum = losses[quorum] > NO_LOSS && !faults->defect;
     cau_text_say(&text, " if ");
     verify_describe_faults(&text, scenario, &(struct verify_result){.placement = *placement});
-    return cau_sentence("%s", text.data);
+    return xasprintf("%s", text.data);
 }
 
 static char *check_timing(struct tune_faults *faults, const struct scenario *candidate,

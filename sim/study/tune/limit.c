@@ -1,8 +1,8 @@
 /* See limit.h. */
 #include "sim/study/tune/limit.h"
 
+#include "core/util/alloc.h"
 #include "core/util/owned.h"
-#include "sim/engine/memory.h"
 
 #include <math.h>
 
@@ -97,7 +97,7 @@ struct stats_interval tune_excess(const struct tune_limit *limit, struct tune_sa
                                   struct tune_sample b, double factor)
 {
     uint32_t runs = tune_first(a, b.runs).runs;
-    CAU_OWNED double *excess = sim_zeroed(runs, sizeof *excess);
+    CAU_OWNED double *excess = xcalloc(runs, sizeof *excess);
     uint64_t only_a = 0, only_b = 0;
     for (uint32_t i = 0; i < runs; i++) {
         excess[i] = value_of(limit, &a.rows[i]) - factor * value_of(limit, &b.rows[i]);
@@ -146,7 +146,7 @@ bool tune_is_promising(const struct tune_limit *limit, struct tune_sample sample
 /* To be freed. */
 static double *minutes_of(struct tune_sample sample)
 {
-    double *minutes = sim_zeroed(sample.runs, sizeof *minutes);
+    double *minutes = xcalloc(sample.runs, sizeof *minutes);
     for (uint32_t i = 0; i < sample.runs; i++) {
         minutes[i] = measure_of(MEASURE_DURATION, &sample.rows[i]) / RESULT_MINUTE;
     }

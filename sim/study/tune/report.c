@@ -209,9 +209,9 @@ static void append_rejected(struct cau_text *text, const struct tune *tune)
     }
     if (fastest != 0) {
         CAU_OWNED char *gain =
-            least > 0 ? cau_sentence("saves %s%.0f %%", tune->best != 0 ? "another " : "",
-                                     100 * (1 - least))
-                      : cau_sentence("is aborted less often");
+            least > 0
+                ? xasprintf("saves %s%.0f %%", tune->best != 0 ? "another " : "", 100 * (1 - least))
+                : xasprintf("is aborted less often");
         cau_text_printf(text, "Rejected   a policy that %s, because %s:\n" INDENT, gain,
                         tune->trials[fastest].rejected);
         append_settings(text, tune, fastest, VALUE_SHOWN);
@@ -290,14 +290,14 @@ static void append_table(struct cau_text *text, const struct tune *tune)
     const struct tune_limits *limits = &tune->limits;
     bool both = tune->best != 0;
     char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
-    CAU_OWNED char *head = cau_sentence("In %" PRIu32 " held-out runs", tune->test_runs);
+    CAU_OWNED char *head = xasprintf("In %" PRIu32 " held-out runs", tune->test_runs);
     cau_text_say(text, "\n");
     append_row(text, head, "Present", both ? "Recommended" : NULL, "Limit");
     for (enum measure i = MEASURES; i-- > MEASURE_SERVICE_LOST;) {
         const char *limit = "";
         CAU_OWNED char *title =
-            cau_sentence("%s %s", measures[i].title[0],
-                         i == MEASURE_DURATION ? objective_name(tune) : measures[i].title[1]);
+            xasprintf("%s %s", measures[i].title[0],
+                      i == MEASURE_DURATION ? objective_name(tune) : measures[i].title[1]);
         for (uint32_t k = limits->event_count; k < limits->count; k++) {
             limit = limits->list[k].measure == i ? passed(&limits->list[k]) : limit;
         }
@@ -312,9 +312,9 @@ static void append_table(struct cau_text *text, const struct tune *tune)
         measure_percent(tune_mean(limit, tune->trials[tune->best].samples[TUNE_TEST]), b);
         const char *title = limit->requirement.text;
         CAU_OWNED char *event =
-            cau_sentence("Event %s", limit->requirement.event < CAMPAIGN_EVENTS
-                                         ? campaign_event_words.list[limit->requirement.event]
-                                         : "");
+            xasprintf("Event %s", limit->requirement.event < CAMPAIGN_EVENTS
+                                      ? campaign_event_words.list[limit->requirement.event]
+                                      : "");
         append_row(text, i < limits->given_count ? title : event, a, both ? b : NULL,
                    passed(limit));
     }

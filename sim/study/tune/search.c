@@ -7,8 +7,8 @@
 #include "sim/study/tune/search.h"
 
 #include "core/cli/run_count.h"
+#include "core/util/alloc.h"
 #include "core/util/owned.h"
-#include "sim/engine/memory.h"
 #include "sim/study/sample.h"
 
 #include <gsl/gsl_qrng.h>
@@ -57,7 +57,7 @@ static char *describe_defect(const struct sampler *sampler, uint64_t run, const 
     again.setting_count = over.count;
     again.run = run + (sampler->phase == TUNE_TEST ? TEST_FIRST : 0);
     sim_again_say(&command, &again);
-    return cau_sentence("a run %s, which is a defect of Caucus; `%s` shows it", what, command.data);
+    return xasprintf("a run %s, which is a defect of Caucus; `%s` shows it", what, command.data);
 }
 
 static bool store_row(void *ctx, uint32_t cell, uint64_t run, const struct result *result,
@@ -101,7 +101,7 @@ static bool simulate(struct tune *tune, uint32_t index, enum tune_phase phase, u
                                    .open = open_cell,
                                    .took = store_row};
     CAU_OWNED struct result *old = sample->rows;
-    sample->rows = sim_zeroed(runs, sizeof *old);
+    sample->rows = xcalloc(runs, sizeof *old);
     if (old != NULL) {
         memcpy(sample->rows, old, sample->runs * sizeof *old);
     }
@@ -129,7 +129,7 @@ static uint32_t add(struct tune *tune, const struct tune_candidate *candidate, u
             return i;
         }
     }
-    tune->trials = sim_grown(tune->trials, tune->count, sizeof *tune->trials);
+    tune->trials = array_grow(tune->trials, tune->count, sizeof *tune->trials);
     tune->trials[tune->count] = (struct tune_trial){.candidate = *candidate, .parent = parent};
     simulate(tune, tune->count, TUNE_SEARCH, FIRST_RUNS);
     return tune->count++;
@@ -151,7 +151,7 @@ static const struct tune_limit *check_limits(struct tune *tune, uint32_t index,
         if (verdict == SIM_FAIL || in_doubt) {
             char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
             enum measure unit = limit->measure < MEASURES ? limit->measure : MEASURE_QUORUM_LOST;
-            tune->trials[index].rejected = cau_sentence(
+            tune->trials[index].rejected = xasprintf(
                 "%s the limit %s%s (%s against %s now, in %" PRIu32 " %sruns%s)",
                 verdict == SIM_FAIL ? "it fails" : "the result is inconclusive for",
                 limit->measure < MEASURES ? "on " : "", limit->requirement.text,
@@ -210,7 +210,7 @@ static void reject_if_similar(struct tune *tune, uint32_t index)
     bool is_safer = limit != NULL && tune_excess(limit, sample, failed, 1).value < 0;
     if (tune->failed != 0 && tune->trials[index].rejected == NULL && !is_safer &&
         tune_ratio(sample, failed, tune->quantile) < 1 + BACK_OFF * tune->failed_tests) {
-        tune->trials[index].rejected = cau_sentence(
+        tune->trials[index].rejected = xasprintf(
             "it is too close to candidate %" PRIu32 ", which failed the final test", tune->failed);
     }
 }
@@ -232,7 +232,7 @@ static const struct tune_limit *test(struct tune *tune, uint32_t index)
         return limit;
     }
     if (tune_ratio_interval(sample, present, tune->quantile).high >= 1) {
-        trial->rejected = cau_sentence("it is not significantly faster in the held-out runs");
+        trial->rejected = xasprintf("it is not significantly faster in the held-out runs");
         return NULL;
     }
     /* Other timings stand in for runs that are too rare to be sampled. If the runs prove that
@@ -286,8 +286,8 @@ static void add_neighbours(struct tune *tune, uint32_t index, double share)
 /* All candidates challenge the winner so far, the fastest first. Returns the new one. */
 static uint32_t contest(struct tune *tune, uint32_t winner)
 {
-    CAU_OWNED uint32_t *order = sim_zeroed(tune->count, sizeof *order);
-    CAU_OWNED double *ratios = sim_zeroed(tune->count, sizeof *ratios);
+    CAU_OWNED uint32_t *order = xcalloc(tune->count, sizeof *order);
+    CAU_OWNED double *ratios = xcalloc(tune->count, sizeof *ratios);
     for (uint32_t i = 1; i < tune->count && may_continue(tune); i++) {
         uint32_t at = i;
         ratios[i] = tune_ratio(sample_of(tune, i), sample_of(tune, 0), tune->quantile);
@@ -323,16 +323,16 @@ static char *reason_to_keep(struct tune *tune, uint32_t simpler)
     if (simpler == 0 || !challenge(tune, simpler, tune->best, 1 + TUNE_NOTICEABLE)) {
         double ratio = tune_ratio(sample_of(tune, simpler), best, tune->quantile);
         const char *rejected = tune->trials[simpler].rejected;
-        return rejected != NULL  ? cau_sentence("%s", rejected)
-               : isfinite(ratio) ? cau_sentence("runs take %.0f %% longer", 100 * (ratio - 1))
-                                 : cau_sentence("too many runs are aborted");
+        return rejected != NULL  ? xasprintf("%s", rejected)
+               : isfinite(ratio) ? xasprintf("runs take %.0f %% longer", 100 * (ratio - 1))
+                                 : xasprintf("too many runs are aborted");
     }
     for (uint32_t i = 0; i < tune->limits.count; i++) {
         const struct tune_limit *limit = &tune->limits.list[i];
         const char *text = limit->requirement.text;
         double factor = 1 + (limit->measure < MEASURES ? measures[limit->measure].share : 0);
         if (tune_excess(limit, sample_of(tune, simpler), best, factor).low > 0) {
-            return cau_sentence("%.*s increases", (int)strcspn(text, "<"), text);
+            return xasprintf("%.*s increases", (int)strcspn(text, "<"), text);
         }
     }
     return NULL;
@@ -354,7 +354,7 @@ static bool simplify(struct tune *tune, bool stepwise)
         if (stepwise && tune->reasons[k] == NULL) {
             test(tune, simpler);
             const char *rejected = tune->trials[simpler].rejected;
-            tune->reasons[k] = rejected != NULL ? cau_sentence("%s", rejected) : NULL;
+            tune->reasons[k] = rejected != NULL ? xasprintf("%s", rejected) : NULL;
         }
         simplest = tune->reasons[k] == NULL ? simpler : simplest;
     }

@@ -89,7 +89,7 @@ static void add_node_order(struct tune_space *space, enum node_order order)
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         cau_text_printf(&text, "%s%s", i > 0 ? "," : "", scenario->nodes[nodes[i]].name);
     }
-    tune_space_add_choice(space, "node_order", cau_sentence("%s", text.data));
+    tune_space_add_choice(space, "node_order", xasprintf("%s", text.data));
 }
 
 void tune_space_init(struct tune_space *space, const struct scenario *base)
@@ -141,27 +141,27 @@ char *tune_space_vary(struct tune_space *space, const char *text)
 {
     char name[64] = "", from[32] = "", to[32] = "", rest = '\0';
     if (sscanf(text, "%63[^=]=%31[^.]..%31[^.]%c", name, from, to, &rest) != 3) {
-        return cau_sentence("must be NAME=FROM..TO, like max_failed_nodes=0..4, is %s; `caucus "
-                            "forecast --vary` compares a list",
-                            text);
+        return xasprintf("must be NAME=FROM..TO, like max_failed_nodes=0..4, is %s; `caucus "
+                         "forecast --vary` compares a list",
+                         text);
     }
     const struct cau_option *option = cau_option_find_any(name);
     struct tune_knob knob = {.option = option, .free = true}, *old = find(space, option);
     if (option == NULL ||
         (option->type != CAU_OPTION_COUNT && option->type != CAU_OPTION_DURATION)) {
-        return cau_sentence("%s is not an option that takes a number or a duration", name);
+        return xasprintf("%s is not an option that takes a number or a duration", name);
     }
     if (!parse_bound(option, from, &knob.from) || !parse_bound(option, to, &knob.to) ||
         !(knob.from < knob.to) || knob.from < (double)option->min ||
         (option->max != CAU_NEVER && knob.to > (double)option->max)) {
-        return cau_sentence("%s: must be two valid values, the smaller one first, is %s..%s",
-                            option->name, from, to);
+        return xasprintf("%s: must be two valid values, the smaller one first, is %s..%s",
+                         option->name, from, to);
     }
     if (old != NULL && !old->free) {
-        return cau_sentence("%s is held, and cannot be varied as well", option->name);
+        return xasprintf("%s is held, and cannot be varied as well", option->name);
     }
     if (old == NULL && space->count == TUNE_KNOBS_MAX) {
-        return cau_sentence("at most %u options can be varied", TUNE_KNOBS_MAX);
+        return xasprintf("at most %u options can be varied", TUNE_KNOBS_MAX);
     }
     knob.log = option->type == CAU_OPTION_DURATION && knob.from > 0;
     *(old != NULL ? old : &space->knobs[space->count++]) = knob;
@@ -175,7 +175,7 @@ char *tune_space_hold(struct tune_space *space, const char *name)
     if (knob != NULL) {
         knob->free = false;
     }
-    return option != NULL ? NULL : cau_sentence("%s is not an option", name);
+    return option != NULL ? NULL : xasprintf("%s is not an option", name);
 }
 
 /* In ms. A distribution may have no longest time, so one in ten thousand may take longer. */

@@ -1,9 +1,9 @@
 /* See cases.h. The replays run in the pool, because a defect may crash them. */
 #include "sim/study/verify/cases.h"
 
+#include "core/util/alloc.h"
 #include "core/util/owned.h"
 #include "scenarios/format/write.h"
-#include "sim/engine/memory.h"
 #include "sim/study/pool.h"
 
 #include <stdio.h>
@@ -128,8 +128,8 @@ uint32_t verify_worst_singles(const struct verify_cases *cases, const struct ver
 char *verify_case_write(const struct verify_space *space, const struct verify_case *one,
                         const char *name, const char *note)
 {
-    CAU_OWNED char *own_name = sim_same(name, strlen(name) + 1, 1);
-    CAU_OWNED char *own_note = sim_same(note, strlen(note) + 1, 1);
+    CAU_OWNED char *own_name = xmemdup(name, strlen(name) + 1, 1);
+    CAU_OWNED char *own_note = xmemdup(note, strlen(note) + 1, 1);
     struct verify_variant variant;
     struct scenario *scenario = &variant.scenario;
     const char *why = NULL;
@@ -329,7 +329,7 @@ int verify_cases_make(const struct verify_search *search, const struct verify_fi
                                   .next = next,
                                   .make = make,
                                   .took = took};
-    *ret = (struct verify_cases){.list = sim_zeroed(CASES_MAX, sizeof *ret->list)};
+    *ret = (struct verify_cases){.list = xcalloc(CASES_MAX, sizeof *ret->list)};
     select_cases(&maker);
     return sim_pool_run(&pool, reterr_why);
 }

@@ -1,7 +1,7 @@
 /* See costs.h. */
 #include "sim/study/verify/costs.h"
 
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 
 struct verify_fault_cost *verify_costs_find(const struct verify_costs *costs,
                                             const struct verify_fault *fault)
@@ -18,7 +18,7 @@ struct verify_fault_cost *verify_costs_find(const struct verify_costs *costs,
 
 void verify_costs_init(struct verify_costs *ret, const struct verify_catalog *catalog)
 {
-    *ret = (struct verify_costs){sim_zeroed(catalog->count, sizeof *ret->list), 0};
+    *ret = (struct verify_costs){xcalloc(catalog->count, sizeof *ret->list), 0};
     for (uint32_t i = 0; i < catalog->count; i++) {
         if (verify_costs_find(ret, &catalog->faults[i]) == NULL) {
             ret->list[ret->count++].fault = catalog->faults[i];

@@ -1,7 +1,7 @@
 /* See fault.h. */
 #include "sim/study/verify/fault.h"
 
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -207,7 +207,7 @@ void verify_catalog_init(struct verify_catalog *ret, const struct scenario *scen
 
     add_timeless(&builder);
     add_timed(&builder);
-    ret->faults = sim_zeroed(ret->count, sizeof *ret->faults);
+    ret->faults = xcalloc(ret->count, sizeof *ret->faults);
     ret->count = 0;
     add_timeless(&builder);
     ret->timeless = ret->count;

@@ -1,7 +1,7 @@
 /* See findings.h. */
 #include "sim/study/verify/findings.h"
 
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 
 #include <string.h>
 
@@ -12,7 +12,7 @@ size_t verify_findings_size(const struct verify_space *space)
 
 struct verify_findings *verify_findings_new(const struct verify_space *space)
 {
-    struct verify_findings *findings = sim_zeroed(1, verify_findings_size(space));
+    struct verify_findings *findings = xcalloc(1, verify_findings_size(space));
     findings->moment_count = space->plain.moments.count;
     for (uint32_t i = 0; i < VERIFY_REQUIREMENTS_MAX; i++) {
         findings->extremes[i].value = -1;

@@ -1,7 +1,7 @@
 /* See judge.h. */
 #include "sim/study/verify/judge.h"
 
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 #include "sim/study/forecast_services.h"
 
 #include <stdio.h>
@@ -40,11 +40,11 @@ void verify_judge_init(struct verify_judge *ret, const struct verify_base *base,
 {
     const struct scenario *scenario = &base->scenario;
     struct verify_placement crash = {0};
-    *ret = (struct verify_judge){.base = base,
-                                 .seed = seed,
-                                 .planned = *planned,
-                                 .failover =
-                                     sim_zeroed(scenario->service_count, sizeof *ret->failover)};
+    *ret =
+        (struct verify_judge){.base = base,
+                              .seed = seed,
+                              .planned = *planned,
+                              .failover = xcalloc(scenario->service_count, sizeof *ret->failover)};
     run_idle(ret, &crash, &ret->nothing);
     crash.count = 1;
     for (uint32_t node = 0; node < scenario->node_count; node++) {
@@ -84,7 +84,7 @@ void verify_judge_idle(const struct verify_judge *judge, const struct verify_pla
         run_idle(judge, placement, idle);
     } else {
         *idle = judge->nothing;
-        idle->down = sim_same(idle->down, judge->base->scenario.service_count, sizeof *idle->down);
+        idle->down = xmemdup(idle->down, judge->base->scenario.service_count, sizeof *idle->down);
     }
 }
 

@@ -1,7 +1,7 @@
 /* See moments.h. */
 #include "sim/study/verify/moments.h"
 
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 
 #include <stdlib.h>
 
@@ -9,7 +9,7 @@
 
 void verify_moments_keep(struct verify_moments *moments, uint32_t node_count)
 {
-    moments->nodes = sim_zeroed(node_count, sizeof *moments->nodes);
+    moments->nodes = xcalloc(node_count, sizeof *moments->nodes);
     moments->node_count = node_count;
     moments->current.node = CAU_NO_NODE;
 }
@@ -25,7 +25,7 @@ void verify_moments_done(struct verify_moments *moments)
 static void append(struct verify_moments *moments, sim_nsec at)
 {
     if (moments->nodes != NULL) {
-        moments->list = sim_grown(moments->list, moments->count, sizeof *moments->list);
+        moments->list = array_grow(moments->list, moments->count, sizeof *moments->list);
         struct verify_moment *moment = &moments->list[moments->count];
         *moment = moments->count > 0 ? moment[-1] : (struct verify_moment){0};
         moment->when.at = at;
@@ -141,7 +141,7 @@ void verify_moments_record(struct verify_moments *moments, sim_nsec now,
     moments->minor = 0;
     mark(moments, just_after(now), VERIFY_COARSE_MOMENT);
     if (changed && moments->count > 0) {
-        moments->steps = sim_grown(moments->steps, moments->step_count, sizeof *moments->steps);
+        moments->steps = array_grow(moments->steps, moments->step_count, sizeof *moments->steps);
         moments->steps[moments->step_count++] =
             (struct verify_step){moments->count - 1, record->node, state};
     }

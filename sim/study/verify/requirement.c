@@ -2,10 +2,10 @@
 #define _GNU_SOURCE 1
 #include "sim/study/verify/requirement.h"
 
+#include "core/util/alloc.h"
 #include "core/util/owned.h"
 #include "core/util/text.h"
 #include "core/util/units.h"
-#include "sim/engine/memory.h"
 #include "sim/study/requirement.h"
 
 #include <stdlib.h>
@@ -27,7 +27,7 @@ static char *parse_duration(char *text, int64_t *ret)
 {
     text = sim_trim(text);
     if (strcmp(text, "0") != 0 && cau_duration_read(text, false, ret) != 0) {
-        return cau_sentence("\"%s\" must be a duration, like 2m or 90s", text);
+        return xasprintf("\"%s\" must be a duration, like 2m or 90s", text);
     }
     return NULL;
 }
@@ -37,7 +37,7 @@ static char *parse_count(char *text, int64_t *ret)
     uint64_t count = 0;
     text = sim_trim(text);
     if (!cau_whole_read(text, 0, UINT16_MAX, &count)) {
-        return cau_sentence("\"%s\" must be a number of nodes", text);
+        return xasprintf("\"%s\" must be a number of nodes", text);
     }
     *ret = (int64_t)count;
     return NULL;
@@ -45,8 +45,8 @@ static char *parse_count(char *text, int64_t *ret)
 
 static char *unknown_form(void)
 {
-    return cau_sentence("must be quorum, down:SERVICE<=DURATION, down<=DURATION or out<=NODES; "
-                        "`caucus forecast` checks probabilities");
+    return xasprintf("must be quorum, down:SERVICE<=DURATION, down<=DURATION or out<=NODES; "
+                     "`caucus forecast` checks probabilities");
 }
 
 /* "db down for more than 2 minutes" */
@@ -85,13 +85,13 @@ static char *parse_comparison(char *text, const struct scenario *scenario,
         why = strcasecmp(text, "down") == 0 ? parse_duration(limit, &ret->most) : unknown_form();
     }
     ret->most -= strict;
-    return why == NULL && ret->most < 0 ? cau_sentence("nothing is less than 0; write <=0") : why;
+    return why == NULL && ret->most < 0 ? xasprintf("nothing is less than 0; write <=0") : why;
 }
 
 bool verify_requirement_parse(const char *text, const struct scenario *scenario,
                               struct verify_requirement *ret, char **reterr_why)
 {
-    CAU_OWNED char *copy = sim_same(text, strlen(text) + 1, 1);
+    CAU_OWNED char *copy = xmemdup(text, strlen(text) + 1, 1);
     char *rest = sim_trim(copy);
     *ret = (struct verify_requirement){.text = text, .service = VERIFY_ANY_SERVICE};
     if (strcasecmp(rest, "quorum") == 0 || strcasecmp(rest, "quorum survives any one fault") == 0) {

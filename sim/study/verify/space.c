@@ -1,7 +1,7 @@
 /* See space.h. */
 #include "sim/study/verify/space.h"
 
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -117,7 +117,7 @@ bool verify_space_init(struct verify_space *ret, const struct scenario *scenario
     }
     verify_trial_drop(&trial);
     verify_catalog_init(&ret->catalog, &ret->base.scenario, options->kinds, options->permanent);
-    ret->idle = sim_zeroed(ret->catalog.count, sizeof *ret->idle);
+    ret->idle = xcalloc(ret->catalog.count, sizeof *ret->idle);
     course_init(ret, &none, &ret->plain, &planned);
     verify_judge_init(&ret->judge, &ret->base, options->seed, &planned);
     if (options->singles_max > 0 && ret->plain.size > options->singles_max &&

@@ -1,7 +1,7 @@
 /* See trial.h. */
 #include "sim/study/verify/trial.h"
 
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 #include "sim/run/expect.h"
 #include "sim/study/measure.h"
 
@@ -55,7 +55,7 @@ bool verify_trial_begin(struct verify_trial *ret, const struct scenario *scenari
     *ret = (struct verify_trial){.watch = {ret, on_event, on_record, &ret->halt},
                                  .scenario = scenario,
                                  .checker = has_run ? sim_checker_new(scenario) : NULL,
-                                 .patched = sim_zeroed(scenario->node_count, sizeof(bool)),
+                                 .patched = xcalloc(scenario->node_count, sizeof(bool)),
                                  .no_quorum_since = SIM_NEVER,
                                  .over = !has_run};
     ret->moments.lead = scenario->detection / 2 / 1000000 * 1000000;
@@ -74,7 +74,7 @@ void verify_trial_copy(struct verify_trial *ret, const struct verify_trial *from
     *ret = *from;
     ret->watch.ctx = ret;
     ret->watch.halt = &ret->halt;
-    ret->patched = sim_same(from->patched, from->scenario->node_count, sizeof(bool));
+    ret->patched = xmemdup(from->patched, from->scenario->node_count, sizeof(bool));
     ret->checker = sim_checker_copy(from->checker);
     service_meter_copy(&ret->meter, &from->meter);
     ret->play = sim_play_copy(from->play, &ret->watch);
@@ -137,7 +137,7 @@ void verify_trial_finish(struct verify_trial *trial, struct verify_measures *ret
 
     *ret = (struct verify_measures){
         .no_quorum = trial->no_quorum_since == SIM_NEVER ? trial->no_quorum : SIM_NEVER,
-        .down = sim_zeroed(scenario->service_count, sizeof *ret->down),
+        .down = xcalloc(scenario->service_count, sizeof *ret->down),
         .end = end,
         .guessed = trial->guessed};
     for (uint32_t i = 0; i < scenario->service_count; i++) {

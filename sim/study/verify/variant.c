@@ -2,7 +2,7 @@
 #include "sim/study/verify/variant.h"
 
 #include "core/driver/turn.h"
-#include "sim/engine/memory.h"
+#include "core/util/alloc.h"
 
 #include <stdlib.h>
 
@@ -40,12 +40,12 @@ static void make_lists(struct verify_base *base)
 {
     const struct scenario *s = &base->scenario;
     uint32_t most = s->node_count > s->site_count ? s->node_count : s->site_count, used = 0;
-    base->indexes = sim_zeroed(most, sizeof *base->indexes);
+    base->indexes = xcalloc(most, sizeof *base->indexes);
     for (uint32_t i = 0; i < most; i++) {
         base->indexes[i] = i;
     }
-    base->site_nodes = sim_zeroed(s->node_count, sizeof *base->site_nodes);
-    base->site_first = sim_zeroed(s->site_count + 1, sizeof *base->site_first);
+    base->site_nodes = xcalloc(s->node_count, sizeof *base->site_nodes);
+    base->site_first = xcalloc(s->site_count + 1, sizeof *base->site_first);
     for (uint32_t site = 0; site < s->site_count; site++) {
         for (uint32_t node = 0; node < s->node_count; node++) {
             if (s->nodes[node].site == site) {
@@ -67,9 +67,9 @@ void verify_base_init(struct verify_base *ret, const struct scenario *scenario)
     s->coordinator_count = 1;
     s->expect = s->expect_heap = s->expect_simgrid = no_expectation;
 
-    s->nodes = sim_same(s->nodes, s->node_count, sizeof *s->nodes);
-    s->plugins = sim_same(s->plugins, s->plugin_count, sizeof *s->plugins);
-    s->updates = sim_same(s->updates, s->update_count, sizeof *s->updates);
+    s->nodes = xmemdup(s->nodes, s->node_count, sizeof *s->nodes);
+    s->plugins = xmemdup(s->plugins, s->plugin_count, sizeof *s->plugins);
+    s->updates = xmemdup(s->updates, s->update_count, sizeof *s->updates);
     s->fault_count = s->request_count = 0;
     s->assumed = NULL;
     s->options.policy.step = ret->coordinator.options.policy.step = false;
@@ -174,7 +174,7 @@ static void change_update(struct verify_variant *variant, const struct verify_fa
 {
     struct scenario *s = &variant->scenario;
     if (s->updates == variant->base->scenario.updates) {
-        s->updates = sim_same(s->updates, s->update_count, sizeof *s->updates);
+        s->updates = xmemdup(s->updates, s->update_count, sizeof *s->updates);
     }
     struct scenario_update *update = &s->updates[fault->target];
     if (fault->kind == VERIFY_UPDATE_KILLS) {
@@ -184,7 +184,7 @@ static void change_update(struct verify_variant *variant, const struct verify_fa
     } else if (fault->kind == VERIFY_UPDATE_FAILS) {
         update->failures += fault->detail;
     } else {
-        uint32_t *breaks = sim_zeroed(update->break_count + 1, sizeof *breaks), count = 0, slot = 0;
+        uint32_t *breaks = xcalloc(update->break_count + 1, sizeof *breaks), count = 0, slot = 0;
         for (uint32_t i = 0; i < update->break_count; i++) {
             breaks[count] = update->breaks[i];
             count += update->breaks[i] != fault->detail;

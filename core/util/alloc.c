@@ -1,0 +1,81 @@
+/* See alloc.h. */
+#include "core/util/alloc.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+void out_of_memory(void)
+{
+    fprintf(stderr, "%s: out of memory\n", program_invocation_short_name);
+    abort();
+}
+
+void *xcheck(void *block)
+{
+    if (block == NULL) {
+        out_of_memory();
+    }
+    return block;
+}
+
+void *xmalloc(size_t size)
+{
+    return xcheck(malloc(size > 0 ? size : 1));
+}
+
+void *xcalloc(size_t count, size_t size)
+{
+    return xcheck(calloc(count > 0 ? count : 1, size > 0 ? size : 1));
+}
+
+void *xrealloc(void *block, size_t size)
+{
+    return xcheck(realloc(block, size > 0 ? size : 1));
+}
+
+void *xreallocarray(void *block, size_t count, size_t size)
+{
+    return xcheck(reallocarray(block, count > 0 ? count : 1, size > 0 ? size : 1));
+}
+
+void *xmemdup(const void *data, size_t count, size_t size)
+{
+    void *copy = xcalloc(count, size);
+    return count > 0 ? memcpy(copy, data, count * size) : copy;
+}
+
+char *xstrdup(const char *text)
+{
+    return xcheck(strdup(text));
+}
+
+char *xstrndup(const char *text, size_t size)
+{
+    return xcheck(strndup(text, size));
+}
+
+char *xvasprintf(const char *format, va_list args)
+{
+    char *text;
+    return xcheck(vasprintf(&text, format, args) < 0 ? NULL : text);
+}
+
+char *xasprintf(const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    char *text = xvasprintf(format, args);
+    va_end(args);
+    return text;
+}
+
+void *array_grow(void *array, size_t count, size_t size)
+{
+    if ((count & (count - 1)) == 0) {
+        array = xreallocarray(array, count == 0 ? 1 : 2 * count, size);
+    }
+    memset((char *)array + count * size, 0, size);
+    return array;
+}
