@@ -3,6 +3,7 @@
 
 #include "core/driver/rows.h"
 #include "core/util/alloc.h"
+#include "real-backend/protocol/node.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -51,6 +52,15 @@ const struct cau_words wire_words_verb = {"verb", verbs, COUNT(verbs)};
 bool wire_is_reserved(const char *plugin)
 {
     return strcmp(plugin, "apt") == 0 || strcmp(plugin, "exec") == 0;
+}
+
+bool node_is_name(const char *name, size_t max)
+{
+    static const char letters[] =
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-";
+    size_t size = strlen(name);
+    return size > 0 && size <= max && name[0] != '.' && name[0] != '-' &&
+           strspn(name, letters) == size;
 }
 
 const char *wire_usual_plugin(const struct wire_node *self)

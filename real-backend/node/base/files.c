@@ -91,15 +91,6 @@ int node_write(const char *where, const char *text)
     return path == NULL ? rc : cau_file_replace(path, 0600, text, strlen(text));
 }
 
-bool node_is_name(const char *name, size_t max)
-{
-    static const char letters[] =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-";
-    size_t size = strlen(name);
-    return size > 0 && size <= max && name[0] != '.' && name[0] != '-' &&
-           strspn(name, letters) == size;
-}
-
 char *node_read_file(const char *path, size_t *ret_size)
 {
     size_t size = 0;
