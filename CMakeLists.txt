@@ -241,6 +241,11 @@ endforeach()
 
 # caucus is the front; what needs the simulator or gnuplot is a program of its own beside it.
 include(GNUInstallDirs)
+# `caucus simulate shop` finds the examples relative to the program, in a build too, or where they are installed.
+file(MAKE_DIRECTORY "${CMAKE_BINARY_DIR}/share/caucus")
+file(CREATE_LINK "${CMAKE_SOURCE_DIR}/scenarios" "${CMAKE_BINARY_DIR}/share/caucus/scenarios" SYMBOLIC)
+set_property(SOURCE scenarios/format/file.c APPEND PROPERTY COMPILE_DEFINITIONS
+             "CAUCUS_EXAMPLES=\"${CMAKE_INSTALL_FULL_DATADIR}/caucus/scenarios\"")
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME caucus)
 function(caucus_executable name main)
     add_executable(${name} ${main})
@@ -274,6 +279,8 @@ if(CAUCUS_DEB)
     include(real-backend/dist/deb.cmake)
 elseif(CAUCUS_TESTS AND CMAKE_VERSION VERSION_LESS 3.19)
     caucus_left_out("the tests" "they need CMake 3.19 or newer")
+elseif(CAUCUS_TESTS AND NOT CUNIT_FOUND)
+    caucus_left_out("the tests" "${CUNIT_PROBLEM}")
 elseif(CAUCUS_TESTS)
     set(DART_TESTING_TIMEOUT 900) # seconds a test may take; the presets say their own
     include(CTest)

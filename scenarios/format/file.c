@@ -1,155 +1,154 @@
 /* See file.h; and scenarios and profiles in files. */
-#define _GNU_SOURCE 1
 #include "scenarios/format/file.h"
 
 #include "core/util/decode.h"
-#include "core/util/text.h"
+#include "core/util/file.h"
+#include "core/util/strv.h"
 #include "scenarios/format/clixml.h"
 #include "scenarios/format/profile.h"
 #include "scenarios/format/read.h"
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #define FILE_MAX ((size_t)256 << 20) /* bytes: no sane file, but an end to /dev/zero */
-
-/* Puts "PATH: " before a sentence about the file's text, not before one about what is said over
- * it: that one is gone, or another one, when the text is read alone. */
-static char *blame(const char *path, const char *text, size_t size, char *sentence)
-{
-    char *alone = NULL, *blaming = NULL;
-
-    scenario_free(scenario_read(text, size, NULL, &alone));
-    if (sentence && alone && strcmp(sentence, alone) == 0 &&
-        asprintf(&blaming, "%s: %s", scn_file_name(path), sentence) >= 0) {
-        free(sentence);
-        sentence = blaming;
-    }
-    free(alone);
-    return sentence;
-}
 
 const char *scn_file_name(const char *path)
 {
     return strcmp(path, "-") == 0 ? "standard input" : path;
 }
 
-/* All bytes of a file, malloc'd; NULL with errno. */
-static char *read_bytes(FILE *file, size_t *ret_size)
-{
-    char *text = NULL, buf[65536];
-    FILE *copy = open_memstream(&text, ret_size);
-    size_t n, total = 0;
-    int error = ENOMEM;
-
-    if (copy) {
-        while (total <= FILE_MAX && (n = fread(buf, 1, sizeof buf, file)) > 0) {
-            total += fwrite(buf, 1, n, copy);
-        }
-        error = ferror(file) ? errno : total > FILE_MAX ? EFBIG : 0;
-        if (fclose(copy) != 0) {
-            error = ENOMEM;
-        }
-    }
-    if (error == 0 && text) {
-        return text;
-    }
-    free(text);
-    errno = error;
-    return NULL;
-}
-
-/* Standard input can be read once, and who reads a scenario may come back to it. */
-static const char *read_input(size_t *ret_size)
+/* Standard input can be read only once, but a scenario may be read several times. */
+static char *read_input(size_t *ret_size)
 {
     static char *text;
     static size_t size;
 
     if (!text) {
-        text = read_bytes(stdin, &size);
+        text = cau_read_all(STDIN_FILENO, FILE_MAX, &size);
     }
     *ret_size = size;
-    return text;
+    return text ? xmemdup(text, size + 1, 1) : NULL;
+}
+
+static bool is_file(const char *path)
+{
+    struct stat about;
+
+    return stat(path, &about) == 0 && !S_ISDIR(about.st_mode);
+}
+
+/* Returns the path of a shipped scenario in `directory` or one of its subdirectories, or NULL. */
+static char *find_shipped(const char *directory, const char *name)
+{
+    static const char *const parts[] = {"", "testbed/", "cases/", "rare/"};
+
+    for (size_t i = 0; directory && i < ARRAY_SIZE(parts); i++) {
+        char *path = xasprintf("%s/%s%s", directory, parts[i], name);
+
+        if (is_file(path)) {
+            return path;
+        }
+        free(path);
+    }
+    return NULL;
+}
+
+/* Version 0.1.0 had all its scenarios directly in scenarios/. Those paths keep working. */
+static char *find_moved(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    CAU_OWNED char *directory = xstrndup(path, slash ? (size_t)(slash - path) : 0);
+
+    return ends_with(directory, "scenarios") && !is_file(path) ? find_shipped(directory, slash + 1)
+                                                               : NULL;
+}
+
+/* A name without a directory that is not a file means NAME.json, here or among the examples. */
+static char *find_example(const char *name)
+{
+    if (strchr(name, '/') || streq(name, "-") || is_file(name)) {
+        return NULL;
+    }
+    CAU_OWNED char *file = xasprintf("%s%s", name, ends_with(name, ".json") ? "" : ".json");
+    CAU_OWNED char *examples = cau_beside("../share/caucus/scenarios");
+    char *path = is_file(file) ? xstrdup(file) : find_shipped(examples, file);
+
+    if (!path) {
+        path = find_shipped(CAUCUS_EXAMPLES, file);
+    }
+    if (path && streq(name, file)) { /* the user may have meant a file of their own */
+        fprintf(stderr, "caucus: %s is not in this directory; using the example of that name\n",
+                name);
+    }
+    return path;
 }
 
 char *scn_read_text(const char *path, size_t *ret_size, char **reterr_why)
 {
-    bool input = strcmp(path, "-") == 0;
-    FILE *file = input ? NULL : fopen(path, "re");
-    char *bytes = file ? read_bytes(file, ret_size) : NULL, *ret = NULL;
-    const char *text = input ? read_input(ret_size) : bytes;
-    int error = errno;
+    CAU_OWNED char *moved = find_moved(path);
+    CAU_OWNED char *bytes = streq(path, "-")
+                                ? read_input(ret_size)
+                                : cau_read_path(moved ? moved : path, FILE_MAX, ret_size);
 
-    *reterr_why = NULL;
-    if (file) {
-        fclose(file);
-    }
-    if (text && scn_is_xml(text, *ret_size)) {
-        ret = xmalloc(*ret_size + 1);
-        if (ret) {
-            memcpy(ret, text, *ret_size + 1);
-        }
-    } else if (text) {
-        ret = cau_decode(text, *ret_size, ret_size);
-    } else if (error == EFBIG) {
+    if (bytes ? *ret_size > FILE_MAX : errno == EFBIG) {
         *reterr_why = xasprintf("%s: File too large: exceeds the limit of %zu MiB",
                                 scn_file_name(path), FILE_MAX >> 20);
-    } else {
-        *reterr_why = xasprintf("%s: %s", scn_file_name(path), strerror(error));
+        return NULL;
     }
-    free(bytes);
-    return ret;
+    if (!bytes) {
+        *reterr_why = xasprintf("%s: %s", scn_file_name(path), strerror(errno));
+        return NULL;
+    }
+    *reterr_why = NULL;
+    return scn_is_xml(bytes, *ret_size) ? xmemdup(bytes, *ret_size + 1, 1)
+                                        : cau_decode(bytes, *ret_size, ret_size);
 }
 
 struct scenario *scenario_read_file(const char *path, const struct scenario_over *over,
                                     char **reterr_why)
 {
     size_t size = 0;
-    char *text = scn_read_text(path, &size, reterr_why);
+    CAU_OWNED char *example = find_example(path);
+    CAU_OWNED char *text = scn_read_text(example ? example : path, &size, reterr_why);
     struct scenario *scenario = text ? scenario_read(text, size, over, reterr_why) : NULL;
 
     if (text && !scenario) {
-        *reterr_why = blame(path, text, size, *reterr_why);
+        /* The file is named only if it is wrong by itself, without the overrides. */
+        CAU_OWNED char *alone = NULL;
+
+        scenario_free(scenario_read(text, size, NULL, &alone));
+        if (alone && streq(*reterr_why, alone)) {
+            cau_replace(reterr_why, xasprintf("%s: %s", scn_file_name(path), alone));
+        }
     }
-    free(text);
     return scenario;
 }
 
 int scenario_profile_read(const char *path, struct cau_options *options, char **reterr_why)
 {
     struct scn_reader reader = {0};
-    cJSON *json = NULL;
     size_t size = 0;
-    char *text = scn_read_text(path, &size, reterr_why);
+    CAU_OWNED char *text = scn_read_text(path, &size, reterr_why);
 
     if (!text) {
         return -EINVAL;
     }
     if (scn_is_xml(text, size)) {
-        char *translated = scn_clixml_to_json(text, size, &reader.why);
-
-        free(text);
-        text = translated;
+        cau_replace(&text, scn_clixml_to_json(text, size, &reader.why));
         size = text ? strlen(text) : 0;
     }
-    json = text ? json_parse(text, size, &reader.why) : NULL;
-    free(text);
-    reader.failed = !json;
+    JSON_OWNED *json = text ? json_parse(text, size, &reader.why) : NULL;
     if (json) {
-        struct scn_at top = {.json = json};
-
         cau_options_begin_layer(options);
-        scn_read_options(&reader, &top, options);
+        scn_read_options(&reader, &(struct scn_at){.json = json}, options);
     }
-    cJSON_Delete(json);
-    if (!reader.failed) {
+    if (json && !reader.failed) {
         return 0;
     }
-    if (!reader.why || asprintf(reterr_why, "%s: %s", scn_file_name(path), reader.why) < 0) {
-        *reterr_why = NULL;
-    }
+    *reterr_why = xasprintf("%s: %s", scn_file_name(path), reader.why);
     free(reader.why);
     return -EINVAL;
 }

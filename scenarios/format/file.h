@@ -5,7 +5,7 @@
 #include <stddef.h>
 
 /* The text of a file of at most 256 MiB as UTF-8 (XML, which names its encoding, as it is),
- * malloc'd and NUL-terminated; NULL with a sentence (malloc'd; NULL: no memory). "-" is standard
+ * malloc'd and NUL-terminated; NULL with a sentence (malloc'd). "-" is standard
  * input, which has the same text each time. */
 char *scn_read_text(const char *path, size_t *ret_size, char **reterr_why);
 
