@@ -7,13 +7,12 @@
 #
 # A test `unit/test_quorum.c` is called unit.quorum. Tests run in the top folder of the sources, with
 #
-#   CAUCUS               the program, absolute (a script that uses it is left out without it)
+#   CAUCUS               the program, absolute
 #   CAUCUS_BUILD         the build directory
 #   CAUCUS_WITH_SIMGRID  1 or 0
 #   CAUCUS_LONG          1 where the long form is asked for (tests/run.sh --long LABEL)
 #
-# Exit code 77 means "cannot run here". A program is left out when a library that it includes is left
-# out.
+# Exit code 77 means "cannot run here". A program that needs SimGrid is left out of a build without it.
 
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/tests")
 # Under a sanitizer a run's memory for actions, megabytes that it hardly touches, is marked byte by byte; where
@@ -21,42 +20,6 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/tests")
 set(asan_options "clear_shadow_mmap_threshold=1000000000:quarantine_size_mb=16")
 set(test_environment "CAUCUS_BUILD=${CMAKE_BINARY_DIR}" "CAUCUS_WITH_SIMGRID=$<BOOL:${have_simgrid}>"
     "UBSAN_OPTIONS=print_stacktrace=1" "ASAN_OPTIONS=${asan_options}")
-
-# Which of our libraries a source includes that is not built here: set in ret, empty when none.
-function(caucus_missing_for source ret)
-    set(missing "")
-    foreach(folder IN ITEMS core=core core/quorum=core core/driver=driver core/driver/report=driver core/cli=cli scenarios/format=scenarios
-                            sim/engine=sim sim/world=sim sim/run=sim sim/study=sim sim/study/stats=stats
-                            sim/study/tune=tune sim/study/campaign=campaign sim/rivals=rivals sim/cmd=commands
-                            real-backend/seam=real real-backend/capture=real real-backend/node=node real-backend/node/base=node
-                            real-backend/node/cluster=node real-backend/node/plugin=node
-                            real-backend/node/apt=node real-backend/node/rpm=node
-                            real-backend/run=run real-backend/run/downtime=run real-backend/testbed=testbed
-                            real-backend/testbed/base=testbed real-backend/testbed/image=testbed
-                            real-backend/testbed/room=testbed real-backend/testbed/play=testbed
-                            analysis=analysis analysis/campaign=campaign_report tests/lib=lib)
-        string(REGEX MATCH "^(.*)=(.*)$" _ "${folder}")
-        file(STRINGS "${source}" includes REGEX "^#include \"${CMAKE_MATCH_1}/[^/]*\"")
-        if(includes AND NOT TARGET caucus_${CMAKE_MATCH_2})
-            list(APPEND missing "libcaucus_${CMAKE_MATCH_2}.a")
-        endif()
-    endforeach()
-    file(STRINGS "${source}" has_cunit REGEX "^#include <CUnit/")
-    if(has_cunit AND NOT CUNIT_FOUND)
-        list(APPEND missing "CUnit (Debian: libcunit1-dev)")
-    endif()
-    file(STRINGS "${source}" has_libxml REGEX "^#include <libxml/")
-    if(has_libxml AND NOT LIBXML_FOUND)
-        list(APPEND missing "libxml2 (Debian: libxml2-dev)")
-    endif()
-    file(STRINGS "${source}" has_simgrid REGEX "sim_simgrid_|<simgrid/")
-    file(STRINGS "${source}" has_condition REGEX "^#if.*CAUCUS_WITH_SIMGRID")
-    if(has_simgrid AND NOT have_simgrid AND NOT has_condition)
-        list(APPEND missing "the SimGrid engine")
-    endif()
-    list(JOIN missing ", " missing)
-    set(${ret} "${missing}" PARENT_SCOPE)
-endfunction()
 
 # Properties that every test has.
 function(caucus_test_properties name label)
@@ -69,9 +32,10 @@ endfunction()
 # label, linked whole): a target, or a sentence why not.
 function(caucus_program name label source)
     foreach(file IN LISTS source ARGN)
-        caucus_missing_for("${file}" missing)
-        if(missing)
-            caucus_left_out("${name} of the tests" "it needs ${missing}")
+        file(STRINGS "${file}" has_simgrid REGEX "sim_simgrid_|<simgrid/")
+        file(STRINGS "${file}" has_condition REGEX "^#if.*CAUCUS_WITH_SIMGRID")
+        if(has_simgrid AND NOT have_simgrid AND NOT has_condition)
+            caucus_left_out("${name} of the tests" "it needs the SimGrid engine")
             return()
         endif()
     endforeach()
@@ -88,9 +52,7 @@ function(caucus_program name label source)
     foreach(target IN LISTS targets)
         target_include_directories(${target} PRIVATE "${CMAKE_SOURCE_DIR}")
         target_compile_options(${target} PRIVATE -fexceptions)
-        target_link_libraries(${target} PRIVATE $<TARGET_NAME_IF_EXISTS:caucus_lib> caucus_all
-                              $<TARGET_NAME_IF_EXISTS:PkgConfig::CUNIT>
-                              $<TARGET_NAME_IF_EXISTS:PkgConfig::LIBXML> ${MATH_LIBRARY})
+        target_link_libraries(${target} PRIVATE caucus_lib PkgConfig::LIBXML ${MATH_LIBRARY})
     endforeach()
     add_dependencies(tests_${label} ${name})
 endfunction()
@@ -120,37 +82,17 @@ function(caucus_test_script label source)
     get_filename_component(stem "${source}" NAME_WE)
     string(REGEX REPLACE "^test_" "" stem "${stem}")
     set(name "${label}.${stem}")
-    file(STRINGS "${source}" has_caucus REGEX "[$]{?CAUCUS[^_A-Z]")
-    if(has_caucus AND NOT TARGET caucus)
-        caucus_left_out("${name} of the tests" "it needs the program caucus")
-        return()
-    endif()
     add_test(NAME ${name} COMMAND "${source}")
     caucus_test_properties(${name} ${label})
-    if(TARGET caucus)
-        set_property(TEST ${name} APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
-    endif()
+    set_property(TEST ${name} APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
 endfunction()
 
 # What tests share.
 file(GLOB shared CONFIGURE_DEPENDS lib/*.c)
-if(shared)
-    set(missing "")
-    foreach(file IN LISTS shared)
-        if(NOT missing)
-            caucus_missing_for("${file}" missing)
-            string(REGEX REPLACE "(, )?libcaucus_lib.a" "" missing "${missing}") # itself
-        endif()
-    endforeach()
-    if(missing)
-        caucus_left_out("what tests share (tests/lib)" "it needs ${missing}")
-    else()
-        add_library(caucus_lib STATIC ${shared})
-        target_link_libraries(caucus_lib PUBLIC caucus_all $<TARGET_NAME_IF_EXISTS:PkgConfig::CUNIT>)
-    endif()
-endif()
+add_library(caucus_lib STATIC ${shared})
+target_link_libraries(caucus_lib PUBLIC caucus_all PkgConfig::CUNIT)
 
-foreach(label IN ITEMS unit model conformance golden schema swarm quorum engine plugin real released cli verify bench)
+foreach(label IN ITEMS unit model conformance golden schema swarm quorum engine plugin real released cli verify manual bench)
     add_custom_target(tests_${label})
     file(GLOB tests CONFIGURE_DEPENDS ${label}/test_*.c)
     file(GLOB others CONFIGURE_DEPENDS ${label}/*.c)
@@ -183,30 +125,25 @@ foreach(label IN ITEMS unit model conformance golden schema swarm quorum engine 
 endforeach()
 
 # Each option by a test of its own: tests/options/cases.json.
-if(TARGET caucus)
-    file(READ options/cases.json cases)
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS options/cases.json)
-    string(JSON count LENGTH "${cases}" cases)
-    math(EXPR last "${count} - 1")
-    set(options --every)
-    foreach(i RANGE ${last})
-        string(JSON option MEMBER "${cases}" cases ${i})
-        list(APPEND options ${option})
-    endforeach()
-    foreach(option IN LISTS options)
-        string(REGEX REPLACE "^--" "" name "${option}")
-        add_test(NAME option.${name} COMMAND sh "${CMAKE_CURRENT_SOURCE_DIR}/options/show.sh" ${option})
-        caucus_test_properties(option.${name} options)
-        set_property(TEST option.${name} APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
-    endforeach()
-endif()
+file(READ options/cases.json cases)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS options/cases.json)
+string(JSON count LENGTH "${cases}" cases)
+math(EXPR last "${count} - 1")
+set(options --every)
+foreach(i RANGE ${last})
+    string(JSON option MEMBER "${cases}" cases ${i})
+    list(APPEND options ${option})
+endforeach()
+foreach(option IN LISTS options)
+    string(REGEX REPLACE "^--" "" name "${option}")
+    add_test(NAME option.${name} COMMAND sh "${CMAKE_CURRENT_SOURCE_DIR}/options/show.sh" ${option})
+    caucus_test_properties(option.${name} options)
+    set_property(TEST option.${name} APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
+endforeach()
 
 # What tests/run.sh --sanitizers runs (CMakePresets.json, test preset debug).
 add_custom_target(tests_sanitized)
-add_dependencies(tests_sanitized tests_unit tests_model tests_conformance tests_engine)
-if(TARGET caucus)
-    add_dependencies(tests_sanitized caucus)
-endif()
+add_dependencies(tests_sanitized tests_unit tests_model tests_conformance tests_engine caucus)
 
 include(fuzz/targets.cmake)
 
@@ -234,10 +171,8 @@ foreach(script IN ITEMS twelve conformance kill stale races hour gaps left comma
                         tools minor_release large_cib verify margin questions)
     caucus_test_long(real.${script} real "${CMAKE_CURRENT_SOURCE_DIR}/real/${script}.sh")
 endforeach()
-if(TARGET caucus)
-    caucus_test_long(verify.scenarios verify "${CMAKE_CURRENT_SOURCE_DIR}/verify/scenarios.sh")
-    set_property(TEST verify.scenarios APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
-endif()
+caucus_test_long(verify.scenarios verify "${CMAKE_CURRENT_SOURCE_DIR}/verify/scenarios.sh")
+set_property(TEST verify.scenarios APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
 caucus_test_long(vm.machines vm "${CMAKE_CURRENT_SOURCE_DIR}/vm/machines.sh")
 # The longest go first, so that none keeps a lone processor busy at the end.
 foreach(test IN ITEMS unit.rare unit.tune model.crash_matrix model.facts model.rivals schema.schema golden.engines
@@ -275,7 +210,7 @@ foreach(what IN ITEMS arrows headers switches lengths folders format words calls
     caucus_test_properties(tidy.${what} tidy)
     caucus_test_properties(tidy.${what}.bad tidy)
 endforeach()
-if(TARGET caucus_core AND NOT CAUCUS_SANITIZE)
+if(NOT CAUCUS_SANITIZE)
     add_library(tidy_bad_symbols STATIC tidy/bad/symbols/core/bad.c)
     set(archive "$<TARGET_FILE:tidy_bad_symbols>")
     add_test(NAME tidy.symbols COMMAND sh "${tidy}" symbols "$<TARGET_FILE:caucus_core>")
@@ -291,9 +226,7 @@ endif()
 if(NOT CAUCUS_SANITIZE AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
     set(programs "")
     foreach(program IN ITEMS caucus caucus-sim caucus-report caucus-run caucus-testbed caucus-node)
-        if(TARGET ${program})
-            list(APPEND programs "$<TARGET_FILE:${program}>")
-        endif()
+        list(APPEND programs "$<TARGET_FILE:${program}>")
     endforeach()
     add_test(NAME tidy.hardened COMMAND sh "${CMAKE_CURRENT_SOURCE_DIR}/tidy/hardened.sh" ${programs})
     caucus_test_properties(tidy.hardened tidy)

@@ -179,7 +179,7 @@ want "which is not the first of all" [ "$first" != "$(awk '$3 ~ /^[0-9]+$/ { pri
 
 checked=0
 : >seen
-for file in "$scenarios"/*.json; do
+for file in "$scenarios"/*.json "$scenarios"/testbed/*.json "$scenarios"/cases/*.json; do
     expected=$(sed -n 's/^    "exit": \([0-9]*\),\{0,1\}$/\1/p' "$file" | head -1)
     case $expected in 0 | 1 | 2 | 3) ;; *) continue ;; esac
     call 0 validate --on "$file" --runs 1 --jobs 1 --format json

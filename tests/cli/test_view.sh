@@ -18,7 +18,7 @@ scenario=crash-while-another-is-down.json
 several=coordinator-lost-in-installing.json
 many=sixty-four-nodes.json
 for file in "$scenario" "$several" "$many"; do
-    cp "scenarios/$file" "$tmp"
+    cp "$(scenario_path "${file%.json}")" "$tmp"
 done
 cd "$tmp"
 

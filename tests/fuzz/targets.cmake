@@ -26,7 +26,7 @@ function(caucus_fuzz_target name)
     add_dependencies(tests_fuzz ${target})
 endfunction()
 
-caucus_fuzz_target(scenario scenarios/*.json tests/released/*/profile.json tests/released/*/captured.json
+caucus_fuzz_target(scenario scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json tests/released/*/profile.json tests/released/*/captured.json
                    tests/released/*/run*/scenario.json)
 caucus_fuzz_target(calendar)
 caucus_fuzz_target(cluster tests/cli/capture/corosync.conf tests/released/*/corosync.conf)

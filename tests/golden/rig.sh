@@ -39,6 +39,11 @@ need() {
     [ "$3" -ge "$1" ] || fail "at least $1 $2 were expected, $3 it was"
 }
 
+# scenario_path NAME: the file of a shipped scenario, whichever directory it is in.
+scenario_path() {
+    find scenarios -maxdepth 2 -name "$1.json" ! -path '*/campaigns/*'
+}
+
 # The end of each script.
 finish() {
     if [ "$failures" -gt 0 ]; then

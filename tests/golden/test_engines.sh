@@ -57,7 +57,7 @@ compare() {
     fi
 }
 
-for scenario in scenarios/*.json; do
+for scenario in scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json; do
     compare "$scenario" 1
 done
 need 20 "scenarios on both engines" "$uncontended"

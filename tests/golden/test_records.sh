@@ -20,7 +20,7 @@ check() {
     name=$1
     shift
     dir=$tmp/$name
-    run "$dir" "scenarios/$name.json" || fail "$name"
+    run "$dir" "$(scenario_path "$name")" || fail "$name"
     nodes=$(printf '%s\n' "$@" | jq -R . | jq -s .)
 
     over "$dir/records.ndjson" -r --argjson nodes "$nodes" \
@@ -36,7 +36,7 @@ check() {
     checks=$((checks + 1))
 
     code=0
-    "$CAUCUS" simulate "scenarios/$name.json" --format json >"$tmp/stdout" 2>"$tmp/err" || code=$?
+    "$CAUCUS" simulate "$(scenario_path "$name")" --format json >"$tmp/stdout" 2>"$tmp/err" || code=$?
     want "$name: --format json must print records.ndjson" cmp "$tmp/stdout" "$dir/records.ndjson"
     want "$name: --format json must have the exit code of the run" [ "$code" -eq "$run_code" ]
     want "$name: nothing is said beside the records" [ ! -s "$tmp/err" ]
@@ -162,7 +162,7 @@ want "and none where nobody was before" [ ! -e "$tmp/contoso-fc1/earlier.ndjson"
 # What a person reads instead has the same in it, notes and reasons included.
 summary() {
     code=0
-    "$CAUCUS" simulate "scenarios/$1.json" >"$tmp/summary" 2>/dev/null || code=$?
+    "$CAUCUS" simulate "$(scenario_path "$1")" >"$tmp/summary" 2>/dev/null || code=$?
     want "$1: the summary must say: $2" grep -q -- "$2" "$tmp/summary"
     want "$1: no line of the summary may end with blanks" [ -z "$(grep ' $' "$tmp/summary")" ]
 }

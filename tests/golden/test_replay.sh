@@ -8,7 +8,7 @@ without_pictures
 journals=0
 several=0
 count=0
-for scenario in scenarios/*.json tests/golden/weather.json; do
+for scenario in scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json tests/golden/weather.json; do
     dir=$tmp/$(basename "$scenario" .json)
     run "$dir" "$scenario" || fail "$scenario"
     code=0

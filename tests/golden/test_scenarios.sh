@@ -5,7 +5,7 @@
 
 engines=$((1 + CAUCUS_WITH_SIMGRID))
 count=0
-for scenario in scenarios/*.json tests/golden/*.json; do
+for scenario in scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json tests/golden/*.json; do
     count=$((count + 1))
     if ! "$CAUCUS" scenario test "$scenario" >"$tmp/out" 2>&1; then
         fail "$scenario: exit code other than 0"
@@ -21,7 +21,7 @@ need 20 "scenarios" "$count"
 # Each kind of expectation, broken by itself. FILE WHAT | sed's command on the file | what is said
 while IFS='|' read -r what change said; do
     file=${what%% *} what=${what#* }
-    sed "$change" "scenarios/$file.json" >"$tmp/changed.json"
+    sed "$change" "$(scenario_path "$file")" >"$tmp/changed.json"
     code=0
     "$CAUCUS" scenario test --engine heap "$tmp/changed.json" >"$tmp/out" 2>&1 || code=$?
     want "expect.$what: exit code must be 1, is $code" [ "$code" -eq 1 ]

@@ -36,7 +36,7 @@ engines=heap
 count=0
 program=$plain
 for engine in $engines; do
-    for scenario in scenarios/*.json tests/golden/weather.json; do
+    for scenario in scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json tests/golden/weather.json; do
         [ "$scenario" != scenarios/cases/thousand-nodes.json ] || [ "$engine" = heap ] || continue
         twice "$scenario" --engine "$engine"
         count=$((count + 1))
@@ -49,7 +49,7 @@ need 20 "scenarios" "$count"
 if [ -x "$(dirname "$CAUCUS")/caucus-report" ] && command -v gnuplot >/dev/null; then
     program=$CAUCUS
     for name in contoso-fc1 two-coordinators-alive eight-nodes-one-uplink; do
-        twice "scenarios/$name.json"
+        twice "$(scenario_path "$name")"
         for file in cmd.sh scenario.json manifest.json journal.ndjson trace.txt records.ndjson \
             report.json report.html timeline.svg quorum.svg world.ndjson votes.csv; do
             want "$name: $file must be there" [ -s "$tmp/here/$file" ]

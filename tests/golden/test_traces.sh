@@ -14,7 +14,7 @@ without_pictures
 
 # story NAME: the traces of all coordinators of a scenario, one after another.
 story() {
-    run "$tmp/$1" "scenarios/$1.json" --engine heap --seed 1 || return 1
+    run "$tmp/$1" "$(scenario_path "$1")" --engine heap --seed 1 || return 1
     grep '"directory"' "$tmp/$1/manifest.json" |
         sed 's/.*"name": "\([^"]*\)", "directory": "\([^"]*\)".*/\1 \2/' |
         while read -r coordinator directory; do

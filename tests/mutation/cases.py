@@ -70,7 +70,8 @@ def split(test):
     if name == "golden.scenarios":  # its loop over the files, on the faster engine
         simulator = environment["CAUCUS"]
         return [Case(f"{name}: {path}", [simulator, "scenario", "test", "--engine", "heap", path], environment)
-                for path in sorted(glob.glob("scenarios/*.json") + glob.glob("tests/golden/*.json"))]
+                for path in sorted(glob.glob("scenarios/*.json") + glob.glob("scenarios/testbed/*.json")
+                                   + glob.glob("scenarios/cases/*.json") + glob.glob("tests/golden/*.json"))]
     whole = Case(name, command, environment)
     names = []
     if source_of(test):

@@ -10,7 +10,7 @@
 
 pages=()
 for name in contoso-fc1 kinds-of-failure sixty-four-nodes; do
-    "$caucus" simulate "$top/scenarios/$name.json" --engine heap --out "$work/$name" >"$work/said" 2>&1 || [ $? = 2 ]
+    "$caucus" simulate "$name" --engine heap --out "$work/$name" >"$work/said" 2>&1 || [ $? = 2 ]
     pages+=("$name=$work/$name/report.html")
 done
 sed "s|\"runs\": 2500|\"runs\": 70|; s|\.\./|$top/scenarios/|" "$top/scenarios/campaigns/demo.json" >"$work/demo.json"

@@ -5,7 +5,7 @@
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 for name in contoso-fc1 kinds-of-failure; do
-    "$caucus" simulate "$top/scenarios/$name.json" --engine heap --out "$work/$name" >"$work/said" 2>&1 || [ $? = 2 ]
+    "$caucus" simulate "$name" --engine heap --out "$work/$name" >"$work/said" 2>&1 || [ $? = 2 ]
 done
 cd "$keep" || exit
 NODE_PATH=$work/node_modules flock "$work/contoso-fc1/journal.ndjson" \

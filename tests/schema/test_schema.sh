@@ -10,7 +10,7 @@ cp "$CAUCUS" "$(dirname "$CAUCUS")/caucus-sim" "$tmp/"
 want "scenarios/schema/scenario.json must be what \`caucus scenario schema\` says; write it anew and look at the difference" \
     cmp -s "$tmp/schema.json" scenarios/schema/scenario.json
 mkdir "$tmp/good"
-for file in scenarios/*.json; do
+for file in scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json; do
     cp "$file" "$tmp/good/$(basename "$file" .json)-as-written.json"
     "$CAUCUS" scenario expand "$file" >"$tmp/good/$(basename "$file" .json)-expanded.json"
 done

@@ -4,7 +4,7 @@
 #include "sim/run/run.h"
 #include "tests/lib/unit.h"
 
-#include <dirent.h>
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -210,17 +210,12 @@ static void play(const char *path)
 
 static void test_scenarios(void)
 {
-    DIR *folder = opendir("scenarios");
-    CU_ASSERT_PTR_NOT_NULL_FATAL(folder);
-    for (struct dirent *entry; (entry = readdir(folder)) != NULL;) {
-        char path[300];
-        const char *end = strrchr(entry->d_name, '.');
-        if (end != NULL && strcmp(end, ".json") == 0) {
-            snprintf(path, sizeof path, "scenarios/%s", entry->d_name);
-            play(path);
-        }
+    glob_t found;
+    CU_ASSERT_EQUAL_FATAL(glob("scenarios/{,testbed/,cases/}*.json", GLOB_BRACE, NULL, &found), 0);
+    for (size_t i = 0; i < found.gl_pathc; i++) {
+        play(found.gl_pathv[i]);
     }
-    closedir(folder);
+    globfree(&found);
 }
 
 /* Progress that is renewed is progress made anew, whenever it was written last. */

@@ -40,10 +40,10 @@ static char *whole_file(const char *name)
 
 static void test_examples_round_trip(void)
 {
-    char *pattern = in_top("scenarios/*.json");
+    char *pattern = in_top("scenarios/{,testbed/,cases/}*.json");
     glob_t found;
 
-    CU_ASSERT_EQUAL_FATAL(glob(pattern, 0, NULL, &found), 0);
+    CU_ASSERT_EQUAL_FATAL(glob(pattern, GLOB_BRACE, NULL, &found), 0);
     CU_ASSERT(found.gl_pathc >= 14);
     for (size_t i = 0; i < found.gl_pathc; i++) {
         char *why = NULL, *first, *second;
@@ -73,11 +73,11 @@ static void test_examples_round_trip(void)
 
 static void test_examples_have_plans(void)
 {
-    char *pattern = in_top("scenarios/*.json");
+    char *pattern = in_top("scenarios/{,testbed/,cases/}*.json");
     uint32_t uncontended = 0;
     glob_t found;
 
-    CU_ASSERT_EQUAL_FATAL(glob(pattern, 0, NULL, &found), 0);
+    CU_ASSERT_EQUAL_FATAL(glob(pattern, GLOB_BRACE, NULL, &found), 0);
     for (size_t i = 0; i < found.gl_pathc; i++) {
         char *why = NULL;
         const char *because = NULL;
