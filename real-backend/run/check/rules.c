@@ -1,4 +1,4 @@
-/* The rules of `caucus check`; their table is at the end. real-backend/CHECK.md describes them. */
+/* The rules of `caucus check`; their table is at the end. */
 #include "core/util/file.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/capture/tree.h"
@@ -76,7 +76,7 @@ static void cib_size(struct check *check)
     size_t size = strlen(wire_text(check->answer->look.cluster.cib));
     if (size >= (size_t)NODE_OUTPUT_MAX / 4 * 3) {
         check_find(check, NULL, "",
-                   "the CIB with its status has %zu MiB; Caucus reads at most %u MiB", size >> 20,
+                   "the CIB with its status is %zu MiB; Caucus reads at most %u MiB", size >> 20,
                    NODE_OUTPUT_MAX >> 20);
     }
 }
@@ -191,7 +191,7 @@ static void fencing(struct check *check)
     if (property(check, name) != NULL && !tree_is_true(property(check, name))) {
         CAU_OWNED char *remedy = xasprintf("crm_attribute --name %s --update true", name);
         check_find(check, NULL, remedy,
-                   "fencing is off: the roles of a node that hangs may run twice");
+                   "fencing is off: if a node hangs, its resources may run on two nodes at once");
         return;
     }
     EACH_NODE(i)
@@ -238,13 +238,13 @@ static void role_owners(struct check *check)
         runs |= strcmp(role->id, ROLE_ID) == 0 && *role->node != '\0';
     }
     if (!runs) {
-        check_find(check, NULL, "", "the self-updating role runs nowhere");
+        check_find(check, NULL, "", "the self-updating role is not running on any node");
     }
     EACH_NODE(i)
     {
         if (snapshot_has_word(check->told[i].stuck, ROLE_ID)) {
             check_find(check, name_of(check, i), "",
-                       "no other node can take the self-updating role");
+                       "no other node can run the self-updating role");
         }
     }
 }
@@ -354,53 +354,113 @@ static void options_work(struct check *check)
     }
 }
 
-/* The first 19 are in the order of Test-CauSetup's. */
+/* The first 19 are in the order of Test-CauSetup's. The comment above each row states when the rule
+ * is satisfied. It is written for users, in Markdown: CHECK-RULES.md is generated from it. */
 const struct check_rule check_rules[] = {
+    /* The cluster has quorum, every node is online, and nothing is in maintenance mode. */
     {"available", CHECK_ERROR, NULL, available, NULL},
+    /* This machine can log in to every node and become root. */
     {"reachable", CHECK_ERROR, ask, reachable, NULL},
+    /* Root on each node can log in to the other nodes, by their names or at the addresses in
+     * `/etc/caucus/cluster.json`. */
     {"peers", CHECK_ERROR | CHECK_WITH_ROLE, ask_peers, check_said, NULL},
+    /* All nodes have the same release of the distribution and of Pacemaker. */
     {"versions", CHECK_WARNING | CHECK_SEVERAL, ask, check_same_settings, "caucus scan CLUSTER"},
+    /* Neither dpkg nor rpm has an unfinished package. */
     {"packages", CHECK_ERROR, ask, check_said, NULL},
+    /* Corosync and Pacemaker start at boot, or from an enabled timer. */
     {"services", CHECK_WARNING, NULL, services, NULL},
+    /* No timer of unattended-upgrades, dnf-automatic, os-update or transactional-update installs
+     * updates. Cron jobs and your own timers are not detected. */
     {"auto-updates", CHECK_ERROR | CHECK_QUICK, ask, check_said, NULL},
+    /* All nodes have the same repositories enabled; none is contacted. Accounts and queries in URLs
+     * are neither compared nor shown. A path component that may be a token (16 characters or more,
+     * with a digit or a capital letter) is shown as a checksum. */
     {"sources", CHECK_WARNING | CHECK_QUICK | CHECK_SEVERAL, ask, check_same_settings, NULL},
+    /* `reboot.target` is not masked, and no program inhibits a shutdown. */
     {"restart", CHECK_WARNING | CHECK_QUICK, ask, check_said, NULL},
+    /* The package managers of all nodes use the same proxy, or none. */
     {"proxy", CHECK_WARNING | CHECK_SEVERAL, ask, check_same_settings, NULL},
+    /* Every node has `caucus` and the resource agent of the self-updating role. */
     {"role-installed", CHECK_ERROR | CHECK_WITH_ROLE, ask, check_said, NULL},
+    /* The self-updating role is enabled. */
     {"role-enabled", CHECK_WARNING | CHECK_WITH_ROLE, NULL, role_enabled,
      "caucus role enable CLUSTER"},
+    /* The plug-ins that the options name can be used on every node. */
     {"plugins", CHECK_ERROR, ask_plugins, check_said, "caucus plugin register CLUSTER FILE"},
+    /* All nodes have identical plug-in files. */
     {"same-plugins", CHECK_WARNING | CHECK_QUICK | CHECK_SEVERAL, ask_plugin_files,
      check_same_files, NULL},
+    /* The options are valid for this cluster's nodes and sites. If you specify no options, those of
+     * the self-updating role are checked. */
     {"options", CHECK_ERROR, NULL, options_fit, "caucus help options"},
+    /* The self-updating role is running, and could move if its node were drained. */
     {"role-owners", CHECK_ERROR | CHECK_WITH_ROLE, NULL, role_owners,
      "crm_resource -r " ROLE_ID " --clear && crm_resource -r " ROLE_ID " --cleanup"},
+    /* The pre-update and post-update scripts can be read on this machine, and every node has their
+     * interpreter and their configuration. */
     {"scripts", CHECK_ERROR, ask_scripts, check_said, NULL},
+    /* All nodes have the same storage probe and script configurations. With the self-updating role,
+     * they also have the same scripts. */
     {"same-scripts", CHECK_WARNING | CHECK_QUICK | CHECK_SEVERAL, ask_script_files,
      check_same_files, NULL},
+    /* Every option can take effect. For example, `warn_after` is less than `stop_after`. */
     {"unused-options", CHECK_WARNING, NULL, options_work, NULL},
+    /* `/boot` has space for one more kernel, and `/usr` and `/var` have 500 MiB free. */
     {"room", CHECK_WARNING, ask, check_said, NULL},
+    /* Fencing is enabled, and each node can be fenced by another with a device that is started and
+     * responds. No node is really fenced; to prove a device, drain a node and use `stonith_admin
+     * --reboot NODE`. SBD without a disk is assumed to work. At the start of a run, Caucus checks
+     * only that fencing is enabled. */
     {"fencing", CHECK_ERROR | CHECK_QUICK | CHECK_SEVERAL, ask_devices, fencing,
      "crm_mon --one-shot --inactive --failcounts"},
+    /* Each node's clock is within 10 seconds of this machine's. If all nodes are reported, suspect
+     * this machine's clock. */
     {"clocks", CHECK_WARNING, NULL, clocks, "timedatectl set-ntp true"},
+    /* Every service is running, and is promoted if it is promotable. Services that were stopped on
+     * purpose or lack their ticket are ignored, as are those that depend on them. */
     {"down", CHECK_WARNING, NULL, check_services_down, NULL},
+    /* No service has a failed start or promotion on record, every promotable service has a replica
+     * that can be promoted, and PostgreSQL's replicas are in sync. */
     {"degraded", CHECK_WARNING, NULL, check_services_degraded,
      "crm_mon --one-shot --inactive --show-node-attributes"},
+    /* No node has an unmanaged or blocked resource. A run would refuse to drain such a node. */
     {"unmanaged", CHECK_ERROR | CHECK_SEVERAL, NULL, check_services_unmanaged, NULL},
+    /* No `cli-ban` constraint from moving or banning a service is in effect. */
     {"bans", CHECK_WARNING | CHECK_QUICK, NULL, check_bans, NULL},
+    /* Caucus knows more about each replica than its promotion score, because it belongs to DRBD or
+     * PostgreSQL or because a node has a storage probe. */
     {"score-only", CHECK_NOTE | CHECK_SEVERAL, check_ask_storage_probe, check_score_only,
      "install -D -m 755 YOUR-PROBE /etc/caucus/storage-probe"},
+    /* SAP HANA has `AUTOMATED_REGISTER=true`, so that a former primary becomes a replica. */
     {"hana-register", CHECK_NOTE | CHECK_QUICK | CHECK_SEVERAL, NULL, check_hana_register, NULL},
+    /* No promotable resource uses the agent `pgsql`, whose former primary does not start again
+     * without help. */
     {"pgsql-switchover", CHECK_NOTE | CHECK_QUICK | CHECK_SEVERAL, NULL, check_pgsql_switchover,
      NULL},
+    /* The file `PGSQL.lock` of the agent `pgsql` exists only on the primary. */
     {"pgsql-lock", CHECK_WARNING, check_ask_pgsql_lock, check_pgsql_lock, NULL},
+    /* `force_pause_no_drain` is not used where dlm runs, because the node would be fenced. */
     {"dlm", CHECK_ERROR | CHECK_QUICK | CHECK_SEVERAL, NULL, check_dlm,
      "caucus policy explain force_pause_no_drain"},
+    /* No service depends on a ticket. Each site of a booth cluster has its own lock, and cannot
+     * test the services whose ticket it does not hold. */
     {"tickets", CHECK_NOTE | CHECK_QUICK, NULL, check_tickets,
      "caucus lock take OTHER-SITE -- caucus run CLUSTER"},
+    /* No attribute that Caucus writes is defined twice for a node or the self-updating role.
+     * `caucus recover` merges duplicates and keeps the value that is in effect. */
     {"duplicates", CHECK_WARNING | CHECK_QUICK, NULL, check_duplicates, "caucus recover CLUSTER"},
+    /* The CIB, including its status, is smaller than 48 MiB. Caucus reads at most 64 MiB. */
     {"cib-size", CHECK_WARNING | CHECK_QUICK, NULL, cib_size, "cibadmin --query | wc -c"},
+    /* Each health check (gate) responds within a minute. A command is run with `CAUCUS_GATE=check`
+     * and an empty `CAUCUS_RUN`. "Not now" and firing alerts are accepted. The gates of the
+     * self-updating role are tested only by `caucus check local` on a node. */
     {"gates", CHECK_ERROR, NULL, check_gates, "caucus policy explain gate"},
+    /* Each receiver of notices is usable: a webhook answers an HTTP OPTIONS request without a
+     * redirection, a command has valid syntax and its program exists, `sendmail` or journald is
+     * present, and a metrics directory is writable. Only `--send-notice`, which sends a test notice
+     * with the event `attention`, proves that an address or token is correct. The receivers of the
+     * self-updating role are tested only by `caucus check local` on a node. */
     {"receivers", CHECK_ERROR, NULL, check_receivers, "caucus policy explain notify"},
     {0},
 };
