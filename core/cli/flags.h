@@ -10,13 +10,14 @@
 #include "core/cli/options.h"
 
 enum cau_flag_kind {
-    CAU_FLAG_TRUTH,  /* bool; nothing follows */
-    CAU_FLAG_TEXT,   /* const char *, not empty */
-    CAU_FLAG_WORD,   /* const char *: one of those in `value`, like "heap|simgrid" */
-    CAU_FLAG_SECOND, /* bool: whether it is the second one of two such words */
-    CAU_FLAG_WHOLE,  /* uint32_t or uint64_t, min .. max */
-    CAU_FLAG_TIME,   /* cau_msec */
-    CAU_FLAG_CALL,   /* whatever `take` makes of it */
+    CAU_FLAG_TRUTH,   /* bool; nothing follows */
+    CAU_FLAG_TEXT,    /* const char *, not empty */
+    CAU_FLAG_WORD,    /* const char *: one of those in `value`, like "heap|simgrid" */
+    CAU_FLAG_SECOND,  /* bool: whether it is the second one of two such words */
+    CAU_FLAG_WHOLE,   /* uint32_t or uint64_t, min .. max */
+    CAU_FLAG_TIME,    /* cau_msec */
+    CAU_FLAG_CALL,    /* whatever `take` makes of it */
+    CAU_FLAG_OPERAND, /* const char *: an argument that is not a flag; see CAU_OPERAND */
 };
 
 struct cau_flag {
@@ -41,17 +42,19 @@ struct cau_flag {
     .kind = CAU_FLAG_WHOLE, .size = sizeof(((struct type *)0)->member), CAU_FLAG_AT(type, member), \
     .min = (least), .max = (most)
 
-struct cau_flags {
-    const char *command; /* "policy validate" */
-    const struct cau_flag *list;
-    size_t count;
-    uint16_t which; /* flags with one of these bits; 0: all */
-    /* What is no flag; "-" is none. NULL: there may be no such word. */
-    int (*word)(void *into, const char *word);
-    /* An option of a run, a switch with "true"; NULL: it takes none. */
-    int (*option)(void *into, const struct cau_option *option, const char *text);
-    bool (*allowed)(const void *into, const struct cau_option *option); /* NULL: all */
-};
+/* Rows for the arguments that are not flags, in their order. The member must start as NULL.
+ * Messages use both names: "DIR is missing", "unexpected argument; the run directory is out". */
+#define CAU_OPERAND(name, noun, type, member)                                                      \
+    {                                                                                              \
+        name, noun, NULL, CAU_FLAG_OPERAND, CAU_FLAG_AT(type, member), .min = 1                    \
+    }
+#define CAU_OPTIONAL_OPERAND(name, noun, type, member)                                             \
+    {                                                                                              \
+        name, noun, NULL, CAU_FLAG_OPERAND, CAU_FLAG_AT(type, member)                              \
+    }
+
+struct cau_command;           /* see command.h */
+#define cau_flags cau_command /* deprecated */
 
 #define CAU_FLAGS_HELP (-1)
 
@@ -60,18 +63,22 @@ struct cau_flags {
 
 /* Reads the words from `argv` to the NULL at its end. Returns 0, CAU_FLAGS_HELP when --help is
  * among them, or CAU_EXIT_USAGE (or what a function above returned) after a sentence. */
-int cau_flags_read(const struct cau_flags *flags, void *into, char **argv);
+int cau_flags_read(const struct cau_command *command, void *into, char **argv);
 
-/* Gives an option of a run to `flags->option`, unless its list of names is empty or cut in two. */
-int cau_flags_option(const struct cau_flags *flags, void *into, const struct cau_option *option,
+/* Gives an option of a run to `command->option`, unless its list of names is empty or cut in two.
+ */
+int cau_flags_option(const struct cau_command *command, void *into, const struct cau_option *option,
                      const char *text);
 
 /* The flags, each with what it does. */
-void cau_flags_help(FILE *file, const struct cau_flags *flags);
+void cau_flags_help(FILE *file, const struct cau_command *command);
 void cau_flags_row(FILE *file, const char *name, const char *value, const char *what);
 
 /* Writes `text` from `column` on in lines for a terminal, further ones after `indent` blanks. */
 void cau_wrap(FILE *file, const char *text, int indent, int column);
+
+/* Writes an indented term, and `text` from `column` on. */
+void cau_wrap_item(FILE *file, const char *term, const char *text, int column);
 
 /* Where the name in "--name=value" ends, or NULL. After the name of an option of a run it may be a
  * colon, as in PowerShell: "-MaxFailedNodes:1". */
@@ -80,5 +87,7 @@ const char *cau_flags_separator(const char *word);
 /* A POSIX shell makes the same word of "-Force:$true" and "-Force:$false". */
 #define CAU_FLAG_NO_VALUE                                                                          \
     "expected a value after the colon; in a shell, write true or false without $"
+
+#include "core/cli/command.h" /* for the users of struct cau_flags */
 
 #endif

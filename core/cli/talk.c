@@ -1,14 +1,9 @@
 #include "core/cli/talk.h"
 
-#include "core/driver/exit.h"
 #include "core/util/owned.h"
 #include "core/util/plain.h"
 
-#include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
 
 void cau_talk_begin(void)
 {
@@ -16,20 +11,33 @@ void cau_talk_begin(void)
     cau_plain_stream(&stderr);
 }
 
+static void print_message(const char *command, const char *format, va_list args)
+    __attribute__((format(printf, 2, 0)));
+
+static void print_message(const char *command, const char *format, va_list args)
+{
+    CAU_OWNED char *text = xvasprintf(format, args);
+    cau_plain_line(text); /* whoever's words are in it */
+    CAU_TEXT(plain);
+    cau_plain_add(&plain, text, strlen(text));
+    fprintf(stderr, "caucus%s%s: %s\n", *command != '\0' ? " " : "", command, plain.data);
+}
+
 void cau_say(const char *command, const char *format, ...)
 {
     va_list args;
-    CAU_OWNED char *text = NULL;
     va_start(args, format);
-    if (vasprintf(&text, format, args) < 0) {
-        text = NULL;
-    }
+    print_message(command, format, args);
     va_end(args);
-    cau_plain_line(text); /* whoever's words are in it */
-    CAU_TEXT(plain);
-    cau_plain_add(&plain, text != NULL ? text : "", text != NULL ? strlen(text) : 0);
-    fprintf(stderr, "caucus%s%s: %s\n", *command != '\0' ? " " : "", command,
-            text != NULL && !plain.failed ? plain.data : "out of memory");
+}
+
+int cau_fail(const char *command, int code, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    print_message(command, format, args);
+    va_end(args);
+    return code;
 }
 
 int cau_say_why(const char *command, char *why, int code)

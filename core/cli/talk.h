@@ -2,6 +2,8 @@
 #ifndef CAU_TALK_H
 #define CAU_TALK_H
 
+#include "core/driver/exit.h"
+
 #include <stdarg.h>
 #include <stddef.h>
 
@@ -14,6 +16,12 @@ void cau_say(const char *command, const char *format, ...) __attribute__((format
 
 /* The same for a malloc'd sentence, which is freed; returns `code`. NULL says "out of memory". */
 int cau_say_why(const char *command, char *why, int code);
+
+/* Prints a message as cau_say does, and returns `code`. */
+int cau_fail(const char *command, int code, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
+#define cau_usage_error(command, ...) cau_fail((command), CAU_EXIT_USAGE, __VA_ARGS__)
 
 /* The exit code of a command that is over: `code`, or, after a sentence, CAU_EXIT_INTERNAL when
  * what it printed could not be written whole (a full disk). */

@@ -10,6 +10,7 @@
 #include "core/driver/rundir.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
+#include "core/util/process.h"
 #include "core/util/units.h"
 #include "scenarios/format/write.h"
 #include "sim/cmd/commands.h"
@@ -19,7 +20,6 @@
 #include "sim/run/progress.h"
 #include "sim/run/room.h"
 #include "sim/run/show.h"
-#include "sim/study/child.h"
 #include "sim/study/over.h"
 
 #include <errno.h>
@@ -264,7 +264,8 @@ static bool render(const char *stage)
     struct sim_progress progress;
     sim_progress_begin(&progress, STDERR_FILENO);
     sim_progress_say(&progress, "drawing the charts");
-    int code = sim_child_run((const char *[]){program, stage, NULL}, false, NULL);
+    int code = process_run(
+        &(struct process){(const char *[]){program, stage, NULL}, .out = PROCESS_DEV_NULL});
     sim_progress_say(&progress, NULL);
     if (code != 0) {
         cau_say("simulate", "note: the run is saved without charts; `caucus report` draws them");

@@ -3,14 +3,14 @@
 
 #include "core/cli/talk.h"
 #include "core/driver/exit.h"
-#include "core/util/file.h"
 #include "core/util/owned.h"
-#include "sim/study/child.h"
+#include "core/util/process.h"
 #include "sim/study/estimate.h"
 
-#include <errno.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#define SCENARIO_BYTES_MAX ((size_t)256 << 20) /* as of a scenario file */
 
 struct question question_new(const char *command)
 {
@@ -41,8 +41,8 @@ bool question_is_live(const struct question *question)
 static int capture(const char *command, const char *cluster, const struct sim_over *over,
                    struct scenario **ret)
 {
-    CAU_OWNED char *program = cau_beside("caucus");
-    const char *argv[2 * SIM_OVER_MAX + 7] = {program, "capture", "--for-run", cluster};
+
+    const char *argv[2 * SIM_OVER_MAX + 7] = {"caucus", "capture", "--for-run", cluster};
     const char *start = NULL; /* the one setting that is no option of a run */
     size_t count = 4;
     if (over->profile != NULL) {
@@ -58,7 +58,7 @@ static int capture(const char *command, const char *cluster, const struct sim_ov
         }
     }
     CAU_OWNED char *text = NULL;
-    int code = program != NULL ? sim_child_run(argv, false, &text) : -errno;
+    int code = process_capture(&(struct process){argv, .sibling = true}, SCENARIO_BYTES_MAX, &text);
     if (code < 0 || code > 128) {
         cau_say(command, "%s: cannot be captured: `caucus capture`: %s", cluster,
                 code < 0 ? strerror(-code) : strsignal(code - 128));

@@ -2,12 +2,12 @@
 #include "core/cli/talk.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
+#include "core/util/process.h"
 #include "scenarios/format/write.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/out_dir.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/cmd/verify/part.h"
-#include "sim/study/child.h"
 #include "sim/study/verify/describe.h"
 
 #include <inttypes.h>
@@ -69,7 +69,7 @@ static void write_page(const char *dir)
     unlink(chart);
     if (front == NULL || reporter == NULL || access(reporter, X_OK) != 0) {
         cau_say("verify", "note: no page: the program caucus-report is not installed");
-    } else if (sim_child_run(argv, false, NULL) != 0) {
+    } else if (process_run(&(struct process){argv, .out = PROCESS_DEV_NULL}) != 0) {
         cau_say("verify", "note: no page was made; `caucus verify report %s` tries again", dir);
     }
 }
