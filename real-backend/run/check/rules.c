@@ -76,7 +76,7 @@ static void cib_size(struct check *check)
     size_t size = strlen(wire_text(check->answer->look.cluster.cib));
     if (size >= (size_t)NODE_OUTPUT_MAX / 4 * 3) {
         check_find(check, NULL, "",
-                   "the CIB with its status is %zu MiB; Caucus reads at most %u MiB", size >> 20,
+                   "the CIB with its status has %zu MiB; Caucus reads at most %u MiB", size >> 20,
                    NODE_OUTPUT_MAX >> 20);
     }
 }
