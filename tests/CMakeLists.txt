@@ -174,33 +174,22 @@ endforeach()
 caucus_test_long(verify.scenarios verify "${CMAKE_CURRENT_SOURCE_DIR}/verify/scenarios.sh")
 set_property(TEST verify.scenarios APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
 caucus_test_long(vm.machines vm "${CMAKE_CURRENT_SOURCE_DIR}/vm/machines.sh")
-# The longest go first, so that none keeps a lone processor busy at the end.
-foreach(test IN ITEMS unit.rare unit.tune model.crash_matrix model.facts model.rivals schema.schema golden.engines
-                      golden.seeds cli.slurm cli.campaign cli.rare cli.wrong_inputs)
-    if(TEST ${test})
-        set_tests_properties(${test} PROPERTIES COST 10)
-    endif()
-endforeach()
-# Longer than a minute: not for everybody who changes something, but in .ci/run (test preset minutes). They run alone:
-# who is late is fenced.
-foreach(test IN ITEMS real.cluster real.ordinary)
-    if(TEST ${test})
-        set_property(TEST ${test} APPEND PROPERTY LABELS minutes)
-        set_tests_properties(${test} PROPERTIES RUN_SERIAL ON TIMEOUT 900)
-    endif()
-endforeach()
-foreach(kind IN ITEMS faults pair refusals rest role stops waits)
-    set_property(TEST cli.guard_${kind} APPEND PROPERTY LABELS minutes)
-endforeach()
-foreach(test IN ITEMS cli.role_ends cli.pins cli.large_run cli.large_cib released.resting_role plugin.many verify.policies
-                      plugin.effect_apt plugin.effect_dnf plugin.effect_zypper)
+# Tests that take more than about 20 seconds are not for everybody who changes something. .ci/run runs them (test
+# preset minutes), the longest first so that none keeps a lone processor busy at the end.
+set(cost 100)
+foreach(test IN ITEMS real.cluster real.ordinary cli.guard_role plugin.many golden.engines schema.schema plugin.cases_dnf
+                      cli.role_ends released.resting_role cli.pins golden.seeds cli.large_run cli.role_schedule
+                      plugin.effect_dnf cli.guard_stops plugin.cases_zypper cli.slurm cli.guard_refusals cli.left_out
+                      cli.guard_faults cli.guard_waits cli.shared_cib verify.policies cli.capture_cluster
+                      cli.downtime_real cli.rare plugin.apt cli.new_kernel cli.resume_startup cli.large_cib
+                      plugin.effect_zypper swarm.mutants cli.stop_waiting cli.replication cli.capture_questions
+                      cli.guard_pair cli.guard_rest plugin.effect_apt plugin.cases_apt)
+    math(EXPR cost "${cost} - 1")
     set_property(TEST ${test} APPEND PROPERTY LABELS minutes)
-    set_tests_properties(${test} PROPERTIES TIMEOUT 900)
+    set_tests_properties(${test} PROPERTIES TIMEOUT 900 COST ${cost})
 endforeach()
-foreach(manager IN ITEMS apt dnf zypper)
-    set_property(TEST plugin.cases_${manager} APPEND PROPERTY LABELS minutes)
-    set_tests_properties(plugin.cases_${manager} PROPERTIES TIMEOUT 900)
-endforeach()
+# A real cluster runs alone, because a node that answers late is fenced.
+set_tests_properties(real.cluster real.ordinary PROPERTIES RUN_SERIAL ON)
 
 # Tests that read the sources, each with a bad sample that it must refuse.
 set(tidy "${CMAKE_CURRENT_SOURCE_DIR}/tidy/check.sh")
