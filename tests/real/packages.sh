@@ -1,6 +1,6 @@
 #!/bin/bash
 # Each way of real-backend/INSTALL.md to install Caucus, from the last commit: built in one minimal Debian 12, then
-# installed, used and removed in another. Prints the transcript of that page's first ten minutes.
+# installed, used and removed in another. Prints a transcript of the tutorial's first section.
 # Needs root, mmdebstrap, Debian's mirror (or CAUCUS_TESTBED_MIRROR), and 3 GB under $TMPDIR.
 # shellcheck disable=SC2016 # the shell inside expands these
 set -euo pipefail
@@ -87,12 +87,13 @@ use_deb() {
 }
 
 first_minutes() {
-    cp /mnt/caucus_*.deb .
+    install_packages /mnt/caucus_*.deb
     while read -r line; do
         echo "\$ $line"
         sh -c "$line" 2>&1 </dev/null
     done </mnt/commands | tee /mnt/transcript
     ls tonight/report.html tonight/timeline.svg
+    [ -s report.html ]
     apt-get -y purge caucus
     nothing_left
 }
@@ -109,7 +110,7 @@ use_rpm() {
 
 mirror=${CAUCUS_TESTBED_MIRROR:-http://deb.debian.org/debian}
 git clone --quiet --bare --no-local "$top" "$work/shared/caucus.git"
-sed -n 's/^    \$ //p' "$top/real-backend/INSTALL.md" >"$work/shared/commands"
+sed -n '/^## 1[.]/q; s/^    \$ sudo //p' "$top/real-backend/TUTORIAL.md" >"$work/shared/commands"
 apt-config dump | sed -nE '/^Acquire::(https?::Proxy|Check-Valid-Until|Check-Date) /p' >"$work/apt.conf"
 mmdebstrap --quiet --variant=minbase --aptopt="$work/apt.conf" --dpkgopt=force-unsafe-io --skip=cleanup/apt/lists \
     bookworm "$work/builder" "$mirror" || skip "no minimal Debian can be made from $mirror"
