@@ -173,12 +173,16 @@ add_custom_command(OUTPUT "${embedded}" VERBATIM
                    DEPENDS real-backend/testbed/embed.cmake ${texts})
 target_sources(caucus_testbed PRIVATE "${embedded}")
 
-# The resource agent of the self-updating role, likewise.
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS real-backend/run/role/agent.sh)
-file(READ real-backend/run/role/agent.sh bytes HEX)
-string(REGEX REPLACE "(..)" "0x\\1," bytes "${bytes}")
-file(CONFIGURE OUTPUT real-backend/agent.c CONTENT "const char role_agent[] = {${bytes} 0};\n")
-target_sources(caucus_run PRIVATE "${CMAKE_BINARY_DIR}/real-backend/agent.c")
+# caucus_embed(LIBRARY NAME FILE): the file becomes the string NAME in that library.
+function(caucus_embed library name file)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
+    file(READ ${file} bytes HEX)
+    string(REGEX REPLACE "(..)" "0x\\1," bytes "${bytes}")
+    file(CONFIGURE OUTPUT embedded/${name}.c CONTENT "const char ${name}[] = {${bytes} 0};\n")
+    target_sources(caucus_${library} PRIVATE "${CMAKE_BINARY_DIR}/embedded/${name}.c")
+endfunction()
+caucus_embed(run role_agent real-backend/run/role/agent.sh)
+caucus_embed(scenarios scn_key_descriptions scenarios/format/keys.txt)
 
 target_include_directories(caucus_sim SYSTEM PUBLIC "${RANDOM123_INCLUDE_DIR}")
 # SimGrid ends an actor by unwinding its stack: clean-ups in C must run on the way.
