@@ -1,7 +1,7 @@
 /* The format of a file as tables: one row is one key. scn_root is a scenario's.
  *
- * The reader, the writer, the defaults, scenario_free and the test that holds README.md to the
- * format all walk these rows, so that a key exists everywhere or nowhere. What a row cannot say
+ * The reader, the writer, the defaults, scenario_free and the JSON Schemas
+ * all walk these rows, so that a key exists everywhere or nowhere. What a row cannot say
  * (two keys that exclude each other, names that must exist) stands in check.c. Private to this
  * folder. */
 #ifndef SCENARIO_FORMAT_H
@@ -123,11 +123,6 @@ struct scn_law {
 extern const struct scn_law scn_laws[4];
 
 extern const struct scn_table campaign_root; /* of a campaign's plan */
-
-/* Calls `each` for every key of a format: "nodes[].votes", with its default as JSON text (NULL:
- * none). */
-void scn_format_keys(const struct scn_table *root,
-                     void (*each)(void *ctx, const char *path, const char *fallback), void *ctx);
 
 /* The name of something that is referred to. */
 const char *scn_name(const struct scenario *scenario, enum scn_ref ref, uint32_t index);

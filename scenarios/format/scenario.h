@@ -1,6 +1,6 @@
 /* A scenario in memory: the cluster, what is wrong with it, what shall be done, what must come out.
  *
- * One strict reader and one writer. Every field is described in README.md beside this file. Strings
+ * One strict reader and one writer. Every field is described in keys.txt beside this file. Strings
  * and arrays belong to the scenario and go with scenario_free. Times are nanoseconds (world) unless
  * the name says _ms; a duration that may vary is a distribution. */
 #ifndef SCENARIO_H

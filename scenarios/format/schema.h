@@ -7,7 +7,7 @@
 #ifndef SCENARIO_SCHEMA_H
 #define SCENARIO_SCHEMA_H
 
-/* malloc'd text, without an end of line; NULL: no memory. */
+/* malloc'd text, without an end of line. */
 char *scenario_schema(void);
 char *campaign_schema(void); /* of a campaign's plan */
 

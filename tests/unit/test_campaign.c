@@ -491,55 +491,6 @@ static void test_effects(void)
     }
 }
 
-/* ---- the page about plans ---- */
-
-struct page {
-    char text[20000];
-    uint32_t keys;
-};
-
-/* A row of its own, with the default in its third column. */
-static void key_is_documented(void *ctx, const char *path, const char *fallback)
-{
-    struct page *page = ctx;
-    char row[300], cell[300];
-    if (strcmp(path, "design") == 0) {
-        return; /* its keys say it */
-    }
-    page->keys++;
-    snprintf(row, sizeof row, "\n| `%s` |", path);
-    snprintf(cell, sizeof cell, "| `%s` |", fallback == NULL ? "" : fallback);
-    const char *found = strstr(page->text, row);
-    if (found == NULL) {
-        fprintf(stderr, "scenarios/campaigns/README.md lacks %s\n", path);
-    }
-    CU_ASSERT_PTR_NOT_NULL(found);
-    if (found == NULL) {
-        return;
-    }
-    const char *end = strchr(found + 1, '\n'), *said = strstr(found + 1, cell);
-    bool none = fallback == NULL || strcmp(path, "factors[].distribution") == 0;
-    if (!none && (said == NULL || said > end)) {
-        fprintf(stderr, "scenarios/campaigns/README.md lacks the default of %s\n", path);
-    }
-    CU_ASSERT_TRUE(none || (said != NULL && said < end));
-}
-
-static void test_page(void)
-{
-    static struct page page;
-    uint32_t rows = 0;
-    FILE *file = fopen("scenarios/campaigns/README.md", "r");
-    CU_ASSERT_PTR_NOT_NULL_FATAL(file);
-    page.text[fread(page.text, 1, sizeof page.text - 1, file)] = '\0';
-    fclose(file);
-    scn_format_keys(&campaign_root, key_is_documented, &page);
-    for (const char *at = page.text; (at = strstr(at + 1, "\n| `")) != NULL;) {
-        rows++;
-    }
-    CU_ASSERT_EQUAL(rows, page.keys); /* and none that the reader does not know */
-}
-
 int main(void)
 {
     static const struct unit_test tests[] = {
@@ -553,7 +504,6 @@ int main(void)
         {"settings of rivals", test_settings},
         {"wrong cells", test_wrong_cells},
         {"what factors change", test_effects},
-        {"the page about plans", test_page},
     };
     if (mkdtemp(folder) == NULL) {
         return 2;

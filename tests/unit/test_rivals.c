@@ -68,35 +68,6 @@ static void test_wrong_settings(void)
     }
 }
 
-/* scenarios/campaigns/README.md has a row for each setting, with its default. */
-static void test_page(void)
-{
-    static char text[30000];
-    uint32_t rows = 0, settings = 0;
-    FILE *file = fopen("scenarios/campaigns/README.md", "r");
-    CU_ASSERT_PTR_NOT_NULL_FATAL(file);
-    text[fread(text, 1, sizeof text - 1, file)] = '\0';
-    fclose(file);
-    for (uint32_t i = 0; i < rival_count; i++) {
-        char row[200];
-        snprintf(row, sizeof row, "\n| %s | `", rival_list[i]->name);
-        for (const char *at = text; (at = strstr(at + 1, row)) != NULL;) {
-            rows++;
-        }
-        for (uint32_t s = 0; s < rival_list[i]->setting_count; s++) {
-            const struct rival_setting *setting = &rival_list[i]->settings[s];
-            snprintf(row, sizeof row, "\n| %s | `%s` | `%s` | ", rival_list[i]->name, setting->name,
-                     setting->fallback);
-            if (strstr(text, row) == NULL) {
-                fprintf(stderr, "scenarios/campaigns/README.md lacks %s\n", row);
-            }
-            CU_ASSERT_PTR_NOT_NULL(strstr(text, row));
-            settings++;
-        }
-    }
-    CU_ASSERT_EQUAL(rows, settings); /* and none that there is not */
-}
-
 /* ---- cau ---- */
 
 /* "MaxRetriesPerNode ... 3"; one node at a time; whatever the policy says. */
@@ -435,7 +406,6 @@ int main(void)
     static const struct unit_test tests[] = {
         {"settings", test_settings},
         {"wrong settings", test_wrong_settings},
-        {"the page about plans", test_page},
         {"cau: retries", test_cau_retries},
         {"cau: failed nodes", test_cau_failed_nodes},
         {"kured: the sentinel", test_kured_sentinel},

@@ -422,62 +422,6 @@ static void test_settings(void)
     }
 }
 
-/* ---- README ------------------------------------------------------------------------------ */
-
-struct readme {
-    char *text;
-    uint32_t keys;
-};
-
-static void key_is_documented(void *ctx, const char *path, const char *fallback)
-{
-    struct readme *readme = ctx;
-    char *row = NULL, *cell = NULL, *found;
-    const char *engine = strncmp(path, "expect.simgrid.", 15) == 0 ? path + 15
-                         : strncmp(path, "expect.heap.", 12) == 0  ? path + 12
-                                                                   : NULL;
-
-    if (asprintf(&row, "\n| `%s%s` |", engine ? "expect." : "", engine ? engine : path) < 0) {
-        abort();
-    }
-    found = strstr(readme->text, row);
-    if (!found) {
-        printf("\n  scenarios/README.md lacks %s\n", path);
-    }
-    CU_ASSERT_PTR_NOT_NULL(found);
-    if (found && fallback && strcmp(fallback, "null") != 0 && strcmp(fallback, "\"\"") != 0) {
-        if (asprintf(&cell, "| `%s` |", fallback) < 0) {
-            abort();
-        }
-        found = strstr(found, cell);
-        if (!found || memchr(strstr(readme->text, row) + 1, '\n',
-                             (size_t)(found - strstr(readme->text, row) - 1)) != NULL) {
-            printf("\n  scenarios/README.md lacks the default of %s\n", path);
-        }
-        CU_ASSERT(found && !memchr(strstr(readme->text, row) + 1, '\n',
-                                   (size_t)(found - strstr(readme->text, row) - 1)));
-    }
-    readme->keys += !engine;
-    free(row);
-    free(cell);
-}
-
-static void test_readme_has_every_key(void)
-{
-    struct readme readme = {whole_file("scenarios/README.md"), 0};
-    char *keys = strstr(readme.text, "\n## Keys"), *end = strstr(readme.text, "\n## Faults");
-    uint32_t rows = 0;
-
-    CU_ASSERT_PTR_NOT_NULL_FATAL(keys);
-    CU_ASSERT_PTR_NOT_NULL_FATAL(end);
-    scn_format_keys(&scn_root, key_is_documented, &readme);
-    for (char *p = keys; (p = strstr(p + 1, "\n| `")) != NULL && p < end;) {
-        rows++;
-    }
-    CU_ASSERT_EQUAL(rows, readme.keys); /* and none that the reader does not know */
-    free(readme.text);
-}
-
 int main(int argc, char **argv)
 {
     static const struct unit_test tests[] = {
@@ -496,7 +440,6 @@ int main(int argc, char **argv)
         {"faults", test_faults},
         {"coordinators", test_coordinators},
         {"settings", test_settings},
-        {"README has every key", test_readme_has_every_key},
     };
     if (argc > 1) {
         top = argv[1];

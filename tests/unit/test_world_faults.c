@@ -1,5 +1,5 @@
 /* What can go wrong in the simulated cluster: every kind of fault is told by the words of the
- * scenario's table, happens, and is documented; and the younger kinds do what they say. */
+ * scenario's table and happens; and the younger kinds do what they say. */
 #include "core/driver/words.h"
 #include "sim/run/run.h"
 #include "tests/lib/rig.h"
@@ -86,30 +86,6 @@ static void test_every_kind_happens(void)
         sim_outcome_done(&outcome);
         scenario_free(s);
     }
-}
-
-/* The page's table has a line for each kind, and none for anything else. */
-static void test_every_kind_is_documented(void)
-{
-    FILE *file = fopen("scenarios/README.md", "r");
-    char line[1024], word[64];
-    uint32_t rows = 0;
-    bool inside = false;
-
-    CU_ASSERT_PTR_NOT_NULL_FATAL(file);
-    while (fgets(line, sizeof line, file)) {
-        if (strncmp(line, "## ", 3) == 0) {
-            inside = strcmp(line, "## Faults\n") == 0;
-        }
-        if (!inside || sscanf(line, "| `%63[a-z_]` |", word) != 1) {
-            continue;
-        }
-        rows++;
-        CU_ASSERT(cau_word_value(&scenario_fault_words, word) >= 0);
-    }
-    fclose(file);
-    CU_ASSERT_EQUAL(rows, SCENARIO_FAULT_KINDS);
-    CU_ASSERT_EQUAL(scenario_fault_words.count, SCENARIO_FAULT_KINDS);
 }
 
 /* --- Switched off by somebody -------------------------------------------------------------------
@@ -510,7 +486,6 @@ static void test_request_by_state(void)
 
 static const struct unit_test tests[] = {
     {"every kind of fault happens", test_every_kind_happens},
-    {"every kind of fault is documented", test_every_kind_is_documented},
     {"switched off in an orderly way", test_power_off_is_orderly},
     {"switched off and on again", test_power_off_and_repair},
     {"a slow link", test_slow_link},

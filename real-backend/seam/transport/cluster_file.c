@@ -1,5 +1,5 @@
-/* A cluster file: JSON that says how a cluster's nodes are reached (real-backend/README.md,
- * "CLUSTER").
+/* A cluster file: JSON that says how a cluster's nodes are reached (real-backend/ACCESS.md,
+ * "Addresses and jump hosts").
  *
  * It can name options of ssh, and with them programs, so only one that nobody else can change is
  * read; the same goes for the ssh configuration that it names. */
