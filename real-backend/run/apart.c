@@ -1,38 +1,31 @@
 /* Nodes that a run must not take out together, because a role would have no place: Pacemaker's
  * scheduler knows them, and the plan's conflict groups keep them apart. */
-#include "core/util/text.h"
 #include "real-backend/capture/describe.h"
 #include "real-backend/run/drive.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 static void tell(const struct run *run, uint32_t group)
 {
-    struct cau_text names;
-    cau_text_init(&names);
+    CAU_TEXT(names);
     for (uint32_t i = 0; i < run->scenario->node_count; i++) {
         const struct scenario_node *node = &run->scenario->nodes[i];
         if ((node->conflict_groups >> group & 1) != 0) {
-            cau_text_printf(&names, "%s%s", names.size > 0 ? ", " : "", node->name);
+            cau_text_item(&names, ", ", "%s", node->name);
         }
     }
     if (names.size > 0) {
         run_say(run->request, "note: one at a time, since a role would have no place: %s",
                 names.data);
     }
-    cau_text_done(&names);
 }
 
 void run_keep_apart(struct run *run, const struct real_answer *answer)
 {
     const struct snapshot *snapshot = &answer->snapshot;
-    struct cau_text notes;
     if (run->request->clusterless || run->scenario->options.policy.max_parallel_nodes < 2) {
         return;
     }
-    cau_text_init(&notes);
-    uint32_t *groups = capture_keep_apart(answer, &run->cluster, &notes);
+    CAU_TEXT(notes);
+    CAU_OWNED uint32_t *groups = capture_keep_apart(answer, &run->cluster, &notes);
     if (groups == NULL) {
         run_say(run->request, "note: which nodes must not be out together is not known: %.*s",
                 (int)strcspn(notes.data, "\n"), notes.data);
@@ -49,6 +42,4 @@ void run_keep_apart(struct run *run, const struct real_answer *answer)
     if (merged != NULL) {
         run_say(run->request, "note: %.*s", (int)strcspn(merged, "\n"), merged);
     }
-    free(groups);
-    cau_text_done(&notes);
 }

@@ -2,15 +2,11 @@
  * `continue` leave a numbered request for whoever drives the run; `caucus run --suspend-node` and
  * `--resume-node` set a mark that all following runs heed. */
 #include "core/driver/exit.h"
-#include "core/util/text.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/waiting.h"
-
-#include <stdlib.h>
-#include <string.h>
-#include <time.h>
+#include <unistd.h>
 
 #define PATIENCE_MS 10000 /* for the run to take it up */
 #define PAUSE_MS    300
@@ -23,43 +19,27 @@ static const struct {
     {"continue", "Resume", "the run continues", "continue"},
 };
 
-/* Is there still a request that nobody took up? */
-static int is_pending(const struct real_cluster *cluster, bool *ret, char **reterr_why)
-{
-    struct real_answer answer = {0};
-    int code = real_ask_cluster(cluster, RUN_ASK_MS, &answer, reterr_why);
-    if (code == 0) {
-        *ret = answer.snapshot.request.id != 0 && answer.snapshot.lock.phase != CAU_LOCK_FREE;
-        real_answer_done(&answer);
-    }
-    return code;
-}
-
 /* Waits for the acknowledgement. */
 static int wait_for_it(const struct run_request *request, const struct real_cluster *cluster,
                        size_t kind)
 {
-    cau_msec limit = run_now() + PATIENCE_MS;
-    char *why = NULL;
-    bool pending = true;
-    while (pending) {
-        int code = is_pending(cluster, &pending, &why);
+    RUN_ANSWER answer = {0};
+    for (cau_msec limit = run_now() + PATIENCE_MS;; usleep(PAUSE_MS * 1000)) {
+        int code = run_refresh(request, cluster, &answer);
         if (code != 0) {
-            return run_say_why(request, why, code);
+            return code;
         }
-        if (pending && run_now() >= limit) {
+        if (answer.snapshot.request.id == 0 || answer.snapshot.lock.phase == CAU_LOCK_FREE) {
+            puts(kinds[kind].done);
+            return 0;
+        }
+        if (run_now() >= limit) {
             run_say(request,
                     "no answer from the run within 10 s; it will %s when its coordinator is back",
                     kinds[kind].late);
             return CAU_EXIT_FAILED;
         }
-        if (pending) {
-            struct timespec pause = {.tv_nsec = PAUSE_MS * 1000000L};
-            nanosleep(&pause, NULL);
-        }
     }
-    printf("%s\n", kinds[kind].done);
-    return 0;
 }
 
 /* The runs are canceled already. The request only wakes their coordinators, which may be dead. */
@@ -67,11 +47,9 @@ static int wait_for_waiting_runs(const struct real_cluster *cluster)
 {
     cau_msec limit = run_now() + PATIENCE_MS;
     for (bool pending = true; pending;) {
-        CAU_AT_END(real_answer_done) struct real_answer answer = {0};
-        CAU_OWNED char *why = NULL;
-        nanosleep(&(struct timespec){.tv_nsec = PAUSE_MS * 1000000L}, NULL);
-        pending = real_ask_cluster(cluster, RUN_ASK_MS, &answer, &why) == 0 &&
-                  answer.snapshot.request.id != 0;
+        RUN_ANSWER answer = {0};
+        usleep(PAUSE_MS * 1000);
+        pending = run_try_refresh(cluster, &answer) && answer.snapshot.request.id != 0;
         if (pending && run_now() >= limit) {
             run_waiting_acknowledge(cluster, &answer);
             break;
@@ -96,20 +74,17 @@ static int ask(const struct run_request *request, const struct real_cluster *clu
         run_say(request, "there is no run in progress on cluster %s", capture_name(answer));
         return CAU_EXIT_REFUSED;
     }
-    char *who = run_who(), *why = NULL;
-    struct run_reply answered = {.code = CAU_RC_UNKNOWN};
+    CAU_OWNED char *who = run_who();
+    RUN_REPLY reply = {0};
     struct wire_request ask = {.verb = WIRE_ASK, .name = kinds[kind].word, .text = who};
-    code = real_ask(cluster, answer->contact, &ask, RUN_ASK_MS, run_on_reply, &answered, &why);
-    uint8_t result = answered.code;
-    free(answered.text);
-    free(who);
+    code = run_send(request, cluster, answer->contact, ask, &reply);
     if (code != 0) {
-        return run_say_why(request, why, code);
+        return code;
     }
-    if (result != CAU_RC_OK) {
+    if (reply.code != CAU_RC_OK) {
         run_say(request, "the request could not be written: %s",
-                result == CAU_RC_NO_QUORUM ? "the cluster has no quorum"
-                                           : cau_word(&cau_words_result, result));
+                reply.code == CAU_RC_NO_QUORUM ? "the cluster has no quorum"
+                                               : cau_word(&cau_words_result, reply.code));
         return CAU_EXIT_UNREACHABLE;
     }
     if (rests) {
@@ -122,19 +97,14 @@ static int ask(const struct run_request *request, const struct real_cluster *clu
 
 int run_cmd_ask(struct run_request *request)
 {
-    struct real_cluster cluster;
-    struct real_answer answer = {0};
+    RUN_CLUSTER cluster = {0};
+    RUN_ANSWER answer = {0};
     size_t kind = 0;
     while (strcmp(kinds[kind].command, request->command->name) != 0) {
         kind++;
     }
     int code = run_reach(request, &cluster, &answer);
-    if (code == 0) {
-        code = ask(request, &cluster, &answer, kind);
-        real_answer_done(&answer);
-        real_cluster_done(&cluster);
-    }
-    return code;
+    return code != 0 ? code : ask(request, &cluster, &answer, kind);
 }
 
 static int mark(const struct run_request *request, const struct real_cluster *cluster,
@@ -145,16 +115,16 @@ static int mark(const struct run_request *request, const struct real_cluster *cl
                                .node = node->name,
                                .node_id = node->id,
                                .text = out ? STORE_SUSPENDED : ""};
-    struct run_reply answered = {.code = CAU_RC_UNKNOWN};
-    char *why = NULL;
-    int code = real_ask(cluster, answer->contact, &ask, RUN_ASK_MS, run_on_reply, &answered, &why);
+    RUN_REPLY reply = {0};
+    int code = run_send(request, cluster, answer->contact, ask, &reply);
     if (code != 0) {
-        run_say_why(request, why, code);
-    } else if (answered.code != CAU_RC_OK) {
-        run_say(request, "node %s: the change could not be saved: %s", node->name,
-                wire_text(answered.text));
-        code = CAU_EXIT_UNREACHABLE;
-    } else if (out) {
+        return code;
+    }
+    if (reply.code != CAU_RC_OK) {
+        run_say(request, "node %s: the change could not be saved: %s", node->name, reply.text);
+        return CAU_EXIT_UNREACHABLE;
+    }
+    if (out) {
         printf("node %s is excluded from all runs until `caucus run %s --resume-node %s`%s\n",
                node->name, request->cluster, node->name,
                answer->snapshot.lock.phase != CAU_LOCK_FREE
@@ -163,16 +133,15 @@ static int mark(const struct run_request *request, const struct real_cluster *cl
     } else {
         printf("node %s takes part in runs again\n", node->name);
     }
-    free(answered.text);
-    return code;
+    return 0;
 }
 
 int run_cmd_leave_out(struct run_request *request)
 {
     const struct cau_options *options = &request->options;
     const char *name = options->suspend_node != NULL ? options->suspend_node : options->resume_node;
-    struct real_cluster cluster;
-    struct real_answer answer = {0};
+    RUN_CLUSTER cluster = {0};
+    RUN_ANSWER answer = {0};
     if (request->clusterless) {
         run_say(request, "a single machine without a cluster has no node to exclude");
         return CAU_EXIT_USAGE;
@@ -186,11 +155,7 @@ int run_cmd_leave_out(struct run_request *request)
         run_say(request, "%s: there is no node \"%s\" in cluster %s",
                 options->suspend_node != NULL ? "suspend_node" : "resume_node", name,
                 capture_name(&answer));
-        code = CAU_EXIT_USAGE;
-    } else {
-        code = mark(request, &cluster, &answer, node);
+        return CAU_EXIT_USAGE;
     }
-    real_answer_done(&answer);
-    real_cluster_done(&cluster);
-    return code;
+    return mark(request, &cluster, &answer, node);
 }

@@ -7,10 +7,9 @@
 
 #include "core/cli/options.h"
 #include "core/cli/terminal.h"
+#include "core/util/clock.h"
+#include "core/util/strv.h"
 #include "real-backend/seam/real.h"
-
-#include <stdbool.h>
-#include <stdint.h>
 
 enum run_which {
     RUN_RUN = 1u << 0,
@@ -82,17 +81,33 @@ void run_request_done(struct run_request *request);
 /* The flags of a command, one line each. */
 void run_request_help(const struct run_command *command);
 
+/* Locals that are released at the end of their block. Initialize them with {0}. */
+#define RUN_CLUSTER CAU_AT_END(real_cluster_done) struct real_cluster
+#define RUN_ANSWER  CAU_AT_END(real_answer_done) struct real_answer
+#define RUN_REPLY   CAU_AT_END(run_reply_clear) struct run_reply
+
 /* Reaches the cluster and looks at it once. Returns 0 (both to be ended by the caller), or an exit
  * code after a sentence. */
 int run_reach(const struct run_request *request, struct real_cluster *ret_cluster,
               struct real_answer *ret_answer);
 
-/* A callback of real_ask that keeps only the END. Its `ctx` is a struct run_reply. */
+/* Replaces `answer` with a new snapshot, or leaves it as it is if no node replies. run_refresh then
+ * prints why and returns an exit code; run_try_refresh only returns false. */
+int run_refresh(const struct run_request *request, const struct real_cluster *cluster,
+                struct real_answer *answer);
+bool run_try_refresh(const struct real_cluster *cluster, struct real_answer *answer);
+
+/* The result of a request to a node. */
 struct run_reply {
     char *text; /* malloc'd */
     uint8_t code;
 };
-void run_on_reply(void *ctx, const struct wire_said *said);
+void run_reply_clear(struct run_reply *reply);
+
+/* Sends a request to one node. Returns 0, or an exit code after a message if there was no reply.
+ * With `request` NULL it prints nothing. */
+int run_send(const struct run_request *request, const struct real_cluster *cluster,
+             const char *destination, struct wire_request question, struct run_reply *ret);
 
 /* Says a sentence in the command's name, as cau_say and cau_say_why do. */
 void run_say(const struct run_request *request, const char *format, ...)
@@ -102,10 +117,14 @@ int run_say_why(const struct run_request *request, char *why, int code);
 /* "USER@HOST", for whoever reads who it was; malloc'd. */
 char *run_who(void);
 
-cau_msec run_now(void);
+static inline cau_msec run_now(void)
+{
+    return clock_wall_ms();
+}
 
-/* 128 random bits in the form of a random UUID (version 4), so never all zero. False: errno. */
-bool run_draw_guid(struct cau_guid *ret);
+/* 128 random bits in the form of a random UUID (version 4), so never all zero. Returns 0, or an
+ * exit code after a message. */
+int run_draw_guid(const struct run_request *request, struct cau_guid *ret);
 
 /* Would the cluster keep quorum without this node? */
 bool run_can_be_missed(const struct snapshot *snapshot, const struct snapshot_node *node);

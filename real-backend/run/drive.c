@@ -8,18 +8,14 @@
 #include "real-backend/run/notice/notice.h"
 #include "real-backend/run/rest.h"
 
-#include "core/cli/talk.h"
 #include "core/cli/tell.h"
 #include "core/driver/exit.h"
 #include "core/driver/report/report.h"
-#include "core/util/text.h"
 #include "core/util/trust.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <signal.h>
-#include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 static struct real_backend *volatile asked; /* whom a signal tells */
@@ -65,37 +61,45 @@ static void catch_signals(struct real_backend *backend)
 
 /* ---- after a turn --------------------------------------------------------------------------- */
 
-static void complain(const struct run *run, char *why)
-{
-    run_say(run->request, "%s", why != NULL ? why : "out of memory");
-    free(why);
-}
-
-static struct cau_status_run status_of(const struct run *run)
+struct cau_status_run run_status(const struct run *run)
 {
     struct cau_status_run status;
     run->driver.ops->status(run->driver.state, &status);
     return status;
 }
 
+char *run_read(const struct run *run, const char *name, size_t *ret_size)
+{
+    char *why = NULL, *text = run_live_read(&run->live, name, ret_size, &why);
+    if (text == NULL) {
+        run_say_why(run->request, why, 0);
+    }
+    return text;
+}
+
+static bool write_report(struct run *run)
+{
+    char *why = NULL;
+    int code = run_live_report(&run->live, &why);
+    if (code != 0) {
+        run_say_why(run->request, why, code);
+    }
+    return code == 0;
+}
+
 static void send_records(struct run *run)
 {
-    char *why = NULL, name[64];
-    size_t size = 0;
-    struct cau_status_run status = status_of(run);
+    struct cau_status_run status = run_status(run);
     if (!status.touched || status.state == CAU_RUN_ENDED || status.rests_until != 0) {
         return;
     }
-    char *records = run_live_read(&run->live, "records.ndjson", &size, &why);
-    if (records == NULL) {
-        complain(run, why);
-        return;
+    CAU_OWNED char *records = run_read(run, "records.ndjson", NULL);
+    CAU_OWNED char *name = xasprintf("records-%" PRIu64 ".ndjson", status.epoch);
+    if (records != NULL) {
+        real_backend_save(run->backend, name, records);
+        run_downtime_save(run);
+        run_left_out_save(run);
     }
-    snprintf(name, sizeof name, "records-%" PRIu64 ".ndjson", status.epoch);
-    real_backend_save(run->backend, name, records);
-    run_downtime_save(run);
-    run_left_out_save(run);
-    free(records);
 }
 
 static void send_states(struct run *run)
@@ -119,12 +123,11 @@ static void fetch_due(struct run *run)
 
 static void do_due(struct run *run)
 {
-    char *why = NULL;
-    struct cau_status_run status = status_of(run);
+    struct cau_status_run status = run_status(run);
     send_states(run);
     run_step(run, &status);
     if (status.rests_until != 0 && !resting) {
-        complain(run, run_rest_sentence(run, &status));
+        run_say_why(run->request, run_rest_sentence(run, &status), 0);
     }
     resting = status.rests_until != 0;
     fetch_due(run);
@@ -135,9 +138,7 @@ static void do_due(struct run *run)
     }
     if (run->report_due && !real_backend_hurries(run->backend)) {
         run->report_due = false;
-        if (run_live_report(&run->live, &why) != 0) {
-            complain(run, why);
-        }
+        write_report(run);
     }
 }
 
@@ -276,10 +277,9 @@ static char *saved_file(void *ctx, uint32_t index, char **ret_name)
     enum { REPORT, RECORDS, JOURNAL, FILES };
     static const char *const files[FILES] = {"report.json", "records.ndjson", "journal.ndjson"};
     struct run *run = ctx;
-    uint64_t epoch = status_of(run).epoch;
-    char *why = NULL;
+    uint64_t epoch = run_status(run).epoch;
     if (index == REPORT) {
-        *ret_name = xasprintf("%s", files[REPORT]);
+        *ret_name = xstrdup(files[REPORT]);
         run_downtime_save(run);
         run_left_out_save(run);
     } else if (index == RECORDS) {
@@ -290,13 +290,7 @@ static char *saved_file(void *ctx, uint32_t index, char **ret_name)
     } else {
         return NULL;
     }
-    char *text = index != REPORT || run_live_report(&run->live, &why) == 0
-                     ? run_live_read(&run->live, files[index], &(size_t){0}, &why)
-                     : NULL;
-    if (text == NULL) {
-        complain(run, why);
-    }
-    return text;
+    return index != REPORT || write_report(run) ? run_read(run, files[index], NULL) : NULL;
 }
 
 static void say_sentence(void *ctx, const char *sentence)
@@ -337,11 +331,11 @@ struct wire_pair *run_arguments(const struct cau_options *options, uint32_t plug
                                 uint32_t *ret_count)
 {
     const struct cau_table *table = &options->plugin_arguments[plugin];
-    struct wire_pair *pairs = xcalloc(table->count + 1, sizeof *pairs);
-    for (uint32_t i = 0; pairs != NULL && i < table->count; i++) {
+    struct wire_pair *pairs = xcalloc(table->count, sizeof *pairs);
+    for (uint32_t i = 0; i < table->count; i++) {
         pairs[i] = (struct wire_pair){table->pairs[i].name, table->pairs[i].value};
     }
-    *ret_count = pairs != NULL ? table->count : 0;
+    *ret_count = table->count;
     return pairs;
 }
 
@@ -354,22 +348,17 @@ int run_prepare(struct run *run)
     }
     for (uint32_t i = 0; code == 0 && i < run->plan.plugin_count; i++) {
         run->programs[i] = program_of(run->scenario, options, i);
-        if (i >= options->plugin_argument_count) {
-            continue;
+        if (i < options->plugin_argument_count) {
+            run->arguments[i] = run_arguments(options, i, &run->argument_counts[i]);
         }
-        run->arguments[i] = run_arguments(options, i, &run->argument_counts[i]);
     }
     run->states = xcalloc(run->plan.node_count, sizeof *run->states);
     run->states_due = xcalloc(run->plan.node_count, sizeof *run->states_due);
     run->out = xcalloc(run->plan.node_count, sizeof *run->out);
     run->gone_since = xcalloc(run->plan.node_count, sizeof *run->gone_since);
     run->sites = xcalloc(run->plan.node_count, sizeof *run->sites);
-    for (uint32_t i = 0; run->sites != NULL && i < run->plan.node_count; i++) {
+    for (uint32_t i = 0; i < run->plan.node_count; i++) {
         run->sites[i] = run->scenario->sites[run->scenario->nodes[i].site].name;
-    }
-    if (code == 0 && (run->states == NULL || run->states_due == NULL || run->out == NULL ||
-                      run->gone_since == NULL || run->sites == NULL)) {
-        code = run_say_why(run->request, NULL, CAU_EXIT_INTERNAL);
     }
     return code;
 }
@@ -429,12 +418,19 @@ int run_connect(struct run *run)
 
 /* ---- all of it ------------------------------------------------------------------------------ */
 
+int run_phases(struct run *run, run_phase *const *phases)
+{
+    int code = 0;
+    for (; code == 0 && *phases != NULL; phases++) {
+        code = (*phases)(run);
+    }
+    return code;
+}
+
 int run_drive(struct run *run, enum cau_event_kind first)
 {
     struct cau_event event = {.at = run_now(), .kind = (uint8_t)first};
-    if (run_view_open(run) != 0) {
-        return run_say_why(run->request, NULL, CAU_EXIT_INTERNAL);
-    }
+    run_view_open(run);
     begun = first == CAU_EV_TAKEOVER;
     catch_signals(run->backend);
     for (uint32_t i = 0; run->plan.mode == CAU_MODE_RECOVER && i < run->plan.node_count; i++) {
@@ -450,10 +446,9 @@ int run_drive(struct run *run, enum cau_event_kind first)
     end_view(run);
     if (run->waiting.exit_code != 0 || (signals > 0 && !begun)) {
         run_live_remove(&run->live);
-        run->live_open = false;
         return run->waiting.exit_code != 0 ? run->waiting.exit_code : CAU_EXIT_CANCELED;
     }
-    struct cau_status_run status = status_of(run);
+    struct cau_status_run status = run_status(run);
     if (status.state != CAU_RUN_ENDED && (status.rests_until == 0 || rc != 0)) {
         run_say(run->request, "%s: the run was interrupted: %s; `caucus run --resume` continues it",
                 run->live.path, strerror(rc < 0 ? -rc : EIO));
@@ -471,15 +466,9 @@ void run_done(struct run *run)
         run_step_done();
         real_backend_free(run->backend);
     }
-    if (run->live_open) {
-        run_live_close(&run->live);
-    }
-    if (run->made_plan) {
-        scenario_plan_done(&run->made);
-    }
-    if (run->cluster_open) {
-        real_cluster_done(&run->cluster);
-    }
+    run_live_close(&run->live);
+    scenario_plan_done(&run->made);
+    real_cluster_done(&run->cluster);
     for (uint32_t i = 0; i < CAU_PLUGINS_MAX; i++) {
         free(run->arguments[i]);
     }

@@ -34,6 +34,7 @@ struct run {
     struct scenario_plan made;         /* of a fresh run */
     struct cau_journal_reader *reader; /* of a resumed one: holds its plan and names */
     char *journal;                     /* the text below it */
+    size_t journal_size;
     struct cau_plan plan;
     struct cau_names names;
     struct real_texts *texts;
@@ -47,7 +48,7 @@ struct run {
     char *forecast;             /* what the run will be like, as JSON; or NULL */
     char *forecast_text;        /* the same in a dozen lines */
     struct run_courses courses; /* of the simulated runs behind it */
-    struct run_live live;
+    struct run_live live;       /* its path is NULL unless it is open */
     struct real_backend *backend;
     struct notices *notices; /* or NULL */
     struct run_seam seam;
@@ -63,12 +64,11 @@ struct run {
     bool *states_due;        /* by node: the cluster does not know it yet */
     cau_msec other_heard_at; /* the coordinator that had the lock at first; 0 = nobody had it */
     bool other_is_silent;    /* ... for longer than a living one would be */
-    bool cluster_open, live_open, made_plan;
-    uint64_t first_epoch; /* of this process: the nodes keep its journal under that number */
-    bool continues;       /* a run that another coordinator began */
-    bool updates_due;     /* lines of updates.ndjson are not on the disk */
-    bool report_due;      /* a node or the run has a result */
-    bool records_due;     /* the nodes do not have the latest records */
+    uint64_t first_epoch;    /* of this process: the nodes keep its journal under that number */
+    bool continues;          /* a run that another coordinator began */
+    bool updates_due;        /* lines of updates.ndjson are not on the disk */
+    bool report_due;         /* a node or the run has a result */
+    bool records_due;        /* the nodes do not have the latest records */
     bool earlier_due;  /* the run of another coordinator was taken over: its records are wanted */
     bool pins_missing; /* a predecessor installed updates, and no node has its pins */
     bool ended;        /* the run's own result is there */
@@ -80,7 +80,16 @@ struct run {
     int signals_seen;
 };
 
+struct cau_status_run run_status(const struct run *run);
+
+/* Reads a file of the run directory. Returns malloc'd text, or NULL after a message. */
+char *run_read(const struct run *run, const char *name, size_t *ret_size);
+
 /* Each returns 0, or an exit code after a sentence. */
+
+/* Calls the phases, which end with NULL, until one fails. */
+typedef int run_phase(struct run *run);
+int run_phases(struct run *run, run_phase *const *phases);
 
 /* Looks at the cluster and makes scenario, plan and names of what it sees; says warnings. */
 int run_plan(struct run *run);
@@ -91,7 +100,7 @@ int run_plan(struct run *run);
 struct wire_pair *run_arguments(const struct cau_options *options, uint32_t plugin,
                                 uint32_t *ret_count);
 
-/* They become the policy of the scenario. 0 or -ENOMEM. */
+/* They become the policy of the scenario. Returns 0. */
 int run_set_options(const struct cau_options *options, const struct snapshot *snapshot,
                     struct scenario *scenario);
 
@@ -112,9 +121,8 @@ void run_done(struct run *run);
 /* Report, summary and pictures. Returns the run's exit code. */
 int run_finish(struct run *run, const struct cau_status_run *status);
 
-/* Decides what is shown of the run. Returns 0 or -ENOMEM; run_view_close and cau_screen_done are
- * due in any case. */
-int run_view_open(struct run *run);
+/* Decides what is shown of the run. run_view_close and cau_screen_done are due. */
+void run_view_open(struct run *run);
 
 /* Draws the view, if there is one, unless it was drawn just now and this is not its last state. */
 void run_view_show(struct run *run, bool last);

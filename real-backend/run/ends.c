@@ -1,42 +1,28 @@
 /* See ends.h. */
 #include "real-backend/run/ends.h"
 
-#include "core/util/alloc.h"
-
-#include <inttypes.h>
-#include <stdlib.h>
-
-static const cJSON *member(const cJSON *object, const char *key, enum json_kind kind)
+/* 0 for anything but a number in range. */
+static uint32_t seconds_of(const cJSON *json)
 {
-    bool is = object != NULL && json_kind(object) == JSON_OBJECT;
-    const cJSON *found = is ? json_get(object, key) : NULL;
-    return found != NULL && json_kind(found) == kind ? found : NULL;
-}
-
-static int64_t number_of(const cJSON *json, int64_t max)
-{
-    double number = json != NULL && json_kind(json) == JSON_NUMBER ? json->valuedouble : 0;
-    return number > 0 && number < (double)max ? (int64_t)number : 0;
+    double number = cJSON_IsNumber(json) ? json->valuedouble : 0;
+    return number > 0 && number < UINT32_MAX ? (uint32_t)number : 0;
 }
 
 /* ---- simulated runs ---- */
 
 bool run_courses_read(struct run_courses *ret, const cJSON *forecast)
 {
-    const cJSON *list = member(forecast, "Courses", JSON_ARRAY);
+    const cJSON *list = json_get_array(forecast, "Courses");
+    size_t count = json_count(list), size = json_count(json_first(list));
     *ret = (struct run_courses){0};
-    size_t count = list == NULL ? 0 : json_count(list);
-    size_t size = count == 0 ? 0 : json_count(json_first(list));
-    ret->seconds =
-        size == 0 || count > RUN_ENDS_MAX ? NULL : xcalloc(count * size, sizeof(uint32_t));
-    if (ret->seconds == NULL) {
+    if (size == 0 || count > RUN_ENDS_MAX) {
         return false;
     }
-    uint32_t *to = ret->seconds;
+    uint32_t *to = ret->seconds = xcalloc(count * size, sizeof *to);
     JSON_FOR_EACH (at, list) {
         const cJSON *second = json_first(at);
         for (size_t i = 0; i < size; i++) {
-            *to++ = (uint32_t)number_of(second, UINT32_MAX);
+            *to++ = seconds_of(second);
             second = second == NULL ? NULL : second->next;
         }
     }
@@ -47,38 +33,38 @@ bool run_courses_read(struct run_courses *ret, const cJSON *forecast)
 
 /* ---- beside the lock ---- */
 
-static void say_list(struct cau_text *text, const char *key, const uint32_t *list, uint32_t count)
+static void put_list(struct json_writer *json, const char *key, const uint32_t *list,
+                     uint32_t count)
 {
-    cau_text_say(text, key);
+    json_begin_array(json, key);
     for (uint32_t i = 0; i < count; i++) {
-        cau_text_printf(text, "%s%" PRIu32, i > 0 ? "," : "", list[i]);
+        json_put_uint(json, NULL, list[i]);
     }
-    cau_text_say(text, "]");
+    json_end(json);
 }
 
-void run_ends_say(const struct run_ends *ends, struct cau_text *text)
+void run_ends_write(const struct run_ends *ends, struct json_writer *json)
 {
     if (ends->count > 0) {
-        cau_text_printf(text, ",\"ends\":{\"since\":%" PRId64 ",\"by\":%" PRId64, ends->since,
-                        ends->by);
-        say_list(text, ",\"next\":[", ends->next, ends->count);
-        say_list(text, ",\"rest\":[", ends->rest, ends->count);
-        cau_text_say(text, "}");
+        json_begin_object(json, "ends");
+        json_put_int(json, "since", ends->since);
+        json_put_int(json, "by", ends->by);
+        put_list(json, "next", ends->next, ends->count);
+        put_list(json, "rest", ends->rest, ends->count);
+        json_end(json);
     }
 }
 
 struct run_ends run_ends_read(const cJSON *object)
 {
-    const cJSON *json = member(object, "ends", JSON_OBJECT);
-    const cJSON *next = member(json, "next", JSON_ARRAY);
-    const cJSON *rest = member(json, "rest", JSON_ARRAY);
-    struct run_ends ret = {.since = number_of(member(json, "since", JSON_NUMBER), INT64_MAX),
-                           .by = number_of(member(json, "by", JSON_NUMBER), INT64_MAX)};
-    next = next == NULL ? NULL : json_first(next);
-    rest = rest == NULL ? NULL : json_first(rest);
+    const cJSON *json = json_get(object, "ends");
+    const cJSON *next = json_first(json_get_array(json, "next"));
+    const cJSON *rest = json_first(json_get_array(json, "rest"));
+    struct run_ends ret = {.since = cau_msec_max(json_get_int(json, "since", 0), 0),
+                           .by = cau_msec_max(json_get_int(json, "by", 0), 0)};
     while (next != NULL && rest != NULL && ret.count < RUN_ENDS_MAX) {
-        ret.next[ret.count] = (uint32_t)number_of(next, UINT32_MAX);
-        ret.rest[ret.count++] = (uint32_t)number_of(rest, UINT32_MAX);
+        ret.next[ret.count] = seconds_of(next);
+        ret.rest[ret.count++] = seconds_of(rest);
         next = next->next;
         rest = rest->next;
     }

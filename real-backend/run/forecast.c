@@ -5,45 +5,37 @@
 #include "core/driver/exit.h"
 #include "core/util/file.h"
 #include "core/util/json.h"
-#include "core/util/owned.h"
 #include "real-backend/capture/capture.h"
 #include "real-backend/capture/describe.h"
 #include "real-backend/capture/history.h"
 #include "real-backend/node/base/job.h"
 #include "scenarios/format/write.h"
 
-#include <limits.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #define LIMIT_MS 60000
 
 #define REHEARSED "forecast" /* in a run directory: that of its simulation */
 
-/* Runs a program that lies beside this one. Returns its exit code, and what it said; -1 with a
- * sentence: it did not run. */
+/* Runs a program that lies beside this one. Returns its exit code, or -1 if it did not run.
+ * Replaces *ret_output with its output, and *reterr_why with the first line of its errors. */
 static int call(const char *name, const char *const *argv, const char *input, char **ret_output,
                 char **reterr_why)
 {
-    char *program = cau_beside(name);
-    struct node_tool tool = {
-        .program = program, .argv = argv, .input = input, .limit_ms = LIMIT_MS};
-    int status = -1;
+    CAU_OWNED char *program = cau_beside(name);
+    NODE_TOOL tool = {.program = program, .argv = argv, .input = input, .limit_ms = LIMIT_MS};
     if (program == NULL || access(program, X_OK) != 0) {
-        *reterr_why = xasprintf("the program %s is not installed", name);
-    } else if (node_tool_run(&tool) == 0) {
-        status = tool.status;
-        *ret_output = tool.output;
-        tool.output = NULL;
-        if (status != 0) {
-            *reterr_why = xasprintf("%.*s", (int)strcspn(tool.errors, "\n"), tool.errors);
-        }
-        node_tool_done(&tool);
+        cau_replace(reterr_why, xasprintf("the program %s is not installed", name));
+        return -1;
     }
-    free(program);
-    return status;
+    int rc = node_tool_run(&tool);
+    if (rc != 0) {
+        cau_replace(reterr_why, xasprintf("%s: cannot be started: %s", name, strerror(-rc)));
+        return -1;
+    }
+    cau_replace(ret_output, xstrdup(tool.output));
+    cau_replace(reterr_why, xstrndup(tool.errors, strcspn(tool.errors, "\n")));
+    return tool.status;
 }
 
 /* `scenario` has all options of the run: nothing of it is on a command line. */
@@ -61,17 +53,11 @@ static char *simulate(const char *scenario, char **reterr_why)
 /* The dozen lines, and what the expected end is counted from. */
 static void take(struct run *run, const char *answer)
 {
-    char *why = NULL;
-    cJSON *json = json_parse(answer, strlen(answer), &why);
-    const cJSON *text = json == NULL ? NULL : json_get(json, "Text");
-    if (text != NULL && json_kind(text) == JSON_STRING) {
-        run->forecast_text = xstrdup(text->valuestring);
-    }
-    if (json != NULL) {
-        run_courses_read(&run->courses, json);
-    }
-    cJSON_Delete(json);
-    free(why);
+    CAU_OWNED char *why = NULL;
+    JSON_OWNED *json = json_parse(answer, strlen(answer), &why);
+    const char *text = json_get_string(json, "Text", NULL);
+    run->forecast_text = text != NULL ? xstrdup(text) : NULL;
+    run_courses_read(&run->courses, json);
 }
 
 /* The replicas of such a service have no score now, which does not mean that they never will. */
@@ -94,12 +80,15 @@ static char *with_options(const struct cau_options *options, const struct captur
                           const char *text, char **reterr_why)
 {
     struct scenario *scenario = scenario_read(text, strlen(text), NULL, reterr_why);
+    if (scenario == NULL) {
+        return NULL;
+    }
     char *whole = NULL;
     CAU_OWNED char *home = run_live_home();
-    if (scenario != NULL && capture_history(subject, home, scenario) &&
-        run_set_options(options, &subject->answer->snapshot, scenario) == 0 &&
-        /* the defaults that depend on the cluster, since all are written out */
-        cau_options_fit(&scenario->options, scenario->node_count, reterr_why) == 0 &&
+    capture_history(subject, home, scenario);
+    run_set_options(options, &subject->answer->snapshot, scenario);
+    /* the defaults that depend on the cluster, since all are written out */
+    if (cau_options_fit(&scenario->options, scenario->node_count, reterr_why) == 0 &&
         cau_options_fit(&scenario->coordinators[0].options, scenario->node_count, reterr_why) ==
             0) {
         assume_late_elections(scenario);
@@ -136,8 +125,8 @@ static char *describe(const struct cau_options *options, const char *plugin,
 
 int run_cmd_capture(struct run_request *request)
 {
-    struct real_cluster cluster;
-    struct real_answer answer;
+    RUN_CLUSTER cluster = {0};
+    RUN_ANSWER answer = {0};
     char *why = NULL;
     int code = run_reach(request, &cluster, &answer);
     if (code != 0) {
@@ -152,16 +141,15 @@ int run_cmd_capture(struct run_request *request)
                                             .asking = {.shows_progress = capture_is_slow(cib)}};
     CAU_OWNED char *text =
         describe(&request->options, wire_usual_plugin(&answer.look.node), subject, &notes, &why);
-    if (text != NULL) {
-        fputs(text, stdout);
-        capture_print_notes(notes.data);
-        if (cau_options_raise_max_lost(&request->options)) {
-            run_say(request, CAU_MAX_LOST_NOTE, request->options.policy.max_failed_nodes);
-        }
+    if (text == NULL) {
+        return run_say_why(request, why, CAU_EXIT_INPUT);
     }
-    real_answer_done(&answer);
-    real_cluster_done(&cluster);
-    return text != NULL ? 0 : run_say_why(request, why, CAU_EXIT_INPUT);
+    fputs(text, stdout);
+    capture_print_notes(notes.data);
+    if (cau_options_raise_max_lost(&request->options)) {
+        run_say(request, CAU_MAX_LOST_NOTE, request->options.policy.max_failed_nodes);
+    }
+    return 0;
 }
 
 void run_forecast(struct run *run, const struct real_answer *answer)
@@ -177,70 +165,50 @@ void run_forecast(struct run *run, const struct real_answer *answer)
     if (run->forecast != NULL) {
         take(run, run->forecast);
     } else {
-        run_say(run->request, "note: no forecast: %s", why == NULL ? "out of memory" : why);
+        run_say(run->request, "note: no forecast: %s", wire_text(why));
     }
 }
 
 void run_forecast_keep(const struct run *run)
 {
-    char *why = NULL;
-    if (run->forecast != NULL && (run_live_write(&run->live, RUN_LIVE_FORECAST, run->foreseen,
-                                                 strlen(run->foreseen), &why) != 0 ||
-                                  run_live_write(&run->live, RUN_LIVE_EXPECTED, run->forecast,
-                                                 strlen(run->forecast), &why) != 0)) {
+    CAU_OWNED char *why = NULL;
+    if (run->forecast != NULL &&
+        (run_live_put(&run->live, RUN_LIVE_FORECAST, run->foreseen, &why) != 0 ||
+         run_live_put(&run->live, RUN_LIVE_EXPECTED, run->forecast, &why) != 0)) {
         run_say(run->request, "note: %s", why);
     }
-    free(why);
 }
 
 void run_forecast_again(struct run *run)
 {
-    size_t size = 0;
-    char *why = NULL, *text = run_live_read(&run->live, RUN_LIVE_EXPECTED, &size, &why);
+    CAU_OWNED char *text = run_live_text(&run->live, RUN_LIVE_EXPECTED);
     if (text != NULL) {
         take(run, text);
     }
-    free(why); /* it had none */
-    free(text);
-}
-
-/* The dozen lines of before, and where the run went another way: for the report's page. */
-static void write_down(struct run *run, const char *compared)
-{
-    char *why = NULL, *text = xasprintf("%s\nA: the forecast. B: the run.\n\n%s",
-                                        wire_text(run->forecast_text), wire_text(compared));
-    if (text != NULL) {
-        run_live_write(&run->live, RUN_LIVE_WENT, text, strlen(text), &why);
-    }
-    free(text);
-    free(why);
 }
 
 char *run_forecast_check(struct run *run)
 {
-    char *scenario = xasprintf("%s/" RUN_LIVE_FORECAST, run->live.path), *why = NULL,
-         *output = NULL, *ret = NULL;
-    char *rehearsed = xasprintf("%s/" REHEARSED, run->live.path);
+    CAU_OWNED char *scenario = xasprintf("%s/" RUN_LIVE_FORECAST, run->live.path);
+    CAU_OWNED char *rehearsed = xasprintf("%s/" REHEARSED, run->live.path);
+    CAU_OWNED char *why = NULL, *simulated = NULL, *compared = NULL;
     const char *const again[] = {"simulate", scenario,  "--engine", "heap",
                                  "--out",    rehearsed, NULL};
     const char *const compare[] = {"compare", rehearsed, run->live.path, NULL};
-    if (scenario != NULL && rehearsed != NULL && access(scenario, R_OK) == 0) {
-        call("caucus-sim", again, NULL, &output, &why); /* any outcome is one */
-        free(output);
-        free(why);
-        output = why = NULL;
-        int code = call("caucus-report", compare, NULL, &output, &why);
-        if (code == 0 || code == CAU_EXIT_FAILED) {
-            write_down(run, output);
-            ret =
-                xasprintf("%s: caucus compare %s %s",
-                          code == 0 ? "every decision was as foreseen" : "the run went differently",
-                          rehearsed, run->live.path);
-        }
+    if (access(scenario, R_OK) != 0) {
+        return NULL;
     }
-    free(output);
-    free(why);
-    free(scenario);
-    free(rehearsed);
-    return ret;
+    call("caucus-sim", again, NULL, &simulated, &why); /* any outcome is one */
+    int code = call("caucus-report", compare, NULL, &compared, &why);
+    if (code != 0 && code != CAU_EXIT_FAILED) {
+        return NULL;
+    }
+    /* For the report's page: the forecast, and where the run differed from it. */
+    CAU_OWNED char *text = xasprintf("%s\nA: the forecast. B: the run.\n\n%s",
+                                     wire_text(run->forecast_text), compared);
+    cau_replace(&why, NULL);
+    run_live_put(&run->live, RUN_LIVE_WENT, text, &why);
+    return xasprintf("%s: caucus compare %s %s",
+                     code == 0 ? "every decision was as foreseen" : "the run went differently",
+                     rehearsed, run->live.path);
 }

@@ -5,198 +5,158 @@
 #include "core/caucus.h"
 #include "core/driver/exit.h"
 #include "core/driver/words.h"
-#include "core/util/json.h"
 #include "core/util/plain.h"
-#include "core/util/text.h"
-
-#include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
 
 /* A living coordinator writes the lock at each heartbeat, and tries again for a while. */
 #define ALIVE_MS (CAU_LOCK_HEARTBEAT_MS + 60000)
+
+bool run_lock_is_run(const struct cau_lock *lock)
+{
+    return lock->phase != CAU_LOCK_FREE && (lock->run.hi != 0 || lock->run.lo != 0);
+}
+
+bool run_lock_is_owned(const struct cau_lock *lock, struct cau_guid owner)
+{
+    return lock->phase != CAU_LOCK_FREE && lock->owner.hi == owner.hi && lock->owner.lo == owner.lo;
+}
+
+bool run_lock_has_expired(const struct cau_lock *lock)
+{
+    return run_now() - lock->stamp >= CAU_LOCK_EXPIRY_MS;
+}
 
 bool run_holder_is_silent(const struct cau_lock *lock)
 {
     return run_now() - lock->stamp > ALIVE_MS;
 }
 
-static void say_nodes(struct cau_text *text, const struct run_holder *holder)
+static void put_nodes(struct json_writer *json, const struct run_holder *holder)
 {
-    cau_text_printf(text, ",\"patience\":%" PRId64, holder->patience);
-    cau_text_say(text, ",\"nodes\":[");
+    json_begin_array(json, "nodes");
     for (uint32_t i = 0; i < holder->node_count; i++) {
         const struct run_holder_node *node = &holder->nodes[i];
-        cau_text_say(text, i > 0 ? ",{\"name\":" : "{\"name\":");
-        cau_text_quote(text, node->name);
-        cau_text_printf(text, ",\"state\":\"%s\",\"since\":%" PRId64 ",\"gone\":%" PRId64 "}",
-                        cau_word_node_state(node->state), node->since, node->gone);
+        json_begin_object(json, NULL);
+        json_put_string(json, "name", node->name);
+        json_put_string(json, "state", cau_word_node_state(node->state));
+        json_put_int(json, "since", node->since);
+        json_put_int(json, "gone", node->gone);
+        json_end(json);
     }
-    cau_text_say(text, "]");
+    json_end(json);
 }
 
-static void append_waits(struct cau_text *text, const struct run_holder *holder)
+static void put_waits(struct json_writer *json, const struct run_holder *holder)
 {
+    json_begin_array(json, "waits");
     for (uint32_t i = 0; i < holder->wait_count; i++) {
         const struct run_holder_wait *wait = &holder->waits[i];
-        cau_text_say(text, i > 0 ? ",{\"node\":" : ",\"waits\":[{\"node\":");
-        cau_text_quote(text, wait->node);
-        cau_text_printf(text, ",\"reason\":\"%s\",\"service\":", wait->reason);
-        cau_text_quote(text, wait->service);
-        cau_text_say(text, ",\"message\":");
-        cau_text_quote(text, wait->message);
-        cau_text_say(text, i + 1 < holder->wait_count ? "}" : "}]");
+        json_begin_object(json, NULL);
+        json_put_string(json, "node", wait->node);
+        json_put_string(json, "reason", wait->reason);
+        json_put_string(json, "service", wait->service);
+        json_put_string(json, "message", wait->message);
+        json_end(json);
     }
+    json_end(json);
 }
 
 char *run_holder_write(const struct run_holder *holder)
 {
-    struct cau_text text;
-    char *who = run_who(), *plain, *coded;
-    cau_text_init(&text);
-    cau_text_say(&text, "{\"who\":");
-    cau_text_quote(&text, wire_text(who));
-    cau_text_say(&text, ",\"why\":");
-    cau_text_quote(&text, wire_text(holder->why));
-    cau_text_printf(&text, ",\"since\":%" PRId64 ",\"process\":%ld", holder->since,
-                    holder->process);
+    CAU_OWNED char *who = run_who();
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "who", who);
+    json_put_string(&json, "why", wire_text(holder->why));
+    json_put_int(&json, "since", holder->since);
+    json_put_int(&json, "process", holder->process);
     if (!holder->by_hand) {
-        cau_text_say(&text, holder->by_role ? ",\"role\":1" : "");
-        say_nodes(&text, holder);
-        append_waits(&text, holder);
-        run_ends_say(&holder->ends, &text);
+        if (holder->by_role) {
+            json_put_int(&json, "role", 1);
+        }
+        json_put_int(&json, "patience", holder->patience);
+        put_nodes(&json, holder);
+        if (holder->wait_count > 0) {
+            put_waits(&json, holder);
+        }
+        run_ends_write(&holder->ends, &json);
     }
-    cau_text_say(&text, "}");
-    free(who);
-    plain = cau_text_take(&text);
-    coded = plain != NULL ? wire_base64(plain, strlen(plain)) : NULL;
-    free(plain);
-    return coded;
+    json_end(&json);
+    return wire_base64(text.data, text.size);
 }
 
 /* The object in a base64 text, or NULL: it holds something else. */
 static cJSON *read_object(const char *coded)
 {
     size_t size = 0;
-    char *why = NULL;
-    void *plain = wire_base64_read(wire_text(coded), &size);
-    cJSON *json = plain != NULL && size > 0 && *(const char *)plain == '{'
-                      ? json_parse(plain, size, &why)
-                      : NULL;
-    free(plain);
-    free(why);
-    return json;
+    CAU_OWNED char *why = NULL, *plain = wire_base64_read(wire_text(coded), &size);
+    return plain != NULL && size > 0 && *plain == '{' ? json_parse(plain, size, &why) : NULL;
 }
 
-static char *text_of(const cJSON *json, const char *key)
+/* A copy that is safe to print. */
+static char *get_line(const cJSON *json, const char *key)
 {
-    const cJSON *member = json != NULL ? json_get(json, key) : NULL;
-    bool is = member != NULL && json_kind(member) == JSON_STRING;
-    char *text = xstrdup(is ? member->valuestring : "");
-    return text != NULL ? cau_plain_line(text) : NULL;
+    return cau_plain_line(xstrdup(json_get_string(json, key, "")));
 }
 
-static int64_t number_of(const cJSON *json, const char *key)
+static int64_t get_positive(const cJSON *json, const char *key)
 {
-    const cJSON *member = json != NULL ? json_get(json, key) : NULL;
-    bool is = member != NULL && json_kind(member) == JSON_NUMBER;
-    double number = is ? member->valuedouble : 0;
-    return number > 0 && number < 9e15 ? (int64_t)number : 0;
+    return cau_msec_max(json_get_int(json, key, 0), 0);
 }
 
-static uint8_t word_of(const cJSON *json, const char *key, const struct cau_words *words)
+static void read_lists(struct run_holder *ret, const cJSON *json)
 {
-    const cJSON *member = json != NULL ? json_get(json, key) : NULL;
-    const char *word =
-        member != NULL && json_kind(member) == JSON_STRING ? member->valuestring : "";
-    int found = cau_word_value(words, word);
-    return found > 0 ? (uint8_t)found : 0;
-}
-
-static bool read_nodes(struct run_holder *ret, const cJSON *json)
-{
-    const cJSON *list = json != NULL ? json_get(json, "nodes") : NULL;
-    if (list == NULL || json_kind(list) != JSON_ARRAY) {
-        return true;
-    }
-    ret->nodes = xcalloc(json_count(list) + 1, sizeof *ret->nodes);
-    if (ret->nodes == NULL) {
-        return false;
-    }
-    JSON_FOR_EACH (at, list) {
-        struct run_holder_node *node = &ret->nodes[ret->node_count];
-        if (json_kind(at) == JSON_OBJECT && (node->name = text_of(at, "name")) != NULL) {
-            node->since = number_of(at, "since");
-            node->gone = number_of(at, "gone");
-            node->state = word_of(at, "state", &cau_words_node_state);
-            ret->node_count++;
-        }
-    }
-    return true;
-}
-
-static bool read_waits(struct run_holder *ret, const cJSON *json)
-{
-    const cJSON *list = json != NULL ? json_get(json, "waits") : NULL;
-    if (list == NULL || json_kind(list) != JSON_ARRAY) {
-        return true;
-    }
-    ret->waits = xcalloc(json_count(list) + 1, sizeof *ret->waits);
-    bool whole = ret->waits != NULL;
-    for (const cJSON *at = json_first(list); whole && at != NULL; at = at->next) {
+    JSON_FOR_EACH (at, json_get_array(json, "nodes")) {
+        int state = cau_word_value(&cau_words_node_state, json_get_string(at, "state", ""));
         if (json_kind(at) == JSON_OBJECT) {
-            struct run_holder_wait wait = {text_of(at, "node"), text_of(at, "reason"),
-                                           text_of(at, "service"), text_of(at, "message")};
-            ret->waits[ret->wait_count++] = wait;
-            whole = wait.node != NULL && wait.reason != NULL && wait.service != NULL &&
-                    wait.message != NULL;
+            *ARRAY_APPEND(ret->nodes, ret->node_count) =
+                (struct run_holder_node){get_line(at, "name"), get_positive(at, "since"),
+                                         get_positive(at, "gone"), state > 0 ? (uint8_t)state : 0};
         }
     }
-    return whole;
+    JSON_FOR_EACH (at, json_get_array(json, "waits")) {
+        if (json_kind(at) == JSON_OBJECT) {
+            *ARRAY_APPEND(ret->waits, ret->wait_count) =
+                (struct run_holder_wait){get_line(at, "node"), get_line(at, "reason"),
+                                         get_line(at, "service"), get_line(at, "message")};
+        }
+    }
 }
 
-bool run_holder_read(struct run_holder *ret, const struct snapshot *snapshot)
+struct run_holder run_holder_read(const struct snapshot *snapshot)
 {
-    cJSON *beside = read_object(snapshot->holder);
-    cJSON *by_hand = read_object(snapshot->progress);
+    JSON_OWNED *beside = read_object(snapshot->holder);
+    JSON_OWNED *by_hand = read_object(snapshot->progress);
     const cJSON *json = beside != NULL ? beside : by_hand;
+    struct run_holder holder = {.who = get_line(json, "who"),
+                                .why = get_line(json, "why"),
+                                .since = get_positive(json, "since"),
+                                .process = (long)get_positive(json, "process"),
+                                .by_hand = by_hand != NULL || run_rests(snapshot, NULL),
+                                .by_role = get_positive(json, "role") != 0,
+                                .patience = get_positive(json, "patience"),
+                                .ends = run_ends_read(json)};
+    read_lists(&holder, json);
     size_t size = 0;
-    *ret = (struct run_holder){.who = text_of(json, "who"),
-                               .why = text_of(json, "why"),
-                               .since = number_of(json, "since"),
-                               .process = (long)number_of(json, "process"),
-                               .by_hand = by_hand != NULL || run_rests(snapshot, NULL),
-                               .by_role = number_of(json, "role") != 0,
-                               .patience = number_of(json, "patience"),
-                               .ends = run_ends_read(json)};
-    bool whole =
-        read_nodes(ret, json) && read_waits(ret, json) && ret->who != NULL && ret->why != NULL;
-    void *progress = wire_base64_read(wire_text(snapshot->progress), &size);
+    CAU_OWNED void *progress = wire_base64_read(wire_text(snapshot->progress), &size);
     cau_msec began;
-    if (!ret->by_hand && cau_progress_began(progress, size, &began)) {
-        ret->since = began; /* of the run, a predecessor's part included */
+    if (!holder.by_hand && cau_progress_began(progress, size, &began)) {
+        holder.since = began; /* of the run, a predecessor's part included */
     }
-    free(progress);
-    cJSON_Delete(beside);
-    cJSON_Delete(by_hand);
-    return whole;
+    return holder;
 }
 
 bool run_holder_is_role(const struct snapshot *snapshot)
 {
-    struct run_holder holder;
-    bool is = run_holder_read(&holder, snapshot) && holder.by_role;
-    run_holder_done(&holder);
-    return is && snapshot->lock.phase != CAU_LOCK_FREE;
+    RUN_HOLDER holder = run_holder_read(snapshot);
+    return holder.by_role && snapshot->lock.phase != CAU_LOCK_FREE;
 }
 
 bool run_rests(const struct snapshot *snapshot, struct cau_rest *ret)
 {
     size_t size = 0;
-    void *progress = wire_base64_read(wire_text(snapshot->progress), &size);
-    bool rests = cau_progress_resting(progress, size, ret != NULL ? ret : &(struct cau_rest){0});
-    free(progress);
-    return rests;
+    CAU_OWNED void *progress = wire_base64_read(wire_text(snapshot->progress), &size);
+    return cau_progress_resting(progress, size, ret != NULL ? ret : &(struct cau_rest){0});
 }
 
 const struct run_holder_node *run_holder_node(const struct run_holder *holder, const char *name)
@@ -219,7 +179,7 @@ const struct run_holder_wait *run_holder_wait(const struct run_holder *holder, c
     return NULL;
 }
 
-void run_holder_clear_waits(struct run_holder *holder)
+void run_holder_done(struct run_holder *holder)
 {
     for (uint32_t i = 0; i < holder->wait_count; i++) {
         free(holder->waits[i].node);
@@ -228,11 +188,6 @@ void run_holder_clear_waits(struct run_holder *holder)
         free(holder->waits[i].message);
     }
     free(holder->waits);
-}
-
-void run_holder_done(struct run_holder *holder)
-{
-    run_holder_clear_waits(holder);
     for (uint32_t i = 0; i < holder->node_count; i++) {
         free(holder->nodes[i].name);
     }
@@ -241,15 +196,13 @@ void run_holder_done(struct run_holder *holder)
     free(holder->why);
 }
 
-void run_holder_say(const struct run_holder *holder, struct cau_text *text)
+void run_holder_put(const struct run_holder *holder, struct json_writer *json)
 {
     char when[32];
-    cau_text_say(text, ",\"Who\":");
-    cau_text_quote(text, holder->who);
-    cau_text_say(text, ",\"Why\":");
-    cau_text_quote(text, holder->why);
+    json_put_string(json, "Who", holder->who);
+    json_put_string(json, "Why", holder->why);
     if (holder->since > 0) {
-        cau_text_printf(text, ",\"Since\":\"%s\"", cau_word_time(holder->since, when));
+        json_put_string(json, "Since", cau_word_time(holder->since, when));
     }
 }
 
@@ -258,23 +211,24 @@ const char *run_ago(cau_msec span, char buf[RUN_AGO])
     return cau_duration_write(cau_msec_max(span, 0) / 1000 * INT64_C(1000000000), buf);
 }
 
-char *run_holder_sentence(const struct run_holder *holder, const struct snapshot *snapshot)
+void run_holder_print(const struct run_request *request, const char *prefix,
+                      const struct snapshot *snapshot)
 {
+    RUN_HOLDER holder = run_holder_read(snapshot);
     char guid[37], since[RUN_AGO], heard[RUN_AGO];
     cau_msec now = run_now();
-    bool named = *holder->who != '\0', reason = *holder->why != '\0';
-    return xasprintf("%s%s %s%s%s%s%s%s, last seen %s ago", named ? "" : "coordinator ",
-                     named ? holder->who : cau_word_guid(snapshot->lock.owner, guid),
-                     !holder->by_hand       ? "has been updating the cluster"
-                     : holder->process == 0 ? "has been holding the cluster's lock by hand"
-                                            : "has been holding the cluster's lock for a command",
-                     holder->since > 0 ? ", for " : "",
-                     holder->since > 0 ? run_ago(now - holder->since, since) : "",
-                     reason ? " (reason: " : "", holder->why, reason ? ")" : "",
-                     run_ago(now - snapshot->lock.stamp, heard));
+    bool named = *holder.who != '\0', reason = *holder.why != '\0';
+    run_say(request, "%s%s%s %s%s%s%s%s%s, last seen %s ago", prefix, named ? "" : "coordinator ",
+            named ? holder.who : cau_word_guid(snapshot->lock.owner, guid),
+            !holder.by_hand       ? "has been updating the cluster"
+            : holder.process == 0 ? "has been holding the cluster's lock by hand"
+                                  : "has been holding the cluster's lock for a command",
+            holder.since > 0 ? ", for " : "",
+            holder.since > 0 ? run_ago(now - holder.since, since) : "", reason ? " (reason: " : "",
+            holder.why, reason ? ")" : "", run_ago(now - snapshot->lock.stamp, heard));
 }
 
-static const char *host_of(const struct run_holder *holder)
+const char *run_holder_host(const struct run_holder *holder)
 {
     const char *at = strchr(holder->who, '@');
     return at != NULL ? at + 1 : "its machine";
@@ -282,7 +236,7 @@ static const char *host_of(const struct run_holder *holder)
 
 static void advise(const struct run_request *request, const struct run_holder *holder)
 {
-    const char *cluster = request->cluster, *host = host_of(holder);
+    const char *cluster = request->cluster, *host = run_holder_host(holder);
     const char *backend = request->clusterless ? " --backend local" : "";
     if (!holder->by_hand) {
         run_say(
@@ -304,14 +258,8 @@ static void advise(const struct run_request *request, const struct run_holder *h
 
 int run_holder_refuse(const struct run_request *request, const struct snapshot *snapshot)
 {
-    struct run_holder holder;
-    char *sentence =
-        run_holder_read(&holder, snapshot) ? run_holder_sentence(&holder, snapshot) : NULL;
-    bool known = sentence != NULL;
-    run_say_why(request, sentence, CAU_EXIT_LOCKED);
-    if (known) {
-        advise(request, &holder);
-    }
-    run_holder_done(&holder);
+    RUN_HOLDER holder = run_holder_read(snapshot);
+    run_holder_print(request, "", snapshot);
+    advise(request, &holder);
     return CAU_EXIT_LOCKED;
 }

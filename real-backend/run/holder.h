@@ -3,7 +3,6 @@
 #ifndef RUN_HOLDER_H
 #define RUN_HOLDER_H
 
-#include "core/util/text.h"
 #include "core/util/units.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/ends.h"
@@ -38,6 +37,18 @@ struct run_holder {
     uint32_t node_count, wait_count;
 };
 
+/* One that is released at the end of its block. */
+#define RUN_HOLDER CAU_AT_END(run_holder_done) struct run_holder
+
+/* Does a run hold it, rather than `caucus lock take`? */
+bool run_lock_is_run(const struct cau_lock *lock);
+
+/* Is it held or claimed by this owner? */
+bool run_lock_is_owned(const struct cau_lock *lock, struct cau_guid owner);
+
+/* Was it last written so long ago that anybody may take it? */
+bool run_lock_has_expired(const struct cau_lock *lock);
+
 /* Was its owner not heard of for longer than a living one would be? */
 bool run_holder_is_silent(const struct cau_lock *lock);
 
@@ -47,14 +58,12 @@ bool run_holder_is_role(const struct snapshot *snapshot);
 /* Has a run left its progress in the cluster, to be continued? `ret` may be NULL. */
 bool run_rests(const struct snapshot *snapshot, struct cau_rest *ret);
 
-/* What stands beside the lock: base64, malloc'd; NULL: no memory. `who` is this account here. */
+/* What stands beside the lock: base64, malloc'd. `who` is this account here. */
 char *run_holder_write(const struct run_holder *holder);
 
-/* Of a lock that is not free. False: no memory. run_holder_done is due in any case. */
-bool run_holder_read(struct run_holder *ret, const struct snapshot *snapshot);
+/* Of a lock that is not free. run_holder_done is due. */
+struct run_holder run_holder_read(const struct snapshot *snapshot);
 void run_holder_done(struct run_holder *holder);
-/* Frees only the waits and their texts. */
-void run_holder_clear_waits(struct run_holder *holder);
 
 /* The node's row, or NULL: it is not in its turn. */
 const struct run_holder_node *run_holder_node(const struct run_holder *holder, const char *name);
@@ -62,14 +71,18 @@ const struct run_holder_node *run_holder_node(const struct run_holder *holder, c
 /* What the service guard says of the node, or NULL. */
 const struct run_holder_wait *run_holder_wait(const struct run_holder *holder, const char *name);
 
-/* Adds ,"Who":..,"Why":..,"Since":.. to an object. */
-void run_holder_say(const struct run_holder *holder, struct cau_text *text);
+/* The host name in `who`, or "its machine". */
+const char *run_holder_host(const struct run_holder *holder);
+
+/* Adds the members Who, Why and Since to an object. */
+void run_holder_put(const struct run_holder *holder, struct json_writer *json);
 
 /* "4m10s": a time span to the second; in `buf`. */
 const char *run_ago(cau_msec span, char buf[RUN_AGO]);
 
-/* "a run of root@node1 has the cluster's lock, begun 4m10s ago for "reason"; last heard of ..." */
-char *run_holder_sentence(const struct run_holder *holder, const struct snapshot *snapshot);
+/* Prints, after the prefix, who holds the lock, since when and why. */
+void run_holder_print(const struct run_request *request, const char *prefix,
+                      const struct snapshot *snapshot);
 
 /* Says that somebody else has the lock and what to do about it. Returns CAU_EXIT_LOCKED. */
 int run_holder_refuse(const struct run_request *request, const struct snapshot *snapshot);

@@ -2,18 +2,14 @@
  * are ever replaced, and those whole. */
 #include "real-backend/run/live.h"
 
-#include "core/cli/talk.h"
 #include "core/driver/exit.h"
 #include "core/driver/redact.h"
 #include "core/driver/report/downtime.h"
 #include "core/driver/report/report.h"
 #include "core/driver/rundir.h"
 #include "core/util/file.h"
-#include "core/util/owned.h"
-#include "core/util/text.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/left_out.h"
-#include "real-backend/run/manifest.h"
 #include "real-backend/seam/cluster.h"
 #include "scenarios/format/write.h"
 
@@ -21,8 +17,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <pwd.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -46,8 +40,8 @@ static char *file_of(const struct run_live *live, const char *name)
 /* A file to append to; what was torn off by a death is cut. */
 static FILE *open_lines(const struct run_live *live, const char *name, char **reterr_why)
 {
-    char *path = file_of(live, name);
-    int fd = path != NULL ? open(path, O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC, 0666) : -1;
+    CAU_OWNED char *path = file_of(live, name);
+    int fd = open(path, O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
     off_t size = fd < 0 ? -1 : lseek(fd, 0, SEEK_END), keep = size;
     char last = '\n';
     while (keep > 0 && (pread(fd, &last, 1, keep - 1) != 1 || last != '\n')) {
@@ -55,65 +49,55 @@ static FILE *open_lines(const struct run_live *live, const char *name, char **re
     }
     FILE *file = size < 0 || (keep < size && ftruncate(fd, keep) != 0) ? NULL : fdopen(fd, "a");
     if (file == NULL) {
-        refuse(reterr_why, 0, path != NULL ? path : name, "cannot be written", errno);
+        refuse(reterr_why, 0, path, "cannot be written", errno);
         if (fd >= 0) {
             close(fd);
         }
     } else {
         setvbuf(file, NULL, _IOFBF, BUFFER);
     }
-    free(path);
     return file;
 }
 
-/* Who has the lock on a file, as in " (process 12 of root)", malloc'd; NULL: that is not
+/* Who has the lock on a file, as in " (process 12 of root)", malloc'd; empty: that is not
  * known. /proc/locks has lines like "3: FLOCK  ADVISORY  WRITE 12 08:01:34 0 EOF", 34 being the
  * inode. */
 static char *locker_of(int fd)
 {
     struct stat about, process;
-    FILE *locks = fopen("/proc/locks", "re");
-    char *line = NULL, *who = NULL, place[64];
-    size_t capacity = 0;
-    while (who == NULL && locks != NULL && fstat(fd, &about) == 0 &&
-           getline(&line, &capacity, locks) > 0) {
+    CAU_OWNED char *locks = cau_read_path("/proc/locks", PTRDIFF_MAX / 4, NULL);
+    STRV lines = {0};
+    strv_split(&lines, fstat(fd, &about) == 0 ? wire_text(locks) : "", "\n");
+    for (uint32_t i = 0; i < lines.count; i++) {
         long pid = 0;
         unsigned long inode = 0;
-        if (sscanf(line, "%*s FLOCK %*s %*s %ld %*x:%*x:%lu", &pid, &inode) == 2 && pid > 0 &&
-            inode == about.st_ino) {
-            snprintf(place, sizeof place, "/proc/%ld", pid);
+        if (sscanf(lines.list[i], "%*s FLOCK %*s %*s %ld %*x:%*x:%lu", &pid, &inode) == 2 &&
+            pid > 0 && inode == about.st_ino) {
+            CAU_OWNED char *place = xasprintf("/proc/%ld", pid);
             const struct passwd *user =
                 stat(place, &process) == 0 ? getpwuid(process.st_uid) : NULL;
-            who = user != NULL ? xasprintf(" (process %ld of %s)", pid, user->pw_name)
-                               : xasprintf(" (process %ld)", pid);
+            return user != NULL ? xasprintf(" (process %ld of %s)", pid, user->pw_name)
+                                : xasprintf(" (process %ld)", pid);
         }
     }
-    free(line);
-    if (locks != NULL) {
-        fclose(locks);
-    }
-    return who;
+    return xstrdup("");
 }
 
 /* One process at a time goes on with a run. */
 static int take_lock(struct run_live *live, char **reterr_why)
 {
-    char *path = file_of(live, "journal.ndjson");
-    int code = CAU_EXIT_INPUT;
-    live->lock = path != NULL ? open(path, O_RDWR | O_CLOEXEC) : -1;
+    CAU_OWNED char *path = file_of(live, "journal.ndjson");
+    live->lock = open(path, O_RDWR | O_CLOEXEC);
     if (live->lock < 0) {
-        refuse(reterr_why, code, path != NULL ? path : live->path, "cannot be opened", errno);
-    } else if (flock(live->lock, LOCK_EX | LOCK_NB) != 0) {
-        char *who = locker_of(live->lock);
-        *reterr_why = xasprintf("%s: another process on this host is already executing this run%s",
-                                live->path, who != NULL ? who : "");
-        free(who);
-        code = CAU_EXIT_LOCKED;
-    } else {
-        code = 0;
+        return refuse(reterr_why, CAU_EXIT_INPUT, path, "cannot be opened", errno);
     }
-    free(path);
-    return code;
+    if (flock(live->lock, LOCK_EX | LOCK_NB) != 0) {
+        CAU_OWNED char *who = locker_of(live->lock);
+        *reterr_why = xasprintf("%s: another process on this host is already executing this run%s",
+                                live->path, who);
+        return CAU_EXIT_LOCKED;
+    }
+    return 0;
 }
 
 static int open_files(struct run_live *live, char **reterr_why)
@@ -130,7 +114,7 @@ static int open_files(struct run_live *live, char **reterr_why)
                  {"trace.txt", &live->trace, false},
                  {"records.ndjson", &live->records, false},
                  {CAU_SERVICES_FILE, &live->services, false}};
-    for (size_t i = 0; i < sizeof sinks / sizeof sinks[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(sinks); i++) {
         FILE *file = open_lines(live, sinks[i].name, reterr_why);
         if (file == NULL) {
             return CAU_EXIT_INTERNAL;
@@ -144,20 +128,13 @@ static int open_files(struct run_live *live, char **reterr_why)
 
 int run_live_open(struct run_live *ret, const char *path, char **reterr_why)
 {
-    struct run_manifest manifest = {0};
     *ret = (struct run_live){.lock = -1};
-    if (run_manifest_read(&manifest, path, reterr_why) != 0) {
+    if (run_manifest_read(&ret->manifest, path, reterr_why) != 0) {
         return CAU_EXIT_INPUT;
     }
     ret->path = xasprintf("%s%s", *path == '-' ? "./" : "", path); /* no option for others */
-    ret->cluster = manifest.cluster;
-    ret->spelled = manifest.spelled;
-    ret->credential = manifest.credential;
-    ret->clusterless = manifest.clusterless;
-    ret->run = manifest.run;
-    ret->orchestrator = manifest.orchestrator;
-    int code = ret->path == NULL ? CAU_EXIT_INTERNAL : open_files(ret, reterr_why);
-    if (code == 0 && manifest.ended) {
+    int code = open_files(ret, reterr_why);
+    if (code == 0 && ret->manifest.ended) {
         code = refuse(reterr_why, CAU_EXIT_REFUSED, path, "this run has already ended", 0);
     }
     if (code != 0) {
@@ -205,8 +182,7 @@ static bool is_secret(const struct run_live_new *what, const char *word)
 /* A word that may hold a secret is read from a variable instead. */
 static char *command_text(const struct run_live_new *what)
 {
-    struct cau_text text;
-    cau_text_init(&text);
+    CAU_TEXT(text);
     cau_text_say(&text, "#!/bin/sh\n# The command of this run. Set CAUCUS to use another "
                         "program.\nexec \"${CAUCUS:-caucus}\"");
     for (int i = 0; i < what->argc; i++) {
@@ -232,7 +208,7 @@ static int put_private(struct cau_rundir *dir, const struct scenario *scenario, 
 {
     CAU_OWNED char *text = scenario_write(scenario);
     mode_t mask = umask(077);
-    int rc = text != NULL ? put(dir, RUN_LIVE_PRIVATE, text, reterr_why) : -ENOMEM;
+    int rc = put(dir, RUN_LIVE_PRIVATE, text, reterr_why);
     umask(mask);
     return rc;
 }
@@ -240,38 +216,33 @@ static int put_private(struct cau_rundir *dir, const struct scenario *scenario, 
 static int put_all(struct cau_rundir *dir, const struct run_live_new *what,
                    const struct run_manifest *manifest, char **reterr_why)
 {
-    char *command = command_text(what), *text = run_manifest_text(manifest);
-    char *scenario = scenario_write_redacted(what->scenario), *report = NULL;
+    /* what plug-ins are told may be nobody else's business */
+    if (chmod(dir->stage, 0700) != 0) {
+        return refuse(reterr_why, -errno, dir->stage, "cannot be made private", errno);
+    }
+    CAU_OWNED char *command = command_text(what), *text = run_manifest_text(manifest);
+    CAU_OWNED char *scenario = scenario_write_redacted(what->scenario), *report = NULL;
     int rc = cau_report_fold("", 0, &report, reterr_why);
     const struct {
         const char *name, *data; /* NULL: no such file */
-        bool needed;
-    } files[] = {{CAU_RUNDIR_MARK, text, true},
-                 {"cmd.sh", command, true},
-                 {"scenario.json", scenario, true},
-                 {"report.json", report, true},
-                 {"journal.ndjson", "", true},
-                 {"trace.txt", "", true},
-                 {"records.ndjson", "", true},
-                 {"updates.ndjson", "", true},
-                 {"votes.csv", "time_s,expected,total,needed,quorate,out,margin\n", true},
-                 {RUN_LIVE_PRE, what->pre_script, false},
-                 {RUN_LIVE_POST, what->post_script, false}};
-    for (size_t i = 0; rc == 0 && i < sizeof files / sizeof files[0]; i++) {
+    } files[] = {{CAU_RUNDIR_MARK, text},
+                 {"cmd.sh", command},
+                 {"scenario.json", scenario},
+                 {"report.json", report},
+                 {"journal.ndjson", ""},
+                 {"trace.txt", ""},
+                 {"records.ndjson", ""},
+                 {"updates.ndjson", ""},
+                 {"votes.csv", "time_s,expected,total,needed,quorate,out,margin\n"},
+                 {RUN_LIVE_PRE, what->pre_script},
+                 {RUN_LIVE_POST, what->post_script}};
+    for (size_t i = 0; rc == 0 && i < ARRAY_SIZE(files); i++) {
         if (files[i].data != NULL) {
             rc = put(dir, files[i].name, files[i].data, reterr_why);
-        } else if (files[i].needed) {
-            rc = -ENOMEM;
         }
     }
-    if (rc == 0 && scenario != NULL && strstr(scenario, CAU_REDACTED) != NULL) {
-        rc = put_private(dir, what->scenario, reterr_why);
-    }
-    free(command);
-    free(text);
-    free(scenario);
-    free(report);
-    return rc;
+    bool hides = strstr(scenario, CAU_REDACTED) != NULL;
+    return rc == 0 && hides ? put_private(dir, what->scenario, reterr_why) : rc;
 }
 
 bool run_live_is_there(const char *path)
@@ -288,16 +259,16 @@ bool run_live_is_there(const char *path)
 /* A run elsewhere is found among the runs of this host as well. */
 static void list_run(struct run_live *live, const char *listed)
 {
-    char *real = listed == NULL ? NULL : realpath(live->path, NULL);
+    CAU_OWNED char *real = listed == NULL ? NULL : realpath(live->path, NULL);
     if (real != NULL && strcmp(real, listed) != 0 && symlink(real, listed) == 0) {
         live->link = xstrdup(listed);
     }
-    free(real);
 }
 
 int run_live_create(struct run_live *ret, const struct run_live_new *what, char **reterr_why)
 {
-    char *real = real_cluster_is_file(what->spelled) ? realpath(what->spelled, NULL) : NULL;
+    CAU_OWNED char *real =
+        real_cluster_is_file(what->spelled) ? realpath(what->spelled, NULL) : NULL;
     struct run_manifest manifest = {.cluster = what->scenario->cluster,
                                     .spelled = real != NULL ? real : (char *)what->spelled,
                                     .credential = (char *)what->credential,
@@ -308,20 +279,17 @@ int run_live_create(struct run_live *ret, const struct run_live_new *what, char 
     *ret = (struct run_live){.lock = -1};
     if (run_live_is_there(what->path)) {
         *reterr_why = xasprintf(RUN_LIVE_IS_THERE, what->path, what->path);
-        free(real);
         return CAU_EXIT_INPUT;
     }
     int rc = cau_rundir_open(&dir, what->path, 0, reterr_why);
     if (rc == 0) {
-        /* what plug-ins are told may be nobody else's business */
-        rc = chmod(dir.stage, 0700) == 0 ? put_all(&dir, what, &manifest, reterr_why) : -errno;
+        rc = put_all(&dir, what, &manifest, reterr_why);
         if (rc == 0) {
             rc = cau_rundir_commit(&dir, reterr_why);
         } else {
             cau_rundir_abandon(&dir);
         }
     }
-    free(real);
     if (rc != 0) {
         return rc == -EEXIST ? CAU_EXIT_INPUT : CAU_EXIT_INTERNAL;
     }
@@ -338,91 +306,62 @@ int run_live_create(struct run_live *ret, const struct run_live_new *what, char 
 char *run_live_read(const struct run_live *live, const char *name, size_t *ret_size,
                     char **reterr_why)
 {
-    char *path = file_of(live, name);
-    char *text = path != NULL ? cau_read_file(path, ret_size, reterr_why) : NULL;
-    free(path);
-    return text;
+    CAU_OWNED char *path = file_of(live, name);
+    return cau_read_file(path, ret_size, reterr_why);
+}
+
+char *run_live_text(const struct run_live *live, const char *name)
+{
+    CAU_OWNED char *why = NULL;
+    return run_live_read(live, name, NULL, &why);
 }
 
 int run_live_write(const struct run_live *live, const char *name, const char *data, size_t size,
                    char **reterr_why)
 {
-    char *path = file_of(live, name);
-    int rc = path == NULL ? -ENOMEM : cau_file_replace(path, 0644, data, size);
-    if (rc < 0) {
-        refuse(reterr_why, 0, path != NULL ? path : name, "cannot be written", -rc);
-    }
-    free(path);
-    return rc;
+    CAU_OWNED char *path = file_of(live, name);
+    int rc = cau_file_replace(path, 0644, data, size);
+    return rc < 0 ? refuse(reterr_why, rc, path, "cannot be written", -rc) : 0;
 }
 
-/* All records of the run, those of predecessors elsewhere first. */
-static char *all_records(struct run_live *live, size_t *ret_size, char **reterr_why)
+int run_live_put(const struct run_live *live, const char *name, const char *text, char **reterr_why)
 {
-    size_t size = 0, before = 0;
-    char *unread = NULL;
-    char *own = run_live_read(live, "records.ndjson", &size, reterr_why);
-    char *earlier = own != NULL ? run_live_read(live, RUN_LIVE_EARLIER, &before, &unread) : NULL;
-    free(unread); /* most runs have none */
-    if (earlier != NULL) {
-        char *grown = xrealloc(earlier, before + size + 1);
-        if (grown != NULL) {
-            memcpy(grown + before, own, size + 1);
-        } else {
-            free(earlier);
-        }
-        free(own);
-        own = grown;
-        size += before;
-    }
-    *ret_size = size;
-    return own;
-}
-
-static char *read_optional(const struct run_live *live, const char *name)
-{
-    CAU_OWNED char *why = NULL;
-    return run_live_read(live, name, &(size_t){0}, &why);
+    return run_live_write(live, name, text, strlen(text), reterr_why);
 }
 
 int run_live_report(struct run_live *live, char **reterr_why)
 {
-    size_t size = 0;
-    char *report = NULL;
+    size_t size = 0, earlier_size = 0;
     fflush(live->records.file);
     fflush(live->services.file);
-    char *records = all_records(live, &size, reterr_why);
-    CAU_OWNED char *services = read_optional(live, CAU_SERVICES_FILE);
-    CAU_OWNED char *forecast = read_optional(live, RUN_LIVE_EXPECTED);
-    int rc = records == NULL
-                 ? -EIO
-                 : cau_report_fold_services(records, size, services, forecast, &report, reterr_why);
-    if (rc == 0) {
-        rc = run_live_write(live, "report.json", report, strlen(report), reterr_why);
+    CAU_OWNED char *own = run_live_read(live, "records.ndjson", &size, reterr_why);
+    if (own == NULL) {
+        return CAU_EXIT_INTERNAL;
     }
-    free(records);
-    free(report);
-    return rc == 0 ? 0 : CAU_EXIT_INTERNAL;
+    CAU_OWNED char *unread = NULL, *report = NULL; /* most runs have no earlier records */
+    CAU_OWNED char *earlier = run_live_read(live, RUN_LIVE_EARLIER, &earlier_size, &unread);
+    CAU_OWNED char *services = run_live_text(live, CAU_SERVICES_FILE);
+    CAU_OWNED char *forecast = run_live_text(live, RUN_LIVE_EXPECTED);
+    CAU_TEXT(records);
+    cau_text_add(&records, wire_text(earlier), earlier_size);
+    cau_text_add(&records, own, size);
+    int rc = cau_report_fold_services(records.data, records.size, services, forecast, &report,
+                                      reterr_why);
+    return rc == 0 && run_live_put(live, "report.json", report, reterr_why) == 0
+               ? 0
+               : CAU_EXIT_INTERNAL;
 }
 
 int run_live_end(struct run_live *live, int exit_code, char **reterr_why)
 {
-    struct run_manifest manifest = {.cluster = live->cluster,
-                                    .spelled = live->spelled,
-                                    .credential = live->credential,
-                                    .clusterless = live->clusterless,
-                                    .run = live->run,
-                                    .orchestrator = live->orchestrator,
-                                    .ended = true,
-                                    .exit_code = exit_code};
-    char *text = run_manifest_text(&manifest);
-    int rc = text == NULL ? -ENOMEM
-                          : run_live_write(live, CAU_RUNDIR_MARK, text, strlen(text), reterr_why);
+    live->manifest.ended = true;
+    live->manifest.exit_code = exit_code;
+    CAU_OWNED char *text = run_manifest_text(&live->manifest);
     CAU_OWNED char *private = file_of(live, RUN_LIVE_PRIVATE);
+    int rc = run_live_put(live, CAU_RUNDIR_MARK, text, reterr_why);
     if (rc == 0 && unlink(private) != 0 && errno != ENOENT) {
         rc = refuse(reterr_why, -1, private, "holds secrets and cannot be removed", errno);
     }
-    free(text);
     return rc == 0 ? 0 : CAU_EXIT_INTERNAL;
 }
 
@@ -440,7 +379,7 @@ static void remove_empty_services(struct run_live *live)
     FILE *file = live->services.file;
     if (file != NULL && fseeko(file, 0, SEEK_END) == 0 && ftello(file) == 0) {
         CAU_OWNED char *path = file_of(live, CAU_SERVICES_FILE);
-        unlink(path != NULL ? path : "");
+        unlink(path);
     }
 }
 
@@ -458,9 +397,7 @@ void run_live_close(struct run_live *live)
     }
     free(live->path);
     free(live->link);
-    free(live->cluster);
-    free(live->spelled);
-    free(live->credential);
+    run_manifest_done(&live->manifest);
     *live = (struct run_live){.lock = -1};
 }
 
@@ -472,12 +409,9 @@ void run_live_remove(struct run_live *live)
         "cmd.sh",          "scenario.json",   RUN_LIVE_PRE,     RUN_LIVE_POST,    RUN_LIVE_EARLIER,
         RUN_LIVE_FORECAST, RUN_LIVE_EXPECTED, RUN_LIVE_WENT,    "votes.csv",      CAU_SERVICES_FILE,
         RUN_LEFT_OUT_FILE, RUN_LIVE_PRIVATE,  CAU_RUNDIR_MARK};
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        char *path = file_of(live, names[i]);
-        if (path != NULL) {
-            unlink(path);
-        }
-        free(path);
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+        CAU_OWNED char *path = file_of(live, names[i]);
+        unlink(path);
     }
     rmdir(live->path);
     if (live->link != NULL) {

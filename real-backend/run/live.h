@@ -12,6 +12,7 @@
 
 #include "core/driver/turn.h"
 #include "core/util/trust.h"
+#include "real-backend/run/manifest.h"
 #include "real-backend/seam/texts.h"
 #include "scenarios/format/scenario.h"
 
@@ -24,12 +25,7 @@ struct run_live {
     FILE *votes;   /* votes.csv */
     FILE *updates; /* updates.ndjson: the lines of real_texts */
     int lock;      /* descriptor of the journal, locked */
-    /* of manifest.json */
-    char *cluster;    /* its name */
-    char *spelled;    /* CLUSTER as it was given; a file by its absolute path */
-    char *credential; /* USER[:KEYFILE] as it was given, or NULL */
-    bool clusterless;
-    struct cau_guid run, orchestrator;
+    struct run_manifest manifest;
 };
 
 /* What a new one is about. */
@@ -85,12 +81,17 @@ int run_live_create(struct run_live *ret, const struct run_live_new *what, char 
  * sentence: 65 it is none, 4 its run has ended, 75 another process goes on with it. */
 int run_live_open(struct run_live *ret, const char *path, char **reterr_why);
 
-/* The text of one of its files, malloc'd, as it is on the disk; NULL with a sentence. */
+/* The text of one of its files, malloc'd, as it is on the disk; NULL with a sentence.
+ * `ret_size` may be NULL. */
 char *run_live_read(const struct run_live *live, const char *name, size_t *ret_size,
                     char **reterr_why);
+/* The same for a file that may be missing: NULL, without a message. */
+char *run_live_text(const struct run_live *live, const char *name);
 /* Replaces a file whole. Returns 0 or -errno with a sentence. */
 int run_live_write(const struct run_live *live, const char *name, const char *data, size_t size,
                    char **reterr_why);
+int run_live_put(const struct run_live *live, const char *name, const char *text,
+                 char **reterr_why);
 
 /* Folds the records so far (with those of predecessors elsewhere, earlier.ndjson, before them) into
  * report.json. Returns 0, or an exit code with a sentence. */

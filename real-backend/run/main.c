@@ -159,7 +159,7 @@ int main(int argc, char **argv)
     if (argc > 0 && strcmp(argv[0], "report") == 0) {
         return cau_talk_end(history_command(argv));
     }
-    for (size_t i = 0; argc > 0 && i < sizeof commands / sizeof commands[0]; i++) {
+    for (size_t i = 0; argc > 0 && i < ARRAY_SIZE(commands); i++) {
         if (strcmp(argv[0], commands[i].name) == 0) {
             int code = carry_out(&commands[i], argc, argv), whole = cau_talk_end(0);
             bool run = (commands[i].which & (RUN_RUN | RUN_RECOVER)) != 0;

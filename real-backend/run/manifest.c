@@ -6,57 +6,47 @@
 #include "core/driver/words.h"
 #include "core/util/file.h"
 #include "core/util/json.h"
-#include "core/util/text.h"
+#include "core/util/json_write.h"
 
 #include <errno.h>
-#include <stdlib.h>
-#include <string.h>
-
-static void say(struct cau_text *text, const char *name, const char *value)
-{
-    cau_text_printf(text, ",\n  \"%s\": ", name);
-    cau_text_quote(text, value);
-}
 
 char *run_manifest_text(const struct run_manifest *manifest)
 {
-    struct cau_text text;
     char guid[37];
-    cau_text_init(&text);
-    cau_text_printf(&text,
-                    "{\n  \"caucus\": \"%s\",\n  \"core\": %u,\n  \"progress\": %u,\n"
-                    "  \"helper\": \"%s\",\n  \"simulated\": false",
-                    CAUCUS_VERSION, CAU_CORE_VERSION, CAU_PROGRESS_VERSION, CAUCUS_VERSION);
-    say(&text, "cluster", manifest->cluster);
-    say(&text, "reached_by", manifest->spelled);
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text, .layout = JSON_INDENTED};
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "caucus", CAUCUS_VERSION);
+    json_put_uint(&json, "core", CAU_CORE_VERSION);
+    json_put_uint(&json, "progress", CAU_PROGRESS_VERSION);
+    json_put_string(&json, "helper", CAUCUS_VERSION);
+    json_put_bool(&json, "simulated", false);
+    json_put_string(&json, "cluster", manifest->cluster);
+    json_put_string(&json, "reached_by", manifest->spelled);
     if (manifest->credential != NULL) {
-        say(&text, "credential", manifest->credential);
+        json_put_string(&json, "credential", manifest->credential);
     }
-    say(&text, "backend", manifest->clusterless ? "local" : "pacemaker");
-    say(&text, "run", cau_word_guid(manifest->run, guid));
-    say(&text, "orchestrator", cau_word_guid(manifest->orchestrator, guid));
+    json_put_string(&json, "backend", manifest->clusterless ? "local" : "pacemaker");
+    json_put_string(&json, "run", cau_word_guid(manifest->run, guid));
+    json_put_string(&json, "orchestrator", cau_word_guid(manifest->orchestrator, guid));
     if (manifest->ended) {
-        cau_text_printf(&text, ",\n  \"exit\": %d", manifest->exit_code);
+        json_put_int(&json, "exit", manifest->exit_code);
     }
-    cau_text_say(&text, "\n}\n");
+    json_end(&json);
+    cau_text_say(&text, "\n");
     return cau_text_take(&text);
-}
-
-static const char *text_of(const cJSON *json, const char *name)
-{
-    const cJSON *member = json_get(json, name);
-    return member != NULL && json_kind(member) == JSON_STRING ? member->valuestring : NULL;
 }
 
 static bool take(struct run_manifest *ret, const cJSON *json)
 {
-    const char *cluster = text_of(json, "cluster"), *spelled = text_of(json, "reached_by");
-    const char *backend = text_of(json, "backend"), *run = text_of(json, "run");
-    const char *orchestrator = text_of(json, "orchestrator");
-    const char *credential = text_of(json, "credential");
-    const cJSON *exit_code = json_get(json, "exit");
-    if (cluster == NULL || spelled == NULL || backend == NULL || run == NULL ||
-        orchestrator == NULL || !cau_guid_by_word(run, strlen(run), &ret->run) ||
+    const char *cluster = json_get_string(json, "cluster", NULL);
+    const char *spelled = json_get_string(json, "reached_by", NULL);
+    const char *backend = json_get_string(json, "backend", NULL);
+    const char *credential = json_get_string(json, "credential", NULL);
+    const char *run = json_get_string(json, "run", "");
+    const char *orchestrator = json_get_string(json, "orchestrator", "");
+    if (cluster == NULL || spelled == NULL || backend == NULL ||
+        !cau_guid_by_word(run, strlen(run), &ret->run) ||
         !cau_guid_by_word(orchestrator, strlen(orchestrator), &ret->orchestrator)) {
         return false;
     }
@@ -64,31 +54,28 @@ static bool take(struct run_manifest *ret, const cJSON *json)
     ret->spelled = xstrdup(spelled);
     ret->credential = credential != NULL ? xstrdup(credential) : NULL;
     ret->clusterless = strcmp(backend, "local") == 0;
-    ret->ended = exit_code != NULL;
-    if (ret->ended && json_kind(exit_code) == JSON_NUMBER) {
-        ret->exit_code = (int)exit_code->valuedouble;
-    }
-    return ret->cluster != NULL && ret->spelled != NULL;
+    ret->ended = json_get(json, "exit") != NULL;
+    ret->exit_code = (int)json_get_int(json, "exit", 0);
+    return true;
 }
 
 int run_manifest_read(struct run_manifest *ret, const char *directory, char **reterr_why)
 {
-    char *path = xasprintf("%s/%s", directory, CAU_RUNDIR_MARK), *why = NULL;
     size_t size = 0;
     *ret = (struct run_manifest){0};
     *reterr_why = NULL;
-    char *text = path != NULL ? cau_read_file(path, &size, reterr_why) : NULL;
-    cJSON *json = text != NULL ? json_parse(text, size, &why) : NULL;
-    bool good = json != NULL && json_kind(json) == JSON_OBJECT && take(ret, json);
-    if (text != NULL && !good) {
-        *reterr_why = why != NULL ? xasprintf("%s: %s", path, why)
-                                  : xasprintf("%s: is not the manifest of a real run", path);
+    CAU_OWNED char *path = xasprintf("%s/%s", directory, CAU_RUNDIR_MARK), *why = NULL;
+    CAU_OWNED char *text = cau_read_file(path, &size, reterr_why);
+    if (text == NULL) {
+        return -EINVAL;
     }
-    cJSON_Delete(json);
-    free(text);
-    free(path);
-    free(why);
-    return good ? 0 : -EINVAL;
+    JSON_OWNED *json = json_parse(text, size, &why);
+    if (!take(ret, json)) {
+        *reterr_why =
+            xasprintf("%s: %s", path, why != NULL ? why : "is not the manifest of a real run");
+        return -EINVAL;
+    }
+    return 0;
 }
 
 void run_manifest_done(struct run_manifest *manifest)

@@ -6,14 +6,15 @@
 #include "core/plan.h"
 
 struct run_manifest {
-    char *cluster, *spelled;
-    char *credential; /* or NULL */
+    char *cluster;    /* its name */
+    char *spelled;    /* CLUSTER as it was given; a file by its absolute path */
+    char *credential; /* USER[:KEYFILE] as it was given, or NULL */
     struct cau_guid run, orchestrator;
     bool clusterless, ended;
     int exit_code; /* when ended */
 };
 
-/* The text; malloc'd, NULL without memory. */
+/* The text; malloc'd. */
 char *run_manifest_text(const struct run_manifest *manifest);
 
 /* Reads that of a run directory. Returns 0, or -EINVAL with a sentence; a simulated run's is

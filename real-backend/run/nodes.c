@@ -1,13 +1,9 @@
 /* See nodes.h. */
 #include "real-backend/run/nodes.h"
 
-#include "core/util/owned.h"
 #include "real-backend/run/command.h"
 #include "real-backend/seam/ask_each.h"
 #include "real-backend/seam/snapshot_xml.h"
-
-#include <stdlib.h>
-#include <string.h>
 
 bool run_pairs_have(const struct run_pairs *pairs, const char *name, const char *value)
 {
@@ -19,17 +15,12 @@ bool run_pairs_have(const struct run_pairs *pairs, const char *name, const char 
     return false;
 }
 
-bool run_pairs_add(struct run_pairs *pairs, const char *name, const char *value)
+void run_pairs_add(struct run_pairs *pairs, const char *name, const char *value)
 {
-    if (run_pairs_have(pairs, name, value)) {
-        return true;
+    if (!run_pairs_have(pairs, name, value)) {
+        *ARRAY_APPEND(pairs->list, pairs->count) =
+            (struct wire_pair){xstrdup(name), xstrdup(value)};
     }
-    struct wire_pair *more = xrealloc(pairs->list, (pairs->count + 1) * sizeof *more);
-    if (more != NULL) {
-        pairs->list = more;
-        more[pairs->count++] = (struct wire_pair){xasprintf("%s", name), xasprintf("%s", value)};
-    }
-    return more != NULL;
 }
 
 void run_pairs_done(struct run_pairs *pairs)
@@ -60,22 +51,18 @@ static void take(void *ctx, const struct wire_said *said)
         facts->restart_needed = self->restart_needed;
         facts->busy = wire_text(self->busy)[0] != '\0';
         facts->storage_ok = facts->storage_ok && wire_text(self->storage)[0] == '\0';
-        free(asking->told->storage);
-        free(asking->told->not_at_boot);
-        free(asking->told->packages);
         cau_replace(&asking->told->replication, xstrdup(wire_text(self->replication)));
-        asking->told->packages = xstrdup(wire_usual_plugin(self));
-        asking->told->storage = xstrdup(wire_text(self->storage));
-        asking->told->not_at_boot = xstrdup(wire_text(self->not_at_boot));
+        cau_replace(&asking->told->packages, xstrdup(wire_usual_plugin(self)));
+        cau_replace(&asking->told->storage, xstrdup(wire_text(self->storage)));
+        cau_replace(&asking->told->not_at_boot, xstrdup(wire_text(self->not_at_boot)));
         asking->told->ahead = real_clock_ahead(&said->look, asking->since, run_now());
     } else if (said->kind == WIRE_NOTE && strcmp(wire_text(said->name), "simulate") == 0) {
         services_clear(&asking->told->drained);
         if (services_parse_what_if(&asking->told->drained, said->text) != 0) {
             services_clear(&asking->told->drained);
         }
-        free(asking->told->stuck);
-        asking->told->stuck =
-            snapshot_homeless(asking->snapshot, asking->node->name, wire_text(said->text));
+        cau_replace(&asking->told->stuck,
+                    snapshot_homeless(asking->snapshot, asking->node->name, wire_text(said->text)));
     } else if (said->kind == WIRE_NOTE) {
         run_pairs_add(&asking->told->notes, wire_text(said->name), wire_text(said->text));
     } else if (said->kind == WIRE_END && said->code != CAU_RC_OK &&
@@ -91,10 +78,9 @@ static struct run_told *ask_nodes(const struct real_cluster *cluster, struct sna
 {
     uint32_t count = 0;
     struct run_told *told = xcalloc(snapshot->node_count + 1, sizeof *told);
-    struct asking *asking = xcalloc(snapshot->node_count + 1, sizeof *asking);
-    struct real_asked *asked = xcalloc(snapshot->node_count + 1, sizeof *asked);
-    bool fine = told != NULL && asking != NULL && asked != NULL;
-    for (uint32_t i = 0; fine && i < snapshot->node_count; i++) {
+    CAU_OWNED struct asking *asking = xcalloc(snapshot->node_count, sizeof *asking);
+    CAU_OWNED struct real_asked *asked = xcalloc(snapshot->node_count, sizeof *asked);
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
         struct snapshot_node *node = &snapshot->nodes[i];
         if (!node->facts.member || node->facts.kind != CAU_KIND_MEMBER) {
             continue;
@@ -119,12 +105,7 @@ static struct run_told *ask_nodes(const struct real_cluster *cluster, struct sna
                                 .said = take,
                                 .ctx = &asking[i]};
     }
-    if (fine) {
-        real_ask_each(cluster, asked, count, patience_ms);
-    } else {
-        free(told);
-        told = NULL;
-    }
+    real_ask_each(cluster, asked, count, patience_ms);
     for (uint32_t i = 0; i < count; i++) {
         struct run_told *own = ((struct asking *)asked[i].ctx)->told;
         if (!asked[i].answered) {
@@ -132,8 +113,6 @@ static struct run_told *ask_nodes(const struct real_cluster *cluster, struct sna
         }
         own->answered = own->failure == NULL;
     }
-    free(asked);
-    free(asking);
     return told;
 }
 
@@ -156,22 +135,12 @@ struct run_told *run_nodes_fetch(const struct real_cluster *cluster, struct snap
     return ask_nodes(cluster, snapshot, NULL, &fetch, patience_ms);
 }
 
-static bool is_among(const char *name, char *const *names, uint32_t count)
-{
-    for (uint32_t i = 0; i < count; i++) {
-        if (strcmp(names[i], name) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool run_takes_part(const struct snapshot_node *node, const struct cau_options *options)
 {
-    return !node->updating_suspended &&
-           !is_among(node->name, options->exclude, options->exclude_count) &&
-           (options->only_node_count == 0 ||
-            is_among(node->name, options->only_nodes, options->only_node_count));
+    const struct strv excluded = {options->exclude, options->exclude_count};
+    const struct strv only = {options->only_nodes, options->only_node_count};
+    return !node->updating_suspended && !strv_contains(&excluded, node->name) &&
+           (only.count == 0 || strv_contains(&only, node->name));
 }
 
 char *run_nodes_plugin(const struct real_answer *answer, const struct run_told *told,

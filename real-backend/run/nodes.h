@@ -11,8 +11,7 @@ struct run_pairs {
     struct wire_pair *list;
     uint32_t count;
 };
-bool run_pairs_add(struct run_pairs *pairs, const char *name,
-                   const char *value); /* false: no memory */
+void run_pairs_add(struct run_pairs *pairs, const char *name, const char *value);
 bool run_pairs_have(const struct run_pairs *pairs, const char *name, const char *value);
 void run_pairs_done(struct run_pairs *pairs);
 
@@ -33,7 +32,7 @@ struct run_told {
 /* Asks the members, and puts what they say into the snapshot's facts. Those that take part in a run
  * with the options `drains` (or NULL) are also asked what would become of their roles; with
  * `probes` (or NULL) all run those of `caucus check`. By node of the snapshot, to be given to
- * run_nodes_done; NULL: no memory. */
+ * run_nodes_done. */
 struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapshot *snapshot,
                                const struct cau_options *drains, const struct run_pairs *probes,
                                cau_msec patience_ms);

@@ -2,7 +2,6 @@
 #include "core/cli/calendar.h"
 #include "core/cli/options_notes.h"
 #include "core/driver/exit.h"
-#include "core/util/text.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/check/check.h"
@@ -13,9 +12,6 @@
 #include "real-backend/run/notice/notice.h"
 #include "real-backend/run/rest.h"
 
-#include <errno.h>
-#include <stdlib.h>
-#include <string.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -26,15 +22,16 @@
 
 /* ---- may it begin? -------------------------------------------------------------------------- */
 
-static bool on_terminal(void)
+static bool will_update(const struct run_request *request)
 {
-    return isatty(STDIN_FILENO) && isatty(STDERR_FILENO);
+    return request->command->which == RUN_RUN && !request->options.force_recovery;
 }
 
 /* Before the cluster is asked for anything. */
 static int check_can_ask(const struct run_request *request)
 {
-    if (request->options.force || request->options.what_if || on_terminal()) {
+    if (request->options.force || request->options.what_if ||
+        (isatty(STDIN_FILENO) && isatty(STDERR_FILENO))) {
         return 0;
     }
     run_say(request, "no terminal to confirm on; use --force");
@@ -71,7 +68,7 @@ static bool asks(const struct run *run)
     return !options->force && !options->what_if && !declined;
 }
 
-static int ask(const struct run *run)
+static int ask(struct run *run)
 {
     char line[64] = "";
     uint32_t excluded = 0;
@@ -106,10 +103,8 @@ static cau_msec start_of(const struct run *run, const struct snapshot *snapshot)
 {
     size_t size = 0;
     cau_msec start = 0;
-    void *progress = wire_base64_read(snapshot->progress, &size);
-    bool known = run->continues && cau_progress_began(progress, size, &start);
-    free(progress);
-    return known ? start : run_now();
+    CAU_OWNED void *progress = wire_base64_read(snapshot->progress, &size);
+    return run->continues && cau_progress_began(progress, size, &start) ? start : run_now();
 }
 
 /* A bundle's guest nodes are no nodes of a run, but earlier versions demanded their exclusion. */
@@ -131,13 +126,10 @@ int run_set_options(const struct cau_options *options, const struct snapshot *sn
                     struct scenario *scenario)
 {
     struct cau_options *places[] = {&scenario->options, &scenario->coordinators[0].options};
-    for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
         struct cau_options copy;
-        if (cau_options_copy(&copy, options) != 0) {
-            return -ENOMEM;
-        }
-        free(copy.credential); /* how nodes are reached is not the run's policy */
-        copy.credential = NULL;
+        cau_options_copy(&copy, options);
+        cau_replace(&copy.credential, NULL); /* how nodes are reached is not the run's policy */
         cau_options_begin_layer(&copy);
         drop_bundle_guests(&copy, &snapshot->services);
         capture_map_options(snapshot, &copy);
@@ -160,8 +152,7 @@ static bool tell_of_rest(const struct run *run, const struct snapshot *snapshot)
     const struct run_request *request = run->request;
     struct cau_rest rest;
     char began[CAU_MOMENT_MAX];
-    if (request->command->which != RUN_RUN || request->options.force_recovery ||
-        !run_rests(snapshot, &rest)) {
+    if (!will_update(request) || !run_rests(snapshot, &rest)) {
         return false;
     }
     size_t size = 0;
@@ -185,9 +176,7 @@ static bool tell_of_rest(const struct run *run, const struct snapshot *snapshot)
 static int take_options(struct run *run, const struct snapshot *snapshot)
 {
     struct scenario *scenario = run->scenario;
-    if (run_set_options(&run->request->options, snapshot, scenario) != 0) {
-        return run_say_why(run->request, NULL, CAU_EXIT_INTERNAL);
-    }
+    run_set_options(&run->request->options, snapshot, scenario);
     char *why = NULL;
     if (cau_options_fit(&scenario->options, scenario->node_count, &why) != 0) {
         return run_say_why(run->request, why, CAU_EXIT_USAGE);
@@ -219,10 +208,9 @@ static void ask_able(struct run *run, const struct real_answer *answer)
     for (uint32_t i = 0; i < run->scenario->plugin_count; i++) {
         struct scenario_plugin *plugin = &run->scenario->plugins[i];
         struct wire_request request = {.verb = WIRE_ABLE, .plugin = plugin->name};
-        char *why = NULL;
+        CAU_OWNED char *why = NULL;
         if (!wire_is_reserved(plugin->name)) {
             real_ask(&run->cluster, answer->contact, &request, ABLE_MS, hear_able, plugin, &why);
-            free(why);
         }
     }
 }
@@ -231,11 +219,9 @@ static int make_plan(struct run *run)
 {
     char *why = NULL;
     uint64_t rows = (uint64_t)run->scenario->node_count * CAU_UPDATES_PER_NODE_DEFAULT;
-    int rc = scenario_plan_init(&run->made, run->scenario, 0, 0, &why);
-    if (rc != 0) {
+    if (scenario_plan_init(&run->made, run->scenario, 0, 0, &why) != 0) {
         return run_say_why(run->request, why, CAU_EXIT_USAGE);
     }
-    run->made_plan = true;
     run->plan = run->made.plan;
     run->plan.max_updates_total = rows < ROWS_MAX ? (uint32_t)rows : ROWS_MAX;
     run->names = run->made.names;
@@ -244,44 +230,32 @@ static int make_plan(struct run *run)
             strcmp(run->names.nodes[i], wire_text(run->request->as_role)) == 0;
     }
     run->texts = real_texts_new();
-    if (run->texts == NULL) {
-        return run_say_why(run->request, NULL, CAU_EXIT_INTERNAL);
-    }
     run->names.update = real_texts_of;
     run->names.failure = real_texts_failure;
     run->names.data = run->texts;
-    if (!run_draw_guid(&run->plan.run) || !run_draw_guid(&run->plan.orchestrator)) {
-        run_say(run->request, "cannot get random numbers: %s", strerror(errno));
-        return CAU_EXIT_INTERNAL;
-    }
-    return 0;
+    int code = run_draw_guid(run->request, &run->plan.run);
+    return code != 0 ? code : run_draw_guid(run->request, &run->plan.orchestrator);
 }
 
 /* Remote and guest nodes are named, with the option that leaves them alone. */
-static int check_kinds(const struct run *run)
+static int check_kinds(struct run *run)
 {
-    char *names = NULL;
+    CAU_TEXT(names);
     uint32_t count = 0;
     for (uint32_t i = 0; i < run->plan.node_count; i++) {
-        if (run->scenario->nodes[i].kind == CAU_KIND_MEMBER || run->plan.nodes[i].excluded) {
-            continue;
+        if (run->scenario->nodes[i].kind != CAU_KIND_MEMBER && !run->plan.nodes[i].excluded) {
+            cau_text_item(&names, ",", "%s", run->names.nodes[i]);
+            count++;
         }
-        char *longer =
-            xasprintf("%s%s%s", wire_text(names), count > 0 ? "," : "", run->names.nodes[i]);
-        free(names);
-        names = longer;
-        count++;
     }
     if (count == 0 || run->plan.mode == CAU_MODE_RECOVER) {
-        free(names);
         return 0;
     }
     run_say(
         run->request, "%s %s, which Caucus cannot update; use `--exclude %s` to update the others",
-        wire_text(names),
+        names.data,
         count == 1 ? "is a Pacemaker Remote or guest node" : "are Pacemaker Remote or guest nodes",
-        wire_text(names));
-    free(names);
+        names.data);
     return CAU_EXIT_REFUSED;
 }
 
@@ -289,7 +263,7 @@ static void warn_options(const struct run *run)
 {
     const char *sentences[8];
     size_t count = cau_options_warnings(&run->request->options, run->plan.plugin_count, sentences,
-                                        sizeof sentences / sizeof sentences[0]);
+                                        ARRAY_SIZE(sentences));
     for (size_t i = 0; i < count; i++) {
         run_say(run->request, "note: %s", sentences[i]);
     }
@@ -313,9 +287,9 @@ static bool is_taken(const struct run *run, const struct snapshot *snapshot)
     const struct run_request *request = run->request;
     const struct cau_lock *lock = &snapshot->lock;
     cau_msec silent = run_now() - lock->stamp;
-    return request->command->which == RUN_RUN && !request->options.force_recovery &&
-           !takes_over(run, snapshot) && !request->when_expired && lock->phase != CAU_LOCK_FREE &&
-           silent < CAU_LOCK_EXPIRY_MS && silent > -CAU_LOCK_SKEW_MS;
+    return will_update(request) && !takes_over(run, snapshot) && !request->when_expired &&
+           lock->phase != CAU_LOCK_FREE && silent < CAU_LOCK_EXPIRY_MS &&
+           silent > -CAU_LOCK_SKEW_MS;
 }
 
 static void note_other(struct run *run, const struct snapshot *snapshot)
@@ -334,9 +308,8 @@ static int discover(struct run *run, const struct real_answer *answer, const str
         run->scenario =
             capture_scenario(answer, options->plugin_names, options->plugin_name_count, &why);
     } else {
-        char *usual = run_nodes_plugin(answer, told, options, &why);
+        CAU_OWNED char *usual = run_nodes_plugin(answer, told, options, &why);
         run->scenario = usual == NULL ? NULL : capture_scenario(answer, &usual, 1, &why);
-        free(usual);
     }
     return run->scenario != NULL ? take_options(run, &answer->snapshot)
                                  : run_say_why(run->request, why, CAU_EXIT_REFUSED);
@@ -365,50 +338,48 @@ static bool wants_forecast(const struct run *run)
            (read || cau_options_need_estimate(&request->options));
 }
 
-int run_plan(struct run *run)
+/* `told` is what the nodes have reported, or NULL. */
+static int plan_from(struct run *run, const struct real_answer *answer, const struct run_told *told)
 {
-    const struct run_request *request = run->request;
-    bool updates = request->command->which == RUN_RUN && !request->options.force_recovery;
-    struct real_answer answer = {0};
-    struct run_told *told = NULL;
-    int code = run_reach(request, &run->cluster, &answer);
+    int code = discover(run, answer, told);
     if (code != 0) {
         return code;
     }
-    run->cluster_open = true;
-    code = check_lock(run, &answer.snapshot);
-    if (code == 0) {
-        note_other(run, &answer.snapshot);
-        if (updates) {
-            told = check_before_run(request, &run->cluster, &answer);
-        } else if (request->command->which == RUN_SCAN) {
-            told = run_nodes_ask(&run->cluster, &answer.snapshot, NULL, NULL, RUN_ASK_MS);
-        }
-        code = discover(run, &answer, told);
+    run_nodes_mark_roles(run->scenario, &answer->snapshot, told);
+    ask_able(run, answer);
+    if (will_update(run->request)) {
+        run_keep_apart(run, answer);
     }
-    if (code == 0) {
-        run_nodes_mark_roles(run->scenario, &answer.snapshot, told);
-        ask_able(run, &answer);
-        if (updates) {
-            run_keep_apart(run, &answer);
-        }
-        code = make_plan(run);
+    code = run_phases(run, (run_phase *[]){make_plan, check_kinds, NULL});
+    if (code != 0) {
+        return code;
     }
-    if (code == 0) {
-        code = check_kinds(run);
+    warn_options(run);
+    run_warn(run, answer, told);
+    if (wants_forecast(run)) {
+        run_forecast(run, answer);
     }
-    if (code == 0) {
-        warn_options(run);
-        run_warn(run, &answer, told);
+    return will_update(run->request) ? run_rest_plan(run) : 0;
+}
+
+int run_plan(struct run *run)
+{
+    const struct run_request *request = run->request;
+    RUN_ANSWER answer = {0};
+    struct run_told *told = NULL;
+    int code = run_reach(request, &run->cluster, &answer);
+    code = code != 0 ? code : check_lock(run, &answer.snapshot);
+    if (code != 0) {
+        return code;
     }
-    if (code == 0 && wants_forecast(run)) {
-        run_forecast(run, &answer);
+    note_other(run, &answer.snapshot);
+    if (will_update(request)) {
+        told = check_before_run(request, &run->cluster, &answer);
+    } else if (request->command->which == RUN_SCAN) {
+        told = run_nodes_ask(&run->cluster, &answer.snapshot, NULL, NULL, RUN_ASK_MS);
     }
-    if (code == 0 && updates) {
-        code = run_rest_plan(run);
-    }
+    code = plan_from(run, &answer, told);
     run_nodes_done(told, &answer.snapshot);
-    real_answer_done(&answer);
     return code;
 }
 
@@ -420,20 +391,20 @@ static char *usual_place(const struct run *run)
     char when[32], guid[37];
     time_t now = time(NULL);
     struct tm utc;
-    char *home = run_live_home(), *path = NULL;
-    if (home != NULL && gmtime_r(&now, &utc) != NULL &&
-        strftime(when, sizeof when, "%Y%m%dT%H%M%SZ", &utc) > 0) {
-        path = xasprintf("%s/%s-%s-%.8s%s", home, run->names.cluster, when,
-                         cau_word_guid(run->plan.run, guid),
-                         run->request->as_role != NULL ? WIRE_ROLE_ENDING : "");
+    CAU_OWNED char *home = run_live_home();
+    if (home == NULL || gmtime_r(&now, &utc) == NULL ||
+        strftime(when, sizeof when, "%Y%m%dT%H%M%SZ", &utc) == 0) {
+        return NULL;
     }
-    free(home);
-    return path;
+    return xasprintf("%s/%s-%s-%.8s%s", home, run->names.cluster, when,
+                     cau_word_guid(run->plan.run, guid),
+                     run->request->as_role != NULL ? WIRE_ROLE_ENDING : "");
 }
 
 static int make_directory(struct run *run)
 {
-    char *usual = usual_place(run), *why = NULL;
+    CAU_OWNED char *usual = usual_place(run);
+    char *why = NULL;
     const struct run_live_new what = {
         .path = run->request->out != NULL ? run->request->out : usual,
         .spelled = run->request->cluster,
@@ -454,8 +425,9 @@ static int make_directory(struct run *run)
         return CAU_EXIT_INTERNAL;
     }
     int code = run_live_create(&run->live, &what, &why);
-    run->live_open = code == 0;
-    free(usual);
+    if (code == 0 && !run->continues) {
+        run_forecast_keep(run);
+    }
     return code == 0 ? 0 : run_say_why(run->request, why, code);
 }
 
@@ -470,47 +442,29 @@ static int open_notices(struct run *run)
     return 0;
 }
 
+static int init_driver(struct run *run)
+{
+    const char *why = NULL;
+    int rc = cau_driver_init(&run->driver, &why);
+    if (rc != 0) {
+        run_say(run->request, "%s", why != NULL ? why : strerror(-rc));
+    }
+    return rc == 0 ? 0 : CAU_EXIT_INTERNAL;
+}
+
 static int begin(struct run *run)
 {
-    const char *why = NULL, *out = run->request->out;
-    int code = 0;
+    const char *out = run->request->out;
     if (out != NULL && run_live_is_there(out)) {
         run_say(run->request, RUN_LIVE_IS_THERE, out, out);
-        code = CAU_EXIT_INPUT;
+        return CAU_EXIT_INPUT;
     }
-    if (code == 0) {
-        code = open_notices(run);
+    int code = run_phases(run, (run_phase *[]){open_notices, run_plan, run_prepare, ask,
+                                               make_directory, run_connect, init_driver, NULL});
+    if (code != 0 && run->live.path != NULL) { /* nothing happened yet */
+        run_live_remove(&run->live);
     }
-    if (code == 0) {
-        code = run_plan(run);
-    }
-    if (code == 0) {
-        code = run_prepare(run);
-    }
-    if (code == 0) {
-        code = ask(run);
-    }
-    if (code == 0) {
-        code = make_directory(run);
-    }
-    if (code == 0 && !run->continues) {
-        run_forecast_keep(run);
-    }
-    if (code == 0) {
-        code = run_connect(run);
-    }
-    if (code == 0 && cau_driver_init(&run->driver, &why) != 0) {
-        run_say(run->request, "%s", why != NULL ? why : "out of memory");
-        code = CAU_EXIT_INTERNAL;
-    }
-    if (code != 0) {
-        if (run->live_open) { /* nothing happened yet */
-            run->live_open = false;
-            run_live_remove(&run->live);
-        }
-        return code;
-    }
-    return run_drive(run, CAU_EV_START);
+    return code != 0 ? code : run_drive(run, CAU_EV_START);
 }
 
 int run_cmd_run(struct run_request *request)

@@ -9,8 +9,6 @@
 #include "real-backend/seam/ask_each.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <unistd.h>
 
 #define PROGRAM_MAX ((size_t)32 << 20)     /* as base64 it must fit into a line of the helper's */
 #define PATIENCE_MS ((cau_msec)20 * 60000) /* two scans */
@@ -63,12 +61,9 @@ static void print_alike(struct reply *replies, uint32_t count)
 static int ask_nodes(const struct run_request *request, const struct real_cluster *cluster,
                      const struct snapshot *snapshot, const struct wire_request *question)
 {
-    CAU_OWNED struct reply *replies = xcalloc(snapshot->node_count + 1, sizeof *replies);
-    CAU_OWNED struct real_asked *asked = xcalloc(snapshot->node_count + 1, sizeof *asked);
+    CAU_OWNED struct reply *replies = xcalloc(snapshot->node_count, sizeof *replies);
+    CAU_OWNED struct real_asked *asked = xcalloc(snapshot->node_count, sizeof *asked);
     uint32_t count = 0, good = 0;
-    if (replies == NULL || asked == NULL) {
-        return run_say_why(request, NULL, CAU_EXIT_INTERNAL);
-    }
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
         struct reply *reply = &replies[count];
@@ -104,24 +99,22 @@ static int ask_nodes(const struct run_request *request, const struct real_cluste
 static int carry_out(const struct run_request *request, const struct action *action,
                      const struct wire_request *question)
 {
-    struct real_cluster cluster;
-    struct real_answer answer = {0};
+    RUN_CLUSTER cluster = {0};
+    RUN_ANSWER answer = {0};
     int code = run_reach(request, &cluster, &answer);
-    if (code == 0) {
-        code = action->changes && answer.snapshot.lock.phase != CAU_LOCK_FREE
-                   ? run_holder_refuse(request, &answer.snapshot)
-                   : ask_nodes(request, &cluster, &answer.snapshot, question);
-        real_answer_done(&answer);
-        real_cluster_done(&cluster);
+    if (code != 0) {
+        return code;
     }
-    return code;
+    return action->changes && answer.snapshot.lock.phase != CAU_LOCK_FREE
+               ? run_holder_refuse(request, &answer.snapshot)
+               : ask_nodes(request, &cluster, &answer.snapshot, question);
 }
 
 /* NULL after a sentence. */
 static const struct action *find_action(const struct run_request *request)
 {
     const struct action *action = NULL;
-    for (size_t i = 0; i < sizeof actions / sizeof *actions; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(actions); i++) {
         action = strcmp(actions[i].word, request->word) == 0 ? &actions[i] : action;
     }
     if (action == NULL) {
@@ -143,17 +136,13 @@ static const struct action *find_action(const struct run_request *request)
 static char *read_program(const struct run_request *request)
 {
     size_t size = 0;
-    int fd = open(request->operand, O_RDONLY | O_CLOEXEC);
-    CAU_OWNED char *program = fd < 0 ? NULL : cau_read_all(fd, PROGRAM_MAX, &size);
-    char *text = program == NULL || size > PROGRAM_MAX ? NULL : wire_base64(program, size);
-    if (text == NULL) {
+    CAU_OWNED char *program = cau_read_path(request->operand, PROGRAM_MAX, &size);
+    if (program == NULL || size > PROGRAM_MAX) {
         run_say(request, "%s: %s", request->operand,
                 errno == EFBIG || size > PROGRAM_MAX ? "is larger than 32 MiB" : strerror(errno));
+        return NULL;
     }
-    if (fd >= 0) {
-        close(fd);
-    }
-    return text;
+    return wire_base64(program, size);
 }
 
 int run_cmd_plugin(struct run_request *request)

@@ -4,7 +4,6 @@
 #include "core/cli/options_notes.h"
 #include "core/cli/talk.h"
 #include "core/driver/exit.h"
-#include "core/util/owned.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/node/cluster/trim.h"
@@ -14,13 +13,9 @@
 
 #include <errno.h>
 #include <pwd.h>
-#include <stdarg.h>
 #include <stddef.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/random.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 static int take_resume(void *into, const struct cau_flag *flag, const char *text);
@@ -105,30 +100,19 @@ static const struct {
     {"--cluster-name", "NAME", "refuse a cluster that has another name", RUN_ANY},
 };
 
-static void hide_view(const struct run_request *request)
-{
-    if (request->terminal != NULL) {
-        cau_terminal_clear(request->terminal);
-    }
-}
-
 void run_say(const struct run_request *request, const char *format, ...)
 {
     va_list args;
-    char *text = NULL;
     va_start(args, format);
-    if (vasprintf(&text, format, args) < 0) {
-        text = NULL;
-    }
+    run_say_why(request, xvasprintf(format, args), 0);
     va_end(args);
-    hide_view(request);
-    cau_say(request->command->name, "%s", text != NULL ? text : "out of memory");
-    free(text);
 }
 
 int run_say_why(const struct run_request *request, char *why, int code)
 {
-    hide_view(request);
+    if (request->terminal != NULL) {
+        cau_terminal_clear(request->terminal);
+    }
     return cau_say_why(request->command->name, why, code);
 }
 
@@ -141,21 +125,15 @@ char *run_who(void)
                         : xasprintf("%ld@%s", (long)geteuid(), host);
 }
 
-bool run_draw_guid(struct cau_guid *ret)
+int run_draw_guid(const struct run_request *request, struct cau_guid *ret)
 {
     if (getrandom(ret, sizeof *ret, 0) != (ssize_t)sizeof *ret) {
-        return false;
+        run_say(request, "cannot get random numbers: %s", strerror(errno));
+        return CAU_EXIT_INTERNAL;
     }
     ret->hi = (ret->hi & ~UINT64_C(0xf000)) | UINT64_C(0x4000);
     ret->lo = (ret->lo & ~(UINT64_C(3) << 62)) | UINT64_C(2) << 62;
-    return true;
-}
-
-cau_msec run_now(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_REALTIME, &now);
-    return (cau_msec)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+    return 0;
 }
 
 static bool allowed(const void *into, const struct cau_option *option)
@@ -168,7 +146,7 @@ static bool allowed(const void *into, const struct cau_option *option)
         return (option->sets & CAU_SET_RUN) != 0 && strcmp(option->name, "what_if") != 0 &&
                strcmp(option->name, "only_failed_of") != 0;
     }
-    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(others); i++) {
         if (cau_option_find_any(others[i].flag + 2) == option &&
             (others[i].which & command->which) != 0) {
             return true;
@@ -213,7 +191,7 @@ static struct cau_flags flags_of(const struct run_command *command)
 {
     return (struct cau_flags){.command = command->name,
                               .list = flags,
-                              .count = sizeof flags / sizeof flags[0],
+                              .count = ARRAY_SIZE(flags),
                               .which = command->which,
                               .word = take_word,
                               .option = add_setting,
@@ -225,19 +203,16 @@ static int take_set(void *into, const struct cau_flag *flag, const char *text)
 {
     struct run_request *request = into;
     const struct cau_flags all = flags_of(request->command);
-    const char *begin = strncmp(text, "policy.", 7) == 0 ? text + 7 : text;
+    const char *begin = starts_with(text, "policy.") ? skip_prefix(text, "policy.") : text;
     const char *equals = strchr(begin, '=');
-    char name[64] = "";
     if (equals == NULL || equals - begin >= 64) {
         return wrong(request, flag->name, "must be NAME=VALUE");
     }
-    memcpy(name, begin, (size_t)(equals - begin));
+    CAU_OWNED char *name = xstrndup(begin, (size_t)(equals - begin));
     const struct cau_option *option = cau_option_find_any(name);
     if (option == NULL) {
-        char *why = cau_option_unknown("no such option", name);
-        int code = wrong(request, text, why != NULL ? why : "no such option");
-        free(why);
-        return code;
+        CAU_OWNED char *why = cau_option_unknown("no such option", name);
+        return wrong(request, text, why);
     }
     if (!allowed(request, option)) {
         return wrong(request, text, "no such option");
@@ -257,11 +232,9 @@ static int take_resume(void *into, const struct cau_flag *flag, const char *text
 static int take_schedule(void *into, const struct cau_flag *flag, const char *text)
 {
     struct run_request *request = into;
-    char *why = cau_calendar_check_start(text);
+    CAU_OWNED char *why = cau_calendar_check_start(text);
     if (why != NULL || request->rule_count == RUN_SCHEDULE_MAX) {
-        int code = wrong(request, flag->name, why != NULL ? why : "more than 32 rules");
-        free(why);
-        return code;
+        return wrong(request, flag->name, why != NULL ? why : "more than 32 rules");
     }
     request->schedule[request->rule_count++] = (char *)(uintptr_t)text;
     return 0;
@@ -289,14 +262,9 @@ static bool is_resumed(const void *into, const char *next)
 /* Is the first word one of those in the command's usage? */
 static bool has_verb(const struct run_request *request)
 {
-    const char *word = wire_text(request->word), *usage = request->command->usage;
-    for (size_t size; *usage != '\0'; usage += size + (usage[size] != '\0')) {
-        size = strcspn(usage, " |");
-        if (size > 0 && size == strlen(word) && strncmp(usage, word, size) == 0) {
-            return true;
-        }
-    }
-    return false;
+    STRV words = {0};
+    strv_split(&words, request->command->usage, " |");
+    return request->word != NULL && strv_contains(&words, request->word);
 }
 
 static int take_words(struct run_request *request)
@@ -335,9 +303,7 @@ static int take_options(struct run_request *request)
         return run_say_why(request, why, CAU_EXIT_INPUT);
     }
     CAU_AT_END(cau_options_done) struct cau_options profile = {0};
-    if (cau_options_copy(&profile, options) != 0) {
-        return run_say_why(request, NULL, CAU_EXIT_INTERNAL);
-    }
+    cau_options_copy(&profile, options);
     cau_options_begin_layer(options);
     if (request->command->which == RUN_RECOVER) {
         const struct cau_option *option = cau_option_find("force_recovery");
@@ -351,10 +317,7 @@ static int take_options(struct run_request *request)
             return run_say_why(request, why, CAU_EXIT_USAGE);
         }
     }
-    if (cau_options_check_sets(options, &why) != 0) {
-        return run_say_why(request, why, CAU_EXIT_USAGE);
-    }
-    if (cau_options_resolve(options, &why) != 0) {
+    if (cau_options_check_sets(options, &why) != 0 || cau_options_resolve(options, &why) != 0) {
         return run_say_why(request, why, CAU_EXIT_USAGE);
     }
     cau_options_note_dropped(command, &profile, options, "the profile");
@@ -407,9 +370,7 @@ int run_request_read(struct run_request *ret, const struct run_command *command,
                      char **argv)
 {
     *ret = (struct run_request){.command = command, .argc = argc, .argv = argv};
-    if (cau_options_init(&ret->options) != 0) {
-        return run_say_why(ret, NULL, CAU_EXIT_INTERNAL);
-    }
+    cau_options_init(&ret->options);
     int code = take_words(ret);
     if (code == 0 && !ret->help) {
         code = take_options(ret);
@@ -427,7 +388,7 @@ void run_request_done(struct run_request *request)
 static void help_on_others(const struct run_command *command, bool every)
 {
     const char *title = every ? "" : "\nOptions:\n";
-    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(others); i++) {
         if ((others[i].which & command->which) != 0 && (others[i].which == RUN_ANY) == every) {
             fputs(title, stdout);
             title = "";
@@ -446,13 +407,50 @@ void run_request_help(const struct run_command *command)
     }
 }
 
-void run_on_reply(void *ctx, const struct wire_said *said)
+void run_reply_clear(struct run_reply *reply)
 {
-    struct run_reply *end = ctx;
+    cau_replace(&reply->text, NULL);
+}
+
+static void on_reply(void *ctx, const struct wire_said *said)
+{
+    struct run_reply *reply = ctx;
     if (said->kind == WIRE_END) {
-        end->code = said->code;
-        end->text = xasprintf("%s", wire_text(said->text));
+        reply->code = said->code;
+        cau_replace(&reply->text, xstrdup(wire_text(said->text)));
     }
+}
+
+int run_send(const struct run_request *request, const struct real_cluster *cluster,
+             const char *destination, struct wire_request question, struct run_reply *ret)
+{
+    CAU_OWNED char *why = NULL;
+    *ret = (struct run_reply){.text = xstrdup(""), .code = CAU_RC_UNKNOWN};
+    int code = real_ask(cluster, destination, &question, RUN_ASK_MS, on_reply, ret, &why);
+    if (code != 0 && request != NULL) {
+        run_say(request, "%s", why);
+    }
+    return code;
+}
+
+int run_refresh(const struct run_request *request, const struct real_cluster *cluster,
+                struct real_answer *answer)
+{
+    struct real_answer fresh = {0};
+    CAU_OWNED char *why = NULL;
+    int code = real_ask_cluster(cluster, RUN_ASK_MS, &fresh, &why);
+    if (code == 0) {
+        real_answer_done(answer);
+        *answer = fresh;
+    } else if (request != NULL) {
+        run_say(request, "%s", why);
+    }
+    return code;
+}
+
+bool run_try_refresh(const struct real_cluster *cluster, struct real_answer *answer)
+{
+    return run_refresh(NULL, cluster, answer) == 0;
 }
 
 int run_reach(const struct run_request *request, struct real_cluster *ret_cluster,
@@ -479,9 +477,6 @@ int run_reach(const struct run_request *request, struct real_cluster *ret_cluste
         ret_cluster->large_look_ms = trim_look_ms(&ret_answer->look);
         capture_fit_case(&ret_answer->snapshot, &request->options);
         return 0;
-    } else {
-        real_cluster_done(ret_cluster);
-        return run_say_why(request, why, code);
     }
     real_answer_done(ret_answer);
     real_cluster_done(ret_cluster);

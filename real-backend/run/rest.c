@@ -3,7 +3,6 @@
 
 #include "core/cli/calendar.h"
 #include "core/driver/exit.h"
-#include "core/util/owned.h"
 #include "real-backend/run/holder.h"
 
 #define USUAL_TURN_MS (INT64_C(30) * 60000)
@@ -13,16 +12,14 @@ static bool take_estimates(struct run *run)
 {
     CAU_OWNED char *why = NULL;
     const char *text = wire_text(run->forecast);
-    cJSON *json = json_parse(text, strlen(text), &why);
-    const cJSON *turns = json != NULL ? json_get(json, "TurnSeconds") : NULL;
+    JSON_OWNED *json = json_parse(text, strlen(text), &why);
+    const cJSON *turns = json_get(json, "TurnSeconds");
     bool known = false;
     for (uint32_t i = 0; i < run->plan.node_count; i++) {
-        const cJSON *one = turns != NULL ? json_get(turns, run->names.nodes[i]) : NULL;
-        cau_msec turn = one != NULL ? (cau_msec)(one->valuedouble * 1000) : 0;
+        cau_msec turn = (cau_msec)(json_get_number(turns, run->names.nodes[i], 0) * 1000);
         run->made.nodes[i].turn_ms = turn > 0 ? turn : USUAL_TURN_MS;
         known |= turn > 0;
     }
-    cJSON_Delete(json);
     return known;
 }
 

@@ -6,7 +6,6 @@
  * turn: where trace or records differ, or go on beyond it, they are cut off. */
 #include "core/driver/exit.h"
 #include "core/driver/redact.h"
-#include "core/util/owned.h"
 #include "real-backend/node/cluster/trim.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/forecast.h"
@@ -15,8 +14,6 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 /* Passes over the lines that a file has, and appends what comes then. */
@@ -84,45 +81,46 @@ static int passer_done(struct passer *passer)
  * sentence, if there is anything to say. */
 static char *find(const struct run_request *request, char **reterr_why)
 {
-    char *home = NULL, *path = NULL;
     if (request->resume_dir != NULL) {
-        bool good = run_live_check(request->resume_dir, CAU_TRUST_CALLER, &home, reterr_why) == 0;
-        path = good ? xstrdup(request->resume_dir) : NULL;
-    } else if ((home = run_live_home()) != NULL) {
-        path = run_live_unfinished(home, request->cluster, reterr_why);
+        CAU_OWNED char *real = NULL;
+        bool good = run_live_check(request->resume_dir, CAU_TRUST_CALLER, &real, reterr_why) == 0;
+        return good ? xstrdup(request->resume_dir) : NULL;
     }
-    free(home);
-    return path;
+    CAU_OWNED char *home = run_live_home();
+    return home != NULL ? run_live_unfinished(home, request->cluster, reterr_why) : NULL;
 }
 
-static int open_directory(struct run *run, bool *ret_none)
+/* With --if-any it may succeed without opening one. */
+static int open_directory(struct run *run)
 {
     const struct run_request *request = run->request;
-    char *why = NULL, *found = find(request, &why);
-    if (found == NULL && request->resume_dir != NULL) {
-        return run_say_why(request, why, CAU_EXIT_INPUT);
+    CAU_OWNED char *skipped = NULL, *found = find(request, &skipped);
+    if (found != NULL) {
+        char *why = NULL;
+        int code = run_live_open(&run->live, found, &why);
+        return code == 0 ? 0 : run_say_why(request, why, code);
     }
-    if (found == NULL && why != NULL) {
-        run_say(request, "note: %s", why);
-    }
-    free(why);
-    why = NULL;
-    if (found == NULL && request->if_any) {
-        *ret_none = true;
-        return 0;
-    }
-    if (found == NULL) {
-        run_say(request,
-                "--resume: there is no interrupted run%s%s on this host; to continue a run of "
-                "another host, use --take-over",
-                request->cluster != NULL ? " of " : "",
-                request->cluster != NULL ? request->cluster : "");
+    if (request->resume_dir != NULL) {
+        run_say(request, "%s", skipped);
         return CAU_EXIT_INPUT;
     }
-    int code = run_live_open(&run->live, found, &why);
-    free(found);
-    run->live_open = code == 0;
-    return code == 0 ? 0 : run_say_why(request, why, code);
+    if (skipped != NULL) {
+        run_say(request, "note: %s", skipped);
+    }
+    if (request->if_any) {
+        return 0;
+    }
+    run_say(request,
+            "--resume: there is no interrupted run%s%s on this host; to continue a run of "
+            "another host, use --take-over",
+            request->cluster != NULL ? " of " : "", wire_text(request->cluster));
+    return CAU_EXIT_INPUT;
+}
+
+/* CLUSTER as it is given now, or else as it was given to the run. */
+static const char *cluster_of(const struct run *run)
+{
+    return run->request->cluster != NULL ? run->request->cluster : run->live.manifest.spelled;
 }
 
 /* ---- reading it back ------------------------------------------------------------------------ */
@@ -130,8 +128,7 @@ static int open_directory(struct run *run, bool *ret_none)
 static int read_scenario(struct run *run)
 {
     char *why = NULL;
-    CAU_OWNED char *unread = NULL;
-    CAU_OWNED char *text = run_live_read(&run->live, "scenario.json", &(size_t){0}, &unread);
+    CAU_OWNED char *text = run_live_text(&run->live, "scenario.json");
     bool hides = strstr(wire_text(text), CAU_REDACTED) != NULL;
     CAU_OWNED char *path =
         xasprintf("%s/%s", run->live.path, hides ? RUN_LIVE_PRIVATE : "scenario.json");
@@ -147,36 +144,33 @@ static int read_texts(struct run *run)
 {
     size_t size = 0;
     char *why = NULL;
-    char *text = run_live_read(&run->live, "updates.ndjson", &size, &why);
-    run->texts = text != NULL ? real_texts_new() : NULL;
-    int rc = run->texts != NULL ? real_texts_read(run->texts, text, size, &why) : -EIO;
-    free(text);
+    CAU_OWNED char *text = run_live_read(&run->live, "updates.ndjson", &size, &why);
+    run->texts = real_texts_new();
+    int rc = text != NULL ? real_texts_read(run->texts, text, size, &why) : -EIO;
     return rc == 0 ? 0 : run_say_why(run->request, why, CAU_EXIT_INPUT);
 }
 
 static int refuse(const struct run *run, char *why)
 {
-    const struct run_live *live = &run->live;
-    const char *cluster = run->request->cluster != NULL ? run->request->cluster : live->spelled;
     run_say(
         run->request,
         "%s: cannot be resumed: %s; `caucus run %s%s --take-over` continues this run from what the "
         "cluster knows of it",
-        live->path, why != NULL ? why : "out of memory", cluster,
-        live->clusterless ? " --backend local" : "");
+        run->live.path, why, cluster_of(run),
+        run->live.manifest.clusterless ? " --backend local" : "");
     free(why);
     return CAU_EXIT_INPUT;
 }
 
 /* Plan and names are those of the journal: what was decided by them must be decided again. */
-static int read_journal(struct run *run, size_t *ret_size)
+static int read_journal(struct run *run)
 {
     char *why = NULL;
-    run->journal = run_live_read(&run->live, "journal.ndjson", ret_size, &why);
-    if (run->journal != NULL && *ret_size == 0) {
+    run->journal = run_live_read(&run->live, "journal.ndjson", &run->journal_size, &why);
+    if (run->journal != NULL && run->journal_size == 0) {
         why = xasprintf("%s: this run never started; start a new one", run->live.path);
     } else if (run->journal != NULL) {
-        run->reader = cau_journal_open(run->journal, *ret_size, &why);
+        run->reader = cau_journal_open(run->journal, run->journal_size, &why);
     }
     if (run->reader == NULL) {
         return run_say_why(run->request, why, CAU_EXIT_INPUT);
@@ -193,7 +187,6 @@ static int read_journal(struct run *run, size_t *ret_size)
     run->names.failure = real_texts_failure;
     run->names.data = run->texts;
     if (scenario_plan_init(&run->made, run->scenario, 0, 0, &why) == 0) { /* for sentences only */
-        run->made_plan = true;
         run->names.stuck = run->made.names.stuck;
         run->names.pause = run->made.names.pause;
     }
@@ -202,79 +195,66 @@ static int read_journal(struct run *run, size_t *ret_size)
 }
 
 /* The scripts as they were when the run began. */
-static void read_scripts(struct run *run)
+static int read_scripts(struct run *run)
 {
-    const struct {
-        const char *name, *option;
-        char **text;
-    } scripts[] = {
-        {RUN_LIVE_PRE, run->scenario->options.pre_script, &run->pre_script},
-        {RUN_LIVE_POST, run->scenario->options.post_script, &run->post_script},
-    };
-    for (size_t i = 0; i < sizeof scripts / sizeof scripts[0]; i++) {
-        char *why = NULL;
-        size_t size = 0;
-        if (scripts[i].option != NULL) {
-            *scripts[i].text = run_live_read(&run->live, scripts[i].name, &size, &why);
-        }
-        free(why); /* then run_prepare reads the file that the option names */
+    /* if one is missing, run_prepare reads the file that the option names */
+    if (run->scenario->options.pre_script != NULL) {
+        run->pre_script = run_live_text(&run->live, RUN_LIVE_PRE);
     }
+    if (run->scenario->options.post_script != NULL) {
+        run->post_script = run_live_text(&run->live, RUN_LIVE_POST);
+    }
+    return 0;
 }
 
 static int open_cluster(struct run *run)
 {
-    const struct run_request *request = run->request;
+    const struct run_manifest *manifest = &run->live.manifest;
+    const char *given = run->request->options.credential;
     char *why = NULL;
-    const char *given = request->options.credential;
-    int code = real_cluster_init(
-        &run->cluster, request->cluster != NULL ? request->cluster : run->live.spelled,
-        given != NULL ? given : run->live.credential, run->live.clusterless, &why);
-    run->cluster_open = code == 0;
-    return code == 0 ? 0 : run_say_why(request, why, code);
+    int code = real_cluster_init(&run->cluster, cluster_of(run),
+                                 given != NULL ? given : manifest->credential,
+                                 manifest->clusterless, &why);
+    return code == 0 ? 0 : run_say_why(run->request, why, code);
 }
 
 /* Another coordinator may have taken the run over: that is said now, with who it is and whether it
  * is alive. A cluster that does not answer yet is waited for by the run itself. */
 static int check_holder(struct run *run, uint64_t *ret_epoch)
 {
-    struct run_request request = *run->request;
-    struct real_answer answer = {0};
-    char *why = NULL;
-    int code = 0;
-    if (real_ask_cluster(&run->cluster, RUN_ASK_MS, &answer, &why) == 0) {
-        const struct cau_lock *lock = &answer.snapshot.lock;
-        bool own = lock->owner.hi == run->live.orchestrator.hi &&
-                   lock->owner.lo == run->live.orchestrator.lo;
-        *ret_epoch = lock->epoch;
-        run->cluster.large_look_ms = trim_look_ms(&answer.look);
-        request.cluster = request.cluster != NULL ? request.cluster : run->live.spelled;
-        code = lock->phase == CAU_LOCK_FREE || own || run_rests(&answer.snapshot, NULL)
-                   ? 0
-                   : run_holder_refuse(&request, &answer.snapshot);
-        real_answer_done(&answer);
+    RUN_ANSWER answer = {0};
+    const struct cau_lock *lock = &answer.snapshot.lock;
+    if (!run_try_refresh(&run->cluster, &answer)) {
+        return 0;
     }
-    free(why);
-    return code;
+    *ret_epoch = lock->epoch;
+    run->cluster.large_look_ms = trim_look_ms(&answer.look);
+    if (lock->phase == CAU_LOCK_FREE || run_lock_is_owned(lock, run->live.manifest.orchestrator) ||
+        run_rests(&answer.snapshot, NULL)) {
+        return 0;
+    }
+    struct run_request request = *run->request;
+    request.cluster = cluster_of(run);
+    return run_holder_refuse(&request, &answer.snapshot);
 }
 
 /* The lock is free, but had another owner since: what is left to do here is to end. */
 static void tell_lost(const struct run *run, uint64_t epoch)
 {
-    struct cau_status_run status;
-    run->driver.ops->status(run->driver.state, &status);
+    struct cau_status_run status = run_status(run);
     if (status.touched && status.epoch < epoch && status.rests_until == 0) {
         run_say(
             run->request,
             "note: another coordinator has held the cluster's lock since and released it: this run "
             "was taken over or recovered, and ends here; `caucus status %s` shows the present "
             "state",
-            run->request->cluster != NULL ? run->request->cluster : run->live.spelled);
+            cluster_of(run));
     }
 }
 
 /* ---- going on ------------------------------------------------------------------------------- */
 
-static int replay(struct run *run, size_t size, uint64_t *ret_events)
+static int replay(struct run *run, uint64_t *ret_events)
 {
     struct run_live *live = &run->live;
     struct cau_driver *driver = &run->driver;
@@ -288,14 +268,14 @@ static int replay(struct run *run, size_t size, uint64_t *ret_events)
         driver->tell.journal = &journal.sink;
         driver->tell.trace = &trace.sink;
         driver->tell.records = &records.sink;
-        rc = cau_replay(run->journal, size, driver, &replayed, &why);
+        rc = cau_replay(run->journal, run->journal_size, driver, &replayed, &why);
         *ret_events = replayed.events;
         driver->tell.journal = &live->journal.sink;
         driver->tell.trace = &live->trace.sink;
         driver->tell.records = &live->records.sink;
     }
     struct passer *all[] = {&journal, &trace, &records};
-    for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
         if (rc != 0) { /* nothing is cut when it could not be read */
             all[i]->at = all[i]->end;
         }
@@ -305,42 +285,29 @@ static int replay(struct run *run, size_t size, uint64_t *ret_events)
             why = xasprintf("%s: cannot be cut: %s", live->path, strerror(-cut));
         }
     }
-    return rc == 0 ? 0 : refuse(run, why);
+    return rc == 0 ? 0 : refuse(run, why != NULL ? why : xstrdup(strerror(-rc)));
 }
 
 int run_resume(struct run *run)
 {
-    size_t size = 0;
     uint64_t events = 0, epoch = 0;
-    bool none = false;
-    int code = open_directory(run, &none);
-    if (code != 0 || none) {
+    int code = open_directory(run);
+    if (run->live.path == NULL) {
         return code;
     }
-    int (*const steps[])(struct run *) = {read_scenario, read_texts, open_cluster};
-    for (size_t i = 0; code == 0 && i < sizeof steps / sizeof steps[0]; i++) {
-        code = steps[i](run);
+    code = run_phases(run, (run_phase *[]){read_scenario, read_texts, open_cluster, NULL});
+    code = code != 0 ? code : check_holder(run, &epoch);
+    if (code != 0) {
+        return code;
     }
-    if (code == 0) {
-        code = check_holder(run, &epoch);
+    run_forecast_again(run);
+    code = run_phases(run,
+                      (run_phase *[]){read_journal, read_scripts, run_prepare, run_connect, NULL});
+    code = code != 0 ? code : replay(run, &events);
+    if (code != 0) {
+        return code;
     }
-    if (code == 0) {
-        code = read_journal(run, &size);
-    }
-    if (code == 0) {
-        read_scripts(run);
-        run_forecast_again(run);
-        code = run_prepare(run);
-    }
-    if (code == 0) {
-        code = run_connect(run);
-    }
-    if (code == 0) {
-        code = replay(run, size, &events);
-    }
-    if (code == 0) {
-        tell_lost(run, epoch);
-        notice_open(run, &run->scenario->options);
-    }
-    return code == 0 ? run_drive(run, events > 0 ? CAU_EV_TAKEOVER : CAU_EV_START) : code;
+    tell_lost(run, epoch);
+    notice_open(run, &run->scenario->options);
+    return run_drive(run, events > 0 ? CAU_EV_TAKEOVER : CAU_EV_START);
 }

@@ -1,17 +1,13 @@
 /* `caucus scan`: every node is asked at once, its plug-ins one after the other. No lock is taken
  * and no key shown: a node's helper lets anybody look. */
-#include "core/cli/talk.h"
 #include "core/driver/exit.h"
 #include "core/driver/report/report.h"
 #include "core/util/plain.h"
-#include "core/util/text.h"
 #include "real-backend/node/plugin/plugin.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/seam/session.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
 #include <uv.h>
 
 #define CONNECT_MS 20000 /* until a node's helper must have answered */
@@ -31,7 +27,7 @@ struct place {
     struct offer *offers;
     uint32_t offer_count;
     char *why; /* the first failure; NULL = none */
-    bool over, failed;
+    bool over;
 };
 
 struct scan {
@@ -55,7 +51,6 @@ static void end_place(struct place *place)
 
 static void fail_place(struct place *place, const char *why)
 {
-    place->failed = true;
     if (place->why == NULL) {
         place->why = cau_plain_line(xstrdup(why));
     }
@@ -64,11 +59,8 @@ static void fail_place(struct place *place, const char *why)
 static void on_late(uv_timer_t *timer)
 {
     struct place *place = timer->data;
-    if (place->why == NULL) {
-        fail_place(place, place->n != 0 ? "the scan did not finish within scan_limit"
-                                        : "the helper did not answer");
-    }
-    place->failed = true;
+    fail_place(place, place->n != 0 ? "the scan did not finish within scan_limit"
+                                    : "the helper did not answer");
     end_place(place);
 }
 
@@ -95,9 +87,7 @@ static void on_up(void *ctx, const struct wire_said *hello)
     struct place *place = ctx;
     (void)hello;
     if (!place->over && place->n == 0) {
-        free(place->why); /* it was only slow */
-        place->why = NULL;
-        place->failed = false;
+        cau_replace(&place->why, NULL); /* it was only slow */
         ask_plugin(place);
     }
 }
@@ -112,14 +102,8 @@ static void take_update(struct place *place, const struct wire_update *update)
         end_place(place);
         return;
     }
-    struct offer *grown = xrealloc(place->offers, (place->offer_count + 1) * sizeof *place->offers);
-    if (grown == NULL) {
-        fail_place(place, "out of memory");
-        return;
-    }
-    place->offers = grown;
     uint8_t plugin = (uint8_t)place->plugin;
-    grown[place->offer_count++] =
+    *ARRAY_APPEND(place->offers, place->offer_count) =
         (struct offer){real_texts_add(place->scan->run->texts, plugin, update), plugin};
 }
 
@@ -142,7 +126,7 @@ static void on_said(void *ctx, const struct wire_said *said)
                                   ? said->text
                                   : cau_word(&cau_words_result, said->code));
         }
-        bool stop = place->failed && run->plan.policy.stop_on_plugin_failure;
+        bool stop = place->why != NULL && run->plan.policy.stop_on_plugin_failure;
         place->plugin = stop ? run->plan.plugin_count : place->plugin + 1;
         place->n = 0;
         ask_plugin(place);
@@ -156,8 +140,7 @@ static void on_down(void *ctx, const char *why)
     if (place->over) {
         return;
     }
-    free(place->why);
-    place->why = NULL;
+    cau_replace(&place->why, NULL);
     fail_place(place, why);
     if (was_asked) {
         end_place(place); /* else the session tries again until the time is over */
@@ -193,12 +176,11 @@ static void print_offer(const struct scan *scan, const struct offer *offer)
     if (update->size > 0 && update->size <= CAU_SIZE_MAX) {
         cau_size_write(update->size, size);
     }
-    char *line = cau_plain_line(xasprintf(
+    CAU_OWNED char *line = cau_plain_line(xasprintf(
         "  %-12s  %-36s  %-8s  %10s  %s%s", cau_name_plugin(&scan->run->names, offer->plugin), id,
         update->restart ? "restart" : "", size, strcmp(title, id) != 0 ? title : "",
         update->feature_set ? "  (changes the cluster's software)" : ""));
-    puts(wire_text(line));
-    free(line);
+    puts(line);
 }
 
 static void print_text(const struct scan *scan)
@@ -211,8 +193,8 @@ static void print_text(const struct scan *scan)
             printf("%s: excluded\n", name);
             continue;
         }
-        if (place->failed) {
-            printf("%s: failed: %s\n", name, place->why != NULL ? place->why : "out of memory");
+        if (place->why != NULL) {
+            printf("%s: failed: %s\n", name, place->why);
         } else if (place->offer_count == 0) {
             printf("%s: %s\n", name,
                    owes ? "has to restart because of an earlier update" : "no updates");
@@ -233,11 +215,10 @@ static int outcome(const struct scan *scan)
     uint32_t good = 0, bad = 0;
     for (uint32_t i = 0; i < scan->run->plan.node_count; i++) {
         const struct place *place = &scan->places[i];
-        good += !scan->run->plan.nodes[i].excluded && !place->failed;
-        bad += place->failed;
-        if (place->failed && scan->run->request->json) {
-            run_say(scan->run->request, "node %s: %s", scan->run->names.nodes[i],
-                    place->why != NULL ? place->why : "out of memory");
+        good += !scan->run->plan.nodes[i].excluded && place->why == NULL;
+        bad += place->why != NULL;
+        if (place->why != NULL && scan->run->request->json) {
+            run_say(scan->run->request, "node %s: %s", scan->run->names.nodes[i], place->why);
         }
     }
     return bad == 0 ? CAU_EXIT_SUCCEEDED : good > 0 ? CAU_EXIT_PARTIALLY_FAILED : CAU_EXIT_FAILED;
@@ -261,22 +242,18 @@ static void start(struct scan *scan)
         place->session = real_session_new(
             &scan->loop, &run->cluster,
             real_cluster_destination(&run->cluster, run->names.nodes[i]), &calls, place);
-        if (place->session == NULL) {
-            fail_place(place, "out of memory");
-            place->over = true;
-            scan->left--;
-            uv_timer_stop(&place->timer);
-        }
     }
 }
 
 static int scan_nodes(struct run *run)
 {
-    struct scan scan = {.run = run, .places = xcalloc(run->plan.node_count, sizeof *scan.places)};
-    if (scan.places == NULL || uv_loop_init(&scan.loop) != 0) {
-        free(scan.places);
-        return run_say_why(run->request, NULL, CAU_EXIT_INTERNAL);
+    struct scan scan = {.run = run};
+    int rc = uv_loop_init(&scan.loop);
+    if (rc != 0) {
+        run_say(run->request, "cannot create an event loop: %s", uv_strerror(rc));
+        return CAU_EXIT_INTERNAL;
     }
+    scan.places = xcalloc(run->plan.node_count, sizeof *scan.places);
     start(&scan);
     if (scan.left > 0) {
         uv_run(&scan.loop, UV_RUN_DEFAULT);
@@ -305,13 +282,7 @@ static int scan_nodes(struct run *run)
 int run_cmd_scan(struct run_request *request)
 {
     struct run run = {.request = request, .live = {.lock = -1}};
-    int code = run_plan(&run);
-    if (code == 0) {
-        code = run_prepare(&run);
-    }
-    if (code == 0) {
-        code = scan_nodes(&run);
-    }
+    int code = run_phases(&run, (run_phase *[]){run_plan, run_prepare, scan_nodes, NULL});
     run_done(&run);
     return code;
 }

@@ -1,7 +1,6 @@
 /* `caucus status`: what the cluster itself knows about a run, from any machine. */
 #include "core/driver/exit.h"
 #include "core/driver/words.h"
-#include "core/util/owned.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/history/wait.h"
 #include "real-backend/run/holder.h"
@@ -9,8 +8,6 @@
 #include "real-backend/run/nodes.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
 
 #define NODES_MS 15000 /* for the nodes' own answers; what does not come is left out */
 
@@ -29,16 +26,8 @@ struct run_now {
 static struct run_now now_of(const struct snapshot *snapshot)
 {
     size_t size = 0;
-    void *data = wire_base64_read(wire_text(snapshot->progress), &size);
-    const struct run_now now = {.paused = cau_progress_paused(data, size),
-                                .stopping = cau_progress_stopping(data, size)};
-    free(data);
-    return now;
-}
-
-static bool is_run(const struct cau_lock *lock)
-{
-    return lock->phase != CAU_LOCK_FREE && (lock->run.hi != 0 || lock->run.lo != 0);
+    CAU_OWNED void *data = wire_base64_read(wire_text(snapshot->progress), &size);
+    return (struct run_now){cau_progress_paused(data, size), cau_progress_stopping(data, size)};
 }
 
 /* ---- the lock ------------------------------------------------------------------------------- */
@@ -46,15 +35,13 @@ static bool is_run(const struct cau_lock *lock)
 static void print_heard_of(const struct snapshot *snapshot, const struct run_holder *holder)
 {
     const struct cau_lock *lock = &snapshot->lock;
-    const char *host = strchr(holder->who, '@');
     char age[RUN_AGO];
-    cau_msec silent = run_now() - lock->stamp;
-    printf("Last seen %s ago%s\n", run_ago(silent, age),
-           silent >= CAU_LOCK_EXPIRY_MS ? "; expired" : "");
-    if (is_run(lock) && run_holder_is_silent(lock)) {
+    printf("Last seen %s ago%s\n", run_ago(run_now() - lock->stamp, age),
+           run_lock_has_expired(lock) ? "; expired" : "");
+    if (run_lock_is_run(lock) && run_holder_is_silent(lock)) {
         printf("          A live run reports at least every 5 minutes. If it is dead, `caucus run "
                "--resume` on %s continues it.\n",
-               host != NULL ? host + 1 : "its machine");
+               run_holder_host(holder));
     }
 }
 
@@ -63,7 +50,7 @@ static bool end_of(const struct snapshot *snapshot, const struct run_holder *hol
                    struct run_end *ret)
 {
     const struct run_now now = now_of(snapshot);
-    return is_run(&snapshot->lock) && !now.paused && now.stopping == CAU_WHY_NONE &&
+    return run_lock_is_run(&snapshot->lock) && !now.paused && now.stopping == CAU_WHY_NONE &&
            !run_holder_is_silent(&snapshot->lock) && run_end_of(&holder->ends, run_now(), ret);
 }
 
@@ -103,7 +90,7 @@ static void print_lock(const struct snapshot *snapshot, const struct run_holder 
     if (lock->phase == CAU_LOCK_FREE) {
         return;
     }
-    if (is_run(lock)) {
+    if (run_lock_is_run(lock)) {
         const struct run_now now = now_of(snapshot);
         bool stops = now.stopping != CAU_WHY_NONE;
         printf("Run       %s%s%s\n", cau_word_guid(lock->run, guid),
@@ -150,9 +137,8 @@ static struct shown shown_of(const struct known *known, uint32_t index)
 {
     const struct snapshot *snapshot = &known->answer->snapshot;
     const struct snapshot_node *node = &snapshot->nodes[index];
-    const char *storage = known->told != NULL ? known->told[index].storage : NULL;
     return (struct shown){snapshot, node, run_holder_node(known->holder, node->name), known->holder,
-                          wire_text(storage)};
+                          wire_text(known->told[index].storage)};
 }
 
 /* The node's own attribute goes with the node; what stands beside the lock stays. */
@@ -207,11 +193,10 @@ static void print_remarks(const struct shown *shown)
 {
     const struct cau_node_facts *facts = &shown->node->facts;
     bool waits = strcmp(shown->node->node_state, cau_word_node_state(CAU_NODE_WAITING)) == 0;
-    struct cau_text why;
-    cau_text_init(&why);
+    CAU_TEXT(why);
     if (shown->turn != NULL && !facts->member) {
         say_gone(shown, &why);
-    } else if (waits && facts->member && is_run(&shown->snapshot->lock)) {
+    } else if (waits && facts->member && run_lock_is_run(&shown->snapshot->lock)) {
         say_held_up(shown, &why);
     }
     const char *const all[] = {
@@ -222,15 +207,13 @@ static void print_remarks(const struct shown *shown)
         facts->restart_needed && shown->turn == NULL ? "has to restart because of an earlier update"
                                                      : "",
         shown->storage,
-        wire_text(why.data),
+        why.data,
     };
-    const char *between = "";
-    for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
-        printf("%s%s", *all[i] != '\0' ? between : "", all[i]);
-        between = *all[i] != '\0' ? ", " : between;
+    CAU_TEXT(remarks);
+    for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
+        cau_text_item(&remarks, *all[i] != '\0' ? ", " : "", "%s", all[i]);
     }
-    putchar('\n');
-    cau_text_done(&why);
+    puts(remarks.data);
 }
 
 static void print_nodes(const struct known *known)
@@ -272,21 +255,31 @@ static const struct {
 } debts[] = {{"RestartsOwed", "a restart", owes_restart},
              {"ResumesOwed", "a return to service", owes_resume}};
 
-static void say_owed(struct cau_text *text, const struct snapshot *snapshot, bool json)
+static void print_owed(const struct snapshot *snapshot)
 {
-    for (size_t k = 0; k < sizeof debts / sizeof *debts; k++) {
+    for (size_t k = 0; k < ARRAY_SIZE(debts); k++) {
         CAU_TEXT(nodes);
         for (uint32_t i = 0; i < snapshot->node_count; i++) {
             if (debts[k].owes(&snapshot->nodes[i].facts)) {
-                cau_text_say(&nodes, nodes.size == 0 ? "" : json ? "," : ", ");
-                (json ? cau_text_quote : cau_text_say)(&nodes, snapshot->nodes[i].name);
+                cau_text_item(&nodes, ", ", "%s", snapshot->nodes[i].name);
             }
         }
-        if (json) {
-            cau_text_printf(text, ",\"%s\":[%s]", debts[k].key, nodes.data);
-        } else if (nodes.size > 0) {
-            cau_text_printf(text, "Owed      %s: %s\n", debts[k].what, nodes.data);
+        if (nodes.size > 0) {
+            printf("Owed      %s: %s\n", debts[k].what, nodes.data);
         }
+    }
+}
+
+static void put_owed(struct json_writer *json, const struct snapshot *snapshot)
+{
+    for (size_t k = 0; k < ARRAY_SIZE(debts); k++) {
+        json_begin_array(json, debts[k].key);
+        for (uint32_t i = 0; i < snapshot->node_count; i++) {
+            if (debts[k].owes(&snapshot->nodes[i].facts)) {
+                json_put_string(json, NULL, snapshot->nodes[i].name);
+            }
+        }
+        json_end(json);
     }
 }
 
@@ -305,116 +298,93 @@ static void print_text(const struct known *known)
     if (snapshot->constraints_left) {
         puts("Left over location constraints of a run");
     }
-    CAU_TEXT(owed);
-    say_owed(&owed, snapshot, false);
-    run_left_out_status(&owed, snapshot, known->told, false);
-    fputs(owed.data, stdout);
+    print_owed(snapshot);
+    CAU_TEXT(left_out);
+    run_left_out_status(&left_out, snapshot, known->told, false);
+    fputs(left_out.data, stdout);
     print_nodes(known);
 }
 
 /* ---- the same for programs ------------------------------------------------------------------ */
 
-static const char *truth(bool value)
-{
-    return value ? "true" : "false";
-}
-
-static void say_node(struct cau_text *text, const struct shown *shown)
+static void put_node(struct json_writer *json, const struct shown *shown)
 {
     const struct snapshot_node *node = shown->node;
     const struct cau_node_facts *facts = &node->facts;
-    cau_text_say(text, "{\"Node\":");
-    cau_text_quote(text, node->name);
-    cau_text_say(text, ",\"State\":");
-    cau_text_quote(text, state_of(shown));
-    cau_text_printf(text, ",\"Online\":%s,\"Clean\":%s,\"Standby\":\"%s\",\"Maintenance\":%s",
-                    truth(facts->member), truth(facts->clean),
-                    cau_word(&cau_words_standby, facts->standby), truth(facts->maintenance));
-    cau_text_printf(text, ",\"Roles\":%" PRIu32 ",\"RolesAway\":%" PRIu32, facts->roles,
-                    facts->roles_away);
     const struct run_holder_wait *wait = run_holder_wait(shown->holder, node->name);
-    if (wait != NULL && is_run(&shown->snapshot->lock)) {
-        cau_text_say(text, ",\"Reason\":");
-        cau_text_quote(text, wait->reason);
-        cau_text_say(text, ",\"Service\":");
-        cau_text_quote(text, wait->service);
-        cau_text_say(text, ",\"Message\":");
-        cau_text_quote(text, wait->message);
+    json_begin_object(json, NULL);
+    json_put_string(json, "Node", node->name);
+    json_put_string(json, "State", state_of(shown));
+    json_put_bool(json, "Online", facts->member);
+    json_put_bool(json, "Clean", facts->clean);
+    json_put_string(json, "Standby", cau_word(&cau_words_standby, facts->standby));
+    json_put_bool(json, "Maintenance", facts->maintenance);
+    json_put_uint(json, "Roles", facts->roles);
+    json_put_uint(json, "RolesAway", facts->roles_away);
+    if (wait != NULL && run_lock_is_run(&shown->snapshot->lock)) {
+        json_put_string(json, "Reason", wait->reason);
+        json_put_string(json, "Service", wait->service);
+        json_put_string(json, "Message", wait->message);
     }
-    cau_text_printf(text, ",\"UpdatingSuspended\":%s,\"RestartNeeded\":%s}",
-                    truth(node->updating_suspended), truth(facts->restart_needed));
+    json_put_bool(json, "UpdatingSuspended", node->updating_suspended);
+    json_put_bool(json, "RestartNeeded", facts->restart_needed);
+    json_end(json);
 }
 
-static char *json_of(const struct known *known)
+static void print_json(const struct known *known)
 {
-    const struct real_answer *answer = known->answer;
     const struct run_holder *holder = known->holder;
-    const struct snapshot *snapshot = &answer->snapshot;
+    const struct snapshot *snapshot = &known->answer->snapshot;
     const struct cau_lock *lock = &snapshot->lock;
     const struct run_now now = now_of(snapshot);
-    struct cau_text text;
+    bool running = run_lock_is_run(lock);
     char guid[37], when[32];
-    cau_text_init(&text);
-    cau_text_say(&text, "{\"ClusterName\":");
-    cau_text_quote(&text, capture_name(answer));
-    cau_text_printf(&text, ",\"RunState\":\"%s\",\"Paused\":%s,\"Stopping\":%s",
-                    is_run(lock) ? "RunInProgress" : "RunNotInProgress",
-                    truth(is_run(lock) && now.paused),
-                    truth(is_run(lock) && now.stopping != CAU_WHY_NONE));
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "ClusterName", capture_name(known->answer));
+    json_put_string(&json, "RunState", running ? "RunInProgress" : "RunNotInProgress");
+    json_put_bool(&json, "Paused", running && now.paused);
+    json_put_bool(&json, "Stopping", running && now.stopping != CAU_WHY_NONE);
     if (lock->phase != CAU_LOCK_FREE) {
-        cau_text_printf(&text, ",\"RunId\":\"%s\"", cau_word_guid(lock->run, guid));
-        cau_text_printf(&text, ",\"OrchestratorGuid\":\"%s\"", cau_word_guid(lock->owner, guid));
-        cau_text_printf(&text, ",\"Epoch\":%" PRIu64 ",\"Phase\":\"%s\"", lock->epoch,
-                        cau_word(&cau_words_lock_phase, lock->phase));
-        cau_text_printf(&text, ",\"LockTimestamp\":\"%s\"", cau_word_time(lock->stamp, when));
+        json_put_string(&json, "RunId", cau_word_guid(lock->run, guid));
+        json_put_string(&json, "OrchestratorGuid", cau_word_guid(lock->owner, guid));
+        json_put_uint(&json, "Epoch", lock->epoch);
+        json_put_string(&json, "Phase", cau_word(&cau_words_lock_phase, lock->phase));
+        json_put_string(&json, "LockTimestamp", cau_word_time(lock->stamp, when));
+        run_holder_put(holder, &json);
     }
-    if (lock->phase != CAU_LOCK_FREE) {
-        run_holder_say(holder, &text);
-    }
-    if (is_run(lock) && holder->since > 0) {
-        cau_text_printf(&text, ",\"RunStartTime\":\"%s\"", cau_word_time(holder->since, when));
+    if (running && holder->since > 0) {
+        json_put_string(&json, "RunStartTime", cau_word_time(holder->since, when));
     }
     struct run_end end;
     if (end_of(snapshot, holder, &end)) {
-        cau_text_printf(&text, ",\"ExpectedEnd\":\"%s\"", cau_word_time(end.half, when));
-        cau_text_printf(&text, ",\"ExpectedEndAtMost\":\"%s\",\"Late\":%s",
-                        cau_word_time(end.most, when), truth(end.late));
+        json_put_string(&json, "ExpectedEnd", cau_word_time(end.half, when));
+        json_put_string(&json, "ExpectedEndAtMost", cau_word_time(end.most, when));
+        json_put_bool(&json, "Late", end.late);
     }
-    say_owed(&text, snapshot, true);
+    put_owed(&json, snapshot);
     run_left_out_status(&text, snapshot, known->told, true);
-    cau_text_printf(&text, ",\"Resting\":%s", truth(run_rests(snapshot, NULL)));
-    cau_text_printf(&text, ",\"Quorate\":%s,\"Idle\":%s,\"Request\":\"%s\",\"Nodes\":[",
-                    truth(snapshot->observer.quorate), truth(snapshot->idle),
+    json_put_bool(&json, "Resting", run_rests(snapshot, NULL));
+    json_put_bool(&json, "Quorate", snapshot->observer.quorate);
+    json_put_bool(&json, "Idle", snapshot->idle);
+    json_put_string(&json, "Request",
                     snapshot->request.id != 0 ? cau_word(&cau_words_request, snapshot->request.kind)
                                               : "None");
+    json_begin_array(&json, "Nodes");
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        cau_text_say(&text, i > 0 ? "," : "");
         const struct shown shown = shown_of(known, i);
-        say_node(&text, &shown);
+        put_node(&json, &shown);
     }
-    cau_text_say(&text, "]}\n");
-    return cau_text_take(&text);
-}
-
-static int show(const struct run_request *request, const struct known *known)
-{
-    char *text = request->json ? json_of(known) : NULL;
-    if (!request->json) {
-        print_text(known);
-    } else if (text == NULL) {
-        return run_say_why(request, NULL, CAU_EXIT_INTERNAL);
-    } else {
-        fputs(text, stdout);
-    }
-    free(text);
-    return 0;
+    json_end(&json);
+    json_end(&json);
+    puts(text.data);
 }
 
 int run_cmd_status(struct run_request *request)
 {
-    struct real_cluster cluster;
-    struct real_answer answer = {0};
-    struct run_holder holder = {0};
+    RUN_CLUSTER cluster = {0};
+    RUN_ANSWER answer = {0};
     int code = run_reach(request, &cluster, &answer);
     if (code != 0) {
         return code;
@@ -423,14 +393,9 @@ int run_cmd_status(struct run_request *request)
     if (!request->quiet && waited != CAU_EXIT_UNREACHABLE) {
         struct run_told *told =
             run_nodes_fetch(&cluster, &answer.snapshot, RUN_LEFT_OUT_FILE, NODES_MS);
-        const struct known known = {&answer, &holder, told};
-        code = run_holder_read(&holder, &answer.snapshot)
-                   ? show(request, &known)
-                   : run_say_why(request, NULL, CAU_EXIT_INTERNAL);
+        RUN_HOLDER holder = run_holder_read(&answer.snapshot);
+        (request->json ? print_json : print_text)(&(struct known){&answer, &holder, told});
         run_nodes_done(told, &answer.snapshot);
     }
-    run_holder_done(&holder);
-    real_answer_done(&answer);
-    real_cluster_done(&cluster);
-    return code != 0 ? code : waited;
+    return waited;
 }

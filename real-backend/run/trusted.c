@@ -2,7 +2,6 @@
 #include "real-backend/run/trusted.h"
 
 #include "core/cli/hooks.h"
-#include "core/util/owned.h"
 #include "core/util/trust.h"
 #include "scenarios/format/profile.h"
 
@@ -11,7 +10,7 @@
 /* No argument of these plug-ins names a program. `names` is a list with commas. */
 static bool are_package_managers(const char *names)
 {
-    CAU_OWNED char *copy = xasprintf("%s", names);
+    CAU_OWNED char *copy = xstrdup(names);
     for (char *rest = copy, *name; (name = strsep(&rest, ",")) != NULL;) {
         if (strcmp(name, "apt") != 0 && strcmp(name, "dnf") != 0 && strcmp(name, "zypper") != 0) {
             return false;

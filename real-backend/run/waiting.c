@@ -11,40 +11,32 @@
 static int ask_entry(const struct role_place *place, const char *action, const char *run_id)
 {
     struct wire_request request = {.verb = WIRE_ASK, .name = action, .run = run_id};
-    struct run_reply reply = {.code = CAU_RC_UNKNOWN};
-    char *why = NULL;
-    int code =
-        real_ask(place->cluster, place->contact, &request, RUN_ASK_MS, run_on_reply, &reply, &why);
-    if (code != 0) {
-        run_say_why(place->request, why, code);
-    } else if (reply.code == CAU_RC_REFUSED) {
-        code = CAU_EXIT_CANCELED;
-    } else if (reply.code != CAU_RC_OK) {
-        run_say(place->request, "%s", wire_text(reply.text));
-        code = CAU_EXIT_UNREACHABLE;
+    RUN_REPLY reply = {0};
+    int code = run_send(place->request, place->cluster, place->contact, request, &reply);
+    if (code != 0 || reply.code == CAU_RC_OK) {
+        return code;
     }
-    free(reply.text);
-    return code;
+    if (reply.code == CAU_RC_REFUSED) {
+        return CAU_EXIT_CANCELED;
+    }
+    run_say(place->request, "%s", reply.text);
+    return CAU_EXIT_UNREACHABLE;
 }
 
 bool run_has_begun(const struct snapshot *snapshot)
 {
-    struct run_holder holder;
-    bool by_hand = run_holder_read(&holder, snapshot) && holder.by_hand;
-    run_holder_done(&holder);
-    return run_rests(snapshot, NULL) || (snapshot->lock.phase != CAU_LOCK_FREE && !by_hand);
+    RUN_HOLDER holder = run_holder_read(snapshot);
+    return run_rests(snapshot, NULL) || (snapshot->lock.phase != CAU_LOCK_FREE && !holder.by_hand);
 }
 
 void run_waiting_acknowledge(const struct real_cluster *cluster, const struct real_answer *answer)
 {
     const struct snapshot *snapshot = &answer->snapshot;
     struct wire_request request = {.verb = WIRE_ACK, .target = snapshot->request.id};
-    struct run_reply reply = {0};
-    CAU_OWNED char *why = NULL;
+    RUN_REPLY reply = {0}; /* a request that stays is ignored by the next run */
     if (snapshot->request.id != 0 && !run_has_begun(snapshot)) {
-        real_ask(cluster, answer->contact, &request, RUN_ASK_MS, run_on_reply, &reply, &why);
+        run_send(NULL, cluster, answer->contact, request, &reply);
     }
-    free(reply.text); /* a request that stays is ignored by the next run */
 }
 
 /* ---- the coordinator ---- */
@@ -67,11 +59,11 @@ static int check_role(const struct role_place *place, bool begins)
 /* Does `action` with the run's record. Returns 0, or an exit code after a message. */
 static int update_record(const struct run *run, const char *action)
 {
-    CAU_AT_END(real_answer_done) struct real_answer answer = {0};
-    char *why = NULL, run_id[37];
-    int code = real_ask_cluster(&run->cluster, RUN_ASK_MS, &answer, &why);
+    RUN_ANSWER answer = {0};
+    char run_id[37];
+    int code = run_refresh(run->request, &run->cluster, &answer);
     if (code != 0) {
-        return run_say_why(run->request, why, code);
+        return code;
     }
     const struct role_place place = {run->request, &run->cluster, answer.contact};
     code = run->request->as_role != NULL
@@ -96,8 +88,7 @@ static void exit_if_canceled(struct run_waiting *waiting, const struct run *run)
 
 void run_waiting_begin(struct run_waiting *waiting, const struct run *run, bool resumed)
 {
-    struct cau_status_run status;
-    run->driver.ops->status(run->driver.state, &status);
+    struct cau_status_run status = run_status(run);
     if (status.touched || status.rests_until == 0 || run->request->as_role != NULL) {
         return;
     }
@@ -120,13 +111,8 @@ static bool finds_run(const struct run *run, const struct cau_result *lock_read)
 void run_waiting_on_event(struct run_waiting *waiting, const struct run *run,
                           const struct cau_event *event)
 {
-    struct cau_status_run status;
     bool role = run->request->as_role != NULL;
-    if (!role && !waiting->has_entry) {
-        return;
-    }
-    run->driver.ops->status(run->driver.state, &status);
-    if (status.touched) {
+    if ((!role && !waiting->has_entry) || run_status(run).touched) {
         return;
     }
     const struct cau_request *request = &event->view.request;
@@ -145,7 +131,7 @@ void run_waiting_on_event(struct run_waiting *waiting, const struct run *run,
 
 void run_waiting_end(struct run_waiting *waiting, const struct run *run)
 {
-    if (waiting->has_entry && !run->live_open) {
+    if (waiting->has_entry && run->live.path == NULL) {
         update_record(run, WAITING_REMOVE);
     }
 }

@@ -2,24 +2,16 @@
  * tells. Nothing here refuses; what must be refused the core's preflight refuses. */
 #include "core/driver/words.h"
 #include "core/quorum/quorum.h"
-#include "core/util/text.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/nodes.h"
-
-#include <stdlib.h>
-#include <string.h>
 
 /* ---- the cluster ---------------------------------------------------------------------------- */
 
 static void warn_lock(const struct run_request *request, const struct snapshot *snapshot)
 {
-    struct run_holder holder;
-    if (snapshot->lock.phase != CAU_LOCK_FREE && run_holder_read(&holder, snapshot)) {
-        char *sentence = run_holder_sentence(&holder, snapshot);
-        run_say(request, "note: %s", wire_text(sentence));
-        free(sentence);
-        run_holder_done(&holder);
+    if (snapshot->lock.phase != CAU_LOCK_FREE) {
+        run_holder_print(request, "note: ", snapshot);
     }
     if (snapshot->request.id != 0) {
         bool goes_on = request->take_over || request->when_expired ||
@@ -54,7 +46,7 @@ static void warn_cluster(const struct run_request *request, const struct snapsho
          "the cluster has only one node; its roles stop while it restarts, so the service guard "
          "allows any drain and only checks that they come back"},
     };
-    for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
         if (all[i].applies) {
             run_say(request, "note: %s", all[i].said);
         }
@@ -129,7 +121,7 @@ static void warn_node(const struct run *run, const struct snapshot *snapshot,
              !run_can_be_missed(snapshot, node),
          "cannot go out of service now: without it the cluster may lose quorum"},
     };
-    for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
         if (all[i].applies) {
             run_say(run->request, "note: node %s %s", node->name, all[i].said);
         }
@@ -140,27 +132,21 @@ static void warn_node(const struct run *run, const struct snapshot *snapshot,
 static void warn_boot(const struct run *run, const struct snapshot *snapshot,
                       const struct run_told *told)
 {
-    char *nodes = NULL, *services = NULL;
+    CAU_TEXT(nodes);
+    const char *services = NULL;
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const char *missing = wire_text(told[i].not_at_boot);
-        if (*missing == '\0' || planned(run, snapshot->nodes[i].name) == CAU_NO_NODE) {
-            continue;
+        if (*missing != '\0' && planned(run, snapshot->nodes[i].name) != CAU_NO_NODE) {
+            cau_text_item(&nodes, ", ", "%s", snapshot->nodes[i].name);
+            services = missing;
         }
-        char *longer = xasprintf("%s%s%s", wire_text(nodes), nodes != NULL ? ", " : "",
-                                 snapshot->nodes[i].name);
-        free(nodes);
-        nodes = longer;
-        free(services);
-        services = xstrdup(missing);
     }
-    if (nodes != NULL && services != NULL) {
+    if (services != NULL) {
         run_say(run->request,
                 "note: %s: the cluster services do not start at boot (%s); after a restart by the "
                 "run, Caucus starts them",
-                nodes, services);
+                nodes.data, services);
     }
-    free(nodes);
-    free(services);
 }
 
 /* ---- its services ---- */

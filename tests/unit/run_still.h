@@ -93,6 +93,7 @@ int real_cluster_init(struct real_cluster *ret, const char *spelled, const char 
 void real_cluster_done(struct real_cluster *cluster)
 {
     free(cluster->spelled);
+    *cluster = (struct real_cluster){0};
 }
 
 const char *real_cluster_destination(const struct real_cluster *cluster, const char *node)
@@ -191,6 +192,7 @@ void real_answer_done(struct real_answer *answer)
     free(answer->quorum);
     free(answer->totem);
     free(answer->contact);
+    *answer = (struct real_answer){0};
 }
 
 static void end(void (*each)(void *, const struct wire_said *), void *ctx, uint8_t code)

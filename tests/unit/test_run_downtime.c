@@ -289,9 +289,9 @@ static void successor(void)
 {
     begin(PRIMITIVE);
     look(0, STARTED, NOTHING);
-    CU_ASSERT_EQUAL(service_tracker_load(&tracker, lines.data), 0);
+    service_tracker_load(&tracker, lines.data);
     look(300, ON(NULL, "stop", 20, 1000), ON("Started", "start", 22, 3000));
-    CU_ASSERT_EQUAL(service_tracker_load(&tracker, lines.data), 0);
+    service_tracker_load(&tracker, lines.data);
     look(600, NOTHING, ON("Started", "start", 22, 3000));
     expect("0.0 Up n1, 20.5 Down n1, 25.5 Up n2");
 }

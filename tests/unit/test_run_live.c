@@ -148,8 +148,8 @@ static void test_torn(void)
             add(path, files[j], torn[i]);
         }
         CU_ASSERT_EQUAL_FATAL(run_live_open(&live, path, &why), 0);
-        CU_ASSERT_STRING_EQUAL(live.cluster, "c1");
-        CU_ASSERT_EQUAL(live.orchestrator.lo, 4);
+        CU_ASSERT_STRING_EQUAL(live.manifest.cluster, "c1");
+        CU_ASSERT_EQUAL(live.manifest.orchestrator.lo, 4);
         for (size_t j = 0; j < sizeof files / sizeof files[0]; j++) {
             char *text = text_of(&live, files[j]);
             size_t head = strcmp(files[j], "votes.csv") == 0 ? strcspn(text, "\n") + 1 : 0;

@@ -1,12 +1,9 @@
 /* Applying the rules: see check.h. */
 #include "real-backend/run/check/check.h"
 
-#include "core/util/alloc.h"
 #include "core/util/plain.h"
 #include "real-backend/capture/tree.h"
 #include "real-backend/seam/xml.h"
-
-#include <stdarg.h>
 
 #define THOROUGH_MS ((cau_msec)5 * 60000)
 
@@ -23,9 +20,7 @@ bool check_heard(const struct check *check, uint32_t node)
 
 void check_ask(struct check *check, const char *probe, const char *operand)
 {
-    if (!run_pairs_have(&check->probes, probe, operand)) {
-        check->failed |= !run_pairs_add(&check->probes, probe, operand);
-    }
+    run_pairs_add(&check->probes, probe, operand);
 }
 
 char *check_command(const char *before, const char *word)
@@ -39,27 +34,20 @@ static char *usual_remedy(const struct check *check)
 {
     const char *remedy = wire_text(check->rule->remedy), *at = strstr(remedy, " CLUSTER");
     CAU_OWNED char *cluster = check_command("", check->request->cluster);
-    return at == NULL ? xasprintf("%s", remedy)
+    return at == NULL ? xstrdup(remedy)
                       : xasprintf("%.*s%s%s", (int)(at - remedy), remedy, cluster,
                                   at + strlen(" CLUSTER"));
 }
 
 void check_find(struct check *check, const char *node, const char *remedy, const char *format, ...)
 {
-    char *text = NULL;
     va_list args;
-    struct check_finding *more =
-        xrealloc(check->findings, (check->finding_count + 1) * sizeof *more);
-    check->findings = more != NULL ? more : check->findings;
     va_start(args, format);
-    if (more == NULL || vasprintf(&text, format, args) < 0) {
-        check->failed = true;
-    } else {
-        more[check->finding_count++] =
-            (struct check_finding){check->rule, node, cau_plain_line(text),
-                                   *remedy != '\0' ? xasprintf("%s", remedy) : usual_remedy(check)};
-    }
+    const struct check_finding finding = {check->rule, node,
+                                          cau_plain_line(xvasprintf(format, args)),
+                                          *remedy != '\0' ? xstrdup(remedy) : usual_remedy(check)};
     va_end(args);
+    *ARRAY_APPEND(check->findings, check->finding_count) = finding;
 }
 
 static bool applies(const struct check *check)
@@ -93,9 +81,8 @@ void check_run(struct check *check)
                                                            : NULL;
     check->told = run_nodes_ask(check->cluster, &check->answer->snapshot, drains, &check->probes,
                                 check->quick ? RUN_ASK_MS : THOROUGH_MS);
-    check->failed |= check->told == NULL;
     for (check->rule = check_rules; check->rule->name != NULL; check->rule++) {
-        if (!check->failed && applies(check)) {
+        if (applies(check)) {
             check->rule->judge(check);
             check->rule_count++;
         }
@@ -124,7 +111,7 @@ char *check_nodes_of(const struct check *check, uint32_t index)
             if (i < index) {
                 return NULL;
             }
-            cau_text_printf(&nodes, "%s%s", nodes.size > 0 ? ", " : "", wire_text(other->node));
+            cau_text_item(&nodes, ", ", "%s", wire_text(other->node));
         }
     }
     return cau_text_take(&nodes);

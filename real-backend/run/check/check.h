@@ -3,7 +3,6 @@
 #ifndef RUN_CHECK_H
 #define RUN_CHECK_H
 
-#include "core/util/owned.h"
 #include "real-backend/node/cluster/role.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/nodes.h"
@@ -51,7 +50,6 @@ struct check {
     struct run_told *told;
     struct check_finding *findings;
     uint32_t finding_count, rule_count;
-    bool failed; /* out of memory */
 };
 
 void check_run(struct check *check);

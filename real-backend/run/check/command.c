@@ -1,11 +1,10 @@
 /* `caucus check`: the findings as text or JSON, and the exit code. */
 #include "core/driver/exit.h"
-#include "core/util/alloc.h"
+#include "core/util/json_write.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/role/role.h"
 
-#include <fnmatch.h>
 #include <unistd.h>
 
 struct severity {
@@ -25,8 +24,8 @@ static const struct severity *severity_of(const struct check_finding *finding)
 /* A command of ours, unless it is about the cluster that a node calls "local". */
 static bool is_for_here(const struct check_finding *finding)
 {
-    return fnmatch("caucus *", finding->remedy, 0) == 0 &&
-           (finding->node == NULL || fnmatch("* local", finding->remedy, 0) != 0);
+    return starts_with(finding->remedy, "caucus ") &&
+           (finding->node == NULL || !ends_with(finding->remedy, " local"));
 }
 
 static void print_text(const struct check *check)
@@ -51,28 +50,28 @@ static void print_text(const struct check *check)
     }
 }
 
-static void print_json(struct check *check)
+static void print_json(const struct check *check)
 {
     CAU_TEXT(text);
-    cau_text_say(&text, "{\"ClusterName\":");
-    cau_text_quote(&text, capture_name(check->answer));
-    cau_text_say(&text, ",\"Findings\":[");
+    struct json_writer json = {.out = &text};
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "ClusterName", capture_name(check->answer));
+    json_begin_array(&json, "Findings");
     for (uint32_t i = 0; i < check->finding_count; i++) {
         const struct check_finding *finding = &check->findings[i];
-        cau_text_printf(&text, "%s{\"Rule\":\"%s\",\"Severity\":\"%s\"", i > 0 ? "," : "",
-                        finding->rule->name, severity_of(finding)->json);
+        json_begin_object(&json, NULL);
+        json_put_string(&json, "Rule", finding->rule->name);
+        json_put_string(&json, "Severity", severity_of(finding)->json);
         if (finding->node != NULL) {
-            cau_text_say(&text, ",\"Node\":");
-            cau_text_quote(&text, finding->node);
+            json_put_string(&json, "Node", finding->node);
         }
-        cau_text_say(&text, ",\"Message\":");
-        cau_text_quote(&text, finding->text);
-        cau_text_say(&text, ",\"Remedy\":");
-        cau_text_quote(&text, finding->remedy);
-        cau_text_say(&text, "}");
+        json_put_string(&json, "Message", finding->text);
+        json_put_string(&json, "Remedy", finding->remedy);
+        json_end(&json);
     }
-    printf("%s]}\n", text.data);
-    check->failed |= text.failed;
+    json_end(&json);
+    json_end(&json);
+    puts(text.data);
 }
 
 static bool knows_skipped(const struct run_request *request)
@@ -82,7 +81,7 @@ static bool knows_skipped(const struct run_request *request)
         const struct check_rule *rule = check_rules;
         CAU_TEXT(known);
         for (; rule->name != NULL && strcmp(rule->name, name) != 0; rule++) {
-            cau_text_printf(&known, "%s%s", known.size > 0 ? ", " : "", rule->name);
+            cau_text_item(&known, ", ", "%s", rule->name);
         }
         if (rule->name == NULL) {
             run_say(request, "--skip: there is no rule \"%s\"; the rules are %s", name, known.data);
@@ -108,8 +107,8 @@ static int take_role_options(struct run_request *request, struct check *check)
 
 int run_cmd_check(struct run_request *request)
 {
-    struct real_cluster cluster;
-    struct real_answer answer = {0};
+    RUN_CLUSTER cluster = {0};
+    RUN_ANSWER answer = {0};
     struct check check = {.request = request, .cluster = &cluster, .answer = &answer};
     int code = knows_skipped(request) ? run_reach(request, &cluster, &answer) : CAU_EXIT_USAGE;
     if (code != 0) {
@@ -131,9 +130,6 @@ int run_cmd_check(struct run_request *request)
         run_say(request,
                 "note: the cluster's lock is held; some findings may come from work in progress");
     }
-    code = check.failed ? run_say_why(request, NULL, CAU_EXIT_INTERNAL) : code;
     check_done(&check);
-    real_answer_done(&answer);
-    real_cluster_done(&cluster);
     return code;
 }

@@ -1,7 +1,6 @@
 /* See duplicates.h. */
 #include "real-backend/run/check/duplicates.h"
 
-#include "core/util/alloc.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/seam/nvpair.h"
 
@@ -21,7 +20,7 @@ struct search {
 static bool is_written_by_caucus(const char *name)
 {
     return strcmp(name, "standby") == 0 || strcmp(name, "maintenance") == 0 ||
-           strcmp(name, "target-role") == 0 || strncmp(name, "caucus-", 7) == 0;
+           strcmp(name, "target-role") == 0 || starts_with(name, "caucus-");
 }
 
 static bool is_private(const struct search *search, const xmlNode *element)
@@ -32,43 +31,30 @@ static bool is_private(const struct search *search, const xmlNode *element)
            strstr(search->cib, reference) == NULL;
 }
 
-/* Counts the nvpairs of that name, and lists them in `ret` unless that is NULL. */
-static uint32_t list_copies(const xmlNode *owner, const char *sets, const char *name,
-                            const xmlNode **ret)
-{
-    uint32_t count = 0;
-    EACH(set, owner, sets)
-    {
-        EACH(pair, set, "nvpair")
-        {
-            if (xml_attribute_is(pair, "name", name)) {
-                if (ret != NULL) {
-                    ret[count] = pair;
-                }
-                count++;
-            }
-        }
-    }
-    return count;
-}
-
 /* Reports the attribute if `pair` is the first of several copies. */
 static void examine(const struct search *search, const xmlNode *pair, const char *node)
 {
     const xmlNode *owner = pair->parent->parent;
     const char *sets = (const char *)pair->parent->name;
     const char *name = wire_text(xml_attribute(pair, "name"));
-    uint32_t count = is_written_by_caucus(name) ? list_copies(owner, sets, name, NULL) : 0;
-    if (count < 2) {
+    CAU_OWNED const xmlNode **copies = NULL;
+    uint32_t count = 0;
+    if (!is_written_by_caucus(name)) {
         return;
     }
-    CAU_OWNED const xmlNode **copies = xcalloc(count, sizeof(void *));
+    EACH(set, owner, sets)
+    {
+        EACH(copy, set, "nvpair")
+        {
+            if (xml_attribute_is(copy, "name", name)) {
+                *ARRAY_APPEND(copies, count) = copy;
+            }
+        }
+    }
     CAU_OWNED const char **ids = xcalloc(count, sizeof *ids);
-    bool mergeable = copies != NULL && ids != NULL;
-    count = mergeable ? list_copies(owner, sets, name, copies) : 0;
+    bool mergeable = count > 1 && copies[0] == pair;
     for (uint32_t i = 0; mergeable && i < count; i++) {
-        mergeable = copies[0] == pair && is_private(search, copies[i]) &&
-                    is_private(search, copies[i]->parent);
+        mergeable = is_private(search, copies[i]) && is_private(search, copies[i]->parent);
         ids[i] = xml_attribute(copies[i], "id");
     }
     if (mergeable) {
@@ -136,7 +122,7 @@ static void on_reply(void *ctx, const struct wire_said *reply)
 {
     struct repair *repair = ctx;
     if (reply->kind == WIRE_END && reply->code != CAU_RC_OK) {
-        cau_replace(&repair->error, xasprintf("%s", wire_text(reply->text)));
+        cau_replace(&repair->error, xstrdup(wire_text(reply->text)));
     }
 }
 

@@ -22,7 +22,7 @@ struct trial {
 
 static char *error_of(struct real_said said)
 {
-    char *error = said.status == 0 ? NULL : xasprintf("%s", said.why);
+    char *error = said.status == 0 ? NULL : xstrdup(said.why);
     real_said_done(&said);
     return error;
 }
@@ -91,7 +91,7 @@ static void run_trial(const void *ctx, int socket)
     CAU_OWNED char *error =
         trial->is_gate ? try_gate(trial->check, hook) : try_receiver(trial->check, hook);
     CAU_OWNED char *message = error == NULL || trial->is_gate
-                                  ? xasprintf("%s", wire_text(error))
+                                  ? xstrdup(wire_text(error))
                                   : xasprintf("notify: %s: %s", hook.name, error);
     send(socket, message, strlen(message) + 1, MSG_NOSIGNAL);
 }
@@ -117,7 +117,7 @@ static char *try_hook(struct trial *trial)
     return !answered
                ? xasprintf("%s: %s: no answer within %d s", trial->is_gate ? "gate" : "notify",
                            cau_hook_of(trial->text).name, LIMIT_S)
-           : *message != '\0' ? xasprintf("%s", message)
+           : *message != '\0' ? xstrdup(message)
                               : NULL;
 }
 

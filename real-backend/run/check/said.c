@@ -75,14 +75,14 @@ static const char *list_extras(const struct check *check, uint32_t node, uint32_
     const char *note, *last = NULL;
     for (uint32_t at = 0; (note = next_extra(check, node, other, &at)) != NULL;
          last = below(note)) {
-        cau_text_printf(ret, "%s%.*s", last != NULL ? ", " : "", line_size(note), note);
+        cau_text_item(ret, ", ", "%.*s", line_size(note), note);
     }
     return last;
 }
 
 static char *copy_command(const char *from, const char *path)
 {
-    CAU_OWNED char *folder = xasprintf("%s", path), *source = xasprintf("%s:%s", from, path);
+    CAU_OWNED char *folder = xstrdup(path), *source = xasprintf("%s:%s", from, path);
     CAU_OWNED char *make = check_command("mkdir -p", dirname(folder));
     CAU_OWNED char *copy = check_command("scp -p", source),
                    *both = xasprintf("%s && %s", make, copy);
@@ -102,7 +102,7 @@ static void compare(struct check *check, bool files)
         if (extra == NULL && missing == NULL) {
             continue;
         }
-        CAU_OWNED char *remedy = !files ? xasprintf("%s", extra != NULL ? extra : missing)
+        CAU_OWNED char *remedy = !files            ? xstrdup(extra != NULL ? extra : missing)
                                  : missing != NULL ? copy_command(other, missing)
                                                    : check_command("rm -i", extra);
         if (missing == NULL) {

@@ -1,5 +1,4 @@
 /* The rules about the state of the services: down, degraded, unmanaged, banned. */
-#include "core/util/alloc.h"
 #include "real-backend/capture/tree.h"
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/check/resources.h"
@@ -67,9 +66,8 @@ static bool stays_down(const struct check *check, const struct service *service)
 void check_services_down(struct check *check)
 {
     const struct services *services = &check->snapshot->services;
-    CAU_OWNED bool *intended = xcalloc((size_t)services->count + 1, sizeof *intended);
-    check->failed |= intended == NULL;
-    if (intended == NULL || !check->snapshot->observer.quorate) {
+    CAU_OWNED bool *intended = xcalloc(services->count, sizeof *intended);
+    if (!check->snapshot->observer.quorate) {
         return;
     }
     mark_intended(check, intended);
@@ -153,7 +151,7 @@ static char *manage_command(const struct check *check, const struct service *ser
         bool unmanages;
     } settings[] = {{"maintenance", true}, {"is-managed", false}};
     const xmlNode *defaults = xml_child(check->config, "rsc_defaults");
-    for (size_t i = 0; i < sizeof settings / sizeof *settings; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(settings); i++) {
         const char *name = settings[i].name, *owner = NULL;
         const char *own = resource_value(check, service, "meta_attributes", name, &owner);
         const char *value = own != NULL ? own : tree_value_of(defaults, "meta_attributes", name);
@@ -223,8 +221,8 @@ void check_bans(struct check *check)
     const struct services *services = &check->snapshot->services;
     for (uint32_t i = 0; i < services->ban_count; i++) {
         const struct service_ban *ban = &services->bans[i];
-        if (strncmp(ban->id, BAN_PREFIX, strlen(BAN_PREFIX)) != 0 ||
-            !is_guarded(services, ban->resource) || !is_in_effect(check, ban)) {
+        if (!starts_with(ban->id, BAN_PREFIX) || !is_guarded(services, ban->resource) ||
+            !is_in_effect(check, ban)) {
             continue;
         }
         CAU_OWNED char *clear = check_command("crm_resource --clear --resource", ban->resource);

@@ -2,7 +2,6 @@
 #include "real-backend/run/downtime/downtime.h"
 
 #include "core/driver/report/downtime.h"
-#include "core/util/owned.h"
 #include "real-backend/run/drive.h"
 
 static cau_msec clock_ahead(void *ctx, const char *node)
@@ -25,12 +24,11 @@ static bool may_stop(void *ctx, const struct service *service)
 /* NULL: it cannot be read. */
 static char *read_log(struct run *run)
 {
-    CAU_OWNED char *why = NULL;
     fflush(run->live.services.file);
-    return run_live_read(&run->live, CAU_SERVICES_FILE, &(size_t){0}, &why);
+    return run_live_text(&run->live, CAU_SERVICES_FILE);
 }
 
-static int load(struct run *run)
+static void load(struct run *run)
 {
     struct service_tracker *tracker = &run->downtime.tracker;
     CAU_OWNED char *text = read_log(run);
@@ -39,7 +37,7 @@ static int load(struct run *run)
     tracker->clock_ahead = clock_ahead;
     tracker->may_stop = may_stop;
     run->downtime.loaded = true;
-    return service_tracker_load(tracker, wire_text(text));
+    service_tracker_load(tracker, wire_text(text));
 }
 
 void run_downtime_look(void *ctx, const struct guard *guard, const char *cib, cau_msec seen_at)
@@ -52,13 +50,13 @@ void run_downtime_look(void *ctx, const struct guard *guard, const char *cib, ca
         return;
     }
     bool first = !downtime->loaded;
-    int rc = first ? load(run) : 0;
+    if (first) {
+        load(run);
+    }
     cau_msec noticed_at;
     real_backend_votes_at(run->backend, &downtime->tracker.regrouped_at, &noticed_at);
     off_t size = ftello(file);
-    if (rc == 0) {
-        rc = service_tracker_update(&downtime->tracker, guard, cib, seen_at, run_now());
-    }
+    int rc = service_tracker_update(&downtime->tracker, guard, cib, seen_at, run_now());
     if (rc == 0) {
         rc = run->live.services.sink.sync(&run->live.services.sink);
     }

@@ -4,8 +4,6 @@
 #include "core/util/owned.h"
 #include "real-backend/seam/xml.h"
 
-#include <errno.h>
-
 #define STATUS_PENDING (-1)
 #define NUMBER_MAX     (INT64_C(1) << 40) /* more is no time, and would overflow in milliseconds */
 
@@ -40,7 +38,7 @@ static bool has_failed(const xmlNode *entry, const struct operation *operation)
     return rc != expected;
 }
 
-static bool add_entry(struct operations *all, const xmlNode *entry, const char *service,
+static void add_entry(struct operations *all, const xmlNode *entry, const char *service,
                       const char *node)
 {
     struct operation operation = {.begin = number_of(entry, "last-rc-change") * 1000 + 500,
@@ -55,19 +53,11 @@ static bool add_entry(struct operations *all, const xmlNode *entry, const char *
     operation.failed = has_failed(entry, &operation);
     if (operation.kind == OPERATION_OTHER && !operation.failed &&
         (operation.recurring || operation.pending)) {
-        return true;
-    }
-    if ((all->count & (all->count - 1)) == 0) { /* grown at each power of two */
-        struct operation *grown = xrealloc(all->list, (2 * all->count + 1) * sizeof *grown);
-        if (grown == NULL) {
-            return false;
-        }
-        all->list = grown;
+        return;
     }
     operation.service = xstrdup(service);
     operation.node = xstrdup(node);
-    all->list[all->count++] = operation;
-    return operation.service != NULL && operation.node != NULL;
+    *ARRAY_APPEND(all->list, all->count) = operation;
 }
 
 /* A unique clone's instances have ":N" after the id. */
@@ -78,10 +68,9 @@ static bool serves(const struct service *service, const char *id)
                            (id[length] == '\0' || id[length] == ':'));
 }
 
-static bool add_node(struct operations *all, const xmlNode *state, const struct services *services)
+static void add_node(struct operations *all, const xmlNode *state, const struct services *services)
 {
     const char *node = xml_attribute(state, "uname");
-    bool good = true;
     EACH(resource, xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource")
     {
         const char *id = xml_attribute(resource, "id");
@@ -91,10 +80,9 @@ static bool add_node(struct operations *all, const xmlNode *state, const struct 
         }
         EACH(entry, resource, "lrm_rsc_op")
         {
-            good = good && add_entry(all, entry, service->name, node);
+            add_entry(all, entry, service->name, node);
         }
     }
-    return good;
 }
 
 static int by_service(const void *a, const void *b)
@@ -104,20 +92,22 @@ static int by_service(const void *a, const void *b)
     return order != 0 ? order : (x->begin > y->begin) - (x->begin < y->begin);
 }
 
-int operations_parse(struct operations *ret, const char *cib, const struct services *services)
+bool operations_parse(struct operations *ret, const char *cib, const struct services *services)
 {
     xmlDoc *doc = xml_parse(cib);
-    int rc = doc != NULL ? 0 : -EAGAIN;
     *ret = (struct operations){0};
+    if (doc == NULL) {
+        return false;
+    }
     EACH(state, xml_child(xml_root(doc), "status"), "node_state")
     {
-        rc = rc == 0 && !add_node(ret, state, services) ? -ENOMEM : rc;
+        add_node(ret, state, services);
     }
     xmlFreeDoc(doc);
-    if (rc == 0 && ret->count > 0) {
+    if (ret->count > 0) {
         qsort(ret->list, ret->count, sizeof *ret->list, by_service);
     }
-    return rc;
+    return true;
 }
 
 void operations_clear(struct operations *operations)

@@ -24,9 +24,9 @@ struct operations {
     size_t count;
 };
 
-/* Those of the guarded services; in a bundle with a primitive, the primitive's. Returns 0, -EAGAIN
- * when the text is no CIB, or -ENOMEM; operations_clear is due in each case. */
-int operations_parse(struct operations *ret, const char *cib, const struct services *services);
+/* Those of the guarded services; in a bundle with a primitive, the primitive's. Returns false,
+ * and an empty list, if the text is not a CIB. */
+bool operations_parse(struct operations *ret, const char *cib, const struct services *services);
 void operations_clear(struct operations *operations);
 
 /* Those of one service, borrowed. */

@@ -5,8 +5,6 @@
 #include "core/util/owned.h"
 #include "real-backend/seam/snapshot_xml.h"
 
-#include <errno.h>
-
 #define UNKNOWN          INT64_MIN
 #define ROUNDING_MS      1000 /* operations begin at whole seconds */
 #define MISSED_DEMOTE_MS 4000 /* a longer one would have been seen while it was pending */
@@ -56,15 +54,10 @@ struct departure {
 
 /* ---- servers ---- */
 
-static bool servers_add(struct servers *servers, const char *node, const char *host, long call)
+static void servers_add(struct servers *servers, const char *node, const char *host, long call)
 {
-    struct server *grown = xrealloc(servers->list, (servers->count + 1) * sizeof *grown);
-    if (grown == NULL) {
-        return false;
-    }
-    servers->list = grown;
-    grown[servers->count++] = (struct server){xasprintf("%s", node), xasprintf("%s", host), call};
-    return true;
+    *ARRAY_APPEND(servers->list, servers->count) =
+        (struct server){xstrdup(node), xstrdup(host), call};
 }
 
 static void servers_clear(struct servers *servers)
@@ -109,9 +102,8 @@ static struct servers find_servers(struct update *update, uint32_t *ret_spares)
         if (update->by_promotion && instance->role != SERVICE_PROMOTED) {
             *ret_spares += (instance->score >= 0 || guard_elects_late(update->guard, service)) &&
                            !guard_is_behind(update->guard, service, instance->node, NULL);
-        } else if (!servers_add(&servers, instance->node, instance->host,
-                                last != NULL ? last->call : 0)) {
-            update->rc = -ENOMEM;
+        } else {
+            servers_add(&servers, instance->node, instance->host, last != NULL ? last->call : 0);
         }
     }
     if (service->kind != SERVICE_PLAIN && servers.count > 1) { /* a plain one is migrating */
@@ -176,8 +168,8 @@ static void add_departure(struct update *update, const struct server *server, st
     bool in_doubt = (last == NULL || migrating) && is_member(update, server->node);
     if (serves ? !restarted : in_doubt && failure == NULL) {
         all->incomplete = true;
-        if (!serves && now->count == 0 && !servers_add(now, server->node, server->host, 0)) {
-            update->rc = -ENOMEM;
+        if (!serves && now->count == 0) {
+            servers_add(now, server->node, server->host, 0);
         }
         return;
     }
@@ -272,7 +264,7 @@ static bool is_address(const struct service *service)
     static const char *const agents[] = {":IPaddr",  ":IPv6addr",      ":aws-vpc-move-ip",
                                          ":awsvip",  ":gcp-vpc-move-", ":aliyun-vpc-move-ip",
                                          ":azure-lb"};
-    for (size_t i = 0; i < sizeof agents / sizeof agents[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(agents); i++) {
         if (strstr(service->agent, agents[i]) != NULL) {
             return true;
         }
@@ -341,7 +333,7 @@ static void update_service(struct update *update)
     const struct service *addressed =
         tracked->address_of == NULL ? find_addressed(update->snapshot, update->service) : NULL;
     if (addressed != NULL) {
-        tracked->address_of = xasprintf("%s", addressed->name);
+        tracked->address_of = xstrdup(addressed->name);
     }
     if (tracked->state >= CAU_SERVICE_UP) {
         write_outage(update, &now);
@@ -379,43 +371,33 @@ static struct tracked_service *track(struct service_tracker *tracker, const char
             return tracked;
         }
     }
-    struct tracked_service *grown =
-        xrealloc(tracker->services, (tracker->count + 1) * sizeof *grown);
-    if (grown == NULL) {
-        return NULL;
-    }
-    tracker->services = grown;
-    grown[tracker->count] = (struct tracked_service){.name = xasprintf("%s", name)};
-    return &grown[tracker->count++];
+    struct tracked_service *tracked = ARRAY_APPEND(tracker->services, tracker->count);
+    tracked->name = xstrdup(name);
+    return tracked;
 }
 
-int service_tracker_load(struct service_tracker *tracker, const char *text)
+void service_tracker_load(struct service_tracker *tracker, const char *text)
 {
     CAU_AT_END(cau_service_log_clear) struct cau_service_log log = {0};
-    int rc = cau_service_log_parse(&log, text);
+    cau_service_log_parse(&log, text);
     service_tracker_clear(tracker);
-    for (size_t i = 0; rc == 0 && i < log.count; i++) {
+    for (size_t i = 0; i < log.count; i++) {
         const struct cau_service_change *change = &log.changes[i];
         if (change->operation != NULL || change->via != NULL) {
             continue;
         }
         struct tracked_service *tracked = track(tracker, change->service, tracker->count - 1);
-        if (tracked == NULL) {
-            return -ENOMEM;
-        }
         if (change->address_of != NULL) {
-            cau_replace(&tracked->address_of, xasprintf("%s", change->address_of));
+            cau_replace(&tracked->address_of, xstrdup(change->address_of));
         }
         tracked->state = change->state;
         tracked->failed = change->failed;
         tracked->changed_at = tracked->seen_at = change->at;
         servers_clear(&tracked->servers);
-        if (change->state >= CAU_SERVICE_UP && change->node != NULL &&
-            !servers_add(&tracked->servers, change->node, change->node, 0)) {
-            return -ENOMEM;
+        if (change->state >= CAU_SERVICE_UP && change->node != NULL) {
+            servers_add(&tracked->servers, change->node, change->node, 0);
         }
     }
-    return rc;
 }
 
 static int update_services(struct update update, const struct operations *operations)
@@ -428,9 +410,6 @@ static int update_services(struct update update, const struct operations *operat
             continue;
         }
         update.tracked = track(tracker, update.service->name, hint++);
-        if (update.tracked == NULL) {
-            return -ENOMEM;
-        }
         update.operations = operations_of(operations, update.service->name);
         update.by_promotion = update.service->promotable && !update.service->demoted;
         update.tracked->present = true;
@@ -457,20 +436,16 @@ int service_tracker_update(struct service_tracker *tracker, const struct guard *
 {
     const struct snapshot *snapshot = guard->snapshot;
     struct operations operations = {0};
-    if (seen_at < tracker->seen_at || (snapshot->services.count == 0 && tracker->count == 0)) {
+    if (seen_at < tracker->seen_at || (snapshot->services.count == 0 && tracker->count == 0) ||
+        !operations_parse(&operations, cib, &snapshot->services)) {
         return 0;
     }
-    int rc = operations_parse(&operations, cib, &snapshot->services);
-    if (rc != 0) {
-        operations_clear(&operations);
-        return rc == -EAGAIN ? 0 : rc;
-    }
-    rc = update_services((struct update){.tracker = tracker,
-                                         .guard = guard,
-                                         .snapshot = snapshot,
-                                         .seen_at = seen_at,
-                                         .now = now},
-                         &operations);
+    int rc = update_services((struct update){.tracker = tracker,
+                                             .guard = guard,
+                                             .snapshot = snapshot,
+                                             .seen_at = seen_at,
+                                             .now = now},
+                             &operations);
     operations_clear(&tracker->operations);
     tracker->operations = operations;
     tracker->seen_at = seen_at;

@@ -26,8 +26,8 @@ struct service_tracker {
     cau_msec seen_at;             /* of the last snapshot; 0: there was none */
 };
 
-/* Continues from the text of a services.ndjson that earlier coordinators wrote. 0 or -ENOMEM. */
-int service_tracker_load(struct service_tracker *tracker, const char *text);
+/* Continues from the text of a services.ndjson that earlier coordinators wrote. */
+void service_tracker_load(struct service_tracker *tracker, const char *text);
 
 /* The next snapshot, taken between `seen_at` and `now`, and the CIB that it was made of. The same
  * one may come again, with other answers about replication. Returns 0 or -errno. */

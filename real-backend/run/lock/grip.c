@@ -3,12 +3,9 @@
 #include "real-backend/run/lock/grip.h"
 
 #include "core/driver/exit.h"
-#include "core/util/text.h"
 #include "real-backend/capture/scenario.h"
 
 #include <errno.h>
-#include <stdlib.h>
-#include <string.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -46,30 +43,20 @@ struct cau_guid grip_account(void)
                              .lo = (lo & ~(UINT64_C(3) << 62)) | UINT64_C(2) << 62};
 }
 
-static cau_msec silence(const struct grip *grip)
-{
-    return run_now() - grip->lock.stamp;
-}
-
-static bool is_owner(const struct cau_lock *lock, struct cau_guid who)
-{
-    return lock->phase != CAU_LOCK_FREE && lock->owner.hi == who.hi && lock->owner.lo == who.lo;
-}
-
 bool grip_is_ours(const struct grip *grip)
 {
-    return is_owner(&grip->lock, grip->self);
+    return run_lock_is_owned(&grip->lock, grip->self);
 }
 
 static bool can_borrow(const struct grip *grip)
 {
-    return grip->lock.phase == CAU_LOCK_HELD && is_owner(&grip->lock, grip->lender);
+    return grip->lock.phase == CAU_LOCK_HELD && run_lock_is_owned(&grip->lock, grip->lender);
 }
 
 bool grip_is_foreign(const struct grip *grip)
 {
     return grip->lock.phase != CAU_LOCK_FREE && !grip_is_ours(grip) && !can_borrow(grip) &&
-           silence(grip) < CAU_LOCK_EXPIRY_MS;
+           !run_lock_has_expired(&grip->lock);
 }
 
 /* ---- writing -------------------------------------------------------------------------------- */
@@ -82,9 +69,8 @@ static void take_end(void *ctx, const struct wire_said *said)
         if (said->lock == NULL) {
             return; /* no news of it */
         }
-        free(grip->lock_text);
-        grip->lock_text = xstrdup(said->lock);
-        if (!wire_lock_scan(wire_text(said->lock), &grip->lock)) {
+        cau_replace(&grip->lock_text, xstrdup(said->lock));
+        if (!wire_lock_scan(said->lock, &grip->lock)) {
             grip->lock = (struct cau_lock){0};
         }
     }
@@ -93,50 +79,45 @@ static void take_end(void *ctx, const struct wire_said *said)
 /* What is written: the lock, and who has it. */
 struct words {
     char lock[WIRE_LOCK];
-    char *holder; /* "" with a lock that is free */
+    const char *holder; /* "" with a lock that is free */
 };
 
 /* Sends a write of the lock; what the store holds then is in `lock` and `lock_text`. */
 static int send_write(struct grip *grip, const struct words *want, char **reterr_why)
 {
-    char *expect = xstrdup(wire_text(grip->lock_text));
+    CAU_OWNED char *expect = xstrdup(grip->lock_text);
     struct wire_request request = {
         .verb = WIRE_LOCK_WRITE,
-        .expect = wire_text(expect),
+        .expect = expect,
         .want = want->lock,
         .progress = run_rests(&grip->answer.snapshot, NULL) ? NULL : want->holder,
         .holder = want->holder};
     grip->code = CAU_RC_UNKNOWN;
-    int code = real_ask(&grip->cluster, grip->answer.contact, &request, RUN_ASK_MS, take_end, grip,
-                        reterr_why);
-    free(expect);
-    return code;
+    return real_ask(&grip->cluster, grip->answer.contact, &request, RUN_ASK_MS, take_end, grip,
+                    reterr_why);
+}
+
+void grip_read_lock(struct grip *grip)
+{
+    grip->lock = grip->answer.snapshot.lock;
+    cau_replace(&grip->lock_text, xstrdup(grip->answer.snapshot.lock_text));
 }
 
 /* The cluster as it is now, through whichever node answers. */
-static int look_again(struct grip *grip, char **reterr_why)
+static int look_again(struct grip *grip, bool quiet)
 {
-    struct real_answer fresh = {0};
-    int code = real_ask_cluster(&grip->cluster, RUN_ASK_MS, &fresh, reterr_why);
-    if (code != 0) {
-        return code;
+    int code = run_refresh(quiet ? NULL : grip->request, &grip->cluster, &grip->answer);
+    if (code == 0) {
+        grip_read_lock(grip);
     }
-    real_answer_done(&grip->answer);
-    grip->answer = fresh;
-    free(grip->lock_text);
-    grip->lock = grip->answer.snapshot.lock;
-    grip->lock_text = xstrdup(grip->answer.snapshot.lock_text);
-    return 0;
+    return code;
 }
 
 /* The node that was asked does not answer: through another one, where the lock is still ours or
  * free. The first write may have been done all the same. */
 static bool may_write_again(struct grip *grip)
 {
-    char *why = NULL;
-    bool seen = look_again(grip, &why) == 0;
-    free(why);
-    return seen && (grip_is_ours(grip) || grip->lock.phase == CAU_LOCK_FREE);
+    return look_again(grip, true) == 0 && (grip_is_ours(grip) || grip->lock.phase == CAU_LOCK_FREE);
 }
 
 static int explain(const struct grip *grip)
@@ -168,8 +149,7 @@ static int swap(struct grip *grip, const struct cau_lock *want, const struct wor
     char *why = NULL;
     int code = send_write(grip, words, &why);
     if (code != 0 && may_write_again(grip)) {
-        free(why);
-        why = NULL;
+        cau_replace(&why, NULL);
         code = send_write(grip, words, &why);
     }
     if (code == 0 && grip->code == CAU_RC_REFUSED && grip_is_ours(grip) &&
@@ -185,13 +165,11 @@ static int write_phase(struct grip *grip, uint64_t epoch, enum cau_lock_phase ph
     bool free_it = phase == CAU_LOCK_FREE;
     const struct run_holder holder = {
         .why = grip->why, .since = grip->since, .process = grip->process, .by_hand = true};
-    struct words words = {.holder = free_it ? xstrdup("") : run_holder_write(&holder)};
+    CAU_OWNED char *coded = run_holder_write(&holder);
+    struct words words = {.holder = free_it ? "" : coded};
     want.owner = free_it ? want.owner : grip->self;
     wire_lock(&want, words.lock);
-    int code = words.holder != NULL ? swap(grip, &want, &words)
-                                    : run_say_why(grip->request, NULL, CAU_EXIT_INTERNAL);
-    free(words.holder);
-    return code;
+    return swap(grip, &want, &words);
 }
 
 /* ---- taking --------------------------------------------------------------------------------- */
@@ -219,33 +197,25 @@ static cau_msec settle_ms(const struct grip *grip)
  */
 static bool is_left_by_run(const struct grip *grip)
 {
-    const struct cau_lock *lock = &grip->lock;
-    return lock->phase != CAU_LOCK_FREE && !grip_is_ours(grip) &&
-           (lock->run.hi != 0 || lock->run.lo != 0);
+    return run_lock_is_run(&grip->lock) && !grip_is_ours(grip);
 }
 
 /* It keeps its words, unless there are new ones. */
 static int renew(struct grip *grip)
 {
-    struct run_holder holder;
-    int code = CAU_EXIT_INTERNAL;
-    if (run_holder_read(&holder, &grip->answer.snapshot)) {
-        grip->since = holder.since > 0 ? holder.since : grip->since;
-        grip->why = grip->why != NULL ? grip->why : holder.why;
-        code = grip_renew(grip);
-    }
+    RUN_HOLDER holder = run_holder_read(&grip->answer.snapshot);
+    grip->since = holder.since > 0 ? holder.since : grip->since;
+    grip->why = grip->why != NULL ? grip->why : holder.why;
+    int code = grip_renew(grip);
     grip->why = grip->request->options.reason;
-    run_holder_done(&holder);
     return code;
 }
 
 /* Its owner agrees, so nobody's claim has to be waited for. */
 static int borrow(struct grip *grip)
 {
-    struct run_holder lent;
-    int code = run_holder_read(&lent, &grip->answer.snapshot)
-                   ? write_phase(grip, grip->lock.epoch + 1, CAU_LOCK_HELD)
-                   : CAU_EXIT_INTERNAL;
+    struct run_holder lent = run_holder_read(&grip->answer.snapshot);
+    int code = write_phase(grip, grip->lock.epoch + 1, CAU_LOCK_HELD);
     if (code == 0) {
         grip->lent = lent;
     } else {
@@ -256,7 +226,7 @@ static int borrow(struct grip *grip)
 
 static int give_back(struct grip *grip)
 {
-    struct run_holder lent = grip->lent;
+    RUN_HOLDER lent = grip->lent;
     grip->lent = (struct run_holder){0};
     grip->self = grip->lender;
     grip->why = lent.why;
@@ -264,7 +234,6 @@ static int give_back(struct grip *grip)
     grip->process = 0;
     int code = write_phase(grip, grip->lock.epoch + 1, CAU_LOCK_HELD);
     grip->why = NULL;
-    run_holder_done(&lent);
     return code;
 }
 
@@ -297,38 +266,20 @@ static int try_to_take(struct grip *grip)
 static int wait_for_it(struct grip *grip, cau_msec limit)
 {
     cau_msec pause = AGAIN_MS;
-    char *why = NULL;
     int code = 0;
     while (code == 0 && grip_is_foreign(grip) && run_now() < limit && grip_signal == 0) {
         rest(cau_msec_min(pause, cau_msec_max(limit - run_now(), 0)));
         pause = cau_msec_min(2 * pause, AGAIN_MOST_MS);
-        code = look_again(grip, &why);
+        code = look_again(grip, grip_signal != 0);
     }
-    if (grip_signal != 0) {
-        free(why);
-        return 128 + (int)grip_signal;
-    }
-    return code != 0 ? run_say_why(grip->request, why, code) : 0;
+    return grip_signal != 0 ? 128 + (int)grip_signal : code;
 }
 
 /* Who has it now is known only to a fresh look. */
 static int refuse(struct grip *grip)
 {
-    char *why = NULL;
-    look_again(grip, &why);
-    free(why);
+    look_again(grip, true);
     return run_holder_refuse(grip->request, &grip->answer.snapshot);
-}
-
-static void tell_wait(const struct grip *grip)
-{
-    struct run_holder holder;
-    char *sentence = run_holder_read(&holder, &grip->answer.snapshot)
-                         ? run_holder_sentence(&holder, &grip->answer.snapshot)
-                         : NULL;
-    run_say(grip->request, "waiting: %s", wire_text(sentence));
-    free(sentence);
-    run_holder_done(&holder);
 }
 
 int grip_take(struct grip *grip)
@@ -350,7 +301,7 @@ int grip_take(struct grip *grip)
             return refuse(grip);
         }
         if (!told) {
-            tell_wait(grip);
+            run_holder_print(grip->request, "waiting: ", &grip->answer.snapshot);
         }
         code = wait_for_it(grip, limit);
     }

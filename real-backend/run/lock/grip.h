@@ -31,6 +31,9 @@ extern volatile sig_atomic_t grip_signal;
 /* This account on this machine. */
 struct cau_guid grip_account(void);
 
+/* Copies the lock from `answer` into `lock` and `lock_text`. */
+void grip_read_lock(struct grip *grip);
+
 bool grip_is_ours(const struct grip *grip);
 
 /* Held by somebody else who was heard of within the hour. */

@@ -8,11 +8,8 @@
 
 #include "core/driver/exit.h"
 #include "core/driver/words.h"
-#include "core/util/text.h"
 
 #include <errno.h>
-#include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 #include <uv.h>
 
@@ -34,7 +31,7 @@ void run_hold_catch_signals(void)
 {
     static const int numbers[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT};
     struct sigaction action = {.sa_sigaction = on_signal, .sa_flags = SA_SIGINFO};
-    for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(numbers); i++) {
         sigaction(numbers[i], &action, NULL);
     }
 }
@@ -43,9 +40,8 @@ struct cau_guid run_hold_self(const struct cau_lock *lock)
 {
     const char *key = getenv(KEY);
     struct cau_guid guid;
-    bool holds = key != NULL && cau_guid_by_word(key, strlen(key), &guid) &&
-                 lock->phase != CAU_LOCK_FREE && guid.hi == lock->owner.hi &&
-                 guid.lo == lock->owner.lo;
+    bool holds =
+        key != NULL && cau_guid_by_word(key, strlen(key), &guid) && run_lock_is_owned(lock, guid);
     return holds ? guid : grip_account();
 }
 
@@ -78,7 +74,7 @@ static void on_beat(uv_timer_t *timer)
         return;
     }
     int code = grip_renew(grip);
-    bool expired = code != 0 && run_now() - grip->lock.stamp >= CAU_LOCK_EXPIRY_MS;
+    bool expired = code != 0 && run_lock_has_expired(&grip->lock);
     if (code == CAU_EXIT_LOCKED || expired) {
         run_say(grip->request, "the lock %s: asking the command to stop",
                 expired ? "could not be renewed for an hour" : "was taken by somebody else");
@@ -97,12 +93,14 @@ static int attend(struct attending *attending, char **argv)
     for (int i = 0; i < 3; i++) {
         streams[i] = (uv_stdio_container_t){.flags = UV_INHERIT_FD, .data = {.fd = i}};
     }
-    if (uv_loop_init(&loop) != 0) {
-        return run_say_why(attending->grip->request, NULL, CAU_EXIT_INTERNAL);
+    int rc = uv_loop_init(&loop);
+    if (rc != 0) {
+        run_say(attending->grip->request, "cannot create an event loop: %s", uv_strerror(rc));
+        return CAU_EXIT_INTERNAL;
     }
     uv_timer_init(&loop, &attending->beat);
     attending->beat.data = attending->child.data = attending;
-    int rc = uv_spawn(&loop, &attending->child, &options);
+    rc = uv_spawn(&loop, &attending->child, &options);
     if (rc == 0) {
         child = attending->child.pid;
         uv_timer_start(&attending->beat, on_beat, CAU_LOCK_HEARTBEAT_MS, CAU_LOCK_HEARTBEAT_MS);
@@ -140,12 +138,11 @@ int run_hold(struct grip *grip, char **argv)
     if (inside) {
         return run_inside(grip, argv);
     }
-    if (!run_draw_guid(&grip->self)) {
-        run_say(grip->request, "cannot get random numbers: %s", strerror(errno));
+    if (run_draw_guid(grip->request, &grip->self) != 0) {
         return CAU_EXIT_INTERNAL;
     }
     grip->process = getpid();
-    char *words = xasprintf("runs %s", basename(argv[0]));
+    CAU_OWNED char *words = xasprintf("runs %s", basename(argv[0]));
     grip->why = grip->why != NULL ? grip->why : words;
     int code = grip_take(grip);
     if (code == 0) {
@@ -154,6 +151,5 @@ int run_hold(struct grip *grip, char **argv)
         int freed = attending.lost ? 0 : grip_release(grip);
         code = code != 0 ? code : freed;
     }
-    free(words);
     return code;
 }

@@ -4,43 +4,33 @@
  * COMMAND` does so by itself. */
 #include "core/driver/exit.h"
 #include "core/driver/words.h"
-#include "core/util/text.h"
-#include "core/util/units.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/lock/hold.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
-
-static bool has_expired(const struct cau_lock *lock)
-{
-    return run_now() - lock->stamp >= CAU_LOCK_EXPIRY_MS;
-}
 
 /* ---- show ----------------------------------------------------------------------------------- */
 
 static void show_json(const struct grip *grip, const struct run_holder *holder)
 {
     const struct cau_lock *lock = &grip->answer.snapshot.lock;
-    struct cau_text text;
     char guid[37], when[32];
-    cau_text_init(&text);
-    cau_text_say(&text, "{\"ClusterName\":");
-    cau_text_quote(&text, capture_name(&grip->answer));
-    cau_text_printf(&text, ",\"Phase\":\"%s\",\"Epoch\":%" PRIu64,
-                    cau_word(&cau_words_lock_phase, lock->phase), lock->epoch);
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "ClusterName", capture_name(&grip->answer));
+    json_put_string(&json, "Phase", cau_word(&cau_words_lock_phase, lock->phase));
+    json_put_uint(&json, "Epoch", lock->epoch);
     if (lock->phase != CAU_LOCK_FREE) {
-        cau_text_printf(&text, ",\"OrchestratorGuid\":\"%s\"", cau_word_guid(lock->owner, guid));
-        cau_text_printf(&text, ",\"RunId\":\"%s\"", cau_word_guid(lock->run, guid));
-        cau_text_printf(&text, ",\"Timestamp\":\"%s\",\"Expired\":%s,\"Own\":%s",
-                        cau_word_time(lock->stamp, when), has_expired(lock) ? "true" : "false",
-                        grip_is_ours(grip) ? "true" : "false");
-        run_holder_say(holder, &text);
+        json_put_string(&json, "OrchestratorGuid", cau_word_guid(lock->owner, guid));
+        json_put_string(&json, "RunId", cau_word_guid(lock->run, guid));
+        json_put_string(&json, "Timestamp", cau_word_time(lock->stamp, when));
+        json_put_bool(&json, "Expired", run_lock_has_expired(lock));
+        json_put_bool(&json, "Own", grip_is_ours(grip));
+        run_holder_put(holder, &json);
     }
-    cau_text_say(&text, "}\n");
-    fputs(text.data, stdout);
-    cau_text_done(&text);
+    json_end(&json);
+    puts(text.data);
 }
 
 static void show_text(const struct grip *grip, const struct run_holder *holder)
@@ -58,14 +48,14 @@ static void show_text(const struct grip *grip, const struct run_holder *holder)
         return;
     }
     printf("OrchestratorGuid  %s\n", cau_word_guid(lock->owner, guid));
-    if (lock->run.hi != 0 || lock->run.lo != 0) {
+    if (run_lock_is_run(lock)) {
         printf("RunId             %s\n", cau_word_guid(lock->run, guid));
     }
     if (holder->since > 0) {
         printf("Since             %s\n", cau_word_time(holder->since, when));
     }
     printf("Last seen         %s ago%s\n", run_ago(run_now() - lock->stamp, age),
-           has_expired(lock) ? "; expired" : "");
+           run_lock_has_expired(lock) ? "; expired" : "");
     if (*holder->who != '\0') {
         printf("By                %s\nBecause           %s\n", holder->who,
                *holder->why != '\0' ? holder->why : "no reason given");
@@ -74,15 +64,11 @@ static void show_text(const struct grip *grip, const struct run_holder *holder)
 
 static int show(const struct grip *grip)
 {
-    struct run_holder holder;
-    bool read = run_holder_read(&holder, &grip->answer.snapshot);
-    if (read && !grip->request->quiet) {
+    RUN_HOLDER holder = run_holder_read(&grip->answer.snapshot);
+    if (!grip->request->quiet) {
         (grip->request->json ? show_json : show_text)(grip, &holder);
     }
-    run_holder_done(&holder);
-    return !read                   ? run_say_why(grip->request, NULL, CAU_EXIT_INTERNAL)
-           : grip_is_foreign(grip) ? CAU_EXIT_LOCKED
-                                   : 0;
+    return grip_is_foreign(grip) ? CAU_EXIT_LOCKED : 0;
 }
 
 /* ---- the whole ------------------------------------------------------------------------------ */
@@ -120,10 +106,9 @@ int run_cmd_lock(struct run_request *request)
     if (code != 0) {
         return code;
     }
-    grip.lock = grip.answer.snapshot.lock;
-    grip.lock_text = xstrdup(grip.answer.snapshot.lock_text);
+    grip_read_lock(&grip);
     grip.self = run_hold_self(&grip.lock);
-    code = grip.lock_text != NULL ? act(&grip) : run_say_why(request, NULL, CAU_EXIT_INTERNAL);
+    code = act(&grip);
     free(grip.lock_text);
     real_answer_done(&grip.answer);
     real_cluster_done(&grip.cluster);

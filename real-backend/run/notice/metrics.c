@@ -1,5 +1,4 @@
 /* How the run stands, as a file for the textfile collector of Prometheus' node exporter. */
-#include "core/cli/talk.h"
 #include "core/driver/report/downtime_summary.h"
 #include "core/driver/report/left_out.h"
 #include "core/util/file.h"
@@ -14,7 +13,7 @@ enum service_gauge { DOWN, NO_SPARE, UNEXPECTED, SERVICE_GAUGES };
 static void append_service(struct cau_text *text, const char *gauge, const char *cluster,
                            const char *service, cau_msec thousandths)
 {
-    CAU_OWNED char *label = cau_plain_line(xasprintf("%s", service));
+    CAU_OWNED char *label = cau_plain_line(xstrdup(service));
     cau_text_printf(text, "caucus_service_%s{cluster=", gauge);
     cau_text_quote(text, cluster);
     cau_text_say(text, ",service=");
@@ -65,7 +64,7 @@ char *receiver_metrics(const char *folder, const struct notice *notice)
     const struct cau_status_run *run = &notice->run;
     bool ended = notice->event == NOTICE_END;
     CAU_OWNED char *why = NULL;
-    CAU_OWNED char *report = cau_read_file(notice->report, &(size_t){0}, &why);
+    CAU_OWNED char *report = cau_read_file(notice->report, NULL, &why);
     CAU_AT_END(cau_downtime_clear) struct cau_downtime downtime;
     cau_downtime_parse(&downtime, report);
     const struct {
@@ -88,7 +87,7 @@ char *receiver_metrics(const char *folder, const struct notice *notice)
         {"seen_timestamp_seconds", "When its coordinator last wrote this.", notice->at / 1000},
     };
     CAU_TEXT(text);
-    for (size_t i = 0; i < sizeof gauges / sizeof gauges[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(gauges); i++) {
         const char *name = gauges[i].name;
         cau_text_printf(
             &text,

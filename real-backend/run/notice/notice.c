@@ -6,7 +6,6 @@
 #include "core/driver/report/downtime_summary.h"
 #include "core/driver/report/left_out.h"
 #include "core/driver/report/summary.h"
-#include "core/util/owned.h"
 #include "core/util/plain.h"
 #include "real-backend/run/notice/receiver.h"
 #include "real-backend/run/rest.h"
@@ -118,7 +117,7 @@ void notice_open(struct run *run, const struct cau_options *options)
     }
     struct notices *all =
         xcalloc(1, sizeof *all + options->receiver_count * sizeof *all->receivers);
-    for (uint32_t i = 0; all != NULL && i < options->receiver_count; i++) {
+    for (uint32_t i = 0; i < options->receiver_count; i++) {
         struct receiver *receiver = &all->receivers[all->count];
         receiver->hook = cau_hook_of(options->receivers[i]);
         if (real_child_begin(&receiver->child, serve, &receiver->hook)) {
@@ -173,7 +172,7 @@ static void post(struct run *run, enum notice_event event, uint32_t node, uint8_
     snprintf(notice.node, sizeof notice.node, "%s",
              node != CAU_NO_NODE ? run->names.nodes[node] : "");
     snprintf(notice.service, sizeof notice.service, "%s", wire_text(service_of(run, node, why)));
-    if (run->live_open) {
+    if (run->live.path != NULL) {
         snprintf(notice.report, sizeof notice.report, "%s/report.json", run->live.path);
     }
     cau_plain_line(notice.service);
@@ -268,11 +267,11 @@ static void watch_node(struct run *run, const struct cau_record *record)
 void notice_record(struct run *run, const struct cau_record *record)
 {
     struct notices *all = run->notices;
-    if (all != NULL && all->nodes == NULL) {
-        all->nodes = xcalloc(run->plan.node_count, sizeof *all->nodes);
-    }
-    if (all == NULL || all->nodes == NULL) {
+    if (all == NULL) {
         return;
+    }
+    if (all->nodes == NULL) {
+        all->nodes = xcalloc(run->plan.node_count, sizeof *all->nodes);
     }
     if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
         CAU_OWNED char *who = run_who();
@@ -361,13 +360,9 @@ static char *say_end(struct run *run, const struct cau_status_run *status)
 {
     char *text = NULL;
     size_t size;
-    CAU_OWNED char *why = NULL;
     CAU_OWNED char *report =
-        run->live_open ? run_live_read(&run->live, "report.json", &size, &why) : NULL;
-    FILE *file = open_memstream(&text, &size);
-    if (file == NULL) {
-        return NULL;
-    }
+        run->live.path != NULL ? run_live_text(&run->live, "report.json") : NULL;
+    FILE *file = xcheck(open_memstream(&text, &size));
     char sentence[CAU_SENTENCE_MAX];
     CAU_AT_END(cau_downtime_clear) struct cau_downtime downtime;
     cau_downtime_parse(&downtime, report);
@@ -387,7 +382,7 @@ static char *say_end(struct run *run, const struct cau_status_run *status)
     if (downtime.unexpected > 0) {
         CAU_OWNED char *warning = cau_downtime_warning(downtime.services, downtime.unexpected - 1);
         fprintf(file, "%s %s", status->why != CAU_WHY_NONE ? ";" : ":", warning);
-        run->notices->unexpected = xasprintf("%s", downtime.services->name);
+        run->notices->unexpected = xstrdup(downtime.services->name);
     }
     /* most receivers get this line only */
     if (left_out.count > 0 && strlen(left_out.list[0].message) <= HEADLINE_DETAIL_MAX) {
@@ -442,7 +437,8 @@ static void let_go(struct run *run)
         } else {
             run_say(run->request, "note: notices by %s are still on their way%s",
                     receiver->hook.name,
-                    run->live_open ? "; any that fail are listed in the run's " UNDELIVERED : "");
+                    run->live.path != NULL ? "; any that fail are listed in the run's " UNDELIVERED
+                                           : "");
             close(receiver->child.socket);
         }
     }

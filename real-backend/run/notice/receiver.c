@@ -3,6 +3,7 @@
 
 #include "core/driver/redact.h"
 #include "core/driver/words.h"
+#include "core/util/json_write.h"
 #include "core/util/owned.h"
 #include "core/util/plain.h"
 #include "core/util/trust.h"
@@ -54,21 +55,22 @@ static char *headline(const struct notice *notice)
 }
 
 /* Chat services show the member `text`. */
-static void say_json(struct cau_text *json, const struct notice *notice)
+static void say_json(struct cau_text *out, const struct notice *notice)
 {
     char run[37], when[32];
     const struct fields fields = fields_of(notice, run);
     CAU_OWNED char *text = headline(notice);
-    cau_text_printf(json, "{\"Timestamp\":\"%s\"", cau_word_time(notice->at, when));
+    struct json_writer json = {.out = out};
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "Timestamp", cau_word_time(notice->at, when));
     for (size_t i = 0; i < FIELDS; i++) {
-        cau_text_printf(json, ",\"%s\":", fields.of[i].key);
-        cau_text_quote(json, fields.of[i].value);
+        json_put_string(&json, fields.of[i].key, fields.of[i].value);
     }
-    cau_text_printf(json,
-                    ",\"Nodes\":%u,\"NodesDone\":%u,\"NodesFailed\":%u,\"text\":", notice->nodes,
-                    notice->run.nodes_done, notice->run.nodes_failed);
-    cau_text_quote(json, text);
-    cau_text_say(json, "}");
+    json_put_uint(&json, "Nodes", notice->nodes);
+    json_put_uint(&json, "NodesDone", notice->run.nodes_done);
+    json_put_uint(&json, "NodesFailed", notice->run.nodes_failed);
+    json_put_string(&json, "text", text);
+    json_end(&json);
 }
 
 static char *failure_of(struct real_said said)

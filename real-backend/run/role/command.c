@@ -3,7 +3,6 @@
 #include "core/cli/help.h"
 #include "core/cli/options_notes.h"
 #include "core/driver/exit.h"
-#include "core/util/owned.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"
@@ -42,57 +41,49 @@ static int settle(struct task *task)
     role_done(&task->role);
     int code = role_read(&task->role, &task->place);
     for (int waited = 0; code == 0 && task->role.enabled != (*host_of(task) != '\0'); waited++) {
-        struct real_answer fresh = {0};
-        char *why = NULL;
         if (waited == SETTLE_S) {
             run_say(task->request, "Pacemaker has not %s " ROLE_ID " yet; `crm_mon -1` shows why",
                     task->role.enabled ? "started" : "stopped");
             return CAU_EXIT_FAILED;
         }
         sleep(1);
-        code = real_ask_cluster(task->place.cluster, RUN_ASK_MS, &fresh, &why);
-        if (code != 0) {
-            return run_say_why(task->request, why, code);
-        }
-        real_answer_done(&task->answer);
-        task->answer = fresh;
-        task->place.contact = fresh.contact;
+        code = run_refresh(task->request, task->place.cluster, &task->answer);
+        task->place.contact = task->answer.contact;
     }
     return code;
 }
 
 /* ---- show ---- */
 
-static void say_time(struct cau_text *json, const char *key, cau_msec at)
+static void put_time(struct json_writer *json, const char *key, cau_msec at)
 {
     char when[32];
-    if (at == 0 || at == CAU_NEVER) {
-        cau_text_printf(json, ",\"%s\":null", key);
-    } else {
-        cau_text_printf(json, ",\"%s\":\"%s\"", key, cau_word_time(at, when));
-    }
+    json_put_string(json, key, at == 0 || at == CAU_NEVER ? NULL : cau_word_time(at, when));
 }
 
 static void show_json(const struct task *task, cau_msec next, const cJSON *options)
 {
     const struct role *role = &task->role;
-    CAU_OWNED char *plain = options != NULL ? json_print(options) : NULL;
-    CAU_TEXT(json);
-    cau_text_printf(&json, "{\"Enabled\":%s,\"Node\":", role->enabled ? "true" : "false");
-    cau_text_quote(&json, host_of(task));
-    cau_text_say(&json, ",\"Schedule\":[");
+    CAU_OWNED char *plain = options != NULL ? json_print(options) : xstrdup("null");
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    json_begin_object(&json, NULL);
+    json_put_bool(&json, "Enabled", role->enabled);
+    json_put_string(&json, "Node", host_of(task));
+    json_begin_array(&json, "Schedule");
     for (uint32_t i = 0; i < role->rule_count; i++) {
-        cau_text_say(&json, i > 0 ? "," : "");
-        cau_text_quote(&json, role->schedule[i]);
+        json_put_string(&json, NULL, role->schedule[i]);
     }
-    cau_text_say(&json, "]");
-    say_time(&json, "NextRun", next);
-    say_time(&json, "RunningSince", role->due);
-    say_time(&json, "LastEnd", role->last);
+    json_end(&json);
+    put_time(&json, "NextRun", next);
+    put_time(&json, "RunningSince", role->due);
+    put_time(&json, "LastEnd", role->last);
     if (role->last != 0 && role->last_code != ROLE_ELSEWHERE) {
-        cau_text_printf(&json, ",\"LastExitCode\":%d", role->last_code);
+        json_put_int(&json, "LastExitCode", role->last_code);
     }
-    printf("%s,\"Options\":%s}\n", json.data, plain != NULL ? plain : "null");
+    json_put_raw(&json, "Options", "%s", plain);
+    json_end(&json);
+    puts(text.data);
 }
 
 static void show_text(const struct task *task, cau_msec next, const cJSON *options)
@@ -122,10 +113,9 @@ static void show_text(const struct task *task, cau_msec next, const cJSON *optio
                    ? "ended without the role; see `caucus report list`"
                    : cau_help_exit_meaning(role->last_code));
     }
-    for (const cJSON *at = options != NULL ? json_first(options) : NULL; at != NULL;
-         at = at->next) {
+    JSON_FOR_EACH (at, options) {
         CAU_OWNED char *value = json_print(at);
-        printf("%-10s%s = %s\n", title, wire_text(at->string), wire_text(value));
+        printf("%-10s%s = %s\n", title, wire_text(at->string), value);
         title = "";
     }
 }
@@ -135,12 +125,19 @@ static int show(struct task *task)
     const struct role *role = &task->role;
     CAU_OWNED char *why = NULL;
     const char *profile = wire_text(role->profile);
-    cJSON *options = json_parse(profile, strlen(profile), &why);
+    JSON_OWNED *options = json_parse(profile, strlen(profile), &why);
     cau_msec next =
         role->enabled ? role_next(role->schedule, role->rule_count, run_now()) : CAU_NEVER;
     (task->request->json ? show_json : show_text)(task, next, options);
-    cJSON_Delete(options);
     return 0;
+}
+
+/* Changes the role, waits for Pacemaker to follow, and shows the result. */
+static int apply(struct task *task, const char *action, const struct wire_pair *pairs)
+{
+    int code = role_write(&task->place, action, pairs);
+    code = code == 0 ? settle(task) : code;
+    return code == 0 ? show(task) : code;
 }
 
 /* ---- add, set ---- */
@@ -174,13 +171,14 @@ static int check_options(const struct task *task)
     struct scenario *scenario =
         capture_scenario(&task->answer, named ? options->plugin_names : &usual,
                          named ? options->plugin_name_count : 1, &why);
-    struct scenario_plan plan;
-    bool good = scenario != NULL && run_set_options(options, &task->answer.snapshot, scenario) == 0;
-    if (good) {
-        scenario->start_ms = run_now();
-        scenario->plugins[0].reboot.a = 0; /* only the plug-ins know whether they can restart */
-        good = scenario_plan_init(&plan, scenario, 0, 0, &why) == 0;
+    if (scenario == NULL) {
+        return run_say_why(task->request, why, CAU_EXIT_USAGE);
     }
+    struct scenario_plan plan;
+    run_set_options(options, &task->answer.snapshot, scenario);
+    scenario->start_ms = run_now();
+    scenario->plugins[0].reboot.a = 0; /* only the plug-ins know whether they can restart */
+    bool good = scenario_plan_init(&plan, scenario, 0, 0, &why) == 0;
     if (good) {
         scenario_plan_done(&plan);
     }
@@ -192,9 +190,7 @@ static int check_options(const struct task *task)
 static char *profile_of(struct cau_options *options)
 {
     CAU_AT_END(cau_options_done) struct cau_options usual = {0};
-    if (cau_options_init(&usual) != 0) {
-        return NULL;
-    }
+    cau_options_init(&usual);
     cau_replace(&options->credential, NULL);
     options->force = options->confirm = false;
     usual.policy.max_failed_nodes = options->max_failed_nodes_given ? UINT32_MAX : 0;
@@ -249,8 +245,8 @@ static void note_changes(const struct task *task)
     const struct cau_value new_rules = {
         .kind = CAU_VALUE_NAMES, .names = request->schedule, .count = request->rule_count};
     CAU_AT_END(cau_options_done) struct cau_options stored = {0};
-    if (task->role.there && cau_options_init(&stored) == 0 &&
-        role_options(&task->role, NULL, &stored) == 0) {
+    cau_options_init(&stored);
+    if (task->role.there && role_options(&task->role, NULL, &stored) == 0) {
         cau_options_note_dropped("role", &stored, options, "the role");
     }
     if (request->rule_count > 0) {
@@ -281,14 +277,14 @@ static int set(struct task *task)
     struct run_request *request = task->request;
     CAU_TEXT(schedule);
     for (uint32_t i = 0; i < request->rule_count; i++) {
-        cau_text_printf(&schedule, "%s%s", i > 0 ? "; " : "", request->schedule[i]);
+        cau_text_item(&schedule, "; ", "%s", request->schedule[i]);
     }
     int code = merge_options(task);
     code = code == 0 ? check_options(task) : code;
-    CAU_OWNED char *profile = code == 0 ? profile_of(&request->options) : NULL;
-    if (profile == NULL) {
-        return code != 0 ? code : run_say_why(request, NULL, CAU_EXIT_INTERNAL);
+    if (code != 0) {
+        return code;
     }
+    CAU_OWNED char *profile = profile_of(&request->options);
     note_changes(task);
     note_secrets(request);
     note_zone(request, "schedule", request->schedule, request->rule_count);
@@ -299,9 +295,7 @@ static int set(struct task *task)
                                       {ROLE_SINCE, task->now},
                                       {0}};
     code = prepare_nodes(task, profile);
-    code = code == 0 ? role_write(&task->place, task->role.there ? "set" : "create", pairs) : code;
-    code = code == 0 ? settle(task) : code;
-    return code == 0 ? show(task) : code;
+    return code != 0 ? code : apply(task, task->role.there ? "set" : "create", pairs);
 }
 
 static int add(struct task *task)
@@ -320,9 +314,7 @@ static int add(struct task *task)
 static int enable(struct task *task)
 {
     const struct wire_pair pairs[] = {{ROLE_TARGET, "Started"}, {ROLE_SINCE, task->now}, {0}};
-    int code = role_write(&task->place, "set", pairs);
-    code = code == 0 ? settle(task) : code;
-    return code == 0 ? show(task) : code;
+    return apply(task, "set", pairs);
 }
 
 /* Not in the middle of its run: nobody would bring the nodes back. One that rests stays due. */
@@ -375,12 +367,10 @@ static int run_now_by_role(struct task *task)
         return CAU_EXIT_LOCKED;
     }
     if (snapshot->lock.phase != CAU_LOCK_FREE && !run_holder_is_role(snapshot) &&
-        run_now() - snapshot->lock.stamp < CAU_LOCK_EXPIRY_MS) {
+        !run_lock_has_expired(&snapshot->lock)) {
         return run_holder_refuse(task->request, snapshot);
     }
-    int code = role_write(&task->place, "set", (struct wire_pair[]){{ROLE_DUE, task->now}, {0}});
-    code = code == 0 ? settle(task) : code;
-    return code == 0 ? show(task) : code;
+    return apply(task, "set", (struct wire_pair[]){{ROLE_DUE, task->now}, {0}});
 }
 
 /* ---- the command ---- */
@@ -444,7 +434,7 @@ int run_cmd_role(struct run_request *request)
         unsetenv("SUDO_UID"); /* the role acts for nobody but root, whoever started Pacemaker */
         return verb->on_node(request);
     }
-    struct real_cluster cluster;
+    RUN_CLUSTER cluster = {0};
     struct task task = {.request = request};
     snprintf(task.now, sizeof task.now, "%" PRId64, run_now() / 1000);
     int code = run_reach(request, &cluster, &task.answer);
@@ -461,6 +451,5 @@ int run_cmd_role(struct run_request *request)
     code = code == 0 ? verb->act(&task) : code;
     role_done(&task.role);
     real_answer_done(&task.answer);
-    real_cluster_done(&cluster);
     return code;
 }

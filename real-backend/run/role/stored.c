@@ -2,7 +2,6 @@
 #include "core/cli/calendar.h"
 #include "core/driver/exit.h"
 #include "core/util/file.h"
-#include "core/util/owned.h"
 #include "real-backend/run/role/role.h"
 #include "real-backend/seam/xml.h"
 #include "scenarios/format/profile.h"

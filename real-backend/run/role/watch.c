@@ -2,7 +2,6 @@
  * hands the run over. All it remembers stands in the cluster, so it may be killed at any moment. */
 #include "core/cli/calendar.h"
 #include "core/driver/exit.h"
-#include "core/util/owned.h"
 #include "core/util/trust.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/holder.h"
@@ -42,8 +41,8 @@ static char *check_files(const struct cau_options *options)
 
 int role_test(struct run_request *request)
 {
-    struct real_cluster cluster;
-    struct real_answer answer = {0};
+    RUN_CLUSTER cluster = {0};
+    RUN_ANSWER answer = {0};
     char *why = chdir("/") == 0 ? check_files(&request->options) : NULL;
     request->cluster = cluster_here();
     int code = why != NULL ? run_say_why(request, why, CAU_EXIT_INPUT)
@@ -59,8 +58,6 @@ int role_test(struct run_request *request)
             code = role_ask(&there, (struct wire_request){.name = "read"});
         }
     }
-    real_answer_done(&answer);
-    real_cluster_done(&cluster);
     return code;
 }
 
@@ -76,11 +73,11 @@ static void log_line(const struct role_place *place, const char *what, const cha
 static void call_somebody(const struct role *role, const struct role_place *place, const char *text)
 {
     CAU_AT_END(cau_options_done) struct cau_options options = {0};
-    CAU_AT_END(real_answer_done) struct real_answer answer = {0};
-    CAU_OWNED char *why = NULL;
+    RUN_ANSWER answer = {0};
     log_line(place, text, "");
-    if (cau_options_init(&options) == 0 && role_options(role, place, &options) == 0) {
-        bool known = real_ask_cluster(place->cluster, RUN_ASK_MS, &answer, &why) == 0;
+    cau_options_init(&options);
+    if (role_options(role, place, &options) == 0) {
+        bool known = run_try_refresh(place->cluster, &answer);
         notice_attention(place->request, &options, known ? capture_name(&answer) : NULL, text);
     }
 }
@@ -97,10 +94,9 @@ static bool is_rest(enum standing standing)
 /* A run that the role has found, rather than begun, is marked as begun here. */
 static enum standing follow(const struct role *role, const struct role_place *place)
 {
-    CAU_AT_END(real_answer_done) struct real_answer answer = {0};
-    CAU_OWNED char *why = NULL;
+    RUN_ANSWER answer = {0};
     const struct cau_lock *lock = &answer.snapshot.lock;
-    if (real_ask_cluster(place->cluster, RUN_ASK_MS, &answer, &why) != 0) {
+    if (!run_try_refresh(place->cluster, &answer)) {
         return UNKNOWN;
     }
     bool ours = run_holder_is_role(&answer.snapshot);
@@ -108,7 +104,7 @@ static enum standing follow(const struct role *role, const struct role_place *pl
         return NO_RUN;
     }
     role_mark_begun(role, place);
-    bool held = lock->phase != CAU_LOCK_FREE && run_now() - lock->stamp < CAU_LOCK_EXPIRY_MS;
+    bool held = lock->phase != CAU_LOCK_FREE && !run_lock_has_expired(lock);
     bool stop = answer.snapshot.request.id != 0 && answer.snapshot.request.kind == CAU_REQUEST_STOP;
     return ours ? OURS : held ? HELD : stop ? TO_STOP : RESTS;
 }
@@ -168,10 +164,8 @@ static bool can_host(const struct snapshot_node *node, const char *self)
  * none takes it. */
 static void move_on(const struct role_place *place)
 {
-    CAU_AT_END(real_answer_done) struct real_answer answer = {0};
-    CAU_OWNED char *why = NULL;
-    bool known = real_ask_cluster(place->cluster, RUN_ASK_MS, &answer, &why) == 0;
-    uint32_t count = known ? answer.snapshot.node_count : 0;
+    RUN_ANSWER answer = {0};
+    uint32_t count = run_try_refresh(place->cluster, &answer) ? answer.snapshot.node_count : 0;
     for (uint32_t i = 0; i < 2 * count; i++) {
         const struct snapshot_node *node = &answer.snapshot.nodes[i < count ? i : i - count];
         bool done = strcmp(node->node_state, cau_word_node_state(CAU_NODE_SUCCEEDED)) == 0;
@@ -188,9 +182,9 @@ static void move_on(const struct role_place *place)
 static bool is_too_late(const struct role *role, const struct role_place *place)
 {
     CAU_AT_END(cau_options_done) struct cau_options options = {0};
+    cau_options_init(&options);
     return run_now() - role->due >= LATE_MS &&
-           (cau_options_init(&options) != 0 || role_options(role, place, &options) != 0 ||
-            options.window_count == 0);
+           (role_options(role, place, &options) != 0 || options.window_count == 0);
 }
 
 /* What has come of the run on this node. */
