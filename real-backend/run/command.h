@@ -31,7 +31,7 @@ struct run_command {
     uint16_t which;
     uint8_t words; /* before CLUSTER: of `lock` and `plugin` one */
     int (*run)(struct run_request *request);
-    const char *usage; /* after "usage: caucus " */
+    const char *usage; /* as in struct cau_command */
     const char *what;
 };
 
@@ -57,8 +57,7 @@ struct run_request {
     bool send_notice; /* `check`: a real one to each receiver */
     char *skip;       /* `check`: rules, apart by commas; or NULL */
     cau_msec wait_ms; /* `lock take`, `status`: for somebody else's lock */
-    bool json, progress, quiet, resume, take_over, when_expired, if_any, clusterless, help,
-        no_forecast;
+    bool json, progress, quiet, resume, take_over, when_expired, if_any, clusterless, no_forecast;
     struct cau_options options; /* defaults, profile, command line */
     struct run_setting settings[RUN_SETTINGS_MAX];
     size_t setting_count;
@@ -72,14 +71,8 @@ struct run_request {
     struct cau_terminal *terminal; /* with a view, which is taken away before anything is said */
 };
 
-/* Reads the command line and the profile. Returns 0, or an exit code after a sentence.
- * run_request_done is due in any case. */
-int run_request_read(struct run_request *ret, const struct run_command *command, int argc,
-                     char **argv);
-void run_request_done(struct run_request *request);
-
-/* The flags of a command, one line each. */
-void run_request_help(const struct run_command *command);
+/* Reads the command line and the profile, and runs the command. Returns the exit code. */
+int run_command_main(const struct run_command *command, int argc, char **argv);
 
 /* Locals that are released at the end of their block. Initialize them with {0}. */
 #define RUN_CLUSTER CAU_AT_END(real_cluster_done) struct real_cluster

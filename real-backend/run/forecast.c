@@ -8,7 +8,7 @@
 #include "real-backend/capture/capture.h"
 #include "real-backend/capture/describe.h"
 #include "real-backend/capture/history.h"
-#include "real-backend/node/base/job.h"
+#include "real-backend/node/base/tool.h"
 #include "scenarios/format/write.h"
 
 #include <unistd.h>

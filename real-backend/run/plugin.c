@@ -3,7 +3,7 @@
 #include "core/driver/exit.h"
 #include "core/util/file.h"
 #include "core/util/plain.h"
-#include "real-backend/node/base/job.h"
+#include "real-backend/protocol/node.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/seam/ask_each.h"

@@ -1,8 +1,8 @@
 /* Command lines: see command.h. */
 #include "core/cli/calendar.h"
-#include "core/cli/flags.h"
+#include "core/cli/command.h"
+#include "core/cli/help.h"
 #include "core/cli/options_notes.h"
-#include "core/cli/talk.h"
 #include "core/driver/exit.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/capture/scenario.h"
@@ -13,6 +13,7 @@
 
 #include <errno.h>
 #include <pwd.h>
+#include <signal.h>
 #include <stddef.h>
 #include <sys/random.h>
 #include <sys/stat.h>
@@ -187,22 +188,28 @@ static int take_word(void *into, const char *word)
     return 0;
 }
 
-static struct cau_flags flags_of(const struct run_command *command)
+static int start(void *into);
+static void print_flags(const struct cau_command *command);
+
+static struct cau_command flags_of(const struct run_command *command)
 {
-    return (struct cau_flags){.command = command->name,
-                              .list = flags,
-                              .count = ARRAY_SIZE(flags),
-                              .which = command->which,
-                              .word = take_word,
-                              .option = add_setting,
-                              .allowed = allowed};
+    return (struct cau_command){.name = command->name,
+                                .usage = command->usage,
+                                .about = command->what,
+                                .print_flags = print_flags,
+                                CAU_FLAGS(flags),
+                                .which = command->which,
+                                .word = take_word,
+                                .option = add_setting,
+                                .allowed = allowed,
+                                .run = start};
 }
 
 /* "NAME=VALUE", or "policy.NAME=VALUE" as in a simulation. */
 static int take_set(void *into, const struct cau_flag *flag, const char *text)
 {
     struct run_request *request = into;
-    const struct cau_flags all = flags_of(request->command);
+    const struct cau_command all = flags_of(request->command);
     const char *begin = starts_with(text, "policy.") ? skip_prefix(text, "policy.") : text;
     const char *equals = strchr(begin, '=');
     if (equals == NULL || equals - begin >= 64) {
@@ -263,34 +270,8 @@ static bool is_resumed(const void *into, const char *next)
 static bool has_verb(const struct run_request *request)
 {
     STRV words = {0};
-    strv_split(&words, request->command->usage, " |");
+    strv_split(&words, request->command->usage, " |\n");
     return request->word != NULL && strv_contains(&words, request->word);
-}
-
-static int take_words(struct run_request *request)
-{
-    const struct cau_flags all = flags_of(request->command);
-    for (char **word = request->argv; request->command->which == RUN_LOCK && *word != NULL;
-         word++) {
-        if (strcmp(*word, "--") == 0) { /* a command of somebody else's follows */
-            *word = NULL;
-            request->rest = word + 1;
-            break;
-        }
-    }
-    int code = cau_flags_read(&all, request, request->argv + 1);
-    if (code == CAU_FLAGS_HELP) {
-        request->help = true;
-        return 0;
-    }
-    if (code == 0 && request->cluster == NULL && !request->resume) {
-        bool verb = request->command->words > 0 && !has_verb(request);
-        run_say(request, "%s; see `caucus %s --help`",
-                verb ? "expected a subcommand and CLUSTER" : "CLUSTER is missing",
-                request->command->name);
-        return CAU_EXIT_USAGE;
-    }
-    return code;
 }
 
 /* The profile, and over it the command line. */
@@ -366,26 +347,77 @@ static int check_flags(const struct run_request *request)
     return 0;
 }
 
-int run_request_read(struct run_request *ret, const struct run_command *command, int argc,
-                     char **argv)
+/* Whoever has a cluster file of that name may have meant it. */
+static void warn_word(const struct run_request *request)
 {
-    *ret = (struct run_request){.command = command, .argc = argc, .argv = argv};
-    cau_options_init(&ret->options);
-    int code = take_words(ret);
-    if (code == 0 && !ret->help) {
-        code = take_options(ret);
+    const char *word = request->cluster;
+    struct stat about;
+    if (word != NULL && !real_cluster_is_file(word) && !real_cluster_is_word(word) &&
+        stat(word, &about) == 0 && S_ISREG(about.st_mode)) {
+        run_say(request, "note: %s is taken as a host name; for the file, write ./%s", word, word);
     }
-    return code == 0 && !ret->help ? check_flags(ret) : code;
 }
 
-void run_request_done(struct run_request *request)
+/* Arguments of plug-ins may be secrets; a profile is the place for them if only its owner reads it.
+ */
+static void warn_profile(const struct run_request *request)
 {
-    cau_options_done(&request->options);
-    free(request->skip);
+    struct stat about;
+    bool overridden = false;
+    for (size_t i = 0; i < request->setting_count; i++) {
+        overridden |= strcmp(request->settings[i].option->name, "cau_plugin_arguments") == 0;
+    }
+    if (request->profile != NULL && !overridden && request->options.plugin_argument_count > 0 &&
+        stat(request->profile, &about) == 0 && (about.st_mode & (S_IRGRP | S_IROTH)) != 0) {
+        run_say(request,
+                "note: %s: readable by other users; if the plug-in arguments in it contain a "
+                "secret: chmod 600 %s",
+                request->profile, request->profile);
+    }
+}
+
+/* After the flags have been read. */
+static int start(void *into)
+{
+    struct run_request *request = into;
+    if (request->cluster == NULL && !request->resume) {
+        bool verb = request->command->words > 0 && !has_verb(request);
+        run_say(request, "%s; see `caucus %s --help`",
+                verb ? "expected a subcommand and CLUSTER" : "CLUSTER is missing",
+                request->command->name);
+        return CAU_EXIT_USAGE;
+    }
+    int code = take_options(request);
+    code = code != 0 ? code : check_flags(request);
+    if (code != 0) {
+        return code;
+    }
+    warn_word(request);
+    warn_profile(request);
+    signal(SIGPIPE, SIG_IGN); /* a reader of ours that goes away must not end a run */
+    return request->command->run(request);
+}
+
+int run_command_main(const struct run_command *command, int argc, char **argv)
+{
+    const struct cau_command all = flags_of(command);
+    struct run_request request = {.command = command, .argc = argc, .argv = argv};
+    cau_options_init(&request.options);
+    for (char **word = argv; command->which == RUN_LOCK && *word != NULL; word++) {
+        if (strcmp(*word, "--") == 0) { /* a command of somebody else's follows */
+            *word = NULL;
+            request.rest = word + 1;
+            break;
+        }
+    }
+    int code = cau_command_run(&all, &request, argv + 1);
+    cau_options_done(&request.options);
+    free(request.skip);
+    return code;
 }
 
 /* Those that every command takes, or those that only some do. */
-static void help_on_others(const struct run_command *command, bool every)
+static void help_on_others(const struct cau_command *command, bool every)
 {
     const char *title = every ? "" : "\nOptions:\n";
     for (size_t i = 0; i < ARRAY_SIZE(others); i++) {
@@ -397,13 +429,30 @@ static void help_on_others(const struct run_command *command, bool every)
     }
 }
 
-void run_request_help(const struct run_command *command)
+static void print_flags(const struct cau_command *command)
 {
-    const struct cau_flags all = flags_of(command);
+    putchar('\n');
+    cau_wrap(stdout,
+             "CLUSTER is the ssh address of any of its nodes, [USER@]HOST[:PORT]; or a file that "
+             "says how to reach them (a name with a / or ending in .json); or `local`, if this "
+             "machine is a node; or `testbed`.",
+             0, 0);
+    unsigned sets = command->which == RUN_RUN       ? CAU_SET_RUN | CAU_SET_SUSPEND | CAU_SET_RESUME
+                    : command->which == RUN_RECOVER ? CAU_SET_RECOVER
+                                                    : 0;
+    if (sets != 0) {
+        cau_options_help(stdout, sets, NULL);
+    }
     help_on_others(command, false);
-    cau_flags_help(stdout, &all);
-    if ((command->which & (RUN_RUN | RUN_RECOVER)) == 0) { /* theirs are in the option table */
-        help_on_others(command, true);
+    cau_flags_help(stdout, command);
+    if (sets != 0) {
+        cau_options_help_more(stdout, sets);
+    } else {
+        help_on_others(command, true); /* for the others they are in the option table */
+    }
+    if (command->which != RUN_CHECK) {
+        putchar('\n');
+        cau_help_exit_codes(stdout);
     }
 }
 

@@ -30,7 +30,6 @@ static inline int command_in_child(const char *const *words)
     };
     char *argv[16] = {NULL}, *copies[16], *out = xasprintf("%s/out", tmp),
          *err = xasprintf("%s/err", tmp);
-    struct run_request request;
     int argc = 0, null = open(terminal != NULL ? terminal : "/dev/null", O_RDONLY | O_NOCTTY);
     for (; words[argc] != NULL; argc++) {
         argv[argc] = copies[argc] = strdup(words[argc]); /* reading a request changes argv */
@@ -43,9 +42,7 @@ static inline int command_in_child(const char *const *words)
     while (strcmp(commands[which].name, argv[0]) != 0) {
         which++;
     }
-    int code = run_request_read(&request, &commands[which], argc, argv);
-    code = code == 0 ? request.command->run(&request) : code;
-    run_request_done(&request);
+    int code = run_command_main(&commands[which], argc, argv);
     for (int i = 0; i < argc; i++) {
         free(copies[i]);
     }
