@@ -104,6 +104,12 @@ struct wire_pair *run_arguments(const struct cau_options *options, uint32_t plug
 int run_set_options(const struct cau_options *options, const struct snapshot *snapshot,
                     struct scenario *scenario);
 
+/* The scenario of a run with these options on this cluster; NULL with a message. `told` is what the
+ * nodes have reported, or NULL. */
+struct run_told;
+struct scenario *run_scenario(const struct real_answer *answer, const struct run_told *told,
+                              const struct cau_options *options, char **reterr_why);
+
 /* Reads the scripts, makes the tables for the backend. The scenario and the plan are there. */
 int run_prepare(struct run *run);
 
@@ -158,7 +164,6 @@ int run_resume(struct run *run);
 void run_keep_apart(struct run *run, const struct real_answer *answer);
 
 /* What an operator should know before. `told`: by the nodes themselves, or NULL. */
-struct run_told;
 void run_warn(const struct run *run, const struct real_answer *answer, const struct run_told *told);
 
 #endif

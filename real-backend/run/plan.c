@@ -139,6 +139,23 @@ int run_set_options(const struct cau_options *options, const struct snapshot *sn
     return 0;
 }
 
+struct scenario *run_scenario(const struct real_answer *answer, const struct run_told *told,
+                              const struct cau_options *options, char **reterr_why)
+{
+    struct scenario *scenario = NULL;
+    if (options->plugin_name_count > 0) {
+        scenario =
+            capture_scenario(answer, options->plugin_names, options->plugin_name_count, reterr_why);
+    } else {
+        CAU_OWNED char *usual = run_nodes_plugin(answer, told, options, reterr_why);
+        scenario = usual == NULL ? NULL : capture_scenario(answer, &usual, 1, reterr_why);
+    }
+    if (scenario != NULL) {
+        run_set_options(options, &answer->snapshot, scenario);
+    }
+    return scenario;
+}
+
 /* Pacemaker runs the role on one node only, so an earlier coordinator of it is dead. */
 static bool takes_over(const struct run *run, const struct snapshot *snapshot)
 {
@@ -173,11 +190,15 @@ static bool tell_of_rest(const struct run *run, const struct snapshot *snapshot)
     return !request->options.what_if;
 }
 
-static int take_options(struct run *run, const struct snapshot *snapshot)
+static int discover(struct run *run, const struct real_answer *answer, const struct run_told *told)
 {
-    struct scenario *scenario = run->scenario;
-    run_set_options(&run->request->options, snapshot, scenario);
+    const struct snapshot *snapshot = &answer->snapshot;
     char *why = NULL;
+    struct scenario *scenario = run_scenario(answer, told, &run->request->options, &why);
+    if (scenario == NULL) {
+        return run_say_why(run->request, why, CAU_EXIT_REFUSED);
+    }
+    run->scenario = scenario;
     if (cau_options_fit(&scenario->options, scenario->node_count, &why) != 0) {
         return run_say_why(run->request, why, CAU_EXIT_USAGE);
     }
@@ -298,21 +319,6 @@ static void note_other(struct run *run, const struct snapshot *snapshot)
         run->other_heard_at = snapshot->lock.stamp;
         run->other_is_silent = run_holder_is_silent(&snapshot->lock);
     }
-}
-
-static int discover(struct run *run, const struct real_answer *answer, const struct run_told *told)
-{
-    const struct cau_options *options = &run->request->options;
-    char *why = NULL;
-    if (options->plugin_name_count > 0) {
-        run->scenario =
-            capture_scenario(answer, options->plugin_names, options->plugin_name_count, &why);
-    } else {
-        CAU_OWNED char *usual = run_nodes_plugin(answer, told, options, &why);
-        run->scenario = usual == NULL ? NULL : capture_scenario(answer, &usual, 1, &why);
-    }
-    return run->scenario != NULL ? take_options(run, &answer->snapshot)
-                                 : run_say_why(run->request, why, CAU_EXIT_REFUSED);
 }
 
 /* May this run begin, as far as the lock tells? */

@@ -58,8 +58,8 @@ static void print_alike(struct reply *replies, uint32_t count)
     printf(":\n%s", wire_text(replies->lines));
 }
 
-static int ask_nodes(const struct run_request *request, const struct real_cluster *cluster,
-                     const struct snapshot *snapshot, const struct wire_request *question)
+static int ask_nodes(const struct real_cluster *cluster, const struct snapshot *snapshot,
+                     const struct wire_request *question)
 {
     CAU_OWNED struct reply *replies = xcalloc(snapshot->node_count, sizeof *replies);
     CAU_OWNED struct real_asked *asked = xcalloc(snapshot->node_count, sizeof *asked);
@@ -107,7 +107,7 @@ static int carry_out(const struct run_request *request, const struct action *act
     }
     return action->changes && answer.snapshot.lock.phase != CAU_LOCK_FREE
                ? run_holder_refuse(request, &answer.snapshot)
-               : ask_nodes(request, &cluster, &answer.snapshot, question);
+               : ask_nodes(&cluster, &answer.snapshot, question);
 }
 
 /* NULL after a sentence. */

@@ -165,17 +165,12 @@ static int merge_options(struct task *task)
 /* What the first run would refuse, at night, is refused now. */
 static int check_options(const struct task *task)
 {
-    const struct cau_options *options = &task->request->options;
-    char *usual = (char *)(uintptr_t)wire_usual_plugin(&task->answer.look.node), *why = NULL;
-    bool named = options->plugin_name_count > 0;
-    struct scenario *scenario =
-        capture_scenario(&task->answer, named ? options->plugin_names : &usual,
-                         named ? options->plugin_name_count : 1, &why);
+    char *why = NULL;
+    struct scenario *scenario = run_scenario(&task->answer, NULL, &task->request->options, &why);
     if (scenario == NULL) {
         return run_say_why(task->request, why, CAU_EXIT_USAGE);
     }
     struct scenario_plan plan;
-    run_set_options(options, &task->answer.snapshot, scenario);
     scenario->start_ms = run_now();
     scenario->plugins[0].reboot.a = 0; /* only the plug-ins know whether they can restart */
     bool good = scenario_plan_init(&plan, scenario, 0, 0, &why) == 0;
