@@ -83,7 +83,7 @@ int real_cluster_init(struct real_cluster *ret, const char *spelled, const char 
     *ret = (struct real_cluster){.spelled = strdup(spelled), .clusterless = clusterless};
     (void)credential;
     if (strcmp(spelled, "nowhere") == 0) {
-        free(ret->spelled);
+        cau_replace(&ret->spelled, NULL);
         *reterr_why = xasprintf("nowhere: cannot be reached");
         return CAU_EXIT_UNREACHABLE;
     }
