@@ -11,18 +11,10 @@
 #ifndef NODE_CONFINE_H
 #define NODE_CONFINE_H
 
-#include <stddef.h>
-#include <stdint.h>
+#include "core/util/strv.h"
 
-/* Words to put before a command; `list` is NULL-ended and the words are its own. */
-struct confine {
-    char *list[16];
-    size_t count;
-};
-
-/* Reads a profile; one without a name, "", confines nothing. Returns 0; or -ENOENT when there is
- * none of that name, or -EINVAL when it cannot be used, both with a sentence (malloc'd). */
-int confine_read(const char *name, struct confine *ret, char **reterr_why);
-void confine_done(struct confine *confine);
+/* Reads a profile, and adds the arguments to put before a command. The name "" confines nothing.
+ * Returns NULL, or a message (malloc'd). */
+char *confine_read(const char *name, struct strv *argv);
 
 #endif

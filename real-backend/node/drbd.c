@@ -8,12 +8,8 @@
  * `drbdsetup status` prints a resource, its disks and its connections, each with `name:value`
  * words, and leaves out what is as it should be (a connection that is there, a replication that is
  * established); long lines are folded, so that words count and not lines. */
-#define _GNU_SOURCE 1
 #include "real-backend/node/storage.h"
 
-#include "core/util/alloc.h"
-
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,11 +28,6 @@ struct resource {
     bool syncing, no_quorum;
 };
 
-static bool is(const char *value, const char *word)
-{
-    return strcmp(value, word) == 0;
-}
-
 static struct volume *volume_of(struct resource *r, unsigned long number)
 {
     for (r->at = 0; r->at < r->volume_count; r->at++) {
@@ -44,24 +35,16 @@ static struct volume *volume_of(struct resource *r, unsigned long number)
             return &r->volumes[r->at];
         }
     }
-    struct volume *longer = xrealloc(r->volumes, (r->volume_count + 1) * sizeof *longer);
-    if (longer == NULL) {
-        r->at = 0;
-        return r->volumes;
-    }
-    r->volumes = longer;
-    longer[r->volume_count] = (struct volume){.number = number};
-    return &longer[r->volume_count++];
+    *ARRAY_APPEND(r->volumes, r->volume_count) = (struct volume){.number = number};
+    return &r->volumes[r->at];
 }
 
 static void take_disk(struct resource *r, const char *state)
 {
     struct volume *volume = volume_of(r, r->at < r->volume_count ? r->volumes[r->at].number : 0);
-    if (volume != NULL) {
-        volume->disks++;
-        volume->good += is(state, "UpToDate");
-    }
-    if (!is(state, "UpToDate") && r->disk[0] == '\0') {
+    volume->disks++;
+    volume->good += streq(state, "UpToDate");
+    if (!streq(state, "UpToDate") && r->disk[0] == '\0') {
         snprintf(r->disk, sizeof r->disk, "the disk of %s is %s",
                  r->peer[0] == '\0' ? "this node" : r->peer, state);
     }
@@ -69,26 +52,26 @@ static void take_disk(struct resource *r, const char *state)
 
 static void take_word(struct resource *r, const char *name, const char *value)
 {
-    if (is(name, "volume")) {
+    if (streq(name, "volume")) {
         volume_of(r, strtoul(value, NULL, 10));
-    } else if (is(name, "disk") || is(name, "peer-disk")) {
+    } else if (streq(name, "disk") || streq(name, "peer-disk")) {
         take_disk(r, value);
-    } else if ((is(name, "client") || is(name, "peer-client")) && is(value, "yes") &&
+    } else if ((streq(name, "client") || streq(name, "peer-client")) && streq(value, "yes") &&
                r->at < r->volume_count) {
         r->volumes[r->at].disks--; /* it is meant to have none */
         r->disk[0] = '\0';
-    } else if (is(name, "connection") && !is(value, "Connected")) {
+    } else if (streq(name, "connection") && !streq(value, "Connected")) {
         r->lost_count++;
         snprintf(r->lost, sizeof r->lost, "%s is not connected (%s)", r->peer, value);
-    } else if (is(name, "replication")) {
+    } else if (streq(name, "replication")) {
         r->syncing = strstr(value, "Sync") != NULL;
         if (r->syncing) {
             snprintf(r->sync, sizeof r->sync, "a resync with %s is under way", r->peer);
         }
-    } else if (is(name, "done") && r->syncing) { /* in tens: each sentence is told once */
+    } else if (streq(name, "done") && r->syncing) { /* in tens: each sentence is told once */
         snprintf(r->sync, sizeof r->sync, "a resync with %s is under way, %lu %% done", r->peer,
                  strtoul(value, NULL, 10) / 10 * 10);
-    } else if (is(name, "quorum") && is(value, "no")) {
+    } else if (streq(name, "quorum") && streq(value, "no")) {
         r->no_quorum = true;
     }
 }
@@ -105,11 +88,11 @@ static void judge(struct resource *r, struct cau_text *ret)
     bool alone = nodes >= 3 && r->lost_count > 0 && (left - 1) * 2 <= nodes;
     if (bad || alone || r->no_quorum) {
         const char *why = r->sync[0] != '\0' ? r->sync : r->lost[0] != '\0' ? r->lost : r->disk;
-        cau_text_printf(ret, "%sDRBD %s %s%s%s", ret->size == 0 ? "" : "; ", r->name,
-                        r->no_quorum ? "has no quorum"
-                        : bad        ? "has fewer than two good copies"
-                                     : "would have no majority without another node",
-                        *why == '\0' ? "" : ": ", why);
+        cau_text_item(ret, "; ", "DRBD %s %s%s%s", r->name,
+                      r->no_quorum ? "has no quorum"
+                      : bad        ? "has fewer than two good copies"
+                                   : "would have no majority without another node",
+                      *why == '\0' ? "" : ": ", why);
     }
     free(r->volumes);
     *r = (struct resource){0};
@@ -155,12 +138,12 @@ char *storage_drbd8(const char *proc)
         int minor;
         line += *line == '\n';
         if (sscanf(line, " %d: cs:%31s ro:%*s ds:%63s", &minor, connection, disks) != 3 ||
-            is(disks, "UpToDate/UpToDate")) {
+            streq(disks, "UpToDate/UpToDate")) {
             continue;
         }
         const char *done = strstr(line, "sync'ed:"), *next = strstr(line + 1, " cs:");
-        cau_text_printf(&text, "%sDRBD device %d has fewer than two good copies: %s, %s",
-                        text.size == 0 ? "" : "; ", minor, connection, disks);
+        cau_text_item(&text, "; ", "DRBD device %d has fewer than two good copies: %s, %s", minor,
+                      connection, disks);
         next = next == NULL ? NULL : strstr(next + 1, " cs:"); /* the first one is its own */
         if (done != NULL && (next == NULL || done < next)) {
             cau_text_printf(&text, ", %lu %% done", strtoul(done + 8, NULL, 10) / 10 * 10);

@@ -4,7 +4,6 @@
 #include "real-backend/node/base/say.h"
 #include "real-backend/node/save.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
 #include <stdlib.h>
@@ -44,11 +43,6 @@ static void send_file(struct node_job *job, const char *name, const char *text)
     } while (at < size);
 }
 
-static int by_name(const struct dirent **a, const struct dirent **b)
-{
-    return strcmp((*a)->d_name, (*b)->d_name);
-}
-
 static bool is_for_successor(const char *name)
 {
     return strcmp(name, "report.json") != 0 && fnmatch("journal-*", name, 0) != 0 &&
@@ -59,18 +53,17 @@ static void send_files(void *ctx, const char *folder)
 {
     struct node_job *job = ctx;
     const char *prefix = wire_text(job->request->name);
-    CAU_OWNED struct dirent **list = NULL;
-    int count = folder == NULL ? 0 : scandir(folder, &list, NULL, by_name);
-    for (int i = 0; i < count; i++) {
-        const char *name = list[i]->d_name;
-        bool wanted = stored_is_name(name) && strncmp(name, prefix, strlen(prefix)) == 0;
+    STRV names = {0};
+    node_list_dir(folder, &names);
+    for (uint32_t i = 0; i < names.count; i++) {
+        const char *name = names.list[i];
+        bool wanted = stored_is_name(name) && starts_with(name, prefix);
         wanted &= *prefix != '\0' || !job->request->pieces || is_for_successor(name);
-        CAU_OWNED char *path = wanted ? xasprintf("%s/%s", folder, name) : NULL;
-        CAU_OWNED char *text = path == NULL ? NULL : stored_read(path, &(size_t){0});
+        CAU_OWNED char *path = xasprintf("%s/%s", folder, name);
+        CAU_OWNED char *text = wanted ? stored_read(path, &(size_t){0}) : NULL;
         if (text != NULL) {
             send_file(job, name, text);
         }
-        free(list[i]);
     }
 }
 
@@ -86,7 +79,7 @@ void node_fetch(struct node_job *job)
         node_say_end(job, CAU_RC_FAILED, 0, "Fetch: run must be a GUID");
         return;
     }
-    node_say_end(job, CAU_RC_OK, 0, "%s", "");
+    node_say_ok(job);
 }
 
 /* ---- for `caucus report` ---- */
@@ -120,36 +113,32 @@ static bool add_records(struct cau_text *ret, const char *text, size_t size, boo
     for (const char *end;
          (end = strchr(line, '\n')) != NULL && stored_is_object(line, (size_t)(end - line));
          line = end + 1) {
-        if (!brief || (strncmp(line, update, strlen(update)) != 0 &&
-                       strncmp(line, state, strlen(state)) != 0)) {
+        if (!brief || (!starts_with(line, update) && !starts_with(line, state))) {
             cau_text_add(ret, line, (size_t)(end - line) + 1);
         }
     }
     return size > 0 && line == text + size;
 }
 
-static int is_history(const struct dirent *entry)
-{
-    return strcmp(entry->d_name, "report.json") == 0 ||
-           fnmatch("records-*.ndjson", entry->d_name, 0) == 0;
-}
-
 static void send_history(void *ctx, const char *folder)
 {
     struct node_job *job = ctx;
     const char *run = basename(folder), *wanted = job->request->run;
-    CAU_OWNED struct dirent **list = NULL;
-    int count = wanted == NULL || strcmp(run, wanted) == 0
-                    ? scandir(folder, &list, is_history, by_name)
-                    : 0;
-    for (int i = 0; i < count; i++) {
-        const char *file = list[i]->d_name;
+    STRV files = {0};
+    if (wanted == NULL || streq(run, wanted)) {
+        node_list_dir(folder, &files);
+    }
+    for (uint32_t i = 0; i < files.count; i++) {
+        const char *file = files.list[i];
+        bool report = streq(file, "report.json");
+        if (!report && fnmatch("records-*.ndjson", file, 0) != 0) {
+            continue;
+        }
         size_t size = 0;
         CAU_OWNED char *name = xasprintf("%s/%s", run, file),
                        *path = xasprintf("%s/%s", folder, file);
         CAU_OWNED char *text = stored_read(path, &size);
         CAU_TEXT(readable);
-        bool report = strcmp(file, "report.json") == 0;
         if (text == NULL ||
             !(report ? add_report : add_records)(&readable, text, size, wanted == NULL)) {
             node_say_note(job, "damaged", name);
@@ -157,17 +146,16 @@ static void send_history(void *ctx, const char *folder)
         if (readable.size > 0) {
             send_file(job, name, readable.data);
         }
-        free(list[i]);
     }
 }
 
 void node_history(struct node_job *job)
 {
     CAU_OWNED char *runs = node_path(NODE_STATE "/runs");
-    if (access(wire_text(runs), R_OK | X_OK) != 0 && errno != ENOENT) {
+    if (access(runs, R_OK | X_OK) != 0 && errno != ENOENT) {
         node_say_end(job, CAU_RC_FAILED, errno, NODE_STATE "/runs: %s", strerror(errno));
         return;
     }
     node_latest(NODE_STATE "/runs", stored_is_run, SIZE_MAX, send_history, job);
-    node_say_end(job, CAU_RC_OK, 0, "%s", "");
+    node_say_ok(job);
 }

@@ -1,6 +1,5 @@
 /* Forking jobs and the watcher: see jobs.h. A child keeps nothing of its session's but the pipe it
  * talks into: it must outlive the session without holding anybody's pipe open. */
-#define _GNU_SOURCE 1
 #include "real-backend/node/jobs.h"
 
 #include "real-backend/node/base/job.h"
@@ -127,28 +126,19 @@ int watcher_start(struct child *ret, bool cluster, bool clusterless)
     return pid < 0 ? -EAGAIN : 0;
 }
 
-static bool make_room(struct lines *lines, size_t size)
+static void make_room(struct lines *lines, size_t size)
 {
     if (lines->data == NULL || lines->capacity - lines->size < size) {
-        size_t capacity = lines->capacity * 2 + size + 1;
-        char *data = xrealloc(lines->data, capacity);
-        if (data == NULL) {
-            return false;
-        }
-        lines->data = data;
-        lines->capacity = capacity;
+        lines->capacity = lines->capacity * 2 + size + 1;
+        lines->data = xrealloc(lines->data, lines->capacity);
     }
-    return true;
 }
 
-bool lines_add(struct lines *lines, const char *data, size_t size)
+void lines_add(struct lines *lines, const char *data, size_t size)
 {
-    if (!make_room(lines, size)) {
-        return false;
-    }
+    make_room(lines, size);
     memcpy(lines->data + lines->size, data, size);
     lines->size += size;
-    return true;
 }
 
 void lines_drop(struct lines *lines, size_t size)
@@ -162,7 +152,8 @@ void lines_drop(struct lines *lines, size_t size)
 bool lines_read(struct lines *lines, int fd, void (*each)(void *ctx, const char *line, size_t size),
                 void *ctx)
 {
-    ssize_t got = make_room(lines, CHUNK) ? read(fd, lines->data + lines->size, CHUNK) : -1;
+    make_room(lines, CHUNK);
+    ssize_t got = read(fd, lines->data + lines->size, CHUNK);
     if (got <= 0) {
         return got < 0 && (errno == EINTR || errno == EAGAIN);
     }
@@ -179,25 +170,18 @@ bool lines_read(struct lines *lines, int fd, void (*each)(void *ctx, const char 
 
 uint64_t line_ends(const char *line, size_t size)
 {
-    struct cau_pool pool = {0};
+    CAU_AT_END(cau_pool_done) struct cau_pool pool = {0};
     struct wire_said said = {0};
     CAU_OWNED char *why = NULL;
-    if (size < strlen(ENDS_WITH) || strncmp(line, ENDS_WITH, strlen(ENDS_WITH)) != 0) {
-        return 0;
-    }
-    bool fine = wire_read_said(line, size, &said, &pool, &why);
-    cau_pool_done(&pool);
-    return fine ? said.n : 0;
+    bool ends =
+        starts_with_n(line, size, ENDS_WITH) && wire_read_said(line, size, &said, &pool, &why);
+    return ends ? said.n : 0;
 }
 
 void child_done(struct child *child)
 {
-    if (child->fd >= 0) {
-        close(child->fd);
-    }
-    if (child->asks >= 0) {
-        close(child->asks);
-    }
+    node_close(&child->fd);
+    node_close(&child->asks);
     if (child->pid > 0) {
         waitpid(child->pid, NULL, 0);
     }

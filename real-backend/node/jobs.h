@@ -6,19 +6,19 @@
 
 #include <sys/types.h>
 
-/* One process: a job with its request, or the watcher. */
 /* Bytes in a row; of what is read, the line that has not ended yet. */
 struct lines {
     char *data;
     size_t size, capacity;
 };
 
-bool lines_add(struct lines *lines, const char *data, size_t size);
+void lines_add(struct lines *lines, const char *data, size_t size);
 void lines_drop(struct lines *lines, size_t size); /* at the front */
 /* Reads what there is, and hands on each whole line with its end. False: no more is to come. */
 bool lines_read(struct lines *lines, int fd, void (*each)(void *ctx, const char *line, size_t size),
                 void *ctx);
 
+/* One process: a job with its request, or the watcher. */
 struct child {
     struct lines lines;
     uint64_t n; /* of the request; 0 = the watcher */

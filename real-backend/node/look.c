@@ -6,11 +6,10 @@
  * only Caucus itself has written, it is not worth while: that is waited out, though not for long.
  * And never more than two thirds of the time: while much changes, the next look waits half as long
  * as the last one took. */
-#define _GNU_SOURCE 1
 #include "real-backend/node/look.h"
 
-#include "core/util/alloc.h"
 #include "core/util/clock.h"
+#include "core/util/file.h"
 #include "real-backend/node/base/busy.h"
 #include "real-backend/node/base/distribution.h"
 #include "real-backend/node/base/kernel.h"
@@ -81,9 +80,9 @@ static bool same(const char *a, const char *b)
 
 char *look_boot(void)
 {
-    char *boot = node_read_file("/proc/sys/kernel/random/boot_id", NULL);
+    char *boot = cau_read_path("/proc/sys/kernel/random/boot_id", NODE_OUTPUT_MAX, NULL);
     if (boot == NULL) {
-        return xcalloc(1, 1);
+        return xstrdup("");
     }
     boot[strcspn(boot, "\n")] = '\0';
     return boot;
@@ -115,9 +114,7 @@ static char *ask_failed(void)
 {
     const char *const argv[] = {"systemctl",   "list-units", "--failed", "--plain",
                                 "--no-legend", "--full",     NULL};
-    struct node_tool tool = {.argv = argv, .limit_ms = 3000};
-    node_tool_run(&tool);
-    CAU_OWNED char *units = node_tool_take(&tool);
+    CAU_OWNED char *units = node_tool_output((struct node_tool){.argv = argv, .limit_ms = 3000});
     CAU_TEXT(text);
     for (const char *line = wire_text(units); *line != '\0'; line += strcspn(line, "\n")) {
         line += strspn(line, " \n");
@@ -135,10 +132,8 @@ static void see_membership(struct watch *watch, cau_msec now)
     }
     CAU_OWNED char *quorum = look_quorum();
     watch->membership_at = now + STEADY_MS;
-    const char *line = quorum == NULL ? NULL : strstr(quorum, "\nQuorate:");
-    if (line != NULL) {
-        line += strlen("\nQuorate:");
-        watch->now.apart = strncmp(line + strspn(line, " "), "Yes", 3) != 0;
+    if (quorum != NULL) {
+        watch->now.apart = !corosync_is_quorate(quorum);
     }
 }
 
@@ -252,7 +247,7 @@ static void tell(struct watch *watch, cau_msec at, cau_msec age, uint64_t asked)
     said.look = (struct wire_look){.asked = asked, .at = at, .age_ms = age};
     said.look.node =
         (struct wire_node){.name = watch->name != NULL ? watch->name : watch->uts.nodename,
-                           .boot = wire_text(watch->boot),
+                           .boot = watch->boot,
                            .startup = wire_text(now->startup),
                            .failed = wire_text(now->failed),
                            .busy = wire_text(now->busy),

@@ -10,7 +10,6 @@
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -30,21 +29,17 @@ static const char help[] =
 
 static bool is_helper(const char *name)
 {
-    return strncmp(name, "caucus-node-", strlen("caucus-node-")) == 0;
+    return starts_with(name, "caucus-node-");
 }
 
 /* This program is in use; those that were not for longest are removed. */
 static void forget_old_helpers(void)
 {
     static const char folder[] = NODE_STATE "/bin";
-    char self[PATH_MAX];
-    ssize_t size = readlink("/proc/self/exe", self, sizeof self - 1);
-    if (size > 0) {
-        self[size] = '\0';
-        if (strncmp(self, folder, strlen(folder)) == 0) {
-            utimensat(AT_FDCWD, self, NULL, 0);
-            node_prune(folder, is_helper, HELPERS_KEPT);
-        }
+    char self[PATH_MAX] = "";
+    if (readlink("/proc/self/exe", self, sizeof self - 1) > 0 && starts_with(self, folder)) {
+        utimensat(AT_FDCWD, self, NULL, 0);
+        node_prune(folder, is_helper, HELPERS_KEPT);
     }
 }
 
@@ -56,7 +51,8 @@ static int session(int argc, char **argv)
         return USAGE;
     }
     forget_old_helpers();
-    return node_session(clusterless);
+    node_session(clusterless);
+    return 0;
 }
 
 static int plugin(int argc, char **argv)
@@ -68,20 +64,17 @@ static int plugin(int argc, char **argv)
 
 int main(int argc, char **argv)
 {
-    static const struct {
-        const char *name;
-        int (*run)(int argc, char **argv);
-    } commands[] = {{"session", session}, {"plugin", plugin}};
     for (int fd = 0; fd <= 2; fd++) { /* a closed one would become somebody's pipe */
         if (fcntl(fd, F_GETFD) < 0) {
             open("/dev/null", O_RDWR);
         }
     }
     node_complete_path();
-    for (size_t i = 0; argc > 1 && i < sizeof commands / sizeof *commands; i++) {
-        if (strcmp(argv[1], commands[i].name) == 0) {
-            return commands[i].run(argc, argv);
-        }
+    if (argc > 1 && strcmp(argv[1], "session") == 0) {
+        return session(argc, argv);
+    }
+    if (argc > 1 && strcmp(argv[1], "plugin") == 0) {
+        return plugin(argc, argv);
     }
     if (argc == 2 && strcmp(argv[1], "--version") == 0) {
         printf("caucus-node %s\n", CAUCUS_VERSION);

@@ -10,7 +10,6 @@
 
 #include "real-backend/node/base/job.h"
 
-#include <stdlib.h>
 #include <sys/inotify.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -25,9 +24,9 @@ void pace_begin(struct pace *pace)
 {
     static const char *const folders[] = {"/var/lib/pacemaker/cib", "/var/lib/corosync"};
     *pace = (struct pace){.events = inotify_init1(IN_NONBLOCK | IN_CLOEXEC)};
-    for (size_t i = 0; i < sizeof folders / sizeof *folders; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
         CAU_OWNED char *path = node_path("%s", folders[i]);
-        if (path != NULL && pace->events >= 0) {
+        if (pace->events >= 0) {
             inotify_add_watch(pace->events, path, IN_CLOSE_WRITE | IN_MOVED_TO);
         }
     }
@@ -35,9 +34,7 @@ void pace_begin(struct pace *pace)
 
 void pace_done(struct pace *pace)
 {
-    if (pace->events >= 0) {
-        close(pace->events);
-    }
+    node_close(&pace->events);
 }
 
 static uint64_t used_by(int who)

@@ -1,15 +1,10 @@
 /* What is old goes: folders of earlier runs, and helpers of earlier versions. A node must not fill
  * up over the years because nobody ever looks there. */
+#include "core/util/file.h"
 #include "real-backend/node/base/job.h"
 
-#include <dirent.h>
-#include <fcntl.h>
-#include <ftw.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 struct entry {
     char *path;
@@ -25,38 +20,10 @@ static int newest_first(const void *a, const void *b)
     return x->tv_nsec > y->tv_nsec ? -1 : x->tv_nsec < y->tv_nsec;
 }
 
-static int remove_one(const char *path, const struct stat *about, int kind, struct FTW *place)
-{
-    (void)about;
-    (void)kind;
-    (void)place;
-    remove(path);
-    return 0;
-}
-
 static void discard(void *ctx, const char *path)
 {
     (void)ctx;
-    nftw(path, remove_one, 4, FTW_DEPTH | FTW_PHYS);
-}
-
-static size_t list(const char *path, DIR *folder, bool (*ours)(const char *name),
-                   struct entry **ret)
-{
-    size_t count = 0;
-    for (struct dirent *at; (at = readdir(folder)) != NULL;) {
-        struct stat about;
-        struct entry *longer = NULL;
-        if (ours(at->d_name) &&
-            fstatat(dirfd(folder), at->d_name, &about, AT_SYMLINK_NOFOLLOW) == 0) {
-            longer = xrealloc(*ret, (count + 1) * sizeof *longer);
-        }
-        if (longer != NULL) {
-            *ret = longer;
-            longer[count++] = (struct entry){xasprintf("%s/%s", path, at->d_name), about.st_mtim};
-        }
-    }
-    return count;
+    cau_remove_tree(path, false);
 }
 
 /* Our entries from place `first` to before `end`, counted from the newest. */
@@ -64,20 +31,25 @@ static void visit(const char *where, bool (*ours)(const char *name), size_t firs
                   void (*each)(void *ctx, const char *path), void *ctx)
 {
     CAU_OWNED char *path = node_path("%s", where);
-    DIR *folder = path == NULL ? NULL : opendir(path);
     CAU_OWNED struct entry *entries = NULL;
-    size_t count = folder == NULL ? 0 : list(path, folder, ours, &entries);
+    size_t count = 0;
+    STRV names = {0};
+    node_list_dir(path, &names);
+    for (uint32_t i = 0; i < names.count; i++) {
+        CAU_OWNED char *entry = xasprintf("%s/%s", path, names.list[i]);
+        struct stat about;
+        if (ours(names.list[i]) && lstat(entry, &about) == 0) {
+            *ARRAY_APPEND(entries, count) = (struct entry){xstrdup(entry), about.st_mtim};
+        }
+    }
     if (count > 0) {
         qsort(entries, count, sizeof *entries, newest_first);
     }
     for (size_t i = 0; i < count; i++) {
-        if (i >= first && i < end && entries[i].path != NULL) {
+        if (i >= first && i < end) {
             each(ctx, entries[i].path);
         }
         free(entries[i].path);
-    }
-    if (folder != NULL) {
-        closedir(folder);
     }
 }
 

@@ -22,9 +22,8 @@
 static bool add_keys(struct cau_text *text, const char *prefix)
 {
     const char *const argv[] = {"corosync-cmapctl", prefix, NULL};
-    struct node_tool tool = {.argv = argv, .limit_ms = patience_ms(TOOL_MS)};
-    node_tool_run(&tool);
-    CAU_OWNED char *keys = node_tool_take(&tool);
+    CAU_OWNED char *keys =
+        node_tool_output((struct node_tool){.argv = argv, .limit_ms = patience_ms(TOOL_MS)});
     cau_text_say(text, wire_text(keys));
     return keys != NULL;
 }
@@ -39,7 +38,7 @@ void node_config(struct node_job *job)
         {"totem", {"totem.", "runtime.config.totem."}},
     };
     bool fine = true;
-    for (size_t i = 0; i < sizeof notes / sizeof *notes; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(notes); i++) {
         CAU_TEXT(text);
         for (size_t k = 0; k < 2 && notes[i].prefixes[k] != NULL; k++) {
             fine = add_keys(&text, notes[i].prefixes[k]) && fine;
@@ -47,7 +46,7 @@ void node_config(struct node_job *job)
         node_say_note(job, notes[i].name, text.data);
     }
     if (fine) {
-        node_say_end(job, CAU_RC_OK, 0, "%s", "");
+        node_say_ok(job);
     } else if (geteuid() != 0) {
         char id[16];
         const char *user = getenv("USER");
@@ -70,7 +69,7 @@ static bool stand_by(const char *copy, const char *node, const char *value)
     CAU_OWNED char *env = xasprintf("CIB_file=%s", copy);
     const char *const envs[] = {env, NULL};
     NODE_TOOL tool = {.argv = argv, .env = envs, .limit_ms = COMPUTING_MS};
-    return env != NULL && node_tool_run(&tool) == 0 && tool.status == 0;
+    return node_tool_run(&tool) == 0 && tool.status == 0;
 }
 
 void node_what_if(struct node_job *job)
@@ -81,14 +80,9 @@ void node_what_if(struct node_job *job)
         node_say_end(job, CAU_RC_FAILED, 0, "WhatIf: \"%s\" is no name of a node", node);
         return;
     }
-    CAU_OWNED char *folder = node_path(NODE_RUN), *copy = node_path(NODE_RUN "/what-if.XXXXXX");
     CAU_OWNED char *cib = look_cib(), *simulated = NULL;
-    int fd = -1;
-    if (cib != NULL && folder != NULL && copy != NULL && node_make_dir(folder) == 0) {
-        fd = mkstemp(copy);
-    }
-    if (fd >= 0) {
-        close(fd);
+    CAU_OWNED char *copy = cib == NULL ? NULL : node_temp_file("what-if");
+    if (copy != NULL) {
         attributes_erase(cib, node, "standby"); /* duplicates and transient ones would interfere */
         if (cau_file_replace(copy, 0600, cib, strlen(cib)) == 0 &&
             stand_by(copy, node, out ? "on" : "off")) {
@@ -98,7 +92,7 @@ void node_what_if(struct node_job *job)
     }
     if (simulated != NULL) {
         node_say_note(job, "simulate", simulated);
-        node_say_end(job, CAU_RC_OK, 0, "%s", "");
+        node_say_ok(job);
     } else {
         node_say_end(job, CAU_RC_UNKNOWN, 0, "it could not be simulated that %s is in %s", node,
                      out ? "standby" : "service");
@@ -109,12 +103,9 @@ void node_what_if(struct node_job *job)
 static int take_turn(uint64_t n)
 {
     long turns = sysconf(_SC_NPROCESSORS_ONLN) / 2;
-    CAU_OWNED char *folder = node_path(NODE_RUN);
-    CAU_OWNED char *path =
-        node_path(NODE_RUN "/settle.%u", (unsigned)(n % (uint64_t)(turns > 1 ? turns : 1)));
-    int fd = folder == NULL || path == NULL || node_make_dir(folder) != 0
-                 ? -1
-                 : open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    CAU_OWNED char *where =
+        xasprintf(NODE_RUN "/settle.%u", (unsigned)(n % (uint64_t)(turns > 1 ? turns : 1)));
+    int fd = node_create(where, O_RDWR);
     if (fd >= 0) {
         flock(fd, LOCK_EX);
     }
@@ -132,12 +123,10 @@ void node_rest(struct node_job *job)
         node_say_note(job, "cib", one.rest);
         node_say_note(job, "simulate", one.answer);
         node_say_note(job, "graph", wire_text(one.graph));
-        node_say_end(job, CAU_RC_OK, 0, "%s", "");
+        node_say_ok(job);
     } else {
         node_say_end(job, CAU_RC_FAILED, 0, "%s", wire_text(one.why));
     }
     node_settle_done(&one);
-    if (turn >= 0) {
-        close(turn);
-    }
+    node_close(&turn);
 }

@@ -17,7 +17,6 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -60,9 +59,9 @@ static char *order(const char *what, bool *ret_hung, int *ret_status)
     int rc = node_tool_run(&tool);
     *ret_hung = rc == 0 && tool.timed_out;
     *ret_status = rc == 0 ? tool.status : -rc;
-    return *ret_status == 0 ? xstrdup("")
-                            : xasprintf("systemctl %s: %.300s", what,
-                                        rc != 0 ? strerror(-rc) : wire_text(tool.errors));
+    return *ret_status == 0
+               ? xstrdup("")
+               : xasprintf("systemctl %s: %.300s", what, rc != 0 ? strerror(-rc) : tool.errors);
 }
 
 static char *order_full(struct node_job *job, bool *ret_hung, int *ret_status)
@@ -101,13 +100,6 @@ static unsigned limit_of(const struct node_job *job)
     return job->request->limit_s != 0 ? job->request->limit_s : GOING_S;
 }
 
-static char *output_of(const char *const *argv)
-{
-    struct node_tool tool = {.argv = argv, .limit_ms = ASK_MS};
-    node_tool_run(&tool);
-    return node_tool_take(&tool);
-}
-
 /* What systemd is stopping, from lines like "120 db.service stop running"; without any job for a
  * restart, who has taken an inhibitor against it. */
 static char *why_up(void)
@@ -116,11 +108,12 @@ static char *why_up(void)
                                             "--no-legend", "--full",    NULL};
     static const char *const locks_argv[] = {"systemd-inhibit", "--list", "--no-legend",
                                              "--no-pager", NULL};
-    CAU_OWNED char *jobs = output_of(jobs_argv), *locks = NULL;
+    CAU_OWNED char *jobs =
+        node_tool_output((struct node_tool){.argv = jobs_argv, .limit_ms = ASK_MS});
     char unit[200], type[20], state[20];
     bool begun = false;
     CAU_TEXT(text);
-    for (char *rest = jobs, *line; rest != NULL && (line = strsep(&rest, "\n")) != NULL;) {
+    for (char *rest = jobs, *line; (line = strsep(&rest, "\n")) != NULL;) {
         if (sscanf(line, "%*s %199s %19s %19s", unit, type, state) == 3) {
             begun =
                 begun || strcmp(unit, "reboot.target") == 0 || strcmp(unit, "kexec.target") == 0;
@@ -132,8 +125,9 @@ static char *why_up(void)
     }
     if (jobs != NULL && !begun && text.size == 0) {
         cau_text_say(&text, "systemd has no job for it");
-        locks = output_of(locks_argv);
-        for (char *rest = locks, *line; rest != NULL && (line = strsep(&rest, "\n")) != NULL;) {
+        CAU_OWNED char *locks =
+            node_tool_output((struct node_tool){.argv = locks_argv, .limit_ms = ASK_MS});
+        for (char *rest = locks, *line; (line = strsep(&rest, "\n")) != NULL;) {
             if (strstr(line, "shutdown") != NULL && strstr(line, "block") != NULL) {
                 cau_text_printf(&text, "; held up by %.*s", (int)strcspn(line, " "), line);
             }
@@ -159,8 +153,8 @@ static void go(const struct node_job *job, enum cau_boot boot, enum cau_soft_boo
     CAU_OWNED char *why = why_up();
     CAU_OWNED char *note =
         xasprintf("the restart was ordered %u s ago, and the machine is still up%s%s", slow,
-                  *wire_text(why) == '\0' ? "" : ": ", wire_text(why));
-    node_note(wire_text(note));
+                  *why == '\0' ? "" : ": ", why);
+    node_note(note);
     if (sleep(limit - slow) == 0 && !node_canceled()) {
         service_forget();
         trial_cancel();
@@ -174,24 +168,18 @@ static void by_systemd(struct node_job *job)
     enum cau_boot boot = loaded ? CAU_BOOT_SOFT : CAU_BOOT_FULL;
     int status = 0;
     CAU_OWNED char *why = loaded ? order("kexec", &hung, &status) : order_full(job, &hung, &status);
-    if (loaded && *wire_text(why) != '\0' && !hung) {
+    if (loaded && *why != '\0' && !hung) {
         cau_replace(&why, order_full(job, &hung, &status));
         boot = CAU_BOOT_FULL;
     } else if (loaded) {
         note_no_trial(job, "a soft restart bypasses GRUB");
     }
-    if (why != NULL && *why == '\0') {
+    if (*why == '\0') {
         go(job, boot, soft);
     } else {
         service_forget();
-        node_say_end(job, hung ? CAU_RC_UNKNOWN : CAU_RC_FAILED, status, "%s", wire_text(why));
+        node_say_end(job, hung ? CAU_RC_UNKNOWN : CAU_RC_FAILED, status, "%s", why);
     }
-}
-
-static void pass_update(void *ctx, const struct wire_update *update)
-{
-    (void)ctx;
-    (void)update; /* it has none to tell of */
 }
 
 static void pass_note(void *ctx, const char *name, const char *text)
@@ -207,17 +195,16 @@ static void by_plugin(struct node_job *job)
     struct plugin_order order = {.name = wire_text(job->request->plugin),
                                  .request = &request,
                                  .limit_ms = PLUGIN_MS,
-                                 .update = pass_update,
                                  .note = pass_note,
                                  .ctx = job};
-    CAU_AT_END(plugin_end_done) struct plugin_end end = {0};
+    PLUGIN_END end = {0};
     plugin_order_run(&order, &end);
     if (end.code == CAU_RC_OK) {
         note_no_trial(job, "a plug-in restarts the node");
         go(job, CAU_BOOT_CUSTOM, CAU_SOFT_NOT_ENABLED);
     } else {
         service_forget();
-        node_say_end(job, end.code, end.error, "%s", wire_text(end.text));
+        node_say_end(job, end.code, end.error, "%s", end.text);
     }
 }
 
@@ -241,7 +228,7 @@ void node_restart(struct node_job *job)
 {
     CAU_OWNED char *boot = look_boot();
     if (strcmp(boot, wire_text(job->request->boot)) != 0) {
-        node_say_end(job, CAU_RC_OK, 0, "%s", ""); /* it was done: answered for who asks again */
+        node_say_ok(job); /* it was done: answered for who asks again */
     } else if (node_may_begin(job, "Restart")) {
         CAU_OWNED char *unfinished = node_packages_unfinished();
         unfinished = unfinished != NULL ? unfinished : rpm_unfinished();

@@ -57,14 +57,12 @@ bool stored_is_object(const char *text, size_t size)
 
 char *stored_read(const char *path, size_t *ret_size)
 {
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    NODE_FD fd = open(path, O_RDONLY | O_CLOEXEC);
     if (fd < 0) {
         return NULL;
     }
     flock(fd, LOCK_SH);
-    char *text = cau_read_all(fd, WIRE_FILE_MAX, ret_size);
-    close(fd);
-    return text;
+    return cau_read_all(fd, WIRE_FILE_MAX, ret_size);
 }
 
 /* A number that cannot be read costs no run. */
@@ -93,7 +91,7 @@ static void drop_damaged(void *count, const char *folder)
 {
     CAU_OWNED char *path = xasprintf("%s/report.json", folder);
     size_t size = 0;
-    CAU_OWNED char *text = path == NULL ? NULL : stored_read(path, &size);
+    CAU_OWNED char *text = stored_read(path, &size);
     struct stat was;
     if (text != NULL && !stored_is_object(text, size) && stat(folder, &was) == 0 &&
         unlink(path) == 0) {
@@ -125,16 +123,6 @@ static int write_at(const char *path, int flags, off_t offset, const char *text,
     return rc;
 }
 
-static int rename_synced(const char *from, const char *to, const char *folder)
-{
-    int fd = rename(from, to) == 0 ? open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
-    int rc = fd < 0 || fsync(fd) != 0 ? -errno : 0;
-    if (fd >= 0) {
-        close(fd);
-    }
-    return rc;
-}
-
 static int store(const struct wire_request *request, const char *folder, const char *path)
 {
     const char *text = wire_text(request->text);
@@ -147,7 +135,9 @@ static int store(const struct wire_request *request, const char *folder, const c
     }
     CAU_OWNED char *part = xasprintf("%s/.%s.part", folder, request->name);
     int rc = write_at(part, offset == 0 ? O_CREAT | O_TRUNC : 0, offset, text, !request->more);
-    rc = rc == 0 && !request->more ? rename_synced(part, path, folder) : rc;
+    if (rc == 0 && !request->more) {
+        rc = rename(part, path) < 0 ? -errno : cau_sync_dir(folder);
+    }
     if (rc != 0) {
         unlink(part);
     }
@@ -179,11 +169,14 @@ void node_save(struct node_job *job)
     saving = run;
     node_prune(NODE_STATE "/runs", is_other_run, runs_kept() - 1);
     node_prune(NODE_STATE "/runs", is_roles_run, runs_kept());
-    int rc = folder == NULL || path == NULL ? -ENOMEM : node_make_dir(folder);
-    rc = rc == 0 ? store(request, folder, path) : rc;
-    node_say_end(job, rc == 0 ? CAU_RC_OK : CAU_RC_FAILED, -rc, rc == 0 ? "%s" : "%s: %s",
-                 rc == 0        ? ""
-                 : path == NULL ? name
-                                : path,
-                 rc == -ESPIPE ? "an earlier piece is missing" : strerror(-rc));
+    int rc = cau_make_dirs(folder, 0700);
+    if (rc == 0) {
+        rc = store(request, folder, path);
+    }
+    if (rc == 0) {
+        node_say_ok(job);
+    } else {
+        node_say_end(job, CAU_RC_FAILED, -rc, "%s: %s", path,
+                     rc == -ESPIPE ? "an earlier piece is missing" : strerror(-rc));
+    }
 }

@@ -5,13 +5,11 @@
  * after which it is void, and the units, a line each; whoever removes it starts them. */
 #include "real-backend/node/service.h"
 
-#include "core/util/alloc.h"
 #include "core/util/clock.h"
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/base/note.h"
 #include "real-backend/node/stack.h"
 
-#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -25,19 +23,13 @@
 static const char corosync[] = "corosync", pacemaker[] = "pacemaker";
 static const char *const units[] = {corosync, "corosync-qdevice", pacemaker};
 
-/* The first word that systemctl prints; malloc'd. */
-static char *ask(const char *verb, const char *unit)
+/* Is this the first word that systemctl prints? */
+static bool says(const char *verb, const char *unit, const char *word)
 {
     const char *const argv[] = {"systemctl", verb, unit, NULL};
     NODE_TOOL tool = {.argv = argv, .limit_ms = TOOL_MS};
-    bool answered = node_tool_run(&tool) == 0;
-    return answered ? xstrndup(tool.output, strcspn(tool.output, " \n")) : xstrdup("");
-}
-
-static bool says(const char *verb, const char *unit, const char *word)
-{
-    CAU_OWNED char *said = ask(verb, unit);
-    return said != NULL && strcmp(said, word) == 0;
+    return node_tool_run(&tool) == 0 && strcspn(tool.output, " \n") == strlen(word) &&
+           starts_with(tool.output, word);
 }
 
 /* The units that a property of this one lists; malloc'd. */
@@ -55,7 +47,7 @@ static bool has_timer(const char *unit)
 {
     CAU_OWNED char *triggers = related_units("TriggeredBy", unit);
     for (char *rest = triggers, *name; (name = strsep(&rest, " ")) != NULL;) {
-        if (fnmatch("*.timer", name, 0) == 0 && !says("is-enabled", name, "disabled")) {
+        if (ends_with(name, ".timer") && !says("is-enabled", name, "disabled")) {
             return true;
         }
     }
@@ -74,13 +66,13 @@ static char *list_disabled(bool timers_count)
 {
     CAU_TEXT(text);
     bool comes = !says("is-enabled", pacemaker, "disabled") || is_wanted(pacemaker, timers_count);
-    for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(units); i++) {
         bool with_it = units[i] == corosync || units[i] == pacemaker;
         if (!(comes && with_it) && says("is-enabled", units[i], "disabled") &&
             (units[i] == corosync ? !(timers_count && has_timer(corosync))
                                   : !is_wanted(units[i], timers_count)) &&
             says("is-active", units[i], "active")) {
-            cau_text_printf(&text, "%s%s", text.size == 0 ? "" : " ", units[i]);
+            cau_text_item(&text, " ", "%s", units[i]);
         }
     }
     return cau_text_take(&text);
@@ -93,60 +85,46 @@ char *service_not_at_boot(void)
 
 /* ---- over a restart ---- */
 
-/* True for who removes it: of several only one. */
-static bool claim(void)
-{
-    CAU_OWNED char *path = node_path(MEMORY);
-    return path != NULL && unlink(path) == 0;
-}
-
 void service_forget(void)
 {
-    claim();
+    node_unlink(MEMORY);
 }
 
 void service_expect(const char *boot, cau_msec limit_ms)
 {
     CAU_OWNED char *list = list_disabled(false);
-    CAU_OWNED char *text =
-        list == NULL || *list == '\0'
-            ? NULL
-            : xasprintf("%s\n%" PRId64 "\n%s\n", boot, clock_wall_ms() + limit_ms, list);
     service_forget(); /* one of an earlier restart */
-    if (text != NULL) {
+    if (*list != '\0') {
+        CAU_OWNED char *text =
+            xasprintf("%s\n%" PRId64 "\n%s\n", boot, clock_wall_ms() + limit_ms, list);
         node_write(MEMORY, text);
     }
 }
 
-/* Takes the list apart. */
-static void start(char *list, const char *after)
+static void start(const char *names, const char *after)
 {
-    const char *argv[sizeof units / sizeof *units + 3] = {"systemctl", "start"};
-    CAU_OWNED char *names = xstrdup(list);
-    char *rest = list;
-    for (size_t i = 2; rest != NULL && i < sizeof argv / sizeof *argv - 1; i++) {
-        argv[i] = strsep(&rest, " ");
-    }
-    NODE_TOOL tool = {.argv = argv, .limit_ms = START_MS, .steady = true};
+    STRV argv = {0};
+    strv_split(&argv, "systemctl start", " ");
+    strv_split(&argv, names, " ");
+    NODE_TOOL tool = {.argv = (const char *const *)argv.list, .limit_ms = START_MS, .steady = true};
     bool good = node_tool_run(&tool) == 0 && tool.status == 0;
     CAU_OWNED char *why =
         good || tool.errors == NULL ? NULL : xstrndup(tool.errors, strcspn(tool.errors, "\n"));
     CAU_OWNED char *note =
-        good ? xasprintf("started after the %s, since nothing starts it at boot: %s", after,
-                         wire_text(names))
-             : xasprintf("could not be started, and nothing starts it at boot: %s: %s",
-                         wire_text(names), wire_text(why));
-    node_note(wire_text(note));
+        good ? xasprintf("started after the %s, since nothing starts it at boot: %s", after, names)
+             : xasprintf("could not be started, and nothing starts it at boot: %s: %s", names,
+                         wire_text(why));
+    node_note(note);
 }
 
 void service_start_again(const char *boot)
 {
     CAU_OWNED char *text = node_read(MEMORY);
     char *rest = text;
-    const char *before = rest == NULL ? "" : strsep(&rest, "\n");
-    const char *until = rest == NULL ? "0" : strsep(&rest, "\n");
-    char *list = rest == NULL ? NULL : strsep(&rest, "\n");
-    if (list != NULL && strcmp(before, boot) != 0 && claim() &&
+    const char *before = strsep(&rest, "\n"), *until = strsep(&rest, "\n");
+    const char *list = strsep(&rest, "\n");
+    /* of several processes only one removes the file */
+    if (list != NULL && strcmp(before, boot) != 0 && node_unlink(MEMORY) &&
         clock_wall_ms() < strtoll(until, NULL, 10) && fork() == 0) {
         close_range(3, ~0u, 0); /* it goes on when the session ends */
         setsid();

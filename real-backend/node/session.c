@@ -19,8 +19,6 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #define LINE_MAX_BYTES ((size_t)64 << 20)
@@ -29,30 +27,23 @@
 
 struct session {
     struct child *children;
-    size_t child_count, child_capacity;
+    size_t child_count;
     uint64_t *looks; /* LOOKs that the watcher was asked for and has not answered */
     size_t look_count;
     struct lines in, out;
     size_t out_sent; /* bytes at the front of `out` that have been written */
-    struct pollfd *fds;
     uint64_t last_n;
     cau_msec watcher_at; /* no watcher before */
-    bool clusterless, watching, watch_cluster, failed;
+    bool clusterless, watching, watch_cluster;
 };
 
 /* ---- lines up ---- */
-
-static void queue(struct session *session, const char *line, size_t size)
-{
-    session->failed = !lines_add(&session->out, line, size) || session->failed;
-}
 
 static void say(struct session *session, const struct wire_said *said)
 {
     CAU_TEXT(text);
     wire_write_said(&text, said);
-    session->failed = session->failed || text.failed;
-    queue(session, text.data, text.size);
+    lines_add(&session->out, text.data, text.size);
 }
 
 static void say_end(struct session *session, uint64_t n, enum cau_result_code code,
@@ -84,7 +75,7 @@ static void relay(void *ctx, const char *line, size_t size)
     if (n != 0) {
         forget_look(session, n);
     }
-    queue(session, line, size);
+    lines_add(&session->out, line, size);
 }
 
 static void drop_line(void *ctx, const char *line, size_t size)
@@ -95,27 +86,6 @@ static void drop_line(void *ctx, const char *line, size_t size)
 }
 
 /* ---- children ---- */
-
-static struct child *add_child(struct session *session)
-{
-    if (session->child_count == session->child_capacity) {
-        size_t capacity = session->child_capacity * 2 + 8;
-        struct child *children = xrealloc(session->children, capacity * sizeof *session->children);
-        if (children != NULL) {
-            session->children = children;
-        }
-        struct pollfd *fds = xrealloc(session->fds, (capacity + 2) * sizeof *fds);
-        if (fds != NULL) {
-            session->fds = fds;
-        }
-        if (children == NULL || fds == NULL) {
-            session->failed = true;
-            return NULL;
-        }
-        session->child_capacity = capacity;
-    }
-    return &session->children[session->child_count];
-}
 
 static struct child *watcher(struct session *session)
 {
@@ -141,10 +111,10 @@ static void pass_looks(struct session *session, size_t from)
 
 static void start_watcher(struct session *session)
 {
-    struct child *child = add_child(session);
+    struct child child;
     session->watcher_at = clock_monotonic_ms() + AGAIN_MS;
-    if (child != NULL && watcher_start(child, session->watch_cluster, session->clusterless) == 0) {
-        session->child_count++;
+    if (watcher_start(&child, session->watch_cluster, session->clusterless) == 0) {
+        *ARRAY_APPEND(session->children, session->child_count) = child;
         pass_looks(session, 0);
     }
 }
@@ -192,25 +162,19 @@ static void cancel(struct session *session, const struct wire_request *request)
 
 static void ask_look(struct session *session, uint64_t n, bool lock)
 {
-    uint64_t *looks = xrealloc(session->looks, (session->look_count + 1) * sizeof *looks);
-    if (looks == NULL) {
-        session->failed = true;
-        return;
-    }
-    session->looks = looks;
-    looks[session->look_count++] = n | (lock ? LOOK_LOCK : 0);
+    *ARRAY_APPEND(session->looks, session->look_count) = n | (lock ? LOOK_LOCK : 0);
     pass_looks(session, session->look_count - 1);
 }
 
 static void start_job(struct session *session, const struct wire_request *request)
 {
-    struct child *child = add_child(session);
-    if (child == NULL || job_start(child, request, session->clusterless) != 0) {
+    struct child child;
+    if (job_start(&child, request, session->clusterless) != 0) {
         say_end(session, request->n, CAU_RC_FAILED, "no process could be started for it");
         return;
     }
-    child->sends_files = request->verb == WIRE_FETCH || request->verb == WIRE_HISTORY;
-    session->child_count++;
+    child.sends_files = request->verb == WIRE_FETCH || request->verb == WIRE_HISTORY;
+    *ARRAY_APPEND(session->children, session->child_count) = child;
 }
 
 static void carry_out(struct session *session, const struct wire_request *request)
@@ -240,7 +204,7 @@ static void read_line(void *ctx, const char *line, size_t size)
     if (wire_read_request(line, size - 1, &request, &pool, &why)) {
         carry_out(session, &request);
     } else {
-        say_end(session, 0, CAU_RC_FAILED, why == NULL ? "out of memory" : why);
+        say_end(session, 0, CAU_RC_FAILED, why);
     }
 }
 
@@ -285,8 +249,8 @@ static int patience(struct session *session)
 
 static bool turn(struct session *session)
 {
-    struct pollfd *fds = session->fds;
     size_t count = session->child_count;
+    CAU_OWNED struct pollfd *fds = xcalloc(count + 2, sizeof *fds);
     bool full = session->out.size - session->out_sent > QUEUE_MAX;
     fds[0] = (struct pollfd){.fd = STDIN_FILENO, .events = POLLIN};
     fds[1] = (struct pollfd){.fd = session->out.size > 0 ? STDOUT_FILENO : -1, .events = POLLOUT};
@@ -300,7 +264,7 @@ static bool turn(struct session *session)
     }
     if (session->watching && patience(session) == 0) {
         start_watcher(session);
-        return !session->failed;
+        return true;
     }
     for (size_t i = count; i-- > 0;) { /* from the back: one that is gone is filled by the last */
         struct child *child = &session->children[i];
@@ -312,7 +276,7 @@ static bool turn(struct session *session)
     if (fds[1].revents != 0 && !write_lines(session)) {
         return false;
     }
-    return !session->failed && (fds[0].revents == 0 || read_requests(session));
+    return fds[0].revents == 0 || read_requests(session);
 }
 
 static void session_done(struct session *session)
@@ -324,12 +288,11 @@ static void session_done(struct session *session)
     }
     free(session->children);
     free(session->looks);
-    free(session->fds);
     free(session->in.data);
     free(session->out.data);
 }
 
-int node_session(bool clusterless)
+void node_session(bool clusterless)
 {
     struct session session = {.clusterless = clusterless};
     int flags = fcntl(STDOUT_FILENO, F_GETFL);
@@ -337,13 +300,9 @@ int node_session(bool clusterless)
     fcntl(STDOUT_FILENO, F_SETFL, flags | O_NONBLOCK);
     struct wire_said hello = {
         .kind = WIRE_HELLO, .version = WIRE_VERSION, .at = clock_wall_ms(), .name = CAUCUS_VERSION};
-    if (add_child(&session) != NULL) {
-        say(&session, &hello);
-        while (turn(&session)) {
-        }
+    say(&session, &hello);
+    while (turn(&session)) {
     }
     fcntl(STDOUT_FILENO, F_SETFL, flags);
-    int code = session.failed ? 70 : 0;
     session_done(&session);
-    return code;
 }

@@ -4,8 +4,7 @@
 
 #include <stdbool.h>
 
-/* Until standard input ends. Returns the exit code: 0, or 70 when memory or processes have run
- * out. */
-int node_session(bool clusterless);
+/* Runs until standard input ends. */
+void node_session(bool clusterless);
 
 #endif

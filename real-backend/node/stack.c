@@ -33,7 +33,7 @@ static const char *const stack_units[] = {"corosync", "corosync-qdevice", "coros
 static char *systemctl(const char *command, const char *units, cau_msec limit_ms)
 {
     STRV argv = {0};
-    strv_split(&argv, "systemctl", " ");
+    strv_add(&argv, "systemctl");
     strv_split(&argv, command, " ");
     strv_split(&argv, units, " ");
     NODE_TOOL tool = {.argv = (const char *const *)argv.list, .limit_ms = limit_ms, .steady = true};
@@ -47,10 +47,10 @@ static char *systemctl(const char *command, const char *units, cau_msec limit_ms
 
 static void list_active(struct strv *ret)
 {
-    for (size_t i = 0; i < sizeof stack_units / sizeof *stack_units; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(stack_units); i++) {
         CAU_OWNED char *inactive = systemctl("is-active", stack_units[i], QUERY_MS);
         if (inactive == NULL) {
-            strv_split(ret, stack_units[i], " ");
+            strv_add(ret, stack_units[i]);
         }
     }
 }
@@ -61,16 +61,15 @@ static char *stop_stack(void)
     STRV active = {0};
     list_active(&active);
     if (!strv_contains(&active, "pacemaker")) {
-        return xasprintf("the cluster stack cannot be stopped: Pacemaker does not run as a unit "
-                         "of systemd; see the option stop_cluster_stack");
+        return xstrdup("the cluster stack cannot be stopped: Pacemaker does not run as a unit "
+                       "of systemd; see the option stop_cluster_stack");
     }
     CAU_OWNED char *units = strv_join(&active, " ");
     int rc = node_write(STACK_MARKER, units);
     if (rc < 0) {
         return xasprintf("the cluster stack was not stopped: %s: %s", STACK_MARKER, strerror(-rc));
     }
-    CAU_OWNED char *failed = node_path(STACK_FAILED);
-    unlink(wire_text(failed)); /* an earlier installation's */
+    node_unlink(STACK_FAILED); /* an earlier installation's */
     for (uint32_t i = active.count; i-- > 0;) {
         CAU_OWNED char *error = systemctl("stop", active.list[i], STOP_MS);
         if (error != NULL) {
@@ -78,7 +77,7 @@ static char *stop_stack(void)
         }
     }
     free(systemctl("mask --runtime", units, QUERY_MS)); /* it works without */
-    return node_canceled() ? xasprintf("canceled before the installation began") : NULL;
+    return node_canceled() ? xstrdup("canceled before the installation began") : NULL;
 }
 
 /* What follows an installation asks this node for the lock, so it has to be a member again. If it
@@ -100,8 +99,8 @@ static void await_membership(void)
  * wrong. */
 static char *start_stack(void)
 {
-    CAU_OWNED char *units = node_read(STACK_MARKER), *path = node_path(STACK_MARKER);
-    if (units == NULL || path == NULL) {
+    CAU_OWNED char *units = node_read(STACK_MARKER);
+    if (units == NULL) {
         return NULL;
     }
     free(systemctl("unmask --runtime", units, QUERY_MS));
@@ -110,7 +109,7 @@ static char *start_stack(void)
         node_write(STACK_FAILED, error);
         return xasprintf("the cluster stack could not be started again: %s", error);
     }
-    unlink(path);
+    node_unlink(STACK_MARKER);
     await_membership();
     return NULL;
 }
@@ -127,7 +126,7 @@ static bool is_start_due(void)
     }
     CAU_OWNED char *path = node_path(STACK_FAILED);
     struct stat failed;
-    return path == NULL || stat(path, &failed) != 0 ||
+    return stat(path, &failed) != 0 ||
            llabs(time(NULL) - failed.st_mtime) >= RETRY_S; /* the clock may have been set back */
 }
 

@@ -4,10 +4,8 @@
  * its own runs it, and whoever wants to know now waits for it a little. It runs again after ten
  * times as long as it took, or for whoever asks after as long again. What it cannot tell is no
  * good news: a suspend has to wait until it can, or until the run's time for repairs is over. */
-#define _GNU_SOURCE 1
 #include "real-backend/node/storage.h"
 
-#include "core/util/alloc.h"
 #include "core/util/clock.h"
 #include "core/util/file.h"
 #include "real-backend/node/base/owner.h"
@@ -37,18 +35,15 @@ static char *ask_drbd(void)
     static const char *const argv[] = {"drbdsetup", "status", NULL};
     NODE_TOOL tool = {.argv = argv, .limit_ms = TOOL_MS};
     CAU_OWNED char *proc = node_read("/proc/drbd");
-    char *wrong = NULL;
-    if (proc != NULL && strncmp(proc, "version: 8", strlen("version: 8")) == 0) {
-        wrong = storage_drbd8(proc);
-    } else if (node_tool_run(&tool) == 0) {
-        if (tool.status == 0) {
-            wrong = storage_drbd9(tool.output);
-        } else if (proc != NULL) {
-            wrong = xstrdup(tool.timed_out ? "DRBD: drbdsetup status does not answer"
-                                           : "DRBD: drbdsetup status fails");
-        }
+    if (proc != NULL && starts_with(proc, "version: 8")) {
+        return storage_drbd8(proc);
     }
-    return wrong != NULL ? wrong : xstrdup("");
+    if (node_tool_run(&tool) != 0 || (tool.status != 0 && proc == NULL)) {
+        return xstrdup("");
+    }
+    return tool.status == 0 ? storage_drbd9(tool.output)
+                            : xstrdup(tool.timed_out ? "DRBD: drbdsetup status does not answer"
+                                                     : "DRBD: drbdsetup status fails");
 }
 
 /* ---- the probe ---- */
@@ -90,8 +85,7 @@ static void begin_probe(struct storage *storage, const char *path)
         close_range(4, ~0u, 0);
         fcntl(3, F_SETFD, FD_CLOEXEC);
         char *verdict = run_probe(path);
-        bool told = verdict != NULL && cau_write_all(3, verdict, strlen(verdict) + 1) == 0;
-        _exit(told ? 0 : 1);
+        _exit(cau_write_all(3, verdict, strlen(verdict) + 1) == 0 ? 0 : 1);
     }
     close(ends[1]);
     storage->answer = ends[0];
@@ -123,7 +117,7 @@ static void hear_probe(struct storage *storage, cau_msec patience)
 static void see_probe(struct storage *storage, bool now)
 {
     CAU_OWNED char *path = node_path("%s", STORAGE_PROBE);
-    if (path == NULL || (storage->asked == 0 && !node_has("%s", STORAGE_PROBE))) {
+    if (storage->asked == 0 && !node_has("%s", STORAGE_PROBE)) {
         cau_replace(&storage->probe, xstrdup(""));
         return;
     }
@@ -146,10 +140,10 @@ const char *storage_see(struct storage *storage, bool now)
         storage->drbd_at = clock_monotonic_ms() + DRBD_MS;
     }
     see_probe(storage, now);
-    const char *drbd = wire_text(storage->drbd), *probe = wire_text(storage->probe);
+    const char *drbd = wire_text(storage->drbd), *probe = storage->probe;
     const char *between = *drbd != '\0' && *probe != '\0' ? "; " : "";
     cau_replace(&storage->sentence, xasprintf("%s%s%s", drbd, between, probe));
-    return wire_text(storage->sentence);
+    return storage->sentence;
 }
 
 void storage_done(struct storage *storage)

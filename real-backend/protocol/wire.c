@@ -10,8 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define COUNT(list) ((uint32_t)(sizeof(list) / sizeof((list)[0])))
-
 /* ---- words ---- */
 
 static const char *const verbs[] = {
@@ -46,8 +44,8 @@ static const char *const verbs[] = {
     [WIRE_DEMOTING] = "Demoting",
     [WIRE_DEDUPLICATE] = "Deduplicate",
 };
-_Static_assert(COUNT(verbs) == WIRE_VERBS, "a word for each verb");
-const struct cau_words wire_words_verb = {"verb", verbs, COUNT(verbs)};
+_Static_assert(ARRAY_SIZE(verbs) == WIRE_VERBS, "a word for each verb");
+const struct cau_words wire_words_verb = {"verb", verbs, ARRAY_SIZE(verbs)};
 
 bool wire_is_reserved(const char *plugin)
 {
@@ -69,14 +67,14 @@ const char *wire_usual_plugin(const struct wire_node *self)
 }
 
 static const char *const modes[] = {[WIRE_STANDBY] = "Standby", [WIRE_MAINTENANCE] = "Maintenance"};
-const struct cau_words wire_words_mode = {"mode", modes, COUNT(modes)};
+const struct cau_words wire_words_mode = {"mode", modes, ARRAY_SIZE(modes)};
 
 static const char *const kinds[] = {
     [WIRE_HELLO] = "Hello", [WIRE_LOOKED] = "Look", [WIRE_UPDATE] = "Update",
     [WIRE_NOTE] = "Note",   [WIRE_END] = "End",
 };
-_Static_assert(COUNT(kinds) == WIRE_KINDS, "a word for each kind of line");
-const struct cau_words wire_words_kind = {"kind of line", kinds, COUNT(kinds)};
+_Static_assert(ARRAY_SIZE(kinds) == WIRE_KINDS, "a word for each kind of line");
+const struct cau_words wire_words_kind = {"kind of line", kinds, ARRAY_SIZE(kinds)};
 
 /* ---- tables ---- */
 
@@ -86,16 +84,12 @@ const struct cau_words wire_words_kind = {"kind of line", kinds, COUNT(kinds)};
 /* A part in a table of ours. */
 #define PART(s, m, f)     ROW(s, m, STRUCT, .sub = &f)
 #define PARTS(s, m, f, c) ROW(s, m, LIST, .sub = &f, COUNT_IN(s, c))
-#define FIELDS(s, name, list)                                                                      \
-    {                                                                                              \
-        name, list, COUNT(list), sizeof(s)                                                         \
-    }
 
 static const struct cau_field pair_rows[] = {
     NEEDED(struct wire_pair, name, TEXT),
     PLAIN(struct wire_pair, value, TEXT),
 };
-static const struct cau_fields pair = FIELDS(struct wire_pair, "pair", pair_rows);
+static const struct cau_fields pair = WIRE_FIELDS(struct wire_pair, "pair", pair_rows);
 
 static const struct cau_field update_rows[] = {
     NEEDED(struct wire_update, id, TEXT),
@@ -113,10 +107,10 @@ static const struct cau_field update_rows[] = {
     PLAIN(struct wire_update, feature_set, BOOL),
     PLAIN(struct wire_update, cluster_stack, BOOL),
 };
-const struct cau_fields wire_fields_update = FIELDS(struct wire_update, "update", update_rows);
+const struct cau_fields wire_fields_update = WIRE_FIELDS(struct wire_update, "update", update_rows);
 
 static const char *const failbacks[] = {"Forced", "Later", "ByScore"};
-static const struct cau_words words_failback = {"failback", failbacks, COUNT(failbacks)};
+static const struct cau_words words_failback = {"failback", failbacks, ARRAY_SIZE(failbacks)};
 
 static const struct cau_field request_rows[] = {
     NEEDED(struct wire_request, n, UINT),
@@ -154,7 +148,8 @@ static const struct cau_field request_rows[] = {
     PLAIN(struct wire_request, more, BOOL),
     PLAIN(struct wire_request, pieces, BOOL),
 };
-const struct cau_fields wire_fields_request = FIELDS(struct wire_request, "request", request_rows);
+const struct cau_fields wire_fields_request =
+    WIRE_FIELDS(struct wire_request, "request", request_rows);
 
 static const struct cau_field node_rows[] = {
     PLAIN(struct wire_node, name, TEXT),          PLAIN(struct wire_node, boot, TEXT),
@@ -165,7 +160,7 @@ static const struct cau_field node_rows[] = {
     PLAIN(struct wire_node, apart, BOOL),         PLAIN(struct wire_node, packages, TEXT),
     PLAIN(struct wire_node, kernel_failed, BOOL), PLAIN(struct wire_node, replication, TEXT),
 };
-static const struct cau_fields node = FIELDS(struct wire_node, "node", node_rows);
+static const struct cau_fields node = WIRE_FIELDS(struct wire_node, "node", node_rows);
 
 static const struct cau_field cluster_rows[] = {
     PLAIN(struct wire_cluster, quorum, TEXT),        PLAIN(struct wire_cluster, nodelist, TEXT),
@@ -175,14 +170,14 @@ static const struct cau_field cluster_rows[] = {
     PLAIN(struct wire_cluster, holder, TEXT),        PLAIN(struct wire_cluster, fencing, TEXT),
     PLAIN(struct wire_cluster, too_large, BOOL),
 };
-static const struct cau_fields cluster = FIELDS(struct wire_cluster, "cluster", cluster_rows);
+static const struct cau_fields cluster = WIRE_FIELDS(struct wire_cluster, "cluster", cluster_rows);
 
 static const struct cau_field look_rows[] = {
     PLAIN(struct wire_look, asked, UINT),       PLAIN(struct wire_look, at, MSEC),
     PLAIN(struct wire_look, age_ms, MSEC),      PART(struct wire_look, node, node),
     PLAIN(struct wire_look, has_cluster, BOOL), PART(struct wire_look, cluster, cluster),
 };
-static const struct cau_fields look = FIELDS(struct wire_look, "look", look_rows);
+static const struct cau_fields look = WIRE_FIELDS(struct wire_look, "look", look_rows);
 
 static const struct cau_field said_rows[] = {
     SAYS(struct wire_said, kind, kind),
@@ -203,7 +198,7 @@ static const struct cau_field said_rows[] = {
     PLAIN(struct wire_said, offset, UINT),
     PLAIN(struct wire_said, more, BOOL),
 };
-const struct cau_fields wire_fields_said = FIELDS(struct wire_said, "line", said_rows);
+const struct cau_fields wire_fields_said = WIRE_FIELDS(struct wire_said, "line", said_rows);
 
 /* ---- lines ---- */
 
@@ -219,29 +214,27 @@ void wire_write_said(struct cau_text *text, const struct wire_said *said)
     cau_text_say(text, "\n");
 }
 
-static bool read_line(const char *line, size_t size, const struct cau_fields *fields, void *ret,
-                      struct cau_pool *pool, char **reterr_why)
+char *wire_read_object(const char *text, size_t size, const struct cau_fields *fields, void *ret,
+                       struct cau_pool *pool)
 {
     struct cau_json json;
-    cau_json_init(&json, line, size);
-    *reterr_why = NULL;
-    if (cau_fields_read(&json, fields, ret, pool, 1) && cau_json_end(&json)) {
-        return true;
-    }
-    *reterr_why = cau_json_sentence(&json);
-    return false;
+    cau_json_init(&json, text, size);
+    bool valid = cau_fields_read(&json, fields, ret, pool, 1) && cau_json_end(&json);
+    return valid ? NULL : cau_json_sentence(&json);
 }
 
 bool wire_read_request(const char *line, size_t size, struct wire_request *ret,
                        struct cau_pool *pool, char **reterr_why)
 {
-    return read_line(line, size, &wire_fields_request, ret, pool, reterr_why);
+    *reterr_why = wire_read_object(line, size, &wire_fields_request, ret, pool);
+    return *reterr_why == NULL;
 }
 
 bool wire_read_said(const char *line, size_t size, struct wire_said *ret, struct cau_pool *pool,
                     char **reterr_why)
 {
-    return read_line(line, size, &wire_fields_said, ret, pool, reterr_why);
+    *reterr_why = wire_read_object(line, size, &wire_fields_said, ret, pool);
+    return *reterr_why == NULL;
 }
 
 const char *wire_text(const char *text)
@@ -266,13 +259,17 @@ size_t wire_piece_size(const char *text, size_t size)
     return size;
 }
 
+uint64_t wire_hash(uint64_t hash, const void *data, size_t size)
+{
+    for (size_t i = 0; i < size; i++) {
+        hash = (hash ^ ((const uint8_t *)data)[i]) * UINT64_C(0x100000001b3);
+    }
+    return hash;
+}
+
 char *wire_digest(const char *text, size_t size, char ret[WIRE_DIGEST])
 {
-    uint64_t hash = UINT64_C(0xcbf29ce484222325); /* FNV-1a */
-    for (size_t i = 0; i < size; i++) {
-        hash = (hash ^ (uint8_t)text[i]) * UINT64_C(0x100000001b3);
-    }
-    snprintf(ret, WIRE_DIGEST, "%zu:%016" PRIx64, size, hash);
+    snprintf(ret, WIRE_DIGEST, "%zu:%016" PRIx64, size, wire_hash(WIRE_HASH_START, text, size));
     return ret;
 }
 
@@ -329,7 +326,7 @@ char *wire_base64(const void *data, size_t size)
 {
     const uint8_t *bytes = data;
     char *text = xmalloc((size + 2) / 3 * 4 + 1), *to = text;
-    for (size_t i = 0; text != NULL && i < size; i += 3) {
+    for (size_t i = 0; i < size; i += 3) {
         uint32_t bits = (uint32_t)bytes[i] << 16;
         bits |= i + 1 < size ? (uint32_t)bytes[i + 1] << 8 : 0;
         bits |= i + 2 < size ? (uint32_t)bytes[i + 2] : 0;
@@ -338,9 +335,7 @@ char *wire_base64(const void *data, size_t size)
         *to++ = i + 1 < size ? digits[bits >> 6 & 63] : '=';
         *to++ = i + 2 < size ? digits[bits & 63] : '=';
     }
-    if (text != NULL) {
-        *to = '\0';
-    }
+    *to = '\0';
     return text;
 }
 
@@ -349,7 +344,7 @@ void *wire_base64_read(const char *text, size_t *ret_size)
     size_t length = strcspn(text, "="), size = 0;
     uint8_t *bytes = xmalloc(length + 1);
     uint32_t bits = 0, held = 0;
-    for (size_t i = 0; bytes != NULL && i < length; i++) {
+    for (size_t i = 0; i < length; i++) {
         const char *digit = strchr(digits, text[i]);
         if (digit == NULL) {
             free(bytes);

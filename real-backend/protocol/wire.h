@@ -14,6 +14,7 @@
 
 #include "core/driver/fields.h"
 #include "core/event.h"
+#include "core/util/alloc.h"
 
 #define WIRE_VERSION 1
 #define WIRE_KEY     64  /* bytes of a key, and its NUL */
@@ -212,11 +213,22 @@ struct wire_said {
     bool more;          /* NOTE: another piece of the file follows */
 };
 
+/* The table of struct `s`, which messages call `name`. */
+#define WIRE_FIELDS(s, name, rows)                                                                 \
+    {                                                                                              \
+        name, rows, ARRAY_SIZE(rows), sizeof(s)                                                    \
+    }
+
 extern const struct cau_fields wire_fields_request, wire_fields_said, wire_fields_update;
 
 /* Adds one line with its end. A text that is NULL is left out. */
 void wire_write_request(struct cau_text *text, const struct wire_request *request);
 void wire_write_said(struct cau_text *text, const struct wire_said *said);
+
+/* Reads a text that is one JSON object into the struct that `fields` describes. Returns NULL, or a
+ * message (malloc'd). */
+char *wire_read_object(const char *text, size_t size, const struct cau_fields *fields, void *ret,
+                       struct cau_pool *pool);
 
 /* Reads one line (without its end). Texts and lists live as long as the pool; a text that is not
  * there is NULL. Returns false with a sentence (malloc'd). */
@@ -239,10 +251,14 @@ const char *wire_text(const char *text);
 /* How many of these bytes make the next piece: whole lines if possible, else whole characters. */
 size_t wire_piece_size(const char *text, size_t size);
 
+/* FNV-1a. `hash` is WIRE_HASH_START, or the hash of the preceding bytes. */
+#define WIRE_HASH_START UINT64_C(0xcbf29ce484222325)
+uint64_t wire_hash(uint64_t hash, const void *data, size_t size);
+
 /* "SIZE:HASH", to recognize a copy. It does not resist forgery. */
 char *wire_digest(const char *text, size_t size, char ret[WIRE_DIGEST]);
 
-/* Bytes as base64, one line, malloc'd (NULL: no memory), and back (NULL also for anything else). */
+/* Bytes as base64, one line, malloc'd, and back (NULL if the text is not base64). */
 char *wire_base64(const void *data, size_t size);
 void *wire_base64_read(const char *text, size_t *ret_size);
 

@@ -3,6 +3,7 @@
 #include "real-backend/node/plugin/plugin.h"
 #include "tests/lib/unit.h"
 
+#include "core/util/file.h"
 #include "real-backend/node/base/job.h"
 
 #include <errno.h>
@@ -246,7 +247,7 @@ static void test_grandchild(void)
     CU_ASSERT_EQUAL(heard.end.code, CAU_RC_OK);
     CU_ASSERT_TRUE(now_ms() - begun < 3000000);
     heard_done(&heard);
-    char *path = node_path("/grandchild"), *text = node_read_file(path, NULL);
+    char *path = node_path("/grandchild"), *text = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
     CU_ASSERT_PTR_NOT_NULL_FATAL(text);
     CU_ASSERT_EQUAL(kill((pid_t)strtol(text, NULL, 10), SIGKILL), 0);
     free(text);
@@ -309,7 +310,7 @@ static void test_scan(void)
     CU_ASSERT_EQUAL(heard.progress, 1);
     CU_ASSERT_FALSE(heard.end.restart); /* offered is not installed */
     heard_done(&heard);
-    char *path = node_path("/request"), *text = node_read_file(path, NULL);
+    char *path = node_path("/request"), *text = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
     CU_ASSERT_STRING_EQUAL(text, "{\"protocol\":1,\"verb\":\"Scan\",\"run\":\"r\",\"node\":\"n\","
                                  "\"arguments\":{},\"pins\":{},\"updates\":[]}\n");
     free(text);
@@ -494,9 +495,22 @@ static void test_texts(void)
     static const struct {
         const char *text;
         cau_msec ms;
-    } durations[] = {{"5", 300000}, {"90s", 90000}, {"1h30m", 5400000}, {"250ms", 250},
-                     {"0s", 0},     {"", -1},       {"m", -1},          {"5x", -1},
-                     {"1m1h", -1},  {"-5s", -1},    {"5m5", -1},        {"1d", 86400000}};
+    } durations[] = {{"5", 300000},
+                     {"90s", 90000},
+                     {"1h30m", 5400000},
+                     {"250ms", 250},
+                     {"0s", 0},
+                     {"", -1},
+                     {"m", -1},
+                     {"5x", -1},
+                     {"1m1h", -1},
+                     {"-5s", -1},
+                     {"5m5", -1},
+                     {"1d", 86400000},
+                     {"1.5h", 5400000},
+                     {"999999999", 59999999940000},
+                     {"99999d1h", 3155760000000},
+                     {"1h99999d", -1}};
     for (size_t i = 0; i < sizeof(durations) / sizeof(durations[0]); i++) {
         CU_ASSERT_EQUAL(plugin_duration(durations[i].text), durations[i].ms);
     }
@@ -542,7 +556,7 @@ int main(void)
         return 2;
     }
     char *folder = node_path(FOLDER);
-    int rc = node_make_dir(folder) == 0 ? UNIT_MAIN("plug-ins", tests) : 2;
+    int rc = cau_make_dirs(folder, 0700) == 0 ? UNIT_MAIN("plug-ins", tests) : 2;
     static const char *const left[] = {
         FOLDER "/x", FOLDER "/link", FOLDER "/plain", FOLDER "/writable", FOLDER, "/usr/lib/caucus",
         "/usr/lib",  "/usr",         "/request",      "/grandchild",      ""};

@@ -64,7 +64,8 @@ static inline void talk_begin(struct talk *talk, bool clusterless)
         dup2(down[0], 0);
         dup2(up[1], 1);
         close_range(3, ~0u, 0); /* or it would keep another session's pipes open */
-        _exit(node_session(clusterless));
+        node_session(clusterless);
+        _exit(0);
     }
     close(down[0]);
     close(up[1]);
@@ -139,7 +140,7 @@ static inline char *get(const char *name)
 {
     char path[300];
     snprintf(path, sizeof path, "%s/%s", root, name);
-    return node_read_file(path, NULL);
+    return cau_read_path(path, NODE_OUTPUT_MAX, NULL);
 }
 
 /* What the stand-ins say: the lock in the CIB ("" = there is no answer with quorum), the exit code
@@ -164,7 +165,7 @@ static inline void make_tools(void)
     char path[600];
     const char *old = getenv("PATH");
     snprintf(path, sizeof path, "%s/bin", root);
-    node_make_dir(path);
+    cau_make_dirs(path, 0700);
     put("bin/cibadmin",
         "#!/bin/sh\n"
         "case $1 in\n"

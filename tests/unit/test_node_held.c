@@ -3,6 +3,8 @@
 #define _GNU_SOURCE 1
 #include "tests/unit/node_rig.h"
 
+#include "core/util/file.h"
+
 #include <errno.h>
 
 static void test_lock_in_cluster(void)
@@ -180,7 +182,7 @@ static void test_marked_first(void)
     };
     static const char *const marks[] = {"PreScript " KEY_1, "Raise " KEY_1, "Restart " KEY_1,
                                         "Install " KEY_1};
-    char *boot = node_read_file("/proc/sys/kernel/random/boot_id", NULL);
+    char *boot = cau_read_path("/proc/sys/kernel/random/boot_id", NODE_OUTPUT_MAX, NULL);
     CU_ASSERT_PTR_NOT_NULL_FATAL(boot);
     boot[strcspn(boot, "\n")] = '\0';
     for (size_t i = 0; i < sizeof late / sizeof *late; i++) {
@@ -275,7 +277,7 @@ static void test_configurations(void)
     talk_begin(&talk, false);
     cluster(HELD_2, "0", true);
     char *folder = node_path("/etc/caucus/configurations");
-    CU_ASSERT_EQUAL(node_make_dir(folder), 0);
+    CU_ASSERT_EQUAL(cau_make_dirs(folder, 0700), 0);
     put("bin/runuser",
         "#!/bin/sh\necho \"$1 $2 $3\" >$CAUCUS_NODE_ROOT/ran; shift 3; exec \"$@\"\n", 0700);
     put("etc/caucus/configurations/tight",

@@ -1,4 +1,5 @@
 /* How often a watcher may ask the cluster's tools, and what it need not wait for. */
+#include "core/util/file.h"
 #include "real-backend/node/pace.h"
 #include "tests/unit/node_rig.h"
 
@@ -44,7 +45,7 @@ static void hints(void)
     struct pace pace;
     for (size_t i = 0; i < 2; i++) {
         char *folder = node_path("/%.*s", (int)(strrchr(files[i], '/') - files[i]), files[i]);
-        CU_ASSERT_EQUAL(node_make_dir(folder), 0);
+        CU_ASSERT_EQUAL(cau_make_dirs(folder, 0700), 0);
         free(folder);
     }
     pace_begin(&pace);
@@ -65,7 +66,7 @@ static long used_by(pid_t pid)
     unsigned long own, system, tools, tools_system;
     char path[64];
     snprintf(path, sizeof path, "/proc/%d/stat", pid);
-    char *text = node_read_file(path, NULL);
+    char *text = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
     const char *rest = text == NULL ? NULL : strrchr(text, ')');
     int got = rest == NULL
                   ? 0
@@ -106,7 +107,7 @@ static void watcher(void)
     send_request(&talk, (struct wire_request){.verb = WIRE_WATCH, .cluster = true});
     look_of(&talk);
     snprintf(path, sizeof path, "/proc/%d/task/%d/children", talk.pid, talk.pid);
-    char *children = node_read_file(path, NULL);
+    char *children = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
     if (children != NULL) { /* not every kernel tells */
         pid_t pid = (pid_t)strtol(children, NULL, 10);
         wait_for_questions(2);

@@ -1,5 +1,6 @@
 /* The probes of `caucus check`, asked through a session on a node that is a temporary folder. apt
  * is the real one, with that folder as its root; the other programs are stand-ins. */
+#include "core/util/file.h"
 #include "real-backend/node/plugin/plugin.h"
 #include "tests/unit/node_rig.h"
 
@@ -12,7 +13,7 @@ static void write_file(const char *name, const char *text)
 {
     CAU_OWNED char *folder = xasprintf("%s/%s", root, name);
     *strrchr(folder, '/') = '\0';
-    CU_ASSERT_EQUAL(node_make_dir(folder), 0);
+    CU_ASSERT_EQUAL(cau_make_dirs(folder, 0700), 0);
     put(name, text, 0700);
 }
 

@@ -1,5 +1,6 @@
 /* Restarts of a node: what is ordered, what is refused, and what is remembered for afterwards. */
 #define _GNU_SOURCE 1
+#include "core/util/file.h"
 #include "real-backend/node/look.h"
 #include "tests/unit/node_rig.h"
 
@@ -45,7 +46,7 @@ static void test_kinds_of_restart(void)
     put("bin/kexec",
         "#!/bin/sh\necho load >>$CAUCUS_NODE_ROOT/ordered\nexit $(cat $CAUCUS_NODE_ROOT/kexec)\n",
         0700);
-    CU_ASSERT_EQUAL(node_make_dir(folder), 0);
+    CU_ASSERT_EQUAL(cau_make_dirs(folder, 0700), 0);
     talk_begin(&talk, false);
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         put("ordered", "", 0600);

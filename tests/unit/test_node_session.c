@@ -2,6 +2,8 @@
 #define _GNU_SOURCE 1
 #include "tests/unit/node_rig.h"
 
+#include "core/util/file.h"
+
 #include <errno.h>
 
 static void test_lines(void)
@@ -173,12 +175,12 @@ static void test_watcher(void)
     CU_ASSERT_FALSE(look_of(&talk)->node.restart_needed);
     CU_ASSERT_FALSE(talk.said.look.has_cluster);
     char *folder = node_path(NODE_RUN);
-    node_make_dir(folder);
+    cau_make_dirs(folder, 0700);
     free(folder);
     put("run/reboot-required", "", 0600);
     CU_ASSERT_TRUE(look_of(&talk)->node.restart_needed);
     snprintf(path, sizeof path, "/proc/%d/task/%d/children", talk.pid, talk.pid);
-    children = node_read_file(path, NULL);
+    children = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
     if (children != NULL) { /* not every kernel tells */
         CU_ASSERT_EQUAL(kill((pid_t)strtol(children, NULL, 10), SIGKILL), 0);
     }

@@ -1,5 +1,6 @@
 /* An installation with the cluster stack stopped: the order of its steps, and that the stack is
  * started again whatever happens. tests/real/stack.sh does the same to a real Pacemaker. */
+#include "core/util/file.h"
 #include "real-backend/node/base/busy.h"
 #include "real-backend/node/base/note.h"
 #include "real-backend/node/stack.h"
@@ -36,7 +37,7 @@ static void set_up(void)
         0700);
     put("bin/corosync-cmapctl", "#!/bin/sh\nexit 1\n", 0700);
     CAU_OWNED char *plugins = node_path("/usr/local/lib/caucus/plugins");
-    CU_ASSERT_EQUAL(node_make_dir(plugins), 0);
+    CU_ASSERT_EQUAL(cau_make_dirs(plugins, 0700), 0);
     put("usr/local/lib/caucus/plugins/demo",
         "#!/bin/sh\n. $CAUCUS_NODE_ROOT/step\nread -r request\ncase $request in\n"
         "*Capabilities*) echo "

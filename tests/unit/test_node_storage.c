@@ -1,6 +1,7 @@
 /* When a node says that its storage is not whole: DRBD's words as its sources print them, and the
  * owner's probe. */
 #define _GNU_SOURCE 1
+#include "core/util/file.h"
 #include "real-backend/node/storage.h"
 #include "tests/unit/node_rig.h"
 
@@ -92,7 +93,7 @@ static void says(const char *expected)
 static void probes(void)
 {
     char *folder = node_path("/etc/caucus");
-    CU_ASSERT_EQUAL(node_make_dir(folder), 0);
+    CU_ASSERT_EQUAL(cau_make_dirs(folder, 0700), 0);
     put("bin/drbdsetup", "#!/bin/sh\nexit 20\n", 0700); /* no DRBD in the kernel */
     says("");
     put(STORAGE_PROBE, "#!/bin/sh\necho all is well\n", 0700);

@@ -44,8 +44,8 @@ static void answer(const struct plugin_request *request)
 const struct plugin_builtin plugin_apt = {
     .name = "apt",
     .capabilities = {.verbs = verbs,
-                     .verb_count = sizeof(verbs) / sizeof(verbs[0]),
+                     .verb_count = ARRAY_SIZE(verbs),
                      .arguments = arguments,
-                     .argument_count = sizeof(arguments) / sizeof(arguments[0])},
+                     .argument_count = ARRAY_SIZE(arguments)},
     .answer = answer,
 };

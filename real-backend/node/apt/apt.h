@@ -6,6 +6,7 @@
 #ifndef NODE_APT_H
 #define NODE_APT_H
 
+#include "real-backend/node/base/job.h"
 #include "real-backend/node/packages/packages.h"
 
 /* ---- what apt and dpkg print (parse.c) ---- */
@@ -28,11 +29,11 @@ struct apt_change {
 };
 struct apt_state {
     struct apt_package *list; /* by name */
-    uint32_t count, capacity;
+    uint32_t count;
 };
 struct apt_changes {
     struct apt_change *list; /* in apt's order */
-    uint32_t count, capacity;
+    uint32_t count;
     struct strv removed; /* Remv */
     struct strv kept;    /* "have been kept back" */
 };
@@ -93,7 +94,7 @@ struct apt_failure {
 };
 struct apt_failures {
     struct apt_failure *list;
-    uint32_t count, capacity;
+    uint32_t count;
 };
 void apt_parse_failures(struct apt_failures *ret, const char *errors);
 /* The last one of this package. */
@@ -126,18 +127,12 @@ struct apt_options {
     bool prefer_security; /* of two newer versions the one that a security archive has */
 };
 
-/* One run of one tool. False: it could not be started, or was canceled; `error` says why. */
-struct apt_run {
-    char *output, *errors; /* malloc'd, never NULL after a run */
-    int status;
-};
-void apt_run_done(struct apt_run *run);
-
 /* argv of apt-get with what every call has. */
 void apt_get(struct strv *argv, const struct apt_options *options);
-/* Runs it; `line` (may be NULL) hears standard output instead of `output`. Waits while somebody
- * else holds a lock that the tool does not wait for itself. */
-void apt_call(struct apt_run *ret, const struct strv *argv, const struct apt_options *options,
+/* Runs it; `ret` gets status, output and errors, even if it cannot be started. `line`
+ * (may be NULL) gets standard output instead of `output`. Waits while somebody else holds a lock
+ * that the tool does not wait for itself. */
+void apt_call(struct node_tool *ret, const struct strv *argv, const struct apt_options *options,
               void (*line)(void *ctx, const char *line, size_t size), void *ctx);
 
 /* The simulation of `verb` (dist-upgrade, install) with `words`; NULL, or a sentence. `exact`: what
@@ -163,7 +158,7 @@ void apt_read_sizes(struct apt_changes *changes, const struct apt_options *optio
 bool apt_interrupted(const struct apt_state *state);
 
 /* Tells and names what a failed call was about: "apt-get update: E ...". malloc'd. */
-char *apt_sentence(const char *what, const struct apt_run *run);
+char *apt_sentence(const char *what, const struct node_tool *run);
 
 /* ---- the check of space (room.c) ---- */
 

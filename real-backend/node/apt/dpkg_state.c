@@ -8,7 +8,6 @@
 #include "real-backend/node/base/job.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define QUERY_MS    60000 /* it may wait for a disk */
@@ -20,7 +19,7 @@ bool dpkg_unfinished(const char *status)
 {
     static const char *const states[] = {"unpacked", "half-configured", "half-installed",
                                          "triggers-awaited", "triggers-pending"};
-    for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(states); i++) {
         if (strcmp(status, states[i]) == 0) {
             return true;
         }
@@ -33,26 +32,18 @@ static char *sentence_about(char *output)
 {
     uint32_t count = 0;
     CAU_TEXT(names);
-    for (char *line = output, *next; *line != '\0'; line = next) {
-        char *end = line + strcspn(line, "\n");
-        next = *end == '\0' ? end : end + 1;
-        *end = '\0';
-        char *package = line + strcspn(line, " ");
-        package += *package == ' ' ? 1 : 0;
-        if (package > line) {
-            package[-1] = '\0';
-        }
-        if (dpkg_unfinished(line) && count++ < NAMED_MAX) {
-            cau_text_printf(&names, "%s%s (%s)", count == 1 ? "" : ", ", package, line);
+    for (char *package; (package = strsep(&output, "\n")) != NULL;) {
+        const char *status = strsep(&package, " ");
+        if (package != NULL && dpkg_unfinished(status) && count++ < NAMED_MAX) {
+            cau_text_item(&names, ", ", "%s (%s)", package, status);
         }
     }
     if (count > NAMED_MAX) {
         cau_text_printf(&names, " and %u more", count - NAMED_MAX);
     }
-    CAU_OWNED char *list = cau_text_take(&names);
     return count == 0 ? NULL
                       : xasprintf("dpkg has not finished %s: %s",
-                                  count == 1 ? "a package" : "some packages", wire_text(list));
+                                  count == 1 ? "a package" : "some packages", names.data);
 }
 
 static char *broken_dependencies(void)
@@ -83,7 +74,7 @@ char *node_packages_unfinished(void)
         why = why != NULL ? why : broken_dependencies();
     } else if (strstr(tool.errors, "no packages found") == NULL) {
         CAU_OWNED char *words = plugin_words(tool.errors, strlen(tool.errors), ERROR_MAX, true);
-        why = xasprintf("whether dpkg has unfinished packages is not known: %s", wire_text(words));
+        why = xasprintf("whether dpkg has unfinished packages is not known: %s", words);
     }
     return why;
 }

@@ -6,13 +6,11 @@
  */
 #include "real-backend/node/apt/work.h"
 
+#include "core/util/file.h"
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/base/job.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -21,10 +19,8 @@
 /* A package whose turn is over: what was printed since it began is kept under its name. */
 static void end_package(struct apt_work *work)
 {
-    struct apt_failures *all = &work->spoken;
     if (work->current != NULL) {
-        all->list = array_grow(all->list, all->count, sizeof(*all->list));
-        all->list[all->count++] = (struct apt_failure){
+        *ARRAY_APPEND(work->spoken.list, work->spoken.count) = (struct apt_failure){
             .name = work->current, .log = plugin_log(work->said.data, work->said.size)};
         work->current = NULL;
     }
@@ -38,7 +34,7 @@ static void on_line(void *ctx, const char *line, size_t size)
 {
     static const char *const steps[] = {"Unpacking ", "Setting up ", "Processing triggers for "};
     struct apt_work *work = ctx;
-    for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
         if (starts_with_n(line, size, steps[i])) {
             const char *name = line + strlen(steps[i]);
             end_package(work);
@@ -59,12 +55,9 @@ static void read_failures(struct apt_work *work, const char *errors)
     for (uint32_t i = 0; i < all->count; i++) {
         struct apt_failure *failure = &all->list[i];
         const struct apt_failure *spoken = apt_failure_find(&work->spoken, failure->name);
-        char *both = spoken == NULL
-                         ? NULL
-                         : xasprintf("%s\n%s", wire_text(spoken->log), wire_text(failure->log));
-        if (both != NULL) {
+        if (spoken != NULL) {
+            CAU_OWNED char *both = xasprintf("%s\n%s", spoken->log, failure->log);
             cau_replace(&failure->log, plugin_log(both, strlen(both)));
-            free(both);
         }
     }
 }
@@ -84,9 +77,9 @@ static void add_conffiles(struct strv *argv, const struct apt_options *options, 
 static void repair(struct apt_work *work)
 {
     STRV argv = {0};
-    CAU_AT_END(apt_run_done) struct apt_run run = {0};
+    NODE_TOOL run = {0};
     plugin_say_progress("dpkg was interrupted: finishing what it began");
-    strv_addf(&argv, "dpkg");
+    strv_add(&argv, "dpkg");
     add_conffiles(&argv, work->options, "");
     strv_split(&argv, "--configure -a", " ");
     apt_call(&run, &argv, work->options, on_line, work);
@@ -101,15 +94,13 @@ static void repair(struct apt_work *work)
  * ("Pathname to install is not absolute"), so where there are such it goes without. */
 static bool is_staged(struct apt_work *work, const struct strv *ids, const char **ret_how)
 {
-    struct strv missing = {0};
+    STRV missing = {0};
     bool in_place = false;
     work->why = apt_missing(&missing, &in_place, NULL, work->options, ids);
     if (work->why == NULL && missing.count > 0) {
         CAU_OWNED char *names = pkg_name_some(&missing);
-        work->why =
-            xasprintf("not downloaded, which an installation does not do: %s", wire_text(names));
+        work->why = xasprintf("not downloaded, which an installation does not do: %s", names);
     }
-    strv_clear(&missing);
     *ret_how = in_place ? "--download" : "--no-download";
     return work->why == NULL;
 }
@@ -124,7 +115,7 @@ static bool commit(struct apt_work *work)
 static void run_install(struct apt_work *work, const struct strv *ids, const char *how, bool again)
 {
     STRV argv = {0};
-    CAU_AT_END(apt_run_done) struct apt_run run = {0};
+    NODE_TOOL run = {0};
     apt_work_command(&argv, work->options, how, again);
     add_conffiles(&argv, work->options, "-oDpkg::Options::=");
     /* new packages are only what others need: apt may remove them later, old kernels above all */
@@ -141,18 +132,22 @@ static void run_install(struct apt_work *work, const struct strv *ids, const cha
     }
 }
 
+static void read_state_again(struct apt_work *work)
+{
+    apt_state_done(&work->state);
+    pkg_keep_first(&work->why, apt_state_read(&work->state));
+}
+
 static void install_all(struct apt_work *work)
 {
-    struct strv ids = {0};
+    STRV ids = {0};
     const char *how;
     bool again;
     pkg_be_patient();
     apt_tell_lock();
     if (apt_interrupted(&work->state)) {
         repair(work);
-        apt_state_done(&work->state);
-        char *why = apt_state_read(&work->state);
-        work->why = work->why != NULL ? work->why : why;
+        read_state_again(work);
     }
     apt_work_todo(&ids, work, &again);
     if (work->why == NULL && ids.count > 0 && !pkg_asked_to_end() &&
@@ -166,30 +161,18 @@ static void install_all(struct apt_work *work)
             apt_mark_finished();
         }
     }
-    strv_clear(&ids);
-    apt_state_done(&work->state);
-    char *why = apt_state_read(&work->state);
-    work->why = work->why != NULL ? work->why : why;
+    read_state_again(work);
 }
 
 /* ---- who wants a restart ---- */
 
-struct wish {
-    char *required, *packages; /* the two files, or NULL */
-    bool release;              /* a release upgrade is begun or to begin, by whichever plug-in */
+#define REQUIRED "/run/reboot-required"
+
+/* How things were before the installation. */
+struct before {
+    bool required; /* REQUIRED existed */
+    bool release;  /* a release upgrade is begun or to begin, by whichever plug-in */
 };
-
-static void wish_read(struct wish *ret)
-{
-    ret->required = node_read_file("/run/reboot-required", NULL);
-    ret->packages = node_read_file("/run/reboot-required.pkgs", NULL);
-}
-
-static void wish_done(struct wish *wish)
-{
-    free(wish->required);
-    free(wish->packages);
-}
 
 static bool named_in(const char *packages, const char *name)
 {
@@ -204,27 +187,27 @@ static bool named_in(const char *packages, const char *name)
 }
 
 /* The reason why everything that was installed wants one, malloc'd, or NULL. */
-static char *common_reason(const struct apt_work *work, const struct wish *before,
-                           const struct wish *after)
+static char *common_reason(const struct apt_work *work, const struct before *before, bool required,
+                           const char *packages)
 {
     if (before->release && !node_has(APT_BEGUN)) {
-        return xasprintf("the node has a new release");
+        return xstrdup("the node has a new release");
     }
     bool named = false;
     for (uint32_t i = 0; i < work->request->update_count; i++) {
-        named = named || named_in(after->packages, work->items[i].name);
+        named = named || named_in(packages, work->items[i].name);
     }
-    if (after->required != NULL && before->required == NULL && !named) {
-        return xasprintf("/run/reboot-required was written");
+    if (required && !before->required && !named) {
+        return xstrdup(REQUIRED " was written");
     }
     return NULL;
 }
 
-static void report_installed(const struct apt_work *work, const struct wish *before)
+static void report_installed(const struct apt_work *work, const struct before *before)
 {
-    CAU_AT_END(wish_done) struct wish after = {0};
-    wish_read(&after);
-    CAU_OWNED char *all = common_reason(work, before, &after);
+    bool required = access(REQUIRED, F_OK) == 0;
+    CAU_OWNED char *packages = cau_read_path(REQUIRED ".pkgs", NODE_OUTPUT_MAX, NULL);
+    CAU_OWNED char *all = common_reason(work, before, required, packages);
     all = all != NULL ? all : apt_needrestart(work->options);
     if (all != NULL) {
         plugin_say_note("restart", "%s", all);
@@ -233,7 +216,7 @@ static void report_installed(const struct apt_work *work, const struct wish *bef
     for (uint32_t i = 0; i < work->request->update_count; i++) {
         const struct apt_item *item = &work->items[i];
         bool there = apt_state_has(&work->state, item->name, item->version);
-        bool named = after.required != NULL && named_in(after.packages, item->name);
+        bool named = required && named_in(packages, item->name);
         any = any || there;
         /* one that failed may have asked for it before: the node must not go down on its account */
         apt_work_report(work, item, there && (named || all != NULL));
@@ -250,14 +233,12 @@ static void report_installed(const struct apt_work *work, const struct wish *bef
 void apt_install(const struct plugin_request *request, const struct apt_options *options)
 {
     struct apt_work work;
-    struct wish before;
     if (apt_work_init(&work, request, options)) {
-        wish_read(&before);
-        before.release = options->release != NULL || apt_release_begun(options);
+        struct before before = {.required = access(REQUIRED, F_OK) == 0,
+                                .release = options->release != NULL || apt_release_begun(options)};
         install_all(&work);
         work.ended = pkg_asked_to_end();
         report_installed(&work, &before);
-        wish_done(&before);
     } else {
         apt_work_refuse(&work);
     }

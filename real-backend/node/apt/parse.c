@@ -1,9 +1,6 @@
 /* What apt and dpkg print, taken apart: see apt.h. Their words are those of LC_ALL=C. */
 #include "real-backend/node/apt/apt.h"
 
-#include "core/util/alloc.h"
-
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -22,55 +19,41 @@ void apt_parse_state(struct apt_state *ret, const char *output, const char *nati
     *ret = (struct apt_state){0};
     while (next_line(&output, &line, &size)) {
         enum { NAME, ARCH, VERSION, WANT, STATUS, FLAGS, SIZE, SUMMARY, COLUMNS };
-        char *columns[COLUMNS];
+        CAU_OWNED char *row = xstrndup(line, size);
+        const char *columns[COLUMNS];
+        char *rest = row;
         for (int i = 0; i < COLUMNS; i++) {
-            size_t width = 0;
-            while (width < size && (i == SUMMARY || line[width] != '\t')) {
-                width++;
-            }
-            columns[i] = xstrndup(line, width);
-            size_t taken = width < size ? width + 1 : width;
-            line += taken;
-            size -= taken;
+            columns[i] = wire_text(i == SUMMARY ? rest : strsep(&rest, "\t"));
         }
         bool foreign = strcmp(columns[ARCH], native) != 0 && strcmp(columns[ARCH], "all") != 0 &&
                        *columns[ARCH] != '\0';
-        struct strv name = {0};
-        strv_addf(&name, "%.*s%s%s", (int)strcspn(columns[NAME], ":"), columns[NAME],
-                  foreign ? ":" : "", foreign ? columns[ARCH] : "");
-        ret->list = array_grow(ret->list, ret->count, sizeof(*ret->list));
-        ret->list[ret->count++] = (struct apt_package){
-            .name = xstrdup(name.list[0]),
-            .full = columns[NAME],
-            .version = columns[VERSION],
-            .want = columns[WANT],
-            .status = columns[STATUS],
-            .flags = columns[FLAGS],
+        *ARRAY_APPEND(ret->list, ret->count) = (struct apt_package){
+            .name = xasprintf("%.*s%s%s", (int)strcspn(columns[NAME], ":"), columns[NAME],
+                              foreign ? ":" : "", foreign ? columns[ARCH] : ""),
+            .full = xstrdup(columns[NAME]),
+            .version = xstrdup(columns[VERSION]),
+            .want = xstrdup(columns[WANT]),
+            .status = xstrdup(columns[STATUS]),
+            .flags = xstrdup(columns[FLAGS]),
             .installed = strtoull(columns[SIZE], NULL, 10) << 10,
-            .summary = columns[SUMMARY],
+            .summary = xstrdup(columns[SUMMARY]),
         };
-        strv_clear(&name);
-        free(columns[SIZE]);
-        free(columns[ARCH]);
     }
     if (ret->count > 0) {
         qsort(ret->list, ret->count, sizeof(*ret->list), by_name);
     }
 }
 
+static int has_name(const void *name, const void *package)
+{
+    return strcmp(name, ((const struct apt_package *)package)->name);
+}
+
 const struct apt_package *apt_state_find(const struct apt_state *state, const char *name)
 {
-    uint32_t low = 0, high = state->count;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        int order = strcmp(state->list[middle].name, name);
-        if (order == 0) {
-            return &state->list[middle];
-        }
-        low = order < 0 ? middle + 1 : low;
-        high = order < 0 ? high : middle;
-    }
-    return NULL;
+    return state->count == 0
+               ? NULL
+               : bsearch(name, state->list, state->count, sizeof *state->list, has_name);
 }
 
 bool apt_state_has(const struct apt_state *state, const char *name, const char *version)
@@ -86,7 +69,7 @@ void apt_state_done(struct apt_state *state)
         struct apt_package *package = &state->list[i];
         char *texts[] = {package->name, package->full,   package->version, package->summary,
                          package->want, package->status, package->flags};
-        for (size_t j = 0; j < sizeof(texts) / sizeof(texts[0]); j++) {
+        for (size_t j = 0; j < ARRAY_SIZE(texts); j++) {
             free(texts[j]);
         }
     }
@@ -123,7 +106,7 @@ static bool parse_inst(struct apt_change *ret, const char *line, size_t size)
     }
     *ret = (struct apt_change){
         .name = xstrndup(name, (size_t)(space - name)),
-        .old = old_end == NULL ? xstrndup("", 0) : xstrndup(old + 1, (size_t)(old_end - old - 1)),
+        .old = old_end == NULL ? xstrdup("") : xstrndup(old + 1, (size_t)(old_end - old - 1)),
         .version = xstrndup(version, (size_t)(version_end - version)),
         .origins = xstrndup(origins, (size_t)(origins_end - origins)),
     };
@@ -144,8 +127,7 @@ void apt_parse_simulation(struct apt_changes *ret, const char *output)
         }
         kept = starts_with_n(line, size, "The following packages have been kept back:");
         if (starts_with_n(line, size, "Inst ") && parse_inst(&change, line, size)) {
-            ret->list = array_grow(ret->list, ret->count, sizeof(*ret->list));
-            ret->list[ret->count++] = change;
+            *ARRAY_APPEND(ret->list, ret->count) = change;
         } else if (starts_with_n(line, size, "Remv ")) {
             const char *name = line + strlen("Remv ");
             strv_add_n(&ret->removed, name, strcspn(name, " \n"));
@@ -222,46 +204,34 @@ bool apt_parse_uris(const char *output, struct apt_changes *changes, struct strv
     return in_place;
 }
 
-/* The value of a line "FIELD: VALUE"; false when it is another one. */
-static bool field_of(const char *line, size_t size, const char *field, const char **ret,
-                     size_t *ret_size)
-{
-    bool is = starts_with_n(line, size, field);
-    *ret = line + strlen(field);
-    *ret_size = is ? size - strlen(field) : 0;
-    return is;
-}
-
 void apt_parse_show(const char *output, struct apt_changes *changes)
 {
-    const char *line, *value, *name = "", *version = "";
-    size_t size, width, name_size = 0, version_size = 0;
+    const char *line, *value;
+    size_t size;
+    CAU_OWNED char *name = NULL, *version = NULL;
     uint64_t installed = 0;
     for (bool more = true; more;) {
         more = next_line(&output, &line, &size);
         if (more && size > 0) {
-            if (field_of(line, size, "Package: ", &value, &width)) {
-                name = value;
-                name_size = width;
-            } else if (field_of(line, size, "Version: ", &value, &width)) {
-                version = value;
-                version_size = width;
-            } else if (field_of(line, size, "Installed-Size: ", &value, &width)) {
+            if ((value = skip_prefix(line, "Package: ")) != NULL) {
+                cau_replace(&name, xstrndup(value, strcspn(value, "\n")));
+            } else if ((value = skip_prefix(line, "Version: ")) != NULL) {
+                cau_replace(&version, xstrndup(value, strcspn(value, "\n")));
+            } else if ((value = skip_prefix(line, "Installed-Size: ")) != NULL) {
                 installed = strtoull(value, NULL, 10) << 10;
             }
             continue;
         }
-        for (uint32_t i = 0; i < changes->count; i++) { /* the end of a package */
+        for (uint32_t i = 0; name != NULL && i < changes->count; i++) { /* the end of a package */
             struct apt_change *change = &changes->list[i];
-            if (strcspn(change->name, ":") == name_size &&
-                strlen(change->version) == version_size &&
-                memcmp(change->name, name, name_size) == 0 &&
-                memcmp(change->version, version, version_size) == 0) {
+            if (strcspn(change->name, ":") == strlen(name) && starts_with(change->name, name) &&
+                streq(change->version, version)) {
                 change->installed = installed;
             }
         }
         installed = 0;
-        name_size = version_size = 0;
+        cau_replace(&name, NULL);
+        cau_replace(&version, NULL);
     }
 }
 
@@ -289,16 +259,13 @@ bool apt_parse_madison(const char *output, const char *name, const char *version
 
 bool apt_origin_is_security(const char *origins)
 {
-    while (*origins != '\0') {
-        origins += strspn(origins, ", ");
-        size_t size = strcspn(origins, ",");
-        static const char end[] = "-security";
-        size_t tail = sizeof(end) - 1;
-        if (starts_with_n(origins, size, "Debian-Security:") ||
-            (size >= tail && memcmp(origins + size - tail, end, tail) == 0)) {
+    STRV list = {0};
+    strv_split(&list, origins, ",");
+    for (uint32_t i = 0; i < list.count; i++) {
+        const char *origin = list.list[i] + strspn(list.list[i], " ");
+        if (starts_with(origin, "Debian-Security:") || ends_with(origin, "-security")) {
             return true;
         }
-        origins += size;
     }
     return false;
 }
@@ -308,8 +275,7 @@ bool apt_is_kernel(const char *name)
     static const char *const patterns[] = {"linux-image-[0-9]*", "linux-image-unsigned-[0-9]*",
                                            "pve-kernel-[0-9]*", "proxmox-kernel-[0-9]*",
                                            "raspberrypi-kernel"};
-    return pkg_fits_one(patterns, sizeof patterns / sizeof *patterns, name) &&
-           strstr(name, "-dbg") == NULL;
+    return pkg_fits_one(patterns, ARRAY_SIZE(patterns), name) && strstr(name, "-dbg") == NULL;
 }
 
 bool apt_name_wants_restart(const char *name)
@@ -324,8 +290,7 @@ bool apt_name_wants_restart(const char *name)
         "dbus",
         "dbus-daemon",
     };
-    return apt_is_kernel(name) ||
-           pkg_fits_one(patterns, sizeof(patterns) / sizeof(patterns[0]), name);
+    return apt_is_kernel(name) || pkg_fits_one(patterns, ARRAY_SIZE(patterns), name);
 }
 
 bool apt_id_scan(const char *id, char **ret_name, char **ret_version)

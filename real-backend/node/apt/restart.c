@@ -6,8 +6,6 @@
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/base/job.h"
 
-#include <unistd.h>
-
 #define NEEDRESTART_MS 300000
 #define RELEASE_MARK   "release-upgrade\n" /* the content of APT_BEGUN; otherwise it is empty */
 
@@ -42,8 +40,7 @@ void apt_mark_begun(const struct apt_options *options)
 
 void apt_mark_finished(void)
 {
-    CAU_OWNED char *path = node_path(APT_BEGUN);
-    unlink(path);
+    node_unlink(APT_BEGUN);
 }
 
 static bool release_finished_by_hand(const struct apt_options *options)
@@ -60,7 +57,7 @@ static bool release_finished_by_hand(const struct apt_options *options)
 static char *pending_reason(const struct apt_options *options)
 {
     return release_finished_by_hand(options)
-               ? xasprintf("an interrupted release upgrade has been finished")
+               ? xstrdup("an interrupted release upgrade has been finished")
                : ask_needrestart(options, apt_parse_stale_services);
 }
 

@@ -13,10 +13,10 @@
  * kernel: in its triggers or its script (initramfs-tools(7), update-initramfs(8)). */
 #include "real-backend/node/apt/apt.h"
 
+#include "core/util/file.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/packages/room.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -80,9 +80,8 @@ static void unpack_listed(struct room *room, const char *output, const struct ap
             unpack(room, changes[at], before[at]);
             at++;
         } else if (*line == '/') {
-            char *path = xstrndup(line, size);
+            CAU_OWNED char *path = xstrndup(line, size);
             add_file(room, path, &folder, &device);
-            free(path);
         }
     }
 }
@@ -90,19 +89,19 @@ static void unpack_listed(struct room *room, const char *output, const struct ap
 static void unpack_all(struct room *room, const struct apt_state *state,
                        const struct apt_changes *changes)
 {
-    const struct apt_change **listed = xcalloc(changes->count + 1, sizeof *listed);
-    CAU_OWNED uint64_t *before = xcalloc(changes->count + 1, sizeof *before);
+    CAU_OWNED const struct apt_change **listed = xcalloc(changes->count, sizeof *listed);
+    CAU_OWNED uint64_t *before = xcalloc(changes->count, sizeof *before);
     STRV argv = {0};
     uint32_t count = 0;
     strv_split(&argv, "dpkg-query -L", " ");
-    for (uint32_t i = 0; listed != NULL && before != NULL && i < changes->count; i++) {
+    for (uint32_t i = 0; i < changes->count; i++) {
         const struct apt_change *change = &changes->list[i];
         const struct apt_package *package = apt_state_find(state, change->name);
         uint64_t old = package == NULL || *change->old == '\0' ? 0 : package->installed;
         if (package == NULL || *change->old == '\0' || apt_is_kernel(change->name)) {
             unpack_to_usr(room, change, old);
         } else {
-            strv_addf(&argv, "%s", package->full);
+            strv_add(&argv, package->full);
             listed[count] = change;
             before[count++] = old;
         }
@@ -111,7 +110,6 @@ static void unpack_all(struct room *room, const struct apt_state *state,
     if (count > 0 && node_tool_run(&tool) == 0) {
         unpack_listed(room, tool.output, listed, before, count);
     }
-    free(listed);
 }
 
 /* ---- kernels ---- */
@@ -122,9 +120,9 @@ static bool renews_initrd(const struct apt_state *state, const char *name)
     static const char *const kinds[] = {"postinst", "triggers"};
     const struct apt_package *package = apt_state_find(state, name);
     bool renews = false;
-    for (size_t i = 0; package != NULL && !renews && i < sizeof kinds / sizeof *kinds; i++) {
+    for (size_t i = 0; package != NULL && !renews && i < ARRAY_SIZE(kinds); i++) {
         CAU_OWNED char *path = xasprintf("/var/lib/dpkg/info/%s.%s", package->full, kinds[i]);
-        CAU_OWNED char *text = path == NULL ? NULL : node_read_file(path, NULL);
+        CAU_OWNED char *text = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
         renews = text != NULL && strstr(text, "update-initramfs") != NULL;
     }
     return renews;

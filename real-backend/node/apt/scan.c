@@ -11,7 +11,6 @@
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/base/job.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -91,31 +90,29 @@ static void choose(struct scan *scan)
     }
 }
 
+static bool breaks_pin(const struct scan *scan, const struct apt_change *change)
+{
+    const char *pin = pkg_pin(scan->request, change->name);
+    return pin != NULL && strcmp(pin, change->version) != 0;
+}
+
 /* Adds the pinned version of what the set needs besides; false when nothing was to be added. */
 static bool pin_needed(struct scan *scan)
 {
     bool added = false;
     for (uint32_t i = 0; i < scan->changes.count; i++) {
         const struct apt_change *change = &scan->changes.list[i];
-        const char *pin = pkg_pin(scan->request, change->name);
-        STRV id = {0};
-        if (pin == NULL || strcmp(pin, change->version) == 0) {
+        if (!breaks_pin(scan, change)) {
             continue;
         }
-        strv_addf(&id, "%s=%s", change->name, pin);
-        if (!strv_contains(&scan->chosen, id.list[0]) &&
-            apt_available(&scan->options, change->name, pin)) {
-            strv_addf(&scan->chosen, "%s", id.list[0]);
+        const char *pin = pkg_pin(scan->request, change->name);
+        CAU_OWNED char *id = xasprintf("%s=%s", change->name, pin);
+        if (!strv_contains(&scan->chosen, id) && apt_available(&scan->options, change->name, pin)) {
+            strv_add(&scan->chosen, id);
             added = true;
         }
     }
     return added;
-}
-
-static bool breaks_pin(const struct scan *scan, const struct apt_change *change)
-{
-    const char *pin = pkg_pin(scan->request, change->name);
-    return pin != NULL && strcmp(pin, change->version) != 0;
 }
 
 /* Adds the argument that makes apt keep a package as it is. */
@@ -175,7 +172,7 @@ static bool drop_dependents(struct scan *scan, bool conflict)
             !(conflict && pkg_pin(scan->request, name) != NULL)) {
             strv_add_once(&scan->drift.dependents, name);
         } else {
-            strv_addf(&scan->chosen, "%s", all.list[i]);
+            strv_add(&scan->chosen, all.list[i]);
         }
     }
     return scan->chosen.count < all.count;
@@ -207,7 +204,7 @@ static void say_unknown(const struct scan *scan)
 {
     STRV known = {0};
     for (uint32_t i = 0; i < scan->state.count; i++) {
-        strv_addf(&known, "%s", scan->state.list[i].name);
+        strv_add(&known, scan->state.list[i].name);
     }
     strv_add_all(&known, &scan->excluded);
     pkg_note_unmatched(&scan->options.common, &known);
@@ -222,7 +219,7 @@ static void say_held(const struct scan *scan)
         const struct apt_package *package = apt_state_find(&scan->state, name);
         bool hold = package != NULL && strcmp(package->want, "hold") == 0;
         if (pkg_is_queried(options, name) && !strv_contains(&scan->excluded, name)) {
-            strv_addf(hold ? &held : &kept, "%s", name);
+            strv_add(hold ? &held : &kept, name);
         }
     }
     pkg_say_names("held", "on hold, not updated", &held);
@@ -259,7 +256,7 @@ static void offer_change(const struct scan *scan, const struct apt_change *chang
             : xasprintf("%s; now %s, from %s", package == NULL ? change->name : package->summary,
                         change->old, change->origins);
     plugin_say_update(&(struct wire_update){
-        .id = wire_text(id),
+        .id = id,
         .name = change->name,
         .version = change->version,
         .title = title,
@@ -279,7 +276,7 @@ static void find_repairs(struct scan *scan)
         const struct apt_package *package = &scan->state.list[i];
         if (*package->version != '\0' && dpkg_unfinished(package->status) &&
             find_change(&scan->changes, package->name) == NULL) {
-            strv_addf(&scan->repairs, "%s", package->name);
+            strv_add(&scan->repairs, package->name);
         }
     }
 }
@@ -292,7 +289,7 @@ static void offer_repair(const struct apt_package *package)
                                             "anything else can be installed",
                                             package->status);
     plugin_say_update(&(struct wire_update){
-        .id = wire_text(id),
+        .id = id,
         .name = package->name,
         .version = package->version,
         .title = title,
@@ -305,7 +302,7 @@ static void offer_repair(const struct apt_package *package)
 static char *refresh(const struct apt_options *options)
 {
     STRV argv = {0};
-    CAU_AT_END(apt_run_done) struct apt_run run = {0};
+    NODE_TOOL run = {0};
     apt_get(&argv, options);
     strv_split(&argv, "-q -o APT::Update::Error-Mode=any update", " ");
     apt_call(&run, &argv, options, NULL, NULL);
@@ -315,7 +312,7 @@ static char *refresh(const struct apt_options *options)
 static bool has_security_label(const struct apt_options *options)
 {
     STRV argv = {0};
-    CAU_AT_END(apt_run_done) struct apt_run run = {0};
+    NODE_TOOL run = {0};
     strv_split(&argv, "apt-cache policy", " ");
     apt_call(&run, &argv, options, NULL, NULL);
     return strstr(run.output, "l=Debian-Security") != NULL;
@@ -347,7 +344,7 @@ static void freeze(struct scan *scan, const char *name)
         return;
     }
     add_frozen(&scan->options.frozen, &scan->state, name);
-    strv_addf(&scan->excluded, "%s", name);
+    strv_add(&scan->excluded, name);
 }
 
 /* True if `changes` touch an excluded package that was not yet frozen. */
@@ -407,14 +404,12 @@ static char *look(struct scan *scan)
     why = why != NULL ? why : check_excluded(scan);
     why = why != NULL ? why : pkg_check_removals(&scan->changes.removed, &scan->options.common);
     if (why == NULL && scan->changes.count > 0) {
-        struct strv ids = {0}, files = {0};
+        STRV ids = {0}, files = {0};
         bool in_place;
         for (uint32_t i = 0; i < scan->changes.count; i++) {
             strv_addf(&ids, "%s=%s", scan->changes.list[i].name, scan->changes.list[i].version);
         }
         why = apt_missing(&files, &in_place, &scan->changes, &scan->options, &ids);
-        strv_clear(&ids);
-        strv_clear(&files);
         apt_read_sizes(&scan->changes, &scan->options);
     }
     find_repairs(scan);

@@ -1,34 +1,28 @@
 /* Staging and probing of the plug-in apt: the exact versions that were offered, downloaded. */
 #include "real-backend/node/apt/work.h"
 
-#include <stdlib.h>
-
 /* Downloads `ids`; `ret_missing`: those that are not there afterwards. */
 static void download(struct apt_work *work, const struct strv *ids, bool again,
                      struct strv *ret_missing)
 {
     STRV argv = {0};
-    CAU_AT_END(apt_run_done) struct apt_run run = {0};
+    NODE_TOOL run = {0};
     CAU_AT_END(apt_changes_done) struct apt_changes changes = {0};
     bool in_place;
     apt_tell_lock();
     apt_work_command(&argv, work->options, "--download-only", again);
     if (apt_interrupted(&work->state)) {
-        strv_addf(&argv, "-oDebug::NoLocking=1"); /* else apt-get wants it repaired first */
+        strv_add(&argv, "-oDebug::NoLocking=1"); /* else apt-get wants it repaired first */
     }
-    strv_addf(&argv, "install");
+    strv_add(&argv, "install");
     apt_add_ids(&argv, ids);
     apt_call(&run, &argv, work->options, NULL, NULL);
     if (run.status != 0) {
         apt_work_fail(work, "apt-get --download-only", &run);
     }
-    char *blind = apt_simulate(&changes, work->options, "install", ids, true);
-    blind =
-        blind != NULL ? blind : apt_missing(ret_missing, &in_place, &changes, work->options, ids);
-    if (work->why == NULL) {
-        work->why = blind;
-    } else {
-        free(blind);
+    if (pkg_keep_first(&work->why, apt_simulate(&changes, work->options, "install", ids, true))) {
+        pkg_keep_first(&work->why,
+                       apt_missing(ret_missing, &in_place, &changes, work->options, ids));
     }
 }
 

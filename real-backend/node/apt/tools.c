@@ -4,31 +4,20 @@
 #include "real-backend/node/apt/apt.h"
 
 #include "core/util/clock.h"
+#include "core/util/file.h"
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/base/job.h"
 
 #include <ctype.h>
-#include <dirent.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #define LOCK_RETRY_MS 500
 #define QUERY_MS      300000 /* a tool that only looks takes milliseconds; it may wait for a disk */
 #define END_GRACE_MS  1500   /* between SIGTERM and SIGKILL, when a CANCEL is enforced */
 
-void apt_run_done(struct apt_run *run)
-{
-    free(run->output);
-    free(run->errors);
-    *run = (struct apt_run){0};
-}
-
-static void run_once(struct apt_run *ret, const struct strv *argv, bool conffiles_new,
+static void run_once(struct node_tool *ret, const struct strv *argv, bool conffiles_new,
                      cau_msec limit_ms, void (*line)(void *ctx, const char *line, size_t size),
                      void *ctx)
 {
@@ -42,7 +31,7 @@ static void run_once(struct apt_run *ret, const struct strv *argv, bool conffile
         conffiles_new ? "UCF_FORCE_CONFFNEW=1" : "UCF_FORCE_CONFFOLD=1",
         NULL,
     };
-    struct node_tool tool = {
+    *ret = (struct node_tool){
         .argv = (const char *const *)argv->list,
         .env = quiet,
         .limit_ms = limit_ms,
@@ -51,26 +40,22 @@ static void run_once(struct apt_run *ret, const struct strv *argv, bool conffile
         .line = line,
         .ctx = ctx,
     };
-    int rc = node_tool_run(&tool);
-    ret->status = tool.status;
-    if (rc == 0) {
-        ret->output = tool.output;
-        ret->errors = tool.errors;
-        return;
+    int rc = node_tool_run(ret);
+    ret->env = NULL;
+    if (rc != 0) {
+        ret->output = xstrdup("");
+        ret->errors = xasprintf("E: %s cannot be started: %s", argv->list[0], strerror(-rc));
     }
-    node_tool_done(&tool);
-    ret->output = xstrndup("", 0);
-    ret->errors = xasprintf("E: %s cannot be started: %s", argv->list[0], strerror(-rc));
 }
 
 /* Locks that apt-get and dpkg give up at once. */
-static bool is_locked(const struct apt_run *run)
+static bool is_locked(const struct node_tool *run)
 {
     return run->status != 0 && (strstr(run->errors, "Could not get lock ") != NULL ||
                                 strstr(run->errors, "lock was locked by another process") != NULL);
 }
 
-void apt_call(struct apt_run *ret, const struct strv *argv, const struct apt_options *options,
+void apt_call(struct node_tool *ret, const struct strv *argv, const struct apt_options *options,
               void (*line)(void *ctx, const char *line, size_t size), void *ctx)
 {
     cau_msec until = clock_monotonic_ms() + options->common.lock_wait_ms;
@@ -85,7 +70,7 @@ void apt_call(struct apt_run *ret, const struct strv *argv, const struct apt_opt
             plugin_say_note("lock", "waiting: %s", wire_text(why));
             told = true;
         }
-        apt_run_done(ret);
+        node_tool_done(ret);
         poll(NULL, 0, LOCK_RETRY_MS);
     }
 }
@@ -94,16 +79,12 @@ void apt_call(struct apt_run *ret, const struct strv *argv, const struct apt_opt
 void apt_tell_lock(void)
 {
     struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
-    int fd = open("/var/lib/dpkg/lock-frontend", O_RDWR | O_CLOEXEC);
+    NODE_FD fd = open("/var/lib/dpkg/lock-frontend", O_RDWR | O_CLOEXEC);
     if (fd >= 0 && fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK) {
-        char path[64];
-        snprintf(path, sizeof path, "/proc/%d/comm", (int)lock.l_pid);
-        CAU_OWNED char *name = node_read_file(path, NULL);
+        CAU_OWNED char *path = xasprintf("/proc/%d/comm", (int)lock.l_pid);
+        CAU_OWNED char *name = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
         plugin_say_note("lock", "waiting: dpkg is in use by process %d (%.*s)", (int)lock.l_pid,
                         (int)strcspn(wire_text(name), "\n"), wire_text(name));
-    }
-    if (fd >= 0) {
-        close(fd);
     }
 }
 
@@ -133,7 +114,7 @@ static void apt_cache(struct strv *argv, const struct apt_options *options, cons
     strv_split(argv, verb, " ");
 }
 
-char *apt_sentence(const char *what, const struct apt_run *run)
+char *apt_sentence(const char *what, const struct node_tool *run)
 {
     CAU_OWNED char *why = apt_parse_error(run->errors), *unmet = apt_parse_unmet(run->output);
     return unmet != NULL ? xasprintf("%s: unmet dependencies: %s", what, unmet)
@@ -157,59 +138,54 @@ char *apt_simulate(struct apt_changes *ret, const struct apt_options *options, c
                    const struct strv *words, bool exact)
 {
     STRV argv = {0};
-    CAU_AT_END(apt_run_done) struct apt_run run = {0};
-    char *why = NULL;
+    NODE_TOOL run = {0};
     apt_get(&argv, options);
     strv_split(&argv, "-q -s -o Debug::NoLocking=1", " ");
     if (exact) {
-        strv_addf(&argv, "--no-install-recommends");
+        strv_add(&argv, "--no-install-recommends");
     }
-    strv_addf(&argv, "%s", verb);
+    strv_add(&argv, verb);
     apt_add_ids(&argv, words);
     apt_add_ids(&argv, &options->frozen);
     run_once(&run, &argv, false, QUERY_MS, NULL, NULL);
     *ret = (struct apt_changes){0};
-    if (run.status == 0) {
-        apt_parse_simulation(ret, run.output);
-        why = options->release != NULL ? options->release->check(ret) : NULL;
-    } else {
+    if (run.status != 0) {
         CAU_OWNED char *what = xasprintf("apt-get -s %s", verb);
-        why = apt_sentence(wire_text(what), &run);
+        return apt_sentence(what, &run);
     }
-    return why;
+    apt_parse_simulation(ret, run.output);
+    return options->release != NULL ? options->release->check(ret) : NULL;
 }
 
 char *apt_missing(struct strv *ret, bool *ret_in_place, struct apt_changes *changes,
                   const struct apt_options *options, const struct strv *ids)
 {
     STRV argv = {0};
-    CAU_AT_END(apt_run_done) struct apt_run run = {0};
-    char *why = NULL;
+    NODE_TOOL run = {0};
     apt_get(&argv, options);
     strv_split(&argv, "-qq --print-uris --no-install-recommends -o Debug::NoLocking=1 install",
                " ");
     apt_add_ids(&argv, ids);
     run_once(&run, &argv, false, QUERY_MS, NULL, NULL);
-    if (run.status == 0) {
-        *ret_in_place = apt_parse_uris(run.output, changes, ret);
-    } else {
-        why = apt_sentence("apt-get --print-uris", &run);
+    if (run.status != 0) {
+        return apt_sentence("apt-get --print-uris", &run);
     }
-    return why;
+    *ret_in_place = apt_parse_uris(run.output, changes, ret);
+    return NULL;
 }
 
-static void ask(struct apt_run *ret, const char *const *words)
+static void ask(struct node_tool *ret, const char *const *words)
 {
     STRV argv = {0};
     for (; *words != NULL; words++) {
-        strv_addf(&argv, "%s", *words);
+        strv_add(&argv, *words);
     }
     run_once(ret, &argv, false, QUERY_MS, NULL, NULL);
 }
 
 char *apt_state_read(struct apt_state *ret)
 {
-    CAU_AT_END(apt_run_done) struct apt_run native = {0}, run = {0};
+    NODE_TOOL native = {0}, run = {0};
     char *why = NULL;
     *ret = (struct apt_state){0};
     ask(&native, (const char *const[]){"dpkg", "--print-architecture", NULL});
@@ -226,7 +202,7 @@ char *apt_state_read(struct apt_state *ret)
 void apt_read_sizes(struct apt_changes *changes, const struct apt_options *options)
 {
     STRV argv = {0};
-    CAU_AT_END(apt_run_done) struct apt_run run = {0};
+    NODE_TOOL run = {0};
     apt_cache(&argv, options, "show");
     for (uint32_t i = 0; i < changes->count; i++) {
         strv_addf(&argv, "%s=%s", changes->list[i].name, changes->list[i].version);
@@ -237,17 +213,17 @@ void apt_read_sizes(struct apt_changes *changes, const struct apt_options *optio
 
 bool apt_available(const struct apt_options *options, const char *name, const char *version)
 {
-    CAU_AT_END(apt_run_done) struct apt_run run = {0};
+    NODE_TOOL run = {0};
     STRV argv = {0};
     apt_cache(&argv, options, "madison");
-    strv_addf(&argv, "%s", name);
+    strv_add(&argv, name);
     run_once(&run, &argv, false, QUERY_MS, NULL, NULL);
     return run.status == 0 && apt_parse_madison(run.output, name, version);
 }
 
 bool apt_older(const char *version, const char *than)
 {
-    CAU_AT_END(apt_run_done) struct apt_run run = {0};
+    NODE_TOOL run = {0};
     ask(&run, (const char *const[]){"dpkg", "--compare-versions", version, "lt", than, NULL});
     return run.status == 0;
 }
@@ -260,13 +236,11 @@ bool apt_interrupted(const struct apt_state *state)
         }
     }
     /* what dpkg did not get round to writing into its database */
-    DIR *updates = opendir("/var/lib/dpkg/updates");
+    STRV updates = {0};
+    node_list_dir("/var/lib/dpkg/updates", &updates);
     bool found = false;
-    for (struct dirent *entry; updates != NULL && (entry = readdir(updates)) != NULL;) {
-        found = found || isdigit((unsigned char)entry->d_name[0]);
-    }
-    if (updates != NULL) {
-        closedir(updates);
+    for (uint32_t i = 0; i < updates.count; i++) {
+        found = found || isdigit((unsigned char)*updates.list[i]);
     }
     return found;
 }

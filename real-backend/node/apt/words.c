@@ -1,10 +1,8 @@
 /* What apt, dpkg and needrestart say when something is wrong, taken apart: see apt.h. */
 #include "real-backend/node/apt/apt.h"
 
-#include "core/util/alloc.h"
 #include "real-backend/node/packages/restart.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -89,8 +87,7 @@ void apt_parse_failures(struct apt_failures *ret, const char *errors)
             failure.reason = plugin_words(line, size, REASON_MAX, true);
             failure.error = status_in(line, size);
         }
-        ret->list = array_grow(ret->list, ret->count, sizeof(*ret->list));
-        ret->list[ret->count++] = failure;
+        *ARRAY_APPEND(ret->list, ret->count) = failure;
         said = errors;
     }
 }
@@ -116,7 +113,7 @@ char *apt_failure_cause(const struct apt_failure *failure)
         return xstrdup(reason); /* dpkg itself could not go on */
     }
     CAU_OWNED char *cause = plugin_cause(log);
-    return xasprintf("%s (%s)", wire_text(cause), reason);
+    return xasprintf("%s (%s)", cause, reason);
 }
 
 void apt_failures_done(struct apt_failures *failures)

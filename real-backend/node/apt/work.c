@@ -1,8 +1,6 @@
 /* What a staging and an installation of the plug-in apt have in common: see work.h. */
 #include "real-backend/node/apt/work.h"
 
-#include "core/util/alloc.h"
-
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,8 +9,7 @@
 static char *status_of(const struct apt_state *state, const char *name)
 {
     const struct apt_package *package = apt_state_find(state, name);
-    return package == NULL ? xasprintf("%s", "")
-                           : xasprintf("%s %s", package->version, package->status);
+    return package == NULL ? xstrdup("") : xasprintf("%s %s", package->version, package->status);
 }
 
 bool apt_work_init(struct apt_work *work, const struct plugin_request *request,
@@ -20,11 +17,7 @@ bool apt_work_init(struct apt_work *work, const struct plugin_request *request,
 {
     *work = (struct apt_work){.request = request, .options = options};
     cau_text_init(&work->said);
-    work->items = xcalloc(request->update_count + 1, sizeof(*work->items));
-    if (work->items == NULL) {
-        work->why = xasprintf("no memory");
-        return false;
-    }
+    work->items = xcalloc(request->update_count, sizeof(*work->items));
     work->why = apt_state_read(&work->state);
     for (uint32_t i = 0; work->why == NULL && i < request->update_count; i++) {
         struct apt_item *item = &work->items[i];
@@ -42,7 +35,7 @@ bool apt_work_init(struct apt_work *work, const struct plugin_request *request,
 
 void apt_work_done(struct apt_work *work)
 {
-    for (uint32_t i = 0; work->items != NULL && i < work->request->update_count; i++) {
+    for (uint32_t i = 0; i < work->request->update_count; i++) {
         free(work->items[i].name);
         free(work->items[i].version);
         free(work->items[i].before);
@@ -67,7 +60,7 @@ void apt_work_todo(struct strv *ret, const struct apt_work *work, bool *ret_agai
         bool again = same && (strcmp(package->flags, "ok") != 0 ||
                               strcmp(package->status, "half-installed") == 0);
         if (!same || again || strcmp(package->status, "config-files") == 0) {
-            strv_addf(ret, "%s", item->update->id);
+            strv_add(ret, item->update->id);
             *ret_again = *ret_again || again;
         }
     }
@@ -80,19 +73,17 @@ bool apt_work_is_exact(struct apt_work *work, const struct strv *ids)
     work->why = apt_simulate(&changes, work->options, "install", ids, true);
     for (uint32_t i = 0; i < changes.count; i++) {
         CAU_OWNED char *id = xasprintf("%s=%s", changes.list[i].name, changes.list[i].version);
-        if (id != NULL && !strv_contains(ids, id)) {
-            strv_addf(&extra, "%s", id);
+        if (!strv_contains(ids, id)) {
+            strv_add(&extra, id);
         }
     }
     if (work->why == NULL && extra.count > 0) {
         CAU_OWNED char *names = pkg_name_some(&extra);
-        work->why =
-            xasprintf("apt would also install what was not asked for: %s", wire_text(names));
+        work->why = xasprintf("apt would also install what was not asked for: %s", names);
     } else if (work->why == NULL && changes.removed.count > 0 &&
                !work->options->common.allow_remove) {
         CAU_OWNED char *names = pkg_name_some(&changes.removed);
-        work->why =
-            xasprintf("apt would remove packages, and AllowRemove is false: %s", wire_text(names));
+        work->why = xasprintf("apt would remove packages, and AllowRemove is false: %s", names);
     }
     return work->why == NULL;
 }
@@ -101,26 +92,23 @@ void apt_work_command(struct strv *argv, const struct apt_options *options, cons
                       bool again)
 {
     apt_get(argv, options);
-    strv_addf(argv, "-q");
-    strv_addf(argv, "%s", how);
-    strv_addf(argv, "--no-install-recommends"); /* those that belong to it are among the ids */
+    strv_add(argv, "-q");
+    strv_add(argv, how);
+    strv_add(argv, "--no-install-recommends"); /* those that belong to it are among the ids */
     if (!options->common.allow_remove) {
-        strv_addf(argv, "--no-remove");
+        strv_add(argv, "--no-remove");
     }
     if (again) {
-        strv_addf(argv, "--reinstall");
+        strv_add(argv, "--reinstall");
     }
 }
 
 /* ---- reporting ---- */
 
-void apt_work_fail(struct apt_work *work, const char *what, const struct apt_run *run)
+void apt_work_fail(struct apt_work *work, const char *what, const struct node_tool *run)
 {
-    CAU_TEXT(said);
-    cau_text_say(&said, work->said.data);
-    cau_text_say(&said, run->output);
-    cau_text_say(&said, run->errors);
-    cau_replace(&work->log, plugin_log(said.data, said.size));
+    CAU_OWNED char *said = xasprintf("%s%s%s", work->said.data, run->output, run->errors);
+    cau_replace(&work->log, plugin_log(said, strlen(said)));
     work->why = apt_sentence(what, run);
 }
 
@@ -138,7 +126,7 @@ static char *describe_failure(const struct apt_work *work, const struct apt_item
         return xstrdup(work->why);
     }
     CAU_OWNED char *now = status_of(&work->state, item->name);
-    const char *is = *wire_text(now) != '\0' ? now : "not there";
+    const char *is = *now != '\0' ? now : "not there";
     return xasprintf("%sdpkg has it as: %s",
                      work->ended ? "the installation was ended in the middle; " : "", is);
 }
@@ -154,7 +142,7 @@ void apt_work_report(const struct apt_work *work, const struct apt_item *item, b
     CAU_OWNED char *now = status_of(&work->state, item->name);
     if (apt_state_has(&work->state, item->name, item->version)) {
         update.outcome = CAU_UPDATE_SUCCEEDED;
-    } else if (work->ended && strcmp(wire_text(now), wire_text(item->before)) == 0) {
+    } else if (work->ended && strcmp(now, wire_text(item->before)) == 0) {
         update.outcome = CAU_UPDATE_CANCELED;
     } else {
         const struct apt_failure *failure = apt_failure_find(&work->failures, item->name);

@@ -46,7 +46,7 @@ void apt_work_command(struct strv *argv, const struct apt_options *options, cons
                       bool again);
 
 /* `what` has failed: `why` and `log` say it. */
-void apt_work_fail(struct apt_work *work, const char *what, const struct apt_run *run);
+void apt_work_fail(struct apt_work *work, const char *what, const struct node_tool *run);
 
 /* Says what dpkg has of an update now. */
 void apt_work_report(const struct apt_work *work, const struct apt_item *item, bool restart);

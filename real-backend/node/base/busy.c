@@ -11,8 +11,6 @@
 
 #include <fcntl.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 static int held = -1;
@@ -21,11 +19,8 @@ bool node_busy_begin(const struct node_job *job, const char *what)
 {
     struct flock whole = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
     int fd = held < 0 ? node_create(NODE_RUN "/busy", O_RDWR) : -1;
-    if (fd >= 0 && fcntl(fd, F_OFD_SETLK, &whole) < 0) {
-        close(fd);
-        fd = -1;
-    }
-    if (fd < 0) {
+    if (fd < 0 || fcntl(fd, F_OFD_SETLK, &whole) < 0) {
+        node_close(&fd);
         return false;
     }
     held = fd;
@@ -42,10 +37,7 @@ int node_busy_fd(void)
 
 void node_busy_end(void)
 {
-    if (held >= 0) {
-        close(held);
-    }
-    held = -1;
+    node_close(&held);
 }
 
 char *node_busy_read(void)
@@ -53,14 +45,9 @@ char *node_busy_read(void)
     char text[200] = "";
     CAU_OWNED char *path = node_path(NODE_RUN "/busy");
     struct flock whole = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
-    int fd = path == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC);
-    if (fd >= 0 && fcntl(fd, F_OFD_GETLK, &whole) == 0 && whole.l_type != F_UNLCK) {
-        ssize_t got = read(fd, text, sizeof text - 1);
-        snprintf(text + (got > 0 ? got : 0), sizeof text - (size_t)(got > 0 ? got : 0), "%s",
-                 got > 0 ? "" : "busy");
+    NODE_FD fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0 || fcntl(fd, F_OFD_GETLK, &whole) < 0 || whole.l_type == F_UNLCK) {
+        return xstrdup("");
     }
-    if (fd >= 0) {
-        close(fd);
-    }
-    return xstrdup(text);
+    return xstrdup(read(fd, text, sizeof text - 1) > 0 ? text : "busy");
 }

@@ -3,7 +3,7 @@
 #define NODE_BUSY_H
 
 /* What node_busy_begin was told by the job that is under way, "Install KEY"; "" when none is.
- * malloc'd; NULL: no memory. */
+ * malloc'd. */
 char *node_busy_read(void);
 
 /* Where a program that holds it finds the descriptor; it must not pass it on. */

@@ -11,7 +11,6 @@ static const struct {
     {"zypper", "zypper", " suse opensuse sles "},
     {"dnf", "dnf", " rhel fedora centos "},
 };
-#define MANAGERS (sizeof managers / sizeof *managers)
 
 char *node_os_release(const char *key)
 {
@@ -32,7 +31,7 @@ static const char *of_family(const char *key)
     CAU_OWNED char *value = node_os_release(key);
     for (char *rest = value, *word; (word = strsep(&rest, " ")) != NULL;) {
         CAU_OWNED char *family = xasprintf(" %s ", word);
-        for (size_t i = 0; i < MANAGERS; i++) {
+        for (size_t i = 0; i < ARRAY_SIZE(managers); i++) {
             if (strstr(managers[i].families, family) != NULL) {
                 return managers[i].plugin;
             }
@@ -45,7 +44,7 @@ const char *node_package_manager(void)
 {
     const char *plugin = of_family("ID");
     plugin = plugin != NULL ? plugin : of_family("ID_LIKE");
-    for (size_t i = 0; plugin == NULL && i < MANAGERS; i++) {
+    for (size_t i = 0; plugin == NULL && i < ARRAY_SIZE(managers); i++) {
         plugin = node_has("/usr/bin/%s", managers[i].program) ? managers[i].plugin : NULL;
     }
     return plugin != NULL ? plugin : "apt";

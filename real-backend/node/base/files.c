@@ -3,28 +3,19 @@
 
 #include "core/util/file.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <time.h>
+#include <sys/mman.h>
 #include <unistd.h>
-
-#define READ_MAX ((size_t)64 << 20)
 
 static char *path_of(const char *format, va_list arguments)
 {
-    const char *root = getenv("CAUCUS_NODE_ROOT");
-    char *path, *whole;
-    if (vasprintf(&path, format, arguments) < 0) {
-        return NULL;
-    }
-    int size = asprintf(&whole, "%s%s", root == NULL ? "" : root, path);
-    free(path);
-    return size < 0 ? NULL : whole;
+    CAU_OWNED char *path = xvasprintf(format, arguments);
+    return xasprintf("%s%s", wire_text(getenv("CAUCUS_NODE_ROOT")), path);
 }
 
 char *node_path(const char *format, ...)
@@ -42,70 +33,79 @@ bool node_has(const char *format, ...)
     va_start(arguments, format);
     CAU_OWNED char *path = path_of(format, arguments);
     va_end(arguments);
-    return path != NULL && access(path, F_OK) == 0;
+    return access(path, F_OK) == 0;
 }
 
-int node_make_dir(const char *path)
+/* Creates the directory of a file, if it is missing. 0 or -errno. */
+static int make_parent(const char *path)
 {
-    CAU_OWNED char *copy = xstrdup(path);
-    int rc = copy == NULL ? -ENOMEM : 0;
-    for (char *at = copy; rc == 0 && at != NULL;) {
-        at = strchr(at + 1, '/');
-        if (at != NULL) {
-            *at = '\0';
-        }
-        rc = mkdir(copy, 0700) == 0 || errno == EEXIST ? 0 : -errno;
-        if (at != NULL) {
-            *at = '/';
-        }
-    }
-    return rc;
-}
-
-/* The path of a file whose folder is there; NULL with an -errno. */
-static char *path_to(const char *where, int *ret_rc)
-{
-    char *path = node_path("%s", where);
-    CAU_OWNED char *folder =
-        path == NULL ? NULL : xstrndup(path, (size_t)(strrchr(path, '/') - path));
-    *ret_rc = folder == NULL ? -ENOMEM : node_make_dir(folder);
-    if (*ret_rc != 0) {
-        free(path);
-        return NULL;
-    }
-    return path;
+    CAU_OWNED char *parent = xstrndup(path, (size_t)(strrchr(path, '/') - path));
+    return cau_make_dirs(parent, 0700);
 }
 
 int node_create(const char *where, int flags)
 {
-    int rc;
-    CAU_OWNED char *path = path_to(where, &rc);
-    int fd = path == NULL ? rc : open(path, flags | O_CREAT | O_CLOEXEC, 0600);
-    return path != NULL && fd < 0 ? -errno : fd;
+    CAU_OWNED char *path = node_path("%s", where);
+    int rc = make_parent(path);
+    if (rc < 0) {
+        return rc;
+    }
+    int fd = open(path, flags | O_CREAT | O_CLOEXEC, 0600);
+    return fd < 0 ? -errno : fd;
 }
 
 int node_write(const char *where, const char *text)
 {
-    int rc;
-    CAU_OWNED char *path = path_to(where, &rc);
-    return path == NULL ? rc : cau_file_replace(path, 0600, text, strlen(text));
+    CAU_OWNED char *path = node_path("%s", where);
+    int rc = make_parent(path);
+    return rc < 0 ? rc : cau_file_replace(path, 0600, text, strlen(text));
 }
 
-char *node_read_file(const char *path, size_t *ret_size)
+bool node_unlink(const char *where)
 {
-    size_t size = 0;
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0) {
-        return NULL;
+    CAU_OWNED char *path = node_path("%s", where);
+    return unlink(path) == 0;
+}
+
+char *node_temp_file(const char *name)
+{
+    CAU_OWNED char *path = node_path(NODE_RUN "/%s.XXXXXX", name);
+    NODE_FD fd = make_parent(path) == 0 ? mkstemp(path) : -1;
+    return fd < 0 ? NULL : xstrdup(path);
+}
+
+int node_memory_file(const char *name, unsigned flags, const char *text)
+{
+    int fd = memfd_create(name, flags);
+    if (fd >= 0 && cau_write_all(fd, text, strlen(text)) < 0) {
+        node_close(&fd);
     }
-    char *data = cau_read_all(fd, READ_MAX, &size);
-    int error = errno;
-    close(fd);
-    errno = error;
-    if (ret_size != NULL) {
-        *ret_size = size;
+    return fd;
+}
+
+void node_close(int *fd)
+{
+    if (*fd >= 0) {
+        close(*fd);
     }
-    return data;
+    *fd = -1;
+}
+
+int node_list_dir(const char *path, struct strv *ret)
+{
+    DIR *directory = opendir(path);
+    if (directory == NULL) {
+        return -errno;
+    }
+    for (const struct dirent *entry; (errno = 0, entry = readdir(directory)) != NULL;) {
+        if (!streq(entry->d_name, ".") && !streq(entry->d_name, "..")) {
+            strv_add(ret, entry->d_name);
+        }
+    }
+    int rc = -errno;
+    closedir(directory);
+    strv_sort(ret);
+    return rc;
 }
 
 char *node_read(const char *format, ...)
@@ -114,5 +114,10 @@ char *node_read(const char *format, ...)
     va_start(arguments, format);
     CAU_OWNED char *path = path_of(format, arguments);
     va_end(arguments);
-    return path == NULL ? NULL : node_read_file(path, NULL);
+    return cau_read_path(path, NODE_OUTPUT_MAX, NULL);
+}
+
+char *node_read_file(const char *path, size_t *ret_size)
+{
+    return cau_read_path(path, NODE_OUTPUT_MAX, ret_size);
 }

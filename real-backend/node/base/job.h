@@ -6,6 +6,7 @@
 #ifndef NODE_JOB_H
 #define NODE_JOB_H
 
+#include "core/util/strv.h"
 #include "real-backend/node/base/tool.h"
 #include "real-backend/protocol/node.h"
 #include "real-backend/protocol/wire.h"
@@ -39,6 +40,8 @@ void node_say_note(struct node_job *job, const char *name, const char *text);
 void node_say_end(struct node_job *job, enum cau_result_code code, int32_t error,
                   const char *format, ...) __attribute__((format(printf, 4, 5)));
 
+void node_say_ok(struct node_job *job); /* an END of OK, without a message */
+
 /* The END of something that failed for a cause that has a name: one of those of cau_result. */
 void node_say_unfit(struct node_job *job, enum cau_reason why, int32_t error, const char *sentence);
 
@@ -62,7 +65,7 @@ bool node_may_begin(struct node_job *job, const char *what);
 bool node_busy_begin(const struct node_job *job, const char *what);
 void node_busy_end(void);
 
-/* "ROOT" + `format`, malloc'd or NULL: ROOT is "", or $CAUCUS_NODE_ROOT in tests. */
+/* "ROOT" + `format`, malloc'd: ROOT is "", or $CAUCUS_NODE_ROOT in tests. */
 char *node_path(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /* Is there something at "ROOT" + `format`? */
@@ -77,18 +80,31 @@ void node_prune(const char *where, bool (*ours)(const char *name), size_t keep);
 void node_latest(const char *where, bool (*ours)(const char *name), size_t count,
                  void (*each)(void *ctx, const char *path), void *ctx);
 
-/* Makes a directory and those above it, 0700. 0 or -errno. */
-int node_make_dir(const char *path);
+/* Adds the names in a directory, except "." and "..", and sorts the list. 0 or -errno. */
+int node_list_dir(const char *path, struct strv *ret);
 
 /* A file at "ROOT" + `where`, whose folder is made: opened, made if it is not there (a descriptor,
  * or -errno); or written whole, whatever it was before (0 or -errno). */
 int node_create(const char *where, int flags);
 int node_write(const char *where, const char *text);
 
-/* A file, whole, malloc'd and NUL-ended, at most 64 MiB; NULL with errno. */
-char *node_read_file(const char *path, size_t *ret_size);
+/* Removes the file at "ROOT" + `where`. True if this call removed it. */
+bool node_unlink(const char *where);
 
-/* The same of "ROOT" + `format`. */
+/* Creates an empty file NODE_RUN/NAME.XXXXXX. Returns its path (malloc'd), or NULL. */
+char *node_temp_file(const char *name);
+
+/* A file without a name that contains `text`. `flags` are those of memfd_create(2). Returns a
+ * descriptor, or -1 with errno. */
+int node_memory_file(const char *name, unsigned flags, const char *text);
+
+/* Closes a descriptor unless it is negative, and sets it to -1. NODE_FD declares one that is closed
+ * at the end of its block. */
+void node_close(int *fd);
+#define NODE_FD CAU_AT_END(node_close) int
+
+/* The file at "ROOT" + `format`, malloc'd, up to NODE_OUTPUT_MAX; NULL with errno. */
 char *node_read(const char *format, ...) __attribute__((format(printf, 1, 2)));
+char *node_read_file(const char *path, size_t *ret_size);
 
 #endif

@@ -10,20 +10,18 @@
  * What the boot loader starts is its own business. Where a restart of ours did not bring the kernel
  * that waited, it is not asked for again: NODE_STATE/kernel has that kernel, the boot before, and
  * whether the operator was told, a line each. */
-#define _GNU_SOURCE 1
 #include "real-backend/node/base/kernel.h"
 
+#include "core/util/file.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/base/note.h"
 
 #include <ctype.h>
-#include <dirent.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #define MEMORY NODE_STATE "/kernel"
 
@@ -132,9 +130,7 @@ static char *version_at(const char *image, size_t size, size_t offset)
         return NULL;
     }
     char *text = xstrndup(image + offset, size - offset < 400 ? size - offset : 400);
-    if (text != NULL) {
-        text[strcspn(text, "\n")] = '\0';
-    }
+    text[strcspn(text, "\n")] = '\0';
     return text;
 }
 
@@ -164,19 +160,17 @@ static char *find_version(const char *image, size_t size, const char *version)
 static char *text_of(const char *path, const char *version)
 {
     struct stat about;
-    char *text = NULL;
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd >= 0 && fstat(fd, &about) == 0 && about.st_size > 0) {
-        size_t size = (size_t)about.st_size;
-        char *image = mmap(NULL, size, PROT_READ, MAP_PRIVATE, fd, 0);
-        if (image != MAP_FAILED) {
-            text = find_version(image, size, version);
-            munmap(image, size);
-        }
+    NODE_FD fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0 || fstat(fd, &about) < 0 || about.st_size <= 0) {
+        return NULL;
     }
-    if (fd >= 0) {
-        close(fd);
+    size_t size = (size_t)about.st_size;
+    char *image = mmap(NULL, size, PROT_READ, MAP_PRIVATE, fd, 0);
+    if (image == MAP_FAILED) {
+        return NULL;
     }
+    char *text = find_version(image, size, version);
+    munmap(image, size);
     return text;
 }
 
@@ -184,10 +178,10 @@ static char *text_of(const char *path, const char *version)
 static const char *release_of(const char *name)
 {
     static const char *const images[] = {"vmlinuz-", "vmlinux-", "Image-", "image-"};
-    for (size_t i = 0; i < sizeof images / sizeof *images; i++) {
-        size_t size = strlen(images[i]);
-        if (strncmp(name, images[i], size) == 0 && isdigit((unsigned char)name[size])) {
-            return name + size;
+    for (size_t i = 0; i < ARRAY_SIZE(images); i++) {
+        const char *release = skip_prefix(name, images[i]);
+        if (release != NULL && isdigit((unsigned char)*release)) {
+            return release;
         }
     }
     return NULL;
@@ -209,9 +203,9 @@ static bool is_container(void)
 {
     CAU_OWNED char *path = node_path("/proc/1/environ");
     size_t size = 0;
-    CAU_OWNED char *environment = path == NULL ? NULL : node_read_file(path, &size);
+    CAU_OWNED char *environment = cau_read_path(path, NODE_OUTPUT_MAX, &size);
     static const char word[] = "\0container=";
-    bool told = environment != NULL && (strncmp(environment, word + 1, strlen(word + 1)) == 0 ||
+    bool told = environment != NULL && (starts_with(environment, word + 1) ||
                                         memmem(environment, size, word, sizeof word - 1) != NULL);
     return told || node_has("/run/systemd/container") || node_has("/run/host/container-manager") ||
            node_has("/.dockerenv") || node_has("/run/.containerenv");
@@ -221,21 +215,19 @@ static bool is_container(void)
 static char *newest_image(const struct utsname *running)
 {
     CAU_OWNED char *path = node_path("/boot");
-    char *newest = NULL;
-    DIR *folder = path == NULL ? NULL : opendir(path);
-    for (struct dirent *at; folder != NULL && (at = readdir(folder)) != NULL;) {
-        const char *release = release_of(at->d_name);
+    const char *newest = NULL;
+    STRV names = {0};
+    node_list_dir(path, &names);
+    for (uint32_t i = 0; i < names.count; i++) {
+        const char *release = release_of(names.list[i]);
         const char *best = newest == NULL ? running->release : release_of(newest);
         if (release != NULL && same_flavour(release, running->release) &&
             kernel_compare(release, best) >= (newest != NULL) &&
             is_complete(release, running->release)) {
-            cau_replace(&newest, xstrdup(at->d_name));
+            newest = names.list[i];
         }
     }
-    if (folder != NULL) {
-        closedir(folder);
-    }
-    return newest;
+    return newest == NULL ? NULL : xstrdup(newest);
 }
 
 char *kernel_waiting(const struct utsname *running)
@@ -244,8 +236,7 @@ char *kernel_waiting(const struct utsname *running)
     if (image == NULL || strcmp(release_of(image), running->release) != 0) {
         return image == NULL ? NULL : xstrdup(release_of(image));
     }
-    CAU_OWNED char *path = node_path("/boot/%s", image),
-                   *text = path == NULL ? NULL : text_of(path, running->version);
+    CAU_OWNED char *path = node_path("/boot/%s", image), *text = text_of(path, running->version);
     return text != NULL && strstr(text, running->version) == NULL ? xstrdup(text) : NULL;
 }
 
@@ -260,23 +251,16 @@ struct memory {
 static void remember(const char *kernel, const char *before, bool told)
 {
     CAU_OWNED char *text = xasprintf("%s\n%s\n%s\n", kernel, before, told ? "told" : "");
-    if (text != NULL) {
-        node_write(MEMORY, text);
-    }
+    node_write(MEMORY, text);
 }
 
 static struct memory recall(void)
 {
     struct memory memory = {.text = node_read(MEMORY)};
     char *rest = memory.text;
-    const char *lines[3];
-    for (size_t i = 0; i < 3; i++) {
-        const char *line = rest == NULL ? NULL : strsep(&rest, "\n");
-        lines[i] = wire_text(line);
-    }
-    memory.kernel = lines[0];
-    memory.before = lines[1];
-    memory.told = *lines[2] != '\0';
+    memory.kernel = wire_text(strsep(&rest, "\n"));
+    memory.before = wire_text(strsep(&rest, "\n"));
+    memory.told = *wire_text(strsep(&rest, "\n")) != '\0';
     return memory;
 }
 
@@ -302,7 +286,7 @@ static bool is_wanted(const char *waiting, const struct utsname *running, const 
                       "%s; no restart is asked for it again",
                       waiting, running->release);
         remember(waiting, memory.before, true);
-        node_note(wire_text(note));
+        node_note(note);
     }
     free(memory.text);
     return wanted;
@@ -312,7 +296,7 @@ void kernel_see(struct kernel_seen *seen, const struct utsname *running, const c
 {
     struct stat about = {0};
     CAU_OWNED char *path = node_path("/boot");
-    bool there = path != NULL && stat(path, &about) == 0;
+    bool there = stat(path, &about) == 0;
     bool same = seen->known && about.st_mtim.tv_sec == seen->changed.tv_sec &&
                 about.st_mtim.tv_nsec == seen->changed.tv_nsec;
     if (same) {

@@ -1,7 +1,6 @@
 /* See modules.h. */
 #include "real-backend/node/base/modules.h"
 
-#include "core/util/owned.h"
 #include "real-backend/node/base/kernel.h"
 
 #include <stdio.h>
@@ -16,11 +15,10 @@ struct installed {
  * the slash, and so has "installed-weak from KERNEL". */
 static bool next_installed(const char **at, struct installed *ret)
 {
-    while (**at != '\0') {
+    const char *line;
+    size_t size;
+    while (next_line(at, &line, &size)) {
         char state[16] = "";
-        const char *line = *at;
-        *at += strcspn(line, "\n");
-        *at += **at == '\n';
         if (sscanf(line, "%127[^/,\n]%*[/, ]%*[^,\n], %127[^,\n], %*[^:\n]: %9s", ret->name,
                    ret->kernel, state) == 3 &&
             strcmp(state, "installed") == 0) {
@@ -42,17 +40,15 @@ static bool is_installed(const char *status, const char *name, const char *kerne
 
 char *modules_missing(const char *status, const char *kernel)
 {
-    CAU_TEXT(names);
+    STRV names = {0};
     const char *at = status;
     for (struct installed module; next_installed(&at, &module);) {
-        CAU_OWNED char *item = xasprintf(", %s,", module.name);
-        CAU_OWNED char *listed = xasprintf("%s,", names.data);
-        if (kernel_compare(module.kernel, kernel) < 0 && strstr(listed, item) == NULL &&
+        if (kernel_compare(module.kernel, kernel) < 0 &&
             !is_installed(status, module.name, kernel)) {
-            cau_text_printf(&names, ", %s", module.name);
+            strv_add_once(&names, module.name);
         }
     }
-    return xasprintf("%s", names.size > 0 ? names.data + 2 : "");
+    return strv_join(&names, ", ");
 }
 
 void modules_report(struct node_job *job)
@@ -70,7 +66,7 @@ void modules_report(struct node_job *job)
     CAU_OWNED char *waiting = kernel_waiting(&running);
     char *kernel = waiting != NULL ? waiting : running.release;
     kernel[strcspn(kernel, " ")] = '\0';
-    CAU_OWNED char *missing = modules_missing(wire_text(tool.output), kernel);
+    CAU_OWNED char *missing = modules_missing(tool.output, kernel);
     if (*missing != '\0') {
         CAU_OWNED char *text = xasprintf(
             "kernel %s lacks DKMS modules that an older kernel has: %s; install its headers and "

@@ -5,11 +5,9 @@
 #include "real-backend/node/base/job.h"
 
 #include <fcntl.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
-#include <unistd.h>
 
 #define NOTES  NODE_RUN "/notes"
 #define KEPT_S 3600
@@ -17,10 +15,9 @@
 void node_note(const char *sentence)
 {
     CAU_OWNED char *line = xasprintf("%s\n", sentence);
-    int fd = line == NULL ? -1 : node_create(NOTES, O_WRONLY | O_APPEND);
+    NODE_FD fd = node_create(NOTES, O_WRONLY | O_APPEND);
     if (fd >= 0) {
         cau_write_all(fd, line, strlen(line));
-        close(fd);
     }
 }
 
@@ -28,12 +25,10 @@ char *node_notes(void)
 {
     CAU_OWNED char *path = node_path(NOTES), *text = NULL;
     struct stat about;
-    if (path != NULL && stat(path, &about) == 0 && time(NULL) - about.st_mtime < KEPT_S) {
-        text = node_read_file(path, NULL);
+    if (stat(path, &about) == 0 && time(NULL) - about.st_mtime < KEPT_S) {
+        text = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
     }
-    CAU_TEXT(notes);
-    for (char *rest = text, *line; rest != NULL && (line = strsep(&rest, "\n")) != NULL;) {
-        cau_text_printf(&notes, "%s%s", notes.size == 0 || *line == '\0' ? "" : "; ", line);
-    }
-    return notes.size == 0 ? NULL : cau_text_take(&notes);
+    STRV notes = {0};
+    strv_split(&notes, wire_text(text), "\n");
+    return notes.count == 0 ? NULL : strv_join(&notes, "; ");
 }

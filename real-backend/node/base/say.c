@@ -6,17 +6,12 @@
 #include "real-backend/node/base/job.h"
 
 #include <stdarg.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <unistd.h>
 
 void node_say(int out, const struct wire_said *said)
 {
     CAU_TEXT(text);
     wire_write_said(&text, said);
-    if (!text.failed) {
-        cau_write_all(out, text.data, text.size);
-    }
+    cau_write_all(out, text.data, text.size);
 }
 
 void node_say_update(struct node_job *job, const struct wire_update *update)
@@ -59,15 +54,17 @@ void node_say_unfit(struct node_job *job, enum cau_reason why, int32_t error, co
 void node_say_end(struct node_job *job, enum cau_result_code code, int32_t error,
                   const char *format, ...)
 {
-    CAU_OWNED char *sentence = NULL;
     va_list arguments;
     va_start(arguments, format);
-    if (vasprintf(&sentence, format, arguments) < 0) {
-        sentence = NULL;
-    }
+    CAU_OWNED char *sentence = xvasprintf(format, arguments);
     va_end(arguments);
-    struct wire_said said = {.code = code_of(code), .error = error, .text = wire_text(sentence)};
+    struct wire_said said = {.code = code_of(code), .error = error, .text = sentence};
     end(job, &said);
+}
+
+void node_say_ok(struct node_job *job)
+{
+    end(job, &(struct wire_said){.code = CAU_RC_OK, .text = ""});
 }
 
 void node_say_lock(struct node_job *job, enum cau_result_code code, const char *lock,

@@ -10,12 +10,12 @@ char *secrets_remove(const char *text, const struct wire_pair *arguments, uint32
     if (text == NULL) {
         return NULL;
     }
-    char *copy = xasprintf("%s", text);
+    char *copy = xstrdup(text);
     for (uint32_t i = 0; i < count; i++) {
         if (!cau_is_secret_name(arguments[i].name)) {
             continue;
         }
-        CAU_OWNED char *lines = xasprintf("%s", wire_text(arguments[i].value));
+        CAU_OWNED char *lines = xstrdup(wire_text(arguments[i].value));
         for (char *rest = lines, *line; (line = strsep(&rest, "\r\n")) != NULL;) {
             cau_replace(&copy, cau_redact_value(copy, line));
         }

@@ -1,6 +1,7 @@
 /* See self.h. */
 #include "real-backend/node/base/self.h"
 
+#include "core/util/file.h"
 #include "real-backend/node/base/job.h"
 
 #include <errno.h>
@@ -10,12 +11,8 @@
 uint64_t node_hash_file(const char *path)
 {
     size_t size;
-    CAU_OWNED char *bytes = node_read_file(path, &size);
-    uint64_t hash = UINT64_C(0xcbf29ce484222325);
-    for (size_t i = 0; bytes != NULL && i < size; i++) {
-        hash = (hash ^ (uint8_t)bytes[i]) * UINT64_C(0x100000001b3);
-    }
-    return bytes == NULL ? 0 : hash;
+    CAU_OWNED char *bytes = cau_read_path(path, NODE_OUTPUT_MAX, &size);
+    return bytes == NULL ? 0 : wire_hash(WIRE_HASH_START, bytes, size);
 }
 
 void node_complete_path(void)
@@ -24,13 +21,11 @@ void node_complete_path(void)
                                               "/usr/bin",        "/sbin",          "/bin"};
     CAU_TEXT(path);
     cau_text_say(&path, wire_text(getenv("PATH")));
-    for (size_t i = 0; i < sizeof directories / sizeof *directories; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(directories); i++) {
         CAU_OWNED char *directory = node_path("%s", directories[i]);
-        cau_text_printf(&path, "%s%s", path.size > 0 ? ":" : "", directory);
+        cau_text_item(&path, ":", "%s", directory);
     }
-    if (!path.failed) {
-        setenv("PATH", path.data, 1);
-    }
+    setenv("PATH", path.data, 1);
 }
 
 char *node_self_exec_error(int error)

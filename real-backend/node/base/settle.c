@@ -1,11 +1,9 @@
 /* See settle.h. crm_simulate takes a file and writes two. All are files without a name, seen by it
  * through inherited descriptors: a CIB holds passwords, and nothing of it is left behind however
  * this process ends. */
-#define _GNU_SOURCE 1
 #include "real-backend/node/base/settle.h"
 
 #include "core/util/file.h"
-#include "core/util/text.h"
 #include "real-backend/node/base/job.h"
 
 #include <stdio.h>
@@ -35,11 +33,10 @@ static void wave_begin(struct wave *wave, struct node_settle *one, bool plan_onl
     const char *cib = one->rest == NULL ? one->cib : one->rest;
     *wave = (struct wave){.one = one,
                           .plan_only = plan_only,
-                          .in = memfd_create("cib", 0),
+                          .in = node_memory_file("cib", 0, cib),
                           .out = memfd_create("cib-then", 0),
                           .graph = memfd_create("graph", 0)};
-    if (wave->in < 0 || wave->out < 0 || wave->graph < 0 ||
-        cau_write_all(wave->in, cib, strlen(cib)) != 0) {
+    if (wave->in < 0 || wave->out < 0 || wave->graph < 0) {
         return;
     }
     snprintf(wave->paths[0], sizeof wave->paths[0], "/proc/self/fd/%d", wave->in);
@@ -49,7 +46,7 @@ static void wave_begin(struct wave *wave, struct node_settle *one, bool plan_onl
                                 "--xml-file",     wave->paths[0],
                                 "--save-graph",   wave->paths[2],
                                 "--output-as=xml"};
-    size_t count = sizeof argv / sizeof *argv;
+    size_t count = ARRAY_SIZE(argv);
     memcpy(wave->argv, argv, sizeof argv);
     if (!plan_only) {
         wave->argv[count++] = "--save-output";
@@ -101,34 +98,27 @@ static bool wave_end(struct wave *wave)
     struct node_settle *one = wave->one;
     struct node_tool *tool = &wave->tool;
     bool more = false;
-    size_t size;
-    int rc = wave->argv[0] == NULL ? -1 : node_tool_end(tool);
-    bool is_here = rc == 0 && tool->status != 127;
+    bool is_here = node_tool_end(tool) == 0 && tool->status != 127;
     bool answered = is_here && tool->status == 0;
-    char *rest = answered && !wave->plan_only ? node_read_file(wave->paths[1], &size) : NULL;
+    char *rest =
+        answered && !wave->plan_only ? cau_read_path(wave->paths[1], NODE_OUTPUT_MAX, NULL) : NULL;
     if (answered && wave->plan_only) {
-        one->graph = node_read_file(wave->paths[2], &size);
-        one->answer = tool->output;
-        tool->output = NULL;
+        one->graph = cau_read_path(wave->paths[2], NODE_OUTPUT_MAX, NULL);
+        one->answer = node_tool_take(tool);
     } else if (rest != NULL && *rest != '\0') {
         more = !at_rest(one->answer, tool->output);
         if (one->graph == NULL) {
-            one->graph = node_read_file(wave->paths[2], &size);
+            one->graph = cau_read_path(wave->paths[2], NODE_OUTPUT_MAX, NULL);
         }
-        free(one->answer);
-        free(one->rest);
-        one->answer = tool->output;
-        one->rest = rest;
-        tool->output = NULL;
+        cau_replace(&one->answer, node_tool_take(tool));
+        cau_replace(&one->rest, rest);
     } else {
         free(rest);
         if (one->rest == NULL) { /* else it stumbles over its own history: the last counts */
-            one->why = is_here ? why_of(tool) : xasprintf("crm_simulate cannot be run");
+            one->why = is_here ? why_of(tool) : xstrdup("crm_simulate cannot be run");
         }
     }
-    if (rc == 0) {
-        node_tool_done(tool);
-    }
+    node_tool_done(tool);
     close(wave->in);
     close(wave->out);
     close(wave->graph);
@@ -157,15 +147,13 @@ static void run_all(struct node_settle *tries, size_t count, size_t width, bool 
 {
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
     width = width > 0 ? width : processors > 0 ? (size_t)processors : 1;
-    CAU_OWNED bool *due = xcalloc(count + 1, sizeof *due);
+    CAU_OWNED bool *due = xcalloc(count, sizeof *due);
     CAU_OWNED struct wave *waves = xcalloc(width, sizeof *waves);
     for (size_t i = 0; i < count; i++) {
         tries[i] = (struct node_settle){.cib = tries[i].cib, .scores = tries[i].scores};
-        if (due != NULL) {
-            due[i] = tries[i].cib != NULL;
-        }
+        due[i] = tries[i].cib != NULL;
     }
-    for (int wave = 0; wave < WAVES_MAX && due != NULL && waves != NULL; wave++) {
+    for (int wave = 0; wave < WAVES_MAX; wave++) {
         next_waves(tries, count, due, waves, width, plan_only);
     }
 }

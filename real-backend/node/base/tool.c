@@ -1,34 +1,30 @@
-/* Running a program to its end, and the small things around it: see job.h.
+/* Running a program to its end, and the small things around it: see tool.h.
  *
  * One loop waits for whatever comes first: output, room for input, the end of the child, the limit,
  * a CANCEL. SIGCHLD and SIGTERM are blocked but while it waits (ppoll), so none is missed and no
  * descriptor is needed for them. A grandchild that keeps a pipe open is not waited for. Of several
  * programs under way each has its own loop, one after the other: what another says or owes
  * meanwhile waits in its pipes. */
-#include "core/time.h"
-#include "core/util/clock.h"
-#include "real-backend/node/base/job.h"
+#include "real-backend/node/base/tool.h"
 
+#include "core/util/clock.h"
+#include "core/util/process.h"
 #include "real-backend/node/base/busy.h"
+#include "real-backend/node/base/job.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #define ERRORS_MAX (64u << 10)
 #define LINGER_MS  200 /* how long what is still in a pipe is waited for after the child ended */
 #define PATH       "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-
-extern char **environ;
 
 /* ---- canceling ---- */
 
@@ -112,14 +108,6 @@ struct node_tool_run {
     bool ended, termed;
 };
 
-static void shut(int *fd)
-{
-    if (*fd >= 0) {
-        close(*fd);
-    }
-    *fd = -1;
-}
-
 /* Hands out whole lines, and at the end the last one without its end. */
 static void give_lines(struct node_tool_run *run, struct stream *stream, bool last)
 {
@@ -147,16 +135,9 @@ static bool make_room(struct node_tool_run *run, int which)
         return true;
     }
     if (stream->capacity < stream->max) {
-        size_t capacity = stream->capacity == 0 ? 4096 : stream->capacity * 2;
-        char *data = xrealloc(stream->data, capacity);
-        if (data != NULL) {
-            stream->data = data;
-            stream->capacity = capacity;
-            return true;
-        }
-    }
-    if (stream->capacity == 0) {
-        return false;
+        stream->capacity = stream->capacity == 0 ? 4096 : stream->capacity * 2;
+        stream->data = xrealloc(stream->data, stream->capacity);
+        return true;
     }
     if (which == OUT && run->tool->line != NULL) {
         give_lines(run, stream, true);
@@ -257,7 +238,7 @@ static void wait_for_more(struct node_tool_run *run)
     }
     for (int i = 0; i < PIPES; i++) {
         if (fds[i].revents != 0 && !(i == IN ? feed(run) : take(run, i))) {
-            shut(&run->fds[i]);
+            node_close(&run->fds[i]);
             run->owed[i] = 0;
         }
     }
@@ -282,7 +263,7 @@ static void follow(struct node_tool_run *run)
             run->ended = true;
             run->end_at = now + LINGER_MS;
             run->tool->took_ms = now - run->started;
-            shut(&run->fds[IN]);
+            node_close(&run->fds[IN]);
             count_owed(run);
         }
         bool quiet = run->fds[OUT] < 0 && run->fds[ERR] < 0;
@@ -302,80 +283,48 @@ static void follow(struct node_tool_run *run)
 
 /* ---- starting ---- */
 
-/* A small fixed environment, what tests pass on, and the caller's: the array alone is malloc'd. */
-static char **environment(const char *const *more)
+/* A small fixed environment, what tests pass on, and the caller's. */
+static void build_environment(struct strv *ret, const char *const *more)
 {
-    const char *root = getenv("CAUCUS_NODE_ROOT");
-    size_t count = 0;
-    while (environ != NULL && environ[count] != NULL) {
-        count++;
-    }
-    for (size_t i = 0; more != NULL && more[i] != NULL; i++) {
-        count++;
-    }
-    const char **list = xcalloc(count + 5, sizeof *list);
-    size_t at = 0;
-    if (list == NULL) {
-        return NULL;
-    }
-    list[at++] = root == NULL ? PATH : "LANG=C";
-    list[at++] = "LC_ALL=C";
-    list[at++] = "CHARSET=UTF-8"; /* else GLib, and so Pacemaker, refuses non-ASCII arguments */
-    list[at++] = "HOME=/root";
-    for (char **own = environ; root != NULL && own != NULL && *own != NULL; own++) {
-        if (strncmp(*own, "CAUCUS_NODE_", 12) == 0 || strncmp(*own, "PATH=", 5) == 0) {
-            list[at++] = *own;
+    bool test = getenv("CAUCUS_NODE_ROOT") != NULL;
+    strv_add(ret, test ? "LANG=C" : PATH);
+    strv_add(ret, "LC_ALL=C");
+    strv_add(ret, "CHARSET=UTF-8"); /* else GLib, and so Pacemaker, refuses non-ASCII arguments */
+    strv_add(ret, "HOME=/root");
+    for (char **own = environ; test && *own != NULL; own++) {
+        if (starts_with(*own, "CAUCUS_NODE_") || starts_with(*own, "PATH=")) {
+            strv_add(ret, *own);
         }
     }
-    for (size_t i = 0; more != NULL && more[i] != NULL; i++) {
-        list[at++] = more[i];
+    for (; more != NULL && *more != NULL; more++) {
+        strv_add(ret, *more);
     }
-    return (char **)(uintptr_t)list;
 }
 
-static int spawn(struct node_tool_run *run, const int theirs[PIPES], char **env)
+static pid_t spawn(const struct node_tool *tool, const int theirs[PIPES])
 {
-    posix_spawn_file_actions_t files;
-    posix_spawnattr_t attributes;
-    sigset_t none, defaults;
-    sigemptyset(&none);
-    sigemptyset(&defaults);
-    const int reset[] = {SIGPIPE, SIGTERM, SIGCHLD, SIGINT, SIGHUP};
-    for (size_t i = 0; i < sizeof reset / sizeof *reset; i++) {
-        sigaddset(&defaults, reset[i]);
+    STRV env = {0};
+    build_environment(&env, tool->env);
+    struct process process = {.argv = tool->argv,
+                              .program = tool->program,
+                              .env = tool->inherits ? NULL : (const char *const *)env.list,
+                              .in = tool->input == NULL ? PROCESS_DEV_NULL : PROCESS_TO(theirs[IN]),
+                              .out = PROCESS_TO(theirs[OUT]),
+                              .err = PROCESS_TO(theirs[ERR]),
+                              .extra_number = NODE_BUSY_FD,
+                              .isolated = true};
+    if (tool->holds_busy && node_busy_fd() >= 0) {
+        process.extra = PROCESS_TO(node_busy_fd());
     }
-    posix_spawn_file_actions_init(&files);
-    posix_spawnattr_init(&attributes);
-    for (int i = 0; i < PIPES; i++) {
-        posix_spawn_file_actions_adddup2(&files, theirs[i], i);
-    }
-    if (run->tool->holds_busy && node_busy_fd() >= 0) {
-        posix_spawn_file_actions_adddup2(&files, node_busy_fd(), NODE_BUSY_FD);
-    }
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK |
-                                              POSIX_SPAWN_SETSIGDEF);
-    posix_spawnattr_setsigmask(&attributes, &none);
-    posix_spawnattr_setsigdefault(&attributes, &defaults);
-    /* posix_spawn does not write to its arguments */
-    const struct node_tool *tool = run->tool;
-    int rc = posix_spawnp(&run->child, tool->program != NULL ? tool->program : tool->argv[0],
-                          &files, &attributes, (char *const *)(uintptr_t)tool->argv, env);
-    posix_spawn_file_actions_destroy(&files);
-    posix_spawnattr_destroy(&attributes);
-    return -rc;
+    return process_start(&process);
 }
 
 /* Pipes to and from it, the far ends kept from every other child; ours do not block. */
 static int start(struct node_tool_run *run)
 {
     int theirs[PIPES] = {-1, -1, -1}, rc = 0;
-    for (int i = 0; i < PIPES && rc == 0; i++) {
+    for (int i = run->tool->input == NULL ? OUT : IN; i < PIPES && rc == 0; i++) {
         int ends[2];
-        if (i == IN && run->tool->input == NULL) {
-            theirs[i] = open("/dev/null", O_RDONLY | O_CLOEXEC);
-            rc = theirs[i] < 0 ? -errno : 0;
-            continue;
-        }
         rc = pipe2(ends, O_CLOEXEC) < 0 ? -errno : 0;
         if (rc == 0) {
             run->fds[i] = ends[i == IN ? 1 : 0];
@@ -383,14 +332,14 @@ static int start(struct node_tool_run *run)
             fcntl(run->fds[i], F_SETFL, O_NONBLOCK);
         }
     }
-    char **env = environment(run->tool->env);
-    rc = rc == 0 && env == NULL ? -ENOMEM : rc;
-    rc = rc == 0 ? spawn(run, theirs, run->tool->inherits ? environ : env) : rc;
-    free(env);
+    if (rc == 0) {
+        run->child = spawn(run->tool, theirs);
+        rc = run->child < 0 ? run->child : 0;
+    }
     for (int i = 0; i < PIPES; i++) {
-        shut(&theirs[i]);
+        node_close(&theirs[i]);
         if (rc != 0) {
-            shut(&run->fds[i]);
+            node_close(&run->fds[i]);
         }
     }
     return rc;
@@ -409,10 +358,6 @@ int node_tool_begin(struct node_tool *tool)
 {
     struct node_tool_run *run = xcalloc(1, sizeof *run);
     tool->run = NULL;
-    tool->error = run == NULL ? -ENOMEM : 0;
-    if (run == NULL) {
-        return tool->error;
-    }
     *run =
         (struct node_tool_run){.tool = tool, .fds = {-1, -1, -1}, .started = clock_monotonic_ms()};
     run->streams[OUT].max = NODE_OUTPUT_MAX;
@@ -441,8 +386,8 @@ int node_tool_end(struct node_tool *tool)
     }
     run->begun = clock_monotonic_ms(); /* what came before, nobody heard what it said */
     follow(run);
-    shut(&run->fds[OUT]);
-    shut(&run->fds[ERR]);
+    node_close(&run->fds[OUT]);
+    node_close(&run->fds[ERR]);
     if (tool->line != NULL && run->streams[OUT].size > 0) {
         give_lines(run, &run->streams[OUT], true);
     }
@@ -457,11 +402,6 @@ int node_tool_end(struct node_tool *tool)
     }
     tool->run = NULL;
     free(run);
-    if (tool->output == NULL || tool->errors == NULL) {
-        node_tool_done(tool);
-        tool->status = 127;
-        return -ENOMEM;
-    }
     return 0;
 }
 
@@ -484,4 +424,10 @@ char *node_tool_take(struct node_tool *tool)
     tool->output = output != NULL ? NULL : tool->output;
     node_tool_done(tool);
     return output;
+}
+
+char *node_tool_output(struct node_tool tool)
+{
+    node_tool_run(&tool);
+    return node_tool_take(&tool);
 }

@@ -44,6 +44,9 @@ void node_tool_done(struct node_tool *tool);
 /* Of one that has ended what it printed, malloc'd; NULL unless its status is 0. */
 char *node_tool_take(struct node_tool *tool);
 
+/* Runs a tool and returns what node_tool_take does. */
+char *node_tool_output(struct node_tool tool);
+
 /* node_tool_run in its two halves, for several at once. One that has begun must be ended, `tool`
  * and its input stay where they are until then, and meanwhile nobody looks at its limit or at
  * CANCEL. Ending one that could not begin gives that error again; one that was not begun: -ECHILD.

@@ -41,7 +41,7 @@ static const char choice[] = "if [ \"x$default\" = x0 -o \"x$default\" = x ]; th
 
 /* ---- grub.cfg ---- */
 
-static const char *next_line(const char *line)
+static const char *line_after(const char *line)
 {
     line += strcspn(line, "\n");
     return line + (*line == '\n');
@@ -57,7 +57,7 @@ static bool is_command(const char *line, const char *name)
 static const char *find(const char *line, const char *command)
 {
     while (*line != '\0' && !is_command(line, command)) {
-        line = next_line(line);
+        line = line_after(line);
     }
     return line;
 }
@@ -82,16 +82,16 @@ static bool loads(const char *entry, const char *release)
 
 static void copy_entry(struct cau_text *text, const char *entry, const char *release, bool is_new)
 {
-    const char *body = next_line(entry), *end = find(entry, "}");
+    const char *body = line_after(entry), *end = find(entry, "}");
     const char *no_password = strstr(entry, " --unrestricted");
     cau_text_printf(
         text, "menuentry 'Caucus: the %s kernel'%s --id caucus-%s {\n", is_new ? "new" : "old",
         no_password != NULL && no_password < body ? " --unrestricted" : "", is_new ? "new" : "old");
-    for (const char *line = body; line < end; line = next_line(line)) {
+    for (const char *line = body; line < end; line = line_after(line)) {
         int at = is_new ? arguments_at(line, release) : 0;
         if (!is_command(line, "savedefault")) {
             cau_text_printf(text, "%.*s%s%.*s", at, line, at > 0 ? GIVE_UP : "",
-                            (int)(next_line(line) - line) - at, line + at);
+                            (int)(line_after(line) - line) - at, line + at);
         }
     }
     /* `boot` returns if the image could not be loaded */
@@ -107,7 +107,7 @@ static char *with_script(char *config, const char *waiting, const char *running)
     }
     const char *first = find(config, "menuentry"), *old = first;
     while (*old != '\0' && !loads(old, running)) {
-        old = find(next_line(old), "menuentry");
+        old = find(line_after(old), "menuentry");
     }
     if (!loads(first, waiting) || *old == '\0' || config[strlen(config) - 1] != '\n') {
         return NULL;
@@ -145,12 +145,12 @@ static char *edit(const char *verb, const char *first, const char *second)
 static bool probe_finds(const char *target, const char *const *words)
 {
     CAU_OWNED char *path = node_path("/boot/grub");
-    NODE_TOOL tool = {.argv = (const char *const[]){"grub-probe", target, path, NULL},
-                      .limit_ms = TOOL_MS,
-                      .steady = true};
+    const char *const argv[] = {"grub-probe", target, path, NULL};
+    CAU_OWNED char *output =
+        node_tool_output((struct node_tool){.argv = argv, .limit_ms = TOOL_MS, .steady = true});
     bool found = false;
-    for (node_tool_run(&tool); tool.status == 0 && *words != NULL; words++) {
-        found = found || strstr(tool.output, *words) != NULL;
+    for (; output != NULL && *words != NULL; words++) {
+        found = found || strstr(output, *words) != NULL;
     }
     return found;
 }
@@ -240,7 +240,8 @@ enum trial_result trial_prepare(const char *waiting, const char *running, char *
 {
     struct stat about = {0};
     CAU_OWNED char *path = node_path(CONFIG);
-    CAU_OWNED char *config = lstat(path, &about) == 0 ? node_read_file(path, NULL) : NULL;
+    CAU_OWNED char *config =
+        lstat(path, &about) == 0 ? cau_read_path(path, NODE_OUTPUT_MAX, NULL) : NULL;
     int read_error = config == NULL ? errno : 0;
     if (read_error != 0 && read_error != ENOENT && !node_has(OPT_OUT)) {
         CAU_OWNED char *error = xasprintf(CONFIG ": %s", strerror(read_error));

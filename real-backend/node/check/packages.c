@@ -1,5 +1,5 @@
 /* The probes of a node's package manager. None of them uses the network. */
-#include "core/util/alloc.h"
+#include "core/util/file.h"
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/base/distribution.h"
 #include "real-backend/node/check/probe.h"
@@ -27,7 +27,7 @@ static const struct manager {
 static const struct manager *manager(void)
 {
     const char *name = node_package_manager();
-    size_t i = sizeof managers / sizeof *managers - 1;
+    size_t i = ARRAY_SIZE(managers) - 1;
     while (i > 0 && strcmp(managers[i].name, name) != 0) {
         i--;
     }
@@ -54,7 +54,7 @@ static bool is_on(const char *text, const char *key, const char *usual)
 {
     static const char *const off[] = {"", "0", "no", "false", "off"};
     CAU_OWNED char *value = setting(text, key, usual);
-    for (size_t i = 0; i < sizeof off / sizeof *off; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(off); i++) {
         if (strcasecmp(value, off[i]) == 0) {
             return false;
         }
@@ -130,7 +130,7 @@ void probe_auto_updates(const struct probe *probe)
         {"os-update.timer", NULL},
         {"transactional-update.timer", NULL},
     };
-    for (size_t i = 0; i < sizeof timers / sizeof *timers; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(timers); i++) {
         const char *unit = timers[i].unit;
         if (node_has("/etc/systemd/system/timers.target.wants/%s", unit) &&
             !probe_is_masked(unit) && (timers[i].installs == NULL || timers[i].installs())) {
@@ -183,9 +183,9 @@ void probe_sources(const struct probe *probe)
     CAU_OWNED char *pattern = node_path("%s", where),
                    *remedy = xasprintf("${EDITOR:-vi} %s", where);
     CAU_AT_END(globfree) glob_t files = {0};
-    glob(wire_text(pattern), 0, NULL, &files);
+    glob(pattern, 0, NULL, &files);
     for (size_t i = 0; i < files.gl_pathc; i++) {
-        CAU_OWNED char *text = node_read_file(files.gl_pathv[i], NULL);
+        CAU_OWNED char *text = cau_read_path(files.gl_pathv[i], NODE_OUTPUT_MAX, NULL);
         for (char *section = text, *next; section != NULL; section = next) {
             next = strstr(section, "\n[");
             if (next != NULL) {
@@ -205,8 +205,8 @@ void probe_proxy(const struct probe *probe)
     const char *file = manager()->proxy_file;
     CAU_OWNED char *text = file != NULL ? node_read("%s", file) : probe_output(argv);
     CAU_OWNED char *remedy =
-        file != NULL ? xasprintf("${EDITOR:-vi} %s", file) : xasprintf("grep -ril proxy /etc/apt");
-    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        file != NULL ? xasprintf("${EDITOR:-vi} %s", file) : xstrdup("grep -ril proxy /etc/apt");
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
         CAU_OWNED char *url = setting(text, keys[i], "");
         if (*url != '\0' && is_on(text, "PROXY_ENABLED", "yes")) {
             probe_say(probe, remedy, "the proxy %s", bare(url));

@@ -1,12 +1,13 @@
 /* The verb Check, and the probes that are not about packages: see probe.h. */
 #include "real-backend/node/check/probe.h"
 
+#include "core/util/file.h"
 #include "core/util/plain.h"
 #include "real-backend/node/base/distribution.h"
+#include "real-backend/node/base/xml.h"
 #include "real-backend/node/confine.h"
 #include "real-backend/node/packages/packages.h"
 
-#include <dirent.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <unistd.h>
@@ -27,17 +28,14 @@ void probe_say(const struct probe *probe, const char *remedy, const char *format
 
 char *probe_output(const char *const *argv)
 {
-    struct node_tool tool = {.argv = argv, .limit_ms = PROBE_MS};
-    node_tool_run(&tool);
-    return node_tool_take(&tool);
+    return node_tool_output((struct node_tool){.argv = argv, .limit_ms = PROBE_MS});
 }
 
 bool probe_is_masked(const char *unit)
 {
     char target[16] = "";
     CAU_OWNED char *path = node_path("/etc/systemd/system/%s", unit);
-    return readlink(wire_text(path), target, sizeof target - 1) > 0 &&
-           strcmp(target, "/dev/null") == 0;
+    return readlink(path, target, sizeof target - 1) > 0 && strcmp(target, "/dev/null") == 0;
 }
 
 static bool has_program(const char *name)
@@ -114,9 +112,8 @@ static void restart(const struct probe *probe)
                   "cannot restart: reboot.target is masked");
     }
     const char *const argv[] = {"systemd-inhibit", "--list", "--no-legend", "--no-pager", NULL};
-    struct node_tool tool = {.argv = argv, .limit_ms = LOGIND_MS};
-    node_tool_run(&tool);
-    CAU_OWNED char *locks = node_tool_take(&tool);
+    CAU_OWNED char *locks =
+        node_tool_output((struct node_tool){.argv = argv, .limit_ms = LOGIND_MS});
     for (char *rest = locks, *line; (line = strsep(&rest, "\n")) != NULL;) {
         STRV columns = {0}; /* the first says who, the last is the mode */
         strv_split(&columns, line, " ");
@@ -131,7 +128,7 @@ static void role(const struct probe *probe)
 {
     CAU_OWNED char *remedy = install_command("caucus");
     if (!has_program("caucus")) {
-        probe_say(probe, wire_text(remedy), "cannot run the role: caucus is missing");
+        probe_say(probe, remedy, "cannot run the role: caucus is missing");
     }
     if (!has_program(AGENT)) {
         probe_say(probe, "caucus role set local", "cannot run the role: " AGENT " is missing");
@@ -143,7 +140,7 @@ static void plugin(const struct probe *probe)
     CAU_OWNED char *why = NULL;
     CAU_OWNED char *program = plugin_find(probe->operand, &why);
     if (program == NULL) {
-        probe_say(probe, "", "%s", wire_text(why));
+        probe_say(probe, "", "%s", why);
     }
 }
 
@@ -151,7 +148,7 @@ static void interpreter(const struct probe *probe)
 {
     if (!has_program(probe->operand)) {
         CAU_OWNED char *remedy = install_command(basename(probe->operand));
-        probe_say(probe, wire_text(remedy), "a script needs %s, which is missing", probe->operand);
+        probe_say(probe, remedy, "a script needs %s, which is missing", probe->operand);
     }
 }
 
@@ -165,13 +162,13 @@ static void script_file(const struct probe *probe)
 
 static void configuration(const struct probe *probe)
 {
-    CAU_AT_END(confine_done) struct confine confine = {0};
-    CAU_OWNED char *why = NULL;
-    if (confine_read(probe->operand, &confine, &why) != 0) {
+    STRV argv = {0};
+    CAU_OWNED char *why = confine_read(probe->operand, &argv);
+    if (why != NULL) {
         CAU_TEXT(remedy);
         cau_text_say(&remedy, "${EDITOR:-vi} /etc/caucus/configurations/");
         cau_text_word(&remedy, probe->operand);
-        probe_say(probe, remedy.data, "%s", wire_text(why));
+        probe_say(probe, remedy.data, "%s", why);
     }
 }
 
@@ -180,7 +177,7 @@ static void say_file(const struct probe *probe, const char *file)
 {
     size_t size = 0;
     CAU_OWNED char *path = node_path("%s", file);
-    CAU_OWNED char *data = node_read_file(wire_text(path), &size);
+    CAU_OWNED char *data = cau_read_path(path, NODE_OUTPUT_MAX, &size);
     CAU_OWNED char *text = data == NULL ? NULL : wire_base64(data, size);
     if (text != NULL) {
         probe_say(probe, file, "%s (checksum %08" PRIx32 ")", file, (uint32_t)plugin_digest(text));
@@ -191,28 +188,24 @@ static void say_file(const struct probe *probe, const char *file)
 static void files(const struct probe *probe)
 {
     CAU_OWNED char *path = node_path("%s", probe->operand);
-    CAU_OWNED struct dirent **list = NULL;
-    int count = scandir(wire_text(path), &list, NULL, alphasort);
-    if (count < 0) {
+    STRV names = {0};
+    if (node_list_dir(path, &names) < 0) {
         say_file(probe, probe->operand);
     }
-    for (int i = 0; i < count; i++) {
-        CAU_OWNED char *file = xasprintf("%s/%s", probe->operand, list[i]->d_name);
-        if (node_is_name(list[i]->d_name, PLUGIN_NAME_MAX)) {
+    for (uint32_t i = 0; i < names.count; i++) {
+        CAU_OWNED char *file = xasprintf("%s/%s", probe->operand, names.list[i]);
+        if (node_is_name(names.list[i], PLUGIN_NAME_MAX)) {
             say_file(probe, file);
         }
-        free(list[i]);
     }
 }
 
 /* `node` may be NULL. */
 static void list_devices(struct strv *ret, const char *flag, const char *node)
 {
-    static const char mark[] = "<item name=\"device\">";
     CAU_OWNED char *list =
         probe_output((const char *[]){"stonith_admin", "--output-as=xml", flag, node, NULL});
-    for (const char *at = wire_text(list); (at = strstr(at, mark)) != NULL;) {
-        at += strlen(mark);
+    for (const char *at = wire_text(list); node_xml_next(&at, "<item name=\"device\">");) {
         strv_add_n(ret, at, strcspn(at, "<"));
     }
 }
@@ -280,11 +273,11 @@ void node_check(struct node_job *job)
     for (uint32_t i = 0; i < job->request->argument_count; i++) {
         const struct wire_pair *asked = &job->request->arguments[i];
         CAU_OWNED char *rule = xstrndup(asked->name, strcspn(asked->name, "/"));
-        for (size_t k = 0; k < sizeof probes / sizeof *probes; k++) {
+        for (size_t k = 0; k < ARRAY_SIZE(probes); k++) {
             if (strcmp(probes[k].name, asked->name) == 0) {
                 probes[k].run(&(struct probe){job, rule, wire_text(asked->value)});
             }
         }
     }
-    node_say_end(job, CAU_RC_OK, 0, "%s", "");
+    node_say_ok(job);
 }

@@ -3,7 +3,6 @@
 
 #include "real-backend/node/cluster/store.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 /* ---- reading ---- */
@@ -22,7 +21,7 @@ static const char *next_tag(const char *at, const char *end, const char *element
         if (tag_is(at, element)) {
             return at;
         }
-        at = strncmp(at, "<!--", 4) == 0 ? strstr(at, "-->") : at + 1;
+        at = starts_with(at, "<!--") ? strstr(at, "-->") : at + 1;
     }
     return NULL;
 }
@@ -40,19 +39,13 @@ static const char *content_end(const char *tag, const char *end, const char *ele
     return found != NULL ? found : close;
 }
 
-static bool tag_has(const char *tag, const char *key, const char *wanted)
-{
-    CAU_OWNED char *value = cib_attribute(tag, key);
-    return value != NULL && strcmp(value, wanted) == 0;
-}
-
 struct attribute_sets attributes_find(const char *document, const char *element, const char *key,
                                       const char *value, const char *kind)
 {
     const char *text = wire_text(document), *end = text + strlen(text);
     EACH_TAG(tag, text, end, element)
     {
-        if (tag_has(tag, key, value)) {
+        if (cib_attribute_is(tag, key, value)) {
             return (struct attribute_sets){text, tag, content_end(tag, end, element), kind};
         }
     }
@@ -62,13 +55,13 @@ struct attribute_sets attributes_find(const char *document, const char *element,
 void attributes_erase(char *cib, const char *node, const char *name)
 {
     static const char *const elements[] = {"node", "node_state"};
-    for (size_t i = 0; i < sizeof elements / sizeof *elements; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(elements); i++) {
         struct attribute_sets sets =
             attributes_find(cib, elements[i], "uname", node, "instance_attributes");
         EACH_TAG(pair, sets.begin, sets.end, "nvpair")
         {
             const char *close = cib_tag_end(pair);
-            if (tag_has(pair, "name", name) && *close == '>' && close[-1] == '/') {
+            if (cib_attribute_is(pair, "name", name) && *close == '>' && close[-1] == '/') {
                 memset(cib + (pair - cib), ' ', (size_t)(close + 1 - pair));
             }
         }
@@ -91,16 +84,11 @@ static char *unshared_id(const struct attribute_sets *sets, const char *tag)
 static void append_pair(struct cau_text *xml, const char *kind, const char *set, const char *id,
                         const struct wire_pair *pair)
 {
-    const char *const parts[][2] = {{" id=\"", set},
-                                    {"\"><nvpair id=\"", id},
-                                    {"\" name=\"", wire_text(pair->name)},
-                                    {"\" value=\"", wire_text(pair->value)}};
-    cau_text_printf(xml, "<%s", kind);
-    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
-        cau_text_say(xml, parts[i][0]);
-        cib_escape(xml, parts[i][1]);
-    }
-    cau_text_printf(xml, "\"/></%s>", kind);
+    cau_text_printf(xml, "<%s id=\"", kind);
+    cib_escape(xml, set);
+    cau_text_say(xml, "\">");
+    cib_append_nvpair(xml, id, wire_text(pair->name), wire_text(pair->value));
+    cau_text_printf(xml, "</%s>", kind);
 }
 
 /* Duplicates all get the value, so it does not matter which of them Pacemaker obeys. */
@@ -119,11 +107,12 @@ static void append_attribute(struct cau_text *xml, const struct attribute_sets *
             (ops != NULL && set > ops && set < ops_end)) {
             continue;
         }
-        first = first != NULL ? first : xasprintf("%s", set_id);
+        first = first != NULL ? first : xstrdup(set_id);
         EACH_TAG(old, set, end, "nvpair")
         {
-            CAU_OWNED char *id =
-                tag_has(old, "name", wire_text(pair->name)) ? unshared_id(sets, old) : NULL;
+            CAU_OWNED char *id = cib_attribute_is(old, "name", wire_text(pair->name))
+                                     ? unshared_id(sets, old)
+                                     : NULL;
             if (id != NULL) {
                 append_pair(xml, sets->kind, set_id, id, pair);
                 exists = true;
@@ -133,8 +122,8 @@ static void append_attribute(struct cau_text *xml, const struct attribute_sets *
     if (!exists) {
         CAU_OWNED char *taken = xasprintf(" id=\"%s\"", new_set);
         bool clashes = strstr(sets->document, taken) != NULL;
-        CAU_OWNED char *set = first != NULL ? xasprintf("%s", first)
-                                            : xasprintf("%s%s", new_set, clashes ? "-caucus" : "");
+        CAU_OWNED char *set =
+            first != NULL ? xstrdup(first) : xasprintf("%s%s", new_set, clashes ? "-caucus" : "");
         CAU_OWNED char *id = xasprintf("%s-%s", set, wire_text(pair->name));
         append_pair(xml, sets->kind, set, id, pair);
     }
@@ -186,10 +175,10 @@ void node_deduplicate(struct node_job *job)
         cau_text_printf(&others, "%s@id='%s'", i == 1 ? "//nvpair[" : " or ", request->away[i]);
     }
     cau_text_say(&others, "]");
-    enum cib_answer answer = others.failed ? CIB_SILENT : cib_modify(&keep, &xml, &why);
+    enum cib_answer answer = cib_modify(&keep, &xml, &why);
     answer = answer == CIB_DONE ? cib_delete_all(others.data) : answer;
     if (answer == CIB_DONE) {
-        node_say_end(job, CAU_RC_OK, 0, "%s", "");
+        node_say_ok(job);
     } else if (answer == CIB_NO_PLACE) {
         node_say_end(job, CAU_RC_REFUSED, 0, "a run has begun, or the cluster has no quorum");
     } else {

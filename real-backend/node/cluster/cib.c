@@ -3,12 +3,10 @@
  * What comes back is XML that libxml2 printed: attributes in double quotes, entities for what is
  * special. Of it only values of nvpairs are wanted here, so a scan from tag to tag is enough; the
  * coordinator reads the rest with a real parser. */
-#include "core/util/alloc.h"
-#include "core/util/utf8.h"
+#include "real-backend/node/base/xml.h"
 #include "real-backend/node/cluster/patience.h"
 #include "real-backend/node/cluster/store.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -28,9 +26,6 @@ enum cib_answer cib_modify(const struct cau_text *xpath, const struct cau_text *
     const char *const argv[] = {"cibadmin", "--modify", "--xpath", xpath->data, "--xml-pipe", NULL};
     NODE_TOOL tool = {.argv = argv, .input = xml->data, .limit_ms = WRITE_MS, .steady = true};
     *ret_why = NULL;
-    if (xpath->failed || xml->failed) {
-        return CIB_SILENT;
-    }
     if (node_tool_run(&tool) != 0) {
         *ret_why = xstrdup("cibadmin could not be started");
         return CIB_SILENT;
@@ -54,8 +49,7 @@ enum cib_answer cib_upgrade(char **ret_why)
     if (rc == 0 && tool.status == 0) {
         return CIB_DONE;
     }
-    *ret_why =
-        xasprintf("cibadmin --upgrade: %.300s", rc != 0 ? strerror(-rc) : wire_text(tool.errors));
+    *ret_why = xasprintf("cibadmin --upgrade: %.300s", rc != 0 ? strerror(-rc) : tool.errors);
     bool silent = tool.timed_out || tool.status == RC_TIMEOUT || tool.status == RC_DISCONNECT;
     return rc == 0 && silent ? CIB_SILENT : CIB_REFUSED;
 }
@@ -93,8 +87,15 @@ bool cib_quorate(void)
 {
     const char *const argv[] = {"corosync-quorumtool", "-s", NULL};
     NODE_TOOL tool = {.argv = argv, .limit_ms = patience_ms(QUERY_MS)};
-    const char *line = node_tool_run(&tool) == 0 ? strstr(tool.output, "\nQuorate:") : NULL;
-    return line != NULL && strncmp(line + 9 + strspn(line + 9, " "), "Yes", 3) == 0;
+    return node_tool_run(&tool) == 0 && corosync_is_quorate(tool.output);
+}
+
+bool corosync_is_quorate(const char *output)
+{
+    static const char label[] = "\nQuorate:";
+    const char *value = strstr(output, label);
+    value = value == NULL ? "" : value + strlen(label);
+    return starts_with(value + strspn(value, " "), "Yes");
 }
 
 enum cib_answer cib_store_await(struct cib_store *ret, cau_msec total_ms)
@@ -165,58 +166,17 @@ const char *cib_tag_end(const char *tag)
     return tag;
 }
 
-/* Decodes a reference such as "&#xF6;", which is how Pacemaker writes what is not ASCII. Returns
- * its length, or 0 if there is none. */
-static size_t decode_reference(const char *from, char **to)
-{
-    if (strncmp(from, "&#", 2) != 0) {
-        return 0;
-    }
-    char *end;
-    unsigned long code = from[2] == 'x' ? strtoul(from + 3, &end, 16) : strtoul(from + 2, &end, 10);
-    if (*end != ';' || code == 0 || code > 0x10FFFF) {
-        return 0;
-    }
-    *to += cau_utf8_put(*to, (uint32_t)code);
-    return (size_t)(end + 1 - from);
-}
-
-static char *unescaped(const char *value, size_t size)
-{
-    static const struct {
-        const char *entity;
-        char c;
-    } entities[] = {
-        {"&lt;", '<'}, {"&gt;", '>'}, {"&amp;", '&'}, {"&quot;", '"'}, {"&apos;", '\''}};
-    char *text = xstrndup(value, size), *to = text;
-    for (const char *from = text; text != NULL && *from != '\0';) {
-        size_t taken = decode_reference(from, &to);
-        for (size_t i = 0; taken == 0 && *from == '&' && i < sizeof entities / sizeof *entities;
-             i++) {
-            size_t length = strlen(entities[i].entity);
-            if (strncmp(from, entities[i].entity, length) == 0) {
-                *to++ = entities[i].c;
-                taken = length;
-                break;
-            }
-        }
-        if (taken == 0) {
-            *to++ = *from;
-            taken = 1;
-        }
-        from += taken;
-    }
-    if (text != NULL) {
-        *to = '\0';
-    }
-    return text;
-}
-
 char *cib_attribute(const char *tag, const char *name)
 {
     size_t size;
     const char *value = attribute(tag, cib_tag_end(tag), name, &size);
-    return value == NULL ? NULL : unescaped(value, size);
+    return value == NULL ? NULL : node_xml_unescape(value, size);
+}
+
+bool cib_attribute_is(const char *tag, const char *name, const char *value)
+{
+    CAU_OWNED char *own = cib_attribute(tag, name);
+    return streq(own, value);
 }
 
 char *cib_value(const char *xml, const char *id)
@@ -230,7 +190,7 @@ char *cib_value(const char *xml, const char *id)
         const char *own = attribute(tag, end, "id", &id_size);
         const char *value = attribute(tag, end, "value", &size);
         if (own != NULL && id_size == strlen(id) && strncmp(own, id, id_size) == 0) {
-            return value == NULL ? xstrdup("") : unescaped(value, size);
+            return value == NULL ? xstrdup("") : node_xml_unescape(value, size);
         }
         tag = end;
     }
@@ -249,6 +209,17 @@ void cib_escape(struct cau_text *text, const char *value)
             cau_text_add(text, value, 1);
         }
     }
+}
+
+void cib_append_nvpair(struct cau_text *xml, const char *id, const char *name, const char *value)
+{
+    cau_text_say(xml, "<nvpair id=\"");
+    cib_escape(xml, id);
+    cau_text_say(xml, "\" name=\"");
+    cib_escape(xml, name);
+    cau_text_say(xml, "\" value=\"");
+    cib_escape(xml, value);
+    cau_text_say(xml, "\"/>");
 }
 
 bool cib_name_fits(const char *name)

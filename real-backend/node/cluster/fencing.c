@@ -2,12 +2,10 @@
  *
  * stonith_admin prints it with the newest event first, one element a line. A node's success comes
  * after its failures, and only that one has switched it off. */
-#define _GNU_SOURCE 1
 #include "real-backend/node/cluster/fencing.h"
 
 #include "real-backend/node/cluster/patience.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define TOOL_MS 3000
@@ -34,9 +32,9 @@ char *fencing_last(const char *history)
     static const char success[] = " status=\"success\"", on[] = " action=\"on\"";
     CAU_TEXT(xml);
     cau_text_say(&xml, "<fencing>");
-    for (const char *line = wire_text(history); *line != '\0';) {
-        size_t size = strcspn(line, "\n"), target_size;
-        const char *target;
+    const char *line, *target;
+    size_t size, target_size;
+    for (const char *rest = wire_text(history); next_line(&rest, &line, &size);) {
         if (memmem(line, size, "<fence_event ", 13) != NULL &&
             memmem(line, size, success, strlen(success)) != NULL &&
             memmem(line, size, on, strlen(on)) == NULL &&
@@ -44,7 +42,6 @@ char *fencing_last(const char *history)
             memmem(xml.data, xml.size, target, target_size) == NULL) {
             cau_text_add(&xml, line, size);
         }
-        line += size + (line[size] == '\n');
     }
     cau_text_say(&xml, "</fencing>");
     return cau_text_take(&xml);

@@ -2,17 +2,14 @@
  * it, replaced whole. The same answers as of the CIB; quorum is no question. */
 #include "real-backend/node/base/say.h"
 
-#include "core/util/alloc.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/node/cluster/waiting.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
-#include <unistd.h>
 
 #define STORE  NODE_STATE "/store.json"
 #define HOLDER NODE_STATE "/holder" /* beside it: earlier versions read the store strictly */
@@ -38,14 +35,14 @@ char *local_holder(void)
 
 static void end(struct file *file)
 {
-    if (file->lock >= 0) {
-        close(file->lock);
-    }
+    node_close(&file->lock);
     cau_pool_done(&file->pool);
     free(file->why);
 }
 
-/* Reads it, and keeps others from changing it until `end`. */
+#define STORE_FILE CAU_AT_END(end) struct file
+
+/* Reads it, and keeps others from changing it until the end of the block. */
 static bool begin(struct file *file)
 {
     *file = (struct file){.lock = node_create(STORE ".lock", O_RDWR)};
@@ -55,7 +52,7 @@ static bool begin(struct file *file)
         return false;
     }
     CAU_OWNED char *text = local_text();
-    return text != NULL && node_store_scan(text, &file->store, &file->pool, &file->why);
+    return node_store_scan(text, &file->store, &file->pool, &file->why);
 }
 
 static bool save(struct file *file)
@@ -63,62 +60,52 @@ static bool save(struct file *file)
     CAU_TEXT(text);
     cau_fields_write(&text, &node_store_fields, &file->store);
     cau_text_say(&text, "\n");
-    int rc = text.failed ? -ENOMEM : node_write(STORE, text.data);
+    int rc = node_write(STORE, text.data);
     if (rc != 0) {
         file->why = xasprintf("%s could not be written: %s", STORE, strerror(-rc));
     }
     return rc == 0;
 }
 
-static const char *why(const struct file *file)
-{
-    return file->why == NULL ? "out of memory" : file->why;
-}
-
 void local_lock_read(struct node_job *job)
 {
-    struct file file;
+    STORE_FILE file = {.lock = -1};
     if (begin(&file)) {
         node_say_lock(job, CAU_RC_OK, file.store.lock, file.store.progress, "");
     } else {
-        node_say_lock(job, CAU_RC_UNKNOWN, NULL, NULL, why(&file));
+        node_say_lock(job, CAU_RC_UNKNOWN, NULL, NULL, file.why);
     }
-    end(&file);
 }
 
 void local_lock_write(struct node_job *job)
 {
     const struct wire_request *request = job->request;
-    struct file file;
-    enum cau_result_code code = CAU_RC_UNKNOWN;
-    if (begin(&file)) {
-        if (strcmp(file.store.lock, wire_text(request->expect)) != 0) {
-            code = CAU_RC_REFUSED;
-        } else {
-            if (request->holder != NULL) {
-                node_write(HOLDER, request->holder); /* for people: it may fail */
-            }
-            file.store.lock = wire_text(request->want);
-            file.store.progress =
-                request->progress != NULL ? request->progress : file.store.progress;
-            code = save(&file) ? CAU_RC_OK : CAU_RC_UNKNOWN;
-        }
+    STORE_FILE file = {.lock = -1};
+    if (!begin(&file)) {
+        node_say_lock(job, CAU_RC_UNKNOWN, NULL, NULL, file.why);
+        return;
     }
-    if (code == CAU_RC_UNKNOWN) {
-        node_say_lock(job, code, NULL, NULL, why(&file));
+    if (strcmp(file.store.lock, wire_text(request->expect)) != 0) {
+        node_say_lock(job, CAU_RC_REFUSED, file.store.lock, file.store.progress,
+                      "the lock has another value");
+        return;
+    }
+    if (request->holder != NULL) {
+        node_write(HOLDER, request->holder); /* for people: it may fail */
+    }
+    file.store.lock = wire_text(request->want);
+    file.store.progress = request->progress != NULL ? request->progress : file.store.progress;
+    if (save(&file)) {
+        node_say_lock(job, CAU_RC_OK, file.store.lock, file.store.progress, "");
     } else {
-        node_say_lock(job, code, file.store.lock, file.store.progress,
-                      code == CAU_RC_OK ? "" : "the lock has another value");
+        node_say_lock(job, CAU_RC_UNKNOWN, NULL, NULL, file.why);
     }
-    end(&file);
 }
 
 char *local_lock(void)
 {
-    struct file file;
-    char *lock = begin(&file) ? xstrdup(file.store.lock) : NULL;
-    end(&file);
-    return lock;
+    STORE_FILE file = {.lock = -1};
+    return begin(&file) ? xstrdup(file.store.lock) : NULL;
 }
 
 /* There is nothing to drain: the mark alone says that a run has taken this machine out. */
@@ -126,9 +113,9 @@ static void mark(struct node_job *job, bool out)
 {
     const struct wire_request *request = job->request;
     const char *key = wire_text(request->key);
-    struct file file;
+    STORE_FILE file = {.lock = -1};
     if (!begin(&file)) {
-        node_say_end(job, CAU_RC_UNKNOWN, 0, "%s", why(&file));
+        node_say_end(job, CAU_RC_UNKNOWN, 0, "%s", file.why);
     } else if (!node_key_holds(key, file.store.lock)) {
         node_say_end(job, CAU_RC_STALE, 0, "the lock is not held under this key");
     } else {
@@ -136,9 +123,8 @@ static void mark(struct node_job *job, bool out)
         file.store.maintenance = out && request->mode == WIRE_MAINTENANCE;
         file.store.by = out ? key : "";
         bool saved = save(&file);
-        node_say_end(job, saved ? CAU_RC_OK : CAU_RC_UNKNOWN, 0, "%s", saved ? "" : why(&file));
+        node_say_end(job, saved ? CAU_RC_OK : CAU_RC_UNKNOWN, 0, "%s", saved ? "" : file.why);
     }
-    end(&file);
 }
 
 void local_suspend(struct node_job *job)
@@ -153,29 +139,23 @@ void local_resume(struct node_job *job)
 
 void local_ack(struct node_job *job)
 {
-    struct file file;
+    STORE_FILE file = {.lock = -1};
     bool fine = begin(&file);
     if (fine && file.store.ack < job->request->target) {
         file.store.ack = job->request->target;
         fine = save(&file);
     }
-    node_say_end(job, fine ? CAU_RC_OK : CAU_RC_UNKNOWN, 0, "%s", fine ? "" : why(&file));
-    end(&file);
+    node_say_end(job, fine ? CAU_RC_OK : CAU_RC_UNKNOWN, 0, "%s", fine ? "" : file.why);
 }
 
 void local_ask(struct node_job *job)
 {
     const struct wire_request *request = job->request;
     const char *what, *word = wire_text(request->name);
-    struct file file;
+    STORE_FILE file = {.lock = -1};
     CAU_OWNED char *text = NULL;
     uint64_t id = 0;
-    if (node_waiting(job)) {
-        return;
-    }
-    if (cau_word_value(&cau_words_request, word) <= CAU_REQUEST_NONE) {
-        node_say_end(job, CAU_RC_FAILED, 0, "Ask: name must be Stop, Pause or Resume, is \"%s\"",
-                     word);
+    if (node_waiting(job) || !node_request_check(job)) {
         return;
     }
     bool fine = begin(&file);
@@ -185,17 +165,16 @@ void local_ask(struct node_job *job)
         }
         text = node_request_print(id + 1, wire_text(request->text), word);
         file.store.request = text;
-        fine = text != NULL && save(&file);
+        fine = save(&file);
     }
     if (fine) {
         node_say_note(job, "request", text);
     }
-    node_say_end(job, fine ? CAU_RC_OK : CAU_RC_UNKNOWN, 0, "%s", fine ? "" : why(&file));
-    end(&file);
+    node_say_end(job, fine ? CAU_RC_OK : CAU_RC_UNKNOWN, 0, "%s", fine ? "" : file.why);
 }
 
 /* What a cluster would be asked, and a single machine has no answer to but "nothing". */
 void local_nothing(struct node_job *job)
 {
-    node_say_end(job, CAU_RC_OK, 0, "%s", "");
+    node_say_ok(job);
 }

@@ -6,11 +6,6 @@
 
 #include <string.h>
 
-static bool is_tag(const char *tag, const char *start)
-{
-    return strncmp(tag, start, strlen(start)) == 0;
-}
-
 char *located_roles(const char *mon, const char *node)
 {
     CAU_TEXT(roles);
@@ -27,17 +22,13 @@ char *located_roles(const char *mon, const char *node)
         if (depth == 0) {
             cau_replace(&id, cib_attribute(tag, "id"));
         }
-        if (is_tag(tag, "<resource ")) {
+        if (starts_with(tag, "<resource ")) {
             CAU_OWNED char *role = cib_attribute(tag, "role");
-            promoted =
-                role != NULL && (strcmp(role, "Promoted") == 0 || strcmp(role, "Master") == 0);
-        } else if (id != NULL && is_tag(tag, "<node ")) {
-            CAU_OWNED char *name = cib_attribute(tag, "name");
-            bool there = name != NULL && strcmp(name, node) == 0;
-            if (there) {
-                cau_text_printf(&roles, "%s ", id);
-            }
-            if (there && promoted) {
+            promoted = streq(role, "Promoted") || streq(role, "Master");
+        } else if (id != NULL && starts_with(tag, "<node ") &&
+                   cib_attribute_is(tag, "name", node)) {
+            cau_text_printf(&roles, "%s ", id);
+            if (promoted) {
                 cau_text_printf(&roles, "%s" STORE_PROMOTED " ", id);
             }
         }

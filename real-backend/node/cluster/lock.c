@@ -2,14 +2,12 @@
  *
  * A write that was refused is explained by reading again. The CIB believes in its quorum for some
  * seconds after Corosync has lost it, hence Corosync is asked after each write. */
-#include "core/util/alloc.h"
 #include "real-backend/node/base/say.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/node/cluster/waiting.h"
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define CONFIG    "/cib[@have-quorum='1']/configuration/crm_config"
@@ -24,26 +22,25 @@
 
 static const char no_quorum[] = "the cluster's configuration is not readable with quorum here";
 
-static void nvpair(struct cau_text *xml, const char *id, const char *name, const char *value)
-{
-    cau_text_printf(xml, "<nvpair id=\"%s\" name=\"%s\" value=\"", id, name);
-    cib_escape(xml, value);
-    cau_text_say(xml, "\"/>");
-}
-
 /* ---- the lock ---- */
 
-void node_lock_read(struct node_job *job)
+/* Ends the job with the lock as it is now, and with `code` if that can be read with quorum. */
+static void send_lock(struct node_job *job, enum cau_result_code code, const char *message)
 {
     CAU_AT_END(cib_store_done) struct cib_store store = {0};
     enum cib_answer answer = cib_store_read(&store);
     if (answer == CIB_DONE && cib_quorate()) {
-        node_say_lock(job, CAU_RC_OK, store.lock, store.progress, "");
+        node_say_lock(job, code, store.lock, store.progress, message);
     } else if (answer == CIB_SILENT) {
         node_say_lock(job, CAU_RC_UNKNOWN, NULL, NULL, CIB_SILENT_SAID);
     } else {
         node_say_lock(job, CAU_RC_NO_QUORUM, NULL, NULL, no_quorum);
     }
+}
+
+void node_lock_read(struct node_job *job)
+{
+    send_lock(job, CAU_RC_OK, "");
 }
 
 static bool is_lock(const char *text)
@@ -70,30 +67,15 @@ static enum cib_answer swap_lock(const struct wire_request *request, char **ret_
         cau_text_printf(&xpath, CONFIG "[" LOCK_PATH "[@value='%s']]", expect);
     }
     cau_text_say(&xml, "<crm_config><cluster_property_set id=\"" STORE_SET_LOCK "\">");
-    nvpair(&xml, STORE_LOCK_ID, STORE_LOCK, wire_text(request->want));
+    cib_append_nvpair(&xml, STORE_LOCK_ID, STORE_LOCK, wire_text(request->want));
     if (request->progress != NULL) {
-        nvpair(&xml, STORE_PROGRESS_ID, STORE_PROGRESS, request->progress);
+        cib_append_nvpair(&xml, STORE_PROGRESS_ID, STORE_PROGRESS, request->progress);
     }
     if (request->holder != NULL) {
-        nvpair(&xml, STORE_HOLDER_ID, STORE_HOLDER, request->holder);
+        cib_append_nvpair(&xml, STORE_HOLDER_ID, STORE_HOLDER, request->holder);
     }
     cau_text_say(&xml, "</cluster_property_set></crm_config>");
     return cib_modify(&xpath, &xml, ret_why);
-}
-
-/* Why there was no place to write to. */
-static void explain_refusal(struct node_job *job)
-{
-    CAU_AT_END(cib_store_done) struct cib_store store = {0};
-    enum cib_answer answer = cib_store_read(&store);
-    if (answer == CIB_SILENT) {
-        node_say_lock(job, CAU_RC_UNKNOWN, NULL, NULL, CIB_SILENT_SAID);
-    } else if (answer == CIB_NO_PLACE || !cib_quorate()) {
-        node_say_lock(job, CAU_RC_NO_QUORUM, NULL, NULL, no_quorum);
-    } else {
-        node_say_lock(job, CAU_RC_REFUSED, store.lock, store.progress,
-                      "the lock has another value");
-    }
 }
 
 /* A lock that is held with quorum: older ones are stale from now on, whatever the CIB becomes. */
@@ -113,9 +95,7 @@ static void remove_notes(const char *lock)
                                       "[@value='%s']]/nodes/node/instance_attributes/"
                                       "nvpair[@name='" STORE_SERVICES "']",
                                       lock);
-    if (xpath != NULL) {
-        cib_delete_all(xpath);
-    }
+    cib_delete_all(xpath);
 }
 
 void node_lock_write(struct node_job *job)
@@ -130,7 +110,7 @@ void node_lock_write(struct node_job *job)
     }
     switch (swap_lock(request, &why)) {
     case CIB_NO_PLACE:
-        explain_refusal(job);
+        send_lock(job, CAU_RC_REFUSED, "the lock has another value");
         break;
     case CIB_REFUSED:
     case CIB_SILENT:
@@ -153,14 +133,12 @@ void node_lock_write(struct node_job *job)
 /* The lock as the store holds it with quorum, malloc'd; NULL: nobody says. */
 static char *present_lock(const struct node_job *job, cau_msec total_ms)
 {
-    struct cib_store store;
+    CAU_AT_END(cib_store_done) struct cib_store store = {0};
     if (job->clusterless) {
         return local_lock();
     }
     bool known = cib_store_await(&store, total_ms) == CIB_DONE && cib_quorate();
-    char *lock = known ? xstrdup(wire_text(store.lock)) : NULL;
-    cib_store_done(&store);
-    return lock;
+    return known ? xstrdup(wire_text(store.lock)) : NULL;
 }
 
 enum cau_result_code node_held(const struct node_job *job)
@@ -203,7 +181,7 @@ static enum cib_answer write_request(const char *condition, const char *id, cons
     CAU_TEXT(xml);
     cau_text_printf(&xpath, CONFIG "[%s]", condition);
     cau_text_say(&xml, "<crm_config><cluster_property_set id=\"" STORE_SET_REQUEST "\">");
-    nvpair(&xml, id, name, value);
+    cib_append_nvpair(&xml, id, name, value);
     cau_text_say(&xml, "</cluster_property_set></crm_config>");
     return cib_modify(&xpath, &xml, ret_why);
 }
@@ -220,7 +198,7 @@ static void explain_ack(struct node_job *job)
     } else if (store.ack < job->request->target) {
         node_say_end(job, CAU_RC_STALE, 0, "the lock is not held under this key");
     } else {
-        node_say_end(job, CAU_RC_OK, 0, "%s", "");
+        node_say_ok(job);
     }
 }
 
@@ -256,7 +234,7 @@ void node_ack(struct node_job *job)
     if (answer == CIB_NO_PLACE) {
         explain_ack(job);
     } else if (answer == CIB_DONE) {
-        node_say_end(job, CAU_RC_OK, 0, "%s", "");
+        node_say_ok(job);
     } else {
         node_say_end(job, CAU_RC_UNKNOWN, 0, "%s", why == NULL ? CIB_SILENT_SAID : why);
     }
@@ -269,7 +247,8 @@ static enum cib_answer ask_once(const struct wire_request *request, char **ret_t
     const char *what;
     CAU_OWNED char *condition = NULL;
     uint64_t id = 0;
-    *ret_text = *ret_why = NULL;
+    cau_replace(ret_text, NULL);
+    cau_replace(ret_why, NULL);
     enum cib_answer answer = cib_store_read(&store);
     if (answer == CIB_DONE) {
         const char *present = wire_text(store.request);
@@ -283,7 +262,7 @@ static enum cib_answer ask_once(const struct wire_request *request, char **ret_t
             condition = xasprintf(REQUEST_PATH "[@value='%s']", present);
         }
         answer = CIB_SILENT;
-        if (condition != NULL && *ret_text != NULL) {
+        if (condition != NULL) {
             answer = write_request(condition, STORE_REQUEST_ID, STORE_REQUEST, *ret_text, ret_why);
         }
     } else if (answer == CIB_NO_PLACE) {
@@ -296,31 +275,21 @@ static enum cib_answer ask_once(const struct wire_request *request, char **ret_t
 void node_ask(struct node_job *job)
 {
     const struct wire_request *request = job->request;
-    const char *word = wire_text(request->name);
     enum cib_answer answer = CIB_NO_PLACE;
-    char *text = NULL, *why = NULL;
-    if (node_waiting(job)) {
-        return;
-    }
-    if (cau_word_value(&cau_words_request, word) <= CAU_REQUEST_NONE) {
-        node_say_end(job, CAU_RC_FAILED, 0, "Ask: name must be Stop, Pause or Resume, is \"%s\"",
-                     word);
+    CAU_OWNED char *text = NULL, *why = NULL;
+    if (node_waiting(job) || !node_request_check(job)) {
         return;
     }
     for (int tries = 0; answer == CIB_NO_PLACE && tries < 10; tries++) {
-        free(text);
-        free(why);
         answer = ask_once(request, &text, &why);
     }
     if (answer == CIB_DONE) {
         node_say_note(job, "request", text);
-        node_say_end(job, CAU_RC_OK, 0, "%s", "");
+        node_say_ok(job);
     } else {
         node_say_end(job, CAU_RC_UNKNOWN, 0, "the request could not be written: %s",
                      why == NULL ? CIB_SILENT_SAID : why);
     }
-    free(text);
-    free(why);
 }
 
 /* ---- what a node's state is called ---- */

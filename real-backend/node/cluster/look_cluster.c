@@ -15,12 +15,9 @@
  *
  * Most looks follow a write of our own to the lock. Then Pacemaker's view of things is what it was:
  * the slower half of the texts is kept, but not for long, since some rules go by the clock. */
-#define _GNU_SOURCE 1
 #include "real-backend/node/cluster/look_cluster.h"
 
-#include "core/util/alloc.h"
 #include "core/util/clock.h"
-#include "core/util/file.h"
 #include "real-backend/node/cluster/fencing.h"
 #include "real-backend/node/cluster/patience.h"
 #include "real-backend/node/cluster/simulate.h"
@@ -30,8 +27,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <unistd.h>
 
 #define TOOL_MS 3000 /* how long a daemon may take to answer on a quick node */
 #define BUSY_MS 1000 /* how long resources being stopped or started are waited out */
@@ -133,7 +128,7 @@ static struct {
 static void see_quorum(const char *text)
 {
     cau_msec at = clock_wall_ms();
-    if (quorum_seen.text == NULL || strcmp(quorum_seen.text, text) != 0) {
+    if (!streq(quorum_seen.text, text)) {
         quorum_seen.change.before = quorum_seen.text == NULL ? 0 : quorum_seen.told_at;
         quorum_seen.change.after = at;
         cau_replace(&quorum_seen.text, xstrdup(text));
@@ -215,8 +210,7 @@ const char *look_idle_schema(const char *cib, size_t *ret_size)
         return NULL;
     }
     name += strlen(attribute);
-    unsigned long major =
-        strncmp(name, series, strlen(series)) == 0 ? strtoul(name + strlen(series), NULL, 10) : 0;
+    unsigned long major = starts_with(name, series) ? strtoul(name + strlen(series), NULL, 10) : 0;
     *ret_size = strcspn(name, "\"");
     return major > 0 && node_has(SCHEMA, major) && !node_has(SCHEMA, major + 1) ? name : NULL;
 }
@@ -224,19 +218,11 @@ const char *look_idle_schema(const char *cib, size_t *ret_size)
 /* A file without a name that holds the CIB; -1: none. Tools inherit it. */
 static int copy_of(const char *cib)
 {
-    static const char none[] = "none";
-    size_t name_size = 0;
-    const char *name = look_idle_schema(cib, &name_size);
-    const char *rest = name == NULL ? cib : name + name_size;
-    int fd = memfd_create("cib", 0);
-    bool fine = fd >= 0 &&
-                (name == NULL || (cau_write_all(fd, cib, (size_t)(name - cib)) == 0 &&
-                                  cau_write_all(fd, none, strlen(none)) == 0)) &&
-                cau_write_all(fd, rest, strlen(rest)) == 0;
-    if (fd >= 0 && !fine) {
-        close(fd);
-    }
-    return fine ? fd : -1;
+    size_t size = 0;
+    const char *name = look_idle_schema(cib, &size);
+    CAU_OWNED char *changed =
+        name == NULL ? NULL : xasprintf("%.*snone%s", (int)(name - cib), cib, name + size);
+    return node_memory_file("cib", 0, changed != NULL ? changed : cib);
 }
 
 /* ---- what has not changed ---- */
@@ -247,18 +233,15 @@ static bool is_ours(const char *line, size_t size)
     static const char start[] = "<nvpair ", name[] = " name=\"caucus-";
     size_t blanks = strspn(line, " ");
     const char *tag = line + blanks;
-    return blanks < size && strncmp(tag, start, strlen(start)) == 0 &&
+    return blanks < size && starts_with(tag, start) &&
            memchr(tag + 1, '<', size - blanks - 1) == NULL &&
            memmem(tag, size - blanks, name, strlen(name)) != NULL;
 }
 
 /* The next line that is not ours, `*ret_size` long; NULL at the end. */
-static const char *next_line(const char **at, size_t *ret_size)
+static const char *next_foreign_line(const char **at, size_t *ret_size)
 {
-    while (**at != '\0') {
-        const char *line = *at;
-        *ret_size = strcspn(line, "\n");
-        *at += *ret_size + (line[*ret_size] == '\n');
+    for (const char *line; next_line(at, &line, ret_size);) {
         if (!is_ours(line, *ret_size)) {
             return line;
         }
@@ -285,11 +268,11 @@ bool look_same_but_ours(const char *a, const char *b)
         const char *at_a = strstr(a, "<cib ") + strlen(tag_a);
         const char *at_b = strstr(b, "<cib ") + strlen(tag_b), *line;
         size_t size, other_size;
-        while (same && (line = next_line(&at_a, &size)) != NULL) {
-            const char *other = next_line(&at_b, &other_size);
+        while (same && (line = next_foreign_line(&at_a, &size)) != NULL) {
+            const char *other = next_foreign_line(&at_b, &other_size);
             same = other != NULL && size == other_size && memcmp(line, other, size) == 0;
         }
-        same = same && next_line(&at_b, &other_size) == NULL;
+        same = same && next_foreign_line(&at_b, &other_size) == NULL;
     }
     return same;
 }
@@ -326,9 +309,7 @@ static void reading_end(struct reading *reading, struct look_cluster *ret, bool 
     bool any = reading->fd >= 0;
     cau_replace(&ret->mon, any ? answer_of(&reading->mon, hung) : NULL);
     cau_replace(&ret->simulate, any ? simulate_end(&reading->simulation) : NULL);
-    if (any) {
-        close(reading->fd);
-    }
+    node_close(&reading->fd);
 }
 
 static bool same_text(const char *a, const char *b)
@@ -352,7 +333,7 @@ static bool is_online(const char *state)
 bool look_shows_online(const char *cib, const char *node)
 {
     CAU_OWNED char *name = xasprintf(" uname=\"%s\"", node);
-    const char *state = cib == NULL || name == NULL ? NULL : strstr(cib, "<node_state ");
+    const char *state = cib == NULL ? NULL : strstr(cib, "<node_state ");
     bool online = false;
     for (; state != NULL && !online; state = strstr(state + 1, "<node_state ")) {
         const char *at = strstr(state, name), *end = strchr(state, '>');
@@ -425,10 +406,9 @@ bool look_cluster_renew(struct look_cluster *cluster, cau_msec waited)
     }
     char *early = quorum_of(&beside, &hung), *late = quorum_of(&after, &hung);
     if (!keep) {
-        char *events = answer_of(&history, &hung);
+        CAU_OWNED char *events = answer_of(&history, &hung);
         patience_learn(&history);
         cau_replace(&cluster->fencing, fencing_last(events));
-        free(events);
         reading_end(&reading, cluster, &hung);
     }
     char *quorum = young ? early : late;
@@ -466,30 +446,22 @@ static bool any_action(const char *simulated)
 
 bool look_is_still(const char *cib)
 {
-    char path[64];
-    CAU_OWNED char *simulated = NULL;
-    int fd = cib == NULL || any_pending(cib) ? -1 : copy_of(cib);
-    if (fd >= 0) {
-        snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
-        simulated = simulate(path);
-        close(fd);
-    }
+    NODE_FD fd = cib == NULL || any_pending(cib) ? -1 : copy_of(cib);
+    CAU_OWNED char *path = xasprintf("/proc/self/fd/%d", fd);
+    CAU_OWNED char *simulated = fd < 0 ? NULL : simulate(path);
     return simulated != NULL && !any_action(simulated);
 }
 
 char *look_mon(const char *cib)
 {
-    int fd = cib == NULL ? -1 : copy_of(cib);
+    NODE_FD fd = cib == NULL ? -1 : copy_of(cib);
     if (fd < 0) {
         return NULL;
     }
-    char env[64];
-    snprintf(env, sizeof env, "CIB_file=/proc/self/fd/%d", fd);
+    CAU_OWNED char *env = xasprintf("CIB_file=/proc/self/fd/%d", fd);
     const char *const envs[] = {env, NULL};
-    struct node_tool tool = {.argv = show, .env = envs, .limit_ms = COMPUTING_MS};
-    node_tool_run(&tool);
-    close(fd);
-    return node_tool_take(&tool);
+    return node_tool_output(
+        (struct node_tool){.argv = show, .env = envs, .limit_ms = COMPUTING_MS});
 }
 
 char *look_own_name(void)

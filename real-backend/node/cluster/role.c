@@ -33,7 +33,7 @@ static const struct wire_pair habits[] = {
 static void end(struct node_job *job, enum cib_answer answer, const char *why)
 {
     if (answer == CIB_DONE) {
-        node_say_end(job, CAU_RC_OK, 0, "%s", "");
+        node_say_ok(job);
     } else {
         node_say_end(job, CAU_RC_FAILED, 0, "the role cannot be changed or read: %s",
                      answer == CIB_NO_PLACE ? "it is gone, or the cluster has no quorum"
@@ -60,13 +60,8 @@ static void delete_all(struct node_job *job, const char *xpath)
 static void say_pairs(struct cau_text *xml, const struct wire_pair *pairs, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        cau_text_say(xml, "<nvpair id=\"" META "-");
-        cib_escape(xml, wire_text(pairs[i].name));
-        cau_text_say(xml, "\" name=\"");
-        cib_escape(xml, wire_text(pairs[i].name));
-        cau_text_say(xml, "\" value=\"");
-        cib_escape(xml, wire_text(pairs[i].value));
-        cau_text_say(xml, "\"/>");
+        CAU_OWNED char *id = xasprintf(META "-%s", wire_text(pairs[i].name));
+        cib_append_nvpair(xml, id, wire_text(pairs[i].name), wire_text(pairs[i].value));
     }
 }
 
@@ -97,7 +92,7 @@ static void prepare(struct node_job *job)
     if (test.status != 0) {
         const char *why =
             test.timed_out ? "it does not reach the other nodes in time" : test.errors;
-        why += strncmp(why, speaker, strlen(speaker)) == 0 ? strlen(speaker) : 0;
+        why += starts_with(why, speaker) ? strlen(speaker) : 0;
         node_say_end(job, CAU_RC_REFUSED, 0, "%s could not coordinate a run: %.*s", node,
                      (int)strcspn(why, "\n"), why);
         return;
@@ -120,7 +115,7 @@ static void create(struct node_job *job)
     cau_text_say(&xml,
                  "<configuration><resources><primitive id='" ROLE_ID
                  "' class='ocf' provider='caucus' type='update'><meta_attributes id='" META "'>");
-    say_pairs(&xml, habits, sizeof habits / sizeof habits[0]);
+    say_pairs(&xml, habits, ARRAY_SIZE(habits));
     say_pairs(&xml, job->request->arguments, job->request->argument_count);
     cau_text_say(&xml,
                  "</meta_attributes>" OPERATIONS "</primitive></resources><constraints>" ANY_MEMBER
@@ -174,7 +169,7 @@ void node_role(struct node_job *job)
         node_verb *act;
     } actions[] = {{"read", read_role}, {"prepare", prepare}, {"create", create},     {"set", set},
                    {"move", move},      {"stay", stay},       {"remove", remove_role}};
-    for (size_t i = 0; i < sizeof actions / sizeof actions[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(actions); i++) {
         if (strcmp(actions[i].name, wire_text(job->request->name)) == 0) {
             actions[i].act(job);
             return;

@@ -4,12 +4,10 @@
  * with 0 all the same. It is then asked for its text, which tells what would be done, and for the
  * configuration that would come of it, which crm_mon shows as XML. Of that the same XML is made, as
  * far as the coordinator reads it. */
-#define _GNU_SOURCE 1
 #include "real-backend/node/cluster/simulate.h"
 
 #include "real-backend/node/cluster/patience.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -26,9 +24,7 @@ void simulate_begin(struct simulation *ret, const char *path)
 /* What it prints, malloc'd, if it ends well. */
 static char *output_of(const char *const *argv, const char *const *env)
 {
-    struct node_tool tool = {.argv = argv, .env = env, .limit_ms = COMPUTING_MS};
-    node_tool_run(&tool);
-    return node_tool_take(&tool);
+    return node_tool_output((struct node_tool){.argv = argv, .env = env, .limit_ms = COMPUTING_MS});
 }
 
 /* "Transition Summary:", a line " * ..." for each action, and an empty one. */
@@ -50,7 +46,7 @@ static void say_status(struct cau_text *xml, const char *mon)
     static const char *const ends[] = {"</nodes>", "<resources/>", "</resources>"};
     const char *from = strstr(mon, "<nodes>");
     size_t size = 0;
-    for (size_t i = 0; from != NULL && i < sizeof ends / sizeof *ends; i++) {
+    for (size_t i = 0; from != NULL && i < ARRAY_SIZE(ends); i++) {
         const char *end = strstr(from, ends[i]);
         size = end == NULL ? size : (size_t)(end - from) + strlen(ends[i]);
     }
@@ -73,19 +69,16 @@ static char *joined(const char *text, const char *mon)
 
 static char *by_text(const char *path)
 {
-    CAU_OWNED char *folder = node_path(NODE_RUN), *then = node_path(NODE_RUN "/simulated.XXXXXX");
-    CAU_OWNED char *env = NULL, *text = NULL, *mon = NULL;
-    int fd = then != NULL && folder != NULL && node_make_dir(folder) == 0 ? mkstemp(then) : -1;
-    if (fd >= 0) {
-        close(fd);
-        env = xasprintf("CIB_file=%s", then);
-        const char *const try[] = {"crm_simulate", "-x", path, "-S", "-O", then, NULL};
-        const char *const show[] = {"crm_mon", "-1", "--output-as=xml", NULL};
-        const char *const envs[] = {env, NULL};
-        text = output_of(try, NULL);
-        mon = text == NULL || env == NULL ? NULL : output_of(show, envs);
-        unlink(then);
+    CAU_OWNED char *then = node_temp_file("simulated");
+    if (then == NULL) {
+        return NULL;
     }
+    CAU_OWNED char *env = xasprintf("CIB_file=%s", then);
+    const char *const try[] = {"crm_simulate", "-x", path, "-S", "-O", then, NULL};
+    const char *const show[] = {"crm_mon", "-1", "--output-as=xml", NULL};
+    CAU_OWNED char *text = output_of(try, NULL);
+    CAU_OWNED char *mon = text == NULL ? NULL : output_of(show, (const char *const[]){env, NULL});
+    unlink(then);
     return joined(text, mon);
 }
 
@@ -94,17 +87,12 @@ static char *by_text(const char *path)
 char *simulate_end(struct simulation *simulation)
 {
     struct node_tool *tool = &simulation->tool;
-    char *xml = NULL;
     if (node_tool_end(tool) != 0) {
         return NULL;
     }
-    if (tool->status == 0) {
-        xml = tool->output;
-        tool->output = NULL;
-    }
-    bool old = !tool->timed_out && (xml == NULL || *xml == '\0') &&
+    bool old = !tool->timed_out && (tool->status != 0 || *tool->output == '\0') &&
                strstr(tool->errors, "--output-as") != NULL;
-    node_tool_done(tool);
+    char *xml = node_tool_take(tool);
     if (old) {
         cau_replace(&xml, by_text(simulation->path));
     }

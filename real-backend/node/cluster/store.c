@@ -6,7 +6,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
@@ -18,42 +17,43 @@ static const struct cau_field store_rows[] = {
     PLAIN(struct node_store, by, TEXT),          PLAIN(struct node_store, standby, BOOL),
     PLAIN(struct node_store, maintenance, BOOL),
 };
-const struct cau_fields node_store_fields = {"store", store_rows, LENGTH(store_rows),
-                                             sizeof(struct node_store)};
+const struct cau_fields node_store_fields = WIRE_FIELDS(struct node_store, "store", store_rows);
 
 bool node_store_scan(const char *text, struct node_store *ret, struct cau_pool *pool,
                      char **reterr_why)
 {
-    struct cau_json json;
-    bool fine = true;
     *ret = (struct node_store){0};
-    *reterr_why = NULL;
-    if (*text != '\0') {
-        cau_json_init(&json, text, strlen(text));
-        fine = cau_fields_read(&json, &node_store_fields, ret, pool, 1) && cau_json_end(&json);
-        *reterr_why = fine ? NULL : cau_json_sentence(&json);
-    }
+    *reterr_why =
+        *text == '\0' ? NULL : wire_read_object(text, strlen(text), &node_store_fields, ret, pool);
     ret->lock = wire_text(ret->lock);
     ret->progress = wire_text(ret->progress);
     ret->request = wire_text(ret->request);
     ret->by = wire_text(ret->by);
-    return fine;
+    return *reterr_why == NULL;
 }
 
 /* ---- requests ---- */
 
 char *node_request_print(uint64_t id, const char *who, const char *what)
 {
-    char *text;
-    if (asprintf(&text, "%" PRIu64 ":%.100s:%s", id, who, what) < 0) {
-        return NULL;
-    }
+    char *text = xasprintf("%" PRIu64 ":%.100s:%s", id, who, what);
     for (char *at = text; *at != '\0'; at++) {
         if ((unsigned char)*at < ' ' || strchr("\"'<>&\x7f", *at) != NULL) {
             *at = '_';
         }
     }
     return text;
+}
+
+bool node_request_check(struct node_job *job)
+{
+    const char *name = wire_text(job->request->name);
+    bool known = cau_word_value(&cau_words_request, name) > CAU_REQUEST_NONE;
+    if (!known) {
+        node_say_end(job, CAU_RC_FAILED, 0, "Ask: name must be Stop, Pause or Resume, is \"%s\"",
+                     name);
+    }
+    return known;
 }
 
 bool node_request_scan(const char *text, uint64_t *ret_id, const char **ret_what)

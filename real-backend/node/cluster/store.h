@@ -74,6 +74,9 @@ bool node_store_scan(const char *text, struct node_store *ret, struct cau_pool *
 /* "ID:WHO:WHAT", malloc'd; what would be taken for something else in WHO becomes '_'. */
 char *node_request_print(uint64_t id, const char *who, const char *what);
 
+/* Ends the job unless its `name` is that of a request. */
+bool node_request_check(struct node_job *job);
+
 /* Takes it apart again; `ret_what` points into the text. False: it is none. */
 bool node_request_scan(const char *text, uint64_t *ret_id, const char **ret_what);
 
@@ -126,6 +129,7 @@ void cib_store_done(struct cib_store *store);
 
 /* Does Corosync on this node say quorate, now? The CIB says so a little longer. */
 bool cib_quorate(void);
+bool corosync_is_quorate(const char *output); /* of `corosync-quorumtool -s` */
 
 /* The value of the nvpair of this id in a piece of XML, malloc'd; NULL: it is not there. */
 char *cib_value(const char *xml, const char *id);
@@ -136,8 +140,13 @@ const char *cib_tag_end(const char *tag);
 /* An XML attribute of that tag, malloc'd; NULL: it has none. */
 char *cib_attribute(const char *tag, const char *name);
 
+/* Does that tag have the attribute, with this value? */
+bool cib_attribute_is(const char *tag, const char *name, const char *value);
+
 /* The text of an attribute or element, escaped. */
 void cib_escape(struct cau_text *text, const char *value);
+
+void cib_append_nvpair(struct cau_text *xml, const char *id, const char *name, const char *value);
 
 /* May it stand between quotes in an XPath, and be the name of a node or a role? */
 bool cib_name_fits(const char *name);

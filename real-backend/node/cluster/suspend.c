@@ -58,8 +58,7 @@ static bool back_of(const char *home, struct back *ret)
 static bool request_fits(const struct wire_request *request)
 {
     bool fits = cib_name_fits(wire_text(request->node)) &&
-                cib_name_fits(wire_text(request->node_id)) &&
-                request->mode < sizeof modes / sizeof *modes;
+                cib_name_fits(wire_text(request->node_id)) && request->mode < ARRAY_SIZE(modes);
     for (uint32_t i = 0; fits && i < request->away_count; i++) {
         struct back back;
         fits = back_of(wire_text(request->away[i]), &back);
@@ -98,7 +97,7 @@ static char *away_list(const struct wire_request *request)
 {
     CAU_TEXT(list);
     for (uint32_t i = 0; i < request->away_count; i++) {
-        cau_text_printf(&list, "%s%s", i == 0 ? "" : " ", request->away[i]);
+        cau_text_item(&list, " ", "%s", request->away[i]);
     }
     return cau_text_take(&list);
 }
@@ -154,7 +153,7 @@ static bool say_written(struct node_job *job, enum cib_answer answer, const char
         uint64_t epoch;
         node_key_fits(job->request->key, &epoch);
         node_epoch_see(job->request->key, epoch, true);
-        node_say_end(job, CAU_RC_OK, 0, "%s", "");
+        node_say_ok(job);
     }
     return answer != CIB_NO_PLACE;
 }
@@ -216,7 +215,7 @@ static void remove_transient_off(const struct wire_request *request)
                     "/../status/node_state[@id='%s']/transient_attributes/instance_attributes/"
                     "nvpair[@name='%s'][not(" IS_TRUE ")]",
                     request->node_id, name);
-    if (!xpath.failed && cib_query(xpath.data, &found) == CIB_DONE) {
+    if (cib_query(xpath.data, &found) == CIB_DONE) {
         const char *const argv[] = {"attrd_updater", "-N", request->node, "-n", name, "-D", NULL};
         NODE_TOOL tool = {.argv = argv, .limit_ms = 10000};
         node_tool_run(&tool);
@@ -264,7 +263,7 @@ void node_updating(struct node_job *job)
     enum cib_answer answer =
         write_node(request, &xpath, &(struct wire_pair){STORE_UPDATING, text}, 1, "", &why);
     if (answer == CIB_DONE && cib_quorate()) {
-        node_say_end(job, CAU_RC_OK, 0, "%s", "");
+        node_say_ok(job);
     } else {
         node_say_end(job, answer == CIB_SILENT ? CAU_RC_UNKNOWN : CAU_RC_NO_QUORUM, 0, "%s",
                      why != NULL ? why : "the cluster has no quorum here, or no such node");
@@ -355,7 +354,7 @@ static enum cib_answer resume(const struct wire_request *request, bool out, char
                                       {STORE_UNDRAINED, "false"}};
     size_t count = !out ? 1 : request->mode == WIRE_MAINTENANCE ? 4 : 3;
     append_constraints(&xml, request);
-    return xml.failed ? CIB_SILENT : write_node(request, &xpath, pairs, count, xml.data, ret_why);
+    return write_node(request, &xpath, pairs, count, xml.data, ret_why);
 }
 
 /* How many of the roles are there, counted on from `back`: in the order of the list. */
@@ -365,7 +364,7 @@ static uint32_t count_back(const struct wire_request *request, const char *cib, 
     CAU_OWNED char *there = located_roles(wire_text(mon), request->node);
     for (; back < request->away_count; back++) {
         CAU_OWNED char *word = xasprintf(" %s ", request->away[back]);
-        if (strstr(wire_text(there), word) == NULL) {
+        if (strstr(there, word) == NULL) {
             break;
         }
     }
@@ -428,9 +427,7 @@ static void remove_constraints(const struct wire_request *request)
                     "/constraints/rsc_location[starts-with(@id,'" STORE_BACK
                     "')][rule/expression[@value='%s']]",
                     request->node);
-    if (!xpath.failed) {
-        cib_delete_all(xpath.data);
-    }
+    cib_delete_all(xpath.data);
 }
 
 void node_resume(struct node_job *job)

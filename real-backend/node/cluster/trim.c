@@ -5,7 +5,6 @@
  * Two kinds of resources keep their entries. For one that runs nowhere, they distinguish "stopped"
  * from "history erased by a cleanup". For a clone, a promotion score counts only on nodes where the
  * instance is known. */
-#define _GNU_SOURCE 1
 #include "real-backend/node/cluster/trim.h"
 
 #include "real-backend/node/cluster/store.h"
@@ -27,12 +26,6 @@ static const char *find(const char *from, const char *end, const char *text)
     return memmem(from, (size_t)(end - from), text, strlen(text));
 }
 
-static bool has_attribute(const char *tag, const char *name, const char *value)
-{
-    CAU_OWNED char *own = cib_attribute(tag, name);
-    return own != NULL && strcmp(own, value) == 0;
-}
-
 /* The position after the element that begins at `tag`; `close` is its end tag. */
 static const char *element_end(const char *tag, const char *close)
 {
@@ -48,16 +41,17 @@ static const char *element_end(const char *tag, const char *close)
 
 static bool has_result(const char *operation, const char *code)
 {
-    return has_attribute(operation, "rc-code", code) && has_attribute(operation, "op-status", "0");
+    return cib_attribute_is(operation, "rc-code", code) &&
+           cib_attribute_is(operation, "op-status", "0");
 }
 
 static bool is_running(const char *entry, const char *end)
 {
     for (const char *op = entry; (op = find(op + 1, end, OPERATION)) != NULL;) {
-        if (has_result(op, "0") && has_attribute(op, "interval", "0")) {
-            return has_attribute(op, "operation", "start") ||
-                   has_attribute(op, "operation", "monitor") ||
-                   has_attribute(op, "operation", "migrate_from");
+        if (has_result(op, "0") && cib_attribute_is(op, "interval", "0")) {
+            return cib_attribute_is(op, "operation", "start") ||
+                   cib_attribute_is(op, "operation", "monitor") ||
+                   cib_attribute_is(op, "operation", "migrate_from");
         }
     }
     return false;
@@ -68,7 +62,7 @@ static bool is_only_probed(const char *entry, const char *end)
 {
     const char *op = find(entry, end, OPERATION);
     return op != NULL && find(op + 1, end, OPERATION) == NULL && has_result(op, "7") &&
-           has_attribute(op, "operation", "monitor") && has_attribute(op, "interval", "0");
+           cib_attribute_is(op, "operation", "monitor") && cib_attribute_is(op, "interval", "0");
 }
 
 /* ---- sets of resource ids, as trees of tsearch ---- */
@@ -78,11 +72,11 @@ static int compare_ids(const void *a, const void *b)
     return strcmp(a, b);
 }
 
-/* Returns false if the tag has no id or memory is out. */
+/* Returns false if the tag has no id. */
 static bool add_id(void **set, const char *tag)
 {
     char *id = cib_attribute(tag, "id");
-    char **kept = id == NULL ? NULL : tsearch(id, set, compare_ids);
+    char **kept = id == NULL ? NULL : xcheck(tsearch(id, set, compare_ids));
     if (kept == NULL || *kept != id) {
         free(id);
     }

@@ -7,7 +7,7 @@
 #define TRIM_MIN_SIZE (1u << 20) /* smaller CIBs are not worth it */
 
 /* Returns a malloc'd copy of the CIB without the probe results that change neither its status nor
- * the scheduler's decisions. NULL: it lacks crm_config or status, or memory is out. */
+ * the scheduler's decisions. NULL: it lacks crm_config or status, or a resource has no id. */
 char *cib_trim(const char *cib);
 
 /* Is it (or NULL) such a copy? */

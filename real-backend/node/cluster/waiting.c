@@ -31,13 +31,13 @@ static enum cib_answer add_entry(const struct node_job *job, const char *run)
 static enum cib_answer find_files(const char *run, bool remove)
 {
     CAU_OWNED char *path = node_path(NODE_STATE), *prefix = xasprintf(FILE_PREFIX "%s", run);
-    DIR *dir = opendir(wire_text(path));
+    DIR *dir = opendir(path);
     if (dir == NULL) {
         return errno == ENOENT ? CIB_NO_PLACE : CIB_SILENT;
     }
     enum cib_answer answer = CIB_NO_PLACE;
     for (const struct dirent *entry; answer != CIB_SILENT && (entry = readdir(dir)) != NULL;) {
-        if (strncmp(entry->d_name, prefix, strlen(prefix)) == 0) {
+        if (starts_with(entry->d_name, prefix)) {
             answer = !remove || unlinkat(dirfd(dir), entry->d_name, 0) == 0 ? CIB_DONE : CIB_SILENT;
         }
     }

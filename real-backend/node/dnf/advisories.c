@@ -1,7 +1,7 @@
 /* Advisories that ask for a restart: see advisories.h. */
 #include "real-backend/node/dnf/advisories.h"
 
-#include "real-backend/node/zypper/xml.h"
+#include "real-backend/node/base/xml.h"
 
 #include <glob.h>
 
@@ -16,7 +16,7 @@ struct reader {
  * Vendors write "True", "true" or "1". */
 static bool suggests_reboot(const char *at)
 {
-    while (zypper_next(&at, "<reboot_suggested>")) {
+    while (node_xml_next(&at, "<reboot_suggested>")) {
         at += strspn(at, " \t");
         if (*at == 'T' || *at == 't' || *at == '1') {
             return true;
@@ -27,11 +27,12 @@ static bool suggests_reboot(const char *at)
 
 static void add_packages(const struct reader *reader, const char *at)
 {
-    while (zypper_next(&at, "<package ")) {
-        CAU_OWNED char *name = zypper_attribute(at, "name"), *arch = zypper_attribute(at, "arch");
-        CAU_OWNED char *epoch = zypper_attribute(at, "epoch");
-        CAU_OWNED char *upstream = zypper_attribute(at, "version");
-        CAU_OWNED char *release = zypper_attribute(at, "release");
+    while (node_xml_next(&at, "<package ")) {
+        CAU_OWNED char *name = node_xml_attribute(at, "name"),
+                       *arch = node_xml_attribute(at, "arch");
+        CAU_OWNED char *epoch = node_xml_attribute(at, "epoch");
+        CAU_OWNED char *upstream = node_xml_attribute(at, "version");
+        CAU_OWNED char *release = node_xml_attribute(at, "release");
         CAU_OWNED char *version =
             xasprintf("%s:%s-%s", *epoch == '\0' ? "0" : epoch, upstream, release);
         const struct rpm_package *here =
@@ -68,7 +69,7 @@ static const char *unpacker(const char *path)
                                               {".xz", "xz -dc"},
                                               {".bz2", "bzip2 -dc"},
                                               {".zst", "zstd -dc"}};
-    for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
         if (strcmp(strrchr(path, '.'), commands[i][0]) == 0) {
             return commands[i][1];
         }
@@ -85,7 +86,7 @@ void dnf_read_updateinfo(const char *path, const struct rpm_list *installed, str
     struct reader reader = {.installed = installed, .fixes = ret};
     STRV argv = {0};
     strv_split(&argv, command, " ");
-    strv_addf(&argv, "%s", path);
+    strv_add(&argv, path);
     NODE_TOOL tool = {.argv = (const char *const *)argv.list, .line = on_line, .ctx = &reader};
     cau_text_init(&reader.update);
     if (node_tool_run(&tool) != 0 || tool.status != 0) {

@@ -1,10 +1,8 @@
 /* The plug-in dnf: the commands of dnf 4, and what they print. The rest is in rpm/. */
-#include "core/util/alloc.h"
 #include "real-backend/node/dnf/advisories.h"
 #include "real-backend/node/packages/restart.h"
 
 #include <errno.h>
-#include <fnmatch.h>
 #include <unistd.h>
 
 #define LOCKED   200
@@ -77,7 +75,7 @@ static struct rpm_list *section(struct rpm_plan *plan, const char *line, size_t 
         {"Removing dependent", &plan->removed}, {"Removing unused", &plan->removed},
         {"Skipping packages", &plan->skipped},  {"(add '", &plan->skipped},
     };
-    for (size_t i = 0; i < sizeof sections / sizeof *sections; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(sections); i++) {
         if (starts_with_n(line, size, sections[i].heading)) {
             return sections[i].list;
         }
@@ -190,7 +188,7 @@ static bool newer(struct rpm_task *task, const struct rpm_plan *all, struct rpm_
     rpm_add_lines(ret, task->output.data);
     for (uint32_t i = 0; i < ret->count; i++) {
         if (rpm_newest(&all->skipped, &ret->list[i]) == NULL) {
-            strv_addf(ret_held, "%s", ret->list[i].name);
+            strv_add(ret_held, ret->list[i].name);
         }
     }
     return succeeded(task, "dnf repoquery");
@@ -268,7 +266,7 @@ static char *restart(struct rpm_task *task)
     size_t size;
     call(task, "-C needs-restarting -r", NULL);
     if (task->status == 1 && strstr(task->output.data, "Reboot is required") != NULL) {
-        return xasprintf("dnf needs-restarting asks for a restart");
+        return xstrdup("dnf needs-restarting asks for a restart");
     }
     if (task->status == 0) {
         call(task, "-C -q needs-restarting -s", NULL);
@@ -278,7 +276,7 @@ static char *restart(struct rpm_task *task)
     }
     for (const char *text = task->output.data; next_line(&text, &line, &size);) {
         CAU_OWNED char *name = xstrndup(line, size);
-        if (fnmatch("*.service", name, 0) == 0) { /* plug-ins print here too */
+        if (ends_with(name, ".service")) { /* plug-ins print here too */
             strv_add_once(&services, name);
         }
     }

@@ -1,6 +1,8 @@
 /* The plug-in hotfix: each file in a folder is an update, and rules say what installs it, as in
  * CAU's HotfixPlugin. An update is called by its path and a digest of its content, and is installed
  * once on each node. The plug-in exec runs the installers. See real-backend/UPDATES.md. */
+#include "core/util/file.h"
+#include "core/util/json_write.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/base/owner.h"
 #include "real-backend/node/hotfix/rules.h"
@@ -8,7 +10,6 @@
 #include "real-backend/node/plugin/exec.h"
 #include "real-backend/node/plugin/ledger.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -45,7 +46,7 @@ struct task {
     struct hotfix_rules rules;
     struct cau_pool pool;
     struct fix *fixes; /* in the order of installation */
-    uint32_t count, capacity;
+    uint32_t count;
     struct strv done, ignored;
 };
 
@@ -63,9 +64,10 @@ static char *digest_file(const char *path, uint64_t *ret)
     if (file == NULL) {
         return xasprintf("%s: %s", path, strerror(errno));
     }
-    *ret = UINT64_C(0xcbf29ce484222325);
-    for (int byte; (byte = getc_unlocked(file)) != EOF;) {
-        *ret = (*ret ^ (unsigned)byte) * UINT64_C(0x100000001b3);
+    char block[65536];
+    *ret = WIRE_HASH_START;
+    for (size_t size; (size = fread(block, 1, sizeof block, file)) > 0;) {
+        *ret = wire_hash(*ret, block, size);
     }
     char *why = ferror(file) ? xasprintf("%s: %s", path, strerror(errno)) : NULL;
     fclose(file);
@@ -88,8 +90,7 @@ static char *add_fix(struct task *task, const char *path, const struct hotfix_ru
     why = why != NULL ? why : check_owner(task, program);
     why = why != NULL ? why : digest_file(path, &digest);
     if (why == NULL) {
-        task->fixes = array_grow(task->fixes, task->count, sizeof *task->fixes);
-        task->fixes[task->count++] = (struct fix){
+        *ARRAY_APPEND(task->fixes, task->count) = (struct fix){
             .rule = rule,
             .path = xstrdup(path),
             .id = xasprintf("%s@%016" PRIx64, below_root(task, path), digest),
@@ -101,18 +102,16 @@ static char *add_fix(struct task *task, const char *path, const struct hotfix_ru
 /* The paths of what is in a folder and not hidden, by name. It need not exist. */
 static char *list_folder(const struct task *task, const char *folder, struct strv *ret)
 {
-    struct dirent **entries;
-    int count = scandir(folder, &entries, NULL, alphasort);
-    if (count < 0) {
-        return errno == ENOENT ? NULL : xasprintf("%s: %s", folder, strerror(errno));
+    STRV names = {0};
+    int rc = node_list_dir(folder, &names);
+    if (rc < 0) {
+        return rc == -ENOENT ? NULL : xasprintf("%s: %s", folder, strerror(-rc));
     }
-    for (int i = 0; i < count; i++) {
-        if (entries[i]->d_name[0] != '.') {
-            strv_addf(ret, "%s/%s", folder, entries[i]->d_name);
+    for (uint32_t i = 0; i < names.count; i++) {
+        if (*names.list[i] != '.') {
+            strv_addf(ret, "%s/%s", folder, names.list[i]);
         }
-        free(entries[i]);
     }
-    free(entries);
     return check_owner(task, folder);
 }
 
@@ -136,7 +135,7 @@ static char *read_folder(struct task *task, const char *folder, const struct hot
         } else if (rule != inherited && S_ISDIR(about.st_mode)) {
             why = read_folder(task, path, rule);
         } else {
-            strv_addf(&task->ignored, "%s", below_root(task, path));
+            strv_add(&task->ignored, below_root(task, path));
         }
     }
     return why;
@@ -149,7 +148,7 @@ static char *read_rules(struct task *task)
     if (why != NULL) {
         return why;
     }
-    CAU_OWNED char *text = node_read_file(path, NULL);
+    CAU_OWNED char *text = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
     if (text == NULL) {
         return xasprintf("%s: %s", path, strerror(errno));
     }
@@ -179,17 +178,14 @@ static char *read_all(struct task *task)
 {
     struct utsname host;
     uname(&host);
-    const char *node = wire_text(task->request->node), *line;
+    const char *node = wire_text(task->request->node);
     const char *const folders[] = {FOR_ALL, *node != '\0' ? node : host.nodename};
     CAU_OWNED char *done = NULL;
     char *why = ledger_read(DONE, &done);
-    size_t size;
-    for (const char *rest = wire_text(done); next_line(&rest, &line, &size);) {
-        strv_add_n(&task->done, line, size);
-    }
+    strv_split(&task->done, wire_text(done), "\n");
     why = why != NULL ? why : read_arguments(task);
     why = why != NULL ? why : read_rules(task);
-    for (size_t i = 0; why == NULL && i < sizeof folders / sizeof *folders; i++) {
+    for (size_t i = 0; why == NULL && i < ARRAY_SIZE(folders); i++) {
         CAU_OWNED char *path = xasprintf("%s/%s", task->given[ROOT], folders[i]);
         why = read_folder(task, path, NULL);
     }
@@ -215,12 +211,13 @@ static char *scan(struct task *task)
 static char *install_fix(struct task *task, const struct fix *fix)
 {
     CAU_TEXT(command);
+    struct json_writer json = {.out = &command, .layout = JSON_COMPACT};
+    json_begin_array(&json, NULL);
     for (uint32_t i = 0; i < fix->rule->word_count; i++) {
         CAU_OWNED char *word = hotfix_word(fix->rule->command[i], fix->path);
-        cau_text_say(&command, i == 0 ? "[" : ",");
-        cau_text_quote(&command, word);
+        json_put_string(&json, NULL, word);
     }
-    cau_text_say(&command, "]");
+    json_end(&json);
     struct wire_pair pairs[] = {
         [HOTFIX_CONDITIONS] = {"Command", command.data},
         {"Id", fix->id},
@@ -229,12 +226,10 @@ static char *install_fix(struct task *task, const struct fix *fix)
     };
     hotfix_conditions(pairs, fix->rule);
     CAU_OWNED char *before = strv_join(&task->done, "\n");
-    CAU_OWNED char *after =
-        xasprintf("%s%s%s", wire_text(before), task->done.count > 0 ? "\n" : "", fix->id);
+    CAU_OWNED char *after = xasprintf("%s%s%s", before, task->done.count > 0 ? "\n" : "", fix->id);
     char *error;
-    if (exec_run(pairs, sizeof pairs / sizeof *pairs, fix->rule->always_reboot, DONE, after,
-                 &error)) {
-        strv_addf(&task->done, "%s", fix->id);
+    if (exec_run(pairs, ARRAY_SIZE(pairs), fix->rule->always_reboot, DONE, after, &error)) {
+        strv_add(&task->done, fix->id);
     }
     return error;
 }
@@ -254,12 +249,12 @@ static char *install(struct task *task)
     STRV there = {0}, due = {0};
     char *why = NULL;
     for (uint32_t i = 0; i < task->count; i++) {
-        strv_addf(&there, "%s", task->fixes[i].id);
+        strv_add(&there, task->fixes[i].id);
     }
     for (uint32_t i = 0; i < task->request->update_count; i++) {
         const char *id = task->request->updates[i].id;
         if (strv_contains(&there, id) && !strv_contains(&task->done, id)) {
-            strv_addf(&due, "%s", id);
+            strv_add(&due, id);
         } else {
             report(task, id, "the file was changed or removed after the scan");
         }
@@ -268,7 +263,7 @@ static char *install(struct task *task)
     for (uint32_t i = 0; why == NULL && i < task->count; i++) {
         if (strv_contains(&due, task->fixes[i].id)) {
             why = pkg_asked_to_end() || node_canceled()
-                      ? xasprintf("the installation was ended before all was done")
+                      ? xstrdup("the installation was ended before all was done")
                       : install_fix(task, &task->fixes[i]);
         }
     }
@@ -308,7 +303,7 @@ static void answer(const struct plugin_request *request)
 const struct plugin_builtin plugin_hotfix = {
     .name = "hotfix",
     .capabilities = {.verbs = verbs,
-                     .verb_count = sizeof verbs / sizeof *verbs,
+                     .verb_count = ARRAY_SIZE(verbs),
                      .arguments = arguments,
                      .argument_count = ARGUMENTS},
     .answer = answer,

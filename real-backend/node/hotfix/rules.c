@@ -20,10 +20,9 @@ static bool read_codes(struct cau_json *json, struct cau_pool *pool, const char 
         uint64_t code = 0;
         good = (text.size == 0 || cau_json_expect(json, ',')) &&
                cau_json_uint(json, UINT32_MAX, &code);
-        cau_text_say(&text, text.size == 0 ? "" : ",");
-        cau_text_uint(&text, code);
+        cau_text_item(&text, ",", "%u", (unsigned)code);
     }
-    char *codes = xasprintf("%s", text.data);
+    char *codes = xstrdup(text.data);
     *ret = codes;
     return cau_pool_keep(pool, json, codes) && good;
 }
@@ -68,11 +67,9 @@ TABLE(static, struct hotfix_rules, rules);
 
 char *hotfix_rules_read(struct hotfix_rules *ret, const char *text, struct cau_pool *pool)
 {
-    struct cau_json json;
-    cau_json_init(&json, text, strlen(text));
-    if (!cau_fields_read(&json, &cau_fields_rules, ret, pool, 0) || !cau_json_end(&json)) {
-        CAU_OWNED char *why = cau_json_sentence(&json);
-        return xasprintf("%s", wire_text(why));
+    char *why = wire_read_object(text, strlen(text), &cau_fields_rules, ret, pool);
+    if (why != NULL) {
+        return why;
     }
     for (uint32_t i = 0; i < ret->count; i++) {
         const struct hotfix_rule *rule = &ret->rules[i];

@@ -11,7 +11,7 @@ static void append_names(struct cau_text *text, const struct strv *names, uint32
                          size_t bytes)
 {
     for (; *next < names->count && text->size < bytes; (*next)++) {
-        cau_text_printf(text, "%s%s", text->size == 0 ? "" : ", ", names->list[*next]);
+        cau_text_item(text, ", ", "%s", names->list[*next]);
     }
 }
 
@@ -65,7 +65,7 @@ static void note_unmatched(const char *words, const struct strv *patterns, const
             matched = fnmatch(patterns->list[i], known->list[k], 0) == 0;
         }
         if (!matched) {
-            strv_addf(&unmatched, "%s", patterns->list[i]);
+            strv_add(&unmatched, patterns->list[i]);
         }
     }
     pkg_say_names("query", words, &unmatched);
@@ -112,7 +112,7 @@ static bool is_cluster_software(const char *name)
         "libvotequorum*", "libcorosync-common*",
         "libknet*",       "corosynclib",
     };
-    return pkg_fits_one(patterns, sizeof(patterns) / sizeof(patterns[0]), name);
+    return pkg_fits_one(patterns, ARRAY_SIZE(patterns), name);
 }
 
 bool pkg_changes_feature_set(const char *name, const char *old, const char *version)
@@ -133,7 +133,6 @@ bool pkg_replaces_stack(const char *name, const char *old)
     static const char *const idle[] = {"*-dev",       "*-devel", "*-doc",           "*-dbgsym",
                                        "*-debuginfo", "*-cts",   "pacemaker-remote"};
     CAU_OWNED char *plain = xstrndup(name, strcspn(name, ":.")); /* without its architecture */
-    return *old != '\0' && !pkg_fits_one(idle, sizeof idle / sizeof *idle, plain) &&
-           (is_cluster_software(plain) ||
-            pkg_fits_one(companions, sizeof companions / sizeof *companions, plain));
+    return *old != '\0' && !pkg_fits_one(idle, ARRAY_SIZE(idle), plain) &&
+           (is_cluster_software(plain) || pkg_fits_one(companions, ARRAY_SIZE(companions), plain));
 }

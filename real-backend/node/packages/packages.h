@@ -4,9 +4,7 @@
 
 #include "real-backend/node/plugin/plugin.h"
 
-#include "core/util/strv.h"
-
-/* ---- patterns (patterns.c) ---- */
+/* ---- patterns (request.c) ---- */
 
 bool pkg_words_fit(const struct strv *patterns, const char *name);
 
@@ -42,6 +40,9 @@ void pkg_argument_list(struct strv *ret, const struct plugin_request *request, c
 
 /* The version that the run has taken on other nodes, or NULL. */
 const char *pkg_pin(const struct plugin_request *request, const char *name);
+
+/* Takes a message (malloc'd) as `*first`, unless there is one already. True if `why` is NULL. */
+bool pkg_keep_first(char **first, char *why);
 
 /* ---- what a scan says (offer.c) ---- */
 

@@ -2,7 +2,23 @@
 #include "real-backend/node/packages/packages.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <unistd.h>
+
+bool pkg_words_fit(const struct strv *patterns, const char *name)
+{
+    return pkg_fits_one((const char *const *)patterns->list, patterns->count, name);
+}
+
+bool pkg_fits_one(const char *const *patterns, size_t count, const char *name)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (fnmatch(patterns[i], name, 0) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
 
 bool pkg_one_of(const struct plugin_request *request, const char *name, const char *no,
                 const char *yes, const char *fallback, bool *ret)
@@ -17,23 +33,11 @@ bool pkg_one_of(const struct plugin_request *request, const char *name, const ch
     return true;
 }
 
-static void split(struct strv *ret, const char *text)
-{
-    while (*text != '\0') {
-        text += strspn(text, ", ");
-        size_t size = strcspn(text, ", ");
-        if (size > 0) {
-            strv_add_n(ret, text, size);
-        }
-        text += size;
-    }
-}
-
 void pkg_argument_list(struct strv *ret, const struct plugin_request *request, const char *name)
 {
     for (uint32_t i = 0; i < request->argument_count; i++) {
         if (strcmp(request->arguments[i].name, name) == 0) {
-            split(ret, wire_text(request->arguments[i].value));
+            strv_split(ret, wire_text(request->arguments[i].value), ", ");
         }
     }
 }
@@ -105,4 +109,15 @@ bool pkg_is_root(const char *tool)
                           tool, (unsigned)geteuid());
     }
     return geteuid() == 0;
+}
+
+bool pkg_keep_first(char **first, char *why)
+{
+    bool good = why == NULL;
+    if (*first == NULL) {
+        *first = why;
+    } else {
+        free(why);
+    }
+    return good;
 }

@@ -1,10 +1,10 @@
 /* Restarts for updates that are installed but not in effect: see restart.h. */
 #include "real-backend/node/packages/restart.h"
 
+#include "core/util/file.h"
 #include "real-backend/node/base/job.h"
 
 #include <ctype.h>
-#include <dirent.h>
 #include <fnmatch.h>
 #include <sys/stat.h>
 
@@ -20,7 +20,7 @@ char *pkg_services_reason(const struct strv *services)
 static char *read_process_file(const char *pid, const char *name)
 {
     CAU_OWNED char *path = xasprintf("/proc/%s/%s", pid, name);
-    return node_read_file(path, NULL);
+    return cau_read_path(path, NODE_OUTPUT_MAX, NULL);
 }
 
 /* The unit in a line like "0::/system.slice/corosync.service", malloc'd; NULL if there is none. */
@@ -57,7 +57,7 @@ static bool runs_replaced_code(const char *pid)
     for (char *rest = maps, *line; (line = strsep(&rest, "\n")) != NULL;) {
         const char *path = strchr(line, '/');
         if (path != NULL && fnmatch("* r?x[ps] * (deleted)", line, 0) == 0 &&
-            pkg_fits_one(places, sizeof places / sizeof *places, path)) {
+            pkg_fits_one(places, ARRAY_SIZE(places), path)) {
             return true;
         }
     }
@@ -66,20 +66,16 @@ static bool runs_replaced_code(const char *pid)
 
 char *pkg_find_stale_services(void)
 {
-    STRV services = {0};
-    DIR *processes = opendir("/proc");
-    if (processes == NULL) {
-        return NULL;
-    }
-    for (const struct dirent *entry; (entry = readdir(processes)) != NULL;) {
-        const char *pid = entry->d_name;
+    STRV services = {0}, processes = {0};
+    node_list_dir("/proc", &processes);
+    for (uint32_t i = 0; i < processes.count; i++) {
+        const char *pid = processes.list[i];
         CAU_OWNED char *service = isdigit((unsigned char)*pid) ? service_of(pid) : NULL;
         if (service != NULL && !strv_contains(&services, service) && has_our_root(pid) &&
             runs_replaced_code(pid)) {
-            strv_addf(&services, "%s", service);
+            strv_add(&services, service);
         }
     }
-    closedir(processes);
     return pkg_services_reason(&services);
 }
 

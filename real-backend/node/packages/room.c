@@ -1,10 +1,9 @@
 /* See room.h. */
 #include "real-backend/node/packages/room.h"
 
+#include "real-backend/node/base/job.h"
 #include "real-backend/node/packages/packages.h"
 
-#include <dirent.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -36,9 +35,9 @@ struct place *room_place(struct room *room, const char *path, dev_t device)
             return &room->list[i];
         }
     }
-    room->list = array_grow(room->list, room->count, sizeof(*room->list));
-    room->list[room->count] = (struct place){.path = mounted_on(path, device), .device = device};
-    return &room->list[room->count++];
+    struct place *place = ARRAY_APPEND(room->list, room->count);
+    *place = (struct place){.path = mounted_on(path, device), .device = device};
+    return place;
 }
 
 void room_need(struct room *room, const char *path, uint64_t bytes, uint64_t spare)
@@ -65,21 +64,20 @@ static void read_boot(struct boot *ret)
                  {"System.map-", &ret->map},    {"config-", &ret->config},
                  {"initrd.img-", &ret->initrd}, {"initrd-", &ret->initrd},
                  {"initramfs-", &ret->initrd}};
-    DIR *folder = opendir("/boot");
+    STRV names = {0};
+    node_list_dir("/boot", &names);
     *ret = (struct boot){0};
-    for (struct dirent *entry; folder != NULL && (entry = readdir(folder)) != NULL;) {
+    for (uint32_t n = 0; n < names.count; n++) {
+        const char *name = names.list[n];
+        CAU_OWNED char *path = xasprintf("/boot/%s", name);
         struct stat about;
-        for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
-            if (strncmp(entry->d_name, kinds[i].prefix, strlen(kinds[i].prefix)) == 0 &&
-                strstr(entry->d_name, "-rescue-") == NULL &&
-                fstatat(dirfd(folder), entry->d_name, &about, AT_SYMLINK_NOFOLLOW) == 0 &&
-                S_ISREG(about.st_mode) && (uint64_t)about.st_size > *kinds[i].size) {
+        for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+            if (starts_with(name, kinds[i].prefix) && strstr(name, "-rescue-") == NULL &&
+                lstat(path, &about) == 0 && S_ISREG(about.st_mode) &&
+                (uint64_t)about.st_size > *kinds[i].size) {
                 *kinds[i].size = (uint64_t)about.st_size;
             }
         }
-    }
-    if (folder != NULL) {
-        closedir(folder);
     }
 }
 
@@ -96,7 +94,7 @@ void room_begin(struct room *room)
 {
     static const char *const usual[] = {"/", "/usr", "/var", "/boot"}; /* named as people do */
     struct stat at;
-    for (size_t i = 0; i < sizeof usual / sizeof *usual; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(usual); i++) {
         if (stat(usual[i], &at) == 0) {
             room_place(room, usual[i], at.st_dev);
         }
@@ -105,7 +103,7 @@ void room_begin(struct room *room)
 
 char *room_end(struct room *room)
 {
-    struct strv lacking = {0};
+    CAU_TEXT(lacking);
     for (uint32_t i = 0; i < room->count; i++) {
         const struct place *place = &room->list[i];
         struct statvfs about;
@@ -114,13 +112,11 @@ char *room_end(struct room *room)
                              ? (uint64_t)about.f_bavail * about.f_frsize
                              : UINT64_MAX;
         if (needed > 0 && there < needed) {
-            strv_addf(&lacking, "%s has %" PRIu64 " MiB free, the updates need %" PRIu64,
-                      place->path, there >> 20, (needed + MIB - 1) / MIB);
+            cau_text_item(&lacking, "; ", "%s has %" PRIu64 " MiB free, the updates need %" PRIu64,
+                          place->path, there >> 20, (needed + MIB - 1) / MIB);
         }
         free(place->path);
     }
-    char *sentence = lacking.count == 0 ? NULL : strv_join(&lacking, "; ");
-    strv_clear(&lacking);
     free(room->list);
-    return sentence;
+    return lacking.size == 0 ? NULL : cau_text_take(&lacking);
 }

@@ -18,7 +18,7 @@ struct place {
 
 struct room {
     struct place *list;
-    uint32_t count, capacity;
+    uint32_t count;
 };
 
 /* `room` is all zero before. */

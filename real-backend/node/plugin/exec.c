@@ -14,7 +14,6 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -47,14 +46,9 @@ static const struct plugin_argument arguments[] = {
 
 static const char *const verbs[] = {"Capabilities", "Scan", "Install", "Probe"};
 
-struct command {
-    char *words[WORDS_MAX + 1]; /* NULL-ended */
-    size_t count;
-};
-
 struct task {
     const struct plugin_request *request;
-    struct command command, check;
+    struct strv command, check;
     cau_msec timeout_ms;
     char *id;
     const char *title;
@@ -63,29 +57,22 @@ struct task {
 
 /* ---- the arguments ---- */
 
-static bool add_word(struct command *command, char *word)
-{
-    if (word == NULL || command->count == WORDS_MAX) {
-        free(word);
-        return false;
-    }
-    command->words[command->count++] = word;
-    return true;
-}
-
 /* A path, or a JSON list. Returns NULL, or a sentence. */
-static char *read_command(struct command *ret, const char *name, const char *text)
+static char *read_command(struct strv *ret, const char *name, const char *text)
 {
     struct cau_json json;
-    char *word;
     cau_json_init(&json, text, strlen(text));
     if (!cau_json_sees(&json, '[')) {
-        return add_word(ret, xstrdup(text)) ? NULL : xasprintf("no memory");
+        strv_add(ret, text);
+        return NULL;
     }
     bool good = cau_json_expect(&json, '[');
     for (bool more = good && !cau_json_take(&json, ']'); more;) {
-        good = cau_json_string(&json, &word) &&
-               (add_word(ret, word) || cau_json_fail(&json, "has more than %u words", WORDS_MAX));
+        CAU_OWNED char *word = NULL;
+        good =
+            cau_json_string(&json, &word) &&
+            (ret->count < WORDS_MAX || cau_json_fail(&json, "has more than %u words", WORDS_MAX));
+        strv_add(ret, wire_text(word));
         more = good && cau_json_take(&json, ',');
         good = good && (more || cau_json_expect(&json, ']'));
     }
@@ -93,7 +80,7 @@ static char *read_command(struct command *ret, const char *name, const char *tex
         return NULL;
     }
     CAU_OWNED char *why = cau_json_sentence(&json);
-    return xasprintf("argument %s: as a JSON list of texts, %s", name, wire_text(why));
+    return xasprintf("argument %s: as a JSON list of texts, %s", name, why);
 }
 
 /* Is the code in a list like "3010,3011"? -1: it is no such list. */
@@ -125,33 +112,24 @@ static const struct {
     {"NotApplicable", CAU_UPDATE_SUCCEEDED, false, "it is not for this node"},
 };
 
-static const char *fallback_of(const char *name)
-{
-    for (size_t i = 0; i < sizeof(arguments) / sizeof(arguments[0]); i++) {
-        if (strcmp(arguments[i].name, name) == 0) {
-            return wire_text(arguments[i].fallback);
-        }
-    }
-    return "";
-}
-
 static const char *codes_of(const struct task *task, const char *name)
 {
-    return plugin_argument(task->request, name, fallback_of(name));
+    size_t i = 0;
+    while (strcmp(arguments[i].name, name) != 0) { /* each condition is an argument */
+        i++;
+    }
+    return plugin_argument(task->request, name, arguments[i].fallback);
 }
 
 /* The program's name and a digest of all words (FNV-1a), the same on every node. */
-static char *default_id(const struct command *command)
+static char *default_id(const struct strv *command)
 {
-    uint64_t digest = UINT64_C(0xcbf29ce484222325);
-    for (size_t i = 0; i < command->count; i++) {
-        const char *word = command->words[i];
-        for (size_t j = 0; j <= strlen(word); j++) {
-            digest = (digest ^ (unsigned char)word[j]) * UINT64_C(0x100000001b3);
-        }
+    uint64_t digest = WIRE_HASH_START;
+    for (uint32_t i = 0; i < command->count; i++) {
+        digest = wire_hash(digest, command->list[i], strlen(command->list[i]) + 1);
     }
-    const char *slash = strrchr(command->words[0], '/');
-    return xasprintf("%s-%08" PRIx64, slash == NULL ? command->words[0] : slash + 1, digest >> 32);
+    const char *slash = strrchr(command->list[0], '/');
+    return xasprintf("%s-%08" PRIx64, slash == NULL ? command->list[0] : slash + 1, digest >> 32);
 }
 
 /* Returns NULL, or a sentence. */
@@ -161,18 +139,20 @@ static char *task_init(struct task *task, const struct plugin_request *request)
     const char *check = plugin_argument(request, "Check", NULL);
     char *why = read_command(&task->command, "Command", plugin_argument(request, "Command", ""));
     for (uint32_t i = 0; why == NULL && i < request->argument_count; i++) {
-        if (strcmp(request->arguments[i].name, "Argument") == 0 &&
-            !add_word(&task->command, xstrdup(wire_text(request->arguments[i].value)))) {
+        if (strcmp(request->arguments[i].name, "Argument") == 0) {
+            strv_add(&task->command, wire_text(request->arguments[i].value));
+        }
+        if (task->command.count > WORDS_MAX) {
             why = xasprintf("argument Argument: more than %u words", WORDS_MAX);
         }
     }
     why = why == NULL && check != NULL ? read_command(&task->check, "Check", check) : why;
     if (why == NULL &&
-        (task->command.count == 0 || task->command.words[0][0] != '/' ||
-         (check != NULL && (task->check.count == 0 || *task->check.words[0] != '/')))) {
-        why = xasprintf("arguments Command and Check: must begin with a program's absolute path");
+        (task->command.count == 0 || task->command.list[0][0] != '/' ||
+         (check != NULL && (task->check.count == 0 || *task->check.list[0] != '/')))) {
+        why = xstrdup("arguments Command and Check: must begin with a program's absolute path");
     }
-    for (size_t i = 0; why == NULL && i < sizeof(conditions) / sizeof(conditions[0]); i++) {
+    for (size_t i = 0; why == NULL && i < ARRAY_SIZE(conditions); i++) {
         if (code_listed(codes_of(task, conditions[i].name), 0) < 0) {
             why = xasprintf("argument %s: must be exit codes apart by commas, like 0,3010",
                             conditions[i].name);
@@ -180,26 +160,22 @@ static char *task_init(struct task *task, const struct plugin_request *request)
     }
     task->timeout_ms = plugin_duration(plugin_argument(request, "Timeout", TIMEOUT));
     if (why == NULL && task->timeout_ms <= 0) {
-        why = xasprintf("argument Timeout: must be a duration like 90s or 30m");
+        why = xstrdup("argument Timeout: must be a duration like 90s or 30m");
     }
     if (why == NULL) {
         const char *id = plugin_argument(request, "Id", NULL);
         task->id = id != NULL ? xstrdup(id) : default_id(&task->command);
         task->title = plugin_argument(request, "Title", task->id);
-        bool line = task->id != NULL && *task->id != '\0' && strchr(task->id, '\n') == NULL;
-        why = line ? NULL : xasprintf("argument Id: must be a line that is not empty");
+        bool line = *task->id != '\0' && strchr(task->id, '\n') == NULL;
+        why = line ? NULL : xstrdup("argument Id: must be a line that is not empty");
     }
     return why;
 }
 
 static void task_done(struct task *task)
 {
-    for (size_t i = 0; i < task->command.count; i++) {
-        free(task->command.words[i]);
-    }
-    for (size_t i = 0; i < task->check.count; i++) {
-        free(task->check.words[i]);
-    }
+    strv_clear(&task->command);
+    strv_clear(&task->check);
     free(task->id);
 }
 
@@ -237,7 +213,7 @@ static char *arguments_digest(const struct plugin_request *request)
         cau_text_quote(&text, request->arguments[i].name);
         cau_text_quote(&text, wire_text(request->arguments[i].value));
     }
-    return xasprintf("\t%016" PRIx64, plugin_digest(wire_text(text.data)));
+    return xasprintf("\t%016" PRIx64, plugin_digest(text.data));
 }
 
 /* ---- running ---- */
@@ -259,23 +235,24 @@ static char *look(struct task *task, bool *ret_due)
     if (error != NULL || task->check.count == 0) {
         return error;
     }
-    NODE_TOOL tool = {.argv = (const char *const *)task->check.words,
+    NODE_TOOL tool = {.argv = (const char *const *)task->check.list,
                       .input = plugin_argument(task->request, "Input", NULL),
                       .limit_ms = CHECK_MS,
                       .grace_ms = GRACE_MS};
     int rc = node_tool_run(&tool);
     char *why = NULL;
     if (rc < 0) {
-        why = xasprintf("the check %s cannot be started: %s", task->check.words[0], strerror(-rc));
+        why = xasprintf("the check %s cannot be started: %s", task->check.list[0], strerror(-rc));
     } else if (tool.timed_out || tool.status > 128) {
-        why = xasprintf("the check %s %s", task->check.words[0],
+        why = xasprintf("the check %s %s", task->check.list[0],
                         tool.timed_out ? "did not end within 10 minutes" : "was ended by a signal");
     }
     *ret_due = rc == 0 && tool.status != 0;
     return why;
 }
 
-static void scan(struct task *task)
+/* A probe asks whether it is done: for whoever wants to know after a restart. */
+static void scan_or_probe(struct task *task)
 {
     bool due;
     CAU_OWNED char *why = look(task, &due);
@@ -283,48 +260,46 @@ static void scan(struct task *task)
         plugin_say_failed(0, "%s", why);
         return;
     }
-    if (due) {
+    if (task->request->verb == PLUGIN_PROBE) {
+        plugin_say_update(&(struct wire_update){
+            .id = task->id, .outcome = due ? CAU_UPDATE_FAILED : CAU_UPDATE_SUCCEEDED});
+    } else if (due) {
         plugin_say_update(
             &(struct wire_update){.id = task->id, .name = task->id, .title = task->title});
     }
     plugin_say_ok();
 }
 
-/* What its end means, into the update, whose log is there. The description is malloc'd, or NULL. */
+/* What its end means, into the update, whose log is there. The description is malloc'd. */
 static char *judge(const struct task *task, const struct node_tool *tool, int rc,
                    struct wire_update *ret)
 {
     ret->outcome = CAU_UPDATE_FAILED;
     ret->error = rc < 0 ? -rc : tool->status;
     if (rc < 0) {
-        return xasprintf("%s cannot be started: %s", task->command.words[0], strerror(-rc));
+        return xasprintf("%s cannot be started: %s", task->command.list[0], strerror(-rc));
     }
     if (node_canceled()) {
         ret->outcome = CAU_UPDATE_CANCELED;
-        return xasprintf("it was ended before it was done");
+        return xstrdup("it was ended before it was done");
     }
-    CAU_OWNED char *last = plugin_cause(wire_text(ret->log));
-    const char *words = wire_text(last);
-    char *text = NULL;
+    CAU_OWNED char *words = plugin_cause(ret->log);
     if (tool->timed_out) {
-        text =
-            xasprintf("it did not end within its Timeout%s%s", *words != '\0' ? ": " : "", words);
+        return xasprintf("it did not end within its Timeout%s%s", *words != '\0' ? ": " : "",
+                         words);
     }
-    for (size_t i = 0; text == NULL && i < sizeof(conditions) / sizeof(conditions[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(conditions); i++) {
         if (code_listed(codes_of(task, conditions[i].name), tool->status) == 1) {
             bool failed = conditions[i].outcome == CAU_UPDATE_FAILED;
             ret->outcome = conditions[i].outcome;
             ret->restart = conditions[i].restart || (i == 0 && task->always_restart);
             ret->error = failed ? tool->status : 0;
-            text =
-                xasprintf("%s%s%s", conditions[i].words, failed ? ": " : "", failed ? words : "");
+            return xasprintf("%s%s%s", conditions[i].words, failed ? ": " : "",
+                             failed ? words : "");
         }
     }
-    if (text == NULL) {
-        text = xasprintf("it ended with exit code %d%s%s", tool->status, *words != '\0' ? ": " : "",
-                         words);
-    }
-    return text;
+    return xasprintf("it ended with exit code %d%s%s", tool->status, *words != '\0' ? ": " : "",
+                     words);
 }
 
 static void report_not_run(const struct task *task, uint8_t outcome, const char *reason)
@@ -346,15 +321,14 @@ static enum cau_update_outcome run_command(struct task *task, const char *ledger
         report_not_run(task, CAU_UPDATE_FAILED, refusal);
         return CAU_UPDATE_FAILED;
     }
-    struct cau_text said; /* on standard output, and then on standard error */
-    NODE_TOOL tool = {.argv = (const char *const *)task->command.words,
+    CAU_TEXT(said); /* on standard output, and then on standard error */
+    NODE_TOOL tool = {.argv = (const char *const *)task->command.list,
                       .input = plugin_argument(task->request, "Input", NULL),
                       .limit_ms = task->timeout_ms,
                       .grace_ms = GRACE_MS,
                       .line = on_line,
                       .ctx = &said};
     struct wire_update update = {.id = task->id, .name = task->id, .title = task->title};
-    cau_text_init(&said);
     int rc = node_tool_run(&tool);
     cau_text_say(&said, rc < 0 ? "" : tool.errors);
     CAU_OWNED char *log = plugin_log(said.data, said.size);
@@ -368,7 +342,6 @@ static enum cau_update_outcome run_command(struct task *task, const char *ledger
     }
     update.description = text;
     plugin_say_update(&update);
-    cau_text_done(&said);
     return update.outcome;
 }
 
@@ -408,22 +381,6 @@ bool exec_run(const struct wire_pair *given, uint32_t count, bool always_restart
     return why == NULL && run_command(&task, ledger, done, ret_error) == CAU_UPDATE_SUCCEEDED;
 }
 
-/* Is it done? For whoever wants to know after a restart. */
-static void probe(struct task *task)
-{
-    bool due;
-    CAU_OWNED char *why = look(task, &due);
-    if (why != NULL) {
-        plugin_say_failed(0, "%s", why);
-    } else {
-        plugin_say_update(&(struct wire_update){
-            .id = task->id,
-            .outcome = due ? CAU_UPDATE_FAILED : CAU_UPDATE_SUCCEEDED,
-        });
-        plugin_say_ok();
-    }
-}
-
 /* Only this one can have been asked for. */
 static bool is_asked(const struct task *task)
 {
@@ -436,19 +393,17 @@ static void answer(const struct plugin_request *request)
 {
     struct task task;
     CAU_OWNED char *why = task_init(&task, request);
-    why = why == NULL ? node_check_program(task.command.words[0]) : why;
-    why = why == NULL && task.check.count > 0 ? node_check_program(task.check.words[0]) : why;
+    why = why == NULL ? node_check_program(task.command.list[0]) : why;
+    why = why == NULL && task.check.count > 0 ? node_check_program(task.check.list[0]) : why;
     if (why != NULL) {
         plugin_say_failed(EINVAL, "%s", why);
     } else if (!is_asked(&task)) {
         plugin_say_failed(EINVAL, "these arguments are the update \"%s\", another was asked for",
                           task.id);
-    } else if (request->verb == PLUGIN_SCAN) {
-        scan(&task);
     } else if (request->verb == PLUGIN_INSTALL) {
         install(&task);
     } else {
-        probe(&task);
+        scan_or_probe(&task);
     }
     task_done(&task);
 }
@@ -456,8 +411,8 @@ static void answer(const struct plugin_request *request)
 const struct plugin_builtin plugin_exec = {
     .name = "exec",
     .capabilities = {.verbs = verbs,
-                     .verb_count = sizeof(verbs) / sizeof(verbs[0]),
+                     .verb_count = ARRAY_SIZE(verbs),
                      .arguments = arguments,
-                     .argument_count = sizeof(arguments) / sizeof(arguments[0])},
+                     .argument_count = ARRAY_SIZE(arguments)},
     .answer = answer,
 };

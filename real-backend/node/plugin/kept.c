@@ -9,7 +9,6 @@
 #include "real-backend/node/plugin/plugin.h"
 
 #include "core/driver/words.h"
-#include "core/util/alloc.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -31,11 +30,10 @@ void plugin_kept_add(const char *run, const char *plugin, const struct wire_upda
     CAU_OWNED char *place = place_of(run, plugin);
     CAU_TEXT(line);
     wire_write_said(&line, &said);
-    int fd = place == NULL || line.failed ? -1 : node_create(place, O_WRONLY | O_APPEND);
+    NODE_FD fd = place == NULL ? -1 : node_create(place, O_WRONLY | O_APPEND);
     if (fd >= 0) { /* a full disk costs the memory, not the installation */
         (void)!write(fd, line.data, line.size);
         fdatasync(fd);
-        close(fd);
     }
 }
 
@@ -52,7 +50,7 @@ struct kept {
 
 static void take_line(struct kept *kept, const char *line, size_t size, struct cau_pool *pool)
 {
-    struct wire_said said = {0}, *longer;
+    struct wire_said said = {0};
     CAU_OWNED char *why = NULL;
     if (!wire_read_said(line, size, &said, pool, &why) || said.kind != WIRE_UPDATE) {
         return;
@@ -63,11 +61,7 @@ static void take_line(struct kept *kept, const char *line, size_t size, struct c
             return;
         }
     }
-    longer = xrealloc(kept->list, (kept->count + 1) * sizeof *longer);
-    if (longer != NULL) {
-        kept->list = longer;
-        kept->list[kept->count++] = said;
-    }
+    *ARRAY_APPEND(kept->list, kept->count) = said;
 }
 
 void plugin_kept_say(const char *run, const char *plugin,

@@ -2,6 +2,7 @@
  * holds a content that is valid but could not be stored. */
 #include "real-backend/node/plugin/ledger.h"
 
+#include "core/util/file.h"
 #include "real-backend/node/base/job.h"
 
 #include <errno.h>
@@ -25,7 +26,8 @@ static char *not_recorded(const char *name, int rc)
 
 static char *store_pending(const char *name)
 {
-    CAU_OWNED char *path = node_path(NODE_RUN "/%s", name), *text = node_read_file(path, NULL);
+    CAU_OWNED char *path = node_path(NODE_RUN "/%s", name),
+                   *text = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
     if (text == NULL) {
         return NULL;
     }
@@ -46,12 +48,12 @@ char *ledger_read(const char *name, char **ret_text)
         return error;
     }
     CAU_OWNED char *path = node_path(NODE_STATE "/%s", name);
-    char *text = node_read_file(path, NULL);
+    char *text = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
     if (text == NULL && errno != ENOENT) {
         return xasprintf("cannot read what has been run from " NODE_STATE "/%s: %s", name,
                          strerror(errno));
     }
-    *ret_text = text != NULL ? text : xasprintf("%s", "");
+    *ret_text = text != NULL ? text : xstrdup("");
     return NULL;
 }
 
@@ -76,13 +78,8 @@ char *ledger_reserve(const char *name, const char *text)
 static int rename_reserved(const char *name)
 {
     CAU_OWNED char *directory = node_path(NODE_STATE), *next = xasprintf("%s.next", name);
-    int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd < 0) {
-        return -errno;
-    }
-    int rc = renameat(fd, next, fd, name) < 0 || fsync(fd) < 0 ? -errno : 0;
-    close(fd);
-    return rc;
+    NODE_FD fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    return fd < 0 || renameat(fd, next, fd, name) < 0 || fsync(fd) < 0 ? -errno : 0;
 }
 
 char *ledger_commit(const char *name, const char *text)

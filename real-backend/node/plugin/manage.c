@@ -3,13 +3,9 @@
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/plugin/plugin.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
-#include <sys/stat.h>
 #include <unistd.h>
-
-#define PLUGIN_END CAU_AT_END(plugin_end_done) struct plugin_end
 
 /* Frees the line. */
 static void say(struct node_job *job, char *line)
@@ -45,7 +41,7 @@ static char *ask(const char *name, const struct plugin_request *request, struct 
     struct plugin_order order = {
         .name = name, .request = request, .update = count_update, .note = drop_note, .ctx = offers};
     plugin_ask(&order, ret);
-    return ret->code == CAU_RC_OK ? NULL : xasprintf("%s", wire_text(ret->text));
+    return ret->code == CAU_RC_OK ? NULL : xstrdup(ret->text);
 }
 
 static char *ask_capabilities(const char *name, struct plugin_end *ret)
@@ -80,16 +76,14 @@ static void list_one(struct node_job *job, const char *name, const char *path)
 static void list_folder(struct node_job *job, const char *where)
 {
     CAU_OWNED char *folder = node_path("%s", where);
-    struct dirent **entries = NULL;
-    int count = scandir(wire_text(folder), &entries, NULL, alphasort);
-    for (int i = 0; i < count; i++) {
-        CAU_OWNED char *path = xasprintf("%s/%s", wire_text(folder), entries[i]->d_name);
-        if (node_is_name(entries[i]->d_name, PLUGIN_NAME_MAX)) {
-            list_one(job, entries[i]->d_name, path);
+    STRV names = {0};
+    node_list_dir(folder, &names);
+    for (uint32_t i = 0; i < names.count; i++) {
+        CAU_OWNED char *path = xasprintf("%s/%s", folder, names.list[i]);
+        if (node_is_name(names.list[i], PLUGIN_NAME_MAX)) {
+            list_one(job, names.list[i], path);
         }
-        free(entries[i]);
     }
-    free(entries);
 }
 
 static char *list(struct node_job *job, const char *name)
@@ -149,15 +143,6 @@ static char *test(struct node_job *job, const char *name)
     return why;
 }
 
-/* The folders above a file, readable by all: they lie in /usr/local. */
-static void make_folders(char *path)
-{
-    for (char *slash = path; (slash = strchr(slash + 1, '/')) != NULL; *slash = '/') {
-        *slash = '\0';
-        mkdir(path, 0755);
-    }
-}
-
 /* It is tried under another name first, so that a broken one replaces nothing. */
 static char *register_it(struct node_job *job, const char *name)
 {
@@ -169,10 +154,11 @@ static char *register_it(struct node_job *job, const char *name)
     if (wire_is_reserved(name) || node_has(PLUGIN_PACKAGED "/%s", name)) {
         return xasprintf("the name %s is taken by a built-in or packaged plug-in", name);
     }
-    if (program == NULL || from == NULL || to == NULL) {
-        return xasprintf("out of memory");
+    if (program == NULL) {
+        return xstrdup("the program is not valid base64");
     }
-    make_folders(from);
+    CAU_OWNED char *directory = node_path(PLUGIN_LOCAL);
+    cau_make_dirs(directory, 0755); /* readable by all: it is in /usr/local */
     int rc = cau_file_replace(from, 0755, program, size);
     char *why = rc < 0 ? xasprintf("%s: %s", to, strerror(-rc)) : check_verbs(trial);
     if (why == NULL && rename(from, to) < 0) {
@@ -188,9 +174,9 @@ static char *register_it(struct node_job *job, const char *name)
 static char *unregister_it(struct node_job *job, const char *name)
 {
     CAU_OWNED char *path = node_path(PLUGIN_LOCAL "/%s", name);
-    bool removed = unlink(wire_text(path)) == 0;
+    bool removed = unlink(path) == 0;
     if (!removed && errno != ENOENT) {
-        return xasprintf("%s: %s", wire_text(path), strerror(errno));
+        return xasprintf("%s: %s", path, strerror(errno));
     }
     if (!removed && (plugin_builtin(name) != NULL || node_has(PLUGIN_PACKAGED "/%s", name))) {
         return xasprintf("%s is built in or belongs to a package, and cannot be unregistered",
@@ -211,8 +197,8 @@ void node_manage(struct node_job *job)
                    {"register", register_it},
                    {"unregister", unregister_it}};
     const char *name = wire_text(job->request->plugin);
-    CAU_OWNED char *why = xasprintf("there is no such action");
-    for (size_t i = 0; i < sizeof actions / sizeof *actions; i++) {
+    CAU_OWNED char *why = xstrdup("there is no such action");
+    for (size_t i = 0; i < ARRAY_SIZE(actions); i++) {
         if (strcmp(actions[i].word, wire_text(job->request->name)) == 0) {
             bool named = actions[i].act == list || node_is_name(name, PLUGIN_NAME_MAX);
             cau_replace(&why, named ? actions[i].act(job, name) : xasprintf(PLUGIN_NAME_RULE));

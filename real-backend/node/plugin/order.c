@@ -16,7 +16,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #define PROGRESS_EVERY_MS 250
 #define LAST_WORDS        2048u /* bytes of standard error that a sentence quotes */
@@ -51,9 +50,7 @@ static char *find_in(const char *folder, const char *name, char **reterr_why)
 {
     struct stat about;
     CAU_OWNED char *path = node_path("%s/%s", folder, name), *unsafe = NULL;
-    if (path == NULL) {
-        *reterr_why = xasprintf("plug-in %s: no memory", name);
-    } else if (lstat(path, &about) < 0) {
+    if (lstat(path, &about) < 0) {
         if (errno != ENOENT && errno != ENOTDIR) {
             *reterr_why = xasprintf("plug-in %s: %s: %s", name, path, strerror(errno));
         }
@@ -74,7 +71,7 @@ char *plugin_find(const char *name, char **reterr_why)
         *reterr_why = xasprintf(PLUGIN_NAME_RULE);
         return NULL;
     }
-    for (size_t i = 0; !wire_is_reserved(name) && i < sizeof(folders) / sizeof(folders[0]); i++) {
+    for (size_t i = 0; !wire_is_reserved(name) && i < ARRAY_SIZE(folders); i++) {
         char *path = find_in(folders[i], name, reterr_why);
         if (path != NULL || *reterr_why != NULL) {
             return path;
@@ -97,9 +94,7 @@ static void blame(struct ear *ear, const char *format, ...)
     va_list args;
     if (ear->fault == NULL) {
         va_start(args, format);
-        if (vasprintf(&ear->fault, format, args) < 0) {
-            ear->fault = NULL;
-        }
+        ear->fault = xvasprintf(format, args);
         va_end(args);
     }
     bool installing = ear->order->request->verb == PLUGIN_INSTALL;
@@ -110,11 +105,7 @@ static void blame(struct ear *ear, const char *format, ...)
 
 uint64_t plugin_digest(const char *text)
 {
-    uint64_t value = UINT64_C(0xcbf29ce484222325);
-    for (; *text != '\0'; text++) {
-        value = (value ^ (unsigned char)*text) * UINT64_C(0x100000001b3);
-    }
-    return value;
+    return wire_hash(WIRE_HASH_START, text, strlen(text));
 }
 
 static bool is_new_id(struct ear *ear, const char *id)
@@ -131,15 +122,7 @@ static bool is_new_id(struct ear *ear, const char *id)
         blame(ear, "it offers more than %u updates", PLUGIN_UPDATES_MAX);
         return false;
     }
-    struct offered *ids = xrealloc(ear->ids, (ear->id_count + 1) * sizeof(*ids));
-    char *text = xstrdup(id);
-    ear->ids = ids == NULL ? ear->ids : ids;
-    if (ids == NULL || text == NULL) {
-        free(text);
-        blame(ear, "its updates do not fit into memory");
-        return false;
-    }
-    ids[ear->id_count++] = (struct offered){text, mark};
+    *ARRAY_APPEND(ear->ids, ear->id_count) = (struct offered){xstrdup(id), mark};
     return true;
 }
 
@@ -237,8 +220,8 @@ static void hear(struct ear *ear, const char *text, size_t size)
     CAU_OWNED char *why = NULL;
     if (!plugin_read_line(text, size, &line, &ear->pool, &why)) {
         CAU_OWNED char *shown = plugin_words(text, size, 80, true);
-        blame(ear, "it says what is no line of the protocol (%s): %s%s", wire_text(why),
-              wire_text(shown), size > 80 ? "..." : "");
+        blame(ear, "it says what is no line of the protocol (%s): %s%s", why, shown,
+              size > 80 ? "..." : "");
         return;
     }
     switch ((enum plugin_kind)line.kind) {
@@ -341,13 +324,13 @@ static void report_silence(struct ear *ear)
 static void conclude(struct ear *ear)
 {
     struct plugin_end *end = ear->end;
-    CAU_OWNED char *lack = lacking(ear), *last = NULL;
+    CAU_OWNED char *lack = lacking(ear);
     const char *own = wire_text(end->text);
     end->unfit = end->unfit && lack == NULL;
     if (lack != NULL || !ear->ok) {
         const char *errors = ear->tool->errors;
-        last = plugin_words(errors, strlen(errors), LAST_WORDS, false);
-        bool words = last != NULL && *last != '\0';
+        CAU_OWNED char *last = plugin_words(errors, strlen(errors), LAST_WORDS, false);
+        bool words = *last != '\0';
         char *text =
             xasprintf("plug-in %s: %s%s%s%s", ear->order->name,
                       lack != NULL   ? lack
@@ -381,7 +364,7 @@ static void run_it(struct ear *ear, const char *path, const char *input)
     const char *sudo = getenv("SUDO_UID");
     CAU_OWNED char *caller = sudo != NULL ? xasprintf("SUDO_UID=%s", sudo) : NULL;
     const char *env[] = {caller, NULL}; /* for node_check_program */
-    struct node_tool tool = {
+    NODE_TOOL tool = {
         .argv = argv,
         .input = input,
         .limit_ms = ear->order->limit_ms,
@@ -408,7 +391,6 @@ static void run_it(struct ear *ear, const char *path, const char *input)
         return;
     }
     conclude(ear);
-    node_tool_done(&tool);
 }
 
 void plugin_order_run(const struct plugin_order *order, struct plugin_end *ret)
@@ -418,13 +400,11 @@ void plugin_order_run(const struct plugin_order *order, struct plugin_end *ret)
     CAU_TEXT(input);
     plugin_write_request(&input, order->request);
     if (order->request->verb != PLUGIN_SCAN) {
-        ear.mentioned = xcalloc(order->request->update_count + 1, sizeof(*ear.mentioned));
+        ear.mentioned = xcalloc(order->request->update_count, sizeof(*ear.mentioned));
     }
-    char *why = NULL, *path = plugin_find(order->name, &why);
-    bool memory = !input.failed && (order->request->verb == PLUGIN_SCAN || ear.mentioned != NULL);
-    if (path == NULL || !memory) {
+    CAU_OWNED char *path = plugin_find(order->name, &ret->text);
+    if (path == NULL) {
         ret->code = CAU_RC_FAILED;
-        ret->text = why != NULL ? why : xasprintf("plug-in %s: no memory", order->name);
         report_silence(&ear);
     } else {
         run_it(&ear, path, input.data);
@@ -435,9 +415,7 @@ void plugin_order_run(const struct plugin_order *order, struct plugin_end *ret)
     free(ear.ids);
     free(ear.mentioned);
     free(ear.fault);
-    free(path);
     cau_pool_done(&ear.pool);
-    cau_text_done(&input);
     ret->text = ret->text == NULL ? xstrdup("") : ret->text;
 }
 

@@ -12,7 +12,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #define MINUTES(n) ((cau_msec)(n)*60000)
 
@@ -115,7 +114,7 @@ static bool brings_kernel(struct talk *talk)
     bool brings = now != NULL && strcmp(now, wire_text(talk->kernel)) != 0;
     if (brings && !talk->told) {
         CAU_OWNED char *text = xasprintf("the kernel %s waits for a restart", now);
-        node_say_note(talk->job, "restart", wire_text(text));
+        node_say_note(talk->job, "restart", text);
         talk->told = true;
     }
     return brings;
@@ -166,7 +165,7 @@ static void say_end(struct node_job *job, const struct plugin_end *end)
     if (end->unfit && end->code == CAU_RC_FAILED) {
         node_say_unfit(job, CAU_WHY_CHECK_FAILED, end->error, end->text);
     } else {
-        node_say_end(job, end->code, end->error, "%s", wire_text(end->text));
+        node_say_end(job, end->code, end->error, "%s", end->text);
     }
 }
 
@@ -183,8 +182,7 @@ static void run_between(const struct plugin_order *order, plugin_step *before, p
     CAU_OWNED char *late = after();
     if (late != NULL) {
         bool first = ret->code == CAU_RC_OK;
-        cau_replace(&ret->text,
-                    first ? xstrdup(late) : xasprintf("%s; %s", wire_text(ret->text), late));
+        cau_replace(&ret->text, first ? xstrdup(late) : xasprintf("%s; %s", ret->text, late));
         ret->code = first ? CAU_RC_FAILED : ret->code;
     }
 }
@@ -192,36 +190,33 @@ static void run_between(const struct plugin_order *order, plugin_step *before, p
 static void carry_out(struct node_job *job, const struct plugin_order *order, plugin_step *before,
                       plugin_step *after)
 {
-    struct plugin_end able, end = {0};
+    PLUGIN_END able = {0}, end = {0};
     prepare(order, &able);
     if (able.code != CAU_RC_OK) {
         say_end(job, &able);
-        plugin_end_done(&able);
         return;
     }
     enum plugin_verb verb = order->request->verb;
     if (verb == PLUGIN_STAGE && !plugin_can(&able.capabilities, verb)) {
         stage_nothing(order);
-        node_say_end(job, CAU_RC_OK, 0, "%s", "");
-    } else {
-        if (before != NULL) {
-            run_between(order, before, after, &end);
-        } else {
-            plugin_order_run(order, &end);
-        }
-        if (end.restart) {
-            node_write(NODE_RUN "/restart-required", order->name); /* the node's look says it */
-        }
-        if (end.firmware) {
-            node_write(NODE_FIRMWARE, order->name);
-        }
-        if (verb != PLUGIN_STAGE && !node_canceled()) {
-            modules_report(job);
-        }
-        say_end(job, &end);
+        node_say_ok(job);
+        return;
     }
-    plugin_end_done(&able);
-    plugin_end_done(&end);
+    if (before != NULL) {
+        run_between(order, before, after, &end);
+    } else {
+        plugin_order_run(order, &end);
+    }
+    if (end.restart) {
+        node_write(NODE_RUN "/restart-required", order->name); /* the node's look says it */
+    }
+    if (end.firmware) {
+        node_write(NODE_FIRMWARE, order->name);
+    }
+    if (verb != PLUGIN_STAGE && !node_canceled()) {
+        modules_report(job);
+    }
+    say_end(job, &end);
 }
 
 /* The run's id, for plug-ins that remember. A helper that is not told it takes the owner of the
@@ -251,7 +246,7 @@ void node_plugin_between(struct node_job *job, plugin_step *before, plugin_step 
     }
     struct plugin_request request = {
         .verb = (uint8_t)verb,
-        .run = wire_text(run),
+        .run = run,
         .node = wire_text(asked->node),
         .arguments = asked->arguments,
         .argument_count = asked->argument_count,
@@ -293,7 +288,7 @@ void node_able(struct node_job *job)
                                  .update = pass_update,
                                  .note = pass_note,
                                  .ctx = &talk};
-    CAU_AT_END(plugin_end_done) struct plugin_end able = {0};
+    PLUGIN_END able = {0};
     ask_able(&order, &able);
     if (able.code == CAU_RC_OK && able.capabilities.live) {
         node_say_note(job, "live", order.name);
@@ -321,7 +316,7 @@ static int answer(const struct plugin_builtin *plugin)
     if (size <= 0) {
         plugin_say_failed(EINVAL, "no request came on standard input");
     } else if (!plugin_read_request(line, (size_t)size, &request, &pool, &why)) {
-        plugin_say_failed(EINVAL, "the request cannot be understood: %s", wire_text(why));
+        plugin_say_failed(EINVAL, "the request cannot be understood: %s", why);
     } else if (request.verb == PLUGIN_CAPABILITIES) {
         plugin_say_capabilities(&plugin->capabilities);
         plugin_say_ok();
@@ -361,12 +356,12 @@ static int describe(const char *name)
     struct plugin_request request = {.verb = PLUGIN_CAPABILITIES};
     struct plugin_order order = {
         .name = name, .request = &request, .update = print_update, .note = print_note};
-    CAU_AT_END(plugin_end_done) struct plugin_end end = {0};
+    PLUGIN_END end = {0};
     plugin_ask(&order, &end);
     if (end.code == CAU_RC_OK) {
         plugin_say_capabilities(&end.capabilities);
     } else {
-        fprintf(stderr, "caucus-node: %s\n", wire_text(end.text));
+        fprintf(stderr, "caucus-node: %s\n", end.text);
     }
     return end.code == CAU_RC_OK ? 0 : 1;
 }
@@ -409,29 +404,23 @@ static int try_it(const char *name, int count, char **words)
         .verb = (uint8_t)verb, .run = "", .node = "", .arguments = pairs, .updates = updates};
     struct plugin_order order = {
         .name = name, .request = &request, .update = print_update, .note = print_note};
-    struct plugin_end end = {0};
     const char *wrong =
         verb < 0 ? "the verb must be Scan, Stage, Install, Capabilities, Probe, Reboot or Rollback"
-                 : NULL;
-    int rc = 64;
-    if (wrong == NULL && pairs != NULL && updates != NULL) {
-        wrong = take_words(&request, words + 1, pairs, updates);
-    }
+                 : take_words(&request, words + 1, pairs, updates);
     if (wrong != NULL) {
         fprintf(stderr, "caucus-node: plugin --try: %s\n", wrong);
-    } else {
-        plugin_ask(&order, &end);
-        rc = end.code == CAU_RC_OK ? 0 : 1;
-        if (rc == 0) {
-            plugin_say_ok();
-        } else if (end.unfit) {
-            plugin_say_unfit(wire_text(end.text));
-        } else {
-            plugin_say_failed(end.error, "%s", wire_text(end.text));
-        }
-        plugin_end_done(&end);
+        return 64;
     }
-    return rc;
+    PLUGIN_END end = {0};
+    plugin_ask(&order, &end);
+    if (end.code == CAU_RC_OK) {
+        plugin_say_ok();
+    } else if (end.unfit) {
+        plugin_say_unfit(end.text);
+    } else {
+        plugin_say_failed(end.error, "%s", end.text);
+    }
+    return end.code == CAU_RC_OK ? 0 : 1;
 }
 
 int node_plugin_main(int argc, char **argv)

@@ -11,7 +11,7 @@
 #ifndef NODE_PLUGIN_H
 #define NODE_PLUGIN_H
 
-#include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "real-backend/protocol/wire.h"
 
 #define PLUGIN_PROTOCOL         1u
@@ -105,7 +105,8 @@ const char *plugin_argument(const struct plugin_request *request, const char *na
 char *plugin_arguments_wrong(const struct plugin_capabilities *capabilities,
                              const struct wire_pair *arguments, uint32_t count);
 
-/* "300", "90s", "5m", "1h30m" (a bare number is minutes, as everywhere) in milliseconds, or -1. */
+/* "300", "90s", "5m", "1h30m" or any other duration of units.h (a bare number is minutes, as
+ * everywhere) in milliseconds, or -1. */
 cau_msec plugin_duration(const char *text);
 
 /* Whole characters of valid UTF-8, no NUL? */
@@ -114,19 +115,18 @@ bool plugin_utf8(const char *text, size_t size);
 size_t plugin_character(const char *at, size_t left);
 
 /* At most `max` bytes of the end (or, with `head`, the beginning) of what somebody printed, fit for
- * a sentence: lines joined by "; ", no control characters, nothing that is not UTF-8. malloc'd,
- * NULL: no memory. */
+ * a sentence: lines joined by "; ", no control characters, nothing that is not UTF-8. malloc'd. */
 char *plugin_words(const char *text, size_t size, size_t max, bool head);
 
 /* The last lines of what a tool printed, "\n" between them, as a terminal would show them without
- * colours: at most PLUGIN_LOG_LINES and PLUGIN_TEXT_MAX bytes, none empty. malloc'd, or NULL. */
+ * colours: at most PLUGIN_LOG_LINES and PLUGIN_TEXT_MAX bytes, none empty. malloc'd. */
 char *plugin_log(const char *text, size_t size);
 
 /* Adds a line to the last ones that a tool printed, and drops old ones when there are too many. */
 void plugin_keep_line(struct cau_text *said, const char *line, size_t size);
 
 /* The line of such a log that says why the tool failed, at most PLUGIN_CAUSE_MAX bytes: the first
- * that names an error of the system's, else the last one. malloc'd, or NULL. */
+ * that names an error of the system's, else the last one. malloc'd. */
 char *plugin_cause(const char *log);
 
 /* ---- the plug-in's side, for those that are built in: lines to standard output ---- */
@@ -173,6 +173,7 @@ struct plugin_order {
     const struct plugin_request *request;
     cau_msec limit_ms; /* 0 = none */
     cau_msec grace_ms; /* 0 = the verb's own, see above */
+    /* may be NULL unless the request is a scan or has updates */
     void (*update)(void *ctx, const struct wire_update *update);
     void (*note)(void *ctx, const char *name, const char *text);
     void *ctx;
@@ -192,6 +193,7 @@ void plugin_order_run(const struct plugin_order *order, struct plugin_end *ret);
  */
 void plugin_ask(struct plugin_order *order, struct plugin_end *ret);
 void plugin_end_done(struct plugin_end *end);
+#define PLUGIN_END CAU_AT_END(plugin_end_done) struct plugin_end
 
 bool plugin_can(const struct plugin_capabilities *capabilities, enum plugin_verb verb);
 

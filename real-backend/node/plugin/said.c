@@ -93,13 +93,7 @@ char *plugin_log(const char *text, size_t size)
             from++;
         }
     }
-    if (log.size > 0 && !log.failed) {
-        log.size--; /* the last end of a line */
-        log.data[log.size] = '\0';
-        memmove(log.data, log.data + from, log.size - from + 1);
-        log.size -= from;
-    }
-    return cau_text_take(&log);
+    return xstrndup(log.data + from, log.size > 0 ? log.size - from - 1 : 0); /* no last newline */
 }
 
 /* ---- the cause ---- */
@@ -113,7 +107,7 @@ static bool names_error(const char *line, size_t size)
         "Input/output error",       "Cannot allocate memory", "trying to overwrite",
         "Structure needs cleaning", "Too many open files",
     };
-    for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(errors); i++) {
         if (memmem(line, size, errors[i], strlen(errors[i])) != NULL) {
             return true;
         }
@@ -123,17 +117,16 @@ static bool names_error(const char *line, size_t size)
 
 char *plugin_cause(const char *log)
 {
-    const char *line = log, *cause = log;
-    while (*line != '\0') {
-        size_t size = strcspn(line, "\n");
+    const char *line, *cause = log;
+    size_t size;
+    while (next_line(&log, &line, &size)) {
         if (names_error(line, size)) {
             cause = line;
             break;
         }
-        if (size > 0 && strncmp(line, "run-parts: ", 11) != 0) {
+        if (size > 0 && !starts_with(line, "run-parts: ")) {
             cause = line;
         }
-        line += size + (line[size] == '\n' ? 1 : 0);
     }
     return plugin_words(cause, strcspn(cause, "\n"), PLUGIN_CAUSE_MAX, true);
 }

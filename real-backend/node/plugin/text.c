@@ -3,13 +3,15 @@
 #include "real-backend/node/plugin/plugin.h"
 
 #include "core/util/file.h"
+#include "core/util/json_write.h"
+#include "core/util/units.h"
 #include "core/util/utf8.h"
 
 #include <stdarg.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+
+#define CENTURY_MS ((cau_msec)36525 * 86400000)
 
 /* ---- arguments ---- */
 
@@ -24,30 +26,18 @@ const char *plugin_argument(const struct plugin_request *request, const char *na
     return fallback;
 }
 
-/* "Select, Query, Conffiles": what there is, for a sentence. */
-static void list_arguments(struct cau_text *text, const struct plugin_capabilities *capabilities)
-{
-    for (uint32_t i = 0; i < capabilities->argument_count; i++) {
-        cau_text_printf(text, "%s%s", i == 0 ? "" : ", ", capabilities->arguments[i].name);
-    }
-    cau_text_say(text, capabilities->argument_count == 0 ? "none" : "");
-}
-
 char *plugin_arguments_wrong(const struct plugin_capabilities *capabilities,
                              const struct wire_pair *arguments, uint32_t count)
 {
-    CAU_TEXT(text);
+    STRV known = {0};
+    for (uint32_t j = 0; j < capabilities->argument_count; j++) {
+        strv_add(&known, capabilities->arguments[j].name);
+    }
     for (uint32_t i = 0; i < count; i++) {
-        bool known = false;
-        for (uint32_t j = 0; j < capabilities->argument_count; j++) {
-            known = known || strcmp(capabilities->arguments[j].name, arguments[i].name) == 0;
-        }
-        if (!known) {
-            cau_text_printf(
-                &text, "argument %s: there is none of this name (there are: ", arguments[i].name);
-            list_arguments(&text, capabilities);
-            cau_text_say(&text, ")");
-            return cau_text_take(&text);
+        if (!strv_contains(&known, arguments[i].name)) {
+            CAU_OWNED char *list = strv_join(&known, ", ");
+            return xasprintf("argument %s: there is none of this name (there are: %s)",
+                             arguments[i].name, known.count == 0 ? "none" : list);
         }
     }
     for (uint32_t j = 0; j < capabilities->argument_count; j++) {
@@ -62,40 +52,31 @@ char *plugin_arguments_wrong(const struct plugin_capabilities *capabilities,
     return NULL;
 }
 
+/* Would cau_duration_read accept it but for its size? People write "99999d" for "no limit". */
+static bool is_very_long(const char *text)
+{
+    CAU_TEXT(shape); /* with 1 for each number */
+    for (size_t digits; *text != '\0'; text += digits > 0 ? digits : 1) {
+        digits = strspn(text, "0123456789");
+        if (digits > 9 || (digits == 0 && strchr("dhms", *text) == NULL)) {
+            return false;
+        }
+        cau_text_add(&shape, digits > 0 ? "1" : text, 1);
+    }
+    return cau_duration_read(shape.data, false, &(int64_t){0}) == 0;
+}
+
 cau_msec plugin_duration(const char *text)
 {
-    static const struct {
-        const char *unit;
-        cau_msec ms;
-    } units[] = {{"d", 86400000}, {"h", 3600000}, {"ms", 1}, {"m", 60000}, {"s", 1000}};
-    cau_msec total = 0, smaller_than = CAU_NEVER;
-    if (*text == '\0') {
-        return -1;
+    uint64_t minutes;
+    int64_t ns;
+    if (cau_whole_read(text, 0, 999999999, &minutes)) {
+        return (cau_msec)minutes * 60000;
     }
-    while (*text != '\0') {
-        size_t digits = strspn(text, "0123456789");
-        if (digits == 0 || digits > 9) {
-            return -1;
-        }
-        cau_msec number = (cau_msec)strtoul(text, NULL, 10), ms = 0;
-        text += digits;
-        for (size_t i = 0; ms == 0 && i < sizeof(units) / sizeof(units[0]); i++) {
-            size_t size = strlen(units[i].unit);
-            if (strncmp(text, units[i].unit, size) == 0) {
-                ms = units[i].ms;
-                text += size;
-            }
-        }
-        if (ms == 0 && *text == '\0' && smaller_than == CAU_NEVER) {
-            return number * 60000;
-        }
-        if (ms == 0 || ms >= smaller_than) {
-            return -1;
-        }
-        total += number * ms;
-        smaller_than = ms;
+    if (cau_duration_read(text, false, &ns) == 0) {
+        return ns / 1000000;
     }
-    return total;
+    return is_very_long(text) ? CENTURY_MS : -1;
 }
 
 /* ---- texts of strangers ---- */
@@ -153,25 +134,27 @@ char *plugin_words(const char *text, size_t size, size_t max, bool head)
 
 /* ---- the plug-in's side ---- */
 
-static void say(struct cau_text *text)
+/* Declares `json`, a writer that has begun the object of one line. */
+#define LINE(json)                                                                                 \
+    CAU_TEXT(json##_text);                                                                         \
+    struct json_writer json = {.out = &json##_text, .layout = JSON_COMPACT};                       \
+    json_begin_object(&json, NULL)
+
+static void send_line(struct json_writer *json)
 {
-    cau_text_say(text, "}\n");
-    if (!text->failed) {
-        cau_write_all(STDOUT_FILENO, text->data, text->size);
-    }
+    json_end(json);
+    cau_text_say(json->out, "\n");
+    cau_write_all(STDOUT_FILENO, json->out->data, json->out->size);
 }
 
-/* The same with "NAME":"words" before it, fit for the protocol whatever they contain. */
-static void say_words(struct cau_text *text, const char *name, const char *format, va_list args)
+/* The same with a last member, whose text is made fit for the protocol whatever it contains. */
+static void send_with_text(struct json_writer *json, const char *key, const char *format,
+                           va_list args)
 {
-    CAU_OWNED char *raw = NULL;
-    int size = vasprintf(&raw, format, args);
-    raw = size < 0 ? NULL : raw;
-    CAU_OWNED char *words =
-        size < 0 ? NULL : plugin_words(raw, (size_t)size, PLUGIN_TEXT_MAX, true);
-    cau_text_printf(text, "\"%s\":", name);
-    cau_text_quote(text, wire_text(words));
-    say(text);
+    CAU_OWNED char *raw = xvasprintf(format, args);
+    CAU_OWNED char *words = plugin_words(raw, strlen(raw), PLUGIN_TEXT_MAX, true);
+    json_put_string(json, key, words);
+    send_line(json);
 }
 
 void plugin_say_update(const struct wire_update *update)
@@ -181,62 +164,62 @@ void plugin_say_update(const struct wire_update *update)
     CAU_OWNED char *words =
         description == NULL ? NULL
                             : plugin_words(description, strlen(description), PLUGIN_TEXT_MAX, true);
-    CAU_TEXT(text);
     said.description = words;
-    cau_text_say(&text, "{\"update\":");
-    plugin_write_update(&text, &said);
-    say(&text);
+    LINE(json);
+    json_put_key(&json, "update");
+    plugin_write_update(json.out, &said);
+    send_line(&json);
 }
 
 void plugin_say_progress(const char *format, ...)
 {
     va_list args;
-    CAU_TEXT(text);
-    cau_text_say(&text, "{");
+    LINE(json);
     va_start(args, format);
-    say_words(&text, "progress", format, args);
+    send_with_text(&json, "progress", format, args);
     va_end(args);
 }
 
 void plugin_say_note(const char *name, const char *format, ...)
 {
     va_list args;
-    CAU_TEXT(text);
-    cau_text_printf(&text, "{\"note\":\"%s\",", name);
+    LINE(json);
+    json_put_string(&json, "note", name);
     va_start(args, format);
-    say_words(&text, "text", format, args);
+    send_with_text(&json, "text", format, args);
     va_end(args);
 }
 
 void plugin_say_capabilities(const struct plugin_capabilities *capabilities)
 {
-    CAU_TEXT(text);
-    cau_text_say(&text, "{\"capabilities\":");
-    plugin_write_capabilities(&text, capabilities);
-    say(&text);
+    LINE(json);
+    json_put_key(&json, "capabilities");
+    plugin_write_capabilities(json.out, capabilities);
+    send_line(&json);
 }
 
 void plugin_say_ok(void)
 {
-    CAU_TEXT(text);
-    cau_text_say(&text, "{\"result\":\"ok\"");
-    say(&text);
+    LINE(json);
+    json_put_string(&json, "result", "ok");
+    send_line(&json);
 }
 
 void plugin_say_unfit(const char *sentence)
 {
-    CAU_TEXT(text);
-    cau_text_say(&text, "{\"result\":\"unfit\",\"text\":");
-    cau_text_quote(&text, sentence);
-    say(&text);
+    LINE(json);
+    json_put_string(&json, "result", "unfit");
+    json_put_string(&json, "text", sentence);
+    send_line(&json);
 }
 
 void plugin_say_failed(int32_t error, const char *format, ...)
 {
     va_list args;
-    CAU_TEXT(text);
-    cau_text_printf(&text, "{\"result\":\"failed\",\"error\":%d,", error);
+    LINE(json);
+    json_put_string(&json, "result", "failed");
+    json_put_int(&json, "error", error);
     va_start(args, format);
-    say_words(&text, "text", format, args);
+    send_with_text(&json, "text", format, args);
     va_end(args);
 }

@@ -1,10 +1,9 @@
 /* The lines of the plug-in protocol, as tables: see plugin.h. */
 #include "core/driver/rows.h"
-#include "core/util/alloc.h"
+#include "core/util/json_write.h"
 #include "real-backend/node/plugin/plugin.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 static const char *const verbs[] = {
@@ -13,13 +12,8 @@ static const char *const verbs[] = {
     [PLUGIN_PROBE] = "Probe",       [PLUGIN_REBOOT] = "Reboot",
     [PLUGIN_ROLLBACK] = "Rollback",
 };
-_Static_assert(LENGTH(verbs) == PLUGIN_VERBS, "a word for each verb");
-const struct cau_words plugin_words_verb = {"verb", verbs, LENGTH(verbs)};
-
-#define FIELDS(s, name, list)                                                                      \
-    {                                                                                              \
-        name, list, LENGTH(list), sizeof(s)                                                        \
-    }
+_Static_assert(ARRAY_SIZE(verbs) == PLUGIN_VERBS, "a word for each verb");
+const struct cau_words plugin_words_verb = {"verb", verbs, ARRAY_SIZE(verbs)};
 
 static const struct cau_field argument_rows[] = {
     NEEDED(struct plugin_argument, name, TEXT),
@@ -29,7 +23,7 @@ static const struct cau_field argument_rows[] = {
     PLAIN(struct plugin_argument, explain, TEXT),
 };
 static const struct cau_fields argument_fields =
-    FIELDS(struct plugin_argument, "argument", argument_rows);
+    WIRE_FIELDS(struct plugin_argument, "argument", argument_rows);
 
 static const struct cau_field capabilities_rows[] = {
     ROW(struct plugin_capabilities, verbs, TEXTS, COUNT_IN(struct plugin_capabilities, verb_count),
@@ -39,7 +33,7 @@ static const struct cau_field capabilities_rows[] = {
         COUNT_IN(struct plugin_capabilities, argument_count)),
 };
 static const struct cau_fields capabilities_fields =
-    FIELDS(struct plugin_capabilities, "plug-in's capabilities", capabilities_rows);
+    WIRE_FIELDS(struct plugin_capabilities, "plug-in's capabilities", capabilities_rows);
 
 static const struct cau_field line_rows[] = {
     ROW(struct plugin_line, update, STRUCT, .sub = &wire_fields_update),
@@ -50,60 +44,58 @@ static const struct cau_field line_rows[] = {
     PLAIN(struct plugin_line, error, INT),
     PLAIN(struct plugin_line, text, TEXT),
 };
-static const struct cau_fields line_fields = FIELDS(struct plugin_line, "line", line_rows);
+static const struct cau_fields line_fields = WIRE_FIELDS(struct plugin_line, "line", line_rows);
 
 /* ---- the request: an object whose arguments and pins are objects themselves ---- */
 
 /* {"Name":"value","Twice":["a","b"]}: as many pairs as there are values. */
-static void write_pairs(struct cau_text *text, const char *member, const struct wire_pair *pairs,
+static void write_pairs(struct json_writer *json, const char *member, const struct wire_pair *pairs,
                         uint32_t count)
 {
-    const char *comma = "";
-    cau_text_printf(text, ",\"%s\":{", member);
+    json_begin_object(json, member);
     for (uint32_t i = 0; i < count; i++) {
-        uint32_t first = 0, same = 0;
-        while (strcmp(pairs[first].name, pairs[i].name) != 0) {
-            first++;
+        const char *name = pairs[i].name;
+        uint32_t earlier = 0, later = 0;
+        for (uint32_t j = 0; j < count; j++) {
+            earlier += j < i && streq(pairs[j].name, name);
+            later += j > i && streq(pairs[j].name, name);
         }
-        if (first < i) {
-            continue; /* written with the first one of that name */
-        }
-        cau_text_say(text, comma);
-        comma = ",";
-        cau_text_quote(text, pairs[i].name);
-        cau_text_say(text, ":");
-        for (uint32_t j = i; j < count; j++) {
-            same += strcmp(pairs[j].name, pairs[i].name) == 0 ? 1 : 0;
-        }
-        const char *between = same > 1 ? "[" : "";
-        for (uint32_t j = i; j < count; j++) {
-            if (strcmp(pairs[j].name, pairs[i].name) == 0) {
-                cau_text_say(text, between);
-                cau_text_quote(text, wire_text(pairs[j].value));
-                between = ",";
+        if (earlier == 0 && later == 0) {
+            json_put_string(json, name, wire_text(pairs[i].value));
+        } else if (earlier == 0) {
+            json_begin_array(json, name);
+            for (uint32_t j = i; j < count; j++) {
+                if (streq(pairs[j].name, name)) {
+                    json_put_string(json, NULL, wire_text(pairs[j].value));
+                }
             }
+            json_end(json);
         }
-        cau_text_say(text, same > 1 ? "]" : "");
     }
-    cau_text_say(text, "}");
+    json_end(json);
 }
 
 void plugin_write_request(struct cau_text *text, const struct plugin_request *request)
 {
-    cau_text_printf(text, "{\"protocol\":%u,\"verb\":\"%s\",\"run\":", PLUGIN_PROTOCOL,
-                    cau_word(&plugin_words_verb, request->verb));
-    cau_text_quote(text, wire_text(request->run));
-    cau_text_say(text, ",\"node\":");
-    cau_text_quote(text, wire_text(request->node));
-    write_pairs(text, "arguments", request->arguments, request->argument_count);
-    write_pairs(text, "pins", request->pins, request->pin_count);
-    cau_text_say(text, request->skip_checks ? ",\"skip_checks\":true" : "");
-    cau_text_say(text, ",\"updates\":[");
-    for (uint32_t i = 0; i < request->update_count; i++) {
-        cau_text_say(text, i > 0 ? "," : "");
-        cau_fields_write(text, &wire_fields_update, &request->updates[i]);
+    struct json_writer json = {.out = text, .layout = JSON_COMPACT};
+    json_begin_object(&json, NULL);
+    json_put_uint(&json, "protocol", PLUGIN_PROTOCOL);
+    json_put_string(&json, "verb", cau_word(&plugin_words_verb, request->verb));
+    json_put_string(&json, "run", wire_text(request->run));
+    json_put_string(&json, "node", wire_text(request->node));
+    write_pairs(&json, "arguments", request->arguments, request->argument_count);
+    write_pairs(&json, "pins", request->pins, request->pin_count);
+    if (request->skip_checks) {
+        json_put_bool(&json, "skip_checks", true);
     }
-    cau_text_say(text, "]}\n");
+    json_begin_array(&json, "updates");
+    for (uint32_t i = 0; i < request->update_count; i++) {
+        json_put_key(&json, NULL);
+        plugin_write_update(text, &request->updates[i]);
+    }
+    json_end(&json);
+    json_end(&json);
+    cau_text_say(text, "\n");
 }
 
 static bool read_string(struct cau_json *json, struct cau_pool *pool, const char **ret)
@@ -118,24 +110,14 @@ static bool read_string(struct cau_json *json, struct cau_pool *pool, const char
 
 struct pairs {
     struct wire_pair *list;
-    uint32_t count, capacity;
+    uint32_t count;
 };
 
 static bool read_value(struct cau_json *json, struct cau_pool *pool, struct pairs *pairs,
                        const char *name)
 {
-    if (pairs->count == pairs->capacity) {
-        uint32_t capacity = pairs->capacity * 2 + 8;
-        struct wire_pair *list = xrealloc(pairs->list, capacity * sizeof(*list));
-        if (list == NULL) {
-            return cau_json_fail(json, "does not fit into memory");
-        }
-        pairs->list = list;
-        pairs->capacity = capacity;
-    }
-    struct wire_pair *pair = &pairs->list[pairs->count];
+    struct wire_pair *pair = ARRAY_APPEND(pairs->list, pairs->count);
     pair->name = name;
-    pairs->count += 1;
     return read_string(json, pool, &pair->value);
 }
 
@@ -178,12 +160,6 @@ static bool keep_pairs(struct cau_json *json, struct cau_pool *pool, const struc
     return good;
 }
 
-/* A request, and whether it has a verb. */
-struct asked {
-    struct plugin_request request;
-    bool verb;
-};
-
 static bool read_arguments(struct cau_json *json, struct cau_pool *pool, void *value)
 {
     struct plugin_request *ret = value;
@@ -194,21 +170,6 @@ static bool read_pins(struct cau_json *json, struct cau_pool *pool, void *value)
 {
     struct plugin_request *ret = value;
     return keep_pairs(json, pool, &ret->pins, &ret->pin_count);
-}
-
-static bool read_verb(struct cau_json *json, struct cau_pool *pool, void *value)
-{
-    struct asked *ret = value;
-    const char *word;
-    size_t size;
-    (void)pool;
-    if (!cau_json_raw(json, &word, &size)) {
-        return false;
-    }
-    int verb = cau_word_find(&plugin_words_verb, word, size);
-    ret->request.verb = (uint8_t)verb;
-    ret->verb = true;
-    return verb >= 0 || cau_json_fail(json, "unknown verb");
 }
 
 static bool read_protocol(struct cau_json *json, struct cau_pool *pool, void *value)
@@ -227,7 +188,8 @@ static bool read_protocol(struct cau_json *json, struct cau_pool *pool, void *va
     }
 static const struct cau_field request_rows[] = {
     OWN("protocol", read_protocol),
-    OWN("verb", read_verb),
+    ROW(struct plugin_request, verb, WORD, .width = 1, .words = &plugin_words_verb,
+        .flags = REQUIRED),
     PLAIN(struct plugin_request, run, TEXT),
     PLAIN(struct plugin_request, node, TEXT),
     OWN("arguments", read_arguments),
@@ -236,24 +198,16 @@ static const struct cau_field request_rows[] = {
     ROW(struct plugin_request, updates, LIST, .sub = &wire_fields_update,
         COUNT_IN(struct plugin_request, update_count)),
 };
-static const struct cau_fields request_fields = FIELDS(struct asked, "request", request_rows);
+static const struct cau_fields request_fields =
+    WIRE_FIELDS(struct plugin_request, "request", request_rows);
 
 bool plugin_read_request(const char *line, size_t size, struct plugin_request *ret,
                          struct cau_pool *pool, char **reterr_why)
 {
-    struct cau_json json;
-    struct asked asked;
-    *reterr_why = NULL;
-    cau_json_init(&json, line, size);
-    bool good = cau_fields_read(&json, &request_fields, &asked, pool, 1) && cau_json_end(&json) &&
-                (asked.verb || cau_json_fail(&json, "the request has no verb"));
-    *ret = asked.request;
+    *reterr_why = wire_read_object(line, size, &request_fields, ret, pool);
     ret->run = wire_text(ret->run);
     ret->node = wire_text(ret->node);
-    if (!good) {
-        *reterr_why = cau_json_sentence(&json);
-    }
-    return good;
+    return *reterr_why == NULL;
 }
 
 /* ---- what a plug-in says ---- */
@@ -301,7 +255,7 @@ static bool sort_line(struct cau_json *json, struct plugin_line *line)
         [PLUGIN_CAPABLE] = line->capabilities.verb_count > 0,
     };
     int kinds = 0;
-    for (uint32_t kind = 0; kind < LENGTH(is); kind++) {
+    for (uint32_t kind = 0; kind < ARRAY_SIZE(is); kind++) {
         if (is[kind]) {
             line->kind = (uint8_t)kind;
             kinds++;
@@ -332,13 +286,10 @@ bool plugin_read_line(const char *line, size_t size, struct plugin_line *ret, st
                       char **reterr_why)
 {
     struct cau_json json;
-    *reterr_why = NULL;
     cau_json_init(&json, line, size);
     bool good = cau_fields_read(&json, &line_fields, ret, pool, 1) && cau_json_end(&json) &&
                 sort_line(&json, ret);
-    if (!good) {
-        *reterr_why = cau_json_sentence(&json);
-    }
+    *reterr_why = good ? NULL : cau_json_sentence(&json);
     return good;
 }
 

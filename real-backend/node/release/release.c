@@ -35,7 +35,7 @@ static char *check_step(const char *from, const char *to)
     if (strcmp(from, to) == 0) {
         return NULL; /* done, or interrupted after base-files */
     }
-    for (size_t i = 0; i + 1 < sizeof releases / sizeof *releases; i++) {
+    for (size_t i = 0; i + 1 < ARRAY_SIZE(releases); i++) {
         if (strcmp(from, releases[i]) == 0) {
             return strcmp(to, releases[i + 1]) == 0
                        ? NULL
@@ -117,8 +117,8 @@ static void answer(const struct plugin_request *request)
 const struct plugin_builtin plugin_release = {
     .name = "release-upgrade",
     .capabilities = {.verbs = verbs,
-                     .verb_count = sizeof(verbs) / sizeof(verbs[0]),
+                     .verb_count = ARRAY_SIZE(verbs),
                      .arguments = arguments,
-                     .argument_count = sizeof(arguments) / sizeof(arguments[0])},
+                     .argument_count = ARRAY_SIZE(arguments)},
     .answer = answer,
 };

@@ -16,8 +16,7 @@
 /* "bookworm", "bookworm-security" or "bookworm/updates". */
 static bool is_suite_of(const char *word, const char *release)
 {
-    size_t size = strlen(release);
-    return strncmp(word, release, size) == 0 && strchr("-/" BLANKS, word[size]) != NULL;
+    return starts_with(word, release) && strchr("-/" BLANKS, word[strlen(release)]) != NULL;
 }
 
 /* Sets `*named` if the new text has a suite of `to`. */
@@ -58,7 +57,7 @@ static void empty_draft(void)
     static const char *const folders[] = {SOURCES_DRAFT, SOURCES_DRAFT "/sources.list.d",
                                           SOURCES_DRAFT "/lists", SOURCES_DRAFT "/lists/partial"};
     CAU_AT_END(globfree) glob_t files = {0};
-    for (size_t i = 0; i < sizeof folders / sizeof *folders; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
         mkdir(folders[i], 0755);
     }
     glob(SOURCES_DRAFT FILES, GLOB_BRACE, NULL, &files);
@@ -75,7 +74,7 @@ static char *move_all(const char *from, const char *to, bool draft)
     glob(OWN FILES, GLOB_BRACE, NULL, &files);
     for (size_t i = 0; why == NULL && i < files.gl_pathc; i++) {
         const char *path = files.gl_pathv[i];
-        CAU_OWNED char *old = node_read_file(path, NULL);
+        CAU_OWNED char *old = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
         if (old == NULL) {
             return failure(path, errno);
         }

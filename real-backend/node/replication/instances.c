@@ -3,8 +3,8 @@
 #include "real-backend/node/replication/instances.h"
 
 #include "real-backend/node/base/job.h"
+#include "real-backend/node/base/xml.h"
 #include "real-backend/node/replication/probe.h"
-#include "real-backend/node/zypper/xml.h"
 
 #define TOOL_MS  10000
 #define NO_MATCH 105 /* Pacemaker's exit code for "no such object" */
@@ -57,8 +57,7 @@ static void add_instance(struct pg_instances *instances, const char *service, bo
             return;
         }
     }
-    instances->list = array_grow(instances->list, instances->count, sizeof *instances->list);
-    instances->list[instances->count++] =
+    *ARRAY_APPEND(instances->list, instances->count) =
         (struct pg_instance){.service = xstrdup(service), .paf = is_paf};
 }
 
@@ -71,10 +70,10 @@ bool pg_instances_discover(struct pg_instances *instances)
     if (node_tool_run(&tool) != 0 || (tool.status != 0 && tool.status != NO_MATCH)) {
         return false;
     }
-    for (const char *at = tool.output; zypper_next(&at, "<lrm_resource ");) {
-        CAU_OWNED char *id = zypper_attribute(at, "id");
+    for (const char *at = tool.output; node_xml_next(&at, "<lrm_resource ");) {
+        CAU_OWNED char *id = node_xml_attribute(at, "id");
         id[strcspn(id, ":")] = '\0';
-        add_instance(instances, id, zypper_attribute_is(at, "type", PROBE_AGENT_PAF));
+        add_instance(instances, id, node_xml_attribute_is(at, "type", PROBE_AGENT_PAF));
     }
     return true;
 }
@@ -140,8 +139,7 @@ char *pg_instance_host(const struct pg_instance *instance)
 {
     /* PAF's default depends on its version. Anybody can write to /tmp, so that comes last. */
     static const char *const defaults[] = {"/var/run/postgresql", "/tmp"};
-    for (size_t i = 0;
-         instance->paf && *instance->host == '\0' && i < sizeof defaults / sizeof *defaults; i++) {
+    for (size_t i = 0; instance->paf && *instance->host == '\0' && i < ARRAY_SIZE(defaults); i++) {
         if (node_has("%s/.s.PGSQL.%s", defaults[i], instance->port)) {
             return node_path("%s", defaults[i]);
         }
@@ -155,7 +153,7 @@ void pg_instances_clear(struct pg_instances *instances)
         struct pg_instance *at = &instances->list[i];
         char *texts[] = {at->service, at->user,     at->data,     at->psql, at->host,
                          at->port,    at->database, at->password, at->libs};
-        for (size_t k = 0; k < sizeof texts / sizeof *texts; k++) {
+        for (size_t k = 0; k < ARRAY_SIZE(texts); k++) {
             free(texts[k]);
         }
     }

@@ -21,7 +21,7 @@ struct pg_instance {
 
 struct pg_instances {
     struct pg_instance *list;
-    uint32_t count, capacity;
+    uint32_t count;
 };
 
 /* Adds the resources that are new in the CIB, with only `service` and `paf` set. False: Pacemaker

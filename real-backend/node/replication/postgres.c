@@ -12,7 +12,6 @@
 #include "real-backend/node/replication/probe.h"
 
 #include <ctype.h>
-#include <dirent.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <sys/stat.h>
@@ -38,17 +37,15 @@ static const char query_9[] =
 bool postgres_is_running(void)
 {
     CAU_OWNED char *path = node_path("/proc");
-    DIR *dir = path == NULL ? NULL : opendir(path);
+    STRV pids = {0};
+    node_list_dir(path, &pids);
     bool found = false;
-    for (struct dirent *entry; dir != NULL && !found && (entry = readdir(dir)) != NULL;) {
-        CAU_OWNED char *name = isdigit((unsigned char)entry->d_name[0])
-                                   ? node_read("/proc/%s/comm", entry->d_name)
-                                   : NULL;
+    for (uint32_t i = 0; !found && i < pids.count; i++) {
+        const char *pid = pids.list[i];
+        CAU_OWNED char *name =
+            isdigit((unsigned char)*pid) ? node_read("/proc/%s/comm", pid) : NULL;
         found = name != NULL &&
                 (strstr(name, "postgres") != NULL || strstr(name, "postmaster") != NULL);
-    }
-    if (dir != NULL) {
-        closedir(dir);
     }
     return found;
 }
@@ -79,7 +76,7 @@ static char *run_query(const struct pg_instance *instance, gid_t group, const ch
                                 "-F\t",
                                 "--set=ON_ERROR_STOP=1",
                                 "--host",
-                                wire_text(host),
+                                host,
                                 "--port",
                                 instance->port,
                                 "--username",
@@ -174,7 +171,7 @@ static void append_instance(struct cau_text *report, struct pg_instance *instanc
     CAU_OWNED char *path = node_path("%s", instance->data);
     struct stat about;
     instance->answered = false;
-    if (version == NULL || path == NULL || stat(path, &about) < 0) {
+    if (version == NULL || stat(path, &about) < 0) {
         return; /* it belongs to other nodes */
     }
     if (!node_has("%s/postmaster.pid", instance->data)) {
@@ -185,7 +182,7 @@ static void append_instance(struct cau_text *report, struct pg_instance *instanc
     uint64_t target = 0;
     bool again = true;
     CAU_TEXT(lines);
-    for (size_t i = 0; again && i < sizeof pauses_ms / sizeof *pauses_ms; i++) {
+    for (size_t i = 0; again && i < ARRAY_SIZE(pauses_ms); i++) {
         poll(NULL, 0, pauses_ms[i]);
         CAU_OWNED char *why = NULL, *output = run_query(instance, about.st_gid, query, &why);
         cau_text_clear(&lines);

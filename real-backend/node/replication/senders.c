@@ -3,6 +3,7 @@
 #include "real-backend/node/replication/senders.h"
 
 #include "core/util/clock.h"
+#include "core/util/file.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/replication/instances.h"
 
@@ -80,17 +81,15 @@ static bool table_has_stranded(const char *path, const glob_t *descriptors,
 
 static bool is_stranded(pid_t pid)
 {
-    char pattern[32];
-    glob_t descriptors;
+    CAU_OWNED char *pattern = xasprintf("/proc/%d/fd/*", (int)pid);
+    CAU_AT_END(globfree) glob_t descriptors = {0};
     struct ifaddrs *interfaces = NULL;
-    snprintf(pattern, sizeof pattern, "/proc/%d/fd/*", (int)pid);
     bool stranded = glob(pattern, 0, NULL, &descriptors) == 0 && getifaddrs(&interfaces) == 0 &&
                     (table_has_stranded("/proc/net/tcp", &descriptors, interfaces) ||
                      table_has_stranded("/proc/net/tcp6", &descriptors, interfaces));
     if (interfaces != NULL) {
         freeifaddrs(interfaces);
     }
-    globfree(&descriptors);
     return stranded;
 }
 
@@ -99,28 +98,22 @@ static bool is_stranded(pid_t pid)
 /* A server's processes work in its data directory, and show their kind in their title. */
 static bool is_sender(pid_t pid, const struct stat *data)
 {
-    char path[32], title[256] = "";
+    CAU_OWNED char *link = xasprintf("/proc/%d/cwd", (int)pid),
+                   *path = xasprintf("/proc/%d/cmdline", (int)pid);
     struct stat cwd;
-    snprintf(path, sizeof path, "/proc/%d/cwd", (int)pid);
-    if (stat(path, &cwd) < 0 || cwd.st_dev != data->st_dev || cwd.st_ino != data->st_ino) {
+    if (stat(link, &cwd) < 0 || cwd.st_dev != data->st_dev || cwd.st_ino != data->st_ino) {
         return false;
     }
-    snprintf(path, sizeof path, "/proc/%d/cmdline", (int)pid);
-    FILE *file = fopen(path, "re");
-    if (file == NULL) {
-        return false;
-    }
-    bool titled = fgets(title, sizeof title, file) != NULL;
-    fclose(file);
-    return titled && (strstr(title, ": walsender ") != NULL ||
-                      strstr(title, ": wal sender ") != NULL); /* before version 11 */
+    CAU_OWNED char *title = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
+    return title != NULL && (strstr(title, ": walsender ") != NULL ||
+                             strstr(title, ": wal sender ") != NULL); /* before version 11 */
 }
 
 unsigned pg_end_stranded_senders(const char *data)
 {
     CAU_OWNED char *path = node_path("%s", data);
     struct stat about;
-    if (path == NULL || stat(path, &about) < 0 ||
+    if (stat(path, &about) < 0 ||
         !(node_has("%s/standby.signal", data) || node_has("%s/recovery.conf", data))) {
         return 0;
     }
@@ -167,5 +160,5 @@ void node_demoting(struct node_job *job)
         }
         poll(NULL, 0, PERIOD_MS);
     }
-    node_say_end(job, CAU_RC_OK, 0, "%s", "");
+    node_say_ok(job);
 }

@@ -4,8 +4,6 @@
  * before is the administrator's business. */
 #include "real-backend/node/rpm/rpm.h"
 
-#include "core/util/alloc.h"
-
 #define BROKEN    NODE_STATE "/rpm-broken"
 #define NEEDED    " is needed by "
 #define VERIFY_MS 600000

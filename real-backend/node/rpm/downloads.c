@@ -18,7 +18,7 @@ void rpm_downloads(struct strv *ret, const struct rpm_list *packages)
     }
     for (const FTSENT *file; (file = fts_read(tree)) != NULL;) {
         if (strv_contains(&names, file->fts_name)) {
-            strv_addf(ret, "%s", file->fts_path);
+            strv_add(ret, file->fts_path);
         }
     }
     fts_close(tree);

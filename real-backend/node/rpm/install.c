@@ -6,8 +6,6 @@
  * version once more so that all its scripts run. */
 #include "real-backend/node/rpm/rpm.h"
 
-#include "core/util/alloc.h"
-
 #include <errno.h>
 #include <fnmatch.h>
 
@@ -64,8 +62,8 @@ static bool is_due(const struct work *work, const char *id)
 static bool none_of(struct rpm_task *task, const struct strv *names, const char *would)
 {
     CAU_OWNED char *list = pkg_name_some(names);
-    return names->count == 0 || rpm_check(task, xasprintf("%s would %s: %s", task->manager->name,
-                                                          would, wire_text(list)));
+    return names->count == 0 ||
+           rpm_check(task, xasprintf("%s would %s: %s", task->manager->name, would, list));
 }
 
 /* Nothing but what was asked for may be done: the other nodes were not asked for more either. */
@@ -78,14 +76,14 @@ static bool is_exact(struct work *work, const struct rpm_batch *batch, struct rp
     }
     for (uint32_t i = 0; i < plan->changes.count; i++) {
         if (!rpm_has(&work->asked, plan->changes.list[i].id)) {
-            strv_addf(&extra, "%s", plan->changes.list[i].id);
+            strv_add(&extra, plan->changes.list[i].id);
         }
     }
     for (uint32_t i = 0; !batch->again && i < batch->packages.count; i++) {
         const struct rpm_package *package = &batch->packages.list[i];
         const struct rpm_package *here = rpm_newest(&task->state.installed, package);
         if (here != NULL && rpm_compare(package->version, here->version) < 0) {
-            strv_addf(&older, "%s", package->id);
+            strv_add(&older, package->id);
         }
     }
     rpm_plan_losses(&losses, plan);
@@ -97,7 +95,7 @@ static bool is_exact(struct work *work, const struct rpm_batch *batch, struct rp
            (!unstaged ||
             rpm_check(
                 task,
-                xasprintf("not all packages are downloaded, which an installation does not do")));
+                xstrdup("not all packages are downloaded, which an installation does not do")));
 }
 
 /* ---- reporting ---- */
@@ -121,11 +119,10 @@ static const char *script_failure(const char *said, const struct rpm_package *pa
 static void report_script(struct wire_update update, const char *said, const char *end)
 {
     CAU_OWNED char *log = plugin_log(said, (size_t)(end - said));
-    const char *last = strrchr(wire_text(log), '\n');
-    CAU_OWNED char *before = xstrndup(wire_text(log), last == NULL ? 0 : (size_t)(last - log));
+    const char *last = strrchr(log, '\n');
+    CAU_OWNED char *before = xstrndup(log, last == NULL ? 0 : (size_t)(last - log));
     CAU_OWNED char *cause = plugin_cause(before);
-    CAU_OWNED char *text =
-        xasprintf("%s (%s)", wire_text(cause), last == NULL ? wire_text(log) : last + 1);
+    CAU_OWNED char *text = xasprintf("%s (%s)", cause, last == NULL ? log : last + 1);
     update.error = (int32_t)strtol(strrchr(text, ' '), NULL, 10);
     update.description = text;
     update.log = log;
@@ -284,7 +281,7 @@ static void mark_dependencies(struct rpm_task *task, const struct rpm_list *depe
     STRV keys = {0};
     for (uint32_t i = 0; i < dependencies->count; i++) {
         if (rpm_has(&task->state.installed, dependencies->list[i].id)) {
-            strv_addf(&keys, "%s", dependencies->list[i].key);
+            strv_add(&keys, dependencies->list[i].key);
         }
     }
     if (keys.count > 0 && task->manager->mark_dependencies != NULL) {

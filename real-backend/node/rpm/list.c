@@ -1,8 +1,6 @@
 /* Lists of rpm packages, their names and the order of their versions: see rpm.h. */
 #include "real-backend/node/rpm/rpm.h"
 
-#include "core/util/alloc.h"
-
 #include <ctype.h>
 
 #define DIGITS  "0123456789"
@@ -13,16 +11,16 @@
 struct rpm_package *rpm_add(struct rpm_list *to, const char *name, const char *arch,
                             const char *version)
 {
-    version += strncmp(version, "0:", 2) == 0 ? 2 : 0;
-    to->list = array_grow(to->list, to->count, sizeof *to->list);
-    to->list[to->count] = (struct rpm_package){
+    version += starts_with(version, "0:") ? 2 : 0;
+    struct rpm_package *package = ARRAY_APPEND(to->list, to->count);
+    *package = (struct rpm_package){
         .name = xstrdup(name),
         .arch = xstrdup(arch),
         .version = xstrdup(version),
         .key = xasprintf("%s.%s", name, arch),
         .id = xasprintf("%s.%s=%s", name, arch, version),
     };
-    return &to->list[to->count++];
+    return package;
 }
 
 void rpm_add_copy(struct rpm_list *to, const struct rpm_package *package)
@@ -146,7 +144,7 @@ void rpm_plan_losses(struct strv *ret, const struct rpm_plan *plan)
 {
     for (uint32_t i = 0; i < plan->removed.count; i++) {
         if (!makes_way(plan, &plan->removed.list[i])) {
-            strv_addf(ret, "%s", plan->removed.list[i].name);
+            strv_add(ret, plan->removed.list[i].name);
         }
     }
 }

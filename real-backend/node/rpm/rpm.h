@@ -25,7 +25,7 @@ struct rpm_package {
 
 struct rpm_list {
     struct rpm_package *list;
-    uint32_t count, capacity;
+    uint32_t count;
 };
 #define RPM_LIST CAU_AT_END(rpm_list_done) struct rpm_list
 

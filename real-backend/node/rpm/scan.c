@@ -63,7 +63,7 @@ static void say_unknown(const struct rpm_task *task)
 {
     STRV known = {0};
     for (uint32_t i = 0; i < task->state.installed.count; i++) {
-        strv_addf(&known, "%s", task->state.installed.list[i].name);
+        strv_add(&known, task->state.installed.list[i].name);
     }
     strv_add_all(&known, &task->frozen);
     pkg_note_unmatched(&task->options, &known);
@@ -109,7 +109,7 @@ static void say_not_replaced(const struct strv *replaced, const struct rpm_plan 
     rpm_plan_losses(&losses, plan);
     for (uint32_t i = 0; i < replaced->count; i++) {
         if (!strv_contains(&losses, replaced->list[i])) {
-            strv_addf(&kept, "%s", replaced->list[i]);
+            strv_add(&kept, replaced->list[i]);
         }
     }
     pkg_say_names("kept", "replaced by a package that this run does not select", &kept);
@@ -195,7 +195,7 @@ static void add_pin_breakers(const struct rpm_task *task, const struct rpm_plan 
 {
     for (uint32_t i = 0; i < plan->changes.count; i++) {
         if (breaks_pin(task, &plan->changes.list[i])) {
-            strv_addf(names, "%s", plan->changes.list[i].name);
+            strv_add(names, plan->changes.list[i].name);
         }
     }
 }

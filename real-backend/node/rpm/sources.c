@@ -8,18 +8,14 @@
 static bool keep(struct rpm_task *task, const char *path, const struct strv *names)
 {
     CAU_OWNED char *text = strv_join(names, "\n"), *old = node_read("%s", path);
-    int rc = strcmp(wire_text(text), wire_text(old)) == 0 ? 0 : node_write(path, wire_text(text));
+    int rc = strcmp(text, wire_text(old)) == 0 ? 0 : node_write(path, text);
     return rc == 0 || rpm_check(task, xasprintf("%s: %s", path, strerror(-rc)));
 }
 
 static void recall(struct strv *ret, const char *path)
 {
     CAU_OWNED char *text = node_read("%s", path);
-    const char *line;
-    size_t size;
-    for (const char *rest = wire_text(text); next_line(&rest, &line, &size);) {
-        strv_add_n(ret, line, size);
-    }
+    strv_split(ret, wire_text(text), "\n");
 }
 
 bool rpm_refresh(struct rpm_task *task)
@@ -29,8 +25,7 @@ bool rpm_refresh(struct rpm_task *task)
     }
     if (task->dead.count > 0 && (task->dead_source == RPM_DEAD_FAIL || task->alive.count == 0)) {
         CAU_OWNED char *names = strv_join(&task->dead, ", ");
-        return rpm_check(task,
-                         xasprintf("these repositories cannot be read: %s", wire_text(names)));
+        return rpm_check(task, xasprintf("these repositories cannot be read: %s", names));
     }
     pkg_say_names("source", "these repositories cannot be read, and are left out", &task->dead);
     return keep(task, DEAD, &task->dead) && keep(task, ALIVE, &task->alive);

@@ -4,22 +4,25 @@
  * rpm is asked, which needs neither a lock nor a repository. */
 #include "real-backend/node/rpm/rpm.h"
 
-#include "core/util/alloc.h"
+#include "core/util/file.h"
 #include "real-backend/node/base/distribution.h"
-
-#include <dirent.h>
 
 #define QUERY_MS  300000 /* it may wait for a disk */
 #define NAMED_MAX 10u    /* packages that a sentence names */
 #define QUERY     "rpm -q --qf %{NAME}.%{ARCH}=%{EPOCHNUM}:%{VERSION}-%{RELEASE}\\n"
 
+#define KERNELS                                                                                    \
+    "--whatprovides -- kernel kernel-uname-r installonlypkg(kernel) multiversion(kernel)"
 #define MULTIVERSION "/etc/zypp/multiversion.d"
 
 /* The exit code counts the arguments that found nothing; a damaged database may give 0. */
-static char *query(struct rpm_list *ret, const struct strv *argv)
+static char *query(struct rpm_list *ret, const char *arguments, const struct strv *more)
 {
-    NODE_TOOL tool = {
-        .argv = (const char *const *)argv->list, .limit_ms = QUERY_MS, .steady = true};
+    STRV argv = {0};
+    strv_split(&argv, QUERY, " ");
+    strv_split(&argv, arguments, " ");
+    strv_add_all(&argv, more);
+    NODE_TOOL tool = {.argv = (const char *const *)argv.list, .limit_ms = QUERY_MS, .steady = true};
     int rc = node_tool_run(&tool);
     if (rc < 0) {
         return xasprintf("rpm cannot be started: %s", strerror(-rc));
@@ -28,7 +31,7 @@ static char *query(struct rpm_list *ret, const struct strv *argv)
         CAU_OWNED char *words =
             plugin_words(tool.errors, strlen(tool.errors), PLUGIN_CAUSE_MAX, true);
         return xasprintf("rpm cannot read its database: %s",
-                         tool.status > 128 ? "no answer" : wire_text(words));
+                         tool.status > 128 ? "no answer" : words);
     }
     rpm_add_lines(ret, tool.output);
     return NULL;
@@ -37,7 +40,7 @@ static char *query(struct rpm_list *ret, const struct strv *argv)
 void rpm_read_setting(struct strv *ret, const char *path, const char *key)
 {
     static const char prefix[] = "provides:", separators[] = " \t,=";
-    CAU_OWNED char *text = node_read_file(path, NULL);
+    CAU_OWNED char *text = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
     bool inside = key == NULL;
     for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL;) {
         bool continues = strchr(line, '=') == NULL;
@@ -47,8 +50,7 @@ void rpm_read_setting(struct strv *ret, const char *path, const char *key)
             inside = strcmp(strsep(&line, separators), key) == 0;
         }
         for (char *word; inside && (word = strsep(&line, separators)) != NULL;) {
-            strv_split(ret, word + (starts_with_n(word, strlen(word), prefix) ? strlen(prefix) : 0),
-                       " ");
+            strv_split(ret, word + (starts_with(word, prefix) ? strlen(prefix) : 0), " ");
         }
     }
 }
@@ -56,33 +58,19 @@ void rpm_read_setting(struct strv *ret, const char *path, const char *key)
 /* Packages that are meant to be installed in several versions. */
 static char *query_multiversion(struct rpm_list *ret)
 {
-    STRV argv = {0};
-    strv_split(&argv,
-               QUERY " --whatprovides -- kernel kernel-PAE installonlypkg(kernel) "
-                     "installonlypkg(kernel-module) installonlypkg(vm) multiversion(kernel)",
-               " ");
-    rpm_read_setting(&argv, "/etc/dnf/dnf.conf", "installonlypkgs");
-    rpm_read_setting(&argv, ZYPP_CONF, "multiversion");
-    struct dirent *entry;
-    DIR *folder = opendir(MULTIVERSION);
-    while (folder != NULL && (entry = readdir(folder)) != NULL) {
-        CAU_OWNED char *path = xasprintf(MULTIVERSION "/%s", entry->d_name);
-        rpm_read_setting(&argv, path, NULL);
+    STRV configured = {0};
+    rpm_read_setting(&configured, "/etc/dnf/dnf.conf", "installonlypkgs");
+    rpm_read_setting(&configured, ZYPP_CONF, "multiversion");
+    STRV files = {0};
+    node_list_dir(MULTIVERSION, &files);
+    for (uint32_t i = 0; i < files.count; i++) {
+        CAU_OWNED char *path = xasprintf(MULTIVERSION "/%s", files.list[i]);
+        rpm_read_setting(&configured, path, NULL);
     }
-    if (folder != NULL) {
-        closedir(folder);
-    }
-    return query(ret, &argv);
-}
-
-static char *query_kernels(struct rpm_list *ret)
-{
-    STRV argv = {0};
-    strv_split(&argv,
-               QUERY " --whatprovides -- kernel kernel-uname-r installonlypkg(kernel) "
-                     "multiversion(kernel)",
-               " ");
-    return query(ret, &argv);
+    return query(ret,
+                 "--whatprovides -- kernel kernel-PAE installonlypkg(kernel) "
+                 "installonlypkg(kernel-module) installonlypkg(vm) multiversion(kernel)",
+                 &configured);
 }
 
 bool rpm_is_kernel(const struct rpm_state *state, const char *name)
@@ -95,10 +83,10 @@ bool rpm_is_kernel(const struct rpm_state *state, const char *name)
                                              "*-debuginfo*", "*-macros",  "*livepatch*"};
     for (uint32_t i = 0; i < state->kernels.count; i++) {
         if (strcmp(state->kernels.list[i].name, name) == 0) {
-            return !pkg_fits_one(companions, sizeof companions / sizeof *companions, name);
+            return !pkg_fits_one(companions, ARRAY_SIZE(companions), name);
         }
     }
-    return pkg_fits_one(known, sizeof known / sizeof *known, name);
+    return pkg_fits_one(known, ARRAY_SIZE(known), name);
 }
 
 bool rpm_wants_restart(const struct rpm_state *state, const char *name)
@@ -106,8 +94,7 @@ bool rpm_wants_restart(const struct rpm_state *state, const char *name)
     static const char *const patterns[] = {"glibc",          "systemd",       "dbus",
                                            "dbus-1",         "dbus-broker",   "dbus-daemon",
                                            "linux-firmware", "microcode_ctl", "ucode-*"};
-    return rpm_is_kernel(state, name) ||
-           pkg_fits_one(patterns, sizeof patterns / sizeof *patterns, name);
+    return rpm_is_kernel(state, name) || pkg_fits_one(patterns, ARRAY_SIZE(patterns), name);
 }
 
 /* A line for each, with its mode as ls has it; malloc'd, or NULL. */
@@ -116,8 +103,7 @@ static char *files_of(const struct rpm_package *package)
     CAU_OWNED char *name = xasprintf("%s-%s.%s", package->name, package->version, package->arch);
     const char *const argv[] = {"rpm", "-q", "--qf", "[%{FILEMODES:perms} %{FILENAMES}|\\n]",
                                 name,  NULL};
-    NODE_TOOL tool = {.argv = argv, .limit_ms = QUERY_MS, .steady = true};
-    return node_tool_run(&tool) == 0 && tool.status == 0 ? xstrdup(tool.output) : NULL;
+    return node_tool_output((struct node_tool){.argv = argv, .limit_ms = QUERY_MS, .steady = true});
 }
 
 /* Versions that were put side by side on purpose have no regular file in common. */
@@ -135,15 +121,13 @@ static bool overlap(const struct rpm_package *a, const struct rpm_package *b)
 
 char *rpm_state_read(struct rpm_state *state)
 {
-    STRV argv = {0};
     RPM_LIST begun = {0}, multiversion = {0};
     CAU_OWNED char *text = node_read(RPM_BEGUN);
     rpm_state_done(state);
     rpm_add_lines(&begun, wire_text(text));
-    strv_split(&argv, QUERY " -a", " ");
-    char *why = query(&state->installed, &argv);
+    char *why = query(&state->installed, "-a", NULL);
     why = why != NULL ? why : query_multiversion(&multiversion);
-    why = why != NULL ? why : query_kernels(&state->kernels);
+    why = why != NULL ? why : query(&state->kernels, KERNELS, NULL);
     for (uint32_t i = 0; why == NULL && i < state->installed.count; i++) {
         const struct rpm_package *package = &state->installed.list[i];
         const struct rpm_package *newest = rpm_newest(&state->installed, package);

@@ -1,7 +1,6 @@
 /* A request to dnf or zypper: its arguments, and the tools that it runs. See rpm.h. */
 #include "real-backend/node/rpm/rpm.h"
 
-#include "core/util/alloc.h"
 #include "core/util/clock.h"
 #include "real-backend/node/packages/restart.h"
 
@@ -92,13 +91,7 @@ void rpm_call(struct rpm_task *task, const struct strv *argv)
 
 bool rpm_check(struct rpm_task *task, char *why)
 {
-    bool good = why == NULL;
-    if (task->why == NULL) {
-        task->why = why;
-    } else {
-        free(why);
-    }
-    return good;
+    return pkg_keep_first(&task->why, why);
 }
 
 bool rpm_fail(struct rpm_task *task, const char *what, const char *complaint)
@@ -110,9 +103,8 @@ bool rpm_fail(struct rpm_task *task, const char *what, const char *complaint)
     CAU_OWNED char *both = xasprintf("%s%s", task->output.data, task->errors);
     task->log = plugin_log(both, strlen(both));
     task->error = task->status;
-    task->why = *wire_text(words) == '\0'
-                    ? xasprintf("%s ended with exit code %d", what, task->status)
-                    : xasprintf("%s: %s", what, words);
+    task->why = *words == '\0' ? xasprintf("%s ended with exit code %d", what, task->status)
+                               : xasprintf("%s: %s", what, words);
     return false;
 }
 
@@ -158,7 +150,7 @@ static bool read_dead_source(struct rpm_task *task)
     static const char *const names[] = {
         [RPM_DEAD_AS_CONFIGURED] = "auto", [RPM_DEAD_SKIP] = "skip", [RPM_DEAD_FAIL] = "fail"};
     const char *value = plugin_argument(task->request, "DeadSource", "auto");
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         if (strcmp(value, names[i]) == 0) {
             task->dead_source = (enum rpm_dead_source)i;
             return true;

@@ -6,19 +6,9 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-static int memory_file(const struct cau_text *text)
-{
-    int fd = memfd_create("zypp", MFD_CLOEXEC);
-    if (fd >= 0 && cau_write_all(fd, text->data, text->size) < 0) {
-        close(fd);
-        return -1;
-    }
-    return fd;
-}
-
 static void append_file(struct cau_text *text, const char *path)
 {
-    CAU_OWNED char *content = node_read_file(path, NULL);
+    CAU_OWNED char *content = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
     cau_text_printf(text, "%s\n\n", wire_text(content));
 }
 
@@ -37,7 +27,8 @@ bool zypper_locks_open(struct zypper_locks *ret, const struct strv *names)
                         "solvable_name: %s\n\n",
                         names->list[i]);
     }
-    *ret = (struct zypper_locks){.locks = memory_file(&locks), .configuration = -1};
+    *ret = (struct zypper_locks){.locks = node_memory_file("zypp", MFD_CLOEXEC, locks.data),
+                                 .configuration = -1};
     if (ret->locks < 0) {
         return false;
     }
@@ -45,18 +36,14 @@ bool zypper_locks_open(struct zypper_locks *ret, const struct strv *names)
     cau_text_printf(&configuration,
                     "[main]\nlocksfile.apply = true\nlocksfile.path = /proc/%d/fd/%d\n", getpid(),
                     ret->locks);
-    ret->configuration = memory_file(&configuration);
+    ret->configuration = node_memory_file("zypp", MFD_CLOEXEC, configuration.data);
     ret->variable = xasprintf("ZYPP_CONF=/proc/%d/fd/%d", getpid(), ret->configuration);
     return ret->configuration >= 0;
 }
 
 void zypper_locks_close(struct zypper_locks *locks)
 {
-    if (locks->locks >= 0) {
-        close(locks->locks);
-    }
-    if (locks->configuration >= 0) {
-        close(locks->configuration);
-    }
+    node_close(&locks->locks);
+    node_close(&locks->configuration);
     free(locks->variable);
 }

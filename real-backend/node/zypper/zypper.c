@@ -1,8 +1,7 @@
 /* The plug-in zypper: its commands, and what they print. The rest is in rpm/. */
-#include "core/util/alloc.h"
+#include "real-backend/node/base/xml.h"
 #include "real-backend/node/packages/restart.h"
 #include "real-backend/node/zypper/locks.h"
-#include "real-backend/node/zypper/xml.h"
 
 #include <errno.h>
 
@@ -51,7 +50,7 @@ static void call_batch(struct rpm_task *task, const char *words, const struct rp
     strv_split(&more, batch->again ? "--force" : "", " ");
     strv_split(&more, task->agree_to_licenses ? AGREE : "", " ");
     for (uint32_t i = 0; i < batch->packages.count; i++) {
-        strv_addf(&more, "%s", batch->packages.list[i].id);
+        strv_add(&more, batch->packages.list[i].id);
     }
     call_indexed(task, words, &more);
 }
@@ -59,7 +58,7 @@ static void call_batch(struct rpm_task *task, const char *words, const struct rp
 /* What zypper says about dead repositories comes first, and is not why it failed. */
 static const char *after_dead(const char *text)
 {
-    zypper_next(&text, "have not been refreshed because of an error.");
+    node_xml_next(&text, "have not been refreshed because of an error.");
     return text;
 }
 
@@ -71,9 +70,9 @@ static char *xml_complaint(const char *at)
     } kinds[] = {{"<description>Problem: ", ""},
                  {"<file>", "two packages have the file "},
                  {"<message type=\"error\">", ""}};
-    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
-        if (zypper_next(&at, kinds[i].opening)) {
-            CAU_OWNED char *text = zypper_text(at);
+    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+        if (node_xml_next(&at, kinds[i].opening)) {
+            CAU_OWNED char *text = node_xml_text(at);
             return xasprintf("%s%s", kinds[i].words, text);
         }
     }
@@ -88,7 +87,7 @@ static void read_unlicensed(struct strv *ret, const struct rpm_task *task)
     if (task->status == 0 || strstr(at, "the need for license confirmation") == NULL) {
         return;
     }
-    while (zypper_next(&at, "In order to install &apos;")) {
+    while (node_xml_next(&at, "In order to install &apos;")) {
         strv_add_n(ret, at, strcspn(at, "&"));
     }
 }
@@ -112,7 +111,7 @@ static char *text_complaint(const struct rpm_task *task)
 static bool succeeded(struct rpm_task *task, const char *what)
 {
     static const int good[] = {0, REBOOT_NEEDED, UPDATED_ITSELF, REPOSITORY_SKIPPED, SCRIPT_FAILED};
-    for (size_t i = 0; i < sizeof good / sizeof *good; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(good); i++) {
         if (task->status == good[i]) {
             return true;
         }
@@ -138,12 +137,13 @@ static bool succeeded(struct rpm_task *task, const char *what)
 /* Not patches, patterns and products, which come with their packages. */
 static void read_packages(struct rpm_list *ret, const char *at, const char *opening)
 {
-    while (zypper_next(&at, opening)) {
-        CAU_OWNED char *name = zypper_attribute(at, "name"), *arch = zypper_attribute(at, "arch");
-        CAU_OWNED char *version = zypper_attribute(at, "edition");
+    while (node_xml_next(&at, opening)) {
+        CAU_OWNED char *name = node_xml_attribute(at, "name"),
+                       *arch = node_xml_attribute(at, "arch");
+        CAU_OWNED char *version = node_xml_attribute(at, "edition");
         CAU_OWNED char *id = xasprintf("%s.%s=%s", name, arch, version);
-        if ((zypper_attribute_is(at, "type", "package") ||
-             zypper_attribute_is(at, "kind", "package")) &&
+        if ((node_xml_attribute_is(at, "type", "package") ||
+             node_xml_attribute_is(at, "kind", "package")) &&
             !rpm_has(ret, id)) {
             rpm_add(ret, name, arch, version);
         }
@@ -152,24 +152,24 @@ static void read_packages(struct rpm_list *ret, const char *at, const char *open
 
 static uint64_t read_bytes(const char *at, const char *name)
 {
-    CAU_OWNED char *number = zypper_attribute(at, name);
+    CAU_OWNED char *number = node_xml_attribute(at, name);
     return *number == '-' ? 0 : strtoull(number, NULL, 10);
 }
 
 /* Its lists are <to-install>, <to-upgrade>, <to-remove> and others of that form. */
 static void read_summary(struct rpm_plan *ret, const char *at)
 {
-    if (!zypper_next(&at, "<install-summary ")) {
+    if (!node_xml_next(&at, "<install-summary ")) {
         return;
     }
     ret->download = read_bytes(at, "download-size");
     ret->growth = read_bytes(at, "space-usage-diff");
     ret->would_download = ret->download > 0;
-    while (zypper_next(&at, "<to-")) {
+    while (node_xml_next(&at, "<to-")) {
         const char *begin = at;
-        zypper_next(&at, "</to-");
+        node_xml_next(&at, "</to-");
         CAU_OWNED char *list = xstrndup(begin, (size_t)(at - begin));
-        bool removed = starts_with_n(list, strlen(list), "remove>");
+        bool removed = starts_with(list, "remove>");
         read_packages(removed ? &ret->removed : &ret->changes, list, "<solvable ");
     }
 }
@@ -209,7 +209,7 @@ static bool refresh_services(struct rpm_task *task)
 {
     STRV dead = {0};
     call(task, "refresh-services", NULL);
-    for (const char *at = task->errors; zypper_next(&at, "Skipping service '");) {
+    for (const char *at = task->errors; node_xml_next(&at, "Skipping service '");) {
         strv_add_n(&dead, at, strcspn(at, "'"));
     }
     if (dead.count == 0) {
@@ -236,11 +236,12 @@ static bool refresh(struct rpm_task *task)
     CAU_OWNED char *errors = xstrdup(task->errors);
     plugin_say_note("refresh", "%s", errors);
     call(task, "--no-refresh --xmlout repos", NULL);
-    for (const char *at = task->output.data; zypper_next(&at, "<repo ");) {
-        CAU_OWNED char *alias = zypper_attribute(at, "alias"), *name = zypper_attribute(at, "name");
+    for (const char *at = task->output.data; node_xml_next(&at, "<repo ");) {
+        CAU_OWNED char *alias = node_xml_attribute(at, "alias"),
+                       *name = node_xml_attribute(at, "name");
         bool dead = is_skipped(errors, name) || is_skipped(errors, alias);
-        if (zypper_attribute_is(at, "enabled", "1")) {
-            strv_addf(dead ? &task->dead : &task->alive, "%s", alias);
+        if (node_xml_attribute_is(at, "enabled", "1")) {
+            strv_add(dead ? &task->dead : &task->alive, alias);
         }
     }
     return succeeded(task, "zypper repos");
@@ -294,7 +295,7 @@ static bool newer(struct rpm_task *task, const struct rpm_plan *all, struct rpm_
 {
     (void)all;
     call(task, "--no-refresh --xmlout locks", NULL);
-    for (const char *at = task->output.data; zypper_next(&at, "<name>");) {
+    for (const char *at = task->output.data; node_xml_next(&at, "<name>");) {
         strv_add_n(ret_held, at, strcspn(at, "<"));
     }
     call_indexed(task, "--xmlout list-updates --all", NULL);
@@ -312,14 +313,15 @@ static bool versions(struct rpm_task *task, const struct strv *names, struct rpm
 /* Both look at the tag <update> of a patch. */
 static bool is_selected(const struct rpm_task *task, const char *at)
 {
-    CAU_OWNED char *id = zypper_attribute(at, "name"), *severity = zypper_attribute(at, "severity");
-    return rpm_selects(task, id, zypper_attribute_is(at, "category", "security"), severity);
+    CAU_OWNED char *id = node_xml_attribute(at, "name"),
+                   *severity = node_xml_attribute(at, "severity");
+    return rpm_selects(task, id, node_xml_attribute_is(at, "category", "security"), severity);
 }
 
 static bool asks_for_restart(const struct rpm_task *task, const char *at)
 {
     (void)task;
-    return zypper_attribute_is(at, "restart", "true"); /* zypper's own restart is "pkgmanager" */
+    return node_xml_attribute_is(at, "restart", "true"); /* zypper's own restart is "pkgmanager" */
 }
 
 /* Not `zypper patch`, which gives up on all patches if one of them names a locked package. */
@@ -328,8 +330,8 @@ static bool read_patches(struct rpm_task *task, struct rpm_list *ret,
 {
     STRV patches = {0};
     call_indexed(task, "--xmlout list-patches --with-optional", NULL);
-    for (const char *at = task->output.data; zypper_next(&at, "<update ");) {
-        CAU_OWNED char *id = zypper_attribute(at, "name");
+    for (const char *at = task->output.data; node_xml_next(&at, "<update ");) {
+        CAU_OWNED char *id = node_xml_attribute(at, "name");
         if (wanted(task, at)) {
             strv_addf(&patches, "patch:%s", id);
         }
@@ -381,14 +383,14 @@ static char *restart(struct rpm_task *task)
 {
     call(task, "needs-rebooting", NULL);
     if (task->status == REBOOT_NEEDED) {
-        return xasprintf("zypper needs-rebooting asks for a restart");
+        return xstrdup("zypper needs-rebooting asks for a restart");
     }
     STRV services = {0};
     call(task, "ps --print service=%s", NULL);
     if (task->status != 0) { /* it needs lsof */
         return pkg_find_stale_services();
     }
-    for (const char *at = task->output.data; zypper_next(&at, "service=");) {
+    for (const char *at = task->output.data; node_xml_next(&at, "service=");) {
         strv_add_n(&services, at, strcspn(at, "\n"));
     }
     return pkg_services_reason(&services);
