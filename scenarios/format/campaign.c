@@ -2,17 +2,15 @@
 #define _GNU_SOURCE 1
 #include "scenarios/format/campaign.h"
 
-#include "core/util/text.h"
+#include "core/util/strv.h"
 #include "core/util/units.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/put.h"
 #include "scenarios/format/read.h"
 #include "scenarios/format/rows.h"
 
-#include <errno.h>
 #include <libgen.h>
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -99,20 +97,18 @@ const struct scn_table campaign_root = {ROWS("campaign", root_rows, campaign),
 
 static bool read_number(const char *text, struct campaign_number *ret)
 {
-    char *why = NULL;
-    struct scn_at at = {.json = json_parse(text, strlen(text), &why)};
+    CAU_OWNED char *why = NULL;
+    JSON_OWNED *json = json_parse(text, strlen(text), &why);
+    struct scn_at at = {.json = json};
     int64_t ns = 0;
-    free(why);
-    *ret = (struct campaign_number){at.json != NULL ? scn_number(&at) : NAN, false};
-    if (at.json != NULL && isnan(ret->value) &&
-        cau_duration_read(scn_text_of(&at), false, &ns) == 0) {
+    *ret = (struct campaign_number){json != NULL ? scn_number(&at) : NAN, false};
+    if (json != NULL && isnan(ret->value) && cau_duration_read(scn_text_of(&at), false, &ns) == 0) {
         *ret = (struct campaign_number){(double)ns, true};
     }
-    cJSON_Delete((cJSON *)(uintptr_t)at.json);
     return !isnan(ret->value);
 }
 
-/* "NAME=VALUE" as on the command line, malloc'd; NULL: no memory. */
+/* "NAME=VALUE" as on the command line, malloc'd. */
 static char *setting_text(const cJSON *member, const char *before)
 {
     struct cau_text text;
@@ -126,34 +122,26 @@ static char *setting_text(const cJSON *member, const char *before)
                             json_kind(m) == JSON_STRING ? m->valuestring : "?");
         }
     } else {
-        char *value = json_print(member);
-        text.failed |= value == NULL;
-        cau_text_say(&text, value != NULL ? value : "");
-        free(value);
+        CAU_OWNED char *value = json_print(member);
+        cau_text_say(&text, value);
     }
     return cau_text_take(&text);
 }
 
 /* The members of a list that was kept as text, each as JSON; or those of an object as settings,
  * with `before` before their names. */
-static void take_members(struct scn_reader *reader, const char *text, const char *before,
-                         char ***list, uint32_t *count)
+static void take_members(const char *text, const char *before, char ***list, uint32_t *count)
 {
-    char *why = NULL;
-    cJSON *json = json_parse(text, strlen(text), &why);
-    *list = json == NULL ? NULL : scn_alloc(reader, json_count(json), sizeof **list);
-    reader->failed |= json == NULL; /* it was read before: no memory */
-    free(why);
-    for (const cJSON *m = *list ? json_first(json) : NULL; m; m = m->next) {
-        if (before != NULL && json_kind(m) == JSON_NULL) {
-            continue; /* not given */
+    CAU_OWNED char *why = NULL;
+    JSON_OWNED *json = json_parse(text, strlen(text), &why);
+    *list = xcalloc(json_count(json), sizeof **list);
+    JSON_FOR_EACH (m, json) {
+        if (before == NULL) {
+            (*list)[(*count)++] = json_print(m);
+        } else if (json_kind(m) != JSON_NULL) { /* null is the same as not given */
+            (*list)[(*count)++] = setting_text(m, before);
         }
-        char *one = before == NULL ? json_print(m) : setting_text(m, before);
-        reader->failed |= one == NULL;
-        (*list)[*count] = one;
-        *count += one != NULL;
     }
-    cJSON_Delete(json);
 }
 
 static void check_range(struct scn_reader *reader, const struct scn_at *at,
@@ -181,7 +169,7 @@ static void check_factor(struct scn_reader *reader, const struct scn_at *at, voi
         return;
     }
     if (factor->list != NULL) {
-        take_members(reader, factor->list, NULL, &factor->values, &factor->value_count);
+        take_members(factor->list, NULL, &factor->values, &factor->value_count);
     }
     if ((factor->value_count > 0) + factor->range.given + spread != 1) {
         scn_fail(reader, at, "must have values, a range or a distribution, and one of them only");
@@ -199,8 +187,8 @@ static void check_policy(struct scn_reader *reader, const struct scn_at *at, voi
     } else if (*policy->own != '{') {
         scn_fail_key(reader, at, "settings", "must be an object of settings");
     } else {
-        take_members(reader, policy->set, "policy.", &policy->settings, &policy->setting_count);
-        take_members(reader, policy->own, "", &policy->owns, &policy->own_count);
+        take_members(policy->set, "policy.", &policy->settings, &policy->setting_count);
+        take_members(policy->own, "", &policy->owns, &policy->own_count);
         if (!core && policy->setting_count > 0) {
             scn_fail_key(reader, at, "set", "is for the core; another decider has settings");
         } else if (!core && *policy->profile != '\0') {
@@ -282,141 +270,124 @@ char *campaign_profile_path(const struct campaign *campaign, uint32_t policy)
     return *profile == '\0' ? NULL : path_from(campaign, profile);
 }
 
-static int read_scenario(struct campaign *campaign, char **reterr_why)
+static bool read_plan(struct campaign *campaign, const char *path, char **reterr_why)
 {
     size_t size = 0;
-    char *path = path_from(campaign, campaign->scenario_path);
-    campaign->scenario_text = path == NULL ? NULL : scn_read_text(path, &size, reterr_why);
-    struct scenario *scenario =
-        campaign->scenario_text == NULL ? NULL : scenario_read_file(path, NULL, reterr_why);
-    free(path);
-    scenario_free(scenario);
-    return scenario != NULL ? 0 : -EINVAL;
+    campaign->plan_text = scn_read_text(path, &size, reterr_why);
+    if (campaign->plan_text == NULL) {
+        return false;
+    }
+    struct scn_reader reader = {.value_lists = &campaign->value_lists,
+                                .value_list_count = &campaign->value_list_count};
+    CAU_OWNED char *why = NULL;
+    if (scn_read_document(&reader, &campaign_root, "campaign", campaign, campaign->plan_text, size,
+                          &why) < 0) {
+        *reterr_why = xasprintf("%s: %s", scn_file_name(path), why);
+        return false;
+    }
+    return true;
 }
 
-static char *folder_of(const char *path)
+static bool read_scenario(struct campaign *campaign, char **reterr_why)
 {
-    char *copy = xstrdup(path), *ret = copy == NULL ? NULL : xstrdup(dirname(copy));
-    free(copy);
-    return ret;
+    size_t size = 0;
+    CAU_OWNED char *path = path_from(campaign, campaign->scenario_path);
+    campaign->scenario_text = scn_read_text(path, &size, reterr_why);
+    if (campaign->scenario_text == NULL) {
+        return false;
+    }
+    struct scenario *scenario = scenario_read_file(path, NULL, reterr_why);
+    bool valid = scenario != NULL;
+    scenario_free(scenario);
+    return valid;
 }
 
 struct campaign *campaign_read_file(const char *path, char **reterr_why)
 {
-    size_t size = 0;
-    struct scn_reader reader = {0};
     struct campaign *campaign = xcalloc(1, sizeof *campaign);
-    char *why = NULL;
-    int rc = -ENOMEM;
+    CAU_OWNED char *copy = xstrdup(path);
+    campaign->folder = xstrdup(dirname(copy));
     *reterr_why = NULL;
-    if (campaign != NULL) {
-        reader.value_lists = &campaign->value_lists;
-        reader.value_list_count = &campaign->value_list_count;
-        campaign->folder = folder_of(path);
-        campaign->plan_text = scn_read_text(path, &size, reterr_why);
-    }
-    if (campaign != NULL && campaign->folder != NULL && campaign->plan_text != NULL) {
-        rc = scn_read_document(&reader, &campaign_root, "campaign", campaign, campaign->plan_text,
-                               size, &why);
-        *reterr_why = rc < 0 && why != NULL ? xasprintf("%s: %s", scn_file_name(path), why) : NULL;
-        free(why);
-        rc = rc < 0 ? rc : read_scenario(campaign, reterr_why);
-    }
-    if (rc == 0) {
+    if (read_plan(campaign, path, reterr_why) && read_scenario(campaign, reterr_why)) {
         return campaign;
     }
     campaign_free(campaign);
     return NULL;
 }
 
-static int put_text(cJSON *root, const char *path, const char *text, char **reterr_why)
+/* Only for a path that the plan has, so it cannot fail. */
+static void replace_string(cJSON *root, const char *path, const char *string)
 {
-    struct cau_text value;
-    cau_text_init(&value);
-    cau_text_quote(&value, text);
-    int rc = value.failed ? -ENOMEM : scn_json_put(root, path, value.data, reterr_why);
-    cau_text_done(&value);
-    return rc;
+    CAU_OWNED char *why = NULL;
+    CAU_TEXT(value);
+    cau_text_quote(&value, string);
+    scn_json_put(root, path, value.data, &why);
 }
 
 char *campaign_moved(const struct campaign *campaign, const char *scenario, char *const *profiles)
 {
-    char *why = NULL, path[64], *ret = NULL;
-    cJSON *root = json_parse(campaign->plan_text, strlen(campaign->plan_text), &why);
-    int rc = root == NULL ? -ENOMEM : put_text(root, "scenario", scenario, &why);
-    for (uint32_t i = 0; i < campaign->policy_count && rc == 0; i++) {
+    CAU_OWNED char *why = NULL;
+    JSON_OWNED *root = json_parse(campaign->plan_text, strlen(campaign->plan_text), &why);
+    replace_string(root, "scenario", scenario);
+    for (uint32_t i = 0; i < campaign->policy_count; i++) {
         if (profiles[i] != NULL) {
-            snprintf(path, sizeof path, "policies[%u].profile", i);
-            rc = put_text(root, path, profiles[i], &why);
+            CAU_OWNED char *path = xasprintf("policies[%u].profile", i);
+            replace_string(root, path, profiles[i]);
         }
     }
-    ret = rc == 0 ? json_print(root) : NULL;
-    free(why);
-    cJSON_Delete(root);
-    return ret;
+    return json_print(root);
 }
 
 /* ---- a cell ---- */
 
 /* A factor of the policy goes over the policy's profile. */
-static char *setting_of(const char *path, const char *value)
+static void add_setting(struct strv *settings, const char *path, const char *value)
 {
     size_t size = strlen(value);
     bool text = size >= 2 && value[0] == '"';
-    return xasprintf("%s=%.*s", path, (int)(text ? size - 2 : size), text ? value + 1 : value);
+    strv_addf(settings, "%s=%.*s", path, (int)(text ? size - 2 : size), text ? value + 1 : value);
 }
 
-static int put_factors(const struct campaign *campaign, char *const *values, cJSON *root,
-                       char **settings, size_t *setting_count, char **reterr_why)
+static bool put_factors(const struct campaign *campaign, char *const *values, cJSON *root,
+                        struct strv *settings, char **reterr_why)
 {
-    int rc = 0;
-    for (uint32_t i = 0; i < campaign->factor_count && rc == 0; i++) {
-        const char *path = campaign->factors[i].path;
-        if (strncmp(path, "policy.", 7) == 0) {
-            const struct cau_option *option = cau_option_find_any(path + 7);
+    for (uint32_t i = 0; i < campaign->factor_count; i++) {
+        const char *path = campaign->factors[i].path, *name = skip_prefix(path, "policy.");
+        if (name != NULL) {
+            const struct cau_option *option = cau_option_find_any(name);
             if (option != NULL && option->type == CAU_OPTION_NAMES && option->check == NULL) {
-                settings[(*setting_count)++] = setting_of(path, ""); /* it replaces the names */
+                add_setting(settings, path, ""); /* it replaces the names */
             }
-            settings[*setting_count] = setting_of(path, values[i]);
-            rc = settings[(*setting_count)++] != NULL ? 0 : -ENOMEM;
-        } else if (strncmp(path, CAMPAIGN_SETTINGS, strlen(CAMPAIGN_SETTINGS)) != 0) {
-            rc = scn_json_put(root, path, values[i], reterr_why);
+            add_setting(settings, path, values[i]);
+        } else if (!starts_with(path, CAMPAIGN_SETTINGS) &&
+                   scn_json_put(root, path, values[i], reterr_why) < 0) {
+            return false;
         }
     }
-    return rc;
+    return true;
 }
 
 struct scenario *campaign_cell(const struct campaign *campaign, uint32_t policy,
                                char *const *values, char **reterr_why)
 {
     const struct campaign_policy *p = &campaign->policies[policy];
-    size_t own = p->setting_count, count = own;
-    char **settings = xcalloc(own + 2 * (size_t)campaign->factor_count + 1, sizeof *settings);
-    char *profile = campaign_profile_path(campaign, policy), *text = NULL;
-    struct scenario *scenario = NULL;
-    cJSON *root = json_parse(campaign->scenario_text, strlen(campaign->scenario_text), reterr_why);
-    if (settings != NULL && root != NULL) {
-        for (size_t i = 0; i < own; i++) {
-            settings[i] = p->settings[i];
-        }
-        if (put_factors(campaign, values, root, settings, &count, reterr_why) == 0) {
-            text = json_print(root);
-        }
+    STRV settings = {0};
+    for (uint32_t i = 0; i < p->setting_count; i++) {
+        strv_add(&settings, p->settings[i]);
     }
-    if (text != NULL) {
-        const struct scenario_over over = {
-            .profile = profile, .settings = (const char *const *)settings, .setting_count = count};
-        scenario = scenario_read(text, strlen(text), &over, reterr_why);
+    JSON_OWNED *root =
+        json_parse(campaign->scenario_text, strlen(campaign->scenario_text), reterr_why);
+    if (root == NULL || !put_factors(campaign, values, root, &settings, reterr_why)) {
+        return NULL;
     }
+    CAU_OWNED char *profile = campaign_profile_path(campaign, policy);
+    CAU_OWNED char *text = json_print(root);
+    const struct scenario_over over = {.profile = profile,
+                                       .settings = (const char *const *)settings.list,
+                                       .setting_count = settings.count};
+    struct scenario *scenario = scenario_read(text, strlen(text), &over, reterr_why);
     if (scenario != NULL) {
         scenario->seed = campaign->seed;
     }
-    for (size_t i = own; settings != NULL && i < count; i++) {
-        free(settings[i]);
-    }
-    free(settings);
-    free(profile);
-    free(text);
-    cJSON_Delete(root);
     return scenario;
 }
