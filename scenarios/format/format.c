@@ -5,9 +5,6 @@
 #include "scenarios/format/read.h"
 #include "scenarios/format/rows.h"
 
-#include <stdio.h>
-#include <string.h>
-
 static WORDS(rules, "rules", "votequorum", "windows");
 static WORDS(device, "algorithm", "none", "ffsplit", "lms", "arbitration");
 static WORDS(sharing, "sharing", "none", "shared");
@@ -379,7 +376,7 @@ static const struct scn_row expect_rows[] = {
 static const struct scn_table expect = {ROWS("expectation", expect_rows, scenario_expect),
                                         .check = scn_check_expect};
 /* One engine's has the same keys, without those of the engines. */
-#define ENGINE .one = "expectation", .rows = expect_rows, .count = COUNT(expect_rows) - 2
+#define ENGINE .one = "expectation", .rows = expect_rows, .count = ARRAY_SIZE(expect_rows) - 2
 static const struct scn_table simgrid = {ENGINE, .check = scn_check_engine};
 static const struct scn_table heap = {ENGINE, .check = scn_check_engine};
 
@@ -432,27 +429,3 @@ const struct scn_law scn_laws[4] = {
     {"weibull", "scale", NULL, "shape", LAW_WEIBULL, 100},
     {"lognormal", "median", NULL, "sigma", LAW_LOGNORMAL, 10},
 };
-
-static void walk(const struct scn_table *table, const char *prefix,
-                 void (*each)(void *ctx, const char *path, const char *fallback), void *ctx)
-{
-    for (size_t i = 0; i < table->count; i++) {
-        const struct scn_row *row = &table->rows[i];
-        char path[256];
-
-        snprintf(path, sizeof path, "%s%s%s", prefix, *prefix ? "." : "", row->key);
-        each(ctx, path, row->fallback);
-        if (row->type == SCN_LIST) {
-            snprintf(path + strlen(path), sizeof path - strlen(path), "[]");
-        }
-        if (row->type == SCN_OBJECT || row->type == SCN_LIST) {
-            walk(row->table, path, each, ctx);
-        }
-    }
-}
-
-void scn_format_keys(const struct scn_table *root,
-                     void (*each)(void *ctx, const char *path, const char *fallback), void *ctx)
-{
-    walk(root, "", each, ctx);
-}

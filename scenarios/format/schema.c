@@ -2,10 +2,9 @@
  * many rows share stands once, in $defs. */
 #include "scenarios/format/schema.h"
 
-#include "core/util/text.h"
+#include "core/util/strv.h"
 #include "scenarios/format/format.h"
 
-#include <cjson/cJSON.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -348,11 +347,66 @@ static void write_exactly(cJSON *item)
     }
 }
 
+/* ---- descriptions ---- */
+
+extern const char scn_key_descriptions[]; /* keys.txt */
+
+static void add_description(cJSON *schema, const char *path)
+{
+    CAU_OWNED char *start = xasprintf("\n%s: ", path);
+    const char *line = strstr(scn_key_descriptions, start);
+    if (line != NULL) {
+        line += strlen(start);
+        CAU_OWNED char *text = xstrndup(line, strcspn(line, "\n"));
+        cJSON_AddItemToObjectCS(schema, "description", xcheck(cJSON_CreateString(text)));
+    }
+}
+
+static cJSON *member(const cJSON *object, const char *key)
+{
+    return cJSON_GetObjectItemCaseSensitive(object, key);
+}
+
+/* The object whose descriptions apply to the keys of the object at `path`. */
+static const char *described_as(const char *path)
+{
+    if (streq(path, "scenario.node_defaults")) {
+        return "scenario.nodes[]";
+    }
+    bool engine = streq(path, "scenario.expect.simgrid") || streq(path, "scenario.expect.heap");
+    return engine ? "scenario.expect" : path;
+}
+
+/* Describes all keys below `schema`, which is that of the value at `path`. */
+static void describe_keys(const cJSON *schema, const char *path)
+{
+    cJSON *item;
+    cJSON_ArrayForEach(item, member(schema, "properties"))
+    {
+        CAU_OWNED char *key = xasprintf("%s.%s", described_as(path), item->string);
+        add_description(item, key);
+        describe_keys(item, key);
+    }
+    cJSON_ArrayForEach(item, member(schema, "allOf"))
+    { /* the kinds, see put_kinds */
+        const cJSON *selector = json_first(member(member(item, "if"), "properties"));
+        CAU_OWNED char *kind =
+            xasprintf("%s.%s=%s", path, selector->string, json_get_string(selector, "const", ""));
+        add_description(item, kind);
+    }
+    JSON_FOR_EACH (choice, member(schema, "anyOf")) {
+        describe_keys(choice, path);
+    }
+    if (member(schema, "items") != NULL) {
+        CAU_OWNED char *element = xasprintf("%s[]", path);
+        describe_keys(member(schema, "items"), element);
+    }
+}
+
 static char *schema_of(const struct scn_table *root, const char *end)
 {
     bool scenario = root == &scn_root, quoted = false;
-    struct cau_text text;
-    cau_text_init(&text);
+    CAU_TEXT(text);
     put_table(&text, root, 0, false);
     text.size--;
     cau_text_say(&text, ",'$defs':{'name':{'type':'string','pattern':'^[A-Za-z0-9._+~:@-]+$',"
@@ -372,25 +426,22 @@ static char *schema_of(const struct scn_table *root, const char *end)
         quoted ^= *at == '"' && at[-1] != '\\';
         *at = *at == '\'' && !quoted ? '"' : *at;
     }
-    cJSON *tree = text.failed ? NULL : cJSON_Parse(text.data);
+    JSON_OWNED *tree = xcheck(cJSON_Parse(text.data));
     write_exactly(tree);
-    char *ret = tree == NULL ? NULL : cJSON_Print(tree);
-    cJSON_Delete(tree);
-    cau_text_done(&text);
-    return ret;
+    describe_keys(tree, scenario ? "scenario" : "campaign");
+    return xcheck(cJSON_Print(tree));
 }
 
 char *scenario_schema(void)
 {
-    return schema_of(&scn_root, "'title':'A scenario of Caucus','description':"
-                                "'What each key means stands in scenarios/README.md; what a schema "
-                                "cannot say, `caucus scenario check` does.'");
+    return schema_of(&scn_root, "'title':'Caucus scenario','description':"
+                                "'A simulated cluster. `caucus scenario check` also finds the "
+                                "errors that a schema cannot express.'");
 }
 
 char *campaign_schema(void)
 {
-    return schema_of(&campaign_root,
-                     "'title':'A plan of a campaign of Caucus','description':"
-                     "'What each key means stands in scenarios/campaigns/README.md; what a schema "
-                     "cannot say, `caucus campaign check` does.'");
+    return schema_of(&campaign_root, "'title':'Caucus campaign plan','description':"
+                                     "'A study of many simulated runs. `caucus campaign check` "
+                                     "also finds the errors that a schema cannot express.'");
 }
