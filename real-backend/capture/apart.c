@@ -1,10 +1,8 @@
 /* Which members must not be out together: see placement_table.h. */
 #include "real-backend/capture/placement_table.h"
 
-#include "core/util/alloc.h"
+#include "core/util/owned.h"
 #include "real-backend/capture/describe.h"
-
-#include <stdlib.h>
 
 #define GROUPS_MAX 32
 
@@ -103,20 +101,18 @@ static bool is_barred(const struct table *table, uint32_t a, uint32_t b)
 
 uint32_t *table_apart(struct table *table, bool few, struct cau_text *notes)
 {
-    uint32_t all = table->up_count, *groups = xcalloc(all + 1, sizeof *groups);
-    uint32_t *by_node = xcalloc(table->snapshot->node_count + 1, sizeof *by_node);
-    struct question *questions = xcalloc((size_t)all * all + 1, sizeof *questions);
-    bool *barred = xcalloc((size_t)all * all + 1, sizeof *barred);
-    bool fine = groups != NULL && by_node != NULL && questions != NULL && barred != NULL;
-    if (fine) {
-        ask_pairs(table, questions, few);
-    }
-    for (uint32_t i = 0; fine && i < all * all; i++) {
+    uint32_t all = table->up_count;
+    uint32_t *by_node = xcalloc(table->snapshot->node_count, sizeof *by_node);
+    CAU_OWNED uint32_t *groups = xcalloc(all, sizeof *groups);
+    CAU_OWNED struct question *questions = xcalloc((size_t)all * all, sizeof *questions);
+    CAU_OWNED bool *barred = xcalloc((size_t)all * all, sizeof *barred);
+    ask_pairs(table, questions, few);
+    for (uint32_t i = 0; i < all * all; i++) {
         uint32_t a = i / all, b = i % all;
         barred[i] = a != b && (is_barred(table, a, b) || is_barred(table, b, a));
     }
     bool exact = true;
-    for (uint32_t i = 0; fine && i < all * all; i++) {
+    for (uint32_t i = 0; i < all * all; i++) {
         uint32_t a = i / all, b = i % all;
         if (barred[i] && a < b && (groups[a] & groups[b]) == 0) {
             exact = keep_apart(groups, all, barred, a, b) && exact;
@@ -128,12 +124,8 @@ uint32_t *table_apart(struct table *table, bool few, struct cau_text *notes)
                                             "also keeps nodes apart that could be out together\n",
                         GROUPS_MAX);
     }
-    for (uint32_t i = 0; fine && i < all; i++) {
+    for (uint32_t i = 0; i < all; i++) {
         by_node[snapshot_find_node(table->snapshot, table->up[i])->facts.node] = groups[i];
     }
-    table->failed = table->failed || !fine;
-    free(groups);
-    free(questions);
-    free(barred);
     return by_node;
 }

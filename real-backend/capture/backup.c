@@ -2,43 +2,20 @@
  * agents set, and rules ask for attributes that others do. */
 #include "real-backend/capture/tree.h"
 
-#include "core/util/text.h"
+#include "core/util/strv.h"
 #include "real-backend/capture/cib.h"
 #include "real-backend/protocol/wire.h"
 #include "real-backend/seam/xml.h"
 
 #include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 /* Attributes of nodes that agents would have set. */
 struct invented {
-    char **names, **values;
-    size_t count;
-    bool failed;
+    struct strv names;
+    uint32_t scores; /* the first names are those of promotion scores */
 };
-
-static void invent(struct invented *all, char *name, const char *value)
-{
-    for (size_t i = 0; name != NULL && i < all->count; i++) {
-        if (strcmp(all->names[i], name) == 0) {
-            free(name);
-            return;
-        }
-    }
-    char **names = xrealloc(all->names, (all->count + 1) * sizeof *names);
-    all->names = names == NULL ? all->names : names;
-    char **values = xrealloc(all->values, (all->count + 1) * sizeof *values);
-    all->values = values == NULL ? all->values : values;
-    if (name == NULL || names == NULL || values == NULL) {
-        free(name);
-        all->failed = true;
-        return;
-    }
-    all->names[all->count] = name;
-    all->values[all->count++] = xstrdup(value);
-}
 
 /* Is it a clone or a bundle whose instances are promoted? */
 static bool is_promotable(const xmlNode *resource)
@@ -54,11 +31,12 @@ static bool is_promotable(const xmlNode *resource)
 }
 
 /* Without a score nothing is promoted. */
-static void invent_scores(struct invented *all, const xmlNode *resources, bool promotable)
+static void invent_scores(struct strv *all, const xmlNode *resources, bool promotable)
 {
     for (const xmlNode *at = resources->children; at != NULL; at = at->next) {
         if (promotable && xml_is(at, "primitive")) {
-            invent(all, xasprintf("master-%s", wire_text(xml_attribute(at, "id"))), "10");
+            CAU_OWNED char *name = xasprintf("master-%s", wire_text(xml_attribute(at, "id")));
+            strv_add_once(all, name);
         } else if (is_promotable(at) || (promotable && xml_is(at, "group"))) {
             invent_scores(all, at, true);
         }
@@ -77,11 +55,11 @@ static bool is_given(const xmlNode *nodes, const char *name)
 }
 
 /* What rules ask for and nobody has given to a node: the result of a ping, the health of a disk. */
-static void invent_asked(struct invented *all, const xmlNode *from, const xmlNode *nodes)
+static void invent_asked(struct strv *all, const xmlNode *from, const xmlNode *nodes)
 {
     const char *name = xml_is(from, "expression") ? xml_attribute(from, "attribute") : NULL;
     if (name != NULL && *name != '#' && !is_given(nodes, name)) {
-        invent(all, xstrdup(name), "1000");
+        strv_add_once(all, name);
     }
     for (const xmlNode *at = from->children; at != NULL; at = at->next) {
         if (at->type == XML_ELEMENT_NODE) {
@@ -99,16 +77,15 @@ static void add_state(xmlNode *status, const xmlNode *node, const struct invente
             *attributes = tree_add(state, "transient_attributes");
     tree_set(state, "id", id);
     tree_set(state, "uname", wire_text(xml_attribute(node, "uname")));
-    for (size_t i = 0; i < sizeof online / sizeof *online; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(online); i++) {
         tree_set(state, online[i][0], online[i][1]);
     }
     tree_set(attributes, "id", id);
     attributes = tree_add(attributes, "instance_attributes");
-    char *set_id = xasprintf(OURS "-%s", id);
-    tree_set(attributes, "id", set_id == NULL ? OURS : set_id);
-    free(set_id);
-    for (size_t i = 0; i < all->count; i++) {
-        tree_add_pair(attributes, id, all->names[i], all->values[i]);
+    CAU_OWNED char *set_id = xasprintf(OURS "-%s", id);
+    tree_set(attributes, "id", set_id);
+    for (uint32_t i = 0; i < all->names.count; i++) {
+        tree_add_pair(attributes, id, all->names.list[i], i < all->scores ? "10" : "1000");
     }
 }
 
@@ -152,14 +129,14 @@ static void grant_tickets(const xmlNode *constraints, xmlNode *status, struct ca
     }
 }
 
-bool capture_bring_up(xmlNode *config, xmlNode *status, struct cau_text *notes)
+void capture_bring_up(xmlNode *config, xmlNode *status, struct cau_text *notes)
 {
     struct invented all = {0};
     xmlNode *nodes = tree_child(config, "nodes"), *resources = tree_need(config, "resources");
-    invent_scores(&all, resources, false);
-    size_t scores = all.count;
+    invent_scores(&all.names, resources, false);
+    all.scores = all.names.count;
     drop_monitors(resources);
-    invent_asked(&all, tree_need(config, "constraints"), nodes);
+    invent_asked(&all.names, tree_need(config, "constraints"), nodes);
     EACH(node, nodes, "node")
     {
         if (is_member(node)) {
@@ -169,21 +146,15 @@ bool capture_bring_up(xmlNode *config, xmlNode *status, struct cau_text *notes)
     capture_stop_probes(config);
     cau_text_say(notes, "it has no status, as backups have none: all its members are taken to be "
                         "online, and each role to be where Pacemaker would start it\n");
-    if (scores > 0) {
+    if (all.scores > 0) {
         cau_text_say(notes, "replicas: all are in sync, and any may be the primary\n");
     }
     grant_tickets(tree_child(config, "constraints"), status, notes);
-    for (size_t i = scores; i < all.count; i++) {
+    for (uint32_t i = all.scores; i < all.names.count; i++) {
         cau_text_printf(notes, "node attribute %s, which a rule asks for: 1000 on all nodes\n",
-                        all.names[i]);
+                        all.names.list[i]);
     }
-    for (size_t i = 0; i < all.count; i++) {
-        free(all.names[i]);
-        free(all.values[i]);
-    }
-    free(all.names);
-    free(all.values);
-    return !all.failed;
+    strv_clear(&all.names);
 }
 
 /* ---- promotion scores ---- */
@@ -193,18 +164,22 @@ bool capture_bring_up(xmlNode *config, xmlNode *status, struct cau_text *notes)
 
 static const char before[] = "master-";
 
+/* Is `id` the resource's, with or without ":N"? */
+static bool is_instance_of(const char *id, const char *resource)
+{
+    const char *rest = id != NULL ? skip_prefix(id, resource) : NULL;
+    return rest != NULL && (*rest == '\0' || *rest == ':');
+}
+
 /* The pair of attributes below `sets` that holds the resource's score; NULL: there is none. */
 static xmlNode *score_in(const xmlNode *sets, const char *resource)
 {
-    size_t size = strlen(resource);
     EACH(one, sets, "instance_attributes")
     {
         EACH(pair, one, "nvpair")
         {
             const char *name = wire_text(xml_attribute(pair, "name"));
-            if (strncmp(name, before, strlen(before)) == 0 &&
-                strncmp(name + strlen(before), resource, size) == 0 &&
-                strchr(":", name[strlen(before) + size]) != NULL) {
+            if (is_instance_of(skip_prefix(name, before), resource)) {
                 return (xmlNode *)(uintptr_t)pair;
             }
         }
@@ -233,13 +208,12 @@ static xmlNode *score_of(const xmlNode *cib, const char *resource, const char *n
 char *capture_cib_promoted(const char *text, const char *resource, const char *from, const char *to)
 {
     xmlDoc *doc = tree_parse(text);
-    const xmlNode *cib = doc == NULL ? NULL : xmlDocGetRootElement(doc);
+    const xmlNode *cib = xml_root(doc);
     xmlNode *old = score_of(cib, resource, from), *fresh = score_of(cib, resource, to);
     if (old != NULL && fresh != NULL) {
-        char *better = xstrdup(wire_text(xml_attribute(old, "value")));
+        CAU_OWNED char *better = xstrdup(wire_text(xml_attribute(old, "value")));
         tree_set(old, "value", wire_text(xml_attribute(fresh, "value")));
-        tree_set(fresh, "value", wire_text(better));
-        free(better);
+        tree_set(fresh, "value", better);
     }
     return doc == NULL ? NULL : tree_print(doc);
 }
@@ -249,11 +223,9 @@ char *capture_cib_promoted(const char *text, const char *resource, const char *f
 /* Does an instance run there, by the last operation that is no recurring one? */
 static bool runs(const xmlNode *state, const char *resource)
 {
-    size_t size = strlen(resource);
     EACH(one, xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource")
     {
-        const char *id = wire_text(xml_attribute(one, "id"));
-        bool is = strncmp(id, resource, size) == 0 && strchr(":", id[size]) != NULL;
+        bool is = is_instance_of(xml_attribute(one, "id"), resource);
         EACH(op, one, "lrm_rsc_op")
         {
             const char *last = strstr(wire_text(xml_attribute(op, "id")), "_last_0");
@@ -282,16 +254,14 @@ static long lowest(const xmlNode *status, const char *resource)
 
 static void fill_score(xmlNode *status, const char *resource)
 {
-    char value[24];
-    snprintf(value, sizeof value, "%ld", lowest(status, resource));
+    CAU_OWNED char *value = xasprintf("%ld", lowest(status, resource));
+    CAU_OWNED char *name = xasprintf("%s%s", before, resource);
     EACH(state, status, "node_state")
     {
         const xmlNode *sets = xml_child(state, "transient_attributes");
         xmlNode *one = tree_child(sets, "instance_attributes");
         if (one != NULL && score_in(sets, resource) == NULL && !runs(state, resource)) {
-            char *name = xasprintf("%s%s", before, resource);
             tree_add_pair(one, wire_text(xml_attribute(state, "id")), name, value);
-            free(name);
         }
     }
 }
@@ -304,9 +274,9 @@ void capture_fill_scores(xmlNode *status)
         {
             EACH(pair, one, "nvpair")
             {
-                const char *name = wire_text(xml_attribute(pair, "name"));
-                if (strncmp(name, before, strlen(before)) == 0 && strchr(name, ':') == NULL) {
-                    fill_score(status, name + strlen(before));
+                const char *resource = skip_prefix(wire_text(xml_attribute(pair, "name")), before);
+                if (resource != NULL && strchr(resource, ':') == NULL) {
+                    fill_score(status, resource);
                 }
             }
         }

@@ -13,7 +13,6 @@
 #include "real-backend/capture/measured_services.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -55,10 +54,8 @@ static const struct cau_flag flag_list[] = {
     {"--on", "SCENARIO", "the scenario to adjust; needs --out", CAU_FLAG_TEXT, AT(scenario)},
     {"--out", "FILE", "where the calibrated scenario goes", CAU_FLAG_TEXT, AT(out)},
 };
-static const struct cau_flags flags = {.command = COMMAND,
-                                       .list = flag_list,
-                                       .count = sizeof flag_list / sizeof flag_list[0],
-                                       .word = take_run};
+static const struct cau_flags flags = {
+    .command = COMMAND, .list = flag_list, .count = ARRAY_SIZE(flag_list), .word = take_run};
 
 static void help(void)
 {
@@ -125,13 +122,13 @@ static void print_services(const struct measured *measured)
                    {"Promote", SERVICE_OP_PROMOTE}, {"Migrate", SERVICE_OP_MIGRATE_TO},
                    {"Catch up", MEASURED_CATCH_UP}};
     printf("\n%-20s %5s", "Service (medians)", "Moves");
-    for (size_t k = 0; k < sizeof columns / sizeof *columns; k++) {
+    for (size_t k = 0; k < ARRAY_SIZE(columns); k++) {
         printf(" %8s", columns[k].head);
     }
     for (uint32_t i = 0; i < measured->service_count; i++) {
         const struct measured_service *service = &measured->services[i];
         printf("\n%-20s %5u", service->name, service->sets[MEASURED_OUTAGE].count);
-        for (size_t k = 0; k < sizeof columns / sizeof *columns; k++) {
+        for (size_t k = 0; k < ARRAY_SIZE(columns); k++) {
             const struct measured_set *set = &service->sets[columns[k].kind];
             char median[CAU_UNIT_MAX];
             printf(" %8s", set->count == 0 ? "-" : say(measured_median(set), median));
@@ -142,23 +139,18 @@ static void print_services(const struct measured *measured)
 
 static int write_scenario(const struct request *request, const struct measured *measured)
 {
-    char *why = NULL, *text = NULL;
+    char *why = NULL;
     struct scenario *scenario = scenario_read_file(request->scenario, NULL, &why);
     if (scenario == NULL) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }
-    if (measured_apply(measured, scenario)) {
-        text = scenario_write(scenario);
-        printf("Forecasts allow for whole runs that differ by %.1f %%, as these did, and for a "
-               "drift of %.0f %%\n",
-               100 * scenario->measured.spread, 100 * scenario->measured.drift);
-    }
+    measured_apply(measured, scenario);
+    CAU_OWNED char *text = scenario_write(scenario);
+    printf("Forecasts allow for whole runs that differ by %.1f %%, as these did, and for a "
+           "drift of %.0f %%\n",
+           100 * scenario->measured.spread, 100 * scenario->measured.drift);
     scenario_free(scenario);
-    if (text == NULL) {
-        return cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL);
-    }
     int rc = cau_file_replace(request->out, 0644, text, strlen(text));
-    free(text);
     if (rc < 0) {
         cau_say(COMMAND, "%s: cannot be written: %s", request->out, strerror(-rc));
     }
@@ -168,42 +160,33 @@ static int write_scenario(const struct request *request, const struct measured *
 static bool is_simulated(const char *dir)
 {
     size_t size = 0;
-    CAU_OWNED char *unreadable = NULL;
-    CAU_OWNED char *malformed = NULL;
-    CAU_OWNED char *path = xasprintf("%s/" CAU_RUNDIR_MARK, dir);
-    CAU_OWNED char *text = cau_read_file(path, &size, &unreadable);
-    cJSON *manifest = text == NULL ? NULL : json_parse(text, size, &malformed);
-    const cJSON *flag = manifest == NULL ? NULL : json_get(manifest, "simulated");
-    bool simulated = flag != NULL && cJSON_IsTrue(flag);
-    cJSON_Delete(manifest);
-    return simulated;
+    CAU_OWNED char *path = xasprintf("%s/" CAU_RUNDIR_MARK, dir), *why = NULL;
+    CAU_OWNED char *text = cau_read_file(path, &size, &why);
+    JSON_OWNED *manifest = text == NULL ? NULL : json_parse(text, size, &why);
+    return json_get_bool(manifest, "simulated");
 }
 
 static int calibrate(const struct request *request)
 {
-    struct measured measured = {0};
+    CAU_AT_END(measured_done) struct measured measured = {0};
     char *why = NULL;
-    int code = 0;
-    for (size_t i = 0; code == 0 && i < request->run_count; i++) {
+    for (size_t i = 0; i < request->run_count; i++) {
         if (measured_add(&measured, request->runs[i], &why) < 0) {
-            code = cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
-        } else if (is_simulated(request->runs[i])) {
+            return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
+        }
+        if (is_simulated(request->runs[i])) {
             cau_say(COMMAND,
                     "warning: %s is a simulated run; its durations come from a scenario, not from "
                     "a cluster",
                     request->runs[i]);
         }
     }
-    if (code == 0) {
-        measured_end(&measured);
-        print_table(&measured);
-        if (measured.service_count > 0) {
-            print_services(&measured);
-        }
-        code = request->scenario != NULL ? write_scenario(request, &measured) : 0;
+    measured_end(&measured);
+    print_table(&measured);
+    if (measured.service_count > 0) {
+        print_services(&measured);
     }
-    measured_done(&measured);
-    return code;
+    return request->scenario != NULL ? write_scenario(request, &measured) : 0;
 }
 
 int calibrate_command(int argc, char **argv)

@@ -8,6 +8,7 @@
 #include "core/driver/exit.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/corosync.h"
 #include "real-backend/capture/describe.h"
@@ -15,10 +16,9 @@
 #include "real-backend/capture/saved.h"
 #include "real-backend/capture/scheduler.h"
 #include "real-backend/capture/sites.h"
-#include "real-backend/node/base/job.h"
+#include "real-backend/protocol/node.h"
 #include "scenarios/format/scenario.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -44,7 +44,7 @@ struct capture {
     const char *home;            /* where this host keeps its runs, or NULL */
     struct real_cluster cluster; /* of a live one */
     struct real_answer answer;
-    char *prepared, *rest; /* the CIB: for the scheduler; at rest */
+    char *rest;            /* the CIB at rest */
     struct cau_text notes; /* what had to be assumed, a sentence a line */
 };
 
@@ -120,7 +120,7 @@ static const struct cau_flag list[] = {
      CAU_FLAG_AT(request, credential)},
 };
 static const struct cau_flags flags = {
-    .command = COMMAND, .list = list, .count = sizeof list / sizeof list[0], .word = take_cluster};
+    .command = COMMAND, .list = list, .count = ARRAY_SIZE(list), .word = take_cluster};
 
 static void help(void)
 {
@@ -177,64 +177,60 @@ static struct capture_scheduler asking(const struct request *request, const char
 static int read_conf(struct capture *capture)
 {
     const char *path = capture->request->corosync;
-    char *why = NULL,
-         *conf = path == NULL ? xstrdup("") : capture_saved(path, "corosync.conf", &why);
+    char *why = NULL;
+    CAU_OWNED char *conf = path == NULL ? xstrdup("") : capture_saved(path, "corosync.conf", &why);
     if (conf == NULL) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }
     CAU_OWNED char *malformed = NULL;
-    char *keys = capture_corosync(conf, &malformed);
-    free(conf);
-    if (keys != NULL && path != NULL && strstr(keys, "totem.") == NULL &&
-        strstr(keys, "quorum.") == NULL && strstr(keys, "nodelist.") == NULL) {
-        free(keys);
+    CAU_OWNED char *keys = capture_corosync(conf, &malformed);
+    if (path != NULL && strstr(keys, "totem.") == NULL && strstr(keys, "quorum.") == NULL &&
+        strstr(keys, "nodelist.") == NULL) {
         cau_say(COMMAND, "%s: is not a corosync.conf: it has no section totem, nodelist or quorum",
                 path);
         return CAU_EXIT_INPUT;
     }
     if (malformed != NULL) {
-        free(keys);
         cau_say(COMMAND, "%s: %s", path, malformed);
         return CAU_EXIT_INPUT;
     }
     struct real_answer *answer = &capture->answer;
-    answer->nodelist = keys;
-    answer->quorum = keys == NULL ? NULL : xstrdup(keys);
-    answer->totem = keys == NULL ? NULL : xstrdup(*keys == '\0' ? "\n" : keys);
-    return answer->totem == NULL ? cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL) : 0;
+    answer->nodelist = xstrdup(keys);
+    answer->quorum = xstrdup(keys);
+    answer->totem = xstrdup(*keys == '\0' ? "\n" : keys);
+    return 0;
 }
 
 static int from_file(struct capture *capture)
 {
     const char *path = capture->request->cib;
-    char *why = NULL, *feature_set = capture_feature_set(&why);
+    char *why = NULL;
+    CAU_OWNED char *feature_set = capture_feature_set(&why);
     if (feature_set == NULL) {
         return cau_say_why(COMMAND, why, CAU_EXIT_UNREACHABLE);
     }
-    char *text = capture_saved(path, "cib.xml", &why);
-    capture->prepared =
-        text == NULL ? NULL : capture_cib_prepare(text, feature_set, &capture->notes, &why);
-    free(feature_set);
-    if (capture->prepared != NULL && strlen(capture->prepared) > NODE_OUTPUT_MAX) {
+    CAU_OWNED char *text = capture_saved(path, "cib.xml", &why);
+    if (text == NULL) {
+        return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
+    }
+    CAU_OWNED char *prepared = capture_cib_prepare(text, feature_set, &capture->notes, &why);
+    cau_replace(&text, NULL); /* it can be large */
+    if (prepared != NULL && strlen(prepared) > NODE_OUTPUT_MAX) {
         why = xasprintf("the CIB is larger than the limit of %u MiB", NODE_OUTPUT_MAX >> 20);
-        cau_replace(&capture->prepared, NULL);
     }
-    if (text != NULL && why != NULL) {
-        char *wrong = why;
-        why = xasprintf("%s: %s", path, wrong);
-        free(wrong);
+    if (why != NULL) {
+        cau_replace(&why, xasprintf("%s: %s", path, why));
+        return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }
-    free(text);
-    int code =
-        capture->prepared == NULL ? cau_say_why(COMMAND, why, CAU_EXIT_INPUT) : read_conf(capture);
+    int code = read_conf(capture);
     if (code != 0) {
         return code;
     }
-    struct node_settle home = {.cib = capture->prepared};
+    struct node_settle home = {.cib = prepared};
     const struct capture_scheduler scheduler = asking(capture->request, home.cib);
     capture_progress(&scheduler, "where the resources run");
     node_settle(&home, 1, 1);
-    char *mon = home.rest == NULL ? NULL : capture_mon(home.rest);
+    CAU_OWNED char *mon = home.rest == NULL ? NULL : capture_mon(home.rest);
     const struct wire_cluster cluster = {.cib = home.rest,
                                          .mon = mon,
                                          .simulate = home.answer,
@@ -248,12 +244,11 @@ static int from_file(struct capture *capture)
     capture->rest = home.rest;
     home.rest = NULL;
     node_settle_done(&home);
-    free(mon);
     return code;
 }
 
 /* Without corosync.conf: as clusters are usually set up. */
-static int assume_quorum(struct capture *capture)
+static void assume_quorum(struct capture *capture)
 {
     struct real_answer *answer = &capture->answer;
     uint32_t members = 0;
@@ -261,14 +256,12 @@ static int assume_quorum(struct capture *capture)
         members += answer->snapshot.nodes[i].facts.kind == CAU_KIND_MEMBER;
     }
     if (members == 2) {
-        free(answer->quorum);
-        answer->quorum = xstrdup("quorum.two_node (u8) = 1\n");
+        cau_replace(&answer->quorum, xstrdup("quorum.two_node (u8) = 1\n"));
     }
     cau_text_printf(
         &capture->notes,
         "votes and quorum: one vote a node, %s; give --corosync-conf for the real ones\n",
         members == 2 ? "and one of the two is enough" : "a simple majority");
-    return answer->quorum == NULL ? cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL) : 0;
 }
 
 /* ---- a live cluster ---- */
@@ -306,18 +299,15 @@ static int set_sites(struct capture *capture)
     struct snapshot *snapshot = &capture->answer.snapshot;
     for (size_t i = 0; i < capture->request->site_count; i++) {
         const char *text = capture->request->sites[i], *equals = strchr(text, '=');
-        char *name = xstrndup(text, (size_t)(equals - text)),
-             *site = xstrndup(equals + 1, (size_t)(text + item_size(text) - equals - 1));
-        struct snapshot_node *node = name == NULL ? NULL : snapshot_find_node(snapshot, name);
-        free(name);
+        CAU_OWNED char *name = xstrndup(text, (size_t)(equals - text));
+        struct snapshot_node *node = snapshot_find_node(snapshot, name);
         if (node == NULL) {
-            free(site);
             cau_say(COMMAND, "--site %.*s: the cluster has no such node", (int)item_size(text),
                     text);
             return CAU_EXIT_USAGE;
         }
-        free(node->site);
-        node->site = site;
+        cau_replace(&node->site,
+                    xstrndup(equals + 1, (size_t)(text + item_size(text) - equals - 1)));
     }
     capture_find_sites(snapshot, capture->rest, &capture->notes);
     return 0;
@@ -343,9 +333,12 @@ static char *calibrate(struct capture *capture, const struct capture_subject *su
                        const char *text, char **reterr_why)
 {
     struct scenario *scenario = scenario_read(text, strlen(text), NULL, reterr_why);
-    bool fine = scenario != NULL && capture_history(subject, capture->home, scenario);
-    uint32_t runs = fine ? scenario->measured.runs : 0;
-    char *whole = !fine ? NULL : runs == 0 ? xstrdup(text) : scenario_write(scenario);
+    if (scenario == NULL) {
+        return NULL;
+    }
+    capture_history(subject, capture->home, scenario);
+    uint32_t runs = scenario->measured.runs;
+    char *whole = runs == 0 ? xstrdup(text) : scenario_write(scenario);
     if (runs > 0) {
         cau_text_printf(&capture->notes, "durations: those of %u earlier run%s\n", runs,
                         runs == 1 ? "" : "s");
@@ -356,10 +349,9 @@ static char *calibrate(struct capture *capture, const struct capture_subject *su
 
 void capture_print_notes(const char *notes)
 {
-    for (const char *line = notes; *line != '\0';) {
-        size_t size = strcspn(line, "\n");
+    const char *line;
+    for (size_t size; next_line(&notes, &line, &size);) {
         cau_say(COMMAND, "assumed: %.*s", (int)size, line);
-        line += size + (line[size] == '\n');
     }
 }
 
@@ -377,14 +369,13 @@ static int write_down(struct capture *capture)
                                             .scans = &scan,
                                             .scan_count = 1,
                                             .asking = asking(request, capture->rest)};
-    char *why = NULL, *text = capture_describe(&subject, &capture->notes, &why);
-    char *whole = text == NULL ? NULL : calibrate(capture, &subject, text, &why);
+    char *why = NULL;
+    CAU_OWNED char *text = capture_describe(&subject, &capture->notes, &why);
+    CAU_OWNED char *whole = text == NULL ? NULL : calibrate(capture, &subject, text, &why);
     int code = whole == NULL ? cau_say_why(COMMAND, why, CAU_EXIT_INPUT) : deliver(request, whole);
     if (code == 0) {
         capture_print_notes(capture->notes.data);
     }
-    free(text);
-    free(whole);
     return code;
 }
 
@@ -408,7 +399,7 @@ int capture_command(int argc, char **argv, const char *home)
     cau_text_init(&capture.notes);
     code = request.cib != NULL ? from_file(&capture) : from_cluster(&capture);
     if (code == 0 && request.cib != NULL && request.corosync == NULL) {
-        code = assume_quorum(&capture);
+        assume_quorum(&capture);
     }
     code = code != 0 ? code : set_sites(&capture);
     code = code != 0 ? code : write_down(&capture);
@@ -416,7 +407,6 @@ int capture_command(int argc, char **argv, const char *home)
     if (request.cluster != NULL) {
         real_cluster_done(&capture.cluster);
     }
-    free(capture.prepared);
     free(capture.rest);
     cau_text_done(&capture.notes);
     return code;

@@ -5,7 +5,7 @@
 #include "real-backend/capture/cib.h"
 
 #include "core/plan.h"
-#include "core/util/alloc.h"
+#include "core/util/strv.h"
 #include "real-backend/capture/tree.h"
 #include "real-backend/protocol/wire.h"
 #include "real-backend/seam/xml.h"
@@ -76,7 +76,7 @@ static void rename_options(const xmlNode *config)
     {
         EACH(pair, one, "nvpair")
         {
-            for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+            for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
                 if (xml_attribute_is(pair, "name", names[i][0])) {
                     tree_set((xmlNode *)(uintptr_t)pair, "name", names[i][1]);
                 }
@@ -92,7 +92,7 @@ static void tell_presence(const xmlNode *status)
                                            {"crmd", "offline", "online"}};
     EACH(state, status, "node_state")
     {
-        for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
+        for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
             const char *value = xml_attribute(state, words[i][0]);
             if (value != NULL && *value != '\0' && strspn(value, "0123456789") == strlen(value)) {
                 bool there = strcmp(value, "0") != 0;
@@ -109,8 +109,8 @@ static void make_readable(xmlNode *cib, const char *feature_set, struct cau_text
         cau_text_say(notes, "it was written by a newer Pacemaker than the one here: what this one "
                             "does not know is left out\n");
     }
-    if (schema == NULL || strncmp(schema, "pacemaker-3", 11) == 0 ||
-        strncmp(schema, "pacemaker-4", 11) == 0) {
+    if (schema == NULL || starts_with(schema, "pacemaker-3") ||
+        starts_with(schema, "pacemaker-4")) {
         tree_set(cib, "validate-with", "none");
     }
     set_default(cib, "crm_feature_set", feature_set);
@@ -124,8 +124,7 @@ char *capture_cib_prepare(const char *text, const char *feature_set, struct cau_
                           char **reterr_why)
 {
     xmlDoc *doc = xml_read(text, XML_PARSE_NOBLANKS, reterr_why);
-    xmlNode *cib = doc == NULL ? NULL : xmlDocGetRootElement(doc);
-    xmlNode *config = cib == NULL ? NULL : tree_child(cib, "configuration");
+    xmlNode *cib = xmlDocGetRootElement(doc), *config = tree_child(cib, "configuration");
     if (*reterr_why != NULL) {
         return NULL;
     }
@@ -147,7 +146,7 @@ char *capture_cib_prepare(const char *text, const char *feature_set, struct cau_
     } else if (xmlChildElementCount(tree_child(config, "nodes")) > CAU_NODES_MAX) {
         *reterr_why = xasprintf("has more than the limit of %u nodes", CAU_NODES_MAX);
     }
-    if (*reterr_why != NULL || cib == NULL || config == NULL) {
+    if (*reterr_why != NULL) {
         xmlFreeDoc(doc);
         return NULL;
     }
@@ -156,13 +155,10 @@ char *capture_cib_prepare(const char *text, const char *feature_set, struct cau_
     tell_presence(xml_child(cib, "status"));
     xmlNode *status = tree_need(cib, "status");
     capture_fill_scores(status);
-    bool fine = xml_child(status, "node_state") != NULL || capture_bring_up(config, status, notes);
-    char *made = tree_print(doc);
-    if (!fine) {
-        free(made);
-        return NULL;
+    if (xml_child(status, "node_state") == NULL) {
+        capture_bring_up(config, status, notes);
     }
-    return made;
+    return tree_print(doc);
 }
 
 /* ---- who is out ---- */
@@ -185,7 +181,7 @@ static void undo(const xmlNode *parent)
     for (xmlNode *at = parent == NULL ? NULL : parent->children, *next; at != NULL; at = next) {
         const char *id = at->type == XML_ELEMENT_NODE ? xml_attribute(at, "id") : NULL;
         next = at->next;
-        if (id != NULL && strncmp(id, set_id, strlen(set_id)) == 0) {
+        if (id != NULL && starts_with(id, set_id)) {
             tree_drop(at);
         }
     }
@@ -207,10 +203,10 @@ char *capture_cib_without(const char *text, const char *const *nodes, uint32_t c
         undo(node);
         if (is_among(nodes, count, xml_attribute(node, "uname"))) {
             const char *about = wire_text(xml_attribute(node, "id"));
-            char *id = xasprintf("%s%s", set_id, about);
+            CAU_OWNED char *id = xasprintf("%s%s", set_id, about);
             /* a run of Caucus leaves standby=off: which of two sets counts is a matter of score */
             xmlNode *first = xmlNewNode(NULL, (const xmlChar *)"instance_attributes");
-            tree_set(first, "id", id == NULL ? set_id : id);
+            tree_set(first, "id", id);
             tree_set(first, "score", "INFINITY");
             tree_add_pair(first, about, "standby", "on");
             if (node->children == NULL) {
@@ -218,7 +214,6 @@ char *capture_cib_without(const char *text, const char *const *nodes, uint32_t c
             } else {
                 xmlAddPrevSibling(node->children, first);
             }
-            free(id);
         }
     }
     return tree_print(doc);
@@ -239,22 +234,18 @@ char *capture_cib_drawn(const char *text, const struct services *services, const
                         const char *node)
 {
     xmlDoc *doc = tree_parse(text);
-    char *words = xstrdup(resources), *rest = words, *word;
-    xmlNode *config = doc == NULL ? NULL : tree_child(xmlDocGetRootElement(doc), "configuration");
-    while (config != NULL && (word = strsep(&rest, " ")) != NULL) {
-        char *id = *word == '\0' ? NULL : xasprintf("%s%s", set_id, word);
-        if (id != NULL) {
-            xmlNode *constraint = tree_add(tree_need(config, "constraints"), "rsc_location");
-            tree_set(constraint, "id", id);
-            tree_set(constraint, "rsc", word);
-            tree_set(constraint, "node", node);
-            char score[24];
-            snprintf(score, sizeof score, "%" PRId64, failback_score(services, word));
-            tree_set(constraint, "score", score);
-        }
-        free(id);
+    xmlNode *config = tree_child(xml_root(doc), "configuration");
+    STRV drawn = {0};
+    strv_split(&drawn, resources, " ");
+    for (uint32_t i = 0; config != NULL && i < drawn.count; i++) {
+        CAU_OWNED char *id = xasprintf("%s%s", set_id, drawn.list[i]);
+        CAU_OWNED char *score = xasprintf("%" PRId64, failback_score(services, drawn.list[i]));
+        xmlNode *constraint = tree_add(tree_need(config, "constraints"), "rsc_location");
+        tree_set(constraint, "id", id);
+        tree_set(constraint, "rsc", drawn.list[i]);
+        tree_set(constraint, "node", node);
+        tree_set(constraint, "score", score);
     }
-    free(words);
     return config == NULL ? NULL : tree_print(doc);
 }
 
@@ -344,7 +335,7 @@ static void trim_history(xmlNode *history)
     static const char *const unused[] = {"crm-debug-origin", "exit-reason", "exec-time",
                                          "queue-time"};
     for (xmlNode *op = xmlFirstElementChild(history); op != NULL; op = xmlNextElementSibling(op)) {
-        for (size_t i = 0; i < sizeof unused / sizeof *unused; i++) {
+        for (size_t i = 0; i < ARRAY_SIZE(unused); i++) {
             xmlUnsetProp(op, (const xmlChar *)unused[i]);
         }
         if (xmlChildElementCount(history) == 1 && xml_attribute_is(op, "op-status", "0")) {
@@ -375,9 +366,8 @@ void capture_forget_stopped(xmlNode *cib)
 static bool has_fail_count(const xmlNode *parent)
 {
     for (const xmlNode *at = parent == NULL ? NULL : parent->children; at != NULL; at = at->next) {
-        if (xml_is(at, "nvpair")
-                ? strncmp(wire_text(xml_attribute(at, "name")), "fail-count-", 11) == 0
-                : !xml_is(at, "lrm") && has_fail_count(at)) {
+        if (xml_is(at, "nvpair") ? starts_with(wire_text(xml_attribute(at, "name")), "fail-count-")
+                                 : !xml_is(at, "lrm") && has_fail_count(at)) {
             return true;
         }
     }

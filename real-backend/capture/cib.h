@@ -20,20 +20,20 @@ char *capture_cib_feature_set(const char *text);
 bool capture_is_newer(const char *version, const char *than);
 
 /* The same cluster with these nodes in standby besides whoever is anyway; what an earlier call of
- * this or the next one did is undone. malloc'd; NULL: no memory. */
+ * this or the next one did is undone. malloc'd; NULL here and below: `text` is not XML. */
 char *capture_cib_without(const char *text, const char *const *nodes, uint32_t count);
 
 /* The same cluster where these resources, apart by blanks, are drawn to a node as the default
- * failback does: by one point more than their stickiness. malloc'd; NULL: no memory. */
+ * failback does: by one point more than their stickiness. malloc'd. */
 char *capture_cib_drawn(const char *text, const struct services *services, const char *resources,
                         const char *node);
 
 /* The same cluster without colocations, orders and utilization, so that the scheduler's scores show
- * where each resource may run, wherever the others are. malloc'd; NULL: no memory. */
+ * where each resource may run, wherever the others are. malloc'd. */
 char *capture_cib_untied(const char *text);
 
 /* The same cluster after the promoted instance of a resource has gone from one node to another: its
- * agent gives the better score to whoever is promoted. malloc'd; NULL: no memory. */
+ * agent gives the better score to whoever is promoted. malloc'd. */
 char *capture_cib_promoted(const char *text, const char *resource, const char *from,
                            const char *to);
 

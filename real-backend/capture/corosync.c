@@ -3,10 +3,7 @@
  * is the configured one here. */
 #include "real-backend/capture/corosync.h"
 
-#include "core/util/text.h"
-
-#include <stdio.h>
-#include <stdlib.h>
+#include "core/util/strv.h"
 
 #define DEPTH_MAX 8
 
@@ -46,14 +43,13 @@ static void say(struct cau_text *text, const char *key, const char *name, size_t
 char *capture_corosync(const char *conf, char **reterr_why)
 {
     struct section sections[DEPTH_MAX] = {0};
-    struct cau_text text, key;
+    CAU_TEXT(text);
+    CAU_TEXT(key);
     int depth = 0;
     unsigned number = 0;
     *reterr_why = NULL;
-    cau_text_init(&text);
-    cau_text_init(&key);
-    for (const char *line = conf; *line != '\0' && *reterr_why == NULL;
-         line += strcspn(line, "\n"), line += *line == '\n') {
+    const char *line;
+    for (size_t length; *reterr_why == NULL && next_line(&conf, &line, &length);) {
         number++;
         const char *word = line + strspn(line, " \t\r");
         size_t size = strcspn(word, "\n"), name = strcspn(word, " \t{:\n");
@@ -88,6 +84,5 @@ char *capture_corosync(const char *conf, char **reterr_why)
             xasprintf("is cut short: at its end, line %u, the section %.*s lacks its \"}\"", number,
                       (int)key.size - 1, key.data);
     }
-    cau_text_done(&key);
     return cau_text_take(&text);
 }

@@ -1,7 +1,7 @@
 /* See describe.h. */
 #include "real-backend/capture/describe.h"
 
-#include "core/util/alloc.h"
+#include "core/util/strv.h"
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/capture/placement.h"
@@ -14,11 +14,13 @@
 
 #define RESYNC "5m"
 
+#define NO_ANSWER "Pacemaker's scheduler gave no usable answer"
+
 /* Takes the sentence `why`. */
 static void move_by_load(struct cau_text *notes, char *why)
 {
     cau_text_printf(notes, "who moves where: the least loaded node takes a role, since %s\n",
-                    why == NULL ? "there is no memory" : why);
+                    why == NULL ? NO_ANSWER : why);
     free(why);
 }
 
@@ -27,14 +29,14 @@ static void move_by_load(struct cau_text *notes, char *why)
 static char *choose(struct capture_scheduler *ret, const struct capture_subject *subject)
 {
     const char *cib = wire_text(subject->answer->look.cluster.cib);
-    char *why = NULL, *here = capture_feature_set(&why), *there = capture_cib_feature_set(cib);
+    CAU_OWNED char *why = NULL;
+    char *here = capture_feature_set(&why), *there = capture_cib_feature_set(cib);
     bool asks_here = here != NULL && !capture_is_newer(wire_text(there), here);
     *ret = subject->asking;
     if (!asks_here) {
         ret->cluster = subject->cluster;
         ret->contact = wire_text(subject->answer->contact);
     }
-    free(why);
     free(asks_here ? there : here);
     return asks_here ? here : there;
 }
@@ -43,14 +45,14 @@ char *capture_cib_of(const struct real_answer *answer, struct cau_text *notes)
 {
     const struct capture_subject subject = {.answer = answer};
     struct capture_scheduler scheduler;
-    char *why = NULL, *feature_set = choose(&scheduler, &subject);
+    char *why = NULL;
+    CAU_OWNED char *feature_set = choose(&scheduler, &subject);
     char *cib = feature_set == NULL ? NULL
                                     : capture_cib_prepare(wire_text(answer->look.cluster.cib),
                                                           feature_set, notes, &why);
     if (cib == NULL) {
         move_by_load(notes, why);
     }
-    free(feature_set);
     return cib;
 }
 
@@ -83,45 +85,37 @@ char *capture_describe(const struct capture_subject *subject, struct cau_text *n
                        char **reterr_why)
 {
     const struct real_answer *answer = subject->answer;
-    char **plugins = xcalloc(subject->scan_count, sizeof *plugins), *why = NULL;
-    for (uint32_t i = 0; plugins != NULL && i < subject->scan_count; i++) {
-        plugins[i] = (char *)(uintptr_t)subject->scans[i].plugin;
+    STRV plugins = {0};
+    for (uint32_t i = 0; i < subject->scan_count; i++) {
+        strv_add(&plugins, subject->scans[i].plugin);
     }
-    struct capture_placement placement = {0};
+    char *why = NULL;
+    CAU_AT_END(capture_placement_done) struct capture_placement placement = {0};
     struct capture_scheduler scheduler = subject->asking;
     if (subject->cluster != NULL && subject->cib != NULL) {
         free(choose(&scheduler, subject));
     }
     struct snapshot folded;
-    bool fine = capture_fold_bundles(&folded, &answer->snapshot, &answer->snapshot.services);
-    if (fine && subject->cib != NULL &&
+    capture_fold_bundles(&folded, &answer->snapshot, &answer->snapshot.services);
+    if (subject->cib != NULL &&
         !capture_placement(&placement, &folded, subject->cib, &scheduler, notes, &why)) {
         move_by_load(notes, why);
     }
-    if (fine) {
-        capture_note_names(&folded, notes);
-    }
+    capture_note_names(&folded, notes);
     note_unlisted(&answer->snapshot, notes);
-    char *updates = subject->cluster == NULL
-                        ? capture_updates_assumed(subject->scans[0].plugin, notes)
-                        : capture_updates(subject, notes);
+    CAU_OWNED char *updates = subject->cluster == NULL
+                                  ? capture_updates_assumed(subject->scans[0].plugin, notes)
+                                  : capture_updates(subject, notes);
     const char *resync = assume_resync(&answer->snapshot, notes);
-    char *roles = fine ? capture_roles(&folded, subject->cib, &placement, notes) : NULL;
+    CAU_OWNED char *roles = capture_roles(&folded, subject->cib, &placement, notes);
     const struct capture_more more = {.resync = resync,
                                       .placement = placement.json,
                                       .conflicts = placement.conflicts,
                                       .roles = roles,
                                       .updates = updates,
                                       .note = notes->data};
-    char *text = plugins == NULL || roles == NULL
-                     ? NULL
-                     : capture_text(answer, plugins, subject->scan_count, &more, reterr_why);
-    free(plugins);
-    free(updates);
-    capture_placement_done(&placement);
-    free(roles);
     free(folded.roles);
-    return text;
+    return capture_text(answer, plugins.list, plugins.count, &more, reterr_why);
 }
 
 uint32_t *capture_keep_apart(const struct real_answer *answer, const struct real_cluster *cluster,
@@ -129,17 +123,14 @@ uint32_t *capture_keep_apart(const struct real_answer *answer, const struct real
 {
     const struct capture_subject subject = {.answer = answer, .cluster = cluster};
     struct capture_scheduler scheduler;
-    char *why = NULL, *cib = capture_cib_of(answer, notes);
+    CAU_OWNED char *why = NULL, *cib = capture_cib_of(answer, notes);
     free(choose(&scheduler, &subject));
     struct snapshot folded;
-    bool fine = capture_fold_bundles(&folded, &answer->snapshot, &answer->snapshot.services);
-    uint32_t *groups =
-        cib == NULL || !fine ? NULL : capture_apart(&folded, cib, &scheduler, notes, &why);
+    capture_fold_bundles(&folded, &answer->snapshot, &answer->snapshot.services);
+    uint32_t *groups = cib == NULL ? NULL : capture_apart(&folded, cib, &scheduler, notes, &why);
     free(folded.roles);
     if (groups == NULL && cib != NULL) {
-        cau_text_printf(notes, "%s\n", why == NULL ? "there is no memory" : why);
+        cau_text_printf(notes, "%s\n", why == NULL ? NO_ANSWER : why);
     }
-    free(why);
-    free(cib);
     return groups;
 }

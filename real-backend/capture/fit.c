@@ -16,7 +16,7 @@ static double critical_distance(double count)
 bool fit_lognormal(const sim_nsec *values, uint32_t count, struct fit *ret)
 {
     CAU_OWNED double *logs = xcalloc(count, sizeof *logs);
-    if (logs == NULL || values[0] <= 0 || values[0] == values[count - 1]) {
+    if (values[0] <= 0 || values[0] == values[count - 1]) {
         return false;
     }
     for (uint32_t i = 0; i < count; i++) {

@@ -11,7 +11,6 @@
 #include <errno.h>
 #include <math.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define MSEC  INT64_C(1000000) /* ns */
 #define DRIFT 0.04 /* two series of runs on an idle testbed took 108 and 115 s on average */
@@ -42,22 +41,13 @@ static void advance(struct idle_clock *clock, const struct cau_event *event)
     clock->runs = event->kind == CAU_EV_VIEW ? event->view.idle : clock->runs;
 }
 
-bool measured_set_add(struct measured_set *set, sim_nsec value)
+void measured_set_add(struct measured_set *set, sim_nsec value)
 {
-    if ((set->count & (set->count - 1)) == 0) { /* full at each power of two */
-        sim_nsec *longer =
-            xrealloc(set->values, (set->count == 0 ? 1 : set->count * 2) * sizeof *longer);
-        if (longer == NULL) {
-            return false;
-        }
-        set->values = longer;
-    }
-    set->values[set->count++] = value;
-    return true;
+    *ARRAY_APPEND(set->values, set->count) = value;
 }
 
 /* The node leaves a state for the one in `next`. */
-static bool leave(struct measured *measured, const struct place *place,
+static void leave(struct measured *measured, const struct place *place,
                   const struct cau_record *next)
 {
     static const struct {
@@ -76,20 +66,15 @@ static bool leave(struct measured *measured, const struct place *place,
         {CAU_NODE_RESUMING, CAU_NODE_POST_SCRIPT, MEASURED_RETURN},
     };
     sim_nsec length = (next->at - place->since - place->waited) * MSEC;
-    for (size_t i = 0; place->smooth && i < sizeof passages / sizeof passages[0]; i++) {
+    for (size_t i = 0; place->smooth && i < ARRAY_SIZE(passages); i++) {
         if (passages[i].state != place->state || passages[i].next != next->state) {
             continue;
         }
-        if (passages[i].what != MEASURED_INSTALL) {
-            return measured_set_add(&measured->sets[passages[i].what], length);
-        }
-        for (uint32_t k = 0; k < place->updates; k++) { /* each its share */
-            if (!measured_set_add(&measured->sets[MEASURED_INSTALL], length / place->updates)) {
-                return false;
-            }
+        uint32_t shares = passages[i].what == MEASURED_INSTALL ? place->updates : 1;
+        for (uint32_t k = 0; k < shares; k++) {
+            measured_set_add(&measured->sets[passages[i].what], length / shares);
         }
     }
-    return true;
 }
 
 static bool waits_for_recovery(const struct cau_record *record)
@@ -100,11 +85,11 @@ static bool waits_for_recovery(const struct cau_record *record)
 
 /* Keeps the guard's waits apart: the simulation has them from monitor intervals and the time to
  * catch up, which is measured here. */
-static bool track_waits(struct measured *measured, const struct cau_names *names,
+static void track_waits(struct measured *measured, const struct cau_names *names,
                         cau_msec idle_time, struct place *place, const struct cau_record *record)
 {
     if (record->type != CAU_REC_NODE_STATUS && record->type != CAU_REC_NODE_RESULT) {
-        return true;
+        return;
     }
     if (place->waits_for != CAU_WHY_NONE) {
         place->waited += idle_time - place->waits_since;
@@ -119,12 +104,10 @@ static bool track_waits(struct measured *measured, const struct cau_names *names
     bool over = record->type == CAU_REC_NODE_RESULT || record->state != CAU_NODE_RESUMING;
     const char *name = over ? cau_name_service(names, place->service) : NULL;
     place->service = over ? 0 : place->service;
-    if (name == NULL || record->why != CAU_WHY_NONE) {
-        return true;
+    if (name != NULL && record->why == CAU_WHY_NONE) {
+        measured_set_add(&measured_service(measured, name)->sets[MEASURED_CATCH_UP],
+                         place->behind * MSEC);
     }
-    struct measured_service *service = measured_service(measured, name);
-    return service != NULL &&
-           measured_set_add(&service->sets[MEASURED_CATCH_UP], place->behind * MSEC);
 }
 
 /* Roles that are still on the move are part of any run, and so is the wait for their recovery. */
@@ -134,28 +117,26 @@ static bool is_usual(const struct cau_record *record)
            waits_for_recovery(record);
 }
 
-static bool take(struct measured *measured, struct place *places, const struct cau_record *record)
+static void take(struct measured *measured, struct place *places, const struct cau_record *record)
 {
     struct place *place = &places[record->node];
-    bool fine = true;
     if (record->type == CAU_REC_UPDATE_INSTALL_RESULT) {
         place->updates++;
         measured->installations++;
         measured->failures += record->outcome == CAU_UPDATE_FAILED;
     } else if (record->type == CAU_REC_NODE_RESULT) {
         if (place->smooth && place->state == CAU_NODE_RESUMING) {
-            fine = measured_set_add(&measured->sets[MEASURED_RETURN],
-                                    (record->at - place->since - place->waited) * MSEC);
+            measured_set_add(&measured->sets[MEASURED_RETURN],
+                             (record->at - place->since - place->waited) * MSEC);
         }
         place->smooth = false;
     } else if (record->type == CAU_REC_NODE_STATUS && record->state == place->state) {
         place->smooth = place->smooth && is_usual(record);
     } else if (record->type == CAU_REC_NODE_STATUS) {
-        fine = leave(measured, place, record);
+        leave(measured, place, record);
         *place =
             (struct place){.since = record->at, .state = record->state, .smooth = is_usual(record)};
     }
-    return fine;
 }
 
 static int read_all(struct measured *measured, struct cau_journal_reader *reader, char **reterr_why)
@@ -163,15 +144,15 @@ static int read_all(struct measured *measured, struct cau_journal_reader *reader
     const struct cau_event *event;
     const char *line;
     size_t size;
-    bool torn = false, fine = true;
+    bool torn = false;
     int entry = CAU_JOURNAL_EVENT;
     uint32_t nodes = cau_journal_names(reader)->node_count;
-    struct place *places = xcalloc(nodes + 1, sizeof *places);
+    CAU_OWNED struct place *places = xcalloc(nodes, sizeof *places);
     cau_msec began = 0, scanned = 0; /* the first event; the end of the first scans */
     struct idle_clock idle = {0};
     bool early = cau_journal_plan(reader)->window_count == 0 &&
                  cau_journal_plan(reader)->takeover == CAU_TAKEOVER_REFUSE;
-    while (places != NULL && fine && entry > CAU_JOURNAL_END) {
+    while (entry > CAU_JOURNAL_END) {
         entry = cau_journal_next(reader, &event, &line, &size, &torn, reterr_why);
         const struct cau_action *action =
             entry == CAU_JOURNAL_ACTION ? cau_journal_action_of(reader) : NULL;
@@ -184,31 +165,22 @@ static int read_all(struct measured *measured, struct cau_journal_reader *reader
             if (early && places[action->record.node].state == CAU_NODE_SCANNING) {
                 scanned = action->record.at;
             }
-            fine = track_waits(measured, cau_journal_names(reader), idle.time,
-                               &places[action->record.node], &action->record) &&
-                   take(measured, places, &action->record);
+            track_waits(measured, cau_journal_names(reader), idle.time,
+                        &places[action->record.node], &action->record);
+            take(measured, places, &action->record);
         }
     }
     if (scanned > 0) {
         measured->lead += (scanned - began) * MSEC;
         measured->leads++;
     }
-    fine = fine && places != NULL;
-    free(places);
-    return entry < 0 ? entry : fine ? 0 : -ENOMEM;
+    return entry < 0 ? entry : 0;
 }
 
 /* What was added since `before` is one run's. */
-static bool note_run(struct measured *measured, const struct measured *before)
+static void note_run(struct measured *measured, const struct measured *before)
 {
-    struct measured_run *longer =
-        xrealloc(measured->each, (measured->runs + 1) * sizeof *measured->each);
-    if (longer == NULL) {
-        return false;
-    }
-    measured->each = longer;
-    struct measured_run *run = &longer[measured->runs++];
-    *run = (struct measured_run){0};
+    struct measured_run *run = ARRAY_APPEND(measured->each, measured->runs);
     for (size_t kind = 0; kind < MEASURED_KINDS; kind++) {
         const struct measured_set *set = &measured->sets[kind];
         for (uint32_t i = before->sets[kind].count; i < set->count; i++) {
@@ -216,7 +188,6 @@ static bool note_run(struct measured *measured, const struct measured *before)
             run->count[kind]++;
         }
     }
-    return true;
 }
 
 int measured_add_journal(struct measured *measured, const char *text, size_t size,
@@ -226,7 +197,10 @@ int measured_add_journal(struct measured *measured, const char *text, size_t siz
     struct cau_journal_reader *reader = cau_journal_open(text, size, reterr_why);
     int rc = reader == NULL ? -EINVAL : read_all(measured, reader, reterr_why);
     cau_journal_free(reader);
-    return rc == 0 && !note_run(measured, &before) ? -ENOMEM : rc;
+    if (rc == 0) {
+        note_run(measured, &before);
+    }
+    return rc;
 }
 
 int measured_add(struct measured *measured, const char *dir, char **reterr_why)
@@ -234,16 +208,17 @@ int measured_add(struct measured *measured, const char *dir, char **reterr_why)
     size_t size = 0;
     CAU_OWNED char *why = NULL;
     CAU_OWNED char *path = xasprintf("%s/journal.ndjson", dir);
-    CAU_OWNED char *text = path == NULL ? NULL : cau_read_file(path, &size, reterr_why);
+    CAU_OWNED char *text = cau_read_file(path, &size, reterr_why);
     int rc = text == NULL ? -ENOENT : measured_add_journal(measured, text, size, &why);
     if (why != NULL) {
         *reterr_why = xasprintf("%s: %s", path, why);
     }
-    CAU_OWNED char *missing = NULL;
-    CAU_OWNED char *report_path = rc != 0 ? NULL : xasprintf("%s/report.json", dir);
-    CAU_OWNED char *report =
-        report_path == NULL ? NULL : cau_read_file(report_path, &size, &missing);
-    return report == NULL || measured_add_report(measured, report, size) ? rc : -ENOMEM;
+    cau_replace(&path, xasprintf("%s/report.json", dir));
+    CAU_OWNED char *report = rc != 0 ? NULL : cau_read_file(path, &size, &why);
+    if (report != NULL) {
+        measured_add_report(measured, report, size);
+    }
+    return rc;
 }
 
 static int rising(const void *a, const void *b)
@@ -270,18 +245,18 @@ void measured_end(struct measured *measured)
 }
 
 /* From a log-normal distribution where one fits; else from the values themselves. */
-static bool draw_from(const struct measured_set *set, struct scenario *scenario,
+static void draw_from(const struct measured_set *set, struct scenario *scenario,
                       struct scenario_dist *dist)
 {
     struct fit fit;
     if (set->count < MEASURED_LEAST) {
-        return true;
+        return;
     }
     if (fit_lognormal(set->values, set->count, &fit) && fit.good) {
         *dist = fit.dist;
-        return true;
+    } else {
+        scenario_set_values(scenario, dist, set->values, set->count);
     }
-    return scenario_set_values(scenario, dist, set->values, set->count) == 0;
 }
 
 sim_nsec measured_mean(const struct measured_set *set)
@@ -338,14 +313,11 @@ static uint32_t enough(uint32_t count)
     return count < MEASURED_LEAST ? 0 : count;
 }
 
-bool measured_apply(const struct measured *measured, struct scenario *scenario)
+void measured_apply(const struct measured *measured, struct scenario *scenario)
 {
     const struct measured_set *sets = measured->sets;
     struct scenario_node *nodes = scenario->nodes;
     CAU_OWNED bool *fixed = xcalloc(scenario->role_count + 1, sizeof *fixed);
-    if (fixed == NULL) {
-        return false;
-    }
     measured_apply_services(measured, scenario, fixed);
     scenario->captured = true;
     scenario->measured =
@@ -356,9 +328,9 @@ bool measured_apply(const struct measured *measured, struct scenario *scenario)
                                    .lead = lead_of(measured),
                                    .spread = spread_of(measured),
                                    .drift = measured->runs > 0 ? DRIFT : 0};
-    bool fine = draw_from(&sets[MEASURED_RESTART], scenario, &nodes[0].boot) &&
-                draw_from(&sets[MEASURED_STARTUP], scenario, &nodes[0].startup);
-    for (uint32_t i = 0; fine && i < scenario->node_count; i++) {
+    draw_from(&sets[MEASURED_RESTART], scenario, &nodes[0].boot);
+    draw_from(&sets[MEASURED_STARTUP], scenario, &nodes[0].startup);
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
         if (sets[MEASURED_RESTART].count >= MEASURED_LEAST) {
             nodes[i].shutdown = (struct scenario_dist){.law = LAW_FIXED}; /* part of the restart */
             nodes[i].boot = nodes[0].boot;
@@ -371,16 +343,15 @@ bool measured_apply(const struct measured *measured, struct scenario *scenario)
     if (sets[MEASURED_DRAIN].count >= MEASURED_LEAST) {
         scenario->measured.lead += measured_apply_moves(measured, scenario, fixed);
     }
-    for (uint32_t i = 0; fine && i < scenario->plugin_count; i++) {
-        fine = draw_from(&sets[MEASURED_SCAN], scenario, &scenario->plugins[i].scan);
+    for (uint32_t i = 0; i < scenario->plugin_count; i++) {
+        draw_from(&sets[MEASURED_SCAN], scenario, &scenario->plugins[i].scan);
     }
-    for (uint32_t i = 0; fine && i < scenario->update_count; i++) {
-        fine = draw_from(&sets[MEASURED_INSTALL], scenario, &scenario->updates[i].install);
+    for (uint32_t i = 0; i < scenario->update_count; i++) {
+        draw_from(&sets[MEASURED_INSTALL], scenario, &scenario->updates[i].install);
         if (measured->failures >= MEASURED_LEAST) {
             scenario->updates[i].failure = (double)measured->failures / measured->installations;
         }
     }
-    return fine;
 }
 
 void measured_done(struct measured *measured)

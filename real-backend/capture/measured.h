@@ -24,8 +24,7 @@ struct measured_set {
     uint32_t count;
 };
 
-/* False: no memory. */
-bool measured_set_add(struct measured_set *set, sim_nsec value);
+void measured_set_add(struct measured_set *set, sim_nsec value);
 
 /* 0 of an empty set. The median needs rising values. */
 sim_nsec measured_mean(const struct measured_set *set);
@@ -58,8 +57,8 @@ int measured_add_journal(struct measured *measured, const char *text, size_t siz
 void measured_end(struct measured *measured);
 
 /* Makes the scenario's nodes, roles, plug-ins and updates take as long, as far as enough was
- * measured. False: no memory. */
-bool measured_apply(const struct measured *measured, struct scenario *scenario);
+ * measured. */
+void measured_apply(const struct measured *measured, struct scenario *scenario);
 
 void measured_done(struct measured *measured);
 

@@ -4,8 +4,6 @@
 
 #include "core/util/owned.h"
 
-#include <stdlib.h>
-
 #define MSEC INT64_C(1000000) /* ns */
 
 /* A change of all roles that are not fixed. */
@@ -52,13 +50,13 @@ static sim_nsec longest_chain(const struct change *change, uint32_t node, bool b
     const struct scenario *scenario = change->scenario;
     CAU_OWNED sim_nsec *wait = xcalloc(scenario->role_count + 1, sizeof *wait);
     sim_nsec longest = 0;
-    for (uint32_t i = 0; wait != NULL && !back && i < scenario->role_count; i++) {
+    for (uint32_t i = 0; !back && i < scenario->role_count; i++) {
         const struct scenario_role *role = &scenario->roles[i];
         const struct scenario_role *leader =
             role->node == node ? measured_leader(scenario, role) : NULL;
         wait[i] = leader != NULL && leader->promotable ? move_of(change, leader) : 0;
     }
-    for (bool grown = wait != NULL; grown;) {
+    for (bool grown = true; grown;) {
         grown = false;
         for (uint32_t i = 0; i < scenario->role_count; i++) {
             if (wait[i] == 0 && !moves_with(&scenario->roles[i], node, back)) {

@@ -7,7 +7,6 @@
 #include "core/util/json.h"
 #include "core/util/owned.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define MSEC INT64_C(1000000) /* ns */
@@ -27,79 +26,48 @@ static struct measured_service *find(const struct measured *measured, const char
 struct measured_service *measured_service(struct measured *measured, const char *name)
 {
     struct measured_service *service = find(measured, name);
-    if (service != NULL) {
-        return service;
-    }
-    service = xrealloc(measured->services, (measured->service_count + 1) * sizeof *service);
     if (service == NULL) {
-        return NULL;
+        service = ARRAY_APPEND(measured->services, measured->service_count);
+        service->name = xstrdup(name);
     }
-    measured->services = service;
-    service += measured->service_count;
-    *service = (struct measured_service){.name = xstrdup(name)};
-    measured->service_count += service->name != NULL;
-    return service->name == NULL ? NULL : service;
+    return service;
 }
 
-/* NULL unless the object has a member of that kind. */
-static const cJSON *member(const cJSON *object, const char *key, enum json_kind kind)
-{
-    const cJSON *value = object == NULL ? NULL : json_get(object, key);
-    return value != NULL && json_kind(value) == kind ? value : NULL;
-}
-
-static const char *text_of(const cJSON *object, const char *key)
-{
-    const cJSON *value = member(object, key, JSON_STRING);
-    return value == NULL ? "" : value->valuestring;
-}
-
-static const cJSON *first_of(const cJSON *object, const char *key)
-{
-    const cJSON *list = member(object, key, JSON_ARRAY);
-    return list == NULL ? NULL : json_first(list);
-}
-
-static bool add_duration(struct measured *measured, const cJSON *of, int kind, const cJSON *entry)
+static void add_duration(struct measured *measured, const cJSON *of, int kind, const cJSON *entry)
 {
     const cau_msec week = INT64_C(7) * 24 * 3600 * 1000;
     cau_msec ms;
-    if (!cau_parse_duration(text_of(entry, "Duration"), &ms) || ms < 0 || ms > week) {
-        return true;
+    if (cau_parse_duration(json_get_string(entry, "Duration", ""), &ms) && ms >= 0 && ms <= week) {
+        struct measured_service *service =
+            measured_service(measured, json_get_string(of, "Name", ""));
+        measured_set_add(&service->sets[kind], ms * MSEC);
     }
-    struct measured_service *service = measured_service(measured, text_of(of, "Name"));
-    return service != NULL && measured_set_add(&service->sets[kind], ms * MSEC);
 }
 
-static bool parse_service(struct measured *measured, const cJSON *service)
+static void parse_service(struct measured *measured, const cJSON *service)
 {
-    bool fine = true;
-    for (const cJSON *at = first_of(service, "Outages"); at; at = at->next) {
-        const cJSON *ended = member(at, "Ended", JSON_BOOL);
-        const char *cause = text_of(at, "Cause");
-        if (ended != NULL && cJSON_IsTrue(ended) &&
+    JSON_FOR_EACH (at, json_get_array(service, "Outages")) {
+        const char *cause = json_get_string(at, "Cause", "");
+        if (json_get_bool(at, "Ended") &&
             (strcmp(cause, "Drain") == 0 || strcmp(cause, "Failback") == 0)) {
-            fine = fine && add_duration(measured, service, MEASURED_OUTAGE, at);
+            add_duration(measured, service, MEASURED_OUTAGE, at);
         }
     }
-    for (const cJSON *at = first_of(service, "Operations"); at; at = at->next) {
-        int op = capture_parse_operation(text_of(at, "Operation"));
-        fine = fine && (op == SERVICE_OPS || add_duration(measured, service, op, at));
+    JSON_FOR_EACH (at, json_get_array(service, "Operations")) {
+        int op = capture_parse_operation(json_get_string(at, "Operation", ""));
+        if (op != SERVICE_OPS) {
+            add_duration(measured, service, op, at);
+        }
     }
-    return fine;
 }
 
-bool measured_add_report(struct measured *measured, const char *text, size_t size)
+void measured_add_report(struct measured *measured, const char *text, size_t size)
 {
     CAU_OWNED char *why = NULL;
-    cJSON *report = json_parse(text, size, &why);
-    const cJSON *result = member(report, "ClusterResult", JSON_OBJECT);
-    bool fine = true;
-    for (const cJSON *at = first_of(result, "Services"); at; at = at->next) {
-        fine = fine && parse_service(measured, at);
+    JSON_OWNED *report = json_parse(text, size, &why);
+    JSON_FOR_EACH (at, json_get_array(json_get(report, "ClusterResult"), "Services")) {
+        parse_service(measured, at);
     }
-    cJSON_Delete(report);
-    return fine;
 }
 
 /* ---- roles ---- */

@@ -17,12 +17,12 @@ struct measured_service {
     struct measured_set sets[MEASURED_SERVICE_KINDS];
 };
 
-/* The service of that name, added if it is new. NULL: no memory. */
+/* The service of that name, added if it is new. */
 struct measured_service *measured_service(struct measured *measured, const char *name);
 
 /* Adds the planned outages and the operations in the text of a report.json. A report that is
- * damaged, or has no services, adds nothing. False: no memory. */
-bool measured_add_report(struct measured *measured, const char *text, size_t size);
+ * damaged, or has no services, adds nothing. */
+void measured_add_report(struct measured *measured, const char *text, size_t size);
 
 /* Gives roles the measured durations, so that each service is down as long as it was. Sets
  * `ret_fixed`, by role, where the durations must not be changed any more. */

@@ -6,13 +6,10 @@
 #include "scenarios/format/scenario.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
-#define NAME_LENGTH_MAX 255
-#define MAPPED_LENGTH_MAX                                                                          \
-    160 /* leaves space for a hash, and for the rest of a directory's name                         \
-         */
+#define NAME_LENGTH_MAX   255
+#define MAPPED_LENGTH_MAX 160 /* leaves space for a hash and the rest of a directory's name */
 
 static const char legal[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-+~:@";
 
@@ -29,7 +26,7 @@ static void append_character(struct cau_text *name, uint32_t code)
         const char *ascii;
     } spellings[] = {{' ', "_"},   {0xe4, "ae"}, {0xf6, "oe"}, {0xfc, "ue"},
                      {0xc4, "Ae"}, {0xd6, "Oe"}, {0xdc, "Ue"}, {0xdf, "ss"}};
-    for (size_t i = 0; i < sizeof spellings / sizeof *spellings; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(spellings); i++) {
         if (spellings[i].code == code) {
             cau_text_say(name, spellings[i].ascii);
             return;
@@ -51,7 +48,7 @@ static char *with_hash(const char *name, const char *text)
 char *capture_legal_name(const char *text)
 {
     if (capture_is_name(text)) {
-        return xasprintf("%s", text);
+        return xstrdup(text);
     }
     CAU_TEXT(name);
     for (const char *at = text, *end = text + strlen(text); at < end;) {
@@ -60,7 +57,7 @@ char *capture_legal_name(const char *text)
         append_character(&name, size > 0 ? code : (unsigned char)*at);
         at += size > 0 ? size : 1;
     }
-    return name.size > MAPPED_LENGTH_MAX ? with_hash(name.data, text) : xasprintf("%s", name.data);
+    return name.size > MAPPED_LENGTH_MAX ? with_hash(name.data, text) : xstrdup(name.data);
 }
 
 static const char *site_at(const struct snapshot *snapshot, uint32_t index)
@@ -85,7 +82,7 @@ static char *unique_name(const struct snapshot *snapshot, text_getter *text_at, 
             return with_hash(name, text);
         }
     }
-    return xasprintf("%s", name);
+    return xstrdup(name);
 }
 
 char *capture_site_name(const struct snapshot *snapshot, const char *site)
@@ -155,9 +152,6 @@ void capture_fit_case(const struct snapshot *snapshot, const struct cau_options 
     const struct services *services = &snapshot->services;
     uint32_t count = snapshot->node_count;
     CAU_OWNED const char **known = xcalloc(count + 4 * (size_t)services->count + 1, sizeof *known);
-    if (known == NULL) {
-        return;
-    }
     for (uint32_t i = 0; i < count; i++) {
         known[i] = snapshot->nodes[i].name;
     }

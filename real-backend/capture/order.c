@@ -80,15 +80,10 @@ static void add_order(struct table *table, struct scenario_order order)
             return;
         }
     }
-    struct scenario_order *longer = xrealloc(table->order, (table->order_count + 1) * sizeof order);
-    if (longer == NULL) {
-        table->failed = true;
-        return;
+    *ARRAY_APPEND(table->order, table->order_count) = order;
+    if (scenario_order_is_circular(table->order, table->order_count, table->snapshot->role_count)) {
+        table->order_count--;
     }
-    table->order = longer;
-    longer[table->order_count] = order;
-    table->order_count +=
-        !scenario_order_is_circular(longer, table->order_count + 1, table->snapshot->role_count);
 }
 
 /* In the table a promoted role travels and the others make way, while a scenario's replicas stay on
@@ -133,16 +128,11 @@ bool *table_learn_order(struct table *table, const char *text, const uint32_t *b
     if (table->stops_to_move == NULL || text == NULL || after == NULL) {
         return NULL;
     }
-    xmlDoc *doc = tree_parse(text);
+    XML_OWNED *doc = tree_parse(text);
     xmlNode *root = xmlDocGetRootElement(doc);
     CAU_OWNED struct action *actions = xcalloc(xmlChildElementCount(root) + 1, sizeof *actions);
     struct graph graph = {.table = table, .before = before, .after = after, .actions = actions};
     graph.restarts = xcalloc(table->snapshot->role_count + 1, sizeof *graph.restarts);
-    if (actions == NULL || graph.restarts == NULL) {
-        table->failed = true;
-        xmlFreeDoc(doc);
-        return graph.restarts;
-    }
     EACH(synapse, root, "synapse")
     {
         const xmlNode *action = xmlFirstElementChild(tree_child(synapse, "action_set"));
@@ -163,6 +153,5 @@ bool *table_learn_order(struct table *table, const char *text, const uint32_t *b
             follow_back(&graph, &actions[i], actions[i].starts);
         }
     }
-    xmlFreeDoc(doc);
     return graph.restarts;
 }

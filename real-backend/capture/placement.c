@@ -28,11 +28,11 @@
  * other of its kind that is left over. */
 static void locate(const struct snapshot *home, const struct snapshot *then, uint32_t *at)
 {
-    bool *taken = xcalloc(then->role_count + 1, sizeof *taken);
+    CAU_OWNED bool *taken = xcalloc(then->role_count, sizeof *taken);
     for (uint32_t i = 0; i < home->role_count; i++) {
         at[i] = NOWHERE;
     }
-    for (int there = 1; taken != NULL && there >= 0; there--) {
+    for (int there = 1; there >= 0; there--) {
         for (uint32_t i = 0; i < home->role_count; i++) {
             const struct snapshot_role *role = &home->roles[i];
             for (uint32_t k = 0; at[i] == NOWHERE && *role->node && k < then->role_count; k++) {
@@ -47,58 +47,37 @@ static void locate(const struct snapshot *home, const struct snapshot *then, uin
             }
         }
     }
-    free(taken);
-}
-
-/* The number of a place that is there; NOWHERE: there is none. */
-static uint32_t known_place(const struct table *table, const uint32_t *at)
-{
-    size_t size = table->snapshot->role_count * sizeof *at;
-    for (uint32_t i = 0; i < table->place_count; i++) {
-        if (memcmp(table->places[i].at, at, size) == 0) {
-            return i;
-        }
-    }
-    return NOWHERE;
 }
 
 /* Takes `at`, a new one or like that of a place that is there. */
 static uint32_t add_place(struct table *table, uint32_t *at)
 {
-    uint32_t known = known_place(table, at);
-    struct place *longer = known != NOWHERE
-                               ? NULL
-                               : xrealloc(table->places, (table->place_count + 1) * sizeof *longer);
-    if (longer == NULL) {
-        free(at);
-        table->failed = table->failed || known == NOWHERE;
-        return known;
+    for (uint32_t i = 0; i < table->place_count; i++) {
+        if (memcmp(table->places[i].at, at, table->snapshot->role_count * sizeof *at) == 0) {
+            free(at);
+            return i;
+        }
     }
-    table->places = longer;
-    longer[table->place_count] = (struct place){.at = at};
-    return table->place_count++;
+    ARRAY_APPEND(table->places, table->place_count)->at = at;
+    return table->place_count - 1;
 }
 
 /* Where an answer leaves everything, malloc'd; NULL: there is no answer. */
 static uint32_t *where(struct table *table, const struct node_settle *one)
 {
-    struct snapshot then = {0}, folded = {0};
-    struct services services = {0};
-    uint32_t *at = xmalloc((table->snapshot->role_count + 1) * sizeof *at);
+    CAU_AT_END(snapshot_done) struct snapshot then = {0};
+    CAU_AT_END(services_clear) struct services services = {0};
     bool has_bundles = one->answer != NULL && strstr(one->answer, "<bundle ") != NULL;
-    if (one->answer == NULL || at == NULL || snapshot_then(&then, one->answer) != 0 ||
-        (has_bundles && services_parse_what_if(&services, one->answer) != 0) ||
-        !capture_fold_bundles(&folded, &then, &services)) {
-        table->failed = table->failed || at == NULL;
+    if (one->answer == NULL || snapshot_then(&then, one->answer) != 0 ||
+        (has_bundles && services_parse_what_if(&services, one->answer) != 0)) {
         table->why = table->why != NULL || one->why == NULL ? table->why : xstrdup(one->why);
-        free(at);
-        at = NULL;
-    } else {
-        locate(table->snapshot, &folded, at);
+        return NULL;
     }
+    struct snapshot folded;
+    capture_fold_bundles(&folded, &then, &services);
+    uint32_t *at = xcalloc(table->snapshot->role_count, sizeof *at);
+    locate(table->snapshot, &folded, at);
     free(folded.roles);
-    services_clear(&services);
-    snapshot_done(&then);
     return at;
 }
 
@@ -113,11 +92,9 @@ static void hand_on_scores(const struct table *table, const uint32_t *before, co
         if (role->promoted && before[i] != after[i] && before[i] != NOWHERE &&
             after[i] != NOWHERE) {
             const struct service *service = capture_service_of(snapshot, i);
-            char *cib_then = capture_cib_promoted(
-                *cib, service == NULL ? role->id : service->primitive,
-                snapshot->nodes[before[i]].name, snapshot->nodes[after[i]].name);
-            free(*cib);
-            *cib = cib_then;
+            cau_replace(cib, capture_cib_promoted(
+                                 *cib, service == NULL ? role->id : service->primitive,
+                                 snapshot->nodes[before[i]].name, snapshot->nodes[after[i]].name));
         }
     }
 }
@@ -148,15 +125,12 @@ const struct move *table_find(const struct table *table, const struct question *
 /* Takes what the move points to. */
 static void add_move(struct table *table, struct move move)
 {
-    struct move *longer = xrealloc(table->moves, (table->move_count + 1) * sizeof *longer);
-    table->failed = table->failed || longer == NULL || move.rest == NULL;
-    table->moves = longer == NULL ? table->moves : longer;
-    if (longer == NULL || move.rest == NULL || move.to == NOWHERE) {
-        free(move.rest);
+    if (move.rest == NULL) {
+        table->failed = true;
         free(move.restarts);
         return;
     }
-    longer[table->move_count++] = move;
+    *ARRAY_APPEND(table->moves, table->move_count) = move;
 }
 
 /* Takes the CIB of the answer, if there is one. */
@@ -205,24 +179,20 @@ static void settle(struct table *table, struct node_settle *tries, uint32_t coun
 
 void table_ask(struct table *table, const struct question *questions, uint32_t count)
 {
-    struct node_settle *tries = xcalloc(count + 1, sizeof *tries);
-    for (uint32_t i = 0; tries != NULL && i < count; i++) {
+    CAU_OWNED struct node_settle *tries = xcalloc(count, sizeof *tries);
+    for (uint32_t i = 0; i < count; i++) {
         const struct question *q = &questions[i];
         const char *names[] = {table->up[q->out[0]], table->up[q->out[1]]};
         tries[i].cib =
             is_new(table, questions, i) ? capture_cib_without(q->cib, names, q->out_count) : NULL;
     }
-    table->failed = table->failed || tries == NULL;
-    if (tries != NULL) {
-        settle(table, tries, count);
-    }
-    for (uint32_t i = 0; tries != NULL && i < count; i++) {
+    settle(table, tries, count);
+    for (uint32_t i = 0; i < count; i++) {
         if (tries[i].rest != NULL || tries[i].why != NULL) {
             take_answer(table, &questions[i], &tries[i]);
         }
         node_settle_done(&tries[i]);
     }
-    free(tries);
 }
 
 /* ---- one at a time ---- */
@@ -243,16 +213,14 @@ static struct question returns(const struct table *table, uint32_t place, uint32
 void table_ask_each(struct table *table, uint32_t place, bool back)
 {
     uint32_t all = table->up_count;
-    struct question *questions = xcalloc(all, sizeof *questions);
+    CAU_OWNED struct question *questions = xcalloc(all, sizeof *questions);
     table->places[place].done = true;
-    table->failed = table->failed || questions == NULL;
-    for (int step = 0; questions != NULL && step < (back ? 2 : 1); step++) {
+    for (int step = 0; step < (back ? 2 : 1); step++) {
         for (uint32_t i = 0; i < all; i++) {
             questions[i] = step == 0 ? table_leaves(table, place, i) : returns(table, place, i);
         }
         table_ask(table, questions, all);
     }
-    free(questions);
 }
 
 /* On from all places that have a CIB, until `tries_max` questions were asked. */
@@ -284,17 +252,15 @@ static void allow_returns(struct table *table)
 static char *to_bring(const struct table *table, uint32_t place, uint32_t now, uint32_t node)
 {
     const struct snapshot *snapshot = table->snapshot;
-    char *away = xstrdup("");
-    for (uint32_t i = 0; away != NULL && i < snapshot->role_count; i++) {
+    CAU_OWNED char *away = xstrdup("");
+    for (uint32_t i = 0; i < snapshot->role_count; i++) {
         const struct snapshot_role *role = &snapshot->roles[i];
         if (table->places[place].at[i] == node && table->places[now].at[i] != node &&
             *role->home != '\0') {
             snapshot_add_word(&away, role->home);
         }
     }
-    char *back = away == NULL ? NULL : snapshot_not_promoted(snapshot, away);
-    free(away);
-    return back;
+    return snapshot_not_promoted(snapshot, away);
 }
 
 /* Are all `roles` on `node` at the place `at`, and has no promotion moved since `before`? */
@@ -422,18 +388,15 @@ static int by_activity(const void *a, const void *b)
 
 static void follow_run(struct table *table)
 {
-    struct activity *order = xcalloc(table->up_count, sizeof *order);
-    for (uint32_t i = 0; order != NULL && i < table->up_count; i++) {
+    CAU_OWNED struct activity *order = xcalloc(table->up_count, sizeof *order);
+    for (uint32_t i = 0; i < table->up_count; i++) {
         const struct cau_node_facts *facts =
             &snapshot_find_node(table->snapshot, table->up[i])->facts;
         order[i] = (struct activity){i, facts->roles + facts->roles_promoted, facts->roles_promoted,
                                      facts->replica_rank, table->up[i]};
     }
-    if (order != NULL) {
-        qsort(order, table->up_count, sizeof *order, by_activity);
-    }
-    table->failed = table->failed || order == NULL;
-    for (uint32_t i = 0, place = 0; order != NULL && i < table->up_count && place != NOWHERE; i++) {
+    qsort(order, table->up_count, sizeof *order, by_activity);
+    for (uint32_t i = 0, place = 0; i < table->up_count && place != NOWHERE; i++) {
         if (!table->places[0].done) {
             table->left_from[order[i].member] = place;
         }
@@ -442,7 +405,6 @@ static void follow_run(struct table *table)
         place = take_turn(table, place, order[i].member);
         place = place != NOWHERE && table->places[place].cib == NULL ? NOWHERE : place;
     }
-    free(order);
 }
 
 /* ---- all of it ---- */
@@ -452,8 +414,7 @@ static void list_up(struct table *table)
     const struct snapshot *snapshot = table->snapshot;
     table->up = xcalloc(snapshot->node_count + 1, sizeof *table->up);
     table->left_from = xcalloc(snapshot->node_count + 1, sizeof *table->left_from);
-    table->failed = table->up == NULL || table->left_from == NULL;
-    for (uint32_t i = 0; !table->failed && i < snapshot->node_count; i++) {
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct cau_node_facts *facts = &snapshot->nodes[i].facts;
         if (facts->kind == CAU_KIND_MEMBER && facts->member && facts->standby == CAU_STANDBY_NO) {
             table->up[table->up_count++] = snapshot->nodes[i].name;

@@ -6,7 +6,6 @@
 #include "real-backend/capture/scenario.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 /* In the table a promoted role travels. A scenario's replicas stay on their nodes, and the
  * simulation chooses whom to promote. So roles of one promotable service swap nodes until as many
@@ -35,89 +34,89 @@ static void keep_replicas_home(const struct table *table, uint32_t *at, bool *re
 }
 
 /* The place as a scenario has it, malloc'd. `restarts` may be NULL; it is rearranged alike. */
-static uint32_t *nodes_of(struct cau_text *text, const struct table *table, uint32_t place,
-                          bool *restarts)
+static uint32_t *nodes_of(const struct table *table, uint32_t place, bool *restarts)
 {
-    size_t size = table->snapshot->role_count * sizeof(uint32_t);
-    uint32_t *at = xmalloc(size + 1);
-    if (at == NULL) {
-        text->failed = true;
-        return NULL;
-    }
-    memcpy(at, table->places[place].at, size);
+    uint32_t *at = xmemdup(table->places[place].at, table->snapshot->role_count, sizeof *at);
     keep_replicas_home(table, at, restarts);
     return at;
 }
 
 static void append_place(struct cau_text *text, const struct table *table, uint32_t index)
 {
-    CAU_OWNED uint32_t *at = nodes_of(text, table, index, NULL);
-    const char *between = "";
-    cau_text_say(text, index == 0 ? "\n    {" : ",\n    {");
-    for (uint32_t i = 0; at != NULL && i < table->snapshot->role_count; i++) {
+    CAU_OWNED uint32_t *at = nodes_of(table, index, NULL);
+    STRV moved = {0};
+    for (uint32_t i = 0; i < table->snapshot->role_count; i++) {
         CAU_OWNED char *name =
             at[i] == table->places[0].at[i] ? NULL : capture_role_name(table->snapshot, i);
         if (name != NULL) {
-            cau_text_printf(text, "%s\"%s=%s\"", *between ? between : "\"moved\": [", name,
-                            at[i] == NOWHERE ? "" : table->snapshot->nodes[at[i]].name);
-            between = ", ";
+            strv_addf(&moved, "%s=%s", name,
+                      at[i] == NOWHERE ? "" : table->snapshot->nodes[at[i]].name);
         }
     }
-    cau_text_say(text, *between ? "]}" : "}");
+    struct json_writer json = capture_begin_row(text);
+    if (moved.count > 0) {
+        capture_put_names(&json, "moved", &moved);
+    }
+    json_end(&json);
 }
 
-static void append_restarts(struct cau_text *text, const struct table *table,
-                            const struct move *move)
+static void put_restarts(struct json_writer *json, const struct table *table,
+                         const struct move *move)
 {
-    const char *between = "";
-    free(nodes_of(text, table, move->to, move->restarts));
+    STRV restarts = {0};
+    free(nodes_of(table, move->to, move->restarts));
     for (uint32_t i = 0; i < table->snapshot->role_count; i++) {
         CAU_OWNED char *name = move->restarts[i] ? capture_role_name(table->snapshot, i) : NULL;
         if (name != NULL) {
-            cau_text_printf(text, "%s\"%s\"", *between ? between : ", \"restarts\": [", name);
-            between = ", ";
+            strv_add(&restarts, name);
         }
     }
-    cau_text_say(text, *between ? "]" : "");
+    if (restarts.count > 0) {
+        capture_put_names(json, "restarts", &restarts);
+    }
 }
 
 static void append_move(struct cau_text *text, const struct table *table, uint32_t index)
 {
     const struct move *move = &table->moves[index];
-    cau_text_printf(text, "%s\n    {\"from\": %u, \"out\": [", index == 0 ? "" : ",", move->from);
+    struct json_writer json = capture_begin_row(text);
+    json_put_uint(&json, "from", move->from);
+    json_begin_array(&json, "out");
     for (uint32_t k = 0; k < move->out_count; k++) {
-        cau_text_printf(text, "%s\"%s\"", k == 0 ? "" : ", ", table->up[move->out[k]]);
+        json_put_string(&json, NULL, table->up[move->out[k]]);
     }
-    cau_text_printf(text, "], \"to\": %u", move->to);
+    json_end(&json);
+    json_put_uint(&json, "to", move->to);
     if (move->failback != NOWHERE) {
-        cau_text_printf(text, ", \"failback\": \"%s\"",
-                        table->snapshot->nodes[move->failback].name);
+        json_put_string(&json, "failback", table->snapshot->nodes[move->failback].name);
     }
     if (move->restarts != NULL) {
-        append_restarts(text, table, move);
+        put_restarts(&json, table, move);
     }
-    cau_text_say(text, "}");
+    json_end(&json);
 }
 
 static void append_order(struct cau_text *text, const struct table *table)
 {
-    const char *between = "";
     for (uint32_t i = 0; i < table->order_count; i++) {
         const struct scenario_order *order = &table->order[i];
         CAU_OWNED char *first = capture_role_name(table->snapshot, order->first);
         CAU_OWNED char *then = capture_role_name(table->snapshot, order->then);
         if (first != NULL && then != NULL) {
-            cau_text_printf(text, "%s\n    {\"first\": \"%s\", \"then\": \"%s\"%s}", between, first,
-                            then, order->restarts ? ", \"restarts\": true" : "");
-            between = ",";
+            struct json_writer json = capture_begin_row(text);
+            json_put_string(&json, "first", first);
+            json_put_string(&json, "then", then);
+            if (order->restarts) {
+                json_put_bool(&json, "restarts", true);
+            }
+            json_end(&json);
         }
     }
 }
 
 char *table_json(const struct table *table)
 {
-    struct cau_text text;
-    cau_text_init(&text);
+    CAU_TEXT(text);
     cau_text_say(&text, "{\n  \"places\": [");
     for (uint32_t i = 0; i < table->place_count; i++) {
         append_place(&text, table, i);

@@ -40,7 +40,7 @@ struct table {
     uint32_t tries; /* how often the scheduler was asked */
     char *scores;   /* its answer about home, with a score for each resource and node */
     char *why;      /* its first failure */
-    bool failed;    /* no memory */
+    bool failed;    /* an answer's CIB could not be read */
 };
 
 /* One question: the members that are out, in a cluster that was at rest before. */

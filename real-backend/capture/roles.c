@@ -9,43 +9,36 @@
 #include "real-backend/seam/snapshot_xml.h"
 #include "real-backend/seam/xml.h"
 
-#include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define USUAL_SCORE 100
 
 /* ---- roles and services ---- */
 
-bool capture_fold_bundles(struct snapshot *ret, const struct snapshot *snapshot,
+void capture_fold_bundles(struct snapshot *ret, const struct snapshot *snapshot,
                           const struct services *services)
 {
     static char no_home[] = "";
-    size_t capacity = snapshot->role_count + 1;
-    for (uint32_t i = 0; i < services->count; i++) {
-        capacity += services->list[i].instance_count;
-    }
     *ret = *snapshot;
     ret->role_count = 0;
-    ret->roles = xcalloc(capacity, sizeof *ret->roles);
-    for (uint32_t i = 0; ret->roles != NULL && i < snapshot->role_count; i++) {
+    ret->roles = NULL;
+    for (uint32_t i = 0; i < snapshot->role_count; i++) {
         const struct service *service = services_find(services, snapshot->roles[i].id);
         if (service == NULL || service->kind != SERVICE_BUNDLE) {
-            ret->roles[ret->role_count++] = snapshot->roles[i];
+            *ARRAY_APPEND(ret->roles, ret->role_count) = snapshot->roles[i];
         }
     }
-    for (uint32_t i = 0; ret->roles != NULL && i < services->count; i++) {
+    for (uint32_t i = 0; i < services->count; i++) {
         const struct service *service = &services->list[i];
         for (uint32_t k = 0; service->kind == SERVICE_BUNDLE && k < service->instance_count; k++) {
             const struct service_instance *instance = &service->instances[k];
-            ret->roles[ret->role_count++] =
+            *ARRAY_APPEND(ret->roles, ret->role_count) =
                 (struct snapshot_role){.id = service->name,
                                        .node = instance->host,
                                        .home = no_home,
                                        .promoted = instance->role == SERVICE_PROMOTED};
         }
     }
-    return ret->roles != NULL;
 }
 
 const struct service *capture_service_of(const struct snapshot *snapshot, uint32_t role)
@@ -62,7 +55,7 @@ bool capture_is_part_of(const struct service *service, const char *id)
 /* ---- one role ---- */
 
 struct writer {
-    struct cau_text *text;
+    struct json_writer json; /* of the current role */
     const struct snapshot *snapshot;
     const struct capture_placement *placement;
     const struct capture_times *times; /* by service */
@@ -77,38 +70,39 @@ struct role {
     uint32_t part_count;
 };
 
-static void append_duration(struct cau_text *text, const char *key, cau_msec ms)
+static void append_duration(struct json_writer *json, const char *key, cau_msec ms)
 {
     if (ms > 0) {
-        cau_text_printf(text, ", \"%s\": \"%" PRId64 "ms\"", key, ms);
+        capture_put_duration(json, key, ms);
     }
 }
 
-static void append_name(struct cau_text *text, const char *before, const char *name)
+/* Writes a flag, unless it has its default value. */
+static void append_flag(struct writer *writer, const char *key, bool value, bool usual)
 {
-    cau_text_say(text, before);
-    cau_text_quote(text, name);
+    if (value != usual) {
+        json_put_bool(&writer->json, key, value);
+    }
 }
 
 static void append_names(struct writer *writer, const struct role *role)
 {
     const struct service *first = role->parts[0];
     bool group = role->role->movable && *first->group != '\0';
-    CAU_TEXT(agents);
-    append_name(writer->text, ", \"service\": ", group ? first->group : first->name);
+    STRV agents = {0}, members = {0};
+    json_put_string(&writer->json, "service", group ? first->group : first->name);
     if (first->kind == SERVICE_CLONE) {
-        append_name(writer->text, ", \"parent\": ", first->parent);
+        json_put_string(&writer->json, "parent", first->parent);
     }
-    bool has_members = group || (first->kind == SERVICE_BUNDLE && *first->primitive != '\0');
     for (uint32_t i = 0; i < role->part_count; i++) {
-        cau_text_printf(&agents, "%s%s", i == 0 ? "" : " ", role->parts[i]->agent);
-        if (has_members) {
-            append_name(writer->text, i == 0 ? ", \"members\": [" : ", ",
-                        role->parts[i]->primitive);
-        }
+        strv_add(&agents, role->parts[i]->agent);
+        strv_add(&members, role->parts[i]->primitive);
     }
-    cau_text_say(writer->text, has_members ? "]" : "");
-    append_name(writer->text, ", \"agent\": ", agents.data);
+    if (group || (first->kind == SERVICE_BUNDLE && *first->primitive != '\0')) {
+        capture_put_names(&writer->json, "members", &members);
+    }
+    CAU_OWNED char *agent = strv_join(&agents, " ");
+    json_put_string(&writer->json, "agent", agent);
 }
 
 static const struct service_instance *instance_on(const struct service *service, const char *node)
@@ -130,16 +124,15 @@ static void append_flags(struct writer *writer, const struct role *role)
         managed = managed && (instance == NULL || (instance->managed && !instance->blocked));
         guarded = guarded || role->parts[i]->guarded;
     }
-    cau_text_say(writer->text, managed ? "" : ", \"managed\": false");
-    cau_text_say(writer->text, guarded ? "" : ", \"guarded\": false");
+    append_flag(writer, "managed", managed, true);
+    append_flag(writer, "guarded", guarded, true);
 }
 
 /* The scheduler also bars a node that is out now, which says nothing about the role. */
 static void append_nodes(struct writer *writer, const struct role *role)
 {
     const struct snapshot *snapshot = writer->snapshot;
-    bool restricted = false;
-    CAU_TEXT(list);
+    STRV nodes = {0};
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
         bool allowed = true;
@@ -151,12 +144,11 @@ static void append_nodes(struct writer *writer, const struct role *role)
             }
         }
         if (allowed) {
-            append_name(&list, list.size == 0 ? "" : ", ", node->name);
+            strv_add(&nodes, node->name);
         }
-        restricted = restricted || !allowed;
     }
-    if (restricted) {
-        cau_text_printf(writer->text, ", \"nodes\": [%s]", list.data);
+    if (nodes.count < snapshot->node_count) {
+        capture_put_names(&writer->json, "nodes", &nodes);
     }
 }
 
@@ -211,7 +203,9 @@ static void append_durations(struct writer *writer, const struct role *role)
                 {"migrate", SERVICE_OP_MIGRATE_TO, 30000}};
     cau_msec restart = 0, migration = 0;
     CAU_TEXT(unknown);
-    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+    struct json_writer limits = {.out = &unknown, .layout = JSON_SPACED};
+    json_begin_object(&limits, NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
         enum service_op op = keys[i].op;
         struct duration sum = {0};
         if (op == SERVICE_OP_MIGRATE_TO ? !migrates(writer, role)
@@ -224,12 +218,13 @@ static void append_durations(struct writer *writer, const struct role *role)
         }
         *(op == SERVICE_OP_MIGRATE_TO ? &migration : &restart) += sum.timeout;
         cau_msec guess = sum.unknown ? cau_msec_min(keys[i].guess, sum.at_most) : 0;
-        append_duration(writer->text, keys[i].key, cau_msec_max(sum.recorded, guess));
-        append_duration(&unknown, keys[i].key, sum.unknown ? sum.at_most : 0);
+        append_duration(&writer->json, keys[i].key, cau_msec_max(sum.recorded, guess));
+        append_duration(&limits, keys[i].key, sum.unknown ? sum.at_most : 0);
     }
-    append_duration(writer->text, "timeout", cau_msec_max(restart, migration));
-    if (unknown.size > 0) {
-        cau_text_printf(writer->text, ", \"unknown\": {%s}", unknown.data + strlen(", "));
+    append_duration(&writer->json, "timeout", cau_msec_max(restart, migration));
+    if (limits.has_members) {
+        json_end(&limits);
+        json_put_raw(&writer->json, "unknown", "%s", unknown.data);
         writer->guessed = true;
     }
 }
@@ -304,12 +299,13 @@ static void append_replica(struct writer *writer, const struct role *role)
                                          role->role->node)) {
         score = -SERVICE_INFINITY;
     }
-    cau_text_printf(writer->text, ", \"promotable\": true, \"score\": %" PRId32, score);
-    cau_text_printf(writer->text, ", \"monitor\": \"%" PRId64 "ms\"", service->monitor_ms);
-    cau_text_say(writer->text, service->elects_late ? ", \"known_to_elect_late\": true" : "");
-    cau_text_say(writer->text, rejoins(writer, service) ? "" : ", \"rejoins\": false");
+    json_put_bool(&writer->json, "promotable", true);
+    json_put_int(&writer->json, "score", score);
+    capture_put_duration(&writer->json, "monitor", service->monitor_ms);
+    append_flag(writer, "known_to_elect_late", service->elects_late, false);
+    append_flag(writer, "rejoins", rejoins(writer, service), true);
     bool probed = service->kind != SERVICE_BUNDLE && replication_is_probed(service->agent);
-    cau_text_say(writer->text, probed ? ", \"probed\": true" : "");
+    append_flag(writer, "probed", probed, false);
 }
 
 /* ---- all of them ---- */
@@ -332,12 +328,12 @@ static void find_parts(const struct snapshot *snapshot, struct role *role)
 static void append_role(struct writer *writer, const struct role *role, const char *name)
 {
     const struct snapshot_role *own = role->role;
-    cau_text_printf(writer->text, "\n    {\"name\": \"%s\", \"node\": \"%s\", \"promoted\": %s",
-                    name, own->node, own->promoted ? "true" : "false");
-    cau_text_say(writer->text, own->movable ? "" : ", \"clone\": true");
-    if (snapshot_has_word(writer->snapshot->with_promoted, own->home)) {
-        cau_text_say(writer->text, ", \"with_promoted\": true");
-    }
+    json_put_string(&writer->json, "name", name);
+    json_put_string(&writer->json, "node", own->node);
+    json_put_bool(&writer->json, "promoted", own->promoted);
+    append_flag(writer, "clone", !own->movable, false);
+    append_flag(writer, "with_promoted",
+                snapshot_has_word(writer->snapshot->with_promoted, own->home), false);
     if (role->part_count > 0) {
         append_names(writer, role);
         append_flags(writer, role);
@@ -349,7 +345,6 @@ static void append_role(struct writer *writer, const struct role *role, const ch
         }
         append_durations(writer, role);
     }
-    cau_text_say(writer->text, "}");
 }
 
 static void note_stopped(const struct services *services, struct cau_text *notes)
@@ -367,26 +362,23 @@ char *capture_roles(const struct snapshot *snapshot, const char *cib,
                     const struct capture_placement *placement, struct cau_text *notes)
 {
     CAU_TEXT(text);
-    xmlDoc *doc = cib == NULL ? NULL : tree_parse(cib);
+    XML_OWNED *doc = tree_parse(cib);
     CAU_OWNED struct capture_times *times = capture_times(&snapshot->services, xml_root(doc));
     CAU_OWNED const struct service **parts = xcalloc(snapshot->services.count + 1, sizeof *parts);
-    struct writer writer = {.text = &text,
-                            .snapshot = snapshot,
+    struct writer writer = {.snapshot = snapshot,
                             .placement = placement,
                             .times = times,
                             .resources =
                                 xml_child(xml_child(xml_root(doc), "configuration"), "resources")};
-    const char *between = "";
-    text.failed = times == NULL || parts == NULL;
     cau_text_say(&text, "\"roles\": [");
-    for (uint32_t i = 0; times != NULL && parts != NULL && i < snapshot->role_count; i++) {
+    for (uint32_t i = 0; i < snapshot->role_count; i++) {
         CAU_OWNED char *name = capture_role_name(snapshot, i);
         struct role role = {.index = i, .role = &snapshot->roles[i], .parts = parts};
         if (name != NULL) {
-            cau_text_say(&text, between);
+            writer.json = capture_begin_row(&text);
             find_parts(snapshot, &role);
             append_role(&writer, &role, name);
-            between = ",";
+            json_end(&writer.json);
         }
     }
     cau_text_say(&text, "]");
@@ -395,6 +387,5 @@ char *capture_roles(const struct snapshot *snapshot, const char *cib,
         cau_text_say(notes, "roles: an operation that has no time on record takes a few seconds, "
                             "and at most its timeout\n");
     }
-    xmlFreeDoc(doc);
-    return text.failed ? NULL : xstrdup(text.data);
+    return cau_text_take(&text);
 }

@@ -10,8 +10,8 @@
 #include "real-backend/seam/snapshot.h"
 
 /* A shallow copy of `snapshot` in which each bundle's containers, connections and primitives have
- * become one role for each replica. Only ret->roles is the caller's to free. False: no memory. */
-bool capture_fold_bundles(struct snapshot *ret, const struct snapshot *snapshot,
+ * become one role for each replica. Only ret->roles is the caller's to free. */
+void capture_fold_bundles(struct snapshot *ret, const struct snapshot *snapshot,
                           const struct services *services);
 
 /* The service that the role is an instance of; NULL for a group. */
@@ -20,9 +20,8 @@ const struct service *capture_service_of(const struct snapshot *snapshot, uint32
 /* Is the service a member of the group, or the primitive, that has this id? */
 bool capture_is_part_of(const struct service *service, const char *id);
 
-/* The key "roles" as JSON, for a snapshot with folded bundles. `cib` may be
- * NULL, and `placement` all zero. Assumptions are appended to `notes`. malloc'd; NULL: no memory.
- */
+/* The key "roles" as JSON, for a snapshot with folded bundles. `cib` may be NULL, and `placement`
+ * all zero. Assumptions are appended to `notes`. malloc'd. */
 char *capture_roles(const struct snapshot *snapshot, const char *cib,
                     const struct capture_placement *placement, struct cau_text *notes);
 

@@ -2,7 +2,10 @@
 #include "real-backend/capture/saved.h"
 
 #include "core/util/decode.h"
-#include "real-backend/node/base/job.h"
+#include "core/util/strv.h"
+#include "real-backend/node/base/tool.h"
+#include "real-backend/protocol/node.h"
+#include "real-backend/protocol/wire.h"
 #include "scenarios/format/file.h"
 
 #include <string.h>
@@ -12,8 +15,7 @@
 
 static bool has_suffix(const char *path, const char *suffix)
 {
-    size_t size = strlen(path);
-    return size > strlen(suffix) && strcmp(path + size - strlen(suffix), suffix) == 0;
+    return strlen(path) > strlen(suffix) && ends_with(path, suffix);
 }
 
 bool capture_is_archive(const char *path)
@@ -25,7 +27,7 @@ static char *extract(const char *path, const char *member, char **reterr_why)
 {
     const char *const tar[] = {"tar", "--force-local", "-xOjf", path, member, NULL};
     const char *const bzip2[] = {"bzip2", "--decompress", "--stdout", "--", path, NULL};
-    struct node_tool tool = {.argv = capture_is_archive(path) ? tar : bzip2, .limit_ms = LIMIT_MS};
+    NODE_TOOL tool = {.argv = capture_is_archive(path) ? tar : bzip2, .limit_ms = LIMIT_MS};
     bool whole = node_tool_run(&tool) == 0 && tool.status == 0 && !tool.output_truncated;
     char *text = whole ? xstrdup(tool.output) : NULL;
     if (tool.output_truncated) {
@@ -36,7 +38,6 @@ static char *extract(const char *path, const char *member, char **reterr_why)
         *reterr_why = xasprintf("%s: cannot read its %s: %.*s", path, member,
                                 (int)strcspn(errors, "\n"), errors);
     }
-    node_tool_done(&tool);
     return text;
 }
 
@@ -49,7 +50,7 @@ char *capture_saved(const char *path, const char *member, char **reterr_why)
     CAU_OWNED char *bytes = scn_read_text(path, &size, reterr_why); /* XML comes as it is */
     char *text = bytes == NULL ? NULL : cau_decode(bytes, size, &(size_t){0});
     bool recoded = text != NULL && strlen(bytes) < size;
-    char *end = recoded && strncmp(text, "<?xml", 5) == 0 ? strstr(text, "?>") : NULL;
+    char *end = recoded && starts_with(text, "<?xml") ? strstr(text, "?>") : NULL;
     if (end != NULL) { /* the encoding that it declares is no longer true */
         memset(text, ' ', (size_t)(end + 2 - text));
     }

@@ -3,8 +3,6 @@
  * an administrator knows. */
 #include "real-backend/capture/scenario.h"
 
-#include "core/util/owned.h"
-#include "core/util/text.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/seam/snapshot_xml.h"
 
@@ -17,30 +15,23 @@
 /* The value of a key, to be freed; NULL: it is not there. */
 static char *cmap_get(const char *text, const char *key)
 {
-    size_t size = strlen(key);
-    for (const char *line = text; line != NULL && *line != '\0';) {
-        size_t length = strcspn(line, "\n");
-        const char *value = strncmp(line, key, size) == 0 && line[size] == ' '
-                                ? memmem(line, length, " = ", 3)
-                                : NULL;
+    const char *line;
+    for (size_t length; text != NULL && next_line(&text, &line, &length);) {
+        const char *rest = skip_prefix(line, key);
+        const char *value = rest != NULL && *rest == ' ' ? memmem(line, length, " = ", 3) : NULL;
         if (value != NULL) {
             return xstrndup(value + 3, (size_t)(line + length - value) - 3);
         }
-        line += length;
-        line += *line == '\n';
     }
     return NULL;
 }
 
 static uint64_t cmap_number(const char *text, const char *key, uint64_t fallback)
 {
-    char *value = cmap_get(text, key), *end = NULL;
-    uint64_t number = value != NULL ? strtoull(value, &end, 10) : fallback;
-    if (value != NULL && (end == value || *end != '\0')) {
-        number = fallback;
-    }
-    free(value);
-    return number;
+    CAU_OWNED char *value = cmap_get(text, key);
+    char *end = NULL;
+    uint64_t number = value != NULL ? strtoull(value, &end, 10) : 0;
+    return value == NULL || end == value || *end != '\0' ? fallback : number;
 }
 
 /* ---- what is refused ------------------------------------------------------------------------ */
@@ -69,19 +60,16 @@ static char *device_algorithm(const char *quorum)
 
 static char *refuse_quorum(const char *quorum)
 {
-    char *algorithm = device_algorithm(quorum);
-    char *model = cmap_get(quorum, "quorum.device.model");
-    char *why = NULL;
+    CAU_OWNED char *algorithm = device_algorithm(quorum);
+    CAU_OWNED char *model = cmap_get(quorum, "quorum.device.model");
     if (model != NULL && strcmp(model, "net") != 0) {
-        why = xasprintf("quorum.device.model: only net is supported, is %s", model);
-    } else if (model != NULL && algorithm != NULL && strcmp(algorithm, "ffsplit") != 0 &&
-               strcmp(algorithm, "lms") != 0) {
-        why = xasprintf("quorum.device.net.algorithm: only ffsplit and lms are supported, is %s",
-                        algorithm);
+        return xasprintf("quorum.device.model: only net is supported, is %s", model);
     }
-    free(algorithm);
-    free(model);
-    return why;
+    if (model != NULL && !streq(algorithm, "ffsplit") && !streq(algorithm, "lms")) {
+        return xasprintf("quorum.device.net.algorithm: only ffsplit and lms are supported, is %s",
+                         algorithm);
+    }
+    return NULL;
 }
 
 const char *capture_name(const struct real_answer *answer)
@@ -107,24 +95,51 @@ static char *refuse(const struct real_answer *answer)
 
 /* ---- the text ------------------------------------------------------------------------------- */
 
-static void say_truth(struct cau_text *text, const char *quorum, const char *option)
+struct json_writer capture_begin_row(struct cau_text *text)
 {
-    char key[128];
-    snprintf(key, sizeof key, "quorum.%s", option);
-    char *value = cmap_get(quorum, key);
-    if (value != NULL) {
-        bool on = strcmp(value, "1") == 0 || strcmp(value, "yes") == 0;
-        cau_text_printf(text, ", \"%s\": %s", option, on ? "true" : "false");
-    }
-    free(value);
+    struct json_writer json = {.out = text, .layout = JSON_SPACED};
+    cau_text_say(text, text->data[text->size - 1] == '[' ? "\n    " : ",\n    ");
+    json_begin_object(&json, NULL);
+    return json;
 }
 
-static bool is_on(const char *quorum, const char *key)
+void capture_put_duration(struct json_writer *json, const char *key, cau_msec ms)
 {
-    char *value = cmap_get(quorum, key);
-    bool on = value != NULL && (strcmp(value, "1") == 0 || strcmp(value, "yes") == 0);
-    free(value);
-    return on;
+    json_put_raw(json, key, "\"%" PRId64 "ms\"", ms);
+}
+
+void capture_put_names(struct json_writer *json, const char *key, const struct strv *names)
+{
+    json_begin_array(json, key);
+    for (uint32_t i = 0; i < names->count; i++) {
+        json_put_string(json, NULL, names->list[i]);
+    }
+    json_end(json);
+}
+
+/* Starts a key of the scenario on a line of its own. Returns a writer for its value. */
+static struct json_writer begin_key(struct cau_text *text, const char *key)
+{
+    cau_text_printf(text, ",\n\"%s\": ", key);
+    return (struct json_writer){.out = text, .layout = JSON_SPACED};
+}
+
+/* A key whose value is a list of objects that have only a name. */
+static void say_named(struct cau_text *text, const char *key, const struct strv *names)
+{
+    struct json_writer json = begin_key(text, key);
+    json_begin_array(&json, NULL);
+    for (uint32_t i = 0; i < names->count; i++) {
+        json_begin_object(&json, NULL);
+        json_put_string(&json, "name", names->list[i]);
+        json_end(&json);
+    }
+    json_end(&json);
+}
+
+static bool is_on(const char *value)
+{
+    return streq(value, "1") || streq(value, "yes");
 }
 
 /* The names of the nodes whose ids are listed, up to what is no number, as Corosync reads them. */
@@ -135,7 +150,7 @@ static void say_listed(struct cau_text *text, const struct snapshot *snapshot, c
         for (uint32_t i = 0; i < snapshot->node_count; i++) {
             const struct snapshot_node *node = &snapshot->nodes[i];
             if (node->facts.kind == CAU_KIND_MEMBER && strtol(node->id, NULL, 10) == id) {
-                cau_text_printf(text, "%s%s", text->size > 0 ? " " : "", node->name);
+                cau_text_item(text, " ", "%s", node->name);
             }
         }
     }
@@ -143,31 +158,28 @@ static void say_listed(struct cau_text *text, const struct snapshot *snapshot, c
 
 /* Where Corosync can make nothing of auto_tie_breaker_node, or none of its nodes exists, nobody
  * breaks ties. */
-static void say_tie_breaker(struct cau_text *text, const struct real_answer *answer)
+static void say_tie_breaker(struct json_writer *json, const struct real_answer *answer)
 {
-    struct cau_text who;
-    char *node = cmap_get(answer->quorum, "quorum.auto_tie_breaker_node");
-    if (!is_on(answer->quorum, "quorum.auto_tie_breaker")) {
-        free(node);
+    CAU_OWNED char *enabled = cmap_get(answer->quorum, "quorum.auto_tie_breaker");
+    CAU_OWNED char *node = cmap_get(answer->quorum, "quorum.auto_tie_breaker_node");
+    if (!is_on(enabled)) {
         return;
     }
-    cau_text_init(&who);
-    if (node != NULL && strcmp(node, "highest") == 0) {
+    CAU_TEXT(who);
+    if (streq(node, "highest")) {
         cau_text_say(&who, node);
     } else if (node != NULL && strcmp(node, "lowest") != 0) {
         say_listed(&who, &answer->snapshot, node);
     }
     if (who.size > 0) {
-        cau_text_printf(text, ", \"auto_tie_breaker_node\": \"%s\"", who.data);
+        json_put_string(json, "auto_tie_breaker_node", who.data);
     }
     if (who.size > 0 || node == NULL || strcmp(node, "lowest") == 0) {
-        cau_text_say(text, ", \"auto_tie_breaker\": true");
+        json_put_bool(json, "auto_tie_breaker", true);
     }
-    cau_text_done(&who);
-    free(node);
 }
 
-static void say_quorum(struct cau_text *text, const struct real_answer *answer)
+static void say_quorum(struct json_writer *json, const struct real_answer *answer)
 {
     static const char *const truths[] = {"two_node", "wait_for_all", "last_man_standing",
                                          "allow_downscale", "expected_votes_tracking"};
@@ -175,38 +187,42 @@ static void say_quorum(struct cau_text *text, const struct real_answer *answer)
     uint64_t expected = cmap_number(quorum, "quorum.expected_votes", 0);
     uint64_t window = cmap_number(quorum, "quorum.last_man_standing_window", 10000);
     uint64_t votes = cmap_number(quorum, "quorum.device.votes", UINT64_MAX);
-    char *algorithm = device_algorithm(quorum);
-    cau_text_printf(text, "\"quorum\": {\"last_man_standing_window\": \"%" PRIu64 "ms\"", window);
+    CAU_OWNED char *algorithm = device_algorithm(quorum);
+    json_begin_object(json, "quorum");
+    capture_put_duration(json, "last_man_standing_window", (cau_msec)window);
     if (expected > 0) {
-        cau_text_printf(text, ", \"expected_votes\": %" PRIu64, expected);
+        json_put_uint(json, "expected_votes", expected);
     }
-    for (size_t i = 0; i < sizeof truths / sizeof truths[0]; i++) {
-        say_truth(text, quorum, truths[i]);
-    }
-    say_tie_breaker(text, answer);
-    if (algorithm != NULL) {
-        cau_text_printf(text, ", \"witness\": {\"algorithm\": \"%s\"", algorithm);
-        if (votes != UINT64_MAX) {
-            cau_text_printf(text, ", \"votes\": %" PRIu64, votes);
+    for (size_t i = 0; i < ARRAY_SIZE(truths); i++) {
+        CAU_OWNED char *key = xasprintf("quorum.%s", truths[i]), *value = cmap_get(quorum, key);
+        if (value != NULL) {
+            json_put_bool(json, truths[i], is_on(value));
         }
-        cau_text_say(text, "}");
     }
-    cau_text_say(text, "}");
-    free(algorithm);
+    say_tie_breaker(json, answer);
+    if (algorithm != NULL) {
+        json_begin_object(json, "witness");
+        json_put_string(json, "algorithm", algorithm);
+        if (votes != UINT64_MAX) {
+            json_put_uint(json, "votes", votes);
+        }
+        json_end(json);
+    }
+    json_end(json);
 }
 
 /* Corosync's times: how long until a loss is noticed, and until a membership has settled. */
-static void say_times(struct cau_text *text, const struct real_answer *answer)
+static void say_times(struct json_writer *json, const struct real_answer *answer)
 {
     if (*answer->totem == '\0') { /* one machine, nothing that could disagree */
-        cau_text_say(text, ", \"lock_settle\": \"0s\"");
+        json_put_string(json, "lock_settle", "0s");
         return;
     }
     uint64_t token = cmap_number(answer->totem, "runtime.config.totem.token", 3000);
     uint64_t consensus =
         cmap_number(answer->totem, "runtime.config.totem.consensus", token + token / 5);
-    cau_text_printf(text, ", \"detection\": \"%" PRIu64 "ms\", \"lock_settle\": \"%" PRIu64 "ms\"",
-                    token + consensus, token + consensus + 2000);
+    capture_put_duration(json, "detection", (cau_msec)(token + consensus));
+    capture_put_duration(json, "lock_settle", (cau_msec)(token + consensus + 2000));
 }
 
 static const char *site_of(const struct snapshot_node *node)
@@ -217,38 +233,23 @@ static const char *site_of(const struct snapshot_node *node)
 /* Each site once, in the order of the nodes. */
 static void say_sites(struct cau_text *text, const struct snapshot *snapshot)
 {
-    const char *between = "";
-    cau_text_say(text, ",\n\"sites\": [");
+    STRV sites = {0};
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        bool known = false;
-        for (uint32_t j = 0; j < i; j++) {
-            known |= strcmp(site_of(&snapshot->nodes[i]), site_of(&snapshot->nodes[j])) == 0;
-        }
-        if (!known) {
-            CAU_OWNED char *site = capture_site_name(snapshot, site_of(&snapshot->nodes[i]));
-            cau_text_printf(text, "%s{\"name\": \"%s\"}", between, site);
-            between = ", ";
-        }
+        CAU_OWNED char *site = capture_site_name(snapshot, site_of(&snapshot->nodes[i]));
+        strv_add_once(&sites, site);
     }
-    cau_text_say(text, "]");
+    say_named(text, "sites", &sites);
 }
 
-static const char *truth(bool value)
+static void say_bits(struct json_writer *json, const char *key, uint32_t bits)
 {
-    return value ? "true" : "false";
-}
-
-static void say_bits(struct cau_text *text, const char *key, uint32_t bits)
-{
-    const char *between = "";
-    cau_text_printf(text, ", \"%s\": [", key);
+    json_begin_array(json, key);
     for (uint32_t i = 0; i < 32; i++) {
         if ((bits >> i & 1) != 0) {
-            cau_text_printf(text, "%s%u", between, i);
-            between = ", ";
+            json_put_uint(json, NULL, i);
         }
     }
-    cau_text_say(text, "]");
+    json_end(json);
 }
 
 static void say_node(struct cau_text *text, const struct snapshot *snapshot,
@@ -258,27 +259,30 @@ static void say_node(struct cau_text *text, const struct snapshot *snapshot,
     const struct cau_node_facts *facts = &node->facts;
     bool remote = facts->kind == CAU_KIND_REMOTE; /* what may be done with it a plan decides */
     uint32_t set = facts->feature_set;
-    cau_text_printf(text, "{\"name\": \"%s\", \"site\": \"%s\", \"votes\": %u, \"online\": %s",
-                    node->name, site, remote ? 0 : facts->votes, truth(facts->member));
-    cau_text_say(text, remote ? ", \"kind\": \"remote\"" : "");
-    cau_text_printf(text, ", \"standby\": %s, \"restart_needed\": %s, \"storage_degraded\": %s",
-                    truth(facts->standby == CAU_STANDBY_OTHER), truth(facts->restart_needed),
-                    truth(!facts->storage_ok));
-    cau_text_printf(text, ", \"updating_suspended\": %s", truth(node->updating_suspended));
+    struct json_writer json = capture_begin_row(text);
+    json_put_string(&json, "name", node->name);
+    json_put_string(&json, "site", site);
+    json_put_uint(&json, "votes", remote ? 0 : facts->votes);
+    json_put_bool(&json, "online", facts->member);
+    if (remote) {
+        json_put_string(&json, "kind", "remote");
+    }
+    json_put_bool(&json, "standby", facts->standby == CAU_STANDBY_OTHER);
+    json_put_bool(&json, "restart_needed", facts->restart_needed);
+    json_put_bool(&json, "storage_degraded", !facts->storage_ok);
+    json_put_bool(&json, "updating_suspended", node->updating_suspended);
     if (facts->maintenance && facts->standby != CAU_STANDBY_OURS) {
-        cau_text_say(text, ", \"maintenance\": true");
+        json_put_bool(&json, "maintenance", true);
     }
-    cau_text_say(text, node->bypasses_soft_reboot ? ", \"soft_reboot\": \"opt_out\"" : "");
-    if (set != 0) {
-        cau_text_printf(text, ", \"feature_set\": \"%u.%u.%u\"", set / 1000000, set / 1000 % 1000,
-                        set % 1000);
-    } else {
-        cau_text_say(text, ", \"feature_set\": \"\"");
+    if (node->bypasses_soft_reboot) {
+        json_put_string(&json, "soft_reboot", "opt_out");
     }
+    CAU_OWNED char *version = xasprintf("%u.%u.%u", set / 1000000, set / 1000 % 1000, set % 1000);
+    json_put_string(&json, "feature_set", set != 0 ? version : "");
     if (conflicts != 0) {
-        say_bits(text, "conflict_groups", conflicts);
+        say_bits(&json, "conflict_groups", conflicts);
     }
-    cau_text_say(text, "}");
+    json_end(&json);
 }
 
 /* By Corosync's node id, since the lowest one, or the highest, is the tie-breaker. */
@@ -290,25 +294,19 @@ static int by_id(const void *a, const void *b)
     return i != j ? (i > j) - (i < j) : strcmp(x->name, y->name);
 }
 
-static bool say_nodes(struct cau_text *text, const struct snapshot *snapshot,
+static void say_nodes(struct cau_text *text, const struct snapshot *snapshot,
                       const uint32_t *conflicts)
 {
-    const struct snapshot_node **order = xcalloc(snapshot->node_count, sizeof *order);
-    if (order == NULL) {
-        return false;
-    }
+    CAU_OWNED const struct snapshot_node **order = xcalloc(snapshot->node_count, sizeof *order);
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         order[i] = &snapshot->nodes[i];
     }
     qsort(order, snapshot->node_count, sizeof *order, by_id);
     cau_text_say(text, ",\n\"nodes\": [");
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        cau_text_say(text, i > 0 ? ",\n    " : "\n    ");
         say_node(text, snapshot, order[i], conflicts == NULL ? 0 : conflicts[order[i]->facts.node]);
     }
     cau_text_say(text, "]");
-    free(order);
-    return true;
 }
 
 /* Is the role there before, under the same name? Instances of a clone may be. */
@@ -335,21 +333,19 @@ char *capture_role_name(const struct snapshot *snapshot, uint32_t index)
 /* The active roles, with no more than a plan needs: it takes its limits from the longest move. */
 static void say_roles(struct cau_text *text, const struct snapshot *snapshot)
 {
-    const char *between = "";
     cau_msec longest = cau_msec_max(services_longest_move(&snapshot->services), 1);
     cau_text_say(text, ",\n\"roles\": [");
     for (uint32_t i = 0; i < snapshot->role_count; i++) {
         const struct snapshot_role *role = &snapshot->roles[i];
-        char *name = capture_role_name(snapshot, i);
-        if (name == NULL) {
-            continue;
+        CAU_OWNED char *name = capture_role_name(snapshot, i);
+        if (name != NULL) {
+            struct json_writer json = capture_begin_row(text);
+            json_put_string(&json, "name", name);
+            json_put_string(&json, "node", role->node);
+            json_put_bool(&json, "promoted", role->promoted);
+            capture_put_duration(&json, "timeout", longest);
+            json_end(&json);
         }
-        cau_text_printf(text, "%s\n    {\"name\": \"%s\", \"node\": \"%s\"", between,
-                        wire_text(name), role->node);
-        free(name);
-        cau_text_printf(text, ", \"promoted\": %s, \"timeout\": \"%" PRId64 "ms\"}",
-                        truth(role->promoted), longest);
-        between = ",";
     }
     cau_text_say(text, "]");
 }
@@ -358,85 +354,76 @@ static void say_roles(struct cau_text *text, const struct snapshot *snapshot)
 static void append_other_services(struct cau_text *text, const struct services *services,
                                   bool in_roles)
 {
-    CAU_OWNED char *listed = NULL;
-    cau_text_say(text, ",\n\"other_services\": [");
+    STRV listed = {0};
     for (uint32_t i = 0; i < services->count; i++) {
         const struct service *service = &services->list[i];
         bool has_role =
             in_roles && service->guarded && service->instance_count > 0 && *service->parent != '\0';
         const char *names[] = {service->group, service->name, service->primitive, service->parent};
-        size_t count = !has_role ? sizeof names / sizeof *names : service->kind == SERVICE_CLONE;
+        size_t count = !has_role ? ARRAY_SIZE(names) : service->kind == SERVICE_CLONE;
         for (size_t k = 0; k < count; k++) {
-            if (*names[k] != '\0' && !snapshot_has_word(wire_text(listed), names[k])) {
-                cau_text_say(text, listed == NULL ? "" : ", ");
-                cau_text_quote(text, names[k]);
-                text->failed |= !snapshot_add_word(&listed, names[k]);
+            if (*names[k] != '\0') {
+                strv_add_once(&listed, names[k]);
             }
         }
     }
-    cau_text_say(text, "]");
+    struct json_writer json = begin_key(text, "other_services");
+    capture_put_names(&json, NULL, &listed);
 }
 
 /* A plug-in that is named twice is one that runs twice. */
 static void say_plugins(struct cau_text *text, char *const *plugins, uint32_t count)
 {
-    const char *between = "";
-    cau_text_say(text, ",\n\"plugins\": [");
+    STRV names = {0};
     for (uint32_t i = 0; i < count; i++) {
-        bool again = false;
-        for (uint32_t j = 0; j < i; j++) {
-            again |= strcmp(plugins[i], plugins[j]) == 0;
-        }
-        if (!again) {
-            cau_text_printf(text, "%s{\"name\": ", between);
-            cau_text_quote(text, plugins[i]);
-            cau_text_say(text, "}");
-            between = ", ";
-        }
+        strv_add_once(&names, plugins[i]);
     }
-    cau_text_say(text, "]");
+    say_named(text, "plugins", &names);
 }
 
 /* No run can update them; one is refused that does not leave them out. */
 static void say_excluded(struct cau_text *text, const struct snapshot *snapshot)
 {
-    const char *between = ",\n\"policy\": {\"exclude\": [";
-    bool any = false;
+    STRV remote = {0};
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         if (snapshot->nodes[i].facts.kind == CAU_KIND_REMOTE) {
-            cau_text_printf(text, "%s\"%s\"", between, snapshot->nodes[i].name);
-            between = ", ";
-            any = true;
+            strv_add(&remote, snapshot->nodes[i].name);
         }
     }
-    cau_text_say(text, any ? "]}" : "");
+    if (remote.count > 0) {
+        struct json_writer json = begin_key(text, "policy");
+        json_begin_object(&json, NULL);
+        capture_put_names(&json, "exclude", &remote);
+        json_end(&json);
+    }
 }
 
 char *capture_text(const struct real_answer *answer, char *const *plugins, uint32_t plugin_count,
                    const struct capture_more *more, char **reterr_why)
 {
-    struct cau_text text;
     *reterr_why = refuse(answer);
     if (*reterr_why != NULL) {
         return NULL;
     }
     CAU_OWNED char *name = capture_legal_name(capture_name(answer));
-    cau_text_init(&text);
-    cau_text_printf(&text, "{\"caucus\": 1, \"name\": \"%s\",\n", name);
+    CAU_TEXT(text);
+    cau_text_printf(&text, "{\"caucus\": 1, \"name\": \"%s\"", name);
     if (more != NULL && more->note != NULL) {
-        cau_text_say(&text, "\"note\": ");
+        begin_key(&text, "note");
         cau_text_quote(&text, more->note);
-        cau_text_say(&text, ",\n");
     }
-    cau_text_say(&text, more != NULL ? "\"measured\": {},\n" : "");
-    cau_text_printf(&text, "\"cluster\": {\"name\": \"%s\", ", name);
-    say_quorum(&text, answer);
-    say_times(&text, answer);
-    cau_text_say(&text,
-                 answer->snapshot.enable_soft_reboot ? ", \"enable_soft_reboot\": true" : "");
-    cau_text_say(&text, "}");
+    cau_text_say(&text, more != NULL ? ",\n\"measured\": {}" : "");
+    struct json_writer cluster = begin_key(&text, "cluster");
+    json_begin_object(&cluster, NULL);
+    json_put_string(&cluster, "name", name);
+    say_quorum(&cluster, answer);
+    say_times(&cluster, answer);
+    if (answer->snapshot.enable_soft_reboot) {
+        json_put_bool(&cluster, "enable_soft_reboot", true);
+    }
+    json_end(&cluster);
     say_sites(&text, &answer->snapshot);
-    bool good = say_nodes(&text, &answer->snapshot, more == NULL ? NULL : more->conflicts);
+    say_nodes(&text, &answer->snapshot, more == NULL ? NULL : more->conflicts);
     if (more == NULL) {
         say_roles(&text, &answer->snapshot);
     } else {
@@ -455,26 +442,17 @@ char *capture_text(const struct real_answer *answer, char *const *plugins, uint3
         say_excluded(&text, &answer->snapshot);
     }
     cau_text_say(&text, ",\n\"scripts\": {\"pre\": {}, \"post\": {}}}\n");
-    if (!good) {
-        cau_text_done(&text);
-        return NULL;
-    }
     return cau_text_take(&text);
 }
 
 struct scenario *capture_scenario(const struct real_answer *answer, char *const *plugins,
                                   uint32_t plugin_count, char **reterr_why)
 {
-    char *text = capture_text(answer, plugins, plugin_count, NULL, reterr_why);
-    struct scenario *scenario = NULL;
-    if (text != NULL) {
-        char *why = NULL;
-        scenario = scenario_read(text, strlen(text), NULL, &why);
-        if (scenario == NULL && why != NULL) {
-            *reterr_why = xasprintf("cannot work with this cluster: %s", why);
-        }
-        free(why);
+    CAU_OWNED char *text = capture_text(answer, plugins, plugin_count, NULL, reterr_why),
+                   *why = NULL;
+    struct scenario *scenario = text == NULL ? NULL : scenario_read(text, strlen(text), NULL, &why);
+    if (scenario == NULL && why != NULL) {
+        *reterr_why = xasprintf("cannot work with this cluster: %s", why);
     }
-    free(text);
     return scenario;
 }

@@ -6,6 +6,8 @@
 #ifndef CAPTURE_SCENARIO_H
 #define CAPTURE_SCENARIO_H
 
+#include "core/util/json_write.h"
+#include "core/util/strv.h"
 #include "real-backend/seam/real.h"
 #include "scenarios/format/scenario.h"
 
@@ -34,5 +36,14 @@ char *capture_role_name(const struct snapshot *snapshot, uint32_t index);
 
 /* The cluster's name; of a machine without Pacemaker its own. */
 const char *capture_name(const struct real_answer *answer);
+
+/* For all that write a part of the scenario: starts the next element of a list on a line of its
+ * own, and returns a writer in which that object is begun. */
+struct json_writer capture_begin_row(struct cau_text *text);
+
+void capture_put_duration(struct json_writer *json, const char *key, cau_msec ms);
+
+/* Writes a list of strings. */
+void capture_put_names(struct json_writer *json, const char *key, const struct strv *names);
 
 #endif

@@ -5,13 +5,12 @@
 #include "core/cli/talk.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
-#include "core/util/text.h"
 #include "core/util/utf8.h"
+#include "real-backend/capture/cib.h"
 #include "real-backend/capture/transition.h"
-#include "real-backend/node/base/job.h"
+#include "real-backend/node/base/tool.h"
 #include "real-backend/seam/ask_each.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -40,8 +39,7 @@ static void take(void *ctx, const struct wire_said *said)
         char **text = strcmp(name, "cib") == 0     ? &one->rest
                       : strcmp(name, "graph") == 0 ? &one->graph
                                                    : &one->answer;
-        free(*text);
-        *text = xstrdup(wire_text(said->text));
+        cau_replace(text, xstrdup(wire_text(said->text)));
     } else if (said->kind == WIRE_END && said->code != CAU_RC_OK) {
         one->why = xstrdup(wire_text(said->text));
     }
@@ -50,10 +48,10 @@ static void take(void *ctx, const struct wire_said *said)
 static void settle_there(const struct capture_scheduler *scheduler, struct node_settle *tries,
                          size_t count)
 {
-    struct wire_request *requests = xcalloc(count + 1, sizeof *requests);
-    struct asking asking = {.tries = xcalloc(count + 1, sizeof(struct node_settle *))};
+    CAU_OWNED struct wire_request *requests = xcalloc(count, sizeof *requests);
+    struct asking asking = {.tries = xcalloc(count, sizeof(struct node_settle *))};
     uint32_t asked = 0;
-    for (size_t i = 0; requests != NULL && asking.tries != NULL && i < count; i++) {
+    for (size_t i = 0; i < count; i++) {
         tries[i] = (struct node_settle){.cib = tries[i].cib, .scores = tries[i].scores};
         if (tries[i].cib != NULL) {
             requests[asked] = (struct wire_request){.verb = WIRE_SETTLE,
@@ -77,7 +75,6 @@ static void settle_there(const struct capture_scheduler *scheduler, struct node_
                                  *scheduler->contact == '\0' ? "this machine" : scheduler->contact);
         }
     }
-    free(requests);
     free(asking.tries);
 }
 
@@ -96,10 +93,9 @@ void capture_progress(const struct capture_scheduler *scheduler, const char *for
     if (!scheduler->shows_progress) {
         return;
     }
-    char step[320];
     va_list arguments;
     va_start(arguments, format);
-    vsnprintf(step, sizeof step, format, arguments);
+    CAU_OWNED char *step = xvasprintf(format, arguments);
     va_end(arguments);
     cau_say("capture", "asking Pacemaker's scheduler: %s", step);
 }
@@ -109,31 +105,26 @@ void capture_progress(const struct capture_scheduler *scheduler, const char *for
 char *capture_feature_set(char **reterr_why)
 {
     static const char *const argv[] = {"cibadmin", "--empty", NULL};
-    static const char name[] = "crm_feature_set=\"";
-    struct node_tool tool = {.argv = argv, .limit_ms = LIMIT_MS};
+    NODE_TOOL tool = {.argv = argv, .limit_ms = LIMIT_MS};
     bool fine = node_tool_run(&tool) == 0 && tool.status == 0;
-    const char *value = fine ? strstr(tool.output, name) : NULL;
-    char *version =
-        value == NULL ? NULL : xstrndup(value + strlen(name), strcspn(value + strlen(name), "\""));
-    node_tool_done(&tool);
-    *reterr_why = version == NULL ? xasprintf("%s", MISSING) : NULL;
+    char *version = fine ? capture_cib_feature_set(tool.output) : NULL;
+    *reterr_why = version == NULL ? xstrdup(MISSING) : NULL;
     return version;
 }
 
 char *capture_mon(const char *cib)
 {
     static const char *const argv[] = {"crm_mon", "-1", "--output-as=xml", NULL};
-    char env[48], *shown = NULL;
+    char *shown = NULL;
     int fd = memfd_create("cib", 0);
     if (fd >= 0 && cau_write_all(fd, cib, strlen(cib)) == 0) {
-        snprintf(env, sizeof env, "CIB_file=/proc/self/fd/%d", fd);
+        CAU_OWNED char *env = xasprintf("CIB_file=/proc/self/fd/%d", fd);
         const char *const envs[] = {env, NULL};
-        struct node_tool tool = {.argv = argv, .env = envs, .limit_ms = LIMIT_MS};
+        NODE_TOOL tool = {.argv = argv, .env = envs, .limit_ms = LIMIT_MS};
         if (node_tool_run(&tool) == 0 && tool.status == 0) {
             shown = tool.output;
             tool.output = NULL;
         }
-        node_tool_done(&tool);
     }
     if (fd >= 0) {
         close(fd);
@@ -157,25 +148,21 @@ static char *escaped_id(const char *id)
         }
         at += size > 1 ? size : 1;
     }
-    return xasprintf("%s", text.data);
+    return xstrdup(text.data);
 }
 
 /* By a line
  * <node_weight function="..." node="n1" score="-INFINITY" id="ROLE:0"/> without that word. */
 static bool has_score(const char *scores, const char *role, const char *node)
 {
-    char *where = NULL;
+    CAU_OWNED char *where = xasprintf(" node=\"%s\" score=\"", node);
     size_t size = strlen(role);
     bool may = false;
-    if (asprintf(&where, " node=\"%s\" score=\"", node) < 0) {
-        return true;
-    }
     for (const char *at = scores; !may && (at = strstr(at, where)) != NULL;) {
         const char *id = strstr(at += strlen(where), " id=\"");
         may = id != NULL && strncmp(at, "-INFINITY", 9) != 0 && strncmp(id + 5, role, size) == 0 &&
               strchr("\":", id[5 + size]) != NULL;
     }
-    free(where);
     return may;
 }
 
@@ -184,7 +171,7 @@ static bool has_negative_promotion_score(const char *scores, const char *role, c
 {
     CAU_OWNED char *start = xasprintf("<promotion_score id=\"%s", role);
     CAU_OWNED char *where = xasprintf(" node=\"%s\"", node);
-    for (const char *at = scores; at && start && where && (at = strstr(at, start)) != NULL;) {
+    for (const char *at = scores; at != NULL && (at = strstr(at, start)) != NULL;) {
         at += strlen(start);
         size_t size = strcspn(at, ">");
         if (strchr("\":", *at) != NULL && memmem(at, size, where, strlen(where)) != NULL) {

@@ -44,7 +44,7 @@ static bool is_container(const struct service *service, const char *id)
 struct capture_times *capture_times(const struct services *services, const xmlNode *cib)
 {
     struct capture_times *all = xcalloc(services->count + 1, sizeof *all);
-    EACH(state, all == NULL ? NULL : xml_child(cib, "status"), "node_state")
+    EACH(state, xml_child(cib, "status"), "node_state")
     {
         EACH(history, xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource")
         {

@@ -15,7 +15,7 @@ struct capture_times {
 /* The operation of that name, as enum service_op; SERVICE_OPS: it is none of them. */
 int capture_parse_operation(const char *name);
 
-/* One entry for each of the services; `cib` may be NULL. malloc'd; NULL: no memory. */
+/* One entry for each of the services; `cib` may be NULL. malloc'd. */
 struct capture_times *capture_times(const struct services *services, const xmlNode *cib);
 
 #endif

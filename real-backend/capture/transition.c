@@ -20,8 +20,6 @@ static const struct {
                {"migrate_from", "start"},
                {"promote", "promote"}};
 
-#define CHANGE_COUNT (sizeof changes / sizeof *changes)
-
 enum effect { EFFECT_NONE, EFFECT_CHANGE, EFFECT_UNKNOWN };
 
 /* ---- the graph ---- */
@@ -40,7 +38,7 @@ static enum effect action_effect(const xmlNode *action)
     if (action == NULL || !xml_is(action, "rsc_op")) {
         return EFFECT_UNKNOWN;
     }
-    for (size_t i = 0; i < CHANGE_COUNT; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(changes); i++) {
         if (strcmp(operation, changes[i].name) == 0) {
             return EFFECT_CHANGE;
         }
@@ -104,7 +102,7 @@ static xmlNode *add_history(xmlNode *state, const xmlNode *primitive)
     xmlNode *lrm = tree_need(state, "lrm");
     tree_set(lrm, "id", wire_text(xml_attribute(state, "id")));
     xmlNode *history = tree_add(tree_need(lrm, "lrm_resources"), "lrm_resource");
-    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
         if (xml_attribute(primitive, keys[i]) != NULL) {
             tree_set(history, keys[i], xml_attribute(primitive, keys[i]));
         }
@@ -160,7 +158,7 @@ static char *apply(const char *cib, xmlDoc *graph)
 {
     xmlDoc *doc = tree_parse(cib);
     const xmlNode *status = xml_child(xml_root(doc), "status");
-    for (size_t i = 0; i < CHANGE_COUNT; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(changes); i++) {
         EACH(synapse, xml_root(graph), "synapse")
         {
             const xmlNode *action = action_of(synapse);
@@ -191,7 +189,7 @@ static char *as_revised(const char *answer)
  * planned transition, if that is the first one and can be recorded. */
 static char *handle_plan(struct node_settle *one, struct node_settle *plan)
 {
-    xmlDoc *graph = tree_parse(plan->graph);
+    XML_OWNED *graph = tree_parse(plan->graph);
     enum effect effect = graph_effect(graph);
     char *next = effect == EFFECT_CHANGE && one->graph == NULL ? apply(plan->cib, graph) : NULL;
     if (one->graph == NULL) {
@@ -201,7 +199,6 @@ static char *handle_plan(struct node_settle *one, struct node_settle *plan)
     if (effect == EFFECT_NONE && (one->answer = as_revised(plan->answer)) != NULL) {
         one->rest = xstrdup(plan->cib);
     }
-    xmlFreeDoc(graph);
     return next;
 }
 
@@ -209,10 +206,6 @@ void capture_settle_here(struct node_settle *tries, size_t count)
 {
     CAU_OWNED struct node_settle *asked = xcalloc(count + 1, sizeof *asked);
     CAU_OWNED char **applied = xcalloc(count + 1, sizeof *applied);
-    if (asked == NULL || applied == NULL) {
-        node_settle(tries, count, 0);
-        return;
-    }
     for (size_t i = 0; i < count; i++) {
         tries[i] = (struct node_settle){.cib = tries[i].cib, .scores = tries[i].scores};
         asked[i] = tries[i];
@@ -222,8 +215,7 @@ void capture_settle_here(struct node_settle *tries, size_t count)
         for (size_t i = 0; i < count; i++) {
             char *next = asked[i].graph == NULL ? NULL : handle_plan(&tries[i], &asked[i]);
             node_settle_done(&asked[i]);
-            free(applied[i]);
-            applied[i] = next;
+            cau_replace(&applied[i], next);
             asked[i] = (struct node_settle){.cib = next, .scores = tries[i].scores};
         }
     }

@@ -1,14 +1,10 @@
 /* See tree.h. */
 #include "real-backend/capture/tree.h"
 
-#include "core/util/text.h"
-#include "real-backend/protocol/wire.h"
 #include "real-backend/seam/nvpair.h"
 #include "real-backend/seam/xml.h"
 
 #include <libxml/parser.h>
-#include <stdlib.h>
-#include <string.h>
 
 #define TEXT(string) ((const xmlChar *)(string))
 
@@ -22,7 +18,7 @@ char *tree_print(xmlDoc *doc)
     xmlChar *dump = NULL;
     int size = 0;
     xmlDocDumpMemory(doc, &dump, &size);
-    char *text = dump == NULL ? NULL : xstrndup((const char *)dump, (size_t)size);
+    char *text = xstrndup(xcheck(dump), (size_t)size);
     xmlFree(dump);
     xmlFreeDoc(doc);
     return text;
@@ -51,12 +47,11 @@ void tree_set(xmlNode *node, const char *name, const char *value)
 
 void tree_add_pair(xmlNode *to, const char *about, const char *name, const char *value)
 {
-    char *id = xasprintf(OURS "-%s-%s", about, name);
+    CAU_OWNED char *id = xasprintf(OURS "-%s-%s", about, name);
     xmlNode *pair = tree_add(to, "nvpair");
-    tree_set(pair, "id", id == NULL ? OURS : id);
+    tree_set(pair, "id", id);
     tree_set(pair, "name", name);
     tree_set(pair, "value", value);
-    free(id);
 }
 
 void tree_drop(xmlNode *node)

@@ -30,7 +30,7 @@ const char *tree_value_of(const xmlNode *parent, const char *sets, const char *n
 bool tree_is_true(const char *value);
 
 /* backup.c: all members are online, and nothing runs yet: the scheduler will place everything. */
-bool capture_bring_up(xmlNode *config, xmlNode *status, struct cau_text *notes);
+void capture_bring_up(xmlNode *config, xmlNode *status, struct cau_text *notes);
 
 /* cib.c: the scheduler does not look for resources where it knows nothing of them; and with that,
  * the CIB no longer says where they are stopped. */

@@ -1,11 +1,9 @@
 /* See updates.h. An update that several nodes want is one: what it is called says which. */
 #include "real-backend/capture/updates.h"
 
-#include "core/util/owned.h"
-#include "core/util/text.h"
+#include "real-backend/capture/scenario.h"
 #include "real-backend/seam/ask_each.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -32,7 +30,6 @@ struct asking_all {
     const char *plugin, *first; /* that is asked, and that was asked first */
     struct update *updates;
     uint32_t count;
-    bool failed;
 };
 
 /* As a scenario may have it: letters, digits and ._-+~:@. Two plug-ins may call theirs alike. */
@@ -42,7 +39,7 @@ static char *id_of(const struct asking_all *all, const struct wire_update *updat
     bool other = strcmp(all->plugin, all->first) != 0;
     char *id =
         xasprintf("%s%s%s", other ? all->plugin : "", other ? ":" : "", wire_text(update->id));
-    for (char *at = id; at != NULL && *at != '\0'; at++) {
+    for (char *at = id; *at != '\0'; at++) {
         bool plain = (*at >= 'a' && *at <= 'z') || (*at >= 'A' && *at <= 'Z') ||
                      (*at >= '0' && *at <= '9') || strchr(others, *at) != NULL;
         *at = plain ? *at : *at == '=' ? ':' : '_';
@@ -53,34 +50,24 @@ static char *id_of(const struct asking_all *all, const struct wire_update *updat
 static struct update *update_of(struct asking_all *all, const struct wire_update *update)
 {
     char *id = id_of(all, update);
-    for (uint32_t i = 0; id != NULL && i < all->count; i++) {
+    for (uint32_t i = 0; i < all->count; i++) {
         if (strcmp(all->updates[i].id, id) == 0) {
             free(id);
             return &all->updates[i];
         }
     }
-    struct update *longer = xrealloc(all->updates, (all->count + 1) * sizeof *longer);
     bool *nodes = xcalloc(all->snapshot->node_count, sizeof *nodes);
-    all->updates = longer == NULL ? all->updates : longer;
-    if (id == NULL || longer == NULL || nodes == NULL) {
-        free(id);
-        free(nodes);
-        all->failed = true;
-        return NULL;
-    }
-    longer[all->count] = (struct update){
+    struct update *added = ARRAY_APPEND(all->updates, all->count);
+    *added = (struct update){
         id, all->plugin, update->size, update->restart, update->cluster_stack, nodes};
-    return &longer[all->count++];
+    return added;
 }
 
 static void take(void *ctx, const struct wire_said *said)
 {
     struct asking *asking = ctx;
     if (said->kind == WIRE_UPDATE) {
-        struct update *update = update_of(asking->all, &said->update);
-        if (update != NULL) {
-            update->nodes[asking->node] = true;
-        }
+        update_of(asking->all, &said->update)->nodes[asking->node] = true;
     } else if (said->kind == WIRE_LOOKED) {
         cau_replace(&asking->manager, xstrdup(wire_usual_plugin(&said->look.node)));
     } else if (said->kind == WIRE_END && said->code != CAU_RC_OK && asking->why == NULL) {
@@ -91,34 +78,27 @@ static void take(void *ctx, const struct wire_said *said)
 static void say_update(struct cau_text *text, const struct asking_all *all, uint32_t index)
 {
     const struct update *update = &all->updates[index];
-    const char *between = "";
-    cau_text_printf(text,
-                    "%s\n    {\"id\": \"%s\", \"plugin\": \"%s\", \"install\": \"" INSTALL "\"",
-                    index == 0 ? "" : ",", update->id, update->plugin);
+    struct json_writer json = capture_begin_row(text);
+    json_put_string(&json, "id", update->id);
+    json_put_string(&json, "plugin", update->plugin);
+    json_put_string(&json, "install", INSTALL);
     if (update->size > 0) {
-        cau_text_printf(text, ", \"size\": %" PRIu64, update->size);
+        json_put_uint(&json, "size", update->size);
     }
-    cau_text_say(text, update->cluster_stack ? ", \"cluster_stack\": true" : "");
-    cau_text_printf(text, "%s, \"nodes\": [", update->restart ? ", \"restart\": true" : "");
+    if (update->cluster_stack) {
+        json_put_bool(&json, "cluster_stack", true);
+    }
+    if (update->restart) {
+        json_put_bool(&json, "restart", true);
+    }
+    json_begin_array(&json, "nodes");
     for (uint32_t i = 0; i < all->snapshot->node_count; i++) {
         if (update->nodes[i]) {
-            cau_text_printf(text, "%s\"%s\"", between, all->snapshot->nodes[i].name);
-            between = ", ";
+            json_put_string(&json, NULL, all->snapshot->nodes[i].name);
         }
     }
-    cau_text_say(text, "]}");
-}
-
-static char *say_updates(struct asking_all *all)
-{
-    struct cau_text text;
-    cau_text_init(&text);
-    cau_text_say(&text, "[");
-    for (uint32_t i = 0; i < all->count; i++) {
-        say_update(&text, all, i);
-    }
-    cau_text_say(&text, "]");
-    return cau_text_take(&text);
+    json_end(&json);
+    json_end(&json);
 }
 
 static void note_mixed(const struct snapshot *snapshot, const struct asking *asking, uint32_t count,
@@ -144,13 +124,12 @@ static void ask(struct asking_all *all, const struct capture_subject *subject,
                 const struct wire_request *scan, struct cau_text *notes)
 {
     const struct snapshot *snapshot = all->snapshot;
-    struct asking *asking = xcalloc(snapshot->node_count + 1, sizeof *asking);
-    struct real_asked *asked = xcalloc(snapshot->node_count + 1, sizeof *asked);
+    CAU_OWNED struct asking *asking = xcalloc(snapshot->node_count, sizeof *asking);
+    CAU_OWNED struct real_asked *asked = xcalloc(snapshot->node_count, sizeof *asked);
     const struct wire_request requests[] = {*scan, {.verb = WIRE_LOOK}};
     uint32_t count = 0;
     all->plugin = scan->plugin;
-    all->failed |= asking == NULL || asked == NULL;
-    for (uint32_t i = 0; !all->failed && i < snapshot->node_count; i++) {
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
         if (node->facts.member && node->facts.kind == CAU_KIND_MEMBER) {
             asking[count] = (struct asking){.all = all, .node = i};
@@ -177,8 +156,6 @@ static void ask(struct asking_all *all, const struct capture_subject *subject,
         free(asking[i].why);
         free(asking[i].manager);
     }
-    free(asking);
-    free(asked);
 }
 
 char *capture_updates(const struct capture_subject *subject, struct cau_text *notes)
@@ -191,13 +168,16 @@ char *capture_updates(const struct capture_subject *subject, struct cau_text *no
     if (all.count > 0) {
         cau_text_say(notes, "time to install an update: " INSTALL " each\n");
     }
-    char *made = all.failed ? NULL : say_updates(&all);
+    CAU_TEXT(text);
+    cau_text_say(&text, "[");
     for (uint32_t i = 0; i < all.count; i++) {
+        say_update(&text, &all, i);
         free(all.updates[i].id);
         free(all.updates[i].nodes);
     }
     free(all.updates);
-    return made;
+    cau_text_say(&text, "]");
+    return cau_text_take(&text);
 }
 
 char *capture_updates_assumed(const char *plugin, struct cau_text *notes)

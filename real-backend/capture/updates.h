@@ -5,9 +5,7 @@
 #include "real-backend/capture/describe.h"
 
 /* Asks each member that is up, for each plug-in. The value of the scenario's key "updates",
- * malloc'd; NULL: no memory. Which nodes did not answer, and what nobody can know yet, is added to
- * `notes`.
- */
+ * malloc'd. Which nodes did not answer, and what nobody can know yet, is added to `notes`. */
 char *capture_updates(const struct capture_subject *subject, struct cau_text *notes);
 
 /* What is assumed where nobody can be asked: one update that restarts each node. */

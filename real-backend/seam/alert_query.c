@@ -48,7 +48,7 @@ static bool parse_matcher(const char **cursor, struct matcher *ret)
     ret->regex = operator_size == 2 && (*cursor)[1] == '~';
     *cursor += operator_size;
     ret->value = parse_token(cursor);
-    return operator_size > 0 && ret->label != NULL && ret->value != NULL;
+    return operator_size > 0;
 }
 
 /* Is `name` the value, or one of the alternatives of a regular expression? */

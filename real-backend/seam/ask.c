@@ -7,6 +7,7 @@
 #include "real-backend/seam/real.h"
 
 #include "core/driver/exit.h"
+#include "core/util/clock.h"
 #include "core/util/owned.h"
 #include "real-backend/seam/session.h"
 
@@ -14,7 +15,6 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #define AGAIN_MS 300   /* before a look that was not whole is asked for again */
 #define NEXT_MS  2000  /* how long a contact is alone before the next is asked as well */
@@ -90,13 +90,6 @@ static void blame(struct asking *asking, char *why)
 
 /* ---- the look at the cluster ---- */
 
-static cau_msec wall(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_REALTIME, &now);
-    return (cau_msec)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
-
 static void ask_look(struct asking *asking)
 {
     struct wire_request look = {.verb = WIRE_LOOK, .cluster = true};
@@ -113,7 +106,7 @@ static void ask_all(struct asking *asking)
     /* a look is an answer to WATCH as well: to LOOK alone nobody need listen */
     struct wire_request watch = {.verb = WIRE_WATCH, .cluster = true};
     struct wire_request config = {.verb = WIRE_CONFIG};
-    asking->since = wall();
+    asking->since = clock_wall_ms();
     real_session_send(asking->session, &watch);
     ask_look(asking);
     if (asking->question->cluster->clusterless) {
@@ -131,8 +124,7 @@ static bool keep_look(struct real_answer *answer, const struct wire_look *look)
     CAU_TEXT(text);
     wire_write_said(&text, &said);
     cau_pool_clear(&answer->pool);
-    bool kept =
-        !text.failed && wire_read_said(text.data, text.size - 1, &again, &answer->pool, &why);
+    bool kept = wire_read_said(text.data, text.size - 1, &again, &answer->pool, &why);
     answer->look = kept ? again.look : (struct wire_look){0};
     return kept;
 }
@@ -146,10 +138,10 @@ static void take_look(struct asking *asking, const struct wire_look *look)
     snapshot_done(&answer->snapshot);
     int rc = snapshot_read_look(&answer->snapshot, look, asking->question->cluster->clusterless);
     if (rc == 0 && keep_look(answer, look)) {
-        answer->ahead = real_clock_ahead(look, asking->since, wall());
+        answer->ahead = real_clock_ahead(look, asking->since, clock_wall_ms());
         asking->looked = true;
     } else if (rc == -EFBIG) {
-        blame(asking, xasprintf("%s", answer->snapshot.refusal));
+        blame(asking, xstrdup(answer->snapshot.refusal));
         give_up(asking);
     } else if (rc == -ENOTSUP) {
         blame(asking, xasprintf("Corosync there counts no votes; corosync.conf must have "
@@ -170,7 +162,7 @@ static void take_note(struct asking *asking, const struct wire_said *said)
         char **text;
     } kept[] = {
         {"nodelist", &answer->nodelist}, {"quorum", &answer->quorum}, {"totem", &answer->totem}};
-    for (size_t i = 0; i < sizeof kept / sizeof kept[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(kept); i++) {
         if (strcmp(wire_text(said->name), kept[i].name) == 0) {
             cau_replace(kept[i].text, xstrdup(wire_text(said->text)));
         }
@@ -294,10 +286,6 @@ static void begin_next(struct question *question)
     uv_timer_start(&question->next, on_next, NEXT_MS, 0);
     asking->session =
         real_session_new(&question->loop, question->cluster, asking->destination, &calls, asking);
-    if (asking->session == NULL) {
-        blame(asking, xasprintf("not enough memory"));
-        give_up(asking);
-    }
 }
 
 /* Asks until somebody has answered or nobody will: `question->winner`. */
@@ -336,28 +324,21 @@ static void ask(struct question *question, cau_msec patience_ms)
 /* What went wrong with each, as a sentence. */
 static char *failures_of(struct question *question)
 {
-    char *sentence = NULL;
+    CAU_TEXT(text);
     for (size_t i = 0; i < question->count; i++) {
         struct asking *asking = &question->list[i];
-        char *longer = xasprintf("%s%s%s: %s", wire_text(sentence), i == 0 ? "" : "; ",
-                                 called(asking->destination), wire_text(asking->why));
-        cau_replace(&sentence, longer);
+        cau_text_item(&text, "; ", "%s: %s", called(asking->destination), wire_text(asking->why));
     }
-    return sentence;
+    return cau_text_take(&text);
 }
 
 int real_ask_cluster(const struct real_cluster *cluster, cau_msec patience_ms,
                      struct real_answer *ret, char **reterr_why)
 {
-    struct question question = {.cluster = cluster,
-                                .list = xcalloc(cluster->contact_count + 1, sizeof(struct asking)),
-                                .count = cluster->contact_count};
+    CAU_OWNED struct asking *list = xcalloc(cluster->contact_count, sizeof *list);
+    struct question question = {.cluster = cluster, .list = list, .count = cluster->contact_count};
     *ret = (struct real_answer){0};
     *reterr_why = NULL;
-    if (question.list == NULL) {
-        *reterr_why = xasprintf("not enough memory");
-        return CAU_EXIT_UNREACHABLE;
-    }
     for (size_t i = 0; i < question.count; i++) {
         question.list[i].destination = cluster->contacts[i];
     }
@@ -377,7 +358,6 @@ int real_ask_cluster(const struct real_cluster *cluster, cau_msec patience_ms,
         real_answer_done(&question.list[i].answer);
         free(question.list[i].why);
     }
-    free(question.list);
     return question.winner != NULL ? 0 : CAU_EXIT_UNREACHABLE;
 }
 

@@ -6,7 +6,6 @@
 
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 struct each {
     struct all *all;
@@ -77,9 +76,9 @@ static const struct real_session_calls calls = {.up = on_up, .said = on_said, .d
 void real_ask_each(const struct real_cluster *cluster, struct real_asked *asked, uint32_t count,
                    cau_msec patience_ms)
 {
-    struct all all = {0};
-    CAU_OWNED struct each *each = xcalloc(count + 1, sizeof *each);
-    if (each == NULL || uv_loop_init(&all.loop) != 0) {
+    struct all all = {.left = count};
+    CAU_OWNED struct each *each = xcalloc(count, sizeof *each);
+    if (uv_loop_init(&all.loop) != 0) {
         return;
     }
     signal(SIGPIPE, SIG_IGN); /* a session that breaks is told by its end */
@@ -90,8 +89,6 @@ void real_ask_each(const struct real_cluster *cluster, struct real_asked *asked,
         snprintf(asked[i].why, sizeof asked[i].why, "no answer in time");
         each[i].session =
             real_session_new(&all.loop, cluster, asked[i].destination, &calls, &each[i]);
-        each[i].over = each[i].session == NULL;
-        all.left += !each[i].over;
     }
     if (all.left > 0) {
         uv_run(&all.loop, UV_RUN_DEFAULT);

@@ -6,7 +6,7 @@
  * `submit` writes to pipes at most. */
 #include "real-backend/seam/backend.h"
 
-#include "core/util/alloc.h"
+#include "core/util/strv.h"
 #include "real-backend/node/cluster/trim.h"
 
 #include <errno.h>
@@ -131,9 +131,9 @@ static void pass_note(struct link *link, const char *note)
         return;
     }
     if (before != NULL && *note != '\0') {
-        size_t old = strncmp(note, before, strlen(before)) == 0 ? strlen(before) : 0;
-        const char *news = note + old + (old > 0 ? strspn(note + old, "; ") : 0);
-        backend_say(link->backend, link->node, xasprintf("%s", news));
+        const char *news = *before != '\0' ? skip_prefix(note, before) : NULL;
+        news = news != NULL ? news + strspn(news, "; ") : note;
+        backend_say(link->backend, link->node, xstrdup(news));
     }
     cau_replace(&link->note, xstrdup(note));
 }
@@ -145,7 +145,7 @@ static void pass_sentences(struct link *link, const struct wire_node *node)
     const char *before = real_view_storage(link->backend->view, link->node);
     if (strcmp(storage, before) != 0) {
         backend_say(link->backend, link->node,
-                    xasprintf("%s", *storage != '\0' ? storage : "its storage is whole again"));
+                    xstrdup(*storage != '\0' ? storage : "its storage is whole again"));
     }
     pass_note(link, wire_text(node->note));
 }
@@ -317,7 +317,7 @@ static cau_msec observe_limit(const struct real_backend *backend, cau_msec now)
 {
     const cau_msec steps[] = {SILENCE_MS, OTHERS_MS, real_view_patience(backend->view, OBSERVE_MS)};
     cau_msec limit = backend->started ? CAU_NEVER : first_view_limit(backend);
-    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
         cau_msec at = cau_msec_add(backend->observe_at, steps[i]);
         if (at > now) {
             limit = cau_msec_min(limit, at);
@@ -407,15 +407,12 @@ void real_backend_votes_at(const struct real_backend *backend, cau_msec *ret_bef
 
 /* ---- life ---- */
 
-static bool open_links(struct real_backend *backend)
+static void open_links(struct real_backend *backend)
 {
     const struct real_options *options = &backend->options;
     uint32_t count = options->names->node_count;
     backend->view = real_view_new(options->names, options->sites, options->cluster->clusterless);
     backend->links = xcalloc(count, sizeof *backend->links);
-    if (backend->view == NULL || backend->links == NULL) {
-        return false;
-    }
     real_view_rules(backend->view)->options = options->escapes;
     real_view_rules(backend->view)->run = backend->run;
     real_view_expect(backend->view, options->cluster->large_look_ms);
@@ -431,11 +428,7 @@ static bool open_links(struct real_backend *backend)
                 : real_cluster_destination(options->cluster, options->names->nodes[i]);
         link->session =
             real_session_new(&backend->loop, options->cluster, destination, &calls, link);
-        if (link->session == NULL) {
-            return false;
-        }
     }
-    return true;
 }
 
 struct real_backend *real_backend_new(const struct real_options *options, char **reterr_why)
@@ -444,9 +437,10 @@ struct real_backend *real_backend_new(const struct real_options *options, char *
         .name = "pacemaker", .submit = submit, .wait = wait_event};
     struct real_backend *backend = xcalloc(1, sizeof *backend);
     *reterr_why = NULL;
-    if (backend == NULL || uv_loop_init(&backend->loop) < 0) {
+    int rc = uv_loop_init(&backend->loop);
+    if (rc < 0) {
         free(backend);
-        *reterr_why = xasprintf("not enough memory");
+        *reterr_why = xasprintf("cannot start the event loop: %s", uv_strerror(rc));
         return NULL;
     }
     backend->base.ops = &ops;
@@ -463,11 +457,7 @@ struct real_backend *real_backend_new(const struct real_options *options, char *
     }
     uv_async_init(&backend->loop, &backend->asked, on_asked);
     signal(SIGPIPE, SIG_IGN); /* a session that breaks is told by its end */
-    if (!open_links(backend)) {
-        real_backend_free(backend);
-        *reterr_why = xasprintf("not enough memory");
-        return NULL;
-    }
+    open_links(backend);
     return backend;
 }
 
@@ -477,9 +467,7 @@ void real_backend_free(struct real_backend *backend)
         return;
     }
     for (uint32_t i = 0; i < backend->link_count; i++) {
-        if (backend->links[i].session != NULL) {
-            real_session_stop(backend->links[i].session);
-        }
+        real_session_stop(backend->links[i].session);
     }
     uv_close((uv_handle_t *)&backend->timer, NULL);
     uv_close((uv_handle_t *)&backend->beat, NULL);

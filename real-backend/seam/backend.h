@@ -31,18 +31,10 @@ enum op_step {
     OP_DONE,    /* its result waits to be taken */
 };
 
-/* One request of an operation: to whom, and whether it ended. */
-struct op_part {
-    uint64_t n;
-    uint32_t node;
-    bool ended;
-};
-
 struct op {
     struct op *next;
     struct cau_action action; /* its progress is not kept: see `progress` */
     struct cau_result result;
-    struct op_part *parts;
     struct cau_update *updates;
     struct wire_update *asked; /* STAGE, INSTALL: what it is about */
     char *progress;            /* LOCK_WRITE: base64; LOCK_READ: what came, bytes */
@@ -50,7 +42,10 @@ struct op {
     char *simulate;            /* SUSPEND: what would be */
     cau_msec begun;            /* when it was sent last, or its write was done */
     cau_msec wait_until;       /* how long it may stay queued; RESUME, GATE, SCAN: or watched */
-    uint32_t part_count, update_count, asked_count;
+    uint64_t n;                /* its latest request, */
+    uint32_t asked_node;       /* the node that got it, */
+    bool pending;              /* and whether its END is still to come */
+    uint32_t update_count, asked_count;
     struct real_child child; /* GATE: asks Prometheus and commands */
     enum op_step step;
     bool canceled;
@@ -110,7 +105,7 @@ struct real_backend {
     struct op *ops;   /* in the order of their submission */
     struct op *given; /* whose result was given out last: its arrays are still used */
     uint64_t *ids;    /* of all operations ever submitted */
-    size_t id_count, id_capacity;
+    size_t id_count;
     struct cau_guid run; /* the run whose files are saved */
     char key[WIRE_KEY];  /* of the lock as it was written last; "" = never */
     cau_msec last;       /* time of the last event */
@@ -140,7 +135,7 @@ bool link_up(const struct link *link);
 uint64_t link_send(struct link *link, struct wire_request *request);
 /* A member that answers for the cluster, or CAU_NO_NODE. */
 uint32_t backend_speaker(const struct real_backend *backend);
-/* Says a sentence (taken over, may be NULL) about a node, or about nothing (CAU_NO_NODE). */
+/* Logs a message (taken over) about a node, or about nothing (CAU_NO_NODE). */
 void backend_say(struct real_backend *backend, uint32_t node, char *sentence);
 
 /* ---- op.c ---- */
@@ -165,13 +160,12 @@ void op_finish(struct op *op, enum cau_result_code code, int32_t error);
 /* Sends the operation's next request. False: there is nobody to send it to. */
 bool request_send(struct real_backend *backend, struct op *op);
 /* One line of its answer. */
-void request_said(struct real_backend *backend, struct op *op, struct op_part *part,
-                  const struct wire_said *said);
+void request_said(struct real_backend *backend, struct op *op, const struct wire_said *said);
 /* Ends a SAVE_REPORT with what the nodes have confirmed so far. */
 void request_report_ended(struct real_backend *backend, struct op *op);
 /* Is it carried out on the action's node itself? */
 bool request_on_node(uint8_t kind);
-/* To one node; the earlier parts (of a scan that is repeated, a question before) are over. */
+/* To one node; an earlier request (of a scan that is repeated, a question before) is over. */
 bool request_send_to(struct real_backend *backend, struct op *op, uint32_t node,
                      struct wire_request *request, enum op_step step);
 const char *request_key(const struct cau_action *action, char ret[WIRE_KEY]);

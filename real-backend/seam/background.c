@@ -2,10 +2,9 @@
  * overtaken by a newer one of its kind. See backend.h. */
 #include "real-backend/seam/backend.h"
 
-#include "core/util/alloc.h"
+#include "core/util/strv.h"
 
 #include <stdlib.h>
-#include <string.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
@@ -68,7 +67,7 @@ static void send_ask(struct real_backend *backend, cau_msec now)
     CAU_OWNED char *who =
         xasprintf("%s@%s", user == NULL ? "root" : user, uname(&here) == 0 ? here.nodename : "?");
     struct wire_request request = {
-        .verb = WIRE_ASK, .name = cau_word(&cau_words_request, what), .text = wire_text(who)};
+        .verb = WIRE_ASK, .name = cau_word(&cau_words_request, what), .text = who};
     backend->ask_sent = what;
     backend->ask_node = backend_speaker(backend);
     backend->ask_n = backend->ask_node == CAU_NO_NODE
@@ -99,7 +98,7 @@ static void send_node_state(struct real_backend *backend, struct link *link)
 {
     uint32_t speaker = backend_speaker(backend);
     if (link->node_state == NULL || speaker == CAU_NO_NODE || *backend->key == '\0' ||
-        (link->node_state_told != NULL && strcmp(link->node_state, link->node_state_told) == 0)) {
+        streq(link->node_state, link->node_state_told)) {
         return;
     }
     struct wire_request request = {.verb = WIRE_NODE_STATE,

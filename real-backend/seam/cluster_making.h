@@ -2,29 +2,25 @@
 #ifndef REAL_CLUSTER_MAKING_H
 #define REAL_CLUSTER_MAKING_H
 
+#include "core/util/strv.h"
 #include "real-backend/seam/cluster.h"
 
 /* The first trouble ends it. */
 struct making {
     struct real_cluster *cluster;
-    char *dir;         /* of the file, for relative paths */
-    char **user_words; /* ssh options of the file, or of the destination */
-    size_t user_count;
+    char *dir;           /* of the file, for relative paths */
+    struct strv options; /* for ssh: those of the file, or of the destination */
     const char *credential;
     char *why;
     int rc;
 };
 
-/* Keeps an exit code and its sentence (taken over), unless there is one; returns false. */
-bool cluster_fail(struct making *making, int rc, char *why);
-bool cluster_no_memory(struct making *making);
+/* Keeps an exit code and a message, unless there is one; returns false. */
+bool cluster_fail(struct making *making, int rc, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
 
-/* Adds a copy of a word to a NULL-ended list. */
-bool cluster_add_word(struct making *making, char ***list, size_t count, const char *word);
-/* Adds an option for ssh. */
-bool cluster_add_option(struct making *making, const char *word);
-bool cluster_add_contact(struct making *making, const char *destination);
-bool cluster_add_address(struct making *making, const char *node, const char *destination);
+void cluster_add_contact(struct making *making, const char *destination);
+void cluster_add_address(struct making *making, const char *node, const char *destination);
 
 /* It becomes one element of argv; what ssh would take for an option, or a terminal for a command,
  * is none. */

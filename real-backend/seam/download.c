@@ -21,15 +21,12 @@ void download_prepare(struct wire_request *request, const struct download_cache 
 
 static void append(struct download *download, const char *text, size_t size)
 {
-    char *longer = download->broken || download->size + size > WIRE_FILE_MAX
-                       ? NULL
-                       : xrealloc(download->text, download->size + size + 1);
-    download->broken = longer == NULL;
-    if (longer != NULL) {
-        memcpy(longer + download->size, text, size);
+    download->broken |= download->size + size > WIRE_FILE_MAX;
+    if (!download->broken) {
+        download->text = xrealloc(download->text, download->size + size + 1);
+        memcpy(download->text + download->size, text, size);
         download->size += size;
-        longer[download->size] = '\0';
-        download->text = longer;
+        download->text[download->size] = '\0';
     }
 }
 
@@ -42,7 +39,7 @@ bool download_add(struct download *download, const struct download_cache *cache,
     }
     if (!download->partial) {
         download_done(download);
-        download->name = xasprintf("%s", wire_text(note->name));
+        download->name = xstrdup(wire_text(note->name));
         uint32_t i = index_of(cache, download->name);
         if (note->offset > 0 && i < cache->count) {
             append(download, cache->texts[i], strlen(cache->texts[i]));
@@ -62,20 +59,6 @@ void download_done(struct download *download)
     *download = (struct download){0};
 }
 
-static bool add_entry(struct download_cache *cache, const char *name)
-{
-    struct wire_pair *digests = xrealloc(cache->digests, (cache->count + 1) * sizeof *digests);
-    cache->digests = digests != NULL ? digests : cache->digests;
-    char **texts = xrealloc(cache->texts, (cache->count + 1) * sizeof *texts);
-    cache->texts = texts != NULL ? texts : cache->texts;
-    if (digests == NULL || texts == NULL) {
-        return false;
-    }
-    digests[cache->count] = (struct wire_pair){.name = xasprintf("%s", name)};
-    texts[cache->count++] = NULL;
-    return true;
-}
-
 void download_cache_put(struct download_cache *cache, const struct download *download)
 {
     if (download->size == 0 || download->broken) {
@@ -83,13 +66,17 @@ void download_cache_put(struct download_cache *cache, const struct download *dow
     }
     uint32_t i = index_of(cache, download->name);
     size_t had = i < cache->count ? strlen(cache->texts[i]) : 0;
-    if (download->size <= had || (i == cache->count && !add_entry(cache, download->name))) {
+    if (download->size <= had) {
         return;
+    }
+    if (i == cache->count) {
+        cache->texts = array_grow(cache->texts, cache->count, sizeof *cache->texts);
+        ARRAY_APPEND(cache->digests, cache->count)->name = xstrdup(download->name);
     }
     char digest[WIRE_DIGEST];
     free((char *)cache->digests[i].value);
-    cache->digests[i].value = xasprintf("%s", wire_digest(download->text, download->size, digest));
-    cau_replace(&cache->texts[i], xasprintf("%s", download->text));
+    cache->digests[i].value = xstrdup(wire_digest(download->text, download->size, digest));
+    cau_replace(&cache->texts[i], xstrdup(download->text));
     cache->bytes += download->size - had;
 }
 

@@ -6,11 +6,10 @@
  * the roles home once the cluster has settled. */
 #include "real-backend/seam/backend.h"
 
-#include "core/util/alloc.h"
+#include "core/util/strv.h"
 #include "real-backend/seam/replication.h"
 #include "real-backend/seam/snapshot_xml.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define CLEAN_UP_MS 5000                  /* of a RESUME's time, for removing its constraints */
@@ -18,47 +17,20 @@
 
 /* ---- the request ---- */
 
-/* A list of roles, separated by blanks, as the arrays of a request. */
-struct roles {
-    char *words;
-    const char **names;
-    uint32_t count;
-};
-
-static void roles_clear(struct roles *roles)
-{
-    free(roles->words);
-    free(roles->names);
-}
-
-static bool roles_split(struct roles *ret, const char *list)
-{
-    ret->words = xstrdup(wire_text(list));
-    ret->names = xcalloc(strlen(wire_text(list)) / 2 + 1, sizeof *ret->names);
-    if (ret->words == NULL || ret->names == NULL) {
-        return false;
-    }
-    for (char *rest = ret->words, *word; (word = strsep(&rest, " ")) != NULL;) {
-        if (*word != '\0') {
-            ret->names[ret->count++] = word;
-        }
-    }
-    return true;
-}
-
 /* Completes the request with the node and op->away, and sends it. */
 static bool send_in_or_out(struct real_backend *backend, struct op *op, struct wire_request request)
 {
     const struct snapshot_node *node = real_view_node(backend->view, op->action.node);
-    CAU_AT_END(roles_clear) struct roles away = {0};
+    STRV away = {0};
     char key[WIRE_KEY];
-    if (node == NULL || !roles_split(&away, op->away)) {
+    if (node == NULL) {
         return false;
     }
+    strv_split(&away, wire_text(op->away), " ");
     request.key = request_key(&op->action, key);
     request.node = node->name;
     request.node_id = node->id;
-    request.away = away.names;
+    request.away = (const char *const *)away.list;
     request.away_count = away.count;
     return request_send_to(backend, op, backend_speaker(backend), &request, OP_SENT);
 }
@@ -81,10 +53,10 @@ static bool belongs_elsewhere(const struct snapshot *snapshot, const struct snap
 /* What can be brought back and is on the node now; what is kept already when it is ours. */
 static char *roles_to_drain(const struct snapshot *snapshot, const struct snapshot_node *node)
 {
-    char *list = NULL;
     if (node->facts.standby == CAU_STANDBY_OURS) {
         return xstrdup(node->away);
     }
+    char *list = xstrdup("");
     for (uint32_t i = 0; i < snapshot->role_count; i++) {
         const struct snapshot_role *role = &snapshot->roles[i];
         if (*role->home != '\0' && strcmp(role->node, node->name) == 0 &&
@@ -92,7 +64,7 @@ static char *roles_to_drain(const struct snapshot *snapshot, const struct snapsh
             snapshot_add_word(&list, role->home);
         }
     }
-    return list == NULL ? xstrdup("") : list;
+    return list;
 }
 
 static bool is_guarded(const struct op *op, const struct snapshot_node *node)
@@ -132,7 +104,7 @@ static bool judge_and_send(struct real_backend *backend, struct op *op,
     needed_set_detail(backend, link, wire_text(verdict.message));
     if (verdict.why != CAU_WHY_NONE) {
         CAU_OWNED char *message = verdict.message;
-        backend_say(backend, link->node, xasprintf("is not suspended: %s", wire_text(message)));
+        backend_say(backend, link->node, xasprintf("is not suspended: %s", message));
         op->result.why = verdict.why;
         op->result.service = verdict.service;
         op_finish(op, CAU_RC_REFUSED, 0);
@@ -141,18 +113,17 @@ static bool judge_and_send(struct real_backend *backend, struct op *op,
     CAU_OWNED char *note = guard_note_print(&guard, node, after);
     link->undrained = op->action.mode == CAU_PAUSE_NO_DRAIN;
     cau_replace(&op->away, roles_to_drain(snapshot, node));
-    cau_replace(&link->away, xstrdup(wire_text(op->away)));
+    cau_replace(&link->away, xstrdup(op->away));
     if (!link->undrained && has_probed_primary(snapshot, node->name)) {
         cau_msec left = op->action.deadline - backend_now(backend);
         struct wire_request request = {.verb = WIRE_DEMOTING, .limit_s = limit_seconds(left)};
         link_send(link, &request); /* nobody waits for it: the drain is only slower without */
     }
-    return note != NULL &&
-           send_in_or_out(
-               backend, op,
-               (struct wire_request){.verb = WIRE_SUSPEND,
-                                     .mode = link->undrained ? WIRE_MAINTENANCE : WIRE_STANDBY,
-                                     .text = note});
+    return send_in_or_out(
+        backend, op,
+        (struct wire_request){.verb = WIRE_SUSPEND,
+                              .mode = link->undrained ? WIRE_MAINTENANCE : WIRE_STANDBY,
+                              .text = note});
 }
 
 /* Is another drain between its what-if and the moment when the speaker's CIB shows its standby? */
@@ -215,7 +186,6 @@ void drain_on_what_if(struct real_backend *backend, struct op *op, const struct 
     const struct snapshot *snapshot = real_view_snapshot(backend->view);
     const struct snapshot_node *node = real_view_node(backend->view, op->action.node);
     CAU_AT_END(services_clear) struct services after = {0};
-    op->part_count = 0;
     op->step = OP_QUEUED;
     if (node == NULL || services_parse_what_if(&after, op->simulate) != 0) {
         backend_say(
@@ -269,16 +239,14 @@ static int64_t score_to_return(const struct services *services, const char *role
  * separated by blanks; malloc'd. */
 static char *choose_scores(const struct snapshot *snapshot, const char *node, struct op *op)
 {
-    CAU_AT_END(roles_clear) struct roles roles = {0};
+    STRV roles = {0};
     CAU_TEXT(scores);
-    if (!roles_split(&roles, op->away)) {
-        return NULL;
-    }
+    strv_split(&roles, op->away, " ");
     cau_replace(&op->away, NULL);
     for (uint32_t i = 0; i < roles.count; i++) {
-        int64_t score = score_to_return(&snapshot->services, roles.names[i], node);
-        if (score > 0 && !snapshot_has_word(op->away, roles.names[i]) &&
-            snapshot_add_word(&op->away, roles.names[i])) {
+        int64_t score = score_to_return(&snapshot->services, roles.list[i], node);
+        if (score > 0 && !snapshot_has_word(op->away, roles.list[i])) {
+            snapshot_add_word(&op->away, roles.list[i]);
             cau_text_printf(&scores, "%d ", (int)score);
         }
     }
@@ -378,7 +346,7 @@ bool drain_refuses_to_leave(struct real_backend *backend, struct op *op)
     char *message = xasprintf("dlm (%s) is active there, so the node would be fenced as soon as "
                               "Corosync stops; run without --force-pause-no-drain",
                               dlm->name);
-    real_texts_failed(backend->options.texts, op->action.node, 0, wire_text(message), NULL);
+    real_texts_failed(backend->options.texts, op->action.node, 0, message, NULL);
     backend_say(backend, op->action.node, message);
     op_finish(op, CAU_RC_FAILED, 0);
     return true;

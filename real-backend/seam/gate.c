@@ -3,11 +3,10 @@
 #include "real-backend/seam/gate.h"
 
 #include "core/driver/redact.h"
-#include "core/util/alloc.h"
+#include "core/util/json.h"
 #include "real-backend/seam/alert_query.h"
 #include "real-backend/seam/backend.h"
 
-#include <cjson/cJSON.h>
 #include <errno.h>
 #include <stdio.h>
 #include <sys/socket.h>
@@ -75,17 +74,13 @@ static char *is_degraded(const struct real_backend *backend, const struct snapsh
 
 static char *alerts_in(const char *answer)
 {
-    cJSON *json = cJSON_Parse(answer);
-    const cJSON *all = cJSON_GetObjectItem(cJSON_GetObjectItem(json, "data"), "result"), *one;
-    bool understood = cJSON_IsArray(all);
+    JSON_OWNED *json = cJSON_Parse(answer);
+    const cJSON *all = json_get_array(json_get(json, "data"), "result");
     CAU_TEXT(names);
-    cJSON_ArrayForEach(one, all)
-    {
-        const cJSON *name = cJSON_GetObjectItem(cJSON_GetObjectItem(one, "metric"), "alertname");
-        cau_text_printf(&names, " %s", wire_text(cJSON_GetStringValue(name)));
+    JSON_FOR_EACH (one, all) {
+        cau_text_printf(&names, " %s", json_get_string(json_get(one, "metric"), "alertname", ""));
     }
-    cJSON_Delete(json);
-    return !understood      ? xstrdup("what answers there is not Prometheus")
+    return all == NULL      ? xstrdup("what answers there is not Prometheus")
            : names.size > 0 ? xasprintf("firing:%s", names.data)
                             : NULL;
 }
@@ -136,7 +131,7 @@ char *gate_test(struct cau_hook gate)
     struct verdict verdict = kinds[gate.kind].outside(gate);
     bool closed = verdict.code == CAU_RC_REFUSED &&
                   (gate.kind == CAU_HOOK_COMMAND || strstr(verdict.why, ": firing:") != NULL);
-    return verdict.code == CAU_RC_OK || closed ? NULL : xasprintf("%s", verdict.why);
+    return verdict.code == CAU_RC_OK || closed ? NULL : xstrdup(verdict.why);
 }
 
 struct question {

@@ -43,7 +43,6 @@ struct guard {
     uint8_t *marks;           /* enum guard_mark, as in snapshot.services */
 };
 
-/* Aborts without memory: a run must not go on unguarded. */
 void guard_init(struct guard *ret, const struct guard_rules *rules,
                 const struct snapshot *snapshot);
 void guard_clear(struct guard *guard);
@@ -84,8 +83,8 @@ bool guard_is_single(const struct snapshot *snapshot);
 char *guard_note_print(const struct guard *guard, const struct snapshot_node *node,
                        const struct services *after);
 
-/* Fills guard->notes. False: no memory. */
-bool guard_notes_parse(struct guard *guard);
+/* Fills guard->notes. */
+void guard_notes_parse(struct guard *guard);
 
 /* Noted counts, less one for each of `left` nodes, but never less than one. */
 struct service_counts guard_expected(struct service_counts noted, uint32_t left);

@@ -1,45 +1,31 @@
 /* What every part of the backend stands on: its clock, its messages and its links to the nodes. */
 #include "real-backend/seam/backend.h"
 
-#include "core/util/alloc.h"
+#include "core/util/clock.h"
 #include "core/util/plain.h"
-
-#include <stdlib.h>
-#include <string.h>
-#include <time.h>
+#include "core/util/strv.h"
 
 cau_msec backend_now(struct real_backend *backend)
 {
-    struct timespec now;
-    cau_msec at;
-    if (backend->options.clock != NULL) {
-        at = backend->options.clock();
-    } else {
-        clock_gettime(CLOCK_REALTIME, &now);
-        at = (cau_msec)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-    }
+    cau_msec at = backend->options.clock != NULL ? backend->options.clock() : clock_wall_ms();
     backend->last = cau_msec_max(backend->last, at);
     return backend->last;
 }
 
 void backend_say(struct real_backend *backend, uint32_t node, char *sentence)
 {
-    cau_plain_line(sentence);
-    CAU_OWNED char *whole =
-        node == CAU_NO_NODE || sentence == NULL
-            ? NULL
-            : xasprintf("%s: %s", backend->options.names->nodes[node], sentence);
-    const char *text = whole == NULL ? sentence : whole;
-    struct link *link = node == CAU_NO_NODE ? NULL : &backend->links[node];
-    bool again =
-        link != NULL && text != NULL && link->said != NULL && strcmp(link->said, text) == 0;
-    if (text != NULL && !again && backend->options.say != NULL) {
-        backend->options.say(backend->options.ctx, text);
-    }
-    if (link != NULL && text != NULL && !again) {
+    CAU_OWNED char *text = cau_plain_line(sentence);
+    if (node != CAU_NO_NODE) {
+        struct link *link = &backend->links[node];
+        cau_replace(&text, xasprintf("%s: %s", backend->options.names->nodes[node], text));
+        if (streq(link->said, text)) {
+            return;
+        }
         cau_replace(&link->said, xstrdup(text));
     }
-    free(sentence);
+    if (backend->options.say != NULL) {
+        backend->options.say(backend->options.ctx, text);
+    }
 }
 
 bool link_up(const struct link *link)

@@ -74,7 +74,7 @@ const char *nvpair_value(const xmlNode *parent, const char *sets, const char *na
 bool nvpair_is_true(const char *value)
 {
     static const char *const words[] = {"true", "yes", "on", "1", "y"};
-    for (size_t i = 0; value != NULL && i < sizeof words / sizeof *words; i++) {
+    for (size_t i = 0; value != NULL && i < ARRAY_SIZE(words); i++) {
         if (strcasecmp(value, words[i]) == 0) {
             return true;
         }

@@ -13,14 +13,12 @@
 #include "real-backend/seam/pins.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 /* ---- life ---- */
 
 static void op_free(struct op *op)
 {
     real_child_end(&op->child);
-    free(op->parts);
     free(op->updates);
     free(op->asked);
     free(op->progress);
@@ -72,16 +70,7 @@ static bool is_new(struct real_backend *backend, uint64_t id)
             return false;
         }
     }
-    if (backend->id_count == backend->id_capacity) {
-        size_t capacity = backend->id_capacity == 0 ? 256 : 2 * backend->id_capacity;
-        uint64_t *longer = xrealloc(backend->ids, capacity * sizeof *longer);
-        if (longer == NULL) {
-            abort(); /* an operation without a result would hang the run for ever */
-        }
-        backend->ids = longer;
-        backend->id_capacity = capacity;
-    }
-    backend->ids[backend->id_count++] = id;
+    *ARRAY_APPEND(backend->ids, backend->id_count) = id;
     return true;
 }
 
@@ -103,9 +92,6 @@ void op_submit(struct real_backend *backend, const struct cau_action *action)
         return;
     }
     struct op *op = xcalloc(1, sizeof *op);
-    if (op == NULL) {
-        abort();
-    }
     op->action = *action;
     op->action.progress = NULL;
     op->wait_until = patience(action, now);
@@ -143,11 +129,9 @@ static bool interruptible(uint8_t kind)
 
 static void interrupt(struct real_backend *backend, struct op *op)
 {
-    for (uint32_t i = 0; i < op->part_count; i++) {
-        if (!op->parts[i].ended) {
-            struct wire_request cancel = {.verb = WIRE_CANCEL, .target = op->parts[i].n};
-            link_send(&backend->links[op->parts[i].node], &cancel);
-        }
+    if (op->pending) {
+        struct wire_request cancel = {.verb = WIRE_CANCEL, .target = op->n};
+        link_send(&backend->links[op->asked_node], &cancel);
     }
 }
 
@@ -179,12 +163,9 @@ void op_cancel(struct real_backend *backend, uint64_t id)
 bool op_said(struct real_backend *backend, uint32_t node, const struct wire_said *said)
 {
     for (struct op *op = backend->ops; op != NULL; op = op->next) {
-        for (uint32_t i = 0; i < op->part_count && op->step != OP_DONE; i++) {
-            struct op_part *part = &op->parts[i];
-            if (part->node == node && part->n == said->n && !part->ended) {
-                request_said(backend, op, part, said);
-                return true;
-            }
+        if (op->step != OP_DONE && op->pending && op->asked_node == node && op->n == said->n) {
+            request_said(backend, op, said);
+            return true;
         }
     }
     return false;
@@ -202,30 +183,17 @@ static void lose(struct real_backend *backend, struct op *op)
     op_finish(op, op_untouched(op) ? CAU_RC_REFUSED : CAU_RC_UNKNOWN, 0);
 }
 
-static void part_broken(struct real_backend *backend, struct op *op)
-{
-    bool read = op->action.kind == CAU_ACT_LOCK_READ || op->step == OP_WHAT_IF;
-    if (read) { /* changes nothing: somebody else is asked */
-        op->step = OP_QUEUED;
-        op->part_count = 0;
-    } else {
-        lose(backend, op);
-    }
-}
-
 void op_broken(struct real_backend *backend, uint32_t node)
 {
     for (struct op *op = backend->ops; op != NULL; op = op->next) {
-        bool touched = false;
-        for (uint32_t i = 0; i < op->part_count; i++) {
-            struct op_part *part = &op->parts[i];
-            if (part->node == node && !part->ended) {
-                part->ended = true;
-                touched = true;
-            }
+        if (!op->pending || op->asked_node != node || op->step == OP_DONE) {
+            continue;
         }
-        if (touched && op->step != OP_DONE) {
-            part_broken(backend, op);
+        op->pending = false;
+        if (op->action.kind == CAU_ACT_LOCK_READ || op->step == OP_WHAT_IF) {
+            op->step = OP_QUEUED; /* it changes nothing: somebody else is asked */
+        } else {
+            lose(backend, op);
         }
     }
 }

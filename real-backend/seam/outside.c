@@ -2,8 +2,10 @@
 #include "real-backend/seam/outside.h"
 
 #include "core/util/plain.h"
+#include "core/util/strv.h"
 #include "core/util/trust.h"
-#include "real-backend/node/base/job.h"
+#include "real-backend/node/base/tool.h"
+#include "real-backend/protocol/wire.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -78,7 +80,7 @@ static char *last_line(const char *text)
     }
     const char *begin = memrchr(text, '\n', end);
     begin = begin != NULL ? begin + 1 : text;
-    return end == 0 ? NULL : cau_plain_line(xasprintf("%.*s", (int)(text + end - begin), begin));
+    return end == 0 ? NULL : cau_plain_line(xstrndup(begin, (size_t)(text + end - begin)));
 }
 
 char *real_outside_find(const char *program)
@@ -122,7 +124,7 @@ struct real_said real_outside_run(const char *const *argv, const char *input, ca
 
 static bool is_url(const char *text)
 {
-    return strncmp(text, "http://", 7) == 0 || strncmp(text, "https://", 8) == 0;
+    return starts_with(text, "http://") || starts_with(text, "https://");
 }
 
 /* The address and headers as curl's configuration, which quotes a line much as JSON does. Returns

@@ -4,7 +4,6 @@
 #include "real-backend/seam/backend.h"
 #include "real-backend/seam/reply.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 bool request_on_node(uint8_t kind)
@@ -14,17 +13,6 @@ bool request_on_node(uint8_t kind)
 
 /* ---- sending ---- */
 
-static bool add_part(struct op *op, uint32_t node, uint64_t n)
-{
-    struct op_part *longer = xrealloc(op->parts, (op->part_count + 1) * sizeof *longer);
-    if (longer == NULL) {
-        abort(); /* its answer would be nobody's */
-    }
-    op->parts = longer;
-    longer[op->part_count++] = (struct op_part){.n = n, .node = node};
-    return true;
-}
-
 bool request_send_to(struct real_backend *backend, struct op *op, uint32_t node,
                      struct wire_request *request, enum op_step step)
 {
@@ -32,10 +20,12 @@ bool request_send_to(struct real_backend *backend, struct op *op, uint32_t node,
     if (n == 0) {
         return false;
     }
-    op->part_count = 0;
+    op->n = n;
+    op->asked_node = node;
+    op->pending = true;
     op->step = step;
     op->begun = backend_now(backend);
-    return add_part(op, node, n);
+    return true;
 }
 
 const char *request_key(const struct cau_action *action, char ret[WIRE_KEY])
@@ -239,7 +229,7 @@ static void take_note(struct real_backend *backend, struct op *op, const struct 
     if (strcmp(name, "simulate") == 0) {
         cau_replace(&op->simulate, xstrdup(wire_text(said->text)));
     } else if (strcmp(name, "progress") != 0 && wire_text(said->text)[0] != '\0') {
-        backend_say(backend, op->action.node, xasprintf("%s", said->text));
+        backend_say(backend, op->action.node, xstrdup(said->text));
     }
 }
 
@@ -290,21 +280,20 @@ static void written(struct real_backend *backend, struct op *op)
     }
 }
 
-static void ended(struct real_backend *backend, struct op *op, struct op_part *part,
-                  const struct wire_said *said)
+static void ended(struct real_backend *backend, struct op *op, const struct wire_said *said)
 {
     enum cau_result_code code = (enum cau_result_code)said->code;
-    part->ended = true;
+    op->pending = false;
     if (code == CAU_RC_UNKNOWN && op->action.node != CAU_NO_NODE) {
         backend->links[op->action.node].unheard = true; /* the node may still be at it */
     }
     bool swapped = op->action.kind == CAU_ACT_LOCK_WRITE && code == CAU_RC_REFUSED;
     if (code != CAU_RC_OK && !swapped && wire_text(said->text)[0] != '\0') {
-        uint32_t node = op->action.node == CAU_NO_NODE ? part->node : op->action.node;
+        uint32_t node = op->action.node == CAU_NO_NODE ? op->asked_node : op->action.node;
         if (op->action.node != CAU_NO_NODE) {
             real_texts_failed(backend->options.texts, node, 0, said->text, NULL);
         }
-        backend_say(backend, node, xasprintf("%s", said->text));
+        backend_say(backend, node, xstrdup(said->text));
     }
     if (op->step == OP_WHAT_IF) {
         drain_on_what_if(backend, op, said);
@@ -329,8 +318,7 @@ static void ended(struct real_backend *backend, struct op *op, struct op_part *p
     }
 }
 
-void request_said(struct real_backend *backend, struct op *op, struct op_part *part,
-                  const struct wire_said *said)
+void request_said(struct real_backend *backend, struct op *op, const struct wire_said *said)
 {
     CAU_AT_END(real_reply_clear) struct real_reply reply = {0};
     if (request_on_node(op->action.kind)) {
@@ -348,7 +336,7 @@ void request_said(struct real_backend *backend, struct op *op, struct op_part *p
         take_note(backend, op, said);
         break;
     case WIRE_END:
-        ended(backend, op, part, said);
+        ended(backend, op, said);
         break;
     case WIRE_HELLO:
     case WIRE_LOOKED:

@@ -14,22 +14,21 @@
 
 #define PINS_WAIT_MS 10000 /* for a node that is slow to store them */
 
-/* What the last scan of this node offered, as its plug-in knows it. False: no memory. */
-static bool collect_asked(struct real_backend *backend, struct op *op)
+/* What the last scan of this node offered, as its plug-in knows it. */
+static void collect_asked(struct real_backend *backend, struct op *op)
 {
     const uint64_t *ids;
     uint32_t count =
         real_texts_offered(backend->options.texts, op->action.node, op->action.plugin, &ids);
     free(op->asked);
     op->asked_count = 0;
-    op->asked = xcalloc((size_t)count + 1, sizeof *op->asked);
-    for (uint32_t i = 0; op->asked != NULL && i < count; i++) {
+    op->asked = xcalloc(count, sizeof *op->asked);
+    for (uint32_t i = 0; i < count; i++) {
         const struct wire_update *update = real_texts_get(backend->options.texts, ids[i]);
         if (update != NULL) {
             op->asked[op->asked_count++] = *update;
         }
     }
-    return op->asked != NULL;
 }
 
 bool request_plugin_send(struct real_backend *backend, struct op *op)
@@ -46,8 +45,8 @@ bool request_plugin_send(struct real_backend *backend, struct op *op)
          real_view_busy(backend->view, action->node))) {
         return false; /* an installer whose answer nobody heard is perhaps still at work */
     }
-    if (!scan && !collect_asked(backend, op)) {
-        return false;
+    if (!scan) {
+        collect_asked(backend, op);
     }
     struct wire_request request = {
         .verb = verbs[action->kind],
@@ -74,8 +73,8 @@ bool request_plugin_send(struct real_backend *backend, struct op *op)
 static void refuse(struct real_backend *backend, struct op *op, char *why)
 {
     uint32_t node = op->action.node;
-    struct wire_request cancel = {.verb = WIRE_CANCEL, .target = op->parts[0].n};
-    real_texts_failed(backend->options.texts, node, 0, wire_text(why), NULL);
+    struct wire_request cancel = {.verb = WIRE_CANCEL, .target = op->n};
+    real_texts_failed(backend->options.texts, node, 0, why, NULL);
     backend_say(backend, node, why);
     link_send(&backend->links[node], &cancel);
     op->update_count = 0;
@@ -142,15 +141,7 @@ void request_plugin_update(struct real_backend *backend, struct op *op,
         refuse(backend, op, xasprintf("offers more than %u updates", PLUGIN_UPDATES_MAX));
         return;
     }
-    if ((op->update_count & (op->update_count - 1)) == 0) { /* a power of two: full */
-        size_t capacity = op->update_count == 0 ? 1 : 2 * (size_t)op->update_count;
-        struct cau_update *longer = xrealloc(op->updates, capacity * sizeof *longer);
-        if (longer == NULL) {
-            abort(); /* an update that is forgotten would be taken for one that is not there */
-        }
-        op->updates = longer;
-    }
-    op->updates[op->update_count++] = taken;
+    *ARRAY_APPEND(op->updates, op->update_count) = taken;
 }
 
 /* Pins what was offered. True: this node offers another version of something than the first one
@@ -181,11 +172,8 @@ static bool pin_updates(struct real_backend *backend, const struct op *op, bool 
 static void offer(struct real_backend *backend, const struct op *op,
                   enum cau_update_outcome outcome)
 {
-    CAU_OWNED uint64_t *ids = xcalloc((size_t)op->update_count + 1, sizeof *ids);
+    CAU_OWNED uint64_t *ids = xcalloc(op->update_count, sizeof *ids);
     uint32_t count = 0;
-    if (ids == NULL) {
-        abort();
-    }
     for (uint32_t i = 0; i < op->update_count; i++) {
         if (op->updates[i].outcome == outcome) {
             ids[count++] = op->updates[i].id;
@@ -216,7 +204,6 @@ void request_scanned(struct real_backend *backend, struct op *op)
     if (pin_updates(backend, op, op->pinned) && !op->pinned) {
         op->pinned = true;
         op->step = OP_QUEUED;
-        op->part_count = 0;
         if (!request_send(backend, op)) {
             op_finish(op, CAU_RC_UNKNOWN, 0);
         }

@@ -98,8 +98,8 @@ struct service_counts {
 };
 
 /* A snapshot has its services: snapshot.services, and snapshot.planned for where the scheduler is
- * taking them. This reads the end state of any answer of crm_simulate. Returns 0, -EAGAIN when it
- * is no such XML, or -ENOMEM; services_clear is due in each case. */
+ * taking them. This reads the end state of any answer of crm_simulate. Returns 0, or -EAGAIN when
+ * it is no such XML; services_clear is due in each case. */
 int services_parse_what_if(struct services *ret, const char *simulate_xml);
 void services_clear(struct services *services);
 

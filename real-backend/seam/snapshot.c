@@ -2,10 +2,9 @@
 #include "real-backend/seam/snapshot_xml.h"
 
 #include "core/driver/words.h"
-#include "core/util/alloc.h"
+#include "core/util/strv.h"
 #include "real-backend/node/cluster/store.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -22,32 +21,25 @@ bool snapshot_has_word(const char *list, const char *word)
     return false;
 }
 
-bool snapshot_add_word(char **list, const char *word)
+void snapshot_add_word(char **list, const char *word)
 {
-    if (snapshot_has_word(*list, word)) {
-        return true;
+    if (!snapshot_has_word(*list, word)) {
+        const char *old = wire_text(*list);
+        cau_replace(list, xasprintf("%s%s%s", old, *old == '\0' ? "" : " ", word));
     }
-    const char *old = wire_text(*list);
-    char *longer = xasprintf("%s%s%s", old, *old == '\0' ? "" : " ", word);
-    if (longer == NULL) {
-        return false;
-    }
-    cau_replace(list, longer);
-    return true;
 }
 
 char *snapshot_not_promoted(const struct snapshot *snapshot, const char *away)
 {
-    CAU_OWNED char *words = xstrdup(away);
-    char *rest = words, *word, *list = xstrdup("");
-    bool whole = words != NULL && list != NULL;
-    while (whole && (word = strsep(&rest, " ")) != NULL) {
-        bool stays = strstr(word, STORE_PROMOTED) != NULL ||
-                     snapshot_has_word(snapshot->with_promoted, word);
-        whole = *word == '\0' || stays || snapshot_add_word(&list, word);
-    }
-    if (!whole) {
-        cau_replace(&list, NULL);
+    STRV roles = {0};
+    strv_split(&roles, away, " ");
+    char *list = xstrdup("");
+    for (uint32_t i = 0; i < roles.count; i++) {
+        const char *role = roles.list[i];
+        if (strstr(role, STORE_PROMOTED) == NULL &&
+            !snapshot_has_word(snapshot->with_promoted, role)) {
+            snapshot_add_word(&list, role);
+        }
     }
     return list;
 }
@@ -102,13 +94,7 @@ struct snapshot_node *snapshot_add_node(struct snapshot *snapshot, const char *n
     if (node != NULL) {
         return node;
     }
-    struct snapshot_node *longer =
-        xrealloc(snapshot->nodes, (snapshot->node_count + 1) * sizeof *longer);
-    if (longer == NULL) {
-        return NULL;
-    }
-    snapshot->nodes = longer;
-    node = &longer[snapshot->node_count];
+    node = ARRAY_APPEND(snapshot->nodes, snapshot->node_count);
     *node = (struct snapshot_node){.name = xstrdup(name),
                                    .id = xstrdup(id == NULL ? name : id),
                                    .site = xstrdup(""),
@@ -116,13 +102,10 @@ struct snapshot_node *snapshot_add_node(struct snapshot *snapshot, const char *n
                                    .note = xstrdup(""),
                                    .mark = xstrdup(""),
                                    .node_state = xstrdup("")};
-    node->facts.node = snapshot->node_count++;
+    node->facts.node = snapshot->node_count - 1;
     node->facts.clean = true; /* nobody waits for the fencing of one that nobody has heard of */
     node->facts.storage_ok = true;
-    bool whole = node->name != NULL && node->id != NULL && node->site != NULL &&
-                 node->away != NULL && node->note != NULL && node->mark != NULL &&
-                 node->node_state != NULL;
-    return whole ? node : NULL;
+    return node;
 }
 
 /* ---- what runs on them ---- */

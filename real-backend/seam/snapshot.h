@@ -57,8 +57,7 @@ struct snapshot {
 
 /* Reads what one member's tools printed. Returns 0, -EAGAIN when it is not whole (a tool did not
  * answer, or the membership changed meanwhile), -ENOTSUP when Corosync there counts no votes,
- * -EFBIG with `refusal` when the CIB exceeds a limit, -ENOMEM. After any return snapshot_done is
- * allowed. */
+ * -EFBIG with `refusal` when the CIB exceeds a limit. After any return snapshot_done is allowed. */
 int snapshot_read(struct snapshot *ret, const struct wire_cluster *cluster);
 void snapshot_done(struct snapshot *snapshot);
 
@@ -78,13 +77,12 @@ struct snapshot_node *snapshot_find_node(const struct snapshot *snapshot, const 
 int snapshot_then(struct snapshot *ret, const char *simulate_xml);
 
 /* The roles of `node` that would be active nowhere, by crm_simulate's XML: apart by blanks,
- * malloc'd;
- * "" = every one has a place; NULL: no memory, or no such XML. Instances of clones do not count. */
+ * malloc'd; "" = every one has a place; NULL: no such XML. Instances of clones do not count. */
 char *snapshot_homeless(const struct snapshot *snapshot, const char *node,
                         const char *simulate_xml);
 
 /* Of a list of drained roles those to bring back when what was promoted stays where it went;
- * malloc'd, NULL: no memory. */
+ * malloc'd. */
 char *snapshot_not_promoted(const struct snapshot *snapshot, const char *away);
 
 /* The 64 bits of a boot id's first 16 hexadecimal digits; 0 when it is none. */

@@ -2,7 +2,7 @@
  * print, and the store of a machine without Pacemaker. */
 #include "real-backend/seam/snapshot_xml.h"
 
-#include "core/util/alloc.h"
+#include "core/util/strv.h"
 #include "real-backend/node/cluster/store.h"
 
 #include <errno.h>
@@ -17,14 +17,12 @@
 /* The value behind "NAME:" at the start of a line, or NULL. */
 static const char *after(const char *text, const char *name)
 {
-    size_t size = strlen(name);
-    for (const char *line = text; line != NULL && *line != '\0';) {
-        if (strncmp(line, name, size) == 0 && line[size] == ':') {
-            const char *value = line + size + 1;
-            return value + strspn(value, " \t");
+    const char *line;
+    for (size_t size; next_line(&text, &line, &size);) {
+        const char *rest = skip_prefix(line, name);
+        if (rest != NULL && *rest == ':') {
+            return rest + 1 + strspn(rest + 1, " \t");
         }
-        line = strchr(line, '\n');
-        line = line == NULL ? NULL : line + 1;
     }
     return NULL;
 }
@@ -140,14 +138,14 @@ static bool is_member(const struct member *member, const struct snapshot_node *n
 /* Who the reporter is, and the votes of the nodes: as configured, and as they are for those
  * present. Without a nodelist (multicast, before Corosync 3) each node that is not there has one.
  */
-static bool read_nodelist(struct snapshot *snapshot, const char *nodelist, const char *quorum)
+static void read_nodelist(struct snapshot *snapshot, const char *nodelist, const char *quorum)
 {
     size_t lines = 1; /* each names at most one more member */
     for (const char *at = nodelist; (at = strchr(at, '\n')) != NULL; at++) {
         lines++;
     }
     CAU_OWNED struct member *members = xcalloc(lines, sizeof *members);
-    uint32_t count = members == NULL ? 0 : read_members(members, nodelist);
+    uint32_t count = read_members(members, nodelist);
     uint32_t reporter = number_after(quorum, "Node ID");
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         struct snapshot_node *node = &snapshot->nodes[i];
@@ -167,7 +165,6 @@ static bool read_nodelist(struct snapshot *snapshot, const char *nodelist, const
         node->facts.votes = (uint16_t)votes;
         snapshot->observer.node = voter && id == reporter ? i : snapshot->observer.node;
     }
-    return members != NULL;
 }
 
 /* The value behind "KEY (str) = ", up to the end of its line; NULL: it is not there. */
@@ -187,8 +184,8 @@ static unsigned long member_id(const struct snapshot_node *node)
 static uint32_t tie_breaker_of(const struct snapshot *snapshot, const char *nodelist)
 {
     const char *said = configured(nodelist, "quorum.auto_tie_breaker_node (str) = ");
-    bool lowest = said == NULL || strncmp(said, "lowest", 6) == 0;
-    bool highest = !lowest && strncmp(said, "highest", 7) == 0;
+    bool lowest = said == NULL || starts_with(said, "lowest");
+    bool highest = !lowest && starts_with(said, "highest");
     unsigned long best = 0, id;
     uint32_t found = CAU_NO_NODE;
     for (uint32_t i = 0; (lowest || highest) && i < snapshot->node_count; i++) {
@@ -209,25 +206,22 @@ static uint32_t tie_breaker_of(const struct snapshot *snapshot, const char *node
 }
 
 /* A cluster that has no name in its CIB is called as in corosync.conf, or like its first node. */
-static bool name_cluster(struct snapshot *snapshot, const char *nodelist)
+static void name_cluster(struct snapshot *snapshot, const char *nodelist)
 {
     const char *name = configured(nodelist, "totem.cluster_name (str) = ");
-    bool named = *snapshot->cluster_name != '\0';
-    if (!named && name != NULL) {
+    if (*snapshot->cluster_name == '\0' && name != NULL) {
         cau_replace(&snapshot->cluster_name, xstrndup(name, strcspn(name, "\n")));
-        named = snapshot->cluster_name == NULL || *snapshot->cluster_name != '\0';
     }
-    if (!named && snapshot->node_count > 0) {
+    if (*snapshot->cluster_name == '\0' && snapshot->node_count > 0) {
         cau_replace(&snapshot->cluster_name, xstrdup(snapshot->nodes[0].name));
     }
-    return snapshot->cluster_name != NULL;
 }
 
 /* Corosync without votequorum tells of a membership and of no votes. */
 static bool counts_votes(const char *quorum)
 {
     const char *provider = after(quorum, "Quorum provider");
-    return provider == NULL || strncmp(provider, "corosync_votequorum", 19) == 0;
+    return provider == NULL || starts_with(provider, "corosync_votequorum");
 }
 
 static int read_cluster(struct snapshot *ret, const struct wire_cluster *cluster)
@@ -246,21 +240,22 @@ static int read_cluster(struct snapshot *ret, const struct wire_cluster *cluster
         return -EAGAIN;
     }
     const char *quorate = after(quorum, "Quorate");
-    ret->observer.quorate = quorate != NULL && strncmp(quorate, "Yes", 3) == 0;
+    ret->observer.quorate = quorate != NULL && starts_with(quorate, "Yes");
     read_votes(&ret->votes, quorum);
     if (ret->votes.needed == 0 || ret->votes.members == 0) {
         return -EAGAIN;
     }
     int rc = snapshot_xml_read(ret, cluster);
-    if (rc == 0 &&
-        !(read_nodelist(ret, cluster->nodelist, quorum) && name_cluster(ret, cluster->nodelist))) {
-        rc = -ENOMEM;
+    if (rc < 0) {
+        return rc;
     }
-    ret->tie_breaker = rc == 0 ? tie_breaker_of(ret, cluster->nodelist) : CAU_NO_NODE;
-    if (rc == 0 && !wire_lock_scan(ret->lock_text, &ret->lock)) {
+    read_nodelist(ret, cluster->nodelist, quorum);
+    name_cluster(ret, cluster->nodelist);
+    ret->tie_breaker = tie_breaker_of(ret, cluster->nodelist);
+    if (!wire_lock_scan(ret->lock_text, &ret->lock)) {
         ret->lock = (struct cau_lock){0}; /* whoever writes is refused, and told the text */
     }
-    return rc;
+    return 0;
 }
 
 /* ---- without Pacemaker ---- */
@@ -271,34 +266,27 @@ static int read_store(struct snapshot *ret, const struct wire_node *self,
     struct node_store store;
     CAU_AT_END(cau_pool_done) struct cau_pool pool = {0};
     CAU_OWNED char *why = NULL;
-    char done[24];
-    int rc = -EAGAIN;
-    if (node_store_scan(wire_text(cluster->store), &store, &pool, &why)) {
-        struct snapshot_node *node = snapshot_add_node(ret, wire_text(self->name), "1");
-        snprintf(done, sizeof done, "%llu", (unsigned long long)store.ack);
-        snapshot_read_request(&ret->request, store.request, done);
-        ret->cluster_name = xstrdup(wire_text(self->name));
-        ret->lock_text = xstrdup(wire_text(store.lock));
-        ret->progress = xstrdup(wire_text(store.progress));
-        ret->holder = xstrdup(wire_text(cluster->holder));
-        ret->votes = (struct cau_votes){.expected = 1, .total = 1, .needed = 1, .members = 1};
-        ret->observer = (struct cau_observer){.ring = NO_RING, .node = 0, .quorate = true};
-        ret->idle = true;
-        bool whole = node != NULL && ret->cluster_name != NULL && ret->lock_text != NULL &&
-                     ret->progress != NULL && ret->holder != NULL;
-        if (whole) {
-            bool ours = wire_text(store.by)[0] != '\0' && (store.standby || store.maintenance);
-            node->facts.member = true;
-            node->facts.votes = 1;
-            node->facts.standby = ours ? CAU_STANDBY_OURS : CAU_STANDBY_NO;
-            node->facts.maintenance = store.maintenance;
-            node->undrained = ours && store.maintenance;
-            cau_replace(&node->mark, xstrdup(wire_text(store.by)));
-            whole = node->mark != NULL && wire_lock_scan(ret->lock_text, &ret->lock);
-        }
-        rc = whole ? 0 : -ENOMEM;
+    if (!node_store_scan(wire_text(cluster->store), &store, &pool, &why)) {
+        return -EAGAIN;
     }
-    return rc;
+    struct snapshot_node *node = snapshot_add_node(ret, wire_text(self->name), "1");
+    CAU_OWNED char *done = xasprintf("%llu", (unsigned long long)store.ack);
+    snapshot_read_request(&ret->request, store.request, done);
+    ret->cluster_name = xstrdup(wire_text(self->name));
+    ret->lock_text = xstrdup(wire_text(store.lock));
+    ret->progress = xstrdup(wire_text(store.progress));
+    ret->holder = xstrdup(wire_text(cluster->holder));
+    ret->votes = (struct cau_votes){.expected = 1, .total = 1, .needed = 1, .members = 1};
+    ret->observer = (struct cau_observer){.ring = NO_RING, .node = 0, .quorate = true};
+    ret->idle = true;
+    bool ours = wire_text(store.by)[0] != '\0' && (store.standby || store.maintenance);
+    node->facts.member = true;
+    node->facts.votes = 1;
+    node->facts.standby = ours ? CAU_STANDBY_OURS : CAU_STANDBY_NO;
+    node->facts.maintenance = store.maintenance;
+    node->undrained = ours && store.maintenance;
+    cau_replace(&node->mark, xstrdup(wire_text(store.by)));
+    return wire_lock_scan(ret->lock_text, &ret->lock) ? 0 : -EAGAIN;
 }
 
 /* ---- life ---- */
@@ -314,12 +302,16 @@ int snapshot_read_file(struct snapshot *ret, const struct wire_cluster *cluster)
     const char *nodelist = wire_text(cluster->nodelist);
     *ret = (struct snapshot){.observer.node = CAU_NO_NODE};
     int rc = snapshot_xml_read(ret, cluster);
-    bool whole = rc != 0 || (read_nodelist(ret, nodelist, "") && name_cluster(ret, nodelist));
+    if (rc < 0) {
+        return rc;
+    }
+    read_nodelist(ret, nodelist, "");
+    name_cluster(ret, nodelist);
     for (uint32_t i = 0; *nodelist == '\0' && i < ret->node_count; i++) {
         struct cau_node_facts *facts = &ret->nodes[i].facts; /* also where ids are no numbers */
         facts->votes = facts->kind == CAU_KIND_MEMBER;
     }
-    return whole ? rc : -ENOMEM;
+    return 0;
 }
 
 int snapshot_read_look(struct snapshot *ret, const struct wire_look *look, bool clusterless)

@@ -1,14 +1,13 @@
 /* Taking apart the XML of Pacemaker's tools: see snapshot.h.
  *
  * The trees are small and their depth is known: an attribute by name, a child by name, and loops
- * are enough. What fails for want of memory is counted and told at the end. */
+ * are enough. */
 #include "real-backend/seam/snapshot_xml.h"
 
-#include "core/util/alloc.h"
+#include "core/util/strv.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/seam/nvpair.h"
 #include "real-backend/seam/services/services_xml.h"
-#include "real-backend/seam/snapshot_ties.h"
 
 #include <errno.h>
 #include <libxml/tree.h>
@@ -46,17 +45,10 @@ static const char *stored_value(const xmlNode *options, const char *id)
     return NULL;
 }
 
-/* A copy of the text, "" for NULL; no memory is told in *ret_failed. */
-static char *copy(const char *text, bool *ret_failed)
+/* NULL becomes "". */
+static void replace(char **text, const char *with)
 {
-    char *made = xstrdup(wire_text(text));
-    *ret_failed = *ret_failed || made == NULL;
-    return made;
-}
-
-static void replace(char **text, const char *with, bool *ret_failed)
-{
-    cau_replace(text, copy(with, ret_failed));
+    cau_replace(text, xstrdup(wire_text(with)));
 }
 
 /* ---- nodes ---- */
@@ -73,7 +65,7 @@ static uint32_t feature_set(const char *text)
 /* The mark says whose standby it is, the node's own attributes whether it still is one. A node
  * taken out without draining is in maintenance instead; if somebody has added the other of the
  * two, STORE_UNDRAINED says which is ours. */
-static void read_attributes(struct snapshot_node *node, const xmlNode *from_node, bool *ret_failed)
+static void read_attributes(struct snapshot_node *node, const xmlNode *from_node)
 {
     const char *mark = wire_text(nvpair(from_node, STORE_BY));
     bool marked = *mark != '\0';
@@ -84,12 +76,12 @@ static void read_attributes(struct snapshot_node *node, const xmlNode *from_node
         node->facts.standby = CAU_STANDBY_OURS;
     }
     node->facts.storage_ok = !nvpair_is(from_node, "caucus-storage", "degraded");
-    replace(&node->mark, mark, ret_failed);
-    replace(&node->away, nvpair(from_node, STORE_AWAY), ret_failed);
-    replace(&node->note, nvpair(from_node, STORE_SERVICES), ret_failed);
+    replace(&node->mark, mark);
+    replace(&node->away, nvpair(from_node, STORE_AWAY));
+    replace(&node->note, nvpair(from_node, STORE_SERVICES));
     node->updating_suspended = nvpair_is(from_node, STORE_UPDATING, STORE_SUSPENDED);
     node->bypasses_soft_reboot = nvpair_is_true(nvpair(from_node, STORE_BYPASS));
-    replace(&node->site, nvpair(from_node, "site"), ret_failed);
+    replace(&node->site, nvpair(from_node, "site"));
 }
 
 /* The name of a <node>; NULL for a bundle's own guest node, which is only a container. */
@@ -100,27 +92,25 @@ static const char *node_name(const struct snapshot *snapshot, const xmlNode *nod
     return guest != NULL && guest->bundle ? NULL : name;
 }
 
-static void read_cib_nodes(struct snapshot *snapshot, const xmlNode *nodes, bool *ret_failed)
+static void read_cib_nodes(struct snapshot *snapshot, const xmlNode *nodes)
 {
     EACH(at, nodes, "node")
     {
         const char *name = node_name(snapshot, at, "uname");
-        struct snapshot_node *node =
-            name == NULL ? NULL : snapshot_add_node(snapshot, name, xml_attribute(at, "id"));
-        if (node == NULL) {
-            *ret_failed = *ret_failed || name != NULL;
+        if (name == NULL) {
             continue;
         }
+        struct snapshot_node *node = snapshot_add_node(snapshot, name, xml_attribute(at, "id"));
         const char *type = xml_attribute(at, "type");
         node->facts.kind =
             type == NULL || strcmp(type, "member") == 0 ? CAU_KIND_MEMBER : CAU_KIND_REMOTE;
-        read_attributes(node, at, ret_failed);
+        read_attributes(node, at);
     }
 }
 
 /* Attributes that end with the boot: the state that the coordinator told, and storage as its own
  * monitor tells it. */
-static void read_status(struct snapshot *snapshot, const xmlNode *status, bool *ret_failed)
+static void read_status(struct snapshot *snapshot, const xmlNode *status)
 {
     EACH(at, status, "node_state")
     {
@@ -128,7 +118,7 @@ static void read_status(struct snapshot *snapshot, const xmlNode *status, bool *
         struct snapshot_node *node = name == NULL ? NULL : snapshot_find_node(snapshot, name);
         const xmlNode *attributes = xml_child(at, "transient_attributes");
         if (node != NULL && attributes != NULL) {
-            replace(&node->node_state, nvpair(attributes, STORE_STATE), ret_failed);
+            replace(&node->node_state, nvpair(attributes, STORE_STATE));
             node->facts.storage_ok =
                 node->facts.storage_ok && !nvpair_is(attributes, "caucus-storage", "degraded");
         }
@@ -170,18 +160,16 @@ static void read_fencing(struct snapshot *snapshot, const xmlNode *history)
     }
 }
 
-static void read_mon_nodes(struct snapshot *snapshot, const xmlNode *mon, bool *ret_failed)
+static void read_mon_nodes(struct snapshot *snapshot, const xmlNode *mon)
 {
     EACH(at, xml_child(mon, "nodes"), "node")
     {
         const char *name = node_name(snapshot, at, "name");
-        struct snapshot_node *node =
-            name == NULL ? NULL : snapshot_add_node(snapshot, name, xml_attribute(at, "id"));
-        if (node == NULL) {
-            *ret_failed = *ret_failed || name != NULL;
+        if (name == NULL) {
             continue;
         }
-        struct cau_node_facts *facts = &node->facts;
+        struct cau_node_facts *facts =
+            &snapshot_add_node(snapshot, name, xml_attribute(at, "id"))->facts;
         facts->kind = xml_attribute_is(at, "type", "member") ? facts->kind : CAU_KIND_REMOTE;
         facts->member =
             xml_attribute_is(at, "online", "true") && xml_attribute_is(at, "pending", "false");
@@ -212,7 +200,7 @@ struct role {
 
 /* One role on one node; "" = on none. A group is on a node with any of its members. */
 static void add_role(struct snapshot *snapshot, const struct role *role, const char *node,
-                     bool promoted, bool *ret_failed)
+                     bool promoted)
 {
     for (uint32_t i = 0; role->movable && i < snapshot->role_count; i++) {
         struct snapshot_role *old = &snapshot->roles[i];
@@ -221,35 +209,24 @@ static void add_role(struct snapshot *snapshot, const struct role *role, const c
             return;
         }
     }
-    CAU_TEXT(home);
-    if (role->movable) {
-        cau_text_say(&home, role->id);
-    } else if (promoted && role->clone != NULL) {
-        cau_text_printf(&home, "%s" STORE_PROMOTED, role->clone);
-    }
-    struct snapshot_role *longer =
-        xrealloc(snapshot->roles, (snapshot->role_count + 1) * sizeof *longer);
-    if (longer == NULL) {
-        cau_text_done(&home);
-        *ret_failed = true;
-        return;
-    }
-    snapshot->roles = longer;
-    longer[snapshot->role_count++] = (struct snapshot_role){.id = copy(role->id, ret_failed),
-                                                            .node = copy(node, ret_failed),
-                                                            .home = copy(home.data, ret_failed),
-                                                            .movable = role->movable,
-                                                            .promoted = promoted};
+    char *home = role->movable                     ? xstrdup(role->id)
+                 : promoted && role->clone != NULL ? xasprintf("%s" STORE_PROMOTED, role->clone)
+                                                   : xstrdup("");
+    *ARRAY_APPEND(snapshot->roles, snapshot->role_count) =
+        (struct snapshot_role){.id = xstrdup(role->id),
+                               .node = xstrdup(node),
+                               .home = home,
+                               .movable = role->movable,
+                               .promoted = promoted};
 }
 
 static bool is_fencing(const xmlNode *resource)
 {
-    const char *agent = xml_attribute(resource, "resource_agent");
-    return agent != NULL && strncmp(agent, "stonith:", 8) == 0;
+    return starts_with(wire_text(xml_attribute(resource, "resource_agent")), "stonith:");
 }
 
 static void read_resource(struct snapshot *snapshot, const xmlNode *resource,
-                          const struct role *role, bool *ret_failed)
+                          const struct role *role)
 {
     bool promoted = xml_attribute_is(resource, "role", "Promoted") ||
                     xml_attribute_is(resource, "role", "Master");
@@ -260,19 +237,17 @@ static void read_resource(struct snapshot *snapshot, const xmlNode *resource,
         const struct service_guest *guest =
             services_find_guest(&snapshot->services, wire_text(name));
         if (active && name != NULL) {
-            add_role(snapshot, role, guest != NULL && guest->bundle ? guest->host : name, promoted,
-                     ret_failed);
+            add_role(snapshot, role, guest != NULL && guest->bundle ? guest->host : name, promoted);
             anywhere = true;
         }
     }
     if (!anywhere && role->movable) {
-        add_role(snapshot, role, "", false, ret_failed);
+        add_role(snapshot, role, "", false);
     }
 }
 
 /* Resources alone, in groups (moved as a whole), in clones and bundles (not moved by name). */
-static void read_roles(struct snapshot *snapshot, const xmlNode *parent, const struct role *outer,
-                       bool *ret_failed)
+static void read_roles(struct snapshot *snapshot, const xmlNode *parent, const struct role *outer)
 {
     for (const xmlNode *at = parent == NULL ? NULL : parent->children; at; at = at->next) {
         const char *id = at->type == XML_ELEMENT_NODE ? xml_attribute(at, "id") : NULL;
@@ -282,12 +257,12 @@ static void read_roles(struct snapshot *snapshot, const xmlNode *parent, const s
         struct role role = outer == NULL ? (struct role){.id = id, .movable = true} : *outer;
         if (xml_is(at, "resource")) {
             role.id = outer != NULL && outer->movable ? outer->id : id;
-            read_resource(snapshot, at, &role, ret_failed);
+            read_resource(snapshot, at, &role);
             continue;
         }
         role.movable = role.movable && xml_is(at, "group");
         role.clone = xml_is(at, "clone") ? id : role.clone;
-        read_roles(snapshot, at, &role, ret_failed);
+        read_roles(snapshot, at, &role);
     }
 }
 
@@ -336,24 +311,20 @@ static void count_away(const struct snapshot *snapshot, struct snapshot_node *no
 
 /* ---- the cluster ---- */
 
-static void read_config(struct snapshot *snapshot, const xmlNode *config, bool *ret_failed)
+static void read_config(struct snapshot *snapshot, const xmlNode *config)
 {
     const xmlNode *options = xml_child(config, "crm_config");
-    replace(&snapshot->cluster_name, nvpair_value(options, "cluster_property_set", "cluster-name"),
-            ret_failed);
+    replace(&snapshot->cluster_name, nvpair_value(options, "cluster_property_set", "cluster-name"));
     snapshot->enable_soft_reboot =
         nvpair_is_true(nvpair_value(options, "cluster_property_set", STORE_ENABLE_SOFT));
-    replace(&snapshot->lock_text, stored_value(options, STORE_LOCK_ID), ret_failed);
-    replace(&snapshot->progress, stored_value(options, STORE_PROGRESS_ID), ret_failed);
-    replace(&snapshot->holder, stored_value(options, STORE_HOLDER_ID), ret_failed);
+    replace(&snapshot->lock_text, stored_value(options, STORE_LOCK_ID));
+    replace(&snapshot->progress, stored_value(options, STORE_PROGRESS_ID));
+    replace(&snapshot->holder, stored_value(options, STORE_HOLDER_ID));
     snapshot_read_request(&snapshot->request, stored_value(options, STORE_REQUEST_ID),
                           stored_value(options, STORE_ACK_ID));
     EACH(at, xml_child(config, "constraints"), "rsc_location")
     {
-        const char *id = xml_attribute(at, "id");
-        snapshot->constraints_left =
-            snapshot->constraints_left ||
-            (id != NULL && strncmp(id, STORE_BACK, strlen(STORE_BACK)) == 0);
+        snapshot->constraints_left |= starts_with(wire_text(xml_attribute(at, "id")), STORE_BACK);
     }
 }
 
@@ -403,8 +374,7 @@ static bool any_action(const xmlNode *simulate)
 /* ---- health ---- */
 
 /* Instances of a clone may be stopped: there are often more of them than nodes in service. */
-static void read_unwell(struct snapshot *snapshot, const xmlNode *parent, bool cloned,
-                        bool *ret_failed)
+static void read_unwell(struct snapshot *snapshot, const xmlNode *parent, bool cloned)
 {
     for (const xmlNode *at = parent == NULL ? NULL : parent->children; at; at = at->next) {
         const char *id = at->type == XML_ELEMENT_NODE ? xml_attribute(at, "id") : NULL;
@@ -415,15 +385,15 @@ static void read_unwell(struct snapshot *snapshot, const xmlNode *parent, bool c
                        xml_attribute_is(at, "managed", "true") &&
                        strcasecmp(wire_text(xml_attribute(at, "target_role")), "Stopped") != 0;
         if (!xml_is(at, "resource")) {
-            read_unwell(snapshot, at, cloned || !xml_is(at, "group"), ret_failed);
+            read_unwell(snapshot, at, cloned || !xml_is(at, "group"));
         } else if (missing || xml_attribute_is(at, "failed", "true") ||
                    xml_attribute_is(at, "blocked", "true")) {
-            *ret_failed |= !snapshot_add_word(&snapshot->unwell, id);
+            snapshot_add_word(&snapshot->unwell, id);
         }
     }
 }
 
-static void read_fail_counts(struct snapshot *snapshot, const xmlNode *history, bool *ret_failed)
+static void read_fail_counts(struct snapshot *snapshot, const xmlNode *history)
 {
     EACH(node, history, "node")
     {
@@ -432,7 +402,7 @@ static void read_fail_counts(struct snapshot *snapshot, const xmlNode *history, 
             if (xml_attribute(at, "fail-count") != NULL) {
                 CAU_OWNED char *word = xasprintf("%s@%s", wire_text(xml_attribute(at, "id")),
                                                  wire_text(xml_attribute(node, "name")));
-                *ret_failed |= !snapshot_add_word(&snapshot->fail_counts, word);
+                snapshot_add_word(&snapshot->fail_counts, word);
             }
         }
     }
@@ -440,26 +410,21 @@ static void read_fail_counts(struct snapshot *snapshot, const xmlNode *history, 
 
 /* ---- all of it ---- */
 
-static bool read_trees(struct snapshot *ret, const xmlNode *cib, const xmlNode *mon,
+static void read_trees(struct snapshot *ret, const xmlNode *cib, const xmlNode *mon,
                        const xmlNode *simulate)
 {
-    bool failed = !services_parse_status(&ret->services, mon);
-    if (failed) {
-        return false;
-    }
+    services_parse_status(&ret->services, mon);
     const xmlNode *config = xml_child(cib, "configuration"), *status = xml_child(cib, "status");
-    read_cib_nodes(ret, xml_child(config, "nodes"), &failed);
-    read_mon_nodes(ret, mon, &failed);
-    read_status(ret, status, &failed);
-    read_config(ret, config, &failed);
-    snapshot_read_ties(ret, config, &failed);
-    read_roles(ret, xml_child(mon, "resources"), NULL, &failed);
-    read_unwell(ret, xml_child(mon, "resources"), false, &failed);
-    read_fail_counts(ret, xml_child(mon, "node_history"), &failed);
-    if (failed || !services_parse_cib(&ret->services, cib) ||
-        !services_parse_status(&ret->planned, xml_child(simulate, "revised_cluster_status"))) {
-        return false;
-    }
+    read_cib_nodes(ret, xml_child(config, "nodes"));
+    read_mon_nodes(ret, mon);
+    read_status(ret, status);
+    read_config(ret, config);
+    snapshot_read_ties(ret, config);
+    read_roles(ret, xml_child(mon, "resources"), NULL);
+    read_unwell(ret, xml_child(mon, "resources"), false);
+    read_fail_counts(ret, xml_child(mon, "node_history"));
+    services_parse_cib(&ret->services, cib);
+    services_parse_status(&ret->planned, xml_child(simulate, "revised_cluster_status"));
     drop_nowhere(ret);
     for (uint32_t i = 0; i < ret->node_count; i++) {
         count_away(ret, &ret->nodes[i]);
@@ -468,63 +433,56 @@ static bool read_trees(struct snapshot *ret, const xmlNode *cib, const xmlNode *
                                         "maintenance-mode", "true");
     snapshot_count_roles(ret);
     ret->idle = !any_action(simulate) && !any_pending(ret, status);
-    return true;
 }
 
 int snapshot_xml_read(struct snapshot *ret, const struct wire_cluster *cluster)
 {
     CAU_OWNED char *why = NULL;
-    xmlDoc *cib = xml_read(cluster->cib, 0, &why), *mon = xml_parse(cluster->mon);
-    xmlDoc *simulate = xml_parse(cluster->simulate), *fencing = xml_parse(cluster->fencing);
-    int rc = -EAGAIN;
+    XML_OWNED *cib = xml_read(cluster->cib, 0, &why), *mon = xml_parse(cluster->mon);
+    XML_OWNED *simulate = xml_parse(cluster->simulate), *fencing = xml_parse(cluster->fencing);
     if (why != NULL) {
         ret->refusal = xasprintf("the CIB: %s", why);
-        rc = -EFBIG;
-    } else if (xml_child(xml_child(xml_root(cib), "configuration"), "nodes") != NULL &&
-               xml_child(xml_root(mon), "nodes") != NULL &&
-               xml_child(xml_root(simulate), "actions") != NULL) {
-        rc = read_trees(ret, xml_root(cib), xml_root(mon), xml_root(simulate)) ? 0 : -ENOMEM;
-        read_fencing(ret, xml_root(fencing));
+        return -EFBIG;
     }
-    xmlFreeDoc(cib);
-    xmlFreeDoc(mon);
-    xmlFreeDoc(simulate);
-    xmlFreeDoc(fencing);
-    return rc;
+    if (xml_child(xml_child(xml_root(cib), "configuration"), "nodes") == NULL ||
+        xml_child(xml_root(mon), "nodes") == NULL ||
+        xml_child(xml_root(simulate), "actions") == NULL) {
+        return -EAGAIN;
+    }
+    read_trees(ret, xml_root(cib), xml_root(mon), xml_root(simulate));
+    read_fencing(ret, xml_root(fencing));
+    return 0;
 }
 
 /* ---- what would happen ---- */
 
 int snapshot_then(struct snapshot *ret, const char *simulate_xml)
 {
-    xmlDoc *doc = xml_parse(simulate_xml);
+    XML_OWNED *doc = xml_parse(simulate_xml);
     const xmlNode *then = xml_child(xml_root(doc), "revised_cluster_status");
     *ret = (struct snapshot){0};
-    bool failed = then != NULL && !services_parse_status(&ret->services, then);
-    if (then != NULL && !failed) {
-        read_roles(ret, xml_child(then, "resources"), NULL, &failed);
-        if (!failed) {
-            drop_nowhere(ret);
-        }
+    if (then == NULL) {
+        return -EAGAIN;
     }
-    xmlFreeDoc(doc);
-    return then == NULL ? -EAGAIN : failed ? -ENOMEM : 0;
+    services_parse_status(&ret->services, then);
+    read_roles(ret, xml_child(then, "resources"), NULL);
+    drop_nowhere(ret);
+    return 0;
 }
 
 char *snapshot_homeless(const struct snapshot *snapshot, const char *node, const char *simulate_xml)
 {
-    struct snapshot after;
-    bool failed = snapshot_then(&after, simulate_xml) != 0;
-    char *list = failed ? NULL : xstrdup("");
-    for (uint32_t i = 0; list != NULL && i < snapshot->role_count; i++) {
+    CAU_AT_END(snapshot_done) struct snapshot after;
+    if (snapshot_then(&after, simulate_xml) != 0) {
+        return NULL;
+    }
+    char *list = xstrdup("");
+    for (uint32_t i = 0; i < snapshot->role_count; i++) {
         const struct snapshot_role *role = &snapshot->roles[i];
-        bool nowhere = role->movable && strcmp(role->node, node) == 0 &&
-                       is_on(&after, role->home, strlen(role->home), "");
-        failed = failed || (nowhere && !snapshot_add_word(&list, role->id));
+        if (role->movable && strcmp(role->node, node) == 0 &&
+            is_on(&after, role->home, strlen(role->home), "")) {
+            snapshot_add_word(&list, role->id);
+        }
     }
-    if (failed) {
-        cau_replace(&list, NULL);
-    }
-    snapshot_done(&after);
     return list;
 }

@@ -6,10 +6,10 @@
 #include "real-backend/seam/snapshot.h"
 
 /* Nodes, roles, options, lock, request: from `cib`, `mon` and `simulate`. Returns 0, -EAGAIN when
- * one of them is no such XML, -EFBIG as snapshot_read, -ENOMEM. */
+ * one of them is no such XML, -EFBIG as snapshot_read. */
 int snapshot_xml_read(struct snapshot *ret, const struct wire_cluster *cluster);
 
-/* The node of that name, added at the end when it is not there; NULL: no memory. */
+/* The node of that name, added at the end when it is not there. */
 struct snapshot_node *snapshot_add_node(struct snapshot *snapshot, const char *name,
                                         const char *id);
 
@@ -21,7 +21,7 @@ void snapshot_read_request(struct cau_request *ret, const char *text, const char
 
 /* Is `word` one of the list's words, which stand apart by blanks? */
 bool snapshot_has_word(const char *list, const char *word);
-/* Adds a word to a malloc'd list (or NULL) unless it is there; false: no memory. */
-bool snapshot_add_word(char **list, const char *word);
+/* Adds a word to a malloc'd list (or NULL) unless it is there. */
+void snapshot_add_word(char **list, const char *word);
 
 #endif

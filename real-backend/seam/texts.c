@@ -94,28 +94,13 @@ static const struct cau_field list_line[] = {
 };
 TABLE(static, struct line, line);
 
-static void *checked(void *memory)
-{
-    if (memory == NULL) {
-        abort(); /* a run that cannot say what it installs must not go on */
-    }
-    return memory;
-}
-
-static char *copy(const char *text)
-{
-    return text == NULL ? NULL : checked(xstrdup(text));
-}
-
 static void say(struct real_texts *texts, const struct line *line)
 {
     if (texts->append != NULL) {
         CAU_TEXT(text);
         cau_fields_write(&text, &cau_fields_line, line);
         cau_text_say(&text, "\n");
-        if (!text.failed) {
-            texts->append(texts->ctx, text.data, text.size);
-        }
+        texts->append(texts->ctx, text.data, text.size);
     }
 }
 
@@ -145,18 +130,20 @@ static struct known *entry_of(const struct real_texts *texts, uint64_t id)
 static void insert(struct real_texts *texts, uint64_t id, uint8_t plugin,
                    const struct wire_update *update)
 {
-    struct known *entry = checked(xcalloc(1, sizeof *entry));
+    struct known *entry = xcalloc(1, sizeof *entry);
     entry->id = id;
     entry->plugin = plugin;
     entry->update = *update;
-    entry->update.id = copy(update->id);
-    entry->update.name = copy(wire_text(update->name));
-    entry->update.version = copy(wire_text(update->version));
-    entry->update.title = copy(wire_text(update->title));
-    entry->update.description = copy(wire_text(update->description));
+    entry->update.id = xstrdup(update->id);
+    entry->update.name = xstrdup(wire_text(update->name));
+    entry->update.version = xstrdup(wire_text(update->version));
+    entry->update.title = xstrdup(wire_text(update->title));
+    entry->update.description = xstrdup(wire_text(update->description));
     entry->update.error = 0;
     entry->update.outcome = 0;
-    checked(tsearch(entry, &texts->entries, by_id));
+    if (tsearch(entry, &texts->entries, by_id) == NULL) {
+        out_of_memory();
+    }
     say(texts, &(struct line){.id = id,
                               .plugin = plugin,
                               .update = entry->update.id,
@@ -204,9 +191,8 @@ const char *real_texts_pin(struct real_texts *texts, uint8_t plugin, const char 
             return pins->list[i].value;
         }
     }
-    pins->list = checked(xrealloc(pins->list, (pins->count + 1) * sizeof *pins->list));
-    struct wire_pair *pin = &pins->list[pins->count++];
-    *pin = (struct wire_pair){.name = copy(name), .value = copy(version)};
+    struct wire_pair *pin = ARRAY_APPEND(pins->list, pins->count);
+    *pin = (struct wire_pair){.name = xstrdup(name), .value = xstrdup(version)};
     say(texts,
         &(struct line){.plugin = plugin, .pin = name, .version = version, .node = CAU_NO_NODE});
     return pin->value;
@@ -236,16 +222,14 @@ void real_texts_offer(struct real_texts *texts, uint32_t node, uint8_t plugin,
 {
     struct offer *offer = offer_of(texts, node, plugin);
     if (offer == NULL) {
-        texts->offers =
-            checked(xrealloc(texts->offers, (texts->offer_count + 1) * sizeof *texts->offers));
-        offer = &texts->offers[texts->offer_count++];
+        offer = ARRAY_APPEND(texts->offers, texts->offer_count);
         *offer = (struct offer){.node = node, .plugin = plugin};
     } else if (offer->count == count &&
                (count == 0 || memcmp(offer->updates, updates, count * sizeof *updates) == 0)) {
         return;
     }
-    CAU_OWNED struct ref *refs = checked(xcalloc((size_t)count + 1, sizeof *refs));
-    offer->updates = checked(xrealloc(offer->updates, ((size_t)count + 1) * sizeof *updates));
+    CAU_OWNED struct ref *refs = xcalloc(count, sizeof *refs);
+    offer->updates = xreallocarray(offer->updates, count, sizeof *updates);
     offer->count = count;
     for (uint32_t i = 0; i < count; i++) {
         offer->updates[i] = updates[i];
@@ -270,10 +254,10 @@ bool real_texts_fit(const struct wire_update *update)
     const char *const words[] = {update->id, update->name, update->version, update->title};
     const char *const texts[] = {update->description, update->log};
     bool fit = wire_text(update->id)[0] != '\0';
-    for (size_t i = 0; i < LENGTH(words); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
         fit = fit && strlen(wire_text(words[i])) <= PLUGIN_WORD_MAX;
     }
-    for (size_t i = 0; i < LENGTH(texts); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
         fit = fit && strlen(wire_text(texts[i])) <= PLUGIN_TEXT_MAX;
     }
     return fit;
@@ -288,7 +272,7 @@ static char *cut(const char *text, size_t max)
             size--;
         }
     }
-    return checked(xstrndup(wire_text(text), size));
+    return xstrndup(wire_text(text), size);
 }
 
 static struct failure *failure_of(const struct real_texts *texts, uint32_t node, uint64_t id)
@@ -306,13 +290,10 @@ void real_texts_failed(struct real_texts *texts, uint32_t node, uint64_t id, con
 {
     struct failure *failure = failure_of(texts, node, id);
     if (failure == NULL) {
-        texts->failures = checked(
-            xrealloc(texts->failures, (texts->failure_count + 1) * sizeof *texts->failures));
-        failure = &texts->failures[texts->failure_count++];
-    } else {
-        free(failure->cause);
-        free(failure->log);
+        failure = ARRAY_APPEND(texts->failures, texts->failure_count);
     }
+    free(failure->cause);
+    free(failure->log);
     *failure = (struct failure){
         .id = id, .node = node, .cause = cut(cause, CAUSE_MAX), .log = cut(log, LOG_MAX)};
     say(texts,
@@ -338,8 +319,7 @@ void real_texts_on_line(struct real_texts *texts,
 
 static void take_offer(struct real_texts *texts, const struct line *line)
 {
-    CAU_OWNED uint64_t *updates =
-        checked(xcalloc((size_t)line->offered_count + 1, sizeof *updates));
+    CAU_OWNED uint64_t *updates = xcalloc(line->offered_count, sizeof *updates);
     for (uint32_t i = 0; i < line->offered_count; i++) {
         updates[i] = line->offered[i].id;
     }
@@ -411,7 +391,7 @@ int real_texts_read(struct real_texts *texts, const char *data, size_t size, cha
         size_t length = stop == NULL ? (size_t)(end - at) : (size_t)(stop - at);
         CAU_OWNED char *why = NULL;
         if (length > 0 && !read_line(texts, at, length, &why)) {
-            *reterr_why = xasprintf("line %u: %s", number, why == NULL ? "" : why);
+            *reterr_why = xasprintf("line %u: %s", number, why);
             rc = -EINVAL;
         }
         at += length + 1;

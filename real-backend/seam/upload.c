@@ -1,7 +1,7 @@
 /* See upload.h, and WIRE_SAVE in wire.h. */
 #include "real-backend/seam/upload.h"
 
-#include "core/util/alloc.h"
+#include "core/util/strv.h"
 #include "real-backend/seam/backend.h"
 
 #include <errno.h>
@@ -47,10 +47,7 @@ static struct upload_file *find_or_add(struct real_backend *backend, const char 
     }
     if (*at == NULL) {
         *at = xcalloc(1, sizeof **at + backend->link_count * sizeof(struct copy));
-        if (*at == NULL) {
-            abort(); /* the report would pass for stored without this file */
-        }
-        (*at)->name = xasprintf("%s", name);
+        (*at)->name = xstrdup(name);
     }
     return *at;
 }
@@ -133,7 +130,7 @@ static void send_piece(struct real_backend *backend, struct link *link, struct u
     const struct copy *copy = &file->copies[link->node];
     size_t size = wire_piece_size(file->text + copy->done, file->size - copy->done);
     bool last = copy->done + size == file->size;
-    CAU_OWNED char *piece = xasprintf("%.*s", (int)size, file->text + copy->done);
+    CAU_OWNED char *piece = xstrndup(file->text + copy->done, size);
     struct wire_request request = {.verb = WIRE_SAVE,
                                    .key = backend->uploads.key,
                                    .run = backend->uploads.run,
@@ -181,7 +178,7 @@ void upload_on_end(struct real_backend *backend, uint32_t node, const struct wir
         copy->done = copy->in_place ? copy->done : 0;
         copy->state = COPY_FAILED;
         if (end->code != CAU_RC_STALE) { /* the run reports a lost lock itself */
-            backend_say(backend, node, xasprintf("%s", wire_text(end->text)));
+            backend_say(backend, node, xstrdup(wire_text(end->text)));
         }
     }
 }
@@ -203,7 +200,7 @@ void upload_on_broken(struct real_backend *backend, uint32_t node)
 bool upload_pending(const struct real_backend *backend, const char *prefix)
 {
     for (const struct upload_file *file = backend->uploads.files; file != NULL; file = file->next) {
-        bool meant = strncmp(file->name, prefix, strlen(prefix)) == 0;
+        bool meant = starts_with(file->name, prefix);
         for (uint32_t i = 0; meant && i < backend->link_count; i++) {
             if (is_due(file, i) && link_up(&backend->links[i])) {
                 return true;

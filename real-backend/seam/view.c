@@ -2,8 +2,8 @@
 #include "real-backend/seam/view.h"
 
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "real-backend/seam/snapshot_xml.h"
-#include "real-backend/seam/view_cluster.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -64,9 +64,6 @@ struct real_view *real_view_new(const struct cau_names *names, const char *const
                                 bool clusterless)
 {
     struct real_view *view = xcalloc(1, sizeof *view);
-    if (view == NULL) {
-        return NULL;
-    }
     size_t count = names->node_count;
     view->names = names;
     view->sites = sites;
@@ -77,10 +74,6 @@ struct real_view *real_view_new(const struct cau_names *names, const char *const
     view->facts = xcalloc(count, sizeof *view->facts);
     view->told = xcalloc(count, sizeof *view->told);
     view->listed = xcalloc(count, sizeof *view->listed);
-    if (!view->seen || !view->facts || !view->told || !view->listed) {
-        real_view_free(view);
-        return NULL;
-    }
     for (size_t i = 0; i < count; i++) {
         view->seen[i].bad_since = CAU_NEVER;
     }
@@ -95,7 +88,10 @@ static void drop_snapshot(struct seen *seen)
 
 void real_view_free(struct real_view *view)
 {
-    for (uint32_t i = 0; view != NULL && view->seen != NULL && i < view->names->node_count; i++) {
+    if (view == NULL) {
+        return;
+    }
+    for (uint32_t i = 0; i < view->names->node_count; i++) {
         drop_snapshot(&view->seen[i]);
         free(view->seen[i].boot);
         free(view->seen[i].failed_first);
@@ -104,13 +100,11 @@ void real_view_free(struct real_view *view)
         free(view->seen[i].replication);
         services_clear(&view->seen[i].in_service);
     }
-    if (view != NULL) {
-        free(view->seen);
-        free(view->facts);
-        free(view->told);
-        free(view->listed);
-        free(view);
-    }
+    free(view->seen);
+    free(view->facts);
+    free(view->told);
+    free(view->listed);
+    free(view);
 }
 
 /* ---- what comes in ---- */
@@ -124,8 +118,8 @@ void real_view_set_in_service(struct real_view *view, uint32_t node, const char 
 {
     struct services *services = &view->seen[node].in_service;
     services_clear(services);
-    if (simulate_xml != NULL && services_parse_what_if(services, simulate_xml) != 0) {
-        services_clear(services);
+    if (simulate_xml != NULL) {
+        services_parse_what_if(services, simulate_xml); /* what cannot be read leaves it empty */
     }
 }
 
@@ -153,11 +147,11 @@ void real_view_down(struct real_view *view, uint32_t node)
 /* Did each unit that has failed now fail before the run as well? */
 static bool failed_before(const char *failed, const char *first)
 {
-    CAU_OWNED char *units = xstrdup(wire_text(failed));
-    char *rest = units, *unit;
-    bool all = units != NULL;
-    while (units != NULL && (unit = strsep(&rest, " ")) != NULL) {
-        all = all && (*unit == '\0' || snapshot_has_word(first, unit));
+    STRV units = {0};
+    strv_split(&units, wire_text(failed), " ");
+    bool all = true;
+    for (uint32_t i = 0; i < units.count; i++) {
+        all = all && snapshot_has_word(first, units.list[i]);
     }
     return all;
 }
@@ -368,6 +362,55 @@ void real_view_expire(struct real_view *view, cau_msec since)
 
 /* ---- the view ---- */
 
+static uint32_t larger(uint32_t a, uint32_t b)
+{
+    return a > b ? a : b;
+}
+
+static uint32_t smaller(uint32_t a, uint32_t b)
+{
+    return a < b ? a : b;
+}
+
+/* The strictest of what two members of one partition say: they can disagree for good. */
+static void merge_votes(struct cau_votes *votes, const struct cau_votes *other)
+{
+    votes->auto_tie_breaker = votes->auto_tie_breaker && other->auto_tie_breaker &&
+                              votes->expected == other->expected && votes->needed == other->needed;
+    votes->two_node = votes->two_node && other->two_node;
+    votes->last_man_standing = votes->last_man_standing || other->last_man_standing;
+    votes->allow_downscale = votes->allow_downscale || other->allow_downscale;
+    votes->expected = larger(votes->expected, other->expected);
+    votes->needed = larger(votes->needed, other->needed);
+    votes->members = larger(votes->members, other->members);
+    votes->total = smaller(votes->total, other->total);
+    votes->witness = smaller(votes->witness, other->witness);
+}
+
+static bool same_observers(const struct cau_view *a, const struct cau_view *b)
+{
+    for (uint32_t i = 0; i < a->observer_count && i < b->observer_count; i++) {
+        const struct cau_observer *x = &a->observers[i], *y = &b->observers[i];
+        if (x->ring != y->ring || x->node != y->node || x->quorate != y->quorate) {
+            return false;
+        }
+    }
+    return a->observer_count == b->observer_count;
+}
+
+/* Compares everything but the nodes and the time. */
+static bool same_cluster(const struct cau_view *a, const struct cau_view *b)
+{
+    const struct cau_votes *x = &a->votes, *y = &b->votes;
+    return same_observers(a, b) && a->lock_epoch == b->lock_epoch && x->expected == y->expected &&
+           x->total == y->total && x->needed == y->needed && x->witness == y->witness &&
+           x->members == y->members && x->two_node == y->two_node &&
+           x->auto_tie_breaker == y->auto_tie_breaker &&
+           x->last_man_standing == y->last_man_standing &&
+           x->allow_downscale == y->allow_downscale && a->request.id == b->request.id &&
+           a->cluster_maintenance == b->cluster_maintenance && a->idle == b->idle;
+}
+
 /* The observers whose snapshots there are: those chosen first, a quorate one before another, and
  * whoever spoke last keeps speaking, or hands over to the one with the newer snapshot. */
 static uint8_t find_observers(const struct real_view *view, uint32_t ret[CAU_OBSERVERS_MAX])
@@ -414,7 +457,7 @@ static void join_cluster(struct real_view *view, struct cau_view *ret)
             ret->lock_epoch = snapshot->lock.epoch;
             quorate = snapshot->observer.quorate;
         } else if (snapshot->observer.ring == ret->observers[0].ring) {
-            view_merge_votes(&ret->votes, &snapshot->votes);
+            merge_votes(&ret->votes, &snapshot->votes);
             quorate = quorate && snapshot->observer.quorate;
         }
     }
@@ -470,7 +513,7 @@ bool real_view_take(struct real_view *view, bool whole, cau_msec now, struct cau
             view->listed[fresh.node_count++] = view->facts[i];
         }
     }
-    if (!fresh.whole && fresh.node_count == 0 && view_same_cluster(&fresh, &view->last)) {
+    if (!fresh.whole && fresh.node_count == 0 && same_cluster(&fresh, &view->last)) {
         return false;
     }
     if (fresh.observer_count > 0) { /* else nothing of it counts as told */

@@ -13,7 +13,7 @@
 
 struct real_view;
 
-/* NULL: no memory. `sites` has each node's as known before, or is NULL. Both must live as long. */
+/* `sites` has each node's as known before, or is NULL. Both must live as long. */
 struct real_view *real_view_new(const struct cau_names *names, const char *const *sites,
                                 bool clusterless);
 void real_view_free(struct real_view *view);

@@ -1,7 +1,7 @@
 /* See xml.h. */
 #include "real-backend/seam/xml.h"
 
-#include "core/util/text.h"
+#include "core/util/strv.h"
 
 #include <libxml/SAX2.h>
 #include <libxml/parser.h>
@@ -18,8 +18,7 @@ struct limits {
 static void stop_parser(xmlParserCtxt *parser, char *error)
 {
     struct limits *limits = parser->_private;
-    free(limits->error);
-    limits->error = error;
+    cau_replace(&limits->error, error);
     xmlStopParser(parser);
 }
 
@@ -67,7 +66,7 @@ static char *check_counts(const char *at)
     while (items <= XML_ITEMS_MAX && (at = strchr(at, '<')) != NULL) {
         at++;
         if (*at == '/' || *at == '?' || *at == '!') {
-            at = strncmp(at, "!--", 3) == 0 ? after(at, "-->") : at;
+            at = starts_with(at, "!--") ? after(at, "-->") : at;
             continue;
         }
         size_t attributes = 0;

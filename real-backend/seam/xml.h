@@ -2,6 +2,8 @@
 #ifndef REAL_XML_H
 #define REAL_XML_H
 
+#include "core/util/owned.h"
+
 #include <libxml/tree.h>
 #include <stdbool.h>
 
@@ -16,6 +18,14 @@ xmlDoc *xml_parse(const char *text);
  * limit was exceeded, and else NULL: xmlGetLastError() describes errors of syntax. */
 xmlDoc *xml_read(const char *text, int options, char **reterr_why);
 const xmlNode *xml_root(xmlDoc *doc);
+
+static inline void xml_free_at(xmlDoc **doc)
+{
+    xmlFreeDoc(*doc);
+}
+
+/* A tree that is freed at the end of its block: XML_OWNED *doc = xml_parse(...). */
+#define XML_OWNED CAU_AT_END(xml_free_at) xmlDoc
 
 bool xml_is(const xmlNode *node, const char *name);
 

@@ -13,10 +13,10 @@
 #include "core/util/owned.h"
 #include "core/util/units.h"
 #include "real-backend/testbed/testbed.h"
+#include "real-backend/testbed/up.h"
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define FAULT(kind, word, whom, until, more, effect, begin, end)                                   \
@@ -70,11 +70,8 @@ static void help_fault(void)
 static int give(const char *command, const char *state, const char *order)
 {
     char *why = NULL;
-    CAU_OWNED char *answer = order != NULL ? tb_order(state, &why, "%s", order) : NULL;
-    if (answer == NULL) {
-        return cau_say_why(command, why, CAU_EXIT_FAILED);
-    }
-    return 0;
+    CAU_OWNED char *answer = tb_order(state, &why, "%s", order);
+    return answer != NULL ? 0 : cau_say_why(command, why, CAU_EXIT_FAILED);
 }
 
 int tb_cmd_fault(int argc, char **argv)
@@ -146,14 +143,13 @@ static int heal(const char *state, const struct scenario *s, const char *node, c
 static int heal_all(const char *state, const struct scenario *s, const cJSON *status,
                     const char *only)
 {
-    const cJSON *nodes = json_get(status, "nodes");
     int code = only == NULL ? heal(state, s, NULL, "") : 0;
     bool found = only == NULL;
-    for (const cJSON *n = nodes != NULL ? json_first(nodes) : NULL; n != NULL; n = n->next) {
-        const char *name = json_get(n, "name")->valuestring;
+    JSON_FOR_EACH (n, json_get(status, "nodes")) {
+        const char *name = tb_text(n, "name");
         if (only == NULL || strcmp(only, name) == 0) {
             found = true;
-            int one = heal(state, s, name, json_get(n, "power")->valuestring);
+            int one = heal(state, s, name, tb_text(n, "power"));
             code = one != 0 ? one : code;
         }
     }
@@ -167,7 +163,6 @@ static int heal_all(const char *state, const struct scenario *s, const cJSON *st
 int tb_cmd_heal(int argc, char **argv)
 {
     char *why = NULL;
-    CAU_OWNED char *status = NULL;
     if (argc > 2) {
         fputs("usage: caucus testbed heal [NODE]\n", stderr);
         return CAU_EXIT_USAGE;
@@ -177,12 +172,10 @@ int tb_cmd_heal(int argc, char **argv)
         return cau_say_why("testbed heal", why, CAU_EXIT_UNREACHABLE);
     }
     CAU_OWNED char *path = xasprintf("%s/scenario.json", state);
-    struct scenario *s = path != NULL ? scenario_read_file(path, NULL, &why) : NULL;
-    status = s != NULL ? tb_order(state, &why, "status") : NULL;
-    cJSON *json = status != NULL ? json_parse(status, strlen(status), &why) : NULL;
+    struct scenario *s = scenario_read_file(path, NULL, &why);
+    JSON_OWNED *json = s != NULL ? tb_status(state, &why) : NULL;
     int code = json == NULL ? cau_say_why("testbed heal", why, CAU_EXIT_FAILED)
                             : heal_all(state, s, json, argc == 2 ? argv[1] : NULL);
-    cJSON_Delete(json);
     scenario_free(s);
     return code;
 }

@@ -38,7 +38,7 @@ static const struct {
     {"down", tb_cmd_down, "down", "remove everything"},
 };
 
-#define COMMANDS (sizeof commands / sizeof commands[0])
+#define COMMANDS (ARRAY_SIZE(commands))
 
 static int help(FILE *file, int code)
 {

@@ -1,6 +1,7 @@
 /* The commands' end of the control socket, and where to find it. */
 #include "core/util/json.h"
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "real-backend/testbed/testbed.h"
 #include "real-backend/testbed/up.h"
 
@@ -49,25 +50,25 @@ char *tb_cache(char **reterr_why)
         return NULL;
     }
     const bool by_home = cache == NULL || *cache != '/' || entry != NULL;
-    char *parts[2] = {by_home ? xasprintf("%s/.cache", home) : xasprintf("%s", cache), NULL};
-    parts[1] = parts[0] == NULL ? NULL : xasprintf("%s/caucus", parts[0]);
-    for (size_t i = 0; i < 2 && parts[1] != NULL; i++) {
+    CAU_OWNED char *parent = by_home ? xasprintf("%s/.cache", home) : xstrdup(cache);
+    CAU_OWNED char *own = xasprintf("%s/caucus", parent);
+    const char *const parts[] = {parent, own};
+    for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
         if (mkdir(parts[i], 0755) == 0) {
             tb_give(parts[i]);
         } else if (errno != EEXIST) {
             *reterr_why = xasprintf("%s: %s", parts[i], strerror(errno));
-            cau_replace(&parts[1], NULL);
+            return NULL;
         }
     }
-    free(parts[0]);
-    return parts[1];
+    return xstrdup(own);
 }
 
 /* The keeper holds the lock as long as the testbed lives. */
 bool tb_alive(const char *state)
 {
     CAU_OWNED char *path = xasprintf("%s/lock", state);
-    int lock = path == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC);
+    int lock = open(path, O_RDONLY | O_CLOEXEC);
     if (lock < 0) {
         return false;
     }
@@ -84,11 +85,11 @@ char *tb_state(char **reterr_why)
         state = realpath(named, NULL);
     } else {
         CAU_OWNED char *cache = tb_cache(reterr_why);
-        CAU_OWNED char *link = cache == NULL ? NULL : xasprintf("%s/" TB_CURRENT, cache);
-        state = link == NULL ? NULL : realpath(link, NULL);
         if (cache == NULL) {
             return NULL;
         }
+        CAU_OWNED char *link = xasprintf("%s/" TB_CURRENT, cache);
+        state = realpath(link, NULL);
     }
     if (state == NULL || !tb_alive(state)) {
         free(state);
@@ -142,8 +143,7 @@ int tb_pass_file(int socket, int file, const char *text, int flags)
 
 const char *tb_text(const cJSON *object, const char *key)
 {
-    const cJSON *member = object != NULL ? json_get(object, key) : NULL;
-    return member != NULL && json_kind(member) == JSON_STRING ? member->valuestring : "";
+    return json_get_string(object, key, "");
 }
 
 static int take_file(struct msghdr *message)
@@ -187,8 +187,10 @@ static bool read_answer(int control, struct cau_text *answer, int *ret_file)
 }
 
 /* One order: the text after "ok ", malloc'd, or NULL with a sentence. */
-static char *give_order(const char *state, const char *order, int *ret_file, char **reterr_why)
+static char *give_order(const char *state, int *ret_file, char **reterr_why, const char *format,
+                        va_list args)
 {
+    CAU_OWNED char *order = xvasprintf(format, args);
     char *result = NULL;
     int control = connect_to(state);
     *ret_file = -1;
@@ -201,7 +203,7 @@ static char *give_order(const char *state, const char *order, int *ret_file, cha
         *reterr_why = xasprintf("%s: the testbed did not answer", order);
     } else {
         answer.data[answer.size - 1] = '\0';
-        const bool done = strncmp(answer.data, "ok", 2) == 0;
+        const bool done = starts_with(answer.data, "ok");
         const char *text = answer.data + (answer.size > 3 ? 3 : answer.size - 1);
         result = done ? xstrdup(text) : NULL;
         *reterr_why = done ? NULL : xasprintf("%s: %s", order, text);
@@ -210,22 +212,8 @@ static char *give_order(const char *state, const char *order, int *ret_file, cha
         close(*ret_file);
         *ret_file = -1;
     }
-    cau_text_done(&answer);
     close(control);
     return result;
-}
-
-static char *give_orders(const char *state, int *ret_file, char **reterr_why, const char *format,
-                         va_list args)
-{
-    CAU_OWNED char *order = NULL;
-    char *answer = NULL;
-    *ret_file = -1;
-    *reterr_why = NULL;
-    if (vasprintf(&order, format, args) >= 0) {
-        answer = give_order(state, order, ret_file, reterr_why);
-    }
-    return answer;
 }
 
 char *tb_order(const char *state_dir, char **reterr_why, const char *format, ...)
@@ -233,7 +221,7 @@ char *tb_order(const char *state_dir, char **reterr_why, const char *format, ...
     int file;
     va_list args;
     va_start(args, format);
-    char *answer = give_orders(state_dir, &file, reterr_why, format, args);
+    char *answer = give_order(state_dir, &file, reterr_why, format, args);
     va_end(args);
     if (file >= 0) {
         close(file);
@@ -241,12 +229,18 @@ char *tb_order(const char *state_dir, char **reterr_why, const char *format, ...
     return answer;
 }
 
+cJSON *tb_status(const char *state, char **reterr_why)
+{
+    CAU_OWNED char *answer = tb_order(state, reterr_why, "status");
+    return answer == NULL ? NULL : json_parse(answer, strlen(answer), reterr_why);
+}
+
 int tb_order_file(const char *state, char **reterr_why, const char *format, ...)
 {
     int file;
     va_list args;
     va_start(args, format);
-    CAU_OWNED char *answer = give_orders(state, &file, reterr_why, format, args);
+    CAU_OWNED char *answer = give_order(state, &file, reterr_why, format, args);
     va_end(args);
     if (answer != NULL && file < 0) {
         *reterr_why = xasprintf("the testbed's answer came without a descriptor");

@@ -1,6 +1,7 @@
 /* When is a cluster ready? When each node says so by itself: the others may not have noticed yet
  * that one is gone or not yet back. */
 #include "core/driver/exit.h"
+#include "core/util/file.h"
 #include "core/util/json.h"
 #include "core/util/owned.h"
 #include "real-backend/testbed/base/spawn.h"
@@ -31,13 +32,12 @@ static int run_on(const char *state, const char *node, const char *const argv[],
         close(pidfd);
     }
     if (pid > 0 && WIFEXITED(status) && WEXITSTATUS(status) == 126) {
-        const char *words[WORDS_MAX + 5] = {"ssh", "-F", NULL, node};
         CAU_OWNED char *config = xasprintf("%s/ssh_config", state);
-        words[2] = config;
+        const char *words[WORDS_MAX + 5] = {"ssh", "-F", config, node};
         for (size_t i = 0; i < WORDS_MAX && argv[i] != NULL; i++) {
             words[i + 4] = argv[i];
         }
-        status = config == NULL ? -1 : tb_spawn(words, into, &why);
+        status = tb_spawn(words, into, &why);
     }
     return status;
 }
@@ -47,10 +47,8 @@ static char *ask(const char *state, const char *node, const char *const argv[])
 {
     char *printed = NULL;
     int into = memfd_create("printed", MFD_CLOEXEC);
-    off_t size = into >= 0 && run_on(state, node, argv, into) == 0 ? lseek(into, 0, SEEK_END) : -1;
-    if (size >= 0 && (printed = xmalloc((size_t)size + 1)) != NULL) {
-        ssize_t got = pread(into, printed, (size_t)size, 0);
-        printed[got < 0 ? 0 : got] = '\0';
+    if (into >= 0 && run_on(state, node, argv, into) == 0 && lseek(into, 0, SEEK_SET) == 0) {
+        printed = cau_read_all(into, INT32_MAX, &(size_t){0});
     }
     if (into >= 0) {
         close(into);
@@ -139,21 +137,20 @@ static const char *missing(const char *state, const cJSON *status, unsigned node
 
 int tb_settle(const char *state, unsigned nodes, int64_t patience_ms, char **reterr_why)
 {
-    const int64_t until = tb_now() + patience_ms;
+    const int64_t until = clock_monotonic_ms() + patience_ms;
     for (;;) {
-        CAU_OWNED char *status = tb_order(state, reterr_why, "status");
-        cJSON *json = status == NULL ? NULL : json_parse(status, strlen(status), reterr_why);
+        JSON_OWNED *json = tb_status(state, reterr_why);
         if (json == NULL) {
             return CAU_EXIT_FAILED;
         }
         const char *node = "", *what = missing(state, json, nodes, &node);
-        if (what != NULL && tb_now() > until) {
+        if (what == NULL) {
+            return 0;
+        }
+        if (clock_monotonic_ms() > until) {
             *reterr_why =
                 xasprintf("after %lld s %s %s", (long long)patience_ms / 1000, node, what);
-        }
-        cJSON_Delete(json);
-        if (what == NULL || tb_now() > until) {
-            return what == NULL ? 0 : CAU_EXIT_FAILED;
+            return CAU_EXIT_FAILED;
         }
         usleep(200000);
     }

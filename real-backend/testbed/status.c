@@ -4,23 +4,17 @@
 #include "core/driver/exit.h"
 #include "core/util/json.h"
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "real-backend/testbed/room/node.h"
 #include "real-backend/testbed/testbed.h"
 #include "real-backend/testbed/up.h"
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
-
-static bool is_true(const cJSON *object, const char *key)
-{
-    const cJSON *member = json_get(object, key);
-    return member != NULL && json_kind(member) == JSON_BOOL && cJSON_IsTrue(member);
-}
 
 static void print_table(const char *state, const cJSON *json)
 {
@@ -29,8 +23,8 @@ static void print_table(const char *state, const cJSON *json)
     JSON_FOR_EACH (n, json_get(json, "nodes")) {
         printf("%-16s %-12s %-12s %-6s %-10s %5.0f%s%s\n", tb_text(n, "name"), tb_text(n, "site"),
                tb_text(n, "address"), tb_text(n, "power"), tb_text(n, "state"),
-               json_get(n, "boots")->valuedouble, is_true(n, "cut") ? "  cable out" : "",
-               is_true(n, "full") ? "  disk full" : "");
+               json_get_number(n, "boots", 0), json_get_bool(n, "cut") ? "  cable out" : "",
+               json_get_bool(n, "full") ? "  disk full" : "");
     }
     if (strcmp(tb_text(json, "witness"), "none") != 0) {
         printf("witness: %s\n", tb_text(json, "witness"));
@@ -53,15 +47,13 @@ int tb_cmd_status(int argc, char **argv)
     }
     CAU_OWNED char *state = tb_state(&why);
     CAU_OWNED char *answer = state == NULL ? NULL : tb_order(state, &why, "status");
-    cJSON *json = answer == NULL ? NULL : json_parse(answer, strlen(answer), &why);
+    JSON_OWNED *json = answer == NULL ? NULL : json_parse(answer, strlen(answer), &why);
     if (json != NULL && json_wanted) {
         puts(answer);
     } else if (json != NULL) {
         print_table(state, json);
     }
-    const int code = json != NULL ? 0 : cau_say_why("testbed status", why, CAU_EXIT_FAILED);
-    cJSON_Delete(json);
-    return code;
+    return json != NULL ? 0 : cau_say_why("testbed status", why, CAU_EXIT_FAILED);
 }
 
 int tb_cmd_order(int argc, char **argv)
@@ -71,14 +63,12 @@ int tb_cmd_order(int argc, char **argv)
         fputs("usage: caucus testbed order WORD...\n", stderr);
         return CAU_EXIT_USAGE;
     }
-    CAU_OWNED char *state = tb_state(&why), *answer = NULL;
     CAU_TEXT(line);
     for (int i = 1; i < argc; i++) {
         cau_text_printf(&line, i == 1 ? "%s" : " %s", argv[i]);
     }
-    if (state != NULL && !line.failed) {
-        answer = tb_order(state, &why, "%s", line.data);
-    }
+    CAU_OWNED char *state = tb_state(&why);
+    CAU_OWNED char *answer = state == NULL ? NULL : tb_order(state, &why, "%s", line.data);
     if (answer == NULL) {
         return cau_say_why("testbed order", why, CAU_EXIT_FAILED);
     }
@@ -91,18 +81,13 @@ int tb_cmd_order(int argc, char **argv)
 /* By ssh, when the namespaces are not this user's to enter: there a shell reads the command. */
 static int shell_by_ssh(const char *state, int argc, char **argv)
 {
-    char *config = xasprintf("%s/ssh_config", state);
-    const char **words = xcalloc((size_t)argc + 4, sizeof *words);
-    if (config == NULL || words == NULL) {
-        return cau_say_why("testbed shell", NULL, CAU_EXIT_FAILED);
-    }
-    words[0] = "ssh";
-    words[1] = "-F";
-    words[2] = config;
+    STRV words = {0};
+    strv_split(&words, "ssh -F", " ");
+    strv_addf(&words, "%s/ssh_config", state);
     for (int i = 1; i < argc; i++) {
-        words[i + 2] = argv[i];
+        strv_add(&words, argv[i]);
     }
-    execvp("ssh", (char *const *)words);
+    execvp("ssh", words.list);
     return cau_say_why("testbed shell", xasprintf("ssh: %s", strerror(errno)), CAU_EXIT_FAILED);
 }
 
@@ -136,7 +121,7 @@ int tb_cmd_shell(int argc, char **argv)
 
 int tb_cmd_connect(int argc, char **argv)
 {
-    char *why = NULL, *state = NULL;
+    char *why = NULL;
     const bool named = argc == 4 && strcmp(argv[1], "--state") == 0;
     if (!named && argc != 2) {
         fputs("usage: caucus testbed connect [--state DIRECTORY] NODE\n"
@@ -144,9 +129,8 @@ int tb_cmd_connect(int argc, char **argv)
               stderr);
         return CAU_EXIT_USAGE;
     }
-    state = named ? xstrdup(argv[2]) : tb_state(&why);
+    CAU_OWNED char *state = named ? xstrdup(argv[2]) : tb_state(&why);
     int connection = state == NULL ? -1 : tb_order_file(state, &why, "connect %s", argv[argc - 1]);
-    free(state);
     if (connection < 0) {
         return cau_say_why("testbed connect", why, CAU_EXIT_FAILED);
     }

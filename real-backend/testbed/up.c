@@ -4,7 +4,9 @@
 #include "core/cli/flags.h"
 #include "core/cli/talk.h"
 #include "core/driver/exit.h"
+#include "core/util/file.h"
 #include "core/util/owned.h"
+#include "core/util/units.h"
 #include "real-backend/testbed/image/suite.h"
 #include "real-backend/testbed/testbed.h"
 
@@ -41,9 +43,8 @@ struct wish {
 /* A number from 1 to max, else 0. */
 static long number(const char *text, long max)
 {
-    char *end = NULL;
-    long value = text == NULL || *text < '1' || *text > '9' ? 0 : strtol(text, &end, 10);
-    return value > 0 && value <= max && *end == '\0' ? value : 0;
+    uint64_t value;
+    return *text != '0' && cau_whole_read(text, 1, (uint64_t)max, &value) ? (long)value : 0;
 }
 
 static int take_scenario(void *into, const char *word)
@@ -76,7 +77,7 @@ static int read_wish(char **words, struct wish *ret)
 {
     static const struct cau_flags flags = {.command = "testbed up",
                                            .list = flag_list,
-                                           .count = sizeof flag_list / sizeof flag_list[0],
+                                           .count = ARRAY_SIZE(flag_list),
                                            .word = take_scenario};
     const char *owner = getenv("CAUCUS_TESTBED_OWNER"), *suite = getenv("CAUCUS_TESTBED_SUITE");
     *ret = (struct wish){.suite = suite != NULL && *suite != '\0' ? suite : TB_SUITE,
@@ -103,7 +104,7 @@ static int read_scenario(const struct wish *wish, struct scenario **ret, char **
         *ret = scenario_read_file(wish->scenario, NULL, reterr_why);
     } else {
         CAU_OWNED char *text = tb_quick_scenario(wish->nodes, wish->sites);
-        *ret = text == NULL ? NULL : scenario_read(text, strlen(text), NULL, reterr_why);
+        *ret = scenario_read(text, strlen(text), NULL, reterr_why);
     }
     if (*ret == NULL) {
         return CAU_EXIT_INPUT;
@@ -153,7 +154,7 @@ static char *make_state(char **reterr_why)
     }
     char *state = xasprintf("%s/caucus-testbed.XXXXXX",
                             temporary != NULL && *temporary == '/' ? temporary : "/tmp");
-    if (state != NULL && mkdtemp(state) == NULL) {
+    if (mkdtemp(state) == NULL) {
         *reterr_why = xasprintf("%s: %s", state, strerror(errno));
         cau_replace(&state, NULL);
     }
@@ -245,18 +246,13 @@ int tb_cmd_wait(int argc, char **argv)
 /* By its pid, when the control socket does not answer. */
 static void kill_supervisor(const char *state)
 {
-    CAU_OWNED char *path = xasprintf("%s/pid", state);
-    FILE *file = path == NULL ? NULL : fopen(path, "re");
-    char line[32] = "";
-    if (file != NULL && fgets(line, sizeof line, file) != NULL && tb_alive(state)) {
+    CAU_OWNED char *path = xasprintf("%s/pid", state), *line = cau_read_path(path, 32, NULL);
+    if (line != NULL && tb_alive(state)) {
         line[strcspn(line, "\n")] = '\0';
         pid_t pid = (pid_t)number(line, INT_MAX);
         if (pid > 1) {
             kill(pid, SIGKILL);
         }
-    }
-    if (file != NULL) {
-        fclose(file);
     }
 }
 
@@ -265,7 +261,7 @@ static void kill_supervisor(const char *state)
 static int wait_for_end(const char *state)
 {
     CAU_OWNED char *path = xasprintf("%s/lock", state);
-    int lock = path == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC);
+    int lock = open(path, O_RDONLY | O_CLOEXEC);
     if (lock >= 0) {
         for (int i = 0; i < 1000 && flock(lock, LOCK_EX | LOCK_NB) < 0; i++) {
             usleep(20000);
@@ -277,26 +273,24 @@ static int wait_for_end(const char *state)
 
 int tb_cmd_down(int argc, char **argv)
 {
-    char *why = NULL, *state;
+    char *why = NULL;
     (void)argv;
     if (argc != 1) {
         fputs("usage: caucus testbed down\n", stderr);
         return CAU_EXIT_USAGE;
     }
-    if ((state = tb_state(&why)) == NULL) {
+    CAU_OWNED char *state = tb_state(&why);
+    if (state == NULL) {
         return cau_say_why("testbed down", why, CAU_EXIT_FAILED);
     }
-    char *answer = tb_order(state, &why, "end");
+    CAU_OWNED char *answer = tb_order(state, &why, "end");
     if (answer == NULL) {
         kill_supervisor(state);
     }
-    free(answer);
     free(why);
-    int code = 0;
     if (wait_for_end(state) == 0) {
         cau_say("testbed down", "%s: it is still there", state);
-        code = CAU_EXIT_FAILED;
+        return CAU_EXIT_FAILED;
     }
-    free(state);
-    return code;
+    return 0;
 }

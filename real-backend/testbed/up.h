@@ -3,6 +3,7 @@
 #ifndef TESTBED_UP_H
 #define TESTBED_UP_H
 
+#include "core/util/json.h"
 #include "real-backend/testbed/testbed.h"
 #include "scenarios/format/scenario.h"
 
@@ -66,8 +67,10 @@ int tb_cmd_order(int argc, char **argv); /* status.c */
 /* Sends a few bytes and an open file through a socket. 0 or -errno. */
 int tb_pass_file(int socket, int file, const char *text, int flags);
 
+/* The supervisor's answer to the order "status"; NULL with a sentence. (order.c) */
+cJSON *tb_status(const char *state, char **reterr_why);
+
 /* A member of an object that is a text; "" if it is none, or there is no object. */
-#include "core/util/json.h"
 const char *tb_text(const cJSON *object, const char *key);
 
 #endif

@@ -144,9 +144,7 @@ void guard_init(struct guard *ret, const struct guard_rules *rules, const struct
                           .snapshot = snapshot,
                           .notes = xcalloc(snapshot->node_count + 1, sizeof *ret->notes),
                           .marks = xcalloc(snapshot->services.count + 1, sizeof *ret->marks)};
-    if (ret->notes == NULL || ret->marks == NULL || !guard_notes_parse(ret)) {
-        abort();
-    }
+    guard_notes_parse(ret);
     mark_services(ret);
 }
 

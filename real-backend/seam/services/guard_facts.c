@@ -5,8 +5,6 @@
 #include "core/util/owned.h"
 #include "real-backend/seam/snapshot_xml.h"
 
-#include <stdlib.h>
-
 /* One service, against one note. */
 struct comparison {
     struct service_counts now, expected;
@@ -161,7 +159,7 @@ void guard_explain(const struct guard *guard, const struct snapshot_node *node,
         if (!c.failed && !c.crashed && !c.short_of_instances && !c.short_of_replicas) {
             continue;
         }
-        cau_text_printf(text, "%s%s ", text->size > 0 ? "; " : "", service->name);
+        cau_text_item(text, "; ", "%s ", service->name);
         if (c.failed) {
             cau_text_printf(text, "failed to start or to be promoted on %s", node->name);
         } else if (c.crashed) {

@@ -198,17 +198,16 @@ static void parse_word(struct guard *guard, uint32_t node, char *word)
     }
 }
 
-static bool parse_note(struct guard *guard, uint32_t node)
+static void parse_note(struct guard *guard, uint32_t node)
 {
     const char *text = guard->snapshot->nodes[node].note;
     CAU_OWNED char *words = xstrdup(text + strcspn(text, " "));
     for (char *rest = words, *word; (word = strsep(&rest, " ")) != NULL;) {
         parse_word(guard, node, word);
     }
-    return words != NULL;
 }
 
-bool guard_notes_parse(struct guard *guard)
+void guard_notes_parse(struct guard *guard)
 {
     const struct snapshot *snapshot = guard->snapshot;
     /* In two passes, since parse_hosts() asks which other nodes have a note. */
@@ -216,15 +215,11 @@ bool guard_notes_parse(struct guard *guard)
         struct guard_note *note = &guard->notes[i];
         if (is_of_this_run(guard, snapshot->nodes[i].note)) {
             note->services = xcalloc(snapshot->services.count + 1, sizeof *note->services);
-            if (note->services == NULL) {
-                return false;
-            }
         }
     }
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        if (guard->notes[i].services != NULL && !parse_note(guard, i)) {
-            return false;
+        if (guard->notes[i].services != NULL) {
+            parse_note(guard, i);
         }
     }
-    return true;
 }

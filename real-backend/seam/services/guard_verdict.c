@@ -6,7 +6,6 @@
 #include "core/util/owned.h"
 #include "real-backend/node/cluster/role.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define NAMES_MAX 20 /* in one message */
@@ -202,11 +201,8 @@ struct guard_verdict guard_judge(const struct guard *guard, const struct snapsho
     const struct services *services = &guard->snapshot->services;
     CAU_OWNED uint8_t *marks = xcalloc(services->count + 1, sizeof *marks);
     struct trial trial = {guard, node, guard_is_single(guard->snapshot) ? NULL : after, marks};
-    if (marks == NULL) {
-        abort(); /* as guard_init does */
-    }
     mark_elections(&trial);
-    for (size_t k = 0; k < sizeof order / sizeof *order; k++) {
+    for (size_t k = 0; k < ARRAY_SIZE(order); k++) {
         for (uint32_t i = 0; i < services->count; i++) {
             if (objection(&trial, i) == order[k]) {
                 const struct service *first = &services->list[i];

@@ -9,29 +9,6 @@
 
 /* ---- for the readers ---- */
 
-char *services_copy(struct services_reader *reader, const char *text)
-{
-    char *copy = xstrdup(text == NULL ? "" : text);
-    reader->failed = reader->failed || copy == NULL;
-    return copy;
-}
-
-void *services_append(struct services_reader *reader, void *array_address, uint32_t *count,
-                      size_t size)
-{
-    char *array;
-    memcpy(&array, array_address, sizeof array);
-    if ((*count & (*count - 1)) == 0) { /* full at each power of two */
-        array = xrealloc(array, (*count == 0 ? 1 : 2 * (size_t)*count) * size);
-        if (array == NULL) {
-            reader->failed = true;
-            return NULL;
-        }
-        memcpy(array_address, &array, sizeof array);
-    }
-    return memset(array + (*count)++ * size, 0, size);
-}
-
 int32_t services_parse_score(const char *text, int32_t otherwise)
 {
     if (text == NULL) {

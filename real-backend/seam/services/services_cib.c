@@ -3,6 +3,7 @@
 #include "real-backend/seam/services/services_xml.h"
 
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "real-backend/seam/nvpair.h"
 #include "real-backend/seam/snapshot_xml.h"
 
@@ -51,7 +52,7 @@ static cau_msec parse_duration(const char *text)
 /* ---- resources ---- */
 
 struct config {
-    struct services_reader reader;
+    struct services *services;
     const xmlNode *resources, *rsc_defaults;
     cau_msec default_timeout;
     uint32_t members;
@@ -170,12 +171,9 @@ static cau_msec monitor_of(const struct primitive *primitive, bool promoted)
 
 static uint32_t count_words(const char *text)
 {
-    uint32_t count = 0;
-    for (text += strspn(text, " \t\n"); *text != '\0'; text += strspn(text, " \t\n")) {
-        text += strcspn(text, " \t\n");
-        count++;
-    }
-    return count;
+    STRV words = {0};
+    strv_split(&words, text, " \t\n");
+    return words.count;
 }
 
 /* These agents compare the replicas' positions, and score one, only after the primary has gone. */
@@ -227,8 +225,7 @@ static void parse_resources(const struct config *config, const xmlNode *parent)
     for (const xmlNode *at = parent == NULL ? NULL : parent->children; at != NULL; at = at->next) {
         bool primitive = xml_is(at, "primitive"), bundle = xml_is(at, "bundle");
         struct service *service =
-            primitive || bundle ? services_edit(config->reader.services, xml_attribute(at, "id"))
-                                : NULL;
+            primitive || bundle ? services_edit(config->services, xml_attribute(at, "id")) : NULL;
         if (service != NULL && primitive) {
             parse_primitive(config, at, service);
         } else if (service != NULL) {
@@ -258,20 +255,16 @@ static const char *banned_node(const xmlNode *location)
     return is_ban(location) ? xml_attribute(location, "node") : NULL;
 }
 
-static void parse_bans(struct services_reader *reader, const xmlNode *constraints)
+static void parse_bans(struct services *services, const xmlNode *constraints)
 {
-    struct services *services = reader->services;
     EACH(location, constraints, "rsc_location")
     {
         const char *node = banned_node(location), *resource = xml_attribute(location, "rsc");
-        struct service_ban *ban =
-            node == NULL || resource == NULL
-                ? NULL
-                : services_append(reader, &services->bans, &services->ban_count, sizeof *ban);
-        if (ban != NULL) {
-            ban->id = services_copy(reader, xml_attribute(location, "id"));
-            ban->resource = services_copy(reader, resource);
-            ban->node = services_copy(reader, node);
+        if (node != NULL && resource != NULL) {
+            struct service_ban *ban = ARRAY_APPEND(services->bans, services->ban_count);
+            ban->id = xstrdup(wire_text(xml_attribute(location, "id")));
+            ban->resource = xstrdup(resource);
+            ban->node = xstrdup(node);
         }
     }
 }
@@ -304,16 +297,11 @@ static void parse_preferences(struct services *services, const xmlNode *constrai
     }
 }
 
-static void add_tie(struct services_reader *reader, const char *dependent, const char *base)
+static void add_tie(struct services *services, const char *dependent, const char *base)
 {
-    struct services *services = reader->services;
-    struct service_tie *tie =
-        dependent == NULL || base == NULL
-            ? NULL
-            : services_append(reader, &services->ties, &services->tie_count, sizeof *tie);
-    if (tie != NULL) {
-        tie->dependent = services_copy(reader, dependent);
-        tie->base = services_copy(reader, base);
+    if (dependent != NULL && base != NULL) {
+        *ARRAY_APPEND(services->ties, services->tie_count) =
+            (struct service_tie){xstrdup(dependent), xstrdup(base)};
     }
 }
 
@@ -323,31 +311,30 @@ static bool is_set_to_no(const xmlNode *set, const char *name)
 }
 
 /* In a sequential set each resource depends on the one before, or with `reversed` on the next. */
-static void tie_within(struct services_reader *reader, const xmlNode *set, bool reversed)
+static void tie_within(struct services *services, const xmlNode *set, bool reversed)
 {
     const char *before = NULL;
     EACH(ref, is_set_to_no(set, "sequential") ? NULL : set, "resource_ref")
     {
         const char *id = xml_attribute(ref, "id");
-        add_tie(reader, reversed ? before : id, reversed ? id : before);
+        add_tie(services, reversed ? before : id, reversed ? id : before);
         before = id;
     }
 }
 
 /* One set depends on another. Of a sequential one, only the first resource is tied as a dependent
  * and only the last as a base. */
-static void tie_between(struct services_reader *reader, const xmlNode *dependents,
-                        const xmlNode *bases)
+static void tie_between(struct services *services, const xmlNode *dependents, const xmlNode *bases)
 {
     EACH(dependent, dependents, "resource_ref")
     {
         const char *id = xml_attribute(dependent, "id"), *last = NULL;
         EACH(base, bases, "resource_ref")
         {
-            add_tie(reader, id, is_set_to_no(bases, "sequential") ? last : NULL);
+            add_tie(services, id, is_set_to_no(bases, "sequential") ? last : NULL);
             last = xml_attribute(base, "id");
         }
-        add_tie(reader, id, last);
+        add_tie(services, id, last);
         if (!is_set_to_no(dependents, "sequential")) {
             return;
         }
@@ -355,41 +342,41 @@ static void tie_between(struct services_reader *reader, const xmlNode *dependent
 }
 
 /* A colocation's set depends on the next one. Within a set, the set's own score holds. */
-static void parse_colocation(struct services_reader *reader, const xmlNode *colocation)
+static void parse_colocation(struct services *services, const xmlNode *colocation)
 {
     int32_t score = services_parse_score(xml_attribute(colocation, "score"), 0);
     const xmlNode *before = NULL;
     if (score == SERVICE_INFINITY) {
-        add_tie(reader, xml_attribute(colocation, "rsc"), xml_attribute(colocation, "with-rsc"));
+        add_tie(services, xml_attribute(colocation, "rsc"), xml_attribute(colocation, "with-rsc"));
     }
     EACH(set, colocation, "resource_set")
     {
         if (services_parse_score(xml_attribute(set, "score"), score) == SERVICE_INFINITY) {
-            tie_within(reader, set, xml_attribute_is(set, "ordering", "listed"));
+            tie_within(services, set, xml_attribute_is(set, "ordering", "listed"));
         }
-        tie_between(reader, score == SERVICE_INFINITY ? before : NULL, set);
+        tie_between(services, score == SERVICE_INFINITY ? before : NULL, set);
         before = set;
     }
 }
 
 /* An order's set depends on the one before, unless any one resource of that is enough. */
-static void parse_order(struct services_reader *reader, const xmlNode *order)
+static void parse_order(struct services *services, const xmlNode *order)
 {
     const xmlNode *before = NULL;
-    add_tie(reader, xml_attribute(order, "then"), xml_attribute(order, "first"));
+    add_tie(services, xml_attribute(order, "then"), xml_attribute(order, "first"));
     EACH(set, order, "resource_set")
     {
-        tie_within(reader, set, false);
-        tie_between(reader, set, before);
+        tie_within(services, set, false);
+        tie_between(services, set, before);
         before = is_set_to_no(set, "require-all") ? NULL : set;
     }
 }
 
-static void parse_ties(struct services_reader *reader, const xmlNode *constraints)
+static void parse_ties(struct services *services, const xmlNode *constraints)
 {
     EACH(at, constraints, "rsc_colocation")
     {
-        parse_colocation(reader, at);
+        parse_colocation(services, at);
     }
     EACH(at, constraints, "rsc_order")
     {
@@ -397,7 +384,7 @@ static void parse_ties(struct services_reader *reader, const xmlNode *constraint
                              ? xml_attribute_is(at, "kind", "Mandatory")
                              : services_parse_score(xml_attribute(at, "score"), 1) != 0;
         if (mandatory) {
-            parse_order(reader, at);
+            parse_order(services, at);
         }
     }
 }
@@ -409,16 +396,11 @@ static void parse_ties(struct services_reader *reader, const xmlNode *constraint
 static void apply_scores(struct services *services, const xmlNode *sets, const char *node,
                          bool of_host)
 {
-    static const char prefix[] = "master-";
     EACH(set, node == NULL ? NULL : sets, "instance_attributes")
     {
         EACH(pair, set, "nvpair")
         {
-            const char *name = wire_text(xml_attribute(pair, "name"));
-            if (strncmp(name, prefix, strlen(prefix)) != 0) {
-                continue;
-            }
-            name += strlen(prefix);
+            const char *name = skip_prefix(wire_text(xml_attribute(pair, "name")), "master-");
             const struct service *service = services_find(services, name);
             for (uint32_t i = 0; service != NULL && i < service->instance_count; i++) {
                 struct service_instance *instance = &service->instances[i];
@@ -476,28 +458,28 @@ static char **hosts_for(struct service *service, const xmlNode *failure)
     return crashed ? &service->crashed_on : NULL;
 }
 
-static void parse_failures(struct services_reader *reader, const xmlNode *state)
+static void parse_failures(struct services *services, const xmlNode *state)
 {
     const char *node = wire_text(xml_attribute(state, "uname"));
-    const struct service_guest *guest = services_find_guest(reader->services, node);
+    const struct service_guest *guest = services_find_guest(services, node);
     const char *host = guest != NULL && *guest->host != '\0' ? guest->host : node;
     EACH(history, xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource")
     {
         const xmlNode *failure = last_failure(history);
         struct service *service =
-            failure == NULL ? NULL : services_edit(reader->services, xml_attribute(history, "id"));
+            failure == NULL ? NULL : services_edit(services, xml_attribute(history, "id"));
         char **hosts = service == NULL ? NULL : hosts_for(service, failure);
-        if (hosts != NULL && !snapshot_add_word(hosts, host)) {
-            reader->failed = true;
+        if (hosts != NULL) {
+            snapshot_add_word(hosts, host);
         }
     }
 }
 
-bool services_parse_cib(struct services *services, const xmlNode *cib)
+void services_parse_cib(struct services *services, const xmlNode *cib)
 {
     const xmlNode *configuration = xml_child(cib, "configuration");
     const xmlNode *nodes = xml_child(configuration, "nodes"), *status = xml_child(cib, "status");
-    struct config config = {.reader.services = services,
+    struct config config = {.services = services,
                             .resources = xml_child(configuration, "resources"),
                             .rsc_defaults = xml_child(configuration, "rsc_defaults"),
                             .default_timeout =
@@ -507,13 +489,12 @@ bool services_parse_cib(struct services *services, const xmlNode *cib)
         config.members += !xml_attribute_is(node, "type", "remote");
     }
     parse_resources(&config, config.resources);
-    parse_bans(&config.reader, xml_child(configuration, "constraints"));
-    parse_ties(&config.reader, xml_child(configuration, "constraints"));
+    parse_bans(services, xml_child(configuration, "constraints"));
+    parse_ties(services, xml_child(configuration, "constraints"));
     parse_preferences(services, xml_child(configuration, "constraints"));
     parse_scores(services, nodes, status);
     EACH(state, status, "node_state")
     {
-        parse_failures(&config.reader, state);
+        parse_failures(services, state);
     }
-    return !config.reader.failed;
 }

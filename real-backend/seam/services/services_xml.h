@@ -2,7 +2,7 @@
 #ifndef REAL_SERVICES_XML_H
 #define REAL_SERVICES_XML_H
 
-#include "real-backend/seam/services.h"
+#include "real-backend/seam/snapshot.h"
 #include "real-backend/seam/xml.h"
 
 /* One resource as Pacemaker shows it, and the service that it is, or is a part of. */
@@ -12,19 +12,6 @@ struct service_alias {
     uint32_t service;
 };
 
-/* The state while reading. Running out of memory is noted, and reported at the end. */
-struct services_reader {
-    struct services *services;
-    bool failed;
-};
-
-/* A copy of the text, "" for NULL. */
-char *services_copy(struct services_reader *reader, const char *text);
-
-/* Appends a zeroed element to the array at `array_address` and returns it; NULL: no memory. */
-void *services_append(struct services_reader *reader, void *array_address, uint32_t *count,
-                      size_t size);
-
 const struct service_alias *services_find_alias(const struct services *services, const char *id);
 struct service *services_edit(struct services *services, const char *id);
 
@@ -32,10 +19,13 @@ struct service *services_edit(struct services *services, const char *id);
 int32_t services_parse_score(const char *text, int32_t otherwise);
 
 /* Reads <nodes> and <resources> below `status`: crm_mon's root, or a cluster status of
- * crm_simulate. False: no memory. */
-bool services_parse_status(struct services *ret, const xmlNode *status);
+ * crm_simulate. */
+void services_parse_status(struct services *ret, const xmlNode *status);
 
-/* Adds what only the CIB has: scores, failures, timeouts, constraints. False: no memory. */
-bool services_parse_cib(struct services *services, const xmlNode *cib);
+/* Adds what only the CIB has: scores, failures, timeouts, constraints. */
+void services_parse_cib(struct services *services, const xmlNode *cib);
+
+/* Sets snapshot.with_promoted from the colocations in the CIB's configuration. */
+void snapshot_read_ties(struct snapshot *snapshot, const xmlNode *config);
 
 #endif

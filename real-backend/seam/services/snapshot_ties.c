@@ -1,10 +1,9 @@
-/* Colocations of the CIB, taken apart: see snapshot_ties.h. */
-#include "real-backend/seam/snapshot_ties.h"
+/* Finds the roles that must run where a promoted one does, from the CIB's colocations. */
+#include "real-backend/seam/services/services_xml.h"
 
 #include "core/util/owned.h"
 #include "real-backend/seam/snapshot_xml.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 static bool holds(const xmlNode *resource, const char *id)
@@ -32,36 +31,24 @@ struct tied {
     const char *id, *role;
 };
 
-/* At least as many as tied_by finds. */
-static size_t tied_capacity(const xmlNode *colocation)
-{
-    size_t count = 2;
-    EACH(set, colocation, "resource_set")
-    {
-        EACH(ref, set, "resource_ref")
-        {
-            count++;
-        }
-    }
-    return count;
-}
-
 /* Two are named by attributes, more by resource sets. */
-static uint32_t tied_by(const xmlNode *colocation, struct tied *ret)
+static uint32_t tied_by(const xmlNode *colocation, struct tied **ret)
 {
     uint32_t count = 0;
     const char *rsc = xml_attribute(colocation, "rsc"),
                *with = xml_attribute(colocation, "with-rsc");
     if (rsc != NULL && with != NULL) {
-        ret[count++] = (struct tied){rsc, xml_attribute(colocation, "rsc-role")};
-        ret[count++] = (struct tied){with, xml_attribute(colocation, "with-rsc-role")};
+        *ARRAY_APPEND(*ret, count) = (struct tied){rsc, xml_attribute(colocation, "rsc-role")};
+        *ARRAY_APPEND(*ret, count) =
+            (struct tied){with, xml_attribute(colocation, "with-rsc-role")};
     }
     EACH(set, colocation, "resource_set")
     {
         EACH(ref, set, "resource_ref")
         {
             if (xml_attribute(ref, "id") != NULL) {
-                ret[count++] = (struct tied){xml_attribute(ref, "id"), xml_attribute(set, "role")};
+                *ARRAY_APPEND(*ret, count) =
+                    (struct tied){xml_attribute(ref, "id"), xml_attribute(set, "role")};
             }
         }
     }
@@ -70,13 +57,11 @@ static uint32_t tied_by(const xmlNode *colocation, struct tied *ret)
 
 /* Adds what is kept together with a promoted role, or with what is on the list already. False:
  * there was nothing to add. */
-static bool add_tied(struct snapshot *snapshot, const xmlNode *config, const xmlNode *colocation,
-                     bool *ret_failed)
+static bool add_tied(struct snapshot *snapshot, const xmlNode *config, const xmlNode *colocation)
 {
-    CAU_OWNED struct tied *tied = xcalloc(tied_capacity(colocation), sizeof *tied);
-    *ret_failed = *ret_failed || tied == NULL;
+    CAU_OWNED struct tied *tied = NULL;
     const char *score = xml_attribute(colocation, "score");
-    uint32_t count = tied == NULL ? 0 : tied_by(colocation, tied);
+    uint32_t count = tied_by(colocation, &tied);
     bool follows = false, added = false;
     if (score == NULL || *score == '-' || strcmp(score, "0") == 0) {
         return false;
@@ -92,20 +77,20 @@ static bool add_tied(struct snapshot *snapshot, const xmlNode *config, const xml
     for (uint32_t i = 0; i < count && follows; i++) {
         const char *id = movable_of(xml_child(config, "resources"), tied[i].id);
         if (id != NULL && !snapshot_has_word(snapshot->with_promoted, id)) {
-            added = snapshot_add_word(&snapshot->with_promoted, id);
-            *ret_failed = *ret_failed || !added;
+            snapshot_add_word(&snapshot->with_promoted, id);
+            added = true;
         }
     }
     return added;
 }
 
-void snapshot_read_ties(struct snapshot *snapshot, const xmlNode *config, bool *ret_failed)
+void snapshot_read_ties(struct snapshot *snapshot, const xmlNode *config)
 {
-    for (bool more = true; more && !*ret_failed;) {
+    for (bool more = true; more;) {
         more = false;
         EACH(at, xml_child(config, "constraints"), "rsc_colocation")
         {
-            more = add_tied(snapshot, config, at, ret_failed) || more;
+            more = add_tied(snapshot, config, at) || more;
         }
     }
 }

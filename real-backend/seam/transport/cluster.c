@@ -9,72 +9,33 @@
 #include "real-backend/seam/cluster_making.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
-bool cluster_fail(struct making *making, int rc, char *why)
+bool cluster_fail(struct making *making, int rc, const char *format, ...)
 {
     if (making->rc == 0) {
+        va_list args;
+        va_start(args, format);
         making->rc = rc;
-        making->why = why;
-    } else {
-        free(why);
+        making->why = xvasprintf(format, args);
+        va_end(args);
     }
     return false;
 }
 
-bool cluster_no_memory(struct making *making)
+void cluster_add_contact(struct making *making, const char *destination)
 {
-    return cluster_fail(making, CAU_EXIT_INTERNAL, xasprintf("not enough memory"));
+    *ARRAY_APPEND(making->cluster->contacts, making->cluster->contact_count) = xstrdup(destination);
 }
 
-bool cluster_add_word(struct making *making, char ***list, size_t count, const char *word)
+void cluster_add_address(struct making *making, const char *node, const char *destination)
 {
-    char *copy = xstrdup(word);
-    char **longer = copy == NULL ? NULL : xrealloc(*list, (count + 2) * sizeof *longer);
-    if (longer == NULL) {
-        free(copy);
-        return cluster_no_memory(making);
-    }
-    longer[count] = copy;
-    longer[count + 1] = NULL;
-    *list = longer;
-    return true;
-}
-
-bool cluster_add_option(struct making *making, const char *word)
-{
-    bool added = cluster_add_word(making, &making->user_words, making->user_count, word);
-    making->user_count += added;
-    return added;
-}
-
-bool cluster_add_contact(struct making *making, const char *destination)
-{
-    struct real_cluster *cluster = making->cluster;
-    if (!cluster_add_word(making, &cluster->contacts, cluster->contact_count, destination)) {
-        return false;
-    }
-    cluster->contact_count++;
-    return true;
-}
-
-bool cluster_add_address(struct making *making, const char *node, const char *destination)
-{
-    struct real_cluster *cluster = making->cluster;
-    struct real_address *longer =
-        xrealloc(cluster->addresses, (cluster->address_count + 1) * sizeof *longer);
-    if (longer == NULL) {
-        return cluster_no_memory(making);
-    }
-    cluster->addresses = longer;
-    struct real_address address = {.node = xstrdup(node), .destination = xstrdup(destination)};
-    longer[cluster->address_count++] = address;
-    return address.node != NULL && address.destination != NULL ? true : cluster_no_memory(making);
+    *ARRAY_APPEND(making->cluster->addresses, making->cluster->address_count) =
+        (struct real_address){xstrdup(node), xstrdup(destination)};
 }
 
 /* ---- the other spellings ---- */
@@ -83,10 +44,12 @@ static bool from_here(struct making *making)
 {
     struct utsname name;
     if (uname(&name) < 0) {
-        return cluster_fail(making, CAU_EXIT_INTERNAL,
-                            xasprintf("this machine's name is not known: %s", strerror(errno)));
+        return cluster_fail(making, CAU_EXIT_INTERNAL, "this machine's name is not known: %s",
+                            strerror(errno));
     }
-    return cluster_add_contact(making, "") && cluster_add_address(making, name.nodename, "");
+    cluster_add_contact(making, "");
+    cluster_add_address(making, name.nodename, "");
+    return true;
 }
 
 /* The way to a testbed's nodes is a command that ssh gives to $SHELL. One that reads the user's
@@ -108,16 +71,12 @@ static bool from_testbed(struct making *making)
     } else {
         path = xasprintf("%s/.cache/caucus/current-testbed/cluster.json", home == NULL ? "" : home);
     }
-    if (path == NULL) {
-        return cluster_no_memory(making);
+    if (access(path, R_OK) != 0) {
+        return cluster_fail(making, CAU_EXIT_UNREACHABLE,
+                            "no testbed runs here (%s: %s); `caucus testbed up` starts one", path,
+                            strerror(errno));
     }
-    bool there = access(path, R_OK) == 0;
-    if (!there) {
-        cluster_fail(making, CAU_EXIT_UNREACHABLE,
-                     xasprintf("no testbed runs here (%s: %s); `caucus testbed up` starts one",
-                               path, strerror(errno)));
-    }
-    return there && cluster_read_file(making, path);
+    return cluster_read_file(making, path);
 }
 
 static bool find_helper(struct making *making)
@@ -125,11 +84,11 @@ static bool find_helper(struct making *making)
     /* installed; a build's programs; a build's other programs */
     static const char *const places[] = {"../libexec/caucus/caucus-node", "caucus-node",
                                          "../bin/caucus-node"};
-    for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
         char *path = cau_beside(places[i]);
         if (path == NULL) {
-            return cluster_fail(making, CAU_EXIT_INTERNAL,
-                                xasprintf("/proc/self/exe: cannot be read: %s", strerror(errno)));
+            return cluster_fail(making, CAU_EXIT_INTERNAL, "/proc/self/exe: cannot be read: %s",
+                                strerror(errno));
         }
         if (access(path, R_OK | X_OK) == 0) {
             making->cluster->helper = path;
@@ -138,10 +97,9 @@ static bool find_helper(struct making *making)
         free(path);
     }
     CAU_OWNED char *first = cau_beside(places[0]);
-    return cluster_fail(
-        making, CAU_EXIT_INTERNAL,
-        xasprintf("caucus-node, which runs on the nodes, is not beside this program (%s)",
-                  first != NULL ? first : places[0]));
+    return cluster_fail(making, CAU_EXIT_INTERNAL,
+                        "caucus-node, which runs on the nodes, is not beside this program (%s)",
+                        first != NULL ? first : places[0]);
 }
 
 /* ---- life ---- */
@@ -155,8 +113,8 @@ static bool make(struct making *making)
                                                    : cluster_read_destination(making, spelled);
     if (known && making->cluster->clusterless && making->cluster->contact_count != 1) {
         return cluster_fail(making, CAU_EXIT_USAGE,
-                            xasprintf("without Pacemaker there is one machine, but %s names %zu",
-                                      spelled, making->cluster->contact_count));
+                            "without Pacemaker there is one machine, but %s names %zu", spelled,
+                            making->cluster->contact_count);
     }
     return known && cluster_make_ssh(making) && find_helper(making);
 }
@@ -166,15 +124,8 @@ int real_cluster_init(struct real_cluster *ret, const char *spelled, const char 
 {
     *ret = (struct real_cluster){.spelled = xstrdup(spelled), .clusterless = clusterless};
     struct making making = {.cluster = ret, .credential = credential};
-    if (ret->spelled == NULL) {
-        cluster_no_memory(&making);
-    } else {
-        make(&making);
-    }
-    for (size_t i = 0; i < making.user_count; i++) {
-        free(making.user_words[i]);
-    }
-    free(making.user_words);
+    make(&making);
+    strv_clear(&making.options);
     free(making.dir);
     *reterr_why = making.why;
     if (making.rc != 0) {

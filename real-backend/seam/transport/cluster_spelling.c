@@ -1,6 +1,8 @@
 /* What the spelling alone tells of a CLUSTER or a destination. */
 #include "real-backend/seam/cluster.h"
 
+#include "core/util/strv.h"
+
 #include <string.h>
 
 bool real_cluster_is_word(const char *spelled)
@@ -10,15 +12,13 @@ bool real_cluster_is_word(const char *spelled)
 
 bool real_cluster_is_file(const char *spelled)
 {
-    size_t size = strlen(spelled);
-    bool uri = strncmp(spelled, "ssh://", 6) == 0;
-    return (strchr(spelled, '/') != NULL && !uri) ||
-           (size > 5 && strcmp(spelled + size - 5, ".json") == 0);
+    return (strchr(spelled, '/') != NULL && !starts_with(spelled, "ssh://")) ||
+           (strlen(spelled) > 5 && ends_with(spelled, ".json"));
 }
 
 char *real_destination_split(char *destination)
 {
-    if (strncmp(destination, "ssh://", 6) == 0) {
+    if (starts_with(destination, "ssh://")) {
         return NULL;
     }
     char *at = strrchr(destination, '@'), *host = at != NULL ? at + 1 : destination;

@@ -40,7 +40,7 @@ bool real_helper_choose(struct real_helper *helper, const char *own, const char 
         return false;
     }
     CAU_OWNED char *path = xasprintf("%s.%s", own, machine);
-    if (path == NULL || access(path, R_OK) != 0) {
+    if (access(path, R_OK) != 0) {
         *reterr_why = xasprintf("no helper for its architecture is installed here, so nothing "
                                 "was copied; build Caucus with -DCAUCUS_HELPERS=%s, or run it "
                                 "on a machine like the node",

@@ -16,15 +16,14 @@
  * reaches the coordinator only. */
 #include "real-backend/seam/session.h"
 
+#include "core/util/file.h"
 #include "core/util/owned.h"
-#include "real-backend/node/base/job.h"
 #include "real-backend/seam/session_command.h"
 #include "real-backend/seam/session_text.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -51,8 +50,7 @@ struct real_session {
     uv_pipe_t in, out, err;
     uv_timer_t timer;
     struct cau_pool pool; /* of the line being told */
-    char *line;           /* what came of the next line */
-    size_t line_size, line_capacity;
+    struct cau_text line; /* what came of the next line */
     struct session_text text;
     char *why;     /* why we end the child ourselves, or NULL */
     char *machine; /* the architecture named by the last line before the hello, or NULL */
@@ -63,7 +61,7 @@ struct real_session {
     int term_signal;
     enum state state;
     unsigned handles; /* of the child, that are open */
-    bool exited, out_ended, copied, process_open;
+    bool exited, out_ended, copied;
     bool chosen; /* the helper was changed in this try */
 };
 
@@ -94,20 +92,15 @@ static char *why_it_ended(struct real_session *session)
                : xasprintf("no helper answered (exit status %" PRId64 ")", session->exit_status);
 }
 
-static void free_session(struct real_session *session)
+static void timer_closed(uv_handle_t *handle)
 {
+    struct real_session *session = handle->data;
     cau_pool_done(&session->pool);
-    free(session->line);
+    cau_text_done(&session->line);
     free(session->why);
     free(session->machine);
     free(session->destination);
     free(session);
-}
-
-static void timer_closed(uv_handle_t *handle)
-{
-    struct real_session *session = handle->data;
-    free_session(session);
 }
 
 static void handle_closed(uv_handle_t *handle)
@@ -130,9 +123,7 @@ static void close_child(struct real_session *session)
     close_handle((uv_handle_t *)&session->in);
     close_handle((uv_handle_t *)&session->out);
     close_handle((uv_handle_t *)&session->err);
-    if (session->process_open) {
-        close_handle((uv_handle_t *)&session->process);
-    }
+    close_handle((uv_handle_t *)&session->process); /* also one that could not start */
 }
 
 /* Ends the child; its exit does the rest. `why` (taken over) is told, the first one counts. */
@@ -239,41 +230,22 @@ static void take_line(struct real_session *session, const char *line, size_t siz
     cau_pool_clear(&session->pool);
 }
 
-/* Adds to the line that is coming; false: no memory, or it is too long. */
-static bool keep(struct real_session *session, const char *data, size_t size)
-{
-    size_t needed = session->line_size + size;
-    if (needed > LINE_MAX_SIZE) {
-        return false;
-    }
-    if (needed > session->line_capacity) {
-        size_t capacity = needed < LINE_MAX_SIZE / 2 ? 2 * needed : LINE_MAX_SIZE;
-        char *longer = xrealloc(session->line, capacity);
-        if (longer == NULL) {
-            return false;
-        }
-        session->line = longer;
-        session->line_capacity = capacity;
-    }
-    memcpy(session->line + session->line_size, data, size);
-    session->line_size = needed;
-    return true;
-}
-
 static void take_output(struct real_session *session, const char *data, size_t size)
 {
     while (size > 0 && session->why == NULL && session->state != STOPPING) {
         const char *stop = memchr(data, '\n', size);
         size_t length = stop == NULL ? size : (size_t)(stop - data);
-        if (session->line_size == 0 && stop != NULL && length <= LINE_MAX_SIZE) {
+        if (session->line.size == 0 && stop != NULL && length <= LINE_MAX_SIZE) {
             take_line(session, data, length); /* whole: no need to keep it */
-        } else if (!keep(session, data, length)) {
+        } else if (session->line.size + length > LINE_MAX_SIZE) {
             end_child(session, xasprintf("the node sent a message above the limit of %u MiB",
                                          LINE_MAX_SIZE >> 20));
-        } else if (stop != NULL) {
-            size_t whole = session->line_size;
-            session->line_size = 0;
-            take_line(session, session->line, whole);
+        } else {
+            cau_text_add(&session->line, data, length);
+            if (stop != NULL) {
+                take_line(session, session->line.data, session->line.size);
+                cau_text_clear(&session->line);
+            }
         }
         length += stop != NULL;
         data += length;
@@ -284,8 +256,7 @@ static void take_output(struct real_session *session, const char *data, size_t s
 static void give_room(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
 {
     (void)handle;
-    char *room = xmalloc(suggested);
-    *ret = uv_buf_init(room, room == NULL ? 0 : (unsigned)suggested);
+    *ret = uv_buf_init(xmalloc(suggested), (unsigned)suggested);
 }
 
 static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buf)
@@ -322,14 +293,10 @@ static void on_sent(uv_write_t *write, int status)
 static bool send_bytes(struct real_session *session, char *data, size_t size)
 {
     struct sending *sending = xmalloc(sizeof *sending);
-    if (sending == NULL || size > UINT32_MAX) {
-        free(sending);
-        free(data);
-        return false;
-    }
     sending->data = data;
     uv_buf_t buf = uv_buf_init(data, (unsigned)size);
-    if (uv_write(&sending->write, (uv_stream_t *)&session->in, &buf, 1, on_sent) < 0) {
+    if (size > UINT32_MAX ||
+        uv_write(&sending->write, (uv_stream_t *)&session->in, &buf, 1, on_sent) < 0) {
         free(data);
         free(sending);
         return false;
@@ -347,7 +314,7 @@ static void on_shut(uv_shutdown_t *request, int status)
 static void end_input(struct real_session *session)
 {
     uv_shutdown_t *request = xmalloc(sizeof *request);
-    if (request == NULL || uv_shutdown(request, (uv_stream_t *)&session->in, on_shut) < 0) {
+    if (uv_shutdown(request, (uv_stream_t *)&session->in, on_shut) < 0) {
         free(request);
         end_child(session, NULL);
     }
@@ -358,8 +325,7 @@ static void end_input(struct real_session *session)
 static int spawn(struct real_session *session, char *command)
 {
     CAU_OWNED char *host = xstrdup(session->destination);
-    CAU_OWNED char **argv =
-        host == NULL || command == NULL ? NULL : session_argv(session->cluster, host, command);
+    CAU_OWNED char **argv = session_argv(session->cluster, host, command);
     uv_stdio_container_t stdio[3] = {{.flags = (uv_stdio_flags)(UV_CREATE_PIPE | UV_READABLE_PIPE),
                                       .data.stream = (uv_stream_t *)&session->in},
                                      {.flags = (uv_stdio_flags)(UV_CREATE_PIPE | UV_WRITABLE_PIPE),
@@ -367,14 +333,12 @@ static int spawn(struct real_session *session, char *command)
                                      {.flags = (uv_stdio_flags)(UV_CREATE_PIPE | UV_WRITABLE_PIPE),
                                       .data.stream = (uv_stream_t *)&session->err}};
     uv_process_options_t options = {.exit_cb = on_child_exit,
-                                    .file = argv == NULL ? NULL : argv[0],
+                                    .file = argv[0],
                                     .args = argv,
                                     .flags = UV_PROCESS_DETACHED,
                                     .stdio_count = 3,
                                     .stdio = stdio};
-    int rc = argv == NULL ? UV_ENOMEM : uv_spawn(session->loop, &session->process, &options);
-    session->process_open = argv != NULL; /* also one that could not start must be closed */
-    return rc;
+    return uv_spawn(session->loop, &session->process, &options);
 }
 
 /* Starts a child with this command; a failure to start ends like any other child. */
@@ -387,12 +351,12 @@ static void start(struct real_session *session, char *command, uint64_t limit_ms
     }
     session->exited = session->out_ended = false;
     cau_replace(&session->machine, NULL);
-    session->line_size = 0;
+    cau_text_clear(&session->line);
     session->text = (struct session_text){0};
     session->exit_status = session->term_signal = 0;
     session->process.data = session;
     int rc = spawn(session, command);
-    session->handles = session->process_open ? 4 : 3;
+    session->handles = 4;
     if (rc < 0) {
         session->exited = true;
         session->why = xasprintf("%s: %s",
@@ -418,7 +382,7 @@ static void begin(struct real_session *session)
 static void begin_copy(struct real_session *session)
 {
     size_t size = 0;
-    char *bytes = node_read_file(session->helper.path, &size);
+    char *bytes = cau_read_path(session->helper.path, INT32_MAX, &size);
     CAU_OWNED char *command = session_copy_command(&session->helper, size);
     session->state = COPYING;
     start(session, command, COPY_MS);
@@ -434,14 +398,14 @@ static void begin_copy(struct real_session *session)
 static void go_down(struct real_session *session)
 {
     if (session->state == STARTING) {
-        session_text_add_banner(&session->text, session->line, session->line_size);
+        session_text_add_banner(&session->text, session->line.data, session->line.size);
     }
     CAU_OWNED char *why = session_text_quote_banner(&session->text, why_it_ended(session));
     session->state = RESTING;
     session->chosen = false;
     uv_timer_start(&session->timer, on_timer, session->rest_ms, 0);
     session->rest_ms = 2 * session->rest_ms < REST_MAX_MS ? 2 * session->rest_ms : REST_MAX_MS;
-    session->calls->down(session->ctx, why == NULL ? "not enough memory" : why);
+    session->calls->down(session->ctx, why);
 }
 
 /* Is there no helper on the node, or one that is not whole? An empty file is a script that does
@@ -496,10 +460,8 @@ struct real_session *real_session_new(uv_loop_t *loop, const struct real_cluster
                                       const struct real_session_calls *calls, void *ctx)
 {
     struct real_session *session = xcalloc(1, sizeof *session);
-    if (session == NULL || (session->destination = xstrdup(destination)) == NULL) {
-        free(session);
-        return NULL;
-    }
+    session->destination = xstrdup(destination);
+    cau_text_init(&session->line);
     session->loop = loop;
     session->cluster = cluster;
     session->calls = calls;
@@ -527,11 +489,7 @@ uint64_t real_session_send(struct real_session *session, struct wire_request *re
     CAU_TEXT(text);
     wire_write_request(&text, request);
     size_t size = text.size;
-    char *data = cau_text_take(&text);
-    if (data == NULL || !send_bytes(session, data, size)) {
-        return 0;
-    }
-    return ++session->n;
+    return send_bytes(session, cau_text_take(&text), size) ? ++session->n : 0;
 }
 
 void real_session_stop(struct real_session *session)

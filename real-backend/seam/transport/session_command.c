@@ -33,9 +33,6 @@
  * the condition `unprivileged` holds. sudo would pass on the user's umask and directory. */
 static char *as_root(const struct real_helper *helper, const char *script, const char *unprivileged)
 {
-    if (script == NULL || unprivileged == NULL) {
-        return NULL;
-    }
     return xasprintf("exec sh -c 'case $(uname -m) in %s) ;; "
                      "*) echo \"" SESSION_OTHER_MACHINE "$(uname -m)\"; exit 1;; esac; "
                      "if test $(id -u) -eq 0 || test -w " HELPERS
@@ -98,11 +95,11 @@ char **session_argv(const struct real_cluster *cluster, char *host, char *comman
         words++;
     }
     char **argv = xcalloc(words + 6, sizeof *argv);
-    if (argv != NULL && *host == '\0') {
+    if (*host == '\0') {
         argv[count++] = cluster->helper;
         argv[count++] = verb;
         argv[count++] = cluster->clusterless ? option : NULL;
-    } else if (argv != NULL) {
+    } else {
         char *port = real_destination_split(host);
         argv[count++] = cluster->ssh[0];
         if (port != NULL) { /* ssh takes the first one it meets */

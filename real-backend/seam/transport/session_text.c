@@ -68,7 +68,7 @@ const char *session_text_last_error(struct session_text *text)
 
 char *session_text_quote_banner(const struct session_text *text, char *why)
 {
-    if (why == NULL || text->banner_size == 0) {
+    if (text->banner_size == 0) {
         return why;
     }
     CAU_TEXT(banner);

@@ -19,9 +19,9 @@ struct tb_tree {
 int tb_tree_put(const struct tb_tree *tree, const char *path, mode_t mode, const char *data,
                 size_t size, char **reterr_why);
 
-/* The same for a text, which ends here whatever happens: also when it is not whole. */
+/* The same for a text. */
 int tb_tree_put_text(const struct tb_tree *tree, const char *path, mode_t mode,
-                     struct cau_text *text, char **reterr_why);
+                     const struct cau_text *text, char **reterr_why);
 
 /* Makes a directory with all above it. */
 int tb_tree_dir(const struct tb_tree *tree, const char *path, char **reterr_why);

@@ -4,6 +4,7 @@
  * it and on later ones. */
 #include "core/driver/exit.h"
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "core/util/trust.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/image/suite.h"
@@ -20,14 +21,12 @@
 
 static bool in_path(const char *program)
 {
-    const char *path = getenv("PATH");
+    STRV folders = {0};
+    strv_split(&folders, getenv("PATH") != NULL ? getenv("PATH") : "", ":");
     bool found = strchr(program, '/') != NULL && access(program, F_OK) == 0;
-    for (path = path != NULL ? path : ""; !found && *path != '\0'; path += *path == ':') {
-        int size = (int)strcspn(path, ":");
-        char *file = xasprintf("%.*s/%s", size, path, program);
-        found = file != NULL && access(file, X_OK) == 0;
-        free(file);
-        path += size;
+    for (uint32_t i = 0; !found && i < folders.count; i++) {
+        CAU_OWNED char *file = xasprintf("%s/%s", folders.list[i], program);
+        found = access(file, X_OK) == 0;
     }
     return found;
 }
@@ -49,7 +48,7 @@ static int check_programs(unsigned needs, char **reterr_why)
         {"/usr/share/keyrings/debian-archive-keyring.gpg", "debian-archive-keyring", NEED_BASE},
     };
     CAU_TEXT(missing);
-    for (size_t i = 0; i < sizeof programs / sizeof *programs; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(programs); i++) {
         if ((programs[i].when & needs) != 0 && !in_path(programs[i].program)) {
             cau_text_printf(&missing, " %s", programs[i].package);
         }
@@ -66,27 +65,14 @@ int tb_need_programs(bool rootless, char **reterr_why)
     return check_programs(NEED_ALWAYS | (rootless ? NEED_ROOTLESS : 0), reterr_why);
 }
 
-/* Changes with everything that decides what is in the image (FNV-1a). */
-static uint64_t fingerprint(const char *text)
-{
-    uint64_t hash = UINT64_C(14695981039346656037);
-    for (; *text != '\0'; text++) {
-        hash = (hash ^ (unsigned char)*text) * UINT64_C(1099511628211);
-    }
-    return hash;
-}
-
 /* mmdebstrap does not read the machine's apt settings; a proxy it must be told of. */
 static char *proxy_option(void)
 {
     const char *const ask[] = {"apt-config",           "dump", "--format", "%v",
                                "Acquire::http::Proxy", NULL};
     CAU_OWNED char *printed = NULL, *why = NULL;
-    char *option = NULL;
-    if (tb_spawn_read(ask, &printed, &why) == 0 && *printed != '\0') {
-        option = xasprintf("--aptopt=Acquire::http::Proxy \"%s\"", printed);
-    }
-    return option;
+    bool set = tb_spawn_read(ask, &printed, &why) == 0 && *printed != '\0';
+    return set ? xasprintf("--aptopt=Acquire::http::Proxy \"%s\"", printed) : NULL;
 }
 
 static int make(const char *path, const struct tb_suite *suite, char **reterr_why)
@@ -109,7 +95,7 @@ static int make(const char *path, const struct tb_suite *suite, char **reterr_wh
                                 part,
                                 mirror != NULL ? mirror : "http://deb.debian.org/debian",
                                 NULL};
-    int code = include == NULL || part == NULL ? CAU_EXIT_FAILED : tb_spawn(argv, 2, reterr_why);
+    int code = tb_spawn(argv, 2, reterr_why);
     if (code > 0) {
         *reterr_why = xasprintf("%s: mmdebstrap cannot make it (exit code %d)", path, code);
         code = CAU_EXIT_FAILED;
@@ -118,7 +104,7 @@ static int make(const char *path, const struct tb_suite *suite, char **reterr_wh
         *reterr_why = xasprintf("%s: %s", path, strerror(errno));
         code = CAU_EXIT_FAILED;
     }
-    if (code != 0 && part != NULL) {
+    if (code != 0) {
         unlink(part);
     }
     return code < 0 ? CAU_EXIT_FAILED : code;
@@ -168,9 +154,9 @@ int tb_base(const struct tb_suite *suite, char **ret_path, void (*step)(const ch
         return CAU_EXIT_FAILED;
     }
     CAU_OWNED char *path = xasprintf("%s/testbed-%s-%012" PRIx64 ".tar.zst", images, suite->name,
-                                     fingerprint(suite->packages) >> 16);
+                                     scenario_hash(SCENARIO_HASH, suite->packages) >> 16);
     CAU_OWNED char *lock_path = xasprintf("%s/testbed.lock", images);
-    int lock = lock_path == NULL ? -1 : open(lock_path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+    int lock = open(lock_path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
     int code = 0;
     if (lock < 0 || flock(lock, LOCK_EX) < 0) {
         *reterr_why = xasprintf("%s: %s", lock_path, strerror(errno));

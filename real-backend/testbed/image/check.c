@@ -8,7 +8,6 @@
 #include "real-backend/testbed/testbed.h"
 
 #include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* Names that the testbed gives away itself. */
@@ -25,7 +24,7 @@ static bool is_taken(const char *name, const char *const *list, size_t count)
     return false;
 }
 
-#define TAKEN(name, list) is_taken(name, list, sizeof(list) / sizeof((list)[0]))
+#define TAKEN(name, list) is_taken(name, list, ARRAY_SIZE(list))
 
 static bool made_of(const char *name, const char *marks)
 {
@@ -144,7 +143,7 @@ static char *check_update(const struct scenario *s, uint32_t i)
     char *why = NULL;
     for (uint32_t k = 0; k < i && why == NULL; k++) {
         CAU_OWNED char *other = tb_package(&s->updates[k]);
-        if (name != NULL && other != NULL && strcmp(name, other) == 0) {
+        if (strcmp(name, other) == 0) {
             why = xasprintf("updates[%u].id: \"%s\" and \"%s\" are both the package %s", i, u->id,
                             s->updates[k].id, name);
         }

@@ -11,8 +11,6 @@
 #include "real-backend/testbed/testbed.h"
 
 #include <errno.h>
-#include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
@@ -102,7 +100,8 @@ static int put(const struct golden *g, const char *path, mode_t mode, const char
     return tb_tree_put(&g->tree, path, mode, data, strlen(data), g->reterr_why);
 }
 
-static int put_text(const struct golden *g, const char *path, mode_t mode, struct cau_text *text)
+static int put_text(const struct golden *g, const char *path, mode_t mode,
+                    const struct cau_text *text)
 {
     return tb_tree_put_text(&g->tree, path, mode, text, g->reterr_why);
 }
@@ -110,9 +109,8 @@ static int put_text(const struct golden *g, const char *path, mode_t mode, struc
 /* A file of `keys`, copied. */
 static int put_key(const struct golden *g, const char *key, const char *path, mode_t mode)
 {
-    char place[PATH_MAX];
     size_t size = 0;
-    snprintf(place, sizeof place, "%s/%s", g->keys, key);
+    CAU_OWNED char *place = xasprintf("%s/%s", g->keys, key);
     CAU_OWNED char *data = cau_read_file(place, &size, g->reterr_why);
     return data != NULL ? tb_tree_put(&g->tree, path, mode, data, size, g->reterr_why) : -EIO;
 }
@@ -125,27 +123,19 @@ static int put_names(const struct golden *g)
     CAU_TEXT(hosts);
     CAU_TEXT(cluster);
     cau_text_say(&hosts, "127.0.0.1 localhost\n" TB_NET "1 outside\n" TB_NET "2 witness\n");
-    cau_text_say(&cluster, "{\"caucus_cluster\": 1, ");
-    if (!g->setup->bare) {
-        cau_text_printf(&cluster, "\"name\": \"%s\", ", s->cluster);
-    }
-    cau_text_say(&cluster, "\"contacts\": [");
     for (uint32_t i = 0; i < s->node_count; i++) {
         cau_text_printf(&hosts, TB_NET "%u %s\n", 11 + i, s->nodes[i].name);
-        cau_text_printf(&cluster, "%s\"%s\"", i > 0 ? ", " : "", s->nodes[i].name);
     }
-    cau_text_say(&cluster, "]}\n");
+    tb_add_cluster_file(&cluster, s, g->setup, false);
     int r = put_text(g, "etc/hosts", 0644, &hosts);
-    int r2 = put_text(g, "etc/caucus/cluster.json", 0644, &cluster);
-    r = r < 0 ? r : r2;
+    r = r < 0 ? r : put_text(g, "etc/caucus/cluster.json", 0644, &cluster);
     return r < 0 ? r : tb_put_profiles(&g->tree, "etc/caucus/", "/etc/caucus", s, g->reterr_why);
 }
 
 static int put_known_hosts(const struct golden *g)
 {
-    char place[PATH_MAX];
     size_t size = 0;
-    snprintf(place, sizeof place, "%s/host.pub", g->keys);
+    CAU_OWNED char *place = xasprintf("%s/host.pub", g->keys);
     CAU_OWNED char *key = cau_read_file(place, &size, g->reterr_why);
     if (key == NULL) {
         return -EIO;
@@ -171,24 +161,19 @@ static int put_cluster(const struct golden *g)
 {
     static const char cib[] = "var/lib/pacemaker/cib/cib.xml";
     char authkey[256];
-    struct cau_text text;
     if (getrandom(authkey, sizeof authkey, 0) != (ssize_t)sizeof authkey) {
         return tb_tree_fail("getrandom", errno, g->reterr_why);
     }
+    CAU_TEXT(conf);
+    CAU_TEXT(first_cib);
+    tb_add_corosync(&conf, g->scenario, g->setup);
+    tb_add_cib(&first_cib, g->scenario, g->setup);
     int r =
         tb_tree_put(&g->tree, "etc/corosync/authkey", 0400, authkey, sizeof authkey, g->reterr_why);
-    if (r == 0) {
-        cau_text_init(&text);
-        tb_add_corosync(&text, g->scenario, g->setup);
-        r = put_text(g, "etc/corosync/corosync.conf", 0644, &text);
-    }
+    r = r < 0 ? r : put_text(g, "etc/corosync/corosync.conf", 0644, &conf);
     r = r < 0 ? r : tb_tree_dir(&g->tree, "var/log/corosync", g->reterr_why);
     r = r < 0 ? r : put(g, "etc/default/pacemaker", 0644, pacemaker);
-    if (r == 0) {
-        cau_text_init(&text);
-        tb_add_cib(&text, g->scenario, g->setup);
-        r = put_text(g, cib, 0600, &text);
-    }
+    r = r < 0 ? r : put_text(g, cib, 0600, &first_cib);
     return r < 0 ? r : tb_tree_own(&g->tree, cib, "var/lib/pacemaker/cib", g->reterr_why);
 }
 
@@ -198,79 +183,70 @@ static int put_cluster(const struct golden *g)
 static int put_installed(const struct golden *g, const struct scenario_update *u, const char *name,
                          struct cau_text *status)
 {
-    char path[PATH_MAX], list[PATH_MAX];
     cau_text_printf(status,
                     "\nPackage: %s\nStatus: install ok installed\nPriority: optional\n"
                     "Section: misc\nMaintainer: Testbed <testbed@example.invalid>\n"
                     "Architecture: all\nVersion: " TB_OLD "\n"
                     "Description: a package of the testbed\n",
                     name);
-    snprintf(path, sizeof path, "usr/share/%s/version", name);
+    CAU_OWNED char *path = xasprintf("usr/share/%s/version", name);
+    CAU_OWNED char *list = xasprintf("/.\n/usr\n/usr/share\n/usr/share/%s\n/%s\n", name, path);
     int r = put(g, path, 0644, TB_OLD "\n");
-    snprintf(path, sizeof path, "var/lib/dpkg/info/%s.list", name);
-    snprintf(list, sizeof list, "/.\n/usr\n/usr/share\n/usr/share/%s\n/usr/share/%s/version\n",
-             name, name);
+    cau_replace(&path, xasprintf("var/lib/dpkg/info/%s.list", name));
     r = r < 0 ? r : put(g, path, 0644, list);
-    snprintf(path, sizeof path, "var/lib/dpkg/info/%s.postinst", name);
+    cau_replace(&path, xasprintf("var/lib/dpkg/info/%s.postinst", name));
     return r < 0 || !u->restart ? r : put(g, path, 0755, "#!/bin/sh\n# /run/reboot-required\n");
 }
 
 /* Where the updates that wait for others are to be had, and what they wait for. */
 static int put_waiting(const struct golden *g, const struct scenario_update *u, const char *name)
 {
-    char path[PATH_MAX];
-    struct cau_text needs;
     if (u->requires_count == 0) {
         return 0;
     }
-    cau_text_init(&needs);
+    CAU_TEXT(needs);
     for (uint32_t i = 0; i < u->requires_count; i++) {
         CAU_OWNED char *other = tb_package(&g->scenario->updates[u->requires[i]]);
-        cau_text_printf(&needs, "%s\n", other != NULL ? other : "");
-        needs.failed |= other == NULL;
+        cau_text_printf(&needs, "%s\n", other);
     }
-    snprintf(path, sizeof path, TB_AFTER "/%s.needs", name);
+    CAU_OWNED char *path = xasprintf(TB_AFTER "/%s.needs", name);
     int r = put_text(g, path, 0644, &needs);
     if (r < 0 || tb_plugin_is_exec(g->scenario, u->plugin)) {
         return r;
     }
-    cau_text_init(&needs);
+    cau_text_clear(&needs);
     cau_text_printf(&needs, "deb [trusted=yes] copy:/srv/repo/" TB_REPO_MAIN "/after/%s ./\n",
                     name);
-    snprintf(path, sizeof path, TB_AFTER "/%s.list", name);
+    cau_replace(&path, xasprintf(TB_AFTER "/%s.list", name));
     return put_text(g, path, 0644, &needs);
 }
 
 static int put_breaks(const struct golden *g, const struct scenario_update *u, const char *name)
 {
-    char path[PATH_MAX];
     CAU_TEXT(services);
     for (uint32_t i = 0; i < u->break_count; i++) {
         cau_text_printf(&services, "%s\n", g->scenario->services[u->breaks[i]].name);
     }
-    snprintf(path, sizeof path, TB_BREAKS "/%s", name);
+    CAU_OWNED char *path = xasprintf(TB_BREAKS "/%s", name);
     return u->break_count == 0 ? 0 : put_text(g, path, 0644, &services);
 }
 
 static int put_packages(const struct golden *g)
 {
     const struct scenario *s = g->scenario;
-    char place[PATH_MAX];
     size_t size = 0;
-    struct cau_text status;
-    snprintf(place, sizeof place, "%s/var/lib/dpkg/status", g->tree.base);
+    CAU_OWNED char *place = xasprintf("%s/var/lib/dpkg/status", g->tree.base);
     CAU_OWNED char *base = cau_read_file(place, &size, g->reterr_why);
     if (base == NULL) {
         return -EIO;
     }
-    cau_text_init(&status);
+    CAU_TEXT(status);
     cau_text_add(&status, base, size);
     int r = 0;
     for (uint32_t i = 0; i < s->update_count && r == 0; i++) {
-        CAU_OWNED char *name = tb_package(&s->updates[i]), *line = NULL;
-        if (name == NULL || asprintf(&line, "\nPackage: %s\n", name) < 0) {
-            r = tb_tree_fail("packages", ENOMEM, g->reterr_why);
-        } else if (strstr(base, line) != NULL) {
+        CAU_OWNED char *name = tb_package(&s->updates[i]),
+                       *line = xasprintf("\nPackage: %s\n", name);
+        if (strstr(base, line) != NULL) {
             *g->reterr_why = xasprintf("updates[%u].id: \"%s\" is a package of every node; it "
                                        "must be another one",
                                        i, name);
@@ -281,11 +257,7 @@ static int put_packages(const struct golden *g)
         r = r < 0 ? r : put_waiting(g, &s->updates[i], name);
         r = r < 0 ? r : put_breaks(g, &s->updates[i], name);
     }
-    if (r < 0) {
-        cau_text_done(&status);
-        return r;
-    }
-    return put_text(g, "var/lib/dpkg/status", 0644, &status);
+    return r < 0 ? r : put_text(g, "var/lib/dpkg/status", 0644, &status);
 }
 
 static int put_apt(const struct golden *g)
@@ -331,8 +303,7 @@ static int put_first_boot(const struct golden *g)
         }
         for (uint32_t u = 0; u < s->update_count; u++) {
             CAU_OWNED char *name = tb_package(&s->updates[u]);
-            text.failed |= name == NULL;
-            if (name == NULL || tb_update_on(&s->updates[u], i)) {
+            if (tb_update_on(&s->updates[u], i)) {
                 continue;
             }
             if (tb_plugin_is_exec(s, s->updates[u].plugin)) {
@@ -354,7 +325,7 @@ int tb_golden(const char *golden, const char *base, const char *keys,
     static int (*const parts[])(const struct golden *) = {put_names, put_ssh, put_cluster, put_apt,
                                                           put_first_boot};
     int r = 0;
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0] && r == 0; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(parts) && r == 0; i++) {
         r = parts[i](&g);
     }
     return r;

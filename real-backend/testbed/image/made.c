@@ -1,7 +1,10 @@
 #include "real-backend/testbed/image/made.h"
 
+#include "core/util/json_write.h"
+#include "core/util/strv.h"
+#include "real-backend/testbed/testbed.h"
+
 #include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* The apt plug-in knows the cluster stack by the names of its packages. Unlike "pacemaker-", this
@@ -14,11 +17,11 @@ char *tb_package(const struct scenario_update *update)
     /* policy: two characters at least, the first one a letter or digit */
     bool plain = isalnum((unsigned char)id[0]) && id[1] != '\0';
     const char *prefix = plain ? "" : "tb-";
-    if (update->cluster_stack && strncmp(id, STACK_PREFIX, strlen(STACK_PREFIX)) != 0) {
+    if (update->cluster_stack && !starts_with(id, STACK_PREFIX)) {
         prefix = STACK_PREFIX;
     }
     char *name = xasprintf("%s%s", prefix, id);
-    for (char *p = name; p != NULL && *p != '\0'; p++) {
+    for (char *p = name; *p != '\0'; p++) {
         *p = (char)tolower((unsigned char)*p);
         if (!isalnum((unsigned char)*p) && *p != '+' && *p != '.') {
             *p = '-';
@@ -60,4 +63,26 @@ void tb_add_install(struct cau_text *text, const struct scenario *scenario,
         cau_text_printf(text, " %u", update->failures);
     }
     cau_text_say(text, !update->restart ? " none" : exec ? " code" : " file");
+}
+
+void tb_add_cluster_file(struct cau_text *text, const struct scenario *scenario,
+                         const struct tb_setup *setup, bool outside)
+{
+    struct json_writer json = {.out = text, .layout = outside ? JSON_INDENTED : JSON_SPACED};
+    json_begin_object(&json, NULL);
+    json_put_int(&json, "caucus_cluster", 1);
+    if (!setup->bare) {
+        json_put_string(&json, "name", scenario->cluster);
+    }
+    json_begin_array(&json, "contacts");
+    json_one_line(&json);
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        json_put_string(&json, NULL, scenario->nodes[i].name);
+    }
+    json_end(&json);
+    if (outside) {
+        json_put_raw(&json, "ssh", "[\"-F\", \"ssh_config\"]");
+    }
+    json_end(&json);
+    cau_text_say(text, "\n");
 }

@@ -55,4 +55,8 @@ void tb_add_cib(struct cau_text *text, const struct scenario *scenario,
 void tb_add_corosync(struct cau_text *text, const struct scenario *scenario,
                      const struct tb_setup *setup);
 
+/* A CLUSTER file: for the nodes themselves, or `outside` for the state directory. */
+void tb_add_cluster_file(struct cau_text *text, const struct scenario *scenario,
+                         const struct tb_setup *setup, bool outside);
+
 #endif

@@ -1,13 +1,12 @@
 /* The scenario's policy as profiles that `caucus run --profile` reads: the same options, the same
  * words. What differs is only what a simulation needs no more than a name for: plug-ins become the
  * programs apt and exec, scripts become files that do what the scenario says of them. */
+#include "core/util/json_write.h"
+#include "core/util/strv.h"
 #include "real-backend/testbed/base/tree.h"
 #include "real-backend/testbed/image/made.h"
 #include "real-backend/testbed/testbed.h"
 
-#include <errno.h>
-#include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -39,73 +38,67 @@ static uint32_t chosen_count(const struct profile *p)
                                              : p->scenario->plugin_count;
 }
 
+static void add_names(struct json_writer *json, const char *key, const char *const *names,
+                      size_t count)
+{
+    json_begin_array(json, key);
+    json_one_line(json);
+    for (size_t i = 0; i < count; i++) {
+        json_put_string(json, NULL, names[i]);
+    }
+    json_end(json);
+}
+
 /* "Name": "[\"word\", ...]": a command is a JSON list in a text. */
-static void add_command(struct cau_text *text, const char *name, const struct cau_text *words)
+static void add_command(struct json_writer *json, const char *name, const char *command)
 {
+    STRV words = {0};
+    strv_split(&words, command, " ");
     CAU_TEXT(list);
-    cau_text_say(&list, "[");
-    for (const char *at = words->data; *at != '\0';) {
-        size_t size = strcspn(at, " ");
-        cau_text_say(&list, at == words->data ? "\"" : ", \"");
-        cau_text_add(&list, at, size);
-        cau_text_say(&list, "\"");
-        at += size;
-        at += strspn(at, " ");
-    }
-    cau_text_say(&list, "]");
-    cau_text_printf(text, "\"%s\": ", name);
-    cau_text_quote(text, list.data);
-    text->failed |= list.failed;
+    add_names(&(struct json_writer){.out = &list, .layout = JSON_SPACED}, NULL,
+              (const char *const *)words.list, words.count);
+    json_put_string(json, name, list.data);
 }
 
-static void add_exec(struct cau_text *text, const struct scenario *s, uint32_t plugin)
+/* tb_check has made sure that the plug-in has exactly one update. */
+static void add_exec(struct json_writer *json, const struct scenario *s, uint32_t plugin)
 {
-    const struct scenario_update *update = NULL;
-    for (uint32_t u = 0; u < s->update_count; u++) {
-        update = s->updates[u].plugin == plugin ? &s->updates[u] : update;
-    }
-    CAU_OWNED char *name = update != NULL ? tb_package(update) : NULL;
-    CAU_TEXT(words);
-    text->failed |= name == NULL;
-    if (name != NULL) {
-        cau_text_say(&words, "/" TB_LIB "/update ");
-        tb_add_install(&words, s, update, name);
-        add_command(text, "Command", &words);
-        cau_text_clear(&words);
-        cau_text_printf(&words, "/" TB_LIB "/check %s", name);
-        cau_text_say(text, ", ");
-        add_command(text, "Check", &words);
-        cau_text_say(text, ", \"Id\": ");
-        cau_text_quote(text, name);
-        cau_text_say(text, ", \"Title\": ");
-        cau_text_quote(text, update->title);
-        cau_text_say(text, ", \"Success_RebootRequired\": \"" TB_EXEC_RESTART "\"");
+    for (const struct scenario_update *u = s->updates; u < s->updates + s->update_count; u++) {
+        if (u->plugin != plugin) {
+            continue;
+        }
+        CAU_OWNED char *name = tb_package(u), *check = xasprintf("/" TB_LIB "/check %s", name);
+        CAU_TEXT(command);
+        cau_text_say(&command, "/" TB_LIB "/update ");
+        tb_add_install(&command, s, u, name);
+        add_command(json, "Command", command.data);
+        add_command(json, "Check", check);
+        json_put_string(json, "Id", name);
+        json_put_string(json, "Title", u->title);
+        json_put_string(json, "Success_RebootRequired", TB_EXEC_RESTART);
     }
 }
 
-static void add_plugins(struct cau_text *text, const struct profile *p)
+static void add_plugins(struct json_writer *json, const struct profile *p)
 {
-    uint32_t count = chosen_count(p);
-    bool any = false;
-    cau_text_say(text, "  \"cau_plugin_name\": [");
-    for (uint32_t i = 0; i < count; i++) {
-        bool exec = tb_plugin_is_exec(p->scenario, chosen(p, i));
-        cau_text_printf(text, "%s\"%s\"", i > 0 ? ", " : "", exec ? "exec" : "apt");
-        any |= exec;
+    STRV names = {0};
+    for (uint32_t i = 0; i < chosen_count(p); i++) {
+        strv_add(&names, tb_plugin_is_exec(p->scenario, chosen(p, i)) ? "exec" : "apt");
     }
-    cau_text_say(text, "]");
-    if (!any) {
+    add_names(json, "cau_plugin_name", (const char *const *)names.list, names.count);
+    if (!strv_contains(&names, "exec")) {
         return;
     }
-    cau_text_say(text, ",\n  \"cau_plugin_arguments\": [");
-    for (uint32_t i = 0; i < count; i++) {
-        cau_text_say(text, i > 0 ? ", {" : "{");
+    json_begin_array(json, "cau_plugin_arguments");
+    json_one_line(json);
+    for (uint32_t i = 0; i < names.count; i++) {
+        json_begin_object(json, NULL);
         if (tb_plugin_is_exec(p->scenario, chosen(p, i))) {
-            add_exec(text, p->scenario, chosen(p, i));
+            add_exec(json, p->scenario, chosen(p, i));
         }
-        cau_text_say(text, "}");
+        json_end(json);
     }
-    cau_text_say(text, "]");
+    json_end(json);
 }
 
 /* ---- scripts ------------------------------------------------------------------------------ */
@@ -114,11 +107,10 @@ static const struct {
     const char *option, *file;
 } scripts[] = {{"pre_update_script", "pre-script"}, {"post_update_script", "post-script"}};
 
-/* Puts a text in its place, which ends here. */
-static int put_text(const struct profile *p, const char *file, mode_t mode, struct cau_text *text)
+static int put_text(const struct profile *p, const char *file, mode_t mode,
+                    const struct cau_text *text)
 {
-    char path[PATH_MAX];
-    snprintf(path, sizeof path, "%s%s", p->dir, file);
+    CAU_OWNED char *path = xasprintf("%s%s", p->dir, file);
     return tb_tree_put_text(p->tree, path, mode, text, p->reterr_why);
 }
 
@@ -146,41 +138,31 @@ static int put_script(const struct profile *p, const char *file,
 
 /* ---- options ------------------------------------------------------------------------------ */
 
-static void add_names(struct cau_text *text, const struct cau_value *value)
-{
-    cau_text_say(text, "[");
-    for (size_t i = 0; i < value->count; i++) {
-        cau_text_say(text, i > 0 ? ", " : "");
-        cau_text_quote(text, value->names[i]);
-    }
-    cau_text_say(text, "]");
-}
-
-static void add_value(struct cau_text *text, const struct cau_value *value)
+static void add_value(struct json_writer *json, const char *key, const struct cau_value *value)
 {
     switch (value->kind) {
     case CAU_VALUE_BOOL:
-        cau_text_say(text, value->truth ? "true" : "false");
+        json_put_bool(json, key, value->truth);
         break;
     case CAU_VALUE_NUMBER:
-        cau_text_printf(text, "%.17g", value->number);
+        json_put_raw(json, key, "%.17g", value->number);
         break;
     case CAU_VALUE_TEXT:
-        cau_text_quote(text, value->text);
+        json_put_string(json, key, value->text);
         break;
     case CAU_VALUE_NAMES:
-        add_names(text, value);
+        add_names(json, key, (const char *const *)value->names, value->count);
         break;
     case CAU_VALUE_TABLES: /* of plug-ins: add_plugins */
     case CAU_VALUE_OTHER:
-        cau_text_say(text, "null");
+        json_put_raw(json, key, "null");
         break;
     }
 }
 
 static const char *script_of(const char *option)
 {
-    for (size_t i = 0; i < sizeof scripts / sizeof scripts[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(scripts); i++) {
         if (strcmp(scripts[i].option, option) == 0) {
             return scripts[i].file;
         }
@@ -188,25 +170,24 @@ static const char *script_of(const char *option)
     return NULL;
 }
 
-static void add_option(struct cau_text *text, const struct profile *p,
+static void add_option(struct json_writer *json, const struct profile *p,
                        const struct cau_option *option)
 {
-    char buf[CAU_UNIT_MAX], path[PATH_MAX];
+    char buf[CAU_UNIT_MAX];
+    CAU_OWNED char *path = NULL;
     struct cau_value value = cau_option_get(p->options, option, buf);
     const char *script = script_of(option->name);
     if (script != NULL && value.kind == CAU_VALUE_TEXT && *value.text != '\0') {
-        snprintf(path, sizeof path, "%s/%s", p->at, script);
-        value.text = path;
+        value.text = path = xasprintf("%s/%s", p->at, script);
     }
-    cau_text_printf(text, ",\n  \"%s\": ", option->name);
-    add_value(text, &value);
+    add_value(json, option->name, &value);
 }
 
 /* Has the option another value than anybody would get without it, and does it belong here? */
 static bool is_said(const struct profile *p, const struct cau_options *plain,
                     const struct cau_option *option)
 {
-    return strncmp(option->name, "cau_plugin_", 11) != 0 &&
+    return !starts_with(option->name, "cau_plugin_") &&
            (!p->options->force_recovery || (option->sets & CAU_SET_RECOVER)) &&
            !cau_option_equal(p->options, plain, option);
 }
@@ -214,24 +195,24 @@ static bool is_said(const struct profile *p, const struct cau_options *plain,
 static int put_profile(const struct profile *p, const char *file)
 {
     struct cau_options plain;
-    if (cau_options_init(&plain) < 0) {
-        return tb_tree_fail(file, ENOMEM, p->reterr_why);
-    }
+    cau_options_init(&plain);
     CAU_TEXT(text);
-    cau_text_say(&text, "{\n");
+    struct json_writer json = {.out = &text, .layout = JSON_INDENTED};
+    json_begin_object(&json, NULL);
     if (p->options->force_recovery) {
-        cau_text_printf(&text, "  \"cluster_name\": \"%s\"", p->scenario->cluster);
+        json_put_string(&json, "cluster_name", p->scenario->cluster);
     } else {
-        add_plugins(&text, p);
+        add_plugins(&json, p);
     }
     for (size_t i = 0; i < cau_option_count; i++) {
         if (is_said(p, &plain, &cau_option_table[i]) &&
             (!p->options->force_recovery ||
              strcmp(cau_option_table[i].name, "cluster_name") != 0)) {
-            add_option(&text, p, &cau_option_table[i]);
+            add_option(&json, p, &cau_option_table[i]);
         }
     }
-    cau_text_say(&text, "\n}\n");
+    json_end(&json);
+    cau_text_say(&text, "\n");
     cau_options_done(&plain);
     return put_text(p, file, 0644, &text);
 }
@@ -246,7 +227,7 @@ int tb_put_profiles(const struct tb_tree *tree, const char *dir, const char *at,
     for (uint32_t i = 0; i < scenario->coordinator_count && r == 0; i++) {
         CAU_OWNED char *file = xasprintf("profile-%s.json", scenario->coordinators[i].name);
         p.options = &scenario->coordinators[i].options;
-        r = file != NULL ? put_profile(&p, file) : tb_tree_fail("profile", ENOMEM, reterr_why);
+        r = put_profile(&p, file);
     }
     return r;
 }

@@ -11,7 +11,6 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -63,42 +62,36 @@ static void add_control(struct cau_text *text, const struct scenario_update *u, 
 static int write_contents(const struct tb_tree *tree, const struct scenario *s,
                           const struct scenario_update *u, const char *name, char **reterr_why)
 {
-    char path[PATH_MAX];
-    struct cau_text text;
-    cau_text_init(&text);
+    CAU_TEXT(text);
     add_control(&text, u, name);
     int r = tb_tree_put_text(tree, "DEBIAN/control", 0644, &text, reterr_why);
     if (r < 0) {
         return r;
     }
-    cau_text_init(&text);
+    cau_text_clear(&text);
     cau_text_say(&text, "#!/bin/sh\n[ \"$1\" != configure ] || exec /" TB_LIB "/update ");
     tb_add_install(&text, s, u, name);
     cau_text_say(&text, "\n");
     r = tb_tree_put_text(tree, "DEBIAN/postinst", 0755, &text, reterr_why);
-    snprintf(path, sizeof path, "usr/share/%s/version", name);
+    CAU_OWNED char *path = xasprintf("usr/share/%s/version", name);
     r = r < 0 ? r : tb_tree_put(tree, path, 0644, TB_NEW "\n", sizeof TB_NEW "\n" - 1, reterr_why);
     if (r < 0 || u->size == 0) {
         return r;
     }
     size_t size = u->size < PADDING_MAX ? (size_t)u->size : PADDING_MAX;
     CAU_OWNED char *padding = xcalloc(1, size);
-    snprintf(path, sizeof path, "usr/share/%s/padding", name);
-    r = padding == NULL ? tb_tree_fail(path, ENOMEM, reterr_why)
-                        : tb_tree_put(tree, path, 0644, padding, size, reterr_why);
-    return r;
+    cau_replace(&path, xasprintf("usr/share/%s/padding", name));
+    return tb_tree_put(tree, path, 0644, padding, size, reterr_why);
 }
 
 /* Packs one update into DIR/NAME_2.0_all.deb and adds its entry to the list. */
 static int pack(const char *dir, const struct scenario *s, const struct scenario_update *u,
                 const char *name, struct cau_text *list, char **reterr_why)
 {
-    char stage[PATH_MAX], file[PATH_MAX], hash[HASH_SIZE + 1];
+    char hash[HASH_SIZE + 1];
     struct stat stat_of;
-    if (snprintf(stage, sizeof stage, "%s/.%s", dir, name) >= (int)sizeof stage ||
-        snprintf(file, sizeof file, "%s/%s_" TB_NEW "_all.deb", dir, name) >= (int)sizeof file) {
-        return tb_tree_fail(dir, ENAMETOOLONG, reterr_why);
-    }
+    CAU_OWNED char *stage = xasprintf("%s/.%s", dir, name);
+    CAU_OWNED char *file = xasprintf("%s/%s_" TB_NEW "_all.deb", dir, name);
     struct tb_tree tree = {stage, NULL};
     int r = mkdir(stage, 0755) == 0 ? 0 : tb_tree_fail(stage, errno, reterr_why);
     r = r < 0 ? r : write_contents(&tree, s, u, name, reterr_why);
@@ -122,17 +115,14 @@ static int pack(const char *dir, const struct scenario *s, const struct scenario
 }
 
 /* Packages and Release of one flat repository. */
-static int write_lists(const char *dir, struct cau_text *list, char **reterr_why)
+static int write_lists(const char *dir, const struct cau_text *list, char **reterr_why)
 {
-    char place[PATH_MAX], hash[HASH_SIZE + 1], date[64];
+    char hash[HASH_SIZE + 1], date[64];
     struct tb_tree tree = {dir, NULL};
     struct tm utc;
     time_t now = time(NULL);
-    size_t size = list->size;
+    CAU_OWNED char *place = xasprintf("%s/Packages", dir);
     int r = tb_tree_put_text(&tree, "Packages", 0644, list, reterr_why);
-    if (r == 0 && snprintf(place, sizeof place, "%s/Packages", dir) >= (int)sizeof place) {
-        r = tb_tree_fail(dir, ENAMETOOLONG, reterr_why);
-    }
     r = r < 0 ? r : hash_of(place, hash, reterr_why);
     if (r < 0) {
         return r;
@@ -143,7 +133,7 @@ static int write_lists(const char *dir, struct cau_text *list, char **reterr_why
     cau_text_printf(&release,
                     "Origin: Testbed\nLabel: Testbed\nSuite: stable\nCodename: testbed\n"
                     "Date: %s\nArchitectures: all amd64 arm64\nSHA256:\n %s %zu Packages\n",
-                    date, hash, size);
+                    date, hash, list->size);
     return tb_tree_put_text(&tree, "Release", 0644, &release, reterr_why);
 }
 
@@ -151,28 +141,18 @@ static int write_lists(const char *dir, struct cau_text *list, char **reterr_why
 static int make(const struct tb_tree *repo, const char *path, const struct scenario *s,
                 uint32_t only, char **reterr_why)
 {
-    char dir[PATH_MAX];
+    CAU_OWNED char *dir = xasprintf("%s/%s", repo->root, path);
     int r = tb_tree_dir(repo, path, reterr_why);
-    if (r == 0 && snprintf(dir, sizeof dir, "%s/%s", repo->root, path) >= (int)sizeof dir) {
-        r = tb_tree_fail(path, ENAMETOOLONG, reterr_why);
-    }
-    if (r < 0) {
-        return r;
-    }
     CAU_TEXT(list);
     for (uint32_t u = 0; u < s->update_count && r == 0; u++) {
         const struct scenario_update *update = &s->updates[u];
         bool here = only == CAU_NO_NODE ? update->requires_count == 0 : only == u;
         if (here && !tb_plugin_is_exec(s, update->plugin)) {
             CAU_OWNED char *name = tb_package(update);
-            r = name == NULL ? tb_tree_fail(path, ENOMEM, reterr_why)
-                             : pack(dir, s, update, name, &list, reterr_why);
+            r = pack(dir, s, update, name, &list, reterr_why);
         }
     }
-    if (r < 0) {
-        return r;
-    }
-    return write_lists(dir, &list, reterr_why);
+    return r < 0 ? r : write_lists(dir, &list, reterr_why);
 }
 
 int tb_repo(const char *repo, const struct scenario *scenario, char **reterr_why)
@@ -184,11 +164,9 @@ int tb_repo(const char *repo, const struct scenario *scenario, char **reterr_why
         if (update->requires_count == 0 || tb_plugin_is_exec(scenario, update->plugin)) {
             continue;
         }
-        char path[PATH_MAX];
-        CAU_OWNED char *name = tb_package(update);
-        snprintf(path, sizeof path, TB_REPO_MAIN "/after/%s", name != NULL ? name : "");
-        r = name == NULL ? tb_tree_fail(path, ENOMEM, reterr_why)
-                         : make(&tree, path, scenario, u, reterr_why);
+        CAU_OWNED char *name = tb_package(update),
+                       *path = xasprintf(TB_REPO_MAIN "/after/%s", name);
+        r = make(&tree, path, scenario, u, reterr_why);
     }
     return r;
 }

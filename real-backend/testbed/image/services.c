@@ -161,7 +161,6 @@ static void append_seconds(struct cau_text *text, const char *set, const char *n
     CAU_TEXT(value);
     tb_add_seconds(&value, span);
     append_pair(text, set, name, value.data);
-    text->failed |= value.failed;
 }
 
 static void append_parameters(struct cau_text *text, const struct scenario *s, uint32_t index)
@@ -226,7 +225,7 @@ static void append_operations(struct cau_text *text, const struct scenario *s, u
         {"monitor", promoted, role->monitor / MILLISECOND - 1, role->promotable},
     };
     cau_text_say(text, "   <operations>");
-    for (size_t i = 0; i < sizeof operations / sizeof *operations; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(operations); i++) {
         if (!operations[i].wanted) {
             continue;
         }

@@ -18,17 +18,17 @@ static const struct tb_suite suites[] = {
 
 const struct tb_suite *tb_suite_find(const char *name, char **reterr_why)
 {
-    for (size_t i = 0; i < sizeof suites / sizeof *suites; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(suites); i++) {
         if (strcmp(name, suites[i].name) == 0) {
             return &suites[i];
         }
     }
     CAU_TEXT(known);
-    for (size_t i = 0; i < sizeof suites / sizeof *suites; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(suites); i++) {
         cau_text_printf(&known, "%s%s",
-                        i == 0                                   ? ""
-                        : i + 1 < sizeof suites / sizeof *suites ? ", "
-                                                                 : " or ",
+                        i == 0                       ? ""
+                        : i + 1 < ARRAY_SIZE(suites) ? ", "
+                                                     : " or ",
                         suites[i].name);
     }
     *reterr_why = xasprintf("suite: must be %s, is \"%s\"", known.data, name);

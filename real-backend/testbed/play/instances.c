@@ -2,11 +2,11 @@
  * testbed's own agent, and nodes that lost power. Neither Caucus nor Pacemaker is asked. */
 #include "real-backend/testbed/play/play.h"
 
+#include "core/util/clock.h"
 #include "core/util/json.h"
 #include "real-backend/testbed/testbed.h"
 
 #include <string.h>
-#include <time.h>
 
 struct service_history {
     bool running[TB_NODES_MAX], promoted[TB_NODES_MAX];
@@ -69,11 +69,7 @@ static void handle_fact(void *ctx, const cJSON *fact)
 static bool read_history(struct play *play, struct history *ret)
 {
     *ret = (struct history){.scenario = play->scenario};
-    ret->services = xcalloc(play->scenario->service_count + 1, sizeof *ret->services);
-    if (ret->services == NULL) {
-        play_complain(play, "out of memory");
-        return false;
-    }
+    ret->services = xcalloc(play->scenario->service_count, sizeof *ret->services);
     return play_each_fact(play, handle_fact, ret);
 }
 
@@ -99,13 +95,10 @@ bool play_each_instance(struct play *play,
 
 static double downtime_ms(const struct service_history *service)
 {
-    struct timespec now;
     if (service->up || !service->was_up) {
         return service->down_ms;
     }
-    clock_gettime(CLOCK_REALTIME, &now);
-    return service->down_ms + (double)now.tv_sec * 1e3 + (double)now.tv_nsec / 1e6 -
-           service->down_since;
+    return service->down_ms + (double)clock_wall_ms() - service->down_since;
 }
 
 void play_expect_services(struct play *play)

@@ -10,8 +10,8 @@
 #include "core/driver/report/summary.h"
 #include "core/record.h"
 #include "core/util/json.h"
+#include "core/util/strv.h"
 
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,10 +22,9 @@
  * it printed is malloc'd, never NULL when the code is not negative. */
 int play_on_node(const struct play *play, uint32_t node, const char *const *command, char **ret)
 {
-    char program[PATH_MAX];
+    CAU_OWNED char *program = xasprintf("%s/caucus-testbed", play->programs);
     CAU_OWNED char *why = NULL;
     const char *argv[WORDS_MAX + 4] = {program, "shell", play->scenario->nodes[node].name};
-    snprintf(program, sizeof program, "%s/caucus-testbed", play->programs);
     for (size_t i = 0; command[i] != NULL && i < WORDS_MAX; i++) {
         argv[3 + i] = command[i];
     }
@@ -95,11 +94,11 @@ static bool each_place(struct play *play,
     char node[128];
     uint32_t role = CAU_NO_NODE;
     for (const char *tag = xml; tag != NULL && (tag = strchr(tag, '<')) != NULL; tag++) {
-        if (strncmp(tag, "<resource ", 10) == 0) {
+        if (starts_with(tag, "<resource ")) {
             role = role_of(play->scenario, tag);
-        } else if (strncmp(tag, "</resource>", 11) == 0) {
+        } else if (starts_with(tag, "</resource>")) {
             role = CAU_NO_NODE;
-        } else if (role != CAU_NO_NODE && strncmp(tag, "<node ", 6) == 0 &&
+        } else if (role != CAU_NO_NODE && starts_with(tag, "<node ") &&
                    attribute(tag, "name", node, sizeof node)) {
             each(play, role, node, ctx);
         }
@@ -133,10 +132,10 @@ static void note_place(struct play *play, uint32_t role, const char *node, void 
 uint32_t *play_roles(struct play *play)
 {
     uint32_t count = play->scenario->role_count, *at = xcalloc(count + 1, sizeof *at);
-    for (uint32_t i = 0; at != NULL && i < count; i++) {
+    for (uint32_t i = 0; i < count; i++) {
         at[i] = CAU_NO_NODE;
     }
-    if (at != NULL && each_place(play, note_place, at)) {
+    if (each_place(play, note_place, at)) {
         return at;
     }
     play_complain(play, "no node tells where the roles are");
@@ -155,7 +154,7 @@ static void left_roles(struct play *play, const char *report)
 {
     const struct scenario *s = play->scenario;
     CAU_OWNED bool *home = xcalloc(s->role_count + 1, sizeof *home);
-    if (home != NULL && s->options.policy.failback == CAU_FAILBACK_IMMEDIATE && report != NULL &&
+    if (s->options.policy.failback == CAU_FAILBACK_IMMEDIATE && report != NULL &&
         each_place(play, is_home, home)) {
         for (uint32_t i = 0; i < s->role_count; i++) {
             if (play->homes[i] != NULL && !home[i] &&
@@ -183,14 +182,10 @@ static bool reported_suspended(const char *report, const char *node)
 {
     CAU_OWNED char *why = NULL;
     bool left = false;
-    cJSON *json = report != NULL ? json_parse(report, strlen(report), &why) : NULL;
-    const cJSON *result = json != NULL ? play_object(json, "ClusterResult") : NULL;
-    const cJSON *list = result != NULL ? json_get(result, "NodeResults") : NULL;
-    for (const cJSON *n = list != NULL ? json_first(list) : NULL; n != NULL; n = n->next) {
-        const cJSON *flag = json_get(n, "LeftSuspended");
-        left |= strcmp(tb_text(n, "Node"), node) == 0 && flag != NULL && cJSON_IsTrue(flag);
+    JSON_OWNED *json = report != NULL ? json_parse(report, strlen(report), &why) : NULL;
+    JSON_FOR_EACH (n, json_get(json_get(json, "ClusterResult"), "NodeResults")) {
+        left |= strcmp(tb_text(n, "Node"), node) == 0 && json_get_bool(n, "LeftSuspended");
     }
-    cJSON_Delete(json);
     return left;
 }
 
@@ -199,9 +194,9 @@ static void left_suspended(struct play *play, const char *report)
     char node[128] = "", name[64], value[160];
     CAU_OWNED char *xml = section(play, "nodes");
     for (const char *tag = xml; tag != NULL && (tag = strchr(tag, '<')) != NULL; tag++) {
-        if (strncmp(tag, "<node ", 6) == 0) {
+        if (starts_with(tag, "<node ")) {
             attribute(tag, "uname", node, sizeof node);
-        } else if (strncmp(tag, "<nvpair ", 8) == 0 && attribute(tag, "name", name, sizeof name) &&
+        } else if (starts_with(tag, "<nvpair ") && attribute(tag, "name", name, sizeof name) &&
                    strcmp(name, "caucus-by") == 0 && attribute(tag, "value", value, sizeof value) &&
                    *value != '\0' && !reported_suspended(report, node)) {
             play_complain(play, "%s is still suspended, and the report does not say so", node);
@@ -240,7 +235,7 @@ static void left_processes(struct play *play)
 {
     static const char *const names[] = {"apt-get", "dpkg"};
     for (uint32_t i = 0; i < play->scenario->node_count; i++) {
-        for (size_t k = 0; k < sizeof names / sizeof names[0]; k++) {
+        for (size_t k = 0; k < ARRAY_SIZE(names); k++) {
             const char *const command[] = {"pgrep", "-x", names[k], NULL};
             CAU_OWNED char *printed = NULL;
             if (play_on_node(play, i, command, &printed) == 0) {

@@ -44,9 +44,9 @@ struct request {
 /* One of this program's own commands; its exit code. */
 static int self(const struct play *play, const char *const *words)
 {
-    char program[PATH_MAX], *why = NULL;
+    char *why = NULL;
+    CAU_OWNED char *program = xasprintf("%s/caucus-testbed", play->programs);
     const char *argv[12] = {program};
-    snprintf(program, sizeof program, "%s/caucus-testbed", play->programs);
     for (size_t i = 0; words[i] != NULL && i < 10; i++) {
         argv[i + 1] = words[i];
     }
@@ -58,32 +58,26 @@ static int self(const struct play *play, const char *const *words)
 static void keep_state(const struct play *play)
 {
     static const char *const files[] = {"facts.ndjson", "log", "scenario.json", "profile.json"};
-    for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
-        char path[PATH_MAX];
-        CAU_OWNED char *why = NULL;
+    for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
+        CAU_OWNED char *path = xasprintf("%s/%s", play->state, files[i]), *why = NULL;
         size_t size = 0;
         struct tb_tree out = {play->out, NULL};
-        snprintf(path, sizeof path, "%s/%s", play->state, files[i]);
         CAU_OWNED char *data = cau_read_file(path, &size, &why);
         if (data == NULL || tb_tree_put(&out, files[i], 0644, data, size, &why) < 0) {
-            cau_say(NAME, "%s", why != NULL ? why : "out of memory");
+            cau_say(NAME, "%s", why);
         }
     }
 }
 
 /* ---- playing ------------------------------------------------------------------------------ */
 
-static int make_coordinators(struct play *play)
+static void make_coordinators(struct play *play)
 {
     const struct scenario *s = play->scenario;
     play->coordinators = xcalloc(s->coordinator_count, sizeof *play->coordinators);
     play->fault_counts = xcalloc(s->fault_count + 1, sizeof *play->fault_counts);
     play->homes = xcalloc(s->role_count + 1, sizeof *play->homes);
     play->suspended = xcalloc(s->node_count, sizeof *play->suspended);
-    if (play->coordinators == NULL || play->fault_counts == NULL || play->homes == NULL ||
-        play->suspended == NULL) {
-        return -ENOMEM;
-    }
     for (uint32_t i = 0; i < s->coordinator_count; i++) {
         const struct scenario_coordinator *c = &s->coordinators[i];
         struct play_coordinator *to = &play->coordinators[i];
@@ -91,24 +85,18 @@ static int make_coordinators(struct play *play)
         to->dir = c->resumes
                       ? xstrdup(play->coordinators[c->predecessor].dir)
                       : xasprintf("%s/%s", c->node == CAU_NO_NODE ? play->out : "/root", c->name);
-        if (to->dir == NULL) {
-            return -ENOMEM;
-        }
     }
-    return 0;
 }
 
 static void free_coordinators(struct play *play)
 {
-    for (uint32_t i = 0; play->coordinators != NULL && i < play->scenario->coordinator_count; i++) {
-        if (play->coordinators[i].dir != NULL) {
-            cau_text_done(&play->coordinators[i].records);
-        }
+    for (uint32_t i = 0; i < play->scenario->coordinator_count; i++) {
+        cau_text_done(&play->coordinators[i].records);
         free(play->coordinators[i].dir);
     }
     free(play->coordinators);
     free(play->fault_counts);
-    for (uint32_t i = 0; play->homes != NULL && i < play->scenario->role_count; i++) {
+    for (uint32_t i = 0; i < play->scenario->role_count; i++) {
         free(play->homes[i]);
     }
     free(play->homes);
@@ -123,7 +111,7 @@ static void keep_exit(struct play *play)
     CAU_TEXT(text);
     cau_text_printf(&text, "%d\n", play->coordinators[play_principal(play)].exit);
     if (tb_tree_put_text(&out, "exit", 0644, &text, &why) < 0) {
-        play_complain(play, "%s", why != NULL ? why : "out of memory");
+        play_complain(play, "%s", why);
     }
 }
 
@@ -207,11 +195,11 @@ static int read_request(char **words, struct request *ret)
 /* The directory of this program, malloc'd. */
 static char *own_directory(void)
 {
-    char path[PATH_MAX];
-    ssize_t size = readlink("/proc/self/exe", path, sizeof path - 1);
-    path[size > 0 ? size : 0] = '\0';
-    char *slash = strrchr(path, '/');
-    return slash != NULL ? xstrndup(path, (size_t)(slash - path)) : NULL;
+    char *path = cau_beside("");
+    if (path != NULL) {
+        *strrchr(path, '/') = '\0';
+    }
+    return path;
 }
 
 /* An empty place for the results, as an absolute name: the one asked for, or a fresh one. */
@@ -247,13 +235,12 @@ static int play_scenario(const struct request *request, const struct scenario *s
     CAU_OWNED char *out = make_out(request->out);
     struct play play = {
         .scenario = scenario, .programs = programs, .out = out, .limit_ms = request->limit_ms};
-    int code = programs == NULL || out == NULL || make_coordinators(&play) < 0
-                   ? CAU_EXIT_INTERNAL
-                   : make_state(&play, state);
+    int code = programs == NULL || out == NULL ? CAU_EXIT_INTERNAL : make_state(&play, state);
     if (code == 0) {
+        make_coordinators(&play);
         code = with_testbed(&play, request);
+        free_coordinators(&play);
     }
-    free_coordinators(&play);
     if (out != NULL && request->out == NULL && code == 0 && tb_tree_remove(out, &why) < 0) {
         cau_say(NAME, "%s", why);
         free(why);

@@ -2,11 +2,9 @@
 #include "core/driver/exit.h"
 #include "core/driver/words.h"
 #include "core/util/json.h"
-#include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/play/stage.h"
 
 #include <inttypes.h>
-#include <limits.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -77,10 +75,9 @@ static uint32_t node_by_name(const struct scenario *s, const char *name)
 static void read_record(struct stage *stage, const char *line, size_t size)
 {
     CAU_OWNED char *why = NULL;
-    cJSON *json = json_parse(line, size, &why);
-    if (json == NULL || json_kind(json) != JSON_OBJECT) {
+    JSON_OWNED *json = json_parse(line, size, &why);
+    if (!cJSON_IsObject(json)) {
         play_complain(stage->play, "a coordinator said what is no record: %.*s", (int)size, line);
-        cJSON_Delete(json);
         return;
     }
     const char *type = tb_text(json, "Type");
@@ -100,7 +97,6 @@ static void read_record(struct stage *stage, const char *line, size_t size)
     } else if (strcmp(type, "NodeResult") == 0) {
         stage_tell(stage, "%s result %s", tb_text(json, "Node"), status);
     }
-    cJSON_Delete(json);
 }
 
 static void on_room(uv_handle_t *handle, size_t size, uv_buf_t *ret)
@@ -133,12 +129,11 @@ static void on_data(uv_stream_t *stream, ssize_t size, const uv_buf_t *buf)
 static int spawn(struct stage *stage, struct process *p, const char *program,
                  const char *const *argv)
 {
-    char path[PATH_MAX];
+    CAU_OWNED char *path = xasprintf("%s/%s", stage->play->programs, program);
     uv_stdio_container_t files[] = {
         {.flags = UV_IGNORE},
         {.flags = p->coordinator != NULL ? UV_CREATE_PIPE | UV_WRITABLE_PIPE : UV_INHERIT_FD},
         {.flags = UV_INHERIT_FD, .data.fd = stage->log}};
-    snprintf(path, sizeof path, "%s/%s", stage->play->programs, program);
     uv_process_options_t options = {.file = path,
                                     .args = (char **)(uintptr_t)argv,
                                     .exit_cb = on_exit_of,
@@ -174,12 +169,11 @@ void stage_start_coordinator(struct stage *stage, uint32_t index)
     struct play_coordinator *c = &play->coordinators[index];
     struct process *p = &stage->processes[index];
     bool outside = sc->node == CAU_NO_NODE;
-    char cluster[PATH_MAX], profile[PATH_MAX];
+    const char *home = outside ? play->state : "/etc/caucus";
+    CAU_OWNED char *cluster = xasprintf("%s/cluster.json", home);
+    CAU_OWNED char *profile = xasprintf("%s/profile-%s.json", home, sc->name);
     const char *words[WORDS_MAX] = {NULL};
     size_t n = 0;
-    snprintf(cluster, sizeof cluster, "%s/cluster.json", outside ? play->state : "/etc/caucus");
-    snprintf(profile, sizeof profile, "%s/profile-%s.json", outside ? play->state : "/etc/caucus",
-             sc->name);
     if (!outside) {
         words[n++] = "caucus-testbed";
         words[n++] = "shell";
@@ -226,16 +220,13 @@ void stage_kill_coordinator(struct stage *stage, uint32_t index)
     c->killed = true;
     stage_tell(stage, "coordinator %s is killed", stage->play->scenario->coordinators[index].name);
     if (node != CAU_NO_NODE) {
-        char program[PATH_MAX];
-        snprintf(program, sizeof program, "%s/caucus-testbed", stage->play->programs);
-        const char *argv[] = {program,      "shell", stage->play->scenario->nodes[node].name,
-                              "pkill",      "-KILL", "-x",
-                              "caucus-run", NULL};
-        CAU_OWNED char *why = NULL;
-        if (tb_spawn(argv, -1, &why) != 0) {
+        const char *const command[] = {"pkill", "-KILL", "-x", "caucus-run", NULL};
+        CAU_OWNED char *printed = NULL;
+        int code = play_on_node(stage->play, node, command, &printed);
+        if (code != 0) {
             play_complain(stage->play, "coordinator %s cannot be killed: %s",
                           stage->play->scenario->coordinators[index].name,
-                          why != NULL ? why : "there is no such process");
+                          code < 0 ? strerror(-code) : "there is no such process");
         }
     } else {
         uv_process_kill(&stage->processes[index].process, SIGKILL);
@@ -245,13 +236,12 @@ void stage_kill_coordinator(struct stage *stage, uint32_t index)
 void stage_make_request(struct stage *stage, uint32_t index)
 {
     static const char *const words[] = {"status", "stop", "pause", "continue"};
-    char cluster[PATH_MAX];
+    CAU_OWNED char *cluster = xasprintf("%s/cluster.json", stage->play->state);
     struct process *p = xcalloc(1, sizeof *p);
     const char *word = words[stage->play->scenario->requests[index].kind];
     const char *argv[] = {word, cluster, NULL};
-    snprintf(cluster, sizeof cluster, "%s/cluster.json", stage->play->state);
     stage_tell(stage, "request: %s", word);
-    if (p != NULL && spawn(stage, p, "caucus-run", argv) < 0) {
+    if (spawn(stage, p, "caucus-run", argv) < 0) {
         free(p);
     }
 }

@@ -13,7 +13,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -75,7 +74,7 @@ static bool order_fault(struct stage *stage, const struct scenario_fault *f, boo
         }
         if (order != NULL && answer == NULL) {
             well = false;
-            play_complain(stage->play, "%s", why != NULL ? why : order);
+            play_complain(stage->play, "%s", why);
         }
     }
     return well;
@@ -153,8 +152,7 @@ static void look_at_traces(uv_timer_t *timer)
             continue;
         }
         if (stage->traces[i] == NULL) {
-            char path[PATH_MAX];
-            snprintf(path, sizeof path, "%s/trace.txt", stage->play->coordinators[i].dir);
+            CAU_OWNED char *path = xasprintf("%s/trace.txt", stage->play->coordinators[i].dir);
             stage->traces[i] = fopen(path, "re");
         }
         if (stage->traces[i] != NULL) {
@@ -257,40 +255,35 @@ static void start_timer(struct stage *stage, uv_timer_t *timer, uv_timer_cb call
 int play_run(struct play *play, char **reterr_why)
 {
     const struct scenario *s = play->scenario;
-    struct stage stage = {.play = play};
-    char path[PATH_MAX];
+    CAU_OWNED char *path = xasprintf("%s/coordinators.log", play->out);
+    struct stage stage = {.play = play,
+                          .log = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644)};
+    if (stage.log < 0) {
+        *reterr_why = xasprintf("%s: %s", path, strerror(errno));
+        return -EIO;
+    }
     size_t count = s->coordinator_count + 2 * (size_t)s->fault_count + s->request_count;
     stage.moments = xcalloc(count, sizeof *stage.moments);
     stage.processes = xcalloc(s->coordinator_count, sizeof *stage.processes);
     stage.traces = xcalloc(s->coordinator_count, sizeof(FILE *));
-    snprintf(path, sizeof path, "%s/coordinators.log", play->out);
-    stage.log = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-    bool ready = stage.moments != NULL && stage.processes != NULL && stage.traces != NULL;
-    if (stage.log < 0 || !ready) {
-        *reterr_why = xasprintf("%s: %s", path, strerror(ready ? errno : ENOMEM));
-    } else {
-        uv_loop_init(&stage.loop);
-        stage.begin = uv_now(&stage.loop);
-        start_timer(&stage, &stage.limit, out_of_time, (uint64_t)play->limit_ms, 0);
-        add_moments(&stage);
-        start_timer(&stage, &stage.look, waits_for_run(&stage) ? look_at_traces : NULL, LOOK_MS,
-                    LOOK_MS);
-        uv_run(&stage.loop, UV_RUN_DEFAULT);
-        uv_walk(&stage.loop, close_all, NULL);
-        uv_run(&stage.loop, UV_RUN_DEFAULT);
-        uv_loop_close(&stage.loop);
-    }
-    for (uint32_t i = 0; i < s->coordinator_count && stage.traces != NULL; i++) {
+    uv_loop_init(&stage.loop);
+    stage.begin = uv_now(&stage.loop);
+    start_timer(&stage, &stage.limit, out_of_time, (uint64_t)play->limit_ms, 0);
+    add_moments(&stage);
+    start_timer(&stage, &stage.look, waits_for_run(&stage) ? look_at_traces : NULL, LOOK_MS,
+                LOOK_MS);
+    uv_run(&stage.loop, UV_RUN_DEFAULT);
+    uv_walk(&stage.loop, close_all, NULL);
+    uv_run(&stage.loop, UV_RUN_DEFAULT);
+    uv_loop_close(&stage.loop);
+    for (uint32_t i = 0; i < s->coordinator_count; i++) {
         if (stage.traces[i] != NULL) {
             fclose(stage.traces[i]);
         }
     }
-    bool well = stage.log >= 0 && ready;
-    if (stage.log >= 0) {
-        close(stage.log);
-    }
+    close(stage.log);
     free(stage.moments);
     free(stage.processes);
     free(stage.traces);
-    return well ? 0 : -EIO;
+    return 0;
 }

@@ -1,11 +1,9 @@
 /* Answers to those who gave the supervisor an order. */
 #include "core/util/owned.h"
-#include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/room/room.h"
 #include "real-backend/testbed/up.h"
 
 #include <stdarg.h>
-#include <stdio.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -23,12 +21,9 @@ void tb_answer(struct tb_client *client, const char *format, ...)
     CAU_TEXT(line);
     va_list args;
     va_start(args, format);
-    CAU_OWNED char *sentence = NULL;
-    if (vasprintf(&sentence, format, args) < 0) {
-        sentence = NULL;
-    }
+    cau_text_vprintf(&line, format, args);
     va_end(args);
-    cau_text_printf(&line, "%s\n", sentence == NULL ? "no out of memory" : sentence);
+    cau_text_say(&line, "\n");
     /* Who asked may have gone meanwhile. */
     (void)!send(client->file, line.data, line.size, MSG_NOSIGNAL);
     tb_let_go(client);

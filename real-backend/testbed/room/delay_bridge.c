@@ -1,6 +1,7 @@
 #include "real-backend/testbed/room/delay_bridge.h"
 
-#include "core/util/alloc.h"
+#include "core/util/clock.h"
+#include "core/util/owned.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -52,13 +53,6 @@ struct carrier {
     uint8_t buffer[FRAME_MAX];
 };
 
-static int64_t now_ns(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
-}
-
 static void put(struct carrier *c, uint32_t from, uint32_t to, size_t size, int64_t now)
 {
     struct queue *queue = &c->queues[from][to];
@@ -66,9 +60,6 @@ static void put(struct carrier *c, uint32_t from, uint32_t to, size_t size, int6
         return;
     }
     struct frame *frame = xmalloc(sizeof *frame + size);
-    if (frame == NULL) {
-        return; /* lost, as on any network */
-    }
     int64_t due = now + (int64_t)atomic_load(&c->wire->delay_us[from][to]) * 1000;
     frame->next = NULL;
     frame->due = due > queue->last_due ? due : queue->last_due;
@@ -92,7 +83,7 @@ static void take_in(struct carrier *c, uint32_t from)
         }
         const bool ours = target[0] == 0x02 && target[1] == 0xca;
         const uint8_t port = ours ? atomic_load(&c->wire->port_of[target[5]]) : NOWHERE;
-        const int64_t now = now_ns();
+        const int64_t now = clock_monotonic_ns();
         for (uint32_t to = 0; to < c->wire->ports; to++) {
             if (to != from && (port == NOWHERE || port == to)) {
                 put(c, from, to, (size_t)size, now);
@@ -105,7 +96,7 @@ static void take_in(struct carrier *c, uint32_t from)
 static int64_t give_out(struct carrier *c)
 {
     int64_t next = -1;
-    const int64_t now = now_ns();
+    const int64_t now = clock_monotonic_ns();
     for (uint32_t from = 0; from < c->wire->ports; from++) {
         for (uint32_t to = 0; to < c->wire->ports; to++) {
             struct queue *queue = &c->queues[from][to];
@@ -133,7 +124,7 @@ static _Noreturn void carry(struct carrier *c)
     prctl(PR_SET_NAME, "tb-wire");
     prctl(PR_SET_TIMERSLACK, 1);
     for (;;) {
-        const int64_t next = give_out(c), now = now_ns();
+        const int64_t next = give_out(c), now = clock_monotonic_ns();
         const int64_t left = next > now ? next - now : 0;
         const struct timespec pause = {left / 1000000000, left % 1000000000};
         if (ppoll(c->sockets, c->wire->ports, next < 0 ? NULL : &pause, NULL) < 0 &&
@@ -200,12 +191,11 @@ int tb_bridge_new(const struct tb_net *net, uint32_t ports, struct tb_bridge **r
 {
     struct tb_bridge *wire =
         mmap(NULL, sizeof *wire, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    struct carrier *c = xcalloc(1, sizeof *c);
-    if (wire == MAP_FAILED || c == NULL) {
-        free(c);
+    if (wire == MAP_FAILED) {
         *reterr_part = "memory";
-        return -ENOMEM;
+        return -errno;
     }
+    CAU_OWNED struct carrier *c = xcalloc(1, sizeof *c);
     wire->ports = ports;
     for (size_t i = 0; i < 256; i++) {
         atomic_init(&wire->port_of[i], NOWHERE);
@@ -228,7 +218,6 @@ int tb_bridge_new(const struct tb_net *net, uint32_t ports, struct tb_bridge **r
             close(c->sockets[port].fd);
         }
     }
-    free(c);
     *ret = wire;
     return result;
 }

@@ -7,9 +7,11 @@
  * state directory: that goes here. When the owner ends, or the keeper itself, the supervisor dies.
  */
 #include "core/driver/exit.h"
-#include "core/util/alloc.h"
+#include "core/util/file.h"
+#include "core/util/strv.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/base/tree.h"
+#include "real-backend/testbed/image/made.h"
 #include "real-backend/testbed/room/room.h"
 #include "real-backend/testbed/up.h"
 
@@ -35,7 +37,7 @@
 
 /* --- the state directory, which is the current one -------------------------------------------- */
 
-static int put(const char *path, struct cau_text *text, char **reterr_why)
+static int put(const char *path, const struct cau_text *text, char **reterr_why)
 {
     const struct tb_tree here = {.root = "."};
     int result = tb_tree_put_text(&here, path, 0644, text, reterr_why);
@@ -45,9 +47,7 @@ static int put(const char *path, struct cau_text *text, char **reterr_why)
 
 static int make_key(const char *name, char **reterr_why)
 {
-    char path[32], public[40];
-    snprintf(path, sizeof path, "keys/%s", name);
-    snprintf(public, sizeof public, "%s.pub", path);
+    CAU_OWNED char *path = xasprintf("keys/%s", name), *public = xasprintf("%s.pub", path);
     const char *const argv[] = {"ssh-keygen", "-q",      "-t", "ed25519", "-N", "",
                                 "-C",         "testbed", "-f", path,      NULL};
     int code = tb_spawn(argv, -1, reterr_why);
@@ -61,12 +61,10 @@ static int make_key(const char *name, char **reterr_why)
 
 static int make_known_hosts(char **reterr_why)
 {
-    char key[512] = "";
-    int file = open("keys/host.pub", O_RDONLY | O_CLOEXEC);
-    if (file < 0 || read(file, key, sizeof key - 1) <= 0) {
-        return tb_tree_fail("keys/host.pub", errno, reterr_why);
+    CAU_OWNED char *key = cau_read_file("keys/host.pub", &(size_t){0}, reterr_why);
+    if (key == NULL) {
+        return -EIO;
     }
-    close(file);
     CAU_TEXT(text);
     cau_text_printf(&text, "testbed %s", key);
     return put("keys/known_hosts", &text, reterr_why);
@@ -101,10 +99,10 @@ static int make_ssh_config(const struct tb_start *start, char **reterr_why)
     cau_text_say(&text, "\n  User root\n  BatchMode yes\n  HostKeyAlias testbed\n"
                         "  StrictHostKeyChecking yes\n  IdentitiesOnly yes\n  IdentityFile ");
     CAU_OWNED char *path = xasprintf("%s/keys/admin", start->state);
-    add_path(&text, path != NULL ? path : "", false);
+    add_path(&text, path, false);
     cau_replace(&path, xasprintf("%s/keys/known_hosts", start->state));
     cau_text_say(&text, "\n  UserKnownHostsFile ");
-    add_path(&text, path != NULL ? path : "", false);
+    add_path(&text, path, false);
     cau_text_say(&text, "\n  KexAlgorithms curve25519-sha256\n  ConnectTimeout 3\n"
                         "  ServerAliveInterval 1\n  ServerAliveCountMax 3\n"
                         "  ProxyUseFdpass yes\n  ProxyCommand ");
@@ -117,27 +115,15 @@ static int make_ssh_config(const struct tb_start *start, char **reterr_why)
 
 static int make_cluster_file(const struct tb_start *start, char **reterr_why)
 {
-    const struct scenario *scenario = start->scenario;
     CAU_TEXT(text);
-    cau_text_say(&text, "{\n  \"caucus_cluster\": 1,\n");
-    if (!start->setup.bare) {
-        cau_text_say(&text, "  \"name\": ");
-        cau_text_quote(&text, scenario->cluster);
-        cau_text_say(&text, ",\n");
-    }
-    cau_text_say(&text, "  \"contacts\": [");
-    for (uint32_t i = 0; i < scenario->node_count; i++) {
-        cau_text_say(&text, i == 0 ? "" : ", ");
-        cau_text_quote(&text, scenario->nodes[i].name);
-    }
-    cau_text_say(&text, "],\n  \"ssh\": [\"-F\", \"ssh_config\"]\n}\n");
+    tb_add_cluster_file(&text, start->scenario, &start->setup, true);
     return put("cluster.json", &text, reterr_why);
 }
 
 static int make_state(const struct tb_start *start, char **reterr_why)
 {
     static const char *const folders[] = {"keys", "disk"};
-    for (size_t i = 0; i < sizeof folders / sizeof *folders; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
         if (mkdir(folders[i], 0700) < 0) {
             return tb_tree_fail(folders[i], errno, reterr_why);
         }
@@ -145,7 +131,7 @@ static int make_state(const struct tb_start *start, char **reterr_why)
     }
     CAU_OWNED char *scenario = scenario_write(start->scenario);
     CAU_TEXT(text);
-    cau_text_say(&text, scenario != NULL ? scenario : "");
+    cau_text_say(&text, scenario);
     int result = put("scenario.json", &text, reterr_why);
     result = result < 0 ? result : make_key("admin", reterr_why);
     result = result < 0 ? result : make_key("host", reterr_why);
@@ -327,7 +313,7 @@ static void wait_for_end(pid_t pid, int pidfd, pid_t owner)
 
 static void say_no(int tell, int code, const char *why)
 {
-    dprintf(tell, "no %d %s\n", code, why != NULL ? why : "out of memory");
+    dprintf(tell, "no %d %s\n", code, why != NULL ? why : "the supervisor could not be started");
 }
 
 /* Standard output of whoever called is not ours; standard error is until all stands. */
@@ -367,7 +353,7 @@ static _Noreturn void keep(const struct tb_start *start, int tell)
     }
     struct tb_room *room = xcalloc(1, sizeof *room);
     pid_t pid = -CAU_EXIT_FAILED;
-    if (room != NULL && make_state(start, &why) == 0) {
+    if (make_state(start, &why) == 0) {
         *room = (struct tb_room){.scenario = start->scenario,
                                  .setup = &start->setup,
                                  .programs = dirname(programs),
@@ -404,12 +390,12 @@ static int listen_to(int told, void (*step)(const char *what), char **reterr_why
     int code = -1;
     while (lines != NULL && code < 0 && getline(&line, &size, lines) > 0) {
         line[strcspn(line, "\n")] = '\0';
-        if (strncmp(line, "step ", 5) == 0) {
+        if (starts_with(line, "step ")) {
             step(line + 5);
-        } else if (strncmp(line, "no ", 3) == 0) {
+        } else if (starts_with(line, "no ")) {
             char *why = line + 3;
             code = (int)strtol(why, &why, 10);
-            *reterr_why = xasprintf("%s", why + strspn(why, " "));
+            *reterr_why = xstrdup(why + strspn(why, " "));
         } else {
             code = 0;
         }

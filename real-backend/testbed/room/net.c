@@ -23,7 +23,7 @@ struct request {
     char attributes[512];
 };
 
-static int open_here(struct tb_net *ret)
+int tb_net_here(struct tb_net *ret)
 {
     ret->ns = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
     ret->link = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
@@ -35,18 +35,13 @@ static int open_here(struct tb_net *ret)
     return error;
 }
 
-int tb_net_here(struct tb_net *ret)
-{
-    return open_here(ret);
-}
-
 int tb_net_new(const struct tb_net *here, struct tb_net *ret)
 {
     *ret = (struct tb_net){-1, -1};
     if (unshare(CLONE_NEWNET) < 0) {
         return -errno;
     }
-    int result = open_here(ret);
+    int result = tb_net_here(ret);
     if (setns(here->ns, CLONE_NEWNET) < 0) {
         result = -errno;
     }

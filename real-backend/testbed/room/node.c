@@ -1,5 +1,7 @@
 #include "real-backend/testbed/room/node.h"
 
+#include "core/util/alloc.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/capability.h>
@@ -8,7 +10,6 @@
 #include <signal.h>
 #include <stdint.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
@@ -101,7 +102,7 @@ static void make_devices(const struct firmware *f)
                                            {"/proc/self/fd/1", "stdout"},
                                            {"/proc/self/fd/2", "stderr"}};
     char to[256], from[64], below[64];
-    for (size_t i = 0; i < sizeof devices / sizeof *devices; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(devices); i++) {
         snprintf(below, sizeof below, "dev/%s", devices[i].name);
         snprintf(from, sizeof from, "/dev/%s", devices[i].name);
         path_of(f, below, to);
@@ -113,7 +114,7 @@ static void make_devices(const struct firmware *f)
             bind(f, from, below, false);
         }
     }
-    for (size_t i = 0; i < sizeof links / sizeof *links; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(links); i++) {
         snprintf(below, sizeof below, "dev/%s", links[i][1]);
         path_of(f, below, to);
         if (symlink(links[i][0], to) < 0) {
@@ -196,7 +197,7 @@ static void drop_rights(void)
 {
     static const int rights[] = {CAP_SYS_TIME, CAP_SYS_MODULE, CAP_SYS_RAWIO,
                                  CAP_SYSLOG,   CAP_MAC_ADMIN,  CAP_MAC_OVERRIDE};
-    for (size_t i = 0; i < sizeof rights / sizeof *rights; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(rights); i++) {
         prctl(PR_CAPBSET_DROP, rights[i], 0, 0, 0);
     }
 }

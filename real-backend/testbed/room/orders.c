@@ -1,4 +1,6 @@
 /* The orders to the supervisor: one table. What each means stands in testbed.h. */
+#include "core/util/json_write.h"
+#include "core/util/units.h"
 #include "real-backend/testbed/image/made.h"
 #include "real-backend/testbed/room/node.h"
 #include "real-backend/testbed/room/room.h"
@@ -44,7 +46,7 @@ static void answer_when_off(const struct order *o, struct tb_machine *machine)
     }
     o->client->waits = TB_WAITS_OFF;
     o->client->machine = (uint32_t)(machine - o->room->machines);
-    o->client->patience = tb_now() + TB_JOB_MS;
+    o->client->patience = clock_monotonic_ms() + TB_JOB_MS;
 }
 
 static bool need_on(const struct order *o)
@@ -142,27 +144,16 @@ static void do_hang(const struct order *o)
     }
 }
 
-static bool whole_number(const char *text, int64_t *ret)
-{
-    char *end = NULL;
-    if (*text < '0' || *text > '9') {
-        return false;
-    }
-    errno = 0;
-    *ret = strtoll(text, &end, 10);
-    return errno == 0 && *end == '\0' && *ret <= 86400000;
-}
-
 static void do_boot(const struct order *o)
 {
     const char *how = o->words[1];
-    int64_t late_ms = 0;
+    uint64_t late_ms = 0;
     if (strcmp(how, "never") == 0) {
         o->node->never = true;
     } else if (strcmp(how, "broken") == 0) {
         o->node->broken = true;
-    } else if (*how == '+' && whole_number(how + 1, &late_ms)) {
-        o->node->late_ms = late_ms;
+    } else if (*how == '+' && cau_whole_read(how + 1, 0, 86400000, &late_ms)) {
+        o->node->late_ms = (int64_t)late_ms;
     } else {
         tb_answer(o->client, "no %s: never, broken or +MS was expected", how);
         return;
@@ -269,16 +260,16 @@ void tb_delay_all(struct tb_room *room)
 
 static void do_slow(const struct order *o)
 {
-    int64_t more_ms = 0;
+    uint64_t more_ms = 0;
     int a = find_site(o, o->words[0]), b = a < 0 ? -1 : find_site(o, o->words[1]);
     if (a < 0 || b < 0) {
         return;
     }
-    if (a == b || !whole_number(o->words[2], &more_ms) || more_ms > 60000) {
+    if (a == b || !cau_whole_read(o->words[2], 0, 60000, &more_ms)) {
         tb_answer(o->client, "no two sites and 0 to 60000 ms were expected");
         return;
     }
-    int64_t us = latency_us(o->room->scenario, (uint32_t)a, (uint32_t)b) + more_ms * 1000;
+    int64_t us = latency_us(o->room->scenario, (uint32_t)a, (uint32_t)b) + (int64_t)more_ms * 1000;
     tb_bridge_delay(o->room->wire, (uint32_t)a, (uint32_t)b, (uint32_t)us);
     tb_answer(o->client, "ok");
 }
@@ -349,7 +340,7 @@ static void do_storage(const struct order *o)
     }
     o->client->waits = TB_WAITS_JOB;
     o->client->job = job;
-    o->client->patience = tb_now() + TB_JOB_MS;
+    o->client->patience = clock_monotonic_ms() + TB_JOB_MS;
 }
 
 /* Its program ends and says so to the nodes: what they lose is a vote, at once. */
@@ -385,31 +376,28 @@ static void do_status(const struct order *o)
 {
     const struct tb_room *room = o->room;
     CAU_TEXT(text);
-    cau_text_say(&text, "{\"nodes\":[");
-    for (uint32_t i = 0; i < room->machine_count; i++) {
+    struct json_writer json = {.out = &text, .layout = JSON_COMPACT};
+    json_begin_object(&json, NULL);
+    json_begin_array(&json, "nodes");
+    for (uint32_t i = 0; i < room->node_count; i++) {
         const struct tb_machine *machine = &room->machines[i];
-        const char *site = machine->site < room->scenario->site_count
-                               ? room->scenario->sites[machine->site].name
-                               : "";
-        if (machine->witness) {
-            cau_text_printf(&text, "],\"witness\":\"%s\",\"delay\":", power_word(machine));
-            break;
-        }
-        cau_text_say(&text, i == 0 ? "{\"name\":" : ",{\"name\":");
-        cau_text_quote(&text, machine->name);
-        cau_text_say(&text, ",\"site\":");
-        cau_text_quote(&text, site);
-        cau_text_printf(&text,
-                        ",\"power\":\"%s\",\"state\":\"%s\",\"boots\":%u,\"address\":\"" TB_NET
-                        "%u\",\"cut\":%s,\"full\":%s}",
-                        power_word(machine), machine->state, machine->boots, machine->host,
-                        machine->cut ? "true" : "false", machine->full ? "true" : "false");
+        json_begin_object(&json, NULL);
+        json_put_string(&json, "name", machine->name);
+        json_put_string(&json, "site", room->scenario->sites[machine->site].name);
+        json_put_string(&json, "power", power_word(machine));
+        json_put_string(&json, "state", machine->state);
+        json_put_uint(&json, "boots", machine->boots);
+        json_put_raw(&json, "address", "\"" TB_NET "%u\"", machine->host);
+        json_put_bool(&json, "cut", machine->cut);
+        json_put_bool(&json, "full", machine->full);
+        json_end(&json);
     }
-    if (room->machine_count == room->node_count) {
-        cau_text_say(&text, "],\"witness\":\"none\",\"delay\":");
-    }
-    cau_text_say(&text, room->wire != NULL ? "true}" : "false}");
-    tb_answer(o->client, text.failed ? "no out of memory" : "ok %s", text.data);
+    json_end(&json);
+    const struct tb_machine *last = &room->machines[room->machine_count - 1];
+    json_put_string(&json, "witness", last->witness ? power_word(last) : "none");
+    json_put_bool(&json, "delay", room->wire != NULL);
+    json_end(&json);
+    tb_answer(o->client, "ok %s", text.data);
 }
 
 /* A connection made at the outside place; its network is all that the caller gets of it. */
@@ -439,7 +427,7 @@ static void do_connect(const struct order *o)
     }
     o->client->waits = TB_WAITS_CONNECT;
     o->client->socket = made;
-    o->client->patience = tb_now() + TB_CONNECT_MS;
+    o->client->patience = clock_monotonic_ms() + TB_CONNECT_MS;
 }
 
 static void do_enter(const struct order *o)
@@ -498,7 +486,7 @@ static const struct {
     {"end", 0, 0, true, do_end},
 };
 
-#define ORDERS    (sizeof orders / sizeof *orders)
+#define ORDERS    ARRAY_SIZE(orders)
 #define WORDS_MAX 4
 
 /* Cuts the line into words; -1 when they are too many. */

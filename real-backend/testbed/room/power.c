@@ -19,7 +19,6 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/socket.h>
@@ -55,7 +54,7 @@ int tb_machine_init(struct tb_room *room, struct tb_machine *machine, char **ret
     int result = 0;
     machine->pidfd = machine->tell = machine->order = machine->door = -1;
     machine->net = (struct tb_net){-1, -1};
-    for (size_t i = 0; i < sizeof folders / sizeof *folders && result == 0; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(folders) && result == 0; i++) {
         snprintf(path, sizeof path, "%s%s", machine->dir, folders[i]);
         result = mkdir(path, 0755);
     }
@@ -63,7 +62,7 @@ int tb_machine_init(struct tb_room *room, struct tb_machine *machine, char **ret
     if (result == 0) {
         result = mount("disk", path, "tmpfs", MS_NOSUID, "mode=755,size=" TB_DISK);
     }
-    for (size_t i = 0; i < sizeof layers / sizeof *layers && result == 0; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(layers) && result == 0; i++) {
         snprintf(path, sizeof path, "%s%s", machine->dir, layers[i]);
         result = mkdir(path, 0755);
     }
@@ -159,7 +158,7 @@ void tb_power_later(struct tb_machine *machine)
     int64_t dark = (machine->soft ? 0 : machine->boot_ms) + machine->late_ms;
     machine->power = machine->never ? TB_OFF : TB_DARK;
     machine->unplugged = machine->never;
-    machine->boot_at = tb_now() + (dark < TB_DARK_MS ? TB_DARK_MS : dark);
+    machine->boot_at = clock_monotonic_ms() + (dark < TB_DARK_MS ? TB_DARK_MS : dark);
     machine->never = false;
     machine->late_ms = 0;
 }
@@ -214,7 +213,7 @@ void tb_power_told(struct tb_room *room, struct tb_machine *machine, const char 
     if (strncmp(word, service, sizeof service - 1) == 0 && machine->power == TB_ON) {
         tb_fact(room, machine->name, "service", word + sizeof service - 1);
     }
-    for (size_t i = 0; i < sizeof words / sizeof *words && machine->power == TB_ON; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(words) && machine->power == TB_ON; i++) {
         if (strcmp(word, words[i].word) == 0) {
             if (words[i].state) {
                 snprintf(machine->state, sizeof machine->state, "%s", word);
@@ -230,7 +229,7 @@ int64_t tb_power_tick(struct tb_room *room)
     int64_t next = -1;
     for (uint32_t i = 0; i < room->machine_count; i++) {
         struct tb_machine *machine = &room->machines[i];
-        if (machine->power == TB_DARK && machine->boot_at <= tb_now()) {
+        if (machine->power == TB_DARK && machine->boot_at <= clock_monotonic_ms()) {
             tb_power_on(room, machine);
         } else if (machine->power == TB_DARK && (next < 0 || machine->boot_at < next)) {
             next = machine->boot_at;

@@ -10,6 +10,7 @@
 #ifndef TESTBED_ROOM_H
 #define TESTBED_ROOM_H
 
+#include "core/util/clock.h"
 #include "real-backend/testbed/room/delay_bridge.h"
 #include "real-backend/testbed/room/net.h"
 #include "real-backend/testbed/testbed.h"
@@ -94,8 +95,6 @@ struct tb_room {
     int control, facts;
     struct tb_client clients[TB_CLIENTS];
 };
-
-int64_t tb_now(void); /* monotonic ms */
 
 /* Runs until an order ends it; returns an exit code. Its current directory is the state directory.
  * (supervisor.c) */

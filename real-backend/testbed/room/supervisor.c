@@ -13,7 +13,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,7 +23,6 @@
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <sys/xattr.h>
-#include <time.h>
 #include <unistd.h>
 
 /* --- setting up: each part returns 0, or an exit code with a sentence ------------------------- */
@@ -71,7 +69,7 @@ static int set_up_disks(struct tb_room *room, char **reterr_why)
         tb_tree_fail("disk", errno, reterr_why);
         return CAU_EXIT_FAILED;
     }
-    for (size_t i = 0; i < sizeof folders / sizeof *folders; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
         if (mkdir(folders[i], 0755) < 0) {
             tb_tree_fail(folders[i], errno, reterr_why);
             return CAU_EXIT_FAILED;
@@ -100,10 +98,10 @@ static int write_machine(char **reterr_why)
         result = tb_tree_put(&tree, tb_texts[i].path, 0755, (const char *)tb_texts[i].bytes,
                              tb_texts[i].size, reterr_why);
     }
-    for (size_t i = 0; i < sizeof folders / sizeof *folders && result == 0; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(folders) && result == 0; i++) {
         result = tb_tree_dir(&tree, folders[i], reterr_why);
     }
-    for (size_t i = 0; i < sizeof links / sizeof *links && result == 0; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(links) && result == 0; i++) {
         snprintf(path, sizeof path, "machine/%s", links[i]);
         result = symlink("reboot", path) < 0 ? tb_tree_fail(path, errno, reterr_why) : 0;
     }
@@ -298,7 +296,7 @@ static int64_t check_patience(struct tb_room *room)
         if (client->file < 0 || client->waits == TB_WAITS_NOT) {
             continue;
         }
-        if (client->patience > tb_now()) {
+        if (client->patience > clock_monotonic_ms()) {
             next = next < 0 || client->patience < next ? client->patience : next;
             continue;
         }
@@ -357,7 +355,7 @@ static int until(int64_t a, int64_t b)
     if (first < 0) {
         return -1;
     }
-    int64_t left = first - tb_now();
+    int64_t left = first - clock_monotonic_ms();
     return left < 0 ? 0 : (int)left + 1;
 }
 
@@ -365,7 +363,7 @@ static int until(int64_t a, int64_t b)
 static void clear_away(struct tb_room *room)
 {
     CAU_OWNED char *why = NULL, *disks = xasprintf("%s/disk", room->state);
-    if (disks != NULL && chdir("/") == 0 && umount2(disks, MNT_DETACH) == 0) {
+    if (chdir("/") == 0 && umount2(disks, MNT_DETACH) == 0) {
         tb_tree_remove(room->state, &why);
     }
     room->ends = true;
@@ -456,7 +454,7 @@ int tb_room_run(struct tb_room *room)
     int signals = signalfd(-1, &wanted, SFD_CLOEXEC | SFD_NONBLOCK);
     code = code != 0 ? code : start_machines(room, &why);
     if (code != 0) {
-        snprintf(text, sizeof text, "%d %s", code, why != NULL ? why : "out of memory");
+        snprintf(text, sizeof text, "%d %s", code, why != NULL ? why : "the start was interrupted");
         tell(room, "no", text);
         free(why);
         return code;
