@@ -1,9 +1,7 @@
 /* See calibrate.h. */
 #include "real-backend/capture/calibrate.h"
 
-#include "core/cli/flags.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
+#include "core/cli/command.h"
 #include "core/driver/rundir.h"
 #include "core/util/file.h"
 #include "core/util/json.h"
@@ -46,30 +44,6 @@ static int take_run(void *into, const char *word)
     }
     request->runs[request->run_count++] = word;
     return 0;
-}
-
-#define AT(member) CAU_FLAG_AT(request, member)
-
-static const struct cau_flag flag_list[] = {
-    {"--on", "SCENARIO", "the scenario to adjust; needs --out", CAU_FLAG_TEXT, AT(scenario)},
-    {"--out", "FILE", "where the calibrated scenario goes", CAU_FLAG_TEXT, AT(out)},
-};
-static const struct cau_flags flags = {
-    .command = COMMAND, .list = flag_list, .count = ARRAY_SIZE(flag_list), .word = take_run};
-
-static void help(void)
-{
-    printf(
-        "usage: caucus calibrate RUN-DIR... [--on SCENARIO --out FILE]\n\n"
-        "Measures how long updates and restarts took in real runs. With --on it writes a copy of\n"
-        "SCENARIO that takes as long: it draws from a log-normal distribution where one fits, and\n"
-        "else from the measured times. D is the Kolmogorov-Smirnov distance of the fit; 0 is\n"
-        "perfect. What was measured fewer than %u times stays as it is.\n"
-        "Each service is made to be down as long as it was when it moved, and each replica to\n"
-        "catch up as long. In a captured scenario one measurement is enough for that.\n\n",
-        MEASURED_LEAST);
-    cau_flags_help(stdout, &flags);
-    puts("\nExit code: 0, or 64 wrong use, 65 bad run directory or scenario.");
 }
 
 static const char *say(sim_nsec span, char buf[CAU_UNIT_MAX])
@@ -166,8 +140,15 @@ static bool is_simulated(const char *dir)
     return json_get_bool(manifest, "simulated");
 }
 
-static int calibrate(const struct request *request)
+static int calibrate(void *context)
 {
+    const struct request *request = context;
+    if (request->run_count == 0) {
+        return cau_usage_error(COMMAND, "at least one run directory must be given");
+    }
+    if ((request->scenario == NULL) != (request->out == NULL)) {
+        return cau_usage_error(COMMAND, "--on and --out must be used together");
+    }
     CAU_AT_END(measured_done) struct measured measured = {0};
     char *why = NULL;
     for (size_t i = 0; i < request->run_count; i++) {
@@ -191,20 +172,29 @@ static int calibrate(const struct request *request)
 
 int calibrate_command(int argc, char **argv)
 {
-    struct request request = {0};
+    static const struct cau_flag flags[] = {
+        {"--on", "SCENARIO", "the scenario to adjust; requires --out", CAU_FLAG_TEXT,
+         CAU_FLAG_AT(request, scenario)},
+        {"--out", "FILE", "write the adjusted scenario to FILE", CAU_FLAG_TEXT,
+         CAU_FLAG_AT(request, out)},
+    };
+    _Static_assert(MEASURED_LEAST == 5, "the help text has this number");
+    static const struct cau_command command = {
+        .name = COMMAND,
+        .usage = "calibrate RUN-DIR... [--on SCENARIO --out FILE]",
+        .about = "Measures how long updates and restarts took in real runs. With --on, it writes a "
+                 "copy of SCENARIO that uses these durations. They are drawn from a log-normal "
+                 "distribution where one fits, and otherwise from the measured times. D is the "
+                 "Kolmogorov-Smirnov distance of the fit; 0 is a perfect fit. A duration that was "
+                 "measured fewer than 5 times is left unchanged.\n"
+                 "The copy also gets the measured downtime of each service during a move, and the "
+                 "time that each replica took to catch up. In a scenario from `caucus capture`, "
+                 "one measurement is enough for these.",
+        CAU_FLAGS(flags),
+        .word = take_run,
+        .exit_codes = "0 success; 64 usage error; 65 invalid run directory or scenario.",
+        .run = calibrate,
+    };
     (void)argc;
-    int code = cau_flags_read(&flags, &request, argv + 1);
-    if (code == CAU_FLAGS_HELP) {
-        help();
-        return 0;
-    }
-    if (code == 0 && request.run_count == 0) {
-        cau_say(COMMAND, "at least one run directory must be given");
-        return CAU_EXIT_USAGE;
-    }
-    if (code == 0 && (request.scenario == NULL) != (request.out == NULL)) {
-        cau_say(COMMAND, "--on and --out go together");
-        return CAU_EXIT_USAGE;
-    }
-    return code != 0 ? code : calibrate(&request);
+    return cau_command_run(&command, &(struct request){0}, argv + 1);
 }

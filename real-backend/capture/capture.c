@@ -3,9 +3,7 @@
  * before anybody gets it. */
 #include "real-backend/capture/capture.h"
 
-#include "core/cli/flags.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
+#include "core/cli/command.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "core/util/strv.h"
@@ -36,12 +34,12 @@ struct request {
     size_t site_count;
     uint32_t questions;
     bool questions_given;
+    const char *home; /* where this host keeps its runs, or NULL */
 };
 
 /* What becomes of it. */
 struct capture {
     const struct request *request;
-    const char *home;            /* where this host keeps its runs, or NULL */
     struct real_cluster cluster; /* of a live one */
     struct real_answer answer;
     char *rest;            /* the CIB at rest */
@@ -87,18 +85,8 @@ static int take_site(void *into, const struct cau_flag *flag, const char *text)
     return 0;
 }
 
-static int take_cluster(void *into, const char *word)
-{
-    struct request *request = into;
-    if (request->cluster != NULL) {
-        cau_say(COMMAND, "%s: there is a CLUSTER already, %s", word, request->cluster);
-        return CAU_EXIT_USAGE;
-    }
-    request->cluster = word;
-    return 0;
-}
-
-static const struct cau_flag list[] = {
+static const struct cau_flag flags[] = {
+    CAU_OPTIONAL_OPERAND("CLUSTER", "cluster", request, cluster),
     {"--out", "FILE", "write the scenario to FILE [standard output]", CAU_FLAG_TEXT,
      CAU_FLAG_AT(request, out)},
     {"--cib", "FILE",
@@ -110,44 +98,16 @@ static const struct cau_flag list[] = {
     {"--site", "NODE=SITE...", "the site of a node that has no node attribute \"site\"",
      CAU_FLAG_CALL, .take = take_site},
     {"--questions", "N",
-     "ask the scheduler at most N questions beyond those about the default order of nodes [by the "
-     "size of the cluster]",
+     "run Pacemaker's scheduler at most N more times, to learn about other orders of nodes than "
+     "the "
+     "default one [depends on the size of the cluster]",
      .given_offset = offsetof(struct request, questions_given),
      CAU_FLAG_NUMBER(request, questions, 0, QUESTIONS_MAX)},
     {"--plugin", "NAME", "the plug-in to ask for updates [the nodes' package manager]",
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, plugin)},
-    {"--credential", "USER[:KEYFILE]", "how nodes are reached, as for a run", CAU_FLAG_TEXT,
-     CAU_FLAG_AT(request, credential)},
+    {"--credential", "USER[:KEYFILE]", "the ssh user and key for logging in to the nodes",
+     CAU_FLAG_TEXT, CAU_FLAG_AT(request, credential)},
 };
-static const struct cau_flags flags = {
-    .command = COMMAND, .list = list, .count = ARRAY_SIZE(list), .word = take_cluster};
-
-static void help(void)
-{
-    puts("usage: caucus capture CLUSTER [--out FILE]\n"
-         "       caucus capture --cib FILE [--corosync-conf FILE] [--out FILE]\n\n"
-         "Describes a cluster in a scenario file, so that its next run can be simulated: nodes,\n"
-         "sites, votes, quorum, roles, pending updates, and where roles move when nodes are out,\n"
-         "which Pacemaker's own scheduler works out on a copy. Changes nothing. Lists what it\n"
-         "could not find out, and what it assumes instead. Parameters of resources are not\n"
-         "copied.\n");
-    cau_flags_help(stdout, &flags);
-    puts("\nExit code: 0, or 64 wrong use, 65 bad file, 69 cluster unreachable, 70 internal.");
-}
-
-static int check(const struct request *request)
-{
-    if ((request->cluster == NULL) == (request->cib == NULL)) {
-        cau_say(COMMAND, request->cib == NULL ? "which cluster? `caucus capture --help` says more"
-                                              : "CLUSTER and --cib do not go together");
-        return CAU_EXIT_USAGE;
-    }
-    if (request->corosync != NULL && request->cib == NULL) {
-        cau_say(COMMAND, "--corosync-conf goes with --cib: a live cluster is asked");
-        return CAU_EXIT_USAGE;
-    }
-    return 0;
-}
 
 /* ---- the scheduler ---- */
 
@@ -336,7 +296,7 @@ static char *calibrate(struct capture *capture, const struct capture_subject *su
     if (scenario == NULL) {
         return NULL;
     }
-    capture_history(subject, capture->home, scenario);
+    capture_history(subject, capture->request->home, scenario);
     uint32_t runs = scenario->measured.runs;
     char *whole = runs == 0 ? xstrdup(text) : scenario_write(scenario);
     if (runs > 0) {
@@ -379,35 +339,55 @@ static int write_down(struct capture *capture)
     return code;
 }
 
-int capture_command(int argc, char **argv, const char *home)
+static int run(void *context)
 {
-    struct request request = {0};
-    (void)argc;
-    int code = cau_flags_read(&flags, &request, argv + 1);
-    if (code == CAU_FLAGS_HELP) {
-        help();
-        return 0;
+    struct request *request = context;
+    if ((request->cluster == NULL) == (request->cib == NULL)) {
+        return cau_usage_error(COMMAND,
+                               request->cib == NULL
+                                   ? "CLUSTER or --cib is required; see `caucus capture --help`"
+                                   : "CLUSTER and --cib cannot be used together");
     }
-    code = code != 0 ? code : check(&request);
-    if (code != 0) {
-        return code;
+    if (request->corosync != NULL && request->cib == NULL) {
+        return cau_usage_error(
+            COMMAND,
+            "--corosync-conf requires --cib; a live cluster reports its own configuration");
     }
-    if (request.corosync == NULL && request.cib != NULL && capture_is_archive(request.cib)) {
-        request.corosync = request.cib;
+    if (request->corosync == NULL && request->cib != NULL && capture_is_archive(request->cib)) {
+        request->corosync = request->cib;
     }
-    struct capture capture = {.request = &request, .home = home};
+    struct capture capture = {.request = request};
     cau_text_init(&capture.notes);
-    code = request.cib != NULL ? from_file(&capture) : from_cluster(&capture);
-    if (code == 0 && request.cib != NULL && request.corosync == NULL) {
+    int code = request->cib != NULL ? from_file(&capture) : from_cluster(&capture);
+    if (code == 0 && request->cib != NULL && request->corosync == NULL) {
         assume_quorum(&capture);
     }
     code = code != 0 ? code : set_sites(&capture);
     code = code != 0 ? code : write_down(&capture);
     real_answer_done(&capture.answer);
-    if (request.cluster != NULL) {
-        real_cluster_done(&capture.cluster);
-    }
+    real_cluster_done(&capture.cluster);
     free(capture.rest);
     cau_text_done(&capture.notes);
     return code;
+}
+
+int capture_command(int argc, char **argv, const char *home)
+{
+    static const struct cau_command command = {
+        .name = COMMAND,
+        .usage = "capture CLUSTER [--out FILE]\n"
+                 "capture --cib FILE [--corosync-conf FILE] [--out FILE]",
+        .about =
+            "Describes a cluster in a scenario file, so that its next run can be simulated. The "
+            "file contains the nodes, sites, votes, quorum, roles and pending updates. It also "
+            "records where roles move when nodes are out of service, which Pacemaker's own "
+            "scheduler computes on a copy of the configuration. The cluster is not changed, and "
+            "parameters of resources are not copied. Whatever had to be assumed is listed.",
+        CAU_FLAGS(flags),
+        .exit_codes = "0 success; 64 usage error; 65 invalid file; 69 cluster unreachable; 70 "
+                      "internal error.",
+        .run = run,
+    };
+    (void)argc;
+    return cau_command_run(&command, &(struct request){.home = home}, argv + 1);
 }

@@ -52,9 +52,9 @@ char *tb_fault_order(enum scenario_fault_kind kind, bool begin, const char *whom
 static const char fault_usage[] =
     "usage: caucus testbed fault WHOM KIND [DELAY]\n"
     "\n"
-    "WHOM is a node; for partition and slow_link sites, apart by commas; for witness_lost and\n"
-    "repository_broken `cluster`; for coordinator_cut `outside`. DELAY belongs to slow_boot and\n"
-    "slow_link. KIND is a word of the scenarios:\n";
+    "WHOM is a node, except for these kinds: sites separated by commas for partition and\n"
+    "slow_link; `cluster` for witness_lost and repository_broken; `outside` for coordinator_cut.\n"
+    "Only slow_boot and slow_link have a DELAY. KIND is one of these, as in scenarios:\n";
 
 static void help_fault(void)
 {
@@ -163,10 +163,6 @@ static int heal_all(const char *state, const struct scenario *s, const cJSON *st
 int tb_cmd_heal(int argc, char **argv)
 {
     char *why = NULL;
-    if (argc > 2) {
-        fputs("usage: caucus testbed heal [NODE]\n", stderr);
-        return CAU_EXIT_USAGE;
-    }
     CAU_OWNED char *state = tb_state(&why);
     if (state == NULL) {
         return cau_say_why("testbed heal", why, CAU_EXIT_UNREACHABLE);

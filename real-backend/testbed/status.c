@@ -1,7 +1,5 @@
 /* caucus testbed status, order, shell and connect. */
-#include "core/cli/flags.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
+#include "core/cli/command.h"
 #include "core/util/json.h"
 #include "core/util/owned.h"
 #include "core/util/strv.h"
@@ -32,19 +30,10 @@ static void print_table(const char *state, const cJSON *json)
     printf("state directory: %s\n", state);
 }
 
-int tb_cmd_status(int argc, char **argv)
+static int status(void *request)
 {
-    static const struct cau_flag list[] = {
-        {"--format", "text|json", "what to print on stdout", CAU_FLAG_SECOND, .offset = 0},
-    };
-    static const struct cau_flags flags = {.command = "testbed status", .list = list, .count = 1};
-    bool json_wanted = false;
+    const bool json_wanted = *(const bool *)request;
     char *why = NULL;
-    (void)argc;
-    int wrong = cau_flags_read(&flags, &json_wanted, argv + 1);
-    if (wrong != 0) {
-        return wrong;
-    }
     CAU_OWNED char *state = tb_state(&why);
     CAU_OWNED char *answer = state == NULL ? NULL : tb_order(state, &why, "status");
     JSON_OWNED *json = answer == NULL ? NULL : json_parse(answer, strlen(answer), &why);
@@ -56,13 +45,25 @@ int tb_cmd_status(int argc, char **argv)
     return json != NULL ? 0 : cau_say_why("testbed status", why, CAU_EXIT_FAILED);
 }
 
+int tb_cmd_status(int argc, char **argv)
+{
+    static const struct cau_flag flags[] = {
+        {"--format", "text|json", "the output format [text]", CAU_FLAG_SECOND, .offset = 0},
+    };
+    static const struct cau_command command = {
+        .name = "testbed status",
+        .usage = "testbed status [--format text|json]",
+        .about = "Lists the testbed's nodes with their power, their state and their faults.",
+        CAU_FLAGS(flags),
+        .run = status,
+    };
+    (void)argc;
+    return cau_command_run(&command, &(bool){false}, argv + 1);
+}
+
 int tb_cmd_order(int argc, char **argv)
 {
     char *why = NULL;
-    if (argc < 2) {
-        fputs("usage: caucus testbed order WORD...\n", stderr);
-        return CAU_EXIT_USAGE;
-    }
     CAU_TEXT(line);
     for (int i = 1; i < argc; i++) {
         cau_text_printf(&line, i == 1 ? "%s" : " %s", argv[i]);
@@ -96,9 +97,8 @@ int tb_cmd_shell(int argc, char **argv)
     static const char *const on_terminal[] = {"script", "-q", "-c", "bash -l", "/dev/null", NULL};
     static const char *const plain[] = {"bash", "-l", NULL};
     char *why = NULL;
-    if (argc < 2 || *argv[1] == '-') {
-        fputs("usage: caucus testbed shell NODE [COMMAND [ARGUMENT]...]\n", stderr);
-        return CAU_EXIT_USAGE;
+    if (*argv[1] == '-') {
+        return cau_usage_error("testbed shell", "%s: expected the name of a node", argv[1]);
     }
     CAU_OWNED char *state = tb_state(&why);
     int node = state == NULL ? -1 : tb_order_file(state, &why, "enter %s", argv[1]);

@@ -1,9 +1,7 @@
 /* caucus testbed up, wait and down. */
 #include "real-backend/testbed/up.h"
 
-#include "core/cli/flags.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
+#include "core/cli/command.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "core/util/units.h"
@@ -47,56 +45,23 @@ static long number(const char *text, long max)
     return *text != '0' && cau_whole_read(text, 1, (uint64_t)max, &value) ? (long)value : 0;
 }
 
-static int take_scenario(void *into, const char *word)
-{
-    struct wish *wish = into;
-    if (wish->scenario != NULL) {
-        cau_say("testbed up", "%s: one scenario only, and %s is one", word, wish->scenario);
-        return CAU_EXIT_USAGE;
-    }
-    wish->scenario = word;
-    return 0;
-}
-
-static const struct cau_flag flag_list[] = {
-    {"--nodes", "N", "so many plain nodes, without a scenario",
+static const struct cau_flag flags[] = {
+    CAU_OPTIONAL_OPERAND("SCENARIO", "scenario", wish, scenario),
+    {"--nodes", "N", "start N nodes with a few example roles, instead of a scenario",
      CAU_FLAG_NUMBER(wish, nodes, 1, TB_NODES_MAX)},
-    {"--sites", "K", "at so many sites, 1", CAU_FLAG_NUMBER(wish, sites, 1, TB_NODES_MAX)},
-    {"--suite", "NAME", "the nodes' Debian", CAU_FLAG_TEXT, CAU_FLAG_AT(wish, suite)},
-    {"--first-id", "N", "Corosync's node ids count from there",
+    {"--sites", "K", "spread these nodes over K sites [1]",
+     CAU_FLAG_NUMBER(wish, sites, 1, TB_NODES_MAX)},
+    {"--suite", "NAME", "the nodes' Debian release: bullseye, bookworm or trixie [" TB_SUITE "]",
+     CAU_FLAG_TEXT, CAU_FLAG_AT(wish, suite)},
+    {"--first-id", "N", "the first of Corosync's node ids [1]",
      CAU_FLAG_NUMBER(wish, setup.first_id, 1, FIRST_ID_MAX)},
-    {"--bare", NULL, "no resources, no fencing, no name", CAU_FLAG_TRUTH,
+    {"--bare", NULL, "configure no resources, no fencing and no cluster name", CAU_FLAG_TRUTH,
      CAU_FLAG_AT(wish, setup.bare)},
-    {"--owner", "PID", "it ends when that process does", CAU_FLAG_NUMBER(wish, owner, 1, INT_MAX)},
-    {"--no-wait", NULL, "do not wait until they are a cluster", CAU_FLAG_TRUTH,
+    {"--owner", "PID", "remove the testbed when this process ends",
+     CAU_FLAG_NUMBER(wish, owner, 1, INT_MAX)},
+    {"--no-wait", NULL, "do not wait until the nodes have formed a cluster", CAU_FLAG_TRUTH,
      CAU_FLAG_AT(wish, hasty)},
 };
-
-/* 0, or an exit code after a sentence. */
-static int read_wish(char **words, struct wish *ret)
-{
-    static const struct cau_flags flags = {.command = "testbed up",
-                                           .list = flag_list,
-                                           .count = ARRAY_SIZE(flag_list),
-                                           .word = take_scenario};
-    const char *owner = getenv("CAUCUS_TESTBED_OWNER"), *suite = getenv("CAUCUS_TESTBED_SUITE");
-    *ret = (struct wish){.suite = suite != NULL && *suite != '\0' ? suite : TB_SUITE,
-                         .setup.first_id = 1};
-    if (owner != NULL && *owner != '\0' && (ret->owner = (pid_t)number(owner, INT_MAX)) == 0) {
-        cau_say("testbed up", "CAUCUS_TESTBED_OWNER: must be the id of a process, is %s", owner);
-        return CAU_EXIT_USAGE;
-    }
-    int code = cau_flags_read(&flags, ret, words);
-    const bool counted = ret->nodes > 0;
-    ret->sites = counted && ret->sites == 0 ? 1 : ret->sites;
-    if (code == 0 &&
-        (ret->scenario != NULL ? counted || ret->sites > 0 : !counted || ret->sites > ret->nodes)) {
-        cau_say("testbed up", "either a SCENARIO or --nodes N must be given, with --sites K at "
-                              "most as many; `caucus testbed up --help` says more");
-        code = CAU_EXIT_USAGE;
-    }
-    return code;
-}
 
 static int read_scenario(const struct wish *wish, struct scenario **ret, char **reterr_why)
 {
@@ -210,21 +175,44 @@ static int bring_up(const struct wish *wish, char **ret_state, char **reterr_why
     return code;
 }
 
-int tb_cmd_up(int argc, char **argv)
+static int up(void *context)
 {
-    struct wish wish;
+    struct wish *wish = context;
+    const bool counted = wish->nodes > 0;
+    wish->sites = counted && wish->sites == 0 ? 1 : wish->sites;
+    if (wish->scenario != NULL ? counted || wish->sites > 0
+                               : !counted || wish->sites > wish->nodes) {
+        return cau_usage_error("testbed up", "specify either a SCENARIO or --nodes N, with no more "
+                                             "sites than nodes; see `caucus testbed up --help`");
+    }
     CAU_OWNED char *state = NULL;
     char *why = NULL;
-    (void)argc;
-    int code = read_wish(argv + 1, &wish);
-    if (code != 0) {
-        return code;
-    }
-    code = bring_up(&wish, &state, &why);
+    int code = bring_up(wish, &state, &why);
     if (code == 0) {
         puts(state);
     }
     return code == 0 ? 0 : cau_say_why("testbed up", why, code);
+}
+
+int tb_cmd_up(int argc, char **argv)
+{
+    static const struct cau_command command = {
+        .name = "testbed up",
+        .usage = "testbed up [SCENARIO | --nodes N [--sites K]] [OPTION]...",
+        .about = "Starts real Pacemaker and Corosync nodes on this machine, waits until they have "
+                 "formed a cluster, and prints the testbed's state directory.",
+        CAU_FLAGS(flags),
+        .run = up,
+    };
+    const char *owner = getenv("CAUCUS_TESTBED_OWNER"), *suite = getenv("CAUCUS_TESTBED_SUITE");
+    struct wish wish = {.suite = suite != NULL && *suite != '\0' ? suite : TB_SUITE,
+                        .setup.first_id = 1};
+    if (owner != NULL && *owner != '\0' && (wish.owner = (pid_t)number(owner, INT_MAX)) == 0) {
+        return cau_usage_error("testbed up", "CAUCUS_TESTBED_OWNER: must be a process id, is %s",
+                               owner);
+    }
+    (void)argc;
+    return cau_command_run(&command, &wish, argv + 1);
 }
 
 int tb_cmd_wait(int argc, char **argv)
@@ -232,9 +220,8 @@ int tb_cmd_wait(int argc, char **argv)
     char *why = NULL;
     CAU_OWNED char *state = NULL;
     long seconds = argc == 2 ? number(argv[1], 3600) : SETTLE_MS / 1000;
-    if (argc > 2 || seconds == 0) {
-        fputs("usage: caucus testbed wait [SECONDS]\n", stderr);
-        return CAU_EXIT_USAGE;
+    if (seconds == 0) {
+        return cau_usage_error("testbed wait", "SECONDS: must be from 1 to 3600, is %s", argv[1]);
     }
     if ((state = tb_state(&why)) == NULL) {
         return cau_say_why("testbed wait", why, CAU_EXIT_FAILED);
@@ -274,11 +261,7 @@ static int wait_for_end(const char *state)
 int tb_cmd_down(int argc, char **argv)
 {
     char *why = NULL;
-    (void)argv;
-    if (argc != 1) {
-        fputs("usage: caucus testbed down\n", stderr);
-        return CAU_EXIT_USAGE;
-    }
+    (void)argc, (void)argv;
     CAU_OWNED char *state = tb_state(&why);
     if (state == NULL) {
         return cau_say_why("testbed down", why, CAU_EXIT_FAILED);

@@ -2,9 +2,7 @@
  * says whether what came of it is what the scenario expects. */
 #include "real-backend/testbed/play/play.h"
 
-#include "core/cli/flags.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
+#include "core/cli/command.h"
 #include "core/driver/report/summary.h"
 #include "core/util/alloc.h"
 #include "core/util/file.h"
@@ -21,17 +19,6 @@
 #include <unistd.h>
 
 #define NAME "testbed run"
-
-static const char usage[] =
-    "usage: caucus testbed run SCENARIO [OPTION]...\n"
-    "\n"
-    "Brings up a testbed of SCENARIO's nodes, starts its coordinators as real processes, lets its\n"
-    "faults and requests happen, takes the testbed down, and holds the outcome to its `expect`,\n"
-    "as `caucus scenario test` does in simulation. Exit code: 0 as expected, 1 not.\n"
-    "\n"
-    "  --out DIR      keep there: run directories, facts, logs (else kept only if it differs)\n"
-    "  --keep         leave the testbed up\n"
-    "  --limit TIME   give up after this time (15m)\n";
 
 struct request {
     const char *scenario, *out;
@@ -159,39 +146,6 @@ static int with_testbed(struct play *play, const struct request *request)
 
 /* ---- the command -------------------------------------------------------------------------- */
 
-static int take_scenario(void *into, const char *word)
-{
-    struct request *request = into;
-    if (request->scenario != NULL) {
-        cau_say(NAME, "%s: one scenario only, and %s is one", word, request->scenario);
-        return CAU_EXIT_USAGE;
-    }
-    request->scenario = word;
-    return 0;
-}
-
-static int read_request(char **words, struct request *ret)
-{
-    static const struct cau_flag list[] = {
-        {"--out", "DIR", "keep there what was found", CAU_FLAG_TEXT, CAU_FLAG_AT(request, out)},
-        {"--keep", NULL, "leave the testbed up", CAU_FLAG_TRUTH, CAU_FLAG_AT(request, keep)},
-        {"--limit", "TIME", "give up after it", CAU_FLAG_TIME, CAU_FLAG_AT(request, limit_ms)},
-    };
-    static const struct cau_flags flags = {
-        .command = NAME, .list = list, .count = 3, .word = take_scenario};
-    *ret = (struct request){.limit_ms = 900000};
-    int code = cau_flags_read(&flags, ret, words);
-    if (code == 0 && ret->limit_ms == 0) {
-        cau_say(NAME, "--limit: must be more than nothing");
-        code = CAU_EXIT_USAGE;
-    }
-    if (code == 0 && ret->scenario == NULL) {
-        fputs(usage, stderr);
-        code = CAU_EXIT_USAGE;
-    }
-    return code;
-}
-
 /* The directory of this program, malloc'd. */
 static char *own_directory(void)
 {
@@ -253,25 +207,46 @@ static int play_scenario(const struct request *request, const struct scenario *s
     return code;
 }
 
-int tb_cmd_run(int argc, char **argv)
+static int run(void *context)
 {
-    struct request request;
+    const struct request *request = context;
+    if (request->limit_ms == 0) {
+        return cau_usage_error(NAME, "--limit: must be greater than zero");
+    }
     char *why = NULL;
-    (void)argc;
-    int code = read_request(argv + 1, &request);
-    if (code == CAU_FLAGS_HELP) {
-        fputs(usage, stdout);
-        return 0;
-    }
-    if (code != 0) {
-        return code;
-    }
-    struct scenario *scenario = scenario_read_file(request.scenario, NULL, &why);
+    struct scenario *scenario = scenario_read_file(request->scenario, NULL, &why);
     if (scenario == NULL) {
         return cau_say_why(NAME, why, CAU_EXIT_INPUT);
     }
     why = tb_check(scenario);
-    code = why != NULL ? cau_say_why(NAME, why, CAU_EXIT_INPUT) : play_scenario(&request, scenario);
+    int code =
+        why != NULL ? cau_say_why(NAME, why, CAU_EXIT_INPUT) : play_scenario(request, scenario);
     scenario_free(scenario);
     return code;
+}
+
+int tb_cmd_run(int argc, char **argv)
+{
+    static const struct cau_flag flags[] = {
+        CAU_OPERAND("SCENARIO", "scenario", request, scenario),
+        {"--out", "DIR",
+         "save the run directories, events and logs in DIR [kept only if the result is unexpected]",
+         CAU_FLAG_TEXT, CAU_FLAG_AT(request, out)},
+        {"--keep", NULL, "leave the testbed running", CAU_FLAG_TRUTH, CAU_FLAG_AT(request, keep)},
+        {"--limit", "TIME", "give up after this time [15m]", CAU_FLAG_TIME,
+         CAU_FLAG_AT(request, limit_ms)},
+    };
+    static const struct cau_command command = {
+        .name = NAME,
+        .usage = "testbed run SCENARIO [OPTION]...",
+        .about =
+            "Starts a testbed with the nodes of SCENARIO, runs its coordinators as real processes, "
+            "injects its faults and requests, and removes the testbed. The result is compared with "
+            "the scenario's `expect`, as `caucus scenario test` does in a simulation.",
+        CAU_FLAGS(flags),
+        .exit_codes = "0 the result is as expected; 1 it is not.",
+        .run = run,
+    };
+    (void)argc;
+    return cau_command_run(&command, &(struct request){.limit_ms = 900000}, argv + 1);
 }
