@@ -144,14 +144,14 @@ void capture_bring_up(xmlNode *config, xmlNode *status, struct cau_text *notes)
         }
     }
     capture_stop_probes(config);
-    cau_text_say(notes, "it has no status, as backups have none: all its members are taken to be "
-                        "online, and each role to be where Pacemaker would start it\n");
+    cau_text_say(notes, "status: all members are online, and each role runs where Pacemaker would "
+                        "start it (the file has no status section)\n");
     if (all.scores > 0) {
         cau_text_say(notes, "replicas: all are in sync, and any may be the primary\n");
     }
     grant_tickets(tree_child(config, "constraints"), status, notes);
     for (uint32_t i = all.scores; i < all.names.count; i++) {
-        cau_text_printf(notes, "node attribute %s, which a rule asks for: 1000 on all nodes\n",
+        cau_text_printf(notes, "node attribute %s, which a rule uses: 1000 on all nodes\n",
                         all.names.list[i]);
     }
     strv_clear(&all.names);

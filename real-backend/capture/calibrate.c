@@ -57,7 +57,7 @@ static void print_set(const char *name, const struct measured_set *set)
     char low[CAU_UNIT_MAX], middle[CAU_UNIT_MAX], high[CAU_UNIT_MAX];
     uint32_t last = set->count - 1;
     if (set->count < MEASURED_LEAST) {
-        printf("%-26s %7u  too few: the scenario's own value stays\n", name, set->count);
+        printf("%-26s %7u  too few: the scenario's value is kept\n", name, set->count);
         return;
     }
     printf("%-26s %7u %9s %9s %9s  ", name, set->count, say(set->values[last / 20], low),
@@ -73,7 +73,7 @@ static void print_set(const char *name, const struct measured_set *set)
 static void print_table(const struct measured *measured)
 {
     static const char *const names[MEASURED_KINDS] = {
-        "look for updates",         "install one update", "restart",
+        "scan for updates",         "install one update", "restart",
         "start up after a restart", "drain a node",       "bring its roles back"};
     printf("%-26s %7s %9s %9s %9s  Log-normal fit\n", "Duration", "Samples", "5 %", "Median",
            "95 %");
@@ -81,8 +81,9 @@ static void print_table(const struct measured *measured)
         print_set(names[i], &measured->sets[i]);
     }
     printf("\n%u of %u installations failed%s\n", measured->failures, measured->installations,
-           measured->failures < MEASURED_LEAST ? ": too few for a rate, the scenario's own stays"
-                                               : "");
+           measured->failures < MEASURED_LEAST
+               ? ": too few for a failure rate, so the scenario's is kept"
+               : "");
 }
 
 /* Medians. A live migration is shown as the part that runs on the old node. */
@@ -120,8 +121,8 @@ static int write_scenario(const struct request *request, const struct measured *
     }
     measured_apply(measured, scenario);
     CAU_OWNED char *text = scenario_write(scenario);
-    printf("Forecasts allow for whole runs that differ by %.1f %%, as these did, and for a "
-           "drift of %.0f %%\n",
+    printf("Forecasts allow for a variation of %.1f %% between runs, as measured, and for a drift "
+           "of %.0f %%\n",
            100 * scenario->measured.spread, 100 * scenario->measured.drift);
     scenario_free(scenario);
     int rc = cau_file_replace(request->out, 0644, text, strlen(text));

@@ -197,8 +197,8 @@ static int from_file(struct capture *capture)
                                          .nodelist = capture->answer.nodelist};
     if (mon == NULL || snapshot_read_file(&capture->answer.snapshot, &cluster) != 0) {
         code = cau_say_why(COMMAND,
-                           xasprintf("%s: Pacemaker's tools here can make nothing of it%s%s", path,
-                                     home.why == NULL ? "" : ": ", wire_text(home.why)),
+                           xasprintf("%s: Pacemaker's tools on this machine cannot process it%s%s",
+                                     path, home.why == NULL ? "" : ": ", wire_text(home.why)),
                            CAU_EXIT_INPUT);
     }
     capture->rest = home.rest;
@@ -220,7 +220,7 @@ static void assume_quorum(struct capture *capture)
     }
     cau_text_printf(
         &capture->notes,
-        "votes and quorum: one vote a node, %s; give --corosync-conf for the real ones\n",
+        "votes and quorum: one vote per node, %s; use --corosync-conf for the actual settings\n",
         members == 2 ? "and one of the two is enough" : "a simple majority");
 }
 
@@ -250,7 +250,7 @@ void capture_find_sites(struct snapshot *snapshot, const char *cib, struct cau_t
     if (!any && !capture_sites(snapshot, cib, notes)) {
         cau_text_say(
             notes,
-            "sites: one; the node attribute \"site\" or --site NODE=SITE tells them apart\n");
+            "sites: one; to define more, use the node attribute \"site\" or --site NODE=SITE\n");
     }
 }
 

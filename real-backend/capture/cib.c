@@ -106,8 +106,8 @@ static void make_readable(xmlNode *cib, const char *feature_set, struct cau_text
 {
     const char *schema = xml_attribute(cib, "validate-with");
     if (lower(cib, feature_set)) {
-        cau_text_say(notes, "it was written by a newer Pacemaker than the one here: what this one "
-                            "does not know is left out\n");
+        cau_text_say(notes, "version: the CIB is from a newer Pacemaker than this machine has, so "
+                            "unknown settings are ignored\n");
     }
     if (schema == NULL || starts_with(schema, "pacemaker-3") ||
         starts_with(schema, "pacemaker-4")) {
@@ -139,10 +139,10 @@ char *capture_cib_prepare(const char *text, const char *feature_set, struct cau_
         return NULL;
     }
     if (cib == NULL || !xml_is(cib, "cib") || config == NULL) {
-        *reterr_why = xasprintf("is not a CIB: `cibadmin --query` prints one, with <cib> around "
-                                "its <configuration>");
+        *reterr_why = xasprintf("is not a CIB: expected <cib> with a <configuration>, as printed "
+                                "by `cibadmin --query`");
     } else if (xml_child(tree_child(config, "nodes"), "node") == NULL) {
-        *reterr_why = xasprintf("names no nodes below <configuration><nodes>");
+        *reterr_why = xasprintf("lists no nodes in <configuration><nodes>");
     } else if (xmlChildElementCount(tree_child(config, "nodes")) > CAU_NODES_MAX) {
         *reterr_why = xasprintf("has more than the limit of %u nodes", CAU_NODES_MAX);
     }

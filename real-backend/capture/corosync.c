@@ -81,8 +81,8 @@ char *capture_corosync(const char *conf, char **reterr_why)
     }
     if (depth > 0 && *reterr_why == NULL) {
         *reterr_why =
-            xasprintf("is cut short: at its end, line %u, the section %.*s lacks its \"}\"", number,
-                      (int)key.size - 1, key.data);
+            xasprintf("is truncated: it ends at line %u, where the section %.*s lacks its \"}\"",
+                      number, (int)key.size - 1, key.data);
     }
     return cau_text_take(&text);
 }

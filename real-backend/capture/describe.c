@@ -19,7 +19,7 @@
 /* Takes the sentence `why`. */
 static void move_by_load(struct cau_text *notes, char *why)
 {
-    cau_text_printf(notes, "who moves where: the least loaded node takes a role, since %s\n",
+    cau_text_printf(notes, "placement: a role moves to the least loaded node, because %s\n",
                     why == NULL ? NO_ANSWER : why);
     free(why);
 }

@@ -481,13 +481,13 @@ static uint32_t *ask_within_budget(struct table *table, struct cau_text *notes)
                                                    : WORK / (table->snapshot->role_count + 1);
     bool each_pair = budget >= singles + pairs;
     if (budget >= singles) {
-        capture_progress(table->scheduler, "each node as the first");
+        capture_progress(table->scheduler, "each node as the first to be drained");
         table_ask_each(table, 0, true);
     }
     uint32_t before_run = table->tries;
     follow_run(table);
     uint32_t for_run = table->tries - before_run;
-    capture_progress(table->scheduler, "nodes that are out together");
+    capture_progress(table->scheduler, "nodes that are out of service together");
     uint32_t *conflicts = table_apart(table, each_pair, notes);
     if (each_pair) {
         uint64_t tries_max = 1 + for_run + budget; /* the first question was about home */
@@ -496,9 +496,9 @@ static uint32_t *ask_within_budget(struct table *table, struct cau_text *notes)
                table->scheduler->has_budget || tries_max < TRIES_MAX ? tries_max : TRIES_MAX);
     } else {
         cau_text_printf(notes,
-                        "who moves where: Pacemaker's answers for the default order, estimates for "
+                        "placement: Pacemaker's answers for the default order, estimates for "
                         "others; `caucus capture --questions %" PRIu64
-                        "` also asks about each two nodes\n",
+                        "` also checks every pair of nodes\n",
                         singles + pairs);
     }
     return conflicts;

@@ -352,8 +352,8 @@ static void note_stopped(const struct services *services, struct cau_text *notes
     for (uint32_t i = 0; i < services->count; i++) {
         const struct service *service = &services->list[i];
         if (service->guarded && service->instance_count == 0) {
-            cau_text_printf(notes, "resource %s runs nowhere%s, and stays so\n", service->name,
-                            service->disabled ? " (it is disabled)" : "");
+            cau_text_printf(notes, "resource %s is not running%s, and stays stopped\n",
+                            service->name, service->disabled ? " (it is disabled)" : "");
         }
     }
 }
@@ -384,7 +384,7 @@ char *capture_roles(const struct snapshot *snapshot, const char *cib,
     cau_text_say(&text, "]");
     note_stopped(&snapshot->services, notes);
     if (writer.guessed) {
-        cau_text_say(notes, "roles: an operation that has no time on record takes a few seconds, "
+        cau_text_say(notes, "roles: an operation without a recorded duration takes a few seconds, "
                             "and at most its timeout\n");
     }
     return cau_text_take(&text);

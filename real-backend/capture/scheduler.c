@@ -71,7 +71,7 @@ static void settle_there(const struct capture_scheduler *scheduler, struct node_
     for (uint32_t i = 0; i < asked; i++) {
         struct node_settle *one = asking.tries[i];
         if (one->rest == NULL && one->why == NULL) {
-            one->why = xasprintf("%s did not say what its scheduler makes of it",
+            one->why = xasprintf("%s did not return a result from its scheduler",
                                  *scheduler->contact == '\0' ? "this machine" : scheduler->contact);
         }
     }

@@ -96,7 +96,7 @@ bool capture_sites(struct snapshot *snapshot, const char *cib, struct cau_text *
         }
     }
     if (set) {
-        cau_text_say(notes, "sites: nodes that share a fencing device stand together\n");
+        cau_text_say(notes, "sites: nodes that share a fencing device are at the same site\n");
     }
     for (uint32_t i = 0; i < all; i++) {
         strv_clear(&devices[i]);

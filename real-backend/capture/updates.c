@@ -148,7 +148,7 @@ static void ask(struct asking_all *all, const struct capture_subject *subject,
     }
     for (uint32_t i = 0; i < count; i++) {
         if (!asked[i].answered || asking[i].why != NULL) {
-            cau_text_printf(notes, "node %s did not say which updates it wants%s%s%s: none\n",
+            cau_text_printf(notes, "node %s has no updates, because it did not report any%s%s%s\n",
                             snapshot->nodes[asking[i].node].name, asking[i].why == NULL ? "" : " (",
                             asking[i].why == NULL ? "" : asking[i].why,
                             asking[i].why == NULL ? "" : ")");
@@ -182,7 +182,7 @@ char *capture_updates(const struct capture_subject *subject, struct cau_text *no
 
 char *capture_updates_assumed(const char *plugin, struct cau_text *notes)
 {
-    cau_text_say(notes, "updates: one for each node, which restarts it\n");
+    cau_text_say(notes, "updates: one for each node, which requires a restart\n");
     return xasprintf(
         "[\n    {\"id\": \"assumed\", \"title\": \"An update that restarts the node\", "
         "\"plugin\": \"%s\", \"install\": \"1m\", \"restart\": true}]",

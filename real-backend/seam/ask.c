@@ -144,12 +144,13 @@ static void take_look(struct asking *asking, const struct wire_look *look)
         blame(asking, xstrdup(answer->snapshot.refusal));
         give_up(asking);
     } else if (rc == -ENOTSUP) {
-        blame(asking, xasprintf("Corosync there counts no votes; corosync.conf must have "
-                                "\"provider: corosync_votequorum\" in its section quorum"));
+        blame(asking, xasprintf("Corosync on that node does not count votes; corosync.conf must "
+                                "have \"provider: corosync_votequorum\" in its quorum section"));
         give_up(asking);
     } else {
-        blame(asking, xasprintf("the cluster's tools there do not answer; is the cluster "
-                                "running on it?"));
+        blame(asking,
+              xasprintf(
+                  "the cluster tools on that node do not answer; is the cluster running on it?"));
         uv_timer_start(&asking->again, look_again, AGAIN_MS, 0);
     }
 }

@@ -55,7 +55,7 @@ static void on_up(void *ctx, const struct wire_said *hello)
     struct link *link = ctx;
     (void)hello;
     if (link->down_said && !link->restarting) {
-        backend_say(link->backend, link->node, xasprintf("answers again"));
+        backend_say(link->backend, link->node, xasprintf("is reachable again"));
     }
     link->down_said = link->restarting = link->wrong = false;
     link->floor = backend_now(link->backend);
@@ -91,7 +91,7 @@ static void on_down(void *ctx, const char *why)
 static void on_copied(void *ctx)
 {
     struct link *link = ctx;
-    backend_say(link->backend, link->node, xasprintf("the helper was copied there"));
+    backend_say(link->backend, link->node, xasprintf("the helper was copied to the node"));
 }
 
 /* An address that leads to another node of the plan: whatever was done there would be done to the
@@ -145,7 +145,7 @@ static void pass_sentences(struct link *link, const struct wire_node *node)
     const char *before = real_view_storage(link->backend->view, link->node);
     if (strcmp(storage, before) != 0) {
         backend_say(link->backend, link->node,
-                    xstrdup(*storage != '\0' ? storage : "its storage is whole again"));
+                    xstrdup(*storage != '\0' ? storage : "its storage is healthy again"));
     }
     pass_note(link, wire_text(node->note));
 }
@@ -171,8 +171,7 @@ static void take_look(struct link *link, const struct wire_look *look)
     const char *name = wire_text(look->node.name);
     if (is_wrong(link, name)) {
         link->wrong = true;
-        backend_say(backend, link->node,
-                    xasprintf("is not what answers at its address: that is %s", name));
+        backend_say(backend, link->node, xasprintf("its address leads to another node, %s", name));
         lost(link);
         return;
     }
@@ -183,7 +182,8 @@ static void take_look(struct link *link, const struct wire_look *look)
     real_view_look(backend->view, link->node, look, seen_at, now);
     const char *refusal = real_view_refusal(backend->view, link->node);
     if (refusal != NULL) {
-        backend_say(backend, link->node, xasprintf("cannot show the cluster: %s", refusal));
+        backend_say(backend, link->node,
+                    xasprintf("cannot report the cluster's state: %s", refusal));
     }
     backend->dirty = true;
     if (look->has_cluster) {

@@ -190,7 +190,7 @@ void drain_on_what_if(struct real_backend *backend, struct op *op, const struct 
     if (node == NULL || services_parse_what_if(&after, op->simulate) != 0) {
         backend_say(
             backend, op->action.node,
-            xasprintf("what would become of its roles is not known: %s", wire_text(reply->text)));
+            xasprintf("cannot determine where its roles would move: %s", wire_text(reply->text)));
         op_finish(op, CAU_RC_REFUSED, reply->error);
     } else if (!probe_replication(backend, op, snapshot, node->name) &&
                !judge_and_send(backend, op, node, &after)) {

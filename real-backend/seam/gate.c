@@ -60,7 +60,7 @@ static char *has_fail_counts(const struct real_backend *backend, const struct sn
     (void)backend;
     return snapshot->fail_counts == NULL
                ? NULL
-               : xasprintf("failures of %s are on record; `crm_resource --cleanup` clears them",
+               : xasprintf("failures of %s are recorded; `crm_resource --cleanup` clears them",
                            snapshot->fail_counts);
 }
 
@@ -80,7 +80,7 @@ static char *alerts_in(const char *answer)
     JSON_FOR_EACH (one, all) {
         cau_text_printf(&names, " %s", json_get_string(json_get(one, "metric"), "alertname", ""));
     }
-    return all == NULL      ? xstrdup("what answers there is not Prometheus")
+    return all == NULL      ? xstrdup("the reply is not from a Prometheus server")
            : names.size > 0 ? xasprintf("firing:%s", names.data)
                             : NULL;
 }

@@ -154,7 +154,7 @@ static char *say_address(struct cau_text *config, const char *where, const char 
     }
     return found || why != NULL
                ? why
-               : xasprintf("%s: must begin with an address, http://... or https://...", where);
+               : xasprintf("%s: must start with a URL, http://... or https://...", where);
 }
 
 char *real_outside_check_http(const char *where)

@@ -239,8 +239,9 @@ static void take_lock(struct real_backend *backend, struct op *op, const struct 
     bool read = op->action.kind == CAU_ACT_LOCK_READ;
     bool known = said->code == CAU_RC_OK || said->code == CAU_RC_REFUSED;
     if (known && said->lock != NULL && !wire_lock_scan(said->lock, &result->lock)) {
-        backend_say(backend, CAU_NO_NODE,
-                    xasprintf("the lock in the cluster is none of Caucus': \"%.80s\"", said->lock));
+        backend_say(
+            backend, CAU_NO_NODE,
+            xasprintf("the lock in the cluster is not a valid Caucus lock: \"%.80s\"", said->lock));
         op_finish(op, read ? CAU_RC_FAILED : CAU_RC_UNKNOWN, 0);
         return;
     }
@@ -264,7 +265,7 @@ void request_report_ended(struct real_backend *backend, struct op *op)
     upload_stop(backend); /* nothing may delay the release of the lock */
     if (code != CAU_RC_OK) {
         backend_say(backend, CAU_NO_NODE,
-                    xasprintf("no node has stored the whole report; keep the run directory"));
+                    xasprintf("no node has stored the complete report; keep the run directory"));
     }
     op_finish(op, code, 0);
 }

@@ -106,7 +106,10 @@ void request_plugin_update(struct real_backend *backend, struct op *op,
 {
     bool scan = op->action.kind == CAU_ACT_SCAN, asked = scan;
     if (!real_texts_fit(update)) {
-        refuse(backend, op, xasprintf("says more of an update than its helper may"));
+        refuse(
+            backend, op,
+            xasprintf(
+                "reported an update without an id, or with a field that exceeds the size limit"));
         return;
     }
     for (uint32_t i = 0; i < op->asked_count && !asked; i++) {

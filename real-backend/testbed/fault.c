@@ -82,7 +82,8 @@ int tb_cmd_fault(int argc, char **argv)
     }
     int kind = cau_word_value(&scenario_fault_words, argv[2]);
     if (kind < 0 || tb_faults[kind].begin == NULL) {
-        cau_say("testbed fault", "%s: no such kind; `caucus testbed fault` lists them", argv[2]);
+        cau_say("testbed fault", "%s: unknown kind of fault; `caucus testbed fault` lists them",
+                argv[2]);
         return CAU_EXIT_USAGE;
     }
     int64_t delay = 0;

@@ -46,7 +46,7 @@ char *tb_cache(char **reterr_why)
     const struct passwd *entry = user > 0 ? getpwuid((uid_t)user) : NULL;
     home = entry != NULL ? entry->pw_dir : home;
     if ((cache == NULL || *cache != '/') && (home == NULL || *home != '/')) {
-        *reterr_why = xasprintf("HOME: an absolute path was expected in the environment");
+        *reterr_why = xasprintf("the environment variable HOME must be an absolute path");
         return NULL;
     }
     const bool by_home = cache == NULL || *cache != '/' || entry != NULL;
@@ -195,7 +195,7 @@ static char *give_order(const char *state, int *ret_file, char **reterr_why, con
     int control = connect_to(state);
     *ret_file = -1;
     if (control < 0) {
-        *reterr_why = xasprintf("%s: the testbed cannot be asked: %s", state, strerror(errno));
+        *reterr_why = xasprintf("%s: cannot connect to the testbed: %s", state, strerror(errno));
         return NULL;
     }
     CAU_TEXT(answer);

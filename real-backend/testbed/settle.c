@@ -117,7 +117,7 @@ static const char *missing(const char *state, const cJSON *status, unsigned node
     }
     if (powered < nodes_wanted) {
         *ret_node = "the testbed";
-        return "has nodes without power; its log may say why";
+        return "has nodes that are powered off; see the file log in its state directory";
     }
     JSON_FOR_EACH (n, nodes) {
         if (strcmp(tb_text(n, "power"), "on") == 0) {
@@ -127,12 +127,12 @@ static const char *missing(const char *state, const cJSON *status, unsigned node
                 return "does not see all nodes and quorum";
             }
             if (witness && !has_witness(state, *ret_node)) {
-                return "has no vote of the witness";
+                return "does not have the witness's vote";
             }
         }
     }
     *ret_node = first;
-    return first == NULL || idle(state, first) ? NULL : "sees the cluster still at work";
+    return first == NULL || idle(state, first) ? NULL : "reports that the cluster is still busy";
 }
 
 int tb_settle(const char *state, unsigned nodes, int64_t patience_ms, char **reterr_why)

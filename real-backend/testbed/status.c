@@ -137,7 +137,8 @@ int tb_cmd_connect(int argc, char **argv)
     /* To who called, ssh, whose end of a socket is standard output. */
     int result = tb_pass_file(STDOUT_FILENO, connection, "\n", 0);
     if (result < 0) {
-        why = xasprintf("standard output cannot take a connection: %s", strerror(-result));
+        why =
+            xasprintf("cannot pass the connection through standard output: %s", strerror(-result));
         return cau_say_why("testbed connect", why, CAU_EXIT_USAGE);
     }
     return 0;

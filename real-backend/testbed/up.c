@@ -97,8 +97,8 @@ static char *make_state(char **reterr_why)
     const char *named = getenv("CAUCUS_TESTBED"), *temporary = getenv("TMPDIR");
     if (named != NULL && *named != '\0') {
         if (strpbrk(named, "\"\n") != NULL) {
-            *reterr_why = xasprintf("CAUCUS_TESTBED: a path without quotation marks and line "
-                                    "ends was expected");
+            *reterr_why = xasprintf(
+                "CAUCUS_TESTBED: the path must not contain quotation marks or line breaks");
         } else if (mkdir(named, 0700) < 0 && errno != EEXIST) {
             *reterr_why = xasprintf("%s: %s", named, strerror(errno));
         } else if (!is_empty(named)) {
@@ -272,7 +272,7 @@ int tb_cmd_down(int argc, char **argv)
     }
     free(why);
     if (wait_for_end(state) == 0) {
-        cau_say("testbed down", "%s: it is still there", state);
+        cau_say("testbed down", "%s: the testbed could not be removed", state);
         return CAU_EXIT_FAILED;
     }
     return 0;

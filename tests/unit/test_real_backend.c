@@ -35,7 +35,7 @@ static void test_a_node_goes_and_comes(void)
     rig.fake->nodes[0].unreachable = false;
     fake_unlock();
     UNTIL(rig.facts[0].reachable);
-    said_once("n1: answers again\n");
+    said_once("n1: is reachable again\n");
     end();
 }
 
@@ -123,7 +123,7 @@ static void test_the_lock(void)
     snprintf(rig.fake->lock, sizeof rig.fake->lock, "something else");
     fake_unlock();
     CU_ASSERT_EQUAL(do_it(on(CAU_ACT_LOCK_READ, CAU_NO_NODE)), CAU_RC_FAILED);
-    said_once("the lock in the cluster is none of Caucus': \"something else\"\n");
+    said_once("the lock in the cluster is not a valid Caucus lock: \"something else\"\n");
     end();
 }
 
@@ -213,7 +213,8 @@ static void test_limits_of_what_a_node_says(void)
     CU_ASSERT_EQUAL(scan.update_count, 0);
     said_once("n1: offers more than 4096 updates\n");
     CU_ASSERT_EQUAL(do_it(on(CAU_ACT_SCAN, 1)), CAU_RC_FAILED);
-    said_once("n2: says more of an update than its helper may\n");
+    said_once(
+        "n2: reported an update without an id, or with a field that exceeds the size limit\n");
     end();
 }
 

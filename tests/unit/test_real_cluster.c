@@ -204,7 +204,7 @@ static void test_the_testbed(void)
     setenv("CAUCUS_TESTBED", "/nonexistent", 1);
     CU_ASSERT_EQUAL(real_cluster_init(&cluster, "testbed", NULL, false, &why),
                     CAU_EXIT_UNREACHABLE);
-    CU_ASSERT_NSTRING_EQUAL(why, "no testbed runs here (/nonexistent/cluster.json: ", 49);
+    CU_ASSERT_NSTRING_EQUAL(why, "no testbed is running here (/nonexistent/cluster.json: ", 55);
     free(why);
 
     char cache[128], link[160];
@@ -248,7 +248,7 @@ static void test_refused_spellings(void)
     refused("n1", "root:", false, CAU_EXIT_USAGE, "credential: must be");
     refused("n1", "-x", false, CAU_EXIT_USAGE, "credential: must be");
     refused(write_file("two.json", "{\"caucus_cluster\":1,\"contacts\":[\"a\",\"b\"]}"), NULL, true,
-            CAU_EXIT_USAGE, "there is one machine");
+            CAU_EXIT_USAGE, "only one machine");
 }
 
 static void test_refused_to_others(void)
@@ -268,7 +268,7 @@ static void test_refused_to_others(void)
     CU_ASSERT_EQUAL(chmod(write_file("cfg", ""), 0666), 0);
     refused(path, NULL, false, CAU_EXIT_INPUT, "cfg: unsafe");
     CU_ASSERT_EQUAL(chmod(write_file("cfg", ""), 0600), 0);
-    refused(dir, NULL, false, CAU_EXIT_INPUT, "must be a cluster file, is a folder");
+    refused(dir, NULL, false, CAU_EXIT_INPUT, "must be a cluster file, is a directory");
 }
 
 static void test_refused_files(void)
@@ -285,7 +285,7 @@ static void test_refused_files(void)
         {"{\"caucus_cluster\":1,\"contacts\":[]}", "contacts: must name at least one node"},
         {"{\"caucus_cluster\":1,\"contacts\":[\"a\",7]}", "contacts[1]: must be an ssh"},
         {"{\"caucus_cluster\":1,\"contacts\":[\"-a\"]}", "contacts[0]: must be an ssh"},
-        {"{\"caucus_cluster\":1,\"contacts\":[\"a\"],\"hosts\":1}", "hosts: is not a member"},
+        {"{\"caucus_cluster\":1,\"contacts\":[\"a\"],\"hosts\":1}", "hosts: is not a valid key"},
         {"{\"caucus_cluster\":1,\"contacts\":[\"a\"],\"nodes\":{\"x\":\"-y\"}}", "nodes.x: must"},
         {"{\"caucus_cluster\":1,\"contacts\":[\"a\"],\"nodes\":[]}", "nodes: must be an object"},
         {"{\"caucus_cluster\":1,\"contacts\":[\"a\"],\"ssh\":[\"host\"]}", "ssh[0]: must be an op"},

@@ -326,7 +326,7 @@ static void test_what_cannot_be(void)
     } cases[] = {
         {"refused", "down root@refused: Permission denied (publickey).\n"},
         {"jumped", "down channel 0: open failed: connect failed: No route to host\n"},
-        {"newer", "down the helper there speaks version 9 of the protocol, not 1\n"},
+        {"newer", "down the helper on the node uses version 9 of the protocol, not 1\n"},
         {"mute", "copied \ndown no helper answered (exit status 0)\n"},
         {"readonly", "down sh: cannot create: Read-only file system\n"},
         {"flood", "up fake\ndown the node sent a message above the limit of 256 MiB\n"},
@@ -345,7 +345,7 @@ static void test_what_cannot_be(void)
     struct rig rig;
     begin(&rig, "nonsense");
     run(&rig, 2);
-    CU_ASSERT_NSTRING_EQUAL(rig.log, "up fake\ndown not a line of the helper's: ", 41);
+    CU_ASSERT_NSTRING_EQUAL(rig.log, "up fake\ndown invalid message from the helper: ", 46);
     run(&rig, 2); /* tries again */
     CU_ASSERT_EQUAL(rig.downs, 2);
     end(&rig);

@@ -56,7 +56,7 @@ static void life_is_a_lock(void)
     CU_ASSERT_STRING_EQUAL(found, state);
     free(found);
     CU_ASSERT_PTR_NULL(tb_order(state, &why, "status"));
-    CU_ASSERT_PTR_NOT_NULL(strstr(why, "cannot be asked"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(why, "cannot connect"));
     free(why);
     close(lock);
     CU_ASSERT_FALSE(tb_alive(state));

@@ -56,7 +56,7 @@ static void unplayable_keys_are_refused(void)
 {
     static const char *const cases[][2] = {
         {ROLE("'service':'x y'"), "roles[0].service: must be letters"},
-        {ROLE("'service':'fence'"), "roles[0].service: 'fence' is the testbed"},
+        {ROLE("'service':'fence'"), "roles[0].service: 'fence' is reserved by the testbed"},
         {ROLE("'service':'testbed-meta0'"), "roles[0].service: must not begin"},
         {ROLE("'parent':'g'"), "roles[0].parent: must be left out"},
         {ROLE("'guarded':false"), "roles[0].guarded: must be left out"},

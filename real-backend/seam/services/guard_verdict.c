@@ -186,7 +186,8 @@ static char *message_of(const struct trial *trial, enum cau_reason why, const st
         cau_text_say(&text, "there is no other place for ");
         append_names(trial, why, ", ", &text);
         append_obstacles(trial, first, &text);
-        cau_text_say(&text, "; make room, or accept the outage with --may-stop ");
+        cau_text_say(&text,
+                     "; allow it to run on another node, or accept the outage with --may-stop ");
         append_names(trial, why, ",", &text);
     }
     return cau_text_take(&text);

@@ -73,8 +73,8 @@ static bool from_testbed(struct making *making)
     }
     if (access(path, R_OK) != 0) {
         return cluster_fail(making, CAU_EXIT_UNREACHABLE,
-                            "no testbed runs here (%s: %s); `caucus testbed up` starts one", path,
-                            strerror(errno));
+                            "no testbed is running here (%s: %s); `caucus testbed up` starts one",
+                            path, strerror(errno));
     }
     return cluster_read_file(making, path);
 }
@@ -97,9 +97,10 @@ static bool find_helper(struct making *making)
         free(path);
     }
     CAU_OWNED char *first = cau_beside(places[0]);
-    return cluster_fail(making, CAU_EXIT_INTERNAL,
-                        "caucus-node, which runs on the nodes, is not beside this program (%s)",
-                        first != NULL ? first : places[0]);
+    return cluster_fail(
+        making, CAU_EXIT_INTERNAL,
+        "caucus-node, which runs on the nodes, is not installed with this program (%s)",
+        first != NULL ? first : places[0]);
 }
 
 /* ---- life ---- */
@@ -113,8 +114,8 @@ static bool make(struct making *making)
                                                    : cluster_read_destination(making, spelled);
     if (known && making->cluster->clusterless && making->cluster->contact_count != 1) {
         return cluster_fail(making, CAU_EXIT_USAGE,
-                            "without Pacemaker there is one machine, but %s names %zu", spelled,
-                            making->cluster->contact_count);
+                            "without Pacemaker only one machine can be updated, but %s lists %zu",
+                            spelled, making->cluster->contact_count);
     }
     return known && cluster_make_ssh(making) && find_helper(making);
 }

@@ -27,7 +27,7 @@ static char *read_file(struct making *making, const char *path, size_t *ret_size
     struct stat about;
     if (stat(path, &about) == 0 && !S_ISREG(about.st_mode)) {
         cluster_fail(making, CAU_EXIT_INPUT, "%s: must be a cluster file, is %s", path,
-                     S_ISDIR(about.st_mode) ? "a folder" : "none");
+                     S_ISDIR(about.st_mode) ? "a directory" : "a special file");
         return NULL;
     }
     int fd = cau_trust_open(path, CAU_TRUST_CALLER, &making->dir, &why);
@@ -123,7 +123,7 @@ static bool read_ssh(struct making *making, const cJSON *list)
     size_t place = 0;
     JSON_FOR_EACH (at, list) {
         if (json_kind(at) != JSON_STRING) {
-            return cluster_fail(making, CAU_EXIT_INPUT, "ssh[%zu]: must be a text, is %s", place,
+            return cluster_fail(making, CAU_EXIT_INPUT, "ssh[%zu]: must be a string, is %s", place,
                                 json_kind_name(at));
         }
         const char *word = at->valuestring;
@@ -184,7 +184,7 @@ static const struct member {
     bool (*read)(struct making *making, const cJSON *value);
 } members[] = {
     {"caucus_cluster", JSON_NUMBER, "the number 1", true, read_version},
-    {"name", JSON_STRING, "a text", false, read_name},
+    {"name", JSON_STRING, "a string", false, read_name},
     {"contacts", JSON_ARRAY, "a list", true, read_contacts},
     {"ssh", JSON_ARRAY, "a list", false, read_ssh},
     {"nodes", JSON_OBJECT, "an object", false, read_nodes},
@@ -208,7 +208,7 @@ static bool read_members(struct making *making, const cJSON *root)
     JSON_FOR_EACH (at, root) {
         const struct member *member = find_member(at->string);
         if (member == NULL) {
-            return cluster_fail(making, CAU_EXIT_INPUT, "%s: is not a member of a cluster file",
+            return cluster_fail(making, CAU_EXIT_INPUT, "%s: is not a valid key in a cluster file",
                                 at->string);
         }
         if (json_kind(at) != member->kind) {

@@ -79,7 +79,7 @@ static char *why_it_ended(struct real_session *session)
         return why;
     }
     if (strstr(words, "Could not resolve hostname") != NULL) {
-        return xasprintf("%s; give its address in ~/.ssh/config or in a cluster file", words);
+        return xasprintf("%s; specify its address in ~/.ssh/config or in a cluster file", words);
     }
     if (*words != '\0') {
         return xstrdup(words);
@@ -175,9 +175,9 @@ static void on_child_exit(uv_process_t *process, int64_t status, int term_signal
 static void greeted(struct real_session *session, const struct wire_said *said)
 {
     if (said->version != WIRE_VERSION) {
-        end_child(session,
-                  xasprintf("the helper there speaks version %" PRIu64 " of the protocol, not %d",
-                            said->version, WIRE_VERSION));
+        end_child(session, xasprintf("the helper on the node uses version %" PRIu64
+                                     " of the protocol, not %d",
+                                     said->version, WIRE_VERSION));
         return;
     }
     uv_timer_stop(&session->timer);
@@ -218,9 +218,10 @@ static void take_line(struct real_session *session, const char *line, size_t siz
         line = hello;
     }
     if (!wire_read_said(line, size, &said, &session->pool, &why)) {
-        end_child(session, xasprintf("not a line of the helper's: %s", why == NULL ? "" : why));
+        end_child(session,
+                  xasprintf("invalid message from the helper: %s", why == NULL ? "" : why));
     } else if ((said.kind == WIRE_HELLO) != (session->state == STARTING)) {
-        end_child(session, xasprintf("a line of the helper's out of place: %s",
+        end_child(session, xasprintf("unexpected message from the helper: %s",
                                      cau_word(&wire_words_kind, said.kind)));
     } else if (said.kind == WIRE_HELLO) {
         greeted(session, &said);

@@ -97,7 +97,7 @@ static int make(const char *path, const struct tb_suite *suite, char **reterr_wh
                                 NULL};
     int code = tb_spawn(argv, 2, reterr_why);
     if (code > 0) {
-        *reterr_why = xasprintf("%s: mmdebstrap cannot make it (exit code %d)", path, code);
+        *reterr_why = xasprintf("%s: mmdebstrap could not build it (exit code %d)", path, code);
         code = CAU_EXIT_FAILED;
     }
     if (code == 0 && rename(part, path) < 0) {
@@ -164,7 +164,7 @@ int tb_base(const struct tb_suite *suite, char **ret_path, void (*step)(const ch
     } else if (!is_there(path)) {
         code = check_programs(NEED_BASE, reterr_why);
         if (code == 0) {
-            step("making the nodes' base image with mmdebstrap, which is done once");
+            step("building the nodes' base image with mmdebstrap (only needed once)");
             code = make(path, suite, reterr_why);
         }
     }

@@ -49,7 +49,7 @@ static char *check_node(const struct scenario *s, uint32_t i)
                          n->name);
     }
     if (TAKEN(n->name, taken_nodes)) {
-        return xasprintf("nodes[%u].name: \"%s\" is the testbed's own", i, n->name);
+        return xasprintf("nodes[%u].name: \"%s\" is reserved by the testbed", i, n->name);
     }
     if (n->kind != CAU_KIND_MEMBER) {
         return xasprintf("nodes[%u].kind: must be member on a testbed", i);
@@ -91,7 +91,7 @@ static char *check_role(const struct scenario *s, uint32_t i)
                          i, key, id);
     }
     if (TAKEN(id, taken_roles) || strncmp(id, "caucus-", 7) == 0) {
-        return xasprintf("roles[%u].%s: \"%s\" is the testbed's own", i, key, id);
+        return xasprintf("roles[%u].%s: \"%s\" is reserved by the testbed", i, key, id);
     }
     if (r->promoted && !r->movable) {
         return xasprintf("roles[%u].movable: must be true for a promoted role on a testbed", i);
@@ -124,8 +124,8 @@ static char *check_update(const struct scenario *s, uint32_t i)
 {
     const struct scenario_update *u = &s->updates[i];
     if (u->fate == FATE_LOOPS) {
-        return xasprintf("updates[%u].fate: must not be loops on a testbed: apt does not offer "
-                         "again what is installed",
+        return xasprintf("updates[%u].fate: must not be loops on a testbed: apt does not offer an "
+                         "installed package again",
                          i);
     }
     if (u->failure > 0 || u->stage_failure > 0) {
@@ -187,7 +187,8 @@ static char *check_cut(const struct scenario *s, uint32_t i)
 static char *check_play(const struct scenario *s)
 {
     if (s->message_loss > 0) {
-        return xasprintf("network.message_loss: must be 0 on a testbed: ssh loses nothing");
+        return xasprintf(
+            "network.message_loss: must be 0 on a testbed: ssh does not lose messages");
     }
     for (uint32_t i = 0; i < s->update_count; i++) {
         if (s->updates[i].fate == FATE_KILLS || s->updates[i].fate == FATE_FALLS_BACK) {
@@ -197,8 +198,8 @@ static char *check_play(const struct scenario *s)
     }
     for (uint32_t i = 0; i < s->fault_count; i++) {
         if (s->faults[i].when.repeats) {
-            return xasprintf("faults[%u].%s: a testbed plays a fault once; use at or when", i,
-                             s->faults[i].when.per != PER_NOTHING ? "probability" : "every");
+            return xasprintf("faults[%u].%s: a testbed injects a fault only once; use at or when",
+                             i, s->faults[i].when.per != PER_NOTHING ? "probability" : "every");
         }
         if (!is_fixed(&s->faults[i].repair) && s->faults[i].repair.a != SIM_NEVER) {
             return xasprintf("faults[%u].repair: must be a fixed time or never on a testbed", i);

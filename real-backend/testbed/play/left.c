@@ -117,7 +117,7 @@ static void take_home(struct play *play, uint32_t role, const char *node, void *
 void play_suspending(struct play *play, const char *node)
 {
     if (!each_place(play, take_home, (void *)(uintptr_t)node)) {
-        play_complain(play, "no node tells where the roles are");
+        play_complain(play, "no node reports where the roles are");
     }
 }
 
@@ -138,7 +138,7 @@ uint32_t *play_roles(struct play *play)
     if (each_place(play, note_place, at)) {
         return at;
     }
-    play_complain(play, "no node tells where the roles are");
+    play_complain(play, "no node reports where the roles are");
     free(at);
     return NULL;
 }
@@ -173,7 +173,7 @@ static char *section(struct play *play, const char *name)
     const char *const command[] = {"cibadmin", "--query", "--local", "--scope", name, NULL};
     char *xml = on_any(play, command);
     if (xml == NULL) {
-        play_complain(play, "%s: no node tells the CIB", name);
+        play_complain(play, "%s: no node returns the CIB", name);
     }
     return xml;
 }
@@ -239,7 +239,7 @@ static void left_processes(struct play *play)
             const char *const command[] = {"pgrep", "-x", names[k], NULL};
             CAU_OWNED char *printed = NULL;
             if (play_on_node(play, i, command, &printed) == 0) {
-                play_complain(play, "%s: %s is still at work", play->scenario->nodes[i].name,
+                play_complain(play, "%s: %s is still running", play->scenario->nodes[i].name,
                               names[k]);
             }
         }

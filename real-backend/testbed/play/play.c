@@ -199,7 +199,7 @@ static int play_scenario(const struct request *request, const struct scenario *s
         cau_say(NAME, "%s", why);
         free(why);
     } else if (out != NULL && code != 0) {
-        cau_say(NAME, "what happened stands in %s", out);
+        cau_say(NAME, "the logs and run directories are in %s", out);
     }
     if (code == 0) {
         printf("%s: as expected\n", request->scenario);

@@ -77,7 +77,8 @@ static void read_record(struct stage *stage, const char *line, size_t size)
     CAU_OWNED char *why = NULL;
     JSON_OWNED *json = json_parse(line, size, &why);
     if (!cJSON_IsObject(json)) {
-        play_complain(stage->play, "a coordinator said what is no record: %.*s", (int)size, line);
+        play_complain(stage->play, "a coordinator printed a line that is not a record: %.*s",
+                      (int)size, line);
         return;
     }
     const char *type = tb_text(json, "Type");

@@ -52,7 +52,7 @@ static int make_key(const char *name, char **reterr_why)
                                 "-C",         "testbed", "-f", path,      NULL};
     int code = tb_spawn(argv, -1, reterr_why);
     if (code > 0) {
-        *reterr_why = xasprintf("%s: ssh-keygen cannot make it (exit code %d)", path, code);
+        *reterr_why = xasprintf("%s: ssh-keygen could not create it (exit code %d)", path, code);
     }
     tb_give(path);
     tb_give(public);
@@ -188,8 +188,8 @@ static int map_ids(pid_t pid, bool groups, char **reterr_why)
     char target[24], own[24], first[24];
     unsigned long start = 0;
     if (!find_range(file, user != NULL ? user->pw_name : "", &start)) {
-        *reterr_why =
-            xasprintf("%s: without root a testbed needs 65,535 subordinate ids there", file);
+        *reterr_why = xasprintf(
+            "%s: without root, a testbed needs 65,535 subordinate ids in this file", file);
         return CAU_EXIT_PRIVILEGES;
     }
     snprintf(target, sizeof target, "%d", pid);
@@ -401,7 +401,8 @@ static int listen_to(int told, void (*step)(const char *what), char **reterr_why
         }
     }
     if (code < 0) {
-        *reterr_why = xasprintf("the supervisor ended before the nodes had power");
+        *reterr_why =
+            xasprintf("the testbed's supervisor process ended before the nodes were powered on");
         code = CAU_EXIT_FAILED;
     }
     if (lines != NULL) {

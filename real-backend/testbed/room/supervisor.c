@@ -211,9 +211,9 @@ static int open_files(struct tb_room *room, char **reterr_why)
 static int set_up(struct tb_room *room, char **reterr_why)
 {
     int code = open_files(room, reterr_why);
-    code = code != 0 ? code : tell(room, "step", "unpacking the nodes' base");
+    code = code != 0 ? code : tell(room, "step", "unpacking the nodes' base image");
     code = code != 0 ? code : set_up_disks(room, reterr_why);
-    code = code != 0 ? code : tell(room, "step", "making disks, packages and networks");
+    code = code != 0 ? code : tell(room, "step", "creating disks, packages and networks");
     code = code != 0 ? code : write_layers(room, reterr_why);
     code = code != 0 ? code : set_up_network(room, reterr_why);
     return code != 0 ? code : set_up_machines(room, reterr_why);
