@@ -15,14 +15,14 @@ ends 0 calibrate a
 want "a simulated run is named as one" grep -q "warning: a is a simulated run" err
 cat >want <<'END'
 Duration                   Samples       5 %    Median      95 %  Log-normal fit
-look for updates                 5        3s        3s        3s  -
+scan for updates                 5        3s        3s        3s  -
 install one update              10       20s       20s       20s  -
 restart                          5     40.1s     40.1s     40.1s  -
 start up after a restart         5        7s        7s        7s  -
 drain a node                     5     100ms     100ms     100ms  -
 bring its roles back             5     100ms     100ms     100ms  -
 
-0 of 10 installations failed: too few for a rate, the scenario's own stays
+0 of 10 installations failed: too few for a failure rate, so the scenario's is kept
 END
 want "the table" diff -u want out
 ends 0 calibrate a ./a/
@@ -89,7 +89,7 @@ want "the scenario draws from the fit, and from the values" jq -e '.nodes[0] |
 jq '.nodes = 4' real.json >few.json
 run few few.json --engine heap
 ends 0 calibrate few
-want "too few" grep -q "^restart  *4  too few: the scenario's own value stays$" out
+want "too few" grep -q "^restart  *4  too few: the scenario's value is kept$" out
 
 ends 64 calibrate
 ends 64 calibrate a --on guess.json

@@ -11,10 +11,10 @@ cd "$tmp"
 ends 0 capture --cib "$cluster" --corosync-conf "$corosync" --out shop.json
 want "nothing is printed beside the file" [ ! -s out ]
 cat >want <<'END'
-caucus capture: assumed: it has no status, as backups have none: all its members are taken to be online, and each role to be where Pacemaker would start it
+caucus capture: assumed: status: all members are online, and each role runs where Pacemaker would start it (the file has no status section)
 caucus capture: assumed: replicas: all are in sync, and any may be the primary
-caucus capture: assumed: updates: one for each node, which restarts it
-caucus capture: assumed: roles: an operation that has no time on record takes a few seconds, and at most its timeout
+caucus capture: assumed: updates: one for each node, which requires a restart
+caucus capture: assumed: roles: an operation without a recorded duration takes a few seconds, and at most its timeout
 END
 want "what is assumed is told" diff -u want err
 ends 0 scenario check shop.json
@@ -151,16 +151,16 @@ wrong() {
 echo '<cib><configuration><nodes/></configuration></cib>' >nobody.xml
 echo '<pacemaker-result/>' >status.xml
 cp "$scenarios/shop.json" notes.txt
-wrong 64 'which cluster? `caucus capture --help` says more'
-wrong 64 'CLUSTER and --cib do not go together' somewhere --cib "$cluster"
-wrong 64 '--corosync-conf goes with --cib: a live cluster is asked' somewhere --corosync-conf "$corosync"
+wrong 64 'CLUSTER or --cib is required; see `caucus capture --help`'
+wrong 64 'CLUSTER and --cib cannot be used together' somewhere --cib "$cluster"
+wrong 64 '--corosync-conf requires --cib; a live cluster reports its own configuration' somewhere --corosync-conf "$corosync"
 wrong 64 '--site: must be NODE=SITE, is "cora"' --cib "$cluster" --site cora
 wrong 64 '--site dora=south: the cluster has no such node' --cib "$cluster" --site dora=south
 wrong 65 'missing.xml: No such file or directory' --cib missing.xml
 wrong 65 'empty: is not XML (line 1: it is empty); save the configuration with `cibadmin --query` or `crm configure save xml`' \
     --cib empty
-wrong 65 'nobody.xml: names no nodes below <configuration><nodes>' --cib nobody.xml
-wrong 65 'status.xml: is not a CIB: `cibadmin --query` prints one, with <cib> around its <configuration>' --cib status.xml
+wrong 65 'nobody.xml: lists no nodes in <configuration><nodes>' --cib nobody.xml
+wrong 65 'status.xml: is not a CIB: expected <cib> with a <configuration>, as printed by `cibadmin --query`' --cib status.xml
 wrong 65 'notes.txt: is not a corosync.conf: it has no section totem, nodelist or quorum' \
     --cib "$cluster" --corosync-conf notes.txt
 finish "a saved configuration becomes a scenario"

@@ -54,7 +54,7 @@ head -c 20 mebibyte.bz2 >pe-input-2.bz2
 refused 'pe-input-2.bz2: cannot read' capture --cib pe-input-2.bz2
 
 awk '/nodeid/ && ++seen == 2 { exit } 1' "$corosync" >cut.conf
-refused 'cut.conf: is cut short: .* section nodelist.node.1 lacks' capture --cib "$cluster" --corosync-conf cut.conf
+refused 'cut.conf: is truncated: .* section nodelist.node.1 lacks' capture --cib "$cluster" --corosync-conf cut.conf
 sed 's/nodeid: 3/nodeid: 4/' "$corosync" >other.conf
 ends 0 capture --cib "$cluster" --corosync-conf other.conf --questions 0
 want "a member that the nodelist lacks is named" grep -q 'node cora has no vote' err

@@ -117,7 +117,7 @@ backup 'a b' "$(resource ledger heartbeat:Dummy)$(resource old heartbeat:Dummy "
 forecast --may-stop old
 has '^Downtime   ledger unknown'
 want "the ticket is an assumption" grep -q 'assumed: ticket books: granted' assumed
-want "a stopped resource is named" grep -q 'assumed: resource old runs nowhere (it is disabled)' assumed
+want "a stopped resource is named" grep -q 'assumed: resource old is not running (it is disabled)' assumed
 running 'a b' "$(resource ledger heartbeat:Dummy "$(pairs meta_attributes m is-managed=true)")" |
     sed 's/name="is-managed" value="true"/name="is-managed" value="false"/' >cib.xml
 forecast

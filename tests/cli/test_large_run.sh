@@ -79,7 +79,7 @@ echo 'app 2' >"$paper/repo"
 echo '"name":"journal-' >"$tmp/break"
 start_repo --out third
 exits 0
-has_logged 'no node has stored the whole report'
+has_logged 'no node has stored the complete report'
 want "the trace must show the failure" grep -Eq 'SaveReport.*(Unknown|Failed)' third/trace.txt
 
 echo "a run that no node can send does not stop the export of the others"

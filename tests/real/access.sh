@@ -70,7 +70,7 @@ refused 'Connection refused' "$work/closed.json"
 jq '.nodes |= . + {node1: .node2, node2: .node1}' "$site" >"$work/swapped.json"
 CAUCUS_RUNS=$work/runs "$caucus" run "$work/swapped.json" --exclude node3 --force --stop-after 30s >"$work/said" 2>&1 &&
     fail "a run through swapped addresses succeeded"
-grep -q 'node1: is not what answers at its address: that is node2' "$work/said" || fail "swapped: $(cat "$work/said")"
+grep -q 'node1: its address leads to another node, node2' "$work/said" || fail "swapped: $(cat "$work/said")"
 
 printf '#!/bin/sh\necho "$(id -u) $(umask) $PWD" >/root/seen\n' >"$work/script"
 mark
