@@ -100,8 +100,9 @@ def exit_codes_page(program: Program) -> str:
     general = program.output("help", "exit-codes")
     rows = []
     for name, text in help_texts(program):
-        for part in re.findall(r"\bExit(?:s\s+with|\s+codes?)\b.*?(?=\n\n|\Z)", text, re.S):
-            rows.append([f"`caucus {name}`", "As above." if codes(part) == codes(general) else codes(part)])
+        for part in paragraphs(text):
+            if re.search(r"\bExit(s\s+with|\s+codes?)\b", part):
+                rows.append([f"`caucus {name}`", "As above." if codes(part) == codes(general) else codes(part)])
     of_run = [item.rstrip(".").split(" ", 1) for item in re.split(r"[,;] (?=\d+ )", codes(general))]
     if not all(code.isdigit() for code, _ in of_run):
         sys.exit("cannot parse `caucus help exit-codes`")
