@@ -58,7 +58,7 @@ static void add_from_host(struct measured *measured, const char *home, const cha
     }
 }
 
-bool capture_history(const struct capture_subject *subject, const char *home,
+void capture_history(const struct capture_subject *subject, const char *home,
                      struct scenario *scenario)
 {
     CAU_AT_END(measured_done) struct measured measured = {0};
@@ -70,5 +70,4 @@ bool capture_history(const struct capture_subject *subject, const char *home,
     }
     measured_end(&measured);
     measured_apply(&measured, scenario);
-    return true;
 }

@@ -7,8 +7,8 @@
 
 /* Gives the scenario the durations of the cluster's latest runs: of those that the contacted node
  * keeps, or else of those in `home` on this host, which may be NULL. A run that cannot be read is
- * left out. Always returns true. */
-bool capture_history(const struct capture_subject *subject, const char *home,
+ * left out. */
+void capture_history(const struct capture_subject *subject, const char *home,
                      struct scenario *scenario);
 
 #endif
