@@ -143,7 +143,7 @@ wrong 'policies[3].decider: must be core, cau, kured, ansible, mco or by-hand, i
 wrong 'policies[4].settings.seriall: ansible has no such setting; it has give_up, serial' '.policies[4].settings = {seriall: 2}'
 wrong 'policies[4].settings.serial: must be a whole number, 1..65535, or a share like "25%", is 0' '.policies[4].settings.serial = 0'
 wrong 'policies[6].settings: must be an object of settings' '.policies[6].settings = 3'
-wrong 'policies[6].set: is for the core; another decider has settings' '.policies[6].set = {max_failed_nodes: 1}'
+wrong 'policies[6].set: is only for Caucus itself; for another decider, use settings' '.policies[6].set = {max_failed_nodes: 1}'
 wrong "factors[0].path: no policy's decider has a setting \"seriall\"; \`caucus campaign deciders\` lists them" '.factors = [{name: "x", path: "settings.seriall", values: [1]}]'
 wrong 'settings.serial: must be a whole number, 1..65535, or a share like "25%", is 0' '.factors = [{name: "x", path: "settings.serial", values: [1, 0]}]'
 wrong "policies[0].settings: work only with a decider other than the core, which has options" '.policies[0].settings = {serial: 1}'
