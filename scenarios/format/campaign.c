@@ -172,7 +172,7 @@ static void check_factor(struct scn_reader *reader, const struct scn_at *at, voi
         take_members(factor->list, NULL, &factor->values, &factor->value_count);
     }
     if ((factor->value_count > 0) + factor->range.given + spread != 1) {
-        scn_fail(reader, at, "must have values, a range or a distribution, and one of them only");
+        scn_fail(reader, at, "must have exactly one of values, range and distribution");
     } else if (factor->range.given) {
         check_range(reader, at, factor);
     }
@@ -190,9 +190,11 @@ static void check_policy(struct scn_reader *reader, const struct scn_at *at, voi
         take_members(policy->set, "policy.", &policy->settings, &policy->setting_count);
         take_members(policy->own, "", &policy->owns, &policy->own_count);
         if (!core && policy->setting_count > 0) {
-            scn_fail_key(reader, at, "set", "is for the core; another decider has settings");
+            scn_fail_key(reader, at, "set",
+                         "is only for Caucus itself; for another decider, use settings");
         } else if (!core && *policy->profile != '\0') {
-            scn_fail_key(reader, at, "profile", "is for the core; another decider has settings");
+            scn_fail_key(reader, at, "profile",
+                         "is only for Caucus itself; for another decider, use settings");
         }
     }
 }
@@ -202,8 +204,7 @@ static void check_until(struct scn_reader *reader, const struct scn_at *at, void
     const struct campaign_until *rule = element;
     if (!(rule->half_width > 0) && !(rule->quantile > 0)) {
         scn_fail(reader, at,
-                 "must have a half_width, of the event's probability, or a quantile, "
-                 "of the length");
+                 "must have a half_width (for the event) or a quantile (of the duration)");
     } else if (rule->quantile >= 1) {
         scn_fail_key(reader, at, "quantile", "must be less than 1");
     } else if (rule->quantile > 0 && !(rule->relative > 0)) {
@@ -216,15 +217,15 @@ static void check_campaign(struct scn_reader *reader, const struct scn_at *at, v
     const struct campaign *campaign = element;
     if (campaign->design.kind == CAMPAIGN_GRID && campaign->design.points > 0) {
         scn_fail_key(reader, at, "design.points",
-                     "does not go with a grid, whose points are its levels");
+                     "cannot be used with a grid, which tries every combination");
     } else if (campaign->design.kind != CAMPAIGN_GRID && campaign->design.points == 0) {
-        scn_fail_key(reader, at, "design.points", "must be given: how many points");
+        scn_fail_key(reader, at, "design.points", "must be given unless the design is a grid");
     } else if (campaign->design.kind != CAMPAIGN_GRID && campaign->factor_count == 0) {
         scn_fail_key(reader, at, "design", "needs factors");
     } else if (campaign->design.kind == CAMPAIGN_SOBOL && campaign->factor_count > 40) {
         scn_fail_key(reader, at, "factors", "must be at most 40 for a Sobol sequence");
     } else if (campaign->until.given && campaign->until.least_runs > campaign->runs) {
-        scn_fail_key(reader, at, "until.least_runs", "%u are more than runs, %u",
+        scn_fail_key(reader, at, "until.least_runs", "%u exceeds runs, which is %u",
                      campaign->until.least_runs, campaign->runs);
     }
 }
