@@ -2,7 +2,7 @@
 """Runs the commands that the manual shows, and compares their output with the page.
 
 A command is a line `$ COMMAND` in a code block. It may continue after a backslash, or in a
-here-document (<<'END'). The commands of a page run in one empty directory, with the programs
+here-document (cat >FILE <<'END'). The commands of a page run in one empty directory, with the programs
 installed by DESTDIR.
 
 - The lines after a command are what it prints on stdout. `[...]` stands for any number of lines, and
@@ -80,15 +80,17 @@ def read_examples(page: Path, problems: list[tuple[int, str]]) -> list[Example]:
     return examples
 
 
+def without_comment(command: str) -> str:
+    return re.sub(r"""('[^']*'|"[^"]*"|\\.)| # .*""", lambda match: match[1] or "", command)
+
+
 def simple_commands(command: str) -> list[list[str]]:
     """The words of each command in a list or pipeline. Redirections count as words."""
-    lexer = shlex.shlex(command, posix=True, punctuation_chars=True)
+    lexer = shlex.shlex(without_comment(command), posix=True, punctuation_chars=True)
     lexer.whitespace_split = True
     lexer.commenters = ""  # shlex would also find comments inside words
     commands: list[list[str]] = [[]]
     for word in lexer:
-        if word == "#":
-            break
         if re.fullmatch(r"[;&|()]+", word):
             commands.append([])
         else:
@@ -136,10 +138,13 @@ def stays_local(words: list[str]) -> bool:
 
 
 def may_run(example: Example) -> bool:
-    unquoted = re.sub(r"""'[^']*'|("[^"]*")| # .*""", lambda match: match[1] or "", example.command)
-    expands = re.search(r"[$`]", unquoted) or (example.document and "<<'" not in example.command)
+    command = without_comment(example.command).strip()
+    if example.document:
+        return re.fullmatch(r"cat( *> *[\w.-]+)? *<<'\w+'( *> *[\w.-]+)?", command) is not None
+    unquoted = re.sub(r"""'[^']*'|("[^"]*"|\\.)""", lambda match: match[1] or "", command)
+    expands = re.search(r"[$`]", unquoted)
     outside = re.search(r"(^|[ <>=])(/(?!dev/null)|~|\.\./)|[<>]\(", unquoted)
-    return not expands and not outside and all(map(stays_local, simple_commands(example.command)))
+    return not expands and not outside and all(map(stays_local, simple_commands(command)))
 
 
 def matches(shown: list[str], printed: list[str]) -> bool:

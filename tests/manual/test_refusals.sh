@@ -39,7 +39,7 @@ cat >"$tmp/unmarked.md" <<'END'
     $ caucus report list
     $ caucus campaign --scheduler slurm
     $ echo $(true)
-    $ echo; true
+    $ echo '#'; true
     $ ls /
 END
 refuses examples.py "$CAUCUS_BUILD" "$tmp/wrong.md" "$tmp/unmarked.md"
