@@ -102,7 +102,8 @@ def exit_codes_page(program: Program) -> str:
     for name, text in help_texts(program):
         for part in paragraphs(text):
             if re.search(r"\bExit(s\s+with|\s+codes?)\b", part):
-                rows.append([f"`caucus {name}`", "As above." if codes(part) == codes(general) else codes(part)])
+                own = codes(part) != codes(general)
+                rows.append([f"`caucus {name}`", codes(part) if own else "See the first table."])
     of_run = [item.rstrip(".").split(" ", 1) for item in re.split(r"[,;] (?=\d+ )", codes(general))]
     if not all(code.isdigit() for code, _ in of_run):
         sys.exit("cannot parse `caucus help exit-codes`")
