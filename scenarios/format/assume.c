@@ -4,12 +4,10 @@
  * index and so stay the same. scenarios/README.md lists the rates. */
 #include "core/cli/talk.h"
 #include "core/driver/turn.h"
-#include "core/util/text.h"
 #include "core/util/units.h"
 #include "scenarios/format/read.h"
 
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define MINUTE (INT64_C(60) * 1000000000)
@@ -49,10 +47,9 @@ static bool has_rate(const struct scenario *scenario, enum scenario_fault_kind k
     return false;
 }
 
-/* The list has room for it. */
 static struct scenario_fault *add_fault(struct scenario *scenario, enum scenario_fault_kind kind)
 {
-    struct scenario_fault *fault = &scenario->faults[scenario->fault_count++];
+    struct scenario_fault *fault = ARRAY_APPEND(scenario->faults, scenario->fault_count);
 
     *fault =
         (struct scenario_fault){.kind = kind,
@@ -86,13 +83,13 @@ static void describe_outage(struct cau_text *text, const char *what, const struc
 }
 
 /* Spreads the probability over the updates, so that it holds for the node with the most. */
-static void assume_installs(struct scn_reader *reader, double probability, struct cau_text *text)
+static void assume_installs(struct scenario *scenario, double probability, struct cau_text *text)
 {
-    struct scenario *scenario = reader->scenario;
-    uint32_t *own = scn_alloc(reader, scenario->node_count, sizeof *own), common = 0, most = 0;
+    CAU_OWNED uint32_t *own = xcalloc(scenario->node_count, sizeof *own);
+    uint32_t common = 0, most = 0;
     bool known = false;
 
-    for (uint32_t i = 0; own && i < scenario->update_count; i++) {
+    for (uint32_t i = 0; i < scenario->update_count; i++) {
         const struct scenario_update *update = &scenario->updates[i];
 
         known |= update->failure > 0;
@@ -103,7 +100,6 @@ static void assume_installs(struct scn_reader *reader, double probability, struc
             most = count > most ? count : most;
         }
     }
-    free(own);
     if (known || common + most == 0) {
         return;
     }
@@ -116,36 +112,28 @@ static void assume_installs(struct scn_reader *reader, double probability, struc
     cau_text_printf(text, ", %g %% of installations fail", 100 * probability);
 }
 
-static void assume_crashes(struct scn_reader *reader, const struct outage *outage)
+static void assume_crashes(struct scenario *scenario, const struct outage *outage)
 {
-    struct scenario_fault *fault = add_outage(reader->scenario, FAULT_CRASH, outage);
+    struct scenario_fault *fault = add_outage(scenario, FAULT_CRASH, outage);
 
-    fault->nodes = scn_alloc(reader, reader->scenario->node_count, sizeof *fault->nodes);
-    for (uint32_t i = 0; fault->nodes && i < reader->scenario->node_count; i++) {
-        fault->nodes[fault->node_count++] = i;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        *ARRAY_APPEND(fault->nodes, fault->node_count) = i;
     }
 }
 
 /* Two sites have only one link between them. */
-static void assume_partitions(struct scn_reader *reader, const struct outage *outage)
+static void assume_partitions(struct scenario *scenario, const struct outage *outage)
 {
-    struct scenario *scenario = reader->scenario;
-
     for (uint32_t site = scenario->site_count == 2; site < scenario->site_count; site++) {
         struct scenario_fault *fault = add_outage(scenario, FAULT_PARTITION, outage);
 
-        fault->sites = scn_alloc(reader, 1, sizeof *fault->sites);
-        if (fault->sites) {
-            fault->sites[fault->site_count++] = site;
-        }
+        *ARRAY_APPEND(fault->sites, fault->site_count) = site;
     }
 }
 
 /* Appends ", ..." to `text` for each rate that it adds. */
-static void add_rates(struct scn_reader *reader, const struct rates *rates, struct cau_text *text)
+static void add_rates(struct scenario *scenario, const struct rates *rates, struct cau_text *text)
 {
-    struct scenario *scenario = reader->scenario;
-
     if (!has_rate(scenario, FAULT_NO_RETURN)) {
         struct scenario_when *when = &add_fault(scenario, FAULT_NO_RETURN)->when;
 
@@ -153,9 +141,9 @@ static void add_rates(struct scn_reader *reader, const struct rates *rates, stru
         when->probability = rates->no_return;
         cau_text_printf(text, ", %g %% of restarts do not come back", 100 * rates->no_return);
     }
-    assume_installs(reader, rates->install_failure, text);
+    assume_installs(scenario, rates->install_failure, text);
     if (!has_rate(scenario, FAULT_CRASH)) {
-        assume_crashes(reader, &rates->crash);
+        assume_crashes(scenario, &rates->crash);
         describe_outage(text, "each node crashes", &rates->crash);
     }
     if (scenario->quorum.device != CAU_QUORUM_DEVICE_NONE &&
@@ -164,7 +152,7 @@ static void add_rates(struct scn_reader *reader, const struct rates *rates, stru
         describe_outage(text, "the witness is unreachable", &rates->witness);
     }
     if (scenario->site_count > 1 && !has_rate(scenario, FAULT_PARTITION)) {
-        assume_partitions(reader, &rates->site);
+        assume_partitions(scenario, &rates->site);
         describe_outage(
             text, scenario->site_count == 2 ? "the site link is down" : "each site is cut off",
             &rates->site);
@@ -174,8 +162,7 @@ static void add_rates(struct scn_reader *reader, const struct rates *rates, stru
 void scn_assume(struct scn_reader *reader, const struct scn_at *at)
 {
     struct scenario *scenario = reader->scenario;
-    const struct rates *rates = examples, *end = examples + sizeof examples / sizeof examples[0];
-    size_t capacity = (size_t)scenario->fault_count + 3 + scenario->site_count;
+    const struct rates *rates = examples, *end = examples + ARRAY_SIZE(examples);
 
     while (rates < end && strcmp(rates->name, reader->over.assume) != 0) {
         rates++;
@@ -185,28 +172,18 @@ void scn_assume(struct scn_reader *reader, const struct scn_at *at)
                      reader->over.assume);
         return;
     }
-    struct scenario_fault *faults = xrealloc(scenario->faults, capacity * sizeof *faults);
-    if (!faults) {
-        reader->failed = true;
-        return;
-    }
-    scenario->faults = faults;
-
-    struct cau_text added;
-    cau_text_init(&added);
-    add_rates(reader, rates, &added);
+    CAU_TEXT(added);
+    add_rates(scenario, rates, &added);
     if (added.size > 0) {
-        char *earlier = scenario->assumed;
+        CAU_OWNED char *earlier = scenario->assumed;
 
         scenario->assumed = xasprintf("%s%s%s rates, not measured on this cluster:%s", earlier,
                                       *earlier ? "; " : "", rates->name, added.data + 1);
-        free(earlier);
     } else if (reader->over.command) {
         cau_say(reader->over.command,
                 "note: --assume %s changes nothing: the scenario already has all these rates",
                 rates->name);
     }
-    cau_text_done(&added);
 }
 
 char *scenario_assumptions(const struct scenario *scenario)
@@ -214,7 +191,7 @@ char *scenario_assumptions(const struct scenario *scenario)
     if (!scenario->assumed || !*scenario->assumed) {
         return NULL;
     }
-    char *line = xasprintf("%s", scenario->assumed);
+    char *line = xstrdup(scenario->assumed);
 
     for (char *c = line; *c; c++) { /* it may come from a file */
         *c = (unsigned char)*c < ' ' || *c == 0x7f ? ' ' : *c;

@@ -123,7 +123,7 @@ struct scenario *campaign_cell(const struct campaign *campaign, uint32_t policy,
                                char *const *values, char **reterr_why);
 
 /* The plan's text with other places of the scenario and the profiles; `profiles` has an entry for
- * each policy, NULL where it has none. malloc'd; NULL: no memory. */
+ * each policy, NULL where it has none. malloc'd. */
 char *campaign_moved(const struct campaign *campaign, const char *scenario, char *const *profiles);
 
 /* The word for its engine. */

@@ -1,11 +1,9 @@
 /* What rows cannot say about single elements; see read.h. */
 #include "core/driver/exit.h"
 #include "core/driver/turn.h"
-#include "core/util/alloc.h"
 #include "scenarios/format/read.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #define SLOWEST INT64_C(3600000000000) /* ns that a slow link may add */
 
@@ -39,12 +37,9 @@ void scn_check_update(struct scn_reader *reader, const struct scn_at *at, void *
             scn_fail_key(reader, at, "requires", "\"%s\" cannot require itself", update->id);
         }
     }
-    if (*update->title) {
-        return;
+    if (!*update->title) {
+        cau_replace(&update->title, xstrdup(update->id));
     }
-    free(update->title);
-    update->title = xstrdup(update->id);
-    reader->failed |= !update->title;
 }
 
 void scn_check_coordinator(struct scn_reader *reader, const struct scn_at *at, void *element)
@@ -95,16 +90,15 @@ static void default_nodes(struct scn_reader *reader, const struct scn_at *at,
     bool all = fault->when.repeats && fault->site_count == 0;
 
     free(fault->nodes);
-    fault->nodes =
-        scn_alloc(reader, all || fault->site_count > 0 ? s->node_count : 1, sizeof *fault->nodes);
-    for (uint32_t i = 0; fault->nodes && i < s->node_count; i++) {
+    fault->nodes = NULL;
+    for (uint32_t i = 0; i < s->node_count; i++) {
         bool hit = all || (fault->site_count == 0 && i == fault->when.node);
 
         for (uint32_t k = 0; k < fault->site_count; k++) {
             hit |= s->nodes[i].site == fault->sites[k];
         }
         if (hit) {
-            fault->nodes[fault->node_count++] = i;
+            *ARRAY_APPEND(fault->nodes, fault->node_count) = i;
         }
     }
     if (fault->node_count == 0 && fault->site_count > 0) {
@@ -197,7 +191,7 @@ static bool fits_exit(const struct scenario_expect *expect)
     static const enum cau_status own[] = {CAU_STATUS_SUCCEEDED, CAU_STATUS_PARTIALLY_FAILED,
                                           CAU_STATUS_CANCELED};
 
-    for (size_t i = 0; i < sizeof own / sizeof own[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(own); i++) {
         const struct cau_status_run ended = {.state = CAU_RUN_ENDED, .status = own[i]};
 
         if ((expect->exit == cau_exit_code(&ended)) != (expect->status == own[i])) {

@@ -2,7 +2,7 @@
  * would start with, updates that require each other. See read.h. */
 #include "scenarios/format/read.h"
 
-#include "core/util/alloc.h"
+#include "core/util/strv.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -22,7 +22,7 @@ static void complete_links(struct scn_reader *reader, const struct scn_at *at,
 {
     struct scenario *scenario = reader->scenario;
     uint32_t n = scenario->site_count, given = 0;
-    struct scenario_link *all = scn_alloc(reader, (size_t)n * n / 2, sizeof *all), *p = all;
+    struct scenario_link *all = xcalloc((size_t)n * n / 2, sizeof *all), *p = all;
     struct scenario_link *links = scenario->links, usual = {0};
 
     if (scenario->link_count > 0) {
@@ -47,7 +47,7 @@ static void complete_links(struct scn_reader *reader, const struct scn_at *at,
     }
     free(links);
     scenario->links = all;
-    scenario->link_count = all ? (uint32_t)(p - all) : 0;
+    scenario->link_count = (uint32_t)(p - all);
 }
 
 /* What one family of quorum rules does not know, beside the keys that format.c gives to one. */
@@ -90,6 +90,7 @@ static void check_tie_breaker(struct scn_reader *reader, const struct scn_at *at
     struct scenario *scenario = reader->scenario;
     const char *rest = scenario->tie_breaker_node;
     uint32_t place = 0;
+    STRV names = {0};
 
     if (!rest || !*rest) {
         return;
@@ -104,18 +105,15 @@ static void check_tie_breaker(struct scn_reader *reader, const struct scn_at *at
     if (scenario->tie == CAU_QUORUM_TIE_HIGHEST) {
         return;
     }
-    for (rest += strspn(rest, " "); *rest && !reader->failed; rest += strspn(rest, " ")) {
-        int size = (int)strcspn(rest, " ");
-        char *name = xstrndup(rest, (size_t)size);
-        uint32_t node = name ? scn_index_find(&reader->index[SCN_REF_NODE], name) : CAU_NO_NODE;
+    strv_split(&names, rest, " ");
+    for (uint32_t i = 0; i < names.count && !reader->failed; i++) {
+        uint32_t node = scn_index_find(&reader->index[SCN_REF_NODE], names.list[i]);
 
-        free(name);
-        rest += size;
         if (node == CAU_NO_NODE) {
             scn_fail_key(reader, at, key,
                          "must be lowest, highest, or names of nodes with spaces between them; "
-                         "there is no node \"%.*s\"",
-                         size, rest - size);
+                         "there is no node \"%s\"",
+                         names.list[i]);
         } else if (scenario->nodes[node].tie_place == 0) {
             scenario->nodes[node].tie_place = ++place;
         }
@@ -126,7 +124,7 @@ static void check_quorum(struct scn_reader *reader, const struct scn_at *at)
 {
     struct scenario *scenario = reader->scenario;
     struct cau_quorum_options *quorum = &scenario->quorum;
-    struct cau_quorum_node *nodes = scn_alloc(reader, scenario->node_count, sizeof *nodes);
+    CAU_OWNED struct cau_quorum_node *nodes = xcalloc(scenario->node_count, sizeof *nodes);
     bool windows = quorum->family == CAU_QUORUM_WINDOWS;
     const char *refused;
 
@@ -140,7 +138,7 @@ static void check_quorum(struct scn_reader *reader, const struct scn_at *at)
         }
     }
     check_tie_breaker(reader, at);
-    for (uint32_t i = 0; nodes && i < scenario->node_count; i++) {
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
         nodes[i].votes = scenario->nodes[i].votes;
     }
     if (quorum->device == CAU_QUORUM_DEVICE_NONE &&
@@ -153,16 +151,15 @@ static void check_quorum(struct scn_reader *reader, const struct scn_at *at)
         scn_fail_key(reader, at, "cluster.quorum", "%s%s",
                      windows ? "" : "Corosync would not start: ", refused);
     }
-    free(nodes);
 }
 
 /* Updates whose requirements can never be met, since they require each other. */
 static void check_circles(struct scn_reader *reader, const struct scn_at *at)
 {
     const struct scenario *scenario = reader->scenario;
-    bool *met = scn_alloc(reader, scenario->update_count, sizeof *met), progress = true;
+    CAU_OWNED bool *met = xcalloc(scenario->update_count, sizeof *met);
 
-    while (met && progress) {
+    for (bool progress = true; progress;) {
         progress = false;
         for (uint32_t i = 0; i < scenario->update_count; i++) {
             const struct scenario_update *update = &scenario->updates[i];
@@ -175,24 +172,18 @@ static void check_circles(struct scn_reader *reader, const struct scn_at *at)
             progress |= all;
         }
     }
-    for (uint32_t i = 0; met && i < scenario->update_count; i++) {
+    for (uint32_t i = 0; i < scenario->update_count; i++) {
         if (!met[i]) {
             scn_fail_key(reader, at, "updates", "\"%s\" can never be offered: a circle of requires",
                          scenario->updates[i].id);
         }
     }
-    free(met);
 }
 
 void scn_check_scenario(struct scn_reader *reader, const struct scn_at *at, void *element)
 {
-    const struct scn_row *row = scn_root.rows;
-
     (void)element;
-    while (strcmp(row->key, "links") != 0) {
-        row++;
-    }
-    complete_links(reader, at, row->table);
+    complete_links(reader, at, scn_find_row(&scn_root, "links")->table);
     check_quorum(reader, at);
     check_circles(reader, at);
     if (reader->over.assume && !reader->failed) {

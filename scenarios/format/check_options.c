@@ -1,9 +1,7 @@
 /* Do the options of a run fit the scenario? See read.h. */
-#include "core/util/text.h"
 #include "scenarios/format/read.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* Every name is one of `all`, the names at the beginning of structs of `size` bytes, and there
@@ -11,36 +9,27 @@
 static char *check_names(const char *option, const char *one, char *const *names, uint32_t count,
                          const void *all, uint32_t all_count, size_t size)
 {
-    bool *seen = xcalloc(all_count, sizeof *seen);
-    const char **known = xcalloc(all_count, sizeof *known);
-    struct scn_index index = {.names = known};
-    char *why = NULL;
-    uint32_t again;
+    CAU_OWNED bool *seen = xcalloc(all_count, sizeof *seen);
+    CAU_AT_END(scn_index_done) struct scn_index index = scn_index_new(all_count);
 
-    for (uint32_t i = 0; known && i < all_count; i++) {
-        known[i] = *(char *const *)(const void *)((const char *)all + i * size);
+    for (uint32_t i = 0; i < all_count; i++) {
+        scn_index_add(&index, *(char *const *)(const void *)((const char *)all + i * size), i);
     }
-    bool ready = seen && known && scn_index_build(&index, known, all_count, &again) == 0;
-    if (!ready) {
-        why = xasprintf("%s: out of memory", option);
-    }
-    for (uint32_t i = 0; ready && i < count && !why; i++) {
+    for (uint32_t i = 0; i < count; i++) {
         if (scn_index_find(&index, names[i]) == CAU_NO_NODE) {
-            cau_fit_case(names[i], known, all_count);
+            cau_fit_case(names[i], index.names, all_count);
         }
         uint32_t found = scn_index_find(&index, names[i]);
 
         if (found == CAU_NO_NODE) {
-            why = xasprintf("%s: there is no %s \"%s\"", option, one, names[i]);
-        } else if (seen[found]) {
-            why = xasprintf("%s: %s \"%s\" is there twice", option, one, names[i]);
-        } else {
-            seen[found] = true;
+            return xasprintf("%s: there is no %s \"%s\"", option, one, names[i]);
         }
+        if (seen[found]) {
+            return xasprintf("%s: %s \"%s\" is there twice", option, one, names[i]);
+        }
+        seen[found] = true;
     }
-    free(seen);
-    scn_index_done(&index);
-    return why;
+    return NULL;
 }
 
 /* Is any node left that the run may update? */
@@ -88,24 +77,17 @@ static char *check_services(const struct scenario *scenario, const char *option,
     if (count == 0) {
         return NULL;
     }
-    const char **known = xcalloc(scenario_service_names(scenario, NULL) + 1, sizeof *known);
-    uint32_t known_count = known ? scenario_service_names(scenario, known) : 0;
-    char *why = known ? NULL : xasprintf("%s: out of memory", option);
+    CAU_OWNED const char **known = xcalloc(scenario_service_names(scenario, NULL), sizeof *known);
+    uint32_t known_count = scenario_service_names(scenario, known);
 
-    for (uint32_t i = 0; i < count && !why; i++) {
-        uint32_t k = 0;
-
+    for (uint32_t i = 0; i < count; i++) {
         cau_fit_case(names[i], known, known_count);
-        while (k < known_count && strcmp(known[k], names[i]) != 0) {
-            k++;
-        }
-        if (k == known_count) {
-            why = xasprintf("%s: there is no service, group, clone or bundle \"%s\"", option,
-                            names[i]);
+        if (scn_place_of((char *const *)known, known_count, names[i]) == CAU_NO_NODE) {
+            return xasprintf("%s: there is no service, group, clone or bundle \"%s\"", option,
+                             names[i]);
         }
     }
-    free(known);
-    return why;
+    return NULL;
 }
 
 static char *check_rest(const struct scenario *scenario, const struct cau_options *options)

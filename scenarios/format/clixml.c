@@ -1,13 +1,12 @@
 /* See clixml.h. Each serialized value becomes the JSON value that says the same; a parameter that
  * is null was not given. */
-#define _GNU_SOURCE 1
 #include "scenarios/format/clixml.h"
 
 #include "core/cli/options.h"
-#include "core/util/text.h"
+#include "core/util/json_write.h"
+#include "core/util/owned.h"
 #include "core/util/utf8.h"
 
-#include <inttypes.h>
 #include <libxml/parser.h>
 #include <libxml/tree.h>
 #include <limits.h>
@@ -24,20 +23,20 @@ bool scn_is_xml(const char *text, size_t size)
     return i < size && (text[i] == '<' || (text[i] == '\0' && i + 1 < size && text[i + 1] == '<'));
 }
 
+#define DEPTH_MAX 32 /* of lists and tables; no option has more than three levels */
+
 struct translation {
-    struct cau_text json;
+    struct json_writer json;
     char *why; /* the first failure */
-    bool failed;
 };
 
-static void refuse(struct translation *t, char *sentence)
+static void refuse(struct translation *t, char *message)
 {
-    if (t->failed) {
-        free(sentence);
-        return;
+    if (t->why == NULL) {
+        t->why = message;
+    } else {
+        free(message);
     }
-    t->failed = true;
-    t->why = sentence;
 }
 
 /* ---- the document ---- */
@@ -82,18 +81,16 @@ static bool escaped(const char *text, uint32_t *ret)
     return strspn(digits, "0123456789abcdefABCDEF") == 4 && *ret != 0;
 }
 
-/* What an element holds as text, malloc'd; NULL without memory. */
+/* What an element holds as text, malloc'd. */
 static char *text_of(xmlNode *node)
 {
-    xmlChar *content = xmlNodeGetContent(node);
-    char *text = content != NULL ? xstrdup((const char *)content) : NULL, *to = text;
+    xmlChar *content = xcheck(xmlNodeGetContent(node));
+    char *text = xstrdup((const char *)content), *to = text;
     uint32_t c, low;
     xmlFree(content);
-    for (const char *from = text; from != NULL;) {
+    for (const char *from = text; *from != '\0';) {
         if (!escaped(from, &c)) {
-            if ((*to++ = *from++) == '\0') {
-                break;
-            }
+            *to++ = *from++;
             continue;
         }
         from += 7;
@@ -104,12 +101,14 @@ static char *text_of(xmlNode *node)
         c = c >> 11 == 0xd800 >> 11 ? 0xfffd : c; /* half a pair */
         to += cau_utf8_put(to, c);                /* at most 4 bytes in place of 7 */
     }
+    *to = '\0';
     return text;
 }
 
 /* ---- values ---- */
 
-static void put_value(struct translation *t, const char *name, xmlNode *value);
+/* `key` is that of the JSON member, or NULL in a list; `name` is for messages. */
+static void put_value(struct translation *t, const char *key, const char *name, xmlNode *value);
 
 static bool among(const char *kind, const char *const *kinds)
 {
@@ -128,39 +127,32 @@ static bool is_number(const char *text)
            text[size - 1] != '.' && text[strspn(text, "-")] != '.';
 }
 
-static void put_scalar(struct translation *t, const char *name, xmlNode *value)
+static void put_scalar(struct translation *t, const char *key, const char *name, xmlNode *value)
 {
     static const char *const texts[] = {"S", "C", "G", "URI", "Version", "TS", NULL};
     static const char *const numbers[] = {"I32", "I64", "I16", "SB", "U32", "U64",
                                           "U16", "By",  "Db",  "Sg", "D",   NULL};
     static const char *const yes[] = {"true", "1", NULL}, *const no[] = {"false", "0", NULL};
     const char *kind = (const char *)value->name;
-    char *text = text_of(value);
-    if (text == NULL) {
-        refuse(t, NULL);
-    } else if (among(kind, texts)) {
-        cau_text_quote(&t->json, text);
+    CAU_OWNED char *text = text_of(value);
+    if (among(kind, texts)) {
+        json_put_string(&t->json, key, text);
     } else if (among(kind, numbers) && is_number(text)) {
-        cau_text_say(&t->json, text);
+        json_put_raw(&t->json, key, "%s", text);
     } else if (strcmp(kind, "B") == 0 && (among(text, yes) || among(text, no))) {
-        cau_text_say(&t->json, among(text, yes) ? "true" : "false");
+        json_put_bool(&t->json, key, among(text, yes));
     } else {
         refuse(t, xasprintf("%s: <%s>%s</%s> is no value of an option", name, kind, text, kind));
     }
-    free(text);
 }
 
-static void put_list(struct translation *t, const char *name, xmlNode *list)
+static void put_list(struct translation *t, const char *key, const char *name, xmlNode *list)
 {
-    const char *between = "[";
-    for (xmlNode *at = list->children; at != NULL; at = at->next) {
-        if (at->type == XML_ELEMENT_NODE) {
-            cau_text_say(&t->json, between);
-            put_value(t, name, at);
-            between = ",";
-        }
+    json_begin_array(&t->json, key);
+    for (xmlNode *at = xmlFirstElementChild(list); at != NULL; at = xmlNextElementSibling(at)) {
+        put_value(t, NULL, name, at);
     }
-    cau_text_say(&t->json, *between == '[' ? "[]" : "]");
+    json_end(&t->json);
 }
 
 /* Calls `take` for each entry of a hash table and each property of an object. */
@@ -171,13 +163,10 @@ static void each_entry(struct translation *t, xmlNode *object,
     xmlNode *properties =
         child(object, "MS") != NULL ? child(object, "MS") : child(object, "Props");
     xmlNode *entries = table != NULL ? table : properties;
-    for (xmlNode *at = entries != NULL ? entries->children : NULL; at != NULL && !t->failed;
-         at = at->next) {
-        char *name = NULL;
+    for (xmlNode *at = xmlFirstElementChild(entries); at != NULL && t->why == NULL;
+         at = xmlNextElementSibling(at)) {
+        CAU_OWNED char *name = NULL;
         xmlNode *value = at;
-        if (at->type != XML_ELEMENT_NODE) {
-            continue;
-        }
         if (table != NULL) {
             name = member(at, "Key") != NULL ? text_of(member(at, "Key")) : NULL;
             value = member(at, "Value");
@@ -189,34 +178,30 @@ static void each_entry(struct translation *t, xmlNode *object,
         } else if (!is(value, "Nil")) {
             take(t, name, value);
         }
-        free(name);
     }
 }
 
 static void put_member(struct translation *t, const char *name, xmlNode *value)
 {
-    if (t->json.data[t->json.size - 1] != '{') {
-        cau_text_say(&t->json, ",");
-    }
-    cau_text_quote(&t->json, name);
-    cau_text_say(&t->json, ":");
-    put_value(t, name, value);
+    put_value(t, name, name, value);
 }
 
-static void put_value(struct translation *t, const char *name, xmlNode *value)
+static void put_value(struct translation *t, const char *key, const char *name, xmlNode *value)
 {
     xmlNode *present = member(child(value, "Props"), "IsPresent"); /* of a switch */
     xmlNode *list = child(value, "LST") != NULL ? child(value, "LST") : child(value, "IE");
     if (!is(value, "Obj")) {
-        put_scalar(t, name, value);
+        put_scalar(t, key, name, value);
     } else if (present != NULL) {
-        put_scalar(t, name, present);
+        put_scalar(t, key, name, present);
+    } else if (t->json.depth > DEPTH_MAX) {
+        refuse(t, xasprintf("%s: is nested too deeply", name));
     } else if (list != NULL) {
-        put_list(t, name, list);
+        put_list(t, key, name, list);
     } else if (child(value, "DCT") != NULL) {
-        cau_text_say(&t->json, "{");
+        json_begin_object(&t->json, key);
         each_entry(t, value, put_member);
-        cau_text_say(&t->json, "}");
+        json_end(&t->json);
     } else {
         refuse(t, xasprintf("%s: must be a value, a list or a hash table", name));
     }
@@ -234,35 +219,26 @@ static void put_parameter(struct translation *t, const char *name, xmlNode *valu
     }
     bool one = (option->type == CAU_OPTION_NAMES || option->type == CAU_OPTION_TABLES) &&
                child(value, "LST") == NULL && child(value, "IE") == NULL;
-    if (t->json.size > 1) {
-        cau_text_say(&t->json, ",");
+    if (one) {
+        json_begin_array(&t->json, option->name);
+        put_value(t, NULL, name, value);
+        json_end(&t->json);
+    } else {
+        put_value(t, option->name, name, value);
     }
-    cau_text_quote(&t->json, option->name);
-    cau_text_say(&t->json, one ? ":[" : ":");
-    put_value(t, name, value);
-    cau_text_say(&t->json, one ? "]" : "");
-}
-
-static xmlNode *next_object(xmlNode *object)
-{
-    xmlNode *at = object->next;
-    while (at != NULL && at->type != XML_ELEMENT_NODE) {
-        at = at->next;
-    }
-    return at;
 }
 
 static void translate(struct translation *t, xmlDoc *document)
 {
     xmlNode *root = xmlDocGetRootElement(document), *object = child(root, "Obj");
     if (xmlGetIntSubset(document) != NULL || root == NULL || !is(root, "Objs") || object == NULL ||
-        next_object(object) != NULL) {
+        xmlNextElementSibling(object) != NULL) {
         refuse(t, xasprintf("must be one hash table or object as Export-Clixml writes it"));
         return;
     }
-    cau_text_say(&t->json, "{");
+    json_begin_object(&t->json, NULL);
     each_entry(t, object, put_parameter);
-    cau_text_say(&t->json, "}");
+    json_end(&t->json);
 }
 
 static void silent(void *ctx, const char *message, ...)
@@ -273,8 +249,8 @@ static void silent(void *ctx, const char *message, ...)
 
 char *scn_clixml_to_json(const char *text, size_t size, char **reterr_why)
 {
-    struct translation t = {0};
-    cau_text_init(&t.json);
+    CAU_TEXT(json);
+    struct translation t = {.json = {.out = &json, .layout = JSON_COMPACT}};
     xmlSetGenericErrorFunc(NULL, silent);
     xmlDoc *document =
         size > INT_MAX ? NULL
@@ -288,9 +264,5 @@ char *scn_clixml_to_json(const char *text, size_t size, char **reterr_why)
         xmlFreeDoc(document);
     }
     *reterr_why = t.why;
-    if (t.failed) {
-        cau_text_done(&t.json);
-        return NULL;
-    }
-    return cau_text_take(&t.json);
+    return t.why == NULL ? cau_text_take(&json) : NULL;
 }

@@ -10,7 +10,7 @@
 bool scn_is_xml(const char *text, size_t size);
 
 /* The same profile as JSON, malloc'd, with the options by their own names. NULL with a sentence
- * (malloc'd; NULL: out of memory). What the values may be is left to the reader of the JSON. */
+ * (malloc'd). What the values may be is left to the reader of the JSON. */
 char *scn_clixml_to_json(const char *text, size_t size, char **reterr_why);
 
 #endif

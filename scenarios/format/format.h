@@ -133,6 +133,9 @@ static inline uint32_t *scn_count(const struct scn_row *row, const void *base)
     return (uint32_t *)(uintptr_t)((const char *)base + row->count_offset);
 }
 
+/* The row with this key, or NULL. */
+const struct scn_row *scn_find_row(const struct scn_table *table, const char *key);
+
 /* The traits of an element's kind; all of them where there are no kinds. */
 uint32_t scn_traits(const struct scn_table *table, const void *element);
 

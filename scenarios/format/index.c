@@ -2,9 +2,6 @@
  */
 #include "scenarios/format/read.h"
 
-#include "core/util/alloc.h"
-
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,33 +17,12 @@ static size_t slot_of(const struct scn_index *index, const char *name)
     return slot;
 }
 
-int scn_index_build(struct scn_index *index, const char **names, uint32_t count,
-                    uint32_t *ret_again)
+struct scn_index scn_index_new(uint32_t capacity)
 {
-    index->names = names;
-    index->slot_count = (size_t)count * 2 + 1;
-    index->slots = xcalloc(index->slot_count, sizeof *index->slots);
-    if (!index->slots) {
-        return -ENOMEM;
-    }
-    for (uint32_t i = 0; i < count; i++) {
-        size_t slot = slot_of(index, names[i]);
+    size_t slot_count = (size_t)capacity * 2 + 1;
 
-        if (index->slots[slot]) {
-            *ret_again = i;
-            return -EEXIST;
-        }
-        index->slots[slot] = i + 1;
-    }
-    return 0;
-}
-
-int scn_index_init(struct scn_index *index, uint32_t capacity)
-{
-    index->names = xcalloc((size_t)capacity + 1, sizeof *index->names);
-    index->slot_count = (size_t)capacity * 2 + 1;
-    index->slots = xcalloc(index->slot_count, sizeof *index->slots);
-    return index->names && index->slots ? 0 : -ENOMEM;
+    return (struct scn_index){xcalloc(capacity, sizeof(char *)),
+                              xcalloc(slot_count, sizeof(uint32_t)), slot_count};
 }
 
 uint32_t scn_index_add(struct scn_index *index, const char *name, uint32_t next)

@@ -3,7 +3,6 @@
 #include "scenarios/format/read.h"
 
 #include "core/cli/options.h"
-#include "core/util/text.h"
 #include "core/util/units.h"
 
 #include <inttypes.h>
@@ -28,22 +27,15 @@ static void put_path(struct cau_text *text, const struct scn_at *at)
 static void fail(struct scn_reader *reader, const struct scn_at *at, const char *format,
                  va_list args)
 {
-    struct cau_text text;
-    char *what = NULL;
-
     if (reader->failed) {
         return;
     }
-    reader->failed = true;
-    cau_text_init(&text);
+    CAU_TEXT(text);
     put_path(&text, at);
-    if (vasprintf(&what, format, args) < 0) {
-        cau_text_done(&text);
-        return;
-    }
-    cau_text_printf(&text, "%s%s", text.size > 0 ? ": " : "", what);
-    free(what);
+    cau_text_say(&text, text.size > 0 ? ": " : "");
+    cau_text_vprintf(&text, format, args);
     reader->why = cau_text_take(&text);
+    reader->failed = true;
 }
 
 void scn_fail(struct scn_reader *reader, const struct scn_at *at, const char *format, ...)
@@ -67,22 +59,15 @@ void scn_fail_key(struct scn_reader *reader, const struct scn_at *at, const char
 
 void scn_fail_with(struct scn_reader *reader, const struct scn_at *at, char *sentence)
 {
-    char *colon = sentence ? strchr(sentence, ':') : NULL;
+    char *colon = strchr(sentence, ':');
 
-    reader->failed |= !colon; /* out of memory: no sentence */
     if (colon) {
         *colon = '\0';
         scn_fail_key(reader, at, sentence, "%s", colon + 2);
+    } else {
+        scn_fail(reader, at, "%s", sentence);
     }
     free(sentence);
-}
-
-void *scn_alloc(struct scn_reader *reader, size_t count, size_t size)
-{
-    void *p = xcalloc(count ? count : 1, size);
-
-    reader->failed |= !p;
-    return p;
 }
 
 struct scn_at scn_member(const struct scn_at *at, const char *key)
@@ -94,7 +79,7 @@ bool scn_given(const struct scn_at *at, const char *key)
 {
     const cJSON *member = json_get(at->json, key);
 
-    return member && json_kind(member) != JSON_NULL;
+    return member && !cJSON_IsNull(member);
 }
 
 bool scn_next(const struct scn_reader *reader, struct scn_at *one)
@@ -145,10 +130,8 @@ const char *scn_text_of(const struct scn_at *at)
 /* % is the element's number, %% that of at least two digits, and so on. */
 char *scn_expand(struct scn_reader *reader, const char *text)
 {
-    struct cau_text out;
-    char *ret;
+    CAU_TEXT(out);
 
-    cau_text_init(&out);
     while (*text) {
         size_t run = reader->number ? strspn(text, "%") : 0;
 
@@ -160,9 +143,7 @@ char *scn_expand(struct scn_reader *reader, const char *text)
         }
         text += run;
     }
-    ret = cau_text_take(&out);
-    reader->failed |= !ret;
-    return ret;
+    return cau_text_take(&out);
 }
 
 void scn_check_keys(struct scn_reader *reader, const struct scn_at *at,
@@ -177,15 +158,19 @@ void scn_check_keys(struct scn_reader *reader, const struct scn_at *at,
     }
 }
 
+const struct scn_row *scn_find_row(const struct scn_table *table, const char *key)
+{
+    for (size_t i = 0; i < table->count; i++) {
+        if (strcmp(table->rows[i].key, key) == 0) {
+            return &table->rows[i];
+        }
+    }
+    return NULL;
+}
+
 static bool is_row(const void *ctx, const char *key)
 {
-    const struct scn_table *table = ctx;
-    size_t i = 0;
-
-    while (i < table->count && strcmp(table->rows[i].key, key) != 0) {
-        i++;
-    }
-    return i < table->count;
+    return scn_find_row(ctx, key) != NULL;
 }
 
 static bool is_row_or_count(const void *ctx, const char *key)
@@ -206,7 +191,7 @@ static const char *meant_by(const struct scn_table *table, const char *key)
     const char *ret = NULL;
     size_t best = 0;
 
-    for (size_t i = 0; i < sizeof synonyms / sizeof synonyms[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(synonyms); i++) {
         if (strcmp(key, synonyms[i][0]) == 0 && is_row(table, synonyms[i][1])) {
             return synonyms[i][1];
         }

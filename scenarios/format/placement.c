@@ -1,38 +1,38 @@
 /* The key "placement": the texts of its places as numbers. */
 #include "scenarios/format/read.h"
 
-#include "core/util/alloc.h"
-
-#include <stdlib.h>
 #include <string.h>
+
+/* Of roles times places: a table has an entry for each pair. */
+#define PLACE_NODES_MAX 1000000000u
 
 /* "ROLE=NODE", or "ROLE=" for nowhere. */
 static void move_role(struct scn_reader *reader, const struct scn_at *at, const char *moved,
                       uint32_t *nodes)
 {
     const char *equals = strchr(moved, '=');
-    char *name = equals == NULL ? NULL : xstrndup(moved, (size_t)(equals - moved));
-    uint32_t role = name == NULL ? CAU_NO_NODE : scn_index_find(&reader->index[SCN_REF_ROLE], name);
+    CAU_OWNED char *name = xstrndup(moved, strcspn(moved, "="));
+    uint32_t role = scn_index_find(&reader->index[SCN_REF_ROLE], name);
 
     if (equals == NULL) {
         scn_fail(reader, at, "\"%s\" must be of the form ROLE=NODE", moved);
     } else if (role == CAU_NO_NODE) {
-        scn_fail(reader, at, "there is no role \"%s\"", name == NULL ? "" : name);
+        scn_fail(reader, at, "there is no role \"%s\"", name);
     } else if (equals[1] == '\0') {
         nodes[role] = CAU_NO_NODE;
     } else if ((nodes[role] = scn_index_find(&reader->index[SCN_REF_NODE], equals + 1)) ==
                CAU_NO_NODE) {
         scn_fail(reader, at, "there is no node \"%s\"", equals + 1);
     }
-    free(name);
 }
 
 /* Without a circle, no chain of roles is longer than there are roles. */
 bool scenario_order_is_circular(const struct scenario_order *order, uint32_t count, uint32_t roles)
 {
-    uint32_t *depth = xcalloc(roles + 1, sizeof *depth), deepest = 0;
+    CAU_OWNED uint32_t *depth = xcalloc(roles, sizeof *depth);
+    uint32_t deepest = 0;
 
-    for (bool grown = depth != NULL; grown && deepest <= roles;) {
+    for (bool grown = true; grown && deepest <= roles;) {
         grown = false;
         for (uint32_t i = 0; i < count; i++) {
             if (depth[order[i].then] <= depth[order[i].first]) {
@@ -41,7 +41,6 @@ bool scenario_order_is_circular(const struct scenario_order *order, uint32_t cou
             }
         }
     }
-    free(depth);
     return deepest > roles;
 }
 
@@ -61,9 +60,12 @@ void scn_check_placement(struct scn_reader *reader, const struct scn_at *at, voi
         scn_fail_key(reader, at, "order", "roles must not wait for each other in a circle");
         return;
     }
-    scenario->place_nodes = xcalloc((size_t)roles * count + 1, sizeof *scenario->place_nodes);
-    reader->failed |= scenario->place_nodes == NULL;
-    for (uint32_t i = 0; scenario->place_nodes != NULL && i < count; i++) {
+    if ((uint64_t)roles * count > PLACE_NODES_MAX) {
+        scn_fail_key(reader, at, "places", "%u places are too many for %u roles", count, roles);
+        return;
+    }
+    scenario->place_nodes = xcalloc((size_t)roles * count, sizeof *scenario->place_nodes);
+    for (uint32_t i = 0; i < count; i++) {
         struct scenario_place *place = &scenario->places[i];
         uint32_t *nodes = &scenario->place_nodes[(size_t)i * roles];
 

@@ -2,7 +2,6 @@
 #include "scenarios/format/plan.h"
 
 #include "core/cli/calendar.h"
-#include "core/util/text.h"
 #include "scenarios/format/read.h"
 
 #include <errno.h>
@@ -77,10 +76,8 @@ static uint64_t hash_guard(uint64_t hash, const struct cau_options *options)
                                         "stop_cluster_stack", "not_now_windows", "min_spare_votes"};
     struct cau_options usual;
 
-    if (cau_options_init(&usual) < 0) {
-        return hash;
-    }
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    cau_options_init(&usual);
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         const struct cau_option *option = cau_option_find(names[i]);
 
         hash =
@@ -114,32 +111,27 @@ static int by_name(const void *a, const void *b)
     return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-static int plan_nodes(struct scenario_plan *ret, const struct cau_options *options)
+static void plan_nodes(struct scenario_plan *ret, const struct cau_options *options)
 {
     const struct scenario *scenario = ret->scenario;
-    uint32_t n = scenario->node_count, again;
-    const char **sorted = xcalloc(n, sizeof *sorted), **names = xcalloc(n, sizeof *names);
+    uint32_t n = scenario->node_count;
+    CAU_OWNED const char **sorted = xcalloc(n, sizeof *sorted);
     struct cau_plan_node *nodes = xcalloc(n, sizeof *nodes);
-    struct scn_index index = {0};
+    CAU_AT_END(scn_index_done) struct scn_index index = scn_index_new(n);
 
     ret->nodes = nodes;
     ret->node_names = xcalloc(n, sizeof *ret->node_names);
-    for (uint32_t i = 0; sorted && names && nodes && ret->node_names && i < n; i++) {
+    for (uint32_t i = 0; i < n; i++) {
         const struct scenario_node *node = &scenario->nodes[i];
 
-        ret->node_names[i] = sorted[i] = names[i] = node->name;
+        ret->node_names[i] = sorted[i] = node->name;
+        scn_index_add(&index, node->name, i);
         nodes[i].order = CAU_UNORDERED;
         nodes[i].turn_ms = options->turn_ms;
         nodes[i].conflict_groups = node->conflict_groups;
         nodes[i].site_order = scn_place_of(options->site_order, options->site_order_count,
                                            scenario->sites[node->site].name);
         nodes[i].excluded = node->updating_suspended || options->only_node_count > 0;
-    }
-    if (!sorted || !names || !nodes || !ret->node_names ||
-        scn_index_build(&index, names, n, &again) < 0) {
-        free(sorted);
-        free(names);
-        return -ENOMEM;
     }
     qsort(sorted, n, sizeof *sorted, by_name);
     for (uint32_t i = 0; i < n; i++) {
@@ -156,9 +148,6 @@ static int plan_nodes(struct scenario_plan *ret, const struct cau_options *optio
     for (uint32_t i = 0; i < options->exclude_count; i++) {
         nodes[scn_index_find(&index, options->exclude[i])].excluded = true;
     }
-    free(sorted);
-    scn_index_done(&index);
-    return 0;
 }
 
 uint32_t scenario_tie_breaker(const struct scenario *scenario)
@@ -186,14 +175,11 @@ uint32_t scenario_tie_breaker(const struct scenario *scenario)
     return ret;
 }
 
-static int plan_votes(struct cau_plan *plan, const struct scenario *scenario)
+static void plan_votes(struct cau_plan *plan, const struct scenario *scenario)
 {
-    struct cau_quorum_node *nodes = xcalloc(scenario->node_count, sizeof *nodes);
+    CAU_OWNED struct cau_quorum_node *nodes = xcalloc(scenario->node_count, sizeof *nodes);
     struct cau_quorum_rules rules;
 
-    if (!nodes) {
-        return -ENOMEM;
-    }
     plan->tie_breaker = scenario_tie_breaker(scenario);
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         nodes[i].votes = scenario->nodes[i].votes;
@@ -202,22 +188,17 @@ static int plan_votes(struct cau_plan *plan, const struct scenario *scenario)
     plan->quorum = scenario->quorum;
     cau_quorum_init(&plan->quorum, nodes, scenario->node_count, &rules);
     plan->votes_configured += rules.device_votes;
-    free(nodes);
-    return 0;
 }
 
 /* ---- plug-ins and updates ---------------------------------------------------------------- */
 
-static int plan_plugins(struct scenario_plan *ret, const struct cau_options *options)
+static void plan_plugins(struct scenario_plan *ret, const struct cau_options *options)
 {
     const struct scenario *scenario = ret->scenario;
     bool all = options->plugin_name_count == 0;
     uint32_t count = all ? scenario->plugin_count : options->plugin_name_count;
 
     ret->plugin_names = xcalloc(count, sizeof *ret->plugin_names);
-    if (!ret->plugin_names) {
-        return -ENOMEM;
-    }
     ret->plan.plugin_count = count;
     for (uint32_t i = 0; i < count; i++) {
         uint32_t times = 1, j = i;
@@ -233,13 +214,8 @@ static int plan_plugins(struct scenario_plan *ret, const struct cau_options *opt
         }
         ret->plugin_of[i] = j;
         ret->plan.plugins[i].live = scenario->plugins[j].live;
-        if ((times == 1 ? asprintf(&ret->plugin_names[i], "%s", name)
-                        : asprintf(&ret->plugin_names[i], "%s (%u)", name, times)) < 0) {
-            ret->plugin_names[i] = NULL;
-            return -ENOMEM;
-        }
+        ret->plugin_names[i] = times == 1 ? xstrdup(name) : xasprintf("%s (%u)", name, times);
     }
-    return 0;
 }
 
 static int by_id(const void *a, const void *b)
@@ -254,11 +230,7 @@ static int plan_updates(struct scenario_plan *ret, char **reterr_why)
     const struct scenario *scenario = ret->scenario;
     uint64_t rows = CAU_STEP_HEADROOM;
 
-    ret->updates =
-        xcalloc(scenario->update_count ? scenario->update_count : 1, sizeof *ret->updates);
-    if (!ret->updates) {
-        return -ENOMEM;
-    }
+    ret->updates = xcalloc(scenario->update_count, sizeof *ret->updates);
     for (uint32_t i = 0; i < scenario->update_count; i++) {
         const struct scenario_update *update = &scenario->updates[i];
         uint32_t nodes = update->node_count ? update->node_count : scenario->node_count;
@@ -271,11 +243,10 @@ static int plan_updates(struct scenario_plan *ret, char **reterr_why)
     qsort(ret->updates, scenario->update_count, sizeof *ret->updates, by_id);
     for (uint32_t i = 1; i < scenario->update_count; i++) {
         if (ret->updates[i].id == ret->updates[i - 1].id) {
-            return asprintf(reterr_why, "updates: \"%s\" and \"%s\" have the same 64-bit id",
-                            scenario->updates[ret->updates[i - 1].index].id,
-                            scenario->updates[ret->updates[i].index].id) < 0
-                       ? -ENOMEM
-                       : -EINVAL;
+            *reterr_why = xasprintf("updates: \"%s\" and \"%s\" have the same 64-bit id",
+                                    scenario->updates[ret->updates[i - 1].index].id,
+                                    scenario->updates[ret->updates[i].index].id);
+            return -EINVAL;
         }
     }
     ret->plan.max_updates_per_node = CAU_UPDATES_PER_NODE_DEFAULT;
@@ -334,25 +305,19 @@ static bool is_placeless(const struct scenario *scenario, uint32_t role)
 }
 
 /* The roles that have no other place, by the node they are on. */
-static int plan_stuck(struct scenario_plan *ret)
+static void plan_stuck(struct scenario_plan *ret)
 {
     const struct scenario *scenario = ret->scenario;
 
     ret->stuck = xcalloc(scenario->node_count + 1, sizeof *ret->stuck);
-    for (uint32_t i = 0; ret->stuck && i < scenario->role_count; i++) {
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
         const struct scenario_role *role = &scenario->roles[i];
-        char **list = &ret->stuck[role->node], *longer;
+        char **list = &ret->stuck[role->node];
 
-        if (role->movable && !is_placeless(scenario, i)) {
-            continue;
+        if (!role->movable || is_placeless(scenario, i)) {
+            cau_replace(list, *list ? xasprintf("%s, %s", *list, role->name) : xstrdup(role->name));
         }
-        if (asprintf(&longer, "%s%s%s", *list ? *list : "", *list ? ", " : "", role->name) < 0) {
-            return -ENOMEM;
-        }
-        free(*list);
-        *list = longer;
     }
-    return ret->stuck ? 0 : -ENOMEM;
 }
 
 int scenario_plan_windows(struct cau_plan *plan, const struct cau_options *options, cau_msec after,
@@ -432,25 +397,25 @@ static int make(struct scenario_plan *ret, const struct scenario *scenario, uint
     *reterr_why = NULL;
     memset(ret, 0, sizeof *ret);
     ret->scenario = scenario;
-    int r = cau_options_fit(&options, scenario->node_count, reterr_why);
-    r = r == 0 ? scn_check_options(scenario, &options, reterr_why) : r;
-    r = r == 0 ? plan_nodes(ret, &options) : r;
-    r = r == 0 ? plan_votes(&ret->plan, scenario) : r;
-    r = r == 0 ? plan_plugins(ret, &options) : r;
-    r = r == 0 ? plan_updates(ret, reterr_why) : r;
-    r = r == 0 ? plan_stuck(ret) : r;
+    if (cau_options_fit(&options, scenario->node_count, reterr_why) < 0 ||
+        scn_check_options(scenario, &options, reterr_why) < 0) {
+        return -EINVAL;
+    }
+    plan_plugins(ret, &options);
+    if (plan_updates(ret, reterr_why) < 0 ||
+        scenario_plan_windows(&ret->plan, &options, scenario->start_ms, reterr_why) < 0) {
+        scenario_plan_done(ret);
+        return -EINVAL;
+    }
+    plan_nodes(ret, &options);
+    plan_votes(&ret->plan, scenario);
+    plan_stuck(ret);
     ret->service_names =
         xcalloc(scenario_service_names(scenario, NULL) + 1, sizeof *ret->service_names);
-    r = r == 0 && !ret->service_names ? -ENOMEM : r;
-    r = r == 0 ? scenario_plan_windows(&ret->plan, &options, scenario->start_ms, reterr_why) : r;
-    if (r == 0) {
-        ret->plan.policy_digest = with_digest ? digest(&options) : 0;
-        cau_options_fit_limits(&options, scenario_longest_move(scenario));
-        plan_rest(ret, one, &options, seed);
-    } else {
-        scenario_plan_done(ret);
-    }
-    return r;
+    ret->plan.policy_digest = with_digest ? digest(&options) : 0;
+    cau_options_fit_limits(&options, scenario_longest_move(scenario));
+    plan_rest(ret, one, &options, seed);
+    return 0;
 }
 
 int scenario_plan_init(struct scenario_plan *ret, const struct scenario *scenario,

@@ -25,7 +25,7 @@ struct scenario_plan {
 };
 
 /* Ids are drawn from (seed, coordinator): each coordinator has a RunId and an OrchestratorGuid of
- * its own, but one that resumes has the OrchestratorGuid of its predecessor. Returns 0, -ENOMEM, or
+ * its own, but one that resumes has the OrchestratorGuid of its predecessor. Returns 0, or
  * -EINVAL with a sentence (malloc'd) when the options do not fit the cluster (unknown node in
  * node_order, max_failed_nodes out of range, ...). */
 int scenario_plan_init(struct scenario_plan *ret, const struct scenario *scenario,

@@ -40,8 +40,7 @@ static int put_index(const struct way *way, cJSON *into, const char *at)
         if (close[1] != '\0') {
             rc = put(way, cJSON_GetArrayItem(into, (int)i), next);
         } else {
-            cJSON *copy = cJSON_Duplicate(way->value, true);
-            rc = copy != NULL && cJSON_ReplaceItemInArray(into, (int)i, copy) ? 0 : -ENOMEM;
+            cJSON_ReplaceItemInArray(into, (int)i, xcheck(cJSON_Duplicate(way->value, true)));
         }
     }
     return rc;
@@ -51,24 +50,19 @@ static int put_key(const struct way *way, cJSON *into, const char *at)
 {
     size_t size = strcspn(at, ".[");
     const char *rest = at + size;
-    char *key = xstrndup(at, size);
-    cJSON *place = key == NULL ? NULL : cJSON_GetObjectItemCaseSensitive(into, key);
-    int rc = 0;
-    if (key == NULL) {
-        return -ENOMEM;
-    }
+    CAU_OWNED char *key = xstrndup(at, size);
+    cJSON *place = cJSON_GetObjectItemCaseSensitive(into, key);
     if (*rest == '\0') {
-        cJSON *copy = cJSON_Duplicate(way->value, true);
-        bool done = place == NULL ? cJSON_AddItemToObject(into, key, copy)
-                                  : cJSON_ReplaceItemInObjectCaseSensitive(into, key, copy);
-        rc = done ? 0 : -ENOMEM;
-    } else {
-        place = place == NULL && *rest == '.' ? cJSON_AddObjectToObject(into, key) : place;
-        rc = place == NULL ? refuse(way, rest, "there is no such list")
-                           : put(way, place, *rest == '.' ? rest + 1 : rest);
+        cJSON *copy = xcheck(cJSON_Duplicate(way->value, true));
+        if (!(place == NULL ? cJSON_AddItemToObject(into, key, copy)
+                            : cJSON_ReplaceItemInObjectCaseSensitive(into, key, copy))) {
+            out_of_memory();
+        }
+        return 0;
     }
-    free(key);
-    return rc;
+    place = place == NULL && *rest == '.' ? xcheck(cJSON_AddObjectToObject(into, key)) : place;
+    return place == NULL ? refuse(way, rest, "there is no such list")
+                         : put(way, place, *rest == '.' ? rest + 1 : rest);
 }
 
 static int put(const struct way *way, cJSON *into, const char *at)
@@ -87,10 +81,9 @@ static int put(const struct way *way, cJSON *into, const char *at)
 
 int scn_json_put(cJSON *root, const char *path, const char *value, char **reterr_why)
 {
-    cJSON *tree = cJSON_Parse(value);
+    JSON_OWNED *tree = cJSON_Parse(value);
     struct way way = {.path = path, .value = tree, .reterr_why = reterr_why};
     *reterr_why = NULL;
-    int rc = tree == NULL ? -ENOMEM : put(&way, root, path);
-    cJSON_Delete(tree);
-    return rc;
+    return tree == NULL ? refuse(&way, path + strlen(path), "the value is not valid JSON")
+                        : put(&way, root, path);
 }

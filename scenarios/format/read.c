@@ -2,10 +2,7 @@
  * stands for itself, then the references. */
 #include "scenarios/format/read.h"
 
-#include "core/util/alloc.h"
-
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define FORMAT_VERSION 1
@@ -39,19 +36,12 @@ static void read_fallback(struct scn_reader *reader, const struct scn_row *row,
                           const struct scn_at *parent, void *base, enum scn_pass pass)
 {
     const char *text = row->fallback ? row->fallback : row->type == SCN_OBJECT ? "{}" : NULL;
-    cJSON *json;
     char *why;
 
-    if (!text || !is_of_pass(row, pass)) {
-        return;
-    }
-    json = json_parse(text, strlen(text), &why);
-    if (json) {
+    if (text && is_of_pass(row, pass)) {
+        JSON_OWNED *json = xcheck(json_parse(text, strlen(text), &why)); /* it is valid JSON */
         read_row(reader, row, &(struct scn_at){parent, row->key, 0, json}, base, pass, false);
     }
-    reader->failed |= !json; /* a default is valid JSON: out of memory */
-    free(why);
-    cJSON_Delete(json);
 }
 
 void scn_read_rows(struct scn_reader *reader, const struct scn_table *table,
@@ -79,17 +69,6 @@ void scn_read_defaults(struct scn_reader *reader, const struct scn_table *table,
     }
 }
 
-/* Does the table have this key for a kind with these traits? */
-static bool has_key(const struct scn_table *table, const char *key, uint32_t traits)
-{
-    for (size_t i = 0; key && i < table->count; i++) {
-        if (strcmp(table->rows[i].key, key) == 0) {
-            return (table->rows[i].kinds & traits) != 0;
-        }
-    }
-    return false;
-}
-
 void scn_check_given(struct scn_reader *reader, const struct scn_table *table,
                      const struct scn_at *at, const void *base)
 {
@@ -103,7 +82,8 @@ void scn_check_given(struct scn_reader *reader, const struct scn_table *table,
                 scn_fail_key(reader, at, row->key, "must be given");
             }
         } else if (row->kinds && !(row->kinds & traits)) {
-            bool hint = has_key(table, row->instead, traits);
+            const struct scn_row *other = row->instead ? scn_find_row(table, row->instead) : NULL;
+            bool hint = other && (other->kinds & traits);
 
             scn_fail_key(reader, at, row->key, "does not go with this kind of %s%s%s", table->one,
                          hint ? "; give its duration as " : "", hint ? row->instead : "");
@@ -161,7 +141,7 @@ int scn_read_document(struct scn_reader *reader, const struct scn_table *table,
                       const char *version_key, void *base, const char *text, size_t size,
                       char **reterr_why)
 {
-    cJSON *root = json_parse(text, size, reterr_why);
+    JSON_OWNED *root = json_parse(text, size, reterr_why);
     struct scn_at at = {.json = root};
 
     if (!root) {
@@ -181,25 +161,19 @@ int scn_read_document(struct scn_reader *reader, const struct scn_table *table,
     for (size_t i = 0; i < SCN_REFS; i++) {
         scn_index_done(&reader->index[i]);
     }
-    cJSON_Delete(root);
-    if (!reader->failed) {
-        return 0;
-    }
-    *reterr_why = reader->why ? reader->why : xstrdup("out of memory");
-    return -EINVAL;
+    *reterr_why = reader->why;
+    return reader->failed ? -EINVAL : 0;
 }
 
 struct scenario *scenario_read(const char *text, size_t size, const struct scenario_over *over,
                                char **reterr_why)
 {
-    struct scn_reader reader = {.over = over ? *over : (struct scenario_over){0}};
-    struct scenario *scenario = scn_alloc(&reader, 1, sizeof *scenario);
+    struct scenario *scenario = xcalloc(1, sizeof *scenario);
+    struct scn_reader reader = {.scenario = scenario,
+                                .value_lists = &scenario->value_lists,
+                                .value_list_count = &scenario->value_list_count,
+                                .over = over ? *over : (struct scenario_over){0}};
 
-    if (scenario) {
-        reader.scenario = scenario;
-        reader.value_lists = &scenario->value_lists;
-        reader.value_list_count = &scenario->value_list_count;
-    }
     if (scn_read_document(&reader, &scn_root, "caucus", scenario, text, size, reterr_why) == 0) {
         return scenario;
     }

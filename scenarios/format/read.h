@@ -39,7 +39,7 @@ struct scn_reader {
     struct scn_index index[SCN_REFS];
     uint32_t number; /* of the element that "count" expands now; 0 = none */
     bool failed;
-    char *why; /* NULL when out of memory */
+    char *why; /* the first failure */
 };
 
 /* Reads a whole file's text into `base`, zeroed and of table->size bytes; `version_key` holds the
@@ -91,12 +91,10 @@ void scn_check_keys(struct scn_reader *reader, const struct scn_at *at,
 void scn_check_table_keys(struct scn_reader *reader, const struct scn_at *at,
                           const struct scn_table *table, bool count);
 
-void *scn_alloc(struct scn_reader *reader, size_t count, size_t size);
+#define scn_alloc(reader, count, size) xcalloc(count, size) /* only campaign.c still uses it */
 
-int scn_index_build(struct scn_index *index, const char **names, uint32_t count,
-                    uint32_t *ret_again);
-/* An empty index for so many names. Returns 0 or -ENOMEM. */
-int scn_index_init(struct scn_index *index, uint32_t capacity);
+/* An empty index for so many names. */
+struct scn_index scn_index_new(uint32_t capacity);
 /* The number of the name: `next` if it is new, and then it is borrowed. */
 uint32_t scn_index_add(struct scn_index *index, const char *name, uint32_t next);
 uint32_t scn_index_find(const struct scn_index *index, const char *name); /* CAU_NO_NODE: none */

@@ -2,12 +2,10 @@
  */
 #include "scenarios/format/read.h"
 
-#include "core/util/alloc.h"
+#include "core/util/strv.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -18,7 +16,7 @@ struct list {
     const struct scn_at *at;
     char *elements; /* array of table->size */
     void *template;
-    uint32_t count, capacity;
+    uint32_t count;
 };
 
 static void *element(const struct list *list, uint32_t i)
@@ -27,7 +25,7 @@ static void *element(const struct list *list, uint32_t i)
 }
 
 /* Texts of its own in place of the template's. */
-static void copy_texts(struct scn_reader *reader, const struct scn_row *row, void *base)
+static void copy_texts(const struct scn_row *row, void *base)
 {
     char **place = (char **)(void *)((char *)base + row->offset), **old = place;
     uint32_t count = 1;
@@ -35,16 +33,13 @@ static void copy_texts(struct scn_reader *reader, const struct scn_row *row, voi
     if (row->type == SCN_TEXTS) {
         count = *scn_count(row, base);
         old = *(char ***)(void *)place;
-        place = count ? scn_alloc(reader, count, sizeof *place) : NULL;
+        place = count ? xcalloc(count, sizeof *place) : NULL;
         *(char ***)(void *)((char *)base + row->offset) = place;
     } else if (row->type != SCN_TEXT && row->type != SCN_NAME && row->type != SCN_JSON) {
         return;
     }
-    for (uint32_t i = 0; place && i < count; i++) {
-        if (old[i]) {
-            place[i] = xstrdup(old[i]);
-            reader->failed |= !place[i];
-        }
+    for (uint32_t i = 0; i < count; i++) {
+        place[i] = old[i] ? xstrdup(old[i]) : NULL;
     }
 }
 
@@ -52,23 +47,11 @@ static void copy_texts(struct scn_reader *reader, const struct scn_row *row, voi
 static void *append(struct list *list)
 {
     const struct scn_table *table = list->table;
-    void *ret;
 
-    if (list->count == list->capacity) {
-        uint32_t capacity = list->capacity ? list->capacity * 2 : 8;
-        void *grown = xrealloc(list->elements, (size_t)capacity * table->size);
-
-        if (!grown) {
-            list->reader->failed = true;
-            return NULL;
-        }
-        list->elements = grown;
-        list->capacity = capacity;
-    }
-    ret = element(list, list->count++);
-    memcpy(ret, list->template, table->size);
+    list->elements = array_grow(list->elements, list->count, table->size);
+    void *ret = memcpy(element(list, list->count++), list->template, table->size);
     for (size_t i = 0; i < table->count; i++) {
-        copy_texts(list->reader, &table->rows[i], ret);
+        copy_texts(&table->rows[i], ret);
     }
     return ret;
 }
@@ -80,10 +63,7 @@ static void make_template(struct list *list)
     struct scn_at root = {.json = reader->root};
     struct scn_at over = scn_member(&root, table->defaults ? table->defaults : "");
 
-    list->template = scn_alloc(reader, 1, table->size);
-    if (!list->template) {
-        return;
-    }
+    list->template = xcalloc(1, table->size);
     scn_read_defaults(reader, table, list->at, list->template);
     if (!scn_given(&root, over.key) || !scn_is(reader, &over, JSON_OBJECT, "an object")) {
         return;
@@ -154,9 +134,7 @@ static void read_elements(struct list *list, enum scn_pass pass)
 static bool is_counted(const struct list *list, const char *name)
 {
     JSON_FOR_EACH (m, list->at->json) {
-        struct scn_at one = {.json = m}, given = scn_member(&one, "name");
-
-        if (json_get(m, "count") && given.json && strcmp(scn_text_of(&given), name) == 0) {
+        if (json_get(m, "count") && streq(json_get_string(m, "name", NULL), name)) {
             return true;
         }
     }
@@ -167,61 +145,51 @@ static void index_names(struct list *list)
 {
     const struct scn_table *table = list->table;
     struct scn_reader *reader = list->reader;
-    struct scn_index local = {0}, *index = table->ref ? &reader->index[table->ref] : &local;
-    const char **names;
-    uint32_t again;
-    int r;
+    CAU_AT_END(scn_index_done) struct scn_index local = {0};
+    struct scn_index *index = table->ref ? &reader->index[table->ref] : &local;
 
     if (table->rows[0].type != SCN_NAME || reader->failed) {
         return;
     }
-    names = scn_alloc(reader, list->count, sizeof *names);
-    for (uint32_t i = 0; names && i < list->count; i++) {
-        names[i] = *(char **)(void *)((char *)element(list, i) + table->rows[0].offset);
+    *index = scn_index_new(list->count);
+    for (uint32_t i = 0; i < list->count && !reader->failed; i++) {
+        const char *name = *(char **)(void *)((char *)element(list, i) + table->rows[0].offset);
+
+        if (scn_index_add(index, name, i) != i) {
+            scn_fail(reader, list->at, "%s \"%s\" is there twice%s", table->one, name,
+                     is_counted(list, name) ? "; % in a name stands for its number" : "");
+        }
     }
-    r = names ? scn_index_build(index, names, list->count, &again) : 0;
-    if (r == -EEXIST) {
-        scn_fail(reader, list->at, "%s \"%s\" is there twice%s", table->one, names[again],
-                 is_counted(list, names[again]) ? "; % in a name stands for its number" : "");
-    }
-    reader->failed |= r < 0;
-    scn_index_done(&local);
 }
 
 void scn_read_list(struct scn_reader *reader, const struct scn_at *at, const struct scn_slot *to)
 {
     const struct scn_table *table = to->row->table;
     struct list list = {.reader = reader, .row = to->row, .table = table, .at = at};
-    cJSON *made = NULL;
+    JSON_OWNED *made = NULL;
     struct scn_at short_form = *at;
-    char text[128], *why = NULL;
 
-    if (table->expands && json_kind(at->json) == JSON_NUMBER) {
-        snprintf(text, sizeof text, "[{\"count\": %" PRIu32 ", \"name\": \"%s%%\"}]",
-                 read_number(&list, at, "a list, or "), table->one);
-        made = json_parse(text, strlen(text), &why);
-        free(why);
-        short_form.json = made;
+    if (table->expands && cJSON_IsNumber(at->json)) {
+        CAU_OWNED char *text = xasprintf("[{\"count\": %" PRIu32 ", \"name\": \"%s%%\"}]",
+                                         read_number(&list, at, "a list, or "), table->one);
+        short_form.json = made = xcheck(cJSON_Parse(text));
         list.at = &short_form;
-        reader->failed |= !made;
     }
-    if (!reader->failed && scn_is(reader, list.at, JSON_ARRAY, "a list")) {
-        make_template(&list);
-        read_elements(&list, SCN_VALUES);
-        *(void **)to->place = list.elements;
-        *to->count = list.count;
-        index_names(&list);
-        if (list.count < to->row->min) {
-            scn_fail(reader, at, "must hold at least %" PRId64, to->row->min);
-        }
-        read_elements(&list, SCN_REFERENCES);
-        if (table->check_list && !reader->failed) {
-            table->check_list(reader, at, NULL);
-        }
-        if (list.template) {
-            scn_free_rows(table, list.template);
-        }
-        free(list.template);
+    if (reader->failed || !scn_is(reader, list.at, JSON_ARRAY, "a list")) {
+        return;
     }
-    cJSON_Delete(made);
+    make_template(&list);
+    read_elements(&list, SCN_VALUES);
+    *(void **)to->place = list.elements;
+    *to->count = list.count;
+    index_names(&list);
+    if (list.count < to->row->min) {
+        scn_fail(reader, at, "must hold at least %" PRId64, to->row->min);
+    }
+    read_elements(&list, SCN_REFERENCES);
+    if (table->check_list && !reader->failed) {
+        table->check_list(reader, at, NULL);
+    }
+    scn_free_rows(table, list.template);
+    free(list.template);
 }

@@ -1,7 +1,6 @@
 /* Values of a scenario that are, or hold, names of other things: references, triggers, results. */
 #include "scenarios/format/read.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 const struct scn_reference scn_references[] = {
@@ -24,31 +23,26 @@ void scn_read_reference(struct scn_reader *reader, const struct scn_at *at,
 {
     const char *word = scn_references[to->row->type].word;
     uint32_t *ret = to->place;
-    char *name;
 
-    if (json_kind(at->json) != JSON_STRING) {
+    if (!cJSON_IsString(at->json)) {
         scn_fail(reader, at, "must be the name of a %s, is %s", word, json_kind_name(at->json));
         return;
     }
-    name = scn_expand(reader, scn_text_of(at));
-    *ret = name ? scn_index_find(&reader->index[scn_references[to->row->type].ref], name)
-                : CAU_NO_NODE;
-    if (name && *ret == CAU_NO_NODE) {
+    CAU_OWNED char *name = scn_expand(reader, scn_text_of(at));
+    *ret = scn_index_find(&reader->index[scn_references[to->row->type].ref], name);
+    if (*ret == CAU_NO_NODE) {
         scn_fail(reader, at, "there is no %s \"%s\"", word, name);
     }
-    free(name);
 }
 
 void scn_read_references(struct scn_reader *reader, const struct scn_at *at,
                          const struct scn_slot *to)
 {
-    uint32_t *list;
-
     if (!scn_is(reader, at, JSON_ARRAY, "a list of names") ||
         (!json_first(at->json) && strcmp(to->row->fallback, "null") != 0)) {
         return;
     }
-    list = scn_alloc(reader, json_count(at->json), sizeof *list);
+    uint32_t *list = xcalloc(json_count(at->json), sizeof *list);
     *(uint32_t **)to->place = list;
     for (struct scn_at one = {.parent = at}; scn_next(reader, &one); ++*to->count) {
         uint32_t *found = &list[*to->count];
@@ -121,12 +115,11 @@ void scn_read_trigger(struct scn_reader *reader, const struct scn_at *at, const 
 void scn_read_results(struct scn_reader *reader, const struct scn_at *at, const struct scn_slot *to)
 {
     const struct scn_table *table = to->row->table;
-    struct scenario_expect_result *list;
 
     if (!scn_is(reader, at, JSON_OBJECT, "an object with names as keys")) {
         return;
     }
-    list = scn_alloc(reader, json_count(at->json), sizeof *list);
+    struct scenario_expect_result *list = xcalloc(json_count(at->json), sizeof *list);
     *(struct scenario_expect_result **)to->place = list;
     for (struct scn_at one = {.parent = at}; scn_next(reader, &one); ++*to->count) {
         struct scenario_expect_result *result = &list[*to->count];

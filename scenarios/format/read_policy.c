@@ -2,10 +2,10 @@
 #include "core/cli/options_notes.h"
 #include "scenarios/format/read.h"
 
+#include "core/util/strv.h"
 #include "scenarios/format/profile.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* ---- tables of plug-in arguments: a list of objects, one for each plug-in ---- */
@@ -28,7 +28,7 @@ static void add_value(struct scn_reader *reader, const struct scn_at *at, const 
         scn_fail(reader, at, "must be a text, a number, true, false, or a list of these");
         return;
     }
-    reader->failed |= cau_table_add(table, name, value) < 0;
+    cau_table_add(table, name, value);
 }
 
 static bool any_key(const void *ctx, const char *key)
@@ -37,14 +37,12 @@ static bool any_key(const void *ctx, const char *key)
     return *key != '\0';
 }
 
-/* Never read in part: NULL only without memory. The caller frees them with cau_tables_free. */
-static struct cau_table *read_tables(struct scn_reader *reader, const struct scn_at *at,
-                                     size_t *ret_count)
+/* Returns a table for each element, also after a failure. Free them with cau_tables_free. */
+static struct cau_table *read_tables(struct scn_reader *reader, const struct scn_at *at)
 {
-    struct cau_table *tables = scn_alloc(reader, json_count(at->json), sizeof *tables);
+    struct cau_table *tables = xcalloc(json_count(at->json), sizeof *tables);
 
-    *ret_count = tables ? json_count(at->json) : 0;
-    if (!tables || !scn_is(reader, at, JSON_ARRAY, "a list of objects, one for each plug-in")) {
+    if (!scn_is(reader, at, JSON_ARRAY, "a list of objects, one for each plug-in")) {
         return tables;
     }
     for (struct scn_at one = {.parent = at}; scn_next(reader, &one);) {
@@ -105,10 +103,9 @@ static bool option_known(const void *ctx, const char *key)
 static void refuse_option(struct scn_reader *reader, const struct scn_at *at, const char *what,
                           const char *name)
 {
-    char *why = cau_option_unknown(what, name);
+    CAU_OWNED char *why = cau_option_unknown(what, name);
 
-    scn_fail_key(reader, at, name, "%s", why ? why : what);
-    free(why);
+    scn_fail_key(reader, at, name, "%s", why);
 }
 
 /* A profile over what the file says. */
@@ -119,17 +116,6 @@ static void apply_profile(struct scn_reader *reader, struct cau_options *options
     }
     reader->failed = scenario_profile_read(reader->over.profile, options, &reader->why) < 0;
     cau_option_rows_add(&reader->over_given, &options->given);
-}
-
-/* Does a scenario have such a key, beside the policy? */
-static bool is_key(const char *name)
-{
-    for (size_t i = 0; i < scn_root.count; i++) {
-        if (strcmp(scn_root.rows[i].key, name) == 0) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* The one key that a command line may set, since windows go by it. A day means its midnight. */
@@ -145,8 +131,9 @@ static void apply_setting(struct scn_reader *reader, const char *setting,
                           struct cau_options *options)
 {
     struct scn_at top = {0}, policy = {.parent = &top, .key = "policy"};
-    bool placed = strncmp(setting, "policy.", 7) == 0;
-    const char *begin = placed ? setting + 7 : setting, *equals = strchr(begin, '=');
+    bool placed = starts_with(setting, "policy.");
+    const char *begin = placed ? skip_prefix(setting, "policy.") : setting,
+               *equals = strchr(begin, '=');
     const struct cau_option *option;
     char name[64] = "", *why = NULL;
 
@@ -158,7 +145,7 @@ static void apply_setting(struct scn_reader *reader, const char *setting,
     option = cau_option_find_any(name);
     if (!placed && strcmp(name, "start") == 0) {
         apply_start(reader, equals + 1);
-    } else if (!placed && is_key(option ? option->name : name)) {
+    } else if (!placed && scn_find_row(&scn_root, option ? option->name : name)) {
         scn_fail(reader, &top, "\"%s\" is about a key of the scenario%s%s", setting,
                  option ? "; the option is written policy." : ", which only its file can say",
                  option ? option->name : "");
@@ -189,7 +176,9 @@ static void apply_layer(struct scn_reader *reader, struct cau_options *options,
 {
     struct cau_options below = {0};
 
-    reader->failed |= reader->over.command && cau_options_copy(&below, options) < 0;
+    if (reader->over.command) {
+        cau_options_copy(&below, options);
+    }
     apply(reader, options);
     if (!reader->failed) {
         cau_options_note_dropped(reader->over.command, &below, options, source);
@@ -210,8 +199,9 @@ static void apply_over(struct scn_reader *reader, struct cau_options *options)
             continue;
         }
         value = cau_option_get(&reader->scenario->options, option, buf);
-        reader->failed = cau_option_set(options, option, &value, &why) < 0;
-        free(why);
+        if (cau_option_set(options, option, &value, &why) < 0) {
+            scn_fail_with(reader, &(struct scn_at){0}, why);
+        }
     }
 }
 
@@ -219,35 +209,27 @@ static void apply_over(struct scn_reader *reader, struct cau_options *options)
 static void read_option(struct scn_reader *reader, const struct scn_at *at, struct cau_options *ret)
 {
     const struct cau_option *option = cau_option_find(at->key);
-    char **names = scn_alloc(reader, json_count(at->json), sizeof *names), *why = NULL;
+    CAU_OWNED char **names = xcalloc(json_count(at->json), sizeof *names);
+    struct cau_value value = value_of(at->json, names);
     struct cau_table *tables = NULL;
-    bool typed = json_kind(at->json) == JSON_STRING && option->type != CAU_OPTION_TEXT &&
+    bool typed = cJSON_IsString(at->json) && option->type != CAU_OPTION_TEXT &&
                  option->type != CAU_OPTION_TABLES; /* as on a command line */
-    struct cau_value value;
     size_t count = 0;
-    char plain[4096];
-    int r = 0;
+    char plain[4096], *why = NULL;
 
-    if (!names) {
-        return;
-    }
-    value = value_of(at->json, names);
     if (option->type == CAU_OPTION_COUNT) {
         scn_check_grouped(reader, at);
     } else if (option->type == CAU_OPTION_TABLES) {
-        tables = read_tables(reader, at, &count);
+        tables = read_tables(reader, at);
+        count = json_count(at->json);
         value = (struct cau_value){.kind = CAU_VALUE_TABLES, .tables = tables, .count = count};
     }
-    if (!reader->failed) {
-        r = typed
-                ? cau_option_set_text(ret, option, scn_trim(value.text, plain, sizeof plain), &why)
-                : cau_option_set(ret, option, &value, &why);
-    }
-    if (r < 0) {
+    if (!reader->failed &&
+        (typed ? cau_option_set_text(ret, option, scn_trim(value.text, plain, sizeof plain), &why)
+               : cau_option_set(ret, option, &value, &why)) < 0) {
         scn_fail_with(reader, at->parent, why);
     }
     cau_tables_free(tables, count);
-    free(names);
 }
 
 void scn_read_options(struct scn_reader *reader, const struct scn_at *at, struct cau_options *ret)
@@ -287,9 +269,10 @@ void scn_read_policy(struct scn_reader *reader, const struct scn_at *at, const s
     bool own = ret == &scenario->options;
     char *why = NULL;
 
-    reader->failed |= (own ? cau_options_init(ret) : cau_options_copy(ret, &scenario->options)) < 0;
-    if (reader->failed) {
-        return;
+    if (own) {
+        cau_options_init(ret);
+    } else {
+        cau_options_copy(ret, &scenario->options);
     }
     cau_options_begin_layer(ret);
     scn_read_options(reader, at, ret);

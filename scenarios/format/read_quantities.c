@@ -1,11 +1,9 @@
 /* Quantities of a scenario: durations, sizes, rates, distributions. */
 #include "scenarios/format/read.h"
 
-#include "core/util/alloc.h"
 #include "core/util/units.h"
 
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define VALUES_MAX 100000u
@@ -127,34 +125,11 @@ static void read_law(struct scn_reader *reader, const struct scn_law *law, const
     }
 }
 
-/* A list of times of whatever is read. */
-static sim_nsec *new_values(struct scn_reader *reader, size_t count)
-{
-    uint32_t *lists = reader->value_list_count;
-    sim_nsec **longer = xrealloc(*reader->value_lists, (*lists + 1) * sizeof *longer);
-    sim_nsec *ret = longer ? scn_alloc(reader, count, sizeof *ret) : NULL;
-
-    reader->failed |= !longer;
-    *reader->value_lists = longer ? longer : *reader->value_lists;
-    if (ret) {
-        longer[(*lists)++] = ret;
-    }
-    return ret;
-}
-
-static int rising(const void *a, const void *b)
-{
-    sim_nsec x = *(const sim_nsec *)a, y = *(const sim_nsec *)b;
-
-    return (x > y) - (x < y);
-}
-
 /* "empirical" or "sequence": a list of times, each at most `max`. */
 static void read_times(struct scn_reader *reader, enum scenario_law law, int64_t max,
                        const struct scn_at *at, struct scenario_dist *dist)
 {
     size_t count = json_count(at->json);
-    sim_nsec *values;
 
     if (!scn_is(reader, at, JSON_ARRAY, "a list")) {
         return;
@@ -163,12 +138,13 @@ static void read_times(struct scn_reader *reader, enum scenario_law law, int64_t
         scn_fail(reader, at, "must hold 1 to %u times, holds %zu", VALUES_MAX, count);
         return;
     }
-    values = new_values(reader, count);
+    sim_nsec *values = xcalloc(count, sizeof *values);
+    *ARRAY_APPEND(*reader->value_lists, *reader->value_list_count) = values;
     for (struct scn_at one = {.parent = at}; scn_next(reader, &one);) {
         span(reader, &one, 0, max, &values[one.index]);
     }
-    if (values && law == LAW_EMPIRICAL) {
-        qsort(values, count, sizeof *values, rising);
+    if (law == LAW_EMPIRICAL) {
+        sim_sort_times(values, count);
     }
     *dist = (struct scenario_dist){.law = law, .values = values, .count = (uint32_t)count};
 }

@@ -2,11 +2,9 @@
 #include "scenarios/format/read.h"
 
 #include "core/cli/calendar.h"
-#include "core/util/alloc.h"
 #include "core/util/units.h"
 
 #include <ctype.h>
-#include <errno.h>
 #include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
@@ -28,47 +26,34 @@ static bool good_name(const char *name)
 
 static void read_text(struct scn_reader *reader, const struct scn_at *at, const struct scn_slot *to)
 {
-    char **ret = to->place, *text;
-
     if (!scn_is(reader, at, JSON_STRING, "a text")) {
         return;
     }
-    text = scn_expand(reader, scn_text_of(at));
-    if (text && to->row->type == SCN_NAME && !good_name(text)) {
+    char *text = scn_expand(reader, scn_text_of(at));
+    if (to->row->type == SCN_NAME && !good_name(text)) {
         scn_fail(reader, at, "must be a name of letters, digits and ._-+~:@, is \"%s\"", text);
     }
-    free(*ret);
-    *ret = text;
+    cau_replace(to->place, text);
 }
 
 static void read_json(struct scn_reader *reader, const struct scn_at *at, const struct scn_slot *to)
 {
-    char **ret = to->place;
-
-    free(*ret);
-    *ret = json_print(at->json);
-    reader->failed |= !*ret;
+    (void)reader;
+    cau_replace(to->place, json_print(at->json));
 }
 
 static void read_texts(struct scn_reader *reader, const struct scn_at *at,
                        const struct scn_slot *to)
 {
-    char **texts;
+    char ***texts = to->place;
 
     if (!scn_is(reader, at, JSON_ARRAY, "a list of names")) {
         return;
     }
-    scn_texts_done(to->place, to->count); /* those of node_defaults, say */
-    if (!json_first(at->json)) {
-        return;
-    }
-    texts = scn_alloc(reader, json_count(at->json), sizeof *texts);
-    *(char ***)to->place = texts;
+    scn_texts_done(texts, to->count); /* those of node_defaults, say */
     for (struct scn_at one = {.parent = at}; scn_next(reader, &one);) {
         if (scn_is(reader, &one, JSON_STRING, "a name")) {
-            texts[*to->count] = xstrdup(scn_text_of(&one));
-            reader->failed |= !texts[*to->count];
-            *to->count += !reader->failed;
+            *ARRAY_APPEND(*texts, *to->count) = xstrdup(scn_text_of(&one));
         }
     }
 }
@@ -197,20 +182,18 @@ void scn_read_word(struct scn_reader *reader, const struct scn_at *at, const str
     const struct cau_words *words = to->row->words;
     const char *text = scn_text_of(at), *mark = json_kind(at->json) == JSON_STRING ? "\"" : "";
     int found = find_word(words, text);
-    char all[512];
-    int size = snprintf(all, sizeof all, "a %s", words->what);
 
     if (found >= 0 && found >= to->row->min) {
         store(to, found);
         return;
     }
+    CAU_TEXT(all);
     for (uint32_t i = (uint32_t)to->row->min; i < words->count && words->count <= 16; i++) {
-        size = i == to->row->min ? 0 : size;
-        size += snprintf(all + size, sizeof all - (size_t)size, "%s%s", size ? ", " : "one of ",
-                         words->list[i]);
+        cau_text_item(&all, ", ", "%s", words->list[i]);
     }
-    scn_fail(reader, at, "must be %s, is %s%s%s", all, mark,
-             *mark ? text : json_kind_name(at->json), mark);
+    scn_fail(reader, at, "must be %s %s, is %s%s%s", all.size > 0 ? "one of" : "a",
+             all.size > 0 ? all.data : words->what, mark, *mark ? text : json_kind_name(at->json),
+             mark);
 }
 
 static void read_version(struct scn_reader *reader, const struct scn_at *at,

@@ -11,11 +11,11 @@
 #define IN(s, m)       offsetof(struct s, m)
 #define AT(s, m)       .offset = IN(s, m), .width = (uint8_t)sizeof(((struct s *)0)->m)
 #define ARRAY(s, m, n) .offset = IN(s, m), .count_offset = IN(s, n)
-#define COUNT(list)    (sizeof list / sizeof list[0])
+#define COUNT(list)    ARRAY_SIZE(list) /* only format.c still uses it */
 
 /* The rows of a table whose elements are struct s, and what one of them is called. */
 #define ROWS(name, list, s)                                                                        \
-    .one = name, .rows = list, .count = COUNT(list), .size = sizeof(struct s)
+    .one = name, .rows = list, .count = ARRAY_SIZE(list), .size = sizeof(struct s)
 
 /* A key with its type, its default, and what else the row says. Its member of struct s is called so
  * as well, or, with KEY_OF, otherwise. */
@@ -61,6 +61,6 @@
 
 #define WORDS(id, what, ...)                                                                       \
     const struct cau_words id##_words = {what, (const char *const[]){__VA_ARGS__},                 \
-                                         COUNT(((const char *const[]){__VA_ARGS__}))}
+                                         ARRAY_SIZE(((const char *const[]){__VA_ARGS__}))}
 
 #endif

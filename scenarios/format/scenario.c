@@ -1,9 +1,6 @@
 /* A scenario in memory: letting go of it, its updates' ids, who restarts, can flows meet. */
 #include "scenarios/format/format.h"
 
-#include "core/util/alloc.h"
-
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -179,18 +176,24 @@ bool scenario_contended(const struct scenario *scenario, const char **ret_why)
     return scenario->sharing && (loads + moves > 1 || (loads + moves == 1 && others));
 }
 
+static int rising(const void *a, const void *b)
+{
+    int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
+
+    return (x > y) - (x < y);
+}
+
+void sim_sort_times(int64_t *times, size_t count)
+{
+    qsort(times, count, sizeof *times, rising);
+}
+
 int scenario_set_values(struct scenario *scenario, struct scenario_dist *dist,
                         const sim_nsec *values, uint32_t count)
 {
-    sim_nsec **longer =
-        xrealloc(scenario->value_lists, (scenario->value_list_count + 1) * sizeof *longer);
-    scenario->value_lists = longer != NULL ? longer : scenario->value_lists;
-    sim_nsec *copy = longer != NULL ? xmalloc(count * sizeof *copy) : NULL;
-    if (copy == NULL) {
-        return -ENOMEM;
-    }
-    memcpy(copy, values, count * sizeof *copy);
-    longer[scenario->value_list_count++] = copy;
+    sim_nsec *copy = xmemdup(values, count, sizeof *copy);
+
+    *ARRAY_APPEND(scenario->value_lists, scenario->value_list_count) = copy;
     *dist = (struct scenario_dist){.law = LAW_EMPIRICAL, .values = copy, .count = count};
     return 0;
 }

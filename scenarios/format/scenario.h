@@ -17,6 +17,9 @@
 typedef int64_t sim_nsec;
 #define SIM_NEVER INT64_MAX
 
+/* Sorts times, in any one unit, in ascending order. */
+void sim_sort_times(int64_t *times, size_t count);
+
 enum scenario_law {
     LAW_FIXED,
     LAW_UNIFORM,     /* a = min, b = max */
@@ -432,7 +435,7 @@ void scenario_free(struct scenario *scenario);
 char *scenario_write(const struct scenario *scenario);
 
 /* From now on one of these times (rising) is drawn, each as likely as the others; they are copied.
- * Returns 0 or -ENOMEM. */
+ * Returns 0. */
 int scenario_set_values(struct scenario *scenario, struct scenario_dist *dist,
                         const sim_nsec *values, uint32_t count);
 

@@ -1,8 +1,6 @@
 /* The services of a scenario: which roles are instances of which, and whether their keys fit. */
 #include "scenarios/format/read.h"
 
-#include "core/util/alloc.h"
-
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
@@ -88,7 +86,7 @@ void scn_check_role(struct scn_reader *reader, const struct scn_at *at, void *el
         scn_fail_key(reader, at, "nodes", "must include \"%s\", where it runs at the start",
                      reader->scenario->nodes[role->node].name);
     }
-    for (size_t i = 0; !role->promotable && i < sizeof replica_keys / sizeof *replica_keys; i++) {
+    for (size_t i = 0; !role->promotable && i < ARRAY_SIZE(replica_keys); i++) {
         if (scn_given(at, replica_keys[i])) {
             scn_fail_key(reader, at, replica_keys[i], "needs \"promotable\": true");
         }
@@ -121,15 +119,11 @@ static void name_services(struct scn_reader *reader)
     struct scenario *scenario = reader->scenario;
     struct scn_index *index = &reader->index[SCN_REF_SERVICE];
 
-    reader->failed |= scn_index_init(index, scenario->role_count) < 0;
-    for (uint32_t i = 0; i < scenario->role_count && !reader->failed; i++) {
+    *index = scn_index_new(scenario->role_count);
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
         struct scenario_role *role = &scenario->roles[i];
         char *name = service_name(scenario, role);
 
-        if (name == NULL) {
-            reader->failed = true;
-            return;
-        }
         role->service = scn_index_add(index, name, scenario->service_count);
         if (role->service == scenario->service_count) {
             scenario->services[scenario->service_count++].name = name;
@@ -175,18 +169,19 @@ static void describe_service(struct scn_reader *reader, const struct scn_at *at,
 void scn_check_roles(struct scn_reader *reader, const struct scn_at *at, void *element)
 {
     struct scenario *scenario = reader->scenario;
-    uint32_t *last_on = scn_alloc(reader, scenario->node_count, sizeof *last_on), used = 0;
+    CAU_OWNED uint32_t *last_on = xcalloc(scenario->node_count, sizeof *last_on);
+    uint32_t used = 0;
 
     (void)element;
-    scenario->services = scn_alloc(reader, scenario->role_count, sizeof *scenario->services);
-    scenario->service_roles = scn_alloc(reader, scenario->role_count, sizeof(uint32_t));
+    scenario->services = xcalloc(scenario->role_count, sizeof *scenario->services);
+    scenario->service_roles = xcalloc(scenario->role_count, sizeof(uint32_t));
     name_services(reader);
-    for (uint32_t i = 0; i < scenario->service_count && !reader->failed; i++) {
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
         scenario->services[i].roles = &scenario->service_roles[used];
         used += scenario->services[i].role_count;
         scenario->services[i].role_count = 0;
     }
-    for (uint32_t i = 0; i < scenario->role_count && !reader->failed; i++) {
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
         struct scenario_service *service = &scenario->services[scenario->roles[i].service];
 
         service->roles[service->role_count++] = i;
@@ -194,5 +189,4 @@ void scn_check_roles(struct scn_reader *reader, const struct scn_at *at, void *e
     for (uint32_t i = 0; i < scenario->service_count && !reader->failed; i++) {
         describe_service(reader, at, i, last_on);
     }
-    free(last_on);
 }

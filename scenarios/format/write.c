@@ -8,6 +8,7 @@
 #include "scenarios/format/profile.h"
 
 #include "core/driver/redact.h"
+#include "core/util/json_write.h"
 #include "core/util/owned.h"
 #include "core/util/units.h"
 
@@ -25,6 +26,7 @@
 
 struct out {
     struct cau_text text;
+    struct json_writer line; /* into `text`, for values that always stand on one line */
     const struct scenario *scenario;
     bool redact;
 };
@@ -34,12 +36,6 @@ static void between(struct out *out, bool *first)
 {
     cau_text_say(&out->text, *first ? OPEN : "," NEXT);
     *first = false;
-}
-
-/* Between values that always stand on one line. */
-static void comma(struct out *out, uint32_t i)
-{
-    cau_text_say(&out->text, i > 0 ? ", " : "");
 }
 
 static void write_value(struct out *out, const struct scn_row *row, const void *base);
@@ -64,11 +60,11 @@ static void write_seed(struct out *out, uint64_t seed)
     cau_text_printf(&out->text, seed >> 53 ? "\"%" PRIu64 "\"" : "%" PRIu64, seed);
 }
 
-static void write_span(struct out *out, sim_nsec span)
+static void write_span(struct out *out, const char *key, sim_nsec span)
 {
     char text[CAU_UNIT_MAX];
 
-    cau_text_quote(&out->text, span == SIM_NEVER ? "never" : cau_duration_write(span, text));
+    json_put_string(&out->line, key, span == SIM_NEVER ? "never" : cau_duration_write(span, text));
 }
 
 static void write_dist(struct out *out, const struct scenario_dist *dist)
@@ -76,33 +72,31 @@ static void write_dist(struct out *out, const struct scenario_dist *dist)
     const struct scn_law *law = scn_laws;
 
     if (dist->law == LAW_FIXED) {
-        write_span(out, dist->a);
+        write_span(out, NULL, dist->a);
         return;
     }
+    json_begin_object(&out->line, NULL);
     if (dist->count > 0) {
-        cau_text_printf(&out->text, "{\"%s\": [",
-                        dist->law == LAW_EMPIRICAL ? "empirical" : "sequence");
+        json_begin_array(&out->line, dist->law == LAW_EMPIRICAL ? "empirical" : "sequence");
         for (uint32_t i = 0; i < dist->count; i++) {
-            comma(out, i);
-            write_span(out, dist->values[i]);
+            write_span(out, NULL, dist->values[i]);
         }
-        cau_text_say(&out->text, "]}");
-        return;
+    } else {
+        while (law->law != dist->law) {
+            law++;
+        }
+        json_begin_object(&out->line, law->name);
+        write_span(out, law->a, dist->a);
+        if (law->b) {
+            write_span(out, law->b, dist->b);
+        }
+        if (law->shape) {
+            json_put_key(&out->line, law->shape);
+            write_real(out, dist->shape);
+        }
     }
-    while (law->law != dist->law) {
-        law++;
-    }
-    cau_text_printf(&out->text, "{\"%s\": {\"%s\": ", law->name, law->a);
-    write_span(out, dist->a);
-    if (law->b) {
-        cau_text_printf(&out->text, ", \"%s\": ", law->b);
-        write_span(out, dist->b);
-    }
-    if (law->shape) {
-        cau_text_printf(&out->text, ", \"%s\": ", law->shape);
-        write_real(out, dist->shape);
-    }
-    cau_text_say(&out->text, "}}");
+    json_end(&out->line);
+    json_end(&out->line);
 }
 
 static int64_t load(const struct scn_row *row, const void *place)
@@ -159,70 +153,68 @@ static bool hidden(const struct scn_table *table, const struct scn_row *row, con
 
 static void write_names(struct out *out, uint8_t type, const uint32_t *list, uint32_t count)
 {
-    cau_text_say(&out->text, "[");
+    json_begin_array(&out->line, NULL);
     for (uint32_t i = 0; i < count; i++) {
-        comma(out, i);
-        cau_text_quote(&out->text, scn_name(out->scenario, scn_references[type].ref, list[i]));
+        json_put_string(&out->line, NULL,
+                        scn_name(out->scenario, scn_references[type].ref, list[i]));
     }
-    cau_text_say(&out->text, "]");
+    json_end(&out->line);
 }
 
-static void write_texts(struct out *out, char *const *texts, size_t count)
+/* With `redact`, they are hooks whose secrets are left out. */
+static void write_texts(struct out *out, char *const *texts, size_t count, bool redact)
 {
-    cau_text_say(&out->text, "[");
+    json_begin_array(&out->line, NULL);
     for (uint32_t i = 0; i < count; i++) {
-        comma(out, i);
-        cau_text_quote(&out->text, texts[i]);
+        CAU_OWNED char *shown = redact ? cau_redact_hook(texts[i]) : NULL;
+        json_put_string(&out->line, NULL, redact ? shown : texts[i]);
     }
-    cau_text_say(&out->text, "]");
+    json_end(&out->line);
 }
 
 static void write_trigger(struct out *out, const struct scenario_when *when)
 {
+    json_begin_object(&out->line, NULL);
     if (when->by_run_state) {
-        cau_text_printf(&out->text, "{\"run_state\": \"%s\"",
-                        cau_word(&cau_words_run_state, when->run_state));
+        json_put_string(&out->line, "run_state", cau_word(&cau_words_run_state, when->run_state));
     } else {
-        cau_text_printf(&out->text, "{\"node\": \"%s\", \"state\": \"%s\"",
-                        out->scenario->nodes[when->node].name, cau_word_node_state(when->state));
+        json_put_string(&out->line, "node", out->scenario->nodes[when->node].name);
+        json_put_string(&out->line, "state", cau_word_node_state(when->state));
     }
-    cau_text_say(&out->text, ", \"after\": ");
-    write_span(out, when->after);
-    cau_text_say(&out->text, "}");
+    write_span(out, "after", when->after);
+    json_end(&out->line);
 }
 
 static void write_results(struct out *out, const struct scn_table *table,
                           const struct scenario_expect_result *list, uint32_t count)
 {
-    cau_text_say(&out->text, "{");
+    struct json_writer results = {.out = &out->text,
+                                  .layout = JSON_SPACED}; /* write_value needs `line` */
+
+    json_begin_object(&results, NULL);
     for (uint32_t i = 0; i < count; i++) {
-        comma(out, i);
-        cau_text_quote(&out->text, scn_name(out->scenario, table->ref, list[i].of));
-        cau_text_say(&out->text, ": ");
+        json_put_key(&results, scn_name(out->scenario, table->ref, list[i].of));
         if (hidden(table, table->rows, &list[i])) {
             cau_text_say(&out->text, "null");
         } else {
             write_value(out, table->rows, &list[i]);
         }
     }
-    cau_text_say(&out->text, "}");
+    json_end(&results);
 }
 
 /* Numbers, or words by the numbers of the bits. */
 static void write_bits(struct out *out, uint32_t bits, const struct cau_words *words)
 {
-    cau_text_say(&out->text, "[");
-    for (uint32_t i = 0, n = 0; i < 32; i++) {
-        if (bits >> i & 1) {
-            comma(out, n++);
-            if (words) {
-                cau_text_quote(&out->text, cau_word(words, i));
-            } else {
-                cau_text_uint(&out->text, i);
-            }
+    json_begin_array(&out->line, NULL);
+    for (uint32_t i = 0; i < 32; i++) {
+        if (bits >> i & 1 && words) {
+            json_put_string(&out->line, NULL, cau_word(words, i));
+        } else if (bits >> i & 1) {
+            json_put_uint(&out->line, NULL, i);
         }
     }
-    cau_text_say(&out->text, "]");
+    json_end(&out->line);
 }
 
 /* ---- options ----------------------------------------------------------------------------- */
@@ -231,7 +223,7 @@ static void write_bits(struct out *out, uint32_t bits, const struct cau_words *w
 static void write_pair(struct out *out, const struct cau_table *table, uint32_t index)
 {
     const char *name = table->pairs[index].name;
-    uint32_t first = 0, same = 0, written = 0;
+    uint32_t first = 0, same = 0;
 
     while (strcmp(table->pairs[first].name, name) != 0) {
         first++;
@@ -242,43 +234,32 @@ static void write_pair(struct out *out, const struct cau_table *table, uint32_t 
     if (first < index) {
         return;
     }
-    comma(out, index);
-    cau_text_quote(&out->text, name);
-    cau_text_say(&out->text, same > 1 ? ": [" : ": ");
+    if (same > 1) {
+        json_begin_array(&out->line, name);
+    }
     for (uint32_t i = index; i < table->count; i++) {
         if (strcmp(table->pairs[i].name, name) == 0) {
             const char *value = table->pairs[i].value;
             CAU_OWNED char *shown = out->redact ? cau_redact_argument(name, value) : NULL;
-            comma(out, written++);
-            cau_text_quote(&out->text, out->redact ? shown : value);
+            json_put_string(&out->line, same > 1 ? NULL : name, out->redact ? shown : value);
         }
     }
-    cau_text_say(&out->text, same > 1 ? "]" : "");
+    if (same > 1) {
+        json_end(&out->line);
+    }
 }
 
 static void write_tables(struct out *out, const struct cau_table *tables, size_t count)
 {
-    cau_text_say(&out->text, "[");
+    json_begin_array(&out->line, NULL);
     for (uint32_t i = 0; i < count; i++) {
-        comma(out, i);
-        cau_text_say(&out->text, "{");
+        json_begin_object(&out->line, NULL);
         for (uint32_t j = 0; j < tables[i].count; j++) {
             write_pair(out, &tables[i], j);
         }
-        cau_text_say(&out->text, "}");
+        json_end(&out->line);
     }
-    cau_text_say(&out->text, "]");
-}
-
-static void write_redacted_hooks(struct out *out, char *const *hooks, size_t count)
-{
-    cau_text_say(&out->text, "[");
-    for (uint32_t i = 0; i < count; i++) {
-        CAU_OWNED char *shown = cau_redact_hook(hooks[i]);
-        comma(out, i);
-        cau_text_quote(&out->text, shown);
-    }
-    cau_text_say(&out->text, "]");
+    json_end(&out->line);
 }
 
 /* The options that are in `rows`. */
@@ -304,11 +285,9 @@ static void write_options(struct out *out, const struct cau_options *options,
             write_real(out, value.number);
         } else if (value.kind == CAU_VALUE_TEXT) {
             cau_text_quote(&out->text, value.text);
-        } else if (value.kind == CAU_VALUE_NAMES && out->redact &&
-                   (value.names == options->gates || value.names == options->receivers)) {
-            write_redacted_hooks(out, value.names, value.count);
         } else if (value.kind == CAU_VALUE_NAMES) {
-            write_texts(out, value.names, value.count);
+            bool hooks = value.names == options->gates || value.names == options->receivers;
+            write_texts(out, value.names, value.count, out->redact && hooks);
         } else if (value.kind == CAU_VALUE_TABLES) {
             write_tables(out, value.tables, value.count);
         }
@@ -410,7 +389,7 @@ static void write_value(struct out *out, const struct scn_row *row, const void *
         break;
     case SCN_SPAN:
     case SCN_MSEC:
-        write_span(out, *(const int64_t *)place * (row->type == SCN_MSEC ? 1000000 : 1));
+        write_span(out, NULL, *(const int64_t *)place * (row->type == SCN_MSEC ? 1000000 : 1));
         break;
     case SCN_DIST:
     case SCN_EVERY:
@@ -433,7 +412,7 @@ static void write_value(struct out *out, const struct scn_row *row, const void *
         write_names(out, row->type, *array, count);
         break;
     case SCN_TEXTS:
-        write_texts(out, *array, count);
+        write_texts(out, *array, count, false);
         break;
     case SCN_RESULTS:
         write_results(out, row->table, *array, count);
@@ -485,11 +464,10 @@ static bool fits(const char *at, size_t left)
 /* Breaks the lines at the marks, of the outermost object always. Ends the life of `flat`. */
 static char *lay_out(struct cau_text *flat)
 {
-    struct cau_text text;
+    CAU_TEXT(text);
     size_t line = 0; /* where it begins */
     int indent = 0, on_line = 0;
 
-    cau_text_init(&text);
     for (const char *at = flat->data; *at; at++) {
         /* an object may stand out by its key */
         size_t column = at > flat->data && at[-1] == '{' ? (size_t)indent + 1 : text.size - line;
@@ -517,14 +495,13 @@ static char *lay_out(struct cau_text *flat)
         cau_text_printf(&text, "\n%*s", indent, "");
     }
     cau_text_say(&text, "\n");
-    text.failed |= flat->failed;
     cau_text_done(flat);
     return cau_text_take(&text);
 }
 
 char *scenario_profile_write(const struct cau_options *options)
 {
-    struct out out = {0};
+    struct out out = {.line = {.out = &out.text, .layout = JSON_SPACED}};
 
     cau_text_init(&out.text);
     write_options(&out, options, &options->given);
@@ -533,7 +510,8 @@ char *scenario_profile_write(const struct cau_options *options)
 
 static char *write_scenario(const struct scenario *scenario, bool redact)
 {
-    struct out out = {.scenario = scenario, .redact = redact};
+    struct out out = {
+        .line = {.out = &out.text, .layout = JSON_SPACED}, .scenario = scenario, .redact = redact};
 
     cau_text_init(&out.text);
     write_rows(&out, &scn_root, scenario);

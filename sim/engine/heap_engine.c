@@ -169,9 +169,6 @@ static const struct sim_engine_ops heap_ops = {
 struct sim_engine *sim_heap_new(const struct scenario *scenario)
 {
     struct heap_engine *heap = xcalloc(1, sizeof *heap);
-    if (!heap) {
-        abort();
-    }
     heap->engine.ops = &heap_ops;
     sim_transfers_init(&heap->transfers, &heap->engine, scenario);
     return &heap->engine;
@@ -180,11 +177,7 @@ struct sim_engine *sim_heap_new(const struct scenario *scenario)
 struct sim_engine *sim_heap_copy(const struct sim_engine *engine)
 {
     const struct heap_engine *from = (const struct heap_engine *)engine;
-    struct heap_engine *heap = xcalloc(1, sizeof *heap);
-    if (!heap) {
-        abort();
-    }
-    *heap = *from;
+    struct heap_engine *heap = xmemdup(from, 1, sizeof *heap);
     sim_transfers_copy(&heap->transfers, &from->transfers, &heap->engine, sizeof(struct heap_work));
     return &heap->engine;
 }

@@ -6,6 +6,7 @@
  * that nothing from the scenario has to be escaped. */
 #include "sim/engine/platform.h"
 
+#include "core/util/alloc.h"
 #include "sim/engine/way.h"
 
 #include <errno.h>
@@ -139,19 +140,13 @@ static int write_to(int fd, const struct scenario *scenario)
 char *sim_platform_write(const struct scenario *scenario, char **reterr_why)
 {
     const char *folder = getenv("TMPDIR");
-    char *path = NULL;
-    if (asprintf(&path, "%s/caucus-platform-XXXXXX", folder && *folder ? folder : "/tmp") < 0) {
-        abort();
-    }
+    char *path = xasprintf("%s/caucus-platform-XXXXXX", folder && *folder ? folder : "/tmp");
     int fd = mkstemp(path);
     int error = fd < 0 ? errno : write_to(fd, scenario);
     if (!error) {
         return path;
     }
-    if (asprintf(reterr_why, "%s: cannot write the platform for SimGrid: %s", path,
-                 strerror(error)) < 0) {
-        abort();
-    }
+    *reterr_why = xasprintf("%s: cannot write the platform for SimGrid: %s", path, strerror(error));
     if (fd >= 0) {
         unlink(path);
     }

@@ -19,7 +19,7 @@
  *
  * Latency is not SimGrid's business here (platform.c says why): a flow sets out when its latency
  * has passed, and one that is cut then waits for the heal. */
-#include "core/util/alloc.h"
+#include "core/util/owned.h"
 #include "sim/engine/platform.h"
 #include "sim/engine/simgrid_compat.h"
 #include "sim/engine/transfers.h"
@@ -398,7 +398,7 @@ static const char *refuse(const char *factory)
     if (the_engine) {
         return "SimGrid: one engine in a process, and this one has had its own";
     }
-    for (size_t i = 0; factory && i < sizeof factories / sizeof *factories; i++) {
+    for (size_t i = 0; factory && i < ARRAY_SIZE(factories); i++) {
         if (strcmp(factory, factories[i]) == 0) {
             return NULL;
         }
@@ -419,7 +419,7 @@ static void initialize(const char *factory)
         "--cfg=contexts/guard-size:0",
         "", /* the factory */
     };
-    enum { COUNT = sizeof arguments / sizeof *arguments };
+    enum { COUNT = ARRAY_SIZE(arguments) };
     char *argv[COUNT + 1] = {0};
     int argc = factory ? COUNT : COUNT - 1;
     for (int i = 0; i < argc; i++) {
@@ -439,19 +439,15 @@ struct sim_engine *sim_simgrid_new(const struct scenario *scenario, const char *
         *reterr_why = xstrdup(why);
         return NULL;
     }
-    char *path = sim_platform_write(scenario, reterr_why);
+    CAU_OWNED char *path = sim_platform_write(scenario, reterr_why);
     if (!path) {
         return NULL;
     }
     initialize(context_factory);
     simgrid_load_platform(path);
     unlink(path);
-    free(path);
     simgrid_run_until(0); /* seals the platform, so that forked children need not */
     struct simgrid_engine *sim = xcalloc(1, sizeof *sim);
-    if (!sim) {
-        abort();
-    }
     sim->engine.ops = &simgrid_ops;
     sim_transfers_init(&sim->transfers, &sim->engine, scenario);
     sim->wake = sg_sem_init(0);

@@ -7,18 +7,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Room for one more in an array. */
+/* Room for one more in an array. These shrink and grow all the time, so they keep a capacity. */
 static void *make_room(void *array, size_t count, size_t *capacity, size_t size)
 {
     if (count < *capacity) {
         return array;
     }
     *capacity = *capacity ? *capacity * 2 : 64;
-    array = xrealloc(array, *capacity * size);
-    if (!array) {
-        abort();
-    }
-    return array;
+    return xreallocarray(array, *capacity, size);
 }
 
 static bool before(const struct sim_work *a, const struct sim_work *b)

@@ -21,6 +21,7 @@
  * unless `retries` says so. Whether the limit is exceeded is looked at when a task has ended on the
  * whole batch. The wait for the roles ends after `drain_timeout`. A list of batch sizes is not
  * known here. */
+#include "core/util/alloc.h"
 #include "sim/rivals/all.h"
 #include "sim/rivals/machine.h"
 
@@ -113,7 +114,7 @@ static cau_msec limit(const struct rival_run *run, uint8_t step)
 
 static const struct rival_rules rules = {
     .tasks = tasks,
-    .task_count = sizeof tasks / sizeof tasks[0],
+    .task_count = ARRAY_SIZE(tasks),
     .next = next,
     .may = may,
     .failed = failed,
@@ -126,5 +127,5 @@ const struct rival rival_ansible = {
     .what = "a playbook with serial and max_fail_percentage: standby, update, restart, unstandby",
     .rules = &rules,
     .settings = settings,
-    .setting_count = sizeof settings / sizeof settings[0],
+    .setting_count = ARRAY_SIZE(settings),
 };

@@ -17,6 +17,7 @@
  * answers, and once more until it is back. The order is the scenario's. A node that lacks nothing
  * is left alone.
  */
+#include "core/util/alloc.h"
 #include "sim/rivals/all.h"
 #include "sim/rivals/machine.h"
 
@@ -105,7 +106,7 @@ static bool is_back(const struct rival_node *node)
 
 static const struct rival_rules rules = {
     .tasks = tasks,
-    .task_count = sizeof tasks / sizeof tasks[0],
+    .task_count = ARRAY_SIZE(tasks),
     .next = next,
     .failed = failed,
     .did = did,
@@ -119,5 +120,5 @@ const struct rival rival_by_hand = {
     .what = "an administrator who follows the vendors' instructions, one node at a time",
     .rules = &rules,
     .settings = settings,
-    .setting_count = sizeof settings / sizeof settings[0],
+    .setting_count = ARRAY_SIZE(settings),
 };

@@ -13,22 +13,18 @@
 #include "sim/rivals/all.h"
 
 #include <errno.h>
-#include <stdlib.h>
-#include <string.h>
 
 static int usual_policy(uint32_t node_count, struct cau_policy *ret)
 {
     struct cau_options options;
     CAU_OWNED char *why = NULL;
-    int rc = cau_options_init(&options);
-    if (rc == 0) {
-        rc = cau_options_fit(&options, node_count, &why);
-        *ret = options.policy;
-        ret->recover_limit_ms = 0;
-        ret->stop_stack = CAU_STOP_STACK_NEVER;
-        ret->restart = (uint8_t)cau_options_restart(&options, false);
-        cau_options_done(&options);
-    }
+    cau_options_init(&options);
+    int rc = cau_options_fit(&options, node_count, &why);
+    *ret = options.policy;
+    ret->recover_limit_ms = 0;
+    ret->stop_stack = CAU_STOP_STACK_NEVER;
+    ret->restart = (uint8_t)cau_options_restart(&options, false);
+    cau_options_done(&options);
     return rc;
 }
 
@@ -36,20 +32,17 @@ static int init(void *state, const struct cau_plan *plan, const void *settings,
                 const char **reterr_why)
 {
     struct cau_plan usual = *plan;
-    CAU_OWNED struct cau_plan_node *nodes = xcalloc(plan->node_count, sizeof *nodes);
-    int rc = nodes == NULL ? -ENOMEM : usual_policy(plan->node_count, &usual.policy);
+    CAU_OWNED struct cau_plan_node *nodes = xmemdup(plan->nodes, plan->node_count, sizeof *nodes);
     (void)settings;
-    for (uint32_t i = 0; rc == 0 && i < plan->node_count; i++) {
-        nodes[i] = plan->nodes[i];
+    if (usual_policy(plan->node_count, &usual.policy) < 0) {
+        *reterr_why = "the default options do not fit the cluster";
+        return -EINVAL;
+    }
+    for (uint32_t i = 0; i < plan->node_count; i++) {
         nodes[i].order = nodes[i].site_order = CAU_UNORDERED;
     }
     usual.nodes = nodes;
-    if (rc == 0) {
-        rc = cau_decider_core.init(state, &usual, NULL, reterr_why);
-    } else {
-        *reterr_why = "out of memory";
-    }
-    return rc;
+    return cau_decider_core.init(state, &usual, NULL, reterr_why);
 }
 
 const struct rival rival_cau = {

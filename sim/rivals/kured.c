@@ -18,6 +18,7 @@
  * every half minute. One coordinator stands for the daemons of all nodes. The offsets of all nodes
  * are drawn once for a seed, not for each run: what kured takes depends on them, so several seeds
  * are to be looked at. */
+#include "core/util/alloc.h"
 #include "sim/rivals/all.h"
 #include "sim/rivals/machine.h"
 
@@ -130,7 +131,7 @@ static cau_msec limit(const struct rival_run *run, uint8_t step)
 
 static const struct rival_rules rules = {
     .tasks = tasks,
-    .task_count = sizeof tasks / sizeof tasks[0],
+    .task_count = ARRAY_SIZE(tasks),
     .next = rival_first_waiting,
     .may = may,
     .failed = failed,
@@ -143,5 +144,5 @@ const struct rival rival_kured = {
     .what = "unattended upgrades on all nodes, and a daemon that restarts the nodes that need it",
     .rules = &rules,
     .settings = settings,
-    .setting_count = sizeof settings / sizeof settings[0],
+    .setting_count = ARRAY_SIZE(settings),
 };

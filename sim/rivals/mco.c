@@ -19,6 +19,7 @@
  * degraded node tries again after `retry`, a minute, where the original begins with seconds.
  * Quorum is not looked at: OpenShift leaves it to a disruption budget of etcd's, of which a cluster
  * of Pacemaker has no like. */
+#include "core/util/alloc.h"
 #include "sim/rivals/all.h"
 #include "sim/rivals/machine.h"
 
@@ -83,7 +84,7 @@ static cau_msec limit(const struct rival_run *run, uint8_t step)
 
 static const struct rival_rules rules = {
     .tasks = tasks,
-    .task_count = sizeof tasks / sizeof tasks[0],
+    .task_count = ARRAY_SIZE(tasks),
     .next = next,
     .failed = failed,
     .limit = limit,
@@ -94,5 +95,5 @@ const struct rival rival_mco = {
     .what = "OpenShift's Machine Config Operator: drain, update and restart within maxUnavailable",
     .rules = &rules,
     .settings = settings,
-    .setting_count = sizeof settings / sizeof settings[0],
+    .setting_count = ARRAY_SIZE(settings),
 };

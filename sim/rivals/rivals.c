@@ -7,7 +7,6 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define WORDS_MAX (RIVAL_SETTINGS_MAX + 1u)
@@ -16,7 +15,7 @@
 
 const struct rival *const rival_list[] = {&rival_cau, &rival_kured, &rival_ansible, &rival_mco,
                                           &rival_by_hand};
-const uint32_t rival_count = sizeof rival_list / sizeof rival_list[0];
+const uint32_t rival_count = ARRAY_SIZE(rival_list);
 
 static const struct rival *find(const char *name)
 {
@@ -175,11 +174,9 @@ int rival_decider_init(struct rival_decider *ret, const char *name, char *const 
 
 int rival_decider_read(struct rival_decider *ret, const char *word, char **reterr_why)
 {
-    char *copy = xstrdup(word), *list[WORDS_MAX];
+    CAU_OWNED char *copy = xstrdup(word);
+    char *list[WORDS_MAX], *at = strchr(copy, ':');
     uint32_t count = 0;
-    int rc = copy == NULL ? -ENOMEM : 0;
-    *reterr_why = NULL;
-    char *at = copy == NULL ? NULL : strchr(copy, ':');
     if (at != NULL) {
         *at++ = '\0';
     }
@@ -190,13 +187,11 @@ int rival_decider_read(struct rival_decider *ret, const char *word, char **reter
             *at++ = '\0';
         }
     }
-    if (rc == 0 && !rival_is_known(copy)) {
+    if (!rival_is_known(copy)) {
         *reterr_why = rival_unknown(copy);
-        rc = -EINVAL;
+        return -EINVAL;
     }
-    rc = rc == 0 ? rival_decider_init(ret, copy, list, count, reterr_why) : rc;
-    free(copy);
-    return rc;
+    return rival_decider_init(ret, copy, list, count, reterr_why);
 }
 
 const struct cau_decider_ops *rival_decider_ops(const struct rival_decider *decider)

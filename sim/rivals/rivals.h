@@ -58,7 +58,7 @@ struct rival_decider {
 /* True for "core" and a rival's name. */
 bool rival_is_known(const char *name);
 
-/* "must be core, cau, ... or by-hand, is "NAME"", malloc'd; NULL: no memory. */
+/* "must be core, cau, ... or by-hand, is "NAME"", malloc'd. */
 char *rival_unknown(const char *name);
 
 /* A known name; `settings` are texts "NAME=VALUE". Returns 0, or < 0 with a sentence (malloc'd)

@@ -1,14 +1,11 @@
 /* See backend.h. An event's arrays live only while it is delivered, so the inbox keeps copies. */
-#define _GNU_SOURCE 1
 #include "sim/run/backend.h"
 
 #include "core/util/alloc.h"
 
 #include <assert.h>
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 struct letter {
     struct letter *next;
@@ -23,15 +20,7 @@ struct sim_inbox {
 
 static void *copy_of(const void *data, size_t size)
 {
-    void *copy = size > 0 ? xmalloc(size) : NULL;
-
-    if (size > 0 && copy == NULL) {
-        abort();
-    }
-    if (size > 0) {
-        memcpy(copy, data, size);
-    }
-    return copy;
+    return size > 0 ? xmemdup(data, size, 1) : NULL;
 }
 
 static void throw_away(struct letter *letter)
@@ -50,9 +39,6 @@ static void deliver(void *ctx, uint32_t coordinator, const struct cau_event *eve
     struct letter *letter = xcalloc(1, sizeof *letter);
 
     (void)coordinator;
-    if (letter == NULL) {
-        abort();
-    }
     letter->event = *event;
     if (event->kind == CAU_EV_VIEW) {
         letter->array =
@@ -148,15 +134,10 @@ int sim_backend_open(struct sim_backend *backend, const struct sim_setup *setup,
     *backend = (struct sim_backend){.base = {.ops = &ops}, .coordinator = coordinator};
     backend->stage = xcalloc(1, sizeof *backend->stage);
     backend->inbox = xcalloc(1, sizeof *backend->inbox);
-    if (backend->stage == NULL || backend->inbox == NULL) {
-        abort();
-    }
     backend->inbox->last = &backend->inbox->first;
     if (sim_engine_kind(engine) != NULL && !sim_engine_kind(engine)->pauses) {
         sim_backend_close(backend);
-        if (asprintf(reterr_why, "engine: must be one that can pause, is \"%s\"", engine) < 0) {
-            *reterr_why = NULL;
-        }
+        *reterr_why = xasprintf("engine: must be one that can pause, is \"%s\"", engine);
         return -EINVAL;
     }
     int rc = sim_stage_init(backend->stage, setup, engine, NULL, &ports, reterr_why);

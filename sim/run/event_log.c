@@ -2,10 +2,10 @@
 #include "sim/run/event_log.h"
 
 #include "core/driver/words.h"
+#include "core/util/json_write.h"
+#include "core/util/owned.h"
 #include "core/util/pages.h"
-#include "core/util/text.h"
 
-#include <errno.h>
 #include <stdlib.h>
 
 enum { /* is the kind of fault about sites? */
@@ -65,9 +65,6 @@ static void *grown(void *block, size_t count, size_t *capacity, size_t size)
     }
     *capacity = 2 * *capacity + 64;
     block = xrealloc(block, *capacity * size);
-    if (block == NULL) {
-        abort();
-    }
     cau_pages_ask(block, *capacity * size);
     return block;
 }
@@ -108,11 +105,12 @@ void sim_event_log_add(struct sim_event_log *event_log, const struct sim_world *
 
 /* --- Telling --- */
 
+/* Writes the text, and clears it for the next line. */
 static int put(struct cau_sink *sink, struct cau_text *text)
 {
-    int rc = text->failed ? -ENOMEM : sink->write(sink, text->data, text->size);
+    int rc = sink->write(sink, text->data, text->size);
 
-    cau_text_done(text);
+    cau_text_clear(text);
     return rc;
 }
 
@@ -150,36 +148,15 @@ static void say_votes(struct cau_text *text, const struct sim_event_log_votes *v
 
 int sim_event_log_votes(const struct sim_event_log *event_log, struct cau_sink *sink)
 {
-    struct cau_text text;
+    CAU_TEXT(text);
 
-    cau_text_init(&text);
     cau_text_say(&text, "time_s,expected,total,needed,quorate,out,margin\n");
     int rc = put(sink, &text);
     for (size_t i = 0; rc == 0 && i < event_log->vote_count; i++) {
-        cau_text_init(&text);
         say_votes(&text, &event_log->votes[i]);
         rc = put(sink, &text);
     }
     return rc;
-}
-
-static void say_sites(struct cau_text *text, const struct scenario *scenario,
-                      const struct scenario_fault *fault)
-{
-    cau_text_say(text, ",\"Sites\":[");
-    for (uint32_t i = 0; i < fault->site_count; i++) {
-        if (i > 0) {
-            cau_text_say(text, ",");
-        }
-        cau_text_quote(text, scenario->sites[fault->sites[i]].name);
-    }
-    cau_text_say(text, "]");
-}
-
-static void say_name(struct cau_text *text, const char *key, const char *name)
-{
-    cau_text_say(text, key);
-    cau_text_quote(text, name);
 }
 
 static bool has_role(uint8_t kind)
@@ -191,32 +168,39 @@ static void say_event(struct cau_text *text, const struct scenario *s, const str
 {
     cau_msec at = s->start_ms + what->at / 1000000 + (what->at % 1000000 != 0);
     char time[32];
+    struct json_writer json = {.out = text, .layout = JSON_COMPACT};
 
-    say_name(text, "{\"Timestamp\":", cau_word_time(at, time));
-    say_name(text, ",\"Event\":", words[what->kind].event);
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "Timestamp", cau_word_time(at, time));
+    json_put_string(&json, "Event", words[what->kind].event);
     if (words[what->kind].sites) {
-        say_sites(text, s, &s->faults[what->value]);
+        const struct scenario_fault *fault = &s->faults[what->value];
+        json_begin_array(&json, "Sites");
+        for (uint32_t i = 0; i < fault->site_count; i++) {
+            json_put_string(&json, NULL, s->sites[fault->sites[i]].name);
+        }
+        json_end(&json);
     }
     if (what->coordinator != CAU_NO_NODE) {
-        say_name(text, ",\"Coordinator\":", s->coordinators[what->coordinator].name);
+        json_put_string(&json, "Coordinator", s->coordinators[what->coordinator].name);
     }
     if (what->node != CAU_NO_NODE) {
-        say_name(text, ",\"Node\":", s->nodes[what->node].name);
+        json_put_string(&json, "Node", s->nodes[what->node].name);
     }
     if (has_role(what->kind)) {
-        say_name(text, ",\"Role\":", s->roles[what->value].name);
+        json_put_string(&json, "Role", s->roles[what->value].name);
     }
-    say_name(text, ",\"Text\":", words[what->kind].text);
-    cau_text_say(text, "}\n");
+    json_put_string(&json, "Text", words[what->kind].text);
+    json_end(&json);
+    cau_text_say(text, "\n");
 }
 
 int sim_event_log_world(const struct sim_event_log *event_log, struct cau_sink *sink)
 {
-    struct cau_text text;
+    CAU_TEXT(text);
     int rc = 0;
 
     for (size_t i = 0; rc == 0 && i < event_log->count; i++) {
-        cau_text_init(&text);
         say_event(&text, event_log->scenario, &event_log->events[i]);
         rc = put(sink, &text);
     }

@@ -31,7 +31,7 @@ void sim_event_log_look(struct sim_event_log *event_log, const struct sim_world 
 void sim_event_log_add(struct sim_event_log *event_log, const struct sim_world *world,
                        const struct sim_event *what);
 
-/* The texts. Return 0, or < 0 (-errno): -ENOMEM, or what the sink returned. */
+/* The texts. Return 0, or what the sink returned. */
 int sim_event_log_world(const struct sim_event_log *event_log, struct cau_sink *sink);
 int sim_event_log_votes(const struct sim_event_log *event_log, struct cau_sink *sink);
 

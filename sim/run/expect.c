@@ -1,7 +1,8 @@
 #include "sim/run/expect.h"
 
 #include "core/driver/report/report.h"
-#include "core/util/alloc.h"
+#include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "scenarios/format/expect.h"
 
 #include <stdlib.h>
@@ -33,30 +34,17 @@ static uint32_t predecessor(const struct sim_outcome *outcome, uint32_t than)
     return found;
 }
 
-/* `first` stands before `then`, unless that begins with it: a coordinator that is resumed on its
- * host goes on in the same file. Takes both over. */
-static char *join(char *first, char *then)
-{
-    size_t size = strlen(first), more = strlen(then);
-    if (strncmp(then, first, size) == 0) {
-        free(first);
-        return then;
-    }
-    char *both = xcalloc(size + more + 1, 1);
-    memcpy(both, first, size);
-    memcpy(both + size, then, more);
-    free(first);
-    free(then);
-    return both;
-}
-
-/* Of the coordinator and of all before it. */
+/* Of the coordinator and of all before it. One that is resumed on its host goes on in the same
+ * file, so its records already begin with those of its predecessor. */
 static char *all_records(const struct sim_outcome *outcome, uint32_t coordinator)
 {
     char *text = sim_outcome_text(outcome, coordinator, SIM_TEXT_RECORDS, NULL);
     uint32_t at = predecessor(outcome, coordinator);
     for (; at < outcome->coordinator_count; at = predecessor(outcome, at)) {
-        text = join(sim_outcome_text(outcome, at, SIM_TEXT_RECORDS, NULL), text);
+        CAU_OWNED char *earlier = sim_outcome_text(outcome, at, SIM_TEXT_RECORDS, NULL);
+        if (!starts_with(text, earlier)) {
+            cau_replace(&text, xasprintf("%s%s", earlier, text));
+        }
     }
     return text;
 }
@@ -64,9 +52,8 @@ static char *all_records(const struct sim_outcome *outcome, uint32_t coordinator
 char *sim_earlier_records(const struct sim_outcome *outcome, uint32_t coordinator)
 {
     char *all = all_records(outcome, coordinator);
-    char *own = sim_outcome_text(outcome, coordinator, SIM_TEXT_RECORDS, NULL);
+    CAU_OWNED char *own = sim_outcome_text(outcome, coordinator, SIM_TEXT_RECORDS, NULL);
     all[strlen(all) - strlen(own)] = '\0';
-    free(own);
     return all;
 }
 

@@ -1,10 +1,9 @@
 /* See play.h. The world calls: an event for a coordinator is one turn of its driver. A coordinator
  * dies between two turns, or within one, after a given part; the turn in which that has to happen
  * is found by letting a copy of the decider look ahead. */
-#define _GNU_SOURCE 1
 #include "core/driver/exit.h"
 #include "core/driver/journal.h"
-#include "core/util/alloc.h"
+#include "core/util/owned.h"
 #include "sim/run/play.h"
 
 #include <assert.h>
@@ -12,16 +11,6 @@
 #include <string.h>
 
 #define TICKS_AT_ONCE 100000u /* more at one moment: the decider does not get on */
-
-static char *sentence(const char *text)
-{
-    char *copy = text ? xstrdup(text) : NULL;
-
-    if (text != NULL && copy == NULL) {
-        abort();
-    }
-    return copy;
-}
 
 /* --- The end of a coordinator --- */
 
@@ -113,8 +102,6 @@ static void look_ahead(struct sim_host *h, const struct cau_event *event)
     const struct scenario *s = h->play->scenario;
     const struct cau_driver *d = &h->driver;
     struct cau_status_run status;
-    struct cau_actions actions;
-    size_t size;
     uint32_t f = 0;
 
     while (h->may_die_within && f < s->fault_count && !waits_for_turn(h, f)) {
@@ -124,11 +111,9 @@ static void look_ahead(struct sim_host *h, const struct cau_event *event)
         return;
     }
     struct cau_event copy = *event;
-    size = d->ops->size(d->plan);
-    actions = (struct cau_actions){.list = xcalloc(d->actions.capacity, sizeof *actions.list),
-                                   .capacity = d->actions.capacity};
-    void *state = xcalloc(1, size);
-    memcpy(state, d->state, size);
+    CAU_OWNED struct cau_action *list = xcalloc(d->actions.capacity, sizeof *list);
+    CAU_OWNED void *state = xmemdup(d->state, 1, d->ops->size(d->plan));
+    struct cau_actions actions = {.list = list, .capacity = d->actions.capacity};
     copy.at = cau_msec_max(copy.at, d->last_at);
     d->ops->step(state, &copy, &actions);
     d->ops->status(state, &status);
@@ -139,8 +124,6 @@ static void look_ahead(struct sim_host *h, const struct cau_event *event)
             h->cut = s->faults[f].part;
         }
     }
-    free(state);
-    free(actions.list);
 }
 
 /* A death that was asked for by number. True: it comes before this turn. */
@@ -176,7 +159,7 @@ static void turn(struct sim_host *h, const struct cau_event *event)
     }
     cau_turn(&h->driver, event);
     if (h->driver.error != 0) {
-        h->outcome->error = sentence("out of memory for its recording");
+        h->outcome->error = xstrdup("out of memory for its recording");
         leave(h, true);
         return;
     }
@@ -219,7 +202,7 @@ static void tick(struct sim_host *h)
     h->ticks = h->ticked_at == now ? h->ticks + 1 : 0;
     h->ticked_at = now;
     if (h->ticks > TICKS_AT_ONCE) {
-        h->outcome->error = sentence("it asks for a wake-up in the past again and again");
+        h->outcome->error = xstrdup("it asks for a wake-up in the past again and again");
         h->play->stuck = true;
         leave(h, true);
         return;
@@ -318,7 +301,7 @@ static void start(struct sim_host *h)
         return;
     }
     if (cau_driver_init(&h->driver, &why) < 0) {
-        fail_to_start(h, sentence(why));
+        fail_to_start(h, why != NULL ? xstrdup(why) : NULL);
         return;
     }
     h->made = true;

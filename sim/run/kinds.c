@@ -1,4 +1,5 @@
 /* The engines this program has. Without SimGrid only the heap engine is linked. */
+#include "core/util/alloc.h"
 #include "sim/run/stage.h"
 
 #include <string.h>
@@ -20,7 +21,7 @@ static const struct sim_engine_kind kinds[] = {
 
 const struct sim_engine_kind *sim_engine_kind(const char *name)
 {
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
         if (strcmp(kinds[i].name, name) == 0) {
             return &kinds[i];
         }

@@ -10,7 +10,7 @@ uint32_t sim_room(const struct scenario *scenario);
 
 /* A sentence (malloc'd) where the policy's max_parallel_nodes is more, which is rarely meant, or
  * where its min_spare_votes allows fewer or cannot be kept; NULL: none of these, or there are no
- * more nodes to be updated, or no memory. */
+ * more nodes to be updated. */
 char *sim_room_note(const struct scenario *scenario);
 
 #endif

@@ -1,6 +1,5 @@
 /* See run.h. What the world calls goes to the coordinators (host.c), to the outcome and to whoever
  * watches. */
-#define _GNU_SOURCE 1
 #include "core/util/alloc.h"
 #include "sim/run/play.h"
 #include "sim/run/turns.h"
@@ -8,7 +7,6 @@
 #include <assert.h>
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define DAY   (INT64_C(86400) * 1000000000)
 #define LIMIT (30 * DAY)
@@ -29,12 +27,6 @@ static void news(void *ctx, uint32_t coordinator, enum sim_news what, uint32_t d
     sim_host_news(&play->hosts[coordinator], what, detail);
 }
 
-static void push(uint32_t **list, uint32_t *count, uint32_t value)
-{
-    *list = array_grow(*list, *count, sizeof **list);
-    (*list)[(*count)++] = value;
-}
-
 /* Not inline: most events of a quiet run only pass through its caller. */
 __attribute__((noinline)) static void keep(struct sim_play *play, const struct sim_world *world,
                                            const struct sim_event *what)
@@ -42,9 +34,9 @@ __attribute__((noinline)) static void keep(struct sim_play *play, const struct s
     struct sim_outcome *o = &play->outcome;
 
     if (what->kind == SIM_SUSPENDED) {
-        push(&o->suspends, &o->suspend_count, what->node);
+        *ARRAY_APPEND(o->suspends, o->suspend_count) = what->node;
     } else if (what->kind == SIM_RESTARTING) {
-        push(&o->restarts, &o->restart_count, what->node);
+        *ARRAY_APPEND(o->restarts, o->restart_count) = what->node;
     }
     if (!play->options.quiet) {
         sim_event_log_add(&play->event_log, world, what);
@@ -302,15 +294,14 @@ static void copy_outcome(struct sim_outcome *to, const struct sim_outcome *from)
     to->suspends = to->restarts = NULL;
     to->suspend_count = to->restart_count = 0;
     for (uint32_t i = 0; i < from->suspend_count; i++) {
-        push(&to->suspends, &to->suspend_count, from->suspends[i]);
+        *ARRAY_APPEND(to->suspends, to->suspend_count) = from->suspends[i];
     }
     for (uint32_t i = 0; i < from->restart_count; i++) {
-        push(&to->restarts, &to->restart_count, from->restarts[i]);
+        *ARRAY_APPEND(to->restarts, to->restart_count) = from->restarts[i];
     }
     for (uint32_t c = 0; c < to->coordinator_count; c++) {
         if (coordinators[c].error != NULL) {
-            coordinators[c].error =
-                xmemdup(coordinators[c].error, strlen(coordinators[c].error) + 1, 1);
+            coordinators[c].error = xstrdup(coordinators[c].error);
         }
     }
 }

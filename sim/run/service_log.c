@@ -36,14 +36,7 @@ void sim_service_log_add(struct sim_service_log *log, const struct sim_world *wo
     if (now.state == last->state && now.node == last->node && now.failed == last->failed) {
         return;
     }
-    if (log->count == log->capacity) {
-        log->capacity = 2 * log->capacity + 64;
-        log->entries = xrealloc(log->entries, log->capacity * sizeof now);
-        if (log->entries == NULL) {
-            abort();
-        }
-    }
-    log->entries[log->count++] = *last = now;
+    *ARRAY_APPEND(log->entries, log->count) = *last = now;
 }
 
 static bool may_stop(const struct scenario *scenario, uint32_t service)

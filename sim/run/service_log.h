@@ -16,7 +16,7 @@ struct sim_service_entry {
 /* Begins as all zero. */
 struct sim_service_log {
     struct sim_service_entry *entries;
-    size_t count, capacity;
+    size_t count;
     struct sim_service_entry *last; /* by service */
 };
 

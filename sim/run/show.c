@@ -19,10 +19,8 @@ struct sim_show_seen {
 
 static const int numbers[] = {SIGINT, SIGTERM, SIGHUP};
 
-#define NUMBERS (sizeof numbers / sizeof numbers[0])
-
 static volatile sig_atomic_t stopped_by;
-static struct sigaction before[NUMBERS];
+static struct sigaction before[ARRAY_SIZE(numbers)];
 
 static void on_signal(int number)
 {
@@ -37,7 +35,7 @@ int sim_show_stopped(void)
 static void remember_signals(void)
 {
     stopped_by = 0;
-    for (size_t i = 0; i < NUMBERS; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(numbers); i++) {
         sigaction(numbers[i], NULL, &before[i]);
     }
 }
@@ -46,7 +44,7 @@ static void remember_signals(void)
 static void catch_signals(void)
 {
     struct sigaction action = {.sa_handler = on_signal, .sa_flags = (int)SA_RESETHAND};
-    for (size_t i = 0; i < NUMBERS; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(numbers); i++) {
         if (before[i].sa_handler != SIG_IGN) {
             sigaction(numbers[i], &action, NULL);
         }
@@ -166,9 +164,6 @@ void sim_show_init(struct sim_show *show, const struct scenario *scenario, FILE 
     cau_text_init(&show->label);
     show->seen = xcalloc(scenario->coordinator_count, sizeof *show->seen);
     show->screen.nodes = xcalloc(scenario->node_count, sizeof *show->screen.nodes);
-    if (show->seen == NULL || show->screen.nodes == NULL) {
-        abort();
-    }
     /* the stream that cau_talk_begin puts in place of stderr has no descriptor */
     int fd = file == stderr ? STDERR_FILENO : fileno(file);
     show->view = cau_terminal_open(&show->terminal, fd);
@@ -178,7 +173,7 @@ void sim_show_init(struct sim_show *show, const struct scenario *scenario, FILE 
 
 void sim_show_done(struct sim_show *show)
 {
-    for (size_t i = 0; show->pace.begun && i < NUMBERS; i++) {
+    for (size_t i = 0; show->pace.begun && i < ARRAY_SIZE(numbers); i++) {
         sigaction(numbers[i], &before[i], NULL);
     }
     cau_terminal_close(&show->terminal);

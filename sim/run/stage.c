@@ -1,12 +1,11 @@
 /* See stage.h. */
-#define _GNU_SOURCE 1
 #include "sim/run/stage.h"
 
+#include "core/util/alloc.h"
 #include "core/util/pages.h"
 
 #include <assert.h>
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 static void bind(struct sim_stage *stage)
@@ -21,9 +20,8 @@ static const struct sim_engine_kind *kind_of(const char *engine, char **reterr_w
 {
     const struct sim_engine_kind *kind = sim_engine_kind(engine);
 
-    if (kind == NULL &&
-        asprintf(reterr_why, "engine: this program was built without %s", engine) < 0) {
-        *reterr_why = NULL;
+    if (kind == NULL) {
+        *reterr_why = xasprintf("engine: this program was built without %s", engine);
     }
     return kind;
 }
@@ -34,14 +32,6 @@ struct sim_engine *sim_stage_prepare(const struct scenario *scenario, const char
     const struct sim_engine_kind *kind = kind_of(engine, reterr_why);
 
     return kind != NULL ? kind->make(scenario, NULL, reterr_why) : NULL;
-}
-
-static struct sim_world *world_there(void *block)
-{
-    if (block == NULL) {
-        abort();
-    }
-    return block;
 }
 
 int sim_stage_init(struct sim_stage *stage, const struct sim_setup *setup, const char *engine,
@@ -59,7 +49,7 @@ int sim_stage_init(struct sim_stage *stage, const struct sim_setup *setup, const
         return -EINVAL;
     }
     stage->size = sim_world_size(setup);
-    stage->world = world_there(cau_pages_new(stage->size));
+    stage->world = xcheck(cau_pages_new(stage->size));
     sim_world_init(stage->world, setup);
     bind(stage);
     sim_world_begin(stage->world);
@@ -73,7 +63,7 @@ void sim_stage_copy(struct sim_stage *stage, const struct sim_stage *from,
     *stage = (struct sim_stage){.kind = from->kind, .ports = *ports};
     stage->engine = from->kind->copy(from->engine);
     stage->size = from->size;
-    stage->world = world_there(cau_pages_new(from->size));
+    stage->world = xcheck(cau_pages_new(from->size));
     sim_world_copy(stage->world, from->world);
     bind(stage);
 }

@@ -2,7 +2,7 @@
  * probability 1 - k / (n + 1), whatever their distribution. */
 #include "sim/run/turns.h"
 
-#include "core/util/alloc.h"
+#include "core/util/owned.h"
 #include "sim/run/run.h"
 
 #include <math.h>
@@ -84,21 +84,14 @@ static void rehearse(const struct scenario *scenario, uint32_t coordinator, uint
         .scenario = &plain, .seed = SEED, .engine = "heap", .watch = &watch, .quiet = true};
     for (; options.run < runs; options.run++) {
         struct sim_outcome outcome;
-        char *why = NULL;
+        CAU_OWNED char *why = NULL;
         for (uint32_t i = 0; i < plain.node_count; i++) {
             samples[i].turn.under_way = samples[i].taken = false;
         }
         sim_run(&options, &outcome, &why); /* the run itself will say what is wrong */
         sim_outcome_done(&outcome);
-        free(why);
     }
     free(plain.faults);
-}
-
-static int rising(const void *a, const void *b)
-{
-    cau_msec x = *(const cau_msec *)a, y = *(const cau_msec *)b;
-    return (x > y) - (x < y);
 }
 
 /* A node that never had a turn gets the longest of the others. */
@@ -106,7 +99,7 @@ static void estimate(const struct scenario *scenario, uint32_t coordinator)
 {
     double probability = scenario->coordinators[coordinator].options.window_probability;
     uint32_t runs = (uint32_t)fmax(RUNS_LEAST, ceil(2 / (1 - probability)));
-    struct sample *samples = xcalloc(scenario->node_count, sizeof *samples);
+    CAU_OWNED struct sample *samples = xcalloc(scenario->node_count, sizeof *samples);
     cau_msec longest = 0;
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         samples[i].lengths = xcalloc(runs, sizeof *samples[i].lengths);
@@ -115,7 +108,7 @@ static void estimate(const struct scenario *scenario, uint32_t coordinator)
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         struct sample *sample = &samples[i];
         uint32_t rank = (uint32_t)fmin(sample->count, ceil(probability * (sample->count + 1)));
-        qsort(sample->lengths, sample->count, sizeof *sample->lengths, rising);
+        sim_sort_times(sample->lengths, sample->count);
         scenario->nodes[i].turn_ms = rank > 0 ? sample->lengths[rank - 1] : 0;
         longest = cau_msec_max(longest, scenario->nodes[i].turn_ms);
         free(sample->lengths);
@@ -123,7 +116,6 @@ static void estimate(const struct scenario *scenario, uint32_t coordinator)
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         scenario->nodes[i].turn_ms = samples[i].count > 0 ? scenario->nodes[i].turn_ms : longest;
     }
-    free(samples);
 }
 
 void sim_turns_estimate(struct scenario_plan *plan, uint32_t coordinator)

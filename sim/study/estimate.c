@@ -2,7 +2,6 @@
 #include "sim/study/estimate.h"
 
 #include "core/cli/run_count.h"
-#include "core/util/alloc.h"
 #include "core/util/owned.h"
 #include "sim/study/sample.h"
 #include "sim/study/stats/stats.h"
@@ -157,12 +156,6 @@ static void bound(struct sim_count *counts, uint32_t count, uint32_t runs)
     }
 }
 
-static int by_length(const void *a, const void *b)
-{
-    sim_nsec x = *(const sim_nsec *)a, y = *(const sim_nsec *)b;
-    return (x > y) - (x < y);
-}
-
 enum sim_verdict sim_verdict_of(const struct sim_count *count, double limit)
 {
     return count->high < limit ? SIM_PASS : count->low >= limit ? SIM_FAIL : SIM_INCONCLUSIVE;
@@ -181,14 +174,13 @@ void sim_estimate_judge(struct sim_estimate *estimate, const struct sim_estimate
 char *sim_estimate_replay(const struct sim_estimate_options *options, uint32_t run)
 {
     struct sim_again again = options->again;
-    struct cau_text text;
+    CAU_TEXT(text);
     if (again.scenario == NULL) {
         return NULL;
     }
     again.engine = options->engine;
     again.seed = options->seed;
     again.run = options->first_run + run;
-    cau_text_init(&text);
     sim_again_say(&text, &again);
     return cau_text_take(&text);
 }
@@ -233,7 +225,7 @@ int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_option
     *ret = (struct sim_estimate){.runs = options->runs,
                                  .lengths = xcalloc(options->runs, sizeof *ret->lengths)};
     int rc = sim_sample_run(&sample, reterr_why);
-    qsort(ret->lengths, ret->runs, sizeof *ret->lengths, by_length);
+    sim_sort_times(ret->lengths, ret->runs);
     bound(ret->events, CAMPAIGN_EVENTS, ret->runs);
     bound(ret->required, options->requirement_count, ret->runs);
     sim_estimate_judge(ret, options);
@@ -278,10 +270,9 @@ static double first_length(const struct scenario *scenario, uint64_t seed, const
                                                  .each = keep_length,
                                                  .ctx = &length};
     struct sim_estimate estimate;
-    char *why = NULL;
+    CAU_OWNED char *why = NULL;
     sim_estimate_make(&estimate, &options, &why);
     sim_estimate_done(&estimate);
-    free(why);
     return length;
 }
 

@@ -1,7 +1,6 @@
 /* See forecast.h. */
 #include "sim/study/forecast.h"
 
-#include "core/util/alloc.h"
 #include "core/util/owned.h"
 #include "sim/run/run.h"
 #include "sim/study/forecast_services.h"
@@ -64,7 +63,7 @@ static void pick_courses(struct many *many)
 {
     struct forecast *forecast = many->forecast;
     uint32_t runs = many->kept, nodes = 0;
-    const struct sim_run_figures **rows = xcalloc(runs, sizeof *rows);
+    CAU_OWNED const struct sim_run_figures **rows = xcalloc(runs, sizeof *rows);
     bool all = many->options->scenario->options.window_count == 0;
     for (uint32_t i = 0; i < runs; i++) {
         rows[i] = &many->rows[i];
@@ -84,7 +83,6 @@ static void pick_courses(struct many *many)
                 k < row->done_count ? row->done[k] : (uint32_t)row->result.of[RESULT_LENGTH];
         }
     }
-    free(rows);
 }
 
 /* Of the runs that end as the median one does, aborted or not, those with the fewest failed nodes:
@@ -224,7 +222,7 @@ static void find_tightest(struct forecast *ret, const struct sim_event_log *log)
 
 static void list_order(struct forecast *ret, const struct sim_outcome *outcome, uint32_t nodes)
 {
-    bool *seen = xcalloc(nodes, sizeof *seen);
+    CAU_OWNED bool *seen = xcalloc(nodes, sizeof *seen);
     ret->order = xcalloc(nodes, sizeof *ret->order);
     for (uint32_t i = 0; i < outcome->suspend_count; i++) {
         uint32_t node = outcome->suspends[i];
@@ -233,7 +231,6 @@ static void list_order(struct forecast *ret, const struct sim_outcome *outcome, 
         }
         seen[node] = true;
     }
-    free(seen);
     uint32_t out = 0;
     for (size_t i = 0; i < outcome->event_log.count; i++) {
         uint8_t kind = outcome->event_log.events[i].kind;
@@ -246,10 +243,8 @@ static void list_order(struct forecast *ret, const struct sim_outcome *outcome, 
 /* Another one, to be changed. */
 static struct scenario *copy_of(const struct scenario *scenario, char **reterr_why)
 {
-    char *text = scenario_write(scenario);
-    struct scenario *copy =
-        text == NULL ? NULL : scenario_read(text, strlen(text), NULL, reterr_why);
-    free(text);
+    CAU_OWNED char *text = scenario_write(scenario);
+    struct scenario *copy = scenario_read(text, strlen(text), NULL, reterr_why);
     for (uint32_t i = 0; copy != NULL && i < copy->node_count; i++) { /* no new estimate */
         copy->nodes[i].turn_ms = scenario->nodes[i].turn_ms;
         copy->nodes[i].turn_policy = scenario->nodes[i].turn_policy;
@@ -341,6 +336,7 @@ int forecast_make(struct forecast *ret, const struct sim_estimate_options *optio
     *ret = (struct forecast){0};
     *reterr_why = NULL;
     if (all.service_down == MAP_FAILED) {
+        *reterr_why = xstrdup("not enough memory for so many runs and services; use fewer --runs");
         return -ENOMEM;
     }
     int rc = make_many(ret, &all, reterr_why);

@@ -313,7 +313,7 @@ static void meter_end(struct meter *m, const struct sim_outcome *outcome, struct
 
 bool sim_measure_refuse(void *ret, char *why)
 {
-    snprintf(ret, SIM_SENTENCE_MAX, "%s", why != NULL ? why : "out of memory");
+    snprintf(ret, SIM_SENTENCE_MAX, "%s", why);
     free(why);
     return false;
 }

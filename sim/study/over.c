@@ -8,9 +8,6 @@
 
 static int add(struct sim_over *over, char *setting)
 {
-    if (setting == NULL) {
-        return cau_say_why("", NULL, CAU_EXIT_INTERNAL);
-    }
     if (over->count == SIM_OVER_MAX) {
         free(setting);
         cau_say("", "--set: more options than %u", SIM_OVER_MAX);
@@ -23,7 +20,7 @@ static int add(struct sim_over *over, char *setting)
 int sim_over_set(void *into, const struct cau_flag *flag, const char *text)
 {
     (void)flag;
-    return add(into, xasprintf("%s", text));
+    return add(into, xstrdup(text));
 }
 
 int sim_over_option(void *into, const struct cau_option *option, const char *text)

@@ -2,17 +2,17 @@
  * with everything that was read before, and knows the rest by the tasks alone. When it dies, the
  * first run of its task that has not come in is the one that killed it; another worker goes on
  * behind that. */
-#define _GNU_SOURCE 1
 #include "sim/study/pool.h"
 
-#include "core/util/text.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
+#include "core/util/process.h"
 
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -52,18 +52,9 @@ bool sim_task_cut(struct sim_task *ret, uint32_t most, uint32_t *handed_out, uin
 
 /* ---- in a worker ---- */
 
-static bool write_all(int fd, const void *data, size_t size)
+static bool send_message(const struct sim_pool *pool, const struct message *message, int fd)
 {
-    const char *at = data;
-    while (size > 0) {
-        ssize_t done = write(fd, at, size);
-        if (done < 0 && errno != EINTR) {
-            return false;
-        }
-        at += done > 0 ? done : 0;
-        size -= done > 0 ? (size_t)done : 0;
-    }
-    return true;
+    return cau_write_all(fd, (const char *)message, size_of(pool)) == 0;
 }
 
 static bool make_and_send(const struct sim_pool *pool, uint32_t cell, uint64_t run, int fd)
@@ -72,7 +63,7 @@ static bool make_and_send(const struct sim_pool *pool, uint32_t cell, uint64_t r
     if (pool->make(pool->ctx, cell, run, message.row)) {
         message.how = MADE;
     }
-    return write_all(fd, &message, size_of(pool)) && message.how == MADE;
+    return send_message(pool, &message, fd) && message.how == MADE;
 }
 
 /* A process that goes with this one; what is buffered is not written twice. */
@@ -109,8 +100,7 @@ static bool make_apart(const struct sim_pool *pool, uint32_t cell, uint64_t run,
     if (ended(child, &code)) {
         return code == 0;
     }
-    struct message message = {.run = run, .how = DIED};
-    return write_all(fd, &message, size_of(pool));
+    return send_message(pool, &(struct message){.run = run, .how = DIED}, fd);
 }
 
 /* Results are sent together: each write may wake the one above. */
@@ -126,7 +116,7 @@ static bool make_together(const struct sim_pool *pool, const struct sim_task *ta
         memcpy(batch + used, &message, size);
         used += size;
         if (!made || i + 1 == task->count || used + size > sizeof batch) {
-            made = write_all(fd, batch, used) && made;
+            made = cau_write_all(fd, batch, used) == 0 && made;
             used = 0;
         }
     }
@@ -154,7 +144,7 @@ static bool prepare_and_make(const struct sim_pool *pool, const struct sim_task 
     if (child == 0) {
         struct message message = {.run = task->first, .how = CANNOT};
         if (!pool->prepare(pool->ctx, task->cell, message.row)) {
-            write_all(fd, &message, size_of(pool));
+            send_message(pool, &message, fd);
             _exit(1);
         }
         _exit(make_all(pool, task, fd) ? 0 : 1);
@@ -193,11 +183,9 @@ static int begin(const struct sim_pool *pool, struct worker *workers, struct wor
         close(down[1]);
         return -error;
     }
-    fflush(NULL);
-    pid_t pid = fork();
+    pid_t pid = fork_below();
     int error = errno;
     if (pid == 0) {
-        prctl(PR_SET_PDEATHSIG, SIGKILL);
         signal(SIGINT, SIG_IGN); /* the terminal tells the whole group; the one above decides */
         signal(SIGTERM, SIG_DFL);
         for (uint32_t i = 0; i < pool->jobs; i++) {
@@ -231,8 +219,7 @@ static void end(struct worker *worker, bool at_once)
             kill(worker->pid, SIGKILL);
         }
         shut(worker);
-        while (waitpid(worker->pid, NULL, 0) < 0 && errno == EINTR) {
-        }
+        process_wait(worker->pid);
     }
     worker->pid = 0;
 }
@@ -241,7 +228,8 @@ static void end(struct worker *worker, bool at_once)
 static int give(const struct sim_pool *pool, struct worker *workers, struct worker *worker)
 {
     int rc = worker->pid > 0 ? 0 : begin(pool, workers, worker);
-    return rc != 0 || write_all(worker->tasks, &worker->task, sizeof worker->task) ? rc : -errno;
+    return rc != 0 ? rc
+                   : cau_write_all(worker->tasks, (const char *)&worker->task, sizeof worker->task);
 }
 
 /* Passes on the result of the task's first run, which then is no longer part of it. */
@@ -356,24 +344,19 @@ static int run_all(const struct sim_pool *pool, struct worker *workers, struct p
 
 int sim_pool_run(const struct sim_pool *pool, char **reterr_why)
 {
-    struct worker *workers = xcalloc(pool->jobs, sizeof *workers);
-    struct pollfd *polls = xcalloc(pool->jobs, sizeof *polls);
+    CAU_OWNED struct worker *workers = xcalloc(pool->jobs, sizeof *workers);
+    CAU_OWNED struct pollfd *polls = xcalloc(pool->jobs, sizeof *polls);
     struct sigaction ignore = {.sa_handler = SIG_IGN}, before;
-    int rc = -ENOMEM;
     assert(pool->row_size <= SIM_POOL_ROW_MAX);
     *reterr_why = NULL;
     sigaction(SIGPIPE, &ignore, &before); /* a worker that died is noticed when it is heard */
-    if (workers != NULL && polls != NULL) {
-        rc = run_all(pool, workers, polls, reterr_why);
-    }
-    for (uint32_t i = 0; workers != NULL && i < pool->jobs; i++) {
+    int rc = run_all(pool, workers, polls, reterr_why);
+    for (uint32_t i = 0; i < pool->jobs; i++) {
         end(&workers[i], rc != 0);
     }
     sigaction(SIGPIPE, &before, NULL);
     if (rc < 0 && *reterr_why == NULL) {
         *reterr_why = xasprintf("a process for runs: %s", strerror(-rc));
     }
-    free(workers);
-    free(polls);
     return rc;
 }

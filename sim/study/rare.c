@@ -1,14 +1,13 @@
-#define _GNU_SOURCE 1
 #include "sim/study/rare.h"
 
 #include "core/cli/run_count.h"
-#include "core/util/alloc.h"
+#include "core/util/owned.h"
 #include "sim/study/pool.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #define CONFIDENCE   0.95
 #define AT_ONCE      16u /* roots of a task */
@@ -41,14 +40,13 @@ static bool next(void *ctx, struct sim_task *ret)
 static bool make(void *ctx, uint32_t cell, uint64_t run, void *row)
 {
     struct sim_split_options options = ((struct crop *)ctx)->split;
-    char *why = NULL;
+    CAU_OWNED char *why = NULL;
     (void)cell;
     options.run = run;
     if (sim_split_root(&options, row, &why)) {
         return true;
     }
-    snprintf(row, sizeof(struct sim_split), "%s", why != NULL ? why : "out of memory");
-    free(why);
+    snprintf(row, sizeof(struct sim_split), "%s", why);
     return false;
 }
 
@@ -58,10 +56,7 @@ static bool took(void *ctx, uint32_t cell, uint64_t run, const void *row, char *
     const struct sim_split *one = row;
     (void)cell;
     if (one == NULL) {
-        if (asprintf(reterr_why, "root %llu died: a defect of Caucus", (unsigned long long)run) <
-            0) {
-            *reterr_why = NULL;
-        }
+        *reterr_why = xasprintf("root %" PRIu64 " died: a defect of Caucus", run);
         return false;
     }
     if (crop->weights != NULL) {
@@ -229,20 +224,13 @@ static int gather(const struct sim_rare_options *options, double *weights, struc
 
 int sim_rare_run(const struct sim_rare_options *options, struct sim_rare *ret, char **reterr_why)
 {
-    double *weights = xcalloc(options->roots_max, sizeof *weights);
+    CAU_OWNED double *weights = xcalloc(options->roots_max, sizeof *weights);
     *ret = (struct sim_rare){0};
     for (uint32_t i = 0; i < SIM_LEVELS; i++) {
         ret->factors[i] = 1;
     }
-    if (weights == NULL) {
-        return -ENOMEM;
-    }
     int rc = take_lessons(options, ret, reterr_why);
-    if (rc == 0) {
-        rc = gather(options, weights, ret, reterr_why);
-    }
-    free(weights);
-    return rc;
+    return rc != 0 ? rc : gather(options, weights, ret, reterr_why);
 }
 
 struct sim_count sim_rare_count(const struct sim_rare *rare)

@@ -1,7 +1,7 @@
 #include "sim/study/requirement.h"
 
 #include "core/util/owned.h"
-#include "core/util/text.h"
+#include "core/util/strv.h"
 #include "core/util/units.h"
 
 #include <stdio.h>
@@ -13,8 +13,7 @@
 
 static char *no_event(const char *name)
 {
-    struct cau_text text;
-    cau_text_init(&text);
+    CAU_TEXT(text);
     cau_text_printf(&text, "%s is not an event; expected one of", name);
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         cau_text_printf(&text, " %s,", campaign_event_words.list[i]);
@@ -25,7 +24,7 @@ static char *no_event(const char *name)
 
 char *sim_find_service(const struct scenario *scenario, char *name, uint32_t *ret)
 {
-    struct cau_text why;
+    CAU_TEXT(why);
     uint32_t shown = 0, matches = 0;
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         if (scenario->services[i].guarded && (scenario_service_is_named(scenario, i, &name, 1) ||
@@ -40,7 +39,6 @@ char *sim_find_service(const struct scenario *scenario, char *name, uint32_t *re
     if (matches == 1) {
         return NULL;
     }
-    cau_text_init(&why);
     cau_text_printf(&why, "%s \"%s\"", matches == 0 ? "there is no service" : "name one service of",
                     name);
     for (uint32_t i = 0; i < scenario->service_count && shown <= NAMES_SHOWN; i++) {
@@ -83,18 +81,17 @@ static char *parse_downtime(char *text, const struct scenario *scenario,
 /* The event between the brackets. Returns NULL, or what is wrong with it. */
 static char *parse_event(char *name, const struct scenario *scenario, struct sim_requirement *ret)
 {
-    static const char longer[] = "longer:", down[] = "down";
-    if (strncmp(name, down, strlen(down)) == 0 && strchr(":> ", name[strlen(down)]) != NULL) {
-        return parse_downtime(name + strlen(down), scenario, ret);
+    if (starts_with(name, "down") && strchr(":> ", name[strlen("down")]) != NULL) {
+        return parse_downtime(name + strlen("down"), scenario, ret);
     }
     ret->event = CAMPAIGN_EVENTS;
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         ret->event = strcmp(campaign_event_words.list[i], name) == 0 ? i : ret->event;
     }
-    if (strncmp(name, longer, strlen(longer)) != 0) {
+    if (!starts_with(name, "longer:")) {
         return ret->event < CAMPAIGN_EVENTS ? NULL : no_event(name);
     }
-    return cau_duration_read(sim_trim(name + strlen(longer)), false, &ret->limit) == 0
+    return cau_duration_read(sim_trim(name + strlen("longer:")), false, &ret->limit) == 0
                ? NULL
                : xasprintf("%s needs a duration with a unit, like longer:4h", name);
 }

@@ -1,8 +1,8 @@
 #include "sim/study/campaign/design.h"
 
-#include "core/util/alloc.h"
 #include "core/util/json.h"
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "core/util/units.h"
 #include "sim/world/chance.h"
 
@@ -26,18 +26,13 @@ static uint32_t levels_of(const struct campaign_factor *factor)
 
 static char *number_text(double value, bool duration, bool whole)
 {
-    char text[CAU_UNIT_MAX + 8], written[CAU_UNIT_MAX];
+    char written[CAU_UNIT_MAX];
     if (duration) {
-        int64_t ns = (int64_t)(round(value / MS) * MS);
-        snprintf(text, sizeof text, "\"%s\"", cau_duration_write(ns, written));
-    } else {
-        value = whole ? round(value) : value;
-        snprintf(text, sizeof text, "%.15g", value);
-        if (strtod(text, NULL) != value) {
-            snprintf(text, sizeof text, "%.17g", value);
-        }
+        return xasprintf("\"%s\"", cau_duration_write((int64_t)(round(value / MS) * MS), written));
     }
-    return xasprintf("%s", text);
+    value = whole ? round(value) : value;
+    snprintf(written, sizeof written, "%.15g", value);
+    return strtod(written, NULL) == value ? xstrdup(written) : xasprintf("%.17g", value);
 }
 
 static double within(double value, double from, double to)
@@ -59,7 +54,7 @@ static char *range_text(const struct campaign_factor *factor, double t)
 static char *level_text(const struct campaign_factor *factor, uint32_t level)
 {
     if (factor->value_count > 0) {
-        return xasprintf("%s", factor->values[level]);
+        return xstrdup(factor->values[level]);
     }
     if (factor->range.given) {
         return range_text(factor, (double)level / (factor->range.steps - 1));
@@ -72,7 +67,7 @@ static char *level_text(const struct campaign_factor *factor, uint32_t level)
 static char *place_text(const struct campaign_factor *factor, double u)
 {
     if (factor->value_count > 0) {
-        return xasprintf("%s", factor->values[(uint32_t)(u * factor->value_count)]);
+        return xstrdup(factor->values[(uint32_t)(u * factor->value_count)]);
     }
     if (!factor->range.given) {
         return number_text((double)sim_chance_quantile(&factor->distribution, u), true, false);
@@ -87,11 +82,8 @@ static char *place_text(const struct campaign_factor *factor, double u)
 char *design_shown(const char *json)
 {
     CAU_OWNED char *why = NULL;
-    cJSON *value = json_parse(json, strlen(json), &why);
-    bool is_text = value != NULL && json_kind(value) == JSON_STRING;
-    char *shown = xasprintf("%s", is_text ? value->valuestring : json);
-    cJSON_Delete(value);
-    return shown;
+    JSON_OWNED *value = json_parse(json, strlen(json), &why);
+    return xstrdup(cJSON_IsString(value) ? value->valuestring : json);
 }
 
 /* ---- points ---- */
@@ -119,54 +111,41 @@ static void latin_hypercube(struct design *design)
     }
 }
 
-static int sobol(struct design *design)
+static void sobol(struct design *design)
 {
     uint32_t factors = design->campaign->factor_count;
-    gsl_qrng *sequence = gsl_qrng_alloc(gsl_qrng_sobol, factors);
-    if (sequence == NULL) {
-        return -ENOMEM;
-    }
+    gsl_qrng *sequence = xcheck(gsl_qrng_alloc(gsl_qrng_sobol, factors));
     for (uint32_t i = 0; i < design->points; i++) {
         gsl_qrng_get(sequence, design->places + (size_t)i * factors);
     }
     gsl_qrng_free(sequence);
-    return 0;
-}
-
-static int by_text(const void *a, const void *b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
 /* The levels of a factor can be told apart in the results. */
 static int check_levels(const struct campaign *campaign, uint32_t f, char **reterr_why)
 {
-    uint32_t count = levels_of(&campaign->factors[f]);
-    CAU_OWNED char **levels = xcalloc(count, sizeof *levels);
-    int rc = 0;
-    for (uint32_t i = 0; i < count; i++) {
+    STRV levels = {0};
+    for (uint32_t i = 0; i < levels_of(&campaign->factors[f]); i++) {
         CAU_OWNED char *json = level_text(&campaign->factors[f], i);
-        levels[i] = design_shown(json);
+        CAU_OWNED char *shown = design_shown(json);
+        strv_add(&levels, shown);
     }
-    qsort(levels, count, sizeof *levels, by_text);
-    for (uint32_t i = 1; rc == 0 && i < count; i++) {
-        if (strcmp(levels[i - 1], levels[i]) == 0) {
+    strv_sort(&levels);
+    for (uint32_t i = 1; i < levels.count; i++) {
+        if (strcmp(levels.list[i - 1], levels.list[i]) == 0) {
             *reterr_why =
-                xasprintf("factors[%" PRIu32 "]: two levels are the same, %s", f, levels[i]);
-            rc = -EINVAL;
+                xasprintf("factors[%" PRIu32 "]: two levels are the same, %s", f, levels.list[i]);
+            return -EINVAL;
         }
     }
-    for (uint32_t i = 0; i < count; i++) {
-        free(levels[i]);
-    }
-    return rc;
+    return 0;
 }
 
 /* Names that are columns of the results already. */
 static bool is_taken(const char *name)
 {
     static const char *const own[] = {"cell", "policy", "seed", "run", "weather"};
-    for (size_t i = 0; i < sizeof own / sizeof own[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(own); i++) {
         if (strcmp(own[i], name) == 0) {
             return true;
         }
@@ -236,9 +215,10 @@ int design_init(struct design *design, const struct campaign *campaign, char **r
     design->places =
         xcalloc((size_t)design->points * campaign->factor_count, sizeof *design->places);
     if (campaign->design.kind == CAMPAIGN_SOBOL) {
-        return sobol(design);
+        sobol(design);
+    } else {
+        latin_hypercube(design);
     }
-    latin_hypercube(design);
     return 0;
 }
 
@@ -270,20 +250,13 @@ char *design_value(const struct design *design, uint32_t cell, uint32_t factor)
     return level_text(&campaign->factors[factor], point % levels_of(&campaign->factors[factor]));
 }
 
-static void free_values(const struct design *design, char **values)
-{
-    for (uint32_t f = 0; f < design->campaign->factor_count; f++) {
-        free(values[f]);
-    }
-    free(values);
-}
-
 /* One for each factor. */
-static char **values_of(const struct design *design, uint32_t cell)
+static struct strv values_of(const struct design *design, uint32_t cell)
 {
-    char **values = xcalloc(design->campaign->factor_count, sizeof *values);
+    struct strv values = {0};
     for (uint32_t f = 0; f < design->campaign->factor_count; f++) {
-        values[f] = design_value(design, cell, f);
+        CAU_OWNED char *value = design_value(design, cell, f);
+        strv_add(&values, value);
     }
     return values;
 }
@@ -303,18 +276,17 @@ char *design_name(const struct design *design, uint32_t cell)
 struct scenario *design_scenario(const struct design *design, uint32_t cell, char **reterr_why)
 {
     CAU_OWNED char *why = NULL;
-    char **values = values_of(design, cell);
+    STRV values = values_of(design, cell);
     struct scenario *scenario = NULL;
     struct rival_decider room;
     *reterr_why = NULL;
     if (design_decider(design, cell, &room, &why) != NULL) {
-        scenario = campaign_cell(design->campaign, design_policy(design, cell), values, &why);
+        scenario = campaign_cell(design->campaign, design_policy(design, cell), values.list, &why);
     }
-    if (scenario == NULL && why != NULL) {
+    if (scenario == NULL) {
         CAU_OWNED char *name = design_name(design, cell);
         *reterr_why = xasprintf("%s: %s", name, why);
     }
-    free_values(design, values);
     return scenario;
 }
 
@@ -383,7 +355,7 @@ static const struct probe *twin(struct probe *probes, uint32_t count)
 /* Options are the core's. */
 static bool is_read_by(const struct design *design, uint32_t policy, const char *path)
 {
-    bool option = strncmp(path, "policy", 6) == 0 && (path[6] == '.' || path[6] == '\0');
+    bool option = streq(path, "policy") || starts_with(path, "policy.");
     return !option || design->deciders[policy].rival == NULL;
 }
 
@@ -391,21 +363,19 @@ static bool is_read_by(const struct design *design, uint32_t policy, const char 
 static int add_scenarios(const struct design *design, uint32_t f, uint32_t policy, uint32_t cell,
                          struct probe *probes, uint32_t count)
 {
-    char **values = values_of(design, cell);
-    CAU_OWNED char *own = values[f];
-    int rc = 0;
-    for (uint32_t i = 0; rc == 0 && i < count; i++) {
+    STRV values = values_of(design, cell);
+    for (uint32_t i = 0; i < count; i++) {
         CAU_OWNED char *why = NULL;
-        values[f] = probes[i].value;
-        struct scenario *scenario = campaign_cell(design->campaign, policy, values, &why);
-        CAU_OWNED char *text = scenario == NULL ? NULL : scenario_write(scenario);
-        rc = text == NULL ? -EINVAL : 0;
-        probes[i].hash = text == NULL ? 0 : scenario_hash(probes[i].hash ^ SCENARIO_HASH, text);
+        cau_replace(&values.list[f], xstrdup(probes[i].value));
+        struct scenario *scenario = campaign_cell(design->campaign, policy, values.list, &why);
+        if (scenario == NULL) {
+            return -EINVAL;
+        }
+        CAU_OWNED char *text = scenario_write(scenario);
+        probes[i].hash = scenario_hash(probes[i].hash ^ SCENARIO_HASH, text);
         scenario_free(scenario);
     }
-    values[f] = NULL;
-    free_values(design, values);
-    return rc;
+    return 0;
 }
 
 /* Two values of a factor make the same scenarios of every policy, wherever the others stand. */
@@ -428,7 +398,7 @@ static const struct probe *same_scenarios(const struct design *design, uint32_t 
 static int check_effect(const struct design *design, uint32_t f, char **reterr_why)
 {
     const struct campaign_factor *factor = &design->campaign->factors[f];
-    struct probe *probes = NULL;
+    CAU_OWNED struct probe *probes = NULL;
     uint32_t count = make_probes(design, f, &probes);
     const struct probe *same = same_scenarios(design, f, probes, count);
     if (same != NULL && probes[0].hash == probes[count - 1].hash) {
@@ -442,7 +412,6 @@ static int check_effect(const struct design *design, uint32_t f, char **reterr_w
     for (uint32_t i = 0; i < count; i++) {
         free(probes[i].value);
     }
-    free(probes);
     return same != NULL ? -EINVAL : 0;
 }
 

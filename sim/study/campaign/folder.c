@@ -1,7 +1,6 @@
 #include "sim/study/campaign/folder.h"
 
 #include "core/driver/rundir.h"
-#include "core/util/alloc.h"
 #include "core/util/csv.h"
 #include "core/util/file.h"
 #include "core/util/json.h"
@@ -36,36 +35,31 @@ static void inputs_done(struct inputs *inputs)
 }
 
 /* Takes both texts over. */
-static int add_input(struct inputs *inputs, char *name, char *text, size_t size)
+static void add_input(struct inputs *inputs, char *name, char *text, size_t size)
 {
-    inputs->list[inputs->count++] = (struct input){name, text, size};
-    return name != NULL && text != NULL ? 0 : -ENOMEM;
+    *ARRAY_APPEND(inputs->list, inputs->count) = (struct input){name, text, size};
 }
 
 static int gather(struct inputs *inputs, const struct campaign *campaign, char **reterr_why)
 {
     CAU_OWNED char **profiles = xcalloc(campaign->policy_count, sizeof *profiles);
-    int rc = 0;
-    inputs->list = xcalloc(campaign->policy_count + 2, sizeof *inputs->list);
-    for (uint32_t i = 0; rc == 0 && i < campaign->policy_count; i++) {
+    for (uint32_t i = 0; i < campaign->policy_count; i++) {
         CAU_OWNED char *path = campaign_profile_path(campaign, i);
         size_t size = 0;
         if (path != NULL) {
             char *text = cau_read_file(path, &size, reterr_why);
+            if (text == NULL) {
+                return -EIO;
+            }
             profiles[i] = xasprintf("inputs/profile-%s", campaign->policies[i].name);
-            rc = add_input(inputs, profiles[i], text, size);
+            add_input(inputs, profiles[i], text, size);
         }
     }
-    if (rc == 0) {
-        char *scenario = xstrdup(campaign->scenario_text);
-        rc = add_input(inputs, xstrdup("inputs/scenario.json"), scenario,
-                       strlen(campaign->scenario_text));
-    }
-    if (rc == 0) {
-        char *plan = campaign_moved(campaign, "inputs/scenario.json", profiles);
-        rc = add_input(inputs, xstrdup("plan.json"), plan, plan == NULL ? 0 : strlen(plan));
-    }
-    return rc;
+    add_input(inputs, xstrdup("inputs/scenario.json"), xstrdup(campaign->scenario_text),
+              strlen(campaign->scenario_text));
+    char *plan = xcheck(campaign_moved(campaign, "inputs/scenario.json", profiles));
+    add_input(inputs, xstrdup("plan.json"), plan, strlen(plan));
+    return 0;
 }
 
 /* Making it would put another one in its place. */
@@ -80,14 +74,11 @@ static bool is_where_we_are(const char *path)
 static char *member_that_differs(const char *one, const char *other)
 {
     CAU_OWNED char *why = NULL;
-    cJSON *a = json_parse(one, strlen(one), &why);
-    cJSON *b = a == NULL ? NULL : json_parse(other, strlen(other), &why);
-    const cJSON *m = b == NULL ? NULL : json_first_difference(a, b);
-    m = m == NULL && b != NULL ? json_first_difference(b, a) : m;
-    char *ret = xasprintf("%s%s", m == NULL ? "" : " in ", m == NULL ? "" : m->string);
-    cJSON_Delete(a);
-    cJSON_Delete(b);
-    return ret;
+    JSON_OWNED *a = json_parse(one, strlen(one), &why);
+    JSON_OWNED *b = a == NULL ? NULL : json_parse(other, strlen(other), &why);
+    const cJSON *m = json_first_difference(a, b);
+    m = m == NULL ? json_first_difference(b, a) : m;
+    return m == NULL ? xstrdup("") : xasprintf(" in %s", m->string);
 }
 
 static int compare(const char *path, const struct inputs *inputs, char **reterr_why)
@@ -301,7 +292,7 @@ void folder_columns(void)
         {"run", "", "number of the run in its cell"},
         {"weather", "", "ID of the random conditions: the same ID and seed give the same faults"},
     };
-    for (size_t i = 0; i < sizeof own / sizeof own[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(own); i++) {
         printf("%-21s %-8s %s\n", own[i][0], own[i][1], own[i][2]);
     }
     for (size_t i = 0; i < RESULT_COLUMNS; i++) {

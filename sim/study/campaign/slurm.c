@@ -4,13 +4,12 @@
 
 #include "core/util/file.h"
 #include "core/util/owned.h"
-#include "sim/study/child.h"
+#include "core/util/process.h"
 
 #include <errno.h>
 #include <poll.h>
 #include <stdbool.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 static const char script[] =
@@ -25,7 +24,7 @@ static void cancel(const char *id)
 {
     const char *const argv[] = {"scancel", id, NULL};
     if (*id != '\0') {
-        sim_child_run(argv, false, NULL);
+        process_run(&(struct process){.argv = argv, .out = PROCESS_DEV_NULL});
     }
 }
 
@@ -57,17 +56,16 @@ static int attend(const struct slurm_job *job, pid_t pid, int output, char id[64
 
 static int submit(const struct slurm_job *job, const char *const *argv, char **reterr_why)
 {
-    pid_t pid = 0;
     int output = -1;
     char id[64] = "";
-    int rc = sim_child_start(argv, false, &pid, &output);
-    if (rc != 0) {
-        *reterr_why = xasprintf("sbatch: %s", strerror(-rc));
-        return rc;
+    pid_t pid = process_open(&(struct process){.argv = argv}, &output);
+    if (pid < 0) {
+        *reterr_why = xasprintf("sbatch: %s", strerror(-pid));
+        return pid;
     }
-    rc = attend(job, pid, output, id);
+    int rc = attend(job, pid, output, id);
     close(output);
-    if (sim_child_wait(pid) != 0 && rc == 0) {
+    if (process_wait(pid) != 0 && rc == 0) {
         id[strcspn(id, ";\n")] = '\0';
         *reterr_why = *id == '\0' ? xasprintf("sbatch: the job was refused")
                                   : xasprintf("a task of job %s has failed; see %s/parts/*.log", id,
@@ -80,7 +78,8 @@ static int submit(const struct slurm_job *job, const char *const *argv, char **r
 int slurm_check(char **reterr_why)
 {
     static const char *const argv[] = {"sinfo", "--noheader", NULL};
-    int rc = sim_child_run(argv, true, NULL);
+    int rc = process_run(
+        &(struct process){.argv = argv, .out = PROCESS_DEV_NULL, .err = PROCESS_DEV_NULL});
     if (rc < 0) {
         *reterr_why = xasprintf("--scheduler slurm: sinfo, a command of Slurm, cannot be run: "
                                 "%s",
@@ -100,26 +99,26 @@ int slurm_run(const struct slurm_job *job, char **reterr_why)
     CAU_OWNED char *folder = xasprintf("%s/parts", job->out);
     CAU_OWNED char *path = xasprintf("%s/task.sh", folder);
     CAU_OWNED char *program = cau_beside("caucus");
+    if (program == NULL) {
+        *reterr_why = xasprintf("cannot find the program caucus: %s", strerror(errno));
+        return -ENOENT;
+    }
     CAU_OWNED char *parts = xasprintf("%u", job->parts);
     CAU_OWNED char *array = xasprintf("--array=1-%u", job->parts);
     CAU_OWNED char *log = xasprintf("--output=%s/%%a.log", folder);
     const char *const head[] = {"sbatch", "--wait", "--parsable", "--job-name=caucus",
                                 array,    log,      path,         job->out,
                                 parts,    program};
-    size_t head_count = sizeof head / sizeof head[0], count = 0;
+    size_t head_count = ARRAY_SIZE(head), count = 0;
     while (job->arguments[count] != NULL) {
         count++;
     }
     CAU_OWNED const char **argv = xcalloc(head_count + count + 1, sizeof *argv);
     *reterr_why = NULL;
-    if (program == NULL || argv == NULL) {
-        return -ENOMEM;
-    }
     memcpy(argv, head, sizeof head);
     memcpy(argv + head_count, job->arguments, count * sizeof *argv);
-    int rc = mkdir(folder, 0777) != 0 && errno != EEXIST
-                 ? -errno
-                 : cau_file_replace(path, 0755, script, strlen(script));
+    int rc = cau_make_dirs(folder, 0777);
+    rc = rc < 0 ? rc : cau_file_replace(path, 0755, script, strlen(script));
     if (rc < 0) {
         *reterr_why = xasprintf("%s: %s", path, strerror(-rc));
         return rc;

@@ -2,7 +2,6 @@
  * share, which a network's file system has not. */
 #include "sim/study/campaign/store.h"
 
-#include "core/util/alloc.h"
 #include "core/util/owned.h"
 
 #include <errno.h>
@@ -81,7 +80,7 @@ static int prepare_insert(struct store *store, char **reterr_why)
 struct store *store_open(const char *path, char **reterr_why)
 {
     struct store *store = xcalloc(1, sizeof *store);
-    store->path = xasprintf("%s", path);
+    store->path = xstrdup(path);
     *reterr_why = NULL;
     int rc = sqlite3_open(path, &store->db) == SQLITE_OK ? 0 : fail(store, reterr_why);
     if (rc == 0) {
@@ -265,14 +264,9 @@ int store_merge(struct store *store, const char *path, char **reterr_why)
     if (rc == 0) {
         rc = execute(store, "INSERT OR IGNORE INTO runs SELECT * FROM other.runs", reterr_why);
     }
-    char *why = NULL;
-    int end = execute(store, "DETACH other", &why);
-    if (rc == 0 && end != 0) {
-        *reterr_why = why;
-        return end;
-    }
-    free(why);
-    return rc;
+    CAU_OWNED char *ignored = NULL; /* the first failure counts */
+    int end = execute(store, "DETACH other", rc == 0 ? reterr_why : &ignored);
+    return rc == 0 ? end : rc;
 }
 
 int store_set(struct store *store, const char *name, const char *value, char **reterr_why)
@@ -291,7 +285,8 @@ int store_set(struct store *store, const char *name, const char *value, char **r
 char *store_word(struct store *store, const char *name)
 {
     sqlite3_stmt *select = NULL;
-    char *why = NULL, *ret = NULL;
+    CAU_OWNED char *why = NULL;
+    char *ret = NULL;
     if (prepare(store, "SELECT value FROM words WHERE name = ?", &select, &why) == 0) {
         sqlite3_bind_text(select, 1, name, -1, SQLITE_STATIC);
         int step = sqlite3_step(select);
@@ -301,7 +296,6 @@ char *store_word(struct store *store, const char *name)
             ret = xstrdup("");
         }
     }
-    free(why);
     sqlite3_finalize(select);
     return ret;
 }

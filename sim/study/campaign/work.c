@@ -3,16 +3,13 @@
  * rule says depends on these runs alone, so that it is the same however the work was shared. */
 #include "sim/study/campaign/work.h"
 
-#include "core/util/alloc.h"
-#include "core/util/text.h"
+#include "core/util/owned.h"
 #include "core/util/units.h"
 #include "sim/study/stats/stats.h"
 
 #include <errno.h>
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define BLOCK      64u /* runs */
 #define KEEP_NS    INT64_C(100000000)
@@ -254,33 +251,28 @@ static int take_had(void *ctx, uint32_t index, uint64_t run, const struct result
     return 0;
 }
 
-static int begin(struct state *state, char **reterr_why)
+/* Finds what is there already; `state` is done with by end_state in any case. */
+static int begin_state(struct state *state, const struct work *work, struct work_end *ret,
+                       char **reterr_why)
 {
-    const struct campaign *campaign = state->campaign;
-    int rc = store_each(state->work->store, STORE_ALL, take_had, state, reterr_why);
+    const struct campaign *campaign = work->design->campaign;
+    *ret = (struct work_end){0};
+    *reterr_why = NULL;
+    *state = (struct state){.work = work, .campaign = campaign, .end = ret};
+    state->cells = xcalloc(work->design->cells, sizeof *state->cells);
+    int rc = store_each(work->store, STORE_ALL, take_had, state, reterr_why);
     uint32_t first = campaign->runs;
     if (rc == -EINVAL) {
-        *reterr_why = xasprintf("the results contain runs that are not in this plan");
+        cau_replace(reterr_why, xstrdup("the results contain runs that are not in this plan"));
     }
     if (by_cells(state) && campaign->until.least_runs < first) {
         first = campaign->until.least_runs;
     }
-    for (uint32_t i = 0; rc == 0 && i < state->work->design->cells; i++) {
+    for (uint32_t i = 0; rc == 0 && i < work->design->cells; i++) {
         aim(state, i, first);
         rc = settle(state, i, reterr_why);
     }
     return rc;
-}
-
-/* What is there already; `state` is done with by end_state in any case. */
-static int begin_state(struct state *state, const struct work *work, struct work_end *ret,
-                       char **reterr_why)
-{
-    *ret = (struct work_end){0};
-    *reterr_why = NULL;
-    *state = (struct state){.work = work, .campaign = work->design->campaign, .end = ret};
-    state->cells = xcalloc(work->design->cells, sizeof *state->cells);
-    return begin(state, reterr_why);
 }
 
 static void end_state(struct state *state)
@@ -294,39 +286,32 @@ static void end_state(struct state *state)
 int work_missing(const struct work *work, struct work_end *ret, uint64_t *ret_missing,
                  char **reterr_why)
 {
-    struct state state;
+    CAU_AT_END(end_state) struct state state;
     int rc = begin_state(&state, work, ret, reterr_why);
     *ret_missing = 0;
     for (uint32_t i = 0; rc == 0 && i < work->design->cells; i++) {
         *ret_missing += state.cells[i].enough ? 0u : state.cells[i].here - state.cells[i].in;
     }
-    end_state(&state);
     return rc;
 }
 
 int work_run(const struct work *work, struct work_end *ret, char **reterr_why)
 {
-    struct state state;
+    CAU_AT_END(end_state) struct state state;
     int rc = begin_state(&state, work, ret, reterr_why);
-    if (rc == 0) {
-        const struct sim_sample sample = {.ctx = &state,
-                                          .engine = campaign_engine(state.campaign),
-                                          .seed = state.campaign->seed,
-                                          .jobs = work->jobs,
-                                          .stop = work->stop,
-                                          .next = next,
-                                          .open = open_cell,
-                                          .took = took};
-        rc = sim_sample_run(&sample, reterr_why);
-        char *why = NULL;
-        int kept = store_keep(work->store, &why);
-        if (rc >= 0 && kept != 0) {
-            rc = kept;
-            *reterr_why = why;
-        } else {
-            free(why);
-        }
+    if (rc != 0) {
+        return rc;
     }
-    end_state(&state);
-    return rc;
+    const struct sim_sample sample = {.ctx = &state,
+                                      .engine = campaign_engine(state.campaign),
+                                      .seed = state.campaign->seed,
+                                      .jobs = work->jobs,
+                                      .stop = work->stop,
+                                      .next = next,
+                                      .open = open_cell,
+                                      .took = took};
+    rc = sim_sample_run(&sample, reterr_why);
+    CAU_OWNED char *ignored = NULL; /* the first failure counts */
+    int kept = store_keep(work->store, rc >= 0 ? reterr_why : &ignored);
+    return rc >= 0 && kept != 0 ? kept : rc;
 }

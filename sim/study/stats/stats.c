@@ -1,8 +1,7 @@
 #include "sim/study/stats/stats.h"
 
-#include "core/util/alloc.h"
+#include "core/util/owned.h"
 
-#include <errno.h>
 #include <gsl/gsl_cdf.h>
 #include <gsl/gsl_rng.h>
 #include <math.h>
@@ -137,24 +136,20 @@ static void ranked_done(struct ranked *ranked)
     free(ranked->drawn);
 }
 
-static int rank_all(struct ranked *ret, const double *values, uint64_t count)
+static struct ranked rank_all(const double *values, uint64_t count)
 {
-    struct given *all = xcalloc(count, sizeof *all);
-    *ret = (struct ranked){xcalloc(count, sizeof *ret->values), xcalloc(count, sizeof *ret->places),
-                           xcalloc(count, sizeof *ret->drawn)};
-    bool there = all != NULL && ret->values != NULL && ret->places != NULL && ret->drawn != NULL;
-    for (uint64_t i = 0; there && i < count; i++) {
+    CAU_OWNED struct given *all = xcalloc(count, sizeof *all);
+    struct ranked ret = {xcalloc(count, sizeof *ret.values), xcalloc(count, sizeof *ret.places),
+                         xcalloc(count, sizeof *ret.drawn)};
+    for (uint64_t i = 0; i < count; i++) {
         all[i] = (struct given){values[i], (uint32_t)i};
     }
-    if (there) {
-        qsort(all, count, sizeof *all, rising_given);
+    qsort(all, count, sizeof *all, rising_given);
+    for (uint64_t i = 0; i < count; i++) {
+        ret.values[i] = all[i].value;
+        ret.places[all[i].from] = (uint32_t)i;
     }
-    for (uint64_t i = 0; there && i < count; i++) {
-        ret->values[i] = all[i].value;
-        ret->places[all[i].from] = (uint32_t)i;
-    }
-    free(all);
-    return there ? 0 : -ENOMEM;
+    return ret;
 }
 
 /* The quantile of what was drawn has `above` of it above; forgets what was drawn. */
@@ -192,30 +187,21 @@ static struct stats_interval percentiles(double value, double *values, double co
                                    values[(size_t)ceil((1 - a) * (RESAMPLES - 1))]};
 }
 
-int stats_paired_quantiles(const double *first, const double *second, uint64_t count, double q,
-                           double confidence, struct stats_interval *ret_difference,
-                           struct stats_interval *ret_ratio)
+void stats_paired_quantiles(const double *first, const double *second, uint64_t count, double q,
+                            double confidence, struct stats_interval *ret_difference,
+                            struct stats_interval *ret_ratio)
 {
-    gsl_rng *rng = gsl_rng_alloc(gsl_rng_mt19937);
-    double *drawn = xcalloc(2 * RESAMPLES, sizeof *drawn);
-    struct ranked a = {0}, b = {0};
-    int rc = rng == NULL || drawn == NULL ? -ENOMEM : rank_all(&a, first, count);
-    rc = rc == 0 ? rank_all(&b, second, count) : rc;
-    if (rc == 0) {
-        uint64_t place = (uint64_t)ceil(q * (double)count); /* as stats_quantile_ranks() has it */
-        place = place > 0 ? place - 1 : 0;
-        gsl_rng_set(rng, 1);
-        resample(rng, &a, &b, count, count - 1 - place, drawn, drawn + RESAMPLES);
-        *ret_difference = percentiles(a.values[place] - b.values[place], drawn, confidence);
-        *ret_ratio = percentiles(a.values[place] / b.values[place], drawn + RESAMPLES, confidence);
-    }
-    if (rng != NULL) {
-        gsl_rng_free(rng);
-    }
-    ranked_done(&a);
-    ranked_done(&b);
-    free(drawn);
-    return rc;
+    gsl_rng *rng = xcheck(gsl_rng_alloc(gsl_rng_mt19937));
+    CAU_OWNED double *drawn = xcalloc(2 * RESAMPLES, sizeof *drawn);
+    CAU_AT_END(ranked_done) struct ranked a = rank_all(first, count);
+    CAU_AT_END(ranked_done) struct ranked b = rank_all(second, count);
+    uint64_t place = (uint64_t)ceil(q * (double)count); /* as stats_quantile_ranks() has it */
+    place = place > 0 ? place - 1 : 0;
+    gsl_rng_set(rng, 1);
+    resample(rng, &a, &b, count, count - 1 - place, drawn, drawn + RESAMPLES);
+    *ret_difference = percentiles(a.values[place] - b.values[place], drawn, confidence);
+    *ret_ratio = percentiles(a.values[place] / b.values[place], drawn + RESAMPLES, confidence);
+    gsl_rng_free(rng);
 }
 
 struct stats_interval stats_paired_proportions(uint64_t only_first, uint64_t only_second,
@@ -243,10 +229,7 @@ static double rank_of(const double *values, size_t count, size_t which, size_t *
 double stats_kruskal_wallis(const double *values, const size_t *groups, size_t count,
                             size_t group_count)
 {
-    double *sums = xcalloc(2 * group_count + 1, sizeof *sums);
-    if (sums == NULL) {
-        return NAN;
-    }
+    CAU_OWNED double *sums = xcalloc(2 * group_count, sizeof *sums);
     double *sizes = sums + group_count, n = (double)count, between = 0, ties = 0, used = 0;
     for (size_t i = 0; i < count; i++) {
         size_t alike;
@@ -258,7 +241,6 @@ double stats_kruskal_wallis(const double *values, const size_t *groups, size_t c
         between += sizes[g] > 0 ? sums[g] * sums[g] / sizes[g] : 0;
         used += sizes[g] > 0;
     }
-    free(sums);
     double scale = n * (n + 1) / 12 * (1 - ties / (n * n * n - n));
     return used < 2 || !(scale > 0) ? 1 : gsl_cdf_chisq_Q(between / scale, used - 1);
 }

@@ -37,12 +37,12 @@ struct stats_interval stats_mean(const double *values, uint64_t count, double co
 
 /* The difference of two quantiles of paired values, first minus second, and its ratio to the
  * second, by resampling the pairs (the bootstrap's percentiles, always the same draws). Sorts
- * nothing of the caller's. -ENOMEM, or 0. `count` is at least 2.
+ * nothing of the caller's. `count` is at least 2.
  * Values may be INFINITY; where both quantiles are, the difference is NAN, and counts as INFINITY
  * for the interval. */
-int stats_paired_quantiles(const double *first, const double *second, uint64_t count, double q,
-                           double confidence, struct stats_interval *ret_difference,
-                           struct stats_interval *ret_ratio);
+void stats_paired_quantiles(const double *first, const double *second, uint64_t count, double q,
+                            double confidence, struct stats_interval *ret_difference,
+                            struct stats_interval *ret_ratio);
 
 /* The difference of two proportions of paired runs, of which `only_first` had it under the first
  * policy only and `only_second` under the second only: first minus second, after Newcombe and Wald
@@ -52,7 +52,7 @@ struct stats_interval stats_paired_proportions(uint64_t only_first, uint64_t onl
 
 /* The probability that groups of values from one distribution differ by rank as much as these do or
  * more, after Kruskal and Wallis. groups[i] in 0..group_count - 1; values may be INFINITY and
- * alike. 1 where less than two groups have values, or all values are alike; NAN without memory. */
+ * alike. 1 where less than two groups have values, or all values are alike. */
 double stats_kruskal_wallis(const double *values, const size_t *groups, size_t count,
                             size_t group_count);
 

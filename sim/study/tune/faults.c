@@ -2,7 +2,6 @@
  * at the first new loss, and searches the present policy only for faults that cost something. */
 #include "sim/study/tune/faults.h"
 
-#include "core/util/alloc.h"
 #include "core/util/owned.h"
 #include "sim/study/verify/describe.h"
 
@@ -108,8 +107,7 @@ static bool is_known(struct tune_faults *faults, const struct verify_fault *faul
         uint64_t number = faults->next[index]++;
         const struct verify_fault *other = fault_of(space, number);
         struct verify_placement placement;
-        if (other->kind == fault->kind && other->target == fault->target &&
-            other->detail == fault->detail && find(space, number, stride, &placement)) {
+        if (verify_is_same_fault(other, fault) && find(space, number, stride, &placement)) {
             run(space, &placement, PRESENT_SLACK, known);
         }
     }
@@ -143,7 +141,7 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
     faults->about_quorum = losses[quorum] > NO_LOSS && !faults->defect;
     cau_text_say(&text, " if ");
     verify_describe_faults(&text, scenario, &(struct verify_result){.placement = *placement});
-    return xasprintf("%s", text.data);
+    return cau_text_take(&text);
 }
 
 static char *check_timing(struct tune_faults *faults, const struct scenario *candidate,

@@ -1,7 +1,6 @@
 /* See limit.h. */
 #include "sim/study/tune/limit.h"
 
-#include "core/util/alloc.h"
 #include "core/util/owned.h"
 
 #include <math.h>
@@ -188,6 +187,6 @@ struct stats_interval tune_ratio_interval(struct tune_sample a, struct tune_samp
     CAU_OWNED double *first = minutes_of(a);
     CAU_OWNED double *second = minutes_of(b);
     uint32_t runs = tune_first(a, b.runs).runs;
-    return stats_paired_quantiles(first, second, runs, q, CONFIDENCE, &more, &ratio) == 0 ? ratio
-                                                                                          : unknown;
+    stats_paired_quantiles(first, second, runs, q, CONFIDENCE, &more, &ratio);
+    return ratio;
 }

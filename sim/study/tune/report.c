@@ -429,10 +429,10 @@ char *tune_profile(const struct tune *tune)
     struct scenario *scenario =
         tune_candidate_scenario(tune->space, &tune->trials[tune->best].candidate, &why);
     struct cau_options defaults;
-    if (scenario == NULL || cau_options_init(&defaults) < 0) {
-        scenario_free(scenario);
+    if (scenario == NULL) {
         return NULL;
     }
+    cau_options_init(&defaults);
     struct cau_options *options = &scenario->options;
     /* The profile sets max_failed_nodes, and max_lost_nodes follows unless it is set as well. */
     defaults.policy.max_lost_nodes = options->policy.max_failed_nodes;

@@ -12,7 +12,7 @@ void tune_append_report(struct cau_text *text, const struct tune *tune, const ch
 void tune_append_candidates(struct cau_text *text, const struct tune *tune);
 
 /* The whole recommended policy as a profile: every option that is not at its default. Malloc'd;
- * NULL: out of memory. */
+ * NULL: its scenario cannot be read. */
 char *tune_profile(const struct tune *tune);
 
 #endif

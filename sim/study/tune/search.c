@@ -7,7 +7,6 @@
 #include "sim/study/tune/search.h"
 
 #include "core/cli/run_count.h"
-#include "core/util/alloc.h"
 #include "core/util/owned.h"
 #include "sim/study/sample.h"
 
@@ -100,11 +99,8 @@ static bool simulate(struct tune *tune, uint32_t index, enum tune_phase phase, u
                                    .next = next_task,
                                    .open = open_cell,
                                    .took = store_row};
-    CAU_OWNED struct result *old = sample->rows;
-    sample->rows = xcalloc(runs, sizeof *old);
-    if (old != NULL) {
-        memcpy(sample->rows, old, sample->runs * sizeof *old);
-    }
+    sample->rows = xreallocarray(sample->rows, runs, sizeof *sample->rows);
+    memset(sample->rows + sample->runs, 0, (runs - sample->runs) * sizeof *sample->rows);
     int rc = sim_sample_run(&how, &tune->why);
     tune->rc = tune->rc != 0 ? tune->rc : rc;
     sample->runs = runs;
@@ -307,7 +303,7 @@ static uint32_t contest(struct tune *tune, uint32_t winner)
 static uint32_t climb(struct tune *tune, uint32_t winner)
 {
     static const double steps[] = {0.15, 0.05};
-    for (size_t i = 0; i < sizeof steps / sizeof steps[0];) {
+    for (size_t i = 0; i < ARRAY_SIZE(steps);) {
         add_neighbours(tune, winner, steps[i]);
         uint32_t next = contest(tune, winner);
         i += next == winner;
@@ -323,7 +319,7 @@ static char *reason_to_keep(struct tune *tune, uint32_t simpler)
     if (simpler == 0 || !challenge(tune, simpler, tune->best, 1 + TUNE_NOTICEABLE)) {
         double ratio = tune_ratio(sample_of(tune, simpler), best, tune->quantile);
         const char *rejected = tune->trials[simpler].rejected;
-        return rejected != NULL  ? xasprintf("%s", rejected)
+        return rejected != NULL  ? xstrdup(rejected)
                : isfinite(ratio) ? xasprintf("runs take %.0f %% longer", 100 * (ratio - 1))
                                  : xasprintf("too many runs are aborted");
     }
@@ -354,7 +350,7 @@ static bool simplify(struct tune *tune, bool stepwise)
         if (stepwise && tune->reasons[k] == NULL) {
             test(tune, simpler);
             const char *rejected = tune->trials[simpler].rejected;
-            tune->reasons[k] = rejected != NULL ? xasprintf("%s", rejected) : NULL;
+            tune->reasons[k] = rejected != NULL ? xstrdup(rejected) : NULL;
         }
         simplest = tune->reasons[k] == NULL ? simpler : simplest;
     }

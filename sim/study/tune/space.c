@@ -87,18 +87,15 @@ static void add_node_order(struct tune_space *space, enum node_order order)
         nodes[at] = node;
     }
     for (uint32_t i = 0; i < scenario->node_count; i++) {
-        cau_text_printf(&text, "%s%s", i > 0 ? "," : "", scenario->nodes[nodes[i]].name);
+        cau_text_item(&text, ",", "%s", scenario->nodes[nodes[i]].name);
     }
-    tune_space_add_choice(space, "node_order", xasprintf("%s", text.data));
+    tune_space_add_choice(space, "node_order", cau_text_take(&text));
 }
 
 void tune_space_init(struct tune_space *space, const struct scenario *base)
 {
     double nodes = base->node_count, at_once = sim_room(base);
     *space = (struct tune_space){.base = base, .text = scenario_write(base)};
-    if (space->text == NULL) {
-        abort(); /* out of memory */
-    }
     add(space, "max_failed_nodes", 0, nodes - 1, false);
     add(space, "max_retries_per_node", 0, 6, false);
     add(space, "suspend_retries_per_node", 0, 6, false);

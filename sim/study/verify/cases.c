@@ -1,7 +1,6 @@
 /* See cases.h. The replays run in the pool, because a defect may crash them. */
 #include "sim/study/verify/cases.h"
 
-#include "core/util/alloc.h"
 #include "core/util/owned.h"
 #include "scenarios/format/write.h"
 #include "sim/study/pool.h"
@@ -128,8 +127,8 @@ uint32_t verify_worst_singles(const struct verify_cases *cases, const struct ver
 char *verify_case_write(const struct verify_space *space, const struct verify_case *one,
                         const char *name, const char *note)
 {
-    CAU_OWNED char *own_name = xmemdup(name, strlen(name) + 1, 1);
-    CAU_OWNED char *own_note = xmemdup(note, strlen(note) + 1, 1);
+    CAU_OWNED char *own_name = xstrdup(name);
+    CAU_OWNED char *own_note = xstrdup(note);
     struct verify_variant variant;
     struct scenario *scenario = &variant.scenario;
     const char *why = NULL;
@@ -255,8 +254,7 @@ static bool replay_text(const struct verify_search *search, struct verify_case *
                         char **reterr_why)
 {
     CAU_OWNED char *text = verify_case_write(search->space, one, "case", "");
-    struct scenario *scenario =
-        text != NULL ? scenario_read(text, strlen(text), NULL, reterr_why) : NULL;
+    struct scenario *scenario = scenario_read(text, strlen(text), NULL, reterr_why);
     struct verify_measures measures;
     struct verify_trial trial;
     bool begun =
@@ -294,7 +292,7 @@ static bool make(void *ctx, uint32_t cell, uint64_t run, void *row)
     if (replayed) {
         *(struct verify_case *)row = one;
     } else {
-        snprintf(row, sizeof one, "a case cannot be replayed: %s", why != NULL ? why : "no memory");
+        snprintf(row, sizeof one, "a case cannot be replayed: %s", why);
     }
     return replayed;
 }

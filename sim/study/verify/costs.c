@@ -7,9 +7,7 @@ struct verify_fault_cost *verify_costs_find(const struct verify_costs *costs,
                                             const struct verify_fault *fault)
 {
     for (uint32_t i = 0; i < costs->count; i++) {
-        const struct verify_fault *other = &costs->list[i].fault;
-        if (other->kind == fault->kind && other->target == fault->target &&
-            other->detail == fault->detail) {
+        if (verify_is_same_fault(&costs->list[i].fault, fault)) {
             return &costs->list[i];
         }
     }

@@ -36,16 +36,10 @@ const struct verify_kind_info verify_kinds[VERIFY_KINDS] = {
 };
 
 struct builder {
-    struct verify_catalog *catalog; /* its faults are only counted while it has no array */
+    struct verify_catalog *catalog;
     const struct scenario *scenario;
     uint32_t kinds;
 };
-
-static int rising(const void *a, const void *b)
-{
-    cau_msec x = *(const cau_msec *)a, y = *(const cau_msec *)b;
-    return (x > y) - (x < y);
-}
 
 /* A quarter longer than each timeout, in whole minutes. One duration serves all timeouts that it
  * exceeds by half a minute. */
@@ -54,10 +48,10 @@ static void choose_durations(struct verify_catalog *catalog, const struct scenar
     const struct cau_policy *policy = &scenario->coordinators[0].options.policy;
     cau_msec timeouts[] = {CAU_LOST_GRACE_MS, policy->reboot_timeout_ms, policy->quorum_wait_ms,
                            policy->recover_limit_ms, CAU_LOCK_EXPIRY_MS};
-    size_t count = sizeof timeouts / sizeof timeouts[0];
+    size_t count = ARRAY_SIZE(timeouts);
     sim_nsec last = SHORT;
 
-    qsort(timeouts, count, sizeof timeouts[0], rising);
+    sim_sort_times(timeouts, count);
     catalog->durations[catalog->duration_count++] = last;
     for (size_t i = 0; i < count && timeouts[i] != CAU_NEVER; i++) {
         sim_nsec timeout = timeouts[i] * MSEC;
@@ -79,14 +73,12 @@ static void add(const struct builder *builder, enum verify_kind kind, uint32_t t
     if (!(builder->kinds >> kind & 1)) {
         return;
     }
-    if (catalog->faults != NULL) {
-        catalog->faults[catalog->count] = (struct verify_fault){.when = {.node = CAU_NO_NODE},
-                                                                .lasts = lasts,
-                                                                .target = target,
-                                                                .detail = detail,
-                                                                .kind = (uint8_t)kind};
-    }
-    catalog->count++;
+    *ARRAY_APPEND(catalog->faults, catalog->count) =
+        (struct verify_fault){.when = {.node = CAU_NO_NODE},
+                              .lasts = lasts,
+                              .target = target,
+                              .detail = detail,
+                              .kind = (uint8_t)kind};
     catalog->kinds |= 1u << kind;
 }
 
@@ -205,10 +197,6 @@ void verify_catalog_init(struct verify_catalog *ret, const struct scenario *scen
     }
     ret->durations[ret->duration_count++] = SIM_NEVER;
 
-    add_timeless(&builder);
-    add_timed(&builder);
-    ret->faults = xcalloc(ret->count, sizeof *ret->faults);
-    ret->count = 0;
     add_timeless(&builder);
     ret->timeless = ret->count;
     add_timed(&builder);

@@ -69,6 +69,12 @@ struct verify_fault {
     uint8_t kind; /* enum verify_kind */
 };
 
+/* Whatever their moments and durations are. */
+static inline bool verify_is_same_fault(const struct verify_fault *a, const struct verify_fault *b)
+{
+    return a->kind == b->kind && a->target == b->target && a->detail == b->detail;
+}
+
 /* The faults of one run, in the order of their times. */
 struct verify_placement {
     struct verify_fault faults[VERIFY_FAULTS_MAX];

@@ -141,8 +141,7 @@ void verify_moments_record(struct verify_moments *moments, sim_nsec now,
     moments->minor = 0;
     mark(moments, just_after(now), VERIFY_COARSE_MOMENT);
     if (changed && moments->count > 0) {
-        moments->steps = array_grow(moments->steps, moments->step_count, sizeof *moments->steps);
-        moments->steps[moments->step_count++] =
+        *ARRAY_APPEND(moments->steps, moments->step_count) =
             (struct verify_step){moments->count - 1, record->node, state};
     }
 }

@@ -1,14 +1,10 @@
 /* See requirement.h. */
-#define _GNU_SOURCE 1
 #include "sim/study/verify/requirement.h"
 
-#include "core/util/alloc.h"
 #include "core/util/owned.h"
-#include "core/util/text.h"
 #include "core/util/units.h"
 #include "sim/study/requirement.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -91,7 +87,7 @@ static char *parse_comparison(char *text, const struct scenario *scenario,
 bool verify_requirement_parse(const char *text, const struct scenario *scenario,
                               struct verify_requirement *ret, char **reterr_why)
 {
-    CAU_OWNED char *copy = xmemdup(text, strlen(text) + 1, 1);
+    CAU_OWNED char *copy = xstrdup(text);
     char *rest = sim_trim(copy);
     *ret = (struct verify_requirement){.text = text, .service = VERIFY_ANY_SERVICE};
     if (strcasecmp(rest, "quorum") == 0 || strcasecmp(rest, "quorum survives any one fault") == 0) {

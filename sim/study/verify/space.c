@@ -4,7 +4,6 @@
 #include "core/util/alloc.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 static uint32_t timed_count(const struct verify_space *space)
 {
@@ -21,8 +20,7 @@ static uint32_t first_timeless(const struct verify_space *space,
                                const struct verify_placement *placement)
 {
     for (uint32_t i = 0; placement->count > 0 && i < space->catalog.timeless; i++) {
-        const struct verify_fault *a = &space->catalog.faults[i], *b = last_of(placement);
-        if (a->kind == b->kind && a->target == b->target && a->detail == b->detail) {
+        if (verify_is_same_fault(&space->catalog.faults[i], last_of(placement))) {
             return i + 1;
         }
     }
