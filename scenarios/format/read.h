@@ -91,8 +91,6 @@ void scn_check_keys(struct scn_reader *reader, const struct scn_at *at,
 void scn_check_table_keys(struct scn_reader *reader, const struct scn_at *at,
                           const struct scn_table *table, bool count);
 
-#define scn_alloc(reader, count, size) xcalloc(count, size) /* only campaign.c still uses it */
-
 /* An empty index for so many names. */
 struct scn_index scn_index_new(uint32_t capacity);
 /* The number of the name: `next` if it is new, and then it is borrowed. */

@@ -132,8 +132,8 @@ static void apply_setting(struct scn_reader *reader, const char *setting,
 {
     struct scn_at top = {0}, policy = {.parent = &top, .key = "policy"};
     bool placed = starts_with(setting, "policy.");
-    const char *begin = placed ? skip_prefix(setting, "policy.") : setting,
-               *equals = strchr(begin, '=');
+    const char *begin = placed ? skip_prefix(setting, "policy.") : setting;
+    const char *equals = strchr(begin, '=');
     const struct cau_option *option;
     char name[64] = "", *why = NULL;
 

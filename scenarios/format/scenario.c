@@ -188,12 +188,11 @@ void sim_sort_times(int64_t *times, size_t count)
     qsort(times, count, sizeof *times, rising);
 }
 
-int scenario_set_values(struct scenario *scenario, struct scenario_dist *dist,
-                        const sim_nsec *values, uint32_t count)
+void scenario_set_values(struct scenario *scenario, struct scenario_dist *dist,
+                         const sim_nsec *values, uint32_t count)
 {
     sim_nsec *copy = xmemdup(values, count, sizeof *copy);
 
     *ARRAY_APPEND(scenario->value_lists, scenario->value_list_count) = copy;
     *dist = (struct scenario_dist){.law = LAW_EMPIRICAL, .values = copy, .count = count};
-    return 0;
 }

@@ -435,9 +435,9 @@ void scenario_free(struct scenario *scenario);
 char *scenario_write(const struct scenario *scenario);
 
 /* From now on one of these times (rising) is drawn, each as likely as the others; they are copied.
- * Returns 0. */
-int scenario_set_values(struct scenario *scenario, struct scenario_dist *dist,
-                        const sim_nsec *values, uint32_t count);
+ */
+void scenario_set_values(struct scenario *scenario, struct scenario_dist *dist,
+                         const sim_nsec *values, uint32_t count);
 
 /* FNV-1a of a text, on from `hash`, which begins as SCENARIO_HASH. */
 #define SCENARIO_HASH UINT64_C(14695981039346656037)
