@@ -7,16 +7,14 @@
 #include "analysis/rests.h"
 #include "analysis/run.h"
 #include "analysis/timeline.h"
-#include "core/cli/flags.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
+#include "core/cli/command.h"
+#include "core/driver/times.h"
+#include "core/util/file.h"
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
 
 #define COMMAND "compare"
 
@@ -29,39 +27,6 @@ struct side {
     struct run *run;
     struct decisions decisions;
 };
-
-/* ---- the command line ---- */
-
-static int take_dir(void *into, const char *word)
-{
-    struct request *request = into;
-    if (request->dirs[1] != NULL) {
-        cau_say(COMMAND, "%s: two run directories are enough", word);
-        return CAU_EXIT_USAGE;
-    }
-    request->dirs[request->dirs[0] != NULL] = word;
-    return 0;
-}
-
-static const struct cau_flag flag_list[] = {
-    {"--picture", "FILE", "draws both timelines, one above the other on one scale, as SVG",
-     CAU_FLAG_TEXT, CAU_FLAG_AT(request, picture)},
-};
-static const struct cau_flags flags = {.command = COMMAND,
-                                       .list = flag_list,
-                                       .count = sizeof flag_list / sizeof flag_list[0],
-                                       .word = take_dir};
-
-static void help(void)
-{
-    puts("usage: caucus compare A B [--picture FILE]\n\n"
-         "Compares two runs, simulated or real, by their directories: what was decided for each\n"
-         "node and how that ended, the order of what cannot be taken back, how long it took, and\n"
-         "how long each service was down.\n");
-    cau_flags_help(stdout, &flags);
-    puts("\nExit code: 0 the decisions are the same, 1 they differ; 64 wrong use; 65 a directory\n"
-         "cannot be read.");
-}
 
 /* ---- decisions ---- */
 
@@ -131,7 +96,7 @@ static void print_order(const char *before, const struct decisions *decisions)
     printf("%s", before);
     for (size_t i = 0; i < decisions->order_count; i++) {
         const struct decisions_step *step = &decisions->order[i];
-        bool installs = strncmp(step->what, "-> Install", 10) == 0;
+        bool installs = starts_with(step->what, "-> Install");
         printf("%s%s %s", i > 0 ? ", " : "", step->node, installs ? "installs" : "restarts");
     }
     puts(decisions->order_count == 0 ? "nothing was installed" : "");
@@ -158,23 +123,22 @@ static bool compare_order(const struct side *a, const struct side *b)
 
 static void print_side(const char *name, const struct side *side)
 {
-    char *headline = timeline_headline(side->run);
-    printf("%-10s %s: %s\n", name, side->dir, headline != NULL ? headline : "");
-    free(headline);
+    CAU_OWNED char *headline = timeline_headline(side->run);
+    printf("%-10s %s: %s\n", name, side->dir, headline);
 }
 
 static void print_times(const struct run *a, const struct run *b)
 {
     char one[32], other[32];
     printf("\n%-20s %14s %14s\n", "Duration", "A", "B");
-    printf("%-20s %14s %14s\n", "the run", run_word_duration(a->end_ms - a->start_ms, one),
-           run_word_duration(b->end_ms - b->start_ms, other));
+    printf("%-20s %14s %14s\n", "the run", cau_format_duration(a->end_ms - a->start_ms, one),
+           cau_format_duration(b->end_ms - b->start_ms, other));
     for (size_t i = 0; i < a->node_count; i++) {
         for (size_t k = 0; k < b->node_count; k++) {
             if (strcmp(a->nodes[i].name, b->nodes[k].name) == 0) {
                 printf("%-20s %14s %14s\n", a->nodes[i].name,
-                       run_word_duration(a->nodes[i].suspended_ms, one),
-                       run_word_duration(b->nodes[k].suspended_ms, other));
+                       cau_format_duration(a->nodes[i].suspended_ms, one),
+                       cau_format_duration(b->nodes[k].suspended_ms, other));
             }
         }
     }
@@ -192,7 +156,7 @@ static const struct run_service *find_service(const struct run *run, const char 
 
 static const char *duration_or_dash(int64_t ms, char buf[32])
 {
-    return ms != RUN_NO_TIME ? run_word_duration(ms, buf) : "-";
+    return ms != RUN_NO_TIME ? cau_format_duration(ms, buf) : "-";
 }
 
 /* One of the two may be NULL. */
@@ -232,10 +196,8 @@ static void print_services(const struct run *a, const struct run *b)
 
 static int height_of(const char *dir)
 {
-    CAU_OWNED char *svg = NULL;
-    size_t size = 0;
-    const char *at =
-        run_read_file(dir, "timeline.svg", &svg, &size) == 0 ? strstr(svg, "height=\"") : NULL;
+    CAU_OWNED char *svg = run_read_file(dir, "timeline.svg", NULL);
+    const char *at = svg != NULL ? strstr(svg, "height=\"") : NULL;
     return at == NULL ? 0 : (int)strtol(at + strlen("height=\""), NULL, 10);
 }
 
@@ -266,22 +228,11 @@ static char *temporary(void)
     const char *tmp = getenv("TMPDIR");
     char *folder =
         xasprintf("%s/caucus-compare.XXXXXX", tmp != NULL && *tmp != '\0' ? tmp : "/tmp");
-    if (folder != NULL && mkdtemp(folder) == NULL) {
+    if (mkdtemp(folder) == NULL) {
         free(folder);
         folder = NULL;
     }
     return folder;
-}
-
-static void remove_drawing(char *dir)
-{
-    char *drawn = dir == NULL ? NULL : xasprintf("%s/timeline.svg", dir);
-    if (drawn != NULL) {
-        unlink(drawn);
-        rmdir(dir);
-    }
-    free(drawn);
-    free(dir);
 }
 
 static int draw(struct side sides[2], const char *path, char **reterr_why)
@@ -309,16 +260,27 @@ static int draw(struct side sides[2], const char *path, char **reterr_why)
     if (error != 0 && *reterr_why == NULL) {
         *reterr_why = xasprintf("%s: cannot be written: %s", path, strerror(-error));
     }
-    for (int i = 0; i < 2; i++) {
-        remove_drawing(dirs[i]);
+    for (int i = 0; i < 2 && dirs[i] != NULL; i++) {
+        cau_remove_tree(dirs[i], false);
+        free(dirs[i]);
     }
     return error;
 }
 
 /* ---- the command ---- */
 
-static int compare(const struct request *request, struct side sides[2])
+static void sides_clear(struct side (*sides)[2])
 {
+    for (int i = 0; i < 2; i++) {
+        decisions_done(&(*sides)[i].decisions);
+        run_free((*sides)[i].run);
+    }
+}
+
+static int compare(void *arguments)
+{
+    const struct request *request = arguments;
+    CAU_AT_END(sides_clear) struct side sides[2] = {0};
     char *why = NULL;
     for (int i = 0; i < 2; i++) {
         sides[i].dir = request->dirs[i];
@@ -342,21 +304,21 @@ static int compare(const struct request *request, struct side sides[2])
 
 int compare_command(char **words)
 {
-    struct request request = {0};
-    struct side sides[2] = {0};
-    int code = cau_flags_read(&flags, &request, words);
-    if (code == CAU_FLAGS_HELP) {
-        help();
-        return 0;
-    }
-    if (code == 0 && request.dirs[1] == NULL) {
-        cau_say(COMMAND, "two run directories must be given");
-        return CAU_EXIT_USAGE;
-    }
-    code = code != 0 ? code : compare(&request, sides);
-    for (int i = 0; i < 2; i++) {
-        decisions_done(&sides[i].decisions);
-        run_free(sides[i].run);
-    }
-    return code;
+    static const struct cau_flag flags[] = {
+        CAU_OPERAND("A", "first run directory", request, dirs[0]),
+        CAU_OPERAND("B", "second run directory", request, dirs[1]),
+        {"--picture", "FILE", "draws both timelines, one above the other on one scale, as SVG",
+         CAU_FLAG_TEXT, CAU_FLAG_AT(request, picture)},
+    };
+    static const struct cau_command command = {
+        .name = COMMAND,
+        .usage = "compare A B [--picture FILE]",
+        .about = "Compares two runs, simulated or real, by their directories: what was decided for "
+                 "each node and how that ended, the order of what cannot be taken back, how long "
+                 "it took, and how long each service was down.",
+        CAU_FLAGS(flags),
+        .exit_codes = "0 the decisions are the same, 1 they differ; 64 wrong use; 65 a directory "
+                      "cannot be read.",
+        .run = compare};
+    return cau_command_run(&command, &(struct request){0}, words);
 }

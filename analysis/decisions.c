@@ -5,13 +5,9 @@
 #include "analysis/memory.h"
 #include "core/driver/journal.h"
 #include "core/driver/trace.h"
-#include "core/util/text.h"
+#include "core/util/strv.h"
 
 #include <errno.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #define CLUSTER "cluster"
 
@@ -45,7 +41,7 @@ static char *trace_of(struct cau_journal_reader *reader, char **reterr_why)
         .names = cau_journal_names(reader), .label = "", .trace = &sink.sink};
     int rc = tell(reader, &writer, reterr_why);
     cau_trace_forget(&writer);
-    char *text = rc == 0 && sink.data != NULL ? xstrdup(sink.data) : NULL;
+    char *text = rc == 0 ? xstrdup(sink.data != NULL ? sink.data : "") : NULL;
     cau_sink_memory_done(&sink);
     return text;
 }
@@ -57,8 +53,8 @@ static bool is_incidental(const char *word)
 {
     static const char *const begins[] = {
         "#", "operation=#", "request=", "boot=0x", "error=", "updates="};
-    for (size_t i = 0; i < sizeof begins / sizeof begins[0]; i++) {
-        if (strncmp(word, begins[i], strlen(begins[i])) == 0) {
+    for (size_t i = 0; i < ARRAY_SIZE(begins); i++) {
+        if (starts_with(word, begins[i])) {
             return true;
         }
     }
@@ -86,40 +82,18 @@ static char *strip(char *line, char **ret_place)
     return rest;
 }
 
-/* Room for one more in a list that is full at each power of two. */
-static bool grow(void *list, size_t count, size_t size)
-{
-    void *longer = *(void **)list;
-    if ((count & (count - 1)) == 0) {
-        longer = xrealloc(longer, (count == 0 ? 1 : count * 2) * size);
-        *(void **)list = longer != NULL ? longer : *(void **)list;
-    }
-    return longer != NULL;
-}
-
-static bool begins(const char *line, const char *with)
-{
-    return strncmp(line, with, strlen(with)) == 0;
-}
-
-static bool ends(const char *line, const char *with)
-{
-    size_t size = strlen(line), tail = strlen(with);
-    return size >= tail && strcmp(line + size - tail, with) == 0;
-}
-
 /* Which waits for services a node shows depends on when the cluster is polled. So does
  * the plain "Resuming" that ends such a wait, which is the one after the node's return. */
 static bool is_service_wait(const struct decisions_of_node *node, const char *line)
 {
     const char *last = node->count > 0 ? node->lines[node->count - 1] : "";
     if (strcmp(line, "Resuming") == 0) {
-        return begins(last, "-> Resume failback=Later") ||
-               begins(last, "Resuming why=ServiceFailed");
+        return starts_with(last, "-> Resume failback=Later") ||
+               starts_with(last, "Resuming why=ServiceFailed");
     }
-    return begins(line, "Resuming why=ServiceRecovering") ||
-           begins(line, "Resuming why=ReplicaBehind") ||
-           begins(line, "Suspending why=ServiceElecting");
+    return starts_with(line, "Resuming why=ServiceRecovering") ||
+           starts_with(line, "Resuming why=ReplicaBehind") ||
+           starts_with(line, "Suspending why=ServiceElecting");
 }
 
 /* After an installation with the stack stopped, a view may or may not show the node rejoining. */
@@ -127,11 +101,11 @@ static bool is_rejoining(const struct decisions_of_node *node, const char *line)
 {
     bool stopped = false;
     for (size_t i = 0; i < node->count; i++) {
-        stopped = stopped || ends(node->lines[i], " stack-stopped");
+        stopped = stopped || ends_with(node->lines[i], " stack-stopped");
     }
-    return stopped &&
-           (ends(line, " why=NodeNotMember") ||
-            (strcmp(line, "Rescanning") == 0 && begins(node->lines[node->count - 1], "-> Scan")));
+    return stopped && (ends_with(line, " why=NodeNotMember") ||
+                       (strcmp(line, "Rescanning") == 0 &&
+                        starts_with(node->lines[node->count - 1], "-> Scan")));
 }
 
 /* Not what a moment's chance decides: whether an operation's end or what it did is seen first, and
@@ -140,16 +114,17 @@ static bool is_rejoining(const struct decisions_of_node *node, const char *line)
 static bool counts(const struct decisions_of_node *node, const char *place, const char *line)
 {
     bool is_last = node->count > 0 && strcmp(node->lines[node->count - 1], line) == 0;
-    bool well = begins(line, "<-") && ends(line, " OK");
-    return strcmp(node->name, place) == 0 && !is_last && !well && !ends(line, " why=NotIdle") &&
-           !ends(line, " why=Unsettled") && !is_service_wait(node, line) &&
-           !is_rejoining(node, line) && (strcmp(place, CLUSTER) != 0 || begins(line, "result"));
+    bool well = starts_with(line, "<-") && ends_with(line, " OK");
+    return strcmp(node->name, place) == 0 && !is_last && !well &&
+           !ends_with(line, " why=NotIdle") && !ends_with(line, " why=Unsettled") &&
+           !is_service_wait(node, line) && !is_rejoining(node, line) &&
+           (strcmp(place, CLUSTER) != 0 || starts_with(line, "result"));
 }
 
 /* Of an update, or of what one that failed has come to. */
 static bool is_update(const char *line)
 {
-    return begins(line, "update") || ends(line, " transient");
+    return starts_with(line, "update") || ends_with(line, " transient");
 }
 
 /* The updates of one operation are told in any order: each kind of result counts once there. */
@@ -165,12 +140,13 @@ static void add_line(struct decisions_of_node *node, const char *line)
     if (at > from && strcmp(node->lines[at - 1], line) == 0) {
         return;
     }
+    node->lines = array_grow(node->lines, node->count, sizeof *node->lines);
     memmove(&node->lines[at + 1], &node->lines[at], (node->count - at) * sizeof *node->lines);
     node->lines[at] = line;
     node->count++;
 }
 
-static bool sort_in(struct decisions *ret, char *trace)
+static void sort_in(struct decisions *ret, char *trace)
 {
     char *save = NULL, *place;
     for (char *line = strtok_r(trace, "\n", &save); line != NULL;
@@ -181,53 +157,39 @@ static bool sort_in(struct decisions *ret, char *trace)
             if (!counts(node, place, what)) {
                 continue;
             }
-            if (!grow(&node->lines, node->count, sizeof *node->lines) ||
-                !grow(&ret->order, ret->order_count, sizeof *ret->order)) {
-                return false;
-            }
             add_line(node, what);
-            if (begins(what, "-> Install") || begins(what, "-> Restart")) {
-                ret->order[ret->order_count++] = (struct decisions_step){node->name, what};
+            if (starts_with(what, "-> Install") || starts_with(what, "-> Restart")) {
+                *ARRAY_APPEND(ret->order, ret->order_count) =
+                    (struct decisions_step){node->name, what};
             }
         }
     }
-    return true;
-}
-
-static bool list_nodes(struct decisions *ret, const struct cau_names *names)
-{
-    ret->nodes = xcalloc(names->node_count + 1, sizeof *ret->nodes);
-    while (ret->nodes != NULL && ret->node_count <= names->node_count) {
-        const char *name =
-            ret->node_count < names->node_count ? names->nodes[ret->node_count] : CLUSTER;
-        ret->nodes[ret->node_count++].name = xstrdup(name);
-        if (ret->nodes[ret->node_count - 1].name == NULL) {
-            return false;
-        }
-    }
-    return ret->nodes != NULL;
 }
 
 int decisions_read(struct decisions *ret, const char *dir, char **reterr_why)
 {
-    char *text = NULL, *why = NULL;
     size_t size = 0;
+    CAU_OWNED char *why = NULL;
+    CAU_OWNED char *text = run_read_file(dir, "journal.ndjson", &size);
     *ret = (struct decisions){0};
-    int rc = run_read_file(dir, "journal.ndjson", &text, &size);
-    if (rc != 0) {
-        *reterr_why = xasprintf("%s/journal.ndjson: cannot be read: %s", dir, strerror(-rc));
-        return rc;
+    if (text == NULL) {
+        *reterr_why = xasprintf("%s/journal.ndjson: cannot be read: %s", dir, strerror(errno));
+        return -EINVAL;
     }
     struct cau_journal_reader *reader = cau_journal_open(text, size, &why);
-    bool fine = reader != NULL && list_nodes(ret, cau_journal_names(reader)) &&
-                (ret->trace = trace_of(reader, &why)) != NULL && sort_in(ret, ret->trace);
-    if (!fine) {
-        *reterr_why = xasprintf("%s/journal.ndjson: %s", dir, why != NULL ? why : "out of memory");
+    ret->trace = reader != NULL ? trace_of(reader, &why) : NULL;
+    if (ret->trace != NULL) {
+        const struct cau_names *names = cau_journal_names(reader);
+        for (size_t i = 0; i <= names->node_count; i++) {
+            ARRAY_APPEND(ret->nodes, ret->node_count)->name =
+                xstrdup(i < names->node_count ? names->nodes[i] : CLUSTER);
+        }
+        sort_in(ret, ret->trace);
+    } else {
+        *reterr_why = xasprintf("%s/journal.ndjson: %s", dir, why);
     }
     cau_journal_free(reader);
-    free(text);
-    free(why);
-    return fine ? 0 : -EINVAL;
+    return ret->trace != NULL ? 0 : -EINVAL;
 }
 
 void decisions_done(struct decisions *decisions)

@@ -5,15 +5,15 @@
 #include "analysis/html.h"
 #include "analysis/left_out.h"
 #include "analysis/markup.h"
+#include "analysis/memory.h"
 #include "analysis/quorum.h"
 #include "analysis/services.h"
 #include "analysis/timeline.h"
-#include "core/util/file.h"
-#include "core/util/text.h"
+#include "core/driver/times.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -66,7 +66,7 @@ static void say_outcome(FILE *to, const struct run *run)
         fprintf(to, ". Of %zu node%s,", run->node_count, run->node_count == 1 ? "" : "s");
     }
     const char *before = " ";
-    for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
         size_t count = count_status(run, parts[i].status);
         if (count == 0) {
             continue;
@@ -76,10 +76,8 @@ static void say_outcome(FILE *to, const struct run *run)
     }
     fputs(run->node_count ? ".</p>\n" : "</p>\n", to);
     if (quorum_was_lost(run)) {
-        char *quorum = quorum_sentence(run);
-        markup_say(to, "<p class=\"outcome\"><strong class=\"Failed\">%s</strong></p>\n",
-                   quorum ? quorum : "");
-        free(quorum);
+        CAU_OWNED char *quorum = quorum_sentence(run);
+        markup_say(to, "<p class=\"outcome\"><strong class=\"Failed\">%s</strong></p>\n", quorum);
     }
     if (run->unexpected_count) {
         markup_say(to, "<p class=\"Failed\"><strong>Warning:</strong> %s.</p>\n", run->warning);
@@ -113,24 +111,24 @@ static void say_summary(FILE *to, const struct run *run)
         out_ms += run->nodes[i].suspended_ms;
         restarts += run->nodes[i].restarts;
     }
-    char *quorum = quorum_sentence(run);
+    CAU_OWNED char *quorum = quorum_sentence(run);
     fputs("<dl>\n", to);
     if (*run->zero) {
         markup_say(to, "<dt>Began</dt><dd>%s</dd>\n", run_word_time(run, run->start_ms, text));
         markup_say(to, "<dt>Took</dt><dd>%s</dd>\n",
-                   run_word_duration(run->end_ms - run->start_ms, text));
+                   cau_format_duration(run->end_ms - run->start_ms, text));
     }
     services_html_summary(to, run);
     markup_say(to, "<dt>Nodes out of service</dt><dd>%s in all</dd>\n",
-               run_word_duration(out_ms, text));
+               cau_format_duration(out_ms, text));
     fprintf(to, "<dt>Restarts</dt><dd>%" PRIu64 "</dd>\n", restarts);
     markup_say(to, "<dt>Quorum</dt><dd class=\"%s\">%s</dd>\n",
-               quorum_was_lost(run) ? "Failed" : "", quorum ? quorum : "");
+               quorum_was_lost(run) ? "Failed" : "", quorum);
     if (run->vote_count > 0) {
         markup_say(to, "<dt>No vote to spare</dt><dd>%s</dd>\n",
-                   run_word_duration(run_exposed_ms(run), text));
+                   cau_format_duration(run_exposed_ms(run), text));
         markup_say(to, "<dt>Only one node in service</dt><dd>%s</dd>\n",
-                   run_word_duration(run_last_place_ms(run), text));
+                   cau_format_duration(run_last_place_ms(run), text));
     }
     if (*run->run_id) {
         markup_say(to, "<dt>Run</dt><dd><code>%s</code></dd>\n", run->run_id);
@@ -142,7 +140,6 @@ static void say_summary(FILE *to, const struct run *run)
         markup_say(to, "<dt>Assumed</dt><dd>%s</dd>\n", run->assumed);
     }
     fputs("</dl>\n</header>\n", to);
-    free(quorum);
 }
 
 static int say_pictures(FILE *to, const struct run *run, const char *missing, const char *dir)
@@ -217,7 +214,7 @@ static const char *restart_said(const struct run_node *node)
     if (strcmp(node->rebooted, "Failed") == 0) {
         return strcmp(node->boot, "SoftReboot") == 0 ? "A soft restart of it did not succeed." : "";
     }
-    for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
         if (strcmp(node->boot, all[i].boot) == 0 &&
             (*all[i].soft == '\0' || strcmp(node->soft, all[i].soft) == 0)) {
             return all[i].said;
@@ -243,7 +240,7 @@ static void say_story(FILE *to, const struct run_node *node)
         markup_say(to, "%s (<code>%s</code>).", node->why, node->reason);
         before = " ";
     }
-    for (size_t i = 0; i < sizeof(more) / sizeof(more[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(more); i++) {
         if (*more[i]) {
             fprintf(to, "%s%s", before, more[i]);
         }
@@ -281,7 +278,7 @@ static void say_nodes(FILE *to, const struct run *run)
                 "</td><td class=\"n\">%s</td><td class=\"n\">%" PRIu32
                 "</td><td class=\"n\">%" PRIu32 "</td>",
                 node->attempts, node->restarts,
-                node->suspended_ms ? run_word_duration(node->suspended_ms, text) : "&ndash;",
+                node->suspended_ms ? cau_format_duration(node->suspended_ms, text) : "&ndash;",
                 node->succeeded, node->failed);
         say_story(to, node);
         fputs("</tr>\n", to);
@@ -308,7 +305,7 @@ static void say_held(FILE *to, const struct run *run, const struct run_node *nod
         fputs("<tr>", to);
         say_time(to, run, span->from_ms);
         markup_say(to, "<td><bdi>%s</bdi></td><td>%s</td><td class=\"n\">%s</td><td class=\"s\">%s",
-                   node->name, span->state, run_word_duration(span->to_ms - span->from_ms, text),
+                   node->name, span->state, cau_format_duration(span->to_ms - span->from_ms, text),
                    *span->reason ? span->why : "it waited for storage to be repaired");
         if (*span->reason) {
             markup_say(to, " (<code>%s</code>)", span->reason);
@@ -438,9 +435,9 @@ static void say_roles(FILE *to, const struct run *run)
                 "<td class=\"n\">%" PRIu32 "</td><td class=\"n\">%" PRIu32
                 "</td><td class=\"n\">%s</td>",
                 role->moves, role->stops,
-                role->down_ms ? run_word_duration(role->down_ms, text) : "&ndash;");
+                role->down_ms ? cau_format_duration(role->down_ms, text) : "&ndash;");
         fprintf(to, "<td class=\"n\">%s</td></tr>\n",
-                role->longest_ms ? run_word_duration(role->longest_ms, text) : "&ndash;");
+                role->longest_ms ? cau_format_duration(role->longest_ms, text) : "&ndash;");
     }
     markup_end_table(to);
 }
@@ -461,22 +458,16 @@ static void say_facts(FILE *to, const char *title, const struct run_facts *facts
 /* What was forecast of a real run, and how it differed. */
 static void say_forecast(FILE *to, const char *dir)
 {
-    char *path = xasprintf("%s/forecast.txt", dir), *why = NULL;
-    size_t size = 0;
-    char *text = path == NULL ? NULL : cau_read_file(path, &size, &why);
+    CAU_OWNED char *text = run_read_file(dir, "forecast.txt", NULL); /* most runs have none */
     if (text != NULL) {
         markup_say(to, "<h2>Forecast</h2>\n<pre tabindex=\"0\">%s</pre>\n", text);
     }
-    free(path);
-    free(text);
-    free(why); /* most runs have none */
 }
 
 static int say_page(FILE *to, const struct run *run, const char *missing, const char *dir)
 {
-    char *headline = timeline_headline(run);
-    markup_begin_page(to, headline ? headline : "");
-    free(headline);
+    CAU_OWNED char *headline = timeline_headline(run);
+    markup_begin_page(to, headline);
     say_outcome(to, run);
     say_summary(to, run);
     left_out_html(to, run);
@@ -499,9 +490,9 @@ static int say_page(FILE *to, const struct run *run, const char *missing, const 
 
 int html_write(const struct run *run, const char *missing, const char *dir, char **reterr_why)
 {
-    char *path = xasprintf("%s/report.html", dir);
-    FILE *to = path ? fopen(path, "wbe") : NULL;
-    int error = to ? 0 : path ? -errno : -ENOMEM;
+    CAU_OWNED char *path = xasprintf("%s/report.html", dir);
+    FILE *to = fopen(path, "wbe");
+    int error = to ? 0 : -errno;
     *reterr_why = NULL;
     if (to) {
         error = say_page(to, run, missing, dir);
@@ -513,8 +504,7 @@ int html_write(const struct run *run, const char *missing, const char *dir, char
         }
     }
     if (error) {
-        *reterr_why = xasprintf("%s: %s", path ? path : dir, strerror(-error));
+        *reterr_why = xasprintf("%s: %s", path, strerror(-error));
     }
-    free(path);
     return error;
 }

@@ -8,23 +8,19 @@
 
 void reader_left_out(struct reader *reader, const cJSON *result, struct run_node *node)
 {
-    const cJSON *list = cJSON_GetObjectItemCaseSensitive(result, "LeftOut"), *item;
+    const cJSON *list = json_get(result, "LeftOut");
     if (cJSON_HasObjectItem(result, "TrialBoot")) {
-        node->trial_boot = json_true(result, "TrialBoot");
+        node->trial_boot = json_get_bool(result, "TrialBoot");
         node->trial_detail = json_text(reader, result, "TrialBootDetail");
     }
     if (!cJSON_IsArray(list)) {
         return;
     }
-    size_t count = (size_t)cJSON_GetArraySize(list);
     node->omission_count = 0;
-    node->omissions = run_memory_get(reader->run->memory, (count + 1) * sizeof *node->omissions);
-    cJSON_ArrayForEach(item, list)
-    {
-        if (node->omissions) {
-            node->omissions[node->omission_count++] = (struct run_omission){
-                json_text(reader, item, "Kind"), json_text(reader, item, "Message")};
-        }
+    JSON_FOR_EACH (item, list) {
+        *RUN_APPEND(reader->run->memory, node->omissions, node->omission_count) =
+            (struct run_omission){json_text(reader, item, "Kind"),
+                                  json_text(reader, item, "Message")};
     }
 }
 

@@ -10,12 +10,8 @@
 #include "analysis/text.h"
 #include "analysis/tune/cmd.h"
 #include "analysis/verify/cmd.h"
-#include "core/cli/flags.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
+#include "core/cli/command.h"
 
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 struct request {
@@ -23,20 +19,10 @@ struct request {
     bool dictionary;
 };
 
-static int take_dir(void *into, const char *word)
-{
-    struct request *request = into;
-    if (request->dir) {
-        cau_say("report", "%s: one run directory is enough", word);
-        return CAU_EXIT_USAGE;
-    }
-    request->dir = word;
-    return 0;
-}
-
 #define AT(member) CAU_FLAG_AT(request, member)
 
 static const struct cau_flag flag_list[] = {
+    CAU_OPTIONAL_OPERAND("DIR", "run directory", request, dir),
     {"--format", "html|text|csv|junit",
      "html: draw timeline.svg and quorum.svg and write report.html in DIR anew, from its records "
      "alone (the default); text: in words, to stdout: the outcome, and of each node what, when and "
@@ -50,36 +36,6 @@ static const struct cau_flag flag_list[] = {
     {"--dictionary", NULL, "what each column of each table means, as csv", CAU_FLAG_TRUTH,
      AT(dictionary)},
 };
-
-static const struct cau_flags flags = {.command = "report",
-                                       .list = flag_list,
-                                       .count = sizeof flag_list / sizeof flag_list[0],
-                                       .word = take_dir};
-
-static void help(void)
-{
-    puts("usage: caucus report DIR [--format html|text|csv|junit] [--table NAME]\n"
-         "       caucus report --dictionary\n"
-         "       caucus report list CLUSTER\n"
-         "       caucus report show CLUSTER [RUN]\n"
-         "       caucus report export CLUSTER [RUN] --out DIR\n"
-         "       caucus report keep CLUSTER [N]\n\n"
-         "What a run directory says. DIR is written by `caucus simulate` or `caucus run`.\n"
-         "For the runs that a cluster has kept, see `caucus report list --help`.\n");
-    cau_flags_help(stdout, &flags);
-    puts("\nExit code: 0; 64 wrong use; 65 DIR cannot be read; 70 what was printed could not be\n"
-         "written.");
-}
-
-static bool has_table(const char *name)
-{
-    for (size_t i = 0; tables_names[i]; i++) {
-        if (strcmp(tables_names[i], name) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
 
 static int render(const char *dir)
 {
@@ -103,7 +59,7 @@ static int print(const struct request *request)
     } else if (strcmp(request->format, "junit") == 0) {
         junit_write(stdout, run);
     } else {
-        tables_write(stdout, run, request->table ? request->table : tables_names[0]);
+        tables_write(stdout, run, request->table ? request->table : "nodes");
     }
     run_free(run);
     return 0;
@@ -115,7 +71,7 @@ static const char *check(const struct request *request)
     if (request->table && strcmp(request->format, "csv") != 0) {
         return "--table: goes with --format csv only";
     }
-    if (request->table && !has_table(request->table)) {
+    if (request->table && !tables_have(request->table)) {
         return "--table: must be nodes, run, states, updates, errors, events, votes, roles, "
                "services or outages";
     }
@@ -125,44 +81,51 @@ static const char *check(const struct request *request)
     return request->dictionary || request->dir ? NULL : "a run directory must be given";
 }
 
-static int report(char **words)
+static int report(void *arguments)
 {
-    struct request request = {.format = "html"};
-    int code = cau_flags_read(&flags, &request, words);
-    if (code == CAU_FLAGS_HELP) {
-        help();
+    const struct request *request = arguments;
+    if (check(request)) {
+        return cau_usage_error("report", "%s", check(request));
+    }
+    if (request->dictionary) {
+        tables_dictionary(stdout);
         return 0;
     }
-    const char *wrong = code == 0 ? check(&request) : NULL;
-    if (wrong) {
-        cau_say("report", "%s", wrong);
-        return CAU_EXIT_USAGE;
-    }
-    if (code == 0 && request.dictionary) {
-        tables_dictionary(stdout);
-    } else if (code == 0) {
-        code = strcmp(request.format, "html") == 0 ? render(request.dir) : print(&request);
-    }
-    return code;
+    return strcmp(request->format, "html") == 0 ? render(request->dir) : print(request);
 }
+
+static const struct cau_command command = {
+    .name = "report",
+    .usage = "report DIR [--format html|text|csv|junit] [--table NAME]\n"
+             "report --dictionary\n"
+             "report list CLUSTER\n"
+             "report show CLUSTER [RUN]\n"
+             "report export CLUSTER [RUN] --out DIR\n"
+             "report keep CLUSTER [N]",
+    .about = "What a run directory says. DIR is written by `caucus simulate` or `caucus run`.\n"
+             "For the runs that a cluster has kept, see `caucus report list --help`.",
+    CAU_FLAGS(flag_list),
+    .exit_codes =
+        "0; 64 wrong use; 65 DIR cannot be read; 70 what was printed could not be written.",
+    .run = report};
 
 int main(int argc, char **argv)
 {
+    static const struct {
+        const char *name;
+        int (*run)(char **args);
+        int skip; /* "campaign report" is two arguments */
+    } others[] = {{"campaign", campaign_cmd_report, 2},
+                  {"tune", tune_cmd_report, 2},
+                  {"verify", verify_cmd_report, 2},
+                  {"compare", compare_command, 1},
+                  {"serve", serve_command, 1}};
     cau_talk_begin();
-    if (argc > 0 && strcmp(argv[0], "campaign") == 0) {
-        return cau_talk_end(campaign_cmd_report(argc, argv));
+    for (size_t i = 0; i < ARRAY_SIZE(others); i++) {
+        if (argc >= others[i].skip && strcmp(argv[0], others[i].name) == 0) {
+            return cau_talk_end(others[i].run(argv + others[i].skip));
+        }
     }
-    if (argc > 0 && strcmp(argv[0], "tune") == 0) {
-        return cau_talk_end(tune_cmd_report(argc, argv));
-    }
-    if (argc > 0 && strcmp(argv[0], "verify") == 0) {
-        return cau_talk_end(verify_cmd_report(argc, argv));
-    }
-    if (argc > 0 && strcmp(argv[0], "compare") == 0) {
-        return cau_talk_end(compare_command(argv + 1));
-    }
-    if (argc > 0 && strcmp(argv[0], "serve") == 0) {
-        return cau_talk_end(serve_command(argv + 1));
-    }
-    return cau_talk_end(argc > 0 ? report(argv + 1) : CAU_EXIT_USAGE);
+    struct request request = {.format = "html"};
+    return cau_talk_end(argc > 0 ? cau_command_run(&command, &request, argv + 1) : CAU_EXIT_USAGE);
 }

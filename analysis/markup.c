@@ -1,7 +1,7 @@
 /* See markup.h. */
 #include "analysis/markup.h"
 #include "analysis/memory.h"
-#include "core/util/text.h"
+#include "core/util/strv.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -64,7 +64,7 @@ const char markup_style[] =
 const char *markup_status_class(const char *status)
 {
     static const char *const known[] = {"Succeeded", "PartiallyFailed", "Failed", "Canceled"};
-    for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(known); i++) {
         if (strcmp(status, known[i]) == 0) {
             return known[i];
         }
@@ -137,12 +137,10 @@ int markup_svg(FILE *to, const char *dir, const char *name, const char *prefix,
                const char *attributes)
 {
     static const char *const names[] = {"id='", "id=\"", "href='#", "href=\"#", "url(#"};
-    char *file = xasprintf("%s.svg", name), *svg = NULL;
-    size_t size = 0;
-    int error = file ? run_read_file(dir, file, &svg, &size) : -ENOMEM;
-    free(file);
-    if (error) {
-        return error;
+    CAU_OWNED char *file = xasprintf("%s.svg", name);
+    CAU_OWNED char *svg = run_read_file(dir, file, NULL);
+    if (!svg) {
+        return -errno;
     }
     const char *at = strstr(svg, "<svg");
     bool tag = true; /* inside markup; a text may contain anything but < and > */
@@ -151,10 +149,8 @@ int markup_svg(FILE *to, const char *dir, const char *name, const char *prefix,
     while (at && *at) {
         size_t hit = 0;
         tag = *at == '<' || (tag && *at != '>');
-        for (size_t i = 0; i < sizeof(names) / sizeof(names[0]) && tag && !hit; i++) {
-            if (strncmp(at, names[i], strlen(names[i])) == 0) {
-                hit = strlen(names[i]);
-            }
+        for (size_t i = 0; i < ARRAY_SIZE(names) && tag && !hit; i++) {
+            hit = starts_with(at, names[i]) ? strlen(names[i]) : 0;
         }
         if (hit) {
             fprintf(to, "%.*s%s-", (int)hit, at, prefix);
@@ -163,24 +159,27 @@ int markup_svg(FILE *to, const char *dir, const char *name, const char *prefix,
         }
         at += hit ? hit : 1;
     }
-    free(svg);
     return 0;
+}
+
+void markup_close(FILE *memory_stream)
+{
+    if (fclose(memory_stream) != 0) {
+        out_of_memory();
+    }
 }
 
 int markup_picture(FILE *to, const char *dir, const char *name, const char *caption)
 {
-    char *figure = NULL;
+    CAU_OWNED char *figure = NULL;
     size_t size = 0;
-    FILE *inner = open_memstream(&figure, &size);
-    int error = inner ? markup_svg(inner, dir, name, name, "role=\"img\"") : -ENOMEM;
-    if (inner) {
-        fclose(inner);
-    }
+    FILE *inner = xcheck(open_memstream(&figure, &size));
+    int error = markup_svg(inner, dir, name, name, "role=\"img\"");
+    markup_close(inner);
     if (error == 0) {
         fputs("<figure>\n", to);
         fputs(figure, to);
         markup_say(to, "<figcaption class=\"soft\">%s</figcaption>\n</figure>\n", caption);
     }
-    free(figure);
     return error;
 }

@@ -33,4 +33,7 @@ int markup_svg(FILE *to, const char *dir, const char *name, const char *prefix,
  * 0 or -errno; then nothing was written. */
 int markup_picture(FILE *to, const char *dir, const char *name, const char *caption);
 
+/* Closes a stream of open_memstream, which can fail only when memory is out. */
+void markup_close(FILE *memory_stream);
+
 #endif

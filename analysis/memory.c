@@ -5,14 +5,7 @@
 #include "core/util/owned.h"
 #include "core/util/utf8.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <stdarg.h>
-#include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
 
 struct block {
     struct block *next;
@@ -21,7 +14,6 @@ struct block {
 
 struct run_memory {
     struct block *first;
-    bool failed;
 };
 
 struct run_memory *run_memory_new(void)
@@ -41,18 +33,9 @@ void run_memory_free(struct run_memory *memory)
     free(memory);
 }
 
-bool run_memory_ok(const struct run_memory *memory)
-{
-    return !memory->failed;
-}
-
 void *run_memory_get(struct run_memory *memory, size_t size)
 {
-    struct block *block = memory->failed ? NULL : xcalloc(1, sizeof(*block) + size);
-    if (!block) {
-        memory->failed = true;
-        return NULL;
-    }
+    struct block *block = xcalloc(1, sizeof(*block) + size);
     block->next = memory->first;
     memory->first = block;
     return block->data;
@@ -63,14 +46,9 @@ void *run_memory_grow(struct run_memory *memory, void *list, size_t count, size_
 {
     bool full = count == 0 || (count >= 8 && (count & (count - 1)) == 0);
     if (!full) {
-        return memory->failed ? NULL : list;
+        return list;
     }
-    size_t capacity = count ? 2 * count : 8;
-    void *larger = capacity > SIZE_MAX / 2 / size ? NULL : run_memory_get(memory, capacity * size);
-    if (!larger) {
-        memory->failed = true;
-        return NULL;
-    }
+    void *larger = run_memory_get(memory, (count ? 2 * count : 8) * size);
     if (count) {
         memcpy(larger, list, count * size);
     }
@@ -102,9 +80,6 @@ const char *run_memory_text(struct run_memory *memory, const char *text)
         return "";
     }
     char *copy = run_memory_get(memory, 3 * strlen(text) + 1);
-    if (!copy) {
-        return "";
-    }
     char *end = copy;
     for (const char *at = text; *at;) {
         size_t size = character(at);
@@ -122,39 +97,15 @@ const char *run_memory_text(struct run_memory *memory, const char *text)
 
 const char *run_memory_textf(struct run_memory *memory, const char *form, ...)
 {
-    char *text = NULL;
     va_list args;
     va_start(args, form);
-    int size = vasprintf(&text, form, args);
+    CAU_OWNED char *text = xvasprintf(form, args);
     va_end(args);
-    if (size < 0) {
-        memory->failed = true;
-        return "";
-    }
-    const char *kept = run_memory_text(memory, text);
-    free(text);
-    return kept;
+    return run_memory_text(memory, text);
 }
 
-char *run_sentence(const char *form, ...)
-{
-    char *text = NULL;
-    va_list args;
-    va_start(args, form);
-    int size = vasprintf(&text, form, args);
-    va_end(args);
-    return size < 0 ? NULL : text;
-}
-
-int run_read_file(const char *dir, const char *name, char **ret_text, size_t *ret_size)
+char *run_read_file(const char *dir, const char *name, size_t *ret_size)
 {
     CAU_OWNED char *path = xasprintf("%s/%s", dir, name);
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0) {
-        return -errno;
-    }
-    *ret_text = cau_read_all(fd, PTRDIFF_MAX / 4, ret_size);
-    int error = *ret_text ? 0 : -errno;
-    close(fd);
-    return error;
+    return cau_read_path(path, PTRDIFF_MAX / 4, ret_size);
 }

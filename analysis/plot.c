@@ -3,17 +3,18 @@
 #include "analysis/markup.h"
 #include "analysis/memory.h"
 #include "analysis/rests.h"
+#include "core/util/file.h"
 #include "core/util/owned.h"
+#include "core/util/process.h"
+#include "core/util/strv.h"
 
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <spawn.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -32,10 +33,9 @@ static const char terminals[2][300] = {
 
 static int file_write(const char *dir, const char *name, const char *text, size_t size)
 {
-    char *path = xasprintf("%s/%s", dir, name);
-    FILE *file = path ? fopen(path, "wbe") : NULL;
-    int error = file ? 0 : path ? -errno : -ENOMEM;
-    free(path);
+    CAU_OWNED char *path = xasprintf("%s/%s", dir, name);
+    FILE *file = fopen(path, "wbe");
+    int error = file ? 0 : -errno;
     if (file && fwrite(text, 1, size, file) != size) {
         error = -EIO;
     }
@@ -50,21 +50,19 @@ static int file_write(const char *dir, const char *name, const char *text, size_
 static char *first_line(const char *work)
 {
     static const char place[] = "\" line ";
-    char *text = NULL, *rest = NULL, *line = NULL;
-    size_t size = 0;
-    if (run_read_file(work, file_names[ERRORS], &text, &size) != 0) {
+    char *rest = NULL;
+    CAU_OWNED char *text = run_read_file(work, file_names[ERRORS], NULL);
+    if (!text) {
         return NULL;
     }
     char *found = strstr(text, place);
-    for (line = strtok_r(found ? found + 2 : text, "\n", &rest); line;
+    for (char *line = strtok_r(found ? found + 2 : text, "\n", &rest); line;
          line = strtok_r(NULL, "\n", &rest)) {
         if (strcspn(line, "abcdefghijklmnopqrstuvwxyz") < strlen(line)) {
-            break;
+            return xasprintf("%.200s", line);
         }
     }
-    char *copy = line ? xasprintf("%.200s", line) : NULL;
-    free(text);
-    return copy;
+    return NULL;
 }
 
 /* Starts gnuplot on the template and waits for it. It runs inside the directory and never sees its
@@ -76,25 +74,18 @@ static int gnuplot_run(const char *gnuplot, const char *work)
     CAU_OWNED char *path = xasprintf("PATH=%s", getenv("PATH") ? getenv("PATH") : "/usr/bin:/bin");
     const char *arguments[] = {gnuplot, "-d", "-c", file_names[TEMPLATE], ".", NULL};
     const char *environment[] = {"LC_ALL=C.UTF-8", path, NULL};
-    posix_spawn_file_actions_t actions;
-    pid_t child = 0;
-    int status = 0, error = ENOMEM; /* all that can go wrong with the actions */
-    if (posix_spawn_file_actions_init(&actions) != 0) {
-        return -error;
+    int fd = open(errors, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    if (fd < 0) {
+        return -errno;
     }
-    if (posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0) == 0 &&
-        posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0) == 0 &&
-        posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, errors,
-                                         O_WRONLY | O_CREAT | O_TRUNC, 0600) == 0 &&
-        posix_spawn_file_actions_addchdir_np(&actions, work) == 0) {
-        error = posix_spawnp(&child, gnuplot, &actions, NULL, (char *const *)arguments,
-                             (char *const *)environment);
-    }
-    posix_spawn_file_actions_destroy(&actions);
-    while (!error && waitpid(child, &status, 0) < 0 && errno == EINTR) {
-        continue;
-    }
-    return error ? -error : WIFEXITED(status) ? WEXITSTATUS(status) : 128;
+    int status = process_run(&(struct process){.argv = arguments,
+                                               .env = environment,
+                                               .directory = work,
+                                               .in = PROCESS_DEV_NULL,
+                                               .out = PROCESS_DEV_NULL,
+                                               .err = PROCESS_TO(fd)});
+    close(fd);
+    return status;
 }
 
 /* What the template says of itself in its first lines: what the picture shows. */
@@ -117,25 +108,26 @@ static char *picture_clean(const char *svg, const struct plot *plot)
     const char *at = head ? strstr(head, "</desc>") : NULL;
     char *text = NULL;
     size_t size = 0;
-    FILE *to = at && strstr(at, "</svg>") ? open_memstream(&text, &size) : NULL;
-    if (!to) {
+    if (!at || !strstr(at, "</svg>")) {
         return NULL;
     }
+    FILE *to = xcheck(open_memstream(&text, &size));
     fprintf(to, "%.*s", (int)(head - svg), svg);
     markup_say(to, "<title>%s</title>\n<desc>", plot->title);
     say_description(to, (const char *)plot->template);
     while (*at) {
-        const char *title = strncmp(at, "<title>", strlen("<title>")) == 0 ? strstr(at, end) : NULL;
+        const char *title = starts_with(at, "<title>") ? strstr(at, end) : NULL;
         if (title) {
             at = title + strlen(end);
-        } else if (strncmp(at, family, strlen(family)) == 0) {
+        } else if (starts_with(at, family)) {
             fprintf(to, "%s, Verdana, Arial, sans-serif", family);
             at += strlen(family);
         } else {
             fputc(*at++, to);
         }
     }
-    return fclose(to) == 0 ? text : NULL;
+    markup_close(to);
+    return text;
 }
 
 /* Copies the picture that gnuplot drew to its place. */
@@ -143,9 +135,9 @@ static int picture_save(const struct plot *plot, const char *work, const char *d
                         char **reterr_why)
 {
     CAU_OWNED char *name = xasprintf("%s.%s", plot->name, png ? "png" : "svg");
-    CAU_OWNED char *picture = NULL;
     size_t size = 0;
-    if (run_read_file(work, file_names[png ? PNG : PICTURE], &picture, &size) == 0 && !png) {
+    CAU_OWNED char *picture = run_read_file(work, file_names[png ? PNG : PICTURE], &size);
+    if (picture && !png) {
         cau_replace(&picture, picture_clean(picture, plot));
     }
     if (!picture) {
@@ -171,12 +163,11 @@ static int draw_with(const struct plot *plot, const char *gnuplot, const char *w
         return PLOT_NO_GNUPLOT;
     }
     if (status != 0) {
-        char *line = first_line(work);
+        CAU_OWNED char *line = first_line(work);
         *reterr_why = xasprintf("%s failed on %s.%s: %s", gnuplot, plot->name, png ? "png" : "svg",
                                 line         ? line
                                 : status < 0 ? strerror(-status)
                                              : "it gave no reason");
-        free(line);
         return status < 0 ? status : -EIO;
     }
     return picture_save(plot, work, dir, png, reterr_why);
@@ -186,7 +177,7 @@ static int draw_in(const struct plot *plot, const char *gnuplot, const char *wor
                    char **reterr_why)
 {
     const char *texts[] = {(const char *)plot->template, plot->settings, plot->data};
-    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
         int error = file_write(work, file_names[i], texts[i], strlen(texts[i]));
         if (error) {
             *reterr_why = xasprintf("%s/%s: %s", work, file_names[i], strerror(-error));
@@ -207,39 +198,23 @@ int plot_draw(const struct plot *plot, const char *gnuplot, const char *dir, cha
         return error;
     }
     int error = draw_in(plot, gnuplot, work, dir, reterr_why);
-    for (size_t i = 0; i < FILES; i++) {
-        CAU_OWNED char *path = xasprintf("%s/%s", work, file_names[i]);
-        unlink(path);
-    }
-    rmdir(work);
+    cau_remove_tree(work, false);
     return error;
 }
 
 int plot_write(struct plot plot, void (*write)(FILE *settings, FILE *data, void *of), void *of,
                const char *gnuplot, const char *dir, char **reterr_why)
 {
-    char *texts[2] = {NULL, NULL};
+    CAU_OWNED char *settings = NULL, *data = NULL;
     size_t sizes[2];
-    FILE *files[2] = {open_memstream(&texts[0], &sizes[0]), open_memstream(&texts[1], &sizes[1])};
-    bool whole = files[0] && files[1];
-    int error = -ENOMEM;
-    *reterr_why = NULL;
-    if (whole) {
-        write(files[0], files[1], of);
-    }
-    for (int i = 0; i < 2; i++) {
-        whole = files[i] && fclose(files[i]) == 0 && whole;
-    }
-    if (whole && plot.title) {
-        plot.settings = texts[0];
-        plot.data = texts[1];
-        error = plot_draw(&plot, gnuplot, dir, reterr_why);
-    } else {
-        *reterr_why = xasprintf("out of memory");
-    }
-    free(texts[0]);
-    free(texts[1]);
-    return error;
+    FILE *settings_file = xcheck(open_memstream(&settings, &sizes[0]));
+    FILE *data_file = xcheck(open_memstream(&data, &sizes[1]));
+    write(settings_file, data_file, of);
+    markup_close(settings_file);
+    markup_close(data_file);
+    plot.settings = settings;
+    plot.data = data;
+    return plot_draw(&plot, gnuplot, dir, reterr_why);
 }
 
 static bool continues(char byte)
@@ -372,8 +347,7 @@ void plot_axis_settings(FILE *to, const struct plot_axis *axis, const struct run
         fprintf(to, "set xtics 0,%.6f\n", axis->step);
     }
     fprintf(to, "x_end = %.6f\nx_text = ", axis->end);
-    char *text = *run->zero ? xasprintf("%s since %s", unit, run->zero) : xstrdup(unit);
-    plot_quote(to, text ? text : unit, 80);
+    CAU_OWNED char *text = *run->zero ? xasprintf("%s since %s", unit, run->zero) : xstrdup(unit);
+    plot_quote(to, text, 80);
     fputc('\n', to);
-    free(text);
 }

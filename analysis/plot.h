@@ -41,7 +41,7 @@ struct plot {
 int plot_draw(const struct plot *plot, const char *gnuplot, const char *dir, char **reterr_why);
 
 /* The same of what `write` says: into both streams, in any order. `settings` and `data` of `plot`
- * are not looked at; a title that is NULL is a lack of memory. */
+ * are not looked at. */
 int plot_write(struct plot plot, void (*write)(FILE *settings, FILE *data, void *of), void *of,
                const char *gnuplot, const char *dir, char **reterr_why);
 

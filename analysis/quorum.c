@@ -2,7 +2,8 @@
 #include "analysis/quorum.h"
 #include "analysis/plot.h"
 #include "analysis/rests.h"
-#include "core/util/text.h"
+#include "core/driver/times.h"
+#include "core/util/owned.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -21,7 +22,7 @@ char *quorum_sentence(const struct run *run)
     int64_t margin = run_least_margin(run), lost_ms = run_unquorate_ms(run);
     if (lost_ms > 0) {
         return xasprintf("The cluster was without quorum for %s.",
-                         run_word_duration(lost_ms, duration));
+                         cau_format_duration(lost_ms, duration));
     }
     if (run->quorum_lost) {
         return xasprintf("The cluster was without quorum for a time.");
@@ -78,7 +79,7 @@ static void settings_write(FILE *to, const struct run *run, const struct plot_ax
     while (most / step > 8) {
         step = step % 5 == 0 || step == 1 ? 2 * step : step / 2 * 5;
     }
-    char *sentence = quorum_sentence(run);
+    CAU_OWNED char *sentence = quorum_sentence(run);
     plot_axis_settings(to, axis, run);
     fprintf(
         to,
@@ -90,10 +91,9 @@ static void settings_write(FILE *to, const struct run *run, const struct plot_ax
                run->simulated ? "Votes present against votes needed (simulated)"
                               : "Votes present against votes needed",
                TEXT_MAX, "left font 'DejaVu Sans,15'");
-    plot_label(to, MARGIN, 42, sentence ? sentence : "", TEXT_MAX,
+    plot_label(to, MARGIN, 42, sentence, TEXT_MAX,
                quorum_was_lost(run) ? "left textcolor rgb '#b91c1c'"
                                     : "left textcolor rgb '#555555'");
-    free(sentence);
     if (run->vote_count > 0) {
         legend(to, run_unquorate_ms(run) > 0);
     }
@@ -131,10 +131,8 @@ static void write_all(FILE *settings, FILE *data, void *of)
 
 int quorum_draw(const struct run *run, const char *gnuplot, const char *dir, char **reterr_why)
 {
-    char *title = quorum_sentence(run);
-    int error =
-        plot_write((struct plot){.name = "quorum", .title = title, .template = analysis_quorum_gp},
-                   write_all, &run, gnuplot, dir, reterr_why);
-    free(title);
-    return error;
+    CAU_OWNED char *title = quorum_sentence(run);
+    return plot_write(
+        (struct plot){.name = "quorum", .title = title, .template = analysis_quorum_gp}, write_all,
+        &run, gnuplot, dir, reterr_why);
 }

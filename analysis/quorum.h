@@ -11,7 +11,7 @@ int quorum_draw(const struct run *run, const char *gnuplot, const char *dir, cha
 bool quorum_was_lost(const struct run *run);
 
 /* The picture in one sentence: "Quorum held throughout, with at least 1 vote to spare."
- * malloc'd, or NULL. */
+ * malloc'd. */
 char *quorum_sentence(const struct run *run);
 
 #endif

@@ -3,16 +3,10 @@
 #define ANALYSIS_READ_JSON_H
 
 #include "analysis/reader.h"
-
-#include <cjson/cJSON.h>
+#include "core/util/json.h"
 
 /* The member's text in the run's memory; a number is written out; "" when there is none. */
 const char *json_text(struct reader *reader, const cJSON *object, const char *name);
-
-/* The member as a whole number, or `otherwise`. */
-int64_t json_number(const cJSON *object, const char *name, int64_t otherwise);
-
-bool json_true(const cJSON *object, const char *name);
 
 /* Calls `take` for each line of an NDJSON file. A missing file is 0 lines, if `optional`. A torn
  * last line is left out. Returns 0, or < 0 with reader->why set. */

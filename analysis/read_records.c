@@ -2,7 +2,6 @@
 #include "analysis/read_json.h"
 #include "core/driver/words.h"
 
-#include <errno.h>
 #include <string.h>
 
 #define DRAIN_RETRY_MS 10000 /* the core's pause between two tries */
@@ -48,48 +47,36 @@ static struct state state_of(const char *word)
     return state < 0 ? (struct state){RUN_PHASE_OTHER, KEEP} : states[state];
 }
 
-static struct run_span *span_add(struct reader *reader, struct run_node *node)
+static void span_add(struct reader *reader, struct run_node *node, struct run_span span)
 {
-    struct run_memory *memory = reader->run->memory;
-    struct run_span *list = run_memory_grow(memory, node->spans, node->span_count, sizeof(*list));
-    if (!list) {
-        return NULL;
-    }
-    node->spans = list;
-    list[node->span_count] = (struct run_span){.state = "", .reason = "", .why = ""};
-    return &list[node->span_count++];
+    *RUN_APPEND(reader->run->memory, node->spans, node->span_count) = span;
 }
 
 static void span_close(struct run_node *node, int64_t at)
 {
-    struct run_span *last = node->span_count ? &node->spans[node->span_count - 1] : NULL;
+    struct run_span *last = run_last_span(node);
     if (last && last->to_ms == RUN_NO_TIME) {
         last->to_ms = at;
     }
 }
 
-/* The node a record is about, or NULL when there is none (or no memory). */
+/* The node a record is about, or NULL when there is none. */
 static struct run_node *node_of(struct reader *reader, const cJSON *object)
 {
     const char *name = json_text(reader, object, "Node");
     if (!*name) {
         name = json_text(reader, object, "NodeName");
     }
-    const cJSON *node = cJSON_GetObjectItemCaseSensitive(object, "Node");
+    const cJSON *node = json_get(object, "Node");
     if (cJSON_IsObject(node)) {
         name = json_text(reader, node, "NodeName");
     }
-    uint32_t index = *name ? reader_node(reader, name) : RUN_NO_NODE;
-    return index == RUN_NO_NODE ? NULL : &reader->run->nodes[index];
+    return *name ? reader_node(reader, name) : NULL;
 }
 
 static int missing_node(struct reader *reader)
 {
-    if (run_memory_ok(reader->run->memory)) {
-        reader->why = run_sentence("%s/records.ndjson: a record about a node must have \"Node\"",
-                                   reader->dir);
-    }
-    return -EINVAL;
+    return reader_fail(reader, "records.ndjson: a record about a node must have \"Node\"");
 }
 
 /* The error in a record's member: a word in *ret_word, a sentence in *ret_why, with what the node
@@ -97,7 +84,7 @@ static int missing_node(struct reader *reader)
 static void error_of(struct reader *reader, const cJSON *object, const char *name,
                      const char **ret_word, const char **ret_why)
 {
-    const cJSON *data = cJSON_GetObjectItemCaseSensitive(object, name);
+    const cJSON *data = json_get(object, name);
     const char *why = json_text(reader, data, "Message");
     *ret_word = json_text(reader, data, "FullyQualifiedErrorId");
     *ret_why = *why ? why : reader_reason(*ret_word);
@@ -107,33 +94,24 @@ static void error_of(struct reader *reader, const cJSON *object, const char *nam
     }
 }
 
-static int error_add(struct reader *reader, struct run_node *node, const struct run_error *error)
+/* Marks something that the run did, in the lane of a node. */
+static void mark_node(struct reader *reader, const struct run_node *node, int64_t at,
+                      const char *label)
 {
-    struct run_error *list =
-        run_memory_grow(reader->run->memory, node->errors, node->error_count, sizeof(*list));
-    if (!list) {
-        return -ENOMEM;
-    }
-    node->errors = list;
-    list[node->error_count++] = *error;
-    return 0;
+    struct run_mark *mark = reader_mark(reader, at);
+    mark->kind = RUN_MARK_RUN;
+    mark->node = (uint32_t)(node - reader->run->nodes);
+    mark->who = node->name;
+    mark->label = label;
 }
 
 /* Counts attempts, and marks where a further one began. */
 static void attempt_see(struct reader *reader, struct run_node *node, uint32_t attempt, int64_t at)
 {
-    if (attempt <= node->attempts) {
-        return;
+    if (attempt > node->attempts && attempt > 1) {
+        mark_node(reader, node, at, run_memory_textf(reader->run->memory, "attempt %u", attempt));
     }
-    node->attempts = attempt;
-    struct run_mark *mark = attempt > 1 ? reader_mark(reader, at) : NULL;
-    if (!mark) {
-        return;
-    }
-    mark->kind = RUN_MARK_RUN;
-    mark->node = (uint32_t)(node - reader->run->nodes);
-    mark->who = node->name;
-    mark->label = run_memory_textf(reader->run->memory, "attempt %u", attempt);
+    node->attempts = attempt > node->attempts ? attempt : node->attempts;
 }
 
 static bool is_reason(const char *word, enum cau_reason why)
@@ -152,7 +130,7 @@ static enum run_phase wait_for(enum run_phase phase, const char *reason)
         is_reason(reason, CAU_WHY_CANARY)) {
         return phase;
     }
-    for (size_t i = 0; i < sizeof(down) / sizeof(down[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(down); i++) {
         if (is_reason(reason, down[i])) {
             return RUN_PHASE_DOWN;
         }
@@ -168,13 +146,7 @@ static bool take_notice(struct reader *reader, const struct run_node *node, cons
     if (!late && !is_reason(reason, CAU_WHY_FEATURE_SET)) {
         return false;
     }
-    struct run_mark *mark = reader_mark(reader, at);
-    if (mark) {
-        mark->kind = RUN_MARK_RUN;
-        mark->node = (uint32_t)(node - reader->run->nodes);
-        mark->who = node->name;
-        mark->label = late ? "warn_after is over" : "new feature set";
-    }
+    mark_node(reader, node, at, late ? "warn_after is over" : "new feature set");
     return true;
 }
 
@@ -183,7 +155,7 @@ static bool take_notice(struct reader *reader, const struct run_node *node, cons
 static void split_retried_drain(struct reader *reader, struct run_node *node, const char *reason,
                                 int64_t at)
 {
-    struct run_span *last = node->span_count ? &node->spans[node->span_count - 1] : NULL;
+    struct run_span *last = run_last_span(node);
     bool failed = last && last->to_ms == RUN_NO_TIME &&
                   (is_reason(last->reason, CAU_WHY_SUSPEND_NOT_BEGUN) ||
                    is_reason(last->reason, CAU_WHY_SUSPEND_FAILED));
@@ -200,10 +172,7 @@ static void split_retried_drain(struct reader *reader, struct run_node *node, co
                              .attempt = last->attempt,
                              .phase = RUN_PHASE_SUSPEND,
                              .out = true};
-    struct run_span *kept = span_add(reader, node);
-    if (kept) {
-        *kept = drain;
-    }
+    span_add(reader, node, drain);
 }
 
 /* While the service guard refuses a drain, and while it waits after the return, the node is in
@@ -222,24 +191,24 @@ static int take_status(struct reader *reader, const cJSON *object, int64_t at)
         return missing_node(reader);
     }
     if (take_notice(reader, node, json_text(reader, object, "Reason"), at)) {
-        return run_memory_ok(reader->run->memory) ? 0 : -ENOMEM;
+        return 0;
     }
     split_retried_drain(reader, node, json_text(reader, object, "Reason"), at);
     const char *word = json_text(reader, object, "Status");
     struct state state = state_of(word);
-    const struct run_span *last = node->span_count ? &node->spans[node->span_count - 1] : NULL;
+    const struct run_span *last = run_last_span(node);
     struct run_span span = {.from_ms = at,
                             .to_ms = RUN_NO_TIME,
                             .phase = state.phase,
                             .state = word,
                             .reason = json_text(reader, object, "Reason"),
-                            .attempt = (uint32_t)json_number(object, "Attempt", 0)};
+                            .attempt = (uint32_t)json_get_int(object, "Attempt", 0)};
     const char *why = json_text(reader, object, "Message");
     span.why = *why ? why : reader_reason(span.reason);
     struct run_error error = {.at_ms = at, .attempt = span.attempt, .state = word};
     error_of(reader, object, "Error", &error.reason, &error.why);
-    if (*error.reason && error_add(reader, node, &error) < 0) {
-        return -ENOMEM;
+    if (*error.reason) {
+        *RUN_APPEND(reader->run->memory, node->errors, node->error_count) = error;
     }
     if (is_reason(error.reason, CAU_WHY_SERVICE_FAILED)) {
         node->service_failure = error.why;
@@ -264,14 +233,10 @@ static int take_status(struct reader *reader, const cJSON *object, int64_t at)
     if (span.phase == RUN_PHASE_RESTART && !(last && last->phase == RUN_PHASE_RESTART)) {
         node->restarts++;
     }
-    if (state.effect == END) {
-        return 0;
+    if (state.effect != END) {
+        span_add(reader, node, span);
     }
-    struct run_span *kept = span_add(reader, node);
-    if (kept) {
-        *kept = span;
-    }
-    return kept ? 0 : -ENOMEM;
+    return 0;
 }
 
 /* Numbers and flags of a NodeResult, wherever it stands: records.ndjson or report.json. */
@@ -279,23 +244,23 @@ static void take_result_fields(struct reader *reader, const cJSON *object, struc
 {
     node->status = json_text(reader, object, "Status");
     error_of(reader, object, "ErrorRecordData", &node->reason, &node->why);
-    node->attempts = (uint32_t)json_number(object, "Attempts", node->attempts);
-    node->restarts = (uint32_t)json_number(object, "Restarts", node->restarts);
-    node->succeeded = (uint32_t)json_number(object, "NumberOfSucceededUpdates", node->succeeded);
-    node->failed = (uint32_t)json_number(object, "NumberOfFailedUpdates", node->failed);
+    node->attempts = (uint32_t)json_get_int(object, "Attempts", node->attempts);
+    node->restarts = (uint32_t)json_get_int(object, "Restarts", node->restarts);
+    node->succeeded = (uint32_t)json_get_int(object, "NumberOfSucceededUpdates", node->succeeded);
+    node->failed = (uint32_t)json_get_int(object, "NumberOfFailedUpdates", node->failed);
     int64_t suspended = 0;
     if (cau_parse_duration(json_text(reader, object, "NodeSuspendedDuration"), &suspended)) {
         node->suspended_ms = suspended;
     }
-    const cJSON *reboot = cJSON_GetObjectItemCaseSensitive(object, "NodeRebootResult");
+    const cJSON *reboot = json_get(object, "NodeRebootResult");
     node->rebooted = json_text(reader, reboot, "RebootSummaryResult");
     node->boot = json_text(reader, reboot, "BootType");
     node->soft = json_text(reader, reboot, "SoftBootStatus");
     reader_left_out(reader, object, node);
     node->excluded = is_reason(node->reason, CAU_WHY_EXCLUDED);
-    node->restart_pending = json_true(object, "RestartPending");
-    node->left_suspended = json_true(object, "LeftSuspended");
-    node->details_missing = json_true(object, "DetailsMissing");
+    node->restart_pending = json_get_bool(object, "RestartPending");
+    node->left_suspended = json_get_bool(object, "LeftSuspended");
+    node->details_missing = json_get_bool(object, "DetailsMissing");
     bool stayed = node->suspended_ms == 0 && is_reason(node->reason, CAU_WHY_SUSPEND_NOT_BEGUN);
     for (size_t i = 0; stayed && i < node->span_count; i++) {
         node->spans[i].out = false; /* every drain was refused */
@@ -309,7 +274,7 @@ static int take_node_result(struct reader *reader, const cJSON *object, int64_t 
         return missing_node(reader);
     }
     span_close(node, at);
-    bool bare = json_true(object, "DetailsMissing");
+    bool bare = json_get_bool(object, "DetailsMissing");
     if (bare && node->ended_ms != RUN_NO_TIME) {
         return 0; /* a successor repeats what the predecessor's records say better */
     }
@@ -331,13 +296,7 @@ static struct run_update *update_of(struct reader *reader, struct run_node *node
         }
         last = at;
     }
-    struct run_update *list =
-        run_memory_grow(run->memory, run->updates, run->update_count, sizeof(*list));
-    if (!list) {
-        return NULL;
-    }
-    run->updates = list;
-    struct run_update *update = &list[run->update_count++];
+    struct run_update *update = RUN_APPEND(run->memory, run->updates, run->update_count);
     *update = (struct run_update){.node = (uint32_t)(node - run->nodes),
                                   .id = id,
                                   .title = json_text(reader, object, "UpdateTitle"),
@@ -345,24 +304,18 @@ static struct run_update *update_of(struct reader *reader, struct run_node *node
                                   .staged = "",
                                   .installed = "",
                                   .cause = ""};
-    *(last ? &list[last - 1].next : &node->first_update) = run->update_count;
+    *(last ? &run->updates[last - 1].next : &node->first_update) = run->update_count;
     return update;
 }
 
 /* Why it failed, as far as that was heard. */
 static void take_cause(struct reader *reader, struct run_update *update, const cJSON *object)
 {
-    const cJSON *lines = cJSON_GetObjectItemCaseSensitive(object, "ErrorLog"), *line = NULL;
-    struct run_memory *memory = reader->run->memory;
-    int count = cJSON_GetArraySize(lines);
     update->cause = json_redacted(reader, cJSON_GetObjectItem(object, "ErrorText"));
     update->log_count = 0;
-    update->log = count > 0 ? run_memory_get(memory, (size_t)count * sizeof(*update->log)) : NULL;
-    cJSON_ArrayForEach(line, lines)
-    {
-        if (update->log) {
-            update->log[update->log_count++] = json_redacted(reader, line);
-        }
+    JSON_FOR_EACH (line, json_get(object, "ErrorLog")) {
+        *RUN_APPEND(reader->run->memory, update->log, update->log_count) =
+            json_redacted(reader, line);
     }
 }
 
@@ -374,16 +327,13 @@ static int take_update(struct reader *reader, const cJSON *object, int64_t at)
         return missing_node(reader);
     }
     struct run_update *update = update_of(reader, node, object);
-    if (!update) {
-        return -ENOMEM;
-    }
     const char *type = json_text(reader, object, "Type");
     const char *result = json_text(reader, object, "UpdateResultCode");
     update->at_ms = at;
     if (strcmp(type, cau_word(&cau_words_record, CAU_REC_UPDATE_INFO)) == 0) {
         return 0;
     }
-    update->error = json_number(object, "ErrorCode", 0);
+    update->error = json_get_int(object, "ErrorCode", 0);
     take_cause(reader, update, object);
     if (strcmp(type, cau_word(&cau_words_record, CAU_REC_UPDATE_STAGING_RESULT)) == 0) {
         update->staged = result;
@@ -391,16 +341,14 @@ static int take_update(struct reader *reader, const cJSON *object, int64_t at)
     }
     update->installed = result;
     update->installs++;
-    update->restart = update->restart || json_true(object, "RebootRequired");
+    update->restart = update->restart || json_get_bool(object, "RebootRequired");
     return 0;
 }
 
 static bool has_rested(const struct run *run)
 {
     for (size_t i = 0; i < run->node_count; i++) {
-        const struct run_node *node = &run->nodes[i];
-        const struct run_span *last =
-            node->span_count > 0 ? &node->spans[node->span_count - 1] : NULL;
+        const struct run_span *last = run_last_span(&run->nodes[i]);
         if (last != NULL && (is_reason(last->reason, CAU_WHY_WINDOW_CLOSED) ||
                              is_reason(last->reason, CAU_WHY_HAND_OVER))) {
             return true;
@@ -415,22 +363,21 @@ static int take_identity(struct reader *reader, const cJSON *object, int64_t at)
     struct run *run = reader->run;
     bool first = run->coordinator.span_count == 0;
     span_close(&run->coordinator, at);
-    int64_t *seen = run_memory_grow(run->memory, run->coordinator_seen_ms,
-                                    run->coordinator.span_count, sizeof(*seen));
-    struct run_span *span = seen ? span_add(reader, &run->coordinator) : NULL;
-    if (!span) {
-        return -ENOMEM;
-    }
-    run->coordinator_seen_ms = seen;
-    span->from_ms = at;
-    span->to_ms = RUN_NO_TIME;
-    span->phase = RUN_PHASE_DRIVE;
-    span->attempt = (uint32_t)json_number(object, "Epoch", 0);
+    run->coordinator_seen_ms = run_memory_grow(run->memory, run->coordinator_seen_ms,
+                                               run->coordinator.span_count, sizeof(int64_t));
+    span_add(reader, &run->coordinator,
+             (struct run_span){.from_ms = at,
+                               .to_ms = RUN_NO_TIME,
+                               .state = "",
+                               .reason = "",
+                               .why = "",
+                               .attempt = (uint32_t)json_get_int(object, "Epoch", 0),
+                               .phase = RUN_PHASE_DRIVE});
     if (!*run->run_id) {
         run->run_id = json_text(reader, object, "RunId");
     }
-    struct run_mark *mark = first ? NULL : reader_mark(reader, at);
-    if (mark) {
+    if (!first) {
+        struct run_mark *mark = reader_mark(reader, at);
         mark->coordinator = true;
         mark->kind = RUN_MARK_RUN;
         mark->label = has_rested(run) ? "continues" : "takes over";
@@ -441,21 +388,13 @@ static int take_identity(struct reader *reader, const cJSON *object, int64_t at)
 
 static void note_add(struct reader *reader, const char *text)
 {
-    struct run *run = reader->run;
-    const char **list =
-        run_memory_grow(run->memory, run->notes, run->note_count, sizeof(*run->notes));
-    if (list) {
-        run->notes = list;
-        list[run->note_count++] = text;
-    }
+    *RUN_APPEND(reader->run->memory, reader->run->notes, reader->run->note_count) = text;
 }
 
 static void take_notes(struct reader *reader, const cJSON *notes)
 {
-    const cJSON *note = NULL;
     reader->run->note_count = 0;
-    cJSON_ArrayForEach(note, notes)
-    {
+    JSON_FOR_EACH (note, notes) {
         const char *text = json_text(reader, note, "Message");
         if (strcmp(json_text(reader, note, "Id"), cau_word_note(CAU_NOTE_QUORUM_LOST)) == 0) {
             reader->run->quorum_lost = true; /* has a sentence of its own */
@@ -484,7 +423,7 @@ static void take_run_fields(struct reader *reader, const cJSON *object)
     }
     run->status = status;
     error_of(reader, object, "ErrorRecordData", &run->reason, &run->why);
-    take_notes(reader, cJSON_GetObjectItemCaseSensitive(object, "Notes"));
+    take_notes(reader, json_get(object, "Notes"));
 }
 
 static int take_cluster_result(struct reader *reader, const cJSON *object, int64_t at)
@@ -517,10 +456,10 @@ static int take_record(struct reader *reader, const cJSON *object)
         stamp = json_text(reader, object, "UpdateTimestamp");
     }
     if (!cau_parse_time(stamp, &at)) {
-        reader->why = run_sentence("%s/records.ndjson: Timestamp of a %s must be like "
-                                   "2030-01-01T00:00:00.000Z, is \"%s\"",
-                                   reader->dir, type, stamp);
-        return -EINVAL;
+        return reader_fail(
+            reader,
+            "records.ndjson: Timestamp of a %s must be like 2030-01-01T00:00:00.000Z, is \"%s\"",
+            type, stamp);
     }
     reader_saw(reader, at);
     reader_silence(reader, at);
@@ -539,13 +478,12 @@ int reader_records(struct reader *reader)
 
 int reader_report(struct reader *reader)
 {
-    cJSON *report = NULL;
+    JSON_OWNED *report = NULL;
     int error = json_file(reader, "report.json", &report);
     if (!report) {
         return error;
     }
-    const cJSON *result = cJSON_GetObjectItemCaseSensitive(report, "ClusterResult");
-    const cJSON *node = NULL;
+    const cJSON *result = json_get(report, "ClusterResult");
     if (!cJSON_IsObject(result)) {
         result = report;
     }
@@ -555,19 +493,17 @@ int reader_report(struct reader *reader)
         note_add(reader,
                  "records.ndjson ends before the run does: what came after it is not shown");
     }
-    cJSON_ArrayForEach(node, cJSON_GetObjectItemCaseSensitive(result, "NodeResults"))
-    {
+    JSON_FOR_EACH (node, json_get(result, "NodeResults")) {
         struct run_node *known = node_of(reader, node);
         if (known && *json_text(reader, node, "Status")) {
             take_result_fields(reader, node, known);
         }
     }
     reader_services(reader, result);
-    const cJSON *parameters = cJSON_GetObjectItemCaseSensitive(result, "RunParameters");
+    const cJSON *parameters = json_get(result, "RunParameters");
     if (cJSON_IsObject(parameters)) {
         reader->run->parameters = (struct run_facts){0};
         json_facts(reader, parameters, &reader->run->parameters);
     }
-    cJSON_Delete(report);
     return 0;
 }

@@ -1,8 +1,6 @@
 /* The services of a run, from its report.json. A real run's roles are taken from them, too. */
 #include "analysis/read_json.h"
 #include "core/driver/report/downtime_summary.h"
-#include "core/util/json.h"
-#include "core/util/owned.h"
 
 _Static_assert(CAU_NO_DURATION == RUN_NO_TIME, "durations are copied as they are");
 
@@ -10,22 +8,19 @@ _Static_assert(CAU_NO_DURATION == RUN_NO_TIME, "durations are copied as they are
 static struct run_outage *read_intervals(struct reader *reader, const cJSON *list,
                                          size_t *ret_count)
 {
-    size_t size = (size_t)cJSON_GetArraySize(list);
-    struct run_outage *all = size ? run_memory_get(reader->run->memory, size * sizeof(*all)) : NULL;
-    const cJSON *item = NULL;
+    struct run_outage *all = run_memory_get(reader->run->memory, json_count(list) * sizeof(*all));
     *ret_count = 0;
-    cJSON_ArrayForEach(item, list)
-    {
+    JSON_FOR_EACH (item, list) {
         int64_t from = 0, length = 0;
-        if (all && cau_parse_time(json_get_string(item, "StartTimestamp", ""), &from) &&
+        if (cau_parse_time(json_get_string(item, "StartTimestamp", ""), &from) &&
             cau_parse_duration(json_get_string(item, "Duration", ""), &length)) {
             all[(*ret_count)++] = (struct run_outage){.from_ms = from,
                                                       .to_ms = from + length,
                                                       .node = json_text(reader, item, "Node"),
                                                       .to_node = json_text(reader, item, "ToNode"),
                                                       .cause = json_text(reader, item, "Cause"),
-                                                      .planned = json_true(item, "Planned"),
-                                                      .ended = json_true(item, "Ended")};
+                                                      .planned = json_get_bool(item, "Planned"),
+                                                      .ended = json_get_bool(item, "Ended")};
         }
     }
     return all;
@@ -46,7 +41,7 @@ static struct run_service read_service(struct reader *reader,
         .no_spare_ms = result->no_spare_ms,
         .forecast_ms = result->forecast_ms,
         .forecast_most_ms = result->forecast_most_ms,
-        .moves = (uint32_t)json_number(result->json, "Moves", 0),
+        .moves = (uint32_t)json_get_int(result->json, "Moves", 0),
         .unexpected = result->message != NULL};
     service.outages =
         read_intervals(reader, json_get(result->json, "Outages"), &service.outage_count);
@@ -65,9 +60,6 @@ void reader_services(struct reader *reader, const cJSON *result)
     CAU_AT_END(cau_downtime_clear) struct cau_downtime downtime;
     cau_downtime_read(&downtime, result);
     run->services = run_memory_get(run->memory, (downtime.count + 1) * sizeof(*run->services));
-    if (!run->services) {
-        return;
-    }
     for (; run->service_count < downtime.count; run->service_count++) {
         run->services[run->service_count] =
             read_service(reader, &downtime.services[run->service_count]);
@@ -91,7 +83,7 @@ static void shift(struct run_outage *list, size_t count, int64_t zero_utc_ms)
 static void derive_roles(struct run *run)
 {
     run->roles = run_memory_get(run->memory, (run->service_count + 1) * sizeof(*run->roles));
-    for (size_t i = 0; run->roles && i < run->service_count; i++) {
+    for (size_t i = 0; i < run->service_count; i++) {
         const struct run_service *service = &run->services[i];
         run->roles[run->role_count++] = (struct run_role){.name = service->name,
                                                           .home = service->first_node,

@@ -1,8 +1,8 @@
 /* What surrounds a run: the faults that happened, the votes, the scenario, the versions. */
 #include "analysis/read_json.h"
-#include "core/util/owned.h"
 
-#include <errno.h>
+#include "core/util/strv.h"
+
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -45,9 +45,6 @@ static const struct {
 static const char *plain_words(struct reader *reader, const char *event)
 {
     char *copy = run_memory_get(reader->run->memory, strlen(event) + 1);
-    if (!copy) {
-        return "";
-    }
     for (size_t i = 0; event[i]; i++) {
         copy[i] = event[i] == '_' ? ' ' : event[i];
     }
@@ -72,12 +69,10 @@ static const char *who_of(struct reader *reader, const cJSON *object, bool coord
 {
     struct run_memory *memory = reader->run->memory;
     const char *name = json_text(reader, object, coordinator ? "Coordinator" : "Node");
-    const cJSON *site = NULL;
     if (*name) {
         return name;
     }
-    cJSON_ArrayForEach(site, cJSON_GetObjectItemCaseSensitive(object, "Sites"))
-    {
+    JSON_FOR_EACH (site, json_get(object, "Sites")) {
         if (cJSON_IsString(site)) {
             name = run_memory_textf(memory, "%s%s%s", name,
                                     *name ? ", " : "sites: ", site->valuestring);
@@ -122,10 +117,10 @@ static int take_event(struct reader *reader, const cJSON *object)
     enum run_mark_kind kind = RUN_MARK_OTHER;
     enum sort sort = FAULT;
     if (!cau_parse_time(stamp, &at) || !*event) {
-        reader->why = run_sentence("%s/world.ndjson: each line must have Timestamp and Event, "
-                                   "is Timestamp \"%s\", Event \"%s\"",
-                                   reader->dir, stamp, event);
-        return -EINVAL;
+        return reader_fail(reader,
+                           "world.ndjson: each line must have Timestamp and Event, is Timestamp "
+                           "\"%s\", Event \"%s\"",
+                           stamp, event);
     }
     reader_saw(reader, at);
     bool starts = strcmp(event, "role_started") == 0;
@@ -133,22 +128,19 @@ static int take_event(struct reader *reader, const cJSON *object)
         take_role(reader, at, starts, object);
         return 0;
     }
-    for (size_t i = 0; i < sizeof(events) / sizeof(events[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(events); i++) {
         if (strcmp(event, events[i].event) == 0) {
             label = events[i].label;
             kind = events[i].kind;
             sort = events[i].sort;
         }
     }
-    bool coordinator = strncmp(event, "coordinator", strlen("coordinator")) == 0;
+    bool coordinator = starts_with(event, "coordinator");
     const char *who = who_of(reader, object, coordinator);
     if (sort == ROUTINE || (sort == RETURN && !is_down(reader->run, who))) {
         return 0;
     }
     struct run_mark *mark = reader_mark(reader, at);
-    if (!mark) {
-        return -ENOMEM;
-    }
     mark->event = event;
     mark->label = label;
     mark->kind = kind;
@@ -159,7 +151,7 @@ static int take_event(struct reader *reader, const cJSON *object)
         mark->label = run_memory_textf(reader->run->memory, "%s of %s", label, role);
     }
     mark->coordinator = coordinator;
-    mark->storage = strncmp(event, "storage_", strlen("storage_")) == 0;
+    mark->storage = starts_with(event, "storage_");
     for (size_t i = 0; i < reader->run->node_count && !coordinator; i++) {
         if (strcmp(reader->run->nodes[i].name, who) == 0) {
             mark->node = (uint32_t)i;
@@ -182,106 +174,84 @@ int reader_world(struct reader *reader)
 int reader_votes(struct reader *reader)
 {
     struct run *run = reader->run;
-    char *text = NULL, *rest = NULL;
-    size_t size = 0, number = 0;
-    int error = run_read_file(reader->dir, "votes.csv", &text, &size);
-    if (error == -ENOENT) {
-        return 0;
-    }
-    if (error) {
-        reader->why = run_sentence("%s/votes.csv: %s", reader->dir, strerror(-error));
+    CAU_OWNED char *text = NULL;
+    char *rest = NULL;
+    size_t size, number = 0;
+    int error = reader_file(reader, "votes.csv", true, &text, &size);
+    if (!text) {
         return error;
     }
     for (char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
         double seconds, column[6];
-        if (number++ == 0 && strncmp(line, "time_s,", 7) == 0) {
+        if (number++ == 0 && starts_with(line, "time_s,")) {
             continue;
         }
         if (sscanf(line, "%lf,%lf,%lf,%lf,%lf,%lf,%lf", &seconds, &column[0], &column[1],
                    &column[2], &column[3], &column[4], &column[5]) != 7 ||
             !(fabs(seconds) < 1e12)) {
-            reader->why = run_sentence("%s/votes.csv:%zu: must be 7 numbers: time_s,expected,"
-                                       "total,needed,quorate,out,margin",
-                                       reader->dir, number);
-            error = -EINVAL;
-            break;
+            return reader_fail(
+                reader,
+                "votes.csv:%zu: must be 7 numbers: time_s,expected,total,needed,quorate,out,margin",
+                number);
         }
         for (size_t i = 0; i < 6; i++) {
             column[i] = fmax(-1e9, fmin(column[i], 1e9));
         }
-        struct run_votes *list =
-            run_memory_grow(run->memory, run->votes, run->vote_count, sizeof(*run->votes));
-        if (!list) {
-            error = -ENOMEM;
-            break;
-        }
-        run->votes = list;
-        list[run->vote_count++] = (struct run_votes){.at_ms = (int64_t)llround(seconds * 1000),
-                                                     .expected = (int64_t)column[0],
-                                                     .total = (int64_t)column[1],
-                                                     .needed = (int64_t)column[2],
-                                                     .quorate = column[3] != 0,
-                                                     .out = (int64_t)column[4],
-                                                     .margin = (int64_t)column[5]};
+        *RUN_APPEND(run->memory, run->votes, run->vote_count) =
+            (struct run_votes){.at_ms = (int64_t)llround(seconds * 1000),
+                               .expected = (int64_t)column[0],
+                               .total = (int64_t)column[1],
+                               .needed = (int64_t)column[2],
+                               .quorate = column[3] != 0,
+                               .out = (int64_t)column[4],
+                               .margin = (int64_t)column[5]};
     }
-    free(text);
-    return error;
+    return 0;
 }
 
 int reader_scenario(struct reader *reader)
 {
-    cJSON *object = NULL;
+    JSON_OWNED *object = NULL;
     int error = json_file(reader, "scenario.json", &object);
     if (!object) {
         return error;
     }
     struct run *run = reader->run;
     int64_t zero = 0;
-    const cJSON *node = NULL, *role = NULL;
-    const cJSON *start = cJSON_GetObjectItemCaseSensitive(object, "start");
     run->scenario = json_text(reader, object, "name");
     run->assumed = json_text(reader, object, "assumed");
     run->cluster = json_text(reader, object, "cluster");
-    const cJSON *cluster = cJSON_GetObjectItemCaseSensitive(object, "cluster");
+    const cJSON *cluster = json_get(object, "cluster");
     if (cJSON_IsObject(cluster)) {
         run->cluster = json_text(reader, cluster, "name");
     }
-    if (cJSON_IsString(start) && cau_parse_time(start->valuestring, &zero)) {
+    if (cau_parse_time(json_get_string(object, "start", ""), &zero)) {
         run->zero_utc_ms = zero;
     }
-    cJSON_ArrayForEach(node, cJSON_GetObjectItemCaseSensitive(object, "nodes"))
-    {
+    JSON_FOR_EACH (node, json_get(object, "nodes")) {
         const char *name = json_text(reader, node, "name");
         if (*name) {
             reader_node(reader, name);
         }
     }
-    cJSON_ArrayForEach(role, cJSON_GetObjectItemCaseSensitive(object, "roles"))
-    {
-        struct run_role *list =
-            run_memory_grow(run->memory, run->roles, run->role_count, sizeof(*run->roles));
+    JSON_FOR_EACH (role, json_get(object, "roles")) {
         const char *home = json_text(reader, role, "node");
-        if (!list) {
-            break; /* the memory keeps in mind that it failed */
-        }
-        run->roles = list;
-        list[run->role_count++] = (struct run_role){.name = json_text(reader, role, "name"),
-                                                    .home = home,
-                                                    .node = home,
-                                                    .since_ms = RUN_NO_TIME};
+        *RUN_APPEND(run->memory, run->roles, run->role_count) =
+            (struct run_role){.name = json_text(reader, role, "name"),
+                              .home = home,
+                              .node = home,
+                              .since_ms = RUN_NO_TIME};
     }
-    json_facts(reader, cJSON_GetObjectItemCaseSensitive(object, "policy"), &run->parameters);
-    cJSON_Delete(object);
+    json_facts(reader, json_get(object, "policy"), &run->parameters);
     return 0;
 }
 
 int reader_manifest(struct reader *reader)
 {
-    cJSON *object = NULL;
+    JSON_OWNED *object = NULL;
     int error = json_file(reader, "manifest.json", &object);
-    reader->run->simulated = json_true(object, "simulated");
+    reader->run->simulated = json_get_bool(object, "simulated");
     cJSON_DeleteItemFromObjectCaseSensitive(object, "simulated"); /* the headline says it */
     json_facts(reader, object, &reader->run->versions);
-    cJSON_Delete(object);
     return error;
 }

@@ -8,8 +8,8 @@
 
 struct cJSON;
 
-/* One file of the directory while it is read. A function that finds something wrong sets `why`
- * (run_sentence) and returns a negative number. */
+/* One file of the directory while it is read. A function that finds something wrong returns what
+ * reader_fail returns. */
 struct reader {
     struct run *run;
     const char *dir;
@@ -20,6 +20,15 @@ struct reader {
     int64_t record_utc_ms; /* of the latest record, RUN_NO_TIME when none */
     bool watching;         /* for run_watch */
 };
+
+/* Sets `why` to the directory, a slash and the message, which starts with the name of a file.
+ * Returns -EINVAL. */
+int reader_fail(struct reader *reader, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
+/* A whole file, malloc'd; NULL and no error if it is `optional` and does not exist. */
+int reader_file(struct reader *reader, const char *file, bool optional, char **ret_text,
+                size_t *ret_size);
 
 /* While files are read, all times are milliseconds UTC; run_load moves them to the zero point. */
 
@@ -38,10 +47,10 @@ void reader_services_complete(struct run *run);
 /* LeftOut and TrialBoot of a NodeResult. What it lacks stays as an earlier one said. */
 void reader_left_out(struct reader *reader, const struct cJSON *result, struct run_node *node);
 
-/* Index of the node of that name, made when it is new. */
-uint32_t reader_node(struct reader *reader, const char *name);
+/* The node of that name, made when it is new. It moves when the next one is made. */
+struct run_node *reader_node(struct reader *reader, const char *name);
 
-/* Adds a mark; the caller fills it in. NULL without memory. */
+/* Adds a mark; the caller fills it in. */
 struct run_mark *reader_mark(struct reader *reader, int64_t at_utc_ms);
 
 /* Counts the time since a role ran last, if it does not run, up to `at_utc_ms`. */

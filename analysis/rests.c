@@ -12,7 +12,7 @@
 
 static bool is_idle(const struct run_node *node)
 {
-    const struct run_span *last = node->span_count ? &node->spans[node->span_count - 1] : NULL;
+    const struct run_span *last = run_last_span(node);
     return !last || last->to_ms != RUN_NO_TIME ||
            strcmp(last->state, cau_word_node_state(CAU_NODE_WAITING)) == 0;
 }
@@ -26,11 +26,9 @@ void reader_silence(struct reader *reader, int64_t until_utc_ms)
     for (size_t i = 0; rests && i < run->node_count; i++) {
         rests = is_idle(&run->nodes[i]);
     }
-    struct run_rest *list =
-        rests ? run_memory_grow(run->memory, run->rests, run->rest_count, sizeof(*list)) : NULL;
-    if (list) {
-        run->rests = list;
-        list[run->rest_count++] = (struct run_rest){from, until_utc_ms};
+    if (rests) {
+        *RUN_APPEND(run->memory, run->rests, run->rest_count) =
+            (struct run_rest){from, until_utc_ms};
     }
 }
 

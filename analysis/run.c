@@ -2,6 +2,7 @@
 #include "analysis/run.h"
 #include "analysis/reader.h"
 #include "core/driver/words.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -9,6 +10,16 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+
+int reader_fail(struct reader *reader, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    CAU_OWNED char *message = xvasprintf(format, args);
+    va_end(args);
+    reader->why = xasprintf("%s/%s", reader->dir, message);
+    return -EINVAL;
+}
 
 void reader_saw(struct reader *reader, int64_t utc_ms)
 {
@@ -29,43 +40,36 @@ const char *reader_reason(const char *word)
     return word;
 }
 
-uint32_t reader_node(struct reader *reader, const char *name)
+static struct run_node new_node(const char *name)
+{
+    return (struct run_node){.name = name,
+                             .status = "",
+                             .reason = "",
+                             .why = "",
+                             .boot = "",
+                             .soft = "",
+                             .rebooted = "",
+                             .ended_ms = RUN_NO_TIME,
+                             .suspended_ms = RUN_NO_TIME};
+}
+
+struct run_node *reader_node(struct reader *reader, const char *name)
 {
     struct run *run = reader->run;
     const char *clean = run_memory_text(run->memory, name);
     for (size_t i = 0; i < run->node_count; i++) {
         if (strcmp(run->nodes[i].name, clean) == 0) {
-            return (uint32_t)i;
+            return &run->nodes[i];
         }
     }
-    struct run_node *list =
-        run_memory_grow(run->memory, run->nodes, run->node_count, sizeof(*run->nodes));
-    if (!list) {
-        return RUN_NO_NODE;
-    }
-    run->nodes = list;
-    list[run->node_count] = (struct run_node){.name = clean,
-                                              .status = "",
-                                              .reason = "",
-                                              .why = "",
-                                              .boot = "",
-                                              .soft = "",
-                                              .rebooted = "",
-                                              .ended_ms = RUN_NO_TIME,
-                                              .suspended_ms = RUN_NO_TIME};
-    return (uint32_t)run->node_count++;
+    *RUN_APPEND(run->memory, run->nodes, run->node_count) = new_node(clean);
+    return &run->nodes[run->node_count - 1];
 }
 
 struct run_mark *reader_mark(struct reader *reader, int64_t at_utc_ms)
 {
     struct run *run = reader->run;
-    struct run_mark *list =
-        run_memory_grow(run->memory, run->marks, run->mark_count, sizeof(*run->marks));
-    if (!list) {
-        return NULL;
-    }
-    run->marks = list;
-    struct run_mark *mark = &list[run->mark_count++];
+    struct run_mark *mark = RUN_APPEND(run->memory, run->marks, run->mark_count);
     *mark = (struct run_mark){.at_ms = at_utc_ms,
                               .node = RUN_NO_NODE,
                               .kind = RUN_MARK_OTHER,
@@ -78,16 +82,10 @@ struct run_mark *reader_mark(struct reader *reader, int64_t at_utc_ms)
 
 static void band_add(struct run *run, enum run_band_kind kind, int64_t from_ms, int64_t to_ms)
 {
-    if (to_ms <= from_ms) {
-        return;
+    if (to_ms > from_ms) {
+        *RUN_APPEND(run->memory, run->bands, run->band_count) =
+            (struct run_band){from_ms, to_ms, kind};
     }
-    struct run_band *list =
-        run_memory_grow(run->memory, run->bands, run->band_count, sizeof(*run->bands));
-    if (!list) {
-        return;
-    }
-    run->bands = list;
-    list[run->band_count++] = (struct run_band){from_ms, to_ms, kind};
 }
 
 /* Quorum from the votes, cuts from the marks, nobody at work from the gaps of the coordinator's
@@ -296,13 +294,8 @@ static struct run *load(const char *dir, bool watching, int64_t now_utc_ms, char
                                                     reader_records,  reader_report,
                                                     reader_world,    reader_votes};
     struct run_memory *memory = run_memory_new();
-    struct run *run = memory ? run_memory_get(memory, sizeof(*run)) : NULL;
+    struct run *run = run_memory_get(memory, sizeof(*run));
     *reterr_why = NULL;
-    if (!run) {
-        run_memory_free(memory);
-        *reterr_why = run_sentence("out of memory");
-        return NULL;
-    }
     *run = (struct run){.cluster = "",
                         .run_id = "",
                         .scenario = "",
@@ -314,13 +307,8 @@ static struct run *load(const char *dir, bool watching, int64_t now_utc_ms, char
                         .warning = "",
                         .zero_utc_ms = RUN_NO_TIME,
                         .start_ms = RUN_NO_TIME,
+                        .coordinator = new_node("coordinator"),
                         .memory = memory};
-    run->coordinator = (struct run_node){.name = "coordinator",
-                                         .status = "",
-                                         .reason = "",
-                                         .why = "",
-                                         .ended_ms = RUN_NO_TIME,
-                                         .suspended_ms = RUN_NO_TIME};
     struct reader reader = {.run = run,
                             .dir = dir,
                             .watching = watching,
@@ -329,7 +317,7 @@ static struct run *load(const char *dir, bool watching, int64_t now_utc_ms, char
                             .result_utc_ms = INT64_MIN,
                             .record_utc_ms = RUN_NO_TIME};
     int error = 0;
-    for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]) && !error; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(parts) && !error; i++) {
         error = parts[i](&reader);
     }
     if (watching && !*run->status && reader.last_utc_ms != INT64_MIN) {
@@ -337,11 +325,9 @@ static struct run *load(const char *dir, bool watching, int64_t now_utc_ms, char
     }
     if (!error) {
         zero_set(run, &reader);
-    }
-    if (!error && run_memory_ok(memory)) {
         return run;
     }
-    *reterr_why = reader.why ? reader.why : run_sentence("out of memory");
+    *reterr_why = reader.why;
     run_memory_free(memory);
     return NULL;
 }
@@ -421,11 +407,6 @@ int64_t run_least_margin(const struct run *run)
     return least;
 }
 
-char *run_word_duration(int64_t ms, char buf[32])
-{
-    return cau_format_duration(ms, buf);
-}
-
 char *run_word_clock(int64_t at_ms, char buf[32])
 {
     int64_t seconds = (at_ms < 0 ? -at_ms : at_ms) / 1000;
@@ -443,12 +424,7 @@ char *run_word_seconds(int64_t ms, char buf[32])
 
 char *run_word_stamp(const struct run *run, int64_t at_ms, char buf[32])
 {
-    int64_t utc_ms = run->zero_utc_ms + at_ms, part = (utc_ms % 1000 + 1000) % 1000;
-    time_t clock = (time_t)((utc_ms - part) / 1000);
-    struct tm tm;
-    size_t size = gmtime_r(&clock, &tm) ? strftime(buf, 32, "%Y-%m-%dT%H:%M:%S", &tm) : 0;
-    snprintf(buf + size, 32 - size, ".%03" PRId64 "Z", part);
-    return buf;
+    return cau_word_time(run->zero_utc_ms + at_ms, buf);
 }
 
 char *run_word_time(const struct run *run, int64_t at_ms, char buf[32])
@@ -461,6 +437,11 @@ char *run_word_time(const struct run *run, int64_t at_ms, char buf[32])
         snprintf(buf, 32, "?");
     }
     return buf;
+}
+
+struct run_span *run_last_span(const struct run_node *node)
+{
+    return node->span_count ? &node->spans[node->span_count - 1] : NULL;
 }
 
 const char *run_node_verdict(const struct run_node *node)

@@ -231,9 +231,6 @@ int64_t run_exposed_ms(const struct run *run);
 int64_t run_last_place_ms(const struct run *run);
 int64_t run_least_margin(const struct run *run);
 
-/* "1 h 02 min", "3 min 20 s", "45 s", "0.250 s", "0 s": buf of 32 bytes. Returns buf. */
-char *run_word_duration(int64_t ms, char buf[32]);
-
 /* "0:12:30", "-0:00:01": a time since the zero point, as the pictures have it: buf of 32 bytes.
  * Returns buf. */
 char *run_word_clock(int64_t at_ms, char buf[32]);
@@ -246,6 +243,9 @@ char *run_word_stamp(const struct run *run, int64_t at_ms, char buf[32]);
 
 /* "2030-01-01 00:12:30 UTC" of a time since the zero point: buf of 32 bytes. Returns buf. */
 char *run_word_time(const struct run *run, int64_t at_ms, char buf[32]);
+
+/* NULL if it has none. */
+struct run_span *run_last_span(const struct run_node *node);
 
 /* Its status for choosing a colour: PartiallyFailed if it succeeded and a service failed on it. */
 const char *run_node_verdict(const struct run_node *node);

@@ -4,9 +4,8 @@
 #include "analysis/left_out.h"
 #include "analysis/markup.h"
 #include "core/driver/report/downtime_summary.h"
+#include "core/driver/times.h"
 #include "core/util/owned.h"
-
-#include <inttypes.h>
 
 const char *services_status_class(const struct run *run)
 {
@@ -26,7 +25,7 @@ char *services_describe_outage(const struct run_outage *outage)
                   {"NotMoved", "stopped, and not started elsewhere in time"},
                   {"Other", "stopped, but not by the run"}};
     const char *text = outage->cause;
-    for (size_t i = 0; i < sizeof(causes) / sizeof(causes[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(causes); i++) {
         text = strcmp(outage->cause, causes[i].cause) == 0 ? causes[i].text : text;
     }
     return xasprintf("%s%s", text, outage->ended ? "" : "; still down when last seen");
@@ -63,7 +62,7 @@ static void print_list(FILE *to, const struct run *run,
         }
         markup_say(to, "%s<span class=\"%s\"><b>%s</b>&nbsp;%s", count > 1 ? ", " : "",
                    down && service->unexpected ? "Failed" : "", service->name,
-                   run_word_duration(time_of(service), text));
+                   cau_format_duration(time_of(service), text));
         if (down && service->outage_count > 0 &&
             !service->outages[service->outage_count - 1].ended) {
             fputs(", and still down", to);
@@ -73,7 +72,7 @@ static void print_list(FILE *to, const struct run *run,
     }
     if (count > CAU_SERVICES_LISTED) {
         fprintf(to, " and %zu more, at most %s each", count - CAU_SERVICES_LISTED,
-                run_word_duration(longest_left, text));
+                cau_format_duration(longest_left, text));
     }
     fputs(count > 0 ? "</dd>\n" : "none</dd>\n", to);
 }
@@ -98,7 +97,7 @@ static void print_duration_cell(FILE *to, int64_t ms)
 {
     char text[32];
     fprintf(to, "<td class=\"n\">%s</td>",
-            ms != RUN_NO_TIME ? run_word_duration(ms, text) : "&ndash;");
+            ms != RUN_NO_TIME ? cau_format_duration(ms, text) : "&ndash;");
 }
 
 static void print_services(FILE *to, const struct run *run)
@@ -174,7 +173,7 @@ char *services_describe(const struct run_service *service)
 {
     char duration[32];
     CAU_TEXT(text);
-    cau_text_printf(&text, "down %s", run_word_duration(service->down_ms, duration));
+    cau_text_printf(&text, "down %s", cau_format_duration(service->down_ms, duration));
     if (service->outage_count > 1) {
         cau_text_printf(&text, " in %zu outages", service->outage_count);
     }
@@ -183,9 +182,9 @@ char *services_describe(const struct run_service *service)
     }
     if (service->no_spare_ms != RUN_NO_TIME) {
         cau_text_printf(&text, ", no spare copy %s",
-                        run_word_duration(service->no_spare_ms, duration));
+                        cau_format_duration(service->no_spare_ms, duration));
     }
-    return xasprintf("%s", text.data);
+    return xstrdup(text.data);
 }
 
 void services_text(FILE *to, const struct run *run)
@@ -201,7 +200,7 @@ void services_text(FILE *to, const struct run *run)
             const struct run_outage *outage = &service->outages[k];
             CAU_OWNED char *what = services_describe_outage(outage);
             fprintf(to, "    %s  %12s  %s -> %s  %s\n", run_word_clock(outage->from_ms, clock),
-                    run_word_duration(outage->to_ms - outage->from_ms, length),
+                    cau_format_duration(outage->to_ms - outage->from_ms, length),
                     *outage->node ? outage->node : "?",
                     *outage->to_node ? outage->to_node : "nowhere", what);
         }

@@ -1,63 +1,80 @@
-/* See tables.h. A table is a list of columns and a way to walk its rows; a column is a name, a
- * type, what it means, and how it is read off a row. */
+/* See tables.h. Each table has a function that gives the columns of one row, each with its name,
+ * value and meaning. The header and the dictionary come from the same function, with a blank row.
+ */
 #include "analysis/tables.h"
 
+#include "core/util/alloc.h"
 #include "core/util/csv.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-#define COUNT(list) (sizeof(list) / sizeof((list)[0]))
-
-/* Where a walk stands; what is not part of the table is NULL. */
+/* What a row is about. Only what its table uses is set. */
 struct row {
     const struct run *run;
     const struct run_node *node;
-    const struct run_span *span;
-    const struct run_update *update;
-    const struct run_error *error;
-    const struct run_mark *mark;
-    const struct run_role *role;
     const struct run_service *service;
-    const struct run_outage *outage;
-    const struct run_votes *votes;
-    size_t outer, inner; /* of the next row */
+    const void *item; /* the span, update, error, ... */
 };
 
-enum type { TYPE_TEXT, TYPE_COUNT, TYPE_SECONDS, TYPE_TIME, TYPE_TRUTH };
-static const char *const type_words[] = {"text", "count", "seconds", "UTC", "true or false"};
-
-struct cell {
-    const char *text;
-    int64_t number; /* RUN_NO_TIME: there is none */
-};
-
-struct column {
-    const char *name;
-    enum type type;
-    const char *meaning;
-    struct cell (*get)(const struct row *row);
+struct writer {
+    FILE *to;
+    enum { WRITE_HEADER, WRITE_VALUES, WRITE_DICTIONARY } mode;
+    const struct table *table;
+    size_t column;
 };
 
 struct table {
+    void (*columns)(struct writer *w, struct row row);
+    void (*rows)(struct writer *w, const struct run *run);
     const char *name;
-    const struct column *columns;
-    size_t count;
-    bool (*next)(struct row *row);
 };
 
-/* ---- columns: NAME, what a row gives ---- */
+/* ---- cells ---- */
 
-#define TEXT(name, value)                                                                          \
-    static struct cell name(const struct row *row)                                                 \
-    {                                                                                              \
-        return (struct cell){.text = (value)};                                                     \
+static void put_cell(struct writer *w, const char *name, const char *type, const char *value,
+                     const char *meaning)
+{
+    if (w->mode == WRITE_DICTIONARY) {
+        fprintf(w->to, "%s,%s,%s,", w->table->name, name, type);
+        cau_csv_print(w->to, meaning);
+        fputc('\n', w->to);
+        return;
     }
-#define NUMBER(name, value)                                                                        \
-    static struct cell name(const struct row *row)                                                 \
-    {                                                                                              \
-        return (struct cell){.number = (int64_t)(value)};                                          \
-    }
+    fputs(w->column++ > 0 ? "," : "", w->to);
+    cau_csv_print(w->to, w->mode == WRITE_HEADER ? name : value);
+}
+
+static void put_text(struct writer *w, const char *name, const char *value, const char *meaning)
+{
+    put_cell(w, name, "text", value, meaning);
+}
+
+/* In these three, RUN_NO_TIME gives an empty field. */
+
+static void put_count(struct writer *w, const char *name, int64_t value, const char *meaning)
+{
+    char text[32];
+    snprintf(text, sizeof text, "%" PRId64, value);
+    put_cell(w, name, "count", value != RUN_NO_TIME ? text : "", meaning);
+}
+
+static void put_seconds(struct writer *w, const char *name, int64_t ms, const char *meaning)
+{
+    char text[32];
+    put_cell(w, name, "seconds", ms != RUN_NO_TIME ? run_word_seconds(ms, text) : "", meaning);
+}
+
+static void put_bool(struct writer *w, const char *name, int64_t value, const char *meaning)
+{
+    put_cell(w, name, "true or false",
+             value == RUN_NO_TIME ? ""
+             : value              ? "true"
+                                  : "false",
+             meaning);
+}
+
+/* ---- columns ---- */
 
 static int64_t sum_of_out(const struct run *run)
 {
@@ -78,425 +95,315 @@ static int64_t with_votes(const struct run *run, int64_t value)
     return run->vote_count == 0 ? RUN_NO_TIME : value;
 }
 
-TEXT(run_id, row->run->run_id)
-TEXT(run_cluster, row->run->cluster)
-TEXT(run_scenario, row->run->scenario)
-TEXT(run_status, row->run->status)
-TEXT(run_reason, row->run->reason)
-NUMBER(run_start, row->run->start_ms)
-NUMBER(run_end, row->run->end_ms)
-NUMBER(run_length, row->run->end_ms - row->run->start_ms)
-NUMBER(run_nodes, row->run->node_count)
-NUMBER(run_out, sum_of_out(row->run))
-NUMBER(run_unquorate, with_votes(row->run, run_unquorate_ms(row->run)))
-NUMBER(run_exposed, with_votes(row->run, run_exposed_ms(row->run)))
-NUMBER(run_last_place, with_votes(row->run, run_last_place_ms(row->run)))
-NUMBER(run_margin, least_margin(row->run))
-NUMBER(run_simulated, row->run->simulated)
-NUMBER(run_unexpected, row->run->service_count ? (int64_t)row->run->unexpected_count : RUN_NO_TIME)
+static void run_columns(struct writer *w, struct row row)
+{
+    const struct run *run = row.run;
+    char stamp[32];
+    put_text(w, "run_id", run->run_id, "RunId.");
+    put_text(w, "cluster", run->cluster, "Name of the cluster.");
+    put_text(w, "scenario", run->scenario,
+             "Name of the scenario; for a real run that of the cluster.");
+    put_text(w, "status", run->status,
+             "Succeeded, PartiallyFailed, Failed or Canceled; empty: it has not ended.");
+    put_text(w, "reason", run->reason,
+             "Why it ended so, FullyQualifiedErrorId of its ErrorRecordData.");
+    put_cell(w, "start", "UTC", run_word_stamp(run, run->start_ms, stamp), "When it began.");
+    put_cell(w, "end", "UTC", run_word_stamp(run, run->end_ms, stamp),
+             "When it ended, else the last thing known.");
+    put_seconds(w, "length_s", run->end_ms - run->start_ms, "From start to end.");
+    put_count(w, "nodes", (int64_t)run->node_count, "Nodes in the report.");
+    put_seconds(w, "out_s", sum_of_out(run), "Sum over the nodes of the time out of service.");
+    put_seconds(w, "unquorate_s", with_votes(run, run_unquorate_ms(run)),
+                "Time in which the cluster had no quorum.");
+    put_seconds(w, "exposed_s", with_votes(run, run_exposed_ms(run)),
+                "Time with quorum in which the loss of one more vote would have cost it.");
+    put_seconds(w, "last_place_s", with_votes(run, run_last_place_ms(run)),
+                "Time with at most one node in service: one more lost, and roles have no place.");
+    put_count(w, "least_margin", least_margin(run),
+              "Smallest number of votes above what quorum needs; may be negative.");
+    put_bool(w, "simulated", run->simulated, "Whether the cluster was simulated.");
+    put_count(w, "unexpected_services",
+              run->service_count ? (int64_t)run->unexpected_count : RUN_NO_TIME,
+              "Services with unexpected downtime; empty: the report has no services.");
+}
 
-TEXT(node_name, row->node->name)
-TEXT(node_status, row->node->status)
-TEXT(node_reason, row->node->reason)
-NUMBER(node_ended, row->node->ended_ms)
-NUMBER(node_suspended, row->node->suspended_ms)
-NUMBER(node_attempts, row->node->attempts)
-NUMBER(node_restarts, row->node->restarts)
-TEXT(node_boot, row->node->boot)
-TEXT(node_soft, row->node->soft)
-NUMBER(node_succeeded, row->node->succeeded)
-NUMBER(node_failed, row->node->failed)
-NUMBER(node_pending, row->node->restart_pending)
-NUMBER(node_left, row->node->left_suspended)
-NUMBER(node_omissions, row->node->omission_count)
-NUMBER(node_trial, row->node->trial_detail ? row->node->trial_boot : RUN_NO_TIME)
+static void node_columns(struct writer *w, struct row row)
+{
+    const struct run_node *node = row.node;
+    put_text(w, "node", node->name, "Name of the node.");
+    put_text(w, "status", node->status,
+             "Succeeded, PartiallyFailed, Failed or Canceled; empty: no result.");
+    put_text(w, "reason", node->reason,
+             "Why it ended so, FullyQualifiedErrorId of its ErrorRecordData.");
+    put_seconds(w, "ended_s", node->ended_ms, "When its result came, since the zero of time.");
+    put_seconds(w, "out_s", node->suspended_ms, "Time out of service, all attempts.");
+    put_count(w, "attempts", node->attempts, "Attempts begun.");
+    put_count(w, "restarts", node->restarts, "Restarts by the run.");
+    put_text(w, "boot_type", node->boot,
+             "Kind of the last one, BootType of NodeRebootResult; or empty.");
+    put_text(w, "soft_boot_status", node->soft,
+             "What became of the wish for a soft one; or empty.");
+    put_count(w, "updates_succeeded", node->succeeded, "Updates installed.");
+    put_count(w, "updates_failed", node->failed, "Updates whose installation failed last.");
+    put_bool(w, "restart_pending", node->restart_pending, "A restart is still owed.");
+    put_bool(w, "left_suspended", node->left_suspended, "The run left it out of service.");
+    put_count(w, "omissions", (int64_t)node->omission_count,
+              "Entries of LeftOut: what was not installed, or is not in effect.");
+    put_bool(w, "trial_boot", node->trial_detail ? node->trial_boot : RUN_NO_TIME,
+             "Its new kernel was booted on trial; empty: it got none.");
+}
 
-NUMBER(span_from, row->span->from_ms)
-NUMBER(span_to, row->span->to_ms)
-NUMBER(span_length, row->span->to_ms - row->span->from_ms)
-TEXT(span_state, row->span->state)
-TEXT(span_reason, row->span->reason)
-NUMBER(span_attempt, row->span->attempt)
-NUMBER(span_out, row->span->out)
+static void span_columns(struct writer *w, struct row row)
+{
+    const struct run_span *span = row.item;
+    put_text(w, "node", row.node->name, "Name of the node.");
+    put_seconds(w, "from_s", span->from_ms, "Begin, since the zero of time.");
+    put_seconds(w, "to_s", span->to_ms, "End, since the zero of time.");
+    put_seconds(w, "length_s", span->to_ms - span->from_ms, "From begin to end.");
+    put_text(w, "state", span->state, "State of the node, as in NodeStatusNotification.");
+    put_text(w, "reason", span->reason, "Why it waited in it, or empty.");
+    put_count(w, "attempt", span->attempt, "Attempt it belongs to; 0: before the first.");
+    put_bool(w, "out", span->out, "The node was out of service, or on its way out or back.");
+}
 
-TEXT(update_id, row->update->id)
-TEXT(update_title, row->update->title)
-NUMBER(update_at, row->update->at_ms)
-TEXT(update_staged, row->update->staged)
-TEXT(update_installed, row->update->installed)
-NUMBER(update_error, row->update->error)
-NUMBER(update_installs, row->update->installs)
-NUMBER(update_restart, row->update->restart)
-TEXT(update_cause, row->update->cause)
+static void update_columns(struct writer *w, struct row row)
+{
+    const struct run_update *update = row.item;
+    put_text(w, "node", row.node->name, "Name of the node.");
+    put_text(w, "update", update->id, "Id of the update.");
+    put_text(w, "title", update->title, "Its title.");
+    put_seconds(w, "at_s", update->at_ms, "When it was heard of last, since the zero of time.");
+    put_text(w, "staged", update->staged, "UpdateResultCode of its staging; empty: not staged.");
+    put_text(w, "installed", update->installed,
+             "UpdateResultCode of its last installation; empty: none.");
+    put_count(w, "error_code", update->error, "The installer's code of the last result, 0: none.");
+    put_count(w, "installs", update->installs, "Installations, all attempts.");
+    put_bool(w, "restart", update->restart, "It wanted a restart.");
+    put_text(w, "cause", update->cause, "Why it failed last, as the node said it; or empty.");
+}
 
-NUMBER(error_at, row->error->at_ms)
-NUMBER(error_attempt, row->error->attempt)
-TEXT(error_state, row->error->state)
-TEXT(error_reason, row->error->reason)
+static void error_columns(struct writer *w, struct row row)
+{
+    const struct run_error *error = row.item;
+    put_text(w, "node", row.node->name, "Name of the node.");
+    put_seconds(w, "at_s", error->at_ms, "When, since the zero of time.");
+    put_count(w, "attempt", error->attempt, "In which attempt.");
+    put_text(w, "state", error->state, "In which state of the node.");
+    put_text(w, "reason", error->reason, "What failed: FullyQualifiedErrorId.");
+}
 
-NUMBER(mark_at, row->mark->at_ms)
-TEXT(mark_who, row->mark->who)
-TEXT(mark_event, *row->mark->event ? row->mark->event : row->mark->label)
-TEXT(mark_text, row->mark->text)
+static void event_columns(struct writer *w, struct row row)
+{
+    const struct run_mark *mark = row.item;
+    put_seconds(w, "at_s", mark->at_ms, "When, since the zero of time.");
+    put_text(w, "who", mark->who, "Node or coordinator, or empty.");
+    put_text(w, "event", mark->event && *mark->event ? mark->event : mark->label, "What happened.");
+    put_text(w, "text", mark->text, "More of it, or empty.");
+}
 
-TEXT(role_name, row->role->name)
-TEXT(role_home, row->role->home)
-TEXT(role_node, row->role->since_ms == RUN_NO_TIME ? row->role->node : "")
-NUMBER(role_moves, row->role->moves)
-NUMBER(role_stops, row->role->stops)
-NUMBER(role_down, row->role->down_ms)
-NUMBER(role_longest, row->role->longest_ms)
+static void role_columns(struct writer *w, struct row row)
+{
+    const struct run_role *role = row.item;
+    put_text(w, "role", role->name, "Name of the role.");
+    put_text(w, "home", role->home, "Node that it was on at first.");
+    put_text(w, "node", role->since_ms == RUN_NO_TIME ? role->node : "",
+             "Node that it is on at the end; empty: nowhere.");
+    put_count(w, "moves", role->moves, "Starts on another node than before, alive or anew.");
+    put_count(w, "stops", role->stops, "Times it ran nowhere.");
+    put_seconds(w, "down_s", role->down_ms, "Time in which it ran nowhere.");
+    put_seconds(w, "longest_down_s", role->longest_ms, "The longest such time.");
+}
 
-TEXT(service_name, row->service->name)
-NUMBER(service_down, row->service->down_ms)
-NUMBER(service_outages, row->service->outage_count)
-NUMBER(service_longest, row->service->longest_ms)
-NUMBER(service_no_spare, row->service->no_spare_ms)
-NUMBER(service_forecast, row->service->forecast_ms)
-NUMBER(service_forecast_most, row->service->forecast_most_ms)
-NUMBER(service_unexpected, row->service->unexpected)
+static void service_columns(struct writer *w, struct row row)
+{
+    const struct run_service *service = row.service;
+    put_text(w, "service", service->name, "Name of the service.");
+    put_seconds(w, "down_s", service->down_ms,
+                "Time without a running instance, or without a promoted one.");
+    put_count(w, "outages", (int64_t)service->outage_count, "Times it was down.");
+    put_seconds(w, "longest_down_s", service->longest_ms, "The longest of them.");
+    put_seconds(w, "no_spare_s", service->no_spare_ms,
+                "Time without a spare copy; empty: it never had one.");
+    put_seconds(w, "forecast_down_s", service->forecast_ms,
+                "Downtime that was forecast; empty: unknown.");
+    put_seconds(w, "forecast_most_s", service->forecast_most_ms,
+                "The most that was forecast; empty: no forecast.");
+    put_bool(w, "unexpected", service->unexpected,
+             "An outage was not planned, or it was down far longer than forecast.");
+}
 
-NUMBER(outage_from, row->outage->from_ms)
-NUMBER(outage_length, row->outage->to_ms - row->outage->from_ms)
-TEXT(outage_node, row->outage->node)
-TEXT(outage_to_node, row->outage->to_node)
-TEXT(outage_cause, row->outage->cause)
-NUMBER(outage_planned, row->outage->planned)
-NUMBER(outage_ended, row->outage->ended)
+static void outage_columns(struct writer *w, struct row row)
+{
+    const struct run_outage *outage = row.item;
+    put_text(w, "service", row.service->name, "Name of the service.");
+    put_seconds(w, "from_s", outage->from_ms, "Begin, since the zero of time.");
+    put_seconds(w, "length_s", outage->to_ms - outage->from_ms, "From begin to end.");
+    put_text(w, "node", outage->node, "Node that it stopped on.");
+    put_text(w, "to_node", outage->to_node, "Node that it came back on, or empty.");
+    put_text(w, "cause", outage->cause, "Drain, Failback, MayStop, Failure, NotMoved or Other.");
+    put_bool(w, "planned", outage->planned, "The cause is one of the first three.");
+    put_bool(w, "ended", outage->ended, "False: it was still down when last seen.");
+}
 
-NUMBER(votes_at, row->votes->at_ms)
-NUMBER(votes_expected, row->votes->expected)
-NUMBER(votes_total, row->votes->total)
-NUMBER(votes_needed, row->votes->needed)
-NUMBER(votes_quorate, row->votes->quorate)
-NUMBER(votes_out, row->votes->out)
-NUMBER(votes_margin, row->votes->margin)
+static void votes_columns(struct writer *w, struct row row)
+{
+    const struct run_votes *votes = row.item;
+    put_seconds(w, "at_s", votes->at_ms, "From when on, since the zero of time; a step function.");
+    put_count(w, "expected", votes->expected, "Expected votes.");
+    put_count(w, "total", votes->total, "Votes there.");
+    put_count(w, "needed", votes->needed, "Votes that quorum needs.");
+    put_bool(w, "quorate", votes->quorate, "Whether there is quorum.");
+    put_count(w, "out", votes->out, "Nodes out of service by the run, or not there.");
+    put_count(w, "margin", votes->margin, "Votes above what quorum needs; may be negative.");
+}
 
-#define NODE                                                                                       \
-    {                                                                                              \
-        "node", TYPE_TEXT, "Name of the node.", node_name                                          \
+/* ---- rows ---- */
+
+static void put_row(struct writer *w, struct row row)
+{
+    w->column = 0;
+    w->table->columns(w, row);
+    fputs(w->mode != WRITE_DICTIONARY ? "\n" : "", w->to);
+}
+
+/* A row for each element of a list. */
+static void put_items(struct writer *w, struct row row, const void *list, size_t count, size_t size)
+{
+    for (size_t i = 0; i < count; i++) {
+        row.item = (const char *)list + i * size;
+        put_row(w, row);
     }
+}
+#define PUT_ITEMS(w, list, count, ...)                                                             \
+    put_items(w, (struct row){__VA_ARGS__}, list, count, sizeof *(list))
 
-static const struct column run_columns[] = {
-    {"run_id", TYPE_TEXT, "RunId.", run_id},
-    {"cluster", TYPE_TEXT, "Name of the cluster.", run_cluster},
-    {"scenario", TYPE_TEXT, "Name of the scenario; for a real run that of the cluster.",
-     run_scenario},
-    {"status", TYPE_TEXT,
-     "Succeeded, PartiallyFailed, Failed or Canceled; empty: it has not ended.", run_status},
-    {"reason", TYPE_TEXT, "Why it ended so, FullyQualifiedErrorId of its ErrorRecordData.",
-     run_reason},
-    {"start", TYPE_TIME, "When it began.", run_start},
-    {"end", TYPE_TIME, "When it ended, else the last thing known.", run_end},
-    {"length_s", TYPE_SECONDS, "From start to end.", run_length},
-    {"nodes", TYPE_COUNT, "Nodes in the report.", run_nodes},
-    {"out_s", TYPE_SECONDS, "Sum over the nodes of the time out of service.", run_out},
-    {"unquorate_s", TYPE_SECONDS, "Time in which the cluster had no quorum.", run_unquorate},
-    {"exposed_s", TYPE_SECONDS,
-     "Time with quorum in which the loss of one more vote would have cost it.", run_exposed},
-    {"last_place_s", TYPE_SECONDS,
-     "Time with at most one node in service: one more lost, and roles have no place.",
-     run_last_place},
-    {"least_margin", TYPE_COUNT,
-     "Smallest number of votes above what quorum needs; may be negative.", run_margin},
-    {"simulated", TYPE_TRUTH, "Whether the cluster was simulated.", run_simulated},
-    {"unexpected_services", TYPE_COUNT,
-     "Services with unexpected downtime; empty: the report has no services.", run_unexpected},
-};
-
-static const struct column node_columns[] = {
-    NODE,
-    {"status", TYPE_TEXT, "Succeeded, PartiallyFailed, Failed or Canceled; empty: no result.",
-     node_status},
-    {"reason", TYPE_TEXT, "Why it ended so, FullyQualifiedErrorId of its ErrorRecordData.",
-     node_reason},
-    {"ended_s", TYPE_SECONDS, "When its result came, since the zero of time.", node_ended},
-    {"out_s", TYPE_SECONDS, "Time out of service, all attempts.", node_suspended},
-    {"attempts", TYPE_COUNT, "Attempts begun.", node_attempts},
-    {"restarts", TYPE_COUNT, "Restarts by the run.", node_restarts},
-    {"boot_type", TYPE_TEXT, "Kind of the last one, BootType of NodeRebootResult; or empty.",
-     node_boot},
-    {"soft_boot_status", TYPE_TEXT, "What became of the wish for a soft one; or empty.", node_soft},
-    {"updates_succeeded", TYPE_COUNT, "Updates installed.", node_succeeded},
-    {"updates_failed", TYPE_COUNT, "Updates whose installation failed last.", node_failed},
-    {"restart_pending", TYPE_TRUTH, "A restart is still owed.", node_pending},
-    {"left_suspended", TYPE_TRUTH, "The run left it out of service.", node_left},
-    {"omissions", TYPE_COUNT, "Entries of LeftOut: what was not installed, or is not in effect.",
-     node_omissions},
-    {"trial_boot", TYPE_TRUTH, "Its new kernel was booted on trial; empty: it got none.",
-     node_trial},
-};
-
-static const struct column span_columns[] = {
-    NODE,
-    {"from_s", TYPE_SECONDS, "Begin, since the zero of time.", span_from},
-    {"to_s", TYPE_SECONDS, "End, since the zero of time.", span_to},
-    {"length_s", TYPE_SECONDS, "From begin to end.", span_length},
-    {"state", TYPE_TEXT, "State of the node, as in NodeStatusNotification.", span_state},
-    {"reason", TYPE_TEXT, "Why it waited in it, or empty.", span_reason},
-    {"attempt", TYPE_COUNT, "Attempt it belongs to; 0: before the first.", span_attempt},
-    {"out", TYPE_TRUTH, "The node was out of service, or on its way out or back.", span_out},
-};
-
-static const struct column update_columns[] = {
-    NODE,
-    {"update", TYPE_TEXT, "Id of the update.", update_id},
-    {"title", TYPE_TEXT, "Its title.", update_title},
-    {"at_s", TYPE_SECONDS, "When it was heard of last, since the zero of time.", update_at},
-    {"staged", TYPE_TEXT, "UpdateResultCode of its staging; empty: not staged.", update_staged},
-    {"installed", TYPE_TEXT, "UpdateResultCode of its last installation; empty: none.",
-     update_installed},
-    {"error_code", TYPE_COUNT, "The installer's code of the last result, 0: none.", update_error},
-    {"installs", TYPE_COUNT, "Installations, all attempts.", update_installs},
-    {"restart", TYPE_TRUTH, "It wanted a restart.", update_restart},
-    {"cause", TYPE_TEXT, "Why it failed last, as the node said it; or empty.", update_cause},
-};
-
-static const struct column error_columns[] = {
-    NODE,
-    {"at_s", TYPE_SECONDS, "When, since the zero of time.", error_at},
-    {"attempt", TYPE_COUNT, "In which attempt.", error_attempt},
-    {"state", TYPE_TEXT, "In which state of the node.", error_state},
-    {"reason", TYPE_TEXT, "What failed: FullyQualifiedErrorId.", error_reason},
-};
-
-static const struct column event_columns[] = {
-    {"at_s", TYPE_SECONDS, "When, since the zero of time.", mark_at},
-    {"who", TYPE_TEXT, "Node or coordinator, or empty.", mark_who},
-    {"event", TYPE_TEXT, "What happened.", mark_event},
-    {"text", TYPE_TEXT, "More of it, or empty.", mark_text},
-};
-
-static const struct column role_columns[] = {
-    {"role", TYPE_TEXT, "Name of the role.", role_name},
-    {"home", TYPE_TEXT, "Node that it was on at first.", role_home},
-    {"node", TYPE_TEXT, "Node that it is on at the end; empty: nowhere.", role_node},
-    {"moves", TYPE_COUNT, "Starts on another node than before, alive or anew.", role_moves},
-    {"stops", TYPE_COUNT, "Times it ran nowhere.", role_stops},
-    {"down_s", TYPE_SECONDS, "Time in which it ran nowhere.", role_down},
-    {"longest_down_s", TYPE_SECONDS, "The longest such time.", role_longest},
-};
-
-static const struct column service_columns[] = {
-    {"service", TYPE_TEXT, "Name of the service.", service_name},
-    {"down_s", TYPE_SECONDS, "Time without a running instance, or without a promoted one.",
-     service_down},
-    {"outages", TYPE_COUNT, "Times it was down.", service_outages},
-    {"longest_down_s", TYPE_SECONDS, "The longest of them.", service_longest},
-    {"no_spare_s", TYPE_SECONDS, "Time without a spare copy; empty: it never had one.",
-     service_no_spare},
-    {"forecast_down_s", TYPE_SECONDS, "Downtime that was forecast; empty: unknown.",
-     service_forecast},
-    {"forecast_most_s", TYPE_SECONDS, "The most that was forecast; empty: no forecast.",
-     service_forecast_most},
-    {"unexpected", TYPE_TRUTH,
-     "An outage was not planned, or it was down far longer than forecast.", service_unexpected},
-};
-
-static const struct column outage_columns[] = {
-    {"service", TYPE_TEXT, "Name of the service.", service_name},
-    {"from_s", TYPE_SECONDS, "Begin, since the zero of time.", outage_from},
-    {"length_s", TYPE_SECONDS, "From begin to end.", outage_length},
-    {"node", TYPE_TEXT, "Node that it stopped on.", outage_node},
-    {"to_node", TYPE_TEXT, "Node that it came back on, or empty.", outage_to_node},
-    {"cause", TYPE_TEXT, "Drain, Failback, MayStop, Failure, NotMoved or Other.", outage_cause},
-    {"planned", TYPE_TRUTH, "The cause is one of the first three.", outage_planned},
-    {"ended", TYPE_TRUTH, "False: it was still down when last seen.", outage_ended},
-};
-
-static const struct column votes_columns[] = {
-    {"at_s", TYPE_SECONDS, "From when on, since the zero of time; a step function.", votes_at},
-    {"expected", TYPE_COUNT, "Expected votes.", votes_expected},
-    {"total", TYPE_COUNT, "Votes there.", votes_total},
-    {"needed", TYPE_COUNT, "Votes that quorum needs.", votes_needed},
-    {"quorate", TYPE_TRUTH, "Whether there is quorum.", votes_quorate},
-    {"out", TYPE_COUNT, "Nodes out of service by the run, or not there.", votes_out},
-    {"margin", TYPE_COUNT, "Votes above what quorum needs; may be negative.", votes_margin},
-};
-
-/* ---- walks ---- */
-
-static bool next_run(struct row *row)
+static void run_rows(struct writer *w, const struct run *run)
 {
-    return row->outer++ == 0;
+    put_row(w, (struct row){.run = run});
 }
 
-static bool next_node(struct row *row)
+static void node_rows(struct writer *w, const struct run *run)
 {
-    bool more = row->outer < row->run->node_count;
-    row->node = more ? &row->run->nodes[row->outer++] : NULL;
-    return more;
-}
-
-/* Of one node after the other the next of its own things. */
-static bool next_of_node(struct row *row, size_t (*count)(const struct run_node *node))
-{
-    while (row->outer < row->run->node_count) {
-        row->node = &row->run->nodes[row->outer];
-        if (row->inner < count(row->node)) {
-            row->inner++;
-            return true;
-        }
-        row->outer++;
-        row->inner = 0;
+    for (size_t i = 0; i < run->node_count; i++) {
+        put_row(w, (struct row){.node = &run->nodes[i]});
     }
-    return false;
 }
 
-static size_t spans_of(const struct run_node *node)
+static void span_rows(struct writer *w, const struct run *run)
 {
-    return node->span_count;
-}
-
-static size_t errors_of(const struct run_node *node)
-{
-    return node->error_count;
-}
-
-static bool next_span(struct row *row)
-{
-    bool more = next_of_node(row, spans_of);
-    row->span = more ? &row->node->spans[row->inner - 1] : NULL;
-    return more;
-}
-
-static bool next_error(struct row *row)
-{
-    bool more = next_of_node(row, errors_of);
-    row->error = more ? &row->node->errors[row->inner - 1] : NULL;
-    return more;
-}
-
-static bool next_update(struct row *row)
-{
-    size_t next = row->update ? row->update->next : 0;
-    while (next == 0 && row->outer < row->run->node_count) {
-        row->node = &row->run->nodes[row->outer++];
-        next = row->node->first_update;
+    for (size_t i = 0; i < run->node_count; i++) {
+        PUT_ITEMS(w, run->nodes[i].spans, run->nodes[i].span_count, .node = &run->nodes[i]);
     }
-    row->update = next ? &row->run->updates[next - 1] : NULL;
-    return next != 0;
 }
 
-static bool next_mark(struct row *row)
+static void error_rows(struct writer *w, const struct run *run)
 {
-    bool more = row->outer < row->run->mark_count;
-    row->mark = more ? &row->run->marks[row->outer++] : NULL;
-    return more;
+    for (size_t i = 0; i < run->node_count; i++) {
+        PUT_ITEMS(w, run->nodes[i].errors, run->nodes[i].error_count, .node = &run->nodes[i]);
+    }
 }
 
-static bool next_role(struct row *row)
+static void update_rows(struct writer *w, const struct run *run)
 {
-    bool more = row->outer < row->run->role_count;
-    row->role = more ? &row->run->roles[row->outer++] : NULL;
-    return more;
-}
-
-static bool next_service(struct row *row)
-{
-    bool more = row->outer < row->run->service_count;
-    row->service = more ? &row->run->services[row->outer++] : NULL;
-    return more;
-}
-
-static bool next_outage(struct row *row)
-{
-    while (!row->service || row->inner == row->service->outage_count) {
-        row->inner = 0;
-        if (!next_service(row)) {
-            return false;
+    for (size_t i = 0; i < run->node_count; i++) {
+        for (size_t at = run->nodes[i].first_update; at; at = run->updates[at - 1].next) {
+            put_row(w, (struct row){.node = &run->nodes[i], .item = &run->updates[at - 1]});
         }
     }
-    row->outage = &row->service->outages[row->inner++];
-    return true;
 }
 
-static bool next_votes(struct row *row)
+static void event_rows(struct writer *w, const struct run *run)
 {
-    bool more = row->outer < row->run->vote_count;
-    row->votes = more ? &row->run->votes[row->outer++] : NULL;
-    return more;
+    PUT_ITEMS(w, run->marks, run->mark_count, .run = run);
 }
 
-#define TABLE(name, columns, next)                                                                 \
-    {                                                                                              \
-        name, columns, COUNT(columns), next                                                        \
+static void votes_rows(struct writer *w, const struct run *run)
+{
+    PUT_ITEMS(w, run->votes, run->vote_count, .run = run);
+}
+
+static void role_rows(struct writer *w, const struct run *run)
+{
+    PUT_ITEMS(w, run->roles, run->role_count, .run = run);
+}
+
+static void service_rows(struct writer *w, const struct run *run)
+{
+    for (size_t i = 0; i < run->service_count; i++) {
+        put_row(w, (struct row){.service = &run->services[i]});
     }
+}
+
+static void outage_rows(struct writer *w, const struct run *run)
+{
+    for (size_t i = 0; i < run->service_count; i++) {
+        const struct run_service *service = &run->services[i];
+        PUT_ITEMS(w, service->outages, service->outage_count, .service = service);
+    }
+}
 
 static const struct table tables[] = {
-    TABLE("nodes", node_columns, next_node),          TABLE("run", run_columns, next_run),
-    TABLE("states", span_columns, next_span),         TABLE("updates", update_columns, next_update),
-    TABLE("errors", error_columns, next_error),       TABLE("events", event_columns, next_mark),
-    TABLE("votes", votes_columns, next_votes),        TABLE("roles", role_columns, next_role),
-    TABLE("services", service_columns, next_service), TABLE("outages", outage_columns, next_outage),
+    {node_columns, node_rows, "nodes"},          {run_columns, run_rows, "run"},
+    {span_columns, span_rows, "states"},         {update_columns, update_rows, "updates"},
+    {error_columns, error_rows, "errors"},       {event_columns, event_rows, "events"},
+    {votes_columns, votes_rows, "votes"},        {role_columns, role_rows, "roles"},
+    {service_columns, service_rows, "services"}, {outage_columns, outage_rows, "outages"},
 };
 const char *const tables_names[] = {"nodes", "run",   "states",   "updates", "errors", "events",
                                     "votes", "roles", "services", "outages", NULL};
-_Static_assert(COUNT(tables_names) == COUNT(tables) + 1, "a name for each table");
+_Static_assert(ARRAY_SIZE(tables_names) == ARRAY_SIZE(tables) + 1, "a name for each table");
 
 /* ---- writing ---- */
 
-static void say_cell(FILE *to, const struct row *row, const struct column *column)
+/* The header, or the table's part of the dictionary. No value of the row is printed. */
+static void put_blank_row(struct writer *w)
 {
-    struct cell cell = column->get(row);
-    char stamp[32];
-    if (column->type == TYPE_TEXT) {
-        cau_csv_print(to, cell.text);
-        return;
+    static const struct run run;
+    static const struct run_node node;
+    static const struct run_service service;
+    static const union {
+        struct run_update update; /* the largest comes first, so that all are zero */
+        struct run_span span;
+        struct run_error error;
+        struct run_mark mark;
+        struct run_role role;
+        struct run_outage outage;
+        struct run_votes votes;
+    } item;
+    put_row(w, (struct row){&run, &node, &service, &item});
+}
+
+static const struct table *find_table(const char *name)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(tables); i++) {
+        if (strcmp(tables[i].name, name) == 0) {
+            return &tables[i];
+        }
     }
-    if (cell.number == RUN_NO_TIME) {
-        return;
-    }
-    switch (column->type) {
-    case TYPE_COUNT:
-        fprintf(to, "%" PRId64, cell.number);
-        break;
-    case TYPE_SECONDS:
-        fputs(run_word_seconds(cell.number, stamp), to);
-        break;
-    case TYPE_TIME:
-        fputs(run_word_stamp(row->run, cell.number, stamp), to);
-        break;
-    case TYPE_TRUTH:
-        fputs(cell.number ? "true" : "false", to);
-        break;
-    case TYPE_TEXT:
-        break;
-    }
+    return NULL;
+}
+
+bool tables_have(const char *name)
+{
+    return find_table(name) != NULL;
 }
 
 int tables_write(FILE *to, const struct run *run, const char *name)
 {
-    const struct table *table = NULL;
-    for (size_t i = 0; i < COUNT(tables) && !table; i++) {
-        table = strcmp(tables[i].name, name) == 0 ? &tables[i] : NULL;
-    }
-    if (!table) {
+    struct writer w = {.to = to, .mode = WRITE_HEADER, .table = find_table(name)};
+    if (!w.table) {
         return -1;
     }
-    for (size_t i = 0; i < table->count; i++) {
-        fprintf(to, "%s%s", i ? "," : "", table->columns[i].name);
-    }
-    fputc('\n', to);
-    for (struct row row = {.run = run}; table->next(&row);) {
-        for (size_t i = 0; i < table->count; i++) {
-            fputs(i ? "," : "", to);
-            say_cell(to, &row, &table->columns[i]);
-        }
-        fputc('\n', to);
-    }
+    put_blank_row(&w);
+    w.mode = WRITE_VALUES;
+    w.table->rows(&w, run);
     return 0;
 }
 
 void tables_dictionary(FILE *to)
 {
     fputs("table,column,type,meaning\n", to);
-    for (size_t i = 0; i < COUNT(tables); i++) {
-        for (size_t j = 0; j < tables[i].count; j++) {
-            const struct column *column = &tables[i].columns[j];
-            fprintf(to, "%s,%s,%s,", tables[i].name, column->name, type_words[column->type]);
-            cau_csv_print(to, column->meaning);
-            fputc('\n', to);
-        }
+    for (size_t i = 0; i < ARRAY_SIZE(tables); i++) {
+        put_blank_row(&(struct writer){.to = to, .mode = WRITE_DICTIONARY, .table = &tables[i]});
     }
 }

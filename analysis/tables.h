@@ -7,8 +7,10 @@
 
 #include <stdio.h>
 
-/* The names of the tables, the last one NULL; the first is the one meant when none is named. */
+/* The names of the tables, the last one NULL. */
 extern const char *const tables_names[];
+
+bool tables_have(const char *name);
 
 /* Writes one table with its header: RFC 4180, lines end with \n, UTF-8, an empty field is a value
  * that does not exist. Returns 0, or -1 when there is no table of that name. */

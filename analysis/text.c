@@ -4,6 +4,8 @@
 #include "analysis/left_out.h"
 #include "analysis/quorum.h"
 #include "analysis/services.h"
+#include "core/driver/times.h"
+#include "core/util/owned.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -20,18 +22,17 @@ static void say_outcome(FILE *to, const struct run *run)
     }
     fprintf(to, "Run %s, from %s, %s\n", *run->run_id ? run->run_id : "without an id",
             run_word_time(run, run->start_ms, start),
-            run_word_duration(run->end_ms - run->start_ms, length));
+            cau_format_duration(run->end_ms - run->start_ms, length));
     if (quorum_was_lost(run)) {
-        char *quorum = quorum_sentence(run);
-        fprintf(to, "%s\n", quorum ? quorum : "");
-        free(quorum);
+        CAU_OWNED char *quorum = quorum_sentence(run);
+        fprintf(to, "%s\n", quorum);
     }
     if (run->vote_count > 0) {
         char lost[32], exposed[32], last[32];
         fprintf(to, "Without quorum %s; no vote to spare %s; only one node in service %s\n",
-                run_word_duration(run_unquorate_ms(run), lost),
-                run_word_duration(run_exposed_ms(run), exposed),
-                run_word_duration(run_last_place_ms(run), last));
+                cau_format_duration(run_unquorate_ms(run), lost),
+                cau_format_duration(run_exposed_ms(run), exposed),
+                cau_format_duration(run_last_place_ms(run), last));
     }
     for (size_t i = 0; i < run->note_count; i++) {
         fprintf(to, "Note: %s\n", run->notes[i]);
@@ -52,7 +53,7 @@ static void say_spans(FILE *to, const struct run_node *node)
         fputs("  ", to);
         say_clock(to, span->from_ms);
         fprintf(to, "  %-17s %12s", span->state,
-                run_word_duration(span->to_ms - span->from_ms, length));
+                cau_format_duration(span->to_ms - span->from_ms, length));
         fprintf(to, "%s%s\n", *span->why ? "  " : "", span->why);
         for (size_t k = 0; k < node->error_count; k++) {
             const struct run_error *error = &node->errors[k];
@@ -99,7 +100,7 @@ static void say_node(FILE *to, const struct run *run, const struct run_node *nod
     }
     fprintf(to, "  attempts %" PRIu32 ", restarts %" PRIu32 ", out of service %s%s%s\n",
             node->attempts, node->restarts,
-            run_word_duration(node->suspended_ms == RUN_NO_TIME ? 0 : node->suspended_ms, out),
+            cau_format_duration(node->suspended_ms == RUN_NO_TIME ? 0 : node->suspended_ms, out),
             node->restart_pending ? ", a restart is still owed" : "",
             node->left_suspended ? ", LEFT SUSPENDED" : "");
     if (*node->soft && strcmp(node->soft, "NotEnabled") != 0) {
@@ -125,10 +126,10 @@ static void say_roles(FILE *to, const struct run *run)
         const struct run_role *role = &run->roles[i];
         fprintf(to, "  %s: %s%s, moves %" PRIu32 ", down %s", role->name,
                 role->since_ms == RUN_NO_TIME ? "on " : "DOWN, last on ", role->node, role->moves,
-                run_word_duration(role->down_ms, down));
+                cau_format_duration(role->down_ms, down));
         if (role->stops > 1) {
             fprintf(to, " in %" PRIu32 " stops, the longest %s", role->stops,
-                    run_word_duration(role->longest_ms, longest));
+                    cau_format_duration(role->longest_ms, longest));
         }
         fputc('\n', to);
     }

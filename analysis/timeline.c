@@ -5,6 +5,7 @@
 #include "analysis/quorum.h"
 #include "analysis/rests.h"
 #include "analysis/services.h"
+#include "core/driver/times.h"
 #include "core/util/owned.h"
 
 #include <inttypes.h>
@@ -457,7 +458,7 @@ static void lane_outcome(const struct drawing *drawing, size_t lane, const struc
         cau_text_printf(&text, ", %" PRIu32 " attempts", node->attempts);
     }
     if (node->suspended_ms > 0) {
-        cau_text_printf(&text, ", out %s", run_word_duration(node->suspended_ms, duration));
+        cau_text_printf(&text, ", out %s", cau_format_duration(node->suspended_ms, duration));
     }
     bool good = strcmp(run_node_verdict(node), "Succeeded") == 0;
     snprintf(style, sizeof(style), "textcolor rgb '%s' font 'DejaVu Sans,%s'",
@@ -505,9 +506,9 @@ static void service_labels(const struct drawing *drawing)
         double y = TOP + drawing->lane_px * drawing->services.top + ((double)i + 0.5) * SERVICE_PX;
         char text[100], down[32], no_spare[32];
         bool lost_spare = service->no_spare_ms > 0;
-        snprintf(text, sizeof(text), "down %s%s%s", run_word_duration(service->down_ms, down),
+        snprintf(text, sizeof(text), "down %s%s%s", cau_format_duration(service->down_ms, down),
                  lost_spare ? ", no spare " : "",
-                 lost_spare ? run_word_duration(service->no_spare_ms, no_spare) : "");
+                 lost_spare ? cau_format_duration(service->no_spare_ms, no_spare) : "");
         plot_label(drawing->settings, LEFT - 10, y, service->name, 23,
                    "right font 'DejaVu Sans,10'");
         plot_label(drawing->settings, WIDTH - RIGHT + 10, y, text, 46,
@@ -519,7 +520,7 @@ static void service_labels(const struct drawing *drawing)
 char *timeline_headline(const struct run *run)
 {
     char duration[32];
-    run_word_duration(run->end_ms - run->start_ms, duration);
+    cau_format_duration(run->end_ms - run->start_ms, duration);
     return xasprintf("%s%s: %s, %s%s%s%s", *run->cluster ? run->cluster : "(unnamed cluster)",
                      run->simulated ? " (simulated)" : "", *run->status ? run->status : "no result",
                      *run->zero ? duration : "nothing was recorded",
@@ -587,13 +588,11 @@ static void drawing_write(FILE *settings, FILE *data, void *of)
 int timeline_draw(const struct run *run, const char *gnuplot, const char *dir, bool png,
                   char **reterr_why)
 {
-    struct drawing drawing = {.run = run,
-                              .mark_y = xcalloc(run->mark_count + 1, sizeof(*drawing.mark_y))};
-    CAU_OWNED char *title = drawing.mark_y ? timeline_headline(run) : NULL;
-    int error = plot_write(
+    CAU_OWNED double *mark_y = xcalloc(run->mark_count, sizeof(*mark_y));
+    struct drawing drawing = {.run = run, .mark_y = mark_y};
+    CAU_OWNED char *title = timeline_headline(run);
+    return plot_write(
         (struct plot){
             .name = "timeline", .title = title, .template = analysis_timeline_gp, .png = png},
         drawing_write, &drawing, gnuplot, dir, reterr_why);
-    free(drawing.mark_y);
-    return error;
 }

@@ -17,7 +17,7 @@ const struct timeline_look *timeline_look(enum run_phase phase);
 int timeline_draw(const struct run *run, const char *gnuplot, const char *dir, bool png,
                   char **reterr_why);
 
-/* "5 nodes, 1 h 02 min, Succeeded": the run in a few words; malloc'd, or NULL. */
+/* "5 nodes, 1 h 02 min, Succeeded": the run in a few words; malloc'd. */
 char *timeline_headline(const struct run *run);
 
 #endif

@@ -51,7 +51,7 @@ void report_measure(struct report *report, struct report_cell *cell,
  * infinite. */
 static void average(struct report_row *row)
 {
-    CAU_OWNED double *durations = results_allocated(xcalloc(row->count, sizeof *durations));
+    CAU_OWNED double *durations = xcalloc(row->count, sizeof *durations);
     for (size_t c = 0; c < REPORT_CRITERIA; c++) {
         double sum = 0, count = 0;
         for (size_t k = 0; k < row->count; k++) {
@@ -119,7 +119,7 @@ bool report_is_worse(const struct report *report, const struct report_row *a,
         runs = a->cells[k]->summary.runs < runs ? a->cells[k]->summary.runs : runs;
         runs = b->cells[k]->summary.runs < runs ? b->cells[k]->summary.runs : runs;
     }
-    CAU_OWNED double *differences = results_allocated(xcalloc(runs, sizeof *differences));
+    CAU_OWNED double *differences = xcalloc(runs, sizeof *differences);
     for (size_t k = 0; k < cells; k++) {
         for (size_t i = 0; i < runs; i++) {
             double more = a->cells[k]->runs[criterion][i] - b->cells[k]->runs[criterion][i];
@@ -186,9 +186,7 @@ static void add_to_candidate(struct report *report, struct report_cell *cell)
         row->beaten_in = REPORT_CRITERIA;
         report->candidate_count++;
     }
-    row->cells = results_allocated(
-        run_memory_grow(report->memory, row->cells, row->count, sizeof(struct report_cell *)));
-    row->cells[row->count++] = cell;
+    *RUN_APPEND(report->memory, row->cells, row->count) = cell;
     cell->candidate = (size_t)(row - report->candidates);
 }
 

@@ -2,6 +2,6 @@
 #ifndef CAMPAIGN_CMD_H
 #define CAMPAIGN_CMD_H
 
-int campaign_cmd_report(int argc, char **argv);
+int campaign_cmd_report(char **args);
 
 #endif

@@ -334,7 +334,7 @@ static const struct figure {
      "The bars are 95 % confidence intervals. There were enough runs if they are short.",
      analysis_campaign_convergence_gp, convergence_settings, convergence_data, has_convergence},
 };
-#define FIGURES (sizeof figures / sizeof figures[0])
+#define FIGURES (ARRAY_SIZE(figures))
 
 /* If it is not drawn, an older picture of it is removed. */
 static int draw(const struct report *report, const struct figure *figure, const char *gnuplot,

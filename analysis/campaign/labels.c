@@ -9,7 +9,7 @@
 static void say_plain(struct cau_text *to, const char *text, size_t size)
 {
     const int64_t second = 1000000000;
-    CAU_OWNED char *token = xasprintf("%.*s", (int)size, text);
+    CAU_OWNED char *token = xstrndup(text, size);
     char *end = NULL, buf[CAU_UNIT_MAX];
     double number = strtod(token, &end);
     int64_t ns = 0;
@@ -36,10 +36,10 @@ static const struct mark {
 static const struct mark *mark_of(char c)
 {
     size_t i = 0;
-    while (i < sizeof marks / sizeof marks[0] && marks[i].is != c) {
+    while (i < ARRAY_SIZE(marks) && marks[i].is != c) {
         i++;
     }
-    return i < sizeof marks / sizeof marks[0] ? &marks[i] : NULL;
+    return i < ARRAY_SIZE(marks) ? &marks[i] : NULL;
 }
 
 /* A text, without its quotes, or a number or another word; returns where the next thing is. */
@@ -95,7 +95,7 @@ const char *report_label(const struct report *report, const struct report_cell *
     }
     for (size_t f = 0; f < report->factor_count; f++) {
         if ((parts & (report->is_option[f] ? REPORT_OPTIONS : REPORT_CONDITIONS)) != 0) {
-            cau_text_printf(&text, "%s%s=", text.size > 0 ? ", " : "", report->factors[f]);
+            cau_text_item(&text, ", ", "%s=", report->factors[f]);
             report_append_value(&text, cell->values[f]);
         }
     }

@@ -16,7 +16,7 @@ static const size_t columns[] = {
     M(TOTAL_DOWNTIME), M(SERVICE_LOST), M(QUORUM_LOST), M(NO_SPARE_VOTE), REPORT_RISK,
     REPORT_VIOLATIONS};
 /* clang-format on */
-_Static_assert(sizeof columns / sizeof columns[0] == REPORT_CRITERIA, "each has a column");
+_Static_assert(ARRAY_SIZE(columns) == REPORT_CRITERIA, "each has a column");
 
 /* The candidates, or the cells, with the columns that are shown. */
 struct table {

@@ -7,56 +7,31 @@
 #include "analysis/timeline.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
+#include "core/util/process.h"
+#include "core/util/strv.h"
 
-#include <fcntl.h>
-#include <ftw.h>
 #include <inttypes.h>
-#include <spawn.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-/* Runs `caucus campaign ...` and returns what it printed (malloc'd); NULL: it did not run. `words`
- * are up to six, and end with NULL. */
-static char *run_campaign(const char *const *words)
+/* Runs `caucus` and returns what it printed (malloc'd); NULL: it did not run. */
+static char *run_caucus(const char *const *argv)
 {
-    CAU_OWNED char *program = cau_beside("caucus");
-    union {
-        const char *lent[9];
-        char *argv[9];
-    } command = {{program, "campaign"}};
-    posix_spawn_file_actions_t actions;
-    int output[2];
-    size_t size = 0;
-    pid_t pid = 0;
-    for (size_t i = 0; words[i] != NULL; i++) {
-        command.lent[2 + i] = words[i];
-    }
-    if (program == NULL || pipe2(output, O_CLOEXEC) != 0) {
-        return NULL;
-    }
-    posix_spawn_file_actions_init(&actions);
-    posix_spawn_file_actions_adddup2(&actions, output[1], STDOUT_FILENO);
-    posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
-    int error = posix_spawn(&pid, program, &actions, NULL, command.argv, environ);
-    posix_spawn_file_actions_destroy(&actions);
-    close(output[1]);
-    char *text = error == 0 ? cau_read_all(output[0], SIZE_MAX / 2, &size) : NULL;
-    close(output[0]);
-    if (error == 0) {
-        waitpid(pid, NULL, 0);
-    }
-    return text;
+    char *output;
+    process_capture(&(struct process){.argv = argv, .sibling = true, .err = PROCESS_DEV_NULL},
+                    SIZE_MAX / 2, &output);
+    return output;
 }
 
 void report_check_plan(struct report *report)
 {
     CAU_OWNED char *plan = xasprintf("%s/plan.json", report->dir);
     CAU_OWNED char *prefix = xasprintf("%s: note: ", plan);
-    CAU_OWNED char *output = run_campaign((const char *const[]){"check", plan, NULL});
+    CAU_OWNED char *output =
+        run_caucus((const char *const[]){"caucus", "campaign", "check", plan, NULL});
     CAU_TEXT(text);
     for (char *rest = output; rest != NULL;) {
         const char *line = strsep(&rest, "\n");
-        if (strncmp(line, prefix, strlen(prefix)) == 0) {
+        if (starts_with(line, prefix)) {
             cau_text_printf(&text, "Note: %s.\n", line + strlen(prefix));
         }
     }
@@ -73,7 +48,7 @@ static const struct timeline {
                  {"best-worst", true, true},
                  {"first-median", false, false},
                  {"first-worst", false, true}};
-#define TIMELINES (sizeof timelines / sizeof timelines[0])
+#define TIMELINES (ARRAY_SIZE(timelines))
 
 /* NULL: the first candidate is the chosen one, and is drawn once. */
 static const struct report_cell *cell_of(const struct report *report, const struct timeline *which,
@@ -83,14 +58,6 @@ static const struct report_cell *cell_of(const struct report *report, const stru
     const struct report_cell *cell = (which->chosen ? first->best : first)->cells[0];
     *ret_run = which->longest ? cell->summary.worst_run : cell->summary.median_run;
     return which->chosen && first->best == first ? NULL : cell;
-}
-
-static int remove_one(const char *path, const struct stat *info, int type, struct FTW *ftw)
-{
-    (void)info;
-    (void)type;
-    (void)ftw;
-    return remove(path);
 }
 
 /* What the lanes are drawn from: which node was in which state from when to when. */
@@ -113,13 +80,13 @@ static void draw(const struct report *report, const char *gnuplot, const struct 
     if (cell != NULL) {
         CAU_OWNED char *of = xasprintf("%" PRIu64, cell->summary.cell);
         CAU_OWNED char *run = xasprintf("%" PRIu64, number);
-        free(run_campaign(
-            (const char *const[]){"repeat", report->dir, of, run, "--out", out, NULL}));
+        free(run_caucus((const char *const[]){"caucus", "campaign", "repeat", report->dir, of, run,
+                                              "--out", out, NULL}));
     }
     struct run *run = run_load(out, &why);
     bool drawn =
         run != NULL && write_states(run, out) && timeline_draw(run, gnuplot, out, true, &why) == 0;
-    for (size_t i = 0; i < sizeof extensions / sizeof extensions[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(extensions); i++) {
         CAU_OWNED char *from = xasprintf("%s/timeline.%s", out, extensions[i]);
         CAU_OWNED char *to = xasprintf("%s/figures/%s.%s", report->dir, which->name, extensions[i]);
         if (!drawn || rename(from, to) != 0) {
@@ -127,7 +94,7 @@ static void draw(const struct report *report, const char *gnuplot, const struct 
         }
     }
     run_free(run);
-    nftw(out, remove_one, 16, FTW_DEPTH | FTW_PHYS);
+    cau_remove_tree(out, false);
 }
 
 void report_draw_timelines(const struct report *report, const char *gnuplot)

@@ -2,9 +2,10 @@
  * point is over. */
 #include "analysis/campaign/report.h"
 
-#include "core/util/owned.h"
+#include "analysis/markup.h"
+#include "core/util/json.h"
+#include "core/util/strv.h"
 
-#include <cjson/cJSON.h>
 #include <errno.h>
 #include <math.h>
 
@@ -12,7 +13,7 @@
 
 void *report_alloc(const struct report *report, size_t count, size_t size)
 {
-    return results_allocated(run_memory_get(report->memory, count * size));
+    return run_memory_get(report->memory, count * size);
 }
 
 /* The quantiles of a cell after 64, 128, ... runs and after all. NaN: nothing to draw. */
@@ -46,11 +47,10 @@ static int read_cells(struct report *report, struct results *results, char **ret
     struct result_cell next = {0}, baseline = {0};
     int rc;
     size_t size = 0;
-    FILE *csv = results_allocated(open_memstream(&report->convergence, &size));
+    FILE *csv = xcheck(open_memstream(&report->convergence, &size));
     fputs("index,policy,runs,p50_min,p50_low,p50_high,p90_min,p90_low,p90_high\n", csv);
     while ((rc = results_next(results, &next, reterr_why)) == 0) {
-        report->cells = results_allocated(
-            xrealloc(report->cells, (report->cell_count + 1) * sizeof *report->cells));
+        report->cells = array_grow(report->cells, report->cell_count, sizeof *report->cells);
         struct report_cell *cell = &report->cells[report->cell_count];
         *cell = (struct report_cell){.policy = next.policy, .values = next.values};
         number_cell(report, cell);
@@ -70,7 +70,7 @@ static int read_cells(struct report *report, struct results *results, char **ret
     }
     free(next.rows);
     free(baseline.rows);
-    results_allocated(fclose(csv) == 0 ? report->convergence : NULL);
+    markup_close(csv);
     if (rc > 0 && report->cell_count == 0) {
         *reterr_why = xasprintf("%s/results.csv: contains no runs", report->dir);
         return -EINVAL;
@@ -78,39 +78,28 @@ static int read_cells(struct report *report, struct results *results, char **ret
     return rc > 0 ? 0 : rc;
 }
 
-static const char *text_of(const cJSON *object, const char *key, const char *fallback)
-{
-    const char *text = cJSON_GetStringValue(cJSON_GetObjectItem(object, key));
-    return text != NULL ? text : fallback;
-}
-
 /* The plan's name, and which factors are options. Outside a grid no two values of an option meet
  * the same conditions, so there all factors count as conditions. */
 static void read_plan(struct report *report)
 {
-    CAU_OWNED char *text = NULL;
-    size_t size = 0;
-    int rc = run_read_file(report->dir, "plan.json", &text, &size);
-    cJSON *plan = rc == 0 ? cJSON_ParseWithLength(text, size) : NULL;
+    CAU_OWNED char *text = run_read_file(report->dir, "plan.json", NULL);
+    JSON_OWNED *plan = cJSON_Parse(text);
     const char *slash = strrchr(report->dir, '/');
     const char *folder = slash != NULL && slash[1] != '\0' ? slash + 1 : report->dir;
-    bool grid = strcmp(text_of(cJSON_GetObjectItem(plan, "design"), "kind", "grid"), "grid") == 0;
-    report->name = run_memory_text(report->memory, text_of(plan, "name", folder));
+    bool grid = strcmp(json_get_string(json_get(plan, "design"), "kind", "grid"), "grid") == 0;
+    report->name = run_memory_text(report->memory, json_get_string(plan, "name", folder));
     report->is_option = report_alloc(report, report->factor_count, sizeof *report->is_option);
     for (size_t f = 0; grid && f < report->factor_count; f++) {
-        const cJSON *factor = cJSON_GetArrayItem(cJSON_GetObjectItem(plan, "factors"), (int)f);
-        const char *path = text_of(factor, "path", "");
-        report->is_option[f] = strncmp(path, "policy", strlen("policy")) == 0 ||
-                               strncmp(path, CAMPAIGN_SETTINGS, strlen(CAMPAIGN_SETTINGS)) == 0;
+        const cJSON *factor = cJSON_GetArrayItem(json_get(plan, "factors"), (int)f);
+        const char *path = json_get_string(factor, "path", "");
+        report->is_option[f] = starts_with(path, "policy") || starts_with(path, CAMPAIGN_SETTINGS);
     }
-    cJSON_Delete(plan);
 }
 
 int report_read(struct report *report, const char *dir, enum summary_event risk, char **reterr_why)
 {
     struct results results;
-    *report = (struct report){
-        .memory = results_allocated(run_memory_new()), .dir = dir, .risk = risk, .notes = ""};
+    *report = (struct report){.memory = run_memory_new(), .dir = dir, .risk = risk, .notes = ""};
     int rc = results_open(&results, dir, report->memory, reterr_why);
     if (rc == 0) {
         report->factors = results.factors;

@@ -1,7 +1,5 @@
 #include "analysis/campaign/results.h"
 
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
 #include "core/util/csv.h"
 #include "core/util/owned.h"
 
@@ -23,21 +21,13 @@ struct results_file {
     bool read; /* there is a line that was not taken yet */
 };
 
-void *results_allocated(void *memory)
-{
-    if (memory == NULL) {
-        exit(cau_say_why("campaign", NULL, CAU_EXIT_INTERNAL));
-    }
-    return memory;
-}
-
 /* Copies of `count` fields of the line. */
 static const char **copy_fields(const struct results_file *f, size_t first, size_t count)
 {
-    const char **copies = results_allocated(run_memory_get(f->memory, count * sizeof *copies));
+    const char **copies = run_memory_get(f->memory, count * sizeof *copies);
     for (size_t i = 0; i < count; i++) {
         size_t size = strlen(f->fields[first + i]) + 1;
-        void *copy = results_allocated(run_memory_get(f->memory, size));
+        void *copy = run_memory_get(f->memory, size);
         copies[i] = memcpy(copy, f->fields[first + i], size);
     }
     return copies;
@@ -167,7 +157,7 @@ static const char *excuse(const char *dir)
 int results_open(struct results *results, const char *dir, struct run_memory *memory,
                  char **reterr_why)
 {
-    struct results_file *f = results_allocated(run_memory_get(memory, sizeof *f));
+    struct results_file *f = run_memory_get(memory, sizeof *f);
     *results = (struct results){.file = f};
     f->memory = memory;
     f->width = FIELDS_MAX;
@@ -238,7 +228,7 @@ static int take_row(struct results_file *f, struct result_cell *cell, char **ret
 {
     if (cell->count == cell->capacity) {
         cell->capacity = cell->capacity == 0 ? 256 : 2 * cell->capacity;
-        cell->rows = results_allocated(xrealloc(cell->rows, cell->capacity * sizeof *cell->rows));
+        cell->rows = xrealloc(cell->rows, cell->capacity * sizeof *cell->rows);
     }
     struct result_row *row = &cell->rows[cell->count++];
     int rc = read_whole(f, "run", f->run, &row->run, reterr_why);

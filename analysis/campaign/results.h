@@ -32,7 +32,4 @@ void results_close(struct results *results);
 /* The next cell with all its rows; 1: there is none. < 0 with a message that names the line. */
 int results_next(struct results *results, struct result_cell *cell, char **reterr_why);
 
-/* Returns the result of an allocation; if that is NULL, it exits after a message. */
-void *results_allocated(void *memory) __attribute__((returns_nonnull));
-
 #endif

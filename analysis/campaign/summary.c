@@ -89,7 +89,7 @@ void summary_lengths(const struct result_cell *cell, size_t count,
                      struct stats_interval ret[SUMMARY_QUANTILES])
 {
     static const double shares[SUMMARY_QUANTILES] = {0.5, MEASURE_DURATION_QUANTILE, 0.99};
-    CAU_OWNED double *values = results_allocated(xcalloc(count, sizeof *values));
+    CAU_OWNED double *values = xcalloc(count, sizeof *values);
     for (size_t i = 0; i < count; i++) {
         values[i] = length_of(&cell->rows[i]);
     }
@@ -100,7 +100,7 @@ void summary_lengths(const struct result_cell *cell, size_t count,
 
 void summary_make(const struct result_cell *cell, struct summary *ret)
 {
-    CAU_OWNED double *values = results_allocated(xcalloc(cell->count, sizeof *values));
+    CAU_OWNED double *values = xcalloc(cell->count, sizeof *values);
     *ret = (struct summary){.cell = cell->cell, .runs = cell->count};
     count(cell, ret);
     for (size_t m = 0; m < RESULT_COLUMNS; m++) {
@@ -154,8 +154,8 @@ static struct stats_interval event_of(const struct pair *pairs, size_t count, in
 void comparison_make(const struct result_cell *cell, const struct result_cell *other,
                      struct comparison *ret)
 {
-    CAU_OWNED struct pair *pairs = results_allocated(xcalloc(cell->count, sizeof *pairs));
-    CAU_OWNED double *values = results_allocated(xcalloc(cell->count, sizeof *values));
+    CAU_OWNED struct pair *pairs = xcalloc(cell->count, sizeof *pairs);
+    CAU_OWNED double *values = xcalloc(cell->count, sizeof *values);
     *ret = (struct comparison){.pairs = pair_up(cell, other, pairs)};
     if (ret->pairs < 2) {
         return;

@@ -2,6 +2,7 @@
  * policy of its point. */
 #include "analysis/campaign/report.h"
 
+#include "analysis/markup.h"
 #include "core/util/csv.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
@@ -156,9 +157,10 @@ char *report_render(const struct report *report, report_writer *write)
 {
     char *text = NULL;
     size_t size = 0;
-    FILE *file = results_allocated(open_memstream(&text, &size));
+    FILE *file = xcheck(open_memstream(&text, &size));
     write(file, report);
-    return results_allocated(fclose(file) == 0 ? text : NULL);
+    markup_close(file);
+    return text;
 }
 
 int report_put(const struct report *report, const char *name, report_writer *write,

@@ -16,7 +16,6 @@
 #define CONNECTIONS  128u
 #define IDLE_SECONDS 30u
 #define WAIT_TENTHS  50 /* of a second, for a run that is just starting */
-#define COUNT(list)  (sizeof(list) / sizeof((list)[0]))
 #define PLAIN        "text/plain; charset=utf-8"
 
 /* Our end of a socket, as a URL has it. */
@@ -51,7 +50,7 @@ static bool is_for_us(const struct serve_options *options, struct MHD_Connection
     const struct place own = place_of(
         MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd);
     const char *const names[] = {"localhost", "127.0.0.1", "[::1]", own.host, options->host};
-    for (size_t i = 0; host && i < COUNT(names); i++) {
+    for (size_t i = 0; host && i < ARRAY_SIZE(names); i++) {
         size_t size = names[i] ? strlen(names[i]) : 0;
         if (size && strncasecmp(host, names[i], size) == 0 && (!host[size] || host[size] == ':')) {
             return true;
@@ -79,7 +78,7 @@ static enum MHD_Result reply(struct MHD_Connection *connection, unsigned status,
         return MHD_NO;
     }
     enum MHD_Result result = MHD_YES;
-    for (size_t i = 0; result == MHD_YES && i < COUNT(headers); i++) {
+    for (size_t i = 0; result == MHD_YES && i < ARRAY_SIZE(headers); i++) {
         result = MHD_add_response_header(response, headers[i][0], headers[i][1]);
     }
     result = result == MHD_YES ? MHD_queue_response(connection, status, response) : result;
@@ -108,7 +107,7 @@ static enum MHD_Result answer(void *of, struct MHD_Connection *connection, const
         return reply(connection, MHD_HTTP_NOT_FOUND, PLAIN, "There is no such page.\n");
     }
     CAU_OWNED char *page = serve_page(options->dir);
-    return page ? reply(connection, MHD_HTTP_OK, "text/html; charset=utf-8", page) : MHD_NO;
+    return reply(connection, MHD_HTTP_OK, "text/html; charset=utf-8", page);
 }
 
 /* ---- listening ---- */

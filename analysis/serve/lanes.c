@@ -5,6 +5,7 @@
 #include "analysis/rests.h"
 #include "analysis/serve/page.h"
 #include "analysis/timeline.h"
+#include "core/driver/times.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -59,7 +60,7 @@ static void say_steps(FILE *to, const struct run *run, const struct run_node *no
         }
         begin_item(to, run, span->from_ms);
         markup_say(to, "<b>%s</b> for %s%s", span->state,
-                   run_word_duration(span->to_ms - span->from_ms, took),
+                   cau_format_duration(span->to_ms - span->from_ms, took),
                    span->out ? ", out of service" : "");
         if (span->attempt > 1) {
             fprintf(to, ", attempt %" PRIu32, span->attempt);

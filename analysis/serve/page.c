@@ -4,6 +4,7 @@
 #include "analysis/markup.h"
 #include "analysis/quorum.h"
 #include "analysis/services.h"
+#include "core/driver/times.h"
 #include "core/util/owned.h"
 
 #include <inttypes.h>
@@ -160,7 +161,7 @@ static void say_votes(FILE *to, const struct sight *sight)
     } else {
         CAU_OWNED char *sentence = quorum_sentence(run);
         markup_say(to, "<p class=\"%s\">%s</p>", quorum_was_lost(run) ? "Failed" : "soft",
-                   sentence ? sentence : "");
+                   sentence);
     }
     fputs("</section>\n", to);
 }
@@ -176,7 +177,7 @@ static void say_end(FILE *to, const struct sight *sight, const struct tally *tal
 {
     const struct run *run = sight->run;
     char first[48], second[48], took[32];
-    run_word_duration(run->end_ms - run->start_ms, took);
+    cau_format_duration(run->end_ms - run->start_ms, took);
     markup_say(to, "<section class=\"card\"><h2>%s</h2>",
                sight->live    ? "Expected end"
                : *run->status ? "Ended"
@@ -266,22 +267,16 @@ char *serve_page(const char *dir)
     struct sight sight;
     char *page = NULL;
     size_t size = 0;
-    FILE *to = open_memstream(&page, &size);
-    if (!to) {
-        return NULL;
-    }
+    FILE *to = xcheck(open_memstream(&page, &size));
     if (sight_take(&sight, dir, &why)) {
         begin_page(to, state_of(&sight), name_of(sight.run), dir && *sight.run->status);
         say_run(to, &sight);
         run_free(sight.run);
     } else {
         begin_page(to, "no run to show", "Caucus", false);
-        markup_say(to, "<h1>No run to show</h1>\n<p id=\"news\">%s.</p>\n",
-                   why ? why : "Out of memory");
+        markup_say(to, "<h1>No run to show</h1>\n<p id=\"news\">%s.</p>\n", why);
     }
     markup_end_page(to);
-    if (fclose(to) != 0) {
-        cau_replace(&page, NULL);
-    }
+    markup_close(to);
     return page;
 }

@@ -10,7 +10,7 @@
 extern const unsigned char analysis_serve_page_css[];
 extern const unsigned char analysis_serve_page_js[];
 
-/* Of the run in `dir` (NULL: the newest), or of why it cannot be shown. Malloc'd, or NULL. */
+/* Of the run in `dir` (NULL: the newest), or of why it cannot be shown. Malloc'd. */
 char *serve_page(const char *dir);
 
 /* Its timeline, in lanes.c. */

@@ -7,9 +7,10 @@
 #include "core/driver/rundir.h"
 #include "core/driver/times.h"
 #include "core/driver/words.h"
+#include "core/util/clock.h"
+#include "core/util/json.h"
 #include "core/util/owned.h"
 
-#include <cjson/cJSON.h>
 #include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
@@ -17,23 +18,10 @@
 #include <sys/stat.h>
 #include <time.h>
 
-static int64_t ms_of(struct timespec at)
-{
-    return (int64_t)at.tv_sec * 1000 + at.tv_nsec / 1000000;
-}
-
 static bool stat_in(const char *dir, const char *name, struct stat *ret)
 {
     CAU_OWNED char *path = xasprintf("%s/%s", dir, name);
-    return path && stat(path, ret) == 0;
-}
-
-/* NULL: it cannot be read. */
-static char *text_in(const char *dir, const char *name)
-{
-    char *text = NULL;
-    size_t size = 0;
-    return run_read_file(dir, name, &text, &size) == 0 ? text : NULL;
+    return stat(path, ret) == 0;
 }
 
 /* A coordinator locks its journal. Trying the lock could keep one out, so it is looked up in
@@ -61,7 +49,8 @@ static int64_t rank_of(const char *dir, const char *locks)
     if (!stat_in(dir, driven ? "scenario.json" : "records.ndjson", &file)) {
         return 0;
     }
-    return ms_of(file.st_mtim) + (driven ? INT64_MAX / 2 : 1);
+    return (int64_t)file.st_mtim.tv_sec * 1000 + file.st_mtim.tv_nsec / 1000000 +
+           (driven ? INT64_MAX / 2 : 1);
 }
 
 static char *find_newest(const char *locks, char **reterr_why)
@@ -77,7 +66,7 @@ static char *find_newest(const char *locks, char **reterr_why)
     int64_t highest = 0;
     for (const struct dirent *entry; list && (entry = readdir(list));) {
         CAU_OWNED char *dir = xasprintf("%s/%s", home, entry->d_name);
-        int64_t rank = dir && entry->d_name[0] != '.' ? rank_of(dir, locks) : 0;
+        int64_t rank = entry->d_name[0] != '.' ? rank_of(dir, locks) : 0;
         if (rank > highest) {
             highest = rank;
             cau_replace(&newest, dir);
@@ -98,7 +87,7 @@ static char *find_newest(const char *locks, char **reterr_why)
  * "2030-01-01T00:00:00.000Z cluster run Stopping why=StopRequested". */
 static void read_state(struct sight *sight, const char *dir)
 {
-    CAU_OWNED char *trace = text_in(dir, "trace.txt");
+    CAU_OWNED char *trace = run_read_file(dir, "trace.txt", NULL);
     char *rest = trace;
     for (const char *line; (line = strsep(&rest, "\n"));) {
         char word[48] = "", reason[48] = "";
@@ -132,14 +121,12 @@ static void name_stop_service(struct sight *sight)
 /* report.json is renewed only when a node is done. What never ran is no news. */
 static void read_down(struct sight *sight, const char *dir)
 {
-    CAU_OWNED char *text = text_in(dir, CAU_SERVICES_FILE);
+    CAU_OWNED char *text = run_read_file(dir, CAU_SERVICES_FILE, NULL);
     CAU_AT_END(cau_service_log_clear) struct cau_service_log log = {0};
     CAU_TEXT(names);
     size_t count = 0;
     bool was_up = false, down = false;
-    if (!text || cau_service_log_parse(&log, text) != 0) {
-        return;
-    }
+    cau_service_log_parse(&log, text ? text : "");
     for (size_t i = 0; i < log.count; i++) {
         const struct cau_service_change *change = &log.changes[i];
         if (!change->operation && !change->via) {
@@ -163,9 +150,9 @@ static void read_down(struct sight *sight, const char *dir)
 
 static struct run_courses read_courses(const char *dir)
 {
-    CAU_OWNED char *text = text_in(dir, "expected.json");
-    cJSON *forecast = cJSON_Parse(text);
-    const cJSON *list = cJSON_GetObjectItemCaseSensitive(forecast, "Courses");
+    CAU_OWNED char *text = run_read_file(dir, "expected.json", NULL);
+    JSON_OWNED *forecast = cJSON_Parse(text);
+    const cJSON *list = json_get(forecast, "Courses");
     const cJSON *course = cJSON_GetArrayItem(list, 0);
     struct run_courses ret = {.size = (uint32_t)cJSON_GetArraySize(course)};
     ret.seconds = ret.size ? xcalloc(ret.size, RUN_ENDS_MAX * sizeof *ret.seconds) : NULL;
@@ -175,7 +162,6 @@ static struct run_courses read_courses(const char *dir)
             to[i++] = at->valueint > 0 ? (uint32_t)at->valueint : 0;
         }
     }
-    cJSON_Delete(forecast);
     return ret;
 }
 
@@ -198,18 +184,16 @@ static void foresee(struct sight *sight, const char *dir)
 
 bool sight_take(struct sight *ret, const char *dir, char **reterr_why)
 {
-    CAU_OWNED char *locks = text_in("/proc", "locks");
+    CAU_OWNED char *locks = run_read_file("/proc", "locks", NULL);
     CAU_OWNED char *newest = dir ? NULL : find_newest(locks, reterr_why);
     CAU_OWNED char *snapshot = dir ? cau_rundir_find_snapshot(dir) : NULL;
-    CAU_OWNED char *simulated_now = snapshot ? text_in(snapshot, CAU_RUNDIR_NOW) : NULL;
+    CAU_OWNED char *simulated_now = snapshot ? run_read_file(snapshot, CAU_RUNDIR_NOW, NULL) : NULL;
     *ret = (struct sight){.state = "Starting", .why = "", .down = ""};
     dir = snapshot ? snapshot : dir ? dir : newest;
     if (!dir) {
         return false;
     }
-    struct timespec clock;
-    clock_gettime(CLOCK_REALTIME, &clock);
-    int64_t now = ms_of(clock);
+    int64_t now = clock_wall_ms();
     bool driven = simulated_now ? cau_parse_time(simulated_now, &now) : is_driven(dir, locks);
     ret->run = run_watch(dir, driven ? now : RUN_NO_TIME, reterr_why);
     ret->live = driven && ret->run && !*ret->run->status;
@@ -224,7 +208,7 @@ bool sight_take(struct sight *ret, const char *dir, char **reterr_why)
 
 const struct run_span *sight_doing(const struct run *run, const struct run_node *node)
 {
-    const struct run_span *last = node->span_count ? &node->spans[node->span_count - 1] : NULL;
+    const struct run_span *last = run_last_span(node);
     return last && !*run->status && last->to_ms >= run->end_ms ? last : NULL;
 }
 

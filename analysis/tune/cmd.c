@@ -2,17 +2,14 @@
 #include "analysis/tune/cmd.h"
 
 #include "analysis/plot.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
+#include "core/cli/command.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 
-static const char usage[] =
-    "usage: caucus tune report DIR\n\n"
-    "Draws DIR/front.svg and DIR/front.png from DIR/candidates.csv, which `caucus tune --out`\n"
-    "writes: the run time of each policy that was tried, and how often its runs had a failure.\n\n"
-    "Exit code: 0, also if gnuplot is missing or there is nothing to draw; 64 usage error; 65 DIR\n"
-    "holds no candidates.\n";
+struct request {
+    const char *dir;
+};
 
 /* The columns that every version has written. */
 static const char head[] = "candidate,settings,beside,runs,objective_min,objective_low,"
@@ -44,8 +41,9 @@ static char *settings_of(const char *table)
                      cell);
 }
 
-static int draw(const char *dir)
+static int draw(void *request)
 {
+    const char *dir = ((struct request *)request)->dir;
     char *why = NULL;
     size_t size = 0;
     CAU_OWNED char *path = xasprintf("%s/candidates.csv", dir);
@@ -53,8 +51,7 @@ static int draw(const char *dir)
     if (table == NULL) {
         return cau_say_why("tune", why, CAU_EXIT_INPUT);
     }
-    if (strncmp(table, head, strlen(head)) != 0 || table[size - 1] != '\n' ||
-        strstr(table, "\n0,\"") == NULL) {
+    if (!starts_with(table, head) || table[size - 1] != '\n' || strstr(table, "\n0,\"") == NULL) {
         cau_say("tune", "%s: is not a complete table of candidates from `caucus tune`", path);
         return CAU_EXIT_INPUT;
     }
@@ -77,17 +74,18 @@ static int draw(const char *dir)
     return 0;
 }
 
-int tune_cmd_report(int argc, char **argv)
+int tune_cmd_report(char **args)
 {
-    for (int i = 2; i < argc; i++) {
-        if (strcmp(argv[i], "--help") == 0) {
-            fputs(usage, stdout);
-            return 0;
-        }
-    }
-    if (argc == 3 && *argv[2] != '-') {
-        return draw(argv[2]);
-    }
-    cau_say("tune", "report: exactly one directory must be given");
-    return CAU_EXIT_USAGE;
+    static const struct cau_flag flags[] = {CAU_OPERAND("DIR", "directory", request, dir)};
+    static const struct cau_command command = {
+        .name = "tune report",
+        .usage = "tune report DIR",
+        .about = "Draws DIR/front.svg and DIR/front.png from DIR/candidates.csv, which `caucus "
+                 "tune --out` writes: the run time of each policy that was tried, and how often "
+                 "its runs had a failure.",
+        CAU_FLAGS(flags),
+        .exit_codes = "0, also if gnuplot is missing or there is nothing to draw; 64 usage error; "
+                      "65 DIR holds no candidates.",
+        .run = draw};
+    return cau_command_run(&command, &(struct request){0}, args);
 }

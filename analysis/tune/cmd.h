@@ -2,6 +2,6 @@
 #ifndef ANALYSIS_TUNE_CMD_H
 #define ANALYSIS_TUNE_CMD_H
 
-int tune_cmd_report(int argc, char **argv);
+int tune_cmd_report(char **args);
 
 #endif

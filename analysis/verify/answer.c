@@ -30,20 +30,14 @@ size_t harm_find(const char *word)
     return i;
 }
 
-const cJSON *answer_member(const cJSON *object, const char *key)
-{
-    return cJSON_GetObjectItemCaseSensitive(object, key);
-}
-
 const char *answer_text(const struct answer *answer, const cJSON *object, const char *key)
 {
-    return run_memory_text(answer->memory, cJSON_GetStringValue(answer_member(object, key)));
+    return run_memory_text(answer->memory, json_get_string(object, key, ""));
 }
 
 double answer_number(const cJSON *object, const char *key)
 {
-    const cJSON *item = answer_member(object, key);
-    return cJSON_IsNumber(item) ? fmin(fmax(item->valuedouble, 0), NUMBER_MAX) : 0;
+    return fmin(fmax(json_get_number(object, key, 0), 0), NUMBER_MAX);
 }
 
 const char *answer_duration(const struct answer *answer, const cJSON *seconds)
@@ -61,11 +55,9 @@ const char *answer_duration(const struct answer *answer, const cJSON *seconds)
 
 double answer_working_seconds(const struct answer *answer)
 {
-    const cJSON *moments = answer_member(answer_member(answer->root, "Timeline"), "Moments");
-    const cJSON *moment = NULL;
+    const cJSON *moments = json_get(json_get(answer->root, "Timeline"), "Moments");
     double sum = 0;
-    cJSON_ArrayForEach(moment, moments)
-    {
+    JSON_FOR_EACH (moment, moments) {
         sum += answer_number(moment, "Seconds");
     }
     return fmin(sum, SECONDS_MAX);
@@ -74,24 +66,20 @@ double answer_working_seconds(const struct answer *answer)
 /* What is wrong with the harms of the timeline, or NULL. A gap in the chart would look harmless. */
 static const char *check_harms(const cJSON *timeline)
 {
-    const cJSON *harms = answer_member(timeline, "Harms"), *row = NULL, *item = NULL;
-    int moments = cJSON_GetArraySize(answer_member(timeline, "Moments"));
+    const cJSON *harms = json_get(timeline, "Harms");
+    int moments = cJSON_GetArraySize(json_get(timeline, "Moments"));
     int harm_count = cJSON_GetArraySize(harms);
-    cJSON_ArrayForEach(item, harms)
-    {
+    JSON_FOR_EACH (item, harms) {
         if (harm_find(cJSON_GetStringValue(item)) == HARM_STYLES) {
             return "Timeline.Harms: has a harm that this version does not know";
         }
     }
-    cJSON_ArrayForEach(row, answer_member(timeline, "Faults"))
-    {
-        const cJSON *worst = answer_member(row, "Worst");
-        if (cJSON_GetArraySize(worst) !=
-            (cJSON_IsTrue(answer_member(row, "Timeless")) ? 1 : moments)) {
+    JSON_FOR_EACH (row, json_get(timeline, "Faults")) {
+        const cJSON *worst = json_get(row, "Worst");
+        if (cJSON_GetArraySize(worst) != (json_get_bool(row, "Timeless") ? 1 : moments)) {
             return "Timeline.Faults: Worst must have an element for each moment";
         }
-        cJSON_ArrayForEach(item, worst)
-        {
+        JSON_FOR_EACH (item, worst) {
             if (!cJSON_IsNumber(item) || item->valueint < 0 || item->valueint >= harm_count) {
                 return "Timeline.Faults: Worst must hold indexes into Harms";
             }
@@ -102,11 +90,10 @@ static const char *check_harms(const cJSON *timeline)
 
 static const char *check(const cJSON *root)
 {
-    const cJSON *timeline = answer_member(root, "Timeline");
-    if (!cJSON_IsString(answer_member(root, "WorstCase")) ||
-        !cJSON_IsArray(answer_member(root, "Cases")) ||
-        !cJSON_IsArray(answer_member(timeline, "Moments")) ||
-        !cJSON_IsArray(answer_member(timeline, "Faults"))) {
+    const cJSON *timeline = json_get(root, "Timeline");
+    if (!cJSON_IsString(json_get(root, "WorstCase")) || !cJSON_IsArray(json_get(root, "Cases")) ||
+        !cJSON_IsArray(json_get(timeline, "Moments")) ||
+        !cJSON_IsArray(json_get(timeline, "Faults"))) {
         return "must be the complete JSON that `caucus verify` wrote";
     }
     return check_harms(timeline);
@@ -114,11 +101,11 @@ static const char *check(const cJSON *root)
 
 int answer_read(struct answer *ret, const char *dir, char **reterr_why)
 {
-    CAU_OWNED char *text = NULL;
     size_t size = 0;
     *ret = (struct answer){.dir = dir, .memory = run_memory_new()};
-    int rc = ret->memory != NULL ? run_read_file(dir, "verify.json", &text, &size) : -ENOMEM;
-    if (rc < 0) {
+    CAU_OWNED char *text = run_read_file(dir, "verify.json", &size);
+    if (text == NULL) {
+        int rc = -errno;
         *reterr_why = xasprintf("%s/verify.json: %s%s", dir, strerror(-rc),
                                 rc == -ENOENT ? "; `caucus verify --out DIR` writes it" : "");
         return rc;

@@ -4,8 +4,7 @@
 #define ANALYSIS_VERIFY_ANSWER_H
 
 #include "analysis/memory.h"
-
-#include <cjson/cJSON.h>
+#include "core/util/json.h"
 #include <stdint.h>
 #include <stdio.h>
 
@@ -20,8 +19,6 @@ struct answer {
 /* Returns 0, or < 0 with a message (malloc'd). Call answer_clear in any case. */
 int answer_read(struct answer *ret, const char *dir, char **reterr_why);
 void answer_clear(struct answer *answer);
-
-const cJSON *answer_member(const cJSON *object, const char *key);
 
 /* Valid UTF-8 without control characters; "" if there is none. */
 const char *answer_text(const struct answer *answer, const cJSON *object, const char *key);

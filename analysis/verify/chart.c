@@ -89,10 +89,8 @@ static enum phase phase_of(const struct chart *chart, const cJSON *step)
 /* In the order of their turns; then the nodes that have none. */
 static void make_lanes(struct chart *chart)
 {
-    const cJSON *step = NULL;
     for (int pass = 0; pass < 2; pass++) {
-        cJSON_ArrayForEach(step, answer_member(chart->timeline, "States"))
-        {
+        JSON_FOR_EACH (step, json_get(chart->timeline, "States")) {
             const char *node = answer_text(chart->answer, step, "Node");
             if ((pass == 1 || phase_of(chart, step) < IN_SERVICE) && !find_lane(chart, node)) {
                 chart->lanes[chart->lane_count++] = (struct lane){node, PHASES, 0};
@@ -122,9 +120,7 @@ static void enter_phase(const struct chart *chart, struct lane *lane, enum phase
 static void draw_lanes(const struct chart *chart)
 {
     const size_t label_every = (size_t)ceil(LANE_LABEL / chart->lane_height);
-    const cJSON *step = NULL;
-    cJSON_ArrayForEach(step, answer_member(chart->timeline, "States"))
-    {
+    JSON_FOR_EACH (step, json_get(chart->timeline, "States")) {
         struct lane *lane = find_lane(chart, answer_text(chart->answer, step, "Node"));
         size_t moment = (size_t)fmin(answer_number(step, "Moment"), (double)chart->moment_count);
         if (lane != NULL) {
@@ -145,7 +141,7 @@ static void draw_lanes(const struct chart *chart)
 
 static size_t harm_of(const struct chart *chart, const cJSON *index)
 {
-    const cJSON *words = answer_member(chart->timeline, "Harms");
+    const cJSON *words = json_get(chart->timeline, "Harms");
     return harm_find(cJSON_GetStringValue(cJSON_GetArrayItem(words, index->valueint)));
 }
 
@@ -154,9 +150,9 @@ static size_t harm_of(const struct chart *chart, const cJSON *index)
 static void draw_stretches(struct chart *chart, const cJSON *row, double y, size_t harm,
                            bool narrow)
 {
-    const bool timeless = cJSON_IsTrue(answer_member(row, "Timeless"));
+    const bool timeless = json_get_bool(row, "Timeless");
     const double least = BAR_MIN * units_per_pixel(chart);
-    const cJSON *item = cJSON_GetArrayItem(answer_member(row, "Worst"), 0);
+    const cJSON *item = cJSON_GetArrayItem(json_get(row, "Worst"), 0);
     for (size_t moment = 0; item != NULL;) {
         const cJSON *first = item;
         double from = chart->starts[moment];
@@ -180,11 +176,9 @@ static void draw_stretches(struct chart *chart, const cJSON *row, double y, size
 /* Where a time of the run lies on the axis. */
 static double x_of(const struct chart *chart, double seconds)
 {
-    const cJSON *moment = NULL;
     double x = 0;
     size_t i = 0;
-    cJSON_ArrayForEach(moment, answer_member(chart->timeline, "Moments"))
-    {
+    JSON_FOR_EACH (moment, json_get(chart->timeline, "Moments")) {
         double into = (seconds - answer_number(moment, "AtSeconds")) * 1000 / chart->axis.unit_ms;
         x = into >= 0 ? fmin(chart->starts[i] + into, chart->starts[i + 1]) : x;
         i++;
@@ -196,12 +190,10 @@ static double x_of(const struct chart *chart, double seconds)
 static void mark_cases(const struct chart *chart, const cJSON *row, double y)
 {
     const struct answer *answer = chart->answer;
-    const cJSON *one = NULL;
     double taken[HARM_STYLES];
     size_t taken_count = 0, number = 0;
-    cJSON_ArrayForEach(one, answer_member(answer->root, "Cases"))
-    {
-        const cJSON *faults = answer_member(one, "Faults"), *fault = cJSON_GetArrayItem(faults, 0);
+    JSON_FOR_EACH (one, json_get(answer->root, "Cases")) {
+        const cJSON *faults = json_get(one, "Faults"), *fault = cJSON_GetArrayItem(faults, 0);
         number++;
         if (cJSON_GetArraySize(faults) != 1 || taken_count == HARM_STYLES ||
             strcmp(answer_text(answer, fault, "Kind"), answer_text(answer, row, "Kind")) != 0) {
@@ -222,10 +214,8 @@ static void mark_cases(const struct chart *chart, const cJSON *row, double y)
 
 static void draw_rows(struct chart *chart)
 {
-    const cJSON *row = NULL;
     double y = chart->rows_top + ROW - BAR / 2.0 - 2;
-    cJSON_ArrayForEach(row, answer_member(chart->timeline, "Faults"))
-    {
+    JSON_FOR_EACH (row, json_get(chart->timeline, "Faults")) {
         /* Nothing may cover a short outage, and nothing but that a worse harm. */
         for (size_t harm = 0; harm < HARM_STYLES; harm++) {
             draw_stretches(chart, row, y, harm, false);
@@ -281,7 +271,7 @@ static void draw_legends(const struct chart *chart)
 static void write_chart(FILE *settings, FILE *data, void *of)
 {
     struct chart *chart = of;
-    int rows = cJSON_GetArraySize(answer_member(chart->timeline, "Faults"));
+    int rows = cJSON_GetArraySize(json_get(chart->timeline, "Faults"));
     chart->settings = settings;
     chart->data = data;
     chart->lane_height = fmin(LANE_MAX, LANES_HEIGHT / fmax(1, (double)chart->lane_count));
@@ -301,10 +291,10 @@ static void write_chart(FILE *settings, FILE *data, void *of)
 
 int answer_draw_chart(const struct answer *answer, char **reterr_why)
 {
-    const cJSON *timeline = answer_member(answer->root, "Timeline"), *moment = NULL;
-    const cJSON *moments = answer_member(timeline, "Moments");
-    const size_t steps = (size_t)cJSON_GetArraySize(answer_member(timeline, "States"));
-    const size_t starts = (size_t)cJSON_GetArraySize(moments) + 1;
+    const cJSON *timeline = json_get(answer->root, "Timeline");
+    const cJSON *moments = json_get(timeline, "Moments");
+    const size_t steps = json_count(json_get(timeline, "States"));
+    const size_t starts = json_count(moments) + 1;
     struct chart chart = {.answer = answer,
                           .timeline = timeline,
                           .axis = plot_axis_for((int64_t)(answer_working_seconds(answer) * 1000)),
@@ -314,12 +304,7 @@ int answer_draw_chart(const struct answer *answer, char **reterr_why)
     const struct plot plot = {.name = ANSWER_CHART,
                               .title = "Faults against the timeline of the run, by their harm",
                               .template = analysis_verify_faults_gp};
-    if (chart.starts == NULL || chart.lanes == NULL) {
-        *reterr_why = run_sentence("out of memory");
-        return -1;
-    }
-    cJSON_ArrayForEach(moment, moments)
-    {
+    JSON_FOR_EACH (moment, moments) {
         double length = answer_number(moment, "Seconds") * 1000 / chart.axis.unit_ms;
         chart.starts[chart.moment_count + 1] = chart.starts[chart.moment_count] + length;
         chart.moment_count++;

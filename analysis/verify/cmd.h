@@ -2,6 +2,6 @@
 #ifndef ANALYSIS_VERIFY_CMD_H
 #define ANALYSIS_VERIFY_CMD_H
 
-int verify_cmd_report(int argc, char **argv);
+int verify_cmd_report(char **args);
 
 #endif

@@ -43,25 +43,24 @@ static void write_link(FILE *to, const struct answer *answer, const cJSON *one)
 static void write_sentence(FILE *to, const struct answer *answer, const cJSON *one)
 {
     markup_say(to, "%s%s.", answer_text(answer, one, "Text"),
-               cJSON_IsTrue(answer_member(one, "Guessed")) ? " (resource placement guessed)" : "");
+               json_get_bool(one, "Guessed") ? " (resource placement guessed)" : "");
     write_link(to, answer, one);
 }
 
 static void write_plan(FILE *to, const struct answer *answer)
 {
-    const cJSON *plan = answer_member(answer->root, "NoFault"), *service = NULL, *longest = NULL;
+    const cJSON *plan = json_get(answer->root, "NoFault"), *longest = NULL;
     const char *status = answer_text(answer, plan, "Status");
     const char *error = answer_text(answer, plan, "Error");
     if (*status == '\0') {
         fputs("<p>Without a fault, the run does not end by itself", to);
     } else {
         markup_say(to, "<p>Without a fault, the run ends after %s as <span class=\"%s\">%s</span>",
-                   answer_duration(answer, answer_member(plan, "DurationSeconds")),
+                   answer_duration(answer, json_get(plan, "DurationSeconds")),
                    markup_status_class(status), status);
         markup_say(to, *error != '\0' ? " (%s)" : "", error);
     }
-    cJSON_ArrayForEach(service, answer_member(plan, "DownSeconds"))
-    {
+    JSON_FOR_EACH (service, json_get(plan, "DownSeconds")) {
         if (cJSON_IsNull(service)) {
             longest = service;
             break;
@@ -78,13 +77,12 @@ static void write_plan(FILE *to, const struct answer *answer)
 
 static void write_defects(FILE *to, const struct answer *answer)
 {
-    const cJSON *defects = answer_member(answer->root, "Defects"), *one = NULL;
+    const cJSON *defects = json_get(answer->root, "Defects");
     if (cJSON_GetArraySize(defects) == 0) {
         return;
     }
     fputs("<h2 class=\"Failed\">Defects of Caucus</h2>\n<ul>\n", to);
-    cJSON_ArrayForEach(one, defects)
-    {
+    JSON_FOR_EACH (one, defects) {
         fputs("<li><p>", to);
         write_sentence(to, answer, one);
         markup_say(to, "</p><p class=\"soft\">Runs: %s. %s</p></li>\n",
@@ -96,22 +94,21 @@ static void write_defects(FILE *to, const struct answer *answer)
 
 static void write_requirements(FILE *to, const struct answer *answer)
 {
-    const cJSON *list = answer_member(answer->root, "Requirements"), *one = NULL;
+    const cJSON *list = json_get(answer->root, "Requirements");
     if (cJSON_GetArraySize(list) == 0) {
         return;
     }
     markup_begin_table(to, "Requirements", "Requirement|Result|Details");
-    cJSON_ArrayForEach(one, list)
-    {
+    JSON_FOR_EACH (one, list) {
         markup_say(to, "<tr><th scope=\"row\"><code>%s</code></th>",
                    answer_text(answer, one, "Requirement"));
-        if (cJSON_IsTrue(answer_member(one, "Holds"))) {
+        if (json_get_bool(one, "Holds")) {
             markup_say(to, "<td class=\"Succeeded\">PASS</td><td>%s that was tried.",
                        answer_number(one, "Faults") > 1 ? "in every run"
                                                         : "for every single fault");
         } else {
             fputs("<td class=\"Failed\"><strong>FAIL</strong></td><td>", to);
-            write_sentence(to, answer, answer_member(one, "Case"));
+            write_sentence(to, answer, json_get(one, "Case"));
         }
         fputs("</td></tr>\n", to);
     }
@@ -139,10 +136,8 @@ static void write_chart(FILE *to, const struct answer *answer, const char *no_ch
 /* The label of a kind of fault, or its word if the timeline has none. */
 static const char *kind_label(const struct answer *answer, const cJSON *word)
 {
-    const cJSON *row = NULL;
-    cJSON_ArrayForEach(row, answer_member(answer_member(answer->root, "Timeline"), "Faults"))
-    {
-        if (cJSON_Compare(answer_member(row, "Kind"), word, true)) {
+    JSON_FOR_EACH (row, json_get(json_get(answer->root, "Timeline"), "Faults")) {
+        if (cJSON_Compare(json_get(row, "Kind"), word, true)) {
             return answer_text(answer, row, "Label");
         }
     }
@@ -156,9 +151,7 @@ static const char *list_joint(const cJSON *list, const cJSON *item, const char *
 
 static void write_kinds(FILE *to, const struct answer *answer, const cJSON *kinds, const char *last)
 {
-    const cJSON *word = NULL;
-    cJSON_ArrayForEach(word, kinds)
-    {
+    JSON_FOR_EACH (word, kinds) {
         markup_say(to, "%s%s", list_joint(kinds, word, last), kind_label(answer, word));
     }
 }
@@ -177,7 +170,7 @@ static void write_with_code(FILE *to, const struct answer *answer, const char *t
 static void write_case(FILE *to, const struct answer *answer, const cJSON *one)
 {
     const cJSON working = {.type = cJSON_Number, .valuedouble = answer_working_seconds(answer)};
-    const cJSON *danger = answer_member(one, "DangerSeconds");
+    const cJSON *danger = json_get(one, "DangerSeconds");
     const char *remedy = answer_text(answer, one, "Remedy");
     fputs("<li><p>", to);
     write_harm(to, harm_find(answer_text(answer, one, "Harm")));
@@ -187,7 +180,7 @@ static void write_case(FILE *to, const struct answer *answer, const cJSON *one)
     if (cJSON_IsNumber(danger)) {
         markup_say(to, " At risk for %s of the run's %s, from ", answer_duration(answer, danger),
                    answer_duration(answer, &working));
-        write_kinds(to, answer, answer_member(one, "Kinds"), " or ");
+        write_kinds(to, answer, json_get(one, "Kinds"), " or ");
         fputc('.', to);
     }
     if (*remedy != '\0') {
@@ -200,28 +193,26 @@ static void write_case(FILE *to, const struct answer *answer, const cJSON *one)
 
 static void write_cases(FILE *to, const struct answer *answer)
 {
-    const cJSON *one = NULL;
     fputs("<h2>Cases</h2>\n<p class=\"soft\">The worst of each group. "
           "<code>caucus simulate FILE</code> replays one.</p>\n<ol>\n",
           to);
-    cJSON_ArrayForEach(one, answer_member(answer->root, "Cases"))
-    {
+    JSON_FOR_EACH (one, json_get(answer->root, "Cases")) {
         write_case(to, answer, one);
     }
     fputs("</ol>\n", to);
 }
 
 static const char *const levels[] = {"Singles", "Pairs", "Triples"};
-enum { LEVELS = sizeof levels / sizeof levels[0] };
+enum { LEVELS = ARRAY_SIZE(levels) };
 
 static void write_tried(FILE *to, const struct answer *answer, const cJSON *level)
 {
     const char *tried = count_text(answer, answer_number(level, "Tried"));
     if (level == NULL) {
         fputs("<td class=\"n\">none</td>", to);
-    } else if (cJSON_IsTrue(answer_member(level, "All"))) {
+    } else if (json_get_bool(level, "All")) {
         markup_say(to, "<td class=\"n\">all %s</td>", tried);
-    } else if (answer_member(level, "Of") != NULL) {
+    } else if (json_get(level, "Of") != NULL) {
         markup_say(to, "<td class=\"n\">%s of %s</td>", tried,
                    count_text(answer, answer_number(level, "Of")));
     } else {
@@ -234,7 +225,7 @@ static void write_counts(FILE *to, const struct answer *answer, const cJSON *cov
     markup_begin_table(to, "What was covered", "Runs|#Single faults|#Pairs|#Triples");
     fputs("<tr><th scope=\"row\">tried</th>", to);
     for (size_t i = 0; i < LEVELS; i++) {
-        write_tried(to, answer, answer_member(covered, levels[i]));
+        write_tried(to, answer, json_get(covered, levels[i]));
     }
     fputs("</tr>\n", to);
     for (size_t harm = HARM_STYLES; harm-- > 0;) {
@@ -242,7 +233,7 @@ static void write_counts(FILE *to, const struct answer *answer, const cJSON *cov
         write_harm(to, harm);
         markup_say(to, "%s</td>", harm_styles[harm].label);
         for (size_t i = 0; i < LEVELS; i++) {
-            const cJSON *by_harm = answer_member(answer_member(covered, levels[i]), "ByHarm");
+            const cJSON *by_harm = json_get(json_get(covered, levels[i]), "ByHarm");
             double count = answer_number(by_harm, harm_styles[harm].word);
             markup_say(to, "<td class=\"n\">%s</td>", by_harm ? count_text(answer, count) : "");
         }
@@ -253,14 +244,13 @@ static void write_counts(FILE *to, const struct answer *answer, const cJSON *cov
 
 static void write_covered(FILE *to, const struct answer *answer)
 {
-    const cJSON *covered = answer_member(answer->root, "Covered"), *item = NULL;
-    const cJSON *durations = answer_member(covered, "DurationSeconds");
+    const cJSON *covered = json_get(answer->root, "Covered");
+    const cJSON *durations = json_get(covered, "DurationSeconds");
     write_counts(to, answer, covered);
     fputs("<dl>\n<dt>Faults</dt><dd>", to);
-    write_kinds(to, answer, answer_member(covered, "Kinds"), ", ");
+    write_kinds(to, answer, json_get(covered, "Kinds"), ", ");
     fputs("</dd>\n<dt>Lasting</dt><dd>", to);
-    cJSON_ArrayForEach(item, durations)
-    {
+    JSON_FOR_EACH (item, durations) {
         markup_say(to, "%s%s", list_joint(durations, item, " or "), answer_duration(answer, item));
     }
     markup_say(to, "</dd>\n<dt>Moments</dt><dd>%s</dd>\n</dl>\n",
@@ -269,7 +259,7 @@ static void write_covered(FILE *to, const struct answer *answer)
                "<p>All this holds only in this model, with the timing of seed %s%s. Other faults, "
                "and combinations that were not tried, may do worse.</p>\n",
                answer_text(answer, answer->root, "Seed"),
-               cJSON_IsTrue(answer_member(covered, "ScenarioFaultsLeftOut"))
+               json_get_bool(covered, "ScenarioFaultsLeftOut")
                    ? ", and without the scenario's own faults and failure rates"
                    : "");
     if (answer_number(covered, "Guessed") > 0) {

@@ -24,19 +24,15 @@ void cau_pool_done(struct cau_pool *pool)
     *pool = (struct cau_pool){0};
 }
 
+void cau_pool_add(struct cau_pool *pool, void *memory)
+{
+    *ARRAY_APPEND(pool->list, pool->count) = memory;
+}
+
 bool cau_pool_keep(struct cau_pool *pool, struct cau_json *json, void *memory)
 {
-    if (pool->count == pool->capacity) {
-        size_t capacity = pool->capacity * 2 + 8;
-        void **list = xrealloc(pool->list, capacity * sizeof(*list));
-        if (list == NULL) {
-            free(memory);
-            return cau_json_fail(json, "does not fit into memory");
-        }
-        pool->list = list;
-        pool->capacity = capacity;
-    }
-    pool->list[pool->count++] = memory;
+    (void)json;
+    cau_pool_add(pool, memory);
     return true;
 }
 
@@ -367,9 +363,10 @@ static bool read_guid(struct cau_json *json, char *at)
 static bool read_text(const struct reader *reader, const char **ret)
 {
     char *text;
-    if (!cau_json_string(reader->json, &text) || !cau_pool_keep(reader->pool, reader->json, text)) {
+    if (!cau_json_string(reader->json, &text)) {
         return false;
     }
+    cau_pool_add(reader->pool, text);
     *ret = text;
     return true;
 }
@@ -383,22 +380,14 @@ static bool read_rows(const struct reader *reader, const struct cau_field *field
     uint64_t max = embedded ? field->capacity : max_of(field->count_width);
     size_t size = field->sub != NULL ? field->sub->size : sizeof(char *);
     char *rows = embedded ? value + field->offset : NULL;
-    size_t count = 0, capacity = embedded ? field->capacity : 0;
+    size_t count = 0;
     bool good = cau_json_expect(json, '[');
     for (bool more = good && !cau_json_take(json, ']'); more;) {
         if (count == max) {
             good = cau_json_fail(json, "must have at most %" PRIu64 " elements", max);
             break;
         }
-        if (count == capacity) {
-            capacity = capacity * 2 + 4;
-            char *grown = xrealloc(rows, capacity * size);
-            if (grown == NULL) {
-                good = cau_json_fail(json, "does not fit into memory");
-                break;
-            }
-            rows = grown;
-        }
+        rows = embedded ? rows : array_grow(rows, count, size);
         char *at = rows + count * size;
         good = field->sub != NULL ? read_struct(reader, field->sub, at)
                                   : read_text(reader, (const char **)(void *)at);
@@ -408,7 +397,7 @@ static bool read_rows(const struct reader *reader, const struct cau_field *field
         good = good && (more || cau_json_expect(json, ']'));
     }
     if (!embedded && rows != NULL) {
-        good = cau_pool_keep(reader->pool, json, rows) && good;
+        cau_pool_add(reader->pool, rows);
     }
     if (good) {
         store(value + field->count_offset, field->count_width, count);
@@ -429,9 +418,7 @@ static bool read_blob(const struct reader *reader, const struct cau_field *field
         return false;
     }
     char *bytes = xmalloc(size / 2 + 1);
-    if (bytes == NULL) {
-        return cau_json_fail(json, "does not fit into memory");
-    }
+    cau_pool_add(reader->pool, bytes);
     bool good = size % 2 == 0;
     for (size_t i = 0; good && i < size; i += 2) {
         const char *high = memchr(digits, word[i], 16);
@@ -439,9 +426,8 @@ static bool read_blob(const struct reader *reader, const struct cau_field *field
         good = high != NULL && low != NULL;
         bytes[i / 2] = (char)(good ? (high - digits) * 16 + (low - digits) : 0);
     }
-    if (!cau_pool_keep(reader->pool, json, bytes) ||
-        (!good && !cau_json_fail(json, "must be hexadecimal digits, two a byte"))) {
-        return false;
+    if (!good) {
+        return cau_json_fail(json, "must be hexadecimal digits, two a byte");
     }
     memcpy(value + field->offset, &bytes, sizeof(bytes));
     store(value + field->count_offset, field->count_width, size / 2);

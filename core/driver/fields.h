@@ -69,10 +69,11 @@ struct cau_fields {
 /* What reading has allocated. All zero is an empty one. */
 struct cau_pool {
     void **list;
-    size_t count, capacity;
+    size_t count;
 };
 
-/* Gives `memory` (malloc'd) to the pool; false, and a failure of `json`: it cannot grow. */
+/* Gives `memory` (malloc'd) to the pool. */
+void cau_pool_add(struct cau_pool *pool, void *memory);
 bool cau_pool_keep(struct cau_pool *pool, struct cau_json *json, void *memory);
 void cau_pool_clear(struct cau_pool *pool);
 void cau_pool_done(struct cau_pool *pool);

@@ -13,9 +13,7 @@
 static int put(struct cau_sink *sink, struct cau_text *text)
 {
     cau_text_say(text, "\n");
-    int rc = text->failed ? -ENOMEM : sink->write(sink, text->data, text->size);
-    cau_text_done(text);
-    return rc;
+    return sink->write(sink, text->data, text->size);
 }
 
 int cau_journal_header(struct cau_sink *sink, const struct cau_plan *plan,
@@ -85,8 +83,7 @@ static void blame_line(const struct cau_journal_reader *reader, const struct cau
                        char **reterr_why)
 {
     CAU_OWNED char *sentence = cau_json_sentence(json);
-    *reterr_why = xasprintf("journal line %" PRIu64 ": %s", reader->line,
-                            sentence == NULL ? "out of memory" : sentence);
+    *reterr_why = xasprintf("journal line %" PRIu64 ": %s", reader->line, sentence);
 }
 
 static bool check_head(const struct cau_journal_head *head, struct cau_json *json)
@@ -127,10 +124,6 @@ struct cau_journal_reader *cau_journal_open(const char *text, size_t size, char 
 {
     *reterr_why = NULL;
     struct cau_journal_reader *reader = xcalloc(1, sizeof(*reader));
-    if (reader == NULL) {
-        *reterr_why = xasprintf("out of memory");
-        return NULL;
-    }
     reader->at = text;
     reader->end = text + size;
     struct cau_json json;
@@ -226,7 +219,7 @@ static bool read_entry(struct cau_journal_reader *reader, struct cau_json *json,
         !cau_json_expect(json, ':')) {
         return false;
     }
-    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
         if (strlen(kinds[i].name) != size || memcmp(kinds[i].name, name, size) != 0) {
             continue;
         }

@@ -4,6 +4,7 @@
 #include "core/driver/journal.h"
 #include "core/driver/report/report.h"
 #include "core/driver/trace.h"
+#include "core/util/alloc.h"
 
 int cau_log_writer_begin(struct cau_log_writer *writer, const struct cau_plan *plan)
 {
@@ -56,7 +57,7 @@ int cau_log_writer_sync(struct cau_log_writer *writer)
 {
     struct cau_sink *sinks[] = {writer->journal, writer->trace, writer->records};
     int rc = 0;
-    for (size_t i = 0; rc == 0 && i < sizeof(sinks) / sizeof(sinks[0]); i++) {
+    for (size_t i = 0; rc == 0 && i < ARRAY_SIZE(sinks); i++) {
         rc = sinks[i] != NULL ? sinks[i]->sync(sinks[i]) : 0;
     }
     return rc;

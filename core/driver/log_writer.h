@@ -23,7 +23,7 @@ struct cau_log_writer {
 };
 
 /* Names, label and sinks are set by the caller before, the rest is zero. Writes the journal's
- * header. All of these return 0, or < 0 (-errno): -ENOMEM, or what a sink returned. */
+ * header. All of these return 0, or the -errno of a sink. */
 int cau_log_writer_begin(struct cau_log_writer *writer, const struct cau_plan *plan);
 void cau_log_writer_done(struct cau_log_writer *writer); /* allowed before cau_log_writer_begin */
 

@@ -17,74 +17,39 @@
  * retry may still repair. Waits and errors of the service guard name their Service. */
 #include "core/driver/report/report.h"
 
-#include "core/util/owned.h"
+#include "core/util/json_write.h"
+#include "core/util/strv.h"
 
-#include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
-
-/* A name in quotes and its colon; every member but the first comes through here. */
-static void say_name(struct cau_text *text, const char *name)
-{
-    cau_text_say(text, ",\"");
-    cau_text_say(text, name);
-    cau_text_say(text, "\":");
-}
-
-static void say_string(struct cau_text *text, const char *name, const char *value)
-{
-    say_name(text, name);
-    cau_text_quote(text, value);
-}
-
-static void say_number(struct cau_text *text, const char *name, int64_t value)
-{
-    say_name(text, name);
-    cau_text_int(text, value);
-}
-
-static void say_bool(struct cau_text *text, const char *name, bool value)
-{
-    say_name(text, name);
-    cau_text_say(text, value ? "true" : "false");
-}
 
 /* null for "never" */
-static void say_time(struct cau_text *text, const char *name, cau_msec at)
+static void say_time(struct json_writer *json, const char *name, cau_msec at)
 {
     char buf[32];
-    if (at == CAU_NEVER) {
-        say_name(text, name);
-        cau_text_say(text, "null");
-    } else {
-        say_string(text, name, cau_word_time(at, buf));
-    }
+    json_put_string(json, name, at != CAU_NEVER ? cau_word_time(at, buf) : NULL);
 }
 
-static void say_guid(struct cau_text *text, const char *name, struct cau_guid guid)
+static void say_guid(struct json_writer *json, const char *name, struct cau_guid guid)
 {
     char buf[37];
-    say_string(text, name, cau_word_guid(guid, buf));
+    json_put_string(json, name, cau_word_guid(guid, buf));
 }
 
 /* The last lines of a tool, as a list. */
-static void say_log(struct cau_text *text, const char *log)
+static void say_log(struct json_writer *json, const char *log)
 {
-    const char *before = ",\"ErrorLog\":[";
-    for (size_t size; *log != '\0'; log += size + (log[size] != '\0')) {
-        size = strcspn(log, "\n");
-        CAU_OWNED char *line = xstrndup(log, size);
-        cau_text_say(text, before);
-        cau_text_quote(text, line != NULL ? line : "");
-        text->failed |= line == NULL;
-        before = ",";
+    const char *start;
+    size_t size;
+    json_begin_array(json, "ErrorLog");
+    while (next_line(&log, &start, &size)) {
+        CAU_OWNED char *line = xstrndup(start, size);
+        json_put_string(json, NULL, line);
     }
-    cau_text_say(text, *before == ',' && before[1] == '\0' ? "]" : "");
+    json_end(json);
 }
 
 /* What was heard from the node about a failure; nothing, where nothing was. */
-static void say_cause(struct cau_text *text, const char *name, const struct cau_names *names,
+static void say_cause(struct json_writer *json, const char *name, const struct cau_names *names,
                       uint32_t node, uint64_t update)
 {
     const char *cause = "", *log = "";
@@ -92,182 +57,177 @@ static void say_cause(struct cau_text *text, const char *name, const struct cau_
         names->failure(names, node, update, &cause, &log);
     }
     if (*cause != '\0') {
-        say_string(text, name, cause);
+        json_put_string(json, name, cause);
     }
-    if (update != 0) {
-        say_log(text, log);
+    if (update != 0 && *log != '\0') {
+        say_log(json, log);
     }
 }
 
-static void append_service(struct cau_text *text, const struct cau_names *names,
+static void append_service(struct json_writer *json, const struct cau_names *names,
                            const struct cau_record *record)
 {
     const char *service = cau_name_service(names, record->service);
     if (service != NULL) {
-        say_string(text, "Service", service);
+        json_put_string(json, "Service", service);
     }
 }
 
-static void say_error(struct cau_text *text, const char *name, const struct cau_names *names,
+static void say_error(struct json_writer *json, const char *name, const struct cau_names *names,
                       const struct cau_record *record)
 {
     char sentence[CAU_SENTENCE_MAX];
     uint32_t node = record->type == CAU_REC_CLUSTER_RESULT ? CAU_NO_NODE : record->node;
     uint8_t why = record->why;
-    say_name(text, name);
     if (why == CAU_WHY_NONE) {
-        cau_text_say(text, "null");
+        json_put_string(json, name, NULL);
         return;
     }
-    cau_text_say(text, "{\"FullyQualifiedErrorId\":");
-    cau_text_quote(text, cau_word_reason(why));
-    say_string(text, "Message", cau_sentence_node(names, node, why, record->service, sentence));
-    append_service(text, names, record);
-    say_cause(text, "Detail", names, node, 0);
-    cau_text_say(text, "}");
+    json_begin_object(json, name);
+    json_put_string(json, "FullyQualifiedErrorId", cau_word_reason(why));
+    json_put_string(json, "Message",
+                    cau_sentence_node(names, node, why, record->service, sentence));
+    append_service(json, names, record);
+    say_cause(json, "Detail", names, node, 0);
+    json_end(json);
 }
 
-static void say_node_status(struct cau_text *text, const struct cau_record *record,
+static void say_node_status(struct json_writer *json, const struct cau_record *record,
                             const struct cau_names *names)
 {
-    say_string(text, "Node", cau_name_node(names, record->node));
-    say_string(text, "Status", cau_word_node_state(record->state));
-    say_number(text, "Attempt", record->attempt);
+    json_put_string(json, "Node", cau_name_node(names, record->node));
+    json_put_string(json, "Status", cau_word_node_state(record->state));
+    json_put_int(json, "Attempt", record->attempt);
     if (record->why != CAU_WHY_NONE) {
-        say_string(text, "Reason", cau_word_reason(record->why));
+        json_put_string(json, "Reason", cau_word_reason(record->why));
     }
     if (record->transient) {
-        say_bool(text, "Transient", true);
-        say_error(text, "Error", names, record);
+        json_put_bool(json, "Transient", true);
+        say_error(json, "Error", names, record);
     } else if (cau_why_names_service(record->why)) {
         char sentence[CAU_SENTENCE_MAX];
-        append_service(text, names, record);
-        say_string(text, "Message",
-                   cau_sentence_node(names, record->node, record->why, record->service, sentence));
+        append_service(json, names, record);
+        json_put_string(
+            json, "Message",
+            cau_sentence_node(names, record->node, record->why, record->service, sentence));
     }
 }
 
-static void say_update(struct cau_text *text, const struct cau_record *record,
+static void say_update(struct json_writer *json, const struct cau_record *record,
                        const struct cau_names *names)
 {
     const char *name = "", *title = "", *description = "";
     if (names->update != NULL) {
         names->update(names, record->update, &name, &title, &description);
     }
-    say_string(text, "NodeName", cau_name_node(names, record->node));
+    json_put_string(json, "NodeName", cau_name_node(names, record->node));
     if (name[0] != '\0') {
-        say_string(text, "UpdateId", name);
+        json_put_string(json, "UpdateId", name);
     } else {
-        say_name(text, "UpdateId");
-        cau_text_say(text, "\"0x");
-        cau_text_hex(text, record->update);
-        cau_text_say(text, "\"");
+        json_put_raw(json, "UpdateId", "\"0x%" PRIx64 "\"", record->update);
     }
-    say_string(text, "UpdateTitle", title);
-    say_string(text, "UpdateDescription", description);
-    say_string(text, "Plugin", cau_name_plugin(names, record->plugin));
+    json_put_string(json, "UpdateTitle", title);
+    json_put_string(json, "UpdateDescription", description);
+    json_put_string(json, "Plugin", cau_name_plugin(names, record->plugin));
     if (record->type == CAU_REC_UPDATE_INFO) {
         if (record->feature_set) {
-            say_bool(text, "FeatureSet", true);
+            json_put_bool(json, "FeatureSet", true);
         }
         return;
     }
-    say_string(text, "UpdateResultCode", cau_word(&cau_words_outcome, record->outcome));
-    say_number(text, "ErrorCode", record->error);
+    json_put_string(json, "UpdateResultCode", cau_word(&cau_words_outcome, record->outcome));
+    json_put_int(json, "ErrorCode", record->error);
     if (record->outcome == CAU_UPDATE_FAILED || record->outcome == CAU_UPDATE_CANCELED) {
-        say_cause(text, "ErrorText", names, record->node, record->update);
+        say_cause(json, "ErrorText", names, record->node, record->update);
     }
     if (record->type == CAU_REC_UPDATE_INSTALL_RESULT) {
-        say_bool(text, "RebootRequired", record->restart_required);
-        say_bool(text, "LongRebootHint", record->long_restart_hint);
+        json_put_bool(json, "RebootRequired", record->restart_required);
+        json_put_bool(json, "LongRebootHint", record->long_restart_hint);
     }
-    say_time(text, "UpdateTimestamp", record->at);
+    say_time(json, "UpdateTimestamp", record->at);
 }
 
 /* Of the last restart; a soft one that became a full one has succeeded as well [CAU 7.8]. */
-static void say_reboot(struct cau_text *text, const struct cau_record *record)
+static void say_reboot(struct json_writer *json, const struct cau_record *record)
 {
-    say_name(text, "NodeRebootResult");
     if (record->restarts == 0) {
-        cau_text_say(text, "null");
+        json_put_string(json, "NodeRebootResult", NULL);
         return;
     }
-    cau_text_say(text, "{\"RebootSummaryResult\":");
-    cau_text_quote(text,
-                   cau_word_status(record->restarted ? CAU_STATUS_SUCCEEDED : CAU_STATUS_FAILED));
-    say_string(text, "BootType", cau_word(&cau_words_boot, record->boot));
-    say_string(text, "SoftBootStatus", cau_word(&cau_words_soft_boot, record->soft));
-    cau_text_say(text, "}");
+    json_begin_object(json, "NodeRebootResult");
+    json_put_string(json, "RebootSummaryResult",
+                    cau_word_status(record->restarted ? CAU_STATUS_SUCCEEDED : CAU_STATUS_FAILED));
+    json_put_string(json, "BootType", cau_word(&cau_words_boot, record->boot));
+    json_put_string(json, "SoftBootStatus", cau_word(&cau_words_soft_boot, record->soft));
+    json_end(json);
 }
 
-static void say_node_result(struct cau_text *text, const struct cau_record *record,
+static void say_node_result(struct json_writer *json, const struct cau_record *record,
                             const struct cau_names *names)
 {
     char buf[32];
-    say_string(text, "Node", cau_name_node(names, record->node));
-    say_string(text, "Status", cau_word_status(record->status));
-    say_error(text, "ErrorRecordData", names, record);
-    say_number(text, "NumberOfSucceededUpdates", record->succeeded);
-    say_number(text, "NumberOfFailedUpdates", record->failed);
-    say_time(text, "NodeSuspendedTimestamp", record->suspended_at);
-    say_string(text, "NodeSuspendedDuration", cau_word_duration(record->suspended_ms, buf));
-    say_number(text, "Attempts", record->attempt);
-    say_number(text, "Restarts", record->restarts);
-    say_reboot(text, record);
-    say_bool(text, "RestartPending", record->restart_pending);
-    say_bool(text, "LeftSuspended", record->left_suspended);
-    say_bool(text, "DetailsMissing", record->details_missing);
+    json_put_string(json, "Node", cau_name_node(names, record->node));
+    json_put_string(json, "Status", cau_word_status(record->status));
+    say_error(json, "ErrorRecordData", names, record);
+    json_put_int(json, "NumberOfSucceededUpdates", record->succeeded);
+    json_put_int(json, "NumberOfFailedUpdates", record->failed);
+    say_time(json, "NodeSuspendedTimestamp", record->suspended_at);
+    json_put_string(json, "NodeSuspendedDuration", cau_word_duration(record->suspended_ms, buf));
+    json_put_int(json, "Attempts", record->attempt);
+    json_put_int(json, "Restarts", record->restarts);
+    say_reboot(json, record);
+    json_put_bool(json, "RestartPending", record->restart_pending);
+    json_put_bool(json, "LeftSuspended", record->left_suspended);
+    json_put_bool(json, "DetailsMissing", record->details_missing);
     if (names->result_members != NULL) {
-        cau_text_say(text, names->result_members[record->node]);
+        cau_text_say(json->out, names->result_members[record->node]);
     }
 }
 
-static void say_cluster_result(struct cau_text *text, const struct cau_record *record,
+static void say_cluster_result(struct json_writer *json, const struct cau_record *record,
                                const struct cau_names *names)
 {
     char buf[32];
-    say_guid(text, "RunId", record->run);
-    say_string(text, "ClusterName", names->cluster);
-    say_string(text, "Status", cau_word_status(record->status));
-    say_time(text, "StartTimestamp", record->run_start);
-    say_string(text, "RunDuration", cau_word_duration(record->run_ms, buf));
-    say_error(text, "ErrorRecordData", names, record);
-    say_name(text, "Notes");
-    const char *before = "[";
+    say_guid(json, "RunId", record->run);
+    json_put_string(json, "ClusterName", names->cluster);
+    json_put_string(json, "Status", cau_word_status(record->status));
+    say_time(json, "StartTimestamp", record->run_start);
+    json_put_string(json, "RunDuration", cau_word_duration(record->run_ms, buf));
+    say_error(json, "ErrorRecordData", names, record);
+    json_begin_array(json, "Notes");
     for (uint32_t i = 0; i < cau_words_note.count; i++) {
         if (record->notes & 1u << i) {
-            cau_text_printf(text, "%s{\"Id\":\"%s\"", before, cau_word(&cau_words_note, i));
-            say_string(text, "Message", cau_sentence_note(1u << i));
-            cau_text_say(text, "}");
-            before = ",";
+            json_begin_object(json, NULL);
+            json_put_string(json, "Id", cau_word(&cau_words_note, i));
+            json_put_string(json, "Message", cau_sentence_note(1u << i));
+            json_end(json);
         }
     }
-    cau_text_say(text, *before == '[' ? "[]" : "]");
+    json_end(json);
 }
 
-static void say_record(struct cau_text *text, const struct cau_record *record,
+static void say_record(struct json_writer *json, const struct cau_record *record,
                        const struct cau_names *names)
 {
     switch ((enum cau_record_type)record->type) {
     case CAU_REC_ACTIVITY_ID_MAP:
-        say_guid(text, "RunId", record->run);
-        say_guid(text, "OrchestratorGuid", record->orchestrator);
-        say_name(text, "Epoch");
-        cau_text_uint(text, record->epoch);
+        say_guid(json, "RunId", record->run);
+        say_guid(json, "OrchestratorGuid", record->orchestrator);
+        json_put_uint(json, "Epoch", record->epoch);
         break;
     case CAU_REC_CLUSTER_RESULT:
-        say_cluster_result(text, record, names);
+        say_cluster_result(json, record, names);
         break;
     case CAU_REC_NODE_RESULT:
-        say_node_result(text, record, names);
+        say_node_result(json, record, names);
         break;
     case CAU_REC_NODE_STATUS:
-        say_node_status(text, record, names);
+        say_node_status(json, record, names);
         break;
     case CAU_REC_UPDATE_INFO:
     case CAU_REC_UPDATE_STAGING_RESULT:
     case CAU_REC_UPDATE_INSTALL_RESULT:
-        say_update(text, record, names);
+        say_update(json, record, names);
         break;
     case CAU_REC_TYPES:
         break;
@@ -278,13 +238,15 @@ int cau_record_write(struct cau_sink *sink, const struct cau_record *record,
                      const struct cau_names *names)
 {
     CAU_TEXT(text);
-    cau_text_say(&text, "{\"Type\":");
-    cau_text_quote(&text, cau_word(&cau_words_record, record->type));
+    struct json_writer json = {.out = &text, .layout = JSON_COMPACT};
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "Type", cau_word(&cau_words_record, record->type));
     if (record->type != CAU_REC_UPDATE_STAGING_RESULT &&
         record->type != CAU_REC_UPDATE_INSTALL_RESULT) {
-        say_time(&text, "Timestamp", record->at);
+        say_time(&json, "Timestamp", record->at);
     }
-    say_record(&text, record, names);
-    cau_text_say(&text, "}\n");
-    return text.failed ? -ENOMEM : sink->write(sink, text.data, text.size);
+    say_record(&json, record, names);
+    json_end(&json);
+    cau_text_say(&text, "\n");
+    return sink->write(sink, text.data, text.size);
 }

@@ -39,7 +39,7 @@ static int hold_line(struct holder *holder, const char *data, size_t size)
         holder->why =
             xasprintf("journal line %" PRIu64 " differs:\n  journal: %.*s\n  now:     %.*s",
                       holder->line, quote_limit(old - 1), holder->at, quote_limit(size - 1), data);
-        return holder->why == NULL ? -ENOMEM : -EILSEQ;
+        return -EILSEQ;
     }
     holder->header_next = false;
     holder->at = end + 1;
@@ -74,14 +74,11 @@ static int check_same_plan(const struct cau_plan *journal, const struct cau_plan
 {
     CAU_OWNED char *theirs = plan_text(journal);
     CAU_OWNED char *ours = plan_text(driver);
-    int rc = 0;
-    if (theirs == NULL || ours == NULL) {
-        rc = -ENOMEM;
-    } else if (strcmp(theirs, ours) != 0) {
+    if (strcmp(theirs, ours) != 0) {
         *ret_why = xasprintf("journal line 1: plan: must be the plan of the run to be continued");
-        rc = -EINVAL;
+        return -EINVAL;
     }
-    return rc;
+    return 0;
 }
 
 /* What a core may rely on and only a damaged journal breaks: the run starts once, first. */
@@ -199,10 +196,10 @@ int cau_replay(const char *text, size_t size, struct cau_driver *driver, struct 
     *ret = (struct cau_replayed){0};
     *ret_why = NULL;
     int rc = check_whole(text, size, ret_why);
-    struct cau_journal_reader *reader = rc == 0 ? cau_journal_open(text, size, ret_why) : NULL;
-    if (reader == NULL) {
-        return rc == 0 ? -ENOMEM : rc;
+    if (rc != 0) {
+        return rc;
     }
+    struct cau_journal_reader *reader = cau_journal_open(text, size, ret_why); /* it did just now */
     if (driver != NULL) {
         rc = check_same_plan(cau_journal_plan(reader), driver->plan, ret_why);
     }

@@ -39,7 +39,7 @@
     ROW(s, m, WORD, .width = WIDTH(s, m), .words = &cau_words_##w, .flags = REQUIRED)
 
 #define REQUIRED     (CAU_FIELD_ALWAYS | CAU_FIELD_NEEDED)
-#define LENGTH(list) ((uint32_t)(sizeof(list) / sizeof((list)[0])))
+#define LENGTH(list) ((uint32_t)ARRAY_SIZE(list))
 
 /* Defines cau_fields_`name` over the rows list_`name`. */
 #define TABLE(scope, s, name)                                                                      \

@@ -5,12 +5,12 @@
 
 #include "core/util/file.h"
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <ftw.h>
-#include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -26,36 +26,17 @@ static int refuse(char **reterr_why, const char *path, const char *what, int err
     return -error;
 }
 
-static int remove_one(const char *path, const struct stat *info, int type, struct FTW *ftw)
-{
-    (void)info;
-    (void)type;
-    (void)ftw;
-    return remove(path);
-}
-
 /* Best effort: what cannot be removed stays and does no harm under its temporary name. */
 static void remove_tree(const char *path)
 {
-    nftw(path, remove_one, 16, FTW_DEPTH | FTW_PHYS);
-}
-
-static int sync_dir(const char *path)
-{
-    int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd < 0) {
-        return -errno;
-    }
-    int rc = fsync(fd) == 0 ? 0 : -errno;
-    close(fd);
-    return rc;
+    cau_remove_tree(path, false);
 }
 
 static int sync_one(const char *path, const struct stat *info, int type, struct FTW *ftw)
 {
     (void)info;
     (void)ftw;
-    return type == FTW_D || type == FTW_DP ? sync_dir(path) : 0;
+    return type == FTW_D || type == FTW_DP ? cau_sync_dir(path) : 0;
 }
 
 int cau_rundir_is_free(const char *path)
@@ -78,7 +59,7 @@ int cau_rundir_is_free(const char *path)
 static bool is_rundir(const char *path)
 {
     CAU_OWNED char *mark = xasprintf("%s/%s", path, CAU_RUNDIR_MARK);
-    return mark != NULL && access(mark, F_OK) == 0;
+    return access(mark, F_OK) == 0;
 }
 
 /* May a run directory be put there? */
@@ -108,7 +89,7 @@ static char *place_of(const char *path)
     char *real = realpath(path, NULL);
     /* other programs get the name as an argument, and must not read an option */
     char *place = real != NULL ? real : xasprintf("%s%s", *path == '-' ? "./" : "", path);
-    for (size_t size = place == NULL ? 0 : strlen(place); size > 1 && place[size - 1] == '/';) {
+    for (size_t size = strlen(place); size > 1 && place[size - 1] == '/';) {
         place[--size] = '\0';
     }
     return place;
@@ -120,9 +101,6 @@ static int make_beside(const char *path, const char *what, char **ret)
     for (unsigned i = 0; i < 100; i++) {
         char *name = i == 0 ? xasprintf("%s.%s-%ld", path, what, (long)getpid())
                             : xasprintf("%s.%s-%ld-%u", path, what, (long)getpid(), i);
-        if (name == NULL) {
-            return -ENOMEM;
-        }
         if (mkdir(name, 0777) == 0) {
             *ret = name;
             return 0;
@@ -199,13 +177,13 @@ static char *scan_stages(const char *path, bool sweep)
         return NULL;
     }
     for (const struct dirent *entry; (entry = readdir(dir)) != NULL;) {
-        if (strncmp(entry->d_name, prefix, strlen(prefix)) != 0) {
+        if (!starts_with(entry->d_name, prefix)) {
             continue;
         }
         CAU_OWNED char *stage = xasprintf("%s/%s", parent, entry->d_name);
         enum stage_state state = stage_state(stage);
         if (state == STAGE_IN_USE) {
-            cau_replace(&in_use, xasprintf("%s", stage));
+            cau_replace(&in_use, xstrdup(stage));
         } else if (state == STAGE_ABANDONED && sweep) {
             remove_tree(stage);
         }
@@ -249,8 +227,7 @@ int cau_rundir_open(struct cau_rundir *dir, const char *path, int force, char **
         return refuse(reterr_why, "run directory", "must have a name", EINVAL);
     }
     dir->path = place_of(path);
-    int rc = dir->path == NULL ? refuse(reterr_why, path, "run directory", ENOMEM)
-                               : check_place(dir->path, force != 0, reterr_why);
+    int rc = check_place(dir->path, force != 0, reterr_why);
     if (rc == 0) {
         free(scan_stages(dir->path, true));
         rc = make_beside(dir->path, "part", &dir->stage);
@@ -317,12 +294,12 @@ int cau_rundir_put(struct cau_rundir *dir, const char *name, const char *data, s
         return refuse(reterr_why, name, "must be a name inside the run directory", EINVAL);
     }
     CAU_OWNED char *file = xasprintf("%s/%s", dir->stage, name);
-    int rc = file == NULL ? -ENOMEM : make_parents(file, strlen(dir->stage) + 1);
+    int rc = make_parents(file, strlen(dir->stage) + 1);
     if (rc == 0) {
         rc = write_file(file, data, size, !dir->unsynced);
     }
     if (rc < 0) {
-        refuse(reterr_why, file == NULL ? name : file, "cannot be written", -rc);
+        refuse(reterr_why, file, "cannot be written", -rc);
     }
     return rc;
 }
@@ -333,7 +310,7 @@ static int sync_parent(const char *path)
     CAU_OWNED char *parent = slash == NULL   ? xstrdup(".")
                              : slash == path ? xstrdup("/")
                                              : xstrndup(path, (size_t)(slash - path));
-    return parent == NULL ? -ENOMEM : sync_dir(parent);
+    return cau_sync_dir(parent);
 }
 
 /* A directory that holds something cannot be renamed over: the old one steps aside first, and back

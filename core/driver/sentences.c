@@ -1,10 +1,10 @@
 /* What is said to an operator: of reasons and notes, and of a node with its own roles in it. */
 #include "core/driver/words.h"
 
+#include "core/util/strv.h"
+
 #include <stdio.h>
 #include <string.h>
-
-#define COUNT(list) ((uint32_t)(sizeof(list) / sizeof((list)[0])))
 
 static const char *const list_sentence[] = {
     [CAU_WHY_NONE] = "",
@@ -133,7 +133,7 @@ static const char *const list_service_sentence[CAU_WHYS] = {
 #define SERVICE_REASON(why, rest) [CAU_WHY_##why] = rest,
 #include "core/driver/service_reasons.def"
 };
-_Static_assert(COUNT(list_sentence) == CAU_WHYS, "a sentence for each reason");
+_Static_assert(ARRAY_SIZE(list_sentence) == CAU_WHYS, "a sentence for each reason");
 
 static const char *const list_note_sentence[] = {
     "the run took longer than warn_after",
@@ -153,12 +153,12 @@ static const char *const list_note_sentence[] = {
     "the cluster's feature level may have been raised, but there was no answer; check it",
     "the cluster had no quorum for a time",
 };
-_Static_assert(1u << (COUNT(list_note_sentence) - 1) == CAU_NOTE_QUORUM_LOST,
+_Static_assert(1u << (ARRAY_SIZE(list_note_sentence) - 1) == CAU_NOTE_QUORUM_LOST,
                "a sentence for each note");
 
 const char *cau_sentence_reason(uint8_t why)
 {
-    return why < COUNT(list_sentence) ? list_sentence[why] : "?";
+    return why < ARRAY_SIZE(list_sentence) ? list_sentence[why] : "?";
 }
 
 /* "its role db cannot move", or "" */
@@ -185,7 +185,7 @@ const char *cau_sentence_drain(const struct cau_names *names, uint32_t node,
     if (names->pause == CAU_PAUSE_AUTO) {
         snprintf(buf + size, left, ": draining %.200s will fail", name);
     } else {
-        bool many = strncmp(buf, "its roles", strlen("its roles")) == 0;
+        bool many = starts_with(buf, "its roles");
         snprintf(buf + size, left, ": %s while %.200s is out", many ? "they stop" : "it stops",
                  name);
     }
@@ -220,5 +220,5 @@ const char *cau_sentence_note(uint32_t note_bit)
 {
     bool one = note_bit != 0 && (note_bit & (note_bit - 1)) == 0;
     uint32_t number = one ? (uint32_t)__builtin_ctz(note_bit) : UINT32_MAX;
-    return number < COUNT(list_note_sentence) ? list_note_sentence[number] : "?";
+    return number < ARRAY_SIZE(list_note_sentence) ? list_note_sentence[number] : "?";
 }

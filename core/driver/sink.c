@@ -37,13 +37,8 @@ static int memory_write(struct cau_sink *sink, const char *data, size_t size)
 {
     struct cau_sink_memory *self = (struct cau_sink_memory *)sink;
     if (size >= self->capacity - self->size) {
-        size_t capacity = 2 * self->capacity + size + 1;
-        char *grown = xrealloc(self->data, capacity);
-        if (grown == NULL) {
-            return -ENOMEM;
-        }
-        self->data = grown;
-        self->capacity = capacity;
+        self->capacity = 2 * self->capacity + size + 1;
+        self->data = xrealloc(self->data, self->capacity);
     }
     memcpy(self->data + self->size, data, size);
     self->size += size;

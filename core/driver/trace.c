@@ -28,7 +28,6 @@
 
 #include "core/util/owned.h"
 
-#include <errno.h>
 #include <search.h>
 #include <stdlib.h>
 #include <string.h>
@@ -46,18 +45,13 @@ static int by_id(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
-static bool remember(struct cau_log_writer *writer, const struct flight *what)
+static void remember(struct cau_log_writer *writer, const struct flight *what)
 {
-    struct flight *flight = xmalloc(sizeof(*flight));
-    if (flight == NULL) {
-        return false;
-    }
-    *flight = *what;
-    struct flight **at = tsearch(flight, &writer->flight, by_id);
-    if (at == NULL || *at != flight) { /* no memory, or the id is known: the first one stays */
+    struct flight *flight = xmemdup(what, 1, sizeof(*what));
+    struct flight **at = xcheck(tsearch(flight, &writer->flight, by_id));
+    if (*at != flight) { /* the id is known: the first one stays */
         free(flight);
     }
-    return at != NULL;
 }
 
 /* Takes the operation out; false when none of that id is under way. */
@@ -97,7 +91,7 @@ static void begin(struct cau_text *text, const struct cau_log_writer *writer, ca
 static int finish(struct cau_text *text, const struct cau_log_writer *writer)
 {
     cau_text_say(text, "\n");
-    int rc = text->failed ? -ENOMEM : writer->trace->write(writer->trace, text->data, text->size);
+    int rc = writer->trace->write(writer->trace, text->data, text->size);
     cau_text_done(text);
     return rc;
 }
@@ -354,7 +348,7 @@ int cau_trace_action(struct cau_log_writer *writer, cau_msec at, const struct ca
     say_word(&text, " -> ", cau_word(&cau_words_action, action->kind));
     if (action->id != 0) {
         say_number(&text, " #", action->id);
-        text.failed = !remember(writer, &flight) || text.failed;
+        remember(writer, &flight);
     }
     say_arguments(&text, writer->names, action);
     return finish(&text, writer);

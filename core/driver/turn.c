@@ -13,18 +13,12 @@ static int make_state(struct cau_driver *driver, const char **reterr_why)
 {
     /* zeroed, so that padding is the same in every process */
     size_t size = driver->ops->size(driver->plan);
-    driver->state = xcalloc(1, size == 0 ? 1 : size);
+    driver->state = xcalloc(1, size);
     driver->actions.capacity = driver->plan->max_actions_per_step;
     /* megabytes, of which a step uses little: not zeroed, a decider writes all of an action */
     driver->actions.list = xmalloc(driver->actions.capacity * sizeof(*driver->actions.list));
     driver->sharers = xcalloc(1, sizeof(*driver->sharers));
-    if (driver->sharers != NULL) {
-        *driver->sharers = 1;
-    }
-    if (driver->state == NULL || driver->actions.list == NULL || driver->sharers == NULL) {
-        *reterr_why = "out of memory";
-        return -ENOMEM;
-    }
+    *driver->sharers = 1;
     cau_pages_ask(driver->state, size);
     return driver->ops->init(driver->state, driver->plan, driver->ops->settings, reterr_why);
 }
@@ -74,17 +68,12 @@ int cau_driver_copy(struct cau_driver *to, const struct cau_driver *from)
 {
     size_t size = from->ops->size(from->plan);
     assert(from->tell.trace == NULL);
-    to->state = xmalloc(size == 0 ? 1 : size);
+    to->state = xmemdup(from->state, 1, size);
     to->actions.count = 0;
     to->progress = NULL;
     to->progress_size = 0;
     to->renewed.version = 0;
     ++*to->sharers;
-    if (to->state == NULL) {
-        cau_driver_done(to);
-        return -ENOMEM;
-    }
-    memcpy(to->state, from->state, size);
     return 0;
 }
 
@@ -158,21 +147,16 @@ static size_t write_progress(struct cau_driver *driver)
 }
 
 /* The decider's progress into the driver's buffer, which grows as needed. */
-static bool take_progress(struct cau_driver *driver, size_t *ret_size)
+static size_t take_progress(struct cau_driver *driver)
 {
     size_t size = write_progress(driver);
     if (size > driver->progress_size) {
-        void *grown = xrealloc(driver->progress, size);
-        if (grown == NULL) {
-            return went_well(driver, -ENOMEM);
-        }
-        driver->progress = grown;
+        driver->progress = xrealloc(driver->progress, size);
         driver->progress_size = size;
         size = write_progress(driver);
         assert(size <= driver->progress_size);
     }
-    *ret_size = size;
-    return true;
+    return size;
 }
 
 static void submit(struct cau_driver *driver)
@@ -183,9 +167,7 @@ static void submit(struct cau_driver *driver)
             continue;
         }
         if (action->kind == CAU_ACT_LOCK_WRITE) {
-            if (!take_progress(driver, &action->progress_size)) {
-                return;
-            }
+            action->progress_size = take_progress(driver);
             action->progress = driver->progress;
             action->progress_renewed =
                 driver->ops->progress_again != NULL ? &driver->renewed : NULL;

@@ -65,14 +65,14 @@ struct cau_driver {
 
 /* Makes a driver's decider and buffers, and writes the journal's header. ops, plan, what the writer
  * wants, recording, backend and on_action are set by the caller before, the rest is zero; the plan
- * must live as long as the driver. Returns 0, -EINVAL (*reterr_why a static sentence), -ENOMEM, or
+ * must live as long as the driver. Returns 0, -EINVAL (*reterr_why a static sentence), or
  * what the journal's sink returned. After a failure cau_driver_done is allowed and not needed. */
 int cau_driver_init(struct cau_driver *driver, const char **reterr_why);
 void cau_driver_done(struct cau_driver *driver);
 
 /* Makes `to`, an assignment of `from`, a driver of its own: its decider stands where the other's
  * does. Both must be without a trace; the recording is the caller's. They share the memory for
- * actions, so all copies belong to one thread. Returns 0 or -ENOMEM, when `to` is no driver. */
+ * actions, so all copies belong to one thread. Returns 0. */
 int cau_driver_copy(struct cau_driver *to, const struct cau_driver *from);
 
 /* Does one round and never waits. event->at is raised to last_at if it lies before. Once a sink has

@@ -2,16 +2,16 @@
  * doubles are found by the unit test. */
 #include "core/driver/words.h"
 
+#include "core/util/alloc.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
-#define COUNT(list) ((uint32_t)(sizeof(list) / sizeof((list)[0])))
-
 /* Defines cau_words_NAME over list_NAME and holds its size to that of the enumeration. */
 #define WORDS(name, says, size)                                                                    \
-    _Static_assert(COUNT(list_##name) == (size), "a word for each " says);                         \
-    const struct cau_words cau_words_##name = {says, list_##name, COUNT(list_##name)}
+    _Static_assert(ARRAY_SIZE(list_##name) == (size), "a word for each " says);                    \
+    const struct cau_words cau_words_##name = {says, list_##name, ARRAY_SIZE(list_##name)}
 
 static const char *const list_node_state[] = {
     [CAU_NODE_WAITING] = "Waiting",       [CAU_NODE_SCANNING] = "Scanning",

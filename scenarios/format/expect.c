@@ -1,9 +1,7 @@
 /* See expect.h. */
 #include "scenarios/format/expect.h"
 
-#include "core/driver/words.h"
-#include "core/util/json.h"
-#include "core/util/text.h"
+#include "core/driver/report/model.h"
 #include "core/util/units.h"
 
 #include <stdarg.h>
@@ -22,38 +20,36 @@ void scenario_differ(struct scenario_differences *to, const char *format, ...)
     to->tell(to->ctx, sentence);
 }
 
-static const char *text_of(const cJSON *object, const char *key, const char *otherwise)
+static bool is_among(uint32_t node, const uint32_t *nodes, uint32_t count)
 {
-    const cJSON *value = object != NULL ? json_get(object, key) : NULL;
-    return value != NULL && json_kind(value) == JSON_STRING ? value->valuestring : otherwise;
+    for (uint32_t i = 0; i < count; i++) {
+        if (nodes[i] == node) {
+            return true;
+        }
+    }
+    return false;
 }
 
-static const cJSON *result_of(const cJSON *cluster, const char *node)
+static void compare_name(const char *what, const char *of, const char *wanted, const char *is,
+                         struct scenario_differences *to)
 {
-    const cJSON *list = json_get(cluster, "NodeResults");
-    const cJSON *one = list != NULL ? json_first(list) : NULL;
-    while (one != NULL && strcmp(text_of(one, "Node", ""), node) != 0) {
-        one = one->next;
+    if (strcmp(wanted, is) != 0) {
+        scenario_differ(to, "%s%s: expected %s, is %s", what, of, wanted, is);
     }
-    return one;
 }
 
 static void compare_nodes(const struct scenario *scenario, const struct scenario_expect *expect,
-                          const cJSON *cluster, struct scenario_differences *to)
+                          const struct cau_report *report, struct scenario_differences *to)
 {
     for (uint32_t i = 0; i < expect->node_count; i++) {
         const char *name = scenario->nodes[expect->nodes[i].of].name;
-        const char *wanted = cau_word_status((uint8_t)expect->nodes[i].value);
-        const char *is = text_of(result_of(cluster, name), "Status", "None");
-        if (strcmp(wanted, is) != 0) {
-            scenario_differ(to, "node %s: expected %s, is %s", name, wanted, is);
-        }
+        const char *is = cau_report_node(report, name)->status;
+        compare_name("node ", name, cau_word_status((uint8_t)expect->nodes[i].value),
+                     *is != '\0' ? is : "None", to);
     }
     for (uint32_t i = 0; i < expect->attempt_count; i++) {
         const char *name = scenario->nodes[expect->attempts[i].of].name;
-        const cJSON *result = result_of(cluster, name);
-        const cJSON *count = result != NULL ? json_get(result, "Attempts") : NULL;
-        uint32_t is = count != NULL ? (uint32_t)count->valuedouble : 0;
+        uint32_t is = cau_report_node(report, name)->attempts;
         if (is != expect->attempts[i].value) {
             scenario_differ(to, "attempts on %s: expected %u, are %u", name,
                             expect->attempts[i].value, is);
@@ -61,82 +57,66 @@ static void compare_nodes(const struct scenario *scenario, const struct scenario
     }
     for (uint32_t i = 0; i < expect->error_count; i++) {
         const char *name = scenario->nodes[expect->errors[i].of].name;
-        const cJSON *result = result_of(cluster, name);
+        const char *is = cau_report_node(report, name)->error.id;
         uint32_t why = expect->errors[i].value;
-        const char *wanted = why != CAU_WHY_NONE ? cau_word_reason((uint8_t)why) : "none";
-        const char *is = text_of(result != NULL ? json_get(result, "ErrorRecordData") : NULL,
-                                 "FullyQualifiedErrorId", "none");
-        if (strcmp(wanted, is) != 0) {
-            scenario_differ(to, "error of %s: expected %s, is %s", name, wanted, is);
-        }
+        compare_name("error of ", name,
+                     why != CAU_WHY_NONE ? cau_word_reason((uint8_t)why) : "none",
+                     *is != '\0' ? is : "none", to);
     }
 }
 
 /* Two lists of names, in one order; an empty one is `none`. */
-struct sides {
-    struct cau_text wanted, is;
-};
-
-static void add_name(struct cau_text *to, const char *name, bool here)
-{
-    cau_text_printf(to, "%s%s", here && to->size > 0 ? ", " : "", here ? name : "");
-}
-
-static void compare_sides(struct sides *sides, const char *what, const char *none,
+static void compare_lists(const char *what, const char *wanted, const char *is, const char *none,
                           struct scenario_differences *to)
 {
-    char *wanted = cau_text_take(&sides->wanted), *is = cau_text_take(&sides->is);
-    if (wanted != NULL && is != NULL && strcmp(wanted, is) != 0) {
+    if (strcmp(wanted, is) != 0) {
         scenario_differ(to, "%s: expected %s, found %s", what, *wanted != '\0' ? wanted : none,
                         *is != '\0' ? is : none);
     }
-    free(wanted);
-    free(is);
+}
+
+static void add_name(struct cau_text *list, const char *name, bool here)
+{
+    if (here) {
+        cau_text_item(list, ", ", "%s", name);
+    }
 }
 
 static void compare_owed(const struct scenario *scenario, const struct scenario_expect *expect,
-                         const cJSON *cluster, struct scenario_differences *to)
+                         const struct cau_report *report, struct scenario_differences *to)
 {
-    struct sides sides;
-    cau_text_init(&sides.wanted);
-    cau_text_init(&sides.is);
+    CAU_TEXT(wanted);
+    CAU_TEXT(is);
     for (uint32_t i = 0; i < scenario->node_count; i++) {
-        const cJSON *result = result_of(cluster, scenario->nodes[i].name);
-        const cJSON *owed = result ? json_get(result, "RestartPending") : NULL;
-        bool wanted = false;
-        for (uint32_t k = 0; k < expect->owed_count; k++) {
-            wanted |= expect->owed[k] == i;
-        }
-        add_name(&sides.wanted, scenario->nodes[i].name, wanted);
-        add_name(&sides.is, scenario->nodes[i].name, owed != NULL && cJSON_IsTrue(owed));
+        const char *name = scenario->nodes[i].name;
+        add_name(&wanted, name, is_among(i, expect->owed, expect->owed_count));
+        add_name(&is, name, cau_report_node(report, name)->restart_pending);
     }
-    compare_sides(&sides, "nodes that owe a restart", "nobody", to);
+    compare_lists("nodes that owe a restart", wanted.data, is.data, "nobody", to);
 }
 
-static void compare_notes(const struct scenario_expect *expect, const cJSON *cluster,
+static void compare_notes(const struct scenario_expect *expect, const struct cau_report *report,
                           struct scenario_differences *to)
 {
-    const cJSON *notes = json_get(cluster, "Notes");
-    struct sides sides;
-    cau_text_init(&sides.wanted);
-    cau_text_init(&sides.is);
+    CAU_TEXT(wanted);
+    CAU_TEXT(is);
     for (uint32_t i = 0; i < cau_words_note.count; i++) {
-        const cJSON *note = notes != NULL ? json_first(notes) : NULL;
-        while (note != NULL && strcmp(text_of(note, "Id", ""), cau_words_note.list[i]) != 0) {
-            note = note->next;
+        bool found = false;
+        for (size_t k = 0; k < report->note_count; k++) {
+            found |= strcmp(report->notes[k].id, cau_words_note.list[i]) == 0;
         }
-        add_name(&sides.wanted, cau_words_note.list[i], expect->notes >> i & 1);
-        add_name(&sides.is, cau_words_note.list[i], note != NULL);
+        add_name(&wanted, cau_words_note.list[i], expect->notes >> i & 1);
+        add_name(&is, cau_words_note.list[i], found);
     }
-    compare_sides(&sides, "notes", "none", to);
+    compare_lists("notes", wanted.data, is.data, "none", to);
 }
 
-static void compare_duration(const struct scenario_expect *expect, const cJSON *cluster,
+static void compare_duration(const struct scenario_expect *expect, const struct cau_report *report,
                              struct scenario_differences *to)
 {
     char wanted[CAU_UNIT_MAX], found[CAU_UNIT_MAX];
     int64_t is = 0;
-    cau_duration_read(text_of(cluster, "RunDuration", "0s"), false, &is);
+    cau_duration_read(*report->duration != '\0' ? report->duration : "0s", false, &is);
     if (is < expect->min_duration || is > expect->max_duration) {
         bool less = is < expect->min_duration;
         scenario_differ(
@@ -147,35 +127,31 @@ static void compare_duration(const struct scenario_expect *expect, const cJSON *
 }
 
 static void compare_downtime(const struct scenario *scenario, const struct scenario_expect *expect,
-                             const cJSON *cluster, struct scenario_differences *to)
+                             const struct cau_report *report, struct scenario_differences *to)
 {
-    const cJSON *list = json_get(cluster, "Services");
     for (uint32_t i = 0; i < expect->max_downtime_count; i++) {
         const char *name = scenario->services[expect->max_downtime[i].of].name;
-        const cJSON *one = list != NULL ? json_first(list) : NULL;
+        const struct cau_service_result *one = report->downtime.services;
+        const struct cau_service_result *end = one + report->downtime.count;
         char wanted[CAU_UNIT_MAX], found[CAU_UNIT_MAX];
-        int64_t is = 0;
-        while (one != NULL && strcmp(text_of(one, "Name", ""), name) != 0) {
-            one = one->next;
+        while (one < end && strcmp(one->name, name) != 0) {
+            one++;
         }
-        cau_duration_read(text_of(one, "DownDuration", "0s"), false, &is);
-        if (one == NULL) {
+        if (one == end) {
             scenario_differ(to, "downtime of %s: the report has none", name);
-        } else if (is > expect->max_downtime[i].span) {
+        } else if (one->down_ms > expect->max_downtime[i].span / 1000000) {
             scenario_differ(to, "downtime of %s: expected at most %s, is %s", name,
                             cau_duration_write(expect->max_downtime[i].span, wanted),
-                            cau_duration_write(is, found));
+                            cau_duration_write(one->down_ms * 1000000, found));
         }
     }
 }
 
 void scenario_expect_report(const struct scenario *scenario, const struct scenario_expect *expect,
-                            const char *report, struct scenario_differences *to)
+                            const char *text, struct scenario_differences *to)
 {
-    char *why = NULL;
-    cJSON *root = report != NULL ? json_parse(report, strlen(report), &why) : NULL;
-    const cJSON *cluster = root != NULL ? json_get(root, "ClusterResult") : NULL;
-    if (cluster == NULL) {
+    CAU_REPORT report;
+    if (!cau_report_parse(&report, text)) {
         bool wanted = expect->node_count > 0 || expect->attempt_count > 0 ||
                       expect->error_count > 0 || expect->owed != NULL ||
                       expect->notes != UINT32_MAX || expect->min_duration > 0 ||
@@ -184,18 +160,16 @@ void scenario_expect_report(const struct scenario *scenario, const struct scenar
             scenario_differ(to, "there is no report");
         }
     } else {
-        compare_nodes(scenario, expect, cluster, to);
+        compare_nodes(scenario, expect, &report, to);
         if (expect->owed != NULL) {
-            compare_owed(scenario, expect, cluster, to);
+            compare_owed(scenario, expect, &report, to);
         }
         if (expect->notes != UINT32_MAX) {
-            compare_notes(expect, cluster, to);
+            compare_notes(expect, &report, to);
         }
-        compare_duration(expect, cluster, to);
-        compare_downtime(scenario, expect, cluster, to);
+        compare_duration(expect, &report, to);
+        compare_downtime(scenario, expect, &report, to);
     }
-    cJSON_Delete(root);
-    free(why);
 }
 
 void scenario_expect_roles(const struct scenario *scenario, const struct scenario_expect *expect,
@@ -218,6 +192,66 @@ void scenario_expect_roles(const struct scenario *scenario, const struct scenari
         if (running != expect->instances[i].value) {
             scenario_differ(to, "instances of %s: expected %u, are %u", service->name,
                             expect->instances[i].value, running);
+        }
+    }
+}
+
+/* The order of first suspends. */
+static void compare_order(const struct scenario *scenario, const struct scenario_expect *expect,
+                          const struct scenario_outcome *outcome, struct scenario_differences *to)
+{
+    uint32_t at = 0;
+    for (uint32_t i = 0; i < outcome->suspend_count; i++) {
+        if (is_among(outcome->suspends[i], outcome->suspends, i)) {
+            continue;
+        }
+        const char *name = scenario->nodes[outcome->suspends[i]].name;
+        if (at >= expect->order_count || strcmp(expect->order[at], name) != 0) {
+            scenario_differ(to, "order: node %u is %s, expected %s", at + 1, name,
+                            at < expect->order_count ? expect->order[at] : "nobody");
+            return;
+        }
+        at++;
+    }
+    if (at < expect->order_count) {
+        scenario_differ(to, "order: %s was never taken out of service", expect->order[at]);
+    }
+}
+
+void scenario_expect_outcome(const struct scenario *scenario, const struct scenario_expect *expect,
+                             const struct scenario_outcome *outcome,
+                             struct scenario_differences *to)
+{
+    if (expect->exit >= 0 && expect->exit != outcome->exit) {
+        scenario_differ(to, "exit: expected %d, is %d", expect->exit, outcome->exit);
+    }
+    if (expect->status != CAU_STATUS_NONE) {
+        compare_name("status", "", cau_word_status(expect->status), outcome->status, to);
+    }
+    if (expect->error != CAU_WHY_NONE) {
+        compare_name("error", "", cau_word_reason(expect->error), outcome->error, to);
+    }
+    if (expect->restarts >= 0 && outcome->restarts >= 0 && expect->restarts != outcome->restarts) {
+        scenario_differ(to, "restarts: expected %d, is %d", expect->restarts,
+                        (int)outcome->restarts);
+    }
+    if (expect->order_count > 0) {
+        compare_order(scenario, expect, outcome, to);
+    }
+    for (uint32_t i = 0; i < expect->coordinator_count; i++) {
+        uint32_t one = expect->coordinators[i].of, wanted = expect->coordinators[i].value;
+        compare_name("coordinator ", scenario->coordinators[one].name,
+                     wanted == CAU_STATUS_NONE ? "Died" : cau_word_status((uint8_t)wanted),
+                     outcome->statuses[one], to);
+    }
+    scenario_expect_report(scenario, expect, outcome->report, to);
+    if (outcome->roles != NULL) {
+        scenario_expect_roles(scenario, expect, outcome->roles, to);
+    }
+    /* A fault that is promised and never happens makes the scenario say nothing. */
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        if (outcome->faults[i] == 0 && !scenario->faults[i].when.repeats) {
+            scenario_differ(to, "faults[%u]: never happened", i);
         }
     }
 }

@@ -4,6 +4,7 @@
 
 #include "analysis/memory.h"
 #include "analysis/run.h"
+#include "core/util/alloc.h"
 #include "tests/lib/unit.h"
 
 #include <dirent.h>
@@ -26,15 +27,13 @@ static inline void put(const char *dir, const char *name, const char *text, size
 
 static inline char *get(const char *dir, const char *name)
 {
-    char *text = NULL;
-    size_t size = 0;
-    return run_read_file(dir, name, &text, &size) == 0 ? text : NULL;
+    return run_read_file(dir, name, NULL);
 }
 
 static inline char *dir_new(void)
 {
     const char *base = getenv("TMPDIR");
-    char *dir = run_sentence("%s/caucus-analysis-XXXXXX", base ? base : "/tmp");
+    char *dir = xasprintf("%s/caucus-analysis-XXXXXX", base ? base : "/tmp");
     CU_ASSERT_PTR_NOT_NULL_FATAL(mkdtemp(dir));
     return dir;
 }
@@ -44,7 +43,7 @@ static inline char *dir_of_sample(void)
     static const char *const names[] = {"records.ndjson", "report.json",   "world.ndjson",
                                         "votes.csv",      "scenario.json", "manifest.json"};
     char *dir = dir_new();
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         char *text = get(sample, names[i]);
         CU_ASSERT_PTR_NOT_NULL_FATAL(text);
         put(dir, names[i], text, strlen(text));

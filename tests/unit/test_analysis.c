@@ -307,7 +307,7 @@ static struct run *load_two_turns(const char *state, const char *again)
     static const char form[] = STATUS("01T00:10", "n1", "Installing") STATUS("01T00:10", "n2", "%s")
         STATUS("01T01:00", "n1", "Succeeded") STATUS("%s:00", "n2", "Resuming")
             STATUS("%s:50", "n2", "Succeeded");
-    char *dir = dir_new(), *why = NULL, *records = run_sentence(form, state, again, again);
+    char *dir = dir_new(), *why = NULL, *records = xasprintf(form, state, again, again);
     put(dir, "records.ndjson", records, strlen(records));
     struct run *run = run_load(dir, &why);
     CU_ASSERT_PTR_NOT_NULL_FATAL(run);

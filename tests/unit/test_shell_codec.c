@@ -218,9 +218,7 @@ static void fill(const struct cau_fields *fields, char *ret);
 static void *keep(size_t size)
 {
     void *memory = calloc(1, size == 0 ? 1 : size);
-    pool.list = realloc(pool.list, (pool.count + 1) * sizeof(void *));
-    pool.capacity = pool.count + 1;
-    pool.list[pool.count++] = memory;
+    cau_pool_add(&pool, memory);
     return memory;
 }
 

@@ -8,20 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-static bool add_period(struct cau_course *course, struct cau_period period, const char *node)
+static void add_period(struct cau_course *course, struct cau_period period)
 {
-    if (course->count == course->capacity) {
-        size_t capacity = 2 * course->capacity + 16;
-        struct cau_period *grown = xrealloc(course->periods, capacity * sizeof *grown);
-        if (grown == NULL) {
-            return false;
-        }
-        course->periods = grown;
-        course->capacity = capacity;
-    }
-    period.node = node != NULL ? xstrdup(node) : NULL;
-    course->periods[course->count++] = period;
-    return node == NULL || period.node != NULL;
+    *ARRAY_APPEND(course->periods, course->count) = period;
 }
 
 /* The open period of that node, or (NULL) of any node. */
@@ -53,7 +42,7 @@ static bool is_resting(struct cau_course *course)
     return course->rest_due && open_period(course, NULL) == NULL;
 }
 
-static bool add_coordinator(struct cau_course *course, cau_msec at)
+static void add_coordinator(struct cau_course *course, cau_msec at)
 {
     struct cau_period period = {CAU_PERIOD_TAKEOVER, course->last_at, at, NULL};
     if (course->count == 0 || course->ended || is_resting(course)) {
@@ -61,11 +50,11 @@ static bool add_coordinator(struct cau_course *course, cau_msec at)
         period = (struct cau_period){CAU_PERIOD_ACTIVE, at, CAU_NEVER, NULL};
     }
     course->rest_due = course->ended = false;
-    return add_period(course, period, NULL);
+    add_period(course, period);
 }
 
 /* A result has no state, and ends the node's turn like any state outside it. */
-static bool add_state(struct cau_course *course, const cJSON *record, int state, cau_msec at)
+static void add_state(struct cau_course *course, const cJSON *record, int state, cau_msec at)
 {
     const char *node = json_get_string(record, "Node", "");
     int why = cau_word_value(&cau_words_reason, json_get_string(record, "Reason", ""));
@@ -78,33 +67,33 @@ static bool add_state(struct cau_course *course, const cJSON *record, int state,
         course->rest_due = true;
     }
     if (open != NULL && in_turn && open->kind == kind) {
-        return true;
+        return;
     }
     if (open != NULL) {
         open->to = at;
     }
-    return !in_turn || add_period(course, (struct cau_period){kind, at, CAU_NEVER, NULL}, node);
+    if (in_turn) {
+        add_period(course, (struct cau_period){kind, at, CAU_NEVER, xstrdup(node)});
+    }
 }
 
-bool cau_course_add(struct cau_course *course, int type, const cJSON *record)
+void cau_course_add(struct cau_course *course, int type, const cJSON *record)
 {
     cau_msec at;
-    bool good = true;
     if (!cau_parse_time(json_get_string(record, "Timestamp", ""), &at)) {
-        return true;
+        return;
     }
     if (type == CAU_REC_ACTIVITY_ID_MAP) {
-        good = add_coordinator(course, at);
+        add_coordinator(course, at);
     } else if (type == CAU_REC_NODE_STATUS && course->count > 0) {
         const char *state = json_get_string(record, "Status", "");
-        good = add_state(course, record, cau_word_value(&cau_words_node_state, state), at);
+        add_state(course, record, cau_word_value(&cau_words_node_state, state), at);
     } else if (type == CAU_REC_NODE_RESULT) {
-        good = add_state(course, record, -1, at);
+        add_state(course, record, -1, at);
     } else if (type == CAU_REC_CLUSTER_RESULT) {
         course->ended = true;
     }
     course->last_at = at;
-    return good;
 }
 
 void cau_course_finish(struct cau_course *course, cau_msec now)

@@ -25,15 +25,15 @@ struct cau_period {
 /* Begins as all zero. */
 struct cau_course {
     struct cau_period *periods; /* by their beginning */
-    size_t count, capacity;
+    size_t count;
     size_t first_open; /* no period of a node before this one is open */
     cau_msec last_at;  /* of the latest record */
     bool rest_due;     /* a node waits for the next window or coordinator */
     bool ended;
 };
 
-/* Takes the next record; `type` is its enum cau_record_type. False: out of memory. */
-bool cau_course_add(struct cau_course *course, int type, const cJSON *record);
+/* Takes the next record; `type` is its enum cau_record_type. */
+void cau_course_add(struct cau_course *course, int type, const cJSON *record);
 
 /* After the last record. A run that neither rests nor has ended is active until `now`. */
 void cau_course_finish(struct cau_course *course, cau_msec now);

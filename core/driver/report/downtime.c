@@ -1,12 +1,11 @@
 /* Writes and parses services.ndjson; see downtime.h. */
 #include "core/driver/report/downtime.h"
 
+#include "core/driver/report/json_tree.h"
 #include "core/driver/times.h"
 #include "core/driver/words.h"
 #include "core/util/json.h"
-#include "core/util/owned.h"
-
-#include <errno.h>
+#include "core/util/json_write.h"
 
 static const char *const state_names[CAU_SERVICE_STATES] = {"Ignored", "Down", "Up", "Redundant"};
 static const struct cau_words states = {"service state", state_names, CAU_SERVICE_STATES};
@@ -15,25 +14,31 @@ int cau_service_change_write(struct cau_sink *sink, const struct cau_service_cha
 {
     char time[32];
     CAU_TEXT(line);
-    cau_text_printf(&line, "{\"Timestamp\":\"%s\",\"Service\":", cau_word_time(change->at, time));
-    cau_text_quote(&line, change->service);
+    struct json_writer json = {.out = &line, .layout = JSON_COMPACT};
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "Timestamp", cau_word_time(change->at, time));
+    json_put_string(&json, "Service", change->service);
     if (change->operation != NULL) {
-        cau_text_printf(&line, ",\"Operation\":\"%s\",\"Duration\":\"%s\"", change->operation,
-                        cau_word_duration(change->duration, time));
+        json_put_string(&json, "Operation", change->operation);
+        json_put_string(&json, "Duration", cau_word_duration(change->duration, time));
     } else {
-        cau_text_printf(&line, ",\"State\":\"%s\"", cau_word(&states, change->state));
+        json_put_string(&json, "State", cau_word(&states, change->state));
     }
     if (change->node != NULL) {
-        cau_text_say(&line, ",\"Node\":");
-        cau_text_quote(&line, change->node);
+        json_put_string(&json, "Node", change->node);
     }
     if (change->address_of != NULL) {
-        cau_text_say(&line, ",\"AddressOf\":");
-        cau_text_quote(&line, change->address_of);
+        json_put_string(&json, "AddressOf", change->address_of);
     }
-    cau_text_say(&line, change->failed ? ",\"Failed\":true" : "");
-    cau_text_say(&line, change->may_stop ? ",\"MayStop\":true}\n" : "}\n");
-    return line.failed ? -ENOMEM : sink->write(sink, line.data, line.size);
+    if (change->failed) {
+        json_put_bool(&json, "Failed", true);
+    }
+    if (change->may_stop) {
+        json_put_bool(&json, "MayStop", true);
+    }
+    json_end(&json);
+    cau_text_say(&line, "\n");
+    return sink->write(sink, line.data, line.size);
 }
 
 static bool parse_change(const cJSON *line, struct cau_service_change *ret)
@@ -53,54 +58,45 @@ static bool parse_change(const cJSON *line, struct cau_service_change *ret)
            cau_parse_time(json_get_string(line, "Timestamp", ""), &ret->at);
 }
 
-struct numbered {
-    struct cau_service_change change;
-    size_t line; /* changes of one moment keep their order */
-};
-
 static int by_service_and_time(const void *a, const void *b)
 {
-    const struct numbered *x = a, *y = b;
-    int order = strcmp(x->change.service, y->change.service);
+    const struct cau_service_change *x = a, *y = b;
+    int order = strcmp(x->service, y->service);
     if (order != 0) {
         return order;
     }
-    if (x->change.at != y->change.at) {
-        return x->change.at < y->change.at ? -1 : 1;
+    if (x->at != y->at) {
+        return x->at < y->at ? -1 : 1;
     }
-    return x->line < y->line ? -1 : 1;
+    return x->order < y->order ? -1 : 1;
+}
+
+static void add_change(struct cau_service_log *log, struct cau_service_change change)
+{
+    change.order = log->count;
+    *ARRAY_APPEND(log->changes, log->count) = change;
 }
 
 int cau_service_log_parse(struct cau_service_log *ret, const char *text)
 {
-    size_t lines = 1, count = 0;
-    for (const char *at = text; (at = strchr(at, '\n')) != NULL; at++) {
-        lines++;
-    }
-    CAU_OWNED struct numbered *sorted = xcalloc(2 * lines, sizeof *sorted);
-    *ret = (struct cau_service_log){.changes = xcalloc(2 * lines, sizeof *ret->changes),
-                                    .lines = cJSON_CreateArray()};
-    if (sorted == NULL || ret->changes == NULL || ret->lines == NULL) {
-        return -ENOMEM;
-    }
-    for (const char *end; (end = strchr(text, '\n')) != NULL; text = end + 1) {
-        cJSON *line = cJSON_ParseWithLength(text, (size_t)(end - text));
+    *ret = (struct cau_service_log){.lines = cJSON_CreateArray()};
+    const char *end = text + strlen(text);
+    for (cJSON *line = NULL; json_next_line(&text, end, &line);) {
         struct cau_service_change change;
-        if (!cJSON_AddItemToArray(ret->lines, line) || !parse_change(line, &change)) {
+        if (!parse_change(line, &change)) {
             continue;
         }
-        sorted[count] = (struct numbered){change, count};
-        count++;
+        json_append(ret->lines, line);
+        line = NULL;
+        add_change(ret, change);
         if (change.address_of != NULL && change.operation == NULL) {
             change.via = change.service;
             change.service = change.address_of;
-            sorted[count] = (struct numbered){change, count};
-            count++;
+            add_change(ret, change);
         }
     }
-    qsort(sorted, count, sizeof *sorted, by_service_and_time);
-    for (; ret->count < count; ret->count++) {
-        ret->changes[ret->count] = sorted[ret->count].change;
+    if (ret->count > 0) {
+        qsort(ret->changes, ret->count, sizeof *ret->changes, by_service_and_time);
     }
     return 0;
 }

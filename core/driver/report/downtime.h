@@ -55,6 +55,7 @@ struct cau_service_change {
     const char *node;       /* where it stopped, or where it runs; or NULL */
     const char *address_of; /* the service that clients reach by this one, or NULL */
     const char *via;        /* in a parsed log: not its own change, but a copy of this address's */
+    size_t order;           /* in a parsed log: keeps the changes of one moment in their order */
     uint8_t state;          /* enum cau_service_state */
     bool failed;            /* down by a failure; may be repeated while it is down to report one */
     bool may_stop;          /* the options allow it to stay down while its node is updated */
@@ -74,8 +75,7 @@ struct cau_service_log {
     struct cJSON *lines; /* holds their texts */
 };
 
-/* Lines that cannot be read are skipped: they must not cost the run its report. Returns 0 or
- * -ENOMEM; cau_service_log_clear is due in any case. */
+/* Lines that cannot be read are skipped: they must not cost the run its report. Returns 0. */
 int cau_service_log_parse(struct cau_service_log *ret, const char *text);
 void cau_service_log_clear(struct cau_service_log *log);
 

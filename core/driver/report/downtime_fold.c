@@ -2,10 +2,10 @@
 #include "core/driver/report/downtime_fold.h"
 
 #include "core/driver/report/downtime.h"
+#include "core/driver/report/json_tree.h"
 #include "core/driver/times.h"
 #include "core/driver/words.h"
 #include "core/util/json.h"
-#include "core/util/owned.h"
 
 #define NONE INT64_MIN
 
@@ -52,40 +52,23 @@ struct service {
     const char *message; /* about its first outage that was not planned */
     uint32_t moves;
     uint8_t state; /* enum cau_service_state; IGNORED also until it is first up */
-    bool had_spare, may_stop, out_of_memory;
+    bool had_spare, may_stop;
 };
 
 /* ---- JSON ---- */
 
-static void add(struct service *service, cJSON *object, const char *name, cJSON *value)
-{
-    if (!cJSON_AddItemToObject(object, name, value)) {
-        cJSON_Delete(value);
-        service->out_of_memory = true;
-    }
-}
-
-static cJSON *text_or_null(const char *text)
-{
-    return text != NULL ? cJSON_CreateString(text) : cJSON_CreateNull();
-}
-
-static cJSON *duration_or_null(cau_msec ms)
+static void set_duration(cJSON *object, const char *name, cau_msec ms)
 {
     char text[32];
-    return text_or_null(ms != NONE ? cau_word_duration(ms, text) : NULL);
+    json_set_string(object, name, ms != NONE ? cau_word_duration(ms, text) : NULL);
 }
 
-static cJSON *append_interval(struct service *service, cJSON *list, cau_msec from, cau_msec to)
+static cJSON *append_interval(cJSON *list, cau_msec from, cau_msec to)
 {
     char time[32];
-    cJSON *item = cJSON_CreateObject();
-    if (!cJSON_AddItemToArray(list, item)) {
-        cJSON_Delete(item);
-        item = NULL;
-    }
-    add(service, item, "StartTimestamp", cJSON_CreateString(cau_word_time(from, time)));
-    add(service, item, "Duration", duration_or_null(to - from));
+    cJSON *item = json_append(list, cJSON_CreateObject());
+    json_set_string(item, "StartTimestamp", cau_word_time(from, time));
+    set_duration(item, "Duration", to - from);
     return item;
 }
 
@@ -147,12 +130,12 @@ static void end_outage(struct service *service, cau_msec at, const char *node, b
     outage.to = at;
     outage.ended = ended;
     enum cause cause = cause_of(service, &outage);
-    cJSON *item = append_interval(service, service->outages, outage.from, at);
-    add(service, item, "Node", text_or_null(outage.node));
-    add(service, item, "ToNode", text_or_null(node));
-    add(service, item, "Cause", cJSON_CreateString(causes[cause].name));
-    add(service, item, "Planned", cJSON_CreateBool(causes[cause].message == NULL));
-    add(service, item, "Ended", cJSON_CreateBool(ended));
+    cJSON *item = append_interval(service->outages, outage.from, at);
+    json_set_string(item, "Node", outage.node);
+    json_set_string(item, "ToNode", node);
+    json_set_string(item, "Cause", causes[cause].name);
+    json_set(item, "Planned", cJSON_CreateBool(causes[cause].message == NULL));
+    json_set(item, "Ended", cJSON_CreateBool(ended));
     service->down_ms += at - outage.from;
     service->message = service->message != NULL ? service->message : causes[cause].message;
 }
@@ -160,7 +143,7 @@ static void end_outage(struct service *service, cau_msec at, const char *node, b
 static void end_no_spare(struct service *service, cau_msec at)
 {
     if (service->no_spare_since != NONE && at > service->no_spare_since) {
-        append_interval(service, service->no_spare, service->no_spare_since, at);
+        append_interval(service->no_spare, service->no_spare_since, at);
         service->no_spare_ms += at - service->no_spare_since;
     }
     service->no_spare_since = NONE;
@@ -235,10 +218,9 @@ static void apply_state(struct service *service, cau_msec at, bool failed)
 
 static void add_operation(struct service *service, const struct cau_service_change *change)
 {
-    cJSON *item =
-        append_interval(service, service->operations, change->at, change->at + change->duration);
-    add(service, item, "Operation", cJSON_CreateString(change->operation));
-    add(service, item, "Node", text_or_null(change->node));
+    cJSON *item = append_interval(service->operations, change->at, change->at + change->duration);
+    json_set_string(item, "Operation", change->operation);
+    json_set_string(item, "Node", change->node);
 }
 
 /* One period of activity: it begins in the state of the last change before it. */
@@ -269,15 +251,14 @@ static void sweep(struct service *service, const struct cau_service_change *chan
 
 static cau_msec seconds_of(const cJSON *object, const char *name)
 {
-    const cJSON *item = json_get(object, name);
-    bool valid = cJSON_IsNumber(item) && item->valuedouble >= 0 && item->valuedouble < 1e9;
-    return valid ? (cau_msec)(item->valuedouble * 1000 + 0.5) : NONE;
+    double seconds = json_get_number(object, name, -1);
+    return seconds >= 0 && seconds < 1e9 ? (cau_msec)(seconds * 1000 + 0.5) : NONE;
 }
 
 static void add_forecast(struct service *service, cJSON *result, const cJSON *forecasts,
                          const char *name)
 {
-    const cJSON *forecast = forecasts != NULL ? forecasts->child : NULL;
+    const cJSON *forecast = json_first(forecasts);
     while (forecast != NULL && strcmp(json_get_string(forecast, "Name", ""), name) != 0) {
         forecast = forecast->next;
     }
@@ -286,16 +267,16 @@ static void add_forecast(struct service *service, cJSON *result, const cJSON *fo
     }
     cau_msec typical = seconds_of(forecast, "DownSeconds");
     cau_msec most = seconds_of(forecast, "DownSecondsAtMost");
-    add(service, result, "ForecastDownDuration",
-        duration_or_null(json_get_bool(forecast, "Unknown") ? NONE : typical));
-    add(service, result, "ForecastDownDurationAtMost", duration_or_null(most));
+    set_duration(result, "ForecastDownDuration",
+                 json_get_bool(forecast, "Unknown") ? NONE : typical);
+    set_duration(result, "ForecastDownDurationAtMost", most);
     if (service->message == NULL && most != NONE &&
         service->down_ms > FORECAST_FACTOR * most + FORECAST_MARGIN_MS) {
         service->message = "it was down far longer than forecast";
     }
 }
 
-static bool add_service(cJSON *result, const struct cau_course *course,
+static void add_service(cJSON *result, const struct cau_course *course,
                         const struct cau_service_change *changes, size_t count,
                         const cJSON *forecasts)
 {
@@ -311,60 +292,45 @@ static bool add_service(cJSON *result, const struct cau_course *course,
         }
     }
     bool up = service.state >= CAU_SERVICE_UP;
-    add(&service, result, "Name", cJSON_CreateString(changes->service));
-    add(&service, result, "FirstNode", text_or_null(service.first_node));
-    add(&service, result, "LastNode", text_or_null(up ? service.last_node : NULL));
-    add(&service, result, "Moves", cJSON_CreateNumber(service.moves));
-    add(&service, result, "DownDuration", duration_or_null(service.down_ms));
-    add(&service, result, "NoSpareDuration",
-        duration_or_null(service.had_spare ? service.no_spare_ms : NONE));
+    json_set_string(result, "Name", changes->service);
+    json_set_string(result, "FirstNode", service.first_node);
+    json_set_string(result, "LastNode", up ? service.last_node : NULL);
+    json_set(result, "Moves", cJSON_CreateNumber(service.moves));
+    set_duration(result, "DownDuration", service.down_ms);
+    set_duration(result, "NoSpareDuration", service.had_spare ? service.no_spare_ms : NONE);
     add_forecast(&service, result, forecasts, changes->service);
-    add(&service, result, "Unexpected", cJSON_CreateBool(service.message != NULL));
+    json_set(result, "Unexpected", cJSON_CreateBool(service.message != NULL));
     if (service.message != NULL) {
-        add(&service, result, "Message", cJSON_CreateString(service.message));
+        json_set_string(result, "Message", service.message);
     }
-    add(&service, result, "Outages", service.outages);
-    add(&service, result, "NoSpare", service.no_spare);
-    add(&service, result, "Operations", service.operations);
-    return !service.out_of_memory;
+    json_set(result, "Outages", service.outages);
+    json_set(result, "NoSpare", service.no_spare);
+    json_set(result, "Operations", service.operations);
 }
 
 /* ---- all of them ---- */
 
-static bool add_services(cJSON *list, const struct cau_course *course,
-                         const struct cau_service_log *log, const cJSON *forecasts)
-{
-    bool good = list != NULL;
-    for (size_t first = 0, end = 0; good && first < log->count; first = end) {
-        const struct cau_service_change *changes = &log->changes[first];
-        while (end < log->count && strcmp(log->changes[end].service, changes->service) == 0) {
-            end++;
-        }
-        cJSON *result = cJSON_CreateObject();
-        good = cJSON_AddItemToArray(list, result) &&
-               add_service(result, course, changes, end - first, forecasts);
-    }
-    return good;
-}
-
-bool cau_downtime_fold(cJSON *result, struct cau_course *course, const char *services,
+void cau_downtime_fold(cJSON *result, struct cau_course *course, const char *services,
                        const char *forecast)
 {
-    CAU_AT_END(cau_service_log_clear) struct cau_service_log log = {0};
-    if (cau_service_log_parse(&log, services) != 0) {
-        return false;
-    }
+    CAU_AT_END(cau_service_log_clear) struct cau_service_log log;
+    cau_service_log_parse(&log, services);
     if (log.count == 0 || course->count == 0) {
-        return true;
+        return;
     }
     cau_msec latest = NONE;
     for (size_t i = 0; i < log.count; i++) {
         latest = cau_msec_max(latest, log.changes[i].at);
     }
     cau_course_finish(course, latest);
-    cJSON *expected = cJSON_Parse(forecast);
-    bool good = add_services(cJSON_AddArrayToObject(result, "Services"), course, &log,
-                             json_get(expected, "Services"));
-    cJSON_Delete(expected);
-    return good;
+    JSON_OWNED *expected = cJSON_Parse(forecast);
+    cJSON *list = json_set(result, "Services", cJSON_CreateArray());
+    for (size_t first = 0, end = 0; first < log.count; first = end) {
+        const struct cau_service_change *changes = &log.changes[first];
+        while (end < log.count && strcmp(log.changes[end].service, changes->service) == 0) {
+            end++;
+        }
+        add_service(json_append(list, cJSON_CreateObject()), course, changes, end - first,
+                    json_get(expected, "Services"));
+    }
 }

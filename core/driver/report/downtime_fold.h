@@ -5,8 +5,8 @@
 #include "core/driver/report/course.h"
 
 /* Adds them to a ClusterResult, from the texts of services.ndjson and expected.json (or NULL).
- * Finishes the course. False: out of memory. */
-bool cau_downtime_fold(cJSON *result, struct cau_course *course, const char *services,
+ * Finishes the course. */
+void cau_downtime_fold(cJSON *result, struct cau_course *course, const char *services,
                        const char *forecast);
 
 #endif

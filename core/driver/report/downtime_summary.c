@@ -49,15 +49,9 @@ static int worst_first(const void *a, const void *b)
 
 void cau_downtime_read(struct cau_downtime *ret, const cJSON *result)
 {
-    const cJSON *list = json_get(result, "Services"), *item;
-    size_t count = cJSON_IsArray(list) ? (size_t)cJSON_GetArraySize(list) : 0;
-    *ret =
-        (struct cau_downtime){.services = count > 0 ? xcalloc(count, sizeof *ret->services) : NULL};
-    if (ret->services == NULL) {
-        return;
-    }
-    cJSON_ArrayForEach(item, list)
-    {
+    const cJSON *list = json_get_array(result, "Services");
+    *ret = (struct cau_downtime){.services = xcalloc(json_count(list), sizeof *ret->services)};
+    JSON_FOR_EACH (item, list) {
         struct cau_service_result service = result_of(item);
         ret->services[ret->count++] = service;
         ret->unexpected += service.message != NULL;
@@ -113,7 +107,7 @@ static void print_row(FILE *file, const struct cau_service_result *service, int 
                       bool forecasts)
 {
     char down[32], no_spare[32], forecast[CAU_FORECAST_MAX];
-    CAU_OWNED char *name = cau_plain_line(xasprintf("%s", service->name));
+    CAU_OWNED char *name = cau_plain_line(xstrdup(service->name));
     fprintf(file, "%-*s  %11s  %7u  %13s", width, name, cau_format_duration(service->down_ms, down),
             service->outages,
             service->no_spare_ms != CAU_NO_DURATION

@@ -1,10 +1,9 @@
 /* See left_out.h. */
 #include "core/driver/report/left_out.h"
 
+#include "core/util/json.h"
 #include "core/util/owned.h"
 #include "core/util/plain.h"
-
-#include <cjson/cJSON.h>
 
 #define LINES_BYTES 4096 /* a mail must have room for the rest of the summary */
 
@@ -15,44 +14,31 @@ static const char *const kinds[CAU_OMISSION_KINDS] = {
 };
 const struct cau_words cau_words_omission = {"kind of omission", kinds, CAU_OMISSION_KINDS};
 
-static const char *get_string(const cJSON *object, const char *name)
-{
-    const char *text = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(object, name));
-    return text != NULL ? text : "";
-}
-
 static struct cau_omission *find_or_add(struct cau_left_out *left_out, const cJSON *omission)
 {
-    CAU_OWNED char *kind = cau_plain_line(xasprintf("%s", get_string(omission, "Kind")));
-    CAU_OWNED char *message = cau_plain_line(xasprintf("%s", get_string(omission, "Message")));
+    CAU_OWNED char *kind = cau_plain_line(xstrdup(json_get_string(omission, "Kind", "")));
+    CAU_OWNED char *message = cau_plain_line(xstrdup(json_get_string(omission, "Message", "")));
     for (size_t i = 0; i < left_out->count; i++) {
         struct cau_omission *known = &left_out->list[i];
         if (strcmp(known->kind, kind) == 0 && strcmp(known->message, message) == 0) {
             return known;
         }
     }
-    struct cau_omission *list = xrealloc(left_out->list, (left_out->count + 1) * sizeof *list);
-    if (list == NULL) {
-        abort(); /* the run would look complete */
-    }
-    left_out->list = list;
-    list[left_out->count] = (struct cau_omission){.kind = kind, .message = message};
-    kind = message = NULL;
-    return &list[left_out->count++];
+    struct cau_omission *added = ARRAY_APPEND(left_out->list, left_out->count);
+    *added = (struct cau_omission){.kind = xstrdup(kind), .message = xstrdup(message)};
+    return added;
 }
 
 void cau_left_out_add_node(struct cau_left_out *left_out, const char *node, const cJSON *omissions)
 {
     bool has_kind[CAU_OMISSION_KINDS] = {false};
-    const cJSON *omission;
     left_out->nodes += cJSON_GetArraySize(omissions) > 0;
-    cJSON_ArrayForEach(omission, omissions)
-    {
+    JSON_FOR_EACH (omission, omissions) {
         struct cau_omission *known = find_or_add(left_out, omission);
         if (known->last_node != left_out->nodes) {
             known->last_node = left_out->nodes;
             cau_replace(&known->nodes, known->nodes == NULL
-                                           ? xasprintf("%s", node)
+                                           ? xstrdup(node)
                                            : xasprintf("%s, %s", known->nodes, node));
         }
         int kind = cau_word_value(&cau_words_omission, known->kind);
@@ -65,21 +51,17 @@ void cau_left_out_add_node(struct cau_left_out *left_out, const char *node, cons
 
 void cau_left_out_read(struct cau_left_out *ret, const cJSON *nodes)
 {
-    const cJSON *node;
     *ret = (struct cau_left_out){0};
-    cJSON_ArrayForEach(node, nodes)
-    {
-        cau_left_out_add_node(ret, get_string(node, "Node"),
-                              cJSON_GetObjectItemCaseSensitive(node, "LeftOut"));
+    JSON_FOR_EACH (node, nodes) {
+        cau_left_out_add_node(ret, json_get_string(node, "Node", ""), json_get(node, "LeftOut"));
     }
 }
 
 void cau_left_out_parse(struct cau_left_out *ret, const char *report)
 {
-    cJSON *root = cJSON_Parse(report);
-    const cJSON *cluster = cJSON_GetObjectItemCaseSensitive(root, "ClusterResult");
-    cau_left_out_read(ret, cJSON_GetObjectItemCaseSensitive(cluster, "NodeResults"));
-    cJSON_Delete(root);
+    JSON_OWNED *root = cJSON_Parse(report);
+    const cJSON *cluster = json_get(root, "ClusterResult");
+    cau_left_out_read(ret, json_get(cluster, "NodeResults"));
 }
 
 void cau_left_out_clear(struct cau_left_out *left_out)
@@ -98,13 +80,13 @@ char *cau_left_out_brief(const struct cau_left_out *left_out)
     CAU_TEXT(text);
     for (size_t i = 0; i < CAU_OMISSION_KINDS; i++) {
         if (left_out->nodes_by_kind[i] > 0) {
-            cau_text_printf(&text, "%s%s", text.size > 0 ? ", " : "", kinds[i]);
+            cau_text_item(&text, ", ", "%s", kinds[i]);
         }
     }
     if (left_out->nodes > 0) {
         cau_text_printf(&text, " on %zu node%s", left_out->nodes, left_out->nodes == 1 ? "" : "s");
     }
-    return xasprintf("%s", text.data);
+    return xstrdup(text.data);
 }
 
 void cau_left_out_append(struct cau_text *out, const struct cau_left_out *left_out, size_t max)

@@ -2,6 +2,7 @@
 #include "core/driver/redact.h"
 
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 
 #include <ctype.h>
 #include <strings.h>
@@ -22,7 +23,7 @@ static bool ends_in_secret_word(const char *name, size_t size)
     if (size == strlen("Input") && strncmp(name, "Input", size) == 0) {
         return true;
     }
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
         size_t length = strlen(words[i]);
         if (size < length || strncasecmp(name + size - length, words[i], length) != 0) {
             continue;
@@ -45,7 +46,7 @@ bool cau_is_secret_name(const char *name)
 static const char *append_hidden_value(struct cau_text *out, const char *value)
 {
     size_t size = strcspn(value, BLANKS ";&\"'");
-    if (strncmp(value, CAU_REDACTED, strlen(CAU_REDACTED)) == 0) {
+    if (starts_with(value, CAU_REDACTED)) {
         size = strlen(CAU_REDACTED);
     } else if (*value == '"' || *value == '\'') {
         size = 1 + strcspn(value + 1, *value == '"' ? "\"\n" : "'\n");
@@ -109,7 +110,7 @@ char *cau_redact(const char *text)
             cau_text_add(&out, text++, 1);
         }
     }
-    return xasprintf("%s", out.data);
+    return xstrdup(out.data);
 }
 
 char *cau_redact_value(const char *text, const char *secret)
@@ -129,7 +130,7 @@ char *cau_redact_argument(const char *name, const char *value)
     static const char *const shown[] = {
         "Select",     "Severity",    "Advisory",  "Query",    "Exclude", "Release", "AllowRemove",
         "DeadSource", "NeedRestart", "Conffiles", "LockWait", "Id",      "Title",   "Timeout"};
-    for (size_t i = 0; i < sizeof shown / sizeof *shown; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(shown); i++) {
         if (strcmp(name, shown[i]) == 0) {
             return cau_redact(value);
         }
@@ -139,6 +140,5 @@ char *cau_redact_argument(const char *name, const char *value)
 
 char *cau_redact_hook(const char *hook)
 {
-    return strncmp(hook, "command", strlen("command")) == 0 ? xasprintf("command=" CAU_REDACTED)
-                                                            : cau_redact(hook);
+    return starts_with(hook, "command") ? xasprintf("command=" CAU_REDACTED) : cau_redact(hook);
 }

@@ -6,21 +6,21 @@
 #include <stdio.h>
 
 /* Prints a report.json as text. Returns 0, or -EINVAL when it is none. */
-int cau_summary_print(FILE *file, const char *report);
+int cau_summary_print(FILE *file, const char *text);
 
 /* The same in one line, for the end of a long table: how it ended, when, and for how many nodes. */
-void cau_summary_short(FILE *file, const char *report);
+void cau_summary_short(FILE *file, const char *text);
 
 /* Of a run that was only asked what it would do: the updates of each node, in the order in which
  * nodes would be taken, from its records (records.ndjson). */
 void cau_summary_what_if(FILE *file, const char *records);
 
 /* The status of a node in a report (enum cau_status; NONE when it has none). */
-uint8_t cau_summary_node(const char *report, const char *node);
+uint8_t cau_summary_node(const char *text, const char *node);
 
 /* The names of the nodes that ended as Failed or PartiallyFailed, in the report's order (malloc'd).
- * Returns 0, -EINVAL when the text is no report, or -ENOMEM. */
-int cau_report_failed(const char *report, char ***ret_names, uint32_t *ret_count);
+ * Returns 0, or -EINVAL when the text is no report. */
+int cau_report_failed(const char *text, char ***ret_names, uint32_t *ret_count);
 void cau_report_failed_free(char **names, uint32_t count);
 
 #endif

@@ -1,7 +1,7 @@
 /* The command line of `caucus report list|show|export|keep`, and which runs it means. */
-#include "core/cli/flags.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
+#include "core/cli/command.h"
+#include "core/util/clock.h"
+#include "core/util/strv.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/history/history.h"
 
@@ -17,6 +17,7 @@ struct request {
     char since[32], until[32]; /* the beginning of a timestamp, or "" */
     uint32_t last;
     uint8_t which;
+    const char *name; /* of the command */
 };
 
 static int take_time(void *into, const struct cau_flag *flag, const char *text)
@@ -25,12 +26,12 @@ static int take_time(void *into, const struct cau_flag *flag, const char *text)
     struct tm day = {0};
     int64_t ns;
     if (cau_duration_read(text, false, &ns) == 0) {
-        cau_word_time(cau_msec_max(run_now() - ns / 1000000, 0), place);
+        cau_word_time(cau_msec_max(clock_wall_ms() - ns / 1000000, 0), place);
     } else if (strptime(text, "%Y-%m-%d", &day) == NULL || timegm(&day) < 0 ||
                strftime(place, 32, "%Y-%m-%d", &day) == 0 || strcmp(place, text) != 0) {
-        cau_say("report", "%s: expected a date such as 2030-01-31 or an age such as 30d, got %s",
-                flag->name, text);
-        return CAU_EXIT_USAGE;
+        return cau_usage_error(
+            "report", "%s: expected a date such as 2030-01-31 or an age such as 30d, got %s",
+            flag->name, text);
     }
     return 0;
 }
@@ -38,21 +39,18 @@ static int take_time(void *into, const struct cau_flag *flag, const char *text)
 static int take_word(void *into, const char *word)
 {
     struct request *request = into;
-    if (request->reach.cluster == NULL) {
-        request->reach.cluster = word;
-    } else if (request->operand == NULL && request->which != LIST && *word != '\0') {
-        request->operand = word;
-    } else {
-        cau_say("report", "\"%s\": unexpected argument; the cluster is %s", word,
-                request->reach.cluster);
-        return CAU_EXIT_USAGE;
+    if (request->operand != NULL || request->which == LIST || *word == '\0') {
+        return cau_usage_error("report", "\"%s\": unexpected argument; the cluster is %s", word,
+                               request->reach.cluster);
     }
+    request->operand = word;
     return 0;
 }
 
 #define AT(member) CAU_FLAG_AT(request, member)
 
 static const struct cau_flag flag_list[] = {
+    CAU_OPERAND("CLUSTER", "cluster", request, reach.cluster),
     {.what = "Which runs"},
     {"--since", "WHEN",
      "those begun on this day (2030-01-31, UTC) or later, or at most so long ago (30d)",
@@ -79,32 +77,6 @@ static const struct cau_flag flag_list[] = {
      AT(reach.options.cluster_name)},
 };
 
-static const struct verb {
-    const char *name, *usage, *what;
-    uint8_t which;
-} verbs[] = {
-    {"list", "", "Lists the runs that the nodes have kept, and names damaged files.", LIST},
-    {"show", " [RUN]",
-     "Prints the report of the latest run, or of the one whose RunId begins with RUN.", SHOW},
-    {"export", " [RUN] --out DIR",
-     "Writes the reports of all runs, or of one, into a new directory, with an index.", EXPORT},
-    {"keep", " [N]",
-     "Shows or sets how many runs each node keeps [50]. The next run removes older ones.", KEEP},
-};
-
-static void help(const struct verb *verb, const struct cau_flags *flags)
-{
-    printf("usage: caucus report %s CLUSTER%s [OPTION]...\n\n", verb->name, verb->usage);
-    cau_wrap(stdout, verb->what, 0, 0);
-    cau_flags_help(stdout, flags);
-    putchar('\n');
-    cau_wrap(stdout,
-             "Exit code: 0 done, however the runs ended; 2 done, but a node did not answer or a "
-             "run could not be exported; 64 wrong use; 65 no such run, no readable copy, or a bad "
-             "--out; 69 the cluster cannot be reached; 70 the output could not be written.",
-             0, 0);
-}
-
 /* A sentence, or NULL. */
 static const char *mistake_in(const struct request *request)
 {
@@ -112,15 +84,14 @@ static const char *mistake_in(const struct request *request)
         bool applies;
         const char *said;
     } all[] = {
-        {request->reach.cluster == NULL, "CLUSTER is missing"},
         {request->which == EXPORT && request->out == NULL, "--out DIR is missing"},
-        {request->table != NULL && strcmp(wire_text(request->format), "csv") != 0,
+        {request->table != NULL && !streq(request->format, "csv"),
          "--table: goes with --format csv only"},
         {request->which == KEEP && request->operand != NULL &&
              !cau_whole_read(request->operand, 1, KEEP_MAX, &(uint64_t){0}),
          "N must be a whole number, 1..10000"},
     };
-    for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
         if (all[i].applies) {
             return all[i].said;
         }
@@ -171,22 +142,21 @@ static int read_runs(const struct request *request, struct history_source *sourc
     const struct history chosen = choose(request, &all);
     name_damaged(&all, &chosen, request->operand != NULL);
     if (request->operand != NULL && chosen.count != 1) {
-        cau_say("report", "%s: %s RunId begins like this; see `caucus report list`",
-                request->operand, chosen.count == 0 ? "no" : "more than one");
-        return CAU_EXIT_INPUT;
+        return cau_fail("report", CAU_EXIT_INPUT,
+                        "%s: %s RunId begins like this; see `caucus report list`", request->operand,
+                        chosen.count == 0 ? "no" : "more than one");
     }
     if (request->which == LIST) {
         CAU_TEXT(text);
         history_list(&text, &chosen, cluster, format);
         fputs(text.data, stdout);
-        return text.failed ? cau_say_why("report", NULL, CAU_EXIT_INTERNAL) : 0;
+        return 0;
     }
     if (request->which == EXPORT) {
         return history_export(source, &chosen, request->format, request->out);
     }
     if (chosen.count == 0) {
-        cau_say("report", "cluster %s has kept no runs", cluster);
-        return CAU_EXIT_INPUT;
+        return cau_fail("report", CAU_EXIT_INPUT, "cluster %s has kept no runs", cluster);
     }
     if (chosen.runs->report != NULL && *chosen.runs->duration == '\0') {
         cau_say("report", "note: run %.8s has not ended; this is what the nodes know so far",
@@ -221,31 +191,19 @@ static int keep(const struct request *request, struct history_source *source)
     return code;
 }
 
-static int carry_out(const struct verb *verb, char **words)
+static int carry_out(void *arguments)
 {
-    static const struct run_command command = {.name = "report"};
-    CAU_OWNED char *name = xasprintf("report %s", verb->name);
-    const struct cau_flags flags = {.command = name,
-                                    .list = flag_list,
-                                    .count = sizeof flag_list / sizeof *flag_list,
-                                    .which = verb->which,
-                                    .word = take_word};
-    struct request request = {.reach.command = &command, .last = UINT32_MAX, .which = verb->which};
+    struct request *request = arguments;
     struct history_source source = {0};
-    int code = cau_flags_read(&flags, &request, words);
-    if (code == CAU_FLAGS_HELP) {
-        help(verb, &flags);
-        return 0;
+    if (mistake_in(request) != NULL) {
+        return cau_usage_error("report", "%s; see `caucus %s --help`", mistake_in(request),
+                               request->name);
     }
-    if (code == 0 && mistake_in(&request) != NULL) {
-        cau_say("report", "%s; see `caucus %s --help`", mistake_in(&request), name);
-        return CAU_EXIT_USAGE;
-    }
-    code = code != 0 ? code : run_reach(&request.reach, &source.cluster, &source.answer);
+    int code = run_reach(&request->reach, &source.cluster, &source.answer);
     if (code != 0) {
         return code;
     }
-    code = (verb->which == KEEP ? keep : read_runs)(&request, &source);
+    code = (request->which == KEEP ? keep : read_runs)(request, &source);
     code = code == 0 && source.incomplete ? CAU_EXIT_PARTIALLY_FAILED : code;
     run_pairs_done(&source.silent);
     real_answer_done(&source.answer);
@@ -253,13 +211,39 @@ static int carry_out(const struct verb *verb, char **words)
     return code;
 }
 
+#define VERB(verb, bit, operands, text)                                                            \
+    {                                                                                              \
+        .name = "report " verb, .usage = "report " verb " CLUSTER" operands " [OPTION]...",        \
+        .about = (text), CAU_FLAGS(flag_list), .which = (bit), .word = take_word,                  \
+        .exit_codes = exit_codes, .run = carry_out                                                 \
+    }
+
+static const char exit_codes[] =
+    "0 done, however the runs ended; 2 done, but a node did not answer or a run could not be "
+    "exported; 64 wrong use; 65 no such run, no readable copy, or a bad --out; 69 the cluster "
+    "cannot be reached; 70 the output could not be written.";
+
+static const struct cau_command verbs[] = {
+    VERB("list", LIST, "", "Lists the runs that the nodes have kept, and names damaged files."),
+    VERB("show", SHOW, " [RUN]",
+         "Prints the report of the latest run, or of the one whose RunId begins with RUN."),
+    VERB("export", EXPORT, " [RUN] --out DIR",
+         "Writes the reports of all runs, or of one, into a new directory, with an index."),
+    VERB("keep", KEEP, " [N]",
+         "Shows or sets how many runs each node keeps [50]. The next run removes older ones."),
+};
+
 int history_command(char **argv)
 {
-    for (size_t i = 0; i < sizeof verbs / sizeof *verbs; i++) {
-        if (strcmp(verbs[i].name, wire_text(argv[1])) == 0) {
-            return carry_out(&verbs[i], argv + 2);
+    static const struct run_command command = {.name = "report"};
+    for (const struct cau_command *verb = verbs; verb < verbs + ARRAY_SIZE(verbs); verb++) {
+        if (streq(skip_prefix(verb->name, "report "), argv[1])) {
+            struct request request = {.reach.command = &command,
+                                      .last = UINT32_MAX,
+                                      .which = (uint8_t)verb->which,
+                                      .name = verb->name};
+            return cau_command_run(verb, &request, argv + 2);
         }
     }
-    cau_say("report", "expected list, show, export or keep");
-    return CAU_EXIT_USAGE;
+    return cau_usage_error("report", "expected list, show, export or keep");
 }

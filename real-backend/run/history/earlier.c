@@ -3,12 +3,12 @@
  * get. */
 #include "core/driver/report/downtime.h"
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/history/records.h"
 #include "real-backend/seam/download.h"
 #include "real-backend/seam/pins.h"
 
-#include <errno.h>
 #include <inttypes.h>
 
 #define PATIENCE_MS 5000 /* a node is asked again while its answers bring something new */
@@ -55,15 +55,15 @@ static void fetch_from(struct fetch *fetch, const char *node, const char *guid)
     if (code != 0) {
         run_say(run->request,
                 "note: could not get the records of earlier coordinators from node %s: %s", node,
-                why != NULL ? why : "out of memory");
+                why);
     }
 }
 
 /* The epoch of a file of pins, or 0. */
 static uint64_t pins_epoch(const char *name)
 {
-    size_t size = strlen(PINS_PREFIX);
-    return strncmp(name, PINS_PREFIX, size) == 0 ? strtoull(name + size, NULL, 10) : 0;
+    const char *epoch = skip_prefix(name, PINS_PREFIX);
+    return epoch != NULL ? strtoull(epoch, NULL, 10) : 0;
 }
 
 /* Files disagree only if a coordinator could not get its predecessor's. Then the later one counts,
@@ -103,9 +103,6 @@ static int write_down(struct run *run, struct history_records *found, char **ret
     CAU_OWNED char *own = run_live_read(&run->live, "records.ndjson", &(size_t){0}, &unread);
     history_records_join(found, wire_text(own), &text);
     run->pins_missing &= strstr(text.data, "{\"Type\":\"UpdateInstallResult\"") != NULL;
-    if (text.failed) {
-        return -ENOMEM;
-    }
     return text.size > 0
                ? run_live_write(&run->live, RUN_LIVE_EARLIER, text.data, text.size, reterr_why)
                : 0;
@@ -134,7 +131,7 @@ void run_fetch_earlier(struct run *run)
                               "results of its work are known");
     }
     if (write_down(run, &fetch.records, &why) != 0) {
-        run_say(run->request, "%s", why != NULL ? why : "out of memory");
+        run_say(run->request, "%s", why);
     }
 }
 

@@ -4,14 +4,13 @@
 #include "core/driver/exit.h"
 #include "core/driver/rundir.h"
 #include "core/util/file.h"
+#include "core/util/process.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/history/history.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <spawn.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 struct form {
@@ -30,27 +29,23 @@ static const struct form of_list[] = {
 /* Returns the exit code of caucus-report, or -1 if it cannot be started. */
 static int render(const struct cau_rundir *dir, const char *run, const struct form *form)
 {
-    CAU_OWNED char *program = cau_beside("caucus-report");
     CAU_OWNED char *folder = xasprintf("%s%s/%s", *dir->stage == '-' ? "./" : "", dir->stage, run);
     CAU_OWNED char *file = xasprintf("%s/%s", folder, wire_text(form->file));
     const char *argv[] = {
         "report",    folder, "--format", form->format, form->table != NULL ? "--table" : NULL,
         form->table, NULL};
-    posix_spawn_file_actions_t actions;
-    pid_t child;
-    int status = 0;
-    posix_spawn_file_actions_init(&actions);
-    if (form->file != NULL) {
-        posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, file, O_WRONLY | O_CREAT, 0666);
+    int fd = form->file != NULL ? open(file, O_WRONLY | O_CREAT | O_CLOEXEC, 0666) : STDOUT_FILENO;
+    struct process process = {
+        .program = "caucus-report", .sibling = true, .argv = argv, .out = PROCESS_TO(fd)};
+    int code = fd >= 0 ? process_run(&process) : -errno;
+    if (form->file != NULL && fd >= 0) {
+        close(fd);
     }
-    int error = posix_spawn(&child, wire_text(program), &actions, NULL, (char **)argv, environ);
-    posix_spawn_file_actions_destroy(&actions);
-    if (error != 0) {
-        cau_say("report", "the program caucus-report cannot be started: %s", strerror(error));
-        return -1;
+    if (code < 0) {
+        return cau_fail("report", -1, "the program caucus-report cannot be started: %s",
+                        strerror(-code));
     }
-    return waitpid(child, &status, 0) == child && WIFEXITED(status) ? WEXITSTATUS(status)
-                                                                    : CAU_EXIT_INTERNAL;
+    return code < 128 ? code : CAU_EXIT_INTERNAL;
 }
 
 static int put(struct cau_rundir *dir, const char *name, const char *text)
@@ -69,8 +64,7 @@ static int fetch(struct history_source *source, const char *run, struct cau_rund
     CAU_OWNED char *report = xasprintf("%s/report.json", run);
     int code = history_gather(source, run, &one);
     if (code == 0 && (one.count == 0 || one.runs->report == NULL)) {
-        cau_say("report", "run %.8s: no node has a readable copy", run);
-        return CAU_EXIT_INPUT;
+        return cau_fail("report", CAU_EXIT_INPUT, "run %.8s: no node has a readable copy", run);
     }
     code = code != 0 ? code : put(dir, records, one.runs->records);
     return code != 0 ? code : put(dir, report, one.runs->report);
@@ -96,7 +90,7 @@ int history_show(struct history_source *source, const char *run, const char *for
         free(dir.stage);
         return CAU_EXIT_INTERNAL;
     }
-    dir.path = xasprintf("%s", dir.stage);
+    dir.path = xstrdup(dir.stage);
     int code = fetch(source, run, &dir);
     if (code == 0 && !json) {
         code = render(&dir, run, &(struct form){format, table, NULL});
@@ -120,7 +114,7 @@ static int export_run(struct history_source *source, const char *run, const char
                       struct cau_rundir *dir)
 {
     int code = fetch(source, run, dir);
-    for (size_t i = 0; code == 0 && i < sizeof of_run / sizeof *of_run; i++) {
+    for (size_t i = 0; code == 0 && i < ARRAY_SIZE(of_run); i++) {
         int status = is_wanted(&of_run[i], format) ? render(dir, run, &of_run[i]) : 0;
         code = status < 0 ? CAU_EXIT_INTERNAL : status > 0 ? CAU_EXIT_INPUT : 0;
     }
@@ -150,7 +144,7 @@ int history_export(struct history_source *source, const struct history *history,
             code = 0;
         }
     }
-    for (size_t i = 0; code == 0 && i < sizeof of_list / sizeof *of_list; i++) {
+    for (size_t i = 0; code == 0 && i < ARRAY_SIZE(of_list); i++) {
         CAU_TEXT(text);
         history_list(&text, history, capture_name(&source->answer), of_list[i].format);
         code = is_wanted(&of_list[i], format) ? put(&dir, of_list[i].file, text.data) : 0;

@@ -1,8 +1,9 @@
 /* Fetching the nodes' copies of runs, and merging them. */
 #include "core/cli/talk.h"
 #include "core/driver/exit.h"
+#include "core/driver/report/json_tree.h"
 #include "core/driver/report/report.h"
-#include "core/util/alloc.h"
+#include "core/util/strv.h"
 #include "real-backend/run/history/history.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/seam/ask_each.h"
@@ -23,7 +24,7 @@ static void pass_on(void *ctx, const struct wire_said *said)
 {
     struct asking *asking = ctx;
     if (said->kind == WIRE_END && said->code != CAU_RC_OK) {
-        asking->failure = xasprintf("%s", wire_text(said->text));
+        asking->failure = xstrdup(wire_text(said->text));
     } else {
         asking->hear(asking->ctx, asking->node, said);
     }
@@ -52,9 +53,6 @@ static int ask_some(struct history_source *source, uint32_t first, uint32_t end,
     CAU_OWNED struct real_asked *asked = xcalloc(snapshot->node_count + 1, sizeof *asked);
     uint32_t count = 0;
     int code = CAU_EXIT_UNREACHABLE;
-    if (asking == NULL || asked == NULL) {
-        return cau_say_why("report", NULL, CAU_EXIT_INTERNAL);
-    }
     for (uint32_t i = first; i < end; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
         if (node->facts.kind == CAU_KIND_MEMBER &&
@@ -90,55 +88,34 @@ int history_ask(struct history_source *source, const struct wire_request *reques
 
 /* ---- reports ---- */
 
-static cJSON *parse(const char *text, size_t size)
+/* The results of one run, each by its start and duration, in the order in which they were written.
+ */
+static int compare_ages(const struct history_run *run, const char *start, const char *duration)
 {
-    CAU_OWNED char *why = NULL;
-    return json_parse(text, size, &why);
-}
-
-static const cJSON *member(const cJSON *object, const char *key, enum json_kind kind)
-{
-    const cJSON *value = object != NULL ? json_get(object, key) : NULL;
-    return value != NULL && json_kind(value) == kind ? value : NULL;
-}
-
-static const char *text_of(const cJSON *object, const char *key)
-{
-    const cJSON *value = member(object, key, JSON_STRING);
-    return value != NULL ? value->valuestring : "";
-}
-
-static const cJSON *result_of(const cJSON *report)
-{
-    return member(report, "ClusterResult", JSON_OBJECT);
-}
-
-/* A text by which the results of one run sort in the order in which they were written. */
-static char *age_of(const cJSON *result)
-{
-    return xasprintf("%24s%20s", text_of(result, "StartTimestamp"), text_of(result, "RunDuration"));
-}
-
-static int compare_ages(const cJSON *result, const cJSON *other)
-{
-    CAU_OWNED char *a = age_of(result), *b = age_of(other);
-    return strcmp(a, b);
+    bool known = run->report != NULL;
+    CAU_OWNED char *own =
+        xasprintf("%24s%20s", known ? run->result.start : "", known ? run->result.duration : "");
+    CAU_OWNED char *other = xasprintf("%24s%20s", start, duration);
+    return strcmp(own, other);
 }
 
 /* The later report stays, and of two of one moment the fuller. False: it is none of this run. */
 static bool offer_report(struct history_run *run, const char *text)
 {
-    cJSON *tree = parse(text, strlen(text));
-    bool fits = strcmp(text_of(result_of(tree), "RunId"), run->id) == 0;
-    int order = compare_ages(result_of(tree), result_of(run->tree));
-    if (fits && (order > 0 || (order == 0 && strlen(text) > strlen(wire_text(run->report))))) {
-        cau_replace(&run->report, xasprintf("%s", text));
-        cJSON_Delete(run->tree);
-        run->tree = tree;
-    } else {
-        cJSON_Delete(tree);
+    CAU_OWNED char *why = NULL;
+    CAU_REPORT offered;
+    cau_report_read(&offered, json_parse(text, strlen(text), &why));
+    if (strcmp(offered.run_id, run->id) != 0) {
+        return false;
     }
-    return fits;
+    int order = compare_ages(run, offered.start, offered.duration);
+    if (order < 0 || (order == 0 && strlen(text) > strlen(wire_text(run->report)))) {
+        struct cau_report earlier = run->result;
+        run->result = offered;
+        offered = earlier;
+        cau_replace(&run->report, xstrdup(text));
+    }
+    return true;
 }
 
 /* NULL: they make no report. */
@@ -170,13 +147,8 @@ static struct history_run *run_of(struct history *history, struct cau_guid guid)
             return &history->runs[i];
         }
     }
-    struct history_run *more = xrealloc(history->runs, (history->count + 1) * sizeof *more);
-    if (more == NULL) {
-        return NULL;
-    }
-    history->runs = more;
-    more[history->count] = fresh;
-    return &more[history->count++];
+    *ARRAY_APPEND(history->runs, history->count) = fresh;
+    return &history->runs[history->count - 1];
 }
 
 struct gathering {
@@ -223,30 +195,28 @@ static void hear_file(void *ctx, const char *node, const struct wire_said *said)
 /* Has another coordinator begun since the report was written? */
 static bool went_on(const struct history_run *run)
 {
-    static const char end[] = "{\"Type\":\"ClusterResult\"";
-    const char *last = NULL;
-    for (const char *at = run->records; (at = strstr(at, end)) != NULL; at++) {
-        last = at;
+    const char *text = run->records, *end = text + strlen(text);
+    bool result_is_newest = false, outdated = false;
+    for (cJSON *record = NULL; json_next_line(&text, end, &record);) {
+        int type = cau_word_value(&cau_words_record, json_get_string(record, "Type", ""));
+        if (type == CAU_REC_CLUSTER_RESULT) {
+            result_is_newest = compare_ages(run, json_get_string(record, "StartTimestamp", ""),
+                                            json_get_string(record, "RunDuration", "")) <= 0;
+            outdated = false;
+        } else if (type == CAU_REC_ACTIVITY_ID_MAP) {
+            outdated = result_is_newest;
+        }
     }
-    if (last == NULL || strstr(last, "{\"Type\":\"ActivityIdMap\"") == NULL) {
-        return false;
-    }
-    cJSON *result = parse(last, strcspn(last, "\n"));
-    bool outdated = compare_ages(result_of(run->tree), result) <= 0;
-    cJSON_Delete(result);
     return outdated;
 }
 
 static void count_nodes(struct history_run *run)
 {
-    const cJSON *nodes = member(result_of(run->tree), "NodeResults", JSON_ARRAY);
-    for (const cJSON *node = nodes != NULL ? json_first(nodes) : NULL; node != NULL;
-         node = node->next) {
-        const cJSON *updates = member(node, "NumberOfSucceededUpdates", JSON_NUMBER);
-        double count = updates != NULL ? updates->valuedouble : 0;
-        run->succeeded += strcmp(text_of(node, "Status"), "Succeeded") == 0;
-        run->failed += strstr(text_of(node, "Status"), "Failed") != NULL;
-        run->updates += count > 0 && count < UINT32_MAX ? (unsigned)count : 0;
+    for (size_t i = 0; i < run->result.node_count; i++) {
+        const struct cau_node_result *node = &run->result.nodes[i];
+        run->succeeded += strcmp(node->status, "Succeeded") == 0;
+        run->failed += ends_with(node->status, "Failed");
+        run->updates += node->succeeded;
     }
 }
 
@@ -257,32 +227,26 @@ static void merge(struct history_run *run, const struct snapshot *snapshot)
     char holder[37];
     CAU_TEXT(records);
     history_records_join(&run->files, "", &records);
-    run->records = xasprintf("%s", records.data);
+    run->records = xstrdup(records.data);
     CAU_OWNED char *folded = fold(run->records);
     offer_report(run, wire_text(folded));
     count_nodes(run);
-    cau_downtime_parse(&run->downtime, run->report);
-    cau_left_out_parse(&run->left_out, run->report);
-
-    const cJSON *result = result_of(run->tree);
-    cJSON *first = parse(run->records, strcspn(run->records, "\n"));
-    const char *start = text_of(result, "StartTimestamp"), *status = text_of(result, "Status");
+    JSON_OWNED *first = cJSON_ParseWithLength(run->records, strcspn(run->records, "\n"));
+    const char *start = wire_text(run->result.start), *status = wire_text(run->result.status);
     bool ended = *status != '\0' && !went_on(run);
     bool live = lock->phase != CAU_LOCK_FREE && run_now() - lock->stamp < CAU_LOCK_EXPIRY_MS &&
                 strcmp(cau_word_guid(lock->run, holder), run->id) == 0;
     bool rests =
         run_rests(snapshot, &rest) && strcmp(cau_word_guid(rest.run, holder), run->id) == 0;
     snprintf(run->start, sizeof run->start, "%s",
-             *start != '\0' ? start : text_of(first, "Timestamp"));
-    snprintf(run->duration, sizeof run->duration, "%s",
-             ended ? text_of(result, "RunDuration") : "");
+             *start != '\0' ? start : json_get_string(first, "Timestamp", ""));
+    snprintf(run->duration, sizeof run->duration, "%s", ended ? run->result.duration : "");
     snprintf(run->status, sizeof run->status, "%s",
-             ended            ? status
-             : live           ? "InProgress"
-             : rests          ? "Resting"
-             : result != NULL ? "Unfinished"
-                              : "Damaged");
-    cJSON_Delete(first);
+             ended                 ? status
+             : live                ? "InProgress"
+             : rests               ? "Resting"
+             : run->report != NULL ? "Unfinished"
+                                   : "Damaged");
 }
 
 static int by_start(const void *a, const void *b)
@@ -300,9 +264,6 @@ static int fetch_copies(struct history_source *source, const char *run, struct h
     struct gathering gathering = {.history = ret, .snapshot = snapshot, .downloads = downloads};
     struct wire_request request = {.verb = WIRE_HISTORY, .run = run};
     bool answered = false;
-    if (downloads == NULL) {
-        return cau_say_why("report", NULL, CAU_EXIT_INTERNAL);
-    }
     for (uint32_t first = 0, end; first < snapshot->node_count; first = end) {
         gathering.fills_cache = run != NULL && gathering.cache.count == 0;
         end = gathering.fills_cache ? first + 1 : snapshot->node_count;
@@ -335,9 +296,7 @@ void history_done(struct history *history)
         run_pairs_done(&run->copies);
         run_pairs_done(&run->damaged);
         history_records_done(&run->files);
-        cJSON_Delete(run->tree);
-        cau_downtime_clear(&run->downtime);
-        cau_left_out_clear(&run->left_out);
+        cau_report_clear(&run->result);
         free(run->records);
         free(run->report);
     }

@@ -2,10 +2,7 @@
 #ifndef HISTORY_H
 #define HISTORY_H
 
-#include "core/driver/report/downtime_summary.h"
-#include "core/driver/report/left_out.h"
-#include "core/util/json.h"
-#include "core/util/owned.h"
+#include "core/driver/report/model.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/history/records.h"
 #include "real-backend/run/nodes.h"
@@ -17,12 +14,10 @@ struct history_run {
     char id[37];
     char start[32], duration[32], status[32]; /* "": not known */
     unsigned succeeded, failed, updates;      /* nodes, nodes, installed updates */
-    struct cau_downtime downtime;             /* of the report */
-    struct cau_left_out left_out;             /* likewise */
+    struct cau_report result;                 /* `report`, parsed; all zero without one */
     struct run_pairs copies, damaged;         /* node -> "", node -> file */
     struct history_records files;
     char *records, *report; /* report: NULL if nothing can be read */
-    cJSON *tree;            /* of the report */
 };
 
 struct history {

@@ -1,13 +1,14 @@
 /* See left_out.h. */
 #include "real-backend/run/left_out.h"
 
+#include "core/driver/report/json_tree.h"
 #include "core/driver/report/left_out.h"
 #include "core/driver/times.h"
+#include "core/util/json.h"
 #include "core/util/owned.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/nodes.h"
 
-#include <cjson/cJSON.h>
 #include <inttypes.h>
 
 #define OMISSIONS_MAX 256 /* of a node */
@@ -23,53 +24,39 @@
 
 static cJSON *get(const cJSON *object, const char *name)
 {
-    return cJSON_GetObjectItemCaseSensitive(object, name);
+    return (cJSON *)json_get(object, name); /* the entries are changed in place */
 }
 
 static const char *get_string(const cJSON *object, const char *name)
 {
-    return wire_text(cJSON_GetStringValue(get(object, name)));
-}
-
-static cJSON *set(cJSON *object, const char *name, cJSON *value)
-{
-    cJSON_DeleteItemFromObjectCaseSensitive(object, name);
-    if (!cJSON_AddItemToObject(object, name, value)) {
-        abort(); /* out of memory; the run would look complete */
-    }
-    return value;
+    return json_get_string(object, name, "");
 }
 
 static cJSON *get_list(cJSON *object, const char *name)
 {
     return cJSON_IsArray(get(object, name)) ? get(object, name)
-                                            : set(object, name, cJSON_CreateArray());
+                                            : json_set(object, name, cJSON_CreateArray());
 }
 
 /* Returns false if the list has the name already. */
 static bool add_name(cJSON *list, const char *name)
 {
-    const cJSON *known;
-    cJSON_ArrayForEach(known, list)
-    {
+    JSON_FOR_EACH (known, list) {
         if (strcmp(wire_text(cJSON_GetStringValue(known)), name) == 0) {
             return false;
         }
     }
-    cJSON_AddItemToArray(list, cJSON_CreateString(name));
+    json_append(list, cJSON_CreateString(name));
     return true;
 }
 
 static cJSON *find_node(const cJSON *nodes, const char *name)
 {
-    cJSON *node;
-    cJSON_ArrayForEach(node, nodes)
-    {
-        if (strcmp(get_string(node, "Node"), name) == 0) {
-            return node;
-        }
+    cJSON *node = nodes != NULL ? nodes->child : NULL;
+    while (node != NULL && strcmp(get_string(node, "Node"), name) != 0) {
+        node = node->next;
     }
-    return NULL;
+    return node;
 }
 
 /* Replaces the entry of a node by the one in `copy` if that is newer. Returns it, or NULL. */
@@ -80,9 +67,7 @@ static cJSON *adopt_newer(cJSON *nodes, const cJSON *copy, const char *name)
         return NULL;
     }
     cJSON_Delete(cJSON_DetachItemViaPointer(nodes, own));
-    own = cJSON_Duplicate(other, true);
-    cJSON_AddItemToArray(nodes, own);
-    return own;
+    return json_append(nodes, cJSON_Duplicate(other, true));
 }
 
 /* ---- the state of a run ---- */
@@ -92,20 +77,20 @@ static void update_members(struct run *run, uint32_t index)
     static const char *const names[] = {"LeftOut", "TrialBoot", "TrialBootDetail"};
     const cJSON *node = find_node(run->left_out.nodes, run->names.nodes[index]);
     CAU_TEXT(text);
-    for (size_t i = 0; get(node, LATE) == NULL && i < sizeof names / sizeof *names; i++) {
+    for (size_t i = 0; get(node, LATE) == NULL && i < ARRAY_SIZE(names); i++) {
         CAU_OWNED char *value = cJSON_PrintUnformatted(get(node, names[i]));
         if (value != NULL) {
             cau_text_printf(&text, ",\"%s\":%s", names[i], value);
         }
     }
-    cau_replace(&run->left_out.members[index], xasprintf("%s", text.data));
+    cau_replace(&run->left_out.members[index], xstrdup(text.data));
 }
 
 static void write_state(struct run *run)
 {
     char *why = NULL;
-    CAU_OWNED char *json = cJSON_PrintUnformatted(run->left_out.nodes);
-    CAU_OWNED char *text = xasprintf("%s\n", wire_text(json));
+    CAU_OWNED char *json = json_print(run->left_out.nodes);
+    CAU_OWNED char *text = xasprintf("%s\n", json);
     if (run_live_write(&run->live, RUN_LEFT_OUT_FILE, text, strlen(text), &why) != 0) {
         run_say_why(run->request, why, 0);
     }
@@ -125,9 +110,6 @@ void run_left_out_open(struct run *run)
     state->scans = cJSON_CreateObject();
     state->member_count = run->plan.node_count;
     state->members = xcalloc(state->member_count + 1, sizeof *state->members);
-    if (state->members == NULL) {
-        abort();
-    }
     for (uint32_t i = 0; i < state->member_count; i++) {
         update_members(run, i);
     }
@@ -147,9 +129,8 @@ void run_left_out_clear(struct run_left_out *left_out)
 
 void run_left_out_save(struct run *run)
 {
-    CAU_OWNED char *text =
-        run->left_out.unsaved ? cJSON_PrintUnformatted(run->left_out.nodes) : NULL;
-    if (text != NULL) {
+    if (run->left_out.unsaved) {
+        CAU_OWNED char *text = json_print(run->left_out.nodes);
         real_backend_save(run->backend, RUN_LEFT_OUT_FILE, text);
     }
     run->left_out.unsaved = false;
@@ -157,7 +138,7 @@ void run_left_out_save(struct run *run)
 
 void run_left_out_merge(struct run *run, const char *copy)
 {
-    cJSON *nodes = cJSON_Parse(copy);
+    JSON_OWNED *nodes = cJSON_Parse(copy);
     bool changed = false;
     for (uint32_t i = 0; i < run->plan.node_count; i++) {
         cJSON *node = adopt_newer(run->left_out.nodes, nodes, run->names.nodes[i]);
@@ -166,12 +147,11 @@ void run_left_out_merge(struct run *run, const char *copy)
         }
         cJSON_DeleteItemFromObjectCaseSensitive(node, LATE);
         if (run->states[i] >= CAU_NODE_EXCLUDED) {
-            set(node, LATE, cJSON_CreateTrue());
+            json_set(node, LATE, cJSON_CreateTrue());
         }
         update_members(run, i);
         changed = true;
     }
-    cJSON_Delete(nodes);
     if (changed) {
         write_state(run);
     }
@@ -185,15 +165,13 @@ static cJSON *begin_change(struct run *run, uint32_t index)
     char now[32];
     cJSON *node = find_node(run->left_out.nodes, run->names.nodes[index]);
     if (node == NULL) {
-        node = cJSON_CreateObject();
-        set(node, "Node", cJSON_CreateString(run->names.nodes[index]));
-        cJSON_AddItemToArray(run->left_out.nodes, node);
+        node = json_append(run->left_out.nodes, cJSON_CreateObject());
+        json_set_string(node, "Node", run->names.nodes[index]);
     }
     /* later than what it replaces, even if a predecessor's clock was ahead */
     int64_t before = 0;
     cau_parse_time(get_string(node, "Timestamp"), &before);
-    set(node, "Timestamp",
-        cJSON_CreateString(cau_word_time(cau_msec_max(run_now(), before + 1), now)));
+    json_set_string(node, "Timestamp", cau_word_time(cau_msec_max(run_now(), before + 1), now));
     return node;
 }
 
@@ -209,10 +187,8 @@ static void end_change(struct run *run, uint32_t index)
 /* Takes ownership of `omission`. The last one that fits says that there were more. */
 static void add_omission(cJSON *list, cJSON *omission)
 {
-    const cJSON *known;
     int count = 0;
-    cJSON_ArrayForEach(known, list)
-    {
+    JSON_FOR_EACH (known, list) {
         if (++count > OMISSIONS_MAX || cJSON_Compare(known, omission, true)) {
             cJSON_Delete(omission);
             return;
@@ -221,9 +197,9 @@ static void add_omission(cJSON *list, cJSON *omission)
     if (count == OMISSIONS_MAX) {
         CAU_OWNED char *more =
             xasprintf("more was left out than the %d notes that are kept of a node", OMISSIONS_MAX);
-        set(omission, "Message", cJSON_CreateString(more));
+        json_set_string(omission, "Message", more);
     }
-    cJSON_AddItemToArray(list, omission);
+    json_append(list, omission);
 }
 
 /* The kind of omission that a note of this name reports, or -1. */
@@ -246,14 +222,11 @@ static cJSON *new_omission(const struct run *run, const struct cau_action *actio
     }
     CAU_OWNED char *message = xasprintf("%.*s", (int)size, text);
     cJSON *omission = cJSON_CreateObject();
-    set(omission, "Kind",
-        cJSON_CreateString(cau_word(&cau_words_omission, (uint32_t)kind_of(note->name))));
-    set(omission, "Message", cJSON_CreateString(message));
-    set(omission, "Plugin",
-        of_plugin ? cJSON_CreateString(cau_name_plugin(&run->names, action->plugin))
-                  : cJSON_CreateNull());
-    set(omission, "Step",
-        cJSON_CreateString(of_helper ? SCAN : cau_word(&cau_words_action, action->kind)));
+    json_set_string(omission, "Kind", cau_word(&cau_words_omission, (uint32_t)kind_of(note->name)));
+    json_set_string(omission, "Message", message);
+    json_set_string(omission, "Plugin",
+                    of_plugin ? cau_name_plugin(&run->names, action->plugin) : NULL);
+    json_set_string(omission, "Step", of_helper ? SCAN : cau_word(&cau_words_action, action->kind));
     return omission;
 }
 
@@ -270,9 +243,7 @@ static void replace_scan(struct run *run, const struct cau_action *action, const
             cJSON_Delete(cJSON_DetachItemViaPointer(list, old));
         }
     }
-    const cJSON *omission;
-    cJSON_ArrayForEach(omission, found)
-    {
+    JSON_FOR_EACH (omission, found) {
         add_omission(list, cJSON_Duplicate(omission, true));
     }
     end_change(run, action->node);
@@ -300,8 +271,8 @@ void run_left_out_on_reply(void *ctx, const struct cau_action *action,
         end_change(run, action->node);
     } else if (action->kind == CAU_ACT_RESTART && (is_trial || strcmp(note, "no-trial") == 0)) {
         cJSON *node = begin_change(run, action->node);
-        set(node, "TrialBoot", cJSON_CreateBool(is_trial));
-        set(node, "TrialBootDetail", cJSON_CreateString(wire_text(reply->text)));
+        json_set(node, "TrialBoot", cJSON_CreateBool(is_trial));
+        json_set_string(node, "TrialBootDetail", wire_text(reply->text));
         end_change(run, action->node);
         run->records_due = true; /* no later scan finds this out again */
     }
@@ -312,9 +283,8 @@ void run_left_out_on_reply(void *ctx, const struct cau_action *action,
 /* The newest entry of a node in any of the `copies`, older than `before` unless that is NULL. */
 static const cJSON *newest_entry(const cJSON *copies, const char *name, const cJSON *before)
 {
-    const cJSON *copy, *newest = NULL;
-    cJSON_ArrayForEach(copy, copies)
-    {
+    const cJSON *newest = NULL;
+    JSON_FOR_EACH (copy, copies) {
         const cJSON *entry = find_node(copy, name);
         const char *time = get_string(entry, "Timestamp");
         if (strcmp(time, get_string(newest, "Timestamp")) > 0 &&
@@ -328,19 +298,16 @@ static const cJSON *newest_entry(const cJSON *copies, const char *name, const cJ
 /* Adds an older entry's omissions of those plug-ins that have not scanned the node since. */
 static void merge_older(cJSON *merged, const cJSON *older)
 {
-    const cJSON *plugin, *omission;
-    cJSON_ArrayForEach(plugin, get(older, SCANNED))
-    {
+    JSON_FOR_EACH (plugin, get(older, SCANNED)) {
         const char *name = wire_text(cJSON_GetStringValue(plugin));
         if (!add_name(get_list(merged, SCANNED), name)) {
             continue;
         }
-        cJSON_ArrayForEach(omission, get(older, "LeftOut"))
-        {
+        JSON_FOR_EACH (omission, get(older, "LeftOut")) {
             if (strcmp(get_string(omission, "Plugin"), name) == 0) {
                 cJSON *kept = cJSON_Duplicate(omission, true);
-                set(kept, "Timestamp", cJSON_CreateString(get_string(older, "Timestamp")));
-                cJSON_AddItemToArray(get_list(merged, "LeftOut"), kept);
+                json_set_string(kept, "Timestamp", get_string(older, "Timestamp"));
+                json_append(get_list(merged, "LeftOut"), kept);
             }
         }
     }
@@ -349,7 +316,8 @@ static void merge_older(cJSON *merged, const cJSON *older)
 /* What each plug-in's latest scan left out, in the order of the nodes. */
 static cJSON *newest_entries(const struct snapshot *snapshot, const struct run_told *told)
 {
-    cJSON *copies = cJSON_CreateArray(), *ordered = cJSON_CreateArray();
+    JSON_OWNED *copies = cJSON_CreateArray();
+    cJSON *ordered = cJSON_CreateArray();
     for (uint32_t i = 0; told != NULL && i < snapshot->node_count; i++) {
         for (uint32_t k = 0; k < told[i].notes.count; k++) {
             const struct wire_pair *file = &told[i].notes.list[k];
@@ -366,40 +334,34 @@ static cJSON *newest_entries(const struct snapshot *snapshot, const struct run_t
             merge_older(merged, entry);
         }
         if (cJSON_GetArraySize(get(merged, "LeftOut")) > 0) {
-            cJSON_AddItemToArray(ordered, merged);
+            json_append(ordered, merged);
         } else {
             cJSON_Delete(merged);
         }
     }
-    cJSON_Delete(copies);
     return ordered;
 }
 
 static void append_json(struct cau_text *out, const cJSON *nodes)
 {
-    const cJSON *node, *omission;
-    cJSON *list = cJSON_CreateArray();
-    cJSON_ArrayForEach(node, nodes)
-    {
-        cJSON_ArrayForEach(omission, get(node, "LeftOut"))
-        {
-            cJSON *row = cJSON_Duplicate(omission, true);
-            cJSON_AddStringToObject(row, "Node", get_string(node, "Node"));
+    JSON_OWNED *list = cJSON_CreateArray();
+    JSON_FOR_EACH (node, nodes) {
+        JSON_FOR_EACH (omission, get(node, "LeftOut")) {
+            cJSON *row = json_append(list, cJSON_Duplicate(omission, true));
+            json_set_string(row, "Node", get_string(node, "Node"));
             if (get(row, "Timestamp") == NULL) {
-                cJSON_AddStringToObject(row, "Timestamp", get_string(node, "Timestamp"));
+                json_set_string(row, "Timestamp", get_string(node, "Timestamp"));
             }
-            cJSON_AddItemToArray(list, row);
         }
     }
-    CAU_OWNED char *text = cJSON_PrintUnformatted(list);
-    cau_text_printf(out, ",\"LeftOut\":%s", text != NULL ? text : "null");
-    cJSON_Delete(list);
+    CAU_OWNED char *text = json_print(list);
+    cau_text_printf(out, ",\"LeftOut\":%s", text);
 }
 
 void run_left_out_status(struct cau_text *out, const struct snapshot *snapshot,
                          const struct run_told *told, bool json)
 {
-    cJSON *nodes = newest_entries(snapshot, told);
+    JSON_OWNED *nodes = newest_entries(snapshot, told);
     if (json) {
         append_json(out, nodes);
     } else {
@@ -407,5 +369,4 @@ void run_left_out_status(struct cau_text *out, const struct snapshot *snapshot,
         cau_left_out_read(&left_out, nodes);
         cau_left_out_append(out, &left_out, STATUS_LINES);
     }
-    cJSON_Delete(nodes);
 }

@@ -2,7 +2,9 @@
 #include "core/driver/times.h"
 #include "core/driver/words.h"
 #include "core/util/csv.h"
+#include "core/util/json_write.h"
 #include "core/util/plain.h"
+#include "core/util/strv.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/run/history/history.h"
 
@@ -24,9 +26,9 @@ static const struct column {
     {"UnexpectedDowntime", "unexpected_downtime", "Unexpected downtime", false},
     {"LeftOut", "left_out", "Left out", false},
 };
-#define COLUMNS (sizeof columns / sizeof *columns)
+#define COLUMNS (ARRAY_SIZE(columns))
 
-typedef void add_cell(struct cau_text *ret, const struct column *column, const char *value);
+typedef void add_cell(void *to, const struct column *column, const char *value);
 
 /* NULL: the report has no services. */
 static const struct cau_service_result *longest_down(const struct cau_downtime *downtime)
@@ -43,7 +45,7 @@ static const struct cau_service_result *longest_down(const struct cau_downtime *
 static void append_unexpected(struct cau_text *ret, const struct cau_downtime *downtime)
 {
     for (size_t i = 0; i < downtime->unexpected && i < CAU_SERVICES_LISTED; i++) {
-        cau_text_printf(ret, "%s%s", i > 0 ? " " : "", downtime->services[i].name);
+        cau_text_item(ret, " ", "%s", downtime->services[i].name);
     }
     if (downtime->unexpected > CAU_SERVICES_LISTED) {
         cau_text_printf(ret, " and %zu more", downtime->unexpected - CAU_SERVICES_LISTED);
@@ -51,7 +53,7 @@ static void append_unexpected(struct cau_text *ret, const struct cau_downtime *d
     cau_plain_line(ret->data);
 }
 
-static void add_row(struct cau_text *ret, const struct history_run *run, add_cell *add)
+static void add_row(void *to, const struct history_run *run, add_cell *add)
 {
     const unsigned counts[] = {run->succeeded, run->failed, run->updates, run->copies.count};
     char numbers[4][16];
@@ -61,13 +63,13 @@ static void add_row(struct cau_text *ret, const struct history_run *run, add_cel
     }
     for (uint32_t i = 0; i < run->damaged.count; i++) {
         const struct wire_pair *file = &run->damaged.list[i];
-        cau_text_printf(&damaged, "%s%s:%s", i > 0 ? " " : "", file->name, file->value);
+        cau_text_item(&damaged, " ", "%s:%s", file->name, file->value);
     }
-    const struct cau_service_result *longest = longest_down(&run->downtime);
+    const struct cau_service_result *longest = longest_down(&run->result.downtime);
     char down[32];
     CAU_TEXT(unexpected);
-    append_unexpected(&unexpected, &run->downtime);
-    CAU_OWNED char *left_out = cau_left_out_brief(&run->left_out);
+    append_unexpected(&unexpected, &run->result.downtime);
+    CAU_OWNED char *left_out = cau_left_out_brief(&run->result.left_out);
     const char *const cells[COLUMNS] = {
         run->id,
         run->start,
@@ -83,7 +85,7 @@ static void add_row(struct cau_text *ret, const struct history_run *run, add_cel
         unexpected.data,
         left_out};
     for (size_t i = 0; i < COLUMNS; i++) {
-        add(ret, &columns[i], cells[i]);
+        add(to, &columns[i], cells[i]);
     }
 }
 
@@ -97,53 +99,55 @@ static void as_text(struct cau_text *ret, const struct history *history, const c
                       "Updates  Copies  Longest down\n");
     for (const struct history_run *run = history->runs; run < history->runs + history->count;
          run++) {
-        const struct cau_service_result *longest = longest_down(&run->downtime);
+        const struct cau_service_result *longest = longest_down(&run->result.downtime);
         char down[32];
         cau_text_printf(ret, "%.8s  %-10.10s %-5.5s %9.*s  %-15s  %8u  %6u  %7u  %6u  %12s",
                         run->id, run->start, strlen(run->start) > 11 ? run->start + 11 : "",
                         (int)strcspn(run->duration, "."), run->duration, run->status,
                         run->succeeded, run->failed, run->updates, run->copies.count,
                         longest != NULL ? cau_format_duration(longest->down_ms, down) : "-");
-        cau_text_say(ret, run->downtime.unexpected > 0 ? "  UNEXPECTED: " : "");
+        cau_text_say(ret, run->result.downtime.unexpected > 0 ? "  UNEXPECTED: " : "");
         CAU_TEXT(unexpected);
-        append_unexpected(&unexpected, &run->downtime);
-        CAU_OWNED char *left_out = cau_left_out_brief(&run->left_out);
+        append_unexpected(&unexpected, &run->result.downtime);
+        CAU_OWNED char *left_out = cau_left_out_brief(&run->result.left_out);
         cau_text_printf(ret, "%s%s%s\n", unexpected.data, *left_out != '\0' ? "  LEFT OUT: " : "",
                         left_out);
     }
 }
 
-static void json_cell(struct cau_text *ret, const struct column *column, const char *value)
+static void json_cell(void *json, const struct column *column, const char *value)
 {
-    cau_text_printf(ret, "%c\"%s\":", column == columns ? '{' : ',', column->key);
-    if (*value == '\0') {
-        cau_text_say(ret, "null");
+    if (column->number) {
+        json_put_raw(json, column->key, "%s", value);
     } else {
-        (column->number ? cau_text_say : cau_text_quote)(ret, value);
+        json_put_string(json, column->key, *value != '\0' ? value : NULL);
     }
 }
 
 static void as_json(struct cau_text *ret, const struct history *history, const char *cluster)
 {
-    cau_text_say(ret, "{\"ClusterName\":");
-    cau_text_quote(ret, cluster);
-    cau_text_say(ret, ",\"Runs\":[");
+    struct json_writer json = {.out = ret, .layout = JSON_COMPACT};
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "ClusterName", cluster);
+    json_begin_array(&json, "Runs");
     for (uint32_t i = 0; i < history->count; i++) {
-        add_row(ret, &history->runs[i], json_cell);
-        cau_text_say(ret, i + 1 < history->count ? "}," : "}");
+        json_begin_object(&json, NULL);
+        add_row(&json, &history->runs[i], json_cell);
+        json_end(&json);
     }
-    cau_text_say(ret, "]}\n");
+    json_end(&json);
+    json_end(&json);
+    cau_text_say(ret, "\n");
 }
 
-static void csv_cell(struct cau_text *ret, const struct column *column, const char *value)
+static void csv_cell(void *ret, const struct column *column, const char *value)
 {
     cau_csv_add(ret, value);
     cau_text_say(ret, column + 1 < columns + COLUMNS ? "," : "\n");
 }
 
-static void as_csv(struct cau_text *ret, const struct history *history, const char *cluster)
+static void as_csv(struct cau_text *ret, const struct history *history)
 {
-    (void)cluster;
     for (size_t i = 0; i < COLUMNS; i++) {
         csv_cell(ret, &columns[i], columns[i].csv);
     }
@@ -152,7 +156,7 @@ static void as_csv(struct cau_text *ret, const struct history *history, const ch
     }
 }
 
-static void html_cell(struct cau_text *ret, const struct column *column, const char *value)
+static void html_cell(void *ret, const struct column *column, const char *value)
 {
     bool alarm = column >= &columns[COLUMNS - 2] && *value != '\0';
     cau_text_say(ret, alarm ? "<td class=\"bad\">" : "<td>");
@@ -190,13 +194,13 @@ static void as_html(struct cau_text *ret, const struct history *history, const c
 void history_list(struct cau_text *ret, const struct history *history, const char *cluster,
                   const char *format)
 {
-    static const struct {
-        const char *name;
-        void (*write)(struct cau_text *ret, const struct history *history, const char *cluster);
-    } formats[] = {{"text", as_text}, {"json", as_json}, {"csv", as_csv}, {"html", as_html}};
-    for (size_t i = 0; i < sizeof formats / sizeof *formats; i++) {
-        if (strcmp(formats[i].name, format) == 0) {
-            formats[i].write(ret, history, cluster);
-        }
+    if (streq(format, "json")) {
+        as_json(ret, history, cluster);
+    } else if (streq(format, "csv")) {
+        as_csv(ret, history);
+    } else if (streq(format, "html")) {
+        as_html(ret, history, cluster);
+    } else {
+        as_text(ret, history, cluster);
     }
 }

@@ -31,18 +31,15 @@ void history_records_add(struct history_records *records, const char *name, cons
         i++;
     }
     if (i == records->count || records->files[i].epoch != epoch) {
-        struct history_file *more = xrealloc(records->files, (records->count + 1) * sizeof *more);
-        if (more == NULL) {
-            return;
-        }
-        memmove(more + i + 1, more + i, (records->count++ - i) * sizeof *more);
-        more[i] = (struct history_file){.epoch = epoch};
-        records->files = more;
+        records->files = array_grow(records->files, records->count, sizeof *records->files);
+        struct history_file *place = &records->files[i];
+        memmove(place + 1, place, (records->count++ - i) * sizeof *place);
+        *place = (struct history_file){.epoch = epoch};
     }
     struct history_file *file = &records->files[i];
     if ((size_t)(last - text) >= file->size) {
         file->size = (size_t)(last - text) + 1;
-        cau_replace(&file->text, xasprintf("%.*s", (int)file->size, text));
+        cau_replace(&file->text, xstrndup(text, file->size));
     }
 }
 

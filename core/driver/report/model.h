@@ -1,0 +1,53 @@
+/* A report.json as a struct: what the summary, the history, the notices and the comparison with a
+ * scenario's `expect` read. report.c writes the file, and describes its members.
+ *
+ * Reports of every version are read. A string that is missing or null is "", a number 0. */
+#ifndef CAU_REPORT_MODEL_H
+#define CAU_REPORT_MODEL_H
+
+#include "core/driver/report/downtime_summary.h"
+#include "core/driver/report/left_out.h"
+#include "core/util/json.h"
+
+/* An ErrorRecordData, or a note. */
+struct cau_report_message {
+    const char *id, *text;
+    const char *detail; /* what the node reported about it, or NULL */
+};
+
+struct cau_node_result {
+    const char *name, *status, *suspended; /* the last one is a duration */
+    struct cau_report_message error;
+    const char *service_failure; /* a service failed on it, perhaps after its result; or NULL */
+    uint32_t attempts, restarts, succeeded, failed; /* the last two count updates */
+    bool restart_pending, left_suspended;
+    bool no_trial_boot; /* its new kernel was booted without a trial */
+};
+
+struct cau_report {
+    cJSON *tree; /* holds the strings */
+    const char *run_id, *cluster, *status, *start, *duration;
+    struct cau_report_message error, *notes;
+    struct cau_node_result *nodes;
+    size_t note_count, node_count;
+    bool has_nodes; /* it has their list, if only an empty one */
+    struct cau_downtime downtime;
+    struct cau_left_out left_out;
+};
+
+/* A report that is freed at the end of its block. */
+#define CAU_REPORT CAU_AT_END(cau_report_clear) struct cau_report
+
+/* From a tree, of which it takes ownership, or from a text. Either may be NULL. Returns false if
+ * that is not a report; *ret is then an empty one. cau_report_clear is due in any case. */
+bool cau_report_read(struct cau_report *ret, cJSON *tree);
+bool cau_report_parse(struct cau_report *ret, const char *text);
+void cau_report_clear(struct cau_report *report);
+
+/* Never NULL: a node that the report does not have gets an empty result. */
+const struct cau_node_result *cau_report_node(const struct cau_report *report, const char *name);
+
+/* The "ErrorRecordData" of a record or a result. */
+struct cau_report_message cau_report_error(const cJSON *result);
+
+#endif
