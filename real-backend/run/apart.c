@@ -13,7 +13,9 @@ static void tell(const struct run *run, uint32_t group)
         }
     }
     if (names.size > 0) {
-        run_say(run->request, "note: one at a time, since a role would have no place: %s",
+        run_say(run->request,
+                "note: these nodes are updated one at a time, because otherwise a role could not "
+                "run anywhere: %s",
                 names.data);
     }
 }
@@ -27,8 +29,10 @@ void run_keep_apart(struct run *run, const struct real_answer *answer)
     CAU_TEXT(notes);
     CAU_OWNED uint32_t *groups = capture_keep_apart(answer, &run->cluster, &notes);
     if (groups == NULL) {
-        run_say(run->request, "note: which nodes must not be out together is not known: %.*s",
-                (int)strcspn(notes.data, "\n"), notes.data);
+        run_say(
+            run->request,
+            "note: cannot determine which nodes must not be out of service at the same time: %.*s",
+            (int)strcspn(notes.data, "\n"), notes.data);
     }
     for (uint32_t i = 0; groups != NULL && i < run->scenario->node_count; i++) {
         struct scenario_node *node = &run->scenario->nodes[i];

@@ -15,7 +15,7 @@ static const struct {
     const char *command, *word, *done, *late;
 } kinds[] = {
     {"stop", "Stop", "the run is stopping", "stop"},
-    {"pause", "Pause", "the run starts no more nodes", "pause"},
+    {"pause", "Pause", "the run is paused and starts no more nodes", "pause"},
     {"continue", "Resume", "the run continues", "continue"},
 };
 
@@ -55,7 +55,7 @@ static int wait_for_waiting_runs(const struct real_cluster *cluster)
             break;
         }
     }
-    puts("the run that was waiting to begin is canceled");
+    puts("the run that was waiting to start is canceled");
     return 0;
 }
 
@@ -88,7 +88,8 @@ static int ask(const struct run_request *request, const struct real_cluster *clu
         return CAU_EXIT_UNREACHABLE;
     }
     if (rests) {
-        printf("the run rests; it will %s as soon as a coordinator takes it up\n",
+        printf("the run is waiting for its next window or coordinator; it will %s as soon as a "
+               "coordinator reads the request\n",
                kinds[kind].late);
         return 0;
     }

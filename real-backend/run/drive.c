@@ -42,7 +42,7 @@ static void on_signal(int number)
         _exit(CAU_EXIT_RESTING);
     } else if (signals == 1 && asked != NULL) {
         say_in_signal("\ncaucus run: stopping: nothing new is started, nodes return to service. "
-                      "Press Ctrl-C again to quit at once.\n");
+                      "Press Ctrl-C again to quit immediately.\n");
         real_backend_ask(asked, CAU_REQUEST_STOP); /* it allows that in a signal handler */
     } else if (signals > 1) {
         say_in_signal("\ncaucus run: aborted; `caucus run --resume` continues the run\n");

@@ -209,6 +209,7 @@ char *run_forecast_check(struct run *run)
     cau_replace(&why, NULL);
     run_live_put(&run->live, RUN_LIVE_WENT, text, &why);
     return xasprintf("%s: caucus compare %s %s",
-                     code == 0 ? "every decision was as foreseen" : "the run went differently",
+                     code == 0 ? "every decision matched the forecast"
+                               : "the run differed from the forecast",
                      rehearsed, run->live.path);
 }

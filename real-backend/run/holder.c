@@ -221,7 +221,7 @@ void run_holder_print(const struct run_request *request, const char *prefix,
     run_say(request, "%s%s%s %s%s%s%s%s%s, last seen %s ago", prefix, named ? "" : "coordinator ",
             named ? holder.who : cau_word_guid(snapshot->lock.owner, guid),
             !holder.by_hand       ? "has been updating the cluster"
-            : holder.process == 0 ? "has been holding the cluster's lock by hand"
+            : holder.process == 0 ? "has been holding the cluster's lock manually"
                                   : "has been holding the cluster's lock for a command",
             holder.since > 0 ? ", for " : "",
             holder.since > 0 ? run_ago(now - holder.since, since) : "", reason ? " (reason: " : "",
@@ -239,19 +239,19 @@ static void advise(const struct run_request *request, const struct run_holder *h
     const char *cluster = request->cluster, *host = run_holder_host(holder);
     const char *backend = request->clusterless ? " --backend local" : "";
     if (!holder->by_hand) {
-        run_say(
-            request,
-            "`caucus status %s%s` shows whether it is alive: it then reports at least every 5 "
-            "minutes. If it is dead, continue its run with `caucus run --resume` on %s or with "
-            "`caucus run %s%s --take-over` from here; `caucus recover %s%s` only clears the lock",
-            cluster, backend, host, cluster, backend, cluster, backend);
+        run_say(request,
+                "`caucus status %s%s` shows whether that coordinator is alive; a live one reports "
+                "at least every 5 minutes. If it is dead, continue its run with `caucus run "
+                "--resume` on %s or with `caucus run %s%s --take-over` from here; `caucus recover "
+                "%s%s` only clears the lock",
+                cluster, backend, host, cluster, backend, cluster, backend);
     } else if (holder->process == 0) {
         run_say(request,
-                "`caucus lock release %s%s` releases it, from the same account and machine; "
-                "anywhere else use --force",
+                "`caucus lock release %s%s` releases the lock when run by the same user on the "
+                "same machine; otherwise add --force",
                 cluster, backend);
     } else {
-        run_say(request, "it is released when the command ends (process %ld on %s)",
+        run_say(request, "the lock is released when the command ends (process %ld on %s)",
                 holder->process, host);
     }
 }

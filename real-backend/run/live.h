@@ -109,6 +109,6 @@ void run_live_remove(struct run_live *live);
  * journal of one that was cut short. */
 bool run_live_is_there(const char *path);
 #define RUN_LIVE_IS_THERE                                                                          \
-    "--out: %s exists already; choose another name, or continue the run in it with --resume=%s"
+    "--out: %s already exists; choose another name, or continue the run in it with --resume=%s"
 
 #endif

@@ -13,8 +13,8 @@ static const struct run_command commands[] = {
      "Updates the nodes of a cluster one after another while the cluster keeps quorum."},
     {"check", RUN_CHECK, 0, run_cmd_check, "check CLUSTER [OPTION]...",
      "Checks that a cluster is ready to be updated, and gives a remedy for each finding. Takes no "
-     "lock and changes nothing. Give it the options of your run to have them checked too. Exits "
-     "with 0 if nothing was found, 1 after errors, and 2 after warnings only."},
+     "lock and changes nothing. Specify the options of your run to have them checked as well. "
+     "Exits with 0 if nothing was found, 1 if there are errors, and 2 if there are only warnings."},
     {"scan", RUN_SCAN, 0, run_cmd_scan, "scan CLUSTER [OPTION]...",
      "Lists the updates that are available on each node. Takes no lock and changes nothing."},
     {"status", RUN_STATUS, 0, run_cmd_status, "status CLUSTER [OPTION]...",
@@ -26,8 +26,8 @@ static const struct run_command commands[] = {
     {"continue", RUN_ASK, 0, run_cmd_ask, "continue CLUSTER [OPTION]...",
      "Lets a paused run continue."},
     {"recover", RUN_RECOVER, 0, run_cmd_run, "recover CLUSTER [OPTION]...",
-     "Clears the lock of a dead run (CAU: ForceRecovery) and lists what it left behind. Updates "
-     "nothing."},
+     "Clears the lock of a run whose coordinator has died, and lists what that run left behind. "
+     "Updates nothing. In Microsoft's Cluster-Aware Updating (CAU), this is ForceRecovery."},
     {"lock", RUN_LOCK, 1, run_cmd_lock,
      "lock show CLUSTER [OPTION]...\n"
      "lock take CLUSTER [OPTION]... [-- COMMAND...]\n"
@@ -40,9 +40,9 @@ static const struct run_command commands[] = {
      "role set CLUSTER [OPTION]...\n"
      "role show|enable|disable|remove|run-now CLUSTER",
      "Lets a cluster update itself: a Pacemaker resource holds the schedule and coordinates the "
-     "runs. `add` and `set` take the options of `caucus run`; `set` keeps those that you do not "
-     "name, unless you give a profile. Caucus must be installed on every node, and root must be "
-     "able to log in from each to the others."},
+     "runs. `add` and `set` accept the options of `caucus run`; `set` keeps the options that you "
+     "do not specify, unless you give a profile. Caucus must be installed on every node, and root "
+     "must be able to log in from each node to all others."},
     {"plugin", RUN_PLUGIN, 1, run_cmd_plugin,
      "plugin list CLUSTER [OPTION]...\n"
      "plugin show|test|unregister CLUSTER NAME [OPTION]...\n"

@@ -157,7 +157,7 @@ char *run_nodes_plugin(const struct real_answer *answer, const struct run_told *
             plugin = told[i].packages;
         } else if (strcmp(plugin, told[i].packages) != 0) {
             *reterr_why = xasprintf("%s uses %s and %s uses %s, so they cannot get the same "
-                                    "updates; leave one kind out with --exclude",
+                                    "updates; exclude the nodes of one kind with --exclude",
                                     first, plugin, node->name, told[i].packages);
             return NULL;
         }

@@ -34,7 +34,7 @@ static int check_can_ask(const struct run_request *request)
         (isatty(STDIN_FILENO) && isatty(STDERR_FILENO))) {
         return 0;
     }
-    run_say(request, "no terminal to confirm on; use --force");
+    run_say(request, "cannot ask for confirmation without a terminal; use --force");
     return CAU_EXIT_USAGE;
 }
 
@@ -178,14 +178,14 @@ static bool tell_of_rest(const struct run *run, const struct snapshot *snapshot)
     if (!cau_progress_fits(progress, size, run->scenario->node_count,
                            scenario_nodes_digest(run->scenario))) {
         run_say(request,
-                "note: the run begun on %s is not finished, but the cluster has other nodes now; a "
-                "new run takes its place",
+                "note: the run started on %s is not finished, but the cluster's nodes have changed "
+                "since then; a new run replaces it",
                 began);
         return false;
     }
     run_say(request,
-            "note: the run begun on %s is not finished, and is continued with the nodes that are "
-            "left; `caucus recover %s` makes way for a new one",
+            "note: the run started on %s is not finished, and is continued with the remaining "
+            "nodes; to start a new run instead, first use `caucus recover %s`",
             began, request->cluster);
     return !request->options.what_if;
 }

@@ -34,8 +34,8 @@ static const struct cau_flag flags[] = {
     {"--set", "NAME=VALUE...", "the same as --NAME VALUE; policy.NAME=VALUE works too",
      CAU_FLAG_CALL, RUN_RUN | RUN_SCAN | RUN_CHECK | RUN_ROLE, .take = take_set},
     {.what = "Output"},
-    {"--out", "DIR", "the run directory [a new one among the runs of this host]", CAU_FLAG_TEXT,
-     RUN_RUN | RUN_RECOVER, AT(out)},
+    {"--out", "DIR", "the run directory [a new one, next to the other runs of this host]",
+     CAU_FLAG_TEXT, RUN_RUN | RUN_RECOVER, AT(out)},
     {"--format", "text|json", "what to print on stdout", CAU_FLAG_SECOND,
      RUN_ANY & ~(unsigned)(RUN_ASK | RUN_PLUGIN), AT(json)},
     {"--no-forecast", NULL, "do not simulate the run beforehand, which takes a few seconds",
@@ -45,24 +45,25 @@ static const struct cau_flag flags[] = {
     {"--quiet", NULL, "print nothing, only set the exit code", CAU_FLAG_TRUTH,
      RUN_STATUS | RUN_LOCK, AT(quiet)},
     {.what = "Rules"},
-    {"--skip", "RULE,...", "leave these rules out", CAU_FLAG_CALL, RUN_CHECK, .take = take_skip},
-    {"--send-notice", NULL, "send a real notice to each receiver, instead of only looking for it",
-     CAU_FLAG_TRUTH, RUN_CHECK, AT(send_notice)},
+    {"--skip", "RULE,...", "skip these rules", CAU_FLAG_CALL, RUN_CHECK, .take = take_skip},
+    {"--send-notice", NULL,
+     "send a test notice to each receiver, instead of only checking that it exists", CAU_FLAG_TRUTH,
+     RUN_CHECK, AT(send_notice)},
     {.what = "Continuing a run"},
     {"--resume", "[DIR]", "continue an interrupted run of this host: the latest, or the one in DIR",
      CAU_FLAG_CALL, RUN_RUN, .take = take_resume, .follows = is_resumed},
     {"--if-any", NULL, "with --resume: succeed when there is nothing to resume", CAU_FLAG_TRUTH,
      RUN_RUN, AT(if_any)},
-    {"--take-over", NULL, "continue at once the run of a dead coordinator on another host",
+    {"--take-over", NULL, "immediately continue the run of a dead coordinator on another host",
      CAU_FLAG_TRUTH, RUN_RUN, AT(take_over)},
-    {"--when-expired", NULL, "the same, but wait until its lock has been silent for an hour",
+    {"--when-expired", NULL, "the same, but wait until its lock has not been renewed for an hour",
      CAU_FLAG_TRUTH, RUN_RUN, AT(when_expired)},
     {"--no-wait", NULL,
-     "exit with 5 instead of waiting for a window; the next `caucus run` continues", CAU_FLAG_TRUTH,
-     RUN_RUN, AT(no_wait)},
+     "exit with 5 instead of waiting for a window; the next `caucus run` continues the run",
+     CAU_FLAG_TRUTH, RUN_RUN, AT(no_wait)},
     {.what = "Self-updating"},
     {"--schedule", "RULE...",
-     "add, set: when runs begin, as in 'Sat 22:00 Europe/Berlin', 'Sat after 2nd Tue 22:00', "
+     "add, set: when runs start, as in 'Sat 22:00 Europe/Berlin', 'Sat after 2nd Tue 22:00', "
      "'Feb,Aug 1st Sun 03:00', '1st,15th 03:00', 'Sun 02:00 every 2 weeks from 2027-01-03', "
      "'2027-01-09 22:00' or 'except 2026-12-24..2027-01-02'",
      CAU_FLAG_CALL, RUN_ROLE, .take = take_schedule},
@@ -72,8 +73,8 @@ static const struct cau_flag flags[] = {
      "take: how long to wait while somebody else holds the lock, such as 30s or 2h [not at all]",
      CAU_FLAG_TIME, RUN_LOCK, AT(wait_ms)},
     {"--wait", "[TIME]",
-     "first wait until the lock is free; exit with 75 if it expires instead, or after TIME, and "
-     "with 5 if a run rests until its next window",
+     "first wait until the lock is free; exit with 75 if the lock expires or TIME passes, and with "
+     "5 if a run is waiting for its next window",
      CAU_FLAG_CALL, RUN_STATUS, .take = run_wait_take, .follows = run_wait_follows},
     {.what = "The cluster"},
     {"--backend", "pacemaker|local", "local: a single machine without Pacemaker", CAU_FLAG_SECOND,
@@ -85,15 +86,15 @@ static const struct {
     const char *flag, *value, *what;
     uint16_t which;
 } others[] = {
-    {"--reason", "TEXT", "take: why you need the lock, for whoever finds it", RUN_LOCK},
+    {"--reason", "TEXT", "take: why you need the lock; shown to other users", RUN_LOCK},
     {"--force", NULL, "take, release: even if somebody else holds the lock", RUN_LOCK},
     {"--nodes", "NAME,...", "scan these nodes only", RUN_SCAN},
-    {"--exclude", "NAME,...", "leave these nodes out", RUN_SCAN},
-    {"--cau-plugin-name", "NAME,...", "the plug-ins to ask [the nodes' package manager]", RUN_SCAN},
+    {"--exclude", "NAME,...", "do not scan these nodes", RUN_SCAN},
+    {"--cau-plugin-name", "NAME,...", "the plug-ins to use [the nodes' package manager]", RUN_SCAN},
     {"--cau-plugin-arguments", "TABLE...", "their arguments, once for each plug-in", RUN_SCAN},
     {"--cau-plugin-arguments", "TABLE", "test: the arguments of the plug-in", RUN_PLUGIN},
     {"--scan-limit", "MINUTES", "how long one plug-in may take on a node [10m]", RUN_SCAN},
-    {"--run-plugins-serially", NULL, "one plug-in after another on a node", RUN_SCAN},
+    {"--run-plugins-serially", NULL, "run the plug-ins of a node one after another", RUN_SCAN},
     {"--skip-update-checks", NULL, "do not check packages and disk space", RUN_SCAN},
     {"--stop-on-plugin-failure", NULL, "skip a node's other plug-ins once one has failed",
      RUN_SCAN},
@@ -354,7 +355,8 @@ static void warn_word(const struct run_request *request)
     struct stat about;
     if (word != NULL && !real_cluster_is_file(word) && !real_cluster_is_word(word) &&
         stat(word, &about) == 0 && S_ISREG(about.st_mode)) {
-        run_say(request, "note: %s is taken as a host name; for the file, write ./%s", word, word);
+        run_say(request, "note: %s is treated as a host name; for the file, write ./%s", word,
+                word);
     }
 }
 
@@ -371,7 +373,7 @@ static void warn_profile(const struct run_request *request)
         stat(request->profile, &about) == 0 && (about.st_mode & (S_IRGRP | S_IROTH)) != 0) {
         run_say(request,
                 "note: %s: readable by other users; if the plug-in arguments in it contain a "
-                "secret: chmod 600 %s",
+                "secret, run: chmod 600 %s",
                 request->profile, request->profile);
     }
 }
@@ -434,8 +436,8 @@ static void print_flags(const struct cau_command *command)
     putchar('\n');
     cau_wrap(stdout,
              "CLUSTER is the ssh address of any of its nodes, [USER@]HOST[:PORT]; or a file that "
-             "says how to reach them (a name with a / or ending in .json); or `local`, if this "
-             "machine is a node; or `testbed`.",
+             "describes how to reach the nodes (its name must contain a / or end in .json); or "
+             "`local`, if this machine is a node; or `testbed`.",
              0, 0);
     unsigned sets = command->which == RUN_RUN       ? CAU_SET_RUN | CAU_SET_SUSPEND | CAU_SET_RESUME
                     : command->which == RUN_RECOVER ? CAU_SET_RECOVER

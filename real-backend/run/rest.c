@@ -37,8 +37,8 @@ int run_rest_plan(struct run *run)
     }
     if (cau_options_need_estimate(options) && !take_estimates(run)) {
         run_say(run->request,
-                "note: nothing tells how long a node takes, so %s are assumed; --turn-time changes "
-                "that",
+                "note: there is no estimate of how long a node takes to update, so %s is assumed; "
+                "use --turn-time to change that",
                 run_ago(USUAL_TURN_MS, turn));
     }
     for (uint32_t i = 0; i < run->plan.window_count; i++) {
@@ -52,7 +52,7 @@ int run_rest_plan(struct run *run)
         return 0;
     }
     run_say(run->request,
-            "window: a node needs %s, and the longest window has %s; make it longer, or set "
+            "window: a node needs %s, but the longest window lasts only %s; make it longer, or set "
             "--turn-time",
             run_ago(shortest, turn), run_ago(longest, window));
     return CAU_EXIT_REFUSED;
@@ -67,14 +67,15 @@ char *run_rest_sentence(const struct run *run, const struct cau_status_run *stat
     }
     cau_calendar_say(options->windows, options->window_count, status->rests_until, until);
     if (status->rests_for == CAU_WHY_GATE_CLOSED || status->rests_for == CAU_WHY_NOT_NOW) {
-        return xasprintf("%s still says \"not now\"; %u of %u nodes are done, and the run waits "
-                         "for the window of %s (wait %u of %u)",
-                         status->rests_for == CAU_WHY_NOT_NOW ? "the pre-update script" : "a gate",
+        return xasprintf("%s still reports \"not now\"; %u of %u nodes are done, and the run waits "
+                         "for the window that opens on %s (wait %u of %u)",
+                         status->rests_for == CAU_WHY_NOT_NOW ? "the pre-update script"
+                                                              : "a health check (gate)",
                          status->nodes_done, run->plan.node_count, until, status->windows_lost,
                          options->policy.not_now_windows);
     }
-    return !status->touched
-               ? xasprintf("the next window opens on %s", until)
-               : xasprintf("%u of %u nodes are done; the others follow in the window of %s",
-                           status->nodes_done, run->plan.node_count, until);
+    return !status->touched ? xasprintf("the next window opens on %s", until)
+                            : xasprintf("%u of %u nodes are done; the run waits for the next "
+                                        "window, which opens on %s",
+                                        status->nodes_done, run->plan.node_count, until);
 }

@@ -152,12 +152,11 @@ static int read_texts(struct run *run)
 
 static int refuse(const struct run *run, char *why)
 {
-    run_say(
-        run->request,
-        "%s: cannot be resumed: %s; `caucus run %s%s --take-over` continues this run from what the "
-        "cluster knows of it",
-        run->live.path, why, cluster_of(run),
-        run->live.manifest.clusterless ? " --backend local" : "");
+    run_say(run->request,
+            "%s: cannot be resumed: %s; `caucus run %s%s --take-over` continues this run from the "
+            "progress stored in the cluster",
+            run->live.path, why, cluster_of(run),
+            run->live.manifest.clusterless ? " --backend local" : "");
     free(why);
     return CAU_EXIT_INPUT;
 }
@@ -177,8 +176,8 @@ static int read_journal(struct run *run)
     }
     uint32_t core = cau_journal_core_version(run->reader);
     if (core != CAU_CORE_VERSION) {
-        return refuse(run, xasprintf("it was started by another version of Caucus, which decides "
-                                     "differently (core %" PRIu32 ", here %u)",
+        return refuse(run, xasprintf("it was started by another version of Caucus, whose decision "
+                                     "logic differs (core %" PRIu32 ", here %u)",
                                      core, CAU_CORE_VERSION));
     }
     run->plan = *cau_journal_plan(run->reader);
@@ -243,12 +242,11 @@ static void tell_lost(const struct run *run, uint64_t epoch)
 {
     struct cau_status_run status = run_status(run);
     if (status.touched && status.epoch < epoch && status.rests_until == 0) {
-        run_say(
-            run->request,
-            "note: another coordinator has held the cluster's lock since and released it: this run "
-            "was taken over or recovered, and ends here; `caucus status %s` shows the present "
-            "state",
-            cluster_of(run));
+        run_say(run->request,
+                "note: another coordinator has held and released the cluster's lock in the "
+                "meantime: this run was taken over or recovered, and ends here; `caucus status %s` "
+                "shows the current state",
+                cluster_of(run));
     }
 }
 
@@ -282,7 +280,7 @@ static int replay(struct run *run, uint64_t *ret_events)
         int cut = passer_done(all[i]);
         if (rc == 0 && cut != 0) {
             rc = cut;
-            why = xasprintf("%s: cannot be cut: %s", live->path, strerror(-cut));
+            why = xasprintf("%s: cannot be truncated: %s", live->path, strerror(-cut));
         }
     }
     return rc == 0 ? 0 : refuse(run, why != NULL ? why : xstrdup(strerror(-rc)));

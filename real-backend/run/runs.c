@@ -59,7 +59,8 @@ void run_live_warn(const char *path)
     if (geteuid() == 0 && run_live_check(path, CAU_TRUST_ROOT, &real, &why) == -EPERM) {
         cau_say("run",
                 "note: after a reboot of this machine caucus-resume.service will not continue this "
-                "run: %s; without --out runs go to " CAU_RUNS_OF_ROOT ", where it would",
+                "run: %s; without --out, runs are stored in " CAU_RUNS_OF_ROOT
+                ", where the service does continue them",
                 why);
     }
 }

@@ -96,8 +96,8 @@ static void take_update(struct place *place, const struct wire_update *update)
 {
     if (place->offer_count == PLUGIN_UPDATES_MAX || !real_texts_fit(update)) {
         fail_place(place, place->offer_count == PLUGIN_UPDATES_MAX
-                              ? "it offers more updates than a run can take, 4096"
-                              : "it offers an update whose texts are too long");
+                              ? "it offers more updates than the limit of 4096 for a run"
+                              : "it offers an update with a field that is too long");
         place->plugin = place->scan->run->plan.plugin_count;
         end_place(place);
         return;

@@ -82,7 +82,7 @@ static void print_lock(const struct snapshot *snapshot, const struct run_holder 
     struct cau_rest rest;
     if (run_rests(snapshot, &rest)) {
         char ago[RUN_AGO];
-        printf("Run       %s, begun %s ago, rests; the next coordinator continues it\n",
+        printf("Run       %s, started %s ago, is waiting for its next window or coordinator\n",
                cau_word_guid(rest.run, guid), run_ago(run_now() - rest.began, ago));
     } else if (lock->phase == CAU_LOCK_FREE) {
         puts("Run       none in progress");
@@ -99,13 +99,13 @@ static void print_lock(const struct snapshot *snapshot, const struct run_holder 
                             : "",
                stops ? cau_sentence_reason(now.stopping) : "");
     } else {
-        puts("Run       none; the lock is held by hand");
+        puts("Run       none; the lock was taken manually");
     }
     printf("By        %s%scoordinator %s, epoch %" PRIu64 "%s\n", holder->who,
            *holder->who != '\0' ? ", " : "", cau_word_guid(lock->owner, guid), lock->epoch,
            lock->phase == CAU_LOCK_CLAIMED ? ", still waiting for the lock" : "");
     if (*holder->why != '\0') {
-        printf("Because   %s\n", holder->why);
+        printf("Reason    %s\n", holder->why);
     }
     if (holder->since > 0) {
         printf("Since     %s\n", cau_word_time(holder->since, when));
@@ -180,7 +180,7 @@ static void say_held_up(const struct shown *shown, struct cau_text *text)
         const struct snapshot_node *other = &snapshot->nodes[i];
         if (!other->facts.member && other->facts.kind == CAU_KIND_MEMBER &&
             run_holder_node(shown->holder, other->name) == NULL) {
-            cau_text_printf(text, "%s%s", gone++ == 0 ? "waits: " : ", ", other->name);
+            cau_text_printf(text, "%s%s", gone++ == 0 ? "waiting: " : ", ", other->name);
         }
     }
     if (gone > 0) {
@@ -265,7 +265,7 @@ static void print_owed(const struct snapshot *snapshot)
             }
         }
         if (nodes.size > 0) {
-            printf("Owed      %s: %s\n", debts[k].what, nodes.data);
+            printf("Pending   %s: %s\n", debts[k].what, nodes.data);
         }
     }
 }

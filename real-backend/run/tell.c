@@ -113,7 +113,7 @@ void run_tell_leftovers(const struct run *run)
     RUN_ANSWER answer = {0};
     CAU_OWNED char *why = NULL;
     if (real_ask_cluster(&run->cluster, RUN_ASK_MS, &answer, &why) != 0) {
-        run_say(run->request, "cannot tell what was left behind: %s", why);
+        run_say(run->request, "cannot determine what was left behind: %s", why);
         return;
     }
     duplicates_repair(run->request, &run->cluster, &answer);

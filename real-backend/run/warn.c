@@ -16,7 +16,7 @@ static void warn_lock(const struct run_request *request, const struct snapshot *
     if (snapshot->request.id != 0) {
         bool goes_on = request->take_over || request->when_expired ||
                        (request->command->which == RUN_RUN && run_rests(snapshot, NULL));
-        run_say(request, "note: a request to %s waits in the cluster; %s",
+        run_say(request, "note: a %s request is pending in the cluster; %s",
                 cau_word(&cau_words_request, snapshot->request.kind),
                 goes_on ? "the continued run will obey it"
                         : "it was for an earlier run and is ignored");
@@ -109,13 +109,13 @@ static void warn_node(const struct run *run, const struct snapshot *snapshot,
         const char *said;
     } all[] = {
         {!facts->member, "is offline: it fails if it is still offline when its turn comes"},
-        {facts->member && !facts->clean, "is unclean: it is not updated before it is fenced"},
+        {facts->member && !facts->clean, "is unclean: it is not updated until it has been fenced"},
         {facts->standby == CAU_STANDBY_OURS,
          "was taken out of service by a run; see `caucus status`"},
         {facts->standby == CAU_STANDBY_OTHER,
          "was put on standby by somebody else and stays there after the run"},
         {facts->maintenance && facts->standby == CAU_STANDBY_NO, "is in maintenance mode"},
-        {!facts->storage_ok, "has degraded storage: it is not drained before that is repaired"},
+        {!facts->storage_ok, "has degraded storage: it is not drained until that is repaired"},
         {facts->busy, "is busy with an installation, a script or a restart"},
         {facts->member && snapshot->node_count > 1 && snapshot->observer.quorate &&
              !run_can_be_missed(snapshot, node),

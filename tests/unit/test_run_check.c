@@ -125,7 +125,7 @@ static void test_down(void)
     static const struct row rows[] = {
         {.resources = PLAIN("web", ""),
          .constraints = KEEP_OFF("web", "a") KEEP_OFF("web", "b"),
-         .found = "down: the service web runs nowhere\n"},
+         .found = "down: the service web is not running on any node\n"},
         {.resources = PLAIN("web", ""), /* it is about to start */
          .constraints = KEEP_OFF("web", "a") KEEP_OFF("web", "b"),
          .after = "cibadmin --delete --xml-text '<rsc_location id=\"no-web-a\"/>'",
@@ -156,11 +156,11 @@ static void test_replicas(void)
          .found = "degraded: the service db is degraded: it runs without a replica\n"},
         {.resources = PROMOTABLE("mariadb", ""), /* it elects late */
          .before = SCORE("a", "100"),
-         .found = "score-only: of the replicas of db only the promotion score is known*\n"},
+         .found = "score-only: only the promotion score is known for the replicas of db*\n"},
         {.resources =
              PROMOTABLE("SAPHana", PAIR("instance_attributes", "p", "AUTOMATED_REGISTER", "true")),
          .before = IN_SYNC,
-         .found = "score-only: * can ask them\n"},
+         .found = "score-only: * can check that\n"},
     };
     TRY(rows)
 }

@@ -93,7 +93,7 @@ static void test_clean(void)
     CU_ASSERT_EQUAL(COMMAND("run", "c1", "--resume", dir, "--force"), CAU_EXIT_REFUSED);
     CU_ASSERT_TRUE(said("this run has already ended"));
     CU_ASSERT_EQUAL(COMMAND("run", "c1", "--out", dir), CAU_EXIT_USAGE);
-    CU_ASSERT_TRUE(said("no terminal to confirm on; use --force"));
+    CU_ASSERT_TRUE(said("cannot ask for confirmation without a terminal; use --force"));
     free(records);
     free(dir);
 }
@@ -305,7 +305,7 @@ static void test_told_before(void)
         said("note: node n1 cannot be drained: there is no other place for r1; allow it"));
     CU_ASSERT_TRUE(said("note: node n2 restarts: an earlier update requires it"));
     CU_ASSERT_TRUE(
-        said("note: node n2 has degraded storage: it is not drained before that is repaired"));
+        said("note: node n2 has degraded storage: it is not drained until that is repaired"));
     CU_ASSERT_TRUE(said("note: n1, n2: the cluster services do not start at boot (pacemaker)"));
     remove_directory(dir);
     free(dir);
@@ -382,7 +382,7 @@ static void test_scripts(void)
     fputs("echo another one\n", file);
     fclose(file);
     CU_ASSERT_EQUAL(COMMAND("run", "c1", "--force", "--out", dir), CAU_EXIT_INPUT);
-    CU_ASSERT_TRUE(said("exists already"));
+    CU_ASSERT_TRUE(said("already exists"));
     world->die_at = world->waits + 3;
     CU_ASSERT_EQUAL(COMMAND("run", "--resume", "--force"),
                     DIED); /* found although it is elsewhere */

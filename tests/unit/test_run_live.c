@@ -122,7 +122,7 @@ static void test_made(void)
     free(why);
     why = NULL;
     CU_ASSERT_EQUAL(make(&second, path, "testbed", &why), CAU_EXIT_INPUT);
-    CU_ASSERT_PTR_NOT_NULL(strstr(why, "exists already"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(why, "already exists"));
     free(why);
     why = NULL;
     run_live_remove(&live);

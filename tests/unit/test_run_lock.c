@@ -59,7 +59,7 @@ static void test_take_and_release(void)
     struct cau_guid owner = world->lock.owner;
     CU_ASSERT_EQUAL(COMMAND("lock", "show", "c1"), 0);
     CU_ASSERT_TRUE(printed("held, by you"));
-    CU_ASSERT_TRUE(printed("Because           by hand"));
+    CU_ASSERT_TRUE(printed("Reason            by hand"));
     CU_ASSERT_EQUAL(COMMAND("lock", "take", "c1"), 0); /* renewed, not taken anew */
     CU_ASSERT_EQUAL(world->lock.epoch, 1);
     CU_ASSERT_EQUAL(world->lock.owner.hi, owner.hi);
@@ -113,11 +113,11 @@ static void test_lent(void)
     CU_ASSERT_EQUAL(world->lock.owner.hi, before.owner.hi);
     CU_ASSERT_EQUAL(world->lock.epoch, before.epoch + 2);
     CU_ASSERT_EQUAL(COMMAND("lock", "show", "c1"), 0);
-    CU_ASSERT_TRUE(printed("Because           new firmware"));
+    CU_ASSERT_TRUE(printed("Reason            new firmware"));
     CU_ASSERT_EQUAL(COMMAND("lock", "take", "c1"),
                     0); /* renewed without a word: the old one stays */
     CU_ASSERT_EQUAL(COMMAND("lock", "show", "c1"), 0);
-    CU_ASSERT_TRUE(printed("Because           new firmware"));
+    CU_ASSERT_TRUE(printed("Reason            new firmware"));
     CU_ASSERT_EQUAL(COMMAND("lock", "release", "c1"), 0);
 }
 
@@ -137,7 +137,7 @@ static void test_refused(void)
     CU_ASSERT_EQUAL(world->waits, 0); /* no run was begun to find out */
     CU_ASSERT_EQUAL(COMMAND("status", "c1"), 0);
     CU_ASSERT_TRUE(printed(who));
-    CU_ASSERT_TRUE(printed("Because   new kernel"));
+    CU_ASSERT_TRUE(printed("Reason    new kernel"));
     hold_foreign(CAU_LOCK_HEARTBEAT_MS + 120000);
     CU_ASSERT_EQUAL(COMMAND("status", "c1"), 0);
     CU_ASSERT_TRUE(printed("`caucus run --resume` on its machine continues it"));
@@ -204,7 +204,7 @@ static void test_gone(void)
     write_holder(&(struct run_holder){0});
     snprintf(world->node_state[2], sizeof world->node_state[2], "Waiting");
     CU_ASSERT_EQUAL(COMMAND("status", "c1"), 0);
-    CU_ASSERT_TRUE(printed("waits: n2 is out of service, and quorum cannot spare another node"));
+    CU_ASSERT_TRUE(printed("waiting: n2 is out of service, and quorum cannot spare another node"));
 }
 
 /* When a run ends is counted from what it wrote beside its lock, wherever that is read. */

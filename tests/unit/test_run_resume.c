@@ -46,7 +46,7 @@ static void test_ended_elsewhere(void)
     world->die_at = 0;
     world->lock = (struct cau_lock){.epoch = world->lock.epoch + 1, .stamp = run_now()};
     CU_ASSERT_EQUAL(COMMAND("run", "--resume", dir, "--force"), CAU_EXIT_FAILED);
-    CU_ASSERT_TRUE(said("another coordinator has held the cluster's lock since"));
+    CU_ASSERT_TRUE(said("another coordinator has held and released the cluster's lock"));
     free(dir);
 }
 

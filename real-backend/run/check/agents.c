@@ -40,8 +40,8 @@ void check_score_only(struct check *check)
         if (service->guarded && service->promotable && counts.running > counts.promoted &&
             !probed && !resource_has_type(service, "drbd")) {
             check_find(check, NULL, "",
-                       "of the replicas of %s only the promotion score is known, which does not "
-                       "prove that they are in sync; a storage probe can ask them",
+                       "only the promotion score is known for the replicas of %s, which does not "
+                       "prove that they are in sync; a storage probe can check that",
                        service->name);
         }
     }
@@ -94,7 +94,7 @@ void check_pgsql_switchover(struct check *check)
             CAU_OWNED char *remedy = xasprintf("%s %s", run, exclude);
             check_find(check, NULL, remedy,
                        "a former primary of %s keeps %s and does not start again, so a run stops "
-                       "after the switchover; update the replicas, and switch over by hand",
+                       "after the switchover; update the replicas, and switch over manually",
                        service->name, path);
         }
     }
@@ -143,11 +143,10 @@ void check_dlm(struct check *check)
     {
         if (check->request->options.policy.pause == CAU_PAUSE_NO_DRAIN &&
             resource_has_type(service, "controld") && service->instance_count > 0) {
-            check_find(
-                check, NULL, "",
-                "with force_pause_no_drain %s still runs when Corosync stops, which gets the "
-                "node fenced; leave that option out",
-                service->name);
+            check_find(check, NULL, "",
+                       "with force_pause_no_drain %s still runs when Corosync stops, which gets "
+                       "the node fenced; do not use that option",
+                       service->name);
         }
     }
 }
@@ -159,10 +158,9 @@ void check_tickets(struct check *check)
     if (xml_child(xml_child(check->config, "constraints"), "rsc_ticket") == NULL) {
         return;
     }
-    check_find(
-        check, NULL, "",
-        "services depend on tickets, and each site has its own lock: nothing keeps two sites "
-        "from being updated at once");
+    check_find(check, NULL, "",
+               "services depend on tickets, and each site has its own lock: nothing prevents two "
+               "sites from being updated at the same time");
     EACH_SERVICE(service)
     {
         const char *ticket = resource_missing_ticket(check, service);

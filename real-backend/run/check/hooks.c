@@ -109,7 +109,7 @@ static char *try_hook(struct trial *trial)
         return lacking;
     }
     if (!real_child_begin(&child, run_trial, trial)) {
-        return xasprintf("it cannot be tried: %s", strerror(errno));
+        return xasprintf("it cannot be tested: %s", strerror(errno));
     }
     bool answered = poll(&(struct pollfd){child.socket, POLLIN, 0}, 1, LIMIT_S * 1000) == 1 &&
                     recv(child.socket, message, sizeof message - 1, 0) > 0;
@@ -149,7 +149,8 @@ void check_receivers(struct check *check)
 {
     const struct cau_options *options = &check->request->options;
     if (check->request->send_notice && options->receiver_count == 0) {
-        check_find(check, NULL, "", "--send-notice: the options name no receiver");
+        check_find(check, NULL, "",
+                   "--send-notice: no receiver is configured; specify one with --notify");
     }
     try_hooks(check, options->receivers, options->receiver_count, false);
 }

@@ -82,7 +82,7 @@ void check_services_down(struct check *check)
             : stopped ? check_command("crm_resource --why --resource", service->name)
                       : xasprintf("crm_simulate --live-check --show-scores");
         check_find(check, NULL, remedy, "the service %s %s%s%s", service->name,
-                   stopped ? "runs nowhere" : "has no promoted instance",
+                   stopped ? "is not running on any node" : "has no promoted instance",
                    failed ? "; it has failed on " : "", service->failed_on);
     }
 }

@@ -62,7 +62,7 @@ void run_downtime_look(void *ctx, const struct guard *guard, const char *cib, ca
     }
     if (rc != 0 && !downtime->warned) {
         downtime->warned = true;
-        run_say(run->request, "note: the report may lack downtime of services: %s/%s: %s",
+        run_say(run->request, "note: the report may be missing some service downtime: %s/%s: %s",
                 run->live.path, CAU_SERVICES_FILE, strerror(-rc));
     }
     downtime->unsaved |= ftello(file) != size;

@@ -138,7 +138,8 @@ static int explain(const struct grip *grip)
     case CAU_RC_KINDS:
         break;
     }
-    run_say(grip->request, "no answer whether the lock was written; check with `caucus lock show`");
+    run_say(grip->request,
+            "cannot confirm that the lock was written; check with `caucus lock show`");
     return CAU_EXIT_UNREACHABLE;
 }
 

@@ -57,7 +57,7 @@ static void show_text(const struct grip *grip, const struct run_holder *holder)
     printf("Last seen         %s ago%s\n", run_ago(run_now() - lock->stamp, age),
            run_lock_has_expired(lock) ? "; expired" : "");
     if (*holder->who != '\0') {
-        printf("By                %s\nBecause           %s\n", holder->who,
+        printf("By                %s\nReason            %s\n", holder->who,
                *holder->why != '\0' ? holder->why : "no reason given");
     }
 }

@@ -28,8 +28,8 @@ static void append_services(struct cau_text *text, const char *cluster,
         const char *name, *help;
     } gauges[SERVICE_GAUGES] = {
         [DOWN] = {"down_seconds", "How long the service was down in the run."},
-        [NO_SPARE] = {"no_spare_seconds", "How long it was without its spare copy."},
-        [UNEXPECTED] = {"unexpected_downtime", "1 if it was down by surprise."},
+        [NO_SPARE] = {"no_spare_seconds", "How long the service had no spare instance."},
+        [UNEXPECTED] = {"unexpected_downtime", "1 if the service had unexpected downtime."},
     };
     for (size_t k = 0; k < SERVICE_GAUGES && downtime->count > 0; k++) {
         cau_text_printf(text, "# HELP caucus_service_%s %s\n# TYPE caucus_service_%s gauge\n",
@@ -71,20 +71,20 @@ char *receiver_metrics(const char *folder, const struct notice *notice)
         const char *name, *help;
         int64_t value;
     } gauges[] = {
-        {"active", "1 while a coordinator is at work.", !ended && run->rests_until == 0},
+        {"active", "1 while a coordinator is working on the run.", !ended && run->rests_until == 0},
         {"resting", "1 while the run waits for a window or its next coordinator.",
          !ended && run->rests_until != 0},
         {"unsuccessful",
-         "1 if the run has ended, and not as Succeeded or with unexpected downtime.",
+         "1 if the run ended with a status other than Succeeded, or with unexpected downtime.",
          ended && (run->status != CAU_STATUS_SUCCEEDED || notice->unexpected_downtime)},
-        {"services_unexpected", "Services that were down by surprise.",
+        {"services_unexpected", "Services that had unexpected downtime.",
          (int64_t)downtime.unexpected},
-        {"needs_attention", "1 while the run waits for somebody.", notice->needs_somebody},
+        {"needs_attention", "1 while the run waits for an administrator.", notice->needs_somebody},
         {"nodes", "Nodes of the cluster.", notice->nodes},
         {"nodes_done", "Nodes that have a result.", run->nodes_done},
         {"nodes_failed", "Nodes that have failed.", run->nodes_failed},
-        {"start_timestamp_seconds", "When the run began.", run->began / 1000},
-        {"seen_timestamp_seconds", "When its coordinator last wrote this.", notice->at / 1000},
+        {"start_timestamp_seconds", "When the run started.", run->began / 1000},
+        {"seen_timestamp_seconds", "When the coordinator last wrote this file.", notice->at / 1000},
     };
     CAU_TEXT(text);
     for (size_t i = 0; i < ARRAY_SIZE(gauges); i++) {

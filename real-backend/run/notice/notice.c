@@ -87,7 +87,7 @@ static void serve(const void *ctx, int socket)
 
 static void complain(const struct run *run, const struct receiver *receiver, const char *why)
 {
-    run_say(run->request, "note: a notice by %s was not delivered: %s", receiver->hook.name, why);
+    run_say(run->request, "note: a notice via %s was not delivered: %s", receiver->hook.name, why);
 }
 
 /* Says what it complains of until then. True: it has ended. */
@@ -186,7 +186,8 @@ static void post(struct run *run, enum notice_event event, uint32_t node, uint8_
                           : event != NOTICE_PROGRESS;
         if (wanted &&
             send(receiver->child.socket, &notice, size, MSG_NOSIGNAL | MSG_DONTWAIT) < 0) {
-            complain(run, receiver, errno == EAGAIN ? "too many are waiting" : strerror(errno));
+            complain(run, receiver,
+                     errno == EAGAIN ? "too many notices are queued" : strerror(errno));
         }
     }
     all->progress_at = notice.at;
@@ -221,12 +222,12 @@ static void watch_status(struct run *run, struct watched *node, const struct cau
     bool asked_again = record->why == CAU_WHY_NONE && record->state <= CAU_NODE_PRE_SCRIPT;
     if (record->why == CAU_WHY_WARN_AFTER || record->why == CAU_WHY_FAILBACK_INCOMPLETE ||
         (record->why == CAU_WHY_FENCED && node->held_by != CAU_WHY_FENCED)) {
-        post_node(run, NOTICE_ATTENTION, record->node, record->why, "needs a look");
+        post_node(run, NOTICE_ATTENTION, record->node, record->why, "needs attention");
         node->held_by = record->why == CAU_WHY_FENCED ? record->why : node->held_by;
     } else if (record->transient) {
         node->error = node->error != CAU_WHY_NONE ? node->error : record->why;
     } else if (record->state == CAU_NODE_WAITING && node->error != CAU_WHY_NONE) {
-        post_node(run, NOTICE_FAILURE, record->node, node->error, "is tried again");
+        post_node(run, NOTICE_FAILURE, record->node, node->error, "will be retried");
         node->error = CAU_WHY_NONE;
     } else if (holds_up(record->why)) {
         node->held_by = record->why;
@@ -245,7 +246,8 @@ static void watch_node(struct run *run, const struct cau_record *record)
     node->service = record->service != 0 ? record->service : node->service;
     node->broke_service |= record->why == CAU_WHY_SERVICE_FAILED && record->transient;
     if (state == CAU_NODE_SUCCEEDED && record->why == CAU_WHY_SERVICE_FAILED) {
-        post_node(run, NOTICE_FAILURE, record->node, record->why, "was done, and needs a look");
+        post_node(run, NOTICE_FAILURE, record->node, record->why,
+                  "was updated, but needs attention");
     }
     if (state < CAU_NODE_EXCLUDED) {
         node->seen = true;
@@ -279,7 +281,7 @@ void notice_record(struct run *run, const struct cau_record *record)
         bool again = all->locked || run->continues || run->request->resume;
         all->locked = true;
         post(run, again ? NOTICE_CONTINUE : NOTICE_BEGIN, CAU_NO_NODE, CAU_WHY_NONE,
-             xasprintf("%s %s the update%s%s", who, again ? "continues" : "has begun",
+             xasprintf("%s %s the update%s%s", who, again ? "continues" : "has started",
                        reason != NULL ? ": " : "", wire_text(reason)));
     } else if (record->type == CAU_REC_NODE_STATUS || record->type == CAU_REC_NODE_RESULT) {
         watch_node(run, record);
@@ -418,7 +420,7 @@ static void post_end(struct run *run, int exit_code)
     } else if (exit_code != CAU_EXIT_RESTING &&
                run->request->options.force) { /* nobody may be looking */
         post(run, NOTICE_END, CAU_NO_NODE, why,
-             xasprintf("the update could not begin (exit code %d)%s%s", exit_code,
+             xasprintf("the update could not start (exit code %d)%s%s", exit_code,
                        why != CAU_WHY_NONE ? ": " : "", cau_sentence_reason(why)));
     }
 }
@@ -435,7 +437,7 @@ static void let_go(struct run *run)
         if (listen_to(run, receiver, until)) {
             real_child_end(&receiver->child);
         } else {
-            run_say(run->request, "note: notices by %s are still on their way%s",
+            run_say(run->request, "note: notices via %s are still being delivered%s",
                     receiver->hook.name,
                     run->live.path != NULL ? "; any that fail are listed in the run's " UNDELIVERED
                                            : "");

@@ -168,7 +168,8 @@ static char *check_mailer(const char *address)
 {
     CAU_OWNED char *program = real_outside_find("sendmail");
     (void)address;
-    return program != NULL ? NULL : xasprintf("needs a mailer that has the program sendmail");
+    return program != NULL ? NULL
+                           : xasprintf("needs a mail system that provides the program sendmail");
 }
 
 static char *check_folder(const char *folder)
@@ -180,7 +181,8 @@ static char *check_folder(const char *folder)
 static char *check_journal(const char *nothing)
 {
     (void)nothing;
-    return access(JOURNAL_SOCKET, W_OK) == 0 ? NULL : xasprintf("journald does not run here");
+    return access(JOURNAL_SOCKET, W_OK) == 0 ? NULL
+                                             : xasprintf("journald is not running on this machine");
 }
 
 static char *check_prometheus(const char *value)

@@ -94,13 +94,13 @@ static void show_text(const struct task *task, cau_msec next, const cJSON *optio
     printf("Role      %s%s\n",
            !role->enabled  ? "disabled"
            : *host != '\0' ? "enabled, on "
-                           : "enabled, but it runs nowhere",
+                           : "enabled, but not running on any node",
            role->enabled ? host : "");
     for (uint32_t i = 0; i < role->rule_count; i++) {
         printf("%-10s%s\n", i == 0 ? "Schedule" : "", role->schedule[i]);
     }
     if (role->due != 0) {
-        printf("%s %s\n", role->enabled ? "Running   since" : "Resting   the run of",
+        printf("%s %s\n", role->enabled ? "Running   since" : "Waiting   unfinished run of",
                cau_calendar_say(role->schedule, role->rule_count, role->due, when));
     }
     printf("Next run  %s\n", next == CAU_NEVER
@@ -225,7 +225,9 @@ static void note_zone(const struct run_request *request, const char *what, char 
                       uint32_t count)
 {
     if (count > 0 && *cau_calendar_zoned(rules, count).zone == '\0') {
-        run_say(request, "note: the %s names no time zone, so that of the role's node counts",
+        run_say(request,
+                "note: the %s specifies no time zone, so the time zone of the node that runs the "
+                "role is used",
                 what);
     }
 }
@@ -258,12 +260,11 @@ static void note_secrets(const struct run_request *request)
     bool commands = run_has_command(options->gates, options->gate_count) ||
                     run_has_command(options->receivers, options->receiver_count);
     if (arguments || commands) {
-        run_say(
-            request,
-            "note: %s%s%s go into the cluster's configuration and Pacemaker's log; keep secrets "
-            "out of them",
-            arguments ? "the arguments of plug-ins" : "", arguments && commands ? " and " : "",
-            commands ? "the commands of gates and notices" : "");
+        run_say(request,
+                "note: %s%s%s are stored in the cluster's configuration and Pacemaker's log; keep "
+                "secrets out of them",
+                arguments ? "the arguments of plug-ins" : "", arguments && commands ? " and " : "",
+                commands ? "the commands of gates and notices" : "");
     }
 }
 
@@ -297,7 +298,7 @@ static int add(struct task *task)
 {
     if (task->role.there || task->answer.snapshot.node_count < 2) {
         run_say(task->request,
-                task->role.there ? "the cluster has the role already; `caucus role set` changes it"
+                task->role.there ? "the cluster already has the role; `caucus role set` changes it"
                                  : "the role needs a second node to move to");
         return CAU_EXIT_REFUSED;
     }
@@ -325,8 +326,9 @@ static int stop(struct task *task)
     }
     int code = 0;
     if (rests) {
-        run_say(task->request, "note: its run is not finished; `caucus run` continues it, as does "
-                               "the role once it is enabled, and `caucus recover` drops it");
+        run_say(task->request,
+                "note: the role's run is not finished; `caucus run` continues it, as does the role "
+                "once it is enabled, and `caucus recover` drops it");
         code = role_mark_begun(&task->role, &task->place);
     }
     code = code == 0 ? role_write(&task->place, "set", pairs) : code;
@@ -353,7 +355,7 @@ static int run_now_by_role(struct task *task)
 {
     const struct snapshot *snapshot = &task->answer.snapshot;
     if (*host_of(task) == '\0') {
-        run_say(task->request, "the role does not run; `caucus role enable %s` starts it",
+        run_say(task->request, "the role is not running; `caucus role enable %s` starts it",
                 task->request->cluster);
         return CAU_EXIT_REFUSED;
     }
@@ -404,14 +406,14 @@ static const char *check_request(const struct run_request *request, const struct
         return "needs Pacemaker; on a single machine let a timer start `caucus run`";
     }
     if (options && !verb->takes_options) {
-        return "takes neither a schedule nor options of a run; `caucus role set` changes them";
+        return "accepts neither a schedule nor options of a run; `caucus role set` changes them";
     }
     if (verb->act == add && request->rule_count == 0) {
         return "needs a schedule, such as --schedule '3rd Tue 03:00 Europe/Berlin'";
     }
     bool over = request->rule_count > 0 &&
                 role_next(request->schedule, request->rule_count, run_now()) == CAU_NEVER;
-    return over ? "the schedule names no moment in the future" : NULL;
+    return over ? "the schedule contains no time in the future" : NULL;
 }
 
 int run_cmd_role(struct run_request *request)
@@ -439,7 +441,7 @@ int run_cmd_role(struct run_request *request)
     task.place = (struct role_place){request, &cluster, task.answer.contact};
     code = role_read(&task.role, &task.place);
     if (code == 0 && !task.role.there && verb->act != add) {
-        run_say(request, "cluster %s has no self-updating role; `caucus role add` makes one",
+        run_say(request, "cluster %s has no self-updating role; `caucus role add` creates one",
                 capture_name(&task.answer));
         code = CAU_EXIT_REFUSED;
     }

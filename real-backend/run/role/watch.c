@@ -228,7 +228,8 @@ static cau_msec try_run(const struct role *role, const struct role_place *place,
     if (code == CAU_EXIT_RESTING) {
         move_on(place);
         call_somebody(role, place,
-                      "the run waits because no other node takes the role; `crm_mon -1` shows why");
+                      "the run is waiting because the role cannot move to another node; `crm_mon "
+                      "-1` shows why");
         cau_replace(&effort->stuck_with, xstrdup(role->profile));
         return LOOK_S;
     }
@@ -289,7 +290,7 @@ int role_watch(struct run_request *request)
     struct real_cluster cluster;
     char *why = NULL;
     if (request->as_role == NULL) {
-        run_say(request, "watch: is for Pacemaker to start; see `caucus role --help`");
+        run_say(request, "watch: only Pacemaker starts this subcommand; see `caucus role --help`");
         return CAU_EXIT_USAGE;
     }
     int code = real_cluster_init(&cluster, "local", NULL, false, &why);
