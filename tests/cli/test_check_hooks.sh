@@ -32,7 +32,7 @@ want "the metrics of the last run stay" [ -z "$(find . -name '*.prom')" ]
 check 1 --send-notice --notify webhook=bad
 has out 'notify: webhook: .*403'
 check 1 --send-notice
-has out 'name no receiver'
+has out 'no receiver is configured'
 
 check 1 --notify 'command=no-such-pager now' --notify 'command=echo "' --notify metrics=nowhere \
     --gate 'command=echo broken; exit 3' --gate "prometheus=http://127.0.0.1:$port"

@@ -63,9 +63,9 @@ set -- --window "$(date -u -d yesterday +%F)..$(date -u -d tomorrow +%F) UTC" --
     --not-now-limit 1ms --no-wait --notify "command=cat >>$tmp/notices"
 for _ in first second; do
     update 5 /bin/true "$@" --gate 'command=exit 75'
-    has "$tmp/err" 'a gate still says "not now"; 0 of 1 nodes are done.*-06-01 .*(wait 1 of 3)'
+    has "$tmp/err" 'a health check (gate) still reports "not now"; 0 of 1 nodes are done.*-06-01 .*(wait 1 of 3)'
 done
-has "$tmp/notices" '"Event":"rest".*a gate still says'
+has "$tmp/notices" '"Event":"rest".*a health check (gate) still reports'
 update 0 /bin/true "$@" --gate command=true
 
 finish "$checks checks"

@@ -101,7 +101,7 @@ want "a damaged number must cost no run" [ "$(find $kept -name report.json | wc 
 # status
 : >node/run/reboot-required
 here 0 status --wait local
-says out "^Owed  *a restart: $(uname -n)"
+says out "^Pending  *a restart: $(uname -n)"
 rm node/run/reboot-required
 here 0 lock take local --reason "new disks"
 here 75 status local --wait 0s --format json

@@ -8,13 +8,13 @@ cd "$tmp" || exit 1
 echo "the last notice fails after another receiver has ended"
 slow='command=[ "$CAUCUS_EVENT" = end ] || exit 0; until grep -qs end quick; do sleep 0.1; done; sleep 0.3; echo no route; exit 1'
 update 0 /bin/true --notify "$slow" --notify 'command=echo "$CAUCUS_EVENT" >>quick' --out first
-has err 'by command was not delivered: no route'
-want "nothing is still on its way: $(cat err)" [ "$(grep -c 'on their way' err)" = 0 ]
+has err 'via command was not delivered: no route'
+want "nothing is still on its way: $(cat err)" [ "$(grep -c 'still being delivered' err)" = 0 ]
 
 echo "or after the run has ended"
 mkfifo go
 update 0 /bin/true --notify 'command=[ "$CAUCUS_EVENT" = end ] || exit 0; cat go; exit 1' --out second
-has err 'still on their way.*undelivered.txt'
+has err 'still being delivered.*undelivered.txt'
 echo too late >go
 for _ in $(seq 600); do [ -s second/undelivered.txt ] || sleep 0.1; done
 has second/undelivered.txt 'command: too late: the update has ended as Succeeded'

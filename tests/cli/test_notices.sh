@@ -20,8 +20,8 @@ want "the webhook hears of both ends" jq -es 'map(.Event) == ["begin", "end"] an
     (.[0].text | endswith("the \"big\" one: $(x) \\ ü"))' posted
 want "so does the command" [ "$(xargs <events)" = "begin end Succeeded" ]
 want "the gate is asked twice" [ "$(xargs <asked)" = "before $(uname -n) after $(uname -n)" ]
-has err 'by webhook was not delivered: .*403'
-has err 'by webhook are still on their way'
+has err 'via webhook was not delivered: .*403'
+has err 'via webhook are still being delivered'
 has caucus-*.prom '^caucus_run_nodes_done{.*} 1$'
 has caucus-*.prom '^caucus_run_unsuccessful{.*} 0$'
 want "no secret anywhere" [ -z "$(grep -rl "$port/.*s3cret" err out lines runs node)" ]

@@ -23,9 +23,9 @@ echo "wrong commands"
 cluster 2 "$(primitive web)"
 refused 64 'expected add, set, show' start
 refused 64 'needs a schedule' add
-refused 64 'names no moment in the future' add --schedule '2020-01-01 03:00 UTC'
-refused 64 'takes neither a schedule nor options' enable --max-retries-per-node 1
-refused 64 'is for Pacemaker to start' watch
+refused 64 'contains no time in the future' add --schedule '2020-01-01 03:00 UTC'
+refused 64 'accepts neither a schedule nor options' enable --max-retries-per-node 1
+refused 64 'only Pacemaker starts this subcommand' watch
 refused 4 'has no self-updating role' show
 refused 64 n7 add --schedule 'Sun 03:00 UTC' --node-order n7
 refused 4 "n1 could not coordinate a run: $tmp/missing" add --schedule 'Sun 03:00 UTC' --pre-update-script "$tmp/missing"
@@ -39,7 +39,7 @@ Options   max_retries_per_node = 1" ]
 for node in n1 n2; do
     want "$node must have the agent" cmp real-backend/run/role/agent.sh "$paper/$node/usr/lib/ocf/resource.d/caucus/update"
 done
-refused 4 'has the role already' add --schedule 'Sun 03:00 UTC'
+refused 4 'already has the role' add --schedule 'Sun 03:00 UTC'
 
 echo "set changes what it names, and keeps the rest"
 role set --schedule "$year-03-01 04:00 UTC" --schedule "$year-02-01 04:00 UTC" --stop-after 2h --format json
@@ -55,7 +55,7 @@ echo "disable and enable"
 role disable --format json
 shows '[.Enabled, .Node, .NextRun]' '[false,"",null]'
 want "a disabled role must be stopped: $(placement)" [ -z "$(role_placed)" ]
-refused 4 'the role does not run' run-now
+refused 4 'the role is not running' run-now
 role enable --format json
 shows '[.Enabled, .Node, .NextRun]' "[true,\"$(role_placed)\",\"$year-02-01T04:00:00.000Z\"]"
 

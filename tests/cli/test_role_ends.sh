@@ -8,7 +8,7 @@ die_in_run() {
     cluster 2 "$(primitive web)"
     rm -f "$tmp/go" "$tmp/asked"
     role_add n2 --gate "command=touch $tmp/asked; until [ -e $tmp/go ]; do sleep 0.2; done"
-    want "the role must warn of secrets: $(cat "$tmp/add")" grep -q 'commands of gates and notices go into' "$tmp/add"
+    want "the role must warn of secrets: $(cat "$tmp/add")" grep -q 'commands of gates and notices are stored in' "$tmp/add"
     role_follow
     await test -e "$tmp/asked"
     role_kill

@@ -109,8 +109,8 @@ run c --force --profile nested.json | 65 | caucus run: nested.json: cau_plugin_a
 run c --force --profile table.json | 65 | caucus run: table.json: cau_plugin_arguments: must be a list of objects, one for each plug-in, is an object
 run c --force --profile both.json | 65 | caucus run: both.json: node_order: does not go with force_recovery
 # asking, and what goes with what
-run c | 64 | caucus run: no terminal to confirm on; use --force
-recover c | 64 | caucus recover: no terminal to confirm on; use --force
+run c | 64 | caucus run: cannot ask for confirmation without a terminal; use --force
+recover c | 64 | caucus recover: cannot ask for confirmation without a terminal; use --force
 run c --force --resume empty --max-failed-nodes 1 | 64 | caucus run: --resume: continues with the options of that run; remove the others
 run c --force --resume empty --profile good.json | 64 | caucus run: --resume: continues with the options of that run; remove the others
 run c --force --resume empty --take-over | 64 | caucus run: --resume: cannot be combined with --take-over or --when-expired

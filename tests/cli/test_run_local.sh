@@ -72,7 +72,7 @@ code_is 0 "lock take"
 caucus run local --force "$@"
 code_is 75 "a run while the lock is held"
 caucus lock show local --backend local
-has "$tmp/out" "^Because  *a test$"
+has "$tmp/out" "^Reason  *a test$"
 caucus lock release local --backend local
 code_is 0 "lock release"
 want "no run directory of a refused run" [ -z "$(ls "$tmp/runs" 2>/dev/null)" ]

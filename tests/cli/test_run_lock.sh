@@ -62,7 +62,7 @@ begin first --reason "new firmware"
 lock take -- touch "$tmp/beside"
 code_is 75 "a second command"
 has "$tmp/err" "for a command.*(reason: new firmware)"
-has "$tmp/err" "it is released when the command ends (process $holder on "
+has "$tmp/err" "the lock is released when the command ends (process $holder on "
 want "nothing may run beside the first command" [ ! -e "$tmp/beside" ]
 lock show --quiet
 code_is 75 "lock show for somebody else"
@@ -117,7 +117,7 @@ code_is 0 "lock take"
 lock take -- true
 code_is 0 "a command under a lock by hand"
 lock show
-has "$tmp/out" "^Because  *by hand$"
+has "$tmp/out" "^Reason  *by hand$"
 lock release
 code_is 0 "lock release"
 is_free "after the release"

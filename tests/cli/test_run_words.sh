@@ -31,7 +31,7 @@ status node3
 want "status node3: exit code must be 69, is $code" [ "$code" -eq 69 ]
 want "node3 must be the host" grep -qx node3 called
 want "node3 must not be the file" sh -c '! grep -qx elsewhere called'
-want "the file must be named: $(cat err)" grep -q 'note: node3 is taken as a host name; for the file, write ./node3$' err
+want "the file must be named: $(cat err)" grep -q 'note: node3 is treated as a host name; for the file, write ./node3$' err
 status ./node3
 want "./node3 must be the file" grep -qx elsewhere called
 for option in -a -x -k ClearAllForwardings=yes; do

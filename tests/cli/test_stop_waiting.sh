@@ -10,7 +10,7 @@ start --window "$later"
 await logged 'the next window opens'
 ends 4 pause root@n1
 ends 0 stop root@n1
-want "stop must report it: $(cat "$tmp/out")" grep -q 'waiting to begin is canceled' "$tmp/out"
+want "stop must report it: $(cat "$tmp/out")" grep -q 'waiting to start is canceled' "$tmp/out"
 exits 3
 has_logged 'canceled by .caucus stop.'
 cib_lacks caucus-waiting

@@ -209,7 +209,7 @@ diff <(jq 'del(.ClusterResult.Services)' "$work"/audit/*/report.json) <(jq 'del(
 grep -q 'report.json is damaged on node2' "$work/said" || fail "the damage is not named: $(cat "$work/said")"
 
 at node3 'crm_attribute -N node3 -n standby -v on; crm_attribute -N node3 -n caucus-by -v earlier'
-"$caucus" status testbed | grep '^Owed  *a return to service: node3$' || fail "status does not say what is owed"
+"$caucus" status testbed | grep '^Pending  *a return to service: node3$' || fail "status does not say what is owed"
 at node3 'systemctl stop corosync; rm /root/.ssh/authorized_keys'
 settle
 finds available node3

@@ -55,7 +55,7 @@ prometheus --config.file="$tmp/prometheus.yml" --storage.tsdb.path=/mnt/data 2>/
 soon "Prometheus runs" finds up
 
 update 1 /bin/false --max-retries-per-node 0 --notify mail=reader --notify journal --notify "metrics=$tmp/metrics"
-for words in 'has begun the update' 'has failed' 'has ended as Failed'; do
+for words in 'has started the update' 'has failed' 'has ended as Failed'; do
     soon "a mail says: $words" grep -s "^Subject: .caucus. .*$words" /var/mail/reader
 done
 soon "the journal has the failure" in_journal CAUCUS_EVENT=failure "CAUCUS_NODE=$(uname -n)" PRIORITY=3

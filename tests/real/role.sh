@@ -130,7 +130,7 @@ role_is '.LastExitCode == 0' || fail "$(role show; logs)"
 say "the role's node crashed, and the run went on elsewhere"
 
 role disable >/dev/null
-refused 4 "does not run" run-now
+refused 4 "is not running" run-now
 role enable | grep -q 'enabled, on node' || fail "the role does not start again"
 role remove
 ! cib resources | grep -q caucus-role || fail "the role is still there"

@@ -35,13 +35,13 @@ ended first 5
 grep -q '2 of 4 nodes are done' "$work/first/talk" || fail "$(cat "$work/first/talk")"
 check_at_rest
 "$caucus" lock take testbed -- true
-"$caucus" status testbed | grep rests || fail "status does not know of the run"
+"$caucus" status testbed | grep 'is waiting for its next window' || fail "status does not know of the run"
 "$caucus" report list testbed | grep Resting || fail "nor does the history"
 "$caucus" status testbed --wait --quiet && code=0 || code=$?
 [ "$code" = 5 ] || fail "status --wait takes a rest for the end: $code"
 on node1 sh -c 'crm_attribute -n startup-fencing -v false && cibadmin -C -o nodes -X "<node id=\"9\" uname=\"node9\"/>"'
 "$caucus" run testbed --what-if --no-forecast >"$work/said" 2>&1 || true
-grep -q 'a new run takes its place' "$work/said" || fail "a new node goes unnoticed: $(cat "$work/said")"
+grep -q 'a new run replaces it' "$work/said" || fail "a new node goes unnoticed: $(cat "$work/said")"
 on node1 cibadmin -D -o nodes -X '<node id="9"/>'
 now=$(date +%s)
 run_start second --window "$(window $((now + 15)) $((now + 3600)))"

@@ -26,7 +26,7 @@ holds() {
 
 echo "it is shown"
 ends 0 status root@node1
-want "status must know the resting run: $(cat "$tmp/out")" grep -q "$resting.*rests" "$tmp/out"
+want "status must know the resting run: $(cat "$tmp/out")" grep -q "$resting.*is waiting for its next window" "$tmp/out"
 role show --format json
 # shellcheck disable=SC2016 # for jq
 holds "the role must be as it was" 'contains($was | del(.NextRun))' "$left/role.json"
