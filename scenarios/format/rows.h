@@ -11,7 +11,6 @@
 #define IN(s, m)       offsetof(struct s, m)
 #define AT(s, m)       .offset = IN(s, m), .width = (uint8_t)sizeof(((struct s *)0)->m)
 #define ARRAY(s, m, n) .offset = IN(s, m), .count_offset = IN(s, n)
-#define COUNT(list)    ARRAY_SIZE(list) /* only format.c still uses it */
 
 /* The rows of a table whose elements are struct s, and what one of them is called. */
 #define ROWS(name, list, s)                                                                        \

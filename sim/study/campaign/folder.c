@@ -57,7 +57,7 @@ static int gather(struct inputs *inputs, const struct campaign *campaign, char *
     }
     add_input(inputs, xstrdup("inputs/scenario.json"), xstrdup(campaign->scenario_text),
               strlen(campaign->scenario_text));
-    char *plan = xcheck(campaign_moved(campaign, "inputs/scenario.json", profiles));
+    char *plan = campaign_moved(campaign, "inputs/scenario.json", profiles);
     add_input(inputs, xstrdup("plan.json"), plan, strlen(plan));
     return 0;
 }
