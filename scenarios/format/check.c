@@ -17,7 +17,7 @@ void scn_check_node(struct scn_reader *reader, const struct scn_at *at, void *el
     struct scenario_node *node = element;
 
     if (node->speed <= 0) {
-        scn_fail_key(reader, at, "speed", "must be more than 0");
+        scn_fail_key(reader, at, "speed", "must be greater than 0");
     }
     if (node->kind == CAU_KIND_REMOTE) { /* Pacemaker Remote has no Corosync */
         if (node->votes > 1) {
@@ -52,21 +52,23 @@ void scn_check_coordinator(struct scn_reader *reader, const struct scn_at *at, v
 
     one->when.at = SIM_NEVER;
     if (triggered && one->start != SIM_NEVER) {
-        scn_fail_key(reader, at, "start", "does not go with when");
+        scn_fail_key(reader, at, "start", "cannot be combined with when");
     }
     if (!triggered && one->start == SIM_NEVER) {
         one->start = 0;
     }
     one->resumes = one->predecessor != CAU_NO_NODE;
     if (one->resumes && one->predecessor >= (uint32_t)(one - scenario->coordinators)) {
-        scn_fail_key(reader, at, "resumes", "must name a coordinator that stands before this one");
+        scn_fail_key(reader, at, "resumes",
+                     "must name a coordinator that is listed before this one");
         return;
     }
     if (one->resumes) {
         const struct scenario_coordinator *old = &scenario->coordinators[one->predecessor];
 
         if ((node_given && one->node != old->node) || (site_given && one->site != old->site)) {
-            scn_fail_key(reader, at, "resumes", "must be at the place of \"%s\"", old->name);
+            scn_fail_key(reader, at, "resumes", "must run on the same node or site as \"%s\"",
+                         old->name);
         }
         one->node = old->node;
         one->site = old->site;
@@ -74,7 +76,7 @@ void scn_check_coordinator(struct scn_reader *reader, const struct scn_at *at, v
         uint32_t site = scenario->nodes[one->node].site;
 
         if (site_given && one->site != site) {
-            scn_fail_key(reader, at, "site", "must be that of node \"%s\", or left out",
+            scn_fail_key(reader, at, "site", "must be the site of node \"%s\", or be omitted",
                          scenario->nodes[one->node].name);
         }
         one->site = site;
@@ -102,7 +104,7 @@ static void default_nodes(struct scn_reader *reader, const struct scn_at *at,
         }
     }
     if (fault->node_count == 0 && fault->site_count > 0) {
-        scn_fail_key(reader, at, "sites", "there is no node");
+        scn_fail_key(reader, at, "sites", "these sites have no nodes");
     } else if (fault->node_count == 0) {
         scn_fail_key(reader, at, "nodes", "must be given");
     }
@@ -117,10 +119,10 @@ static void check_fault_trigger(struct scn_reader *reader, const struct scn_at *
     bool by_chance = scn_given(at, "probability");
 
     if ((when->at != SIM_NEVER) + is_triggered(when) + scn_given(at, "every") + by_chance != 1) {
-        scn_fail(reader, at, "must hold exactly one of at, when, every and probability");
+        scn_fail(reader, at, "must contain exactly one of at, when, every and probability");
     }
     if (!by_chance && when->per != PER_NOTHING) {
-        scn_fail_key(reader, at, "per", "goes with probability only");
+        scn_fail_key(reader, at, "per", "can be used only with probability");
     }
     if (!by_chance || when->per != PER_NOTHING) {
         return;
@@ -144,23 +146,24 @@ void scn_check_fault(struct scn_reader *reader, const struct scn_at *at, void *e
     check_fault_trigger(reader, at, fault);
     fault->part_given = fault->part != CAU_TURN_WHOLE;
     if (traits & WITH_DELAY && fault->delay == 0) {
-        scn_fail_key(reader, at, "delay", "must be more than nothing");
+        scn_fail_key(reader, at, "delay", "must be greater than zero");
     }
     if (traits & HITS_NODE && fault->site_count > 0 && fault->node_count > 0) {
-        scn_fail_key(reader, at, "sites", "does not go with nodes");
+        scn_fail_key(reader, at, "sites", "cannot be combined with nodes");
     } else if (traits & HITS_NODE && fault->node_count == 0 &&
                (fault->when.per == PER_NOTHING || fault->site_count > 0)) {
         default_nodes(reader, at, fault);
     }
     if (fault->together && !scn_given(at, "every")) {
-        scn_fail_key(reader, at, "together", "goes with every only");
+        scn_fail_key(reader, at, "together", "can be used only with every");
     }
     if (traits & HITS_SIDE &&
         (fault->site_count == 0 || fault->site_count == scenario->site_count)) {
-        scn_fail_key(reader, at, "sites", "must leave sites on both sides of the cut");
+        scn_fail_key(reader, at, "sites",
+                     "must leave at least one site on each side of the partition");
     }
     if (traits & HITS_PAIR && fault->site_count != 2) {
-        scn_fail_key(reader, at, "sites", "must be two, the ends of the link");
+        scn_fail_key(reader, at, "sites", "must name two sites, the ends of the link");
     }
     if (traits & HITS_PAIR && fault->delay > SLOWEST) {
         scn_fail_key(reader, at, "delay", "must be at most an hour");
@@ -169,7 +172,7 @@ void scn_check_fault(struct scn_reader *reader, const struct scn_at *at, void *e
         scn_fail_key(reader, at, "coordinator", "must not be null");
     }
     if (fault->kind == FAULT_WITNESS_LOST && scenario->quorum.device == CAU_QUORUM_DEVICE_NONE) {
-        scn_fail_key(reader, at, "kind", "there is no witness to lose");
+        scn_fail_key(reader, at, "kind", "the cluster has no witness that could fail");
     }
 }
 
@@ -179,7 +182,7 @@ void scn_check_request(struct scn_reader *reader, const struct scn_at *at, void 
 
     request->when.at = SIM_NEVER;
     if ((request->at != SIM_NEVER) == is_triggered(&request->when)) {
-        scn_fail(reader, at, "must hold exactly one of at and when");
+        scn_fail(reader, at, "must contain exactly one of at and when");
     }
 }
 
@@ -206,8 +209,8 @@ void scn_check_expect(struct scn_reader *reader, const struct scn_at *at, void *
     const struct scenario_expect *expect = element;
 
     if (expect->exit >= 0 && expect->status != CAU_STATUS_NONE && !fits_exit(expect)) {
-        scn_fail_key(reader, at, "exit", "is %d, which no run has that ends as %s", expect->exit,
-                     cau_word_status(expect->status));
+        scn_fail_key(reader, at, "exit", "%d is not a possible exit code of a run that ends as %s",
+                     expect->exit, cau_word_status(expect->status));
     }
     for (uint32_t i = 0; i < expect->order_count; i++) {
         if (scn_index_find(&reader->index[SCN_REF_NODE], expect->order[i]) == CAU_NO_NODE) {
@@ -224,7 +227,8 @@ void scn_check_engine(struct scn_reader *reader, const struct scn_at *at, void *
     const struct scenario_expect *expect = element;
 
     if (!expect->why || !*expect->why) {
-        scn_fail_key(reader, at, "why", "must be given: why this engine differs");
+        scn_fail_key(reader, at, "why",
+                     "must be given, to explain why this engine gives a different result");
     }
     scn_check_expect(reader, at, element);
 }

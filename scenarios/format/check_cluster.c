@@ -61,23 +61,24 @@ static void check_rules(struct scn_reader *reader, const struct scn_at *at)
     if (quorum->family == CAU_QUORUM_VOTEQUORUM) {
         if (arbitration) {
             scn_fail_key(reader, at, "cluster.quorum.witness.algorithm",
-                         "arbitration goes with the rules windows");
+                         "arbitration can be used only with \"rules\": \"windows\"");
         }
         quorum->dynamic_quorum = quorum->dynamic_witness = false;
         return;
     }
     if (quorum->device != CAU_QUORUM_DEVICE_NONE && !arbitration) {
         scn_fail_key(reader, at, "cluster.quorum.witness.algorithm",
-                     "must be none or arbitration with the rules windows");
+                     "must be none or arbitration with \"rules\": \"windows\"");
     }
     if (quorum->device_votes != CAU_QUORUM_NONE) {
-        scn_fail_key(reader, at, "cluster.quorum.witness.votes",
-                     "goes with the rules votequorum: a witness of Windows has one vote");
+        scn_fail_key(
+            reader, at, "cluster.quorum.witness.votes",
+            "can be used only with \"rules\": \"votequorum\"; a Windows witness has one vote");
     }
     for (uint32_t i = 0; i < scenario->node_count && !reader->failed; i++) {
         snprintf(key, sizeof key, "nodes[%u].votes", i);
         if (scenario->nodes[i].votes > 1) {
-            scn_fail_key(reader, at, key, "must be 0 or 1 with the rules windows, is %u",
+            scn_fail_key(reader, at, key, "must be 0 or 1 with \"rules\": \"windows\", is %u",
                          scenario->nodes[i].votes);
         }
     }
@@ -111,8 +112,8 @@ static void check_tie_breaker(struct scn_reader *reader, const struct scn_at *at
 
         if (node == CAU_NO_NODE) {
             scn_fail_key(reader, at, key,
-                         "must be lowest, highest, or names of nodes with spaces between them; "
-                         "there is no node \"%s\"",
+                         "must be lowest, highest, or node names separated by spaces; there is no "
+                         "node \"%s\"",
                          names.list[i]);
         } else if (scenario->nodes[node].tie_place == 0) {
             scenario->nodes[node].tie_place = ++place;
@@ -174,7 +175,8 @@ static void check_circles(struct scn_reader *reader, const struct scn_at *at)
     }
     for (uint32_t i = 0; i < scenario->update_count; i++) {
         if (!met[i]) {
-            scn_fail_key(reader, at, "updates", "\"%s\" can never be offered: a circle of requires",
+            scn_fail_key(reader, at, "updates",
+                         "\"%s\" can never be offered, because its requires form a cycle",
                          scenario->updates[i].id);
         }
     }

@@ -25,7 +25,7 @@ static char *check_names(const char *option, const char *one, char *const *names
             return xasprintf("%s: there is no %s \"%s\"", option, one, names[i]);
         }
         if (seen[found]) {
-            return xasprintf("%s: %s \"%s\" is there twice", option, one, names[i]);
+            return xasprintf("%s: %s \"%s\" appears twice", option, one, names[i]);
         }
         seen[found] = true;
     }
@@ -65,7 +65,7 @@ static char *check_plugins(const struct scenario *scenario, const struct cau_opt
     }
     if (options->plugin_argument_count > 0 &&
         options->plugin_argument_count != (count > 0 ? count : scenario->plugin_count)) {
-        return xasprintf("cau_plugin_arguments: must be as many tables as there are plug-ins; "
+        return xasprintf("cau_plugin_arguments: must have one set of arguments for each plug-in; "
                          "separate the arguments of one plug-in with \";\", as in 'A=1;B=2'");
     }
     return NULL;
@@ -98,16 +98,18 @@ static char *check_rest(const struct scenario *scenario, const struct cau_option
         return xasprintf("exclude: leaves no node to update");
     }
     if (options->pre_script && !scenario->pre.present) {
-        return xasprintf("pre_update_script: needs scripts.pre, what it does here");
+        return xasprintf("pre_update_script: needs scripts.pre, which describes how the script "
+                         "behaves in the simulation");
     }
     if (options->post_script && !scenario->post.present) {
-        return xasprintf("post_update_script: needs scripts.post, what it does here");
+        return xasprintf("post_update_script: needs scripts.post, which describes how the script "
+                         "behaves in the simulation");
     }
     why = check_plugins(scenario, options);
     if (!why && options->reboot_mode == CAU_REBOOT_PLUGIN_CUSTOM &&
         !scenario_restarter(scenario, options)) {
-        return xasprintf("reboot_mode: PluginCustomReboot needs one of the run's plug-ins to "
-                         "have a restart of its own, plugins[].reboot");
+        return xasprintf("reboot_mode: PluginCustomReboot needs a plug-in that restarts nodes "
+                         "itself; set plugins[].reboot for one of the run's plug-ins");
     }
     return why;
 }
@@ -130,8 +132,9 @@ int scn_check_options(const struct scenario *scenario, struct cau_options *optio
     /* A cluster without a name is refused later, with its place in the file. */
     if (options->cluster_name && scenario->cluster &&
         strcmp(options->cluster_name, scenario->cluster) != 0) {
-        why = xasprintf("cluster_name: must be the scenario's, \"%s\", is \"%s\"",
-                        scenario->cluster, options->cluster_name);
+        why =
+            xasprintf("cluster_name: must be the name of the scenario's cluster, \"%s\", is \"%s\"",
+                      scenario->cluster, options->cluster_name);
     }
     for (size_t i = 0; i < 4 && !why; i++) {
         if (lists[i].count > 0 && i < 3) {

@@ -142,7 +142,7 @@ static void put_scalar(struct translation *t, const char *key, const char *name,
     } else if (strcmp(kind, "B") == 0 && (among(text, yes) || among(text, no))) {
         json_put_bool(&t->json, key, among(text, yes));
     } else {
-        refuse(t, xasprintf("%s: <%s>%s</%s> is no value of an option", name, kind, text, kind));
+        refuse(t, xasprintf("%s: <%s>%s</%s> is not a valid option value", name, kind, text, kind));
     }
 }
 
@@ -258,7 +258,7 @@ char *scn_clixml_to_json(const char *text, size_t size, char **reterr_why)
                                        XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
     if (document == NULL) {
         const xmlError *error = xmlGetLastError();
-        refuse(&t, xasprintf("line %d: is no well-formed XML", error != NULL ? error->line : 1));
+        refuse(&t, xasprintf("line %d: is not well-formed XML", error != NULL ? error->line : 1));
     } else {
         translate(&t, document);
         xmlFreeDoc(document);

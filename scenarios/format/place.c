@@ -151,7 +151,7 @@ void scn_check_keys(struct scn_reader *reader, const struct scn_at *at,
 {
     for (struct scn_at one = {.parent = at}; scn_next(reader, &one);) {
         if (json_get(at->json, one.key) != one.json) {
-            scn_fail(reader, &one, "is there twice");
+            scn_fail(reader, &one, "appears twice");
         } else if (!known(ctx, one.key)) {
             scn_fail(reader, &one, "unknown key");
         }

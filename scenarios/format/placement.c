@@ -51,13 +51,15 @@ void scn_check_placement(struct scn_reader *reader, const struct scn_at *at, voi
 
     for (uint32_t i = 0; i < scenario->move_count; i++) {
         if (scenario->moves[i].from >= count || scenario->moves[i].to >= count) {
-            scn_fail_key(reader, at, "moves", "[%u]: from and to must be numbers of places, 0..%u",
-                         i, count == 0 ? 0 : count - 1);
+            scn_fail_key(reader, at, "moves",
+                         "[%u]: from and to must be indexes into places, 0..%u", i,
+                         count == 0 ? 0 : count - 1);
             return;
         }
     }
     if (scenario_order_is_circular(scenario->order, scenario->order_count, roles)) {
-        scn_fail_key(reader, at, "order", "roles must not wait for each other in a circle");
+        scn_fail_key(reader, at, "order",
+                     "must not contain a cycle of roles that wait for each other");
         return;
     }
     if ((uint64_t)roles * count > PLACE_NODES_MAX) {

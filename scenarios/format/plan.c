@@ -331,7 +331,7 @@ int scenario_plan_windows(struct cau_plan *plan, const struct cau_options *optio
         return 0;
     }
     *reterr_why =
-        xasprintf("window: there is none after the start, %s",
+        xasprintf("window: no window opens after the start of the run, %s",
                   cau_calendar_say(options->windows, options->window_count, after, moment));
     return -EINVAL;
 }

@@ -29,7 +29,7 @@ static int put_index(const struct way *way, cJSON *into, const char *at)
     }
     const char *next = close[1] == '.' ? close + 2 : close + 1;
     if (!cJSON_IsArray(into)) {
-        return refuse(way, at, "is no list");
+        return refuse(way, at, "is not a list");
     }
     unsigned long count = (unsigned long)cJSON_GetArraySize(into);
     if (!all && index >= count) {
@@ -74,7 +74,7 @@ static int put(const struct way *way, cJSON *into, const char *at)
         return refuse(way, at, "a name must follow");
     }
     if (!cJSON_IsObject(into)) {
-        return refuse(way, at > way->path ? at - 1 : at, "is no object");
+        return refuse(way, at > way->path ? at - 1 : at, "is not an object");
     }
     return put_key(way, into, at);
 }

@@ -85,8 +85,9 @@ void scn_check_given(struct scn_reader *reader, const struct scn_table *table,
             const struct scn_row *other = row->instead ? scn_find_row(table, row->instead) : NULL;
             bool hint = other && (other->kinds & traits);
 
-            scn_fail_key(reader, at, row->key, "does not go with this kind of %s%s%s", table->one,
-                         hint ? "; give its duration as " : "", hint ? row->instead : "");
+            scn_fail_key(reader, at, row->key, "cannot be used with this kind of %s%s%s",
+                         table->one, hint ? "; specify its duration with " : "",
+                         hint ? row->instead : "");
         }
     }
 }
@@ -126,12 +127,13 @@ static void check_version(struct scn_reader *reader, const struct scn_at *at, co
 
     for (size_t i = 0; i < 2 && !version.json; i++) {
         if (json_get(at->json, kinds[i][0])) {
-            scn_fail(reader, at, "is %s; what is wanted here has \"%s\": %d", kinds[i][1], key,
-                     FORMAT_VERSION);
+            scn_fail(reader, at, "is %s, but the file that is expected here contains \"%s\": %d",
+                     kinds[i][1], key, FORMAT_VERSION);
         }
     }
     if (!version.json) {
-        scn_fail_key(reader, at, key, "must be given: the format's version, %d", FORMAT_VERSION);
+        scn_fail_key(reader, at, key, "must be given; it is the version of the format, %d",
+                     FORMAT_VERSION);
     } else if (scn_number(&version) != FORMAT_VERSION) {
         scn_fail_key(reader, at, key, "must be %d, the only version of the format", FORMAT_VERSION);
     }

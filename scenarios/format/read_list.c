@@ -71,7 +71,8 @@ static void make_template(struct list *list)
     scn_check_table_keys(reader, &over, table, false);
     for (size_t i = 0; i < table->count; i++) {
         if (table->rows[i].required && json_get(over.json, table->rows[i].key)) {
-            scn_fail_key(reader, &over, table->rows[i].key, "belongs to each %s", table->one);
+            scn_fail_key(reader, &over, table->rows[i].key,
+                         "cannot have a default; specify it for each %s", table->one);
         }
     }
     scn_read_rows(reader, table, &over, list->template, SCN_VALUES, false);
@@ -113,7 +114,8 @@ static void read_elements(struct list *list, enum scn_pass pass)
             void *one = pass == SCN_VALUES ? append(list) : element(list, n);
 
             if (list->count > list->row->max) {
-                scn_fail(reader, list->at, "must hold at most %" PRId64, list->row->max);
+                scn_fail(reader, list->at, "the number of entries must be at most %" PRId64,
+                         list->row->max);
             }
             if (reader->failed) {
                 return;
@@ -156,8 +158,9 @@ static void index_names(struct list *list)
         const char *name = *(char **)(void *)((char *)element(list, i) + table->rows[0].offset);
 
         if (scn_index_add(index, name, i) != i) {
-            scn_fail(reader, list->at, "%s \"%s\" is there twice%s", table->one, name,
-                     is_counted(list, name) ? "; % in a name stands for its number" : "");
+            scn_fail(reader, list->at, "%s \"%s\" appears twice%s", table->one, name,
+                     is_counted(list, name) ? "; put % in the name, which is replaced by the number"
+                                            : "");
         }
     }
 }
@@ -184,7 +187,7 @@ void scn_read_list(struct scn_reader *reader, const struct scn_at *at, const str
     *to->count = list.count;
     index_names(&list);
     if (list.count < to->row->min) {
-        scn_fail(reader, at, "must hold at least %" PRId64, to->row->min);
+        scn_fail(reader, at, "the number of entries must be at least %" PRId64, to->row->min);
     }
     read_elements(&list, SCN_REFERENCES);
     if (table->check_list && !reader->failed) {

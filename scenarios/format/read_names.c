@@ -50,7 +50,7 @@ void scn_read_references(struct scn_reader *reader, const struct scn_at *at,
         scn_read_reference(reader, &one, &(struct scn_slot){to->row, found, NULL});
         for (uint32_t i = 0; &list[i] < found; i++) {
             if (list[i] == *found) {
-                scn_fail(reader, &one, "%s \"%s\" is there twice",
+                scn_fail(reader, &one, "%s \"%s\" appears twice",
                          scn_references[to->row->type].word, scn_text_of(&one));
             }
         }
@@ -100,7 +100,7 @@ void scn_read_trigger(struct scn_reader *reader, const struct scn_at *at, const 
     }
     scn_check_keys(reader, at, trigger_key, NULL);
     if (!run.json == !state.json || !node.json != !state.json) {
-        scn_fail(reader, at, "must hold either node and state, or run_state");
+        scn_fail(reader, at, "must contain either node and state, or run_state");
     } else if (node.json) {
         scn_read_reference(reader, &node, &(struct scn_slot){to->row, &when->node, NULL});
         scn_read_word(reader, &state, &(struct scn_slot){&node_state, &when->state, NULL});
@@ -126,7 +126,7 @@ void scn_read_results(struct scn_reader *reader, const struct scn_at *at, const 
 
         result->of = scn_index_find(&reader->index[table->ref], one.key);
         if (json_get(at->json, one.key) != one.json) {
-            scn_fail(reader, &one, "is there twice");
+            scn_fail(reader, &one, "appears twice");
         } else if (result->of == CAU_NO_NODE) {
             scn_fail(reader, at, "there is no %s \"%s\"", table->one, one.key);
         } else if (json_kind(one.json) == JSON_NULL && !table->rows->nullable) {

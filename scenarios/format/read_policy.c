@@ -25,7 +25,7 @@ static void add_value(struct scn_reader *reader, const struct scn_at *at, const 
     } else if (kind == JSON_NUMBER) {
         snprintf(number, sizeof number, "%.15g", at->json->valuedouble);
     } else {
-        scn_fail(reader, at, "must be a text, a number, true, false, or a list of these");
+        scn_fail(reader, at, "must be a string, a number, true, false, or a list of these");
         return;
     }
     cau_table_add(table, name, value);
@@ -146,8 +146,9 @@ static void apply_setting(struct scn_reader *reader, const char *setting,
     if (!placed && strcmp(name, "start") == 0) {
         apply_start(reader, equals + 1);
     } else if (!placed && scn_find_row(&scn_root, option ? option->name : name)) {
-        scn_fail(reader, &top, "\"%s\" is about a key of the scenario%s%s", setting,
-                 option ? "; the option is written policy." : ", which only its file can say",
+        scn_fail(reader, &top, "\"%s\" refers to a key of the scenario%s%s", setting,
+                 option ? "; to set the option, write policy."
+                        : ", which can be set only in the file",
                  option ? option->name : "");
     } else if (!option) {
         refuse_option(reader, &policy, "unknown option", name);
@@ -289,7 +290,7 @@ void scn_read_policy(struct scn_reader *reader, const struct scn_at *at, const s
     }
     if (ret->suspend_node || ret->resume_node) {
         scn_fail_key(reader, at, ret->suspend_node ? "suspend_node" : "resume_node",
-                     "is for real clusters; a simulated node has updating_suspended");
+                     "applies only to real clusters; for a simulated node, set updating_suspended");
     }
     if (ret->credential && !is_credential(ret->credential)) {
         scn_fail_key(reader, at, "credential", "must be USER or USER:KEYFILE, is \"%s\"",

@@ -67,12 +67,12 @@ void scn_read_size(struct scn_reader *reader, const struct scn_at *at, const str
         *ret = (uint64_t)value;
     } else if ((size ? cau_size_read : cau_rate_read)(scn_text_of(at), ret) < 0) {
         refuse_form(reader, at,
-                    size ? "a size like \"300MB\" or \"4GiB\", or bytes"
-                         : "a rate like \"1Gbps\" or \"125MB/s\", or bytes a second",
+                    size ? "a size like \"300MB\" or \"4GiB\", or a number of bytes"
+                         : "a rate like \"1Gbps\" or \"125MB/s\", or a number of bytes per second",
                     size ? CAU_SIZES : CAU_RATES);
     }
     if (!size && *ret == 0) {
-        scn_fail(reader, at, "must be more than nothing");
+        scn_fail(reader, at, "must be greater than zero");
     }
 }
 
@@ -115,7 +115,7 @@ static void read_law(struct scn_reader *reader, const struct scn_law *law, const
             scn_fail_key(reader, at, law->b, "must not be less than %s", law->a);
         }
     } else if (dist->a == 0) {
-        scn_fail_key(reader, at, law->a, "must be more than nothing");
+        scn_fail_key(reader, at, law->a, "must be greater than zero");
     }
     if (law->shape) {
         dist->shape = shape.json ? scn_number(&shape) : 0;
@@ -135,7 +135,7 @@ static void read_times(struct scn_reader *reader, enum scenario_law law, int64_t
         return;
     }
     if (count == 0 || count > VALUES_MAX) {
-        scn_fail(reader, at, "must hold 1 to %u times, holds %zu", VALUES_MAX, count);
+        scn_fail(reader, at, "must contain 1 to %u durations, but has %zu", VALUES_MAX, count);
         return;
     }
     sim_nsec *values = xcalloc(count, sizeof *values);
@@ -179,8 +179,8 @@ void scn_read_dist(struct scn_reader *reader, const struct scn_at *at, const str
         }
     }
     scn_fail(reader, at,
-             "must hold one of uniform, exponential, weibull, lognormal, empirical and sequence, "
-             "or be a duration");
+             "must be a duration, or an object with one of the keys uniform, exponential, weibull, "
+             "lognormal, empirical and sequence");
 }
 
 void scn_read_every(struct scn_reader *reader, const struct scn_at *at, const struct scn_slot *to)
@@ -195,6 +195,6 @@ void scn_read_every(struct scn_reader *reader, const struct scn_at *at, const st
         none |= when->every.values[i] == 0;
     }
     if (none) {
-        scn_fail(reader, at, "must be more than nothing");
+        scn_fail(reader, at, "must be greater than zero");
     }
 }

@@ -26,7 +26,7 @@ static bool good_name(const char *name)
 
 static void read_text(struct scn_reader *reader, const struct scn_at *at, const struct scn_slot *to)
 {
-    if (!scn_is(reader, at, JSON_STRING, "a text")) {
+    if (!scn_is(reader, at, JSON_STRING, "a string")) {
         return;
     }
     char *text = scn_expand(reader, scn_text_of(at));
@@ -209,7 +209,7 @@ static void read_version(struct scn_reader *reader, const struct scn_at *at,
     *(uint32_t *)to->place = (part[0] * 1000 + part[1]) * 1000 + part[2];
     if (json_kind(at->json) != JSON_STRING || strcmp(written, text) != 0 ||
         (*text && *(uint32_t *)to->place == 0)) {
-        scn_fail(reader, at, "must be a feature set like \"3.16.2\", or \"\" for not known");
+        scn_fail(reader, at, "must be a feature set like \"3.16.2\", or \"\" if it is unknown");
     }
 }
 

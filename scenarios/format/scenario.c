@@ -166,13 +166,12 @@ bool scenario_contended(const struct scenario *scenario, const char **ret_why)
     for (uint32_t i = 0; i < scenario->role_count; i++) {
         moves += scenario->roles[i].size > 0 && scenario->roles[i].movable;
     }
-    *ret_why = !scenario->sharing  ? "links are not shared"
-               : loads > 1         ? "several downloads share links"
-               : moves > 1         ? "several roles move over shared links"
-               : loads + moves > 1 ? "a download and a moving role may share a link"
-               : loads + moves == 0 || !others
-                   ? "at most one transfer is under way at any time"
-                   : "what one coordinator began may meet what another one begins";
+    *ret_why = !scenario->sharing              ? "links are not shared"
+               : loads > 1                     ? "several downloads share links"
+               : moves > 1                     ? "several roles move over shared links"
+               : loads + moves > 1             ? "a download and a moving role may share a link"
+               : loads + moves == 0 || !others ? "at most one transfer is in progress at any time"
+                                               : "transfers of different coordinators may overlap";
     return scenario->sharing && (loads + moves > 1 || (loads + moves == 1 && others));
 }
 

@@ -92,7 +92,8 @@ void scn_check_role(struct scn_reader *reader, const struct scn_at *at, void *el
         }
     }
     if (role->promotable && (role->size > 0 || role->migrate > 0 || role->with_promoted)) {
-        scn_fail_key(reader, at, "promotable", "does not go with size, migrate or with_promoted");
+        scn_fail_key(reader, at, "promotable",
+                     "cannot be combined with size, migrate or with_promoted");
     }
     role->clone |= role->promotable;
     role->elects_late |= role->known_to_elect_late;
@@ -147,7 +148,9 @@ static void describe_service(struct scn_reader *reader, const struct scn_at *at,
         const struct scenario_role *role = &scenario->roles[service->roles[i]];
 
         if (role->promotable != first->promotable || role->guarded != first->guarded) {
-            scn_fail(reader, at, "\"%s\" and \"%s\" are one service, so they must agree in %s",
+            scn_fail(reader, at,
+                     "\"%s\" and \"%s\" are instances of one service, so they must have the same "
+                     "value of %s",
                      first->name, role->name,
                      role->guarded != first->guarded ? "guarded" : "promotable");
         }

@@ -396,7 +396,7 @@ static const char *refuse(const char *factory)
 {
     static const char *const factories[] = {"raw", "boost", "ucontext", "thread"};
     if (the_engine) {
-        return "SimGrid: one engine in a process, and this one has had its own";
+        return "SimGrid: a process can have only one engine, and this one has already had one";
     }
     for (size_t i = 0; factory && i < ARRAY_SIZE(factories); i++) {
         if (strcmp(factory, factories[i]) == 0) {

@@ -36,7 +36,7 @@ static const struct rival_setting settings[] = {
                   "abort the play when more than this percentage of a batch has failed", 0, 100,
                   RIVAL_COUNT},
     [FORKS] = {"forks", "5", "hosts worked on at the same time", 1, CAU_NODES_MAX, RIVAL_COUNT},
-    [RETRIES] = {"retries", "0", "limit for the task that updates the packages", 0, 100,
+    [RETRIES] = {"retries", "0", "retries of the task that updates the packages", 0, 100,
                  RIVAL_COUNT},
     [REBOOT_TIMEOUT] = {"reboot_timeout", "10m", "a host that takes longer to restart has failed",
                         1000, RIVAL_WEEK, RIVAL_DURATION},

@@ -157,7 +157,7 @@ cau_msec rival_lot(const struct rival_run *run, uint32_t node, cau_msec range);
 #define RIVAL_GIVE_UP                                                                              \
     {                                                                                              \
         .name = "give_up", .fallback = "1d", .type = RIVAL_DURATION, .max = INT64_C(31536000000),  \
-        .what = "an operator ends a run that is stuck, this long after its start; 0s: never"       \
+        .what = "time after the start at which an operator ends a run that is stuck; 0s: never"    \
     }
 
 /* ---- between lock.c, machine.c and run.c ---- */

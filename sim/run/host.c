@@ -202,7 +202,7 @@ static void tick(struct sim_host *h)
     h->ticks = h->ticked_at == now ? h->ticks + 1 : 0;
     h->ticked_at = now;
     if (h->ticks > TICKS_AT_ONCE) {
-        h->outcome->error = xstrdup("it asks for a wake-up in the past again and again");
+        h->outcome->error = xstrdup("it repeatedly sets a timer for a time in the past");
         h->play->stuck = true;
         leave(h, true);
         return;

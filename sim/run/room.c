@@ -120,7 +120,7 @@ static char *margin_note(const struct scenario *s, uint32_t wanted)
                          spare, voteless > 0 ? " with votes" : "");
     }
     return xasprintf("min_spare_votes %" PRIu32 " allows at most %" PRIu32
-                     " node%s out of service at once",
+                     " node%s out of service at the same time",
                      spare, room, room == 1 ? "" : "s");
 }
 
@@ -144,8 +144,7 @@ char *sim_room_note(const struct scenario *scenario)
     if (most <= room) {
         return NULL;
     }
-    return xasprintf("at most %" PRIu32
-                     " node%s can be out of service at once without loss of quorum, "
-                     "so max_parallel_nodes %" PRIu32 " has no effect beyond that",
+    return xasprintf("at most %" PRIu32 " node%s can be out of service at the same time without "
+                     "loss of quorum, so max_parallel_nodes %" PRIu32 " has no effect beyond that",
                      room, room == 1 ? "" : "s", most);
 }

@@ -198,12 +198,13 @@ static int find_defect(const struct sim_estimate *estimate,
                          ? died->first
                          : broken->first;
     CAU_OWNED char *command = sim_estimate_replay(options, first);
-    *reterr_why =
-        xasprintf("of %" PRIu32 " runs %" PRIu32 " broke an invariant and %" PRIu32
-                  " died: a defect of Caucus, and no answer; the first is run %" PRIu64 "%s%s%s",
-                  estimate->runs, violations, died->hits, options->first_run + first,
-                  command != NULL ? ": `" : "", command != NULL ? command : "",
-                  command != NULL ? "` shows it" : "");
+    *reterr_why = xasprintf(
+        "of %" PRIu32 " runs %" PRIu32 " broke an invariant and %" PRIu32
+        " crashed; this is a bug in Caucus, so there is no result; the first is run %" PRIu64
+        "%s%s%s",
+        estimate->runs, violations, died->hits, options->first_run + first,
+        command != NULL ? ": `" : "", command != NULL ? command : "",
+        command != NULL ? "` shows it" : "");
     return SIM_ESTIMATE_DEFECT;
 }
 

@@ -10,7 +10,7 @@ static int add(struct sim_over *over, char *setting)
 {
     if (over->count == SIM_OVER_MAX) {
         free(setting);
-        cau_say("", "--set: more options than %u", SIM_OVER_MAX);
+        cau_say("", "--set: at most %u options can be set", SIM_OVER_MAX);
         return CAU_EXIT_USAGE;
     }
     over->settings[over->count++] = setting;

@@ -29,7 +29,7 @@ int sim_over_option(void *into, const struct cau_option *option, const char *tex
          .offset = offsetof(struct sim_over, assume)},                                             \
     {                                                                                              \
         "--set", "NAME=VALUE...",                                                                  \
-            "the same as --NAME VALUE; start=2027-01-09 sets the day on which it begins",          \
+            "the same as --NAME VALUE; start=2027-01-09 sets the day on which the run starts",     \
             CAU_FLAG_CALL, .take = sim_over_set                                                    \
     }
 

@@ -356,7 +356,7 @@ int sim_pool_run(const struct sim_pool *pool, char **reterr_why)
     }
     sigaction(SIGPIPE, &before, NULL);
     if (rc < 0 && *reterr_why == NULL) {
-        *reterr_why = xasprintf("a process for runs: %s", strerror(-rc));
+        *reterr_why = xasprintf("a worker process failed: %s", strerror(-rc));
     }
     return rc;
 }

@@ -56,7 +56,7 @@ static bool took(void *ctx, uint32_t cell, uint64_t run, const void *row, char *
     const struct sim_split *one = row;
     (void)cell;
     if (one == NULL) {
-        *reterr_why = xasprintf("root %" PRIu64 " died: a defect of Caucus", run);
+        *reterr_why = xasprintf("run %" PRIu64 " crashed; this is a bug in Caucus", run);
         return false;
     }
     if (crop->weights != NULL) {

@@ -39,8 +39,8 @@ char *sim_find_service(const struct scenario *scenario, char *name, uint32_t *re
     if (matches == 1) {
         return NULL;
     }
-    cau_text_printf(&why, "%s \"%s\"", matches == 0 ? "there is no service" : "name one service of",
-                    name);
+    cau_text_printf(&why, "%s \"%s\"",
+                    matches == 0 ? "there is no service" : "more than one service matches", name);
     for (uint32_t i = 0; i < scenario->service_count && shown <= NAMES_SHOWN; i++) {
         if (scenario->services[i].guarded) {
             cau_text_printf(&why, "%s%s", shown == 0 ? "; the cluster has " : ", ",

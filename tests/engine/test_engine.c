@@ -357,9 +357,9 @@ static void test_simgrid_refuses_with_a_sentence(void)
         good = good && refused(scenario, NULL, "/nonexistent/");
         unsetenv("TMPDIR");
         struct sim_engine *engine = bench_load(scenario, NULL);
-        good = good && refused(scenario, NULL, "one engine in a process");
+        good = good && refused(scenario, NULL, "only one engine");
         sim_simgrid_free(engine);
-        good = good && refused(scenario, NULL, "one engine in a process");
+        good = good && refused(scenario, NULL, "only one engine");
         _exit(good ? 0 : 1);
     }
     CU_ASSERT_TRUE(bench_wait(child));

@@ -38,7 +38,7 @@ static void expect_refusal(const struct cau_option *option)
         "{\"caucus\":1,\"cluster\":{\"name\":\"c\"},\"nodes\":3,\"policy\":{\"%s\":\"node1\"}}",
         option->name);
     struct scenario *scenario = scenario_read(text, strlen(text), NULL, &why);
-    expect(scenario == NULL && strstr(why, "is for real clusters") != NULL,
+    expect(scenario == NULL && strstr(why, "applies only to real clusters") != NULL,
            "a simulated run accepts this, so cluster.c must draw it:", option->name);
     scenario_free(scenario);
     free(why);

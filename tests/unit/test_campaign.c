@@ -66,10 +66,10 @@ static void test_wrong_plans(void)
         {"\"runs\": 0", "runs: must be 1..10000000, is 0"},
         {"\"runz\": 1", "runz: unknown key; did you mean runs?"},
         {"\"engine\": \"fast\"", "engine: must be one of heap, simgrid, is \"fast\""},
-        {"\"policies\": []", "policies: must hold at least 1"},
+        {"\"policies\": []", "policies: the number of entries must be at least 1"},
         {"\"policies\": [{}]", "policies[0].name: must be given"},
         {"\"policies\": [{\"name\": \"a\"}, {\"name\": \"a\"}]",
-         "policies: policy \"a\" is there twice"},
+         "policies: policy \"a\" appears twice"},
         {"\"policies\": [{\"name\": \"a\", \"set\": 3}]",
          "policies[0].set: must be an object of options"},
         {"\"policies\": [{\"name\": \"a\", \"decider\": \"mco\", \"settings\": []}]",
@@ -111,7 +111,7 @@ static void test_wrong_plans(void)
         {"\"until\": {\"quantile\": 1}", "until.quantile: must be less than 1"},
         {"\"runs\": 100, \"until\": {\"half_width\": 0.1}",
          "until.least_runs: 200 exceeds runs, which is 100"},
-        {"\"scenario\": \"t.json\"", "scenario: is there twice"},
+        {"\"scenario\": \"t.json\"", "scenario: appears twice"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         char *why = NULL, wanted[512];
@@ -246,11 +246,11 @@ static void test_wrong_designs(void)
          "\"steps\": 2000}}, {\"name\": \"y\", \"path\": \"b\", \"range\": {\"from\": 0, \"to\": "
          "3, "
          "\"steps\": 2000}}]",
-         "design: makes more than 1000000 cells"},
+         "design: has more than 1000000 cells"},
         {"\"factors\": [{\"name\": \"length_ms\", \"path\": \"a\", \"values\": [1]}]",
-         "factors[0].name: length_ms is a column of the results"},
+         "factors[0].name: length_ms is already a column of the results"},
         {"\"factors\": [{\"name\": \"weather\", \"path\": \"a\", \"values\": [1]}]",
-         "factors[0].name: weather is a column of the results"},
+         "factors[0].name: weather is already a column of the results"},
         {"\"factors\": [{\"name\": \"x\", \"path\": \"a\", \"values\": [1, 1]}]",
          "factors[0]: two levels are the same, 1"},
         {"\"factors\": [{\"name\": \"x\", \"path\": \"a\", \"values\": [1, 2, \"1\"]}]",
@@ -269,7 +269,7 @@ static void test_wrong_designs(void)
          "policies[0].settings.ttl: kured has no such setting; it has give_up, concurrency, "
          "period, lock_ttl, drain_timeout, reboot_delay, lock_release_delay"},
         {"\"policies\": [{\"name\": \"p\", \"settings\": {\"serial\": 1}}]",
-         "policies[0].settings: work only with a decider other than the core, which has options"},
+         "policies[0].settings: apply only to other tools; the core is configured with options"},
         {"\"policies\": [{\"name\": \"p\"}, {\"name\": \"q\", \"decider\": \"mco\"}], \"factors\": "
          "[{\"name\": \"s\", \"path\": \"settings.serial\", \"values\": [1, 2]}]",
          "factors[0].path: no policy's decider has a setting \"serial\"; `caucus campaign "
@@ -367,7 +367,7 @@ static void test_wrong_cells(void)
         {"{\"name\": \"b\", \"path\": \"nodes[7].boot\", \"values\": [\"77s\"]}",
          "cell 0 (own, b=\"77s\"): nodes[7]: the list has no such element"},
         {"{\"name\": \"b\", \"path\": \"nodes.boot\", \"values\": [\"77s\"]}",
-         "cell 0 (own, b=\"77s\"): nodes: is no object"},
+         "cell 0 (own, b=\"77s\"): nodes: is not an object"},
         {"{\"name\": \"b\", \"path\": \"faults[0].at\", \"values\": [\"77s\"]}",
          "cell 0 (own, b=\"77s\"): faults: there is no such list"},
         {"{\"name\": \"b\", \"path\": \"nodes[*].bot\", \"values\": [\"77s\"]}",

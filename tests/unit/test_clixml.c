@@ -112,20 +112,20 @@ static void test_refusals(void)
          "MaxRetries: no such parameter"},
         {HEAD ENTRY("StopAfter", "<TS N=\"Value\">-PT1H</TS>") TAIL, "stop_after: "},
         {HEAD ENTRY("MaxFailedNodes", "<I32 N=\"Value\">1,2</I32>") TAIL,
-         "MaxFailedNodes: <I32>1,2</I32> is no value of an option"},
+         "MaxFailedNodes: <I32>1,2</I32> is not a valid option value"},
         {HEAD ENTRY("MaxFailedNodes", "<SBK N=\"Value\">x</SBK>") TAIL,
-         "MaxFailedNodes: <SBK>x</SBK> is no value of an option"},
+         "MaxFailedNodes: <SBK>x</SBK> is not a valid option value"},
         {HEAD ENTRY("Force", "<B N=\"Value\">True</B>") TAIL,
-         "Force: <B>True</B> is no value of an option"},
+         "Force: <B>True</B> is not a valid option value"},
         {HEAD ENTRY("MaxFailedNodes", "<I32 N=\"Value\">1.</I32>") TAIL,
-         "MaxFailedNodes: <I32>1.</I32> is no value of an option"},
+         "MaxFailedNodes: <I32>1.</I32> is not a valid option value"},
         {"<Objs><Obj><DCT/></Obj><Obj><DCT/></Obj></Objs>",
          "must be one hash table or object as Export-Clixml writes it"},
         {HEAD ENTRY("NodeOrder", "<Obj N=\"Value\" RefId=\"1\" />") TAIL,
          "NodeOrder: must be a value, a list or a hash table"},
         {HEAD ENTRY("Force", "<B N=\"Value\">true</B>") ENTRY("force", "<B N=\"Value\">true</B>")
              TAIL,
-         "force: is there twice"},
+         "force: appears twice"},
         {HEAD "<En><S N=\"Key\">Force</S></En>" TAIL, "an entry must have a name and a value"},
         {HEAD ENTRY("SuspendNode", "<S N=\"Value\">a</S>")
              ENTRY("MaxFailedNodes", "<I32 N=\"Value\">1</I32>") TAIL,
@@ -134,7 +134,7 @@ static void test_refusals(void)
         {"<html></html>", "must be one hash table or object as Export-Clixml writes it"},
         {"<!DOCTYPE Objs [<!ENTITY a \"b\">]><Objs><Obj><DCT/></Obj></Objs>",
          "must be one hash table or object as Export-Clixml writes it"},
-        {"<Objs>\n<Obj>\n</Objs>", "line 3: is no well-formed XML"},
+        {"<Objs>\n<Obj>\n</Objs>", "line 3: is not well-formed XML"},
     };
 
     for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {

@@ -376,9 +376,9 @@ static void test_settings(void)
     static const struct {
         const char *setting, *why;
     } bad[] = {
-        {"seed=1", "\"seed=1\" is about a key of the scenario, which only its file can say"},
+        {"seed=1", "\"seed=1\" refers to a key of the scenario, which can be set only in the file"},
         {"nodes=1",
-         "\"nodes=1\" is about a key of the scenario; the option is written policy.nodes"},
+         "\"nodes=1\" refers to a key of the scenario; to set the option, write policy.nodes"},
         {"policy.max_retries_per_node", "\"policy.max_retries_per_node\" must be NAME=VALUE"},
         {"max_retries_per_node=1.000",
          "policy.max_retries_per_node: must be a number without thousands separators, is "

@@ -165,8 +165,9 @@ static int check_factors(const struct campaign *campaign, char **reterr_why)
         const struct campaign_factor *factor = &campaign->factors[f];
         bool whole = factor->range.given && factor->range.whole;
         if (is_taken(factor->name)) {
-            *reterr_why = xasprintf("factors[%" PRIu32 "].name: %s is a column of the results", f,
-                                    factor->name);
+            *reterr_why =
+                xasprintf("factors[%" PRIu32 "].name: %s is already a column of the results", f,
+                          factor->name);
             rc = -EINVAL;
         } else if (whole && (factor->range.from.duration ||
                              ceil(factor->range.from.value) > floor(factor->range.to.value))) {
@@ -194,7 +195,7 @@ static int count_points(struct design *design, char **reterr_why)
         points = points < most ? points : most + 1;
     }
     if (points > most) {
-        *reterr_why = xasprintf("design: makes more than %u cells", CAMPAIGN_CELLS_MAX);
+        *reterr_why = xasprintf("design: has more than %u cells", CAMPAIGN_CELLS_MAX);
         return -EINVAL;
     }
     design->points = (uint32_t)points;

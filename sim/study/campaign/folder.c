@@ -98,8 +98,8 @@ static int compare(const char *path, const struct inputs *inputs, char **reterr_
         }
         if (size != input->size || memcmp(text, input->text, size) != 0) {
             CAU_OWNED char *member = member_that_differs(text, input->text);
-            *reterr_why = xasprintf("%s: holds a campaign of another plan: %s differs%s", path,
-                                    input->name, member);
+            *reterr_why = xasprintf("%s: contains a campaign with a different plan: %s differs%s",
+                                    path, input->name, member);
             return -EEXIST;
         }
     }
@@ -298,6 +298,6 @@ void folder_columns(void)
     for (size_t i = 0; i < RESULT_COLUMNS; i++) {
         printf("%-21s %-8s %s%s\n", result_columns[i].name, result_columns[i].unit,
                result_columns[i].what,
-               i < RESULT_FIRST_OPTIONAL ? "" : "; empty if an earlier version made the run");
+               i < RESULT_FIRST_OPTIONAL ? "" : "; empty for runs from an earlier version");
     }
 }

@@ -26,15 +26,13 @@ int sim_parts_parse_scheduler(void *into, const struct cau_flag *flag, const cha
 
 /* Rows of a table of flags; `at` is the offset of a struct sim_parts. */
 #define SIM_PARTS_FLAGS(at)                                                                        \
-    {"--shard",     "I/N",          "only the I-th of N parts, to be merged later",                \
+    {"--shard",     "I/N",          "run only part I of N; merge the parts afterwards",            \
      CAU_FLAG_CALL, .offset = (at), .take = sim_parts_parse_shard},                                \
         {"--scheduler",                                                                            \
          "slurm",                                                                                  \
          "run the parts as an array job on an existing Slurm cluster, wait for it and merge "      \
-         "them. "                                                                                  \
-         "All its machines must see DIR and this program. Slurm's own SBATCH_ variables set "      \
-         "anything "                                                                               \
-         "else that a job needs",                                                                  \
+         "them. DIR and this program must be accessible on all its machines. Use Slurm's SBATCH_ " \
+         "variables for any other job settings",                                                   \
          CAU_FLAG_CALL,                                                                            \
          .offset = (at),                                                                           \
          .take = sim_parts_parse_scheduler},                                                       \

@@ -123,7 +123,7 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
     CAU_TEXT(text);
     if (!run(space, placement, CANDIDATE_SLACK, losses)) {
         faults->defect = true;
-        cau_text_say(&text, "`caucus verify` finds a defect of Caucus");
+        cau_text_say(&text, "`caucus verify` finds a bug in Caucus");
     }
     for (uint32_t what = quorum + 1; text.size == 0 && what-- > 0;) {
         if (losses[what] > NO_LOSS && !is_known(faults, placement->faults, what, losses[what])) {
@@ -132,7 +132,7 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
                             what == quorum ? "lost" : "down",
                             losses[what] == FOR_GOOD ? " for good"
                             : what == quorum         ? ""
-                                                     : " for minutes longer");
+                                                     : " for several minutes longer");
         }
     }
     if (text.size == 0) {

@@ -181,8 +181,8 @@ static void append_recommendation(struct cau_text *text, const struct tune *tune
     }
     cau_text_printf(
         text,
-        "Faults     no single fault that was tried costs quorum or a service that it does not cost "
-        "now;\n" INDENT "%" PRIu64 " of the %" PRIu64
+        "Faults     no single fault that was tried causes a new loss of quorum or of a "
+        "service;\n" INDENT "%" PRIu64 " of the %" PRIu64
         " cases of `caucus verify --faults 1` were tried, with the timing of this seed\n",
         tune->tried, tune->placements);
 }
@@ -249,15 +249,15 @@ static void append_notes(struct cau_text *text, const struct tune *tune)
     if (tune->faults.defect) {
         cau_text_say(
             text,
-            "Note       a candidate was rejected for a defect of Caucus; see candidates.csv\n");
+            "Note       a candidate was rejected because of a bug in Caucus; see candidates.csv\n");
     }
     for (uint32_t i = 0; i < space->base->fault_count; i++) {
         scripted |= !space->base->faults[i].when.repeats;
     }
     if (scripted) {
         cau_text_say(text,
-                     "Note       some faults strike at the same moment in every run, so the "
-                     "result may suit\n" INDENT "only that moment; `every` makes them random\n");
+                     "Note       some faults occur at the same moment in every run, so the result "
+                     "may suit\n" INDENT "only that moment; `every` makes them random\n");
     }
 }
 

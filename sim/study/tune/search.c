@@ -56,7 +56,7 @@ static char *describe_defect(const struct sampler *sampler, uint64_t run, const 
     again.setting_count = over.count;
     again.run = run + (sampler->phase == TUNE_TEST ? TEST_FIRST : 0);
     sim_again_say(&command, &again);
-    return xasprintf("a run %s, which is a defect of Caucus; `%s` shows it", what, command.data);
+    return xasprintf("a run %s, which is a bug in Caucus; `%s` shows it", what, command.data);
 }
 
 static bool store_row(void *ctx, uint32_t cell, uint64_t run, const struct result *result,

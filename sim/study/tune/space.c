@@ -155,7 +155,7 @@ char *tune_space_vary(struct tune_space *space, const char *text)
                          option->name, from, to);
     }
     if (old != NULL && !old->free) {
-        return xasprintf("%s is held, and cannot be varied as well", option->name);
+        return xasprintf("%s is fixed by --hold, so it cannot also be varied", option->name);
     }
     if (old == NULL && space->count == TUNE_KNOBS_MAX) {
         return xasprintf("at most %u options can be varied", TUNE_KNOBS_MAX);

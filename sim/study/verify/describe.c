@@ -23,7 +23,7 @@ static void append_moment(struct cau_text *text, const struct scenario *scenario
     static const char *const doing[CAU_NODE_STATES] = {
         [CAU_NODE_SCANNING] = "is scanned",
         [CAU_NODE_STAGING] = "downloads updates",
-        [CAU_NODE_PRE_GATE] = "waits for the gates",
+        [CAU_NODE_PRE_GATE] = "waits for the health checks",
         [CAU_NODE_PRE_SCRIPT] = "runs the pre-update script",
         [CAU_NODE_WAITING_FOR_STORAGE] = "waits for storage",
         [CAU_NODE_SUSPENDING] = "is being drained",
@@ -32,15 +32,15 @@ static void append_moment(struct cau_text *text, const struct scenario *scenario
         [CAU_NODE_VERIFYING] = "rejoins after its restart",
         [CAU_NODE_RESCANNING] = "is scanned again",
         [CAU_NODE_RESUMING] = "returns to service",
-        [CAU_NODE_SOAKING] = "is watched after its update",
+        [CAU_NODE_SOAKING] = "soaks after its update",
         [CAU_NODE_POST_SCRIPT] = "runs the post-update script",
-        [CAU_NODE_POST_GATE] = "waits for the gates after its update"};
+        [CAU_NODE_POST_GATE] = "waits for the health checks after its update"};
     if (when->node == CAU_NO_NODE) {
         cau_text_say(text, " as the run begins");
     } else if (doing[when->state] != NULL) {
         cau_text_printf(text, " while %s %s", scenario->nodes[when->node].name, doing[when->state]);
     } else {
-        cau_text_printf(text, " %s the turn of %s",
+        cau_text_printf(text, " %s the update of %s",
                         when->state == CAU_NODE_WAITING ? "before" : "after",
                         scenario->nodes[when->node].name);
     }
@@ -237,13 +237,13 @@ static const char *quorum_remedy(const struct scenario *scenario,
                "is down";
     }
     if (result->harm == VERIFY_QUORUM && scenario->options.policy.max_parallel_nodes > 1) {
-        return "update fewer nodes at once (--max-parallel-nodes)";
+        return "update fewer nodes in parallel (--max-parallel-nodes)";
     }
     if (cause == VERIFY_BY_SITE && (!witness || scenario->witness_site != CAU_NO_NODE)) {
         return "a witness (quorum device) at a site of its own";
     }
     if (cause == VERIFY_BY_SITE) {
-        return "more votes outside each site: further nodes, or the witness algorithm lms";
+        return "more votes outside each site: additional nodes, or the witness algorithm lms";
     }
     return "at least five votes, from nodes and a witness, so that one is left to spare while a "
            "node restarts";
@@ -273,12 +273,12 @@ const char *verify_remedy(const struct scenario *scenario, const struct verify_r
     if (result->harm == VERIFY_OUTAGE && cause != VERIFY_BY_UPDATE &&
         result->with_run.down == SIM_NEVER) {
         return scenario->services[result->service].promotable
-                   ? "a further replica that stays in sync while the others are updated"
-                   : "let the service run on a further node or site";
+                   ? "an additional replica that stays in sync while the others are updated"
+                   : "let the service run on another node or site";
     }
     if (result->harm == VERIFY_OUTAGE_ANYWAY) {
-        return scenario->fencing ? "let the service run on a further node or site"
-                                 : "fencing, and a further place for the service to run";
+        return scenario->fencing ? "let the service run on another node or site"
+                                 : "fencing, and another node on which the service can run";
     }
     return NULL;
 }
