@@ -195,9 +195,6 @@ uint32_t cau_calendar_windows(char *const *rules, uint32_t count, cau_msec after
     uint32_t found = 0;
     for (int32_t days = DAYS_FIRST; count > 0 && days <= DAYS_MAX; days *= 7) {
         CAU_OWNED struct edge *edges = xmalloc(2 * ((size_t)days * count + 1) * sizeof *edges);
-        if (edges == NULL) {
-            return 0;
-        }
         found = sweep(edges, list_edges(rules, count, first, first + days, edges), after, ret, max);
         if (found == max && ret[max - 1].closes / 1000 / CAU_DAY_S < first + days - margin) {
             break;

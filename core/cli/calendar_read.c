@@ -330,7 +330,7 @@ static void fit_case(char *path)
 {
     char *name = strrchr(path, '/') + 1;
     CAU_OWNED char *folder = xstrndup(path, (size_t)(name - path));
-    DIR *dir = folder != NULL && access(path, F_OK) != 0 ? opendir(folder) : NULL;
+    DIR *dir = access(path, F_OK) != 0 ? opendir(folder) : NULL;
     if (dir == NULL) {
         return;
     }
@@ -350,7 +350,7 @@ static bool find_zone(char *name)
     const char *folder = getenv("TZDIR");
     CAU_OWNED char *path =
         xasprintf("%s/%s", folder != NULL ? folder : "/usr/share/zoneinfo", name);
-    if (path == NULL || strchr(name, '.') != NULL || *name == '/') {
+    if (strchr(name, '.') != NULL || *name == '/') {
         return false;
     }
     char *own = path + strlen(path) - strlen(name), magic[4];
@@ -430,7 +430,7 @@ static bool take_part(struct reader *r)
         part_after, part_interval, part_length,   part_filler, part_zone};
     const struct cau_calendar_rule rule = *r->rule;
     const struct reader before = *r;
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
         if (parts[i](r)) {
             return true;
         }
@@ -470,7 +470,7 @@ static char *refuse_part(struct reader *r)
     if (take_word(r, "for")) {
         CAU_OWNED char *next = xstrndup(r->at, strspn(r->at, BLANKS "0123456789:"));
         return xasprintf("\"for\" needs one duration in whole seconds, as in \"for 4h\"%s",
-                         next != NULL ? cau_duration_hint(next, (char[CAU_HINT_MAX]){0}) : "");
+                         cau_duration_hint(next, (char[CAU_HINT_MAX]){0}));
     }
     return xasprintf("cannot read \"%.*s\"; expected days (Mon-Fri, 2nd Sat, 15th, "
                      "12th-18th, Sat after 2nd Tue, 2026-12-26), months (Feb,Aug), one "

@@ -107,7 +107,8 @@ int cau_flags_option(const struct cau_command *command, void *into, const struct
     }
     if (option->type == CAU_OPTION_NAMES && text[strlen(text) - 1] == ',') {
         return wrong(
-            command, "%s: the list ends with a comma: %s; put a list with spaces in quotes: \"a, b\"",
+            command,
+            "%s: the list ends with a comma: %s; put a list with spaces in quotes: \"a, b\"",
             option->name, text);
     }
     return command->option(into, option, text);
@@ -191,9 +192,7 @@ static int take_dashed(const struct cau_command *command, void *into, char **arg
     if (equals != NULL && strcmp(equals, ":") == 0) {
         return -wrong(command, "%s: " CAU_FLAG_NO_VALUE, name);
     }
-    bool truth = flag != NULL
-                     ? flag->kind == CAU_FLAG_TRUTH
-                     : option->type == CAU_OPTION_SWITCH || option->type == CAU_OPTION_PAUSE;
+    bool truth = flag != NULL ? flag->kind == CAU_FLAG_TRUTH : cau_option_is_switch(option);
     bool maybe = flag != NULL && flag->follows != NULL;
     if (flag != NULL && truth && value != NULL) {
         return -wrong(command, "%s: takes no value", name);

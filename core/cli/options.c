@@ -5,15 +5,11 @@
 #include "core/cli/options.h"
 
 #include "core/util/owned.h"
-#include "core/util/units.h"
 
 #include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
-#include <stdarg.h>
-#include <stdlib.h>
-#include <string.h>
 #include <strings.h>
 
 #define MS_NS     INT64_C(1000000)
@@ -22,32 +18,21 @@
 static int refuse(char **ret, const struct cau_option *option, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Makes "name: sentence" and returns -EINVAL, or -ENOMEM. */
+/* Makes "name: sentence" and returns -EINVAL. */
 static int refuse(char **ret, const struct cau_option *option, const char *format, ...)
 {
-    char text[512];
     va_list args;
 
     va_start(args, format);
-    vsnprintf(text, sizeof text, format, args);
+    CAU_OWNED char *text = xvasprintf(format, args);
     va_end(args);
-    size_t size = strlen(option->name) + strlen(text) + 3;
-    *ret = xmalloc(size);
-    if (!*ret) {
-        return -ENOMEM;
-    }
-    snprintf(*ret, size, "%s: %s", option->name, text);
+    *ret = xasprintf("%s: %.511s", option->name, text); /* it may quote a very long value */
     return -EINVAL;
 }
 
 static void *place(struct cau_options *options, const struct cau_option *option)
 {
     return (char *)options + option->offset;
-}
-
-static const void *place_const(const struct cau_options *options, const struct cau_option *option)
-{
-    return (const char *)options + option->offset;
 }
 
 static uint32_t *count_of(struct cau_options *options, const struct cau_option *option)
@@ -191,18 +176,16 @@ static int set_probability(struct cau_options *options, const struct cau_option 
 static int set_choice(struct cau_options *options, const struct cau_option *option,
                       const struct cau_value *value, char **reterr_why)
 {
-    char all[256] = "";
+    CAU_TEXT(all);
 
     for (uint8_t i = 0; option->choices[i]; i++) {
-        size_t n = strlen(all);
-
         if (value->kind == CAU_VALUE_TEXT && strcmp(option->choices[i], value->text) == 0) {
             *(uint8_t *)place(options, option) = i;
             return 0;
         }
-        snprintf(all + n, sizeof all - n, "%s%s", i ? ", " : "", option->choices[i]);
+        cau_text_item(&all, ", ", "%s", option->choices[i]);
     }
-    return refuse(reterr_why, option, "must be one of %s", all);
+    return refuse(reterr_why, option, "must be one of %s", all.data);
 }
 
 static int set_names(struct cau_options *options, const struct cau_option *option,
@@ -218,15 +201,8 @@ static int set_names(struct cau_options *options, const struct cau_option *optio
     }
     char **copy = value->count ? xcalloc(value->count, sizeof *copy) : NULL;
     char ***old = place(options, option);
-    if (value->count && !copy) {
-        return -ENOMEM;
-    }
     for (uint32_t n = 0; n < value->count; n++) {
         copy[n] = xstrdup(value->names[n]);
-        if (!copy[n]) {
-            free_names(copy, n);
-            return -ENOMEM;
-        }
     }
     free_names(*old, *count_of(options, option));
     *old = copy;
@@ -246,12 +222,7 @@ static int set_text(struct cau_options *options, const struct cau_option *option
                       option->max, strlen(value->text));
     }
     bool kept = *value->text && strcmp(value->text, usual_text(option)) != 0;
-    char *copy = kept ? xstrdup(value->text) : NULL, **old = place(options, option);
-    if (kept && !copy) {
-        return -ENOMEM;
-    }
-    free(*old);
-    *old = copy;
+    cau_replace(place(options, option), kept ? xstrdup(value->text) : NULL);
     return 0;
 }
 
@@ -265,9 +236,7 @@ static int set_tables(struct cau_options *options, const struct cau_option *opti
     if (value->kind != CAU_VALUE_TABLES && !empty) {
         return refuse(reterr_why, option, "must be a list of objects, one for each plug-in");
     }
-    if (cau_tables_copy(&copy, value->tables, value->count) < 0) {
-        return -ENOMEM;
-    }
+    cau_tables_copy(&copy, value->tables, value->count);
     cau_tables_free(*tables, *count);
     *tables = copy;
     *count = (uint32_t)value->count;
@@ -322,10 +291,10 @@ static char *trimmed(char *text)
     return text;
 }
 
-static bool has_name(char *const *names, size_t count, const char *name)
+bool cau_value_has_name(const struct cau_value *value, const char *name)
 {
-    for (size_t i = 0; i < count; i++) {
-        if (strcmp(names[i], name) == 0) {
+    for (size_t i = 0; i < value->count; i++) {
+        if (strcmp(value->names[i], name) == 0) {
             return true;
         }
     }
@@ -342,17 +311,15 @@ static int set_list(struct cau_options *options, const struct cau_option *option
     CAU_OWNED char *copy = xstrdup(text);
     CAU_OWNED char **names = xcalloc(kept + strlen(text) + 1, sizeof *names);
     struct cau_value value = {.kind = CAU_VALUE_NAMES, .names = names, .count = kept};
+    const struct cau_value earlier = value;
 
-    if (!copy || !names) {
-        return -ENOMEM;
-    }
     for (size_t i = 0; i < kept; i++) {
         names[i] = (*(char ***)place(options, option))[i];
     }
     for (char *rest = empties ? NULL : copy; rest;) {
         char *name = option->check ? strsep(&rest, "") : trimmed(strsep(&rest, ","));
 
-        if (option->check || option->ordered || !has_name(names, kept, name)) {
+        if (option->check || option->ordered || !cau_value_has_name(&earlier, name)) {
             names[value.count++] = name;
         }
     }
@@ -363,27 +330,21 @@ static int set_list(struct cau_options *options, const struct cau_option *option
 static int set_table(struct cau_options *options, const struct cau_option *option, const char *text,
                      char **reterr_why)
 {
-    bool given = cau_option_is_given(options, option);
     struct cau_table *const *old = place(options, option);
-    size_t before = given ? *count_of(options, option) : 0;
-    struct cau_table *tables = xcalloc(before + 1, sizeof *tables), one = {0};
-    struct cau_value value = {.kind = CAU_VALUE_TABLES, .tables = tables, .count = before + 1};
+    size_t before = cau_option_is_given(options, option) ? *count_of(options, option) : 0;
+    CAU_AT_END(cau_table_done) struct cau_table one = {0};
     const char *why = NULL;
-    int r = tables ? cau_table_read(&one, text, &why) : -ENOMEM;
 
-    if (r == -EINVAL) {
-        r = refuse(reterr_why, option, "%s, is \"%s\"", why, text);
+    if (cau_table_read(&one, text, &why) < 0) {
+        return refuse(reterr_why, option, "%s, is \"%s\"", why, text);
     }
-    if (r == 0) {
-        for (size_t i = 0; i < before; i++) {
-            tables[i] = (*old)[i];
-        }
-        tables[before] = one;
-        r = cau_option_set(options, option, &value, reterr_why);
+    CAU_OWNED struct cau_table *tables = xcalloc(before + 1, sizeof *tables);
+    for (size_t i = 0; i < before; i++) {
+        tables[i] = (*old)[i];
     }
-    cau_table_done(&one);
-    free(tables);
-    return r;
+    tables[before] = one;
+    struct cau_value value = {.kind = CAU_VALUE_TABLES, .tables = tables, .count = before + 1};
+    return cau_option_set(options, option, &value, reterr_why);
 }
 
 int cau_option_set_text(struct cau_options *options, const struct cau_option *option,
@@ -391,7 +352,7 @@ int cau_option_set_text(struct cau_options *options, const struct cau_option *op
 {
     struct cau_value value = {.kind = CAU_VALUE_TEXT, .text = text};
     bool number = option->type == CAU_OPTION_COUNT || option->type == CAU_OPTION_DURATION;
-    bool truth = option->type == CAU_OPTION_SWITCH || option->type == CAU_OPTION_PAUSE;
+    bool truth = cau_option_is_switch(option);
     char *end;
 
     if (option->type == CAU_OPTION_NAMES) {
@@ -425,7 +386,8 @@ struct cau_value cau_option_get(const struct cau_options *options, const struct 
                                 char buf[CAU_UNIT_MAX])
 {
     struct cau_value value = {.kind = CAU_VALUE_TEXT, .text = ""};
-    const void *at = place_const(options, option);
+    const void *at = (const char *)options + option->offset;
+    const uint32_t *count = (const void *)((const char *)options + option->count_offset);
     cau_msec ms;
 
     switch ((enum cau_option_type)option->type) {
@@ -449,15 +411,11 @@ struct cau_value cau_option_get(const struct cau_options *options, const struct 
         value.text = option->choices[*(const uint8_t *)at];
         break;
     case CAU_OPTION_NAMES:
-        return (struct cau_value){.kind = CAU_VALUE_NAMES,
-                                  .names = *(char *const *const *)at,
-                                  .count = *(const uint32_t *)(const void *)((const char *)options +
-                                                                             option->count_offset)};
+        return (struct cau_value){
+            .kind = CAU_VALUE_NAMES, .names = *(char *const *const *)at, .count = *count};
     case CAU_OPTION_TABLES:
-        return (struct cau_value){.kind = CAU_VALUE_TABLES,
-                                  .tables = *(struct cau_table *const *)at,
-                                  .count = *(const uint32_t *)(const void *)((const char *)options +
-                                                                             option->count_offset)};
+        return (struct cau_value){
+            .kind = CAU_VALUE_TABLES, .tables = *(struct cau_table *const *)at, .count = *count};
     }
     return value;
 }
@@ -490,13 +448,6 @@ bool cau_option_equal(const struct cau_options *a, const struct cau_options *b,
     return false;
 }
 
-/* Does the option own memory? */
-static bool owns(const struct cau_option *option)
-{
-    return option->type == CAU_OPTION_TEXT || option->type == CAU_OPTION_NAMES ||
-           option->type == CAU_OPTION_TABLES;
-}
-
 int cau_options_init(struct cau_options *ret)
 {
     char *why = NULL;
@@ -509,11 +460,8 @@ int cau_options_init(struct cau_options *ret)
             continue;
         }
         int r = cau_option_set_text(ret, option, option->fallback, &why);
-        assert(r != -EINVAL); /* a row whose default does not fit the row */
-        if (r < 0) {
-            cau_options_done(ret);
-            return r;
-        }
+        assert(r == 0); /* a row whose default does not fit the row */
+        (void)r;
     }
     cau_options_begin_layer(ret);
     return 0;
@@ -522,30 +470,23 @@ int cau_options_init(struct cau_options *ret)
 int cau_options_copy(struct cau_options *ret, const struct cau_options *from)
 {
     char *why = NULL; /* there is none: the values were good once */
-    int r = 0;
 
     *ret = *from;
-    for (size_t i = 0; i < cau_option_count; i++) { /* first let go of what is not ours */
-        if (owns(&cau_option_table[i])) {
-            *(void **)place(ret, &cau_option_table[i]) = NULL;
-            if (cau_option_table[i].type != CAU_OPTION_TEXT) {
-                *count_of(ret, &cau_option_table[i]) = 0;
-            }
-        }
-    }
-    for (size_t i = 0; i < cau_option_count && r == 0; i++) {
+    for (size_t i = 0; i < cau_option_count; i++) {
         const struct cau_option *option = &cau_option_table[i];
+        bool is_list = option->type == CAU_OPTION_NAMES || option->type == CAU_OPTION_TABLES;
 
-        if (owns(option)) {
+        if (is_list) {
+            *count_of(ret, option) = 0;
+        }
+        if (is_list || option->type == CAU_OPTION_TEXT) {
             struct cau_value value = cau_option_get(from, option, (char[CAU_UNIT_MAX]){0});
 
-            r = set[option->type](ret, option, &value, &why);
+            *(void **)place(ret, option) = NULL; /* that memory belongs to `from` */
+            set[option->type](ret, option, &value, &why);
         }
     }
-    if (r < 0) {
-        cau_options_done(ret);
-    }
-    return r;
+    return 0;
 }
 
 void cau_options_done(struct cau_options *options)

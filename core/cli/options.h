@@ -121,6 +121,12 @@ static inline bool cau_option_is_given(const struct cau_options *options,
     return options->given.has[option - cau_option_table];
 }
 
+/* Is it true or false, so that its flag needs no value? */
+static inline bool cau_option_is_switch(const struct cau_option *option)
+{
+    return option->type == CAU_OPTION_SWITCH || option->type == CAU_OPTION_PAUSE;
+}
+
 /* Options come in layers (defaults, file, command line). Forgets which were set so far. */
 static inline void cau_options_begin_layer(struct cau_options *options)
 {
@@ -155,24 +161,31 @@ struct cau_value {
     size_t count; /* NAMES, TABLES: how many; OTHER: how many members it has */
 };
 
+/* Is the name among those of a value? */
+bool cau_value_has_name(const struct cau_value *value, const char *name);
+
 /* Finds a row by its name in files; any_name also takes dashes and CAU's own name in any case. */
 const struct cau_option *cau_option_find(const char *name);
 const struct cau_option *cau_option_find_any(const char *name);
 
+/* "--max-failed-nodes"; returns buf. */
+#define CAU_OPTION_FLAG_MAX 64
+const char *cau_option_flag(const struct cau_option *option, char buf[CAU_OPTION_FLAG_MAX]);
+
 /* `what` is wrong with a name that is no option's, and which one may be meant: CAU's own name for
- * it, or one that differs in a letter or two. malloc'd; NULL: no memory. */
+ * it, or one that differs in a letter or two. malloc'd. */
 char *cau_option_unknown(const char *what, const char *name);
 
 /* May one be meant by the other? 0: no; more the fewer letters differ. */
 size_t cau_likeness(const char *name, const char *other);
 
 /* Every option at its default. The strings belong to the options and go with _done.
- * Return 0 or -ENOMEM. */
+ * They always return 0. */
 int cau_options_init(struct cau_options *ret);
 int cau_options_copy(struct cau_options *ret, const struct cau_options *from);
 void cau_options_done(struct cau_options *options);
 
-/* Sets one option. Returns 0, -ENOMEM, or -EINVAL with one sentence (malloc'd) that begins with the
+/* Sets one option. Returns 0, or -EINVAL with one sentence (malloc'd) that begins with the
  * option's name: "max_retries_per_node: must be 0..64, is 65". */
 int cau_option_set(struct cau_options *options, const struct cau_option *option,
                    const struct cau_value *value, char **reterr_why);
@@ -195,8 +208,8 @@ bool cau_option_equal(const struct cau_options *a, const struct cau_options *b,
 int cau_options_check_sets(const struct cau_options *options, char **reterr_why);
 
 /* After all layers were read: what an option says by naming a file is put in its place, so that
- * nothing afterwards depends on the file (only_failed_of becomes only_nodes). Returns 0, -ENOMEM,
- * or -EINVAL with a sentence. */
+ * nothing afterwards depends on the file (only_failed_of becomes only_nodes). Returns 0, or
+ * -EINVAL with a sentence. */
 int cau_options_resolve(struct cau_options *options, char **reterr_why);
 
 /* If `name` is none of the `known` names and differs only in case from exactly one, overwrites it

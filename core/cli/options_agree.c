@@ -1,9 +1,9 @@
 /* Whether options go together, and with the cluster: see options.h. */
 #include "core/cli/calendar.h"
 #include "core/cli/options.h"
-#include "core/util/units.h"
-
-#include "core/util/text.h"
+#include "core/driver/report/summary.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -11,7 +11,7 @@
 static int refuse(char **ret, char *sentence)
 {
     *ret = sentence;
-    return sentence != NULL ? -EINVAL : -ENOMEM;
+    return -EINVAL;
 }
 
 /* Options that contradict each other, in one layer or in several. */
@@ -45,7 +45,7 @@ int cau_options_check_sets(const struct cau_options *options, char **reterr_why)
         {options->resume_node != NULL, CAU_SET_RESUME, "resume_node"},
     };
 
-    for (size_t k = 0; k < sizeof all / sizeof all[0]; k++) {
+    for (size_t k = 0; k < ARRAY_SIZE(all); k++) {
         for (size_t i = 0; i < cau_option_count && all[k].wanted; i++) {
             if (options->given.has[i] && !(cau_option_table[i].sets & all[k].set)) {
                 return refuse(reterr_why, xasprintf("%s: does not go with %s",
@@ -54,6 +54,49 @@ int cau_options_check_sets(const struct cau_options *options, char **reterr_why)
         }
     }
     return check_contradictions(options, reterr_why);
+}
+
+static int select_failed(struct cau_options *options, const char *report, char **reterr_why)
+{
+    const char *dir = options->only_failed_of;
+    char **names = NULL;
+    uint32_t count = 0;
+    if (cau_report_failed(report, &names, &count) != 0) {
+        return refuse(reterr_why, xasprintf("only_failed_of: %s/report.json is no report", dir));
+    }
+    struct cau_value value = {.kind = CAU_VALUE_NAMES, .names = names, .count = count};
+    int rc = count > 0 ? cau_option_set(options, cau_option_find("nodes"), &value, reterr_why)
+                       : refuse(reterr_why, xasprintf("only_failed_of: no node failed in %s", dir));
+    cau_report_failed_free(names, count);
+    return rc;
+}
+
+int cau_options_resolve(struct cau_options *options, char **reterr_why)
+{
+    if (options->only_failed_of == NULL) {
+        return 0;
+    }
+    if (options->only_node_count > 0) {
+        return refuse(reterr_why, xstrdup("only_failed_of: does not go with nodes"));
+    }
+    size_t size = 0;
+    CAU_OWNED char *why = NULL, *path = xasprintf("%s/report.json", options->only_failed_of);
+    CAU_OWNED char *report = cau_read_file(path, &size, &why);
+    int rc = report != NULL ? select_failed(options, report, reterr_why)
+                            : refuse(reterr_why, xasprintf("only_failed_of: %s", why));
+    if (rc == 0) {
+        cau_replace(&options->only_failed_of, NULL);
+    }
+    return rc;
+}
+
+static int refuse_count(char **ret, const char *name, uint32_t least, uint32_t node_count,
+                        uint32_t value)
+{
+    return refuse(ret, xasprintf("%s: must be %" PRIu32 "..%" PRIu32 " with %" PRIu32
+                                 " node%s, is %" PRIu32,
+                                 name, least, least + node_count - 1, node_count,
+                                 node_count == 1 ? "" : "s", value));
 }
 
 int cau_options_fit(struct cau_options *options, uint32_t node_count, char **reterr_why)
@@ -67,10 +110,8 @@ int cau_options_fit(struct cau_options *options, uint32_t node_count, char **ret
         policy->max_lost_nodes = options->max_failed_nodes_given ? policy->max_failed_nodes : 1;
     }
     if (policy->max_failed_nodes >= node_count && policy->max_failed_nodes > 0) {
-        return refuse(reterr_why, xasprintf("max_failed_nodes: must be 0..%" PRIu32 " with %" PRIu32
-                                            " node%s, is %" PRIu32,
-                                            node_count - 1, node_count, node_count == 1 ? "" : "s",
-                                            policy->max_failed_nodes));
+        return refuse_count(reterr_why, "max_failed_nodes", 0, node_count,
+                            policy->max_failed_nodes);
     }
     if (policy->raise_level && !policy->os_rolling_upgrade) {
         return refuse(
@@ -78,16 +119,11 @@ int cau_options_fit(struct cau_options *options, uint32_t node_count, char **ret
             xasprintf("update_cluster_functional_level: goes with os_rolling_upgrade only"));
     }
     if (policy->canary >= node_count && policy->canary > 0) {
-        return refuse(reterr_why, xasprintf("canary: must be 0..%" PRIu32 " with %" PRIu32
-                                            " node%s, is %" PRIu32,
-                                            node_count - 1, node_count, node_count == 1 ? "" : "s",
-                                            policy->canary));
+        return refuse_count(reterr_why, "canary", 0, node_count, policy->canary);
     }
     if (policy->max_parallel_nodes > node_count) {
-        return refuse(reterr_why, xasprintf("max_parallel_nodes: must be 1..%" PRIu32
-                                            " with %" PRIu32 " node%s, is %" PRIu32,
-                                            node_count, node_count, node_count == 1 ? "" : "s",
-                                            policy->max_parallel_nodes));
+        return refuse_count(reterr_why, "max_parallel_nodes", 1, node_count,
+                            policy->max_parallel_nodes);
     }
     return check_contradictions(options, reterr_why);
 }
@@ -128,7 +164,7 @@ void cau_options_fit_limits(struct cau_options *options, cau_msec longest_ms)
         {"recover_limit", &options->policy.recover_limit_ms},
     };
 
-    for (size_t i = 0; i < sizeof limits / sizeof limits[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(limits); i++) {
         if (longest_ms > *limits[i].value && *limits[i].value == usual_ms(limits[i].name)) {
             *limits[i].value = cau_msec_min(longest_ms, cau_option_find(limits[i].name)->max);
         }
@@ -168,7 +204,7 @@ size_t cau_options_warnings(const struct cau_options *options, uint32_t plugin_c
     };
     size_t n = 0;
 
-    for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
         if (all[i].applies && n < size) {
             ret[n++] = all[i].said;
         }

@@ -5,18 +5,6 @@
 #include "core/driver/redact.h"
 #include "core/util/owned.h"
 
-#include <errno.h>
-
-static bool has_name(const struct cau_value *list, const char *name)
-{
-    for (size_t i = 0; i < list->count; i++) {
-        if (strcmp(list->names[i], name) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool has_table(const struct cau_value *list, const struct cau_table *table)
 {
     for (size_t i = 0; i < list->count; i++) {
@@ -34,14 +22,13 @@ void cau_note_dropped(const char *command, const char *name, const struct cau_va
     size_t count = 0;
     bool is_hook = strcmp(name, "gate") == 0 || strcmp(name, "notify") == 0;
     for (size_t i = 0; command != NULL && i < before->count; i++) {
-        const char *comma = count > 0 ? ", " : "";
-        if (before->kind == CAU_VALUE_NAMES && !has_name(after, before->names[i])) {
+        if (before->kind == CAU_VALUE_NAMES && !cau_value_has_name(after, before->names[i])) {
             CAU_OWNED char *shown = is_hook ? cau_redact_hook(before->names[i]) : NULL;
-            cau_text_printf(&dropped, "%s\"%s\"", comma, is_hook ? shown : before->names[i]);
+            cau_text_item(&dropped, ", ", "\"%s\"", is_hook ? shown : before->names[i]);
             count++;
         } else if (before->kind == CAU_VALUE_TABLES && before->tables[i].count > 0 &&
                    !has_table(after, &before->tables[i])) {
-            cau_text_printf(&dropped, "%stable %zu", comma, i + 1); /* its values may be secret */
+            cau_text_item(&dropped, ", ", "table %zu", i + 1); /* its values may be secret */
             count++;
         }
     }
@@ -84,9 +71,7 @@ int cau_option_set_flag(const char *command, struct cau_options *options,
         return cau_option_set_text(options, option, text, reterr_why);
     }
     CAU_AT_END(cau_options_done) struct cau_options before = {0};
-    if (cau_options_copy(&before, options) != 0) {
-        return -ENOMEM;
-    }
+    cau_options_copy(&before, options);
     int rc = cau_option_set_text(options, option, text, reterr_why);
     if (rc == 0 && is_list(option)) {
         note_list(command, option, &before, options, "an earlier flag");
@@ -108,8 +93,7 @@ void cau_options_note_warnings(const char *command, const struct cau_options *op
                                uint32_t plugin_count)
 {
     const char *warnings[16];
-    size_t count =
-        cau_options_warnings(options, plugin_count, warnings, sizeof warnings / sizeof *warnings);
+    size_t count = cau_options_warnings(options, plugin_count, warnings, ARRAY_SIZE(warnings));
     for (size_t i = 0; command != NULL && i < count; i++) {
         cau_say(command, "note: %s", warnings[i]);
     }

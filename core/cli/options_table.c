@@ -1,4 +1,4 @@
-/* The rows of the option table; see options.h.
+/* The rows of the option table, and finding one by its name; see options.h.
  *
  * The order is that of help and man page: CAU's options as its page lists them, then ours. Words in
  * `explain` are shown to people and are the only description of an option in the project. */
@@ -6,6 +6,10 @@
 
 #include "core/cli/calendar.h"
 #include "core/cli/hooks.h"
+#include "core/util/text.h"
+
+#include <ctype.h>
+#include <strings.h>
 
 #define LIMIT_MAX (INT64_C(3650) * 86400 * 1000) /* milliseconds */
 #define TEXT_MAX  4096
@@ -54,7 +58,131 @@ const struct cau_option cau_option_table[] = {
 #include "core/cli/options_own.def"
 };
 
-const size_t cau_option_count = sizeof cau_option_table / sizeof cau_option_table[0];
+const size_t cau_option_count = ARRAY_SIZE(cau_option_table);
 
-_Static_assert(sizeof cau_option_table / sizeof cau_option_table[0] <= CAU_OPTIONS_MAX,
-               "raise CAU_OPTIONS_MAX");
+_Static_assert(ARRAY_SIZE(cau_option_table) <= CAU_OPTIONS_MAX, "raise CAU_OPTIONS_MAX");
+
+/* ---- names ---- */
+
+#define LETTERS_MAX 64u
+#define FAR         3u
+
+static size_t least(size_t a, size_t b)
+{
+    return a < b ? a : b;
+}
+
+static int plain(char letter)
+{
+    return letter == '-' ? '_' : tolower((unsigned char)letter);
+}
+
+/* How many letters must be put in, left out or changed to make one of the other. */
+static size_t distance(const char *name, const char *other)
+{
+    size_t row[LETTERS_MAX + 1], size = strlen(other);
+    if (size > LETTERS_MAX) {
+        return FAR;
+    }
+    for (size_t k = 0; k <= size; k++) {
+        row[k] = k;
+    }
+    for (size_t i = 0; name[i] != '\0'; i++) {
+        size_t before = row[0];
+        row[0] = i + 1;
+        for (size_t k = 0; k < size; k++) {
+            size_t changed = before + (plain(name[i]) != plain(other[k]));
+            before = row[k + 1];
+            row[k + 1] = least(changed, least(row[k], before) + 1);
+        }
+    }
+    return row[size];
+}
+
+size_t cau_likeness(const char *name, const char *other)
+{
+    return strlen(name) > FAR ? FAR - least(FAR, distance(name, other)) : 0;
+}
+
+static const struct cau_option *nearest(const char *name)
+{
+    const struct cau_option *ret = NULL;
+    for (size_t i = 0, best = 0; i < cau_option_count; i++) {
+        size_t likeness = cau_likeness(name, cau_option_table[i].name);
+        if (likeness > best) {
+            best = likeness;
+            ret = &cau_option_table[i];
+        }
+    }
+    return ret;
+}
+
+const char *cau_option_flag(const struct cau_option *option, char buf[CAU_OPTION_FLAG_MAX])
+{
+    snprintf(buf, CAU_OPTION_FLAG_MAX, "--%s", option->name);
+    for (char *p = buf; *p; p++) {
+        *p = *p == '_' ? '-' : *p;
+    }
+    return buf;
+}
+
+char *cau_option_unknown(const char *what, const char *name)
+{
+    char flag[CAU_OPTION_FLAG_MAX];
+    const char *bare = name + strspn(name, "-");
+    const struct cau_option *meant = cau_option_find_any(bare);
+    if (meant == NULL && (meant = nearest(bare)) == NULL) {
+        return xstrdup(what);
+    }
+    return xasprintf("%s; did you mean %s?", what,
+                     bare > name ? cau_option_flag(meant, flag) : meant->name);
+}
+
+const struct cau_option *cau_option_find(const char *name)
+{
+    for (size_t i = 0; i < cau_option_count; i++) {
+        if (strcmp(cau_option_table[i].name, name) == 0) {
+            return &cau_option_table[i];
+        }
+    }
+    return NULL;
+}
+
+/* Equal but for case and for the kind of dash. */
+static bool same_name(const char *a, const char *b)
+{
+    while (*a != '\0' && plain(*a) == plain(*b)) {
+        a++;
+        b++;
+    }
+    return *a == *b;
+}
+
+const struct cau_option *cau_option_find_any(const char *name)
+{
+    for (size_t i = 0; i < cau_option_count; i++) {
+        const struct cau_option *option = &cau_option_table[i];
+
+        if (same_name(option->name, name) || (option->cau && same_name(option->cau, name))) {
+            return option;
+        }
+    }
+    return NULL;
+}
+
+void cau_fit_case(char *name, const char *const *known, uint32_t count)
+{
+    const char *match = NULL;
+    for (uint32_t i = 0; i < count; i++) {
+        if (strcasecmp(known[i], name) != 0) {
+            continue;
+        }
+        if (match != NULL && strcmp(match, known[i]) != 0) {
+            return;
+        }
+        match = known[i];
+    }
+    if (match != NULL) {
+        memmove(name, match, strlen(match) + 1);
+    }
+}

@@ -1,5 +1,7 @@
 #include "core/cli/pace.h"
 
+#include "core/util/clock.h"
+
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,10 +11,8 @@
 
 static int64_t real_now(void *ctx)
 {
-    struct timespec now;
     (void)ctx;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
+    return clock_monotonic_ns();
 }
 
 static void real_sleep(void *ctx, int64_t ns)

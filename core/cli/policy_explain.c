@@ -3,11 +3,11 @@
 #include "core/cli/help.h"
 #include "core/cli/options.h"
 #include "core/driver/exit.h"
+#include "core/util/owned.h"
 #include "core/util/units.h"
 
 #include <ctype.h>
 #include <inttypes.h>
-#include <string.h>
 
 /* The option's value in a synopsis; NULL for a switch, which has none. */
 static const char *const metavars[] = {
@@ -21,18 +21,6 @@ static const char *const metavars[] = {
 static const char *metavar_of(const struct cau_option *option)
 {
     return option->check ? "RULE..." : metavars[option->type];
-}
-
-#define FLAG_MAX 64
-
-/* "--max-failed-nodes" */
-static const char *flag_of(const struct cau_option *option, char buf[FLAG_MAX])
-{
-    snprintf(buf, FLAG_MAX, "--%s", option->name);
-    for (char *p = buf; *p; p++) {
-        *p = *p == '_' ? '-' : *p;
-    }
-    return buf;
 }
 
 static const char *said_default(const struct cau_option *option)
@@ -97,7 +85,7 @@ static const char *set_words(const struct cau_option *option)
         {CAU_SET_RESUME, "--resume-node"},
     };
 
-    for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
         if (all[i].sets == option->sets) {
             return all[i].words;
         }
@@ -173,8 +161,6 @@ static const struct {
     {"Recovery after a dead run", {"force_recovery", "clear_corrupt_reports"}},
 };
 
-#define TOPICS (sizeof topics / sizeof topics[0])
-
 /* The length of the first clause: a colon, semicolon or stop ends it if a blank follows. */
 static size_t gist_of(const char *text)
 {
@@ -188,14 +174,14 @@ static size_t gist_of(const char *text)
 /* The gist of it in a row like a flag's. */
 static void print_short(FILE *file, const struct cau_option *option)
 {
-    char flag[FLAG_MAX], what[512];
+    char flag[CAU_OPTION_FLAG_MAX], what[512];
     const char *text = option->explain, *value = metavar_of(option);
     size_t size = gist_of(text);
     bool plain = !value || strcmp(said_default(option), "none") == 0;
 
     snprintf(what, sizeof what, plain ? "%c%.*s" : "%c%.*s [%s]", tolower((unsigned char)*text),
              (int)size - 1, text + 1, said_default(option));
-    cau_flags_row(file, flag_of(option, flag), value, what);
+    cau_flags_row(file, cau_option_flag(option, flag), value, what);
 }
 
 /* The topics from `first` to before `end`, of these sets, without the option `omit` (or NULL). */
@@ -228,14 +214,14 @@ void cau_options_help(FILE *file, unsigned sets, const struct cau_option *omit)
 
 void cau_options_help_more(FILE *file, unsigned sets)
 {
-    print_topics(file, 1, TOPICS, sets, NULL);
+    print_topics(file, 1, ARRAY_SIZE(topics), sets, NULL);
     fprintf(file, "\nOne option in detail: `caucus policy explain NAME`; all of them: "
                   "`caucus help options`.\n");
 }
 
 void cau_help_options(FILE *file)
 {
-    char flag[FLAG_MAX];
+    char flag[CAU_OPTION_FLAG_MAX];
 
     fprintf(
         file,
@@ -246,13 +232,13 @@ void cau_help_options(FILE *file)
         "last value, with a note. MINUTES is a number of minutes or a duration: 90s, 1h30m,\n"
         "\"30 min\", 01:30:00 or PT30M. Names of nodes, sites and services may differ in case.\n"
         "PowerShell's spellings work too: -MaxFailedNodes:1, '-RequireAllNodesOnline:$true'.\n");
-    for (size_t t = 0; t < TOPICS; t++) {
+    for (size_t t = 0; t < ARRAY_SIZE(topics); t++) {
         fprintf(file, "\n%s:\n", topics[t].title);
         for (const char *const *name = topics[t].names; *name; name++) {
             const struct cau_option *option = cau_option_find(*name);
             const char *value = metavar_of(option);
 
-            fprintf(file, "  %s%s%s [%s]\n      ", flag_of(option, flag), value ? " " : "",
+            fprintf(file, "  %s%s%s [%s]\n      ", cau_option_flag(option, flag), value ? " " : "",
                     value ? value : "", said_default(option));
             cau_wrap(file, option->explain, 6, 6);
         }
@@ -279,7 +265,7 @@ static const struct {
 
 const char *cau_help_exit_meaning(int code)
 {
-    for (size_t i = 0; i < sizeof exits / sizeof exits[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(exits); i++) {
         if (exits[i].code == code) {
             return exits[i].meaning;
         }
@@ -289,15 +275,13 @@ const char *cau_help_exit_meaning(int code)
 
 void cau_help_exit_codes(FILE *file)
 {
-    char text[512] = "Exit codes:";
-    size_t size = strlen(text);
-
-    for (size_t i = 0; i < sizeof exits / sizeof exits[0]; i++) {
-        size += (size_t)snprintf(text + size, sizeof text - size, "%s %d %s", i > 0 ? "," : "",
-                                 exits[i].code, exits[i].meaning);
+    CAU_TEXT(text);
+    cau_text_say(&text, "Exit codes:");
+    for (size_t i = 0; i < ARRAY_SIZE(exits); i++) {
+        cau_text_printf(&text, " %d %s%s", exits[i].code, exits[i].meaning,
+                        i + 1 < ARRAY_SIZE(exits) ? "," : ".");
     }
-    snprintf(text + size, sizeof text - size, ".");
-    cau_wrap(file, text, 0, 0);
+    cau_wrap(file, text.data, 0, 0);
 }
 
 /* Text for a man page: a dash is a minus, a line never begins with a control character. */
@@ -316,14 +300,14 @@ static void print_roff(FILE *file, const char *text)
 
 void cau_options_man(FILE *file)
 {
-    char flag[FLAG_MAX];
+    char flag[CAU_OPTION_FLAG_MAX];
 
     fprintf(file, ".SH OPTIONS\n");
     for (size_t i = 0; i < cau_option_count; i++) {
         const struct cau_option *option = &cau_option_table[i];
 
         fprintf(file, ".TP\n\\fB");
-        print_roff(file, flag_of(option, flag));
+        print_roff(file, cau_option_flag(option, flag));
         fprintf(file, "\\fR");
         if (metavar_of(option)) {
             fprintf(file, " \\fI%s\\fR", metavar_of(option));

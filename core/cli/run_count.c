@@ -1,12 +1,12 @@
 #include "core/cli/run_count.h"
 
+#include "core/util/clock.h"
+
 #include <inttypes.h>
 #include <stdbool.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #define EVERY_MS 200
@@ -25,15 +25,9 @@ void cau_run_count_begin(void)
 
 void cau_run_count_add(void)
 {
-    struct timespec now;
     runs++;
-    if (!shown) {
-        return;
-    }
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    int64_t ms = (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-    if (ms - last_ms >= EVERY_MS) {
-        last_ms = ms;
+    if (shown && clock_monotonic_ms() - last_ms >= EVERY_MS) {
+        last_ms = clock_monotonic_ms();
         dprintf(STDERR_FILENO, "\r%" PRIu64 " runs simulated\033[K", runs);
     }
 }

@@ -1,10 +1,9 @@
 /* See runs_home.h. */
 #include "core/cli/runs_home.h"
 
-#include "core/util/text.h"
+#include "core/util/alloc.h"
 
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 char *cau_runs_home(void)

@@ -5,11 +5,8 @@
 #include "core/cli/tell.h"
 #include "core/util/owned.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #define GAP        2u  /* columns between two things */
 #define NAME_LEAST 10u /* names keep so many, or a third of a wide line */
@@ -22,7 +19,7 @@ int cau_screen_init(struct cau_screen *screen, const struct cau_names *names,
     *screen = (struct cau_screen){
         .names = names, .label = "", .max_failed_nodes = plan->policy.max_failed_nodes};
     screen->nodes = xcalloc(names->node_count, sizeof *screen->nodes);
-    return screen->nodes != NULL ? 0 : -ENOMEM;
+    return 0;
 }
 
 void cau_screen_done(struct cau_screen *screen)
@@ -59,8 +56,14 @@ void cau_screen_note(struct cau_screen_quorum *quorum, const struct cau_view *vi
 
 struct line {
     struct cau_text *text;
-    uint32_t left; /* columns */
+    uint32_t width, left; /* columns */
+    size_t begin;         /* in the text */
 };
+
+static struct line line_in(struct cau_text *text, uint32_t width)
+{
+    return (struct line){text, width, width, text->size};
+}
 
 static void pad(struct line *line, uint32_t columns)
 {
@@ -86,14 +89,15 @@ static void write_elapsed(cau_msec elapsed, char buf[32])
     snprintf(buf, 32, "%" PRId64 ":%02d:%02d", s / 3600, (int)(s / 60 % 60), (int)(s % 60));
 }
 
-/* The line ends without the blanks that filled it up. */
-static void end(struct line *line, size_t begin)
+/* The line ends without the blanks that filled it up, and the next one starts. */
+static void end(struct line *line)
 {
     struct cau_text *text = line->text;
-    while (text->size > begin && text->data[text->size - 1] == ' ') {
+    while (text->size > line->begin && text->data[text->size - 1] == ' ') {
         text->data[--text->size] = '\0';
     }
     cau_text_say(text, "\n");
+    *line = line_in(text, line->width);
 }
 
 /* ---- the head ------------------------------------------------------------------------------- */
@@ -132,8 +136,7 @@ static void say_quorum(const struct cau_screen *screen, struct cau_text *ret)
 static uint32_t put_parts(struct cau_text (*parts)[PARTS], uint32_t width, uint32_t height,
                           struct cau_text *ret)
 {
-    struct line line = {ret, width};
-    size_t begin = ret->size;
+    struct line line = line_in(ret, width);
     uint32_t lines = 0;
     for (uint32_t i = 0; i < PARTS && lines < height; i++) {
         const char *part = (*parts)[i].data;
@@ -142,9 +145,7 @@ static uint32_t put_parts(struct cau_text (*parts)[PARTS], uint32_t width, uint3
             continue;
         }
         if (line.left < width && columns + GAP > line.left) {
-            end(&line, begin);
-            line.left = width;
-            begin = ret->size;
+            end(&line);
             if (++lines == height) {
                 break;
             }
@@ -153,7 +154,7 @@ static uint32_t put_parts(struct cau_text (*parts)[PARTS], uint32_t width, uint3
         put(&line, part, columns, false);
     }
     if (line.left < width) {
-        end(&line, begin);
+        end(&line);
         lines++;
     }
     return lines;
@@ -314,13 +315,12 @@ static void put_why(struct line *line, const struct cau_status_node *node, const
         put(line, cau_columns(does) <= line->left ? does : "", line->left, false);
         return;
     }
-    char *cause = xstrndup(why, strcspn(why, ";"));
-    if (cause != NULL && cau_columns(why) > line->left) {
+    CAU_OWNED char *cause = xstrndup(why, strcspn(why, ";"));
+    if (cau_columns(why) > line->left) {
         bool word = cau_columns(cause) > line->left && line->left < WHY_LEAST && node->service == 0;
         why = word ? cau_word_reason(node->why) : cause;
     }
     put(line, why, line->left, false);
-    free(cause);
 }
 
 /* Returns whether its sentence was shown whole. */
@@ -328,8 +328,7 @@ static bool draw_node(const struct cau_screen *screen, uint32_t index, cau_msec 
                       const struct widths *w, struct cau_text *ret)
 {
     const struct cau_status_node *node = &screen->nodes[index];
-    struct line line = {ret, w->line};
-    size_t begin = ret->size;
+    struct line line = line_in(ret, w->line);
     const char *colour = screen->colour ? colour_of(node) : "";
     char text[32];
     put(&line, screen->names->nodes[index], w->name, true);
@@ -351,7 +350,7 @@ static bool draw_node(const struct cau_screen *screen, uint32_t index, cau_msec 
     explain(screen, node, now, &why);
     bool whole = cau_columns(why.data) <= line.left;
     put_why(&line, node, why.data);
-    end(&line, begin);
+    end(&line);
     return whole;
 }
 
@@ -365,41 +364,35 @@ static void draw_advice(const struct cau_screen *screen, uint32_t index, uint32_
     CAU_OWNED char *text =
         xasprintf("%s: %s", screen->names->nodes[index],
                   cau_sentence_node(screen->names, index, node->why, node->service, sentence));
-    struct line line = {ret, width};
-    size_t begin = ret->size;
+    struct line line = line_in(ret, width);
     for (char *rest = text, *word; (word = strsep(&rest, " ")) != NULL;) {
         if (line.left < width && cau_columns(word) > line.left) {
             if (--height == 0) {
                 break;
             }
-            end(&line, begin);
-            line.left = width;
-            begin = ret->size;
+            end(&line);
         }
         put(&line, word, cau_columns(word) + 1, false);
     }
-    end(&line, begin);
+    end(&line);
 }
 
 /* "and 52 more: 30 Succeeded, 22 Waiting" */
 static void draw_rest(const uint32_t *rest, uint32_t width, struct cau_text *ret)
 {
-    struct line line = {ret, width};
+    struct line line = line_in(ret, width);
     uint32_t count = 0;
     CAU_TEXT(text);
     for (uint32_t state = CAU_NODE_STATES; state-- > 0;) {
         if (rest[state] > 0) {
-            cau_text_printf(&text, "%s%" PRIu32 " %s", count > 0 ? ", " : "", rest[state],
-                            cau_word_node_state((uint8_t)state));
+            cau_text_item(&text, ", ", "%" PRIu32 " %s", rest[state],
+                          cau_word_node_state((uint8_t)state));
             count += rest[state];
         }
     }
     CAU_OWNED char *whole = xasprintf("and %" PRIu32 " more: %s", count, text.data);
-    if (whole != NULL) {
-        size_t begin = ret->size;
-        put(&line, whole, width, false);
-        end(&line, begin);
-    }
+    put(&line, whole, width, false);
+    end(&line);
 }
 
 void cau_screen_draw(const struct cau_screen *screen, cau_msec now, uint32_t width, uint32_t height,

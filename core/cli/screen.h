@@ -35,7 +35,7 @@ struct cau_screen {
     bool colour;      /* of states; the words say the same */
 };
 
-/* Returns 0 or -ENOMEM. The names must live as long as the screen. */
+/* Always returns 0. The names must live as long as the screen. */
 int cau_screen_init(struct cau_screen *screen, const struct cau_names *names,
                     const struct cau_plan *plan);
 void cau_screen_done(struct cau_screen *screen);

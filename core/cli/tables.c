@@ -1,27 +1,14 @@
 /* See tables.h. */
 #include "core/cli/tables.h"
 
-#include "core/util/owned.h"
+#include "core/util/strv.h"
 
 #include <errno.h>
-#include <stdlib.h>
-#include <string.h>
 
 int cau_table_add(struct cau_table *table, const char *name, const char *value)
 {
-    struct cau_pair *grown = xrealloc(table->pairs, (table->count + 1) * sizeof *grown);
-
-    if (!grown) {
-        return -ENOMEM;
-    }
-    table->pairs = grown;
-    grown[table->count] = (struct cau_pair){xstrdup(name), xstrdup(value)};
-    if (!grown[table->count].name || !grown[table->count].value) {
-        free(grown[table->count].name);
-        free(grown[table->count].value);
-        return -ENOMEM;
-    }
-    table->count++;
+    table->pairs = xreallocarray(table->pairs, table->count + 1, sizeof *table->pairs);
+    table->pairs[table->count++] = (struct cau_pair){xstrdup(name), xstrdup(value)};
     return 0;
 }
 
@@ -74,9 +61,10 @@ static const char *take_word(const char *text, const char *ends, char *out)
     return text + size;
 }
 
-static int read_pairs(struct cau_table *ret, const char *text, char *name, char *value,
-                      const char **reterr_why)
+static int read_pairs(struct cau_table *ret, const char *text, const char **reterr_why)
 {
+    CAU_OWNED char *name = xstrdup(text), *value = xstrdup(text); /* large enough for any part */
+
     for (text = skip_blanks(text); *text; text = skip_blanks(text)) {
         if (*text == ';') {
             text++;
@@ -99,35 +87,26 @@ static int read_pairs(struct cau_table *ret, const char *text, char *name, char 
                 text ? "needs a semicolon between two arguments" : "has an unclosed quote";
             return -EINVAL;
         }
-        if (cau_table_add(ret, name, value) < 0) {
-            return -ENOMEM;
-        }
+        cau_table_add(ret, name, value);
     }
     return 0;
 }
 
 int cau_table_read(struct cau_table *ret, const char *text, const char **reterr_why)
 {
-    size_t size = strlen(text) + 1;
-    CAU_OWNED char *copy = xstrdup(skip_blanks(text)), *name = xmalloc(size),
-                   *value = xmalloc(size);
-    int r = -ENOMEM;
+    CAU_OWNED char *copy = xstrdup(skip_blanks(text));
+    size_t length = strlen(copy);
 
     *ret = (struct cau_table){0};
     *reterr_why = NULL;
-    if (copy && name && value) {
-        char *begin = copy;
-        size_t length = strlen(copy);
-
-        while (length > 0 && strchr(" \t\r\n", copy[length - 1])) {
-            copy[--length] = '\0';
-        }
-        if (length >= 3 && strncmp(copy, "@{", 2) == 0 && copy[length - 1] == '}') {
-            copy[length - 1] = '\0';
-            begin += 2;
-        }
-        r = read_pairs(ret, begin, name, value, reterr_why);
+    while (length > 0 && strchr(" \t\r\n", copy[length - 1])) {
+        copy[--length] = '\0';
     }
+    bool braced = starts_with(copy, "@{") && ends_with(copy, "}");
+    if (braced) {
+        copy[length - 1] = '\0';
+    }
+    int r = read_pairs(ret, braced ? copy + 2 : copy, reterr_why);
     if (r < 0) {
         cau_table_done(ret);
     }
@@ -146,20 +125,15 @@ void cau_tables_free(struct cau_table *tables, size_t count)
 
 int cau_tables_copy(struct cau_table **ret, const struct cau_table *tables, size_t count)
 {
-    struct cau_table *copy = xcalloc(count ? count : 1, sizeof *copy);
-    int r = copy ? 0 : -ENOMEM;
+    struct cau_table *copy = xcalloc(count, sizeof *copy);
 
-    for (size_t i = 0; i < count && r == 0; i++) {
-        for (uint32_t j = 0; j < tables[i].count && r == 0; j++) {
-            r = cau_table_add(&copy[i], tables[i].pairs[j].name, tables[i].pairs[j].value);
+    for (size_t i = 0; i < count; i++) {
+        for (uint32_t j = 0; j < tables[i].count; j++) {
+            cau_table_add(&copy[i], tables[i].pairs[j].name, tables[i].pairs[j].value);
         }
     }
-    if (r < 0 && copy) {
-        cau_tables_free(copy, count);
-    } else {
-        *ret = copy;
-    }
-    return r;
+    *ret = copy;
+    return 0;
 }
 
 bool cau_tables_equal(const struct cau_table *a, size_t a_count, const struct cau_table *b,

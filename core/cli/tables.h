@@ -18,11 +18,11 @@ struct cau_table {
     uint32_t count;
 };
 
-/* Adds a pair at the end; texts are copied. Returns 0 or -ENOMEM. */
+/* Adds a pair at the end; texts are copied. Always returns 0. */
 int cau_table_add(struct cau_table *table, const char *name, const char *value);
 void cau_table_done(struct cau_table *table);
 
-/* Reads one table. Returns 0, -ENOMEM, or -EINVAL with a static sentence. */
+/* Reads one table. Returns 0, or -EINVAL with a static sentence. */
 int cau_table_read(struct cau_table *ret, const char *text, const char **reterr_why);
 
 /* Lists of tables. */

@@ -50,8 +50,7 @@ int cau_say_why(const char *command, char *why, int code)
 int cau_talk_end(int code)
 {
     if (fflush(stdout) != 0 || ferror(stdout)) {
-        cau_say("", "standard output: cannot write everything");
-        return CAU_EXIT_INTERNAL;
+        return cau_fail("", CAU_EXIT_INTERNAL, "standard output: cannot write everything");
     }
     return code;
 }

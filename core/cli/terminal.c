@@ -5,8 +5,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
@@ -81,11 +79,10 @@ static void go_back(const struct cau_terminal *terminal, struct cau_text *frame)
     }
 }
 
-static void send(struct cau_terminal *terminal, struct cau_text *frame, uint32_t lines)
+static void send(struct cau_terminal *terminal, const struct cau_text *frame, uint32_t lines)
 {
-    terminal->torn = frame->failed || !write_all(terminal->fd, frame->data, frame->size);
+    terminal->torn = !write_all(terminal->fd, frame->data, frame->size);
     terminal->lines = lines;
-    cau_text_done(frame);
 }
 
 void cau_terminal_show(struct cau_terminal *terminal, const char *text, size_t size)

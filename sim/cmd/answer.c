@@ -2,11 +2,9 @@
 #include "sim/cmd/answer.h"
 
 #include "analysis/markup.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
-#include "core/util/owned.h"
-#include "sim/cmd/out_dir.h"
+#include "core/util/strv.h"
 
+#include <inttypes.h>
 #include <math.h>
 
 #define LABEL_WIDTH 11
@@ -71,11 +69,11 @@ static void write_table(FILE *to, const struct vary_table *table)
 
 static void write_lines(FILE *to, const char *text, bool labelled)
 {
-    for (size_t size; *text != '\0'; text += size + (text[size] == '\n')) {
-        size = strcspn(text, "\n");
+    const char *line;
+    for (size_t size; next_line(&text, &line, &size);) {
         int width = labelled && size > LABEL_WIDTH ? LABEL_WIDTH : 0;
-        CAU_OWNED char *label = xasprintf("%.*s", width, text);
-        CAU_OWNED char *rest = xasprintf("%.*s", (int)size - width, text + width);
+        CAU_OWNED char *label = xasprintf("%.*s", width, line);
+        CAU_OWNED char *rest = xasprintf("%.*s", (int)size - width, line + width);
         for (char *quote = rest; (quote = strchr(quote, '`')) != NULL;) {
             *quote = '"';
         }
@@ -84,16 +82,14 @@ static void write_lines(FILE *to, const char *text, bool labelled)
     }
 }
 
-/* malloc'd; NULL without memory. */
+/* malloc'd */
 static char *make_page(const struct question *question, const struct answer_parts *parts)
 {
-    CAU_OWNED char *title = xasprintf("caucus %s: %s", question->command, parts->cluster);
+    CAU_OWNED char *title =
+        xasprintf("caucus %s: %s", question->command, question->scenario->cluster);
     char *page = NULL;
     size_t size = 0;
-    FILE *to = open_memstream(&page, &size);
-    if (to == NULL) {
-        return NULL;
-    }
+    FILE *to = xcheck(open_memstream(&page, &size));
     markup_begin_styled_page(to, title, style);
     markup_say(to, "<h1>%s</h1>\n", title);
     write_lines(to, parts->lead, false);
@@ -105,35 +101,45 @@ static char *make_page(const struct question *question, const struct answer_part
     fputs("</dl>\n", to);
     markup_end_page(to);
     fclose(to);
-    return page;
+    return xcheck(page);
+}
+
+void answer_begin_json(struct json_writer *json, const struct question *question,
+                       const struct sim_estimate_options *options)
+{
+    json_begin_object(json, NULL);
+    json_put_string(json, "Cluster", question->scenario->cluster);
+    if (options != NULL) {
+        json_put_uint(json, "Runs", options->runs);
+    }
+    json_put_raw(json, "Seed", "\"%" PRIu64 "\"", question->seed);
+    if (options != NULL) {
+        json_put_string(json, "Engine", options->engine);
+    }
 }
 
 int answer_print(const struct question *question, const struct answer_parts *parts)
 {
-    const char *command = question->command, *dir = question->out;
+    struct cau_text *json = parts->json->out;
     CAU_TEXT(text);
-    CAU_TEXT(json);
     cau_text_printf(&text, "%s%s", parts->lead, *parts->lead != '\0' ? "\n" : "");
     if (parts->table != NULL) {
         vary_table_append(&text, parts->table);
     }
     cau_text_say(&text, parts->details);
-    cau_text_printf(&json, "%s,\"Text\":", parts->json);
-    cau_text_quote(&json, text.data);
-    cau_text_say(&json, "}\n");
-    if (text.failed || json.failed) {
-        return cau_say_why(command, NULL, CAU_EXIT_INTERNAL);
-    }
-    fputs(question->json ? json.data : text.data, stdout);
-    if (dir == NULL) {
+    json_put_string(parts->json, "Text", text.data);
+    json_end(parts->json);
+    cau_text_say(json, "\n");
+    fputs(question->json ? json->data : text.data, stdout);
+    if (question->out == NULL) {
         return 0;
     }
     CAU_OWNED char *page = make_page(question, parts);
-    int code = out_dir_write(
-        command, dir, parts->table != NULL ? ANSWER_TABLE_FILE : ANSWER_FORECAST_FILE, json.data);
-    code = code == 0 ? out_dir_write(command, dir, "index.html", page) : code;
+    int code = question_write(
+        question, parts->table != NULL ? ANSWER_TABLE_FILE : ANSWER_FORECAST_FILE, json->data);
+    code = code == 0 ? question_write(question, "index.html", page) : code;
     if (code == 0 && !question->json) {
-        printf("Page       %s/index.html\n", dir);
+        printf("Page       %s/index.html\n", question->out);
     }
     return code;
 }

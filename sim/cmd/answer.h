@@ -9,12 +9,15 @@
 #define ANSWER_FORECAST_FILE "forecast.json"
 
 struct answer_parts {
-    const char *cluster;
     const char *lead;               /* lines that come first, or "" */
     const struct vary_table *table; /* or NULL */
     const char *details;            /* lines, each behind a label or an indent of 11 columns */
-    const char *json;               /* an object up to its last key, which is "Text" */
+    struct json_writer *json;       /* an open object, which gets the last member, "Text" */
 };
+
+/* Opens the object with its first members. `options` is NULL if runs were not sampled. */
+void answer_begin_json(struct json_writer *json, const struct question *question,
+                       const struct sim_estimate_options *options);
 
 /* Returns 0, or an exit code after a message. */
 int answer_print(const struct question *question, const struct answer_parts *parts);

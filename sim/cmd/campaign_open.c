@@ -1,19 +1,10 @@
 #include "sim/cmd/campaign_open.h"
 
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
-
 #include <inttypes.h>
 
-int campaign_wrong(const char *word, const char *what)
+int campaign_fail(char *why)
 {
-    cau_say("campaign", "%s: %s", word, what);
-    return CAU_EXIT_USAGE;
-}
-
-int campaign_say_why(char *why, int code)
-{
-    return cau_say_why("campaign", why, why == NULL ? CAU_EXIT_INTERNAL : code);
+    return cau_say_why("campaign", why, CAU_EXIT_INPUT);
 }
 
 void campaign_close(struct open_campaign *c)
@@ -26,8 +17,8 @@ void campaign_close(struct open_campaign *c)
 int campaign_check_cell(const struct open_campaign *c, uint32_t cell)
 {
     if (cell >= c->design.cells) {
-        cau_say("campaign", "CELL: must be 0..%" PRIu32 ", is %" PRIu32, c->design.cells - 1, cell);
-        return CAU_EXIT_USAGE;
+        return cau_usage_error("campaign", "CELL: must be 0..%" PRIu32 ", is %" PRIu32,
+                               c->design.cells - 1, cell);
     }
     return 0;
 }
@@ -37,7 +28,7 @@ int campaign_open_plan(struct open_campaign *c, const char *path)
     char *why = NULL;
     *c = (struct open_campaign){.campaign = folder_campaign(path, &why)};
     bool good = c->campaign != NULL && design_init(&c->design, c->campaign, &why) == 0;
-    return good ? 0 : campaign_say_why(why, CAU_EXIT_INPUT);
+    return good ? 0 : campaign_fail(why);
 }
 
 int campaign_open(struct open_campaign *c, const char *path)
@@ -45,7 +36,7 @@ int campaign_open(struct open_campaign *c, const char *path)
     char *why = NULL;
     int code = campaign_open_plan(c, path);
     if (code == 0 && (c->store = folder_store(path, &why)) == NULL) {
-        code = campaign_say_why(why, CAU_EXIT_INPUT);
+        code = campaign_fail(why);
     }
     return code;
 }

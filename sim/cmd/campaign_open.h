@@ -2,6 +2,7 @@
 #ifndef CAMPAIGN_OPEN_H
 #define CAMPAIGN_OPEN_H
 
+#include "core/cli/command.h"
 #include "sim/study/campaign/folder.h"
 
 struct open_campaign {
@@ -17,10 +18,8 @@ int campaign_open_plan(struct open_campaign *c, const char *path); /* without it
 int campaign_check_cell(const struct open_campaign *c, uint32_t cell);
 void campaign_close(struct open_campaign *c);
 
-/* A sentence about the command line, or about what went wrong (malloc'd, freed; NULL: no memory);
- * each returns the exit code. */
-int campaign_wrong(const char *word, const char *what);
-int campaign_say_why(char *why, int code);
+/* Prints and frees a message about a bad plan or directory, and returns the exit code. */
+int campaign_fail(char *why);
 
 /* Are the rows of `path` this version's? Some are made again, before others are added to them. 0,
  * or an exit code after a sentence. */

@@ -1,7 +1,4 @@
 /* Single rows of a campaign: their scenario, and the whole of their run. */
-#include "core/cli/flags.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "core/util/units.h"
@@ -9,7 +6,6 @@
 #include "sim/cmd/commands.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <unistd.h>
 
 /* Opens the plan and writes out a cell's scenario (malloc'd); campaign_close is due in any case. */
@@ -23,7 +19,7 @@ static int open_cell(struct open_campaign *c, const char *dir, uint32_t cell, ch
     struct scenario *scenario = design_scenario(&c->design, cell, &why);
     *ret_text = scenario == NULL ? NULL : scenario_write(scenario);
     scenario_free(scenario);
-    return *ret_text == NULL ? campaign_say_why(why, CAU_EXIT_INPUT) : 0;
+    return *ret_text == NULL ? campaign_fail(why) : 0;
 }
 
 /* With the `caucus simulate` command that reproduces its runs. */
@@ -59,14 +55,13 @@ static int repeat(const char *dir, uint32_t cell, uint64_t run, const char *out,
         return code;
     }
     if (run >= c.campaign->runs) {
-        cau_say("campaign", "RUN: must be 0..%" PRIu32 ", is %" PRIu64, c.campaign->runs - 1, run);
-        return CAU_EXIT_USAGE;
+        return cau_usage_error("campaign", "RUN: must be 0..%" PRIu32 ", is %" PRIu64,
+                               c.campaign->runs - 1, run);
     }
     CAU_OWNED char *path = xasprintf("%s/.cell-%" PRIu32 ".json", dir, cell);
     int rc = cau_file_replace(path, 0644, scenario, strlen(scenario));
     if (rc != 0) {
-        cau_say("campaign", "%s: %s", path, strerror(-rc));
-        return CAU_EXIT_INPUT;
+        return cau_fail("campaign", CAU_EXIT_INPUT, "%s: %s", path, strerror(-rc));
     }
     CAU_OWNED char *seed = xasprintf("%" PRIu64, c.campaign->seed);
     CAU_OWNED char *number = xasprintf("%" PRIu64, design_weather(&c.design, cell, run));
@@ -76,7 +71,7 @@ static int repeat(const char *dir, uint32_t cell, uint64_t run, const char *out,
         char *argv[14];
     } command = {{"simulate", path, "--engine", campaign_engine(c.campaign), "--seed", seed,
                   "--run", number, "--out", out, "--decider", decider, force ? "--force" : NULL}};
-    code = sim_cmd_simulate(force ? 13 : 12, command.argv);
+    code = sim_cmd_simulate(command.argv);
     unlink(path);
     return code;
 }
@@ -88,7 +83,7 @@ int campaign_cmd_cell(char **words)
     uint64_t cell = 0;
     return cau_whole_read(words[1], 0, UINT32_MAX, &cell)
                ? print_cell(words[0], (uint32_t)cell)
-               : campaign_wrong("CELL", "must be a whole number");
+               : cau_usage_error("campaign", "CELL: must be a whole number");
 }
 
 struct repeat {
@@ -102,17 +97,17 @@ int campaign_cmd_repeat(char **words)
         {"--out", "RUNDIR", "the run directory", CAU_FLAG_TEXT, CAU_FLAG_AT(repeat, out)},
         {"--force", NULL, "replace it", CAU_FLAG_TRUTH, CAU_FLAG_AT(repeat, force)},
     };
-    static const struct cau_flags flags = {.command = "campaign", .list = list, .count = 2};
+    static const struct cau_command command = {.name = "campaign", CAU_FLAGS(list)};
     struct repeat to = {0};
     uint64_t place[2] = {0, 0};
     if (!cau_whole_read(words[1], 0, UINT32_MAX, &place[0]) ||
         !cau_whole_read(words[2], 0, CAMPAIGN_RUNS_MAX, &place[1])) {
-        return campaign_wrong("CELL RUN", "must be two whole numbers");
+        return cau_usage_error("campaign", "CELL RUN: must be two whole numbers");
     }
-    int code = cau_flags_read(&flags, &to, words + 3);
+    int code = cau_flags_read(&command, &to, words + 3);
     if (code != 0) {
         return code;
     }
-    return to.out == NULL ? campaign_wrong("--out", "a directory must be given")
+    return to.out == NULL ? cau_usage_error("campaign", "--out: a directory must be given")
                           : repeat(words[0], (uint32_t)place[0], place[1], to.out, to.force);
 }

@@ -1,16 +1,11 @@
 /* `caucus campaign verify`: makes runs again, in processes of their own as they were made, and
  * holds them to their rows; and results.csv to all of them. */
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
 #include "core/util/owned.h"
 #include "core/util/units.h"
 #include "sim/cmd/campaign_open.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #define SAMPLE 32u /* rows that are made again before others are added */
 
@@ -111,7 +106,7 @@ static int finish(struct check *check, const char *dir)
     char *why = NULL;
     int rc = check->one ? 0 : folder_check_results(dir, &check->c->design, check->c->store, &why);
     if (rc < 0) {
-        return campaign_say_why(why, CAU_EXIT_INPUT);
+        return campaign_fail(why);
     }
     if (rc > 0) {
         printf("%s/results.csv differs from results.db\n", dir);
@@ -131,7 +126,7 @@ static int finish(struct check *check, const char *dir)
 
 static int verify(const char *dir, const uint64_t *place)
 {
-    struct open_campaign c;
+    CAU_AT_END(campaign_close) struct open_campaign c = {0};
     char *why = NULL;
     int code = campaign_open(&c, dir);
     struct check check = {.c = &c, .end = c.design.cells, .step = 1, .one = place != NULL};
@@ -141,12 +136,10 @@ static int verify(const char *dir, const uint64_t *place)
         check.run = place[1];
         code = campaign_check_cell(&c, check.cell);
     }
-    if (code == 0) {
-        int rc = make_again(&check, &why);
-        code = rc < 0 ? campaign_say_why(why, CAU_EXIT_INPUT) : finish(&check, dir);
+    if (code != 0) {
+        return code;
     }
-    campaign_close(&c);
-    return code;
+    return make_again(&check, &why) < 0 ? campaign_fail(why) : finish(&check, dir);
 }
 
 /* ---- before others are added ---- */
@@ -156,7 +149,7 @@ int campaign_check_sample(struct open_campaign *c, const char *path)
     struct check check = {
         .c = c, .end = c->design.cells, .step = c->design.cells / SAMPLE + 1, .quiet = true};
     char *why = NULL;
-    int code = make_again(&check, &why) < 0 ? campaign_say_why(why, CAU_EXIT_INPUT) : 0;
+    int code = make_again(&check, &why) < 0 ? campaign_fail(why) : 0;
     if (code == 0 && check.differing > 0) {
         cau_say("campaign", "%s: %s; continue with that version, or use a new directory", path,
                 check.first);
@@ -175,7 +168,7 @@ int campaign_cmd_verify(char **words)
     return words[2] != NULL && cau_whole_read(words[1], 0, UINT32_MAX - 1, &place[0]) &&
                    cau_whole_read(words[2], 0, CAMPAIGN_RUNS_MAX, &place[1])
                ? verify(words[0], place)
-               : campaign_wrong("CELL RUN",
-                                "must be two whole numbers, a cell and the run's number "
-                                "in it");
+               : cau_usage_error("campaign",
+                                 "CELL RUN: must be two whole numbers, a cell and the run's number "
+                                 "in it");
 }

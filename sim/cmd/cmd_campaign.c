@@ -1,9 +1,5 @@
 /* caucus campaign: many runs of many cells, and what is needed to trust the table of them. */
-#include "core/cli/flags.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
-#include "core/util/alloc.h"
-#include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "scenarios/format/schema.h"
 #include "sim/cmd/campaign_open.h"
 #include "sim/cmd/commands.h"
@@ -14,9 +10,6 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 /* Reads a plan and checks all its cells; campaign_close is due in any case. */
@@ -26,7 +19,7 @@ static int open_plan(struct open_campaign *c, const char *plan)
     c->campaign = campaign_read_file(plan, &why);
     bool good = c->campaign != NULL && design_init(&c->design, c->campaign, &why) == 0 &&
                 design_check(&c->design, &why) == 0;
-    return good ? 0 : campaign_say_why(why, CAU_EXIT_INPUT);
+    return good ? 0 : campaign_fail(why);
 }
 
 /* ---- the work ---- */
@@ -61,7 +54,7 @@ static int finish(struct open_campaign *c, const char *dir, const struct work_en
         return CAU_EXIT_INTERNAL;
     }
     if (whole && folder_results(dir, &c->design, c->store, &why) != 0) {
-        return campaign_say_why(why, CAU_EXIT_INPUT);
+        return campaign_fail(why);
     }
     printf("%" PRIu64 " runs of %" PRIu32 " cell%s are in %s, %" PRIu64 " of them new\n", end->in,
            c->design.cells, c->design.cells == 1 ? "" : "s", dir, end->made);
@@ -95,7 +88,7 @@ static int work_on(struct open_campaign *c, const struct request *request)
         dprintf(STDERR_FILENO, "\r\033[K");
     }
     if (rc < 0) {
-        return campaign_say_why(why, CAU_EXIT_INPUT);
+        return campaign_fail(why);
     }
     if (rc > 0) {
         cau_say("campaign", "interrupted after %" PRIu64 " runs; repeat the command to resume",
@@ -116,12 +109,16 @@ static int open_out(struct open_campaign *c, const struct request *request)
     CAU_OWNED char *is = store_word(c->store, "shard");
     CAU_OWNED char *word =
         xasprintf("%" PRIu32 "/%" PRIu32, request->parts.shard, request->parts.shards);
-    if (is == NULL || (*is == '\0' && store_set(c->store, "shard", word, &why) != 0)) {
-        return campaign_say_why(why, CAU_EXIT_INPUT);
+    if (is == NULL) {
+        return cau_fail("campaign", CAU_EXIT_INTERNAL, "%s/" FOLDER_DB ": cannot be read",
+                        request->out);
+    }
+    if (*is == '\0' && store_set(c->store, "shard", word, &why) != 0) {
+        return campaign_fail(why);
     }
     if (*is != '\0' && strcmp(is, word) != 0) {
-        cau_say("campaign", "%s: holds part %s of this campaign, not %s", request->out, is, word);
-        return CAU_EXIT_INPUT;
+        return cau_fail("campaign", CAU_EXIT_INPUT, "%s: holds part %s of this campaign, not %s",
+                        request->out, is, word);
     }
     return campaign_check_sample(c, request->out);
 }
@@ -133,8 +130,7 @@ static int schedule(const struct request *request)
 {
     CAU_OWNED char *out = realpath(request->out, NULL);
     if (out == NULL) {
-        cau_say("campaign", "%s: %s", request->out, strerror(errno));
-        return CAU_EXIT_INPUT;
+        return cau_fail("campaign", CAU_EXIT_INPUT, "%s: %s", request->out, strerror(errno));
     }
     CAU_OWNED char *plan = xasprintf("%s/plan.json", out);
     const char *const arguments[] = {"campaign", plan, NULL};
@@ -152,7 +148,7 @@ static int run(const struct request *request)
     int code = open_plan(&plan, request->plan);
     code = code == 0 ? sim_parts_check_scheduler(&request->parts) : code;
     if (code == 0 && folder_make(request->out, plan.campaign, &why) != 0) {
-        code = campaign_say_why(why, CAU_EXIT_INPUT);
+        code = campaign_fail(why);
     }
     campaign_close(&plan);
     code = code == 0 ? open_out(&c, request) : code;
@@ -220,48 +216,43 @@ static int merge_part(struct open_campaign *c, const struct request *request, co
     struct open_campaign part = {0};
     char *why = NULL;
     if (access(db, R_OK) != 0) {
-        cau_say("campaign", "%s: %s", db, strerror(errno));
-        return CAU_EXIT_INPUT;
+        return cau_fail("campaign", CAU_EXIT_INPUT, "%s: %s", db, strerror(errno));
     }
     int code = campaign_open(&part, dir);
     code = code == 0 ? campaign_check_sample(&part, dir) : code;
     if (code == 0 && folder_make(request->out, part.campaign, &why) != 0) {
-        code = campaign_say_why(why, CAU_EXIT_INPUT);
+        code = campaign_fail(why);
     }
     campaign_close(&part); /* a store is locked while it is open */
     code = code == 0 && c->store == NULL ? open_out(c, request) : code;
     if (code == 0 && store_merge(c->store, db, &why) != 0) {
-        code = campaign_say_why(why, CAU_EXIT_INPUT);
+        code = campaign_fail(why);
     }
     return code;
 }
 
 static int merge(const char *dir, char **parts)
 {
-    struct open_campaign c = {0};
+    CAU_AT_END(campaign_close) struct open_campaign c = {0};
     struct request request = {.out = dir, .parts = SIM_PARTS_INIT("campaign"), .jobs = 1};
-    int code = 0;
-    for (; code == 0 && *parts != NULL; parts++) {
-        code = merge_part(&c, &request, *parts);
-    }
-    if (code == 0) {
-        struct work_end end;
-        char *why = NULL;
-        uint64_t missing = 0;
-        const struct work work = {.design = &c.design, .store = c.store, .shard = {1, 1}};
-        int rc = work_missing(&work, &end, &missing, &why);
-        if (rc < 0) {
-            code = campaign_say_why(why, CAU_EXIT_INPUT);
-        } else if (missing > 0) {
-            cau_say("campaign", "%s: %s%" PRIu64 " runs are still missing", dir,
-                    c.campaign->until.given ? "at least " : "", missing);
-            code = 1;
-        } else {
-            code = finish(&c, dir, &end, true);
+    for (; *parts != NULL; parts++) {
+        int code = merge_part(&c, &request, *parts);
+        if (code != 0) {
+            return code;
         }
     }
-    campaign_close(&c);
-    return code;
+    struct work_end end;
+    char *why = NULL;
+    uint64_t missing = 0;
+    const struct work work = {.design = &c.design, .store = c.store, .shard = {1, 1}};
+    if (work_missing(&work, &end, &missing, &why) < 0) {
+        return campaign_fail(why);
+    }
+    if (missing > 0) {
+        return cau_fail("campaign", CAU_EXIT_FAILED, "%s: %s%" PRIu64 " runs are still missing",
+                        dir, c.campaign->until.given ? "at least " : "", missing);
+    }
+    return finish(&c, dir, &end, true);
 }
 
 /* ---- the command line ---- */
@@ -269,21 +260,18 @@ static int merge(const char *dir, char **parts)
 /* Where the first word is no file it is that which is wrong: a command misspelt. */
 static int wrong_plan(const char *plan, const char *word, const char *what)
 {
-    return access(plan, F_OK) == 0 ? campaign_wrong(word, what)
-                                   : campaign_wrong(plan, "no such file or command; see --help");
+    return access(plan, F_OK) == 0
+               ? cau_usage_error("campaign", "%s: %s", word, what)
+               : cau_usage_error("campaign", "%s: no such file or command; see --help", plan);
 }
 
-static int take_plan(void *into, const char *word)
+static int refuse_plan(void *request, const char *word)
 {
-    struct request *request = into;
-    if (request->plan != NULL) {
-        return wrong_plan(request->plan, word, "only one plan can be given");
-    }
-    request->plan = word;
-    return 0;
+    return wrong_plan(((struct request *)request)->plan, word, "only one plan can be given");
 }
 
 static const struct cau_flag flag_list[] = {
+    CAU_OPERAND("PLAN", "plan", request, plan),
     {"--out", "DIR", "directory for the results; runs that it already has are not repeated",
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, out)},
     {"--jobs", "N", "processes; the answer does not depend on it [one for each processor]",
@@ -291,72 +279,57 @@ static const struct cau_flag flag_list[] = {
     SIM_PARTS_FLAGS(offsetof(struct request, parts)),
 };
 
-static const struct cau_flags flags = {.command = "campaign",
-                                       .list = flag_list,
-                                       .count = sizeof flag_list / sizeof flag_list[0],
-                                       .word = take_plan};
-
-static int help(void)
+static int execute(void *arguments)
 {
-    puts("usage: caucus campaign PLAN --out DIR [--jobs N] [--shard I/N]\n"
-         "       caucus campaign PLAN --out DIR --scheduler slurm [--parts N]\n"
-         "       caucus campaign check PLAN\n"
-         "       caucus campaign schema\n"
-         "       caucus campaign merge DIR PART...\n"
-         "       caucus campaign cell DIR CELL\n"
-         "       caucus campaign repeat DIR CELL RUN --out RUNDIR [--force]\n"
-         "       caucus campaign verify DIR [CELL RUN]\n"
-         "       caucus campaign columns\n"
-         "       caucus campaign deciders\n"
-         "       caucus campaign report DIR [--risk EVENT]\n"
-         "\n"
-         "Runs a large study: one scenario, several policies, factors that vary, and many runs of\n"
-         "each combination (a cell). For a few values of one option, `caucus forecast --vary` is\n"
-         "simpler. PLAN is a file (- is standard input), described in\n"
-         "scenarios/campaigns/README.md. Results are collected in DIR/results.db; when all runs\n"
-         "are done, DIR/results.csv lists them. To resume after an interruption, repeat the\n"
-         "command. The results do not depend on interruptions, processes or parts.\n");
-    cau_flags_help(stdout, &flags);
-    puts(
-        "\n"
-        "check    validates the plan, counts its cells, and points out options that have less or\n"
-        "         more effect than expected\n"
-        "schema   prints the JSON Schema of a plan, as in scenarios/schema/campaign.json\n"
-        "merge    combines parts in DIR, and writes results.csv if no run is missing\n"
-        "cell     prints a cell's scenario, and on stderr the command that simulates it\n"
-        "repeat   simulates one run again, with all the files and pictures of `caucus simulate`;\n"
-        "         --force replaces RUNDIR\n"
-        "verify   simulates a run again, or one of each cell, and compares it with results.db bit\n"
-        "         for bit; without CELL it also checks results.csv\n"
-        "columns  describes the columns of results.csv\n"
-        "deciders lists the other tools that Caucus can be compared with, and their settings\n"
-        "report   recommends a policy and draws charts; see `caucus campaign report --help`\n"
-        "\n"
-        "Exit code: 0 done; 1 runs are missing, or differ from the stored ones; 64 usage error;\n"
-        "65 bad plan, scenario, profile or directory; 70 Caucus broke an invariant or crashed,\n"
-        "which is a bug. `repeat` exits with the run's code. An interrupted campaign keeps its\n"
-        "finished runs and ends by the signal.");
-    return 0;
+    const struct request *request = arguments;
+    if (request->parts.scheduled && request->parts.shards > 1) {
+        return cau_usage_error(
+            "campaign", "--shard: cannot be combined with --scheduler, which runs all parts");
+    }
+    return request->out == NULL ? wrong_plan(request->plan, "--out", "a directory must be given")
+                                : run(request);
 }
 
-static int run_words(char **words)
-{
-    struct request request = {.parts = SIM_PARTS_INIT("campaign"),
-                              .jobs = question_new("campaign").jobs};
-    int code = cau_flags_read(&flags, &request, words);
-    if (code != 0) {
-        return code;
-    }
-    if (request.parts.scheduled && request.parts.shards > 1) {
-        return campaign_wrong("--shard",
-                              "cannot be combined with --scheduler, which runs all parts");
-    }
-    if (request.plan == NULL) {
-        return campaign_wrong("PLAN", "must be given");
-    }
-    return request.out == NULL ? wrong_plan(request.plan, "--out", "a directory must be given")
-                               : run(&request);
-}
+static const struct cau_command command = {
+    .name = "campaign",
+    .usage = "campaign PLAN --out DIR [--jobs N] [--shard I/N]\n"
+             "campaign PLAN --out DIR --scheduler slurm [--parts N]\n"
+             "campaign check PLAN\n"
+             "campaign schema\n"
+             "campaign merge DIR PART...\n"
+             "campaign cell DIR CELL\n"
+             "campaign repeat DIR CELL RUN --out RUNDIR [--force]\n"
+             "campaign verify DIR [CELL RUN]\n"
+             "campaign columns\n"
+             "campaign deciders\n"
+             "campaign report DIR [--risk EVENT]",
+    .about = "Runs a large study: one scenario, several policies, factors that vary, and many runs "
+             "of each combination (a cell). For a few values of one option, `caucus forecast "
+             "--vary` is simpler. PLAN is a file (- is standard input), described in "
+             "scenarios/campaigns/README.md. Results are collected in DIR/results.db; when all "
+             "runs are done, DIR/results.csv lists them. To resume after an interruption, repeat "
+             "the command. The results do not depend on interruptions, processes or parts.",
+    CAU_FLAGS(flag_list),
+    .notes =
+        "check\tvalidates the plan, counts its cells, and points out options that have less or "
+        "more effect than expected\n"
+        "schema\tprints the JSON Schema of a plan, as in scenarios/schema/campaign.json\n"
+        "merge\tcombines parts in DIR, and writes results.csv if no run is missing\n"
+        "cell\tprints a cell's scenario, and on stderr the command that simulates it\n"
+        "repeat\tsimulates one run again, with all the files and pictures of `caucus simulate`; "
+        "--force replaces RUNDIR\n"
+        "verify\tsimulates a run again, or one of each cell, and compares it with results.db bit "
+        "for bit; without CELL it also checks results.csv\n"
+        "columns\tdescribes the columns of results.csv\n"
+        "deciders\tlists the other tools that Caucus can be compared with, and their settings\n"
+        "report\trecommends a policy and draws charts; see `caucus campaign report --help`",
+    .exit_codes = "0 done; 1 runs are missing, or differ from the stored ones; 64 usage error; 65 "
+                  "bad plan, scenario, profile or directory; 70 Caucus broke an invariant or "
+                  "crashed, which is a bug. `repeat` exits with the run's code. An interrupted "
+                  "campaign keeps its finished runs and ends by the signal.",
+    .word = refuse_plan,
+    .run = execute,
+};
 
 static int do_merge(char **words)
 {
@@ -367,9 +340,6 @@ static int do_schema(char **words)
 {
     CAU_OWNED char *text = campaign_schema();
     (void)words;
-    if (text == NULL) {
-        return campaign_say_why(NULL, CAU_EXIT_INTERNAL);
-    }
     puts(text);
     return 0;
 }
@@ -412,19 +382,21 @@ static const struct {
     {"deciders", 0, 0, do_deciders},
 };
 
-int sim_cmd_campaign(int argc, char **argv)
+int sim_cmd_campaign(char **argv)
 {
-    for (int i = 1; i < argc; i++) {
-        if (strcmp(argv[i], "--help") == 0) {
-            return help();
-        }
+    int argc = 1;
+    bool help = false;
+    while (argv[argc] != NULL) {
+        help |= cau_is_help(argv[argc++]);
     }
-    for (size_t i = 0; argc > 1 && i < sizeof parts / sizeof parts[0]; i++) {
-        if (strcmp(argv[1], parts[i].name) == 0) {
+    for (size_t i = 0; !help && i < ARRAY_SIZE(parts); i++) {
+        if (streq(argv[1], parts[i].name)) {
             bool fits = argc - 2 >= parts[i].least && argc - 2 <= parts[i].most;
             return fits ? parts[i].run(argv + 2)
-                        : campaign_wrong(parts[i].name, "wrong number of arguments; see --help");
+                        : cau_usage_error("campaign", "%s: wrong number of arguments; see --help",
+                                          argv[1]);
         }
     }
-    return run_words(argv + 1);
+    struct request request = {.parts = SIM_PARTS_INIT("campaign"), .jobs = question_processors()};
+    return cau_command_run(&command, &request, argv + 1);
 }

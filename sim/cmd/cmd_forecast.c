@@ -2,18 +2,14 @@
  * values of an option. `caucus run` shows the former before it asks whether to begin. */
 #include "core/cli/options_notes.h"
 #include "core/cli/run_count.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
 #include "core/util/owned.h"
 #include "scenarios/format/plan.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/forecast_json.h"
 #include "sim/cmd/forecast_text.h"
-#include "sim/cmd/out_dir.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 
 #define COMMAND       "forecast"
 #define RUNS          200u
@@ -28,6 +24,7 @@ struct request {
 };
 
 static const struct cau_flag flag_list[] = {
+    QUESTION_SUBJECT,
     VARY_FLAG(offsetof(struct request, vary)),
     REQUIRED_FLAG(offsetof(struct request, required)),
     {"--runs", "N",
@@ -40,27 +37,6 @@ static const struct cau_flag flag_list[] = {
     QUESTION_ENGINE_FLAG,
     QUESTION_FORMAT_FLAG,
 };
-static const struct cau_flags flags = {.command = COMMAND,
-                                       .list = flag_list,
-                                       .count = sizeof flag_list / sizeof flag_list[0],
-                                       .word = question_set_subject,
-                                       .option = sim_over_option};
-
-static void help(void)
-{
-    puts("usage: caucus forecast SCENARIO|CLUSTER [OPTION]...\n\n"
-         "Simulates many runs and prints what the next one will be like: the order of nodes, how\n"
-         "long it takes, which services are interrupted, what the run waits for, when quorum is\n"
-         "tightest, and the worst that one fault of a node, a site or the witness can do. With\n"
-         "--vary it compares values of an option instead, and recommends "
-         "one.\n\n" QUESTION_CLUSTER_HELP);
-    cau_flags_help(stdout, &flags);
-    required_help();
-    puts("\nOptions of a run (`caucus policy explain`) work here, too: --max-failed-nodes 1.\n\n"
-         "Exit code: 0 all requirements pass (with --vary: in the recommended row), 1 one fails\n"
-         "or is inconclusive; 64 usage error, 65 bad scenario, profile or directory, 69 cluster\n"
-         "unreachable, 70 internal error.");
-}
 
 /* Chooses the engine for this scenario too. `notes` gets a line if shared links are left out. */
 static void choose_engine(const struct question *question, const struct scenario *scenario,
@@ -82,24 +58,24 @@ static uint32_t least_runs(const struct request *request, const char *engine)
 }
 
 static int print_forecast(const struct request *request, const struct forecast_answer *answer,
-                          const char *notes)
+                          const struct sim_estimate_options *options, const char *notes)
 {
     const struct sim_estimate *estimate = &answer->forecast->estimate;
     uint32_t failing = required_failing_run(&request->required, estimate);
-    CAU_OWNED char *replay =
-        failing != UINT32_MAX ? sim_estimate_replay(answer->options, failing) : NULL;
+    CAU_OWNED char *replay = failing != UINT32_MAX ? sim_estimate_replay(options, failing) : NULL;
     CAU_TEXT(verdicts);
     CAU_TEXT(details);
-    CAU_TEXT(json);
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
     required_append(&verdicts, &request->required, estimate);
     forecast_text(&details, answer->scenario, answer->forecast, answer->names, answer->worst->text);
     cau_text_say(&details, notes);
     if (replay != NULL) {
         cau_text_printf(&details, "Example    %s\n", replay);
     }
+    answer_begin_json(&json, &request->question, options);
     forecast_json(&json, answer);
-    const struct answer_parts parts = {answer->scenario->cluster, verdicts.data, NULL, details.data,
-                                       json.data};
+    const struct answer_parts parts = {verdicts.data, NULL, details.data, &json};
     int code = answer_print(&request->question, &parts);
     return code == 0 && estimate->verdict != SIM_PASS ? CAU_EXIT_FAILED : code;
 }
@@ -126,8 +102,8 @@ static int forecast(struct request *request, struct sim_estimate_options *option
     rc = rc == 0 ? required_split(required, options, &made.estimate, &why) : rc;
     cau_run_count_end();
     rc = rc == 0 ? forecast_worst_make(&worst, options, &made, &why) : rc;
-    const struct forecast_answer answer = {scenario, &made, &worst, &plan.names, options, required};
-    int code = rc == 0 ? print_forecast(request, &answer, notes.data)
+    const struct forecast_answer answer = {scenario, &made, &worst, &plan.names, required};
+    int code = rc == 0 ? print_forecast(request, &answer, options, notes.data)
                        : cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
     forecast_worst_done(&worst);
     forecast_done(&made);
@@ -153,7 +129,7 @@ static int compare(struct request *request, struct sim_estimate_options *options
     const struct required *required = &request->required;
     CAU_AT_END(vary_table_clear)
     struct vary_table table = {.question = &request->question,
-                               .base = options->scenario,
+
                                .vary = &request->vary,
                                .has_requirements = required->count > 0};
     CAU_TEXT(details);
@@ -165,11 +141,13 @@ static int compare(struct request *request, struct sim_estimate_options *options
                                       : sim_runs_needed(required->list, required->count,
                                                         least_runs(request, options->engine));
     if (code == 0 && options->runs > RUNS_VARY_MAX) {
-        cau_say(COMMAND, "--vary: %u runs per row are %s, and the limit is %u", options->runs,
-                request->runs > 0 ? "asked for" : "needed for --require", RUNS_VARY_MAX);
-        code = CAU_EXIT_USAGE;
+        return cau_usage_error(
+            COMMAND, "--vary: %u runs per row are %s, and the limit is %u", options->runs,
+            request->runs > 0 ? "asked for" : "needed for --require", RUNS_VARY_MAX);
     }
-    code = code == 0 ? run_rows(&table, *options) : code;
+    if (code != 0 || (code = run_rows(&table, *options)) != 0) {
+        return code;
+    }
     cau_text_printf(&details,
                     "Based on   %" PRIu32
                     " simulated runs per row, under the same random conditions.\n"
@@ -177,51 +155,59 @@ static int compare(struct request *request, struct sim_estimate_options *options
                     "aborted run never finishes.\n",
                     options->runs);
     forecast_append_assumptions(&details, options->scenario);
-    CAU_OWNED char *keys =
-        xasprintf(",\"Runs\":%" PRIu32 ",\"Seed\":\"%" PRIu64 "\",\"Engine\":\"%s\"", options->runs,
-                  options->seed, options->engine);
-    return code == 0
-               ? vary_table_answer(&table, &(struct vary_extras){details.data, keys, required})
-               : code;
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    answer_begin_json(&json, &request->question, options);
+    return vary_table_answer(&table, &(struct vary_extras){details.data, &json, required});
 }
 
-static int execute(struct request *request)
+static int execute(void *arguments)
 {
     static const char *const marks[] = {ANSWER_FORECAST_FILE, ANSWER_TABLE_FILE, NULL};
+    struct request *request = arguments;
     struct question *question = &request->question;
-    struct scenario *scenario = NULL;
-    int code = question->out != NULL ? out_dir_check(COMMAND, question->out, marks) : 0;
-    code = code == 0 ? question_load(question, &scenario) : code;
-    code = code == 0 ? required_parse(&request->required, COMMAND, scenario) : code;
-    code = code == 0 && question->out != NULL ? out_dir_create(COMMAND, question->out) : code;
-    if (code == 0) {
-        struct sim_estimate_options options = {.scenario = scenario,
-                                               .engine = "heap",
-                                               .requirements = request->required.list,
-                                               .requirement_count = request->required.count,
-                                               .seed = question->seed,
-                                               .jobs = question->jobs,
-                                               .again = question_again(question)};
-        scenario->options.max_lost_nodes_given |= vary_pins_max_lost(&request->vary);
-        cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
-        code = (request->vary.axis_count > 0 ? compare : forecast)(request, &options);
+    int code;
+    if ((code = question_check_out(question, marks)) != 0 ||
+        (code = question_load(question)) != 0 ||
+        (code = required_parse(&request->required, question, false)) != 0 ||
+        (code = question_create_out(question, NULL)) != 0) {
+        return code;
     }
-    scenario_free(scenario);
-    return code;
+    struct scenario *scenario = question->scenario;
+    struct sim_estimate_options options = {.scenario = scenario,
+                                           .engine = "heap",
+                                           .requirements = request->required.list,
+                                           .requirement_count = request->required.count,
+                                           .seed = question->seed,
+                                           .jobs = question->jobs,
+                                           .again = question_again(question)};
+    scenario->options.max_lost_nodes_given |= vary_pins_max_lost(&request->vary);
+    cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
+    return (request->vary.axis_count > 0 ? compare : forecast)(request, &options);
 }
 
-int sim_cmd_forecast(int argc, char **argv)
+static const struct cau_command command = {
+    .name = COMMAND,
+    .usage = "forecast SCENARIO|CLUSTER [OPTION]...",
+    .about = "Simulates many runs and prints what the next one will be like: the order of nodes, "
+             "how long it takes, which services are interrupted, what the run waits for, when "
+             "quorum is tightest, and the worst that one fault of a node, a site or the witness "
+             "can do. With --vary it compares values of an option instead, and recommends "
+             "one.\n\n" QUESTION_CLUSTER_HELP,
+    CAU_FLAGS(flag_list),
+    .print_flags = required_help,
+    .notes = QUESTION_OPTIONS_HELP,
+    .exit_codes = "0 all requirements pass (with --vary: in the recommended row), 1 one fails or "
+                  "is inconclusive; 64 usage error, 65 bad scenario, profile or directory, 69 "
+                  "cluster unreachable, 70 internal error.",
+    .option = sim_over_option,
+    .run = execute,
+};
+
+int sim_cmd_forecast(char **argv)
 {
-    struct request request = {.question = question_new(COMMAND), .vary.command = COMMAND};
-    (void)argc;
-    int code = cau_flags_read(&flags, &request, argv + 1);
-    if (code == CAU_FLAGS_HELP) {
-        help();
-        code = 0;
-    } else if (code == 0) {
-        code = execute(&request);
-    }
+    struct request request = {.vary.command = COMMAND};
+    int code = question_run(&command, &request.question, argv + 1);
     vary_done(&request.vary);
-    sim_over_done(&request.question.over);
     return code;
 }

@@ -2,18 +2,14 @@
  * --require`, each by itself and with its own details. The first counts runs, the second splits
  * them. */
 #include "core/cli/run_count.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
-#include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/forecast_text.h"
 #include "sim/cmd/required.h"
-#include "sim/rivals/rivals.h"
 #include "sim/study/rare.h"
 
 #include <inttypes.h>
 #include <math.h>
-#include <stdio.h>
 
 #define COMMAND    "policy"
 #define RUNS_LEAST 1000u
@@ -23,26 +19,20 @@ enum { VALIDATE = 1, RARE = 2 };
 struct request {
     struct question question;     /* must be first */
     const char *profile_argument; /* PROFILE, which a later --profile replaces */
-    const char *decider, *levels;
-    struct rival_decider who;
+    const char *levels;
     struct required required;
     struct sim_rare_options rare;
     uint32_t runs;
+    bool splits; /* `policy rare` */
 };
 
 /* ---- the command line ---- */
-
-static int wrong(const char *word, const char *what)
-{
-    cau_say(COMMAND, "%s: %s", word, what);
-    return CAU_EXIT_USAGE;
-}
 
 static int take_profile(void *into, const char *word)
 {
     struct request *request = into;
     if (request->question.over.profile != NULL) {
-        return wrong(word, "only one profile can be given");
+        return cau_usage_error(COMMAND, "%s: only one profile can be given", word);
     }
     request->question.over.profile = request->profile_argument = word;
     return 0;
@@ -56,7 +46,8 @@ static int parse_half_width(void *into, const struct cau_flag *flag, const char 
     ((struct request *)into)->rare.half_width = width;
     return end[*end == '%'] == '\0' && width >= 0.01 && width < 1
                ? 0
-               : wrong(flag->name, "must be at least 1% and less than 100%, like 20%");
+               : cau_usage_error(COMMAND, "%s: must be at least 1%% and less than 100%%, like 20%%",
+                                 flag->name);
 }
 
 static const struct cau_flag flag_list[] = {
@@ -81,49 +72,11 @@ static const struct cau_flag flag_list[] = {
      "`policy validate` only: simulate another tool (`caucus campaign deciders` lists them). It "
      "ignores the scenario's policy and takes no PROFILE or options. Runs in which it violates an "
      "invariant are counted",
-     CAU_FLAG_TEXT, CAU_FLAG_AT(request, decider)},
+     CAU_FLAG_TEXT, CAU_FLAG_AT(question, decider)},
     QUESTION_FLAGS,
     QUESTION_ENGINE_FLAG,
     QUESTION_FORMAT_FLAG,
 };
-
-static void help(const struct cau_flags *flags)
-{
-    printf(
-        "usage: caucus %s [PROFILE] --on SCENARIO --require 'P(EVENT)<X' [OPTION]...\n\n%s\n"
-        "`caucus forecast --require` chooses the method and the number of runs for you.\n\n",
-        flags->command,
-        flags->which == RARE
-            ? "Estimates the probability of a rare event by importance splitting: runs that come\n"
-              "close to it are copied, so that far fewer are needed. It uses the heap engine."
-            : "Simulates many runs of SCENARIO, and prints the probability of each event and a\n"
-              "verdict on each requirement, of which there may be none or several.");
-    cau_flags_help(stdout, flags);
-    required_help();
-    puts("\nOptions of a run (`caucus policy explain`) work here, too: --max-failed-nodes 1. They\n"
-         "override those in PROFILE, which override the scenario's.\n\n"
-         "Exit code: 0 all requirements pass; 1 one fails or is inconclusive; 64 usage error;\n"
-         "65 bad scenario or profile; 70 a defect of Caucus.");
-}
-
-static int take_decider(struct request *request, const struct cau_options *options)
-{
-    const struct sim_over *over = &request->question.over;
-    CAU_OWNED char *why = NULL;
-    if (rival_decider_read(&request->who, request->decider, &why) < 0) {
-        return wrong("--decider", why);
-    }
-    if (request->who.rival != NULL && (over->profile != NULL || over->count > 0)) {
-        return wrong("--decider", "only the core takes a profile and options; other deciders have "
-                                  "settings of their own: NAME:SETTING=VALUE");
-    }
-    if (request->who.rival != NULL && options != NULL &&
-        (options->what_if || options->force_recovery)) {
-        return wrong("--decider", "this decider can only update; it supports neither what_if nor "
-                                  "force_recovery");
-    }
-    return 0;
-}
 
 /* ---- both answers ---- */
 
@@ -133,7 +86,7 @@ static void print_head(const struct request *request, const struct scenario *sce
     CAU_OWNED char *assumed = scenario_assumptions(scenario);
     printf("Scenario  %s, %" PRIu32 " runs of seed %" PRIu64 ", engine %s\n", scenario->name, runs,
            request->question.seed, engine);
-    if (request->who.rival == NULL) {
+    if (request->question.who.rival == NULL) {
         printf("Policy    %s\n", sim_over_name(&request->question.over));
     }
     if (assumed != NULL) {
@@ -144,15 +97,12 @@ static void print_head(const struct request *request, const struct scenario *sce
     }
 }
 
-static void begin_json(struct cau_text *text, const struct request *request,
-                       const struct scenario *scenario)
+static void begin_json(struct json_writer *json, const struct question *question)
 {
-    const char *profile = request->question.over.profile;
-    cau_text_say(text, "{\"Scenario\":");
-    cau_text_quote(text, scenario->name);
-    cau_text_say(text, ",\"Policy\":");
-    cau_text_quote(text, profile != NULL ? profile : "");
-    cau_text_printf(text, ",\"Seed\":\"%" PRIu64 "\"", request->question.seed);
+    json_begin_object(json, NULL);
+    json_put_string(json, "Scenario", question->scenario->name);
+    json_put_string(json, "Policy", question->over.profile != NULL ? question->over.profile : "");
+    json_put_raw(json, "Seed", "\"%" PRIu64 "\"", question->seed);
 }
 
 /* ---- policy validate ---- */
@@ -161,8 +111,8 @@ static void print_counts(const struct request *request, const struct sim_estimat
                          const struct sim_estimate *estimate)
 {
     char half[CAU_UNIT_MAX], most[CAU_UNIT_MAX], all[CAU_UNIT_MAX];
-    if (request->who.rival != NULL) {
-        printf("Decider   %s; %" PRIu32 " runs broke an invariant\n", request->decider,
+    if (request->question.who.rival != NULL) {
+        printf("Decider   %s; %" PRIu32 " runs broke an invariant\n", request->question.decider,
                estimate->broken.hits);
     }
     printf("Duration  median %s, 90th percentile %s, longest %s%s\n",
@@ -196,28 +146,32 @@ static void print_counts_json(const struct request *request,
                               const struct sim_estimate_options *options,
                               const struct sim_estimate *estimate)
 {
-    static const double shares[] = {0.5, 0.9, 0.99, 1};
+    static const char *const shares[] = {"0.5", "0.9", "0.99", "1"};
     CAU_TEXT(text);
-    begin_json(&text, request, options->scenario);
-    cau_text_say(&text, ",\"Decider\":");
-    cau_text_quote(&text, request->decider);
-    cau_text_printf(&text,
-                    ",\"Violations\":%" PRIu32 ",\"Runs\":%" PRIu32
-                    ",\"Engine\":\"%s\",\"ConfidenceEachSide\":%g,\"LengthSeconds\":{",
-                    estimate->broken.hits, estimate->runs, options->engine, SIM_CONFIDENCE);
-    for (size_t i = 0; i < sizeof shares / sizeof shares[0]; i++) {
-        sim_nsec length = sim_estimate_length(estimate, shares[i]);
-        cau_text_printf(&text, length == SIM_NEVER ? "%s\"%g\":null" : "%s\"%g\":%" PRId64,
-                        i > 0 ? "," : "", shares[i], length / 1000000000);
+    struct json_writer json = {.out = &text};
+    begin_json(&json, &request->question);
+    json_put_string(&json, "Decider", request->question.decider);
+    json_put_uint(&json, "Violations", estimate->broken.hits);
+    json_put_uint(&json, "Runs", estimate->runs);
+    json_put_string(&json, "Engine", options->engine);
+    json_put_raw(&json, "ConfidenceEachSide", "%g", SIM_CONFIDENCE);
+    json_begin_object(&json, "LengthSeconds");
+    for (size_t i = 0; i < ARRAY_SIZE(shares); i++) {
+        sim_nsec length = sim_estimate_length(estimate, strtod(shares[i], NULL));
+        json_put_raw(&json, shares[i], length == SIM_NEVER ? "null" : "%" PRId64,
+                     length / 1000000000);
     }
-    cau_text_say(&text, "},\"Events\":{");
+    json_end(&json);
+    json_begin_object(&json, "Events");
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
-        cau_text_printf(&text, "%s\"%s\":{", i > 0 ? "," : "", campaign_event_words.list[i]);
-        required_append_count(&text, &estimate->events[i]);
+        json_begin_object(&json, campaign_event_words.list[i]);
+        required_put_count(&json, &estimate->events[i]);
+        json_end(&json);
     }
-    cau_text_say(&text, "}");
-    required_append_json(&text, &request->required, estimate);
-    printf("%s}\n", text.data);
+    json_end(&json);
+    required_put_json(&json, &request->required, estimate);
+    json_end(&json);
+    puts(text.data);
 }
 
 static int count_runs(struct request *request, const struct scenario *scenario)
@@ -229,7 +183,7 @@ static int count_runs(struct request *request, const struct scenario *scenario)
     struct sim_estimate_options options = {
         .scenario = scenario,
         .engine = question_engine(question, scenario, &note),
-        .decider = rival_decider_ops(&request->who),
+        .decider = rival_decider_ops(&request->question.who),
         .requirements = required->list,
         .requirement_count = required->count,
         .seed = question->seed,
@@ -238,7 +192,7 @@ static int count_runs(struct request *request, const struct scenario *scenario)
         .jobs = question->jobs,
         .again = question_again(question)};
     char *why = NULL;
-    options.again.decider = request->who.rival != NULL ? request->decider : NULL;
+    options.again.decider = request->question.who.rival != NULL ? request->question.decider : NULL;
     cau_run_count_begin();
     int rc = sim_estimate_make(&estimate, &options, &why);
     cau_run_count_end();
@@ -292,24 +246,36 @@ static void print_levels_json(const struct request *request, const struct sim_ra
                               enum sim_verdict verdict)
 {
     CAU_TEXT(text);
-    begin_json(&text, request, request->rare.scenario);
-    cau_text_say(&text, ",\"Requirement\":");
-    cau_text_quote(&text, request->rare.what.text);
-    printf("%s,\"Levels\":\"%s\",\"Shown\":%s,\"Verdict\":\"%s\",\"Probability\":%.6g,"
-           "\"Low\":%.6g,\"High\":%.6g,\"Confidence\":0.95,\"Sure\":%s,\"Roots\":%" PRIu32
-           ",\"Copies\":%" PRIu64 ",\"Hits\":%" PRIu64 ",\"Turns\":%" PRIu64
-           ",\"LessonTurns\":%" PRIu64 ",\"PlainRuns\":%.6g,\"PlainTurnsPerRun\":%.6g,"
-           "\"Gain\":%.6g,\"Reached\":[",
-           text.data, sim_ladder_words.list[request->rare.ladder],
-           verdict == SIM_PASS ? "true" : "false", sim_verdict_words[verdict], rare->p.value,
-           rare->p.low, rare->p.high, rare->sure ? "true" : "false", rare->roots, rare->sum.copies,
-           rare->sum.hits, rare->sum.turns, rare->lesson_turns, sim_rare_plain_runs(rare),
-           rare->plain_turns, gain_of(rare));
+    struct json_writer json = {.out = &text};
+    begin_json(&json, &request->question);
+    json_put_string(&json, "Requirement", request->rare.what.text);
+    json_put_string(&json, "Levels", sim_ladder_words.list[request->rare.ladder]);
+    json_put_bool(&json, "Shown", verdict == SIM_PASS);
+    json_put_string(&json, "Verdict", sim_verdict_words[verdict]);
+    json_put_raw(&json, "Probability", "%.6g", rare->p.value);
+    json_put_raw(&json, "Low", "%.6g", rare->p.low);
+    json_put_raw(&json, "High", "%.6g", rare->p.high);
+    json_put_raw(&json, "Confidence", "0.95");
+    json_put_bool(&json, "Sure", rare->sure);
+    json_put_uint(&json, "Roots", rare->roots);
+    json_put_uint(&json, "Copies", rare->sum.copies);
+    json_put_uint(&json, "Hits", rare->sum.hits);
+    json_put_uint(&json, "Turns", rare->sum.turns);
+    json_put_uint(&json, "LessonTurns", rare->lesson_turns);
+    json_put_raw(&json, "PlainRuns", "%.6g", sim_rare_plain_runs(rare));
+    json_put_raw(&json, "PlainTurnsPerRun", "%.6g", rare->plain_turns);
+    json_put_raw(&json, "Gain", "%.6g", gain_of(rare));
+    json_begin_array(&json, "Reached");
     for (uint32_t i = 1; i < SIM_LEVELS && rare->sum.reached[i] > 0; i++) {
-        printf("%s{\"Level\":%" PRIu32 ",\"Runs\":%" PRIu64 ",\"Copies\":%" PRIu32 "}",
-               i > 1 ? "," : "", i, rare->sum.reached[i], rare->factors[i]);
+        json_begin_object(&json, NULL);
+        json_put_uint(&json, "Level", i);
+        json_put_uint(&json, "Runs", rare->sum.reached[i]);
+        json_put_uint(&json, "Copies", rare->factors[i]);
+        json_end(&json);
     }
-    puts("]}");
+    json_end(&json);
+    json_end(&json);
+    puts(text.data);
 }
 
 static int split_runs(struct request *request, const struct scenario *scenario)
@@ -321,7 +287,8 @@ static int split_runs(struct request *request, const struct scenario *scenario)
     char *why = NULL;
     options->what = request->required.list[0];
     if (options->what.event == SIM_EVENT_DOWN) {
-        return wrong("--require", "downtime can only be counted: use `caucus forecast --require`");
+        return cau_usage_error(
+            COMMAND, "--require: downtime can only be counted: use `caucus forecast --require`");
     }
     question->engine = "heap";
     question_engine(question, scenario, &note);
@@ -350,54 +317,63 @@ static int split_runs(struct request *request, const struct scenario *scenario)
 
 /* ---- the commands ---- */
 
-static int check_arguments(struct request *request, bool rare)
+static int execute(void *arguments)
 {
-    const struct question *question = &request->question;
+    struct request *request = arguments;
+    struct question *question = &request->question;
     const char *first = request->profile_argument;
     if (question->subject == NULL) {
-        return wrong("--on", "a scenario must be given");
+        return cau_usage_error(COMMAND, "--on: a scenario must be given");
     }
-    if (rare && request->required.count != 1) {
-        return wrong("--require", "must be given exactly once");
+    if (request->splits && request->required.count != 1) {
+        return cau_usage_error(COMMAND, "--require: must be given exactly once");
     }
-    if (rare && (strcmp(request->decider, "core") != 0 ||
-                 (question->engine != NULL && strcmp(question->engine, "heap") != 0))) {
-        return wrong(
-            question->engine != NULL ? "--engine" : "--decider",
-            "only runs of the core on the heap engine can be copied; use `caucus policy validate`");
+    if (request->splits &&
+        (!streq(question->decider, "core") || streq(question->engine, "simgrid"))) {
+        return cau_usage_error(COMMAND,
+                               "%s: only runs of the core on the heap engine can be copied; use "
+                               "`caucus policy validate`",
+                               question->engine != NULL ? "--engine" : "--decider");
     }
     if (first != NULL && strcmp(first, question->over.profile) != 0) {
         cau_say(COMMAND, CAU_FLAG_REPEATED, "--profile", question->over.profile, first);
     }
-    return take_decider(request, NULL);
+    int code = question_load(question);
+    if (code != 0 || (code = required_parse(&request->required, question, false)) != 0) {
+        return code;
+    }
+    return (request->splits ? split_runs : count_runs)(request, question->scenario);
 }
 
-int sim_cmd_policy_risk(int argc, char **argv)
+#define FORECAST_HINT                                                                              \
+    " `caucus forecast --require` chooses the method and the number of runs for you."
+
+int sim_cmd_policy_risk(char **argv)
 {
-    bool rare = strcmp(argv[1], "rare") == 0;
-    const struct cau_flags flags = {.command = rare ? "policy rare" : "policy validate",
-                                    .list = flag_list,
-                                    .count = sizeof flag_list / sizeof flag_list[0],
-                                    .which = rare ? RARE : VALIDATE,
-                                    .word = take_profile,
-                                    .option = sim_over_option};
-    struct request request = {.question = question_new(COMMAND),
-                              .decider = "core",
-                              .rare = {.roots_max = SIM_RARE_ROOTS, .half_width = 0.2}};
-    struct scenario *scenario = NULL;
-    (void)argc;
-    request.question.file_only = true;
-    int code = cau_flags_read(&flags, &request, argv + 2);
-    code = code == 0 ? check_arguments(&request, rare) : code;
-    code = code == 0 ? question_load(&request.question, &scenario) : code;
-    code = code == 0 ? take_decider(&request, &scenario->options) : code;
-    code = code == 0 ? required_parse(&request.required, COMMAND, scenario) : code;
-    code = code == 0 ? (rare ? split_runs : count_runs)(&request, scenario) : code;
-    if (code == CAU_FLAGS_HELP) {
-        help(&flags);
-        code = 0;
-    }
-    scenario_free(scenario);
-    sim_over_done(&request.question.over);
-    return code;
+    bool rare = streq(argv[1], "rare");
+    const struct cau_command command = {
+        .name = rare ? "policy rare" : "policy validate",
+        .usage = rare ? "policy rare [PROFILE] --on SCENARIO --require 'P(EVENT)<X' [OPTION]..."
+                      : "policy validate [PROFILE] --on SCENARIO [OPTION]...",
+        .about = rare ? "Estimates the probability of a rare event by importance splitting: runs "
+                        "that come close to it are copied, so that far fewer are needed. It uses "
+                        "the heap engine." FORECAST_HINT
+                      : "Simulates many runs of SCENARIO, and prints the probability of each event "
+                        "and a verdict on each requirement, of which there may be none or "
+                        "several." FORECAST_HINT,
+        CAU_FLAGS(flag_list),
+        .which = rare ? RARE : VALIDATE,
+        .print_flags = required_help,
+        .notes =
+            QUESTION_OPTIONS_HELP " They override those in PROFILE, which override the scenario's.",
+        .exit_codes = "0 all requirements pass; 1 one fails or is inconclusive; 64 usage error; 65 "
+                      "bad scenario or profile; 70 a defect of Caucus.",
+        .word = take_profile,
+        .option = sim_over_option,
+        .run = execute,
+    };
+    struct request request = {.question.file_only = true,
+                              .rare = {.roots_max = SIM_RARE_ROOTS, .half_width = 0.2},
+                              .splits = rare};
+    return question_run(&command, &request.question, argv + 2);
 }

@@ -1,10 +1,7 @@
 /* caucus policy set: changes or creates a profile. */
 #define _GNU_SOURCE 1
-#include "core/cli/flags.h"
-#include "core/cli/help.h"
+#include "core/cli/command.h"
 #include "core/cli/options_notes.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "scenarios/format/clixml.h"
@@ -13,46 +10,32 @@
 #include "sim/cmd/commands.h"
 
 #include <errno.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 
-static void help(FILE *file)
-{
-    fputs(
-        "usage: caucus policy set FILE NAME=VALUE...\n\n"
-        "Changes options in the profile FILE, which is created if need be. --NAME VALUE works "
-        "too.\n"
-        "NAME= removes an option, so that its default applies. cau_plugin_arguments is given once\n"
-        "for each plug-in and replaces all earlier ones.\n\n"
-        "FILE is replaced in one step. If it is -, the profile is read from standard input and\n"
-        "printed. A new file can be read by its owner only, since arguments of plug-ins may be\n"
-        "secret. `caucus help options` lists the options.\n\n",
-        file);
-    cau_help_exit_codes(file);
-}
+static const struct cau_command command = {
+    .usage = "policy set FILE NAME=VALUE...",
+    .about = "Changes options in the profile FILE, which is created if need be. --NAME VALUE works "
+             "too. NAME= removes an option, so that its default applies. cau_plugin_arguments is "
+             "given once for each plug-in and replaces all earlier ones.\n\nFILE is replaced in "
+             "one step. If it is -, the profile is read from standard input and printed. A new "
+             "file can be read by its owner only, since arguments of plug-ins may be secret. "
+             "`caucus help options` lists the options.",
+    .exit_codes = "0 success; 64 usage error; 65 bad file or value.",
+};
 
 /* Applies one NAME=VALUE. Returns 0, or an exit code after a message. */
 static int set_one(struct cau_options *options, struct cau_option_rows *taken_out, const char *word)
 {
     word += strspn(word, "-"); /* --NAME=VALUE, as for `caucus run` */
     const char *equals = cau_flags_separator(word);
-    char *why = NULL, *name = equals != NULL ? xstrndup(word, (size_t)(equals - word)) : NULL;
     if (equals == NULL || strcmp(equals, ":") == 0) {
-        free(name);
-        cau_say("policy", "%s: expected NAME=VALUE", word);
-        return CAU_EXIT_USAGE;
+        return cau_usage_error("policy", "%s: expected NAME=VALUE", word);
     }
-    const struct cau_option *option = name != NULL ? cau_option_find_any(name) : NULL;
-    if (option == NULL && name != NULL) {
-        why = cau_option_unknown("no such option; `caucus help options` lists them", name);
-        cau_say("policy", "%s: %s", name, why != NULL ? why : "no such option");
-        free(why);
-    }
-    free(name);
+    CAU_OWNED char *why = NULL, *name = xstrndup(word, (size_t)(equals - word));
+    const struct cau_option *option = cau_option_find_any(name);
     if (option == NULL) {
-        return CAU_EXIT_USAGE;
+        why = cau_option_unknown("no such option; `caucus help options` lists them", name);
+        return cau_usage_error("policy", "%s: %s", name, why);
     }
     taken_out->has[option - cau_option_table] = equals[1] == '\0';
     if (equals[1] == '\0') {
@@ -61,7 +44,7 @@ static int set_one(struct cau_options *options, struct cau_option_rows *taken_ou
     }
     return cau_option_set_flag("policy", options, option, equals + 1, &why) == 0
                ? 0
-               : cau_say_why("policy", why, CAU_EXIT_INPUT);
+               : cau_fail("policy", CAU_EXIT_INPUT, "%s", why);
 }
 
 /* The next setting as "NAME=VALUE", malloc'd. "--NAME VALUE" takes two words, a switch one. */
@@ -72,45 +55,32 @@ static char *pair_of(char ***words)
                                           ? cau_option_find_any(word + strspn(word, "-"))
                                           : NULL;
     if (option != NULL) {
-        bool truth = option->type == CAU_OPTION_SWITCH || option->type == CAU_OPTION_PAUSE;
-        value = truth ? "true" : **words != NULL ? *(*words)++ : NULL;
+        value = cau_option_is_switch(option) ? "true" : **words != NULL ? *(*words)++ : NULL;
     }
     return value != NULL ? xasprintf("%s=%s", word, value) : xstrdup(word);
 }
 
 static bool is_xml(const char *path)
 {
-    char *why = NULL;
     size_t size = 0;
-    char *text = scn_read_text(path, &size, &why);
-    bool xml = text != NULL && scn_is_xml(text, size);
-    free(why);
-    free(text);
-    return xml;
+    CAU_OWNED char *why = NULL, *text = scn_read_text(path, &size, &why);
+    return text != NULL && scn_is_xml(text, size);
 }
 
 static int save(const char *path, const struct cau_options *options, unsigned mode)
 {
-    char *text = scenario_profile_write(options);
-    if (strcmp(path, "-") == 0) {
-        fputs(text != NULL ? text : "", stdout);
-        free(text);
-        return text != NULL ? 0 : cau_say_why("policy", NULL, CAU_EXIT_INTERNAL);
+    CAU_OWNED char *text = scenario_profile_write(options);
+    if (strcmp(path, "-") != 0) {
+        CAU_OWNED char *real =
+            realpath(path, NULL); /* replace the target of a link, not the link */
+        int rc = cau_file_replace(real != NULL ? real : path, mode, text, strlen(text));
+        if (rc < 0) {
+            return cau_fail("policy", CAU_EXIT_INPUT, "%s: cannot be written: %s", path,
+                            strerror(-rc));
+        }
     }
-    char *real = realpath(path, NULL); /* replace the target of a link, not the link */
-    if (text == NULL) {
-        free(real);
-        return cau_say_why("policy", NULL, CAU_EXIT_INTERNAL);
-    }
-    int rc = cau_file_replace(real != NULL ? real : path, mode, text, strlen(text));
-    free(real);
-    if (rc < 0) {
-        cau_say("policy", "%s: cannot be written: %s", path, strerror(-rc));
-    } else {
-        fputs(text, stdout);
-    }
-    free(text);
-    return rc < 0 ? CAU_EXIT_INPUT : 0;
+    fputs(text, stdout);
+    return 0;
 }
 
 /* A list names nothing twice, except plug-ins: one may run twice. */
@@ -126,8 +96,8 @@ static int check_names(const struct cau_options *options)
         for (size_t k = 0; k < value.count * value.count; k++) {
             const char *one = value.names[k / value.count], *other = value.names[k % value.count];
             if (one != other && strcmp(one, other) == 0) {
-                cau_say("policy", "%s: \"%s\" is given twice", option->name, one);
-                return CAU_EXIT_INPUT;
+                return cau_fail("policy", CAU_EXIT_INPUT, "%s: \"%s\" is given twice", option->name,
+                                one);
             }
         }
     }
@@ -141,24 +111,19 @@ static int set(const char *path, char **words, struct cau_options *options)
     char *why = NULL;
     bool input = strcmp(path, "-") == 0, there = !input && stat(path, &status) == 0;
     if (there && is_xml(path)) {
-        cau_say("policy",
-                "%s: is a profile in CAU's XML, which cannot be changed; choose another FILE",
-                path);
-        return CAU_EXIT_INPUT;
+        return cau_fail(
+            "policy", CAU_EXIT_INPUT,
+            "%s: is a profile in CAU's XML, which cannot be changed; choose another FILE", path);
     }
     if ((there || input || errno != ENOENT) && scenario_profile_read(path, options, &why) != 0) {
         return cau_say_why("policy", why, CAU_EXIT_INPUT);
     }
     CAU_AT_END(cau_options_done) struct cau_options before = {0};
-    if (cau_options_copy(&before, options) != 0) {
-        return cau_say_why("policy", NULL, CAU_EXIT_INTERNAL);
-    }
+    cau_options_copy(&before, options);
     cau_options_begin_layer(options);
     while (*words != NULL) {
-        char *pair = pair_of(&words);
-        int code = pair != NULL ? set_one(options, &taken_out, pair)
-                                : cau_say_why("policy", NULL, CAU_EXIT_INTERNAL);
-        free(pair);
+        CAU_OWNED char *pair = pair_of(&words);
+        int code = set_one(options, &taken_out, pair);
         if (code != 0) {
             return code;
         }
@@ -174,26 +139,20 @@ static int set(const char *path, char **words, struct cau_options *options)
     return code != 0 ? code : save(path, options, there ? status.st_mode & 0777 : 0600);
 }
 
-int sim_cmd_policy_set(int argc, char **argv)
+int sim_cmd_policy_set(char **argv)
 {
-    struct cau_options options;
-    if (argc > 2 && strcmp(argv[2], "--help") == 0) {
-        help(stdout);
+    if (cau_is_help(argv[2])) {
+        cau_command_help(stdout, &command);
         return 0;
     }
-    if (argc < 3 || strchr(argv[2], '=') != NULL) {
-        cau_say("policy", "set: FILE is missing; expected: caucus policy set FILE NAME=VALUE...");
-        return CAU_EXIT_USAGE;
+    if (argv[2] == NULL || strchr(argv[2], '=') != NULL) {
+        return cau_usage_error(
+            "policy", "set: FILE is missing; expected: caucus policy set FILE NAME=VALUE...");
     }
-    if (argc < 4) {
-        cau_say("policy", "set: nothing to set in %s; expected NAME=VALUE", argv[2]);
-        return CAU_EXIT_USAGE;
+    if (argv[3] == NULL) {
+        return cau_usage_error("policy", "set: nothing to set in %s; expected NAME=VALUE", argv[2]);
     }
-    if (cau_options_init(&options) < 0) {
-        return cau_say_why("policy", NULL, CAU_EXIT_INTERNAL);
-    }
-    cau_options_begin_layer(&options);
-    int code = set(argv[2], argv + 3, &options);
-    cau_options_done(&options);
-    return code;
+    CAU_AT_END(cau_options_done) struct cau_options options;
+    cau_options_init(&options);
+    return set(argv[2], argv + 3, &options);
 }

@@ -1,43 +1,22 @@
 /* caucus scenario check|expand|test FILE... */
-#include "core/cli/flags.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
+#include "core/cli/command.h"
+#include "core/util/process.h"
+#include "core/util/strv.h"
 #include "scenarios/format/schema.h"
 #include "sim/cmd/commands.h"
 #include "sim/run/checker.h"
 #include "sim/run/expect.h"
 #include "sim/run/room.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-static const char usage[] =
-    "usage: caucus scenario check FILE...\n"
-    "       caucus scenario expand FILE\n"
-    "       caucus scenario schema\n"
-    "       caucus scenario test [--engine simgrid|heap|both] FILE...\n"
-    "\n"
-    "check   checks scenario files for errors, and for what is probably not meant\n"
-    "expand  prints the scenario with every default filled in\n"
-    "schema  prints the JSON Schema of scenario files\n"
-    "test    simulates scenarios and compares the outcome with their `expect`, with both engines\n"
-    "        unless --engine names one; exit code 1: it differs, or an invariant was violated\n";
-
-static int check(const char *path)
+static void check(const struct scenario *scenario, const char *path)
 {
-    char *why = NULL;
     const char *contended = NULL;
-    struct scenario *scenario = scenario_read_file(path, NULL, &why);
-    if (scenario == NULL) {
-        return cau_say_why("scenario", why, CAU_EXIT_INPUT);
-    }
     bool yes = scenario_contended(scenario, &contended);
     printf("%s: valid%s%s%s\n", path, yes ? "; " : "", yes ? contended : "",
            yes ? ", which only the engine simgrid models" : "");
-    char *note = sim_room_note(scenario);
+    CAU_OWNED char *note = sim_room_note(scenario);
     if (note != NULL) {
         printf("%s: note: %s\n", path, note);
     }
@@ -54,41 +33,6 @@ static int check(const char *path)
                    path, i);
         }
     }
-    free(note);
-    scenario_free(scenario);
-    return 0;
-}
-
-static int expand(const char *path)
-{
-    char *why = NULL;
-    struct scenario *scenario = scenario_read_file(path, NULL, &why);
-    if (scenario == NULL) {
-        return cau_say_why("scenario", why, CAU_EXIT_INPUT);
-    }
-    char *text = scenario_write(scenario);
-    scenario_free(scenario);
-    if (text == NULL) {
-        return cau_say_why("scenario", NULL, CAU_EXIT_INTERNAL);
-    }
-    fputs(text, stdout);
-    free(text);
-    return 0;
-}
-
-static int schema(int argc)
-{
-    if (argc > 2) {
-        cau_say("scenario", "schema: unexpected argument; it takes no file");
-        return CAU_EXIT_USAGE;
-    }
-    char *text = scenario_schema();
-    if (text == NULL) {
-        return cau_say_why("scenario", NULL, CAU_EXIT_INTERNAL);
-    }
-    puts(text);
-    free(text);
-    return 0;
 }
 
 struct where {
@@ -138,21 +82,16 @@ static int test_engine(const struct scenario *scenario, const char *path, const 
     if (child == 0) {
         _exit(cau_talk_end(test_here(scenario, path, engine)));
     }
-    int status = 0;
-    if (child < 0 || waitpid(child, &status, 0) != child || !WIFEXITED(status)) {
+    int code = child > 0 ? process_wait(child) : -1;
+    if (code < 0 || code > 128) {
         printf("%s (%s): the simulation crashed\n", path, engine);
         return CAU_EXIT_INTERNAL;
     }
-    return WEXITSTATUS(status);
+    return code;
 }
 
-static int test(const char *path, const char *engine)
+static int test(const struct scenario *scenario, const char *path, const char *engine)
 {
-    char *why = NULL;
-    struct scenario *scenario = scenario_read_file(path, NULL, &why);
-    if (scenario == NULL) {
-        return cau_say_why("scenario", why, CAU_EXIT_INPUT);
-    }
     int worst = 0;
     bool both = strcmp(engine, "both") == 0;
     if (strcmp(both ? sim_default_engine() : engine, "simgrid") == 0) {
@@ -162,91 +101,100 @@ static int test(const char *path, const char *engine)
         int code = test_engine(scenario, path, "heap");
         worst = code > worst ? code : worst;
     }
-    scenario_free(scenario);
     return worst;
 }
 
 struct request {
-    const char *engine;
-    char **files; /* NULL at the end; in the place of the command line's words */
-    size_t count;
+    const char *verb, *engine;
+    struct strv files;
 };
 
-static int take_file(void *into, const char *word)
+static int run_on_file(const struct request *request, const char *path)
 {
-    struct request *request = into;
-    request->files[request->count++] = (char *)(uintptr_t)word;
-    return 0;
-}
-
-/* Files that `test` or another part is about. 0, or an exit code after a sentence. */
-static int parse(struct request *ret, char **words)
-{
-    static const struct cau_flag list[] = {
-        {"--engine", "simgrid|heap|both", "which engine to test with [both]", CAU_FLAG_WORD,
-         CAU_FLAG_AT(request, engine)},
-    };
-    const struct cau_flags flags = {.command = "scenario",
-                                    .list = list,
-                                    .count = strcmp(words[0], "test") == 0,
-                                    .word = take_file};
-    *ret = (struct request){.engine = "both", .files = words + 1};
-    int code = cau_flags_read(&flags, ret, words + 1);
-    if (code == 0 && ret->count == 0) {
-        cau_say("scenario", "%s: FILE is missing; see `caucus scenario --help`", words[0]);
-        code = CAU_EXIT_USAGE;
+    char *why = NULL;
+    struct scenario *scenario = scenario_read_file(path, NULL, &why);
+    if (scenario == NULL) {
+        return cau_say_why("scenario", why, CAU_EXIT_INPUT);
     }
-    ret->files[ret->count] = NULL;
+    int code = 0;
+    if (streq(request->verb, "check")) {
+        check(scenario, path);
+    } else if (streq(request->verb, "expand")) {
+        CAU_OWNED char *text = scenario_write(scenario);
+        fputs(text, stdout);
+    } else {
+        code = test(scenario, path, request->engine);
+    }
+    scenario_free(scenario);
     return code;
 }
 
-static int wrong_use(void)
+static int execute(void *arguments)
 {
-    fputs(usage, stderr);
-    return CAU_EXIT_USAGE;
-}
-
-static bool is_help(const char *word)
-{
-    return strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0;
-}
-
-int sim_cmd_scenario(int argc, char **argv)
-{
-    if (argc > 1 && is_help(argv[1])) {
-        fputs(usage, stdout);
+    const struct request *request = arguments;
+    const char *verb = request->verb;
+    if (streq(verb, "schema") && request->files.count > 0) {
+        return cau_usage_error("scenario", "schema: unexpected argument; it takes no file");
+    }
+    if (streq(verb, "schema")) {
+        CAU_OWNED char *text = scenario_schema();
+        puts(text);
         return 0;
     }
-    if (argc > 1 && strcmp(argv[1], "schema") == 0) {
-        return schema(argc);
+    if (!streq(verb, "check") && !streq(verb, "expand") && !streq(verb, "test")) {
+        return cau_usage_error("scenario", "%s: must be check, expand, schema or test", verb);
     }
-    static const char *const all[] = {"check", "expand", "test"};
-    size_t what = 0;
-    while (argc > 1 && what < 3 && strcmp(argv[1], all[what]) != 0) {
-        what++;
+    if (request->files.count == 0) {
+        return cau_usage_error("scenario", "%s: FILE is missing; see `caucus scenario --help`",
+                               verb);
     }
-    if (argc < 2 || what == 3) {
-        if (argc > 1) {
-            cau_say("scenario", "%s: must be check, expand, schema or test", argv[1]);
-        }
-        return wrong_use();
+    if (streq(verb, "expand") && request->files.count > 1) {
+        return cau_usage_error("scenario", "expand: takes only one file");
     }
-    struct request request;
-    int worst = 0, code = parse(&request, argv + 1);
-    if (code == CAU_FLAGS_HELP) {
-        fputs(usage, stdout);
-        return 0;
-    }
-    if (code != 0) {
-        return code;
-    }
-    if (what == 1 && request.count > 1) {
-        cau_say("scenario", "expand: takes only one file");
-        return CAU_EXIT_USAGE;
-    }
-    for (char **file = request.files; *file != NULL; file++) {
-        code = what == 0 ? check(*file) : what == 1 ? expand(*file) : test(*file, request.engine);
+    int worst = 0;
+    for (uint32_t i = 0; i < request->files.count; i++) {
+        int code = run_on_file(request, request->files.list[i]);
         worst = code > worst ? code : worst;
     }
     return worst;
+}
+
+static int add_file(void *request, const char *path)
+{
+    strv_add(&((struct request *)request)->files, path);
+    return 0;
+}
+
+int sim_cmd_scenario(char **argv)
+{
+    enum { TEST = 1, OTHERS = 2 };
+    static const struct cau_flag flags[] = {
+        CAU_OPERAND("COMMAND", "command", request, verb),
+        {"--engine", "simgrid|heap|both", "which engine to test with [both]", CAU_FLAG_WORD, TEST,
+         CAU_FLAG_AT(request, engine)},
+    };
+    const struct cau_command command = {
+        .name = "scenario",
+        .usage = "scenario check FILE...\n"
+                 "scenario expand FILE\n"
+                 "scenario schema\n"
+                 "scenario test [--engine simgrid|heap|both] FILE...",
+        .about = "check\tchecks scenario files for errors, and for what is probably not meant\n"
+                 "expand\tprints the scenario with every default filled in\n"
+                 "schema\tprints the JSON Schema of scenario files\n"
+                 "test\tsimulates scenarios and compares the outcome with their `expect`",
+        CAU_FLAGS(flags),
+        .which = streq(argv[1], "test") || cau_is_help(argv[1]) ? TEST : OTHERS,
+        .exit_codes = "1: it differs, or an invariant was violated",
+        .word = add_file,
+        .run = execute,
+    };
+    struct request request = {.engine = "both"};
+    if (argv[1] == NULL) {
+        cau_command_help(stderr, &command);
+        return CAU_EXIT_USAGE;
+    }
+    int code = cau_command_run(&command, &request, argv + 1);
+    strv_clear(&request.files);
+    return code;
 }

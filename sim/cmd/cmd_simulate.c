@@ -1,86 +1,69 @@
 /* caucus simulate: one scenario, one run, one run directory. */
 #include "core/caucus.h"
-#include "core/cli/flags.h"
 #include "core/cli/help.h"
 #include "core/cli/options_notes.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
 #include "core/driver/report/downtime.h"
 #include "core/driver/report/summary.h"
 #include "core/driver/rundir.h"
+#include "core/util/clock.h"
 #include "core/util/file.h"
+#include "core/util/json_write.h"
 #include "core/util/owned.h"
 #include "core/util/process.h"
-#include "core/util/units.h"
 #include "scenarios/format/write.h"
 #include "sim/cmd/commands.h"
-#include "sim/rivals/rivals.h"
+#include "sim/cmd/question.h"
 #include "sim/run/checker.h"
 #include "sim/run/expect.h"
 #include "sim/run/progress.h"
 #include "sim/run/room.h"
 #include "sim/run/show.h"
-#include "sim/study/over.h"
 
 #include <errno.h>
 #include <signal.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 struct request {
-    struct sim_over over;
-    const char *path, *out, *engine, *factory, *decider;
-    uint64_t seed, run;
-    struct rival_decider who;
+    struct question question; /* must be first */
+    const char *factory;
+    uint64_t run;
     double speed; /* 0: not paced, not watched */
-    bool seed_given, force, json, progress;
+    bool force, progress;
 };
 
 static int take_speed(void *into, const struct cau_flag *flag, const char *text)
 {
     struct request *r = into;
     if (!cau_pace_read(text, &r->speed)) {
-        cau_say("simulate", "%s: expected a number above 0, got %s", flag->name, text);
-        return CAU_EXIT_USAGE;
+        return cau_usage_error("simulate", "%s: expected a number above 0, got %s", flag->name,
+                               text);
     }
-    return 0;
-}
-
-static int take_path(void *into, const char *word)
-{
-    struct request *r = into;
-    if (r->path != NULL) {
-        cau_say("simulate", "%s: unexpected argument; the scenario is %s", word, r->path);
-        return CAU_EXIT_USAGE;
-    }
-    r->path = word;
     return 0;
 }
 
 #define AT(member) CAU_FLAG_AT(request, member)
 
 static const struct cau_flag flag_list[] = {
+    CAU_OPERAND("SCENARIO", "scenario", question, subject),
     {"--seed", "N", "override the scenario's random seed",
-     .given_offset = offsetof(struct request, seed_given),
-     CAU_FLAG_NUMBER(request, seed, 0, UINT64_MAX)},
+     .given_offset = offsetof(struct question, seed_given),
+     CAU_FLAG_NUMBER(question, seed, 0, UINT64_MAX)},
     {"--run", "N", "simulate the N-th run with that seed, counted as `caucus policy validate` does",
      CAU_FLAG_NUMBER(request, run, 0, UINT64_MAX)},
     SIM_OVER_FLAGS,
     {"--engine", "simgrid|heap",
      "simgrid models shared links, heap is faster [simgrid, if installed]", CAU_FLAG_WORD,
-     AT(engine)},
+     AT(question.engine)},
     {"--decider", "NAME[:SETTING=VALUE,...]",
      "let another updating tool decide; see `caucus campaign deciders`. It ignores the scenario's "
      "policy",
-     CAU_FLAG_TEXT, AT(decider)},
+     CAU_FLAG_TEXT, AT(question.decider)},
     {"--out", "DIR",
      "save the run directory there; with --speed, `caucus serve DIR` follows the run",
-     CAU_FLAG_TEXT, AT(out)},
+     CAU_FLAG_TEXT, AT(question.out)},
     {"--force", NULL, "replace DIR if it is a run directory", CAU_FLAG_TRUTH, AT(force)},
     {"--format", "text|json", "what to print on stdout: the summary, or the records as JSON lines",
-     CAU_FLAG_SECOND, AT(json)},
+     CAU_FLAG_SECOND, AT(question.json)},
     {"--speed", "FACTOR",
      "show the run live, FACTOR simulated seconds in one real second (60: a minute per second)",
      CAU_FLAG_CALL, .take = take_speed},
@@ -90,65 +73,14 @@ static const struct cau_flag flag_list[] = {
      AT(factory)},
 };
 
-static const struct cau_flags flags = {.command = "simulate",
-                                       .list = flag_list,
-                                       .count = sizeof flag_list / sizeof flag_list[0],
-                                       .word = take_path,
-                                       .option = sim_over_option};
-
-static void help(void)
+static void print_flags(const struct cau_command *command)
 {
-    puts("usage: caucus simulate SCENARIO [OPTION]...\n\nSimulates a run on the cluster that the "
-         "file SCENARIO describes; - is standard input.\n");
-    cau_flags_help(stdout, &flags);
+    cau_flags_help(stdout, command);
     puts("\nThe options below change the policy of the scenario.");
     cau_options_help(stdout, CAU_SET_RUN, cau_option_find("force"));
     cau_options_help_more(stdout, CAU_SET_RUN);
     putchar('\n');
     cau_help_exit_codes(stdout);
-}
-
-static int take_decider(struct request *r)
-{
-    char *why = NULL;
-    if (rival_decider_read(&r->who, r->decider, &why) < 0) {
-        cau_say("simulate", "--decider: %s", why == NULL ? "out of memory" : why);
-        free(why);
-        return CAU_EXIT_USAGE;
-    }
-    if (r->who.rival != NULL && r->speed > 0) {
-        cau_say("simulate",
-                "--speed: cannot be combined with --decider %s; only the core has a live view",
-                r->who.rival->name);
-        return CAU_EXIT_USAGE;
-    }
-    bool policy = r->over.profile != NULL || r->over.count > 0;
-    if (r->who.rival != NULL && policy) {
-        cau_say("simulate",
-                "--decider: %s ignores profiles and options; its own settings are given as "
-                "NAME:SETTING=VALUE",
-                r->decider);
-        return CAU_EXIT_USAGE;
-    }
-    return 0;
-}
-
-static int parse(struct request *r, char **words)
-{
-    int code = cau_flags_read(&flags, r, words);
-    if (code != 0) {
-        return code;
-    }
-    if (r->path == NULL) {
-        cau_say("simulate", "SCENARIO is missing; see `caucus simulate --help`");
-        return CAU_EXIT_USAGE;
-    }
-    if (r->factory != NULL && strcmp(r->engine, "simgrid") != 0) {
-        cau_say("simulate", "--context-factory: works only with --engine simgrid, not %s",
-                r->engine);
-        return CAU_EXIT_USAGE;
-    }
-    return take_decider(r);
 }
 
 /* ---- the run directory ---- */
@@ -161,40 +93,44 @@ struct writer {
     char *why;
 };
 
-/* Frees `text`, which is NULL if it could not be made. */
+/* Frees `text`. */
 static void put(struct writer *to, const char *prefix, const char *name, char *text)
 {
     CAU_OWNED char *path = xasprintf("%s%s", prefix, name);
     if (to->error == 0) {
-        to->error =
-            text != NULL ? cau_rundir_put(to->dir, path, text, strlen(text), &to->why) : -ENOMEM;
+        to->error = cau_rundir_put(to->dir, path, text, strlen(text), &to->why);
     }
     free(text);
 }
 
-/* The names of coordinators need no escaping. */
+/* malloc'd */
 static char *manifest_of(const struct request *r, const struct scenario *scenario,
                          uint32_t principal)
 {
-    struct cau_text text;
-    cau_text_init(&text);
-    cau_text_printf(&text,
-                    "{\n  \"caucus\": \"%s\",\n  \"core\": %u,\n  \"progress\": %u,\n"
-                    "  \"engine\": \"%s\",\n  \"seed\": %llu,\n  \"run\": %llu,\n"
-                    "  \"simulated\": true,\n",
-                    CAUCUS_VERSION, CAU_CORE_VERSION, CAU_PROGRESS_VERSION, r->engine,
-                    (unsigned long long)r->seed, (unsigned long long)r->run);
-    if (r->who.rival != NULL) {
-        cau_text_printf(&text, "  \"decider\": \"%s\",\n", r->decider);
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text, .layout = JSON_INDENTED};
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "caucus", CAUCUS_VERSION);
+    json_put_uint(&json, "core", CAU_CORE_VERSION);
+    json_put_uint(&json, "progress", CAU_PROGRESS_VERSION);
+    json_put_string(&json, "engine", r->question.engine);
+    json_put_uint(&json, "seed", r->question.seed);
+    json_put_uint(&json, "run", r->run);
+    json_put_bool(&json, "simulated", true);
+    if (r->question.who.rival != NULL) {
+        json_put_string(&json, "decider", r->question.decider);
     }
-    cau_text_say(&text, "  \"coordinators\": [");
+    json_begin_array(&json, "coordinators");
     for (uint32_t i = 0; i < scenario->coordinator_count; i++) {
-        cau_text_printf(&text, "%s\n    {\"name\": \"%s\", \"directory\": ", i > 0 ? "," : "",
-                        scenario->coordinators[i].name);
-        cau_text_printf(&text, i == principal ? "\".\"}" : "\"coordinators/%u\"}", i);
+        json_begin_object(&json, NULL);
+        json_one_line(&json);
+        json_put_string(&json, "name", scenario->coordinators[i].name);
+        json_put_raw(&json, "directory", i == principal ? "\".\"" : "\"coordinators/%u\"", i);
+        json_end(&json);
     }
-    cau_text_say(&text, "\n  ]\n}\n");
-    return cau_text_take(&text);
+    json_end(&json);
+    json_end(&json);
+    return xasprintf("%s\n", text.data);
 }
 
 /* The command that makes this run again, from the scenario beside it. */
@@ -204,8 +140,9 @@ static char *command_of(const struct request *r)
         "#!/bin/sh\n# Simulates this run again: sh cmd.sh --out DIR. Set CAUCUS to use another "
         "program.\nexec \"${CAUCUS:-caucus}\" simulate \"$(dirname \"$0\")/scenario.json\" "
         "--seed %llu --run %llu --engine %s%s%s \"$@\"\n",
-        (unsigned long long)r->seed, (unsigned long long)r->run, r->engine,
-        r->who.rival != NULL ? " --decider " : "", r->who.rival != NULL ? r->decider : "");
+        (unsigned long long)r->question.seed, (unsigned long long)r->run, r->question.engine,
+        r->question.who.rival != NULL ? " --decider " : "",
+        r->question.who.rival != NULL ? r->question.decider : "");
 }
 
 static void put_coordinator(struct writer *to, const char *prefix, uint32_t index)
@@ -221,7 +158,9 @@ static void put_coordinator(struct writer *to, const char *prefix, uint32_t inde
         free(earlier);
     }
     if (to->error == 0) {
-        put(to, prefix, "report.json", sim_report_of(outcome, index, &to->why));
+        char *report = sim_report_of(outcome, index, &to->why);
+        to->error = report != NULL ? 0 : -EINVAL;
+        put(to, prefix, "report.json", report);
     }
 }
 
@@ -282,9 +221,9 @@ static int write_rundir(struct cau_rundir *dir, const struct request *r,
     if (finish(&to) != 0) {
         return cau_say_why("simulate", to.why, CAU_EXIT_INTERNAL);
     }
-    if (pictures && !r->json) {
-        printf("\nReport    %s/report.html\nPictures  %s/timeline.svg, %s/quorum.svg\n", r->out,
-               r->out, r->out);
+    if (pictures && !r->question.json) {
+        printf("\nReport    %s/report.html\nPictures  %s/timeline.svg, %s/quorum.svg\n",
+               r->question.out, r->question.out, r->question.out);
     }
     return 0;
 }
@@ -305,7 +244,7 @@ static void write_snapshot(void *ctx, sim_nsec at)
     struct snapshots *s = ctx;
     struct cau_rundir snapshot;
     struct writer to = {.dir = &snapshot};
-    int64_t began = cau_clock_real.now(NULL);
+    int64_t began = clock_monotonic_ns();
     char now[32];
     if (began >= s->due && cau_rundir_open_snapshot(s->dir, &snapshot, &to.why) == 0) {
         struct sim_outcome so_far = sim_play_so_far(s->play);
@@ -315,7 +254,7 @@ static void write_snapshot(void *ctx, sim_nsec at)
             xstrdup(cau_word_time(s->scenario->start_ms + at / 1000000, now)));
         finish(&to);
         free(so_far.coordinators);
-        s->due = began + cau_msec_max(1000000000, 20 * (cau_clock_real.now(NULL) - began));
+        s->due = began + cau_msec_max(1000000000, 20 * (clock_monotonic_ns() - began));
     }
     free(to.why);
 }
@@ -362,36 +301,26 @@ static void print_end(const struct sim_outcome *outcome, const char *records, co
 static int print_result(const struct request *r, const struct scenario *scenario,
                         const struct sim_outcome *outcome)
 {
-    char *why = NULL, *report = NULL;
-    int result = 0;
+    char *why = NULL;
     size_t size;
-    char *records = sim_outcome_text(outcome, sim_principal(outcome), SIM_TEXT_RECORDS, &size);
-    if (r->json) {
+    uint32_t principal = sim_principal(outcome);
+    CAU_OWNED char *records = sim_outcome_text(outcome, principal, SIM_TEXT_RECORDS, &size);
+    if (r->question.json) {
         fwrite(records, 1, size, stdout);
-    } else if ((report = sim_report_of(outcome, sim_principal(outcome), &why)) != NULL) {
-        print_coordinators(scenario, outcome);
-        print_end(outcome, records, report);
-        CAU_OWNED char *assumed = scenario_assumptions(scenario);
-        if (assumed != NULL) {
-            fputs("\nAssumed   ", stdout);
-            cau_wrap(stdout, assumed, 10, 10);
-        }
-    } else {
-        result = -EINVAL;
+        return 0;
     }
-    free(records);
-    free(report);
-    return result == 0 ? 0 : cau_say_why("simulate", why, CAU_EXIT_INTERNAL);
-}
-
-static void warn(const struct request *r, const struct scenario *scenario)
-{
-    char *room = r->who.rival == NULL ? sim_room_note(scenario) : NULL;
-    if (room != NULL) {
-        cau_say("simulate", "note: %s", room);
+    CAU_OWNED char *report = sim_report_of(outcome, principal, &why);
+    if (report == NULL) {
+        return cau_say_why("simulate", why, CAU_EXIT_INTERNAL);
     }
-    free(room);
-    cau_options_note_warnings("simulate", &scenario->options, scenario->plugin_count);
+    print_coordinators(scenario, outcome);
+    print_end(outcome, records, report);
+    CAU_OWNED char *assumed = scenario_assumptions(scenario);
+    if (assumed != NULL) {
+        fputs("\nAssumed   ", stdout);
+        cau_wrap(stdout, assumed, 10, 10);
+    }
+    return 0;
 }
 
 /* Runs it, watched where that is wanted; ends the process when a signal gave it up. */
@@ -412,7 +341,7 @@ static int run(const struct request *r, struct sim_run_options *options, struct 
     options->onlooker = &show.onlooker;
     struct snapshots snapshots = {r, options->scenario, dir, sim_play_begin(options, reterr_why),
                                   0};
-    show.on_draw = r->out != NULL ? write_snapshot : NULL;
+    show.on_draw = r->question.out != NULL ? write_snapshot : NULL;
     show.on_draw_ctx = &snapshots;
     if (snapshots.play != NULL) {
         while (!sim_play_on(snapshots.play)) {
@@ -433,19 +362,19 @@ static int simulate(const struct request *r, const struct scenario *scenario)
 {
     struct sim_checker *checker = sim_checker_new(scenario);
     struct sim_run_options options = {.scenario = scenario,
-                                      .seed = r->seed,
+                                      .seed = r->question.seed,
                                       .run = r->run,
-                                      .engine = r->engine,
+                                      .engine = r->question.engine,
                                       .context_factory = r->factory,
-                                      .decider = rival_decider_ops(&r->who),
+                                      .decider = rival_decider_ops(&r->question.who),
                                       .watch = sim_checker_watch(checker)};
     struct sim_outcome outcome;
     struct cau_rundir dir = {0};
     char *why = NULL;
-    if (r->who.rival != NULL) {
+    if (r->question.who.rival != NULL) {
         sim_checker_of_another(checker);
     }
-    if (r->out != NULL && cau_rundir_open(&dir, r->out, r->force, &why) != 0) {
+    if (r->question.out != NULL && cau_rundir_open(&dir, r->question.out, r->force, &why) != 0) {
         sim_checker_free(checker);
         return cau_say_why("simulate", why, CAU_EXIT_INPUT);
     }
@@ -457,23 +386,23 @@ static int simulate(const struct request *r, const struct scenario *scenario)
     sim_checker_end(checker, &outcome);
     const struct sim_outcome_coordinator *o = &outcome.coordinators[sim_principal(&outcome)];
     int code = sim_paused(&outcome) ? CAU_EXIT_FAILED : o->exit;
-    if (r->out != NULL) {
+    if (r->question.out != NULL) {
         signal(SIGPIPE, SIG_IGN); /* a reader that goes away must not cost the run */
     }
     if (r->progress) {
-        char *trace = sim_outcome_text(&outcome, sim_principal(&outcome), SIM_TEXT_TRACE, NULL);
+        CAU_OWNED char *trace =
+            sim_outcome_text(&outcome, sim_principal(&outcome), SIM_TEXT_TRACE, NULL);
         fputs(trace, stderr);
-        free(trace);
     }
     if (o->error != NULL) {
         cau_say("simulate", "%s", o->error);
     }
     int result = print_result(r, scenario, &outcome);
-    if (result == 0 && r->out != NULL) {
+    if (result == 0 && r->question.out != NULL) {
         result = write_rundir(&dir, r, scenario, &outcome);
     }
-    if (sim_checker_violations(checker) > 0 && r->who.rival != NULL) {
-        cau_say("simulate", "%s violated an invariant: %s", r->who.rival->name,
+    if (sim_checker_violations(checker) > 0 && r->question.who.rival != NULL) {
+        cau_say("simulate", "%s violated an invariant: %s", r->question.who.rival->name,
                 sim_checker_first(checker));
     } else if (sim_checker_violations(checker) > 0) {
         cau_say("simulate",
@@ -486,40 +415,47 @@ static int simulate(const struct request *r, const struct scenario *scenario)
     return result != 0 ? result : code;
 }
 
-static int read_and_simulate(struct request *r)
+static int execute(void *request)
 {
-    char *why = NULL;
-    const struct scenario_over over = sim_over_of(&r->over, "simulate");
-    struct scenario *scenario = scenario_read_file(r->path, &over, &why);
-    if (scenario == NULL) {
-        return cau_say_why("simulate", why, CAU_EXIT_INPUT);
+    struct request *r = request;
+    if (r->factory != NULL && strcmp(r->question.engine, "simgrid") != 0) {
+        return cau_usage_error("simulate",
+                               "--context-factory: works only with --engine simgrid, not %s",
+                               r->question.engine);
     }
-    if (r->who.rival != NULL && (scenario->options.what_if || scenario->options.force_recovery)) {
-        cau_say("simulate",
-                "--decider: %s can only update; it supports neither what_if nor force_recovery",
-                r->who.rival->name);
-        scenario_free(scenario);
-        return CAU_EXIT_USAGE;
+    int code = question_load(&r->question);
+    if (code != 0) {
+        return code;
     }
-    r->seed = r->seed_given ? r->seed : scenario->seed;
-    scenario->seed = r->seed;
-    warn(r, scenario);
-    int code = simulate(r, scenario);
-    scenario_free(scenario);
-    return code;
+    if (r->question.who.rival != NULL && r->speed > 0) {
+        return cau_usage_error(
+            "simulate",
+            "--speed: cannot be combined with --decider %s; only the core has a live view",
+            r->question.who.rival->name);
+    }
+    struct scenario *scenario = r->question.scenario;
+    scenario->seed = r->question.seed;
+    CAU_OWNED char *room = r->question.who.rival == NULL ? sim_room_note(scenario) : NULL;
+    if (room != NULL) {
+        cau_say("simulate", "note: %s", room);
+    }
+    cau_options_note_warnings("simulate", &scenario->options, scenario->plugin_count);
+    return simulate(r, scenario);
 }
 
-int sim_cmd_simulate(int argc, char **argv)
+static const struct cau_command command = {
+    .name = "simulate",
+    .usage = "simulate SCENARIO [OPTION]...",
+    .about =
+        "Simulates a run on the cluster that the file SCENARIO describes; - is standard input.",
+    CAU_FLAGS(flag_list),
+    .print_flags = print_flags,
+    .option = sim_over_option,
+    .run = execute,
+};
+
+int sim_cmd_simulate(char **argv)
 {
-    struct request r = {.engine = sim_default_engine(), .decider = "core"};
-    (void)argc;
-    int code = parse(&r, argv + 1);
-    if (code == CAU_FLAGS_HELP) {
-        help();
-        code = 0;
-    } else if (code == 0) {
-        code = read_and_simulate(&r);
-    }
-    sim_over_done(&r.over);
-    return code;
+    struct request request = {.question = {.engine = sim_default_engine(), .file_only = true}};
+    return question_run(&command, &request.question, argv + 1);
 }

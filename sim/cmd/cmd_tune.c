@@ -1,15 +1,11 @@
 /* caucus tune: the fastest policy that is no riskier than the present one. */
 #include "core/cli/run_count.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
 #include "core/util/owned.h"
 #include "sim/cmd/commands.h"
-#include "sim/cmd/out_dir.h"
 #include "sim/cmd/required.h"
 #include "sim/cmd/vary.h"
 #include "sim/study/tune/report.h"
 
-#include <stdio.h>
 #include <unistd.h>
 
 #define KNOB_FLAGS_MAX (2 * TUNE_KNOBS_MAX)
@@ -30,32 +26,26 @@ static void on_signal(int number)
     stopped = number;
 }
 
-static int usage_error(const char *flag, const char *message)
-{
-    cau_say("tune", "%s: %s", flag, message);
-    return CAU_EXIT_USAGE;
-}
-
 static int set_objective(void *into, const struct cau_flag *flag, const char *value)
 {
     static const struct {
         const char *name;
         double quantile;
     } all[] = {{"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}, {"mean", 0}};
-    for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
         if (strcmp(all[i].name, value) == 0) {
             ((struct arguments *)into)->quantile = all[i].quantile;
             return 0;
         }
     }
-    return usage_error(flag->name, "must be p50, p90, p99 or mean");
+    return cau_usage_error("tune", "%s: must be p50, p90, p99 or mean", flag->name);
 }
 
 static int add_knob_flag(void *into, const struct cau_flag *flag, const char *value)
 {
     struct arguments *arguments = into;
     if (arguments->knob_count == KNOB_FLAGS_MAX) {
-        return usage_error(flag->name, "at most 36 times");
+        return cau_usage_error("tune", "%s: at most 36 times", flag->name);
     }
     for (size_t i = 0; i < arguments->knob_count && strchr(value, '=') != NULL; i++) {
         if (strncmp(arguments->knobs[i], value, strcspn(value, "=") + 1) == 0) {
@@ -71,11 +61,14 @@ static int refuse_decider(void *into, const struct cau_flag *flag, const char *v
 {
     (void)into;
     (void)value;
-    return usage_error(flag->name, "only the options of Caucus can be tuned; `caucus campaign` "
-                                   "varies the settings of other tools");
+    return cau_usage_error("tune",
+                           "%s: only the options of Caucus can be tuned; `caucus campaign` "
+                           "varies the settings of other tools",
+                           flag->name);
 }
 
 static const struct cau_flag flag_list[] = {
+    QUESTION_SUBJECT,
     {"--require", "'P(EVENT)<X'...",
      "what must hold, with 95 % confidence, in place of the default limit on EVENT. "
      "'P(EVENT)<=own' means: no more often than with the present policy",
@@ -107,34 +100,6 @@ static const struct cau_flag flag_list[] = {
      .take = refuse_decider},
 };
 
-static const struct cau_flags flags = {.command = "tune",
-                                       .list = flag_list,
-                                       .count = sizeof flag_list / sizeof flag_list[0],
-                                       .word = question_set_subject,
-                                       .option = sim_over_option};
-
-static void help(void)
-{
-    puts("usage: caucus tune SCENARIO|CLUSTER [OPTION]...\n"
-         "       caucus tune report DIR\n\n"
-         "Searches for the options that make runs fastest. It recommends them only if, compared\n"
-         "with the present policy and in runs that the search has not seen,\n"
-         "  - quorum is lost no more often, and services are down at most 10 % longer;\n"
-         "  - services are not left down significantly more often;\n"
-         "  - time with no spare vote does not grow by significantly more than 20 %;\n"
-         "  - no other event is significantly more frequent, or by over one percentage point;\n"
-         "and if no single fault of `caucus verify` costs quorum or a service that it does not\n"
-         "cost now, with the same seed; up to two minutes more than a failover are not counted.\n"
-         "On more than eight nodes it tries a sample of the faults.\n"
-         "\n" QUESTION_CLUSTER_HELP "`report` draws the candidates of DIR.\n");
-    cau_flags_help(stdout, &flags);
-    required_help();
-    puts("\nOptions of a run (`caucus policy explain`) work here, too: --max-failed-nodes 1. They\n"
-         "override the profile and are not varied.\n\n"
-         "Exit code: 0 a faster policy is recommended; 1 none was found, and the profile holds\n"
-         "the present policy; 64 usage error; 65 bad scenario or profile; 70 a defect of Caucus.");
-}
-
 static void add_site_orders(struct tune_space *space)
 {
     const char *name = "site_aware_updating_order";
@@ -143,7 +108,7 @@ static void add_site_orders(struct tune_space *space)
     uint32_t sites = space->base->site_count;
     if (sites > 1 && sites <= VARY_ROWS_MAX && vary_expand(&vary, space->base) == 0) {
         for (uint32_t row = 0; row < vary.row_count; row++) {
-            tune_space_add_choice(space, name, xasprintf("%s", vary_value(&vary, row, 0)));
+            tune_space_add_choice(space, name, xstrdup(vary_value(&vary, row, 0)));
         }
     }
     vary_done(&vary);
@@ -164,37 +129,25 @@ static int set_knobs(struct tune_space *space, const struct arguments *arguments
         CAU_OWNED char *why =
             (holds ? tune_space_hold : tune_space_vary)(space, arguments->knobs[i]);
         if (why != NULL) {
-            return usage_error(holds ? "--hold" : "--vary", why);
+            return cau_usage_error("tune", "%s: %s", holds ? "--hold" : "--vary", why);
         }
     }
     CAU_OWNED char *why = tune_space_finish(space);
-    return why == NULL ? 0 : usage_error("--vary", why);
+    return why == NULL ? 0 : cau_usage_error("tune", "--vary: %s", why);
 }
 
-static int set_limits(struct tune *tune, struct required *required)
-{
-    for (uint32_t i = 0; i < required->count; i++) {
-        CAU_OWNED char *why = sim_requirement_parse(&required->list[i], tune->space->base, true);
-        if (why != NULL) {
-            return usage_error("--require", why);
-        }
-    }
-    tune_limits_init(&tune->limits, required->list, required->count);
-    return 0;
-}
-
-static int write_files(const struct tune *tune, const char *dir, const char *report)
+static int write_files(const struct tune *tune, const struct question *question, const char *report)
 {
     CAU_OWNED char *profile = tune_profile(tune);
     CAU_TEXT(candidates);
     tune_append_candidates(&candidates, tune);
     for (int png = 0; png <= 1; png++) { /* of an earlier answer */
-        CAU_OWNED char *picture = xasprintf("%s/front.%s", dir, png ? "png" : "svg");
+        CAU_OWNED char *picture = xasprintf("%s/front.%s", question->out, png ? "png" : "svg");
         unlink(picture);
     }
-    int code = out_dir_write("tune", dir, "profile.json", profile);
-    code = code != 0 ? code : out_dir_write("tune", dir, "candidates.csv", candidates.data);
-    return code != 0 ? code : out_dir_write("tune", dir, "report.txt", report);
+    int code = question_write(question, "profile.json", profile);
+    code = code != 0 ? code : question_write(question, "candidates.csv", candidates.data);
+    return code != 0 ? code : question_write(question, "report.txt", report);
 }
 
 static int answer(const struct tune *tune, struct question *question)
@@ -204,7 +157,7 @@ static int answer(const struct tune *tune, struct question *question)
     CAU_TEXT(policy);
     CAU_TEXT(report);
     tune_candidate_settings(tune->space, &tune->trials[tune->best].candidate, &question->over);
-    vary_append_flags(&policy, &(struct vary){0}, 0, base, &question->over);
+    vary_append_flags(&policy, &(struct vary){0}, 0, question);
     tune_append_report(&report, tune, policy.data);
     if (strcmp(question_engine(question, base, &note), tune->again.engine) != 0) {
         note = xasprintf("shared links change the duration; --engine simgrid models them");
@@ -216,7 +169,7 @@ static int answer(const struct tune *tune, struct question *question)
         cau_text_printf(&report, "\nProfile    %s/profile.json\n", question->out);
     }
     fputs(report.data, stdout);
-    int code = question->out != NULL ? write_files(tune, question->out, report.data) : 0;
+    int code = question->out != NULL ? write_files(tune, question, report.data) : 0;
     return code != 0 ? code : tune->best == 0;
 }
 
@@ -227,8 +180,7 @@ static int search(struct tune *tune, struct question *question)
     const struct sigaction action = {.sa_handler = on_signal};
     const char *out = question->out;
     bool is_new = out != NULL && access(out, F_OK) != 0;
-    if (out != NULL &&
-        (out_dir_check("tune", out, marks) != 0 || out_dir_create("tune", out) != 0)) {
+    if (question_check_out(question, marks) != 0 || question_create_out(question, NULL) != 0) {
         return CAU_EXIT_INPUT;
     }
     sigaction(SIGINT, &action, NULL);
@@ -246,11 +198,16 @@ static int search(struct tune *tune, struct question *question)
     return rc > 0 || rc == SIM_ESTIMATE_DEFECT ? CAU_EXIT_INTERNAL : CAU_EXIT_INPUT;
 }
 
-static int tune_scenario(struct arguments *arguments, const struct scenario *scenario)
+static int execute(void *request)
 {
+    struct arguments *arguments = request;
     struct question *question = &arguments->question;
+    int code = question_load(question);
+    if (code != 0 || (code = required_parse(&arguments->required, question, true)) != 0) {
+        return code;
+    }
     CAU_AT_END(tune_space_done) struct tune_space space;
-    tune_space_init(&space, scenario);
+    tune_space_init(&space, question->scenario);
     CAU_AT_END(tune_done)
     struct tune tune = {.space = &space,
                         .quantile = arguments->quantile,
@@ -262,29 +219,39 @@ static int tune_scenario(struct arguments *arguments, const struct scenario *sce
                         .stop = &stopped};
     tune.again.seed = question->seed;
     tune.again.engine = question->engine != NULL ? question->engine : "heap";
-    int code = set_limits(&tune, &arguments->required);
-    code = code != 0 ? code : set_knobs(&space, arguments);
+    tune_limits_init(&tune.limits, arguments->required.list, arguments->required.count);
+    code = set_knobs(&space, arguments);
     return code != 0 ? code : search(&tune, question);
 }
 
-int sim_cmd_tune(int argc, char **argv)
+static const struct cau_command command = {
+    .name = "tune",
+    .usage = "tune SCENARIO|CLUSTER [OPTION]...\ntune report DIR",
+    .about =
+        "Searches for the options that make runs fastest. It recommends them only if, compared "
+        "with the present policy and in runs that the search has not seen,\n- quorum is lost no "
+        "more often, and services are down at most 10 % longer;\n- services are not left down "
+        "significantly more often;\n- time with no spare vote does not grow by significantly more "
+        "than 20 %;\n- no other event is significantly more frequent, or by over one percentage "
+        "point;\nand if no single fault of `caucus verify` costs quorum or a service that it does "
+        "not cost now, with the same seed; up to two minutes more than a failover are not counted. "
+        "On more than eight nodes it tries a sample of the faults.\n\n" QUESTION_CLUSTER_HELP
+        " `report` draws the candidates of DIR.",
+    CAU_FLAGS(flag_list),
+    .print_flags = required_help,
+    .notes = QUESTION_OPTIONS_HELP " They override the profile and are not varied.",
+    .exit_codes =
+        "0 a faster policy is recommended; 1 none was found, and the profile holds the present "
+        "policy; 64 usage error; 65 bad scenario or profile; 70 a defect of Caucus.",
+    .option = sim_over_option,
+    .run = execute,
+};
+
+int sim_cmd_tune(char **argv)
 {
-    struct arguments arguments = {.question = question_new("tune"),
-                                  .candidates = 48,
-                                  .runs = 1024,
-                                  .held_out = 4000,
-                                  .quantile = MEASURE_DURATION_QUANTILE};
-    struct scenario *scenario = NULL;
-    (void)argc;
-    int code = cau_flags_read(&flags, &arguments, argv + 1);
-    if (code == CAU_FLAGS_HELP) {
-        help();
-        code = 0;
-    } else if (code == 0 && (code = question_load(&arguments.question, &scenario)) == 0) {
-        code = tune_scenario(&arguments, scenario);
-    }
-    scenario_free(scenario);
-    sim_over_done(&arguments.question.over);
+    struct arguments arguments = {
+        .candidates = 48, .runs = 1024, .held_out = 4000, .quantile = MEASURE_DURATION_QUANTILE};
+    int code = question_run(&command, &arguments.question, argv + 1);
     if (stopped != 0) {
         signal(stopped, SIG_DFL);
         raise(stopped);

@@ -2,11 +2,11 @@
 #ifndef SIM_COMMANDS_H
 #define SIM_COMMANDS_H
 
-#define SIM(name, usage, what) int sim_cmd_##name(int argc, char **argv);
+#define SIM(name, usage, what) int sim_cmd_##name(char **argv);
 #include "core/cli/commands.def"
 
-int sim_cmd_policy_set(int argc, char **argv);
-int sim_cmd_policy_risk(int argc, char **argv); /* `policy validate` and `policy rare` */
+int sim_cmd_policy_set(char **argv);
+int sim_cmd_policy_risk(char **argv); /* `policy validate` and `policy rare` */
 
 /* The engine used when none is named: SimGrid where it is built in. */
 const char *sim_default_engine(void);

@@ -1,47 +1,28 @@
 /* See forecast_guard.h. */
 #include "sim/cmd/forecast_guard.h"
 
-#include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "sim/cmd/forecast_text.h"
 #include "sim/study/forecast_services.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #define SECOND       INT64_C(1000000000)
 #define SERVICES_MAX 4u /* in a list; more are counted */
 #define WAITS_MAX    2u
 #define WAIT_LEAST   (5 * SECOND) /* a shorter one is not worth a line */
 
-/* Names in a sentence. */
-struct name_list {
-    struct cau_text text;
-    uint32_t count;
-};
-
-static void list_add(struct name_list *list, const char *name)
+/* Appends the names between two texts, unless there are none. */
+static void append_names(struct cau_text *text, const char *before, const struct strv *names,
+                         const char *after)
 {
-    if (list->count == 0) {
-        cau_text_init(&list->text);
+    for (uint32_t i = 0; i < names->count && i < SERVICES_MAX; i++) {
+        cau_text_printf(text, "%s%s", i == 0 ? before : ", ", names->list[i]);
     }
-    if (list->count++ < SERVICES_MAX) {
-        cau_text_printf(&list->text, "%s%s", list->count > 1 ? ", " : "", name);
+    if (names->count > SERVICES_MAX) {
+        cau_text_printf(text, " and %" PRIu32 " more", names->count - SERVICES_MAX);
     }
-}
-
-/* Appends the names between two texts, unless there are none, and frees them. */
-static void list_finish(struct name_list *list, struct cau_text *text, const char *before,
-                        const char *after)
-{
-    if (list->count == 0) {
-        return;
-    }
-    cau_text_printf(text, "%s%s", before, list->text.data);
-    if (list->count > SERVICES_MAX) {
-        cau_text_printf(text, " and %" PRIu32 " more", list->count - SERVICES_MAX);
-    }
-    cau_text_say(text, after);
-    cau_text_done(&list->text);
+    cau_text_say(text, names->count > 0 ? after : "");
 }
 
 /* ---- downtime ---- */
@@ -93,10 +74,6 @@ static void append_interrupted(struct cau_text *text, const struct scenario *sce
     const char *between = ", ";
     uint32_t shown = 0, long_ones = 0, brief = 0, next;
     char span[CAU_UNIT_MAX];
-    if (listed == NULL) {
-        text->failed = true;
-        return;
-    }
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         const struct forecast_service *service = &forecast->services[i];
         long_ones += upper_downtime(service) >= SECOND;
@@ -125,23 +102,23 @@ static void append_interrupted(struct cau_text *text, const struct scenario *sce
 void forecast_append_downtime(struct cau_text *text, const struct scenario *scenario,
                               const struct forecast *forecast)
 {
-    struct name_list live = {0}, restarted = {0};
+    STRV live = {0}, restarted = {0};
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         const struct forecast_service *service = &forecast->services[i];
         if (service->migrates && upper_downtime(service) == 0) {
-            list_add(&live, scenario->services[i].name);
+            strv_add(&live, scenario->services[i].name);
         }
         if (service->restarts_in_place) {
-            list_add(&restarted, scenario->services[i].name);
+            strv_add(&restarted, scenario->services[i].name);
         }
     }
     cau_text_say(text, "Downtime   ");
     append_interrupted(text, scenario, forecast);
-    list_finish(&live, text, "; ", live.count == 1 ? " migrates live" : " migrate live");
+    append_names(text, "; ", &live, live.count == 1 ? " migrates live" : " migrate live");
     cau_text_say(text, "\n");
-    list_finish(&restarted, text, "Restarts   ",
-                ": also on nodes that stay in service, for an order constraint or a clone without "
-                "interleave\n");
+    append_names(text, "Restarts   ", &restarted,
+                 ": also on nodes that stay in service, for an order constraint or a clone without "
+                 "interleave\n");
 }
 
 /* ---- waits ---- */
@@ -159,15 +136,15 @@ static void append_wait(struct cau_text *text, const struct scenario *scenario,
 {
     const struct forecast_wait *wait = &forecast->waits[node];
     const char *name = cau_name_service(names, wait->service);
-    struct name_list nodes = {0};
+    STRV nodes = {0};
     char span[CAU_UNIT_MAX], message[CAU_SENTENCE_MAX];
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         if (is_alike(&forecast->waits[i], wait)) {
-            list_add(&nodes, scenario->nodes[i].name);
+            strv_add(&nodes, scenario->nodes[i].name);
             listed[i] = true;
         }
     }
-    list_finish(&nodes, text, "", nodes.count > 1 ? " for up to " : " for ");
+    append_names(text, "", &nodes, nodes.count > 1 ? " for up to " : " for ");
     cau_text_say(text, forecast_span(wait->length, span));
     if (nodes.count == 1 && forecast->errors[node] == wait->why) {
         cau_text_say(text, ", in vain\n");
@@ -183,8 +160,7 @@ void forecast_append_waits(struct cau_text *text, const struct scenario *scenari
                            const struct forecast *forecast, const struct cau_names *names)
 {
     CAU_OWNED bool *listed = xcalloc(scenario->node_count, sizeof *listed);
-    text->failed |= listed == NULL;
-    for (uint32_t line = 0; listed != NULL && line < WAITS_MAX; line++) {
+    for (uint32_t line = 0; line < WAITS_MAX; line++) {
         uint32_t node = CAU_NO_NODE;
         sim_nsec longest = WAIT_LEAST - 1;
         for (uint32_t i = 0; i < scenario->node_count; i++) {
@@ -298,17 +274,17 @@ void forecast_append_caveats(struct cau_text *text, const struct scenario *scena
                              const struct forecast *forecast)
 {
     const char *label = "Note       ";
-    for (size_t k = 0; k < sizeof caveats / sizeof *caveats; k++) {
-        struct name_list names = {0};
+    for (size_t k = 0; k < ARRAY_SIZE(caveats); k++) {
+        STRV names = {0};
         for (uint32_t i = 0; forecast->order_count > 0 && i < scenario->service_count; i++) {
             const struct scenario_service *service = &scenario->services[i];
             const struct subject subject = {scenario, service, &scenario->roles[service->roles[0]],
                                             &forecast->services[i]};
             if (service->guarded && caveats[k].applies(&subject)) {
-                list_add(&names, service->name);
+                strv_add(&names, service->name);
             }
         }
-        list_finish(&names, text, label, caveats[k].message);
+        append_names(text, label, &names, caveats[k].message);
         label = names.count > 0 ? FORECAST_INDENT : label;
     }
 }

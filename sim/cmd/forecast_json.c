@@ -2,30 +2,11 @@
 #include "sim/cmd/forecast_json.h"
 
 #include "core/driver/words.h"
-#include "scenarios/format/plan.h"
 #include "sim/cmd/forecast_text.h"
 
-#include <inttypes.h>
-
-/* `key` is all that stands before the value. */
-static void say_text(struct cau_text *text, const char *key, const char *value)
+static void put_seconds(struct json_writer *json, const char *key, sim_nsec span)
 {
-    cau_text_say(text, key);
-    if (value == NULL) {
-        cau_text_say(text, "null");
-    } else {
-        cau_text_quote(text, value);
-    }
-}
-
-static void say_seconds(struct cau_text *text, const char *key, sim_nsec span)
-{
-    cau_text_say(text, key);
-    if (span == SIM_NEVER) {
-        cau_text_say(text, "null");
-    } else {
-        cau_text_printf(text, "%.3f", (double)span / 1e9);
-    }
+    json_put_raw(json, key, span == SIM_NEVER ? "null" : "%.3f", (double)span / 1e9);
 }
 
 static const char *node_name(const struct forecast_answer *answer, uint32_t node)
@@ -33,38 +14,44 @@ static const char *node_name(const struct forecast_answer *answer, uint32_t node
     return node == CAU_NO_NODE ? NULL : answer->scenario->nodes[node].name;
 }
 
+static void put_names(struct json_writer *json, const char *key,
+                      const struct forecast_answer *answer, const uint32_t *nodes, uint32_t count)
+{
+    json_begin_array(json, key);
+    for (uint32_t i = 0; i < count; i++) {
+        json_put_string(json, NULL, node_name(answer, nodes[i]));
+    }
+    json_end(json);
+}
+
 /* Nothing unless the reason names a service. */
-static void append_service(struct cau_text *text, const struct forecast_answer *answer,
-                           uint32_t node, uint8_t why, uint32_t service)
+static void put_service(struct json_writer *json, const struct forecast_answer *answer,
+                        uint32_t node, uint8_t why, uint32_t service)
 {
     char message[CAU_SENTENCE_MAX];
     if (cau_why_names_service(why)) {
-        say_text(text, ",\"Service\":", cau_name_service(answer->names, service));
-        say_text(text,
-                 ",\"Message\":", cau_sentence_node(answer->names, node, why, service, message));
+        json_put_string(json, "Service", cau_name_service(answer->names, service));
+        json_put_string(json, "Message",
+                        cau_sentence_node(answer->names, node, why, service, message));
     }
 }
 
-static void say_nodes(struct cau_text *text, const struct forecast_answer *answer)
+static void put_nodes(struct json_writer *json, const struct forecast_answer *answer)
 {
     const struct forecast *forecast = answer->forecast;
-    const char *between = "";
-    cau_text_say(text, ",\"Order\":[");
-    for (uint32_t i = 0; i < forecast->order_count; i++) {
-        say_text(text, i == 0 ? "" : ",", node_name(answer, forecast->order[i]));
-    }
-    cau_text_printf(text, "],\"AtOnce\":%" PRIu32 ",\"NotDone\":[", forecast->at_once);
+    put_names(json, "Order", answer, forecast->order, forecast->order_count);
+    json_put_uint(json, "AtOnce", forecast->at_once);
+    json_begin_array(json, "NotDone");
     for (uint32_t i = 0; i < answer->scenario->node_count; i++) {
         if (forecast->errors[i] != CAU_WHY_NONE) {
-            cau_text_say(text, between);
-            say_text(text, "{\"Node\":", node_name(answer, i));
-            say_text(text, ",\"Error\":", cau_word_reason(forecast->errors[i]));
-            append_service(text, answer, i, forecast->errors[i], forecast->error_services[i]);
-            cau_text_say(text, "}");
-            between = ",";
+            json_begin_object(json, NULL);
+            json_put_string(json, "Node", node_name(answer, i));
+            json_put_string(json, "Error", cau_word_reason(forecast->errors[i]));
+            put_service(json, answer, i, forecast->errors[i], forecast->error_services[i]);
+            json_end(json);
         }
     }
-    cau_text_say(text, "]");
+    json_end(json);
 }
 
 /* The role that stands for a service: its promoted instance, or else its first. */
@@ -79,180 +66,181 @@ static const char *role_name(const struct scenario *scenario, uint32_t index)
     return scenario->roles[service->roles[0]].name;
 }
 
-static void say_roles(struct cau_text *text, const struct forecast_answer *answer)
+static void put_roles(struct json_writer *json, const struct forecast_answer *answer)
 {
-    const char *between = "";
-    cau_text_say(text, ",\"Roles\":[");
+    json_begin_array(json, "Roles");
     for (uint32_t i = 0; i < answer->scenario->service_count; i++) {
         if (answer->forecast->services[i].until_end > 0) {
-            cau_text_say(text, between);
-            say_text(text, "{\"Role\":", role_name(answer->scenario, i));
-            say_seconds(text, ",\"DownSeconds\":", answer->forecast->services[i].until_end);
-            cau_text_say(text, "}");
-            between = ",";
+            json_begin_object(json, NULL);
+            json_put_string(json, "Role", role_name(answer->scenario, i));
+            put_seconds(json, "DownSeconds", answer->forecast->services[i].until_end);
+            json_end(json);
         }
     }
-    cau_text_say(text, "]");
+    json_end(json);
 }
 
 /* Under the names that a real run's report has: each member of a group with the group's figures. */
-static void append_services(struct cau_text *text, const struct forecast_answer *answer)
+static void put_services(struct json_writer *json, const struct forecast_answer *answer)
 {
     const struct scenario *scenario = answer->scenario;
-    const char *between = "";
-    cau_text_say(text, ",\"Services\":[");
+    json_begin_array(json, "Services");
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         const struct scenario_service *service = &scenario->services[i];
         const struct scenario_role *role = &scenario->roles[service->roles[0]];
         const struct forecast_service *own = &answer->forecast->services[i];
         uint32_t members = role->clone ? 0 : role->member_count;
         for (uint32_t k = 0; service->guarded && (k == 0 || k < members); k++) {
-            cau_text_say(text, between);
-            say_text(text, "{\"Name\":", members > 0 ? role->members[k] : service->name);
-            say_text(text, ",\"Group\":", members > 0 ? service->name : NULL);
-            say_seconds(text, ",\"DownSeconds\":", own->down);
-            say_seconds(text,
-                        ",\"DownSeconds90\":", own->down == SIM_NEVER ? SIM_NEVER : own->high);
-            say_seconds(text, ",\"DownSecondsAtMost\":", own->at_most);
-            cau_text_printf(text, ",\"Unknown\":%s,\"Outages\":%" PRIu32 ",\"RestartsInPlace\":%s}",
-                            own->at_most > own->down ? "true" : "false", own->outages,
-                            own->restarts_in_place ? "true" : "false");
-            between = ",";
+            json_begin_object(json, NULL);
+            json_put_string(json, "Name", members > 0 ? role->members[k] : service->name);
+            json_put_string(json, "Group", members > 0 ? service->name : NULL);
+            put_seconds(json, "DownSeconds", own->down);
+            put_seconds(json, "DownSeconds90", own->down == SIM_NEVER ? SIM_NEVER : own->high);
+            put_seconds(json, "DownSecondsAtMost", own->at_most);
+            json_put_bool(json, "Unknown", own->at_most > own->down);
+            json_put_uint(json, "Outages", own->outages);
+            json_put_bool(json, "RestartsInPlace", own->restarts_in_place);
+            json_end(json);
         }
     }
-    cau_text_say(text, "]");
+    json_end(json);
 }
 
-static void append_waits(struct cau_text *text, const struct forecast_answer *answer)
+static void put_waits(struct json_writer *json, const struct forecast_answer *answer)
 {
-    const char *between = "";
-    cau_text_say(text, ",\"Waits\":[");
+    json_begin_array(json, "Waits");
     for (uint32_t i = 0; i < answer->scenario->node_count; i++) {
         const struct forecast_wait *wait = &answer->forecast->waits[i];
         if (wait->length > 0) {
-            cau_text_say(text, between);
-            say_text(text, "{\"Node\":", node_name(answer, i));
-            say_seconds(text, ",\"Seconds\":", wait->length);
-            say_text(text, ",\"Reason\":", cau_word_reason(wait->why));
-            append_service(text, answer, i, wait->why, wait->service);
-            cau_text_say(text, "}");
-            between = ",";
+            json_begin_object(json, NULL);
+            json_put_string(json, "Node", node_name(answer, i));
+            put_seconds(json, "Seconds", wait->length);
+            json_put_string(json, "Reason", cau_word_reason(wait->why));
+            put_service(json, answer, i, wait->why, wait->service);
+            json_end(json);
         }
     }
-    cau_text_say(text, "]");
+    json_end(json);
 }
 
-static void say_risk(struct cau_text *text, const struct forecast_answer *answer)
+static void put_quorum(struct json_writer *json, const struct forecast_answer *answer)
 {
     const struct forecast *forecast = answer->forecast;
-    cau_text_say(text, ",\"Events\":{");
+    uint32_t count = forecast->tightest_count;
+    json_begin_object(json, "TightestQuorum");
+    json_put_string(json, "While",
+                    count > 0 ? node_name(answer, forecast->tightest_out[count - 1]) : NULL);
+    put_names(json, "Out", answer, forecast->tightest_out, count);
+    json_put_bool(json, "Held", forecast->tightest.quorate);
+    json_put_uint(json, "Votes", forecast->tightest.total);
+    json_put_uint(json, "Needed", forecast->tightest.needed);
+    json_end(json);
+}
+
+static void put_risk(struct json_writer *json, const struct forecast_answer *answer)
+{
+    const struct sim_count *events = answer->forecast->estimate.events;
+    json_begin_object(json, "Events");
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
-        say_text(text, i == 0 ? "" : ",", campaign_event_words.list[i]);
-        cau_text_printf(text, ":{\"Runs\":%" PRIu32 ",\"Below\":%.3g}",
-                        forecast->estimate.events[i].hits, forecast->estimate.events[i].high);
+        json_begin_object(json, campaign_event_words.list[i]);
+        json_put_uint(json, "Runs", events[i].hits);
+        json_put_raw(json, "Below", "%.3g", events[i].high);
+        json_end(json);
     }
-    cau_text_say(text, "},\"Losses\":[");
+    json_end(json);
+    json_begin_array(json, "Losses");
     for (uint32_t i = 0; i < answer->worst->loss_count; i++) {
         const struct forecast_loss *loss = &answer->worst->losses[i];
-        say_text(text, i == 0 ? "{\"Node\":" : ",{\"Node\":", node_name(answer, i));
-        say_text(text, ",\"While\":", node_name(answer, loss->out));
-        cau_text_printf(text, ",\"QuorumLost\":%s", loss->quorum_lost ? "true" : "false");
-        say_text(text,
-                 ",\"Role\":", loss->down > 0 ? role_name(answer->scenario, loss->service) : NULL);
-        say_text(text, ",\"Service\":",
-                 loss->down > 0 ? answer->scenario->services[loss->service].name : NULL);
-        say_seconds(text, ",\"DownSeconds\":", loss->down);
-        cau_text_say(text, "}");
+        bool down = loss->down > 0;
+        json_begin_object(json, NULL);
+        json_put_string(json, "Node", node_name(answer, i));
+        json_put_string(json, "While", node_name(answer, loss->out));
+        json_put_bool(json, "QuorumLost", loss->quorum_lost);
+        json_put_string(json, "Role", down ? role_name(answer->scenario, loss->service) : NULL);
+        json_put_string(json, "Service",
+                        down ? answer->scenario->services[loss->service].name : NULL);
+        put_seconds(json, "DownSeconds", loss->down);
+        json_end(json);
     }
-    cau_text_say(text, "]");
+    json_end(json);
 }
 
 /* Where the durations come from. */
-static void say_source(struct cau_text *text, const struct scenario *scenario)
+static void put_source(struct json_writer *json, const struct scenario *scenario)
 {
-    const struct scenario_measured *from = &scenario->measured;
     struct forecast_usual usual = forecast_usual(scenario);
-    cau_text_say(text, ",\"BasedOn\":{\"Captured\":");
-    cau_text_say(text, scenario->captured ? "true" : "false");
-    cau_text_printf(text,
-                    ",\"Runs\":%" PRIu32 ",\"Restarts\":%" PRIu32 ",\"Installs\":%" PRIu32
-                    ",\"FailedInstalls\":%" PRIu32,
-                    from->runs, from->restarts, from->installs, from->failures);
-    say_seconds(text, ",\"RestartSeconds\":", usual.restart);
-    say_seconds(text, ",\"InstallSeconds\":", usual.install);
-    cau_text_say(text, "}");
+    json_begin_object(json, "BasedOn");
+    json_put_bool(json, "Captured", scenario->captured);
+    json_put_uint(json, "Runs", scenario->measured.runs);
+    json_put_uint(json, "Restarts", scenario->measured.restarts);
+    json_put_uint(json, "Installs", scenario->measured.installs);
+    json_put_uint(json, "FailedInstalls", scenario->measured.failures);
+    put_seconds(json, "RestartSeconds", usual.restart);
+    put_seconds(json, "InstallSeconds", usual.install);
+    json_end(json);
 }
 
 /* How the runs went that stand for all: when nodes were done, and the end, in seconds. */
-static void say_courses(struct cau_text *text, const struct forecast *forecast)
+static void put_courses(struct json_writer *json, const struct forecast *forecast)
 {
-    cau_text_say(text, ",\"Courses\":[");
+    json_begin_array(json, "Courses");
     for (uint32_t i = 0; forecast->courses != NULL && i < FORECAST_COURSES; i++) {
-        cau_text_say(text, i == 0 ? "[" : "],[");
+        json_begin_array(json, NULL);
         for (uint32_t k = 0; k < forecast->course_size; k++) {
-            cau_text_printf(text, "%s%" PRIu32, k == 0 ? "" : ",",
-                            (forecast->courses[i * forecast->course_size + k] + 500) / 1000);
+            json_put_uint(json, NULL,
+                          (forecast->courses[i * forecast->course_size + k] + 500) / 1000);
         }
+        json_end(json);
     }
-    cau_text_say(text, forecast->courses == NULL ? "]" : "]]");
+    json_end(json);
 }
 
-static void say_windows(struct cau_text *text, const struct forecast_answer *answer)
+static void put_windows(struct json_writer *json, const struct forecast_answer *answer)
 {
     const struct forecast *forecast = answer->forecast;
     const struct scenario *scenario = answer->scenario;
-    cau_text_printf(text,
-                    ",\"Windows\":{\"Least\":%" PRIu32 ",\"Most\":%" PRIu32 ",\"Begun\":%" PRIu64
-                    ",\"EndedOutside\":%" PRIu64
-                    ",\"Low\":%.3g,\"High\":%.3g,\"FitsWindow\":%.10g},\"TurnSeconds\":{",
-                    forecast->windows_least, forecast->windows_most, forecast->begun,
-                    forecast->late, forecast->late_share.low, forecast->late_share.high,
-                    1 - (double)forecast->overruns / forecast->estimate.runs);
+    json_begin_object(json, "Windows");
+    json_put_uint(json, "Least", forecast->windows_least);
+    json_put_uint(json, "Most", forecast->windows_most);
+    json_put_uint(json, "Begun", forecast->begun);
+    json_put_uint(json, "EndedOutside", forecast->late);
+    json_put_raw(json, "Low", "%.3g", forecast->late_share.low);
+    json_put_raw(json, "High", "%.3g", forecast->late_share.high);
+    json_put_raw(json, "FitsWindow", "%.10g",
+                 1 - (double)forecast->overruns / forecast->estimate.runs);
+    json_end(json);
+    json_begin_object(json, "TurnSeconds");
     for (uint32_t i = 0; i < scenario->node_count; i++) {
-        say_text(text, i == 0 ? "" : ",", node_name(answer, i));
-        say_seconds(text, ":",
+        put_seconds(json, node_name(answer, i),
                     cau_msec_max(scenario->nodes[i].turn_ms, scenario->options.turn_ms) * 1000000);
     }
-    cau_text_say(text, "}");
+    json_end(json);
 }
 
-void forecast_json(struct cau_text *ret, const struct forecast_answer *answer)
+void forecast_json(struct json_writer *json, const struct forecast_answer *answer)
 {
     const struct forecast *forecast = answer->forecast;
-    const struct sim_best *votes = &forecast->tightest;
-    say_text(ret, "{\"Cluster\":", answer->scenario->cluster);
-    cau_text_printf(ret, ",\"Runs\":%" PRIu32 ",\"Seed\":\"%" PRIu64 "\"", forecast->estimate.runs,
-                    answer->options->seed);
-    say_text(ret, ",\"Engine\":", answer->options->engine);
-    say_source(ret, answer->scenario);
     const struct sim_estimate *estimate = &forecast->estimate;
-    say_seconds(ret, ",\"DurationSeconds\":{\"0.05\":", sim_estimate_length(estimate, 0.05));
-    say_seconds(ret, ",\"0.5\":", sim_estimate_length(estimate, 0.5));
-    say_seconds(ret, ",\"0.9\":", sim_estimate_length(estimate, 0.9));
-    say_seconds(ret, ",\"0.95\":", sim_estimate_length(estimate, 0.95));
-    cau_text_printf(ret, "},\"AbortedRuns\":%" PRIu32, estimate->aborted);
-    say_seconds(ret, ",\"EndsAfterSeconds\":", forecast->ends_after);
-    say_text(ret,
-             ",\"Error\":", forecast->why == CAU_WHY_NONE ? NULL : cau_word_reason(forecast->why));
-    say_nodes(ret, answer);
-    say_roles(ret, answer);
-    append_services(ret, answer);
-    append_waits(ret, answer);
-    say_text(ret, ",\"TightestQuorum\":{\"While\":",
-             forecast->tightest_count == 0
-                 ? NULL
-                 : node_name(answer, forecast->tightest_out[forecast->tightest_count - 1]));
-    cau_text_say(ret, ",\"Out\":[");
-    for (uint32_t i = 0; i < forecast->tightest_count; i++) {
-        say_text(ret, i == 0 ? "" : ",", node_name(answer, forecast->tightest_out[i]));
-    }
-    cau_text_say(ret, "]");
-    cau_text_printf(ret, ",\"Held\":%s,\"Votes\":%" PRIu32 ",\"Needed\":%" PRIu32 "}",
-                    votes->quorate ? "true" : "false", votes->total, votes->needed);
-    say_risk(ret, answer);
+    put_source(json, answer->scenario);
+    json_begin_object(json, "DurationSeconds");
+    put_seconds(json, "0.05", sim_estimate_length(estimate, 0.05));
+    put_seconds(json, "0.5", sim_estimate_length(estimate, 0.5));
+    put_seconds(json, "0.9", sim_estimate_length(estimate, 0.9));
+    put_seconds(json, "0.95", sim_estimate_length(estimate, 0.95));
+    json_end(json);
+    json_put_uint(json, "AbortedRuns", estimate->aborted);
+    put_seconds(json, "EndsAfterSeconds", forecast->ends_after);
+    json_put_string(json, "Error",
+                    forecast->why == CAU_WHY_NONE ? NULL : cau_word_reason(forecast->why));
+    put_nodes(json, answer);
+    put_roles(json, answer);
+    put_services(json, answer);
+    put_waits(json, answer);
+    put_quorum(json, answer);
+    put_risk(json, answer);
     if (answer->scenario->options.window_count > 0) {
-        say_windows(ret, answer);
+        put_windows(json, answer);
     }
-    say_courses(ret, forecast);
-    required_append_json(ret, answer->required, &forecast->estimate);
+    put_courses(json, forecast);
+    required_put_json(json, answer->required, estimate);
 }

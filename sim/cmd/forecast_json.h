@@ -10,11 +10,10 @@ struct forecast_answer {
     const struct forecast *forecast;
     const struct forecast_worst *worst;
     const struct cau_names *names;
-    const struct sim_estimate_options *options;
     const struct required *required;
 };
 
-/* The object without its last key, "Text". */
-void forecast_json(struct cau_text *ret, const struct forecast_answer *answer);
+/* The members that follow those of answer_begin_json, except the last one, "Text". */
+void forecast_json(struct json_writer *json, const struct forecast_answer *answer);
 
 #endif

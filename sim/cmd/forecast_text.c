@@ -5,17 +5,12 @@
 #include "sim/cmd/forecast_text.h"
 
 #include "core/cli/calendar.h"
-#include "core/driver/words.h"
 #include "core/util/owned.h"
-#include "core/util/units.h"
 #include "scenarios/format/plan.h"
 #include "sim/cmd/forecast_guard.h"
 #include "sim/study/stats/measures.h"
 
 #include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <time.h>
 
 #define NAMES_MAX   8 /* in a list; more are counted */
@@ -69,22 +64,19 @@ static void say_usual(const struct answer *answer, bool measured)
 {
     const struct scenario_measured *from = &answer->scenario->measured;
     struct forecast_usual usual = forecast_usual(answer->scenario);
-    const char *between = " (";
+    CAU_TEXT(list);
     char span[CAU_UNIT_MAX];
     if ((from->restarts > 0) == measured) {
-        cau_text_printf(answer->text, "%srestart %s", between, forecast_span(usual.restart, span));
-        between = ", ";
+        cau_text_item(&list, ", ", "restart %s", forecast_span(usual.restart, span));
     }
     if ((from->installs > 0) == measured && usual.install != SIM_NEVER) {
-        cau_text_printf(answer->text, "%supdate %s", between, forecast_span(usual.install, span));
-        between = ", ";
+        cau_text_item(&list, ", ", "update %s", forecast_span(usual.install, span));
     }
     const struct scenario_dist *resync = &answer->scenario->storage_resync;
     if (!measured && resync->law == LAW_FIXED && resync->a > 0) {
-        cau_text_printf(answer->text, "%sresync %s", between, forecast_span(resync->a, span));
-        between = ", ";
+        cau_text_item(&list, ", ", "resync %s", forecast_span(resync->a, span));
     }
-    cau_text_say(answer->text, *between == ',' ? ")" : "");
+    cau_text_printf(answer->text, list.size > 0 ? " (%s)" : "%s", list.data);
 }
 
 static void say_source(const struct answer *answer, bool rates)
@@ -255,9 +247,9 @@ static void say_reason(const struct answer *answer, uint32_t node, bool several,
 static void say_errors(const struct answer *answer)
 {
     const struct forecast *forecast = answer->forecast;
-    uint32_t all = answer->scenario->node_count, *nodes = xcalloc(all, sizeof *nodes);
-    uint32_t lines = 0, more = 0;
-    for (uint32_t group = 0; nodes != NULL && group < 2 * CAU_WHYS; group++) {
+    uint32_t all = answer->scenario->node_count, lines = 0, more = 0;
+    CAU_OWNED uint32_t *nodes = xcalloc(all, sizeof *nodes);
+    for (uint32_t group = 0; group < 2 * CAU_WHYS; group++) {
         uint32_t count = 0, why = group % CAU_WHYS;
         bool skipped = group >= CAU_WHYS;
         for (uint32_t i = 0; why != CAU_WHY_NONE && why != CAU_WHY_EXCLUDED && i < all; i++) {
@@ -282,7 +274,6 @@ static void say_errors(const struct answer *answer)
         lines++;
     }
     cau_text_say(answer->text, lines > 0 ? "\n" : "");
-    free(nodes);
 }
 
 /* ---- what may go wrong ---- */

@@ -1,13 +1,12 @@
 /* See forecast_worst.h. */
 #include "sim/cmd/forecast_worst.h"
 
-#include "core/util/alloc.h"
+#include "core/util/owned.h"
 #include "sim/cmd/forecast_text.h"
 #include "sim/study/forecast_services.h"
 #include "sim/study/verify/describe.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 
 /* Placements times nodes, since the cost of a run grows with its nodes: about a second. */
 #define BUDGET    30000u
@@ -121,13 +120,12 @@ static int search_and_describe(struct forecast_worst *ret, struct verify_space *
         scenario, ret, xcalloc(scenario->node_count + scenario->site_count + 1, sizeof(bool))};
     const struct verify_search search = {
         .space = space, .faults = 1, .jobs = jobs, .ctx = &collector, .report = collect};
-    struct verify_findings *findings = verify_findings_new(space);
+    CAU_OWNED struct verify_findings *findings = verify_findings_new(space);
     struct verify_cases cases = {0};
     int rc = verify_search_run(&search, findings, reterr_why);
     rc = rc != 0 ? rc : verify_cases_make(&search, findings, &cases, reterr_why);
     if (rc == 0) {
-        struct cau_text text;
-        cau_text_init(&text);
+        CAU_TEXT(text);
         append_cases(&text, scenario, &cases);
         append_quorum(&text, &collector);
         cau_text_printf(
@@ -137,10 +135,9 @@ static int search_and_describe(struct forecast_worst *ret, struct verify_space *
             " permanent faults of nodes, sites and the witness were tried;\n" FORECAST_INDENT
             "`caucus verify` also tries bad updates, short faults and pairs\n",
             verify_findings_tried(findings, 1));
-        ret->text = cau_text_take(&text);
+        ret->text = xstrdup(text.data);
     }
     free(cases.list);
-    free(findings);
     free(collector.costs_quorum);
     return rc;
 }

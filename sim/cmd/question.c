@@ -1,40 +1,43 @@
 /* See question.h. The simulator cannot reach a cluster, so `caucus capture` does. */
 #include "sim/cmd/question.h"
 
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
-#include "core/util/owned.h"
+#include "core/driver/rundir.h"
+#include "core/util/file.h"
 #include "core/util/process.h"
+#include "core/util/strv.h"
 #include "sim/study/estimate.h"
 
+#include <errno.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #define SCENARIO_BYTES_MAX ((size_t)256 << 20) /* as of a scenario file */
 
-struct question question_new(const char *command)
+uint32_t question_processors(void)
 {
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    return (struct question){.command = command, .jobs = processors > 0 ? (uint32_t)processors : 1};
+    return processors > 0 ? (uint32_t)processors : 1;
 }
 
-int question_set_subject(void *into, const char *word)
+int question_run(const struct cau_command *command, struct question *question, char **args)
 {
-    struct question *question = into;
-    if (question->subject != NULL) {
-        cau_say(question->command, "%s: only one scenario or cluster can be given", word);
-        return CAU_EXIT_USAGE;
-    }
-    question->subject = word;
-    return 0;
+    CAU_OWNED char *name = xstrndup(command->name, strcspn(command->name, " "));
+    question->command = name;
+    question->decider = "core";
+    question->jobs = question_processors();
+    int code = cau_command_run(command, question, args);
+    question->command = NULL;
+    scenario_free(question->scenario);
+    sim_over_done(&question->over);
+    return code;
 }
 
 bool question_is_live(const struct question *question)
 {
-    const char *subject = question->subject, *extension = strrchr(subject, '.');
+    const char *subject = question->subject;
     struct stat status;
     return !question->file_only && *subject != '\0' && strcmp(subject, "-") != 0 &&
-           strchr(subject, '/') == NULL && (extension == NULL || strcmp(extension, ".json") != 0) &&
+           strchr(subject, '/') == NULL && !ends_with(subject, ".json") &&
            (lstat(subject, &status) != 0 || S_ISDIR(status.st_mode));
 }
 
@@ -50,7 +53,7 @@ static int capture(const char *command, const char *cluster, const struct sim_ov
         argv[count++] = over->profile;
     }
     for (size_t i = 0; i < over->count; i++) {
-        if (strncmp(over->settings[i], "start=", strlen("start=")) == 0) {
+        if (starts_with(over->settings[i], "start=")) {
             start = over->settings[i];
         } else {
             argv[count++] = "--set";
@@ -60,12 +63,11 @@ static int capture(const char *command, const char *cluster, const struct sim_ov
     CAU_OWNED char *text = NULL;
     int code = process_capture(&(struct process){argv, .sibling = true}, SCENARIO_BYTES_MAX, &text);
     if (code < 0 || code > 128) {
-        cau_say(command, "%s: cannot be captured: `caucus capture`: %s", cluster,
-                code < 0 ? strerror(-code) : strsignal(code - 128));
-        return CAU_EXIT_INTERNAL;
+        return cau_fail(command, CAU_EXIT_INTERNAL, "%s: cannot be captured: `caucus capture`: %s",
+                        cluster, code < 0 ? strerror(-code) : strsignal(code - 128));
     }
-    if (code != 0 || text == NULL) {
-        return code != 0 ? code : CAU_EXIT_INTERNAL;
+    if (code != 0) {
+        return code;
     }
     const struct scenario_over last = {
         .settings = &start, .setting_count = start != NULL, .assume = over->assume};
@@ -74,29 +76,53 @@ static int capture(const char *command, const char *cluster, const struct sim_ov
     return *ret != NULL ? 0 : cau_say_why(command, why, CAU_EXIT_INPUT);
 }
 
-int question_load(struct question *question, struct scenario **ret)
+static int read_decider(struct question *question)
+{
+    CAU_OWNED char *why = NULL;
+    if (rival_decider_read(&question->who, question->decider, &why) < 0) {
+        return cau_usage_error(question->command, "--decider: %s", why);
+    }
+    if (question->who.rival != NULL &&
+        (question->over.profile != NULL || question->over.count > 0)) {
+        return cau_usage_error(
+            question->command,
+            "--decider: %s ignores profiles and options; its own settings are given as "
+            "NAME:SETTING=VALUE",
+            question->decider);
+    }
+    return 0;
+}
+
+int question_load(struct question *question)
 {
     const char *command = question->command;
     const struct scenario_over settings = sim_over_of(&question->over, command);
     char *why = NULL;
-    int code = 0;
-    if (question->subject == NULL) {
-        cau_say(command, "a scenario or a cluster must be given; see `caucus %s --help`", command);
-        return CAU_EXIT_USAGE;
+    int code = read_decider(question);
+    if (code != 0) {
+        return code;
     }
-    if (!CAUCUS_WITH_SIMGRID && question->engine != NULL && strcmp(question->engine, "heap") != 0) {
-        cau_say(command, "--engine simgrid: this build has only the heap engine");
-        return CAU_EXIT_INPUT;
+    if (!CAUCUS_WITH_SIMGRID && streq(question->engine, "simgrid")) {
+        return cau_fail(command, CAU_EXIT_INPUT, "engine: this program was built without simgrid");
     }
     if (question_is_live(question)) {
-        code = capture(command, question->subject, &question->over, ret);
-    } else if ((*ret = scenario_read_file(question->subject, &settings, &why)) == NULL) {
+        code = capture(command, question->subject, &question->over, &question->scenario);
+    } else if ((question->scenario = scenario_read_file(question->subject, &settings, &why)) ==
+               NULL) {
         code = cau_say_why(command, why, CAU_EXIT_INPUT);
     }
-    if (code == 0 && *ret != NULL && !question->seed_given) {
-        question->seed = (*ret)->seed;
+    if (code != 0) {
+        return code;
     }
-    return code;
+    const struct cau_options *options = &question->scenario->options;
+    if (question->who.rival != NULL && (options->what_if || options->force_recovery)) {
+        return cau_usage_error(
+            command,
+            "--decider: %s can only update; it supports neither what_if nor force_recovery",
+            question->who.rival->name);
+    }
+    question->seed = question->seed_given ? question->seed : question->scenario->seed;
+    return 0;
 }
 
 struct sim_again question_again(const struct question *question)
@@ -122,4 +148,45 @@ const char *question_engine(const struct question *question, const struct scenar
                                 question->engine == NULL ? "SimGrid is not available"
                                                          : "the heap engine does not model it");
     return engine;
+}
+
+/* ---- the directory of --out ---- */
+
+int question_check_out(const struct question *question, const char *const *marks)
+{
+    const char *command = question->command, *dir = question->out;
+    int usable = dir != NULL ? cau_rundir_is_free(dir) : 1;
+    for (; usable == 0 && *marks != NULL; marks++) {
+        CAU_OWNED char *path = xasprintf("%s/%s", dir, *marks);
+        usable = access(path, F_OK) == 0;
+    }
+    if (usable < 0) {
+        cau_say(command, "--out %s: %s", dir, strerror(-usable));
+    } else if (usable == 0) {
+        cau_say(command, "--out %s: must be empty, new, or hold an earlier answer of %s", dir,
+                command);
+    }
+    return usable > 0 ? 0 : CAU_EXIT_INPUT;
+}
+
+int question_create_out(const struct question *question, const char *name)
+{
+    if (question->out == NULL) {
+        return 0;
+    }
+    CAU_OWNED char *dir =
+        name != NULL ? xasprintf("%s/%s", question->out, name) : xstrdup(question->out);
+    if ((mkdir(dir, 0777) != 0 && errno != EEXIST) || access(dir, W_OK) != 0) {
+        return cau_fail(question->command, CAU_EXIT_INPUT, "--out %s: %s", dir, strerror(errno));
+    }
+    return 0;
+}
+
+int question_write(const struct question *question, const char *name, const char *text)
+{
+    CAU_OWNED char *path = xasprintf("%s/%s", question->out, name);
+    int rc = cau_file_replace(path, 0644, text, strlen(text));
+    return rc == 0 ? 0
+                   : cau_fail(question->command, CAU_EXIT_INPUT, "%s: cannot be written: %s", path,
+                              strerror(-rc));
 }

@@ -1,8 +1,11 @@
-/* What `forecast`, `verify` and `tune` have in common: a scenario file or a live cluster, the
- * policy to simulate on it, and the flags that select the runs. */
+/* What the commands that simulate have in common: a scenario file or a live cluster, the policy to
+ * simulate on it, the flags that select the runs, and the directory of --out. Unless noted,
+ * functions return 0, or an exit code after a message. */
 #ifndef SIM_CMD_QUESTION_H
 #define SIM_CMD_QUESTION_H
 
+#include "core/cli/command.h"
+#include "sim/rivals/rivals.h"
 #include "sim/study/again.h"
 
 /* Must be the first member of what a command's flags are read into. */
@@ -10,7 +13,10 @@ struct question {
     struct sim_over over; /* must be first */
     const char *command;  /* for messages */
     const char *subject, *out;
-    const char *engine; /* NULL: question_engine chooses */
+    const char *engine;  /* NULL: question_engine chooses */
+    const char *decider; /* as given */
+    struct rival_decider who;
+    struct scenario *scenario; /* set by question_load */
     uint64_t seed;
     uint32_t jobs;
     bool seed_given, json;
@@ -18,6 +24,8 @@ struct question {
 };
 
 /* clang-format off */
+#define QUESTION_SUBJECT                                                                           \
+    CAU_OPERAND("SCENARIO or CLUSTER", "scenario or cluster", question, subject)
 #define QUESTION_FLAGS                                                                             \
     SIM_OVER_FLAGS,                                                                                \
     {"--seed", "N", "selects the random conditions [the scenario's]",                              \
@@ -35,20 +43,23 @@ struct question {
 /* clang-format on */
 
 #define QUESTION_CLUSTER_HELP                                                                      \
-    "A name that is no file, has no slash and does not end in .json is a CLUSTER, as for\n"        \
-    "`caucus run`. It is captured first, which changes nothing.\n"
+    "A name that is no file, has no slash and does not end in .json is a CLUSTER, as for `caucus " \
+    "run`. It is captured first, which changes nothing."
+#define QUESTION_OPTIONS_HELP                                                                      \
+    "Options of a run (`caucus policy explain`) work here, too: --max-failed-nodes 1."
 
-struct question question_new(const char *command);
+/* Runs a command as cau_command_run does, and frees the question afterwards. */
+int question_run(const struct cau_command *command, struct question *question, char **args);
 
-/* For cau_flags.word. */
-int question_set_subject(void *into, const char *word);
+/* The default of --jobs. */
+uint32_t question_processors(void);
 
 /* Whatever cannot be meant as a file is the address of a cluster. */
 bool question_is_live(const struct question *question);
 
 /* Reads the file or captures the cluster, with the given options as its policy, and fills in the
- * seed. Returns 0, or an exit code after a message. */
-int question_load(struct question *question, struct scenario **ret);
+ * scenario, the seed and who decides. */
+int question_load(struct question *question);
 
 /* How `caucus simulate` replays one of its runs; without a `scenario` for a live cluster. */
 struct sim_again question_again(const struct question *question);
@@ -57,5 +68,15 @@ struct sim_again question_again(const struct question *question);
  * message that says so (malloc'd); otherwise NULL. */
 const char *question_engine(const struct question *question, const struct scenario *scenario,
                             char **ret_note);
+
+/* The directory of --out, if there is one, must be new, empty, or hold one of `marks`
+ * (NULL-terminated): files of an earlier answer. */
+int question_check_out(const struct question *question, const char *const *marks);
+
+/* Creates it, or the subdirectory `name` in it unless that is NULL. */
+int question_create_out(const struct question *question, const char *name);
+
+/* Writes a file in it. */
+int question_write(const struct question *question, const char *name, const char *text);
 
 #endif

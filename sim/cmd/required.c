@@ -1,14 +1,11 @@
 /* See required.h. */
 #include "sim/cmd/required.h"
 
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
 #include "core/util/owned.h"
 #include "sim/study/rare.h"
 
 #include <inttypes.h>
 #include <math.h>
-#include <stdio.h>
 
 #define PILOT_RUNS  1000u
 #define PILOT_FIRST (UINT64_C(1) << 61) /* the number of its first run */
@@ -19,9 +16,8 @@ int required_add(void *into, const struct cau_flag *flag, const char *text)
 {
     struct required *required = (struct required *)(void *)((char *)into + flag->offset);
     if (required->count == SIM_REQUIREMENTS_MAX) {
-        cau_say(((struct question *)into)->command, "%s: at most %u times", flag->name,
-                SIM_REQUIREMENTS_MAX);
-        return CAU_EXIT_USAGE;
+        return cau_usage_error(((struct question *)into)->command, "%s: at most %u times",
+                               flag->name, SIM_REQUIREMENTS_MAX);
     }
     required->list[required->count] =
         (struct sim_requirement){.text = text, .index = required->count};
@@ -29,8 +25,9 @@ int required_add(void *into, const struct cau_flag *flag, const char *text)
     return 0;
 }
 
-void required_help(void)
+void required_help(const struct cau_command *command)
 {
+    cau_flags_help(stdout, command);
     puts("\nEVENT is one of\n"
          "  failed, partially_failed, canceled   the run's outcome\n"
          "  refused           it ended before anything was changed, for instance because another\n"
@@ -45,13 +42,13 @@ void required_help(void)
          "                    like down:db>5m; down>5m means any service");
 }
 
-int required_parse(struct required *required, const char *command, const struct scenario *scenario)
+int required_parse(struct required *required, const struct question *question, bool own_allowed)
 {
     for (uint32_t i = 0; i < required->count; i++) {
-        CAU_OWNED char *why = sim_requirement_parse(&required->list[i], scenario, false);
+        CAU_OWNED char *why =
+            sim_requirement_parse(&required->list[i], question->scenario, own_allowed);
         if (why != NULL) {
-            cau_say(command, "--require: %s", why);
-            return CAU_EXIT_USAGE;
+            return cau_usage_error(question->command, "--require: %s", why);
         }
     }
     return 0;
@@ -167,32 +164,30 @@ uint32_t required_failing_run(const struct required *required, const struct sim_
     return UINT32_MAX;
 }
 
-void required_append_count(struct cau_text *text, const struct sim_count *count)
+void required_put_count(struct json_writer *json, const struct sim_count *count)
 {
-    cau_text_printf(text, "\"Runs\":%" PRIu32 ",\"FirstRun\":", count->hits);
-    if (count->hits > 0) {
-        cau_text_printf(text, "%" PRIu32, count->first);
-    } else {
-        cau_text_say(text, "null");
-    }
-    cau_text_printf(text, ",\"Low\":%.6g,\"High\":%.6g}", count->low, count->high);
+    json_put_uint(json, "Runs", count->hits);
+    json_put_raw(json, "FirstRun", count->hits > 0 ? "%" PRIu32 : "null", count->first);
+    json_put_raw(json, "Low", "%.6g", count->low);
+    json_put_raw(json, "High", "%.6g", count->high);
 }
 
-void required_append_json(struct cau_text *text, const struct required *required,
-                          const struct sim_estimate *estimate)
+void required_put_json(struct json_writer *json, const struct required *required,
+                       const struct sim_estimate *estimate)
 {
-    cau_text_say(text, ",\"Requirements\":[");
+    json_begin_array(json, "Requirements");
     for (uint32_t i = 0; i < required->count; i++) {
         const struct sim_count *count = &estimate->required[i];
         enum sim_verdict verdict = sim_verdict_of(count, required->list[i].below);
-        cau_text_say(text, i > 0 ? ",{\"Text\":" : "{\"Text\":");
-        cau_text_quote(text, required->list[i].text);
-        cau_text_printf(text,
-                        ",\"Shown\":%s,\"Verdict\":\"%s\",\"Method\":\"%s\",\"Probability\":%.6g,",
-                        verdict == SIM_PASS ? "true" : "false", sim_verdict_words[verdict],
-                        count->roots > 0 ? "splitting" : "counting",
-                        count->roots > 0 ? count->split : (double)count->hits / estimate->runs);
-        required_append_count(text, count);
+        json_begin_object(json, NULL);
+        json_put_string(json, "Text", required->list[i].text);
+        json_put_bool(json, "Shown", verdict == SIM_PASS);
+        json_put_string(json, "Verdict", sim_verdict_words[verdict]);
+        json_put_string(json, "Method", count->roots > 0 ? "splitting" : "counting");
+        json_put_raw(json, "Probability", "%.6g",
+                     count->roots > 0 ? count->split : (double)count->hits / estimate->runs);
+        required_put_count(json, count);
+        json_end(json);
     }
-    cau_text_say(text, "]");
+    json_end(json);
 }

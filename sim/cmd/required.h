@@ -2,7 +2,7 @@
 #ifndef SIM_CMD_REQUIRED_H
 #define SIM_CMD_REQUIRED_H
 
-#include "core/util/text.h"
+#include "core/util/json_write.h"
 #include "sim/cmd/question.h"
 #include "sim/study/estimate.h"
 
@@ -22,11 +22,12 @@ struct required {
     }
 int required_add(void *into, const struct cau_flag *flag, const char *text);
 
-/* The list of events, for --help. */
-void required_help(void);
+/* For cau_command.print_flags: the flags, and the list of events. */
+void required_help(const struct cau_command *command);
 
-/* Parses the texts. Returns 0, or an exit code after a message. */
-int required_parse(struct required *required, const char *command, const struct scenario *scenario);
+/* Parses the texts, which may have the limit `own` if that is allowed. Returns 0, or an exit code
+ * after a message. */
+int required_parse(struct required *required, const struct question *question, bool own_allowed);
 
 /* Raises options->runs to what a pilot study expects the requirements to need, or leaves one to
  * required_split if that would be too many. The pilot's runs are not used again, so the choice does
@@ -41,11 +42,11 @@ void required_append(struct cau_text *text, const struct required *required,
                      const struct sim_estimate *estimate);
 void required_append_one(struct cau_text *text, const struct sim_requirement *requirement,
                          const struct sim_count *count, const struct sim_estimate *estimate);
-/* ,"Requirements":[...] */
-void required_append_json(struct cau_text *text, const struct required *required,
-                          const struct sim_estimate *estimate);
-/* "Runs":3,"FirstRun":17,"Low":...,"High":...} */
-void required_append_count(struct cau_text *text, const struct sim_count *count);
+/* The member "Requirements". */
+void required_put_json(struct json_writer *json, const struct required *required,
+                       const struct sim_estimate *estimate);
+/* The members "Runs", "FirstRun", "Low" and "High". */
+void required_put_count(struct json_writer *json, const struct sim_count *count);
 
 /* The first run that shows why a requirement fails; UINT32_MAX: there is none. */
 uint32_t required_failing_run(const struct required *required, const struct sim_estimate *estimate);

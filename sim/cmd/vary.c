@@ -1,13 +1,7 @@
 /* See vary.h. */
 #include "sim/cmd/vary.h"
 
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
-#include "core/util/owned.h"
-
 #include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
 
 #define PERMUTED_SITES_MAX 4u /* of more, each site is tried as the first */
 
@@ -47,25 +41,7 @@ int vary_add(void *into, const struct cau_flag *flag, const char *text)
         vary->axes[vary->axis_count++] = (struct vary_axis){.option = option, .text = values + 1};
         return 0;
     }
-    cau_say(vary->command, "--vary: %s", why);
-    return CAU_EXIT_USAGE;
-}
-
-/* Counts a value that does not fit, so that the limit is reported. */
-static void add_value(struct vary_axis *axis, char *value)
-{
-    for (uint32_t i = 0; i < axis->count && i < VARY_ROWS_MAX; i++) {
-        if (strcmp(axis->values[i], value) == 0) {
-            free(value);
-            return;
-        }
-    }
-    if (axis->count < VARY_ROWS_MAX) {
-        axis->values[axis->count] = value;
-    } else {
-        free(value);
-    }
-    axis->count += axis->count <= VARY_ROWS_MAX;
+    return cau_usage_error(vary->command, "--vary: %s", why);
 }
 
 static void add_site_orders(struct vary_axis *axis, const struct scenario *scenario)
@@ -84,10 +60,10 @@ static void add_site_orders(struct vary_axis *axis, const struct scenario *scena
                 break;
             }
             used |= length > 1 ? 1u << site : 0;
-            cau_text_printf(&order, "%s%s", placed > 0 ? "," : "", scenario->sites[site].name);
+            cau_text_item(&order, ",", "%s", scenario->sites[site].name);
         }
         if (placed == length) {
-            add_value(axis, xasprintf("%s", order.data));
+            strv_add_once(&axis->values, order.data);
         }
     }
 }
@@ -96,17 +72,16 @@ static void add_site_orders(struct vary_axis *axis, const struct scenario *scena
 static bool add_all(struct vary_axis *axis, const struct scenario *scenario)
 {
     const struct cau_option *option = axis->option;
-    if (option->type == CAU_OPTION_SWITCH || option->type == CAU_OPTION_PAUSE) {
-        add_value(axis, xasprintf("false"));
-        add_value(axis, xasprintf("true"));
+    if (cau_option_is_switch(option)) {
+        strv_split(&axis->values, "false,true", ",");
     }
     for (size_t i = 0; option->type == CAU_OPTION_CHOICE && option->choices[i] != NULL; i++) {
-        add_value(axis, xasprintf("%s", option->choices[i]));
+        strv_add(&axis->values, option->choices[i]);
     }
     if (is_named(option, "site_aware_updating_order")) {
         add_site_orders(axis, scenario);
     }
-    return axis->count > 0;
+    return axis->values.count > 0;
 }
 
 /* One value, or a range of whole numbers. The option's own parser judges the former. */
@@ -118,15 +93,18 @@ static void add_item(struct vary_axis *axis, const char *item, size_t size)
     bool is_range = first > 0 && second > first && second < size &&
                     second + strspn(item + second, digits) == size;
     if (!is_range) {
-        add_value(axis, xasprintf("%.*s", (int)size, item));
+        CAU_OWNED char *value = xstrndup(item, size);
+        strv_add_once(&axis->values, value);
         return;
     }
     uint64_t value = strtoull(item, NULL, 10), last = strtoull(item + second, NULL, 10);
-    while (value != last && axis->count <= VARY_ROWS_MAX) {
-        add_value(axis, xasprintf("%" PRIu64, value));
-        value = value < last ? value + 1 : value - 1;
+    for (; axis->values.count <= VARY_ROWS_MAX; value = value < last ? value + 1 : value - 1) {
+        CAU_OWNED char *number = xasprintf("%" PRIu64, value);
+        strv_add_once(&axis->values, number);
+        if (value == last) {
+            break;
+        }
     }
-    add_value(axis, xasprintf("%" PRIu64, last));
 }
 
 /* Semicolons separate values that have commas in them, as windows and gates may. */
@@ -153,60 +131,48 @@ int vary_expand(struct vary *vary, const struct scenario *scenario)
             add_list(axis);
         } else if (!add_all(axis, scenario) &&
                    !is_named(axis->option, "site_aware_updating_order")) {
-            cau_say(vary->command,
-                    "--vary: %s: \"all\" is too many; list the values, like 1..3 or 5m,15m",
-                    axis->option->name);
-            return CAU_EXIT_USAGE;
+            return cau_usage_error(
+                vary->command,
+                "--vary: %s: \"all\" is too many; list the values, like 1..3 or 5m,15m",
+                axis->option->name);
         }
         if (is_named(axis->option, "site_aware_updating_order") && scenario->site_count < 2) {
-            cau_say(vary->command, "--vary: %s: the cluster has only one site", axis->option->name);
-            return CAU_EXIT_USAGE;
+            return cau_usage_error(vary->command, "--vary: %s: the cluster has only one site",
+                                   axis->option->name);
         }
-        if (axis->count < 2) {
-            cau_say(vary->command, "--vary: %s=%s: at least two values are needed, separated by %s",
-                    axis->option->name, axis->text,
-                    axis->option->check != NULL ? "\";\"" : "\",\"");
-            return CAU_EXIT_USAGE;
+        if (axis->values.count < 2) {
+            return cau_usage_error(
+                vary->command, "--vary: %s=%s: at least two values are needed, separated by %s",
+                axis->option->name, axis->text, axis->option->check != NULL ? "\";\"" : "\",\"");
         }
-        vary->row_count *= axis->count;
+        vary->row_count *= axis->values.count;
     }
     if (vary->row_count > VARY_ROWS_MAX) {
-        cau_say(vary->command, "--vary: more than the limit of %u rows", VARY_ROWS_MAX);
-        return CAU_EXIT_USAGE;
+        return cau_usage_error(vary->command, "--vary: more than the limit of %u rows",
+                               VARY_ROWS_MAX);
     }
     return 0;
 }
 
 const char *vary_value(const struct vary *vary, uint32_t row, uint32_t axis)
 {
-    uint32_t inner = vary->axis_count > 1 ? vary->axes[1].count : 1;
-    return vary->axes[axis].values[axis == 0 ? row / inner : row % inner];
+    uint32_t inner = vary->axis_count > 1 ? vary->axes[1].values.count : 1;
+    return vary->axes[axis].values.list[axis == 0 ? row / inner : row % inner];
 }
 
 int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *base,
                   struct scenario **ret)
 {
     CAU_OWNED char *text = scenario_write(base); /* with every default filled in */
-    char *settings[VARY_OPTIONS_MAX];
     CAU_OWNED char *why = NULL;
-    if (text == NULL) {
-        return cau_say_why(vary->command, NULL, CAU_EXIT_INTERNAL);
-    }
+    STRV settings = {0};
     for (uint32_t i = 0; i < vary->axis_count; i++) {
-        settings[i] =
-            xasprintf("policy.%s=%s", vary->axes[i].option->name, vary_value(vary, row, i));
+        strv_addf(&settings, "policy.%s=%s", vary->axes[i].option->name, vary_value(vary, row, i));
     }
-    const struct scenario_over over = {.settings = (const char *const *)settings,
-                                       .setting_count = vary->axis_count};
+    const struct scenario_over over = {.settings = (const char *const *)settings.list,
+                                       .setting_count = settings.count};
     *ret = scenario_read(text, strlen(text), &over, &why);
-    for (uint32_t i = 0; i < vary->axis_count; i++) {
-        free(settings[i]);
-    }
-    if (*ret == NULL) {
-        cau_say(vary->command, "--vary: %s", why != NULL ? why : "out of memory");
-        return CAU_EXIT_USAGE;
-    }
-    return 0;
+    return *ret != NULL ? 0 : cau_usage_error(vary->command, "--vary: %s", why);
 }
 
 bool vary_pins_max_lost(const struct vary *vary)
@@ -216,12 +182,9 @@ bool vary_pins_max_lost(const struct vary *vary)
 
 static void append_flag(struct cau_text *text, const struct cau_option *option, const char *value)
 {
-    bool is_switch = option->type == CAU_OPTION_SWITCH || option->type == CAU_OPTION_PAUSE;
-    cau_text_say(text, text->size > 0 ? " --" : "--");
-    for (const char *at = option->name; *at != '\0'; at++) {
-        cau_text_printf(text, "%c", *at == '_' ? '-' : *at);
-    }
-    cau_text_say(text, is_switch ? "=" : " ");
+    char flag[CAU_OPTION_FLAG_MAX];
+    cau_text_item(text, " ", "%s%s", cau_option_flag(option, flag),
+                  cau_option_is_switch(option) ? "=" : " ");
     cau_text_word(text, value);
 }
 
@@ -239,8 +202,9 @@ static void append_setting(struct cau_text *text, const struct vary *vary, const
 }
 
 void vary_append_flags(struct cau_text *text, const struct vary *vary, uint32_t row,
-                       const struct scenario *base, const struct sim_over *over)
+                       const struct question *question)
 {
+    const struct sim_over *over = &question->over;
     if (over->profile != NULL) {
         cau_text_say(text, "--profile ");
         cau_text_word(text, over->profile);
@@ -252,15 +216,14 @@ void vary_append_flags(struct cau_text *text, const struct vary *vary, uint32_t 
         append_flag(text, vary->axes[i].option, vary_value(vary, row, i));
     }
     if (vary_pins_max_lost(vary)) {
-        cau_text_printf(text, " --max-lost-nodes %" PRIu32, base->options.policy.max_lost_nodes);
+        cau_text_printf(text, " --max-lost-nodes %" PRIu32,
+                        question->scenario->options.policy.max_lost_nodes);
     }
 }
 
 void vary_done(struct vary *vary)
 {
     for (uint32_t i = 0; i < vary->axis_count; i++) {
-        for (uint32_t k = 0; k < vary->axes[i].count && k < VARY_ROWS_MAX; k++) {
-            free(vary->axes[i].values[k]);
-        }
+        strv_clear(&vary->axes[i].values);
     }
 }

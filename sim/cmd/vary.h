@@ -2,8 +2,8 @@
 #ifndef SIM_CMD_VARY_H
 #define SIM_CMD_VARY_H
 
-#include "core/util/text.h"
-#include "sim/study/over.h"
+#include "core/util/strv.h"
+#include "sim/cmd/question.h"
 
 #define VARY_OPTIONS_MAX 2u
 #define VARY_ROWS_MAX    64u
@@ -12,9 +12,8 @@ struct vary {
     const char *command; /* for messages */
     struct vary_axis {
         const struct cau_option *option;
-        const char *text;            /* VALUES; lent */
-        char *values[VARY_ROWS_MAX]; /* malloc'd */
-        uint32_t count;
+        const char *text; /* VALUES; lent */
+        struct strv values;
     } axes[VARY_OPTIONS_MAX];
     uint32_t axis_count, row_count;
 };
@@ -40,9 +39,9 @@ const char *vary_value(const struct vary *vary, uint32_t row, uint32_t axis);
 /* As a flag, max_failed_nodes also sets max_lost_nodes unless that is given. Would it here? */
 bool vary_pins_max_lost(const struct vary *vary);
 
-/* The flags that give a command the policy of a row, those in `over` included. */
+/* The flags that give a command the policy of a row, those of the question included. */
 void vary_append_flags(struct cau_text *text, const struct vary *vary, uint32_t row,
-                       const struct scenario *base, const struct sim_over *over);
+                       const struct question *question);
 
 void vary_done(struct vary *vary);
 

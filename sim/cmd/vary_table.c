@@ -1,7 +1,6 @@
 /* See vary_table.h. */
 #include "sim/cmd/vary_table.h"
 
-#include "core/driver/exit.h"
 #include "core/util/owned.h"
 #include "sim/cmd/answer.h"
 
@@ -19,14 +18,15 @@ static const enum measure columns[MEASURES] = {
 int vary_table_init(struct vary_table *table)
 {
     struct vary *vary = table->vary;
-    int code = vary_expand(vary, table->base);
+    const struct scenario *base = table->question->scenario;
+    int code = vary_expand(vary, base);
     for (uint32_t i = 0; code == 0 && i < vary->row_count; i++) {
         struct sim_variant *row = &table->rows[i];
-        code = vary_scenario(vary, i, table->base, &row->scenario);
+        code = vary_scenario(vary, i, base, &row->scenario);
         row->preferred = code == 0; /* among equals, the policy stays as it is */
         for (uint32_t k = 0; row->preferred && k < vary->axis_count; k++) {
-            row->preferred = cau_option_equal(&row->scenario->options, &table->base->options,
-                                              vary->axes[k].option);
+            row->preferred =
+                cau_option_equal(&row->scenario->options, &base->options, vary->axes[k].option);
         }
     }
     return code;
@@ -246,8 +246,8 @@ static const char *cell(const struct vary_table *table, int line, enum measure m
 static int label_width(const struct vary *vary, uint32_t axis)
 {
     size_t width = strlen(vary->axes[axis].option->name);
-    for (uint32_t i = 0; i < vary->axes[axis].count; i++) {
-        size_t size = strlen(vary->axes[axis].values[i]);
+    for (uint32_t i = 0; i < vary->axes[axis].values.count; i++) {
+        size_t size = strlen(vary->axes[axis].values.list[i]);
         width = size > width ? size : width;
     }
     return (int)width;
@@ -298,9 +298,10 @@ void vary_table_append(struct cau_text *text, const struct vary_table *table)
 static void append_details(struct cau_text *text, const struct vary_table *table,
                            const struct vary_extras *extras)
 {
+    const struct scenario *base = table->question->scenario;
     const struct sim_variant *chosen = &table->rows[table->choice];
     CAU_TEXT(flags);
-    vary_append_flags(&flags, table->vary, table->choice, table->base, &table->question->over);
+    vary_append_flags(&flags, table->vary, table->choice, table->question);
     cau_text_printf(text, "Flags      %s\n", flags.data);
     for (uint32_t i = 0; extras->required != NULL && i < extras->required->count; i++) {
         cau_text_say(text, i == 0 ? "Row *      " : "           ");
@@ -313,15 +314,15 @@ static void append_details(struct cau_text *text, const struct vary_table *table
             "Note       In every row, at most %" PRIu32
             " node%s may fail to come back (--max-lost-nodes).\n"
             "           Without that flag, --max-failed-nodes would change this limit too.\n",
-            table->base->options.policy.max_lost_nodes,
-            table->base->options.policy.max_lost_nodes == 1 ? "" : "s");
+            base->options.policy.max_lost_nodes,
+            base->options.policy.max_lost_nodes == 1 ? "" : "s");
     }
     if (chosen->worst != CAU_NO_NODE) {
         cau_text_printf(text, "Downtime   In row *, the service that is down longest is %s%s.\n",
                         is_sampled(table) ? "usually " : "",
                         chosen->scenario->services[chosen->worst].name);
     }
-    if (chosen->worst != CAU_NO_NODE && table->base->captured) {
+    if (chosen->worst != CAU_NO_NODE && base->captured) {
         cau_text_say(text,
                      "           Operations that have no time on record count with a guess.\n");
     }
@@ -330,49 +331,46 @@ static void append_details(struct cau_text *text, const struct vary_table *table
 
 /* ---- JSON ---- */
 
-static void append_row(struct cau_text *text, const struct vary_table *table, uint32_t index,
-                       const struct required *required)
+static void put_row(struct json_writer *json, const struct vary_table *table, uint32_t index,
+                    const struct required *required)
 {
     const struct sim_variant *row = &table->rows[index];
     CAU_TEXT(flags);
-    cau_text_say(text, index > 0 ? ",{\"Options\":{" : "{\"Options\":{");
+    json_begin_object(json, NULL);
+    json_begin_object(json, "Options");
     for (uint32_t i = 0; i < table->vary->axis_count; i++) {
-        cau_text_printf(text, "%s\"%s\":", i > 0 ? "," : "", table->vary->axes[i].option->name);
-        cau_text_quote(text, vary_value(table->vary, index, i));
+        json_put_string(json, table->vary->axes[i].option->name, vary_value(table->vary, index, i));
     }
-    vary_append_flags(&flags, table->vary, index, table->base, &table->question->over);
-    cau_text_say(text, "},\"Flags\":");
-    cau_text_quote(text, flags.data);
+    json_end(json);
+    vary_append_flags(&flags, table->vary, index, table->question);
+    json_put_string(json, "Flags", flags.data);
     for (uint32_t i = 0; i < MEASURES; i++) {
         const struct measure_info *measure = &measures[columns[i]];
         double value = row->figures[columns[i]] / (measure->unit == MEASURE_MS ? RESULT_SECOND : 1);
-        cau_text_printf(text, isfinite(value) ? ",\"%s\":%.10g" : ",\"%s\":null", measure->key,
-                        measure->inverted ? 1 - value : value);
+        json_put_raw(json, measure->key, isfinite(value) ? "%.10g" : "null",
+                     measure->inverted ? 1 - value : value);
     }
-    cau_text_printf(text, ",\"Verdict\":\"%s\"", sim_verdict_words[row->verdict]);
+    json_put_string(json, "Verdict", sim_verdict_words[row->verdict]);
     if (required != NULL) {
-        required_append_json(text, required, &row->estimate);
+        required_put_json(json, required, &row->estimate);
     }
-    cau_text_say(text, "}");
+    json_end(json);
 }
 
 int vary_table_answer(struct vary_table *table, const struct vary_extras *extras)
 {
     CAU_TEXT(lead);
     CAU_TEXT(details);
-    CAU_TEXT(json);
     table->choice = sim_variants_choose(table->rows, table->vary->row_count);
     append_answer(&lead, table);
     append_details(&details, table, extras);
-    cau_text_say(&json, "{\"Cluster\":");
-    cau_text_quote(&json, table->base->cluster);
-    cau_text_printf(&json, "%s,\"Choice\":%" PRIu32 ",\"Rows\":[", extras->keys, table->choice);
+    json_put_uint(extras->json, "Choice", table->choice);
+    json_begin_array(extras->json, "Rows");
     for (uint32_t i = 0; i < table->vary->row_count; i++) {
-        append_row(&json, table, i, extras->required);
+        put_row(extras->json, table, i, extras->required);
     }
-    cau_text_say(&json, "]");
-    const struct answer_parts parts = {table->base->cluster, lead.data, table, details.data,
-                                       json.data};
+    json_end(extras->json);
+    const struct answer_parts parts = {lead.data, table, details.data, extras->json};
     int code = answer_print(table->question, &parts);
     return code == 0 && table->rows[table->choice].verdict != SIM_PASS ? CAU_EXIT_FAILED : code;
 }

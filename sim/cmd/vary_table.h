@@ -8,7 +8,6 @@
 
 struct vary_table {
     const struct question *question;
-    const struct scenario *base;
     struct vary *vary;
     struct sim_variant rows[VARY_ROWS_MAX];
     bool has_requirements;
@@ -20,9 +19,10 @@ struct vary_table {
 int vary_table_init(struct vary_table *table);
 void vary_table_clear(struct vary_table *table);
 
-/* What a command adds to the answer: labelled lines, and keys of the JSON, each behind a comma. */
+/* What a command adds to the answer: labelled lines, and the first members of the JSON. */
 struct vary_extras {
-    const char *details, *keys;
+    const char *details;
+    struct json_writer *json;        /* see answer_begin_json */
     const struct required *required; /* whose verdicts the rows' estimates have; or NULL */
 };
 

@@ -28,7 +28,7 @@ void verify_print(FILE *to, const struct verify_answer *answer);
 /* The first line of that, malloc'd. */
 char *verify_headline(const struct verify_answer *answer);
 
-/* json.c; malloc'd, NULL without memory. */
+/* json.c; malloc'd. */
 char *verify_json(const struct verify_answer *answer);
 
 /* files.c */
@@ -38,14 +38,11 @@ char *verify_json(const struct verify_answer *answer);
 #define VERIFY_FILE_MAX      32
 /* "case-01.json"; returns buf. */
 const char *verify_case_file(uint32_t index, char buf[VERIFY_FILE_MAX]);
-/* The scenario of a case, with its description as the note; malloc'd, NULL without memory. */
+/* The scenario of a case, with its description as the note; malloc'd. */
 char *verify_case_scenario(const struct verify_answer *answer, uint32_t index);
-/* The following return 0, or an exit code after a message. The directory must be new, empty, or one
- * that `caucus verify` has written to. */
-int verify_out_check(const char *dir);
-/* `name` is one of the two above. */
-int verify_out_scenario(const char *dir, const char *name, const struct scenario *scenario);
+/* The following return 0, or an exit code after a message. `name` is one of the two above. */
+int verify_out_scenario(const struct question *question, const char *name);
 /* The answer, the cases, and the page if that can be made. */
-int verify_out_write(const struct verify_answer *answer);
+int verify_out_write(const struct question *question, const struct verify_answer *answer);
 
 #endif

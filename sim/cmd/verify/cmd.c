@@ -1,19 +1,14 @@
 /* `caucus verify`: every fault at every moment of the next run, and the worst that comes of it. */
 #include "core/cli/options_notes.h"
-#include "core/cli/pace.h"
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
-#include "core/util/owned.h"
-#include "core/util/text.h"
+#include "core/util/clock.h"
+#include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
-#include "sim/cmd/out_dir.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/cmd/verify/part.h"
 #include "sim/study/campaign/parts.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <string.h>
 #include <unistd.h>
 
 #define COMMAND    "verify"
@@ -28,32 +23,36 @@ struct request {
     uint32_t faults, kinds;
     uint64_t budget;
     struct sim_parts parts;
-    char **merged; /* the directories of --merge, NULL-terminated */
-    size_t merged_count;
-    bool live, faults_given;
+    struct strv merged; /* the directories of --merge */
+    bool faults_given;
 };
 
 static int add_merged(void *into, const struct cau_flag *flag, const char *dir)
 {
-    struct request *request = into;
     (void)flag;
-    request->merged[request->merged_count++] = (char *)dir;
+    strv_add(&((struct request *)into)->merged, dir);
     return 0;
 }
 
 static int parse_subject(void *into, const char *word)
 {
     struct request *request = into;
-    return request->merged_count > 0 ? add_merged(into, NULL, word)
-                                     : question_set_subject(into, word);
+    if (request->merged.count > 0) {
+        return add_merged(into, NULL, word);
+    }
+    if (request->question.subject != NULL) {
+        return cau_usage_error(COMMAND, "%s: only one scenario or cluster can be given", word);
+    }
+    request->question.subject = word;
+    return 0;
 }
 
 static int add_requirement(void *into, const struct cau_flag *flag, const char *text)
 {
     struct request *request = into;
     if (request->requirement_count == VERIFY_REQUIREMENTS_MAX) {
-        cau_say(COMMAND, "%s: more than the limit of %u", flag->name, VERIFY_REQUIREMENTS_MAX);
-        return CAU_EXIT_USAGE;
+        return cau_usage_error(COMMAND, "%s: more than the limit of %u", flag->name,
+                               VERIFY_REQUIREMENTS_MAX);
     }
     request->requirements[request->requirement_count++] = text;
     return 0;
@@ -61,9 +60,9 @@ static int add_requirement(void *into, const struct cau_flag *flag, const char *
 
 static void append_kind_words(struct cau_text *text, uint32_t kinds)
 {
-    for (uint32_t kind = 0, count = 0; kind < VERIFY_KINDS; kind++) {
+    for (uint32_t kind = 0; kind < VERIFY_KINDS; kind++) {
         if (kinds >> kind & 1) {
-            cau_text_printf(text, "%s%s", count++ == 0 ? "" : ", ", verify_kinds[kind].word);
+            cau_text_item(text, ", ", "%s", verify_kinds[kind].word);
         }
     }
 }
@@ -81,9 +80,8 @@ static int add_kinds(void *into, const struct cau_flag *flag, const char *text)
         if (kind == VERIFY_KINDS) {
             CAU_TEXT(words);
             append_kind_words(&words, VERIFY_ALL_KINDS);
-            cau_say(COMMAND, "%s: \"%.*s\" must be one of %s", flag->name, (int)size, text,
-                    words.data);
-            return CAU_EXIT_USAGE;
+            return cau_usage_error(COMMAND, "%s: \"%.*s\" must be one of %s", flag->name, (int)size,
+                                   text, words.data);
         }
         request->kinds |= 1u << kind;
         text += size + strspn(text + size, ", ");
@@ -120,34 +118,15 @@ static const struct cau_flag flag_list[] = {
      "the parts were made with",
      CAU_FLAG_CALL, .take = add_merged},
 };
-static const struct cau_flags flags = {.command = COMMAND,
-                                       .list = flag_list,
-                                       .count = sizeof flag_list / sizeof flag_list[0],
-                                       .word = parse_subject,
-                                       .option = sim_over_option};
 
-static void help(void)
+static void print_flags(const struct cau_command *command)
 {
     CAU_TEXT(kinds);
-    puts("usage: caucus verify SCENARIO|CLUSTER [OPTION]...\n"
-         "       caucus verify SCENARIO [OPTION]... --out DIR --shard I/N\n"
-         "       caucus verify SCENARIO [OPTION]... --merge DIR...\n"
-         "       caucus verify report DIR\n\n"
-         "Simulates the next run with every single fault at every moment, then with a sample of\n"
-         "pairs. Prints the worst cases, what the same faults would cost without a run, and what\n"
-         "was covered. It needs no failure rates. With --vary it compares values of an option by\n"
-         "their worst cases instead, and recommends one.\n\n" QUESTION_CLUSTER_HELP
-         "--out keeps that scenario as " VERIFY_CAPTURED_FILE
-         ". `report` makes the page of DIR again.\n");
-    cau_flags_help(stdout, &flags);
-    cau_text_say(&kinds, "Kinds of fault: ");
     append_kind_words(&kinds, VERIFY_ALL_KINDS);
-    cau_text_say(&kinds, ".");
+    CAU_OWNED char *text = xasprintf("Kinds of fault: %s.", kinds.data);
+    cau_flags_help(stdout, command);
     putchar('\n');
-    cau_wrap(stdout, kinds.data, 0, 0);
-    puts("\nOptions of a run (`caucus policy explain`) work here, too: --max-parallel-nodes 2.\n\n"
-         "Exit code: 0 all requirements hold, 1 one does not, 70 a defect of Caucus was found;\n"
-         "64 usage error, 65 bad scenario, profile, directory or part, 69 cluster unreachable.");
+    cau_wrap(stdout, text, 0, 0);
 }
 
 struct progress {
@@ -160,7 +139,7 @@ struct progress {
 static void show_progress(void *ctx, const struct verify_row *row, uint64_t done, uint64_t total)
 {
     struct progress *progress = ctx;
-    int64_t now = cau_clock_real.now(cau_clock_real.ctx);
+    int64_t now = clock_monotonic_ns();
     if (progress->search.report != NULL) {
         progress->search.report(progress->search.ctx, row, done, total);
     }
@@ -183,7 +162,7 @@ static void show_progress(void *ctx, const struct verify_row *row, uint64_t done
 
 int verify_search_with_progress(struct verify_search search, struct verify_findings *findings)
 {
-    int64_t now = cau_clock_real.now(cau_clock_real.ctx);
+    int64_t now = clock_monotonic_ns();
     struct progress progress = {search, now, now + VERIFY_SECOND, isatty(STDERR_FILENO) == 1,
                                 false};
     char *why = NULL;
@@ -208,28 +187,30 @@ static int verdict(const struct verify_cases *cases)
     return code;
 }
 
-static int give_answer(const struct request *request, const struct scenario *scenario,
-                       const struct verify_search *search, const struct verify_findings *findings)
+static int keep_captured(const struct question *question)
+{
+    bool wanted = question->out != NULL && question_is_live(question);
+    return wanted ? verify_out_scenario(question, VERIFY_CAPTURED_FILE) : 0;
+}
+
+static int give_answer(const struct question *question, const struct verify_search *search,
+                       const struct verify_findings *findings)
 {
     struct verify_cases cases;
-    const struct verify_answer answer = {search, findings, &cases, request->question.out};
+    const struct verify_answer answer = {search, findings, &cases, question->out};
     char *why = NULL;
     if (verify_cases_make(search, findings, &cases, &why) != 0) {
         free(cases.list);
         return cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
     }
-    int code = 0;
-    if (request->question.json) {
+    if (question->json) {
         CAU_OWNED char *json = verify_json(&answer);
-        code = json != NULL ? 0 : cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL);
-        fputs(json != NULL ? json : "", stdout);
+        fputs(json, stdout);
     } else {
         verify_print(stdout, &answer);
     }
-    code = code == 0 && request->question.out != NULL ? verify_out_write(&answer) : code;
-    if (code == 0 && request->question.out != NULL && request->live) {
-        code = verify_out_scenario(request->question.out, VERIFY_CAPTURED_FILE, scenario);
-    }
+    int code = question->out != NULL ? verify_out_write(question, &answer) : 0;
+    code = code == 0 ? keep_captured(question) : code;
     code = code == 0 ? verdict(&cases) : code;
     free(cases.list);
     return code;
@@ -276,34 +257,35 @@ static int make_part(const struct request *request, const struct verify_origin *
 }
 
 /* The tasks read a copy of the scenario that has the options of the run in it. */
-static int schedule(const struct request *request, const struct scenario *scenario,
-                    const struct verify_search *search, char ***ret_dirs)
+static int schedule(const struct request *request, const struct verify_search *search,
+                    char ***ret_dirs)
 {
     CAU_OWNED char *out = realpath(request->question.out, NULL);
     if (out == NULL) {
-        cau_say(COMMAND, "--out %s: %s", request->question.out, strerror(errno));
-        return CAU_EXIT_INPUT;
+        return cau_fail(COMMAND, CAU_EXIT_INPUT, "--out %s: %s", request->question.out,
+                        strerror(errno));
     }
-    CAU_OWNED char *folder = xasprintf("%s/parts", out);
-    CAU_OWNED char *path = xasprintf("%s/" VERIFY_TASK_FILE, out);
-    CAU_OWNED char *seed = xasprintf("--seed=%" PRIu64, search->space->judge.seed);
-    CAU_OWNED char *budget = xasprintf("--budget=%" PRIu64, request->budget);
-    CAU_OWNED char *faults = xasprintf("--faults=%" PRIu32, request->faults);
     CAU_TEXT(kinds);
+    STRV arguments = {0};
     append_kind_words(&kinds, search->space->catalog.kinds);
-    const char *arguments[2 * VERIFY_REQUIREMENTS_MAX + 8] = {
-        COMMAND, path, seed, budget, "--fault-kinds", kinds.data};
-    size_t count = 6;
+    strv_add(&arguments, COMMAND);
+    strv_addf(&arguments, "%s/" VERIFY_TASK_FILE, out);
+    strv_addf(&arguments, "--seed=%" PRIu64, search->space->judge.seed);
+    strv_addf(&arguments, "--budget=%" PRIu64, request->budget);
+    strv_add(&arguments, "--fault-kinds");
+    strv_add(&arguments, kinds.data);
     if (request->faults_given) {
-        arguments[count++] = faults;
+        strv_addf(&arguments, "--faults=%" PRIu32, request->faults);
     }
     for (uint32_t i = 0; i < request->requirement_count; i++) {
-        arguments[count++] = "--require";
-        arguments[count++] = request->requirements[i];
+        strv_add(&arguments, "--require");
+        strv_add(&arguments, request->requirements[i]);
     }
-    int code = out_dir_create(COMMAND, folder);
-    code = code == 0 ? verify_out_scenario(out, VERIFY_TASK_FILE, scenario) : code;
-    return code == 0 ? sim_parts_schedule(&request->parts, out, arguments, ret_dirs) : code;
+    int code = question_create_out(&request->question, "parts");
+    if (code != 0 || (code = verify_out_scenario(&request->question, VERIFY_TASK_FILE)) != 0) {
+        return code;
+    }
+    return sim_parts_schedule(&request->parts, out, (const char *const *)arguments.list, ret_dirs);
 }
 
 /* Fills in the findings: here, from parts, or by Slurm. */
@@ -311,7 +293,7 @@ static int find(const struct request *request, const struct scenario *scenario,
                 const struct verify_search *search, struct verify_findings *findings)
 {
     struct verify_origin origin;
-    if (!request->parts.sharded && !request->parts.scheduled && request->merged_count == 0) {
+    if (!request->parts.sharded && !request->parts.scheduled && request->merged.count == 0) {
         return verify_search_with_progress(*search, findings);
     }
     int code = verify_origin_init(&origin, scenario, search);
@@ -321,11 +303,11 @@ static int find(const struct request *request, const struct scenario *scenario,
     if (request->parts.sharded) {
         return make_part(request, &origin, *search, findings);
     }
-    if (request->merged_count > 0) {
-        return verify_parts_merge(request->merged, &origin, search, findings);
+    if (request->merged.count > 0) {
+        return verify_parts_merge(request->merged.list, &origin, search, findings);
     }
     char **dirs = NULL;
-    code = schedule(request, scenario, search, &dirs);
+    code = schedule(request, search, &dirs);
     code = code == 0 ? verify_parts_merge(dirs, &origin, search, findings) : code;
     sim_parts_free(dirs);
     return code;
@@ -337,8 +319,7 @@ static int parse_requirements(const struct request *request, const struct scenar
     for (uint32_t i = 0; i < request->requirement_count; i++) {
         CAU_OWNED char *why = NULL;
         if (!verify_requirement_parse(request->requirements[i], scenario, &ret[i], &why)) {
-            cau_say(COMMAND, "--require '%s': %s", request->requirements[i], why);
-            return CAU_EXIT_USAGE;
+            return cau_usage_error(COMMAND, "--require '%s': %s", request->requirements[i], why);
         }
     }
     return 0;
@@ -369,13 +350,13 @@ static int verify_one(const struct request *request, const struct scenario *scen
     }
     CAU_OWNED struct verify_findings *findings = verify_findings_new(&space);
     search.space = &space;
-    code = request->question.out != NULL ? out_dir_create(COMMAND, request->question.out) : 0;
+    code = question_create_out(&request->question, NULL);
     if (code == 0) {
         cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
         code = find(request, scenario, &search, findings);
     }
     if (code == 0 && !request->parts.sharded) {
-        code = give_answer(request, scenario, &search, findings);
+        code = give_answer(&request->question, &search, findings);
     }
     verify_space_done(&space);
     return code;
@@ -400,19 +381,20 @@ static int verify(struct request *request, const struct scenario *scenario)
         return code != 0 ? code : verify_one(request, scenario, search, &options);
     }
     struct vary_table table = {.question = question,
-                               .base = scenario,
+
                                .vary = &request->vary,
                                .has_requirements = request->requirement_count > 0};
-    code = question->out != NULL ? out_dir_create(COMMAND, question->out) : 0;
+    code = question_create_out(question, NULL);
     cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
-    return code != 0 ? code : verify_compare_values(&table, &search, &options);
+    code = code != 0 ? code : verify_compare_values(&table, &search, &options);
+    return code <= CAU_EXIT_FAILED && keep_captured(question) != 0 ? CAU_EXIT_INPUT : code;
 }
 
 /* Arguments that are missing or do not go together; NULL: none. */
 static const char *check_arguments(const struct request *request)
 {
     const struct sim_parts *parts = &request->parts;
-    bool merges = request->merged_count > 0;
+    bool merges = request->merged.count > 0;
     if (request->question.subject == NULL) {
         return merges ? "the scenario must be given, before --merge"
                       : "a scenario or a cluster must be given; see `caucus verify --help`";
@@ -423,53 +405,62 @@ static const char *check_arguments(const struct request *request)
     if (request->question.out == NULL && (parts->sharded || parts->scheduled)) {
         return "--shard and --scheduler need --out DIR";
     }
-    if (request->live && (parts->sharded || merges)) {
+    if (question_is_live(&request->question) && (parts->sharded || merges)) {
         return "--shard and --merge need a scenario file, so that all parts see the same cluster; "
                "`caucus capture` writes one";
     }
     return NULL;
 }
 
-static int execute(struct request *request)
+static int execute(void *arguments)
 {
+    static const char *const marks[] = {VERIFY_JSON_FILE, VERIFY_PART_FILE, VERIFY_TASK_FILE,
+                                        ANSWER_TABLE_FILE, NULL};
+    struct request *request = arguments;
+    struct question *question = &request->question;
     const char *problem = check_arguments(request);
-    struct scenario *scenario = NULL;
     if (problem != NULL) {
-        cau_say(COMMAND, "%s", problem);
-        return CAU_EXIT_USAGE;
+        return cau_usage_error(COMMAND, "%s", problem);
     }
-    int code = request->question.out != NULL ? verify_out_check(request->question.out) : 0;
-    code = code == 0 ? sim_parts_check_scheduler(&request->parts) : code;
-    code = code == 0 ? question_load(&request->question, &scenario) : code;
-    if (scenario != NULL) {
-        scenario->options.max_lost_nodes_given |= vary_pins_max_lost(&request->vary);
-        code = verify(request, scenario);
+    int code;
+    if ((code = question_check_out(question, marks)) != 0 ||
+        (code = sim_parts_check_scheduler(&request->parts)) != 0 ||
+        (code = question_load(question)) != 0) {
+        return code;
     }
-    scenario_free(scenario);
-    return code;
+    question->scenario->options.max_lost_nodes_given |= vary_pins_max_lost(&request->vary);
+    return verify(request, question->scenario);
 }
 
-int sim_cmd_verify(int argc, char **argv)
+static const struct cau_command command = {
+    .name = COMMAND,
+    .usage = "verify SCENARIO|CLUSTER [OPTION]...\n"
+             "verify SCENARIO [OPTION]... --out DIR --shard I/N\n"
+             "verify SCENARIO [OPTION]... --merge DIR...\n"
+             "verify report DIR",
+    .about = "Simulates the next run with every single fault at every moment, then with a sample "
+             "of pairs. Prints the worst cases, what the same faults would cost without a run, and "
+             "what was covered. It needs no failure rates. With --vary it compares values of an "
+             "option by their worst cases instead, and recommends one.\n\n" QUESTION_CLUSTER_HELP
+             " --out keeps that scenario as " VERIFY_CAPTURED_FILE
+             ". `report` makes the page of DIR again.",
+    CAU_FLAGS(flag_list),
+    .print_flags = print_flags,
+    .notes = QUESTION_OPTIONS_HELP,
+    .exit_codes =
+        "0 all requirements hold, 1 one does not, 70 a defect of Caucus was found; 64 usage error, "
+        "65 bad scenario, profile, directory or part, 69 cluster unreachable.",
+    .word = parse_subject,
+    .option = sim_over_option,
+    .run = execute,
+};
+
+int sim_cmd_verify(char **argv)
 {
-    CAU_OWNED char **merged = xcalloc((size_t)argc, sizeof *merged);
-    struct request request = {.question = question_new(COMMAND),
-                              .vary.command = COMMAND,
-                              .faults = 2,
-                              .budget = BUDGET,
-                              .parts = SIM_PARTS_INIT(COMMAND),
-                              .merged = merged};
-    if (merged == NULL) {
-        return cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL);
-    }
-    int code = cau_flags_read(&flags, &request, argv + 1);
-    if (code == CAU_FLAGS_HELP) {
-        help();
-        code = 0;
-    } else if (code == 0) {
-        request.live = request.question.subject != NULL && question_is_live(&request.question);
-        code = execute(&request);
-    }
+    struct request request = {
+        .vary.command = COMMAND, .faults = 2, .budget = BUDGET, .parts = SIM_PARTS_INIT(COMMAND)};
+    int code = question_run(&command, &request.question, argv + 1);
     vary_done(&request.vary);
-    sim_over_done(&request.question.over);
+    strv_clear(&request.merged);
     return code;
 }

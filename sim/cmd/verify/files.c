@@ -1,17 +1,12 @@
 /* The directory of --out: a scenario for each case, the answer as JSON, and the page. */
-#include "core/cli/talk.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "core/util/process.h"
 #include "scenarios/format/write.h"
-#include "sim/cmd/answer.h"
-#include "sim/cmd/out_dir.h"
 #include "sim/cmd/verify/answer.h"
-#include "sim/cmd/verify/part.h"
 #include "sim/study/verify/describe.h"
 
 #include <inttypes.h>
-#include <string.h>
 #include <unistd.h>
 
 const char *verify_case_file(uint32_t index, char buf[VERIFY_FILE_MAX])
@@ -36,24 +31,10 @@ char *verify_case_scenario(const struct verify_answer *answer, uint32_t index)
     return verify_case_write(space, &answer->cases->list[index], name, note.data);
 }
 
-int verify_out_check(const char *dir)
+int verify_out_scenario(const struct question *question, const char *name)
 {
-    static const char *const marks[] = {VERIFY_JSON_FILE, VERIFY_PART_FILE, VERIFY_TASK_FILE,
-                                        ANSWER_TABLE_FILE, NULL};
-    return out_dir_check("verify", dir, marks);
-}
-
-/* Frees the text. */
-static int write_file(const char *dir, const char *name, char *text)
-{
-    int code = out_dir_write("verify", dir, name, text);
-    free(text);
-    return code;
-}
-
-int verify_out_scenario(const char *dir, const char *name, const struct scenario *scenario)
-{
-    return write_file(dir, name, scenario_write_redacted(scenario));
+    CAU_OWNED char *text = scenario_write_redacted(question->scenario);
+    return question_write(question, name, text);
 }
 
 /* The program that makes it sees only files. Without a page the answer is still whole. */
@@ -63,23 +44,25 @@ static void write_page(const char *dir)
     CAU_OWNED char *chart = xasprintf("%s/faults.svg", dir);
     CAU_OWNED char *plain_dir = xasprintf("%s%s", *dir == '-' ? "./" : "", dir);
     CAU_OWNED char *reporter = cau_beside("caucus-report");
-    CAU_OWNED char *front = cau_beside("caucus");
-    const char *const argv[] = {front, "verify", "report", plain_dir, NULL};
+    const char *const argv[] = {"caucus", "verify", "report", plain_dir, NULL};
     unlink(page); /* of an earlier answer */
     unlink(chart);
-    if (front == NULL || reporter == NULL || access(reporter, X_OK) != 0) {
+    if (reporter == NULL || access(reporter, X_OK) != 0) {
         cau_say("verify", "note: no page: the program caucus-report is not installed");
-    } else if (process_run(&(struct process){argv, .out = PROCESS_DEV_NULL}) != 0) {
+    } else if (process_run(&(struct process){argv, .sibling = true, .out = PROCESS_DEV_NULL}) !=
+               0) {
         cau_say("verify", "note: no page was made; `caucus verify report %s` tries again", dir);
     }
 }
 
-int verify_out_write(const struct verify_answer *answer)
+int verify_out_write(const struct question *question, const struct verify_answer *answer)
 {
     char name[VERIFY_FILE_MAX];
-    int code = write_file(answer->out, VERIFY_JSON_FILE, verify_json(answer));
+    CAU_OWNED char *json = verify_json(answer);
+    int code = question_write(question, VERIFY_JSON_FILE, json);
     for (uint32_t i = 0; code == 0 && i < answer->cases->count; i++) {
-        code = write_file(answer->out, verify_case_file(i, name), verify_case_scenario(answer, i));
+        CAU_OWNED char *scenario = verify_case_scenario(answer, i);
+        code = question_write(question, verify_case_file(i, name), scenario);
     }
     for (uint32_t i = answer->cases->count; code == 0; i++) { /* of an earlier answer */
         CAU_OWNED char *path = xasprintf("%s/%s", answer->out, verify_case_file(i, name));

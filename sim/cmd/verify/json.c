@@ -1,10 +1,9 @@
 /* The answer as JSON. Durations are seconds; null where one has no end. */
+#include "core/util/json.h"
 #include "core/driver/words.h"
-#include "core/util/owned.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/study/verify/describe.h"
 
-#include <cjson/cJSON.h>
 #include <inttypes.h>
 
 static void add_seconds(cJSON *object, const char *key, sim_nsec duration)
@@ -245,7 +244,7 @@ char *verify_json(const struct verify_answer *answer)
     const struct verify_space *space = answer->search->space;
     CAU_OWNED char *headline = verify_headline(answer);
     CAU_OWNED char *seed = xasprintf("%" PRIu64, space->judge.seed);
-    cJSON *root = cJSON_CreateObject();
+    JSON_OWNED *root = cJSON_CreateObject();
     add_text(root, "Cluster", space->base.scenario.cluster);
     add_text(root, "Seed", seed);
     add_text(root, "WorstCase", headline);
@@ -254,7 +253,6 @@ char *verify_json(const struct verify_answer *answer)
     add_requirements(root, answer);
     add_covered(cJSON_AddObjectToObject(root, "Covered"), answer);
     add_timeline(cJSON_AddObjectToObject(root, "Timeline"), answer);
-    CAU_OWNED char *text = cJSON_PrintUnformatted(root);
-    cJSON_Delete(root);
-    return text != NULL ? xasprintf("%s\n", text) : NULL;
+    CAU_OWNED char *text = json_print(root);
+    return xasprintf("%s\n", text);
 }

@@ -2,13 +2,12 @@
 #include "sim/cmd/verify/part.h"
 
 #include "core/cli/talk.h"
-#include "core/driver/exit.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "scenarios/format/write.h"
+#include "sim/study/campaign/parts.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 
 #define COMMAND    "verify"
 #define MAGIC      "caucus part 1\n"
@@ -41,7 +40,7 @@ int verify_origin_init(struct verify_origin *ret, const struct scenario *scenari
     size_t size = 0;
     CAU_OWNED char *text = scenario_write_redacted(scenario);
     CAU_OWNED char *program = cau_read_file("/proc/self/exe", &size, &why);
-    if (program == NULL || text == NULL) {
+    if (program == NULL) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
     }
     *ret = (struct verify_origin){.build = hash_bytes(SCENARIO_HASH, program, size),
@@ -63,17 +62,13 @@ int verify_part_write(const char *dir, const struct verify_origin *origin,
     const size_t size = sizeof(struct header) + verify_findings_size(search->space);
     CAU_OWNED char *path = xasprintf("%s/" VERIFY_PART_FILE, dir);
     CAU_OWNED struct header *header = xmalloc(size);
-    if (header == NULL) {
-        return cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL);
-    }
     *header = (struct header){MAGIC, 0, *origin, search->shard, search->shards};
     memcpy(header + 1, findings, size - sizeof *header);
     header->checksum =
         hash_bytes(SCENARIO_HASH, (char *)header + CHECKED_FROM, size - CHECKED_FROM);
     int rc = cau_file_replace(path, 0644, (const char *)header, size);
     if (rc < 0) {
-        cau_say(COMMAND, "%s: cannot be written: %s", path, strerror(-rc));
-        return CAU_EXIT_INPUT;
+        return cau_fail(COMMAND, CAU_EXIT_INPUT, "%s: cannot be written: %s", path, strerror(-rc));
     }
     return 0;
 }
@@ -100,8 +95,8 @@ static const char *check_part(const struct header *header, size_t size,
     if (header->origin.requirements != origin->requirements) {
         return "was made with other requirements";
     }
-    bool fits =
-        size == sizeof *header + verify_findings_size(space) && header->shard < header->shards;
+    bool fits = size == sizeof *header + verify_findings_size(space) &&
+                header->shard < header->shards && header->shards <= SIM_PARTS_MAX;
     return fits ? NULL : damaged;
 }
 
@@ -141,18 +136,15 @@ static int collect(struct collection *all, const char *dir, const struct header 
     if (all->dirs == NULL) {
         *all = (struct collection){xcalloc(header->shards, sizeof *all->dirs), dir, header->shards};
     }
-    if (all->dirs == NULL) {
-        return cau_say_why(COMMAND, NULL, CAU_EXIT_INTERNAL);
-    }
     if (header->shards != all->shards) {
-        cau_say(COMMAND, "%s: is one of %" PRIu32 " parts, but %s is one of %" PRIu32, dir,
-                header->shards, all->first, all->shards);
-        return CAU_EXIT_INPUT;
+        return cau_fail(COMMAND, CAU_EXIT_INPUT,
+                        "%s: is one of %" PRIu32 " parts, but %s is one of %" PRIu32, dir,
+                        header->shards, all->first, all->shards);
     }
     if (all->dirs[header->shard] != NULL) {
-        cau_say(COMMAND, "%s: part %" PRIu32 "/%" PRIu32 " is repeated; it is in %s already", dir,
-                header->shard + 1, header->shards, all->dirs[header->shard]);
-        return CAU_EXIT_INPUT;
+        return cau_fail(COMMAND, CAU_EXIT_INPUT,
+                        "%s: part %" PRIu32 "/%" PRIu32 " is repeated; it is in %s already", dir,
+                        header->shard + 1, header->shards, all->dirs[header->shard]);
     }
     all->dirs[header->shard] = dir;
     return 0;
@@ -171,7 +163,7 @@ static int check_complete(const struct collection *all)
         if (i > first && ranges++ == RANGES_MAX) {
             cau_text_say(&list, " and more");
         } else if (i > first) {
-            cau_text_printf(&list, "%s%" PRIu32, ranges > 1 ? ", " : "", first + 1);
+            cau_text_item(&list, ", ", "%" PRIu32, first + 1);
             cau_text_printf(&list, i > first + 1 ? "-%" PRIu32 : "", i);
         }
     }

@@ -1,5 +1,4 @@
 /* The answer on one screen: the worst case, the groups, the requirements, and what was covered. */
-#include "core/cli/flags.h"
 #include "core/driver/words.h"
 #include "core/util/owned.h"
 #include "core/util/units.h"
@@ -8,7 +7,6 @@
 #include "sim/study/verify/describe.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #define INDENT    12
 #define SHOWN_MAX 5u /* groups; the others are counted */
@@ -31,17 +29,20 @@ static void flush(struct printer *printer, const char *label)
     cau_text_clear(&printer->line);
 }
 
-static void append_number(struct cau_text *text, uint64_t number)
+/* A number with separators of thousands, between two texts. */
+static void append_number(struct cau_text *text, const char *before, uint64_t number,
+                          const char *after)
 {
     uint64_t unit = 1;
     while (number / unit >= 1000) {
         unit *= 1000;
     }
-    cau_text_printf(text, "%" PRIu64, number / unit);
+    cau_text_printf(text, "%s%" PRIu64, before, number / unit);
     while (unit > 1) {
         unit /= 1000;
         cau_text_printf(text, ",%03" PRIu64, number / unit % 1000);
     }
+    cau_text_say(text, after);
 }
 
 static const char *list_joint(uint32_t index, uint32_t count)
@@ -259,8 +260,7 @@ static void print_defects(struct printer *printer)
             append_case(printer, i);
             cau_text_printf(&printer->line, "%s%s; in ", one->violation[0] != '\0' ? "; " : "",
                             one->violation);
-            append_number(&printer->line, one->count);
-            cau_text_say(&printer->line, one->count == 1 ? " run." : " runs.");
+            append_number(&printer->line, "", one->count, one->count == 1 ? " run." : " runs.");
             flush(printer, "DEFECT");
         }
     }
@@ -299,23 +299,20 @@ static void print_singles(struct printer *printer)
     const struct verify_catalog *catalog = &printer->space->catalog;
     const uint64_t *by_harm = printer->answer->findings->by_harm[1];
     char span[CAU_UNIT_MAX];
-    cau_text_say(&printer->line, "all ");
-    append_number(&printer->line, verify_findings_tried(printer->answer->findings, 1));
+    append_number(&printer->line, "all ", verify_findings_tried(printer->answer->findings, 1), "");
     cau_text_printf(&printer->line, " single faults: %d kind%s at ",
                     __builtin_popcount(catalog->kinds),
                     __builtin_popcount(catalog->kinds) == 1 ? "" : "s");
-    append_number(&printer->line, printer->space->plain.moments.count);
-    cau_text_say(&printer->line, " moments, lasting ");
+    append_number(&printer->line, "", printer->space->plain.moments.count, " moments, lasting ");
     for (uint32_t i = 0; i < catalog->duration_count; i++) {
         cau_text_printf(&printer->line, "%s%s", list_joint(i, catalog->duration_count),
                         catalog->durations[i] == SIM_NEVER
                             ? "for good"
                             : forecast_span(catalog->durations[i], span));
     }
-    cau_text_say(&printer->line, ". In ");
-    append_number(&printer->line,
-                  by_harm[VERIFY_HARMLESS] + by_harm[VERIFY_INCOMPLETE] + by_harm[VERIFY_LEFT_OUT]);
-    cau_text_say(&printer->line, " the fault adds no more downtime than a failover.");
+    append_number(&printer->line, ". In ",
+                  by_harm[VERIFY_HARMLESS] + by_harm[VERIFY_INCOMPLETE] + by_harm[VERIFY_LEFT_OUT],
+                  " the fault adds no more downtime than a failover.");
     flush(printer, "Covered");
 }
 
@@ -326,20 +323,14 @@ static void print_combinations(struct printer *printer)
     if (search->faults < 2) {
         cau_text_say(&printer->line, "No pairs");
     } else if (verify_search_has_all_pairs(search, findings)) {
-        cau_text_say(&printer->line, "All ");
-        append_number(&printer->line, verify_findings_tried(findings, 2));
-        cau_text_say(&printer->line, " pairs");
+        append_number(&printer->line, "All ", verify_findings_tried(findings, 2), " pairs");
     } else {
-        cau_text_say(&printer->line, "A sample of ");
-        append_number(&printer->line, verify_findings_tried(findings, 2));
-        cau_text_say(&printer->line, " of ");
-        append_number(&printer->line, findings->pairs);
-        cau_text_say(&printer->line, " pairs");
+        append_number(&printer->line, "A sample of ", verify_findings_tried(findings, 2), " of ");
+        append_number(&printer->line, "", findings->pairs, " pairs");
     }
     if (search->faults > 2) {
-        cau_text_say(&printer->line, ", and a sample of ");
-        append_number(&printer->line, verify_findings_tried(findings, 3));
-        cau_text_say(&printer->line, " triples");
+        append_number(&printer->line, ", and a sample of ", verify_findings_tried(findings, 3),
+                      " triples");
     }
     cau_text_printf(&printer->line, ". Only in this model, with the timing of seed %" PRIu64 "%s.",
                     printer->space->judge.seed,
@@ -347,10 +338,9 @@ static void print_combinations(struct printer *printer)
                         ? ", and without the scenario's own faults and failure rates"
                         : "");
     if (findings->guessed > 0) {
-        cau_text_say(&printer->line, " In ");
-        append_number(&printer->line, findings->guessed);
-        cau_text_say(&printer->line, " runs the placement of resources was guessed, because the "
-                                     "capture had not asked the scheduler about that state.");
+        append_number(&printer->line, " In ", findings->guessed,
+                      " runs the placement of resources was guessed, because the "
+                      "capture had not asked the scheduler about that state.");
     }
     flush(printer, "");
 }
@@ -363,7 +353,7 @@ void verify_print(FILE *to, const struct verify_answer *answer)
                               .scenario = &answer->search->space->base.scenario};
     CAU_OWNED char *headline = verify_headline(answer);
     cau_text_init(&printer.line);
-    cau_text_say(&printer.line, headline != NULL ? headline : "");
+    cau_text_say(&printer.line, headline);
     flush(&printer, "Worst case");
     print_plan(&printer);
     fputc('\n', to);

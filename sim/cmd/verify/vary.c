@@ -1,7 +1,6 @@
 /* `caucus verify --vary`: the search for each value, and one row for the worst that it finds. */
-#include "core/cli/talk.h"
-#include "core/driver/exit.h"
 #include "core/util/owned.h"
+#include "sim/cmd/answer.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/study/verify/costs.h"
 
@@ -58,7 +57,7 @@ static int search_row(struct vary_table *table, uint32_t index, struct verify_se
     code = verify_search_with_progress(search, findings);
     if (code == 0 && findings->defect_count > 0) {
         CAU_TEXT(flags);
-        vary_append_flags(&flags, table->vary, index, table->base, &table->question->over);
+        vary_append_flags(&flags, table->vary, index, table->question);
         cau_say("verify", "a defect of Caucus was found; to see it, replace --vary by %s",
                 flags.data);
         code = CAU_EXIT_INTERNAL;
@@ -82,8 +81,10 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
     for (uint32_t i = 0; code == 0 && i < table->vary->row_count; i++) {
         code = search_row(table, i, *search, options, &faults);
     }
-    CAU_OWNED char *keys =
-        xasprintf(",\"Seed\":\"%" PRIu64 "\",\"Faults\":%" PRIu32, options->seed, faults);
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    answer_begin_json(&json, table->question, NULL);
+    json_put_uint(&json, "Faults", faults);
     CAU_OWNED char *details = xasprintf(
         "Based on   %" PRIu32
         " single faults at every moment. They are not equally likely, so the\n"
@@ -93,7 +94,7 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
         faults,
         search->faults > 1 ? "           Combinations of faults count only for the requirements.\n"
                            : "");
-    code = code == 0 ? vary_table_answer(table, &(struct vary_extras){details, keys, NULL}) : code;
+    code = code == 0 ? vary_table_answer(table, &(struct vary_extras){details, &json, NULL}) : code;
     vary_table_clear(table);
     return code;
 }
