@@ -454,7 +454,7 @@ static char *refuse_part(struct reader *r)
     const char *word = r->at;
     int size = (int)strcspn(word, BLANKS);
     if (memchr(word, '/', (size_t)size) != NULL) {
-        return xasprintf("this machine knows no time zone %.*s; expected a name from "
+        return xasprintf("unknown time zone %.*s; expected a name from "
                          "`timedatectl list-timezones`",
                          size, word);
     }
@@ -490,8 +490,8 @@ static char *check_times(const struct reader *r)
         return xasprintf("\"for\" needs one time of day, as in \"Sat 22:00 for 4h\"");
     }
     if (rule->length > CAU_DAY_S) {
-        return xasprintf("\"for\" must be at most 24h; give further days a rule of their own, "
-                         "and windows that touch are joined");
+        return xasprintf("\"for\" must be at most 24h; add a separate rule for each further day; "
+                         "adjacent windows are joined");
     }
     rule->times = rule->length > 0 ? 2 : rule->times;
     return NULL;
@@ -523,13 +523,13 @@ char *cau_calendar_read(struct cau_calendar_rule *ret, const char *text)
         return xasprintf("an interval of weeks needs a day of the week");
     }
     if (ret->weekdays != 0 && ret->places >= 1u << 6) {
-        return xasprintf("a weekday comes at most five times in a month");
+        return xasprintf("a weekday occurs at most five times in a month");
     }
     if (ret->days_after != 0 && ret->places == 0 && ret->month_days == 0) {
         return xasprintf("\"after\" needs a day of the month, as in \"Sat after 2nd Tue\"");
     }
     bool days = r.dated || ret->weekdays != 0 || ret->places != 0 || ret->months != 0;
-    return days || ret->times > 0 ? NULL : xasprintf("names neither days nor a time");
+    return days || ret->times > 0 ? NULL : xasprintf("specifies neither days nor a time");
 }
 
 bool cau_calendar_has_equal_ends(char *const *rules, uint32_t count)

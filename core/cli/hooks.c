@@ -42,7 +42,7 @@ static char *check_value(struct cau_hook hook)
     }
     if (hook.kind == CAU_HOOK_PROMETHEUS && url != NULL &&
         url[3 + strcspn(url + 3, "@/{")] == '@') {
-        return xasprintf("this address holds a secret; put it into a file and write "
+        return xasprintf("this address contains a secret; put it into a file and write "
                          "prometheus=FILE");
     }
     if (hook.kind != CAU_HOOK_COMMAND && strpbrk(hook.value, "\r\n") != NULL) {

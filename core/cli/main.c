@@ -92,8 +92,8 @@ static int become(const char *name, char **argv)
         execv(program, argv);
     }
     return cau_fail(argv[0], CAU_EXIT_INTERNAL,
-                    "the program %s is missing; install it beside caucus: %s", name,
-                    strerror(errno));
+                    "the program %s is missing; install it in the same directory as caucus: %s",
+                    name, strerror(errno));
 }
 
 static int policy(char **argv)
@@ -103,11 +103,15 @@ static int policy(char **argv)
                  "policy set FILE NAME=VALUE...\n"
                  "policy validate [PROFILE] --on SCENARIO [--require 'P(EVENT)<X']...\n"
                  "policy rare [PROFILE] --on SCENARIO --require 'P(EVENT)<X'",
-        .about = "explain\tdescribes one option of a run, or all of them\n"
-                 "set\tchanges options in a profile, or creates it\n"
-                 "validate\tsimulates many runs and estimates how likely each kind of failure is\n"
-                 "rare\tdoes the same for failures as rare as one run in ten thousand",
-        .notes = "`caucus policy COMMAND --help` says more.",
+        .about =
+            "explain\tDescribes one option of a run, or all of them: its values, its default and "
+            "its effect.\n"
+            "set\tChanges options in a profile, or creates the profile. A profile is a file of "
+            "options for `caucus run --profile`.\n"
+            "validate\tSimulates many runs and estimates the probability of each kind of failure.\n"
+            "rare\tDoes the same for failures as rare as one run in ten thousand.",
+        .notes = "For details, see `caucus policy COMMAND --help`.\n\nExample: caucus policy "
+                 "explain max_failed_nodes",
     };
     if (streq(argv[1], "set") || streq(argv[1], "validate") || streq(argv[1], "rare")) {
         return become("caucus-sim", argv);
@@ -165,7 +169,8 @@ static int print_manual(void *request)
         }
     }
     cau_options_man(stdout);
-    puts(".PP\nProfiles and scenarios know these options under the same names. Flags of a single "
+    puts(".PP\nProfiles and scenarios use the same names, with underscores instead of dashes. "
+         "Flags of a single "
          "command, such as \\fB\\-\\-seed\\fR, \\fB\\-\\-out\\fR or \\fB\\-\\-resume\\fR, are "
          "listed by \\fBcaucus help\\fR \\fICOMMAND\\fR.");
     puts(
@@ -174,7 +179,7 @@ static int print_manual(void *request)
         "the elapsed time, the votes, and the number of failed nodes. \\fB\\-\\-progress\\fR "
         "prints one line per change of state instead, on a terminal or elsewhere.\n.PP\n"
         "\\fBcaucus simulate \\-\\-speed\\fR \\fIFACTOR\\fR shows a simulation the same way, "
-        "\\fIFACTOR\\fR simulated seconds in one real second. Without a terminal it prints lines. "
+        "at \\fIFACTOR\\fR simulated seconds per real second. Without a terminal it prints lines. "
         "Watching does not change the results.\n"
         ".SH ENVIRONMENT\n.TP\n.B NO_COLOR\nIf set, the view has no colours.\n"
         ".TP\n.B TERM\nIf unset or dumb, there is no live view.");
@@ -188,11 +193,11 @@ static int print_manual(void *request)
 
 static int man(char **argv)
 {
-    static const struct cau_command command = {.name = "man",
-                                               .usage = "man",
-                                               .about =
-                                                   "Prints the manual page: caucus man | man -l -",
-                                               .run = print_manual};
+    static const struct cau_command command = {
+        .name = "man",
+        .usage = "man",
+        .about = "Prints the manual page in roff format. To read it: caucus man | man -l -",
+        .run = print_manual};
     return cau_command_run(&command, NULL, argv + 1);
 }
 
@@ -266,9 +271,12 @@ static int replay(char **argv)
     static const struct cau_command command = {
         .name = "replay",
         .usage = "replay DIR",
-        .about = "Replays a run's journals and checks that the core decides the same again.",
+        .about = "Replays the journals in the run directory DIR, which `caucus run` or `caucus "
+                 "simulate --out` has written, and checks that Caucus makes the same decisions "
+                 "again. It does not contact the cluster.",
         CAU_FLAGS(flags),
-        .exit_codes = "1: it does not.",
+        .exit_codes = "0 all decisions are the same; 1 they differ; 64 usage error; 65 DIR cannot "
+                      "be read or replayed.",
         .run = replay_dir,
     };
     return cau_command_run(&command, &(struct replay){0}, argv + 1);

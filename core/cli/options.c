@@ -196,7 +196,7 @@ static int set_names(struct cau_options *options, const struct cau_option *optio
     }
     for (size_t i = 0; i < value->count; i++) {
         if (!*value->names[i]) {
-            return refuse(reterr_why, option, "must not hold an empty name");
+            return refuse(reterr_why, option, "must not contain an empty name");
         }
     }
     char **copy = value->count ? xcalloc(value->count, sizeof *copy) : NULL;

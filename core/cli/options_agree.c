@@ -62,7 +62,8 @@ static int select_failed(struct cau_options *options, const char *report, char *
     char **names = NULL;
     uint32_t count = 0;
     if (cau_report_failed(report, &names, &count) != 0) {
-        return refuse(reterr_why, xasprintf("only_failed_of: %s/report.json is no report", dir));
+        return refuse(reterr_why,
+                      xasprintf("only_failed_of: %s/report.json is not a valid report", dir));
     }
     struct cau_value value = {.kind = CAU_VALUE_NAMES, .names = names, .count = count};
     int rc = count > 0 ? cau_option_set(options, cau_option_find("nodes"), &value, reterr_why)
@@ -180,7 +181,8 @@ size_t cau_options_warnings(const struct cau_options *options, uint32_t plugin_c
         const char *said;
     } all[] = {
         {cau_calendar_has_equal_ends(options->windows, options->window_count),
-         "window: a range whose ends are equal lasts 24 hours; to stop updates for a while, add a "
+         "window: a range with the same start and end time lasts 24 hours; to stop updates for a "
+         "while, add a "
          "rule such as 'except 2027-01-07..2027-01-14'"},
         {policy->run_plugins_serially && plugin_count == 1,
          "run_plugins_serially: has no effect with one plug-in"},
@@ -200,7 +202,7 @@ size_t cau_options_warnings(const struct cau_options *options, uint32_t plugin_c
          "warn_after: not less than stop_after, so the run is canceled before it can warn"},
         {policy->stop_after_ms != CAU_NEVER && policy->begin_until_ms != CAU_NEVER &&
              policy->begin_until_ms >= policy->stop_after_ms,
-         "begin_until: has no effect, stop_after cancels the run before"},
+         "begin_until: has no effect, because stop_after cancels the run earlier"},
     };
     size_t n = 0;
 

@@ -51,11 +51,11 @@ static void print_range(FILE *file, const struct cau_option *option)
         }
         break;
     case CAU_OPTION_TEXT:
-        fprintf(file, "text of at most %" PRId64 " bytes", option->max);
+        fprintf(file, "a string of at most %" PRId64 " bytes", option->max);
         break;
     case CAU_OPTION_NAMES:
-        fputs(option->check ? "a list; on the command line one to a flag, or none"
-                            : "names; on the command line separated by commas, or one to a flag",
+        fputs(option->check ? "a list of rules; repeat the flag for each, or give \"none\""
+                            : "a list of names; separate them by commas, or repeat the flag",
               file);
         break;
     case CAU_OPTION_PROBABILITY:
@@ -137,7 +137,7 @@ static const struct {
     {"Which nodes, and in which order",
      {"site_aware_updating_order", "only_failed_of", "require_all_nodes_online", "step",
       "suspend_node", "resume_node"}},
-    {"Windows, gates and notices",
+    {"Maintenance windows, health checks (gates) and notifications",
      {"window", "window_probability", "turn_time", "gate", "not_now_windows", "canary",
       "canary_soak", "notify"}},
     {"Plug-ins",
@@ -153,7 +153,7 @@ static const struct {
     {"Services", {"may_stop", "elects_late", "recover_limit"}},
     {"Restarts", {"reboot_mode", "attempt_soft_reboot", "separate_reboots"}},
     {"Scripts", {"pre_update_script", "post_update_script", "configuration_name"}},
-    {"Time limits",
+    {"Timeouts",
      {"warn_after", "begin_until", "scan_limit", "stage_limit", "install_limit", "script_limit",
       "not_now_limit", "drain_limit", "resume_limit"}},
     {"Upgrades of the operating system", {"os_rolling_upgrade", "update_cluster_functional_level"}},
@@ -209,29 +209,31 @@ void cau_options_help(FILE *file, unsigned sets, const struct cau_option *omit)
 {
     print_topics(file, 0, 1, sets, omit);
     fprintf(file, "\nMINUTES is a number or a duration: 90s, 1h30m, 01:30:00. "
-                  "--NAME=VALUE works too.\nRepeat a flag with ... to add to its list.\n");
+                  "--NAME=VALUE works too.\nA flag that is shown with ... can be repeated to add "
+                  "to its list.\n");
 }
 
 void cau_options_help_more(FILE *file, unsigned sets)
 {
     print_topics(file, 1, ARRAY_SIZE(topics), sets, NULL);
-    fprintf(file, "\nOne option in detail: `caucus policy explain NAME`; all of them: "
-                  "`caucus help options`.\n");
+    fprintf(file, "\n`caucus policy explain NAME` describes one option in detail, and\n`caucus "
+                  "help options` describes all of them.\n");
 }
 
 void cau_help_options(FILE *file)
 {
     char flag[CAU_OPTION_FLAG_MAX];
 
-    fprintf(
-        file,
-        "The options of an updating run, for `caucus run` and for simulations. In profiles and\n"
-        "scenarios they have underscores: max_failed_nodes. The default is in [brackets].\n\n"
-        "NAME,... is a list: n1,n2 or \"n1, n2\". Repeat a flag with ... to add to its list. That\n"
-        "list replaces a profile's, and a note names what is dropped. Any other flag keeps its\n"
-        "last value, with a note. MINUTES is a number of minutes or a duration: 90s, 1h30m,\n"
-        "\"30 min\", 01:30:00 or PT30M. Names of nodes, sites and services may differ in case.\n"
-        "PowerShell's spellings work too: -MaxFailedNodes:1, '-RequireAllNodesOnline:$true'.\n");
+    fputs("These options apply to `caucus run` and to simulations. In profiles and scenarios\n"
+          "their names have underscores: max_failed_nodes. Defaults are shown in [brackets].\n\n"
+          "NAME,... is a list: n1,n2 or \"n1, n2\". A flag that is shown with ... can be\n"
+          "repeated to add to its list. The list replaces the one in the profile, and a note\n"
+          "names the entries that are dropped. If any other flag is repeated, the last value\n"
+          "applies and a note is printed.\n\n"
+          "MINUTES is a number of minutes or a duration: 90s, 1h30m, \"30 min\", 01:30:00 or\n"
+          "PT30M. Names of nodes, sites and services are not case-sensitive. PowerShell's\n"
+          "spellings are accepted too: -MaxFailedNodes:1, '-RequireAllNodesOnline:$true'.\n",
+          file);
     for (size_t t = 0; t < ARRAY_SIZE(topics); t++) {
         fprintf(file, "\n%s:\n", topics[t].title);
         for (const char *const *name = topics[t].names; *name; name++) {
@@ -255,7 +257,7 @@ static const struct {
     {CAU_EXIT_CANCELED, "Canceled"},
     {CAU_EXIT_REFUSED, "refused before anything was changed"},
     {CAU_EXIT_RESTING, "to be continued in the next window"},
-    {CAU_EXIT_USAGE, "wrong usage"},
+    {CAU_EXIT_USAGE, "usage error"},
     {CAU_EXIT_INPUT, "invalid file, value or directory"},
     {CAU_EXIT_UNREACHABLE, "cluster unreachable"},
     {CAU_EXIT_INTERNAL, "internal error"},

@@ -4,9 +4,9 @@
 
 static const char *const states[CAU_NODE_STATES] = {
     [CAU_NODE_WAITING] = "waits for its turn",
-    [CAU_NODE_SCANNING] = "looks for updates",
+    [CAU_NODE_SCANNING] = "scans for updates",
     [CAU_NODE_STAGING] = "downloads updates",
-    [CAU_NODE_PRE_GATE] = "waits for the gates to let it leave",
+    [CAU_NODE_PRE_GATE] = "waits for the health checks to pass",
     [CAU_NODE_PRE_SCRIPT] = "runs the pre-update script",
     [CAU_NODE_WAITING_FOR_STORAGE] = "waits for its storage to be repaired",
     [CAU_NODE_SUSPENDING] = "is taken out of service; its roles move away",
@@ -17,7 +17,7 @@ static const char *const states[CAU_NODE_STATES] = {
     [CAU_NODE_RESUMING] = "returns to service",
     [CAU_NODE_SOAKING] = "pauses before the next node",
     [CAU_NODE_POST_SCRIPT] = "runs the post-update script",
-    [CAU_NODE_POST_GATE] = "is back in service; checks that all is well",
+    [CAU_NODE_POST_GATE] = "is back in service; runs the health checks",
     [CAU_NODE_EXCLUDED] = "is excluded",
     [CAU_NODE_SUCCEEDED] = "is done",
     [CAU_NODE_PARTIALLY_FAILED] = "has partially failed",

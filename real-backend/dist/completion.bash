@@ -15,7 +15,7 @@ _caucus_words() { # PROGRAM CURRENT PREVIOUS
         return
     fi
     [[ $command =~ ^[a-z-]+$ ]] && help=$("$1" "$command" --help) || return
-    subs=$(sed -n "s/.*caucus $command \([a-z][a-z|-]*\).*/\1/p" <<<"$help" | tr '|' '\n')
+    subs=$(sed -n "s/^\(usage:\)\? \+caucus $command \([a-z][a-z|-]*\).*/\2/p" <<<"$help" | tr '|' '\n')
     if [[ $COMP_CWORD -gt 2 ]] && grep -qxF -e "${COMP_WORDS[2]}" <<<"$subs"; then
         help=$("$1" "$command" "${COMP_WORDS[2]}" --help)
     fi

@@ -15,7 +15,7 @@ page() { # NAME SUMMARY HELP SEE-ALSO
     help=$("$caucus" "$command" --help 2>/dev/null) || continue # its program is left out of this build
     also=caucus
     # A subcommand gets a page if its help says more than the command's.
-    for sub in $(printf '%s\n' "$help" | sed -n "s/.*caucus $command \([a-z][a-z-]*\).*/\1/p" | sort -u); do
+    for sub in $(printf '%s\n' "$help" | sed -n "s/^\(usage:\)\? \+caucus $command \([a-z][a-z-]*\).*/\2/p" | sort -u); do
         more=$("$caucus" "$command" "$sub" --help 2>/dev/null) || continue
         if printf '%s\n' "$more" | sed 1d | grep -qvxF -e "$help"; then
             page "caucus-$command-$sub" "a subcommand of caucus $command" "$more" "caucus caucus-$command"

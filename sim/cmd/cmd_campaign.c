@@ -64,7 +64,7 @@ static int finish(struct open_campaign *c, const char *dir, const struct work_en
                end->found);
     }
     if (end->broken > 0) {
-        blame(dir, "runs broke an invariant", end->broken, end->broken_cell, end->broken_run);
+        blame(dir, "runs violated an invariant", end->broken, end->broken_cell, end->broken_run);
         return CAU_EXIT_INTERNAL;
     }
     return 0;
@@ -274,7 +274,7 @@ static const struct cau_flag flag_list[] = {
     CAU_OPERAND("PLAN", "plan", request, plan),
     {"--out", "DIR", "directory for the results; runs that it already has are not repeated",
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, out)},
-    {"--jobs", "N", "processes; the answer does not depend on it [one for each processor]",
+    {"--jobs", "N", "number of processes; does not affect the results [one per processor]",
      CAU_FLAG_NUMBER(request, jobs, 1, 1024)},
     SIM_PARTS_FLAGS(offsetof(struct request, parts)),
 };
@@ -303,30 +303,34 @@ static const struct cau_command command = {
              "campaign columns\n"
              "campaign deciders\n"
              "campaign report DIR [--risk EVENT]",
-    .about = "Runs a large study: one scenario, several policies, factors that vary, and many runs "
-             "of each combination (a cell). For a few values of one option, `caucus forecast "
-             "--vary` is simpler. PLAN is a file (- is standard input), described in "
-             "scenarios/campaigns/README.md. Results are collected in DIR/results.db; when all "
-             "runs are done, DIR/results.csv lists them. To resume after an interruption, repeat "
-             "the command. The results do not depend on interruptions, processes or parts.",
+    .about =
+        "Runs a large study: one scenario, several policies, and factors that vary. Each "
+        "combination of a policy and factor values is called a cell, and is simulated many times. "
+        "To compare a few values of one option, `caucus forecast --vary` is simpler.\n\nPLAN is a "
+        "JSON file, or - for standard input; its format is described in "
+        "scenarios/campaigns/README.md. Results are collected in DIR/results.db. When all runs are "
+        "done, they are also written to DIR/results.csv. To resume after an interruption, repeat "
+        "the command. The results do not depend on interruptions or on how the work is divided.",
     CAU_FLAGS(flag_list),
     .notes =
-        "check\tvalidates the plan, counts its cells, and points out options that have less or "
-        "more effect than expected\n"
-        "schema\tprints the JSON Schema of a plan, as in scenarios/schema/campaign.json\n"
-        "merge\tcombines parts in DIR, and writes results.csv if no run is missing\n"
-        "cell\tprints a cell's scenario, and on stderr the command that simulates it\n"
-        "repeat\tsimulates one run again, with all the files and pictures of `caucus simulate`; "
-        "--force replaces RUNDIR\n"
-        "verify\tsimulates a run again, or one of each cell, and compares it with results.db bit "
-        "for bit; without CELL it also checks results.csv\n"
-        "columns\tdescribes the columns of results.csv\n"
-        "deciders\tlists the other tools that Caucus can be compared with, and their settings\n"
-        "report\trecommends a policy and draws charts; see `caucus campaign report --help`",
-    .exit_codes = "0 done; 1 runs are missing, or differ from the stored ones; 64 usage error; 65 "
-                  "bad plan, scenario, profile or directory; 70 Caucus broke an invariant or "
-                  "crashed, which is a bug. `repeat` exits with the run's code. An interrupted "
-                  "campaign keeps its finished runs and ends by the signal.",
+        "check\tValidates the plan, counts its cells, and points out options that have less or "
+        "more effect than you may expect.\n"
+        "schema\tPrints the JSON Schema of plans.\n"
+        "merge\tCombines the directories written with --shard into DIR, and writes results.csv if "
+        "no run is missing.\n"
+        "cell\tPrints the scenario of a cell, and on stderr the command that simulates it.\n"
+        "repeat\tSimulates one run again, and writes to RUNDIR all the files and charts of `caucus "
+        "simulate`. --force replaces an existing RUNDIR.\n"
+        "verify\tSimulates one run again, or one run of each cell, and checks that the result is "
+        "identical to that in results.db. Without CELL, it also checks results.csv.\n"
+        "columns\tDescribes the columns of results.csv.\n"
+        "deciders\tLists the other tools that Caucus can be compared with, and their settings.\n"
+        "report\tRecommends a policy and draws charts; see `caucus campaign report --help`.",
+    .exit_codes =
+        "0 success; 1 runs are missing, or differ from the stored ones; 64 usage error; 65 invalid "
+        "plan, scenario, profile or directory; 70 Caucus violated an invariant or crashed, which "
+        "is a bug. `repeat` exits with the code of the simulated run. An interrupted campaign "
+        "keeps its finished runs and then terminates with the signal that it received.",
     .word = refuse_plan,
     .run = execute,
 };

@@ -28,11 +28,11 @@ static const struct cau_flag flag_list[] = {
     VARY_FLAG(offsetof(struct request, vary)),
     REQUIRED_FLAG(offsetof(struct request, required)),
     {"--runs", "N",
-     "how many runs are simulated [200; with --vary or --require 2000, or as many as the "
+     "number of runs to simulate [200; with --vary or --require 2000, or as many as the "
      "requirements need]",
      CAU_FLAG_NUMBER(request, runs, 10, SIM_RUNS_MAX)},
-    {"--out", "DIR", "also write the answer there: as the page index.html, and as JSON",
-     CAU_FLAG_TEXT, CAU_FLAG_AT(question, out)},
+    {"--out", "DIR", "also write the results to DIR, as index.html and as JSON", CAU_FLAG_TEXT,
+     CAU_FLAG_AT(question, out)},
     QUESTION_FLAGS,
     QUESTION_ENGINE_FLAG,
     QUESTION_FORMAT_FLAG,
@@ -142,7 +142,7 @@ static int compare(struct request *request, struct sim_estimate_options *options
                                                         least_runs(request, options->engine));
     if (code == 0 && options->runs > RUNS_VARY_MAX) {
         return cau_usage_error(
-            COMMAND, "--vary: %u runs per row are %s, and the limit is %u", options->runs,
+            COMMAND, "--vary: %u runs per row are %s, but the limit is %u", options->runs,
             request->runs > 0 ? "asked for" : "needed for --require", RUNS_VARY_MAX);
     }
     if (code != 0 || (code = run_rows(&table, *options)) != 0) {
@@ -151,7 +151,7 @@ static int compare(struct request *request, struct sim_estimate_options *options
     cau_text_printf(&details,
                     "Based on   %" PRIu32
                     " simulated runs per row, under the same random conditions.\n"
-                    "           Nodes, downtime and time without a spare vote are means. An "
+                    "           Node counts, downtime and time without a spare vote are means. An "
                     "aborted run never finishes.\n",
                     options->runs);
     forecast_append_assumptions(&details, options->scenario);
@@ -189,17 +189,18 @@ static int execute(void *arguments)
 static const struct cau_command command = {
     .name = COMMAND,
     .usage = "forecast SCENARIO|CLUSTER [OPTION]...",
-    .about = "Simulates many runs and prints what the next one will be like: the order of nodes, "
-             "how long it takes, which services are interrupted, what the run waits for, when "
-             "quorum is tightest, and the worst that one fault of a node, a site or the witness "
-             "can do. With --vary it compares values of an option instead, and recommends "
+    .about = "Simulates many runs and prints what to expect of the next one: the order of the "
+             "nodes, the duration, which services are interrupted, what the run waits for, when "
+             "the fewest votes are left, and the worst effect of a single fault of a node, a site "
+             "or the witness. With --vary, it compares values of an option instead, and recommends "
              "one.\n\n" QUESTION_CLUSTER_HELP,
     CAU_FLAGS(flag_list),
     .print_flags = required_help,
-    .notes = QUESTION_OPTIONS_HELP,
-    .exit_codes = "0 all requirements pass (with --vary: in the recommended row), 1 one fails or "
-                  "is inconclusive; 64 usage error, 65 bad scenario, profile or directory, 69 "
-                  "cluster unreachable, 70 internal error.",
+    .notes =
+        QUESTION_OPTIONS_HELP "\n\nExample: caucus forecast shop.json --vary max_failed_nodes=0..2",
+    .exit_codes = "0 all requirements pass (with --vary: in the recommended row); 1 a requirement "
+                  "fails or is inconclusive; 64 usage error; 65 invalid scenario, profile or "
+                  "directory; 69 cluster unreachable; 70 internal error.",
     .option = sim_over_option,
     .run = execute,
 };

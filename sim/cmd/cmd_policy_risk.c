@@ -51,11 +51,11 @@ static int parse_half_width(void *into, const struct cau_flag *flag, const char 
 }
 
 static const struct cau_flag flag_list[] = {
-    {"--on", "SCENARIO", "the cluster, and what may happen to it", CAU_FLAG_TEXT,
-     CAU_FLAG_AT(question, subject)},
+    {"--on", "SCENARIO", "the scenario to simulate: a file, or the name of an installed example",
+     CAU_FLAG_TEXT, CAU_FLAG_AT(question, subject)},
     REQUIRED_FLAG(offsetof(struct request, required)),
     {"--runs", "N",
-     "how many runs are simulated [as many as the strictest requirement needs if its event never "
+     "number of runs to simulate [as many as the strictest requirement needs if its event never "
      "happens, and at least 1000]",
      .which = VALIDATE, CAU_FLAG_NUMBER(request, runs, 1, SIM_RUNS_MAX)},
     {"--half-width", "W",
@@ -66,11 +66,12 @@ static const struct cau_flag flag_list[] = {
      "when a run is copied: each time it loses a vote, or a node fails [whichever leads to EVENT]. "
      "If EVENT can happen without either, copying does not help to find it",
      CAU_FLAG_WORD, RARE, CAU_FLAG_AT(request, levels)},
-    {"--roots", "N", "start from at most N runs [200000]", .which = RARE,
-     CAU_FLAG_NUMBER(request, rare.roots_max, 2, SIM_RUNS_MAX)},
+    {"--roots", "N", "simulate at most N original runs, not counting their copies [200000]",
+     .which = RARE, CAU_FLAG_NUMBER(request, rare.roots_max, 2, SIM_RUNS_MAX)},
     {"--decider", "NAME[:SETTING=VALUE,...]",
-     "`policy validate` only: simulate another tool (`caucus campaign deciders` lists them). It "
-     "ignores the scenario's policy and takes no PROFILE or options. Runs in which it violates an "
+     "`policy validate` only: simulate another tool (`caucus campaign deciders` lists them). That "
+     "tool ignores the scenario's policy and accepts no PROFILE or options. Runs in which it "
+     "violates an "
      "invariant are counted",
      CAU_FLAG_TEXT, CAU_FLAG_AT(question, decider)},
     QUESTION_FLAGS,
@@ -112,7 +113,7 @@ static void print_counts(const struct request *request, const struct sim_estimat
 {
     char half[CAU_UNIT_MAX], most[CAU_UNIT_MAX], all[CAU_UNIT_MAX];
     if (request->question.who.rival != NULL) {
-        printf("Decider   %s; %" PRIu32 " runs broke an invariant\n", request->question.decider,
+        printf("Decider   %s; %" PRIu32 " runs violated an invariant\n", request->question.decider,
                estimate->broken.hits);
     }
     printf("Duration  median %s, 90th percentile %s, longest %s%s\n",
@@ -288,7 +289,8 @@ static int split_runs(struct request *request, const struct scenario *scenario)
     options->what = request->required.list[0];
     if (options->what.event == SIM_EVENT_DOWN) {
         return cau_usage_error(
-            COMMAND, "--require: downtime can only be counted: use `caucus forecast --require`");
+            COMMAND,
+            "--require: this method cannot estimate downtime; use `caucus forecast --require`");
     }
     question->engine = "heap";
     question_engine(question, scenario, &note);
@@ -330,10 +332,11 @@ static int execute(void *arguments)
     }
     if (request->splits &&
         (!streq(question->decider, "core") || streq(question->engine, "simgrid"))) {
-        return cau_usage_error(COMMAND,
-                               "%s: only runs of the core on the heap engine can be copied; use "
-                               "`caucus policy validate`",
-                               question->engine != NULL ? "--engine" : "--decider");
+        return cau_usage_error(
+            COMMAND,
+            "%s: importance splitting works only for Caucus itself on the heap engine; use "
+            "`caucus policy validate`",
+            question->engine != NULL ? "--engine" : "--decider");
     }
     if (first != NULL && strcmp(first, question->over.profile) != 0) {
         cau_say(COMMAND, CAU_FLAG_REPEATED, "--profile", question->over.profile, first);
@@ -345,8 +348,9 @@ static int execute(void *arguments)
     return (request->splits ? split_runs : count_runs)(request, question->scenario);
 }
 
-#define FORECAST_HINT                                                                              \
-    " `caucus forecast --require` chooses the method and the number of runs for you."
+#define BOTH_HELP                                                                                  \
+    "\n\nPROFILE is a file of options, as written by `caucus policy set`. `caucus forecast "       \
+    "--require` is simpler: it chooses the method and the number of runs for you."
 
 int sim_cmd_policy_risk(char **argv)
 {
@@ -355,19 +359,20 @@ int sim_cmd_policy_risk(char **argv)
         .name = rare ? "policy rare" : "policy validate",
         .usage = rare ? "policy rare [PROFILE] --on SCENARIO --require 'P(EVENT)<X' [OPTION]..."
                       : "policy validate [PROFILE] --on SCENARIO [OPTION]...",
-        .about = rare ? "Estimates the probability of a rare event by importance splitting: runs "
-                        "that come close to it are copied, so that far fewer are needed. It uses "
-                        "the heap engine." FORECAST_HINT
-                      : "Simulates many runs of SCENARIO, and prints the probability of each event "
-                        "and a verdict on each requirement, of which there may be none or "
-                        "several." FORECAST_HINT,
+        .about = rare
+                     ? "Estimates the probability of a rare event by importance splitting: "
+                       "simulated runs that come close to the event are copied and continued, so "
+                       "that far fewer runs are needed. It always uses the heap engine." BOTH_HELP
+                     : "Simulates many runs of SCENARIO and prints the probability of each event. "
+                       "With --require, it also reports whether each requirement is met." BOTH_HELP,
         CAU_FLAGS(flag_list),
         .which = rare ? RARE : VALIDATE,
         .print_flags = required_help,
-        .notes =
-            QUESTION_OPTIONS_HELP " They override those in PROFILE, which override the scenario's.",
-        .exit_codes = "0 all requirements pass; 1 one fails or is inconclusive; 64 usage error; 65 "
-                      "bad scenario or profile; 70 a defect of Caucus.",
+        .notes = QUESTION_OPTIONS_HELP
+        " They override those in PROFILE, which override those in the scenario.\n\nExample: caucus "
+        "policy validate --on a-bad-night --require 'P(failed)<5%'",
+        .exit_codes = "0 all requirements pass; 1 a requirement fails or is inconclusive; 64 usage "
+                      "error; 65 invalid scenario or profile; 70 internal error.",
         .word = take_profile,
         .option = sim_over_option,
         .run = execute,

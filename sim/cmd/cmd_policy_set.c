@@ -14,13 +14,16 @@
 
 static const struct cau_command command = {
     .usage = "policy set FILE NAME=VALUE...",
-    .about = "Changes options in the profile FILE, which is created if need be. --NAME VALUE works "
-             "too. NAME= removes an option, so that its default applies. cau_plugin_arguments is "
-             "given once for each plug-in and replaces all earlier ones.\n\nFILE is replaced in "
-             "one step. If it is -, the profile is read from standard input and printed. A new "
-             "file can be read by its owner only, since arguments of plug-ins may be secret. "
-             "`caucus help options` lists the options.",
-    .exit_codes = "0 success; 64 usage error; 65 bad file or value.",
+    .about =
+        "Changes options in the profile FILE, and creates the file if it does not exist. A profile "
+        "is a file of options for `caucus run --profile`; `caucus help options` lists the "
+        "options.\n\n--NAME VALUE is accepted too. NAME= removes an option, so that its default "
+        "applies. Give cau_plugin_arguments once for each plug-in; the new arguments replace all "
+        "earlier ones.\n\nFILE is replaced atomically, and its new contents are printed. If FILE "
+        "is -, the profile is read from standard input and only printed. A new file is readable "
+        "only by its owner, because the arguments of plug-ins may contain secrets.\n\nExample: "
+        "caucus policy set night.json max_failed_nodes=1 stop_after=4h",
+    .exit_codes = "0 success; 64 usage error; 65 invalid file or value.",
 };
 
 /* Applies one NAME=VALUE. Returns 0, or an exit code after a message. */

@@ -149,7 +149,7 @@ static int execute(void *arguments)
                                verb);
     }
     if (streq(verb, "expand") && request->files.count > 1) {
-        return cau_usage_error("scenario", "expand: takes only one file");
+        return cau_usage_error("scenario", "expand: only one file can be given");
     }
     int worst = 0;
     for (uint32_t i = 0; i < request->files.count; i++) {
@@ -179,13 +179,19 @@ int sim_cmd_scenario(char **argv)
                  "scenario expand FILE\n"
                  "scenario schema\n"
                  "scenario test [--engine simgrid|heap|both] FILE...",
-        .about = "check\tchecks scenario files for errors, and for what is probably not meant\n"
-                 "expand\tprints the scenario with every default filled in\n"
-                 "schema\tprints the JSON Schema of scenario files\n"
-                 "test\tsimulates scenarios and compares the outcome with their `expect`",
+        .about = "A scenario is a JSON file that describes a cluster, its pending updates and the "
+                 "faults to simulate. FILE may also be the name of an installed example, or - for "
+                 "standard input.\n\n"
+                 "check\tChecks scenario files for errors, and points out likely mistakes.\n"
+                 "expand\tPrints the scenario with every default filled in.\n"
+                 "schema\tPrints the JSON Schema of scenario files.\n"
+                 "test\tSimulates scenarios and compares each outcome with the key `expect` in the "
+                 "file. Both engines are used unless --engine selects one.",
+        .notes = "Example: caucus scenario expand shop",
         CAU_FLAGS(flags),
         .which = streq(argv[1], "test") || cau_is_help(argv[1]) ? TEST : OTHERS,
-        .exit_codes = "1: it differs, or an invariant was violated",
+        .exit_codes = "0 success; 1 the outcome is not as expected, or an invariant was violated; "
+                      "64 usage error; 65 invalid scenario; 70 internal error.",
         .word = add_file,
         .run = execute,
     };

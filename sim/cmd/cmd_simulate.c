@@ -48,28 +48,35 @@ static const struct cau_flag flag_list[] = {
     {"--seed", "N", "override the scenario's random seed",
      .given_offset = offsetof(struct question, seed_given),
      CAU_FLAG_NUMBER(question, seed, 0, UINT64_MAX)},
-    {"--run", "N", "simulate the N-th run with that seed, counted as `caucus policy validate` does",
+    {"--run", "N",
+     "simulate run number N of that seed, as numbered by `caucus forecast` and `caucus policy "
+     "validate` [0]",
      CAU_FLAG_NUMBER(request, run, 0, UINT64_MAX)},
     SIM_OVER_FLAGS,
     {"--engine", "simgrid|heap",
-     "simgrid models shared links, heap is faster [simgrid, if installed]", CAU_FLAG_WORD,
-     AT(question.engine)},
+     "simgrid models transfers that share a network link; heap does not, but is faster [simgrid, "
+     "if installed]",
+     CAU_FLAG_WORD, AT(question.engine)},
     {"--decider", "NAME[:SETTING=VALUE,...]",
-     "let another updating tool decide; see `caucus campaign deciders`. It ignores the scenario's "
+     "simulate another update tool instead of Caucus; `caucus campaign deciders` lists them. That "
+     "tool ignores the scenario's "
      "policy",
      CAU_FLAG_TEXT, AT(question.decider)},
     {"--out", "DIR",
-     "save the run directory there; with --speed, `caucus serve DIR` follows the run",
+     "save the report, charts and journal in DIR; with --speed, `caucus serve DIR` can follow the "
+     "run",
      CAU_FLAG_TEXT, AT(question.out)},
     {"--force", NULL, "replace DIR if it is a run directory", CAU_FLAG_TRUTH, AT(force)},
-    {"--format", "text|json", "what to print on stdout: the summary, or the records as JSON lines",
-     CAU_FLAG_SECOND, AT(question.json)},
+    {"--format", "text|json",
+     "print the summary as text, or the run's records as JSON lines [text]", CAU_FLAG_SECOND,
+     AT(question.json)},
     {"--speed", "FACTOR",
-     "show the run live, FACTOR simulated seconds in one real second (60: a minute per second)",
+     "show the run live, at FACTOR simulated seconds per real second (60: a minute per second)",
      CAU_FLAG_CALL, .take = take_speed},
     {"--progress", NULL, "print the trace on stderr: each decision and its reason", CAU_FLAG_TRUTH,
      AT(progress)},
-    {"--context-factory", "NAME", "SimGrid only: raw, boost, ucontext or thread", CAU_FLAG_TEXT,
+    {"--context-factory", "NAME",
+     "how SimGrid switches between its processes: raw, boost, ucontext or thread", CAU_FLAG_TEXT,
      AT(factory)},
 };
 
@@ -430,7 +437,7 @@ static int execute(void *request)
     if (r->question.who.rival != NULL && r->speed > 0) {
         return cau_usage_error(
             "simulate",
-            "--speed: cannot be combined with --decider %s; only the core has a live view",
+            "--speed: cannot be combined with --decider %s; only Caucus itself has a live view",
             r->question.who.rival->name);
     }
     struct scenario *scenario = r->question.scenario;
@@ -446,8 +453,9 @@ static int execute(void *request)
 static const struct cau_command command = {
     .name = "simulate",
     .usage = "simulate SCENARIO [OPTION]...",
-    .about =
-        "Simulates a run on the cluster that the file SCENARIO describes; - is standard input.",
+    .about = "Simulates one run on the cluster that SCENARIO describes, and prints a summary. "
+             "SCENARIO is a file, the name of an installed example, or - for standard input. No "
+             "real cluster is contacted.\n\nExample: caucus simulate shop --out shop-run",
     CAU_FLAGS(flag_list),
     .print_flags = print_flags,
     .option = sim_over_option,

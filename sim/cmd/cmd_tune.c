@@ -70,8 +70,8 @@ static int refuse_decider(void *into, const struct cau_flag *flag, const char *v
 static const struct cau_flag flag_list[] = {
     QUESTION_SUBJECT,
     {"--require", "'P(EVENT)<X'...",
-     "what must hold, with 95 % confidence, in place of the default limit on EVENT. "
-     "'P(EVENT)<=own' means: no more often than with the present policy",
+     "require, with 95 % confidence, that the probability of EVENT is less than X. This replaces "
+     "the default limit on EVENT. 'P(EVENT)<=own' means no more often than with the current policy",
      CAU_FLAG_CALL, .take = required_add, .offset = offsetof(struct arguments, required)},
     {"--subject-to", "'P(EVENT)<X'...", "the same as --require", CAU_FLAG_CALL,
      .take = required_add, .offset = offsetof(struct arguments, required)},
@@ -82,19 +82,21 @@ static const struct cau_flag flag_list[] = {
      "also vary this option, or change its range: reboot_timeout_minutes=5m..40m", CAU_FLAG_CALL,
      .take = add_knob_flag},
     {"--hold", "NAME...", "do not vary this option", CAU_FLAG_CALL, .take = add_knob_flag},
-    {"--candidates", "N", "how many policies the search starts with [48]",
+    {"--candidates", "N", "number of policies that the search starts with [48]",
      CAU_FLAG_NUMBER(arguments, candidates, 1, 10000)},
-    {"--runs", "N", "runs of each finalist in the search, at least 64 [1024]",
+    {"--runs", "N",
+     "number of runs for each policy in the last round of the search, at least 64 [1024]",
      CAU_FLAG_NUMBER(arguments, runs, 64, 1000000)},
     {"--held-out", "N",
-     "runs for the final test, which the search does not see, at least 100 [4000]",
+     "number of runs for the final test, which the search does not use, at least 100 [4000]",
      CAU_FLAG_NUMBER(arguments, held_out, 100, 10000000)},
     QUESTION_FLAGS,
-    {"--engine", "heap|simgrid", "simgrid models shared links, but is 30 to 50 times slower [heap]",
+    {"--engine", "heap|simgrid",
+     "simgrid models transfers that share a network link, but is 30 to 50 times slower [heap]",
      CAU_FLAG_WORD, CAU_FLAG_AT(question, engine)},
     {"--out", "DIR",
-     "write profile.json for `caucus run --profile`, report.txt, and candidates.csv with every "
-     "policy that was tried",
+     "write three files to DIR: profile.json for `caucus run --profile`, report.txt, and "
+     "candidates.csv, which lists every policy that was tried",
      CAU_FLAG_TEXT, CAU_FLAG_AT(question, out)},
     {"--decider", "NAME", "not supported: only the options of Caucus can be tuned", CAU_FLAG_CALL,
      .take = refuse_decider},
@@ -228,21 +230,27 @@ static const struct cau_command command = {
     .name = "tune",
     .usage = "tune SCENARIO|CLUSTER [OPTION]...\ntune report DIR",
     .about =
-        "Searches for the options that make runs fastest. It recommends them only if, compared "
-        "with the present policy and in runs that the search has not seen,\n- quorum is lost no "
-        "more often, and services are down at most 10 % longer;\n- services are not left down "
-        "significantly more often;\n- time with no spare vote does not grow by significantly more "
-        "than 20 %;\n- no other event is significantly more frequent, or by over one percentage "
-        "point;\nand if no single fault of `caucus verify` costs quorum or a service that it does "
-        "not cost now, with the same seed; up to two minutes more than a failover are not counted. "
-        "On more than eight nodes it tries a sample of the faults.\n\n" QUESTION_CLUSTER_HELP
-        " `report` draws the candidates of DIR.",
+        "Searches for the options that make runs fastest, without making them riskier. The result "
+        "is tested against the current policy in simulated runs that the search has not used. It "
+        "is recommended only if all of the following are true:\n\n"
+        "quorum\tQuorum is lost no more often. The time without a spare vote does not grow by "
+        "significantly more than 20 %.\n"
+        "services\tServices are down at most 10 % longer, and are not left down significantly more "
+        "often.\n"
+        "events\tNo other event is significantly more frequent, or more frequent by over one "
+        "percentage point.\n"
+        "faults\tNo single fault of `caucus verify`, with the same seed, causes a loss of quorum "
+        "or of a service that it does not cause now. An outage of up to two minutes more than a "
+        "failover is not counted. With more than eight nodes, a sample of the faults is "
+        "tried.\n\n" QUESTION_CLUSTER_HELP "\n\n`caucus tune report` draws a chart of the policies "
+        "that were tried, from the files in DIR.",
     CAU_FLAGS(flag_list),
     .print_flags = required_help,
-    .notes = QUESTION_OPTIONS_HELP " They override the profile and are not varied.",
-    .exit_codes =
-        "0 a faster policy is recommended; 1 none was found, and the profile holds the present "
-        "policy; 64 usage error; 65 bad scenario or profile; 70 a defect of Caucus.",
+    .notes = QUESTION_OPTIONS_HELP
+    " They override the profile and are not varied.\n\nExample: caucus tune shop.json --out tuned",
+    .exit_codes = "0 a faster policy is recommended; 1 none was found, and profile.json contains "
+                  "the current policy; 64 usage error; 65 invalid scenario, profile or directory; "
+                  "69 cluster unreachable; 70 internal error.",
     .option = sim_over_option,
     .run = execute,
 };

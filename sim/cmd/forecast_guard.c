@@ -116,9 +116,10 @@ void forecast_append_downtime(struct cau_text *text, const struct scenario *scen
     append_interrupted(text, scenario, forecast);
     append_names(text, "; ", &live, live.count == 1 ? " migrates live" : " migrate live");
     cau_text_say(text, "\n");
-    append_names(text, "Restarts   ", &restarted,
-                 ": also on nodes that stay in service, for an order constraint or a clone without "
-                 "interleave\n");
+    append_names(
+        text, "Restarts   ", &restarted,
+        ": also on nodes that stay in service, because of an order constraint or a clone without "
+        "interleave\n");
 }
 
 /* ---- waits ---- */
@@ -147,7 +148,7 @@ static void append_wait(struct cau_text *text, const struct scenario *scenario,
     append_names(text, "", &nodes, nodes.count > 1 ? " for up to " : " for ");
     cau_text_say(text, forecast_span(wait->length, span));
     if (nodes.count == 1 && forecast->errors[node] == wait->why) {
-        cau_text_say(text, ", in vain\n");
+        cau_text_say(text, ", without success\n");
     } else if (wait->why == CAU_WHY_SERVICE_RECOVERING && name != NULL) {
         cau_text_printf(text, ", until %s is as redundant as before\n", name);
     } else {
@@ -259,13 +260,13 @@ static const struct {
     {leaves_lock_file, ": a former primary does not start until somebody has checked its data and "
                        "removed PGSQL.lock\n"},
     {has_only_score, ": only the promotion score is known, which does not prove that a replica is "
-                     "in sync; a probe in /etc/caucus/storage-probe can ask\n"},
+                     "in sync; a probe in /etc/caucus/storage-probe can check that\n"},
     {has_unknown_catch_up, ": how long a replica takes to catch up is not known; the run waits for "
                            "that, up to recover_limit\n"},
     {moves_nfs_server, ": after each move, clients also wait out the NFS server's grace period\n"},
     {moves_lustre_target,
      ": clients recover for minutes after each move; wait for that with --soak "
-     "or a gate, and save a move with --failback-mode NoFailback\n"},
+     "or a gate, and avoid the move back with --failback-mode NoFailback\n"},
     {is_booth_site, ": each Booth site has its own lock, so do not update another site at the same "
                     "time\n"},
 };

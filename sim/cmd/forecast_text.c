@@ -120,7 +120,7 @@ static void say_order(const struct answer *answer)
     cau_text_say(text, "Order      ");
     say_names(answer, forecast->order, forecast->order_count);
     if (forecast->at_once > 1) {
-        cau_text_printf(text, "; up to %" PRIu32 " at once", forecast->at_once);
+        cau_text_printf(text, "; up to %" PRIu32 " at the same time", forecast->at_once);
     }
     if (canaries > 0 && canaries < forecast->order_count) {
         cau_text_printf(text, "; %" PRIu32 " %s watched for %s first", canaries,
@@ -128,7 +128,7 @@ static void say_order(const struct answer *answer)
                         forecast_span(options->policy.canary_soak_ms * 1000000, span));
     }
     bool unknown = options->gate_count > 0 && answer->scenario->captured;
-    cau_text_say(text, unknown ? "; a gate that closes adds to the time\n" : "\n");
+    cau_text_say(text, unknown ? "; a health check that does not pass adds to the time\n" : "\n");
 }
 
 static void say_windows(const struct answer *answer, sim_nsec most)
@@ -203,8 +203,8 @@ static void append_slower(const struct answer *answer)
     char span[CAU_UNIT_MAX];
     if (answer->forecast->slower >= 1000000000 && answer->scenario->options.window_count == 0) {
         cau_text_printf(answer->text,
-                        FORECAST_INDENT "plus at most %s: some operations have no time on record, "
-                                        "only a timeout\n",
+                        FORECAST_INDENT "plus at most %s: some operations were never measured, so "
+                                        "only their timeout is known\n",
                         forecast_span(answer->forecast->slower, span));
     }
 }

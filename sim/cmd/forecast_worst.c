@@ -108,7 +108,7 @@ static void append_cases(struct cau_text *text, const struct scenario *scenario,
     }
     if (cases->count > 0 && cases->list[0].result.harm == VERIFY_DEFECT) {
         cau_text_say(text, count == 0 ? "Worst case " : FORECAST_INDENT);
-        cau_text_say(text, "a fault shows a defect of Caucus; `caucus verify` has the details\n");
+        cau_text_say(text, "a fault reveals a bug in Caucus; `caucus verify` has the details\n");
     }
 }
 

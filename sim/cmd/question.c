@@ -163,7 +163,7 @@ int question_check_out(const struct question *question, const char *const *marks
     if (usable < 0) {
         cau_say(command, "--out %s: %s", dir, strerror(-usable));
     } else if (usable == 0) {
-        cau_say(command, "--out %s: must be empty, new, or hold an earlier answer of %s", dir,
+        cau_say(command, "--out %s: must be new, empty, or contain earlier results of %s", dir,
                 command);
     }
     return usable > 0 ? 0 : CAU_EXIT_INPUT;

@@ -28,25 +28,28 @@ struct question {
     CAU_OPERAND("SCENARIO or CLUSTER", "scenario or cluster", question, subject)
 #define QUESTION_FLAGS                                                                             \
     SIM_OVER_FLAGS,                                                                                \
-    {"--seed", "N", "selects the random conditions [the scenario's]",                              \
+    {"--seed", "N", "seed of the random number generator [from the scenario]",                              \
      .given_offset = offsetof(struct question, seed_given),                                        \
      CAU_FLAG_NUMBER(question, seed, 0, UINT64_MAX)},                                              \
-    {"--jobs", "N", "processes; the answer does not depend on it [one for each processor]",        \
+    {"--jobs", "N", "number of processes; does not affect the results [one per processor]",        \
      CAU_FLAG_NUMBER(question, jobs, 1, 1024)}
 #define QUESTION_ENGINE_FLAG                                                                       \
     {"--engine", "heap|simgrid",                                                                   \
-     "simgrid models shared links, heap is faster [simgrid if shared links change the duration "   \
-     "by more than 5 %]", CAU_FLAG_WORD, CAU_FLAG_AT(question, engine)}
+     "simgrid models transfers that share a network link; heap does not, but is faster "           \
+     "[simgrid if shared links change the duration by more than 5 %]", CAU_FLAG_WORD, CAU_FLAG_AT(question, engine)}
 #define QUESTION_FORMAT_FLAG                                                                       \
-    {"--format", "text|json", "what to print on stdout", CAU_FLAG_SECOND,                          \
+    {"--format", "text|json", "output format [text]", CAU_FLAG_SECOND,                          \
      CAU_FLAG_AT(question, json)}
 /* clang-format on */
 
 #define QUESTION_CLUSTER_HELP                                                                      \
-    "A name that is no file, has no slash and does not end in .json is a CLUSTER, as for `caucus " \
-    "run`. It is captured first, which changes nothing."
+    "SCENARIO is a file that describes a cluster, or an installed example such as shop.json. A "   \
+    "name that is not a file, has no slash and does not end in .json is treated as a CLUSTER, as " \
+    "in `caucus run`. Caucus then logs in and reads the cluster's configuration first (see "       \
+    "`caucus capture`), without changing anything."
 #define QUESTION_OPTIONS_HELP                                                                      \
-    "Options of a run (`caucus policy explain`) work here, too: --max-failed-nodes 1."
+    "Options of a run, such as --max-failed-nodes 1, are accepted too; `caucus help options` "     \
+    "lists them."
 
 /* Runs a command as cau_command_run does, and frees the question afterwards. */
 int question_run(const struct cau_command *command, struct question *question, char **args);

@@ -27,19 +27,26 @@ int required_add(void *into, const struct cau_flag *flag, const char *text)
 
 void required_help(const struct cau_command *command)
 {
+    static const char *const events[][2] = {
+        {"failed", "the run ends as Failed"},
+        {"partially_failed", "the run ends as PartiallyFailed"},
+        {"canceled", "the run ends as Canceled"},
+        {"refused",
+         "the run ends before it changes anything, for example because another run holds the lock"},
+        {"node_failed", "a node ends as Failed or PartiallyFailed"},
+        {"quorum_lost", "at some moment no part of the cluster has quorum, whether planned or not"},
+        {"left_suspended", "the run leaves a node out of service"},
+        {"not_ended", "the coordinator dies, and no other one takes over"},
+        {"longer:TIME",
+         "the run has not finished after TIME, as in longer:4h; an aborted run never finishes"},
+        {"down:SERVICE>TIME", "the service is down for longer than TIME in total, or is still down "
+                              "at the end, as in down:db>5m; down>5m means any service"},
+    };
     cau_flags_help(stdout, command);
-    puts("\nEVENT is one of\n"
-         "  failed, partially_failed, canceled   the run's outcome\n"
-         "  refused           it ended before anything was changed, for instance because another\n"
-         "                    coordinator held the lock\n"
-         "  node_failed       some node ended as Failed or PartiallyFailed\n"
-         "  quorum_lost       for a moment no partition was quorate, planned or not\n"
-         "  left_suspended    the run left a node out of service\n"
-         "  not_ended         the coordinator died, and nobody took over\n"
-         "  longer:TIME       it has not finished after TIME, like longer:4h; a run that is\n"
-         "                    aborted never finishes\n"
-         "  down:SERVICE>TIME the service is down for longer in all, or still down at the end,\n"
-         "                    like down:db>5m; down>5m means any service");
+    fputs("\nValues of EVENT:\n", stdout);
+    for (size_t i = 0; i < ARRAY_SIZE(events); i++) {
+        cau_flags_row(stdout, events[i][0], NULL, events[i][1]);
+    }
 }
 
 int required_parse(struct required *required, const struct question *question, bool own_allowed)

@@ -16,8 +16,8 @@ struct required {
 #define REQUIRED_FLAG(at)                                                                          \
     {                                                                                              \
         "--require", "'P(EVENT)<X'...",                                                            \
-            "what must hold, with 95 % confidence; X is a probability of at least 1e-6, like "     \
-            "1e-4 or 0.1%",                                                                        \
+            "require, with 95 % confidence, that the probability of EVENT is less than X, such "   \
+            "as 1e-4 or 0.1%; X must be at least 1e-6",                                            \
             CAU_FLAG_CALL, .take = required_add, .offset = (at)                                    \
     }
 int required_add(void *into, const struct cau_flag *flag, const char *text);

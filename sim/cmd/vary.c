@@ -131,10 +131,10 @@ int vary_expand(struct vary *vary, const struct scenario *scenario)
             add_list(axis);
         } else if (!add_all(axis, scenario) &&
                    !is_named(axis->option, "site_aware_updating_order")) {
-            return cau_usage_error(
-                vary->command,
-                "--vary: %s: \"all\" is too many; list the values, like 1..3 or 5m,15m",
-                axis->option->name);
+            return cau_usage_error(vary->command,
+                                   "--vary: %s: \"all\" would be too many values; list the values, "
+                                   "like 1..3 or 5m,15m",
+                                   axis->option->name);
         }
         if (is_named(axis->option, "site_aware_updating_order") && scenario->site_count < 2) {
             return cau_usage_error(vary->command, "--vary: %s: the cluster has only one site",

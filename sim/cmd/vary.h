@@ -22,8 +22,9 @@ struct vary {
 #define VARY_FLAG(at)                                                                              \
     {                                                                                              \
         "--vary", "OPTION=VALUES...",                                                              \
-            "compare values of an option: 0..3, 1,2,4 or all (of a choice, a switch or the order " \
-            "of sites). Given twice, it compares every combination",                               \
+            "compare values of an option. VALUES is a range (0..3), a list (1,2,4), or all (for "  \
+            "a choice, a switch or the order of sites). Give the flag twice to compare every "     \
+            "combination of two options",                                                          \
             CAU_FLAG_CALL, .take = vary_add, .offset = (at)                                        \
     }
 int vary_add(void *into, const struct cau_flag *flag, const char *text);

@@ -323,8 +323,9 @@ static void append_details(struct cau_text *text, const struct vary_table *table
                         chosen->scenario->services[chosen->worst].name);
     }
     if (chosen->worst != CAU_NO_NODE && base->captured) {
-        cau_text_say(text,
-                     "           Operations that have no time on record count with a guess.\n");
+        cau_text_say(
+            text,
+            "           The durations of operations that were never measured are estimates.\n");
     }
     cau_text_say(text, extras->details);
 }

@@ -139,7 +139,7 @@ static void test_texts(void)
         {"reboot_mode", "ClusProp", ""},
         {"reboot_mode", "SoftReboot", ""},
         {"node_order", "a,b", ""},
-        {"node_order", "a,,b", "node_order: must not hold an empty name"},
+        {"node_order", "a,,b", "node_order: must not contain an empty name"},
         {"soak", "never",
          "soak: must be minutes as a number, or \"1h30m\" or \"01:30:00\", is \"never\"; "
          "units are d, h, m, s, ms, us, ns"},

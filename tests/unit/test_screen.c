@@ -231,7 +231,7 @@ static void test_many_nodes(void)
              "node64  Suspending       0:00:02  the cluster is still moving, starting or...\n"
              "node51  Waiting          0:14:32  a node of the same conflict group is out\n"
              "node4   PartiallyFailed  0:09:32  at least one update failed\n"
-             "node41  Scanning         0:00:32  looks for updates\n"
+             "node41  Scanning         0:00:32  scans for updates\n"
              "node31  Waiting          0:14:32  waits for its turn\n"
              "node32  Waiting          0:14:32  waits for its turn\n"
              "and 58 more: 29 Succeeded, 1 Excluded, 28 Waiting\n");

@@ -92,30 +92,30 @@ static int add_kinds(void *into, const struct cau_flag *flag, const char *text)
 static const struct cau_flag flag_list[] = {
     VARY_FLAG(offsetof(struct request, vary)),
     {"--faults", "K",
-     "at most K faults in one run, 1 to 3 [2; with --vary 1]. If given, requirements apply to all "
-     "of these runs; "
-     "otherwise to single faults",
+     "at most K faults in one run, 1 to 3 [2; with --vary 1]. With this flag, requirements apply "
+     "to runs with up to K faults; without it, only to runs with a single fault",
      .given_offset = offsetof(struct request, faults_given),
      CAU_FLAG_NUMBER(request, faults, 1, VERIFY_FAULTS_MAX)},
-    {"--budget", "N", "how many pairs of faults are tried, and as many triples [20000]",
+    {"--budget", "N", "number of pairs of faults to try, and also the number of triples [20000]",
      CAU_FLAG_NUMBER(request, budget, 1, BUDGET_MAX)},
-    {"--fault-kinds", "KIND,...", "only these kinds of fault [all]", CAU_FLAG_CALL,
+    {"--fault-kinds", "KIND,...", "try only these kinds of fault [all]", CAU_FLAG_CALL,
      .take = add_kinds},
     {"--require", "TEXT...",
-     "what must hold: quorum (it is never lost), down:SERVICE<=2m, down<=2m (each service), or "
-     "out<=1 (nodes out of service afterwards)",
+     "a requirement to check: quorum (quorum is never lost), down:SERVICE<=2m (downtime of one "
+     "service), down<=2m (downtime of each service), or out<=1 (number of nodes that are out of "
+     "service afterwards)",
      CAU_FLAG_CALL, .take = add_requirement},
     QUESTION_FLAGS,
     QUESTION_FORMAT_FLAG,
     {"--out", "DIR",
-     "write each case as a scenario that `caucus simulate` replays, and the page index.html with a "
-     "chart",
+     "write the results to DIR: index.html with a chart, verify.json, and each worst case as a "
+     "scenario for `caucus simulate`. With --vary: index.html and comparison.json",
      CAU_FLAG_TEXT, CAU_FLAG_AT(question, out)},
     {.what = "Large searches"},
     SIM_PARTS_FLAGS(offsetof(struct request, parts)),
     {"--merge", "DIR...",
-     "give the answer from the parts in these directories; all other arguments must be those that "
-     "the parts were made with",
+     "combine the parts that --shard wrote to these directories, and print the results; all other "
+     "arguments must be the same as for the parts",
      CAU_FLAG_CALL, .take = add_merged},
 };
 
@@ -438,18 +438,20 @@ static const struct cau_command command = {
              "verify SCENARIO [OPTION]... --out DIR --shard I/N\n"
              "verify SCENARIO [OPTION]... --merge DIR...\n"
              "verify report DIR",
-    .about = "Simulates the next run with every single fault at every moment, then with a sample "
-             "of pairs. Prints the worst cases, what the same faults would cost without a run, and "
-             "what was covered. It needs no failure rates. With --vary it compares values of an "
-             "option by their worst cases instead, and recommends one.\n\n" QUESTION_CLUSTER_HELP
-             " --out keeps that scenario as " VERIFY_CAPTURED_FILE
-             ". `report` makes the page of DIR again.",
+    .about =
+        "Simulates the next run with every single fault at every moment, and then with a sample of "
+        "pairs of faults. It prints the worst cases, what the same faults would do without a run, "
+        "and what was covered. It needs no failure rates. With --vary, it compares values of an "
+        "option by their worst cases instead, and recommends one.\n\n" QUESTION_CLUSTER_HELP
+        " With --out, the captured scenario is saved as " VERIFY_CAPTURED_FILE
+        ".\n\n`caucus verify report` writes index.html again from the files in DIR.",
     CAU_FLAGS(flag_list),
     .print_flags = print_flags,
-    .notes = QUESTION_OPTIONS_HELP,
-    .exit_codes =
-        "0 all requirements hold, 1 one does not, 70 a defect of Caucus was found; 64 usage error, "
-        "65 bad scenario, profile, directory or part, 69 cluster unreachable.",
+    .notes =
+        QUESTION_OPTIONS_HELP "\n\nExample: caucus verify shop.json --faults 1 --require quorum",
+    .exit_codes = "0 all requirements are met; 1 a requirement is not met; 64 usage error; 65 "
+                  "invalid scenario, profile, directory or part; 69 cluster unreachable; 70 a bug "
+                  "in Caucus was found.",
     .word = parse_subject,
     .option = sim_over_option,
     .run = execute,

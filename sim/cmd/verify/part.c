@@ -77,7 +77,7 @@ int verify_part_write(const char *dir, const struct verify_origin *origin,
 static const char *check_part(const struct header *header, size_t size,
                               const struct verify_origin *origin, const struct verify_space *space)
 {
-    static const char damaged[] = "is damaged; make this part again";
+    static const char damaged[] = "is damaged; run this part again";
     if (size < sizeof *header || memcmp(header->magic, MAGIC, sizeof MAGIC) != 0 ||
         header->checksum !=
             hash_bytes(SCENARIO_HASH, (const char *)header + CHECKED_FROM, size - CHECKED_FROM)) {

@@ -332,7 +332,9 @@ static void print_combinations(struct printer *printer)
         append_number(&printer->line, ", and a sample of ", verify_findings_tried(findings, 3),
                       " triples");
     }
-    cau_text_printf(&printer->line, ". Only in this model, with the timing of seed %" PRIu64 "%s.",
+    cau_text_printf(&printer->line,
+                    ". This holds only for the simulated cluster, with the timing of seed %" PRIu64
+                    "%s.",
                     printer->space->judge.seed,
                     printer->space->base.removed_faults
                         ? ", and without the scenario's own faults and failure rates"

@@ -58,8 +58,7 @@ static int search_row(struct vary_table *table, uint32_t index, struct verify_se
     if (code == 0 && findings->defect_count > 0) {
         CAU_TEXT(flags);
         vary_append_flags(&flags, table->vary, index, table->question);
-        cau_say("verify", "a defect of Caucus was found; to see it, replace --vary by %s",
-                flags.data);
+        cau_say("verify", "a bug in Caucus was found; to see it, replace --vary by %s", flags.data);
         code = CAU_EXIT_INTERNAL;
     }
     for (uint32_t i = 0; i < search.requirement_count; i++) {
@@ -88,9 +87,9 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
     CAU_OWNED char *details = xasprintf(
         "Based on   %" PRIu32
         " single faults at every moment. They are not equally likely, so the\n"
-        "           percentages are no probabilities. Nodes are means, and the downtime is the\n"
-        "           longest that ends. All but \"Run finishes\" take each fault at its worst "
-        "moment.\n%s",
+        "           percentages are not probabilities. Node counts are means. The downtime is "
+        "that\n           of the longest outage that ends. All columns except \"Run finishes\" "
+        "count each\n           fault at its worst moment.\n%s",
         faults,
         search->faults > 1 ? "           Combinations of faults count only for the requirements.\n"
                            : "");
