@@ -1,7 +1,5 @@
 #include "core/cli/columns.h"
 
-#include "core/util/utf8.h"
-
 #define DOTS 3u
 #define BAD  UINT8_MAX
 
@@ -30,15 +28,30 @@ static uint8_t columns_of(uint32_t code)
             return ranges[i].columns;
         }
     }
-    return 1;
+    return code > 0x10ffff ? BAD : 1;
+}
+
+/* Bytes of the sequence that begins here, with its code; 0: none does. */
+static uint32_t decode(const unsigned char *at, uint32_t *ret_code)
+{
+    static const uint32_t least[] = {0, 0, 0x80, 0x800, 0x10000};
+    uint32_t size = *at < 0x80 ? 1 : *at < 0xc0 ? 0 : *at < 0xe0 ? 2 : *at < 0xf0 ? 3 : 4;
+    uint32_t code = size == 1 ? *at : *at & (0xffu >> (size + 1));
+    for (uint32_t i = 1; i < size; i++) {
+        if ((at[i] & 0xc0) != 0x80) { /* the end of the string as well */
+            return 0;
+        }
+        code = code << 6 | (at[i] & 0x3fu);
+    }
+    *ret_code = code;
+    return *at >= 0xf8 || code < least[size] ? 0 : size;
 }
 
 /* Takes one character from the front. */
 static struct character take(const char **at)
 {
-    uint32_t code = 0;
-    int size = cau_utf8_take(*at, strnlen(*at, 4), &code);
-    struct character c = {*at, (uint32_t)size, size > 0 ? columns_of(code) : BAD};
+    uint32_t code = 0, size = decode((const unsigned char *)*at, &code);
+    struct character c = {*at, size, size > 0 ? columns_of(code) : BAD};
     *at += size > 0 ? size : 1;
     return c.columns == BAD ? (struct character){"?", 1, 1} : c;
 }
