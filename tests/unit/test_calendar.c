@@ -149,7 +149,7 @@ static void refusals(void)
         {"Sat 22:00 for 4", "needs one duration"},
         {"Sat 22:00 for 0s", "needs one duration"},
         {"Sat 22:00 for 01:30", "write 1h30m or 1m30s"},
-        {"Sat 22:00-04:00 Europe/Berln", "no time zone Europe/Berln"},
+        {"Sat 22:00-04:00 Europe/Berln", "unknown time zone Europe/Berln"},
         {"Sat 22:00-04:00, Sun 01:00-02:00", "cannot read \"01:00-02:00\""},
         {"Sat 22:00-Mon 04:00", "cannot read"},
         {"1st Sat, 3rd Sun", "cannot read \"3rd\""},
