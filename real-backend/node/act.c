@@ -20,10 +20,12 @@ bool node_must_hold(struct node_job *job)
 {
     enum cau_result_code code = node_held(job);
     if (code != CAU_RC_OK) {
-        node_say_end(job, code, 0, "%s",
-                     code == CAU_RC_STALE
-                         ? "the lock is not held under this key, or a newer one has been seen here"
-                         : "nobody here can say with quorum who holds the lock");
+        node_say_end(
+            job, code, 0, "%s",
+            code == CAU_RC_STALE
+                ? "this coordinator does not hold the lock, or this node has seen a newer owner"
+                : "cannot determine who holds the lock: this node has no quorum, or Pacemaker does "
+                  "not answer");
     }
     return code == CAU_RC_OK;
 }
@@ -31,7 +33,7 @@ bool node_must_hold(struct node_job *job)
 bool node_may_begin(struct node_job *job, const char *what)
 {
     if (!node_busy_begin(job, what)) {
-        node_say_end(job, CAU_RC_FAILED, EBUSY, "%s: something else is under way on this node",
+        node_say_end(job, CAU_RC_FAILED, EBUSY, "%s: another operation is in progress on this node",
                      what);
         return false;
     }
@@ -79,7 +81,7 @@ static void say_script(struct node_job *job, struct node_tool *tool)
         node_say_ok(job);
     } else if (tool->timed_out || *line == '\0') {
         node_say_end(job, code, tool->status, "the script %s, exit code %d",
-                     tool->timed_out ? "did not end in time" : "said nothing", tool->status);
+                     tool->timed_out ? "did not end in time" : "printed nothing", tool->status);
     } else {
         node_say_end(job, code, tool->status, "%.1000s", line);
     }
@@ -129,7 +131,7 @@ void node_script(struct node_job *job)
     if (fd >= 0 && fchmod(fd, 0555) == 0) { /* whoever it is run as may read it */
         run_script(job, &argv, fd);
     } else {
-        node_say_end(job, CAU_RC_FAILED, errno, "the script could not be kept: %s",
+        node_say_end(job, CAU_RC_FAILED, errno, "could not store the script in memory: %s",
                      strerror(errno));
     }
 }

@@ -66,10 +66,10 @@ static void take_word(struct resource *r, const char *name, const char *value)
     } else if (streq(name, "replication")) {
         r->syncing = strstr(value, "Sync") != NULL;
         if (r->syncing) {
-            snprintf(r->sync, sizeof r->sync, "a resync with %s is under way", r->peer);
+            snprintf(r->sync, sizeof r->sync, "a resync with %s is in progress", r->peer);
         }
     } else if (streq(name, "done") && r->syncing) { /* in tens: each sentence is told once */
-        snprintf(r->sync, sizeof r->sync, "a resync with %s is under way, %lu %% done", r->peer,
+        snprintf(r->sync, sizeof r->sync, "a resync with %s is in progress, %lu %% done", r->peer,
                  strtoul(value, NULL, 10) / 10 * 10);
     } else if (streq(name, "quorum") && streq(value, "no")) {
         r->no_quorum = true;

@@ -22,9 +22,9 @@ static const char help[] =
     "       caucus-node plugin NAME [--describe | --try VERB ...]\n"
     "       caucus-node --version | --hash | --help\n"
     "\n"
-    "The helper of Caucus on a cluster's node. A session reads requests from standard input and\n"
-    "writes what it finds and does to standard output, one JSON object a line. With\n"
-    "--clusterless this machine is alone, without Pacemaker. --hash prints the checksum by which\n"
+    "The helper program that Caucus runs on each node. A session reads requests from standard\n"
+    "input and writes the results to standard output, one JSON object per line. Use\n"
+    "--clusterless on a single machine without Pacemaker. --hash prints the checksum by which\n"
     "a coordinator recognizes its own build of the helper.\n";
 
 static bool is_helper(const char *name)
@@ -47,7 +47,7 @@ static int session(int argc, char **argv)
 {
     bool clusterless = argc > 2 && strcmp(argv[2], "--clusterless") == 0;
     if (argc > (clusterless ? 3 : 2)) {
-        fprintf(stderr, "caucus-node: session takes no argument but --clusterless\n");
+        fprintf(stderr, "caucus-node: session accepts no argument other than --clusterless\n");
         return USAGE;
     }
     forget_old_helpers();

@@ -52,8 +52,8 @@ void node_config(struct node_job *job)
         const char *user = getenv("USER");
         snprintf(id, sizeof id, "%u", (unsigned)geteuid());
         node_say_end(job, CAU_RC_UNKNOWN, 0,
-                     "corosync-cmapctl did not answer user %s; write root@HOST, or allow that user "
-                     "`sudo -n`",
+                     "corosync-cmapctl did not answer user %s; specify root@HOST, or allow that "
+                     "user to run `sudo -n`",
                      user == NULL ? id : user);
     } else {
         node_say_end(job, CAU_RC_UNKNOWN, 0,
@@ -77,7 +77,7 @@ void node_what_if(struct node_job *job)
     const char *node = wire_text(job->request->node);
     bool out = strcmp(wire_text(job->request->name), WIRE_IN_SERVICE) != 0;
     if (!cib_name_fits(node)) {
-        node_say_end(job, CAU_RC_FAILED, 0, "WhatIf: \"%s\" is no name of a node", node);
+        node_say_end(job, CAU_RC_FAILED, 0, "WhatIf: \"%s\" is not a valid node name", node);
         return;
     }
     CAU_OWNED char *cib = look_cib(), *simulated = NULL;
@@ -94,7 +94,7 @@ void node_what_if(struct node_job *job)
         node_say_note(job, "simulate", simulated);
         node_say_ok(job);
     } else {
-        node_say_end(job, CAU_RC_UNKNOWN, 0, "it could not be simulated that %s is in %s", node,
+        node_say_end(job, CAU_RC_UNKNOWN, 0, "could not simulate the cluster with %s in %s", node,
                      out ? "standby" : "service");
     }
 }

@@ -118,7 +118,7 @@ static char *why_up(void)
             begun =
                 begun || strcmp(unit, "reboot.target") == 0 || strcmp(unit, "kexec.target") == 0;
             if (strcmp(type, "stop") == 0 && strcmp(state, "running") == 0) {
-                cau_text_printf(&text, "%s %s", text.size == 0 ? "it waits for the end of" : ",",
+                cau_text_printf(&text, "%s %s", text.size == 0 ? "systemd is waiting to stop" : ",",
                                 unit);
             }
         }
@@ -129,7 +129,7 @@ static char *why_up(void)
             node_tool_output((struct node_tool){.argv = locks_argv, .limit_ms = ASK_MS});
         for (char *rest = locks, *line; (line = strsep(&rest, "\n")) != NULL;) {
             if (strstr(line, "shutdown") != NULL && strstr(line, "block") != NULL) {
-                cau_text_printf(&text, "; held up by %.*s", (int)strcspn(line, " "), line);
+                cau_text_printf(&text, "; inhibited by %.*s", (int)strcspn(line, " "), line);
             }
         }
     }
@@ -152,7 +152,7 @@ static void go(const struct node_job *job, enum cau_boot boot, enum cau_soft_boo
     }
     CAU_OWNED char *why = why_up();
     CAU_OWNED char *note =
-        xasprintf("the restart was ordered %u s ago, and the machine is still up%s%s", slow,
+        xasprintf("the restart was requested %u s ago, and the machine is still up%s%s", slow,
                   *why == '\0' ? "" : ": ", why);
     node_note(note);
     if (sleep(limit - slow) == 0 && !node_canceled()) {

@@ -132,7 +132,7 @@ static void end_child(struct session *session, size_t index)
 {
     struct child *child = &session->children[index];
     if (child->n != 0 && !child->ended) {
-        say_end(session, child->n, CAU_RC_UNKNOWN, "the job ended without saying how");
+        say_end(session, child->n, CAU_RC_UNKNOWN, "the job ended without reporting a result");
     }
     child_done(child);
     session->children[index] = session->children[--session->child_count];
@@ -170,7 +170,7 @@ static void start_job(struct session *session, const struct wire_request *reques
 {
     struct child child;
     if (job_start(&child, request, session->clusterless) != 0) {
-        say_end(session, request->n, CAU_RC_FAILED, "no process could be started for it");
+        say_end(session, request->n, CAU_RC_FAILED, "could not start a process for the request");
         return;
     }
     child.sends_files = request->verb == WIRE_FETCH || request->verb == WIRE_HISTORY;
@@ -180,7 +180,7 @@ static void start_job(struct session *session, const struct wire_request *reques
 static void carry_out(struct session *session, const struct wire_request *request)
 {
     if (request->n <= session->last_n) {
-        say_end(session, request->n, CAU_RC_FAILED, "n must rise from request to request");
+        say_end(session, request->n, CAU_RC_FAILED, "n must increase with each request");
         return;
     }
     session->last_n = request->n;

@@ -82,7 +82,7 @@ cases_of_installing() {
     ask Stage app=9
     fails "a version that does not exist" app
     ask Stage --update --all=1
-    fails "an option is no package" "must be called"
+    fails "an option is no package" "must have the form"
     ask Stage stuck=2
     fails "a missing dependency is named" nowhere
     ask Install needy=2

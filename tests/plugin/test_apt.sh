@@ -100,7 +100,7 @@ holds "nothing was installed" has tb-app 1.0 installed
 apt Stage --update tb-app=9.9
 check "a version that does not exist" "$result == \"failed\" and ([.[].update | select(.) | .outcome] == [\"Failed\"])"
 apt Stage --update "-oDir=/=1.0"
-check "an option is no package" "$result == \"failed\" and (.[-1].text | test(\"must be called NAME=VERSION\"))"
+check "an option is no package" "$result == \"failed\" and (.[-1].text | test(\"must have the form NAME=VERSION\"))"
 apt Stage --update tb-app=2.0-
 check "a minus does not remove" "$result == \"failed\""
 apt Install --update tb-newdep=2.0
@@ -222,7 +222,7 @@ kill -TERM "$4" # the plug-in, as a CANCEL does
 echo >"$root/run/go"
 wait $asked || true
 check "dpkg finishes what it is at" '.[].update | select(.) | .outcome == "Succeeded"'
-check "and the result says that it was ended" "$result == \"failed\" and (.[-1].text | test(\"ended before\"))"
+check "and the result says that it was ended" "$result == \"failed\" and (.[-1].text | test(\"canceled before\"))"
 rm "$root/run/begun" "$root/run/go"
 
 # ---- versions that are the same on all nodes ----

@@ -77,7 +77,7 @@ static void test_damage(void)
     CU_ASSERT(put("status", "no database\n", 0644));
     char *why = node_packages_unfinished();
     CU_ASSERT_PTR_NOT_NULL_FATAL(why);
-    CU_ASSERT_PTR_NOT_NULL(strstr(why, "is not known"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(why, "cannot determine"));
     free(why);
 }
 

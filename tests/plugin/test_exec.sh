@@ -105,7 +105,7 @@ check "Check says that it is done" "$none and .[-1].result == \"ok\""
 try Probe --update u Id=u Command=/bin/true Check=/bin/false
 check "probing" "$one | .outcome == \"Failed\""
 try Install --update other Id=u Command=/bin/true
-check "only what these arguments are is installed" '.[-1].text | test("another was asked for")'
+check "only what these arguments are is installed" '.[-1].text | test("a different one was requested")'
 
 # ---- as a job of a session ----
 run=00000000-0000-0001-0000-000000000002

@@ -95,8 +95,8 @@ static void test_access(void)
     expect_part("role-installed", "", "caucus is missing => apt install caucus\n");
     write_program("caucus", "exit 69");
     expect("peers", "n1",
-           "cannot reach the others as " WIRE_ROLE_CLUSTER
-           " says => ${EDITOR:-vi} " WIRE_ROLE_CLUSTER "\n");
+           "cannot reach the other nodes as specified in " WIRE_ROLE_CLUSTER
+           " => ${EDITOR:-vi} " WIRE_ROLE_CLUSTER "\n");
     write_program("caucus", "[ \"$*\" = 'role test local' ]");
     expect("peers", "n1", "");
     expect("role-installed", "",
@@ -197,7 +197,7 @@ static void test_automatic_updates(void)
     expect("auto-updates", "", ""); /* the package is not installed */
     write_file("usr/bin/unattended-upgrade", "");
     expect("auto-updates", "",
-           "installs updates by itself, through apt-daily-upgrade.timer => "
+           "installs updates automatically, through apt-daily-upgrade.timer => "
            "systemctl disable --now apt-daily-upgrade.timer\n");
     write_file("etc/apt/apt.conf", "APT::Periodic { Unattended-Upgrade \"1\"; Enable \"0\"; };\n");
     expect("auto-updates", "", "");

@@ -106,9 +106,9 @@ static void test_never_begins(void)
         const char *jobs, *locks, *told;
     } rows[] = {
         {"9 reboot.target start waiting\n7 db.service stop running\n", "",
-         "still up: it waits for the end of db.service"},
+         "still up: systemd is waiting to stop db.service"},
         {"", "backup 0 root 77 sh shutdown:sleep nightly block\n",
-         "still up: systemd has no job for it; held up by backup"},
+         "still up: systemd has no job for it; inhibited by backup"},
     };
     char *boot = look_boot();
     cluster(HELD_2, "0", true);

@@ -18,10 +18,10 @@ static void drbd9(void)
         /* the two sides of a resync: neither may go */
         {"r0 role:Primary\n  disk:UpToDate\n  node2 role:Secondary\n"
          "    replication:SyncSource peer-disk:Inconsistent done:12.40\n\n",
-         "DRBD r0 has fewer than two good copies: a resync with node2 is under way, 10 % done"},
+         "DRBD r0 has fewer than two good copies: a resync with node2 is in progress, 10 % done"},
         {"r0 role:Secondary\n  disk:Inconsistent\n  node1 role:Primary\n"
          "    replication:SyncTarget peer-disk:UpToDate done:99.99\n\n",
-         "DRBD r0 has fewer than two good copies: a resync with node1 is under way, 90 % done"},
+         "DRBD r0 has fewer than two good copies: a resync with node1 is in progress, 90 % done"},
         /* the other node restarts, or has come back and is not connected yet */
         {"r0 role:Primary\n  disk:UpToDate\n  node2 connection:Connecting\n\n",
          "DRBD r0 has fewer than two good copies: node2 is not connected (Connecting)"},
@@ -49,7 +49,7 @@ static void drbd9(void)
          "  node2 role:Primary\n    volume:0 peer-disk:UpToDate\n"
          "    volume:1 replication:SyncSource\n        peer-disk:Inconsistent done:50.00\n\n"
          "b role:Secondary\n  disk:UpToDate\n  node2 role:Primary\n    peer-disk:UpToDate\n\n",
-         "DRBD a has fewer than two good copies: a resync with node2 is under way, 50 % done"},
+         "DRBD a has fewer than two good copies: a resync with node2 is in progress, 50 % done"},
         {"a role:Secondary suspended:quorum\n  disk:UpToDate quorum:no\n  b connection:Connecting\n"
          "  c connection:Connecting\n\n",
          "DRBD a has no quorum: c is not connected (Connecting)"},

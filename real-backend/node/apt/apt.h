@@ -185,7 +185,7 @@ void apt_answer_restart(const struct plugin_request *request, const struct apt_o
 
 #define APT_CONFFILES                                                                              \
     "keep, or new: for a configuration file that was changed here and in the package"
-#define APT_LOCK_WAIT "how long to wait while somebody else uses apt or dpkg"
+#define APT_LOCK_WAIT "how long to wait while another program uses apt or dpkg"
 
 /* Reads the arguments, and calls one of the others. */
 void apt_answer(const struct plugin_request *request, const struct apt_release *release);

@@ -67,14 +67,14 @@ char *node_packages_unfinished(void)
     if (rc == -ENOENT || (rc == 0 && tool.status == 127)) {
         why = NULL; /* no dpkg */
     } else if (rc != 0 || tool.timed_out) {
-        why = xasprintf("whether dpkg has unfinished packages is not known: dpkg-query: %s",
+        why = xasprintf("cannot determine whether dpkg has unfinished packages: dpkg-query: %s",
                         rc != 0 ? strerror(-rc) : "no answer");
     } else if (tool.status == 0) {
         why = sentence_about(tool.output);
         why = why != NULL ? why : broken_dependencies();
     } else if (strstr(tool.errors, "no packages found") == NULL) {
         CAU_OWNED char *words = plugin_words(tool.errors, strlen(tool.errors), ERROR_MAX, true);
-        why = xasprintf("whether dpkg has unfinished packages is not known: %s", words);
+        why = xasprintf("cannot determine whether dpkg has unfinished packages: %s", words);
     }
     return why;
 }

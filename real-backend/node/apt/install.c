@@ -78,7 +78,7 @@ static void repair(struct apt_work *work)
 {
     STRV argv = {0};
     NODE_TOOL run = {0};
-    plugin_say_progress("dpkg was interrupted: finishing what it began");
+    plugin_say_progress("dpkg was interrupted: completing its unfinished work");
     strv_add(&argv, "dpkg");
     add_conffiles(&argv, work->options, "");
     strv_split(&argv, "--configure -a", " ");
@@ -99,7 +99,9 @@ static bool is_staged(struct apt_work *work, const struct strv *ids, const char 
     work->why = apt_missing(&missing, &in_place, NULL, work->options, ids);
     if (work->why == NULL && missing.count > 0) {
         CAU_OWNED char *names = pkg_name_some(&missing);
-        work->why = xasprintf("not downloaded, which an installation does not do: %s", names);
+        work->why = xasprintf(
+            "these packages are not downloaded, and the installation step does not download: %s",
+            names);
     }
     *ret_how = in_place ? "--download" : "--no-download";
     return work->why == NULL;
@@ -222,7 +224,7 @@ static void report_installed(const struct apt_work *work, const struct before *b
         apt_work_report(work, item, there && (named || all != NULL));
     }
     if (work->ended) {
-        plugin_say_failed(ECANCELED, "the installation was ended before all was done");
+        plugin_say_failed(ECANCELED, "the installation was canceled before it was complete");
     } else if (work->why != NULL && !any) {
         plugin_say_failed(APT_FAILED, "%s", work->why);
     } else {

@@ -123,7 +123,7 @@ char *apt_sentence(const char *what, const struct node_tool *run)
                                      strstr(why, "cdrom:") == NULL
                                          ? ""
                                          : " (a source \"cdrom:\" needs its disc in the drive; "
-                                           "without one take it out of apt's sources)");
+                                           "otherwise remove it from apt's sources)");
 }
 
 void apt_add_ids(struct strv *argv, const struct strv *ids)

@@ -23,8 +23,8 @@ bool apt_work_init(struct apt_work *work, const struct plugin_request *request,
         struct apt_item *item = &work->items[i];
         item->update = &request->updates[i];
         if (!apt_id_scan(item->update->id, &item->name, &item->version)) {
-            work->why = xasprintf("the update \"%.80s\" must be called NAME=VERSION, as a "
-                                  "package and its version may be called",
+            work->why = xasprintf("the update \"%.80s\" must have the form NAME=VERSION, with a "
+                                  "valid package name and version",
                                   item->update->id);
         } else {
             item->before = status_of(&work->state, item->name);
@@ -79,7 +79,7 @@ bool apt_work_is_exact(struct apt_work *work, const struct strv *ids)
     }
     if (work->why == NULL && extra.count > 0) {
         CAU_OWNED char *names = pkg_name_some(&extra);
-        work->why = xasprintf("apt would also install what was not asked for: %s", names);
+        work->why = xasprintf("apt would also install packages that were not requested: %s", names);
     } else if (work->why == NULL && changes.removed.count > 0 &&
                !work->options->common.allow_remove) {
         CAU_OWNED char *names = pkg_name_some(&changes.removed);
@@ -126,9 +126,9 @@ static char *describe_failure(const struct apt_work *work, const struct apt_item
         return xstrdup(work->why);
     }
     CAU_OWNED char *now = status_of(&work->state, item->name);
-    const char *is = *now != '\0' ? now : "not there";
-    return xasprintf("%sdpkg has it as: %s",
-                     work->ended ? "the installation was ended in the middle; " : "", is);
+    const char *is = *now != '\0' ? now : "not installed";
+    return xasprintf("%sits state in dpkg is: %s",
+                     work->ended ? "the installation was interrupted; " : "", is);
 }
 
 void apt_work_report(const struct apt_work *work, const struct apt_item *item, bool restart)

@@ -282,8 +282,8 @@ static bool is_wanted(const char *waiting, const struct utsname *running, const 
     bool wanted = strcmp(waiting, memory.kernel) != 0 || strcmp(boot, memory.before) == 0;
     if (!wanted && !memory.told) {
         CAU_OWNED char *note =
-            xasprintf("the restart did not bring the kernel %s: the boot loader chose "
-                      "%s; no restart is asked for it again",
+            xasprintf("the node did not boot the kernel %s: the boot loader chose %s; no further "
+                      "restart is requested for that kernel",
                       waiting, running->release);
         remember(waiting, memory.before, true);
         node_note(note);

@@ -88,7 +88,7 @@ static char *why_of(const struct node_tool *tool)
     while (line > 0 && tool->errors[line - 1] != '\n') {
         line--;
     }
-    return xasprintf("crm_simulate ended with %d: %.*s", tool->status, (int)(size - line),
+    return xasprintf("crm_simulate exited with status %d: %.*s", tool->status, (int)(size - line),
                      tool->errors + line);
 }
 

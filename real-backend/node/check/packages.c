@@ -135,7 +135,7 @@ void probe_auto_updates(const struct probe *probe)
         if (node_has("/etc/systemd/system/timers.target.wants/%s", unit) &&
             !probe_is_masked(unit) && (timers[i].installs == NULL || timers[i].installs())) {
             CAU_OWNED char *remedy = xasprintf("systemctl disable --now %s", unit);
-            probe_say(probe, remedy, "installs updates by itself, through %s", unit);
+            probe_say(probe, remedy, "installs updates automatically, through %s", unit);
         }
     }
 }
@@ -234,6 +234,6 @@ void probe_room(const struct probe *probe)
     room_need_boot(&room, 1, 1);
     CAU_OWNED char *why = room_end(&room);
     if (why != NULL) {
-        probe_say(probe, manager()->clean, "has no room for a new kernel: %s", why);
+        probe_say(probe, manager()->clean, "lacks the disk space for a new kernel: %s", why);
     }
 }

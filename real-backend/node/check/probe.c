@@ -71,7 +71,7 @@ static void peers_by_file(const struct probe *probe)
         probe_output((const char *[]){"caucus", "role", "test", "local", NULL});
     if (output == NULL) {
         probe_say(probe, "${EDITOR:-vi} " WIRE_ROLE_CLUSTER,
-                  "cannot reach the others as " WIRE_ROLE_CLUSTER " says");
+                  "cannot reach the other nodes as specified in " WIRE_ROLE_CLUSTER);
     }
 }
 

@@ -180,7 +180,7 @@ void node_deduplicate(struct node_job *job)
     if (answer == CIB_DONE) {
         node_say_ok(job);
     } else if (answer == CIB_NO_PLACE) {
-        node_say_end(job, CAU_RC_REFUSED, 0, "a run has begun, or the cluster has no quorum");
+        node_say_end(job, CAU_RC_REFUSED, 0, "a run has started, or the cluster has no quorum");
     } else {
         node_say_end(job, CAU_RC_UNKNOWN, 0, "%s", why != NULL ? why : CIB_SILENT_SAID);
     }

@@ -33,9 +33,9 @@ enum cib_answer cib_modify(const struct cau_text *xpath, const struct cau_text *
     enum cib_answer answer = answer_of(tool.status);
     if (answer == CIB_SILENT) {
         tool.errors[strcspn(tool.errors, "\n")] = '\0';
-        *ret_why = tool.timed_out
-                       ? xstrdup("cibadmin did not answer within 30 s")
-                       : xasprintf("cibadmin ended with %d: %.300s", tool.status, tool.errors);
+        *ret_why = tool.timed_out ? xstrdup("cibadmin did not answer within 30 s")
+                                  : xasprintf("cibadmin exited with status %d: %.300s", tool.status,
+                                              tool.errors);
     }
     return answer;
 }

@@ -87,7 +87,7 @@ void local_lock_write(struct node_job *job)
     }
     if (strcmp(file.store.lock, wire_text(request->expect)) != 0) {
         node_say_lock(job, CAU_RC_REFUSED, file.store.lock, file.store.progress,
-                      "the lock has another value");
+                      "the lock was changed in the meantime");
         return;
     }
     if (request->holder != NULL) {
@@ -117,7 +117,7 @@ static void mark(struct node_job *job, bool out)
     if (!begin(&file)) {
         node_say_end(job, CAU_RC_UNKNOWN, 0, "%s", file.why);
     } else if (!node_key_holds(key, file.store.lock)) {
-        node_say_end(job, CAU_RC_STALE, 0, "the lock is not held under this key");
+        node_say_end(job, CAU_RC_STALE, 0, "this coordinator does not hold the lock");
     } else {
         file.store.standby = out && request->mode == WIRE_STANDBY;
         file.store.maintenance = out && request->mode == WIRE_MAINTENANCE;

@@ -20,7 +20,7 @@
  * queued behind others: a node has one CIB daemon, which is slow with a large CIB. */
 #define HELD_MS 35000
 
-static const char no_quorum[] = "the cluster's configuration is not readable with quorum here";
+static const char no_quorum[] = "cannot read the cluster configuration with quorum on this node";
 
 /* ---- the lock ---- */
 
@@ -110,7 +110,7 @@ void node_lock_write(struct node_job *job)
     }
     switch (swap_lock(request, &why)) {
     case CIB_NO_PLACE:
-        send_lock(job, CAU_RC_REFUSED, "the lock has another value");
+        send_lock(job, CAU_RC_REFUSED, "the lock was changed in the meantime");
         break;
     case CIB_REFUSED:
     case CIB_SILENT:
@@ -167,7 +167,7 @@ bool node_may_tell(struct node_job *job)
     CAU_OWNED char *text = good ? present_lock(job, 0) : NULL;
     good = good && (text == NULL || (wire_lock_scan(text, &lock) && lock.epoch == epoch));
     if (!good) {
-        node_say_end(job, CAU_RC_STALE, 0, "the lock is not held under this key");
+        node_say_end(job, CAU_RC_STALE, 0, "this coordinator does not hold the lock");
     }
     return good;
 }
@@ -196,7 +196,7 @@ static void explain_ack(struct node_job *job)
     } else if (answer == CIB_NO_PLACE) {
         node_say_end(job, CAU_RC_NO_QUORUM, 0, "%s", no_quorum);
     } else if (store.ack < job->request->target) {
-        node_say_end(job, CAU_RC_STALE, 0, "the lock is not held under this key");
+        node_say_end(job, CAU_RC_STALE, 0, "this coordinator does not hold the lock");
     } else {
         node_say_ok(job);
     }
@@ -222,7 +222,7 @@ void node_ack(struct node_job *job)
     char condition[400], held[WIRE_KEY + 100] = "", value[24];
     CAU_OWNED char *why = NULL;
     if (*key != '\0' && !node_key_fits(key, &epoch)) {
-        node_say_end(job, CAU_RC_STALE, 0, "Ack: \"%.60s\" is no key", key);
+        node_say_end(job, CAU_RC_STALE, 0, "Ack: \"%.60s\" is not a valid lock key", key);
         return;
     }
     if (*key != '\0') {
@@ -301,7 +301,7 @@ void node_tell_state(struct node_job *job)
     const char *const drop[] = {"attrd_updater", "-N", node, "-n", STORE_STATE, "-D", NULL};
     NODE_TOOL tool = {.argv = *text == '\0' ? drop : set, .limit_ms = 10000};
     if (!cib_name_fits(node)) {
-        node_say_end(job, CAU_RC_FAILED, 0, "Twin: \"%s\" is no name of a node", node);
+        node_say_end(job, CAU_RC_FAILED, 0, "Twin: \"%s\" is not a valid node name", node);
         return;
     }
     if (!node_may_tell(job)) {

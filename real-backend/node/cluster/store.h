@@ -99,7 +99,8 @@ char *local_holder(void); /* who has its lock, from a file beside it; likewise *
 /* ---- the CIB (cib.c) ---- */
 
 #define CIB_SILENT_SAID "Pacemaker does not answer there"
-#define CIB_UNSURE_SAID "written, but Corosync has no quorum here any more: it may not last"
+#define CIB_UNSURE_SAID                                                                            \
+    "the change was written, but this node has since lost quorum, so the change may be lost"
 
 enum cib_answer {
     CIB_DONE,

@@ -136,7 +136,7 @@ static void say_refused(struct node_job *job, const char *otherwise)
     } else if (answer == CIB_NO_PLACE) {
         node_say_end(job, CAU_RC_NO_QUORUM, 0, "the cluster has no quorum here");
     } else if (!node_key_holds(request->key, wire_text(store.lock))) {
-        node_say_end(job, CAU_RC_STALE, 0, "the lock is not held under this key");
+        node_say_end(job, CAU_RC_STALE, 0, "this coordinator does not hold the lock");
     } else {
         node_say_end(job, CAU_RC_FAILED, 0, otherwise, request->node);
     }
@@ -164,11 +164,12 @@ static bool refused_at_once(struct node_job *job)
     const char *key = wire_text(job->request->key);
     uint64_t epoch;
     if (!node_key_fits(key, &epoch) || !node_epoch_see(key, epoch, false)) {
-        node_say_end(job, CAU_RC_STALE, 0, "this key is none, or a newer one has been seen here");
+        node_say_end(job, CAU_RC_STALE, 0,
+                     "the lock key is invalid, or this node has seen a newer one");
         return true;
     }
     if (!request_fits(job->request)) {
-        node_say_end(job, CAU_RC_FAILED, 0, "a name of a node or role is missing or cannot be one");
+        node_say_end(job, CAU_RC_FAILED, 0, "the name of a node or role is missing or invalid");
         return true;
     }
     return false;
@@ -237,10 +238,9 @@ void node_suspend(struct node_job *job)
         remove_transient_off(job->request);
     }
     if (!say_written(job, answer, why)) {
-        say_refused(job, "%s is out already by somebody else, has a standby or maintenance "
-                         "attribute that a rule "
-                         "or a restart would put into effect, or is no node of this cluster: it is "
-                         "left as it is");
+        say_refused(
+            job, "%s was not changed: someone else has already put it into standby or maintenance, "
+                 "or a rule or a restart would do so, or it is not a node of this cluster");
     }
 }
 
@@ -253,7 +253,7 @@ void node_updating(struct node_job *job)
     const char *text = wire_text(request->text);
     CAU_OWNED char *why = NULL;
     if (!request_fits(request) || (*text != '\0' && strcmp(text, STORE_SUSPENDED) != 0)) {
-        node_say_end(job, CAU_RC_FAILED, 0, "Updating: a name or the text cannot be one");
+        node_say_end(job, CAU_RC_FAILED, 0, "Updating: invalid name or text");
         return;
     }
     CAU_TEXT(xpath);

@@ -24,13 +24,13 @@
 enum { ROOT, CONFIG, TIMEOUT, UNCHECKED, ARGUMENTS };
 
 static const struct plugin_argument arguments[ARGUMENTS] = {
-    [ROOT] = {"HotfixRootFolderPath", NULL, "the folder with rules and updates, on each node",
-              true},
-    [CONFIG] = {"HotfixConfigFileName", "DefaultHotfixConfig.json", "the file of rules in it",
-                false},
+    [ROOT] = {"HotfixRootFolderPath", NULL,
+              "the directory with the rules and updates, on each node", true},
+    [CONFIG] = {"HotfixConfigFileName", "DefaultHotfixConfig.json",
+                "the name of the rules file in that directory", false},
     [TIMEOUT] = {"HotfixInstallerTimeoutMinutes", "30", "how long one installer may take", false},
-    [UNCHECKED] = {"DisableAclChecks", "false", "true: use files that others than root can change",
-                   false},
+    [UNCHECKED] = {"DisableAclChecks", "false",
+                   "true: also use files that users other than root can change", false},
 };
 
 static const char *const verbs[] = {"Capabilities", "Scan", "Install", "Probe"};
@@ -196,7 +196,7 @@ static char *read_all(struct task *task)
 
 static char *scan(struct task *task)
 {
-    pkg_say_names("ignored", "no rule fits these", &task->ignored);
+    pkg_say_names("ignored", "no rule matches these files", &task->ignored);
     for (uint32_t i = 0; i < task->count; i++) {
         const struct fix *fix = &task->fixes[i];
         if (!strv_contains(&task->done, fix->id)) {
@@ -263,7 +263,7 @@ static char *install(struct task *task)
     for (uint32_t i = 0; why == NULL && i < task->count; i++) {
         if (strv_contains(&due, task->fixes[i].id)) {
             why = pkg_asked_to_end() || node_canceled()
-                      ? xstrdup("the installation was ended before all was done")
+                      ? xstrdup("the installation was canceled before it was complete")
                       : install_fix(task, &task->fixes[i]);
         }
     }

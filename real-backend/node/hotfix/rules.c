@@ -41,7 +41,7 @@ static bool read_condition(struct cau_json *json, struct cau_pool *pool, struct 
                              conditions[1], conditions[2], conditions[3], conditions[4]);
     }
     return rule->codes[which] == NULL ? read_codes(json, pool, &rule->codes[which])
-                                      : cau_json_fail(json, "%s: is there twice", name);
+                                      : cau_json_fail(json, "%s: appears twice", name);
 }
 
 static bool read_conditions(struct cau_json *json, struct cau_pool *pool, void *rule)

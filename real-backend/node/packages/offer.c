@@ -73,8 +73,8 @@ static void note_unmatched(const char *words, const struct strv *patterns, const
 
 void pkg_note_unmatched(const struct pkg_options *options, const struct strv *known)
 {
-    note_unmatched("no package on this node fits Query", &options->query, known);
-    note_unmatched("no package on this node fits Exclude", &options->exclude, known);
+    note_unmatched("no package on this node matches Query", &options->query, known);
+    note_unmatched("no package on this node matches Exclude", &options->exclude, known);
 }
 
 char *pkg_check_removals(const struct strv *removed, const struct pkg_options *options)

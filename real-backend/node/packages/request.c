@@ -104,7 +104,7 @@ bool pkg_is_root(const char *tool)
 {
     if (geteuid() != 0) {
         plugin_say_failed(EPERM,
-                          "%s can only be used by root, and Caucus came as user %u: give "
+                          "%s can only be used by root, but Caucus runs as user %u: specify "
                           "root@NODE as the cluster, or use sudo on the node itself",
                           tool, (unsigned)geteuid());
     }

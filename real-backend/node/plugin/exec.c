@@ -25,22 +25,23 @@
 
 static const struct plugin_argument arguments[] = {
     {"Command", NULL,
-     "the program, absolute, its arguments after it in further Argument; or all as a JSON list",
+     "the absolute path of the program (see also Argument), or the complete command as a JSON list",
      true},
-    {"Argument", NULL, "a further word of the command; may be given more than once", false},
+    {"Argument", NULL, "an argument of the command; may be specified more than once", false},
     {"Input", NULL,
-     "the command's standard input, also the check's: for what `ps` must not show, as a password",
+     "standard input of the command and of the check, for data that `ps` must not show, such as a "
+     "password",
      false},
-    {"Id", NULL, "what the update is called (default: the program's name and a digest)", false},
-    {"Title", NULL, "the update for people (default: its id)", false},
+    {"Id", NULL, "the id of the update (default: the program's name and a digest)", false},
+    {"Title", NULL, "the title shown in reports (default: its id)", false},
     {"Check", NULL,
      "a program, or a JSON list with its arguments: exit code 0 means that nothing is to be done",
      false},
-    {"Success", "0", "exit codes, apart by commas: done", false},
-    {"Success_RebootRequired", "3010,3011", "exit codes: done, a restart is needed", false},
+    {"Success", "0", "exit codes, separated by commas, that mean success", false},
+    {"Success_RebootRequired", "3010,3011", "exit codes: success, a restart is needed", false},
     {"Fail_RebootRequired", "3017", "exit codes: failed, a restart is needed", false},
     {"AlreadyInstalled", "", "exit codes: there was nothing to do", false},
-    {"NotApplicable", "", "exit codes: it is not for this node", false},
+    {"NotApplicable", "", "exit codes: the update does not apply to this node", false},
     {"Timeout", TIMEOUT, "how long the command may take", false},
 };
 
@@ -69,9 +70,9 @@ static char *read_command(struct strv *ret, const char *name, const char *text)
     bool good = cau_json_expect(&json, '[');
     for (bool more = good && !cau_json_take(&json, ']'); more;) {
         CAU_OWNED char *word = NULL;
-        good =
-            cau_json_string(&json, &word) &&
-            (ret->count < WORDS_MAX || cau_json_fail(&json, "has more than %u words", WORDS_MAX));
+        good = cau_json_string(&json, &word) &&
+               (ret->count < WORDS_MAX ||
+                cau_json_fail(&json, "has more than %u elements", WORDS_MAX));
         strv_add(ret, wire_text(word));
         more = good && cau_json_take(&json, ',');
         good = good && (more || cau_json_expect(&json, ']'));
@@ -80,7 +81,7 @@ static char *read_command(struct strv *ret, const char *name, const char *text)
         return NULL;
     }
     CAU_OWNED char *why = cau_json_sentence(&json);
-    return xasprintf("argument %s: as a JSON list of texts, %s", name, why);
+    return xasprintf("argument %s: not a valid JSON list of strings: %s", name, why);
 }
 
 /* Is the code in a list like "3010,3011"? -1: it is no such list. */
@@ -107,9 +108,9 @@ static const struct {
 } conditions[] = {
     {"Success", CAU_UPDATE_SUCCEEDED, false, ""},
     {"Success_RebootRequired", CAU_UPDATE_SUCCEEDED, true, ""},
-    {"Fail_RebootRequired", CAU_UPDATE_FAILED, true, "it failed, and wants a restart"},
+    {"Fail_RebootRequired", CAU_UPDATE_FAILED, true, "it failed, and needs a restart"},
     {"AlreadyInstalled", CAU_UPDATE_SUCCEEDED, false, "there was nothing to do"},
-    {"NotApplicable", CAU_UPDATE_SUCCEEDED, false, "it is not for this node"},
+    {"NotApplicable", CAU_UPDATE_SUCCEEDED, false, "it does not apply to this node"},
 };
 
 static const char *codes_of(const struct task *task, const char *name)
@@ -143,7 +144,7 @@ static char *task_init(struct task *task, const struct plugin_request *request)
             strv_add(&task->command, wire_text(request->arguments[i].value));
         }
         if (task->command.count > WORDS_MAX) {
-            why = xasprintf("argument Argument: more than %u words", WORDS_MAX);
+            why = xasprintf("argument Argument: the command has more than %u elements", WORDS_MAX);
         }
     }
     why = why == NULL && check != NULL ? read_command(&task->check, "Check", check) : why;
@@ -154,7 +155,7 @@ static char *task_init(struct task *task, const struct plugin_request *request)
     }
     for (size_t i = 0; why == NULL && i < ARRAY_SIZE(conditions); i++) {
         if (code_listed(codes_of(task, conditions[i].name), 0) < 0) {
-            why = xasprintf("argument %s: must be exit codes apart by commas, like 0,3010",
+            why = xasprintf("argument %s: must be exit codes separated by commas, like 0,3010",
                             conditions[i].name);
         }
     }
@@ -281,7 +282,7 @@ static char *judge(const struct task *task, const struct node_tool *tool, int rc
     }
     if (node_canceled()) {
         ret->outcome = CAU_UPDATE_CANCELED;
-        return xstrdup("it was ended before it was done");
+        return xstrdup("it was canceled before it finished");
     }
     CAU_OWNED char *words = plugin_cause(ret->log);
     if (tool->timed_out) {
@@ -359,7 +360,7 @@ static void install(struct task *task)
     if (error != NULL) {
         plugin_say_failed(EIO, "%s", error);
     } else if (outcome == CAU_UPDATE_CANCELED) {
-        plugin_say_failed(ECANCELED, "it was ended before it was done");
+        plugin_say_failed(ECANCELED, "it was canceled before it finished");
     } else {
         plugin_say_ok();
     }
@@ -398,8 +399,9 @@ static void answer(const struct plugin_request *request)
     if (why != NULL) {
         plugin_say_failed(EINVAL, "%s", why);
     } else if (!is_asked(&task)) {
-        plugin_say_failed(EINVAL, "these arguments are the update \"%s\", another was asked for",
-                          task.id);
+        plugin_say_failed(
+            EINVAL, "these arguments describe the update \"%s\", but a different one was requested",
+            task.id);
     } else if (request->verb == PLUGIN_INSTALL) {
         install(&task);
     } else {

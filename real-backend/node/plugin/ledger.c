@@ -50,8 +50,8 @@ char *ledger_read(const char *name, char **ret_text)
     CAU_OWNED char *path = node_path(NODE_STATE "/%s", name);
     char *text = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
     if (text == NULL && errno != ENOENT) {
-        return xasprintf("cannot read what has been run from " NODE_STATE "/%s: %s", name,
-                         strerror(errno));
+        return xasprintf("cannot read the list of completed commands from " NODE_STATE "/%s: %s",
+                         name, strerror(errno));
     }
     *ret_text = text != NULL ? text : xstrdup("");
     return NULL;

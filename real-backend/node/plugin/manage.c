@@ -66,9 +66,10 @@ static void list_one(struct node_job *job, const char *name, const char *path)
     CAU_OWNED char *why = NULL;
     CAU_OWNED char *used = plugin_find(name, &why);
     const char *place = strcmp(path, PLUGIN_SELF) == 0 ? "built in" : path;
-    const char *remark = why != NULL                          ? why
-                         : strcmp(wire_text(used), path) != 0 ? "another one has its name"
-                                                              : NULL;
+    const char *remark = why != NULL ? why
+                         : strcmp(wire_text(used), path) != 0
+                             ? "another plug-in with this name takes precedence"
+                             : NULL;
     say(job, remark == NULL ? xasprintf("%-12s %s", name, place)
                             : xasprintf("%-12s %s, not used: %s", name, place, remark));
 }

@@ -169,7 +169,7 @@ static void hear_update(struct ear *ear, struct wire_update *update)
     } else if (ear->mentioned[at]) {
         blame(ear, "it reports the update \"%s\" twice", update->id);
     } else if (update->outcome == CAU_UPDATE_OFFERED) {
-        blame(ear, "it does not say whether \"%s\" has Succeeded, Failed or been Canceled",
+        blame(ear, "it does not report whether \"%s\" has Succeeded, Failed or been Canceled",
               update->id);
     } else {
         ear->mentioned[at] = true;
@@ -192,7 +192,7 @@ static void hear_progress(struct ear *ear, const char *text)
 static void hear_result(struct ear *ear, const struct plugin_line *line)
 {
     if (line->unfit && ear->order->request->verb != PLUGIN_SCAN) {
-        blame(ear, "it says unfit to something else than a scan");
+        blame(ear, "it returns the result \"unfit\", which only a scan may do");
     }
     ear->result = true;
     ear->ok = line->ok;
@@ -205,7 +205,8 @@ static void hear_result(struct ear *ear, const struct plugin_line *line)
 static void hear_capabilities(struct ear *ear, const struct plugin_line *line)
 {
     if (ear->order->request->verb != PLUGIN_CAPABILITIES || ear->capable) {
-        blame(ear, "it tells its capabilities %s", ear->capable ? "twice" : "without being asked");
+        blame(ear, "it reports its capabilities %s",
+              ear->capable ? "twice" : "without being asked");
         return;
     }
     ear->capable = true;
@@ -220,7 +221,7 @@ static void hear(struct ear *ear, const char *text, size_t size)
     CAU_OWNED char *why = NULL;
     if (!plugin_read_line(text, size, &line, &ear->pool, &why)) {
         CAU_OWNED char *shown = plugin_words(text, size, 80, true);
-        blame(ear, "it says what is no line of the protocol (%s): %s%s", why, shown,
+        blame(ear, "it prints a line that is not valid in the protocol (%s): %s%s", why, shown,
               size > 80 ? "..." : "");
         return;
     }
@@ -255,15 +256,15 @@ static void on_line(void *ctx, const char *text, size_t size)
     if (size > PLUGIN_LINE_MAX || ear->heard > PLUGIN_TOTAL_MAX) {
         ear->flood = true;
         blame(ear,
-              size > PLUGIN_LINE_MAX ? "it says a line of more than %u bytes"
-                                     : "it says more than %u bytes",
+              size > PLUGIN_LINE_MAX ? "it prints a line of more than %u bytes"
+                                     : "it prints more than %u bytes",
               size > PLUGIN_LINE_MAX ? PLUGIN_LINE_MAX : PLUGIN_TOTAL_MAX);
     } else if (ear->fault != NULL) {
         return;
     } else if (ear->result) {
-        blame(ear, "it goes on talking after its result");
+        blame(ear, "it prints further lines after its result");
     } else if (!plugin_utf8(text, size)) {
-        blame(ear, "it says a line that is not valid UTF-8, or has a NUL in it");
+        blame(ear, "it prints a line that is not valid UTF-8, or has a NUL in it");
     } else {
         hear(ear, text, size);
     }
@@ -293,10 +294,10 @@ static char *lacking(const struct ear *ear)
         return xasprintf("it ended with exit code %d and without a result", tool->status);
     }
     if (tool->status != 0) {
-        return xasprintf("it says ok, but ended with exit code %d", tool->status);
+        return xasprintf("it reports success, but ended with exit code %d", tool->status);
     }
     if (ear->order->request->verb == PLUGIN_CAPABILITIES && !ear->capable) {
-        return xstrdup("it does not tell its capabilities");
+        return xstrdup("it does not report its capabilities");
     }
     return NULL;
 }
@@ -312,7 +313,7 @@ static void report_silence(struct ear *ear)
         struct wire_update update = request->updates[i];
         bool canceled = ear->end->code == CAU_RC_CANCELED;
         CAU_OWNED char *text =
-            xasprintf("the plug-in %s said nothing about this update", ear->order->name);
+            xasprintf("the plug-in %s reported no result for this update", ear->order->name);
         update.outcome = canceled ? CAU_UPDATE_CANCELED : CAU_UPDATE_FAILED;
         update.error = canceled ? 0 : ear->end->error;
         update.restart = false;
@@ -335,8 +336,8 @@ static void conclude(struct ear *ear)
             xasprintf("plug-in %s: %s%s%s%s", ear->order->name,
                       lack != NULL   ? lack
                       : *own != '\0' ? own
-                                     : "it failed and does not say why",
-                      words ? " (its last words: " : "", words ? last : "", words ? ")" : "");
+                                     : "it failed without an error message",
+                      words ? " (standard error: " : "", words ? last : "", words ? ")" : "");
         cau_replace(&end->text, text);
         end->code = CAU_RC_FAILED;
         if (end->error == 0 &&

@@ -378,7 +378,7 @@ static const char *take_words(struct plugin_request *request, char **words, stru
             continue;
         }
         if (option && words[1] == NULL) {
-            return "a word must follow --update and --run";
+            return "--update and --run need a value";
         }
         if (option && (*words)[2] == 'u') {
             words++;
@@ -386,7 +386,7 @@ static const char *take_words(struct plugin_request *request, char **words, stru
         } else if (option) {
             request->run = *++words;
         } else if (equals == NULL || equals == *words) {
-            return "arguments are NAME=VALUE";
+            return "arguments must have the form NAME=VALUE";
         } else {
             *equals = '\0';
             pairs[request->argument_count++] = (struct wire_pair){*words, equals + 1};

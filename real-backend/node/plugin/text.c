@@ -36,7 +36,7 @@ char *plugin_arguments_wrong(const struct plugin_capabilities *capabilities,
     for (uint32_t i = 0; i < count; i++) {
         if (!strv_contains(&known, arguments[i].name)) {
             CAU_OWNED char *list = strv_join(&known, ", ");
-            return xasprintf("argument %s: there is none of this name (there are: %s)",
+            return xasprintf("argument %s: unknown argument (valid arguments: %s)",
                              arguments[i].name, known.count == 0 ? "none" : list);
         }
     }

@@ -179,7 +179,8 @@ static bool read_protocol(struct cau_json *json, struct cau_pool *pool, void *va
     (void)value;
     return cau_json_uint(json, UINT32_MAX, &number) &&
            (number == PLUGIN_PROTOCOL ||
-            cau_json_fail(json, "is %" PRIu64 ", this plug-in speaks %u", number, PLUGIN_PROTOCOL));
+            cau_json_fail(json, "is %" PRIu64 ", but this plug-in supports version %u", number,
+                          PLUGIN_PROTOCOL));
 }
 
 #define OWN(name, function)                                                                        \
@@ -263,8 +264,8 @@ static bool sort_line(struct cau_json *json, struct plugin_line *line)
     }
     if (kinds != 1) {
         return cau_json_fail(json,
-                             "a line has one of update, progress, note, capabilities and "
-                             "result, not %d of them",
+                             "a line must have exactly one of update, progress, note, capabilities "
+                             "and result, not %d of them",
                              kinds);
     }
     if ((line->text != NULL && line->kind != PLUGIN_NOTE && line->kind != PLUGIN_RESULT) ||

@@ -126,7 +126,8 @@ static bool append_standby(struct cau_text *report, const char *service, char *r
     uint64_t unflushed = distance(target, flush), unreplayed = distance(target, row);
     cau_text_printf(report, "%s\t%s\t", service, name);
     if (*state == '\0') {
-        cau_text_say(report, "cannot be checked: the database's user may not see its state");
+        cau_text_say(report,
+                     "cannot be checked: the database user is not allowed to see its state");
     } else if (*flush == '\0' || (!streams && unflushed <= FLUSH_SLACK)) {
         cau_text_printf(report, "is not streaming yet (%s)", state);
     } else if (unflushed > FLUSH_SLACK) {

@@ -42,7 +42,8 @@ static bool begin(struct work *work)
     for (uint32_t i = 0; i < task->request->update_count; i++) {
         const char *id = task->request->updates[i].id;
         if (!rpm_add_id(&work->asked, id)) {
-            plugin_say_failed(EINVAL, "the update \"%.80s\" must be called NAME.ARCH=VERSION", id);
+            plugin_say_failed(EINVAL, "the update \"%.80s\" must have the form NAME.ARCH=VERSION",
+                              id);
             return false;
         }
         if (!rpm_is_whole(&task->state, id)) {
@@ -88,14 +89,12 @@ static bool is_exact(struct work *work, const struct rpm_batch *batch, struct rp
     }
     rpm_plan_losses(&losses, plan);
     bool unstaged = plan->would_download && task->request->verb == PLUGIN_INSTALL;
-    return none_of(task, &extra, "also install what was not asked for") &&
+    return none_of(task, &extra, "also install packages that were not requested") &&
            none_of(task, &older, "have to go back to an older version") &&
            (task->options.allow_remove ||
             none_of(task, &losses, "remove packages, and AllowRemove is false")) &&
-           (!unstaged ||
-            rpm_check(
-                task,
-                xstrdup("not all packages are downloaded, which an installation does not do")));
+           (!unstaged || rpm_check(task, xstrdup("not all packages are downloaded, and the "
+                                                 "installation step does not download")));
 }
 
 /* ---- reporting ---- */
@@ -164,7 +163,7 @@ static void report_success(const struct work *work, uint32_t index, bool restart
 static void conclude(const struct rpm_task *task, bool any)
 {
     if (pkg_asked_to_end()) {
-        plugin_say_failed(ECANCELED, "the installation was ended before all was done");
+        plugin_say_failed(ECANCELED, "the installation was canceled before it was complete");
     } else if (task->why != NULL && !any) {
         plugin_say_failed(task->error, "%s", task->why);
     } else {

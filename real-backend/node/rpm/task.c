@@ -17,7 +17,8 @@ const char *const rpm_verbs[] = {"Capabilities", "Scan", "Stage", "Install", "Pr
 const struct plugin_argument rpm_arguments[] = {
     {"Select", "all", "all, or security: only packages that a security advisory names", false},
     {"Advisory", "", "patterns of advisory ids, separated by commas: only their packages", false},
-    {"Severity", "", "some of critical, important, moderate, low: only such security advisories",
+    {"Severity", "",
+     "one or more of critical, important, moderate, low: only security advisories of that severity",
      false},
     {"Query", "", "patterns of package names, separated by commas: only these, and what they need",
      false},
