@@ -100,9 +100,9 @@ int run_plan(struct run *run);
 struct wire_pair *run_arguments(const struct cau_options *options, uint32_t plugin,
                                 uint32_t *ret_count);
 
-/* They become the policy of the scenario. Returns 0. */
-int run_set_options(const struct cau_options *options, const struct snapshot *snapshot,
-                    struct scenario *scenario);
+/* They become the policy of the scenario. */
+void run_set_options(const struct cau_options *options, const struct snapshot *snapshot,
+                     struct scenario *scenario);
 
 /* The scenario of a run with these options on this cluster; NULL with a message. `told` is what the
  * nodes have reported, or NULL. */

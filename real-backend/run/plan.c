@@ -122,8 +122,8 @@ static void drop_bundle_guests(struct cau_options *options, const struct service
     options->exclude_count = kept;
 }
 
-int run_set_options(const struct cau_options *options, const struct snapshot *snapshot,
-                    struct scenario *scenario)
+void run_set_options(const struct cau_options *options, const struct snapshot *snapshot,
+                     struct scenario *scenario)
 {
     struct cau_options *places[] = {&scenario->options, &scenario->coordinators[0].options};
     for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
@@ -136,7 +136,6 @@ int run_set_options(const struct cau_options *options, const struct snapshot *sn
         cau_options_done(places[i]);
         *places[i] = copy;
     }
-    return 0;
 }
 
 struct scenario *run_scenario(const struct real_answer *answer, const struct run_told *told,

@@ -314,21 +314,14 @@ static void ask_script_files(struct check *check)
 static void options_fit(struct check *check)
 {
     const struct cau_options *options = &check->request->options;
-    uint32_t named = options->plugin_name_count;
     struct scenario_plan plan;
     CAU_OWNED char *why = NULL;
-    CAU_OWNED char *usual =
-        named > 0 ? NULL : run_nodes_plugin(check->answer, check->told, options, &why);
-    struct scenario *scenario =
-        named > 0       ? capture_scenario(check->answer, options->plugin_names, named, &why)
-        : usual != NULL ? capture_scenario(check->answer, &usual, 1, &why)
-                        : NULL;
-    if (scenario != NULL && run_set_options(options, check->snapshot, scenario) == 0 &&
-        cau_options_fit(&scenario->options, scenario->node_count, &why) == 0 &&
+    struct scenario *scenario = run_scenario(check->answer, check->told, options, &why);
+    if (scenario != NULL && cau_options_fit(&scenario->options, scenario->node_count, &why) == 0 &&
         scenario_plan_init(&plan, scenario, 0, 0, &why) == 0) {
         scenario_plan_done(&plan);
     } else {
-        check_find(check, NULL, "", "%s", why != NULL ? why : "out of memory");
+        check_find(check, NULL, "", "%s", why);
     }
     scenario_free(scenario);
     EACH_NODE(i)
