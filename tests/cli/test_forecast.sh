@@ -15,7 +15,7 @@ Forecast   from 200 simulated runs of cluster shop
 Based on   usual durations (restart 2m, update 1m); no earlier run of this cluster is on record
 Order      anna, bert
 Duration   about 6m35s
-           plus at most 4m21s: some operations have no time on record, only a timeout
+           plus at most 4m21s: some operations were never measured, so only their timeout is known
 Downtime   shop unknown, at most 2m40s; pg unknown, at most 1m40s
 Quorum     holds, with no vote to spare while anna is out
 Waits      anna for 5s, until shop is as redundant as before
@@ -116,7 +116,7 @@ END
 want "the same as JSON" diff -u want now
 
 ends 0 forecast "$scenarios/cases/three-at-once-in-racks.json"
-want "nodes that are out together" grep -q '^Order      a1, b1, c1, .* and 1 more; up to 3 at once$' out
+want "nodes that are out together" grep -q '^Order      a1, b1, c1, .* and 1 more; up to 3 at the same time$' out
 want "and that quorum does without them" grep -q '^Quorum     holds, with 1 vote to spare while a1, b1, c1 are out$' out
 
 ends 0 forecast shop.json --nodes bert

@@ -39,7 +39,7 @@ running 'a=1001 b=-1000' "$(database heartbeat:pgsqlms)" "$with_primary" >cib.xm
 forecast
 has '^Order      b$'
 has '^Downtime   none$'
-has '^Waits      a for 30m, in vain$'
+has '^Waits      a for 30m, without success$'
 has '^Fails      a: service db has no other instance that can be promoted; '
 lacks 'force_pause\|only the promotion score'
 holds forecast.json '.NotDone[0] | .Error == "NothingToPromote" and .Service == "db"'

@@ -177,7 +177,7 @@ echo "wrong input"
 refused 'must be OPTION=VALUES' --vary max_failed_nodes
 refused 'max_failed_nodes' --vary max_faild_nodes=0,1
 refused 'at least two values' --vary soak=1m,1m
-refused '"all" is too many' --vary soak=all
+refused '"all" would be too many' --vary soak=all
 refused 'is given twice' --vary soak=1m,2m --vary soak=3m,4m
 refused 'at most two options' --vary soak=1m,2m --vary canary=0,1 --vary step=all
 refused 'limit of 64 rows' --vary max_retries_per_node=0..99999999999

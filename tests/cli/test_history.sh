@@ -130,7 +130,7 @@ says out 'systemctl disable --now dnf-automatic.timer$'
 says out '^error: missing: .*\[scripts\]$'
 says out "configurations/'a b'$"
 update 0 fifth /bin/true
-says err 'note: .*installs updates by itself'
+says err 'note: .*installs updates automatically'
 here 64 check local --skip rooms
 says err 'there is no rule "rooms"'
 

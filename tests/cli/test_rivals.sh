@@ -125,7 +125,7 @@ want "its settings matter" [ "$(jq -c .Events out)" != "$(jq -c .Events one.json
 counted --format json
 want "the core breaks nothing" [ "$(jq -c '[.Decider, .Violations]' out)" = '["core",0]' ]
 counted --decider ansible:serial=2
-want "said in words" grep -q '^Decider   ansible:serial=2; [0-9]* runs broke an invariant$' out
+want "said in words" grep -q '^Decider   ansible:serial=2; [0-9]* runs violated an invariant$' out
 grep '^  caucus simulate ' out | sed "s|  caucus|'$CAUCUS'|" >named.sh
 code=0
 sh named.sh >named.txt 2>&1 || code=$?
@@ -156,14 +156,14 @@ jq '.policy.what_if = true' "$scenarios/contoso-fc1.json" >what-if.json
 ends 64 simulate what-if.json --decider mco
 want "no what-if" grep -q "mco can only update; it supports neither what_if nor force_recovery" err
 ends 64 policy validate --on what-if.json --decider mco
-want "no what-if" grep -q "this decider can only update; it supports neither what_if nor force_recovery" err
+want "no what-if" grep -q " can only update; it supports neither what_if nor force_recovery" err
 ends 64 policy validate --on "$night" --decider nobody
 want "an unknown one" grep -q '^caucus policy: --decider: must be core, cau, kured, ' err
 echo '{"max_failed_nodes": 1}' >profile.json
 ends 64 policy validate profile.json --on "$night" --decider mco
-want "no profile" grep -q "^caucus policy: --decider: only the core takes a profile and options; " err
+want "no profile" grep -q "^caucus policy: --decider: .* ignores profiles and options; " err
 ends 64 policy rare --on "$night" --require 'P(failed)<1e-3' --decider mco
-want "no copies" grep -q "^caucus policy: --decider: only runs of the core on the heap engine can be copied; " err
+want "no copies" grep -q "^caucus policy: --decider: importance splitting works only for Caucus itself on the heap engine; " err
 ends 64 tune "$night" --out tuned --decider mco
 want "nothing to tune" grep -q "^caucus tune: --decider: only the options of Caucus can be tuned; " err
 want "nothing half-done" [ ! -e tuned ]

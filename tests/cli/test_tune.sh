@@ -108,7 +108,7 @@ ends 0 tune report --help
 
 ends 64 tune
 ends 65 tune three.json --out .
-want "a directory with other files is not written into" grep -q 'must be empty, new, or hold an earlier answer' err
+want "a directory with other files is not written into" grep -q 'must be new, empty, or contain earlier results' err
 ends 64 tune three.json --out ""
 ends 64 tune three.json --out x --objective luck
 ends 64 tune three.json --out x --subject-to 'P(luck)<1%'

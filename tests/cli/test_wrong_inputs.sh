@@ -137,7 +137,7 @@ simulate contoso-fc1.json --set policy.force=yes | 65 | caucus simulate: policy.
 simulate contoso-fc1.json --set policy.failback_mode=later | 65 | caucus simulate: policy.failback_mode: must be one of Immediate, NoFailback, Policy, KeepPromoted
 simulate contoso-fc1.json --set policy.node_order=CONTOSO-N1,X | 65 | caucus simulate: policy.node_order: there is no node "X"
 simulate contoso-fc1.json --set policy.node_order=CONTOSO-N1,CONTOSO-N1 | 65 | caucus simulate: policy.node_order: node "CONTOSO-N1" is there twice
-simulate contoso-fc1.json --set policy.node_order=CONTOSO-N1, | 65 | caucus simulate: policy.node_order: must not hold an empty name
+simulate contoso-fc1.json --set policy.node_order=CONTOSO-N1, | 65 | caucus simulate: policy.node_order: must not contain an empty name
 simulate contoso-fc1.json --set policy.site_aware_updating_order=X | 65 | caucus simulate: policy.site_aware_updating_order: there is no site "X"
 simulate contoso-fc1.json --set policy.cau_plugin_name=Microsoft.WindowsUpdatePlugin,X | 65 | caucus simulate: policy.cau_plugin_name: the scenario has no plug-in "X"
 simulate contoso-fc1.json --set policy.cluster_name=OTHER | 65 | caucus simulate: policy.cluster_name: must be the scenario's, "CONTOSO-FC1", is "OTHER"
@@ -171,20 +171,20 @@ simulate contoso-fc1.json --seed x --out new | 64 | caucus simulate: --seed: mus
 
 # scenario
 scenario | 64 | +usage
-scenario nonsense contoso-fc1.json | 64 | caucus scenario: nonsense: must be check, expand, schema or test+usage
+scenario nonsense contoso-fc1.json | 64 | caucus scenario: nonsense: must be check, expand, schema or test
 scenario check | 64 | caucus scenario: check: FILE is missing; see `caucus scenario --help`
 scenario test --engine heap | 64 | caucus scenario: test: FILE is missing; see `caucus scenario --help`
 scenario test --engine | 64 | caucus scenario: --engine: expected a value
 scenario test --engine fast contoso-fc1.json | 64 | caucus scenario: --engine: must be simgrid, heap or both, is fast
 scenario check --engine heap contoso-fc1.json | 64 | caucus scenario: --engine: no such option; see `caucus scenario --help`
-scenario expand contoso-fc1.json two-nodes-plain.json | 64 | caucus scenario: expand: takes only one file
+scenario expand contoso-fc1.json two-nodes-plain.json | 64 | caucus scenario: expand: only one file can be given
 scenario check missing.json | 65 | caucus scenario: missing.json: No such file or directory
 scenario expand broken.json | 65 | caucus scenario: broken.json: line 2, column 1: expected a key in quotes, found the end
 scenario test empty | 65 | caucus scenario: empty: Is a directory
 
 # replay
-replay | 64 | +usage
-replay rundir rundir | 64 | +usage
+replay | 64 | caucus replay: DIR is missing; see `caucus replay --help`
+replay rundir rundir | 64 | caucus replay: rundir: unexpected argument; the run directory is rundir
 replay missing | 65 | caucus replay: missing: not a run directory: it has no journal.ndjson
 replay empty | 65 | caucus replay: empty: not a run directory: it has no journal.ndjson
 replay empty.json | 65 | caucus replay: empty.json: not a run directory: it has no journal.ndjson
@@ -196,7 +196,7 @@ simluate x.json | 64 | caucus: simluate: no such command; did you mean simulate?
 --nonsense | 64 | caucus: --nonsense: no such command; `caucus help` lists them
 policy | 64 | +usage
 policy nonsense | 64 | caucus policy: nonsense: must be explain, set, validate or rare
-policy explain force confirm | 64 | +usage
+policy explain force confirm | 64 | caucus policy: confirm: unexpected argument; the option is force
 policy explain max_failed_node | 64 | caucus policy: max_failed_node: no such option; `caucus help options` lists them; did you mean max_failed_nodes?
 policy explain nonsense | 64 | caucus policy: nonsense: no such option; `caucus help options` lists them
 policy set | 64 | caucus policy: set: FILE is missing; expected: caucus policy set FILE NAME=VALUE...
@@ -239,13 +239,13 @@ policy rare --on contoso-fc1.json --roots 1 | 64 | caucus policy: --roots: must 
 policy rare --on contoso-fc1.json --jobs 2000 | 64 | caucus policy: --jobs: must be a whole number, 1..1024, is 2000
 policy rare --on contoso-fc1.json --seed x | 64 | caucus policy: --seed: must be a whole number, 0..18446744073709551615, is x
 policy rare --on contoso-fc1.json --format csv | 64 | caucus policy: --format: must be text or json, is csv
-policy rare --on contoso-fc1.json --require "P(down>1m)<1%" | 64 | caucus policy: --require: downtime can only be counted: use `caucus forecast --require`
+policy rare --on contoso-fc1.json --require "P(down>1m)<1%" | 64 | caucus policy: --require: this method cannot estimate downtime; use `caucus forecast --require`
 policy rare a.json b.json --on contoso-fc1.json | 64 | caucus policy: b.json: only one profile can be given
 policy rare --on missing.json --require "P(failed)<1%" | 65 | caucus policy: missing.json: No such file or directory
 policy rare missing.json --on contoso-fc1.json --require "P(failed)<1%" | 65 | caucus policy: missing.json: No such file or directory
 simulate contoso-fc1.json --profile broken.json | 65 | caucus simulate: broken.json: line 2, column 1: expected a key in quotes, found the end
 simulate contoso-fc1.json --run x | 64 | caucus simulate: --run: must be a whole number, 0..18446744073709551615, is x
-man nonsense | 64 | +usage
+man nonsense | 64 | caucus man: nonsense: unexpected argument; only options are allowed
 "" | 64 | caucus: : no such command; `caucus help` lists them
 END
 
@@ -279,7 +279,7 @@ done <"$wrong_scenarios"
 
 # report is a program of its own; where it is not, the front says so.
 row "report rundir" 70 \
-    "caucus report: the program caucus-report is missing; install it beside caucus: No such file or directory"
+    "caucus report: the program caucus-report is missing; install it in the same directory as caucus: No such file or directory"
 if [ -x "$(dirname "$CAUCUS")/caucus-report" ]; then
     program=$CAUCUS
     row "report" 64 "caucus report: a run directory must be given"
