@@ -234,10 +234,10 @@ want "the same weather: each run as often as there are cells" [ "$(sed 1d heap/r
 # ---- what is wrong
 
 call 65 demo.json --out heap
-want "another plan's directory: $(cat err)" grep -q 'heap: holds a campaign of another plan: plan.json differs in runs$' err
+want "another plan's directory: $(cat err)" grep -q 'heap: contains a campaign with a different plan: plan.json differs in runs$' err
 plan more.json "$runs" '.until = {half_width: 0.1, least_runs: 5}'
 call 65 more.json --out whole
-want "what a plan has besides: $(cat err)" grep -q 'whole: holds a campaign of another plan: plan.json differs in until$' err
+want "what a plan has besides: $(cat err)" grep -q 'whole: contains a campaign with a different plan: plan.json differs in until$' err
 call 65 demo.json --out part1
 want "another part's directory" grep -q 'part1: holds part 1/7 of this campaign, not 1/1$' err
 call 65 merge merged heap
@@ -286,7 +286,7 @@ plan changed.json 2 '.scenario = "mine.json"'
 call 0 changed.json --out changed
 jq '.updates[0].install = "9m"' mine.json >other.json && mv other.json mine.json
 call 65 changed.json --out changed
-want "a scenario that somebody has changed: $(cat err)" grep -q 'changed: holds a campaign of another plan: inputs/scenario.json differs in updates$' err
+want "a scenario that somebody has changed: $(cat err)" grep -q 'changed: contains a campaign with a different plan: inputs/scenario.json differs in updates$' err
 plan percent.json 2 '.factors = [{name: "title", path: "note", values: ["100%s", "a,\"b"]}] | .policies = [.policies[0]]'
 call 0 percent.json --out percent
 want "a value as it is, in CSV" grep -q '^1,defaults,"a,""b",1,0,0,' percent/results.csv

@@ -66,7 +66,7 @@ want "a clone that runs nowhere is down" grep -q '^Downtime   app unknown, at mo
 want "the role that cannot move is named" grep -q '^Fails      cora: service licence would stop' out
 jq '.placement.order += [{first: "app", then: "shop"}]' ordered.json >circle.json
 ends 65 scenario check circle.json
-want "a circle is refused" grep -q 'placement.order: roles must not wait for each other in a circle' err
+want "a circle is refused" grep -q 'placement.order: must not contain a cycle of roles that wait for each other' err
 
 # A promotion takes as long as the last one, and a resync that is under way comes to an end.
 crm_simulate --simulate --quorum true --node-up anna --node-up bert --node-up cora --xml-file "$cluster" \

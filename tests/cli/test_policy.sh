@@ -160,8 +160,8 @@ room() {
     want "$2 of $3 at once: $(cat out)" [ "$(sed 1d out)" = "$1" ]
 }
 room '' 2 5
-room 'room.json: note: at most 2 nodes can be out of service at once without loss of quorum, so max_parallel_nodes 3 has no effect beyond that' 3 5
-room 'room.json: note: at most 1 node can be out of service at once without loss of quorum, so max_parallel_nodes 2 has no effect beyond that' 2 3
+room 'room.json: note: at most 2 nodes can be out of service at the same time without loss of quorum, so max_parallel_nodes 3 has no effect beyond that' 3 5
+room 'room.json: note: at most 1 node can be out of service at the same time without loss of quorum, so max_parallel_nodes 2 has no effect beyond that' 2 3
 room 'room.json: note: quorum does not let any node go out of service, so no node will be updated' 1 2
 left='"updating_suspended": true}'
 room '' 2 "[{\"name\": \"a\"}, {\"name\": \"b\", $left, {\"name\": \"c\", $left]"

@@ -31,7 +31,7 @@ call 0 check plan.json
 want "no note" [ "$(wc -l <out)" = 1 ]
 jq '.policies[0].set = {max_parallel_nodes: 9}' plan.json >many.json
 call 0 check many.json
-want "more at once than quorum lets: $(cat out)" grep -q '^many.json: note: cell 0 (caucus): at most 8 nodes can be out of service at once without loss of quorum, so max_parallel_nodes 9 has no effect beyond that$' out
+want "more at once than quorum lets: $(cat out)" grep -q '^many.json: note: cell 0 (caucus): at most 8 nodes can be out of service at the same time without loss of quorum, so max_parallel_nodes 9 has no effect beyond that$' out
 jq '.factors = [{name: "most", path: "policy.max_parallel_nodes", values: [1, 9]}]' plan.json >many.json
 call 0 check many.json
 want "in one cell, of a policy that does not have it itself: $(cat out)" grep -q '^many.json: note: cell 8 (caucus, most=9): at most 8 ' out
@@ -146,7 +146,7 @@ wrong 'policies[6].settings: must be an object of settings' '.policies[6].settin
 wrong 'policies[6].set: is only for Caucus itself; for another decider, use settings' '.policies[6].set = {max_failed_nodes: 1}'
 wrong "factors[0].path: no policy's decider has a setting \"seriall\"; \`caucus campaign deciders\` lists them" '.factors = [{name: "x", path: "settings.seriall", values: [1]}]'
 wrong 'settings.serial: must be a whole number, 1..65535, or a share like "25%", is 0' '.factors = [{name: "x", path: "settings.serial", values: [1, 0]}]'
-wrong "policies[0].settings: work only with a decider other than the core, which has options" '.policies[0].settings = {serial: 1}'
+wrong "policies[0].settings: apply only to other tools; the core is configured with options" '.policies[0].settings = {serial: 1}'
 ends 64 simulate "$scenarios/contoso-fc1.json" --decider
 ends 64 simulate "$scenarios/contoso-fc1.json" --decider nobody
 ends 64 simulate "$scenarios/contoso-fc1.json" --decider kured:period=soon

@@ -103,9 +103,9 @@ run c --force --force-recovery --stop-after 1 | 64 | caucus run: stop_after: doe
 run c --force --profile nowhere.json | 65 | caucus run: nowhere.json: No such file or directory
 run c --force --profile unknown.json | 65 | caucus run: unknown.json: max_failed_node: unknown key; did you mean max_failed_nodes?
 run c --force --profile wrong.json | 65 | caucus run: wrong.json: max_failed_nodes: must be a whole number, 0..65534
-run c --force --profile twice.json | 65 | caucus run: twice.json: max_failed_nodes: is there twice
+run c --force --profile twice.json | 65 | caucus run: twice.json: max_failed_nodes: appears twice
 run c --force --profile list.json | 65 | caucus run: list.json: must be an object, is a list
-run c --force --profile nested.json | 65 | caucus run: nested.json: cau_plugin_arguments[0].Select: must be a text, a number, true, false, or a list of these
+run c --force --profile nested.json | 65 | caucus run: nested.json: cau_plugin_arguments[0].Select: must be a string, a number, true, false, or a list of these
 run c --force --profile table.json | 65 | caucus run: table.json: cau_plugin_arguments: must be a list of objects, one for each plug-in, is an object
 run c --force --profile both.json | 65 | caucus run: both.json: node_order: does not go with force_recovery
 # asking, and what goes with what

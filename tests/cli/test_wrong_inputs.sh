@@ -108,10 +108,10 @@ simulate contoso-fc1.json --speed "6 0" | 64 | caucus simulate: --speed: expecte
 simulate contoso-fc1.json --format xml | 64 | caucus simulate: --format: must be text or json, is xml
 
 # simulate: files
-simulate plan.json | 65 | caucus simulate: plan.json: is a campaign's plan; what is wanted here has "caucus": 1
-campaign contoso-fc1.json --out new | 65 | caucus campaign: contoso-fc1.json: is a scenario; what is wanted here has "campaign": 1
+simulate plan.json | 65 | caucus simulate: plan.json: is a campaign's plan, but the file that is expected here contains "caucus": 1
+campaign contoso-fc1.json --out new | 65 | caucus campaign: contoso-fc1.json: is a scenario, but the file that is expected here contains "campaign": 1
 simulate missing.json | 65 | caucus simulate: missing.json: No such file or directory
-simulate empty | 65 | caucus simulate: empty: Is a directory
+simulate ./empty | 65 | caucus simulate: ./empty: Is a directory
 simulate contoso-fc1.json/x | 65 | caucus simulate: contoso-fc1.json/x: Not a directory
 simulate broken.json | 65 | caucus simulate: broken.json: line 2, column 1: expected a key in quotes, found the end
 simulate empty.json | 65 | caucus simulate: empty.json: line 1, column 1: expected a value, found the end
@@ -124,7 +124,7 @@ simulate policy.json --set policy.max_failed_nodes=3 | 65 | caucus simulate: pol
 # simulate: options of the run
 simulate contoso-fc1.json --set policy.max_failed_nodes | 65 | caucus simulate: "policy.max_failed_nodes" must be NAME=VALUE
 simulate contoso-fc1.json --set "" | 65 | caucus simulate: "" must be NAME=VALUE
-simulate contoso-fc1.json --set nodes=5 | 65 | caucus simulate: "nodes=5" is about a key of the scenario; the option is written policy.nodes
+simulate contoso-fc1.json --set nodes=5 | 65 | caucus simulate: "nodes=5" refers to a key of the scenario; to set the option, write policy.nodes
 simulate contoso-fc1.json --set policy.nonsense=1 | 65 | caucus simulate: policy.nonsense: unknown option
 simulate contoso-fc1.json --set policy.max_failed_nodes= | 65 | caucus simulate: policy.max_failed_nodes: must be a whole number, 0..65534
 simulate contoso-fc1.json --set policy.max_failed_nodes=1.5 | 65 | caucus simulate: policy.max_failed_nodes: must be a whole number, 0..65534
@@ -136,23 +136,23 @@ simulate contoso-fc1.json --set policy.stop_after=0 | 65 | caucus simulate: poli
 simulate contoso-fc1.json --set policy.force=yes | 65 | caucus simulate: policy.force: must be true or false
 simulate contoso-fc1.json --set policy.failback_mode=later | 65 | caucus simulate: policy.failback_mode: must be one of Immediate, NoFailback, Policy, KeepPromoted
 simulate contoso-fc1.json --set policy.node_order=CONTOSO-N1,X | 65 | caucus simulate: policy.node_order: there is no node "X"
-simulate contoso-fc1.json --set policy.node_order=CONTOSO-N1,CONTOSO-N1 | 65 | caucus simulate: policy.node_order: node "CONTOSO-N1" is there twice
+simulate contoso-fc1.json --set policy.node_order=CONTOSO-N1,CONTOSO-N1 | 65 | caucus simulate: policy.node_order: node "CONTOSO-N1" appears twice
 simulate contoso-fc1.json --set policy.node_order=CONTOSO-N1, | 65 | caucus simulate: policy.node_order: must not contain an empty name
 simulate contoso-fc1.json --set policy.site_aware_updating_order=X | 65 | caucus simulate: policy.site_aware_updating_order: there is no site "X"
 simulate contoso-fc1.json --set policy.cau_plugin_name=Microsoft.WindowsUpdatePlugin,X | 65 | caucus simulate: policy.cau_plugin_name: the scenario has no plug-in "X"
-simulate contoso-fc1.json --set policy.cluster_name=OTHER | 65 | caucus simulate: policy.cluster_name: must be the scenario's, "CONTOSO-FC1", is "OTHER"
+simulate contoso-fc1.json --set policy.cluster_name=OTHER | 65 | caucus simulate: policy.cluster_name: must be the name of the scenario's cluster, "CONTOSO-FC1", is "OTHER"
 simulate contoso-fc1.json --set policy.exclude=CONTOSO-N1,CONTOSO-N2,CONTOSO-N3,CONTOSO-N4 | 65 | caucus simulate: policy.exclude: leaves no node to update
 simulate contoso-fc1.json --set policy.reason=$text | 65 | caucus simulate: policy.reason: must have at most 4096 bytes, has 5000
-simulate contoso-fc1.json --set policy.pre_update_script=/x | 65 | caucus simulate: policy.pre_update_script: needs scripts.pre, what it does here
+simulate contoso-fc1.json --set policy.pre_update_script=/x | 65 | caucus simulate: policy.pre_update_script: needs scripts.pre, which describes how the script behaves in the simulation
 # ... that do not go together
 simulate contoso-fc1.json --set policy.force_pause_no_drain=true --set policy.force_pause_and_drain=true | 65 | caucus simulate: policy.force_pause_and_drain: does not go with force_pause_no_drain: at most one force_pause option
 simulate contoso-fc1.json --set policy.force_recovery=true --set policy.max_failed_nodes=1 | 65 | caucus simulate: policy.max_failed_nodes: does not go with force_recovery
 # ... that this version does not do
 simulate contoso-fc1.json --set policy.attempt_soft_reboot=true --set policy.reboot_mode=SoftReboot | 65 | caucus simulate: policy.attempt_soft_reboot: does not go with a reboot_mode other than OrchestratorDefault
-simulate contoso-fc1.json --set policy.reboot_mode=PluginCustomReboot | 65 | caucus simulate: policy.reboot_mode: PluginCustomReboot needs one of the run's plug-ins to have a restart of its own, plugins[].reboot
+simulate contoso-fc1.json --set policy.reboot_mode=PluginCustomReboot | 65 | caucus simulate: policy.reboot_mode: PluginCustomReboot needs a plug-in that restarts nodes itself; set plugins[].reboot for one of the run's plug-ins
 simulate contoso-fc1.json --set policy.only_failed_of=/nowhere | 65 | caucus simulate: policy.only_failed_of: /nowhere/report.json: cannot be read: No such file or directory
 simulate contoso-fc1.json --set policy.credential=me: | 65 | caucus simulate: policy.credential: must be USER or USER:KEYFILE, is "me:"
-simulate contoso-fc1.json --set policy.suspend_node=true | 65 | caucus simulate: policy.suspend_node: is for real clusters; a simulated node has updating_suspended
+simulate contoso-fc1.json --set policy.suspend_node=true | 65 | caucus simulate: policy.suspend_node: applies only to real clusters; for a simulated node, set updating_suspended
 simulate contoso-fc1.json --set policy.what_if=perhaps | 65 | caucus simulate: policy.what_if: must be true or false
 
 # simulate: the run directory
@@ -180,7 +180,7 @@ scenario check --engine heap contoso-fc1.json | 64 | caucus scenario: --engine: 
 scenario expand contoso-fc1.json two-nodes-plain.json | 64 | caucus scenario: expand: only one file can be given
 scenario check missing.json | 65 | caucus scenario: missing.json: No such file or directory
 scenario expand broken.json | 65 | caucus scenario: broken.json: line 2, column 1: expected a key in quotes, found the end
-scenario test empty | 65 | caucus scenario: empty: Is a directory
+scenario test ./empty | 65 | caucus scenario: ./empty: Is a directory
 
 # replay
 replay | 64 | caucus replay: DIR is missing; see `caucus replay --help`

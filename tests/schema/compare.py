@@ -20,11 +20,11 @@ AT_ONCE, LEAST_SPOILT, LEAST_WRONG = {"scenario": (500, 1000, 15), "campaign": (
 SPOILT = [None, True, -1, 1.5, 1000001, "no such thing", [], {}, [1], {"unknown": 1}]
 # What the reader says about structure. Ranges of durations and sizes are not in the schema.
 STRUCTURE = re.compile(
-    r": (must be (given|true or false|a list|a text|an object|a number, is|one of [a-z].*, is "
+    r": (must be (given|true or false|a list|a string|an object|a number, is|one of [a-z].*, is "
     r"|a number or a duration|an object of"
     r"|a duration like|a size like|a rate like|a feature set like|a whole number, 1\.\.|a list, or a whole number)"
     r"|must not be null|unknown key"
-    r"|must be -?[0-9]+\.\.[0-9]+, is [^ ]*$|does not go with this kind)")
+    r"|must be -?[0-9]+\.\.[0-9]+, is [^ ]*$|cannot be used with this kind)")
 # Sentences of that look which need more than one value to be seen, or are about the inside of a text.
 SEMANTIC = re.compile(r"with [0-9]+ nodes?|\.why: must be given|faults\[[0-9]+\]\.nodes: must be given"
                       r"|^cell [0-9]+ |, as range\.from is$|^policies\[[0-9]+\]\.settings\.|policy\.(gate|notify): must be one of")

@@ -281,7 +281,7 @@ static void test_refused(void)
     CU_ASSERT_EQUAL(COMMAND("run", "c1", "--force", "--cau-plugin-arguments", "A=1",
                             "--cau-plugin-arguments", "B=2", "--out", dir),
                     CAU_EXIT_USAGE);
-    CU_ASSERT_TRUE(said("cau_plugin_arguments: must be as many tables as there are plug-ins"));
+    CU_ASSERT_TRUE(said("cau_plugin_arguments: must have one set of arguments for each plug-in"));
     CU_ASSERT_FALSE(exists(dir));
     CU_ASSERT_EQUAL(world->waits, 0);
     free(dir);

@@ -61,7 +61,7 @@ says "nothing but failovers" '^Worst case no single fault adds more than a failo
 want "three requirements pass" [ "$(grep -c '^PASS' out)" -eq 3 ]
 ends 1 verify five.json --faults 1 --fault-kinds crash --require quorum --max-parallel-nodes 2
 says "the failure" 'FAIL quorum: quorum is lost'
-says "the remedy is the option" 'May help: update fewer nodes at once'
+says "the remedy is the option" 'May help: update fewer nodes in parallel'
 
 # No requirement finds a longer outage than the worst case has.
 ends 1 verify "$top/scenarios/two-sites.json" --faults 1 --fault-kinds site_power --max-parallel-nodes 1 \
