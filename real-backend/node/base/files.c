@@ -116,8 +116,3 @@ char *node_read(const char *format, ...)
     va_end(arguments);
     return cau_read_path(path, NODE_OUTPUT_MAX, NULL);
 }
-
-char *node_read_file(const char *path, size_t *ret_size)
-{
-    return cau_read_path(path, NODE_OUTPUT_MAX, ret_size);
-}

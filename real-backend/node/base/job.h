@@ -105,6 +105,5 @@ void node_close(int *fd);
 
 /* The file at "ROOT" + `format`, malloc'd, up to NODE_OUTPUT_MAX; NULL with errno. */
 char *node_read(const char *format, ...) __attribute__((format(printf, 1, 2)));
-char *node_read_file(const char *path, size_t *ret_size);
 
 #endif
