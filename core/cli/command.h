@@ -29,10 +29,7 @@
 #include "core/util/alloc.h"
 
 struct cau_command {
-    union {
-        const char *name;    /* "policy validate"; messages start with its first word */
-        const char *command; /* deprecated */
-    };
+    const char *name;  /* "policy validate"; messages start with its first word */
     const char *usage; /* what follows "caucus ", one form per line; a blank continues a form */
     const char *about; /* printed before the flags */
     const char *notes; /* printed after the flags; may be NULL */

@@ -316,7 +316,7 @@ void cau_flags_row(FILE *file, const char *name, const char *value, const char *
 
 void cau_flags_help(FILE *file, const struct cau_command *command)
 {
-    const char *title = command->usage != NULL ? "Options" : NULL;
+    const char *title = "Options";
     for (size_t i = 0; i < command->count; i++) {
         const struct cau_flag *flag = &command->list[i];
         if (flag->name == NULL) {

@@ -53,8 +53,7 @@ struct cau_flag {
         name, noun, NULL, CAU_FLAG_OPERAND, CAU_FLAG_AT(type, member)                              \
     }
 
-struct cau_command;           /* see command.h */
-#define cau_flags cau_command /* deprecated */
+struct cau_command; /* see command.h */
 
 #define CAU_FLAGS_HELP (-1)
 
@@ -87,7 +86,5 @@ const char *cau_flags_separator(const char *word);
 /* A POSIX shell makes the same word of "-Force:$true" and "-Force:$false". */
 #define CAU_FLAG_NO_VALUE                                                                          \
     "expected a value after the colon; in a shell, write true or false without $"
-
-#include "core/cli/command.h" /* for the users of struct cau_flags */
 
 #endif

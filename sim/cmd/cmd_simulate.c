@@ -5,7 +5,6 @@
 #include "core/driver/report/downtime.h"
 #include "core/driver/report/summary.h"
 #include "core/driver/rundir.h"
-#include "core/util/clock.h"
 #include "core/util/file.h"
 #include "core/util/json_write.h"
 #include "core/util/owned.h"
@@ -251,7 +250,7 @@ static void write_snapshot(void *ctx, sim_nsec at)
     struct snapshots *s = ctx;
     struct cau_rundir snapshot;
     struct writer to = {.dir = &snapshot};
-    int64_t began = clock_monotonic_ns();
+    int64_t began = cau_clock_real.now(NULL);
     char now[32];
     if (began >= s->due && cau_rundir_open_snapshot(s->dir, &snapshot, &to.why) == 0) {
         struct sim_outcome so_far = sim_play_so_far(s->play);
@@ -261,7 +260,7 @@ static void write_snapshot(void *ctx, sim_nsec at)
             xstrdup(cau_word_time(s->scenario->start_ms + at / 1000000, now)));
         finish(&to);
         free(so_far.coordinators);
-        s->due = began + cau_msec_max(1000000000, 20 * (clock_monotonic_ns() - began));
+        s->due = began + cau_msec_max(1000000000, 20 * (cau_clock_real.now(NULL) - began));
     }
     free(to.why);
 }

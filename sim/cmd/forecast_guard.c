@@ -1,6 +1,5 @@
-/* See forecast_guard.h. */
-#include "sim/cmd/forecast_guard.h"
-
+/* The lines of a forecast that are about services: downtime, restarts in place, the waits of the
+ * service guard, and what a simulation cannot know. */
 #include "core/util/strv.h"
 #include "sim/cmd/forecast_text.h"
 #include "sim/study/forecast_services.h"

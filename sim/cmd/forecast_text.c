@@ -1,5 +1,5 @@
 /* See forecast_text.h. Who reads it wants to go home: each line says one thing, and there are few:
- * six of the run, two of nodes that are not updated, one of risks, and those of forecast_guard.h
+ * six of the run, two of nodes that are not updated, one of risks, and those of forecast_guard.c
  * and forecast_worst.h.
  */
 #include "sim/cmd/forecast_text.h"
@@ -7,7 +7,6 @@
 #include "core/cli/calendar.h"
 #include "core/util/owned.h"
 #include "scenarios/format/plan.h"
-#include "sim/cmd/forecast_guard.h"
 #include "sim/study/stats/measures.h"
 
 #include <inttypes.h>

@@ -23,4 +23,12 @@ void forecast_text(struct cau_text *ret, const struct scenario *scenario,
  * cut short by the start. */
 void forecast_append_assumptions(struct cau_text *text, const struct scenario *scenario);
 
+/* The lines about services, in forecast_guard.c. Each appends whole lines, or none. */
+void forecast_append_downtime(struct cau_text *text, const struct scenario *scenario,
+                              const struct forecast *forecast);
+void forecast_append_waits(struct cau_text *text, const struct scenario *scenario,
+                           const struct forecast *forecast, const struct cau_names *names);
+void forecast_append_caveats(struct cau_text *text, const struct scenario *scenario,
+                             const struct forecast *forecast);
+
 #endif

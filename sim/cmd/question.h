@@ -28,7 +28,7 @@ struct question {
     CAU_OPERAND("SCENARIO or CLUSTER", "scenario or cluster", question, subject)
 #define QUESTION_FLAGS                                                                             \
     SIM_OVER_FLAGS,                                                                                \
-    {"--seed", "N", "seed of the random number generator [from the scenario]",                              \
+    {"--seed", "N", "seed of the random number generator [from the scenario]",                     \
      .given_offset = offsetof(struct question, seed_given),                                        \
      CAU_FLAG_NUMBER(question, seed, 0, UINT64_MAX)},                                              \
     {"--jobs", "N", "number of processes; does not affect the results [one per processor]",        \
@@ -36,9 +36,10 @@ struct question {
 #define QUESTION_ENGINE_FLAG                                                                       \
     {"--engine", "heap|simgrid",                                                                   \
      "simgrid models transfers that share a network link; heap does not, but is faster "           \
-     "[simgrid if shared links change the duration by more than 5 %]", CAU_FLAG_WORD, CAU_FLAG_AT(question, engine)}
+     "[simgrid if shared links change the duration by more than 5 %]",                             \
+     CAU_FLAG_WORD, CAU_FLAG_AT(question, engine)}
 #define QUESTION_FORMAT_FLAG                                                                       \
-    {"--format", "text|json", "output format [text]", CAU_FLAG_SECOND,                          \
+    {"--format", "text|json", "output format [text]", CAU_FLAG_SECOND,                             \
      CAU_FLAG_AT(question, json)}
 /* clang-format on */
 

@@ -1,6 +1,6 @@
 /* `caucus verify`: every fault at every moment of the next run, and the worst that comes of it. */
 #include "core/cli/options_notes.h"
-#include "core/util/clock.h"
+#include "core/cli/pace.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/verify/answer.h"
@@ -139,7 +139,7 @@ struct progress {
 static void show_progress(void *ctx, const struct verify_row *row, uint64_t done, uint64_t total)
 {
     struct progress *progress = ctx;
-    int64_t now = clock_monotonic_ns();
+    int64_t now = cau_clock_real.now(NULL);
     if (progress->search.report != NULL) {
         progress->search.report(progress->search.ctx, row, done, total);
     }
@@ -162,7 +162,7 @@ static void show_progress(void *ctx, const struct verify_row *row, uint64_t done
 
 int verify_search_with_progress(struct verify_search search, struct verify_findings *findings)
 {
-    int64_t now = clock_monotonic_ns();
+    int64_t now = cau_clock_real.now(NULL);
     struct progress progress = {search, now, now + VERIFY_SECOND, isatty(STDERR_FILENO) == 1,
                                 false};
     char *why = NULL;
