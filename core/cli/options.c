@@ -229,14 +229,14 @@ static int set_text(struct cau_options *options, const struct cau_option *option
 static int set_tables(struct cau_options *options, const struct cau_option *option,
                       const struct cau_value *value, char **reterr_why)
 {
-    struct cau_table **tables = place(options, option), *copy;
+    struct cau_table **tables = place(options, option);
     uint32_t *count = count_of(options, option);
     bool empty = value->kind == CAU_VALUE_NAMES && value->count == 0;
 
     if (value->kind != CAU_VALUE_TABLES && !empty) {
         return refuse(reterr_why, option, "must be a list of objects, one for each plug-in");
     }
-    cau_tables_copy(&copy, value->tables, value->count);
+    struct cau_table *copy = cau_tables_copy(value->tables, value->count);
     cau_tables_free(*tables, *count);
     *tables = copy;
     *count = (uint32_t)value->count;
@@ -448,7 +448,7 @@ bool cau_option_equal(const struct cau_options *a, const struct cau_options *b,
     return false;
 }
 
-int cau_options_init(struct cau_options *ret)
+void cau_options_init(struct cau_options *ret)
 {
     char *why = NULL;
 
@@ -464,10 +464,9 @@ int cau_options_init(struct cau_options *ret)
         (void)r;
     }
     cau_options_begin_layer(ret);
-    return 0;
 }
 
-int cau_options_copy(struct cau_options *ret, const struct cau_options *from)
+void cau_options_copy(struct cau_options *ret, const struct cau_options *from)
 {
     char *why = NULL; /* there is none: the values were good once */
 
@@ -486,7 +485,6 @@ int cau_options_copy(struct cau_options *ret, const struct cau_options *from)
             set[option->type](ret, option, &value, &why);
         }
     }
-    return 0;
 }
 
 void cau_options_done(struct cau_options *options)

@@ -179,10 +179,9 @@ char *cau_option_unknown(const char *what, const char *name);
 /* May one be meant by the other? 0: no; more the fewer letters differ. */
 size_t cau_likeness(const char *name, const char *other);
 
-/* Every option at its default. The strings belong to the options and go with _done.
- * They always return 0. */
-int cau_options_init(struct cau_options *ret);
-int cau_options_copy(struct cau_options *ret, const struct cau_options *from);
+/* Every option at its default. The strings belong to the options and go with _done. */
+void cau_options_init(struct cau_options *ret);
+void cau_options_copy(struct cau_options *ret, const struct cau_options *from);
 void cau_options_done(struct cau_options *options);
 
 /* Sets one option. Returns 0, or -EINVAL with one sentence (malloc'd) that begins with the

@@ -13,13 +13,12 @@
 #define WHY_LEAST  40u /* a sentence that has not so many is of no use cut */
 #define PARTS      9u  /* of the head */
 
-int cau_screen_init(struct cau_screen *screen, const struct cau_names *names,
-                    const struct cau_plan *plan)
+void cau_screen_init(struct cau_screen *screen, const struct cau_names *names,
+                     const struct cau_plan *plan)
 {
     *screen = (struct cau_screen){
         .names = names, .label = "", .max_failed_nodes = plan->policy.max_failed_nodes};
     screen->nodes = xcalloc(names->node_count, sizeof *screen->nodes);
-    return 0;
 }
 
 void cau_screen_done(struct cau_screen *screen)

@@ -35,9 +35,9 @@ struct cau_screen {
     bool colour;      /* of states; the words say the same */
 };
 
-/* Always returns 0. The names must live as long as the screen. */
-int cau_screen_init(struct cau_screen *screen, const struct cau_names *names,
-                    const struct cau_plan *plan);
+/* The names must live as long as the screen. */
+void cau_screen_init(struct cau_screen *screen, const struct cau_names *names,
+                     const struct cau_plan *plan);
 void cau_screen_done(struct cau_screen *screen);
 
 /* Asks the core how things stand. */

@@ -5,11 +5,10 @@
 
 #include <errno.h>
 
-int cau_table_add(struct cau_table *table, const char *name, const char *value)
+void cau_table_add(struct cau_table *table, const char *name, const char *value)
 {
     table->pairs = xreallocarray(table->pairs, table->count + 1, sizeof *table->pairs);
     table->pairs[table->count++] = (struct cau_pair){xstrdup(name), xstrdup(value)};
-    return 0;
 }
 
 void cau_table_done(struct cau_table *table)
@@ -123,7 +122,7 @@ void cau_tables_free(struct cau_table *tables, size_t count)
     free(tables);
 }
 
-int cau_tables_copy(struct cau_table **ret, const struct cau_table *tables, size_t count)
+struct cau_table *cau_tables_copy(const struct cau_table *tables, size_t count)
 {
     struct cau_table *copy = xcalloc(count, sizeof *copy);
 
@@ -132,8 +131,7 @@ int cau_tables_copy(struct cau_table **ret, const struct cau_table *tables, size
             cau_table_add(&copy[i], tables[i].pairs[j].name, tables[i].pairs[j].value);
         }
     }
-    *ret = copy;
-    return 0;
+    return copy;
 }
 
 bool cau_tables_equal(const struct cau_table *a, size_t a_count, const struct cau_table *b,

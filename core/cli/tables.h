@@ -18,8 +18,8 @@ struct cau_table {
     uint32_t count;
 };
 
-/* Adds a pair at the end; texts are copied. Always returns 0. */
-int cau_table_add(struct cau_table *table, const char *name, const char *value);
+/* Adds a pair at the end; texts are copied. */
+void cau_table_add(struct cau_table *table, const char *name, const char *value);
 void cau_table_done(struct cau_table *table);
 
 /* Reads one table. Returns 0, or -EINVAL with a static sentence. */
@@ -27,7 +27,7 @@ int cau_table_read(struct cau_table *ret, const char *text, const char **reterr_
 
 /* Lists of tables. */
 void cau_tables_free(struct cau_table *tables, size_t count);
-int cau_tables_copy(struct cau_table **ret, const struct cau_table *tables, size_t count);
+struct cau_table *cau_tables_copy(const struct cau_table *tables, size_t count);
 bool cau_tables_equal(const struct cau_table *a, size_t a_count, const struct cau_table *b,
                       size_t b_count);
 

@@ -34,12 +34,12 @@ static char *rewrite_scenario(const char *text, size_t size, char **error)
 static char *rewrite_profile(const char *text, size_t size, char **error)
 {
     CAU_AT_END(cau_options_done) struct cau_options options;
-    int rc = cau_options_init(&options);
+    cau_options_init(&options);
     int fd = memfd_create("profile", MFD_CLOEXEC);
     ssize_t stored = write(fd, text, size);
-    assert(rc == 0 && stored == (ssize_t)size);
+    assert(stored == (ssize_t)size);
     CAU_OWNED char *path = xasprintf("/proc/self/fd/%d", fd);
-    rc = scenario_profile_read(path, &options, error);
+    int rc = scenario_profile_read(path, &options, error);
     close(fd);
     return rc == 0 ? scenario_profile_write(&options) : NULL;
 }

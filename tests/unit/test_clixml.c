@@ -55,7 +55,7 @@ static void test_values(void)
     struct cau_options options;
     char *why;
 
-    CU_ASSERT_EQUAL_FATAL(cau_options_init(&options), 0);
+    cau_options_init(&options);
     why = read_text(text, sizeof text - 1, &options);
     CU_ASSERT_PTR_NULL_FATAL(why);
     CU_ASSERT_EQUAL(options.policy.stop_after_ms, (26 * 60 + 30) * 60000);
@@ -92,7 +92,7 @@ static void test_object_in_utf16(void)
         wide[size++] = *p;
         wide[size++] = '\0';
     }
-    CU_ASSERT_EQUAL_FATAL(cau_options_init(&options), 0);
+    cau_options_init(&options);
     why = read_text(wide, size, &options);
     CU_ASSERT_PTR_NULL_FATAL(why);
     CU_ASSERT_EQUAL(options.policy.max_failed_nodes, 1);
@@ -141,7 +141,7 @@ static void test_refusals(void)
         struct cau_options options;
         char *why;
 
-        CU_ASSERT_EQUAL_FATAL(cau_options_init(&options), 0);
+        cau_options_init(&options);
         why = read_text(bad[i].text, strlen(bad[i].text), &options);
         CU_ASSERT_PTR_NOT_NULL(why);
         CU_ASSERT_FALSE(!why || strncmp(why, bad[i].why, strlen(bad[i].why)) != 0);

@@ -35,7 +35,7 @@ static struct cau_options defaults(void)
 {
     struct cau_options options;
 
-    CU_ASSERT_EQUAL_FATAL(cau_options_init(&options), 0);
+    cau_options_init(&options);
     return options;
 }
 
@@ -360,7 +360,7 @@ static void test_copy_and_read_back(void)
 
         expect_set(&changed, option->name, text, "");
         CU_ASSERT_FALSE(cau_option_equal(&plain, &changed, option));
-        CU_ASSERT_EQUAL_FATAL(cau_options_copy(&copy, &changed), 0);
+        cau_options_copy(&copy, &changed);
         for (size_t j = 0; j < cau_option_count; j++) {
             CU_ASSERT_TRUE(cau_option_equal(&copy, &changed, &cau_option_table[j]));
         }

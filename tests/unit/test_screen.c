@@ -372,7 +372,7 @@ static void test_core(void)
     puppet_init(&puppet);
     cau_msec start = puppet.now;
     names = (struct cau_names){.cluster = "c", .nodes = three_names, .node_count = 3};
-    CU_ASSERT_EQUAL_FATAL(cau_screen_init(&screen, &names, &puppet.plan), 0);
+    cau_screen_init(&screen, &names, &puppet.plan);
     puppet_event(&puppet, CAU_EV_START);
     puppet_run(&puppet, start + 100000);
     cau_screen_ask(&screen, puppet.core);

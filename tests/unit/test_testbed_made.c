@@ -295,7 +295,7 @@ static void profiles(void)
     struct cau_options options;
     folder_init(&f);
     CU_ASSERT_EQUAL(tb_profiles(f.path, f.scenario, &why), 0);
-    CU_ASSERT_EQUAL_FATAL(cau_options_init(&options), 0);
+    cau_options_init(&options);
     snprintf(path, sizeof path, "%s/profile.json", f.path);
     int r = scenario_profile_read(path, &options, &why);
     if (r < 0) {
