@@ -244,7 +244,7 @@ static int draw(struct side sides[2], const char *path, char **reterr_why)
     int error = dirs[1] == NULL ? -errno : 0;
     if (error != 0) {
         *reterr_why =
-            xasprintf("no temporary folder can be made, see TMPDIR: %s", strerror(-error));
+            xasprintf("cannot create a temporary directory (see TMPDIR): %s", strerror(-error));
     }
     for (int i = 0; i < 2 && error == 0; i++) {
         sides[i].run->axis_ms = a > b ? a : b;
@@ -307,17 +307,18 @@ int compare_command(char **words)
     static const struct cau_flag flags[] = {
         CAU_OPERAND("A", "first run directory", request, dirs[0]),
         CAU_OPERAND("B", "second run directory", request, dirs[1]),
-        {"--picture", "FILE", "draws both timelines, one above the other on one scale, as SVG",
+        {"--picture", "FILE",
+         "write both timelines to an SVG file, one above the other on the same scale",
          CAU_FLAG_TEXT, CAU_FLAG_AT(request, picture)},
     };
     static const struct cau_command command = {
         .name = COMMAND,
         .usage = "compare A B [--picture FILE]",
-        .about = "Compares two runs, simulated or real, by their directories: what was decided for "
-                 "each node and how that ended, the order of what cannot be taken back, how long "
-                 "it took, and how long each service was down.",
+        .about = "Compares the runs in the directories A and B, simulated or real: the decisions "
+                 "and the result for each node, the order of installations and restarts, the "
+                 "duration, and how long each service was down.",
         CAU_FLAGS(flags),
-        .exit_codes = "0 the decisions are the same, 1 they differ; 64 wrong use; 65 a directory "
+        .exit_codes = "0 the decisions are the same; 1 they differ; 64 usage error; 65 a directory "
                       "cannot be read.",
         .run = compare};
     return cau_command_run(&command, &(struct request){0}, words);

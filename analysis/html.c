@@ -48,7 +48,7 @@ static void say_outcome(FILE *to, const struct run *run)
     static const struct {
         const char *status, *words;
     } parts[] = {{"Succeeded", "succeeded"},
-                 {"PartiallyFailed", "succeeded in part"},
+                 {"PartiallyFailed", "partially succeeded"},
                  {"Failed", "failed"},
                  {"Canceled", "skipped or canceled"},
                  {"", "without a result"}};
@@ -96,8 +96,7 @@ static void say_outcome(FILE *to, const struct run *run)
         markup_say(to, "<p><strong>Note:</strong> %s.</p>\n", run->notes[i]);
     }
     if (!*run->status) {
-        fputs("<p>There is no result of the run: it is still under way, or whoever drove it "
-              "died.</p>\n",
+        fputs("<p>The run has no result: it is still in progress, or its coordinator died.</p>\n",
               to);
     }
 }
@@ -114,12 +113,12 @@ static void say_summary(FILE *to, const struct run *run)
     CAU_OWNED char *quorum = quorum_sentence(run);
     fputs("<dl>\n", to);
     if (*run->zero) {
-        markup_say(to, "<dt>Began</dt><dd>%s</dd>\n", run_word_time(run, run->start_ms, text));
-        markup_say(to, "<dt>Took</dt><dd>%s</dd>\n",
+        markup_say(to, "<dt>Started</dt><dd>%s</dd>\n", run_word_time(run, run->start_ms, text));
+        markup_say(to, "<dt>Duration</dt><dd>%s</dd>\n",
                    cau_format_duration(run->end_ms - run->start_ms, text));
     }
     services_html_summary(to, run);
-    markup_say(to, "<dt>Nodes out of service</dt><dd>%s in all</dd>\n",
+    markup_say(to, "<dt>Nodes out of service</dt><dd>%s in total</dd>\n",
                cau_format_duration(out_ms, text));
     fprintf(to, "<dt>Restarts</dt><dd>%" PRIu64 "</dd>\n", restarts);
     markup_say(to, "<dt>Quorum</dt><dd class=\"%s\">%s</dd>\n",
@@ -204,15 +203,15 @@ static const char *restart_said(const struct run_node *node)
     static const struct {
         const char *boot, *soft, *said; /* "" = any */
     } all[] = {
-        {"SoftReboot", "", "Its restart was a soft one."},
+        {"SoftReboot", "", "It had a soft restart."},
         {"PluginCustomReboot", "", "A plug-in restarted it."},
-        {"FullReboot", "Enabled", "A soft restart failed and became a full one."},
-        {"FullReboot", "Bypassed", "It was restarted as a whole: a soft restart was bypassed."},
+        {"FullReboot", "Enabled", "A soft restart failed, so a full restart was done."},
+        {"FullReboot", "Bypassed", "A full restart was done: the soft restart was bypassed."},
         {"FullReboot", "NotInstalled",
-         "It was restarted as a whole: there is nothing to do a soft restart with."},
+         "A full restart was done: no tool for a soft restart is installed."},
     };
     if (strcmp(node->rebooted, "Failed") == 0) {
-        return strcmp(node->boot, "SoftReboot") == 0 ? "A soft restart of it did not succeed." : "";
+        return strcmp(node->boot, "SoftReboot") == 0 ? "Its soft restart did not succeed." : "";
     }
     for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
         if (strcmp(node->boot, all[i].boot) == 0 &&
@@ -229,9 +228,11 @@ static void say_story(FILE *to, const struct run_node *node)
     const char *const more[] = {
         restart_said(node),
         node->omission_count ? "Something was left out: see above." : "",
-        node->restart_pending ? "An update waits for a restart that is still owed." : "",
+        node->restart_pending ? "It still has to restart to complete an update." : "",
         node->left_suspended ? "It is still suspended; resume it when it is repaired." : "",
-        node->details_missing ? "A predecessor did this; its details are missing here." : "",
+        node->details_missing
+            ? "An earlier coordinator updated this node; the details are not available."
+            : "",
     };
     const char *before = node->error_count > 0 ? " " : "";
     fputs("<td class=\"s\">", to);
@@ -397,8 +398,7 @@ static void say_faults(FILE *to, const struct run *run)
     }
     if (count == 0) {
         fprintf(to, "<h2>Faults and events</h2>\n<p>%s</p>\n",
-                run->simulated ? "No fault happened."
-                               : "Nothing outside the run's own records was written down.");
+                run->simulated ? "No fault happened." : "No external events were recorded.");
         return;
     }
     markup_begin_table(to, "Faults and events", "At|Where|Event|Details");
@@ -423,7 +423,7 @@ static void say_roles(FILE *to, const struct run *run)
         return;
     }
     markup_begin_table(to, "Roles",
-                       "Role|At first on|At the end on|#Moves|#Stops|#Not running|#Longest stop");
+                       "Role|Initial node|Final node|#Moves|#Stops|#Not running|#Longest stop");
     for (size_t i = 0; i < run->role_count; i++) {
         const struct run_role *role = &run->roles[i];
         bool down = role->since_ms != RUN_NO_TIME;

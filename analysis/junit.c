@@ -65,7 +65,7 @@ static void say_node_words(FILE *to, const struct run *run, const struct run_nod
         const struct run_update *update = &run->updates[at - 1];
         markup_escape(to, update->id);
         fprintf(to, ": %s%s%s", run_update_result(node, update),
-                update->restart ? ", wanted a restart" : "", *update->cause ? ": " : "\n");
+                update->restart ? ", required a restart" : "", *update->cause ? ": " : "\n");
         if (*update->cause) {
             markup_say(to, "%s\n", update->cause);
         }

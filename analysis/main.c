@@ -24,16 +24,16 @@ struct request {
 static const struct cau_flag flag_list[] = {
     CAU_OPTIONAL_OPERAND("DIR", "run directory", request, dir),
     {"--format", "html|text|csv|junit",
-     "html: draw timeline.svg and quorum.svg and write report.html in DIR anew, from its records "
-     "alone (the default); text: in words, to stdout: the outcome, and of each node what, when and "
-     "why; csv: one table, to stdout, see --table and --dictionary; junit: JUnit XML, to stdout: "
-     "the run, each node and each service is a test case",
+     "html (the default) regenerates report.html, timeline.svg and quorum.svg in DIR. The other "
+     "formats are printed: text is the result and the steps of each node; csv is one table (see "
+     "--table and --dictionary); junit is JUnit XML with a test case for the run, each node and "
+     "each service",
      CAU_FLAG_WORD, AT(format)},
     {"--table", "NAME",
-     "of csv: nodes (the default), run, states, updates, errors, events, votes, roles, services or "
-     "outages",
+     "the table for --format csv: nodes (the default), run, states, updates, errors, events, "
+     "votes, roles, services or outages",
      CAU_FLAG_TEXT, AT(table)},
-    {"--dictionary", NULL, "what each column of each table means, as csv", CAU_FLAG_TRUTH,
+    {"--dictionary", NULL, "print the meaning of each column of each table, as CSV", CAU_FLAG_TRUTH,
      AT(dictionary)},
 };
 
@@ -69,16 +69,16 @@ static int print(const struct request *request)
 static const char *check(const struct request *request)
 {
     if (request->table && strcmp(request->format, "csv") != 0) {
-        return "--table: goes with --format csv only";
+        return "--table: requires --format csv";
     }
     if (request->table && !tables_have(request->table)) {
         return "--table: must be nodes, run, states, updates, errors, events, votes, roles, "
                "services or outages";
     }
     if (request->dictionary && (request->dir || strcmp(request->format, "html") != 0)) {
-        return "--dictionary: goes with nothing else";
+        return "--dictionary: cannot be combined with other arguments";
     }
-    return request->dictionary || request->dir ? NULL : "a run directory must be given";
+    return request->dictionary || request->dir ? NULL : "a run directory must be specified";
 }
 
 static int report(void *arguments)
@@ -102,11 +102,12 @@ static const struct cau_command command = {
              "report show CLUSTER [RUN]\n"
              "report export CLUSTER [RUN] --out DIR\n"
              "report keep CLUSTER [N]",
-    .about = "What a run directory says. DIR is written by `caucus simulate` or `caucus run`.\n"
-             "For the runs that a cluster has kept, see `caucus report list --help`.",
+    .about = "Creates a report from the run directory DIR, which is written by `caucus simulate` "
+             "or `caucus run`.\n"
+             "For the runs that are stored on a cluster, see `caucus report list --help`.",
     CAU_FLAGS(flag_list),
     .exit_codes =
-        "0; 64 wrong use; 65 DIR cannot be read; 70 what was printed could not be written.",
+        "0 success; 64 usage error; 65 DIR cannot be read; 70 the output could not be written.",
     .run = report};
 
 int main(int argc, char **argv)

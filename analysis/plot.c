@@ -141,7 +141,7 @@ static int picture_save(const struct plot *plot, const char *work, const char *d
         cau_replace(&picture, picture_clean(picture, plot));
     }
     if (!picture) {
-        *reterr_why = xasprintf("gnuplot left no whole picture for %s", name);
+        *reterr_why = xasprintf("gnuplot did not write a complete picture for %s", name);
         return -EIO;
     }
     int error = file_write(dir, name, picture, png ? size : strlen(picture));

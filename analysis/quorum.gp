@@ -1,5 +1,5 @@
 # The votes that were present in the cluster at each moment of the run, against the votes that quorum
-# needs, as steps. What is between them could be spared; where there was no quorum the ground is red.
+# needs, as steps. The area between them is the spare votes; times without quorum have a red background.
 #
 # Called with the directory of settings.gp and data.txt, whose blocks are: 0 the steps (time, expected,
 # present, needed), 1 the stretches without quorum (from, to).

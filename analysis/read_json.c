@@ -49,7 +49,7 @@ int json_lines(struct reader *reader, const char *file, bool optional,
         if (cJSON_IsObject(object)) {
             error = take(reader, object);
         } else if (newline && strspn(at, " \t\r\n") < length) {
-            error = reader_fail(reader, "%s:%zu: must be one JSON object a line", file, line);
+            error = reader_fail(reader, "%s:%zu: must have one JSON object per line", file, line);
         }
         from += length + 1;
     }

@@ -36,7 +36,7 @@ static const struct {
     {"quorum_lost", "quorum lost", RUN_MARK_CUT, FAULT},
     {"quorum_back", "quorum back", RUN_MARK_UP, FAULT},
     {"feature_set", "new feature set", RUN_MARK_OTHER, ROUTINE},
-    {"shut_out", "shut out", RUN_MARK_DOWN, FAULT},
+    {"shut_out", "cannot rejoin", RUN_MARK_DOWN, FAULT},
     {"coordinator_started", "started", RUN_MARK_UP, FAULT},
     {"coordinator_ended", "ended", RUN_MARK_OTHER, ROUTINE},
 };

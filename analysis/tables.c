@@ -106,10 +106,10 @@ static void run_columns(struct writer *w, struct row row)
     put_text(w, "status", run->status,
              "Succeeded, PartiallyFailed, Failed or Canceled; empty: it has not ended.");
     put_text(w, "reason", run->reason,
-             "Why it ended so, FullyQualifiedErrorId of its ErrorRecordData.");
-    put_cell(w, "start", "UTC", run_word_stamp(run, run->start_ms, stamp), "When it began.");
+             "Reason for the status: FullyQualifiedErrorId of its ErrorRecordData.");
+    put_cell(w, "start", "UTC", run_word_stamp(run, run->start_ms, stamp), "When it started.");
     put_cell(w, "end", "UTC", run_word_stamp(run, run->end_ms, stamp),
-             "When it ended, else the last thing known.");
+             "When it ended, or else the time of the last record.");
     put_seconds(w, "length_s", run->end_ms - run->start_ms, "From start to end.");
     put_count(w, "nodes", (int64_t)run->node_count, "Nodes in the report.");
     put_seconds(w, "out_s", sum_of_out(run), "Sum over the nodes of the time out of service.");
@@ -117,8 +117,9 @@ static void run_columns(struct writer *w, struct row row)
                 "Time in which the cluster had no quorum.");
     put_seconds(w, "exposed_s", with_votes(run, run_exposed_ms(run)),
                 "Time with quorum in which the loss of one more vote would have cost it.");
-    put_seconds(w, "last_place_s", with_votes(run, run_last_place_ms(run)),
-                "Time with at most one node in service: one more lost, and roles have no place.");
+    put_seconds(
+        w, "last_place_s", with_votes(run, run_last_place_ms(run)),
+        "Time with at most one node in service, so that roles had nowhere to fail over to.");
     put_count(w, "least_margin", least_margin(run),
               "Smallest number of votes above what quorum needs; may be negative.");
     put_bool(w, "simulated", run->simulated, "Whether the cluster was simulated.");
@@ -134,18 +135,19 @@ static void node_columns(struct writer *w, struct row row)
     put_text(w, "status", node->status,
              "Succeeded, PartiallyFailed, Failed or Canceled; empty: no result.");
     put_text(w, "reason", node->reason,
-             "Why it ended so, FullyQualifiedErrorId of its ErrorRecordData.");
-    put_seconds(w, "ended_s", node->ended_ms, "When its result came, since the zero of time.");
+             "Reason for the status: FullyQualifiedErrorId of its ErrorRecordData.");
+    put_seconds(w, "ended_s", node->ended_ms,
+                "Time of its result, since the start of the timeline.");
     put_seconds(w, "out_s", node->suspended_ms, "Time out of service, all attempts.");
-    put_count(w, "attempts", node->attempts, "Attempts begun.");
+    put_count(w, "attempts", node->attempts, "Attempts started.");
     put_count(w, "restarts", node->restarts, "Restarts by the run.");
     put_text(w, "boot_type", node->boot,
-             "Kind of the last one, BootType of NodeRebootResult; or empty.");
+             "Kind of the last restart: BootType of NodeRebootResult; or empty.");
     put_text(w, "soft_boot_status", node->soft,
-             "What became of the wish for a soft one; or empty.");
+             "Outcome of the request for a soft restart; or empty.");
     put_count(w, "updates_succeeded", node->succeeded, "Updates installed.");
-    put_count(w, "updates_failed", node->failed, "Updates whose installation failed last.");
-    put_bool(w, "restart_pending", node->restart_pending, "A restart is still owed.");
+    put_count(w, "updates_failed", node->failed, "Updates whose last installation failed.");
+    put_bool(w, "restart_pending", node->restart_pending, "The node still has to restart.");
     put_bool(w, "left_suspended", node->left_suspended, "The run left it out of service.");
     put_count(w, "omissions", (int64_t)node->omission_count,
               "Entries of LeftOut: what was not installed, or is not in effect.");
@@ -157,11 +159,11 @@ static void span_columns(struct writer *w, struct row row)
 {
     const struct run_span *span = row.item;
     put_text(w, "node", row.node->name, "Name of the node.");
-    put_seconds(w, "from_s", span->from_ms, "Begin, since the zero of time.");
-    put_seconds(w, "to_s", span->to_ms, "End, since the zero of time.");
-    put_seconds(w, "length_s", span->to_ms - span->from_ms, "From begin to end.");
+    put_seconds(w, "from_s", span->from_ms, "Start, since the start of the timeline.");
+    put_seconds(w, "to_s", span->to_ms, "End, since the start of the timeline.");
+    put_seconds(w, "length_s", span->to_ms - span->from_ms, "From start to end.");
     put_text(w, "state", span->state, "State of the node, as in NodeStatusNotification.");
-    put_text(w, "reason", span->reason, "Why it waited in it, or empty.");
+    put_text(w, "reason", span->reason, "Why the node waited in this state, or empty.");
     put_count(w, "attempt", span->attempt, "Attempt it belongs to; 0: before the first.");
     put_bool(w, "out", span->out, "The node was out of service, or on its way out or back.");
 }
@@ -172,21 +174,23 @@ static void update_columns(struct writer *w, struct row row)
     put_text(w, "node", row.node->name, "Name of the node.");
     put_text(w, "update", update->id, "Id of the update.");
     put_text(w, "title", update->title, "Its title.");
-    put_seconds(w, "at_s", update->at_ms, "When it was heard of last, since the zero of time.");
+    put_seconds(w, "at_s", update->at_ms,
+                "Time of its last record, since the start of the timeline.");
     put_text(w, "staged", update->staged, "UpdateResultCode of its staging; empty: not staged.");
     put_text(w, "installed", update->installed,
              "UpdateResultCode of its last installation; empty: none.");
     put_count(w, "error_code", update->error, "The installer's code of the last result, 0: none.");
     put_count(w, "installs", update->installs, "Installations, all attempts.");
-    put_bool(w, "restart", update->restart, "It wanted a restart.");
-    put_text(w, "cause", update->cause, "Why it failed last, as the node said it; or empty.");
+    put_bool(w, "restart", update->restart, "It required a restart.");
+    put_text(w, "cause", update->cause,
+             "Cause of its last failure, as the node reported it; or empty.");
 }
 
 static void error_columns(struct writer *w, struct row row)
 {
     const struct run_error *error = row.item;
     put_text(w, "node", row.node->name, "Name of the node.");
-    put_seconds(w, "at_s", error->at_ms, "When, since the zero of time.");
+    put_seconds(w, "at_s", error->at_ms, "When, since the start of the timeline.");
     put_count(w, "attempt", error->attempt, "In which attempt.");
     put_text(w, "state", error->state, "In which state of the node.");
     put_text(w, "reason", error->reason, "What failed: FullyQualifiedErrorId.");
@@ -195,20 +199,20 @@ static void error_columns(struct writer *w, struct row row)
 static void event_columns(struct writer *w, struct row row)
 {
     const struct run_mark *mark = row.item;
-    put_seconds(w, "at_s", mark->at_ms, "When, since the zero of time.");
+    put_seconds(w, "at_s", mark->at_ms, "When, since the start of the timeline.");
     put_text(w, "who", mark->who, "Node or coordinator, or empty.");
     put_text(w, "event", mark->event && *mark->event ? mark->event : mark->label, "What happened.");
-    put_text(w, "text", mark->text, "More of it, or empty.");
+    put_text(w, "text", mark->text, "Details, or empty.");
 }
 
 static void role_columns(struct writer *w, struct row row)
 {
     const struct run_role *role = row.item;
     put_text(w, "role", role->name, "Name of the role.");
-    put_text(w, "home", role->home, "Node that it was on at first.");
+    put_text(w, "home", role->home, "Node that it ran on at the start.");
     put_text(w, "node", role->since_ms == RUN_NO_TIME ? role->node : "",
              "Node that it is on at the end; empty: nowhere.");
-    put_count(w, "moves", role->moves, "Starts on another node than before, alive or anew.");
+    put_count(w, "moves", role->moves, "Moves to another node, by live migration or restart.");
     put_count(w, "stops", role->stops, "Times it ran nowhere.");
     put_seconds(w, "down_s", role->down_ms, "Time in which it ran nowhere.");
     put_seconds(w, "longest_down_s", role->longest_ms, "The longest such time.");
@@ -236,8 +240,8 @@ static void outage_columns(struct writer *w, struct row row)
 {
     const struct run_outage *outage = row.item;
     put_text(w, "service", row.service->name, "Name of the service.");
-    put_seconds(w, "from_s", outage->from_ms, "Begin, since the zero of time.");
-    put_seconds(w, "length_s", outage->to_ms - outage->from_ms, "From begin to end.");
+    put_seconds(w, "from_s", outage->from_ms, "Start, since the start of the timeline.");
+    put_seconds(w, "length_s", outage->to_ms - outage->from_ms, "From start to end.");
     put_text(w, "node", outage->node, "Node that it stopped on.");
     put_text(w, "to_node", outage->to_node, "Node that it came back on, or empty.");
     put_text(w, "cause", outage->cause, "Drain, Failback, MayStop, Failure, NotMoved or Other.");
@@ -248,12 +252,14 @@ static void outage_columns(struct writer *w, struct row row)
 static void votes_columns(struct writer *w, struct row row)
 {
     const struct run_votes *votes = row.item;
-    put_seconds(w, "at_s", votes->at_ms, "From when on, since the zero of time; a step function.");
+    put_seconds(w, "at_s", votes->at_ms,
+                "Start of these values, since the start of the timeline; a step function.");
     put_count(w, "expected", votes->expected, "Expected votes.");
-    put_count(w, "total", votes->total, "Votes there.");
+    put_count(w, "total", votes->total, "Votes present.");
     put_count(w, "needed", votes->needed, "Votes that quorum needs.");
     put_bool(w, "quorate", votes->quorate, "Whether there is quorum.");
-    put_count(w, "out", votes->out, "Nodes out of service by the run, or not there.");
+    put_count(w, "out", votes->out,
+              "Nodes that the run has taken out of service, or that are offline.");
     put_count(w, "margin", votes->margin, "Votes above what quorum needs; may be negative.");
 }
 

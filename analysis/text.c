@@ -82,7 +82,7 @@ static void say_updates(FILE *to, const struct run *run, const struct run_node *
         if (update->error != 0) {
             fprintf(to, ", code %" PRId64, update->error);
         }
-        fprintf(to, "%s%s%s\n", update->restart ? ", wanted a restart" : "",
+        fprintf(to, "%s%s%s\n", update->restart ? ", required a restart" : "",
                 *update->cause ? ": " : "", update->cause);
         for (size_t i = 0; i < update->log_count; i++) {
             fprintf(to, "      %s\n", update->log[i]);
@@ -101,7 +101,7 @@ static void say_node(FILE *to, const struct run *run, const struct run_node *nod
     fprintf(to, "  attempts %" PRIu32 ", restarts %" PRIu32 ", out of service %s%s%s\n",
             node->attempts, node->restarts,
             cau_format_duration(node->suspended_ms == RUN_NO_TIME ? 0 : node->suspended_ms, out),
-            node->restart_pending ? ", a restart is still owed" : "",
+            node->restart_pending ? ", still has to restart" : "",
             node->left_suspended ? ", LEFT SUSPENDED" : "");
     if (*node->soft && strcmp(node->soft, "NotEnabled") != 0) {
         fprintf(to, "  restarted by %s, soft restart %s\n", node->boot, node->soft);

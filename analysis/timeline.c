@@ -37,7 +37,7 @@ static const struct timeline_look looks[LOOKS] = {
     [RUN_PHASE_VERIFY] = {"#a9d3f2", "verify, scan again", SOLID},
     [RUN_PHASE_RESUME] = {"#15803d", "resume (failback)", 5},
     [RUN_PHASE_SOAK] = {"#d9efd9", "soak (watched)", SOLID},
-    [RUN_PHASE_DRIVE] = {"#6b7280", "coordinator at work", SOLID},
+    [RUN_PHASE_DRIVE] = {"#6b7280", "coordinator active", SOLID},
     [RUN_PHASE_OTHER] = {"#f0d9a8", "other", SOLID},
     [SERVICES + SERVICE_BAR_UP] = {"#15803d", "service up", SOLID},
     [SERVICES + SERVICE_BAR_NO_SPARE] = {"#fcd34d", "no spare copy", SOLID},
@@ -51,7 +51,7 @@ static const struct timeline_look looks[LOOKS] = {
     [MARKS + RUN_MARK_CUT] = {"#9a3412", "cut off, vote lost", 13},
     [MARKS + RUN_MARK_UP] = {"#15803d", "came back", 9},
     [MARKS + RUN_MARK_OTHER] = {"#404040", "other event", 5},
-    [MARKS + RUN_MARK_RUN] = {"#1d4ed8", "new attempt, take-over", 7},
+    [MARKS + RUN_MARK_RUN] = {"#1d4ed8", "new attempt, takeover", 7},
 };
 
 const struct timeline_look *timeline_look(enum run_phase phase)
@@ -542,7 +542,7 @@ static void titles(const struct drawing *drawing)
         cau_text_printf(&under, "The worst %zu of %zu services. ", drawing->services.count,
                         run->affected_count);
     }
-    cau_text_say(&under, "Thin line: waits. Low bar: in service. Tall bar: out of service.");
+    cau_text_say(&under, "Thin line: waiting. Low bar: in service. Tall bar: out of service.");
     plot_label(drawing->settings, MARGIN, 20, headline, TEXT_MAX, "left font 'DejaVu Sans,15'");
     plot_label(drawing->settings, MARGIN, 42, under.data, TEXT_MAX + 60,
                "left textcolor rgb '#555555'");

@@ -1,5 +1,5 @@
-# What each node of the cluster did from the beginning of the run to its end: a lane for each node, time
-# to the right. A thin line waits, a low bar is work on a node in service, a tall bar is a node out of
+# What each node of the cluster did from the start of the run to its end: a lane for each node, time
+# to the right. A thin line is waiting, a low bar is work on a node in service, a tall bar is a node out of
 # service. Marks show what failed and what came back. Below the nodes is a lane for each service that was
 # down or without its spare copy.
 #

@@ -78,7 +78,7 @@ int campaign_cmd_report(char **args)
             "(one row for each cell), comparison.csv (each policy against the first one, under the "
             "same random conditions) and figures/, which has each picture with its data as CSV.",
         CAU_FLAGS(flags),
-        .exit_codes = "0 done; 64 usage error; 65 DIR has no complete results.",
+        .exit_codes = "0 success; 64 usage error; 65 DIR has no complete results.",
         .run = make};
     return cau_command_run(&command, &(struct request){.risk = SUMMARY_QUORUM_LOST}, args);
 }

@@ -135,7 +135,7 @@ static int take_head(struct results *results, char **reterr_why)
         return rc;
     }
     if (seed <= first || first != 1) {
-        *reterr_why = xasprintf("%s: must begin with cell,policy,... as caucus writes it", f->path);
+        *reterr_why = xasprintf("%s: must start with cell,policy,... as caucus writes it", f->path);
         return -EINVAL;
     }
     f->width = f->field_count;

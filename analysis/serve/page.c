@@ -100,11 +100,11 @@ static void say_why(FILE *to, const struct sight *sight, const struct tally *tal
     bool told = waits || *run->why || run->note_count || *run->warning || *sight->down;
     markup_say(to, "<section id=\"why\" class=\"card %s\"><h2>%s</h2>\n", told ? "attention" : "",
                *run->status ? "How it ended"
-               : waits      ? "Why it waits"
+               : waits      ? "Why it is waiting"
                             : "Right now");
     if (orphan) {
         fputs("<p>No coordinator on this host is working on this run; this is its last known "
-              "state. <code>caucus status</code> says whether it goes on elsewhere.</p>\n",
+              "state. <code>caucus status</code> shows whether it continues elsewhere.</p>\n",
               to);
     }
     say_sentence(to, sight->why);
@@ -116,9 +116,10 @@ static void say_why(FILE *to, const struct sight *sight, const struct tally *tal
         say_sentence(to, run->notes[i]);
     }
     if (!told) {
-        say_sentence(to, sight->live     ? "nothing is holding the run back"
-                         : tally->failed ? "the run reached its end; the lanes say why nodes failed"
-                                         : "the run reached its end, and no node failed");
+        say_sentence(to, sight->live ? "nothing is holding the run back"
+                         : tally->failed
+                             ? "the run reached its end; the timeline shows why nodes failed"
+                             : "the run reached its end, and no node failed");
     }
     fputs("</section>\n", to);
 }

@@ -57,7 +57,7 @@ static char *find_newest(const char *locks, char **reterr_why)
 {
     CAU_OWNED char *home = cau_runs_home();
     if (!home) {
-        *reterr_why = xasprintf("HOME is not set, so name a run directory");
+        *reterr_why = xasprintf("HOME is not set; specify a run directory");
         return NULL;
     }
     DIR *list = opendir(home);

@@ -84,8 +84,8 @@ int tune_cmd_report(char **args)
                  "tune --out` writes: the run time of each policy that was tried, and how often "
                  "its runs had a failure.",
         CAU_FLAGS(flags),
-        .exit_codes = "0, also if gnuplot is missing or there is nothing to draw; 64 usage error; "
-                      "65 DIR holds no candidates.",
+        .exit_codes = "0 success, even if gnuplot is missing or there is nothing to draw; 64 usage "
+                      "error; 65 DIR contains no candidates.",
         .run = draw};
     return cau_command_run(&command, &(struct request){0}, args);
 }

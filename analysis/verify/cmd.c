@@ -59,8 +59,8 @@ int verify_cmd_report(char **args)
         .about = "Writes the page DIR/index.html and its chart DIR/faults.svg from "
                  "DIR/verify.json. `caucus verify --out DIR` does this itself.",
         CAU_FLAGS(flags),
-        .exit_codes = "0, also if gnuplot is missing and the page has no chart; 64 wrong use; 65 "
-                      "DIR holds no answer of `caucus verify`, or cannot be written.",
+        .exit_codes = "0 success, even if gnuplot is missing and the page has no chart; 64 usage "
+                      "error; 65 DIR contains no result of `caucus verify`, or cannot be written.",
         .run = report};
     return cau_command_run(&command, &(struct request){0}, args);
 }

@@ -546,7 +546,8 @@ static bool read_struct(const struct reader *reader, const struct cau_fields *fi
         }
         uint32_t at = find_member(fields, next, name, size);
         if (at == UINT32_MAX || seen & UINT64_C(1) << at) {
-            cau_json_fail(json, at == UINT32_MAX ? "unknown member of a %s" : "doubled in a %s",
+            cau_json_fail(json,
+                          at == UINT32_MAX ? "unknown member of a %s" : "duplicate member of a %s",
                           fields->what);
             return cau_json_blame(json, name, size);
         }

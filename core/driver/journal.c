@@ -108,7 +108,7 @@ static bool read_head(struct cau_journal_reader *reader, struct cau_json *json, 
         name_size != strlen("journal") || memcmp(name, "journal", name_size) != 0 ||
         !cau_json_expect(json, ':') || !cau_json_uint(json, UINT32_MAX, &format)) {
         json->why[0] = '\0';
-        return cau_json_fail(json, "must begin with {\"journal\":%d,", CAU_JOURNAL_FORMAT);
+        return cau_json_fail(json, "must start with {\"journal\":%d,", CAU_JOURNAL_FORMAT);
     }
     if (format != CAU_JOURNAL_FORMAT) {
         return cau_json_fail(json, "must be of journal format %d, is %" PRIu64, CAU_JOURNAL_FORMAT,
@@ -189,7 +189,7 @@ static bool read_seq(struct cau_json *json, uint64_t wanted)
         return false;
     }
     if (size != 3 || memcmp(name, "seq", 3) != 0) {
-        return cau_json_fail(json, "must begin with {\"seq\":%" PRIu64 ",", wanted);
+        return cau_json_fail(json, "must start with {\"seq\":%" PRIu64 ",", wanted);
     }
     if (!cau_json_expect(json, ':') || !cau_json_uint(json, UINT64_MAX, &seq)) {
         return cau_json_blame(json, name, size);

@@ -75,7 +75,7 @@ static int check_place(const char *path, bool force, char **reterr_why)
         return -EEXIST;
     }
     if (rc == 0 && !is_rundir(path)) {
-        *reterr_why = xasprintf("%s: is no run directory, so it is not replaced: it has no %s",
+        *reterr_why = xasprintf("%s: is not a run directory, so it is not replaced: it has no %s",
                                 path, CAU_RUNDIR_MARK);
         return -EEXIST;
     }

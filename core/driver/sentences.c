@@ -10,8 +10,8 @@ static const char *const list_sentence[] = {
     [CAU_WHY_NONE] = "",
     [CAU_WHY_PARALLEL_LIMIT] = "as many nodes are out of service as max_parallel_nodes allows",
     [CAU_WHY_CONFLICT] =
-        "a node of the same conflict group is out; this one follows when it is back",
-    [CAU_WHY_PAUSED] = "the run is paused; `caucus continue` lets it continue",
+        "a node of the same conflict group is out of service; waiting until it is back",
+    [CAU_WHY_PAUSED] = "the run is paused; use `caucus continue` to resume it",
     [CAU_WHY_STOPPING] = "the run is stopping and starts nothing new",
     [CAU_WHY_LOCK_NOT_HELD] = "this coordinator does not hold the run lock at the moment",
     [CAU_WHY_NO_VIEW] = "nothing is known about the cluster yet; waiting for its first status",
@@ -24,7 +24,8 @@ static const char *const list_sentence[] = {
     [CAU_WHY_NOT_IDLE] = "the cluster is still moving, starting or stopping roles",
     [CAU_WHY_CLUSTER_MAINTENANCE] =
         "the whole cluster is in maintenance mode; set maintenance-mode=false to end it",
-    [CAU_WHY_NODE_MAINTENANCE] = "the node is in maintenance mode; end it there",
+    [CAU_WHY_NODE_MAINTENANCE] =
+        "the node is in maintenance mode; take it out of maintenance mode first",
     [CAU_WHY_NODE_UNREACHABLE] = "the node does not answer; check its network, login and firewall",
     [CAU_WHY_NODE_NOT_MEMBER] =
         "the node is not a member of the cluster; start the cluster services on it",
@@ -40,12 +41,12 @@ static const char *const list_sentence[] = {
     [CAU_WHY_POST_SCRIPT_FAILED] = "the post-update script failed",
     [CAU_WHY_SUSPEND_FAILED] = "the node's roles could not be drained; see which ones cannot move",
     [CAU_WHY_SUSPEND_TIMEOUT] =
-        "storage stayed degraded until suspend_cluster_node_timeout_minutes was over",
+        "storage was still degraded after suspend_cluster_node_timeout_minutes",
     [CAU_WHY_INSTALL_FAILED] = "the installer itself failed; see the plug-in's log on the node",
     [CAU_WHY_UPDATE_FAILED] = "at least one update failed; see its error code in InstallResults",
     [CAU_WHY_UPDATE_RETURNED] = "an update keeps being offered although it was installed",
     [CAU_WHY_TOO_MANY_UPDATES] = "its plug-ins offer more than the limit of 4096 updates together; "
-                                 "give each a run of its own",
+                                 "use a separate run for each",
     [CAU_WHY_REBOOT_TIMEOUT] =
         "the node did not come back within reboot_timeout_minutes; check its console",
     [CAU_WHY_RESUME_FAILED] = "the node could not be returned to service; do that by hand",
@@ -53,7 +54,7 @@ static const char *const list_sentence[] = {
     [CAU_WHY_NODE_LOST] = "the connection to the node, or the node itself, was lost",
     [CAU_WHY_OFFLINE_AT_START] = "the node was offline when the run started",
     [CAU_WHY_RESTART_PENDING] =
-        "updates are installed, but the node still has to restart; the next run does it",
+        "updates are installed, but the node still has to restart; the next run will do that",
     [CAU_WHY_EXCLUDED] = "the node is excluded from this run",
     [CAU_WHY_STOP_REQUESTED] = "the run was asked to stop",
     [CAU_WHY_STOP_AFTER] = "the run took longer than stop_after",
@@ -61,8 +62,8 @@ static const char *const list_sentence[] = {
         "more nodes failed than max_failed_nodes allows; repair them and run again",
     [CAU_WHY_LOCKED] = "another coordinator is updating this cluster; wait for it, or recover its "
                        "lock if it is dead",
-    [CAU_WHY_LOCK_LOST] = "another coordinator holds the run lock, or may hold it, since it was "
-                          "not renewed for too long",
+    [CAU_WHY_LOCK_LOST] =
+        "another coordinator holds the run lock, or may hold it because it was not renewed in time",
     [CAU_WHY_LOCK_UNAVAILABLE] = "the run lock could not be read or written; check quorum",
     [CAU_WHY_CLOCK_SKEW] =
         "the clocks of the coordinator and the cluster differ too much; synchronize them",
@@ -72,11 +73,11 @@ static const char *const list_sentence[] = {
     [CAU_WHY_NOTHING_TO_TAKE_OVER] = "there is no run to take over; start a new one",
     [CAU_WHY_CLUSTER_UNREACHABLE] =
         "no node of the cluster answers; check the network and the login",
-    [CAU_WHY_BACKEND_LOST] = "the connection to the cluster was lost for good",
+    [CAU_WHY_BACKEND_LOST] = "the connection to the cluster was lost permanently",
     [CAU_WHY_FEATURE_SET] = "the feature set changes; an old node that leaves the cluster last "
                             "must be upgraded by hand",
     [CAU_WHY_FEATURE_SET_DOOR] =
-        "if it restarted now, a node with the old feature set could not rejoin the cluster",
+        "if this node restarted now, a node with the old feature set could not rejoin the cluster",
     [CAU_WHY_RUN_ENDED] = "the run to be taken over had already ended; see its report",
     [CAU_WHY_RESTART_FAILED] =
         "the node could not carry out the restart command; fix the cause it reports",
@@ -90,10 +91,10 @@ static const char *const list_sentence[] = {
         "the node does not have the script configuration; see configuration_name",
     [CAU_WHY_WHAT_IF] = "would be updated; this was only a dry run",
     [CAU_WHY_TARGETS_DIFFER] =
-        "the node is not offered the upgrade that others are, which os_rolling_upgrade requires",
+        "the node is not offered the same upgrade as the others, which os_rolling_upgrade requires",
     [CAU_WHY_NOT_NOW] =
-        "the pre-update script says \"not now\"; it is asked again until not_now_limit",
-    [CAU_WHY_BEGIN_UNTIL] = "the time for starting nodes, begin_until, was over",
+        "the pre-update script reports \"not now\"; it is retried until not_now_limit",
+    [CAU_WHY_BEGIN_UNTIL] = "the deadline for starting nodes (begin_until) has passed",
     [CAU_WHY_MAX_LOST_NODES_EXCEEDED] =
         "more nodes than max_lost_nodes allows did not come back from a restart; check them",
     [CAU_WHY_NOT_RESTARTED] =
@@ -103,29 +104,30 @@ static const char *const list_sentence[] = {
     [CAU_WHY_FENCED] = "the cluster fenced the node: it was switched off",
     [CAU_WHY_WARN_AFTER] = "the run is taking longer than warn_after; it continues",
     [CAU_WHY_SUSPEND_NOT_BEGUN] =
-        "the cluster did not answer where the node's roles would go; nothing was changed",
+        "the cluster did not report where the node's roles would go; nothing was changed",
     [CAU_WHY_KERNEL_FAILED] =
-        "a new kernel did not boot, and the old one came back; remove or repair the new one",
-    [CAU_WHY_WINDOW_CLOSED] =
-        "too little of the window is left, or a gate stayed closed; it waits for a later one",
-    [CAU_WHY_NO_WINDOW] = "no window is left that is long enough for the node; add a longer one",
+        "a new kernel did not boot, so the node runs the old one; remove or repair the new one",
+    [CAU_WHY_WINDOW_CLOSED] = "too little of the window is left, or a health check kept failing; "
+                              "waiting for the next window",
+    [CAU_WHY_NO_WINDOW] = "no remaining window is long enough for the node; add a longer one",
     [CAU_WHY_HAND_OVER] =
         "the coordinator's own node is next; a coordinator on another node continues the run",
     [CAU_WHY_CONTINUED_ELSEWHERE] =
-        "while the run rested, another coordinator continued it or cleared it",
+        "while the run waited for the next window, another coordinator continued it or cleared it",
     [CAU_WHY_GATE_CLOSED] =
-        "a gate says \"not now\"; it is asked again every minute until not_now_limit",
-    [CAU_WHY_GATE_TIMEOUT] = "a gate said \"not now\" for longer than not_now_limit",
-    [CAU_WHY_GATE_STOPPED] = "a gate said \"stop\"",
+        "a health check (gate) reports \"not now\"; it is retried every minute until not_now_limit",
+    [CAU_WHY_GATE_TIMEOUT] =
+        "a health check (gate) reported \"not now\" for longer than not_now_limit",
+    [CAU_WHY_GATE_STOPPED] = "a health check (gate) reported \"stop\"",
     [CAU_WHY_CANARY] =
-        "the first updated nodes are watched for canary_soak before the others begin",
-    [CAU_WHY_CANARY_FAILED] = "a canary failed or went down, so the other nodes were left alone",
+        "the first updated nodes are watched for canary_soak before the others start",
+    [CAU_WHY_CANARY_FAILED] = "a canary failed or went down, so the other nodes were not updated",
 #define SERVICE_REASON(why, rest) [CAU_WHY_##why] = "a service " rest,
 #include "core/driver/service_reasons.def"
     [CAU_WHY_DRAIN_FENCED] =
         "the node was fenced during its drain; look for a failed stop in the cluster's log",
     [CAU_WHY_SPARE_VOTES] =
-        "fewer than min_spare_votes would be spare; it continues when another node is back",
+        "fewer spare votes than min_spare_votes would remain; waiting until another node is back",
 };
 
 /* What follows the name of the service. */
@@ -186,8 +188,8 @@ const char *cau_sentence_drain(const struct cau_names *names, uint32_t node,
         snprintf(buf + size, left, ": draining %.200s will fail", name);
     } else {
         bool many = starts_with(buf, "its roles");
-        snprintf(buf + size, left, ": %s while %.200s is out", many ? "they stop" : "it stops",
-                 name);
+        snprintf(buf + size, left, ": %s while %.200s is out of service",
+                 many ? "they stop" : "it stops", name);
     }
     return buf;
 }
@@ -210,7 +212,7 @@ const char *cau_sentence_node(const struct cau_names *names, uint32_t node, uint
     if (drain && say_stuck(names, node, buf)) {
         size_t size = strlen(buf);
         snprintf(buf + size, CAU_SENTENCE_MAX - size,
-                 ", so the node was not drained; make room elsewhere, or use may_stop");
+                 ", so the node was not drained; add capacity on another node, or use may_stop");
         return buf;
     }
     return cau_sentence_reason(why);

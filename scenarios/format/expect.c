@@ -92,7 +92,7 @@ static void compare_owed(const struct scenario *scenario, const struct scenario_
         add_name(&wanted, name, is_among(i, expect->owed, expect->owed_count));
         add_name(&is, name, cau_report_node(report, name)->restart_pending);
     }
-    compare_lists("nodes that owe a restart", wanted.data, is.data, "nobody", to);
+    compare_lists("nodes that still have to restart", wanted.data, is.data, "nobody", to);
 }
 
 static void compare_notes(const struct scenario_expect *expect, const struct cau_report *report,

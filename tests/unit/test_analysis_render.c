@@ -132,7 +132,7 @@ static void test_gnuplot_fails(void)
     free(why);
     put(dir, "broken", silent, strlen(silent));
     CU_ASSERT(analysis_render_with(dir, program, &why) < 0);
-    CU_ASSERT(holds(why, "no whole picture"));
+    CU_ASSERT(holds(why, "did not write a complete picture"));
     free(why);
     CU_ASSERT_EQUAL(dir_free(dir), 8); /* the page, without pictures */
 }

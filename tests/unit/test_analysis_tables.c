@@ -236,18 +236,17 @@ static void test_story(void)
         {{.errors = mixed, .error_count = 4, .reason = "C", .why = "at last so"},
          "<td class=\"s\">Before its turn and until attempt 1: it was so. Attempts 2 to 4 failed: "
          "then so. In the end: at last so (<code>C</code>).</td>"},
-        {{.boot = "SoftReboot", .soft = "Enabled"},
-         "<td class=\"s\">Its restart was a soft one.</td>"},
+        {{.boot = "SoftReboot", .soft = "Enabled"}, "<td class=\"s\">It had a soft restart.</td>"},
         {{.rebooted = "Failed", .boot = "SoftReboot", .soft = "Enabled"},
-         "<td class=\"s\">A soft restart of it did not succeed.</td>"},
+         "<td class=\"s\">Its soft restart did not succeed.</td>"},
         {{.boot = "FullReboot", .soft = "Enabled", .left_suspended = true},
-         "<td class=\"s\">A soft restart failed and became a full one. It is still suspended; "
+         "<td class=\"s\">A soft restart failed, so a full restart was done. It is still "
+         "suspended; "
          "resume it when it is repaired.</td>"},
         {{.boot = "FullReboot", .soft = "Bypassed"},
-         "<td class=\"s\">It was restarted as a whole: a soft restart was bypassed.</td>"},
+         "<td class=\"s\">A full restart was done: the soft restart was bypassed.</td>"},
         {{.boot = "FullReboot", .soft = "NotInstalled"},
-         "<td class=\"s\">It was restarted as a whole: there is nothing to do a soft restart "
-         "with."},
+         "<td class=\"s\">A full restart was done: no tool for a soft restart is installed."},
         {{.boot = "PluginCustomReboot", .soft = "NotEnabled"},
          "<td class=\"s\">A plug-in restarted it.</td>"},
         {{.boot = "FullReboot", .soft = "NotEnabled"}, "<td class=\"s\">Nothing to report.</td>"},

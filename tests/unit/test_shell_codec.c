@@ -446,7 +446,7 @@ static void test_wrong_texts_have_a_sentence(void)
     } wrong[] = {
         {&cau_fields_lock, "", "must have '{' here"},
         {&cau_fields_lock, "{\"epok\":1}", "epok: unknown member of a lock"},
-        {&cau_fields_lock, "{\"epoch\":1,\"epoch\":1}", "epoch: doubled in a lock"},
+        {&cau_fields_lock, "{\"epoch\":1,\"epoch\":1}", "epoch: duplicate member of a lock"},
         {&cau_fields_lock, "{\"epoch\":1} x", "must end here, but more follows"},
         {&cau_fields_lock, "{\"epoch\":18446744073709551616}",
          "epoch: must be an integer from 0 to 18446744073709551615"},

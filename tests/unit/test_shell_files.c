@@ -467,7 +467,7 @@ static void test_rundir_replaces_by_force_only(void)
     CU_ASSERT_EQUAL(mkdir(in_base("home"), 0777), 0);
     make_file("home/letters", "dear");
     CU_ASSERT_EQUAL(cau_rundir_open(&dir, in_base("home"), 1, &why), -EEXIST);
-    CU_ASSERT_PTR_NOT_NULL(strstr(why, "is no run directory, so it is not replaced"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(why, "is not a run directory, so it is not replaced"));
     free(why);
     CU_ASSERT_STRING_EQUAL(contents("home/letters"), "dear");
     leave_base();

@@ -53,11 +53,11 @@ static const struct cau_flag flag_list[] = {
     CAU_OPERAND("CLUSTER", "cluster", request, reach.cluster),
     {.what = "Which runs"},
     {"--since", "WHEN",
-     "those begun on this day (2030-01-31, UTC) or later, or at most so long ago (30d)",
+     "runs that started on or after this date (2030-01-31, UTC), or within this time (30d)",
      CAU_FLAG_CALL, LIST | EXPORT, AT(since), .take = take_time},
-    {"--until", "WHEN", "those begun on this day or earlier, or at least so long ago",
+    {"--until", "WHEN", "runs that started on or before this date, or at least this long ago",
      CAU_FLAG_CALL, LIST | EXPORT, AT(until), .take = take_time},
-    {"--last", "N", "the latest N of them", .which = LIST | EXPORT,
+    {"--last", "N", "only the latest N of these runs", .which = LIST | EXPORT,
      CAU_FLAG_NUMBER(request, last, 1, KEEP_MAX)},
     {.what = "Output"},
     {"--out", "DIR", "the directory to create", CAU_FLAG_TEXT, EXPORT, AT(out)},
@@ -86,7 +86,7 @@ static const char *mistake_in(const struct request *request)
     } all[] = {
         {request->which == EXPORT && request->out == NULL, "--out DIR is missing"},
         {request->table != NULL && !streq(request->format, "csv"),
-         "--table: goes with --format csv only"},
+         "--table: requires --format csv"},
         {request->which == KEEP && request->operand != NULL &&
              !cau_whole_read(request->operand, 1, KEEP_MAX, &(uint64_t){0}),
          "N must be a whole number, 1..10000"},
@@ -143,7 +143,7 @@ static int read_runs(const struct request *request, struct history_source *sourc
     name_damaged(&all, &chosen, request->operand != NULL);
     if (request->operand != NULL && chosen.count != 1) {
         return cau_fail("report", CAU_EXIT_INPUT,
-                        "%s: %s RunId begins like this; see `caucus report list`", request->operand,
+                        "%s: %s RunId starts with this; see `caucus report list`", request->operand,
                         chosen.count == 0 ? "no" : "more than one");
     }
     if (request->which == LIST) {
@@ -156,7 +156,7 @@ static int read_runs(const struct request *request, struct history_source *sourc
         return history_export(source, &chosen, request->format, request->out);
     }
     if (chosen.count == 0) {
-        return cau_fail("report", CAU_EXIT_INPUT, "cluster %s has kept no runs", cluster);
+        return cau_fail("report", CAU_EXIT_INPUT, "cluster %s has no stored runs", cluster);
     }
     if (chosen.runs->report != NULL && *chosen.runs->duration == '\0') {
         cau_say("report", "note: run %.8s has not ended; this is what the nodes know so far",
@@ -219,14 +219,15 @@ static int carry_out(void *arguments)
     }
 
 static const char exit_codes[] =
-    "0 done, however the runs ended; 2 done, but a node did not answer or a run could not be "
-    "exported; 64 wrong use; 65 no such run, no readable copy, or a bad --out; 69 the cluster "
+    "0 success, whatever the results of the runs; 2 a node did not answer, or a run could not be "
+    "exported; 64 usage error; 65 no such run, no readable copy, or a bad --out; 69 the cluster "
     "cannot be reached; 70 the output could not be written.";
 
 static const struct cau_command verbs[] = {
-    VERB("list", LIST, "", "Lists the runs that the nodes have kept, and names damaged files."),
+    VERB("list", LIST, "",
+         "Lists the runs that are stored on the nodes, and reports damaged files."),
     VERB("show", SHOW, " [RUN]",
-         "Prints the report of the latest run, or of the one whose RunId begins with RUN."),
+         "Prints the report of the latest run, or of the one whose RunId starts with RUN."),
     VERB("export", EXPORT, " [RUN] --out DIR",
          "Writes the reports of all runs, or of one, into a new directory, with an index."),
     VERB("keep", KEEP, " [N]",

@@ -130,7 +130,7 @@ int history_export(struct history_source *source, const struct history *history,
     umask(077); /* like a run directory */
     int code = cau_rundir_open(&dir, out, false, &why);
     if (code == -EEXIST) {
-        cau_replace(&why, xasprintf("--out: %s exists already; choose another name", out));
+        cau_replace(&why, xasprintf("--out: %s already exists; choose another name", out));
     }
     if (code != 0) {
         return cau_say_why("report", why, CAU_EXIT_INPUT);

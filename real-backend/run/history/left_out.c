@@ -196,7 +196,7 @@ static void add_omission(cJSON *list, cJSON *omission)
     }
     if (count == OMISSIONS_MAX) {
         CAU_OWNED char *more =
-            xasprintf("more was left out than the %d notes that are kept of a node", OMISSIONS_MAX);
+            xasprintf("more was left out; only %d notes are kept for each node", OMISSIONS_MAX);
         json_set_string(omission, "Message", more);
     }
     json_append(list, omission);

@@ -13,8 +13,8 @@ static const struct column {
     bool number;
 } columns[] = {
     {"RunId", "run_id", "Run", false},
-    {"StartTimestamp", "start", "Began", false},
-    {"RunDuration", "duration", "Took", false},
+    {"StartTimestamp", "start", "Started", false},
+    {"RunDuration", "duration", "Duration", false},
     {"Status", "status", "Status", false},
     {"SucceededNodes", "succeeded_nodes", "Succeeded nodes", true},
     {"FailedNodes", "failed_nodes", "Failed nodes", true},
@@ -95,7 +95,7 @@ static void as_text(struct cau_text *ret, const struct history *history, const c
         cau_text_printf(ret, "No runs of cluster %s were found.\n", cluster);
         return;
     }
-    cau_text_say(ret, "Run       Began (UTC)           Took  Status           Nodes ok  Failed  "
+    cau_text_say(ret, "Run       Started (UTC)     Duration  Status           Nodes ok  Failed  "
                       "Updates  Copies  Longest down\n");
     for (const struct history_run *run = history->runs; run < history->runs + history->count;
          run++) {

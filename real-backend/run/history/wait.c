@@ -85,7 +85,7 @@ int run_wait(const struct run_request *request, const struct real_cluster *clust
                         why != NULL ? why
                         : expired   ? "the lock has expired; see `caucus recover --help`"
                         : held      ? "the lock is still held"
-                                    : "the run still waits for its next coordinator");
+                                    : "the run is still waiting for its next coordinator");
             }
             return why != NULL ? CAU_EXIT_UNREACHABLE : CAU_EXIT_LOCKED;
         }
