@@ -32,19 +32,18 @@
 #define LIST(s, m, f, c)    ROW(s, m, LIST, .sub = &cau_fields_##f, COUNT_IN(s, c))
 #define COUNTED(s, m, t, c) ROW(s, m, t, COUNT_IN(s, c))
 #define ARRAY(s, m, f, c)                                                                          \
-    ROW(s, m, ARRAY, .sub = &cau_fields_##f, .capacity = LENGTH(((s *)0)->m), COUNT_IN(s, c))
+    ROW(s, m, ARRAY, .sub = &cau_fields_##f, .capacity = ARRAY_SIZE(((s *)0)->m), COUNT_IN(s, c))
 
 /* The word that says what the object is: always there. */
 #define KIND(s, m, w)                                                                              \
     ROW(s, m, WORD, .width = WIDTH(s, m), .words = &cau_words_##w, .flags = REQUIRED)
 
-#define REQUIRED     (CAU_FIELD_ALWAYS | CAU_FIELD_NEEDED)
-#define LENGTH(list) ((uint32_t)ARRAY_SIZE(list))
+#define REQUIRED (CAU_FIELD_ALWAYS | CAU_FIELD_NEEDED)
 
 /* Defines cau_fields_`name` over the rows list_`name`. */
 #define TABLE(scope, s, name)                                                                      \
-    _Static_assert(LENGTH(list_##name) <= 64, "what was seen is a set of 64");                     \
-    scope const struct cau_fields cau_fields_##name = {#name, list_##name, LENGTH(list_##name),    \
-                                                       sizeof(s)}
+    _Static_assert(ARRAY_SIZE(list_##name) <= 64, "what was seen is a set of 64");                 \
+    scope const struct cau_fields cau_fields_##name = {#name, list_##name,                         \
+                                                       ARRAY_SIZE(list_##name), sizeof(s)}
 
 #endif
