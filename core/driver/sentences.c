@@ -10,7 +10,7 @@ static const char *const list_sentence[] = {
     [CAU_WHY_NONE] = "",
     [CAU_WHY_PARALLEL_LIMIT] = "as many nodes are out of service as max_parallel_nodes allows",
     [CAU_WHY_CONFLICT] =
-        "a node of the same conflict group is out of service; waiting until it is back",
+        "a node of the same conflict group is out; this one follows when it is back",
     [CAU_WHY_PAUSED] = "the run is paused; use `caucus continue` to resume it",
     [CAU_WHY_STOPPING] = "the run is stopping and starts nothing new",
     [CAU_WHY_LOCK_NOT_HELD] = "this coordinator does not hold the run lock at the moment",
