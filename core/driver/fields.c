@@ -29,13 +29,6 @@ void cau_pool_add(struct cau_pool *pool, void *memory)
     *ARRAY_APPEND(pool->list, pool->count) = memory;
 }
 
-bool cau_pool_keep(struct cau_pool *pool, struct cau_json *json, void *memory)
-{
-    (void)json;
-    cau_pool_add(pool, memory);
-    return true;
-}
-
 /* Unsigned integers of each width, in place. */
 static uint64_t load(const char *at, size_t width)
 {

@@ -74,7 +74,6 @@ struct cau_pool {
 
 /* Gives `memory` (malloc'd) to the pool. */
 void cau_pool_add(struct cau_pool *pool, void *memory);
-bool cau_pool_keep(struct cau_pool *pool, struct cau_json *json, void *memory);
 void cau_pool_clear(struct cau_pool *pool);
 void cau_pool_done(struct cau_pool *pool);
 

@@ -64,7 +64,7 @@ void cau_driver_done(struct cau_driver *driver)
     driver->progress = NULL;
 }
 
-int cau_driver_copy(struct cau_driver *to, const struct cau_driver *from)
+void cau_driver_copy(struct cau_driver *to, const struct cau_driver *from)
 {
     size_t size = from->ops->size(from->plan);
     assert(from->tell.trace == NULL);
@@ -74,7 +74,6 @@ int cau_driver_copy(struct cau_driver *to, const struct cau_driver *from)
     to->progress_size = 0;
     to->renewed.version = 0;
     ++*to->sharers;
-    return 0;
 }
 
 /* Keeps the first failure. Returns whether the turn may go on. */

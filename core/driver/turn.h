@@ -72,8 +72,8 @@ void cau_driver_done(struct cau_driver *driver);
 
 /* Makes `to`, an assignment of `from`, a driver of its own: its decider stands where the other's
  * does. Both must be without a trace; the recording is the caller's. They share the memory for
- * actions, so all copies belong to one thread. Returns 0. */
-int cau_driver_copy(struct cau_driver *to, const struct cau_driver *from);
+ * actions, so all copies belong to one thread. */
+void cau_driver_copy(struct cau_driver *to, const struct cau_driver *from);
 
 /* Does one round and never waits. event->at is raised to last_at if it lies before. Once a sink has
  * failed (driver->error) nothing is submitted any more and further turns do nothing. */

@@ -147,8 +147,8 @@ static void compare_downtime(const struct scenario *scenario, const struct scena
     }
 }
 
-void scenario_expect_report(const struct scenario *scenario, const struct scenario_expect *expect,
-                            const char *text, struct scenario_differences *to)
+static void compare_report(const struct scenario *scenario, const struct scenario_expect *expect,
+                           const char *text, struct scenario_differences *to)
 {
     CAU_REPORT report;
     if (!cau_report_parse(&report, text)) {
@@ -172,8 +172,8 @@ void scenario_expect_report(const struct scenario *scenario, const struct scenar
     }
 }
 
-void scenario_expect_roles(const struct scenario *scenario, const struct scenario_expect *expect,
-                           const uint32_t *at, struct scenario_differences *to)
+static void compare_roles(const struct scenario *scenario, const struct scenario_expect *expect,
+                          const uint32_t *at, struct scenario_differences *to)
 {
     for (uint32_t i = 0; i < expect->role_count; i++) {
         uint32_t role = expect->roles[i].of, wanted = expect->roles[i].value;
@@ -244,9 +244,9 @@ void scenario_expect_outcome(const struct scenario *scenario, const struct scena
                      wanted == CAU_STATUS_NONE ? "Died" : cau_word_status((uint8_t)wanted),
                      outcome->statuses[one], to);
     }
-    scenario_expect_report(scenario, expect, outcome->report, to);
+    compare_report(scenario, expect, outcome->report, to);
     if (outcome->roles != NULL) {
-        scenario_expect_roles(scenario, expect, outcome->roles, to);
+        compare_roles(scenario, expect, outcome->roles, to);
     }
     /* A fault that is promised and never happens makes the scenario say nothing. */
     for (uint32_t i = 0; i < scenario->fault_count; i++) {

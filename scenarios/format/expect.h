@@ -31,13 +31,4 @@ void scenario_expect_outcome(const struct scenario *scenario, const struct scena
                              const struct scenario_outcome *outcome,
                              struct scenario_differences *to);
 
-/* What a report.json (NULL: there is none) tells: of nodes their results, attempts, errors and owed
- * restarts; of the run its notes and its duration. */
-void scenario_expect_report(const struct scenario *scenario, const struct scenario_expect *expect,
-                            const char *report, struct scenario_differences *to);
-
-/* Where the roles are at the end: `at` has the node of each, or CAU_NO_NODE. */
-void scenario_expect_roles(const struct scenario *scenario, const struct scenario_expect *expect,
-                           const uint32_t *at, struct scenario_differences *to);
-
 #endif

@@ -74,47 +74,6 @@ static const char *status_word(const struct sim_outcome_coordinator *o)
     return o->died ? "Died" : o->ended ? cau_word_status(o->status.status) : "did not end";
 }
 
-static void compare_coordinators(const struct scenario *scenario,
-                                 const struct scenario_expect *expect,
-                                 const struct sim_outcome *outcome, struct scenario_differences *d)
-{
-    for (uint32_t i = 0; i < expect->coordinator_count; i++) {
-        uint32_t one = expect->coordinators[i].of, wanted = expect->coordinators[i].value;
-        const char *word = wanted == CAU_STATUS_NONE ? "Died" : cau_word_status((uint8_t)wanted);
-        const char *is = status_word(&outcome->coordinators[one]);
-        if (strcmp(word, is) != 0) {
-            scenario_differ(d, "coordinator %s: expected %s, is %s",
-                            scenario->coordinators[one].name, word, is);
-        }
-    }
-}
-
-/* The order of first suspends. */
-static void compare_order(const struct scenario *scenario, const struct scenario_expect *expect,
-                          const struct sim_outcome *outcome, struct scenario_differences *d)
-{
-    uint32_t at = 0;
-    for (uint32_t i = 0; i < outcome->suspend_count; i++) {
-        bool again = false;
-        for (uint32_t k = 0; k < i; k++) {
-            again |= outcome->suspends[k] == outcome->suspends[i];
-        }
-        if (again) {
-            continue;
-        }
-        const char *name = scenario->nodes[outcome->suspends[i]].name;
-        if (at >= expect->order_count || strcmp(expect->order[at], name) != 0) {
-            scenario_differ(d, "order: node %u is %s, expected %s", at + 1, name,
-                            at < expect->order_count ? expect->order[at] : "nobody");
-            return;
-        }
-        at++;
-    }
-    if (at < expect->order_count) {
-        scenario_differ(d, "order: %s was never taken out of service", expect->order[at]);
-    }
-}
-
 static void compare_never_drained(const struct scenario *scenario,
                                   const struct scenario_expect *expect,
                                   const struct sim_outcome *outcome, struct scenario_differences *d)
@@ -144,36 +103,23 @@ uint32_t sim_expect(const struct scenario *scenario, const char *engine,
     }
     const struct sim_outcome_coordinator *principal =
         &outcome->coordinators[sim_principal(outcome)];
-    if (expect->exit >= 0 && expect->exit != principal->exit) {
-        scenario_differ(&d, "exit: expected %d, is %d", expect->exit, principal->exit);
+    STRV statuses = {0};
+    for (uint32_t i = 0; i < outcome->coordinator_count; i++) {
+        strv_add(&statuses, status_word(&outcome->coordinators[i]));
     }
-    if (expect->status != CAU_STATUS_NONE && expect->status != principal->status.status) {
-        scenario_differ(&d, "status: expected %s, is %s", cau_word_status(expect->status),
-                        cau_word_status(principal->status.status));
-    }
-    if (expect->error != CAU_WHY_NONE && expect->error != principal->status.why) {
-        scenario_differ(&d, "error: expected %s, is %s", cau_word_reason(expect->error),
-                        cau_word_reason(principal->status.why));
-    }
-    if (expect->restarts >= 0 && (uint32_t)expect->restarts != outcome->restart_count) {
-        scenario_differ(&d, "restarts: expected %d, is %u", expect->restarts,
-                        outcome->restart_count);
-    }
-    if (expect->order_count > 0) {
-        compare_order(scenario, expect, outcome, &d);
-    }
+    CAU_OWNED char *why = NULL;
+    CAU_OWNED char *report = sim_report_of(outcome, sim_principal(outcome), &why);
+    const struct scenario_outcome seen = {.statuses = (const char *const *)statuses.list,
+                                          .exit = principal->exit,
+                                          .status = cau_word_status(principal->status.status),
+                                          .error = cau_word_reason(principal->status.why),
+                                          .report = report,
+                                          .suspends = outcome->suspends,
+                                          .suspend_count = outcome->suspend_count,
+                                          .restarts = outcome->restart_count,
+                                          .roles = outcome->roles,
+                                          .faults = outcome->faults};
+    scenario_expect_outcome(scenario, expect, &seen, &d);
     compare_never_drained(scenario, expect, outcome, &d);
-    compare_coordinators(scenario, expect, outcome, &d);
-    char *why = NULL, *report = sim_report_of(outcome, sim_principal(outcome), &why);
-    scenario_expect_report(scenario, expect, report, &d);
-    free(report);
-    free(why);
-    scenario_expect_roles(scenario, expect, outcome->roles, &d);
-    /* A fault that is promised and never happens makes the scenario say nothing. */
-    for (uint32_t i = 0; i < scenario->fault_count; i++) {
-        if (outcome->faults[i] == 0 && !scenario->faults[i].when.repeats) {
-            scenario_differ(&d, "faults[%u]: never happened", i);
-        }
-    }
     return d.count;
 }

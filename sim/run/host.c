@@ -372,8 +372,8 @@ void sim_host_copy(struct sim_host *h, const struct sim_host *from, struct sim_p
     }
     h->driver.backend = &h->backend.base;
     h->driver.on_action_ctx = h;
-    if (h->made && cau_driver_copy(&h->driver, &from->driver) < 0) {
-        abort();
+    if (h->made) {
+        cau_driver_copy(&h->driver, &from->driver);
     }
 }
 

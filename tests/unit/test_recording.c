@@ -226,7 +226,7 @@ static void test_copied_driver(void)
         CU_ASSERT_EQUAL_FATAL(cau_driver_init(&rig.driver, &why), 0);
         cau_turn(&rig.driver, &start);
         copy = rig.driver;
-        CU_ASSERT_EQUAL_FATAL(cau_driver_copy(&copy, &rig.driver), 0);
+        cau_driver_copy(&copy, &rig.driver);
         struct cau_driver *gone = first == 0 ? &copy : &rig.driver,
                           *left = first == 0 ? &rig.driver : &copy;
         cau_driver_done(gone);

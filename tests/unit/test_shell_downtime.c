@@ -1,6 +1,6 @@
 /* From the changes of services and a run's records to the report's outages and their causes. */
 #include "core/driver/report/downtime.h"
-#include "core/driver/report/downtime_summary.h"
+#include "core/driver/report/model.h"
 #include "core/driver/report/report.h"
 #include "core/driver/report/summary.h"
 #include "core/driver/times.h"
@@ -91,10 +91,11 @@ static char *fold(void)
 static void expect(const char *expected)
 {
     CAU_OWNED char *report = fold();
-    CAU_AT_END(cau_downtime_clear) struct cau_downtime downtime;
+    CAU_REPORT parsed;
     CAU_TEXT(text);
     const cJSON *outage;
-    cau_downtime_parse(&downtime, report);
+    cau_report_parse(&parsed, report);
+    const struct cau_downtime downtime = parsed.downtime;
     CU_ASSERT_FATAL(downtime.count > 0 && strcmp(downtime.services->name, "db") == 0);
     const struct cau_service_result *db = downtime.services;
     cJSON_ArrayForEach(outage, json_get(db->json, "Outages"))

@@ -77,7 +77,7 @@ static void add_change(struct cau_service_log *log, struct cau_service_change ch
     *ARRAY_APPEND(log->changes, log->count) = change;
 }
 
-int cau_service_log_parse(struct cau_service_log *ret, const char *text)
+void cau_service_log_parse(struct cau_service_log *ret, const char *text)
 {
     *ret = (struct cau_service_log){.lines = cJSON_CreateArray()};
     const char *end = text + strlen(text);
@@ -98,7 +98,6 @@ int cau_service_log_parse(struct cau_service_log *ret, const char *text)
     if (ret->count > 0) {
         qsort(ret->changes, ret->count, sizeof *ret->changes, by_service_and_time);
     }
-    return 0;
 }
 
 void cau_service_log_clear(struct cau_service_log *log)

@@ -75,8 +75,8 @@ struct cau_service_log {
     struct cJSON *lines; /* holds their texts */
 };
 
-/* Lines that cannot be read are skipped: they must not cost the run its report. Returns 0. */
-int cau_service_log_parse(struct cau_service_log *ret, const char *text);
+/* Lines that cannot be read are skipped: they must not cost the run its report. */
+void cau_service_log_parse(struct cau_service_log *ret, const char *text);
 void cau_service_log_clear(struct cau_service_log *log);
 
 #endif

@@ -60,17 +60,9 @@ void cau_downtime_read(struct cau_downtime *ret, const cJSON *result)
     qsort(ret->services, ret->count, sizeof *ret->services, worst_first);
 }
 
-void cau_downtime_parse(struct cau_downtime *ret, const char *report)
-{
-    cJSON *root = cJSON_Parse(report);
-    cau_downtime_read(ret, json_get(root, "ClusterResult"));
-    ret->report = root;
-}
-
 void cau_downtime_clear(struct cau_downtime *downtime)
 {
     free(downtime->services);
-    cJSON_Delete(downtime->report);
     *downtime = (struct cau_downtime){0};
 }
 

@@ -31,13 +31,11 @@ struct cau_downtime {
     size_t count;
     size_t affected;   /* the first so many were down or without their spare copy */
     size_t unexpected; /* the first so many */
-    struct cJSON *report;
 };
 
-/* From a ClusterResult, which must outlive it, or from the text of a report.json (or NULL). A
- * report without services gives none. cau_downtime_clear is due. */
+/* From a ClusterResult, which must outlive it. A report without services gives none.
+ * cau_downtime_clear is due. */
 void cau_downtime_read(struct cau_downtime *ret, const struct cJSON *result);
-void cau_downtime_parse(struct cau_downtime *ret, const char *report);
 void cau_downtime_clear(struct cau_downtime *downtime);
 
 /* "6 s", "unknown, at most 3 min 30 s"; "" without a forecast. Returns buf. */

@@ -57,13 +57,6 @@ void cau_left_out_read(struct cau_left_out *ret, const cJSON *nodes)
     }
 }
 
-void cau_left_out_parse(struct cau_left_out *ret, const char *report)
-{
-    JSON_OWNED *root = cJSON_Parse(report);
-    const cJSON *cluster = json_get(root, "ClusterResult");
-    cau_left_out_read(ret, json_get(cluster, "NodeResults"));
-}
-
 void cau_left_out_clear(struct cau_left_out *left_out)
 {
     for (size_t i = 0; i < left_out->count; i++) {

@@ -41,9 +41,8 @@ struct cau_left_out {
 void cau_left_out_add_node(struct cau_left_out *left_out, const char *node,
                            const struct cJSON *omissions);
 
-/* From a list of NodeResults, or from the text of a report. Either may be NULL. */
+/* From a list of NodeResults, which may be NULL. */
 void cau_left_out_read(struct cau_left_out *ret, const struct cJSON *nodes);
-void cau_left_out_parse(struct cau_left_out *ret, const char *report);
 void cau_left_out_clear(struct cau_left_out *left_out);
 
 /* "held, source on 2 nodes"; "" if nothing was left out. malloc'd. */

@@ -24,7 +24,8 @@ static bool read_codes(struct cau_json *json, struct cau_pool *pool, const char 
     }
     char *codes = xstrdup(text.data);
     *ret = codes;
-    return cau_pool_keep(pool, json, codes) && good;
+    cau_pool_add(pool, codes);
+    return good;
 }
 
 /* "Success": [0] */

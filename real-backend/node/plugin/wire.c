@@ -101,9 +101,10 @@ void plugin_write_request(struct cau_text *text, const struct plugin_request *re
 static bool read_string(struct cau_json *json, struct cau_pool *pool, const char **ret)
 {
     char *text;
-    if (!cau_json_string(json, &text) || !cau_pool_keep(pool, json, text)) {
+    if (!cau_json_string(json, &text)) {
         return false;
     }
+    cau_pool_add(pool, text);
     *ret = text;
     return true;
 }
@@ -152,9 +153,7 @@ static bool keep_pairs(struct cau_json *json, struct cau_pool *pool, const struc
 {
     struct pairs pairs = {0};
     bool good = read_pairs(json, pool, &pairs);
-    if (pairs.list != NULL && !cau_pool_keep(pool, json, pairs.list)) {
-        return false;
-    }
+    cau_pool_add(pool, pairs.list);
     *ret = pairs.list;
     *ret_count = pairs.count;
     return good;

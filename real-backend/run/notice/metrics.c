@@ -1,6 +1,5 @@
 /* How the run stands, as a file for the textfile collector of Prometheus' node exporter. */
-#include "core/driver/report/downtime_summary.h"
-#include "core/driver/report/left_out.h"
+#include "core/driver/report/model.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "core/util/plain.h"
@@ -45,17 +44,16 @@ static void append_services(struct cau_text *text, const char *cluster,
     }
 }
 
-static void append_omissions(struct cau_text *text, const char *cluster, const char *report)
+static void append_omissions(struct cau_text *text, const char *cluster,
+                             const struct cau_left_out *left_out)
 {
-    CAU_AT_END(cau_left_out_clear) struct cau_left_out left_out;
-    cau_left_out_parse(&left_out, report);
     cau_text_say(text, "# HELP caucus_run_nodes_left_out Nodes on which something of this kind was "
                        "left out.\n# TYPE caucus_run_nodes_left_out gauge\n");
     for (uint32_t kind = 0; kind < CAU_OMISSION_KINDS; kind++) {
         cau_text_say(text, "caucus_run_nodes_left_out{cluster=");
         cau_text_quote(text, cluster);
         cau_text_printf(text, ",kind=\"%s\"} %zu\n", cau_word(&cau_words_omission, kind),
-                        left_out.nodes_by_kind[kind]);
+                        left_out->nodes_by_kind[kind]);
     }
 }
 
@@ -64,9 +62,9 @@ char *receiver_metrics(const char *folder, const struct notice *notice)
     const struct cau_status_run *run = &notice->run;
     bool ended = notice->event == NOTICE_END;
     CAU_OWNED char *why = NULL;
-    CAU_OWNED char *report = cau_read_file(notice->report, NULL, &why);
-    CAU_AT_END(cau_downtime_clear) struct cau_downtime downtime;
-    cau_downtime_parse(&downtime, report);
+    CAU_OWNED char *json = cau_read_file(notice->report, NULL, &why);
+    CAU_REPORT report;
+    cau_report_parse(&report, json);
     const struct {
         const char *name, *help;
         int64_t value;
@@ -78,7 +76,7 @@ char *receiver_metrics(const char *folder, const struct notice *notice)
          "1 if the run ended with a status other than Succeeded, or with unexpected downtime.",
          ended && (run->status != CAU_STATUS_SUCCEEDED || notice->unexpected_downtime)},
         {"services_unexpected", "Services that had unexpected downtime.",
-         (int64_t)downtime.unexpected},
+         (int64_t)report.downtime.unexpected},
         {"needs_attention", "1 while the run waits for an administrator.", notice->needs_somebody},
         {"nodes", "Nodes of the cluster.", notice->nodes},
         {"nodes_done", "Nodes that have a result.", run->nodes_done},
@@ -96,8 +94,8 @@ char *receiver_metrics(const char *folder, const struct notice *notice)
         cau_text_quote(&text, notice->cluster);
         cau_text_printf(&text, "} %" PRId64 "\n", gauges[i].value);
     }
-    append_omissions(&text, notice->cluster, report);
-    append_services(&text, notice->cluster, &downtime);
+    append_omissions(&text, notice->cluster, &report.left_out);
+    append_services(&text, notice->cluster, &report.downtime);
     CAU_OWNED char *path = xasprintf("%s/caucus-%s.prom", folder, notice->cluster);
     for (char *at = path + strlen(folder) + 1; (at = strchr(at, '/')) != NULL;) {
         *at = '_';

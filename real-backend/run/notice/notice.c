@@ -3,8 +3,7 @@
 
 #include "core/cli/tell.h"
 #include "core/driver/exit.h"
-#include "core/driver/report/downtime_summary.h"
-#include "core/driver/report/left_out.h"
+#include "core/driver/report/model.h"
 #include "core/driver/report/summary.h"
 #include "core/util/plain.h"
 #include "real-backend/run/notice/receiver.h"
@@ -366,10 +365,10 @@ static char *say_end(struct run *run, const struct cau_status_run *status)
         run->live.path != NULL ? run_live_text(&run->live, "report.json") : NULL;
     FILE *file = xcheck(open_memstream(&text, &size));
     char sentence[CAU_SENTENCE_MAX];
-    CAU_AT_END(cau_downtime_clear) struct cau_downtime downtime;
-    cau_downtime_parse(&downtime, report);
-    CAU_AT_END(cau_left_out_clear) struct cau_left_out left_out;
-    cau_left_out_parse(&left_out, report);
+    CAU_REPORT parsed;
+    cau_report_parse(&parsed, report);
+    const struct cau_downtime downtime = parsed.downtime;
+    const struct cau_left_out left_out = parsed.left_out;
     CAU_OWNED char *brief = cau_left_out_brief(&left_out);
     run->notices->omissions = left_out.count > 0;
     fprintf(file, "the update has ended as %s", cau_word_status(status->status));

@@ -49,11 +49,6 @@ char *play_report(const struct play *play, uint32_t coordinator)
 
 /* ---- the report --------------------------------------------------------------------------- */
 
-const cJSON *play_object(const cJSON *object, const char *key)
-{
-    return json_get_object(object, key);
-}
-
 /* Appends how a coordinator ended by its own records: "Succeeded", ..., "Died", "did not end"; and
  * the reason. */
 static void add_outcome(const struct play_coordinator *c, struct strv *statuses,

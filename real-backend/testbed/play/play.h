@@ -7,6 +7,7 @@
 #include "real-backend/testbed/up.h"
 #include "scenarios/format/scenario.h"
 
+#include <cjson/cJSON.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -61,10 +62,6 @@ uint32_t play_principal(const struct play *play);
 /* The report of a coordinator, malloc'd: the file in its run directory, or the fold of what it
  * said. NULL: there is none. */
 char *play_report(const struct play *play, uint32_t coordinator);
-
-/* A member of an object that is an object; NULL: it is none. */
-#include "core/util/json.h"
-const cJSON *play_object(const cJSON *object, const char *key);
 
 /* Calls `each` for every line of the supervisor's facts. False, after a complaint: unreadable. */
 bool play_each_fact(struct play *play, void (*each)(void *ctx, const cJSON *fact), void *ctx);
