@@ -74,7 +74,7 @@ status c --wait soon | 64 | caucus status: --wait: expected a duration such as 3
 report list | 64 | caucus report: CLUSTER is missing; see `caucus report list --help`
 report list c d | 64 | caucus report: "d": unexpected argument; the cluster is c
 report list c --since 2030-02-30 | 64 | caucus report: --since: expected a date such as 2030-01-31 or an age such as 30d, got 2030-02-30
-report show c --table run | 64 | caucus report: --table: goes with --format csv only; see `caucus report show --help`
+report show c --table run | 64 | caucus report: --table: requires --format csv; see `caucus report show --help`
 report export c | 64 | caucus report: --out DIR is missing; see `caucus report export --help`
 report keep c 0 | 64 | caucus report: N must be a whole number, 1..10000; see `caucus report keep --help`
 run a b | 64 | caucus run: b: unexpected argument; the cluster is a

@@ -136,7 +136,7 @@ shows 'shop: Updating'
 exec 9>&-
 shows '<bdi>node2</bdi>' '<main>'
 echo damaged >>"$tmp/runs/b/records.ndjson"
-shows 'No run to show' 'must be one JSON object a line'
+shows 'No run to show' 'must have one JSON object per line'
 stop
 
 if command -v gnuplot >/dev/null; then

@@ -15,5 +15,5 @@ echo '{"result":"ok"}'
 END
 chmod 755 "$plugins"/*
 ends 1 run local --backend local --force --no-forecast --cau-plugin-name one,two --out "$tmp/run"
-has "$tmp/run/report.json" 'limit of 4096 updates together; give each a run of its own'
+has "$tmp/run/report.json" 'limit of 4096 updates together; use a separate run for each'
 finish "the limit of updates is named"

@@ -159,8 +159,8 @@ simulate contoso-fc1.json --set policy.what_if=perhaps | 65 | caucus simulate: p
 simulate contoso-fc1.json --out "" | 64 | caucus simulate: --out: the value is empty
 simulate contoso-fc1.json --out rundir | 65 | caucus simulate: {here}/rundir: is not empty; --force replaces it if it is a run directory
 simulate contoso-fc1.json --out holds-a-file | 65 | caucus simulate: {here}/holds-a-file: is not empty; --force replaces it if it is a run directory
-simulate contoso-fc1.json --out holds-a-file --force | 65 | caucus simulate: {here}/holds-a-file: is no run directory, so it is not replaced: it has no manifest.json
-simulate contoso-fc1.json --out . --force | 65 | caucus simulate: {here}: is no run directory, so it is not replaced: it has no manifest.json
+simulate contoso-fc1.json --out holds-a-file --force | 65 | caucus simulate: {here}/holds-a-file: is not a run directory, so it is not replaced: it has no manifest.json
+simulate contoso-fc1.json --out . --force | 65 | caucus simulate: {here}: is not a run directory, so it is not replaced: it has no manifest.json
 simulate contoso-fc1.json --out empty.json | 65 | caucus simulate: {here}/empty.json: must be an empty directory, or not exist: Not a directory
 simulate contoso-fc1.json --out empty.json --force | 65 | caucus simulate: {here}/empty.json: must be an empty directory, or not exist: Not a directory
 simulate contoso-fc1.json --out missing/new | 65 | caucus simulate: missing/new: a run directory cannot be created there: No such file or directory
@@ -282,14 +282,14 @@ row "report rundir" 70 \
     "caucus report: the program caucus-report is missing; install it in the same directory as caucus: No such file or directory"
 if [ -x "$(dirname "$CAUCUS")/caucus-report" ]; then
     program=$CAUCUS
-    row "report" 64 "caucus report: a run directory must be given"
-    row "report rundir rundir" 64 "caucus report: rundir: one run directory is enough"
+    row "report" 64 "caucus report: a run directory must be specified"
+    row "report rundir rundir" 64 "caucus report: rundir: unexpected argument; the run directory is rundir"
     row "report rundir --format pdf" 64 "caucus report: --format: must be html, text, csv or junit, is pdf"
     row "report rundir --format" 64 "caucus report: --format: expected a value"
-    row "report rundir --table nodes" 64 "caucus report: --table: goes with --format csv only"
+    row "report rundir --table nodes" 64 "caucus report: --table: requires --format csv"
     row "report rundir --format csv --table node" 64 \
         "caucus report: --table: must be nodes, run, states, updates, errors, events, votes, roles, services or outages"
-    row "report rundir --dictionary" 64 "caucus report: --dictionary: goes with nothing else"
+    row "report rundir --dictionary" 64 "caucus report: --dictionary: cannot be combined with other arguments"
     row "report rundir --colour" 64 "caucus report: --colour: no such option; see \`caucus report --help\`"
     row "report missing --format csv" 65 "caucus report: missing/records.ndjson: No such file or directory"
     row "report missing" 65 "caucus report: missing/records.ndjson: No such file or directory"

@@ -86,7 +86,7 @@ broken contoso-fc1 $j 65 'journal line 5: seq: must be 4, is 5$' 5d
 broken contoso-fc1 $j 65 'journal line 7: ' '7s/.*/not json/'
 broken contoso-fc1 $j 65 'journal line 9: ' '9s/"kind":"[A-Za-z]*"/"kind":"Nonsense"/'
 broken contoso-fc1 $j 65 'journal line 6: ' '6s/.$//'
-broken contoso-fc1 $j 65 'journal line 1: must begin with {"journal":1,$' 1d
+broken contoso-fc1 $j 65 'journal line 1: must start with {"journal":1,$' 1d
 broken contoso-fc1 $j 65 'journal line 1: core: only version [0-9]* can be replayed, this is 77$' \
     '1s/"core":[0-9]*/"core":77/'
 broken contoso-fc1 $j 65 'journal line 2: event.kind: the first event must be Start$' \

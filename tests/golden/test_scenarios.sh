@@ -40,8 +40,8 @@ disk-full errors|s/"StageFailed"/"ScanFailed"/|error of node3: expected ScanFail
 disk-full errors|s/"node2": null/"node1": "Fenced"/|error of node1: expected Fenced, is none
 primary-last roles|s/"primary": "db2"/"primary": "db1"/|role primary: expected on db1, is on db2
 primary-last roles|s/"primary": "db2"/"mail": null/|role mail: expected on no node, is on db3
-firewall-locked owed_restarts|s/"owed_restarts": .*/"owed_restarts": []/|nodes that owe a restart: expected nobody, found n2
-firewall-locked owed_restarts|s/"owed_restarts": .*/"owed_restarts": ["n2", "n1"]/|nodes that owe a restart: expected n1, n2, found n2
+firewall-locked owed_restarts|s/"owed_restarts": .*/"owed_restarts": []/|nodes that still have to restart: expected nobody, found n2
+firewall-locked owed_restarts|s/"owed_restarts": .*/"owed_restarts": ["n2", "n1"]/|nodes that still have to restart: expected n1, n2, found n2
 single-node notes|s/"SingleNode"/"WarnAfter", "SingleNode"/|notes: expected WarnAfter, SingleNode, found SingleNode
 single-node notes|s/"SingleNode"//|notes: expected none, found SingleNode
 pause-and-resume min_duration|s/"min_duration": "30m"/"min_duration": "1d"/|duration: expected at least 1d, is 38m15.944s
