@@ -44,7 +44,7 @@ const char *answer_duration(const struct answer *answer, const cJSON *seconds)
 {
     char text[CAU_UNIT_MAX];
     if (!cJSON_IsNumber(seconds)) {
-        return "for good";
+        return "indefinitely";
     }
     if (seconds->valuedouble > 0 && seconds->valuedouble < 1) {
         return "less than 1s";

@@ -279,6 +279,9 @@ static int replay(char **argv)
                       "be read or replayed.",
         .run = replay_dir,
     };
+    if (argv[1] != NULL && argv[2] == NULL && !cau_is_help(argv[1])) {
+        return replay_dir(&(struct replay){.dir = argv[1]}); /* its name may start with a dash */
+    }
     return cau_command_run(&command, &(struct replay){0}, argv + 1);
 }
 

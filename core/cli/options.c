@@ -78,8 +78,8 @@ static int set_switch(struct cau_options *options, const struct cau_option *opti
 
         if (other->type == CAU_OPTION_PAUSE && other != option && other->max == *pause &&
             options->given.has[i]) {
-            return refuse(reterr_why, option, "does not go with %s: at most one force_pause option",
-                          other->name);
+            return refuse(reterr_why, option,
+                          "cannot be used with %s: at most one force_pause option", other->name);
         }
     }
     *pause = mine;

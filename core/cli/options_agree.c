@@ -18,16 +18,16 @@ static int refuse(char **ret, char *sentence)
 static int check_contradictions(const struct cau_options *options, char **reterr_why)
 {
     if (options->attempt_soft_reboot && options->reboot_mode != CAU_REBOOT_ORCHESTRATOR_DEFAULT) {
-        return refuse(reterr_why, xasprintf("attempt_soft_reboot: does not go with a "
+        return refuse(reterr_why, xasprintf("attempt_soft_reboot: cannot be used with a "
                                             "reboot_mode other than OrchestratorDefault"));
     }
     if (options->policy.drain_only_for_restart && options->policy.pause != CAU_PAUSE_AUTO) {
-        return refuse(reterr_why, xasprintf("drain_only_for_restart: does not go with a "
+        return refuse(reterr_why, xasprintf("drain_only_for_restart: cannot be used with a "
                                             "force_pause option, which drains first"));
     }
     if (options->policy.stop_stack == CAU_STOP_STACK_ALWAYS &&
         options->policy.pause == CAU_PAUSE_NO_DRAIN) {
-        return refuse(reterr_why, xasprintf("stop_cluster_stack: Always does not go with "
+        return refuse(reterr_why, xasprintf("stop_cluster_stack: Always cannot be used with "
                                             "force_pause_no_drain, which leaves roles running"));
     }
     return 0;
@@ -48,7 +48,7 @@ int cau_options_check_sets(const struct cau_options *options, char **reterr_why)
     for (size_t k = 0; k < ARRAY_SIZE(all); k++) {
         for (size_t i = 0; i < cau_option_count && all[k].wanted; i++) {
             if (options->given.has[i] && !(cau_option_table[i].sets & all[k].set)) {
-                return refuse(reterr_why, xasprintf("%s: does not go with %s",
+                return refuse(reterr_why, xasprintf("%s: cannot be used with %s",
                                                     cau_option_table[i].name, all[k].name));
             }
         }
@@ -78,7 +78,7 @@ int cau_options_resolve(struct cau_options *options, char **reterr_why)
         return 0;
     }
     if (options->only_node_count > 0) {
-        return refuse(reterr_why, xstrdup("only_failed_of: does not go with nodes"));
+        return refuse(reterr_why, xstrdup("only_failed_of: cannot be used with nodes"));
     }
     size_t size = 0;
     CAU_OWNED char *why = NULL, *path = xasprintf("%s/report.json", options->only_failed_of);

@@ -49,7 +49,7 @@ bool cau_json_skip(struct cau_json *json);
 bool cau_json_blame(struct cau_json *json, const char *segment, size_t size);
 bool cau_json_blame_index(struct cau_json *json, size_t index);
 
-/* "path: why", malloc'd; NULL when there is no memory. */
+/* "path: why", malloc'd. */
 char *cau_json_sentence(const struct cau_json *json);
 
 #endif

@@ -85,11 +85,9 @@ static ssize_t print(void *cookie, const char *data, size_t size)
     }
     const char *from = plain->held_size > 0 ? in.data : data;
     size_t all = size + plain->held_size, done = add(&out, from, all);
-    int rc = in.failed || out.failed ? -ENOMEM : cau_write_all(plain->fd, out.data, out.size);
+    int rc = cau_write_all(plain->fd, out.data, out.size);
     plain->held_size = rc == 0 ? all - done : 0;
     memcpy(plain->held, from + done, plain->held_size);
-    cau_text_done(&in);
-    cau_text_done(&out);
     errno = rc < 0 ? -rc : errno;
     return rc < 0 ? 0 : (ssize_t)size;
 }

@@ -9,7 +9,6 @@ void cau_text_init(struct cau_text *text)
 {
     text->data = text->fixed;
     text->capacity = sizeof(text->fixed);
-    text->failed = false;
     cau_text_clear(text);
 }
 

@@ -17,7 +17,6 @@
 struct cau_text {
     char *data; /* NUL-terminated */
     size_t size, capacity;
-    bool failed; /* out of memory: the text is not whole */
     char fixed[1000];
 };
 

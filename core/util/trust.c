@@ -65,7 +65,7 @@ static bool is_trusted(enum cau_trust whom, uid_t owner)
 static char *name_of(uid_t user)
 {
     const struct passwd *entry = getpwuid(user);
-    return entry != NULL ? xasprintf("%s", entry->pw_name) : xasprintf("%lu", (unsigned long)user);
+    return entry != NULL ? xstrdup(entry->pw_name) : xasprintf("%lu", (unsigned long)user);
 }
 
 /* Many systems give each user a group of their own, which may write what they make. */

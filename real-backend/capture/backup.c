@@ -5,6 +5,7 @@
 #include "core/util/strv.h"
 #include "real-backend/capture/cib.h"
 #include "real-backend/protocol/wire.h"
+#include "real-backend/seam/nvpair.h"
 #include "real-backend/seam/xml.h"
 
 #include <limits.h>
@@ -27,7 +28,7 @@ static bool is_promotable(const xmlNode *resource)
         }
     }
     return xml_is(resource, "master") ||
-           tree_is_true(tree_value_of(resource, "meta_attributes", "promotable"));
+           nvpair_is_true(nvpair_value(resource, "meta_attributes", "promotable"));
 }
 
 /* Without a score nothing is promoted. */
@@ -47,7 +48,7 @@ static bool is_given(const xmlNode *nodes, const char *name)
 {
     EACH(node, nodes, "node")
     {
-        if (tree_value_of(node, "instance_attributes", name) != NULL) {
+        if (nvpair_value(node, "instance_attributes", name) != NULL) {
             return true;
         }
     }

@@ -5,6 +5,7 @@
 #include "real-backend/capture/scenario.h"
 #include "real-backend/capture/times.h"
 #include "real-backend/capture/tree.h"
+#include "real-backend/seam/nvpair.h"
 #include "real-backend/seam/replication.h"
 #include "real-backend/seam/snapshot_xml.h"
 #include "real-backend/seam/xml.h"
@@ -248,12 +249,12 @@ static const xmlNode *find_resource(const xmlNode *parent, const char *kind, con
 static const char *parameter(const xmlNode *resources, const char *primitive, const char *name)
 {
     const xmlNode *own = find_resource(resources, "primitive", primitive);
-    const char *value = tree_value_of(own, "instance_attributes", name);
+    const char *value = nvpair_value(own, "instance_attributes", name);
     const char *template = own == NULL ? NULL : xml_attribute(own, "template");
     return value != NULL || template == NULL
                ? value
-               : tree_value_of(find_resource(resources, "template", template),
-                               "instance_attributes", name);
+               : nvpair_value(find_resource(resources, "template", template), "instance_attributes",
+                              name);
 }
 
 /* Does a former primary start again without a person's help? SAP HANA's must be registered with
@@ -263,7 +264,8 @@ static bool rejoins(const struct writer *writer, const struct service *service)
     const char *type = wire_text(strrchr(service->agent, ':'));
     if (strcmp(type, ":SAPHana") == 0 || strcmp(type, ":SAPHanaController") == 0) {
         return writer->resources == NULL ||
-               tree_is_true(parameter(writer->resources, service->primitive, "AUTOMATED_REGISTER"));
+               nvpair_is_true(
+                   parameter(writer->resources, service->primitive, "AUTOMATED_REGISTER"));
     }
     if (strcmp(type, ":pgsql") == 0) {
         const char *mode = wire_text(parameter(writer->resources, service->primitive, "rep_mode"));

@@ -5,6 +5,7 @@
 #include "core/util/strv.h"
 #include "real-backend/capture/tree.h"
 #include "real-backend/protocol/wire.h"
+#include "real-backend/seam/nvpair.h"
 #include "real-backend/seam/xml.h"
 
 #include <regex.h>
@@ -27,7 +28,7 @@ static bool is_about(const xmlNode *level, const xmlNode *node)
     const char *pattern = xml_attribute(level, "target-pattern");
     const char *attribute = xml_attribute(level, "target-attribute");
     const char *value =
-        attribute == NULL ? NULL : tree_value_of(node, "instance_attributes", attribute);
+        attribute == NULL ? NULL : nvpair_value(node, "instance_attributes", attribute);
     return xml_attribute_is(level, "target", name) || (pattern != NULL && fits(pattern, name)) ||
            (value != NULL && xml_attribute_is(level, "target-value", value));
 }

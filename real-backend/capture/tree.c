@@ -59,13 +59,3 @@ void tree_drop(xmlNode *node)
     xmlUnlinkNode(node);
     xmlFreeNode(node);
 }
-
-const char *tree_value_of(const xmlNode *parent, const char *sets, const char *name)
-{
-    return nvpair_value(parent, sets, name);
-}
-
-bool tree_is_true(const char *value)
-{
-    return nvpair_is_true(value);
-}

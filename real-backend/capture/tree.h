@@ -25,10 +25,6 @@ void tree_drop(xmlNode *node);
 /* An nvpair NAME=VALUE; `about` and the name make its id. */
 void tree_add_pair(xmlNode *to, const char *about, const char *name, const char *value);
 
-/* The value of an nvpair below `parent`, in whichever set of that name; NULL: there is none. */
-const char *tree_value_of(const xmlNode *parent, const char *sets, const char *name);
-bool tree_is_true(const char *value);
-
 /* backup.c: all members are online, and nothing runs yet: the scheduler will place everything. */
 void capture_bring_up(xmlNode *config, xmlNode *status, struct cau_text *notes);
 

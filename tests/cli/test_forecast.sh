@@ -22,10 +22,10 @@ Waits      anna for 5s, until shop is as redundant as before
 Fails      cora: the cluster would lose quorum without this node; bring back missing voters or add a witness
 Note       pg: how long a replica takes to catch up is not known; the run waits for that, up to recover_limit
 Risk       how often your nodes fail is not known; see `caucus forecast --assume`
-Worst case with or without a run, quorum is lost for good and pg is down for good
-             if site east loses power for good
+Worst case with or without a run, quorum is lost permanently and pg is down permanently
+             if site east loses power permanently
            quorum is lost for 1m35s and shop is down for 1m58s
-             if anna loses power for good while bert restarts
+             if anna loses power permanently while bert restarts
            quorum can be lost by a fault of anna, bert, cora, site east, site west
            N permanent faults of nodes, sites and the witness were tried;
            `caucus verify` also tries bad updates, short faults and pairs
@@ -50,7 +50,7 @@ sed -n 's/[0-9]* permanent faults/N permanent faults/; /^Risk/,$p' out >risk
 cat >want <<'END'
 Risk       how often your nodes fail is not known; see `caucus forecast --assume`
 Worst case disk is down for 2m6s
-             if node2 loses power for good while node1 restarts
+             if node2 loses power permanently while node1 restarts
            quorum holds after each fault
            N permanent faults of nodes, sites and the witness were tried;
            `caucus verify` also tries bad updates, short faults and pairs

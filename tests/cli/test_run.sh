@@ -93,12 +93,12 @@ run c --force --set policy.max_retries_per_node=65 | 64 | caucus run: max_retrie
 run c --force --set max_retries_per_node | 64 | caucus run: --set: must be NAME=VALUE
 run c --force --set policy.no_such=1 | 64 | caucus run: policy.no_such=1: no such option
 run c --force --set policy.max_failed_node=1 | 64 | caucus run: policy.max_failed_node=1: no such option; did you mean max_failed_nodes?
-run c --force --force-pause-no-drain --force-pause-and-drain | 64 | caucus run: force_pause_and_drain: does not go with force_pause_no_drain: at most one force_pause option
+run c --force --force-pause-no-drain --force-pause-and-drain | 64 | caucus run: force_pause_and_drain: cannot be used with force_pause_no_drain: at most one force_pause option
 run c --what-if --take-over | 64 | caucus run: --take-over: cannot be combined with --what-if, which changes nothing
-run c --what-if --force-recovery | 64 | caucus run: what_if: does not go with force_recovery
+run c --what-if --force-recovery | 64 | caucus run: what_if: cannot be used with force_recovery
 run c --force --cau-plugin-arguments Select | 64 | caucus run: cau_plugin_arguments: must be Name=Value;Name=Value, is "Select"
-recover c --force --node-order n1 | 64 | caucus recover: node_order: does not go with force_recovery
-run c --force --force-recovery --stop-after 1 | 64 | caucus run: stop_after: does not go with force_recovery
+recover c --force --node-order n1 | 64 | caucus recover: node_order: cannot be used with force_recovery
+run c --force --force-recovery --stop-after 1 | 64 | caucus run: stop_after: cannot be used with force_recovery
 # profiles
 run c --force --profile nowhere.json | 65 | caucus run: nowhere.json: No such file or directory
 run c --force --profile unknown.json | 65 | caucus run: unknown.json: max_failed_node: unknown key; did you mean max_failed_nodes?
@@ -107,7 +107,7 @@ run c --force --profile twice.json | 65 | caucus run: twice.json: max_failed_nod
 run c --force --profile list.json | 65 | caucus run: list.json: must be an object, is a list
 run c --force --profile nested.json | 65 | caucus run: nested.json: cau_plugin_arguments[0].Select: must be a string, a number, true, false, or a list of these
 run c --force --profile table.json | 65 | caucus run: table.json: cau_plugin_arguments: must be a list of objects, one for each plug-in, is an object
-run c --force --profile both.json | 65 | caucus run: both.json: node_order: does not go with force_recovery
+run c --force --profile both.json | 65 | caucus run: both.json: node_order: cannot be used with force_recovery
 # asking, and what goes with what
 run c | 64 | caucus run: cannot ask for confirmation without a terminal; use --force
 recover c | 64 | caucus recover: cannot ask for confirmation without a terminal; use --force

@@ -145,10 +145,10 @@ simulate contoso-fc1.json --set policy.exclude=CONTOSO-N1,CONTOSO-N2,CONTOSO-N3,
 simulate contoso-fc1.json --set policy.reason=$text | 65 | caucus simulate: policy.reason: must have at most 4096 bytes, has 5000
 simulate contoso-fc1.json --set policy.pre_update_script=/x | 65 | caucus simulate: policy.pre_update_script: needs scripts.pre, which describes how the script behaves in the simulation
 # ... that do not go together
-simulate contoso-fc1.json --set policy.force_pause_no_drain=true --set policy.force_pause_and_drain=true | 65 | caucus simulate: policy.force_pause_and_drain: does not go with force_pause_no_drain: at most one force_pause option
-simulate contoso-fc1.json --set policy.force_recovery=true --set policy.max_failed_nodes=1 | 65 | caucus simulate: policy.max_failed_nodes: does not go with force_recovery
+simulate contoso-fc1.json --set policy.force_pause_no_drain=true --set policy.force_pause_and_drain=true | 65 | caucus simulate: policy.force_pause_and_drain: cannot be used with force_pause_no_drain: at most one force_pause option
+simulate contoso-fc1.json --set policy.force_recovery=true --set policy.max_failed_nodes=1 | 65 | caucus simulate: policy.max_failed_nodes: cannot be used with force_recovery
 # ... that this version does not do
-simulate contoso-fc1.json --set policy.attempt_soft_reboot=true --set policy.reboot_mode=SoftReboot | 65 | caucus simulate: policy.attempt_soft_reboot: does not go with a reboot_mode other than OrchestratorDefault
+simulate contoso-fc1.json --set policy.attempt_soft_reboot=true --set policy.reboot_mode=SoftReboot | 65 | caucus simulate: policy.attempt_soft_reboot: cannot be used with a reboot_mode other than OrchestratorDefault
 simulate contoso-fc1.json --set policy.reboot_mode=PluginCustomReboot | 65 | caucus simulate: policy.reboot_mode: PluginCustomReboot needs a plug-in that restarts nodes itself; set plugins[].reboot for one of the run's plug-ins
 simulate contoso-fc1.json --set policy.only_failed_of=/nowhere | 65 | caucus simulate: policy.only_failed_of: /nowhere/report.json: cannot be read: No such file or directory
 simulate contoso-fc1.json --set policy.credential=me: | 65 | caucus simulate: policy.credential: must be USER or USER:KEYFILE, is "me:"

@@ -262,7 +262,7 @@ static bool take_input(struct held *held)
         if (data[i] == '\n') {
             cau_text_add(&held->line, data + begun, i + 1 - begun);
             begun = i + 1;
-            if (held->line.failed || !pass(held, held->line.data, held->line.size)) {
+            if (!pass(held, held->line.data, held->line.size)) {
                 return false;
             }
             cau_text_clear(&held->line);

@@ -48,7 +48,7 @@ simulate() { # NAME: sets `simulated`
         .[$i].at - .[$i - 1].at] | add // 0' "$dir/services.ndjson") # what is down at the end counts an hour
     simulated=$(outcome "$(status_in "$dir")" "$(grep -c '"quorum_lost"' "$dir/world.ndjson")" "$down" \
         "$(of_case "$1" .WithRun.NodesOut)")
-    say "  simulated: $simulated; web is down $(of_case "$1" '.WithRun.DownSeconds // "for good" | if type == "number" then "for \(round) s" else . end')"
+    say "  simulated: $simulated; web is down $(of_case "$1" '.WithRun.DownSeconds // "permanently" | if type == "number" then "for \(round) s" else . end')"
 }
 
 has_begun() { # DIR

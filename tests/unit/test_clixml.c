@@ -129,7 +129,7 @@ static void test_refusals(void)
         {HEAD "<En><S N=\"Key\">Force</S></En>" TAIL, "an entry must have a name and a value"},
         {HEAD ENTRY("SuspendNode", "<S N=\"Value\">a</S>")
              ENTRY("MaxFailedNodes", "<I32 N=\"Value\">1</I32>") TAIL,
-         "max_failed_nodes: does not go with suspend_node"},
+         "max_failed_nodes: cannot be used with suspend_node"},
         {"<Objs><S>a</S></Objs>", "must be one hash table or object as Export-Clixml writes it"},
         {"<html></html>", "must be one hash table or object as Export-Clixml writes it"},
         {"<!DOCTYPE Objs [<!ENTITY a \"b\">]><Objs><Obj><DCT/></Obj></Objs>",

@@ -232,7 +232,7 @@ static void test_restart(void)
     expect_set(&o, "reboot_mode", "SoftReboot", "");
     expect_set(&o, "attempt_soft_reboot", "true", "");
     CU_ASSERT_EQUAL(cau_options_fit(&o, 3, &why), -EINVAL);
-    CU_ASSERT_STRING_EQUAL(why, "attempt_soft_reboot: does not go with a reboot_mode other than "
+    CU_ASSERT_STRING_EQUAL(why, "attempt_soft_reboot: cannot be used with a reboot_mode other than "
                                 "OrchestratorDefault");
     free(why);
     cau_options_done(&o);
@@ -291,7 +291,7 @@ static void test_pause(void)
     expect_set(&o, "ForcePauseAndDrain", "true", "");
     CU_ASSERT_EQUAL(o.policy.pause, CAU_PAUSE_AND_DRAIN);
     expect_set(&o, "force_pause_no_drain", "true",
-               "force_pause_no_drain: does not go with force_pause_and_drain: at most one "
+               "force_pause_no_drain: cannot be used with force_pause_and_drain: at most one "
                "force_pause option");
     expect_set(&o, "force_pause_no_drain", "false", "");
     CU_ASSERT_EQUAL(o.policy.pause, CAU_PAUSE_AND_DRAIN);
@@ -315,7 +315,7 @@ static void test_parameter_sets(void)
     CU_ASSERT_EQUAL(cau_options_check_sets(&o, &why), 0);
     expect_set(&o, "max_failed_nodes", "1", "");
     CU_ASSERT_EQUAL(cau_options_check_sets(&o, &why), -EINVAL);
-    CU_ASSERT_STRING_EQUAL(why, "max_failed_nodes: does not go with force_recovery");
+    CU_ASSERT_STRING_EQUAL(why, "max_failed_nodes: cannot be used with force_recovery");
     free(why);
     cau_options_done(&o);
 }

@@ -202,7 +202,7 @@ static void test_locked(void)
     CU_ASSERT_EQUAL(world->lock.phase, CAU_LOCK_FREE);
     CU_ASSERT_EQUAL(world->installs[0], 0);
     CU_ASSERT_EQUAL(COMMAND("recover", "c1", "--force", "--max-failed-nodes", "1"), CAU_EXIT_USAGE);
-    CU_ASSERT_TRUE(said("max_failed_nodes: does not go with force_recovery"));
+    CU_ASSERT_TRUE(said("max_failed_nodes: cannot be used with force_recovery"));
     free(dir);
 }
 

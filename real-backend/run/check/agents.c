@@ -2,6 +2,7 @@
  * healthy cluster does not show. */
 #include "real-backend/capture/tree.h"
 #include "real-backend/run/check/resources.h"
+#include "real-backend/seam/nvpair.h"
 #include "real-backend/seam/xml.h"
 
 #define STORAGE_PROBE "/etc/caucus/storage-probe"
@@ -55,8 +56,8 @@ void check_hana_register(struct check *check)
     {
         bool hana = resource_has_type(service, "SAPHana") ||
                     resource_has_type(service, "SAPHanaController");
-        if (hana && !tree_is_true(resource_value(check, service, "instance_attributes",
-                                                 "AUTOMATED_REGISTER", NULL))) {
+        if (hana && !nvpair_is_true(resource_value(check, service, "instance_attributes",
+                                                   "AUTOMATED_REGISTER", NULL))) {
             CAU_OWNED char *remedy = check_command(
                 "crm_resource --set-parameter AUTOMATED_REGISTER --parameter-value true --resource",
                 service->primitive);

@@ -2,6 +2,7 @@
 #include "real-backend/run/check/resources.h"
 
 #include "real-backend/capture/tree.h"
+#include "real-backend/seam/nvpair.h"
 #include "real-backend/seam/xml.h"
 
 bool resource_has_type(const struct service *service, const char *type)
@@ -35,10 +36,9 @@ const char *resource_value(const struct check *check, const struct service *serv
                             ? find_element(resources, "primitive", service->primitive)
                             : find_element(resources, "bundle", service->name);
     for (; at != NULL && at != resources; at = at->parent) {
-        const char *value = tree_value_of(at, sets, name),
-                   *template = xml_attribute(at, "template");
+        const char *value = nvpair_value(at, sets, name), *template = xml_attribute(at, "template");
         if (value == NULL && template != NULL) {
-            value = tree_value_of(find_element(resources, "template", template), sets, name);
+            value = nvpair_value(find_element(resources, "template", template), sets, name);
         }
         if (value != NULL) {
             if (ret_owner != NULL) {
@@ -72,8 +72,8 @@ const char *resource_missing_ticket(const struct check *check, const struct serv
     {
         const char *ticket = wire_text(xml_attribute(constraint, "ticket"));
         const xmlNode *state = find_element(tickets, "ticket_state", ticket);
-        bool held = tree_is_true(xml_attribute(state, "granted")) &&
-                    !tree_is_true(xml_attribute(state, "standby"));
+        bool held = nvpair_is_true(xml_attribute(state, "granted")) &&
+                    !nvpair_is_true(xml_attribute(state, "standby"));
         if (!held && constrains(constraint, service)) {
             return ticket;
         }

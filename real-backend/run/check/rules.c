@@ -126,7 +126,7 @@ static void clocks(struct check *check)
 
 static const char *property(const struct check *check, const char *name)
 {
-    return tree_value_of(xml_child(check->config, "crm_config"), "cluster_property_set", name);
+    return nvpair_value(xml_child(check->config, "crm_config"), "cluster_property_set", name);
 }
 
 /* SBD without a disk needs no device. */
@@ -134,7 +134,7 @@ static bool has_watchdog(const struct check *check)
 {
     const char *timeout = property(check, "fencing-watchdog-timeout");
     timeout = timeout != NULL ? timeout : property(check, "stonith-watchdog-timeout");
-    return tree_is_true(property(check, "have-watchdog")) &&
+    return nvpair_is_true(property(check, "have-watchdog")) &&
            strtol(wire_text(timeout), NULL, 10) != 0;
 }
 
@@ -188,7 +188,7 @@ static void fencing(struct check *check)
 {
     const char *name =
         property(check, "fencing-enabled") != NULL ? "fencing-enabled" : "stonith-enabled";
-    if (property(check, name) != NULL && !tree_is_true(property(check, name))) {
+    if (property(check, name) != NULL && !nvpair_is_true(property(check, name))) {
         CAU_OWNED char *remedy = xasprintf("crm_attribute --name %s --update true", name);
         check_find(check, NULL, remedy,
                    "fencing is off: if a node hangs, its resources may run on two nodes at once");
@@ -216,7 +216,7 @@ static void ask_peers(struct check *check)
 
 static bool is_disabled(const struct check *check)
 {
-    return strcasecmp(wire_text(tree_value_of(check->role, "meta_attributes", "target-role")),
+    return strcasecmp(wire_text(nvpair_value(check->role, "meta_attributes", "target-role")),
                       "Stopped") == 0;
 }
 

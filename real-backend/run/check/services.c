@@ -2,6 +2,7 @@
 #include "real-backend/capture/tree.h"
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/check/resources.h"
+#include "real-backend/seam/nvpair.h"
 #include "real-backend/seam/xml.h"
 
 #define BAN_PREFIX "cli-ban-" /* of what `crm_resource --ban` and `pcs resource move` leave */
@@ -154,8 +155,8 @@ static char *manage_command(const struct check *check, const struct service *ser
     for (size_t i = 0; i < ARRAY_SIZE(settings); i++) {
         const char *name = settings[i].name, *owner = NULL;
         const char *own = resource_value(check, service, "meta_attributes", name, &owner);
-        const char *value = own != NULL ? own : tree_value_of(defaults, "meta_attributes", name);
-        if (value == NULL || tree_is_true(value) != settings[i].unmanages) {
+        const char *value = own != NULL ? own : nvpair_value(defaults, "meta_attributes", name);
+        if (value == NULL || nvpair_is_true(value) != settings[i].unmanages) {
             continue;
         }
         CAU_OWNED char *command =

@@ -87,7 +87,7 @@ static const char *instance_problem(const struct scenario *s, const struct scena
         return "clone: must be true for a service with several instances";
     }
     if (role->clone && (role->with_promoted || role->migrate > 0 || role->size > 0)) {
-        return "clone: does not go with size, migrate or with_promoted";
+        return "clone: cannot be used with size, migrate or with_promoted";
     }
     if (role->managed != first->managed || role->monitor != first->monitor) {
         return "service: its instances must agree in managed and monitor";

@@ -82,7 +82,7 @@ static void append_own_harm(struct cau_text *text, const struct verify_space *sp
     const struct verify_measures *planned = &space->judge.planned;
     uint32_t longest = verify_longest_down(scenario, planned);
     if (scenario->service_count > 0 && planned->down[longest] == SIM_NEVER) {
-        cau_text_printf(text, "even without a fault, %s is down for good; beyond that, ",
+        cau_text_printf(text, "even without a fault, %s is down permanently; beyond that, ",
                         scenario->services[longest].name);
     } else if (planned->status != CAU_STATUS_SUCCEEDED) {
         cau_text_say(text, "even without a fault, the run does not succeed; beyond that, ");
@@ -167,7 +167,7 @@ static void print_plan(struct printer *printer)
         cau_text_printf(&printer->line, "; %s is down longest, for %s",
                         printer->scenario->services[longest].name,
                         planned->down[longest] == SIM_NEVER
-                            ? "good"
+                            ? "an unlimited time"
                             : forecast_span(planned->down[longest], span));
     }
     flush(printer, "No fault");
@@ -307,7 +307,7 @@ static void print_singles(struct printer *printer)
     for (uint32_t i = 0; i < catalog->duration_count; i++) {
         cau_text_printf(&printer->line, "%s%s", list_joint(i, catalog->duration_count),
                         catalog->durations[i] == SIM_NEVER
-                            ? "for good"
+                            ? "indefinitely"
                             : forecast_span(catalog->durations[i], span));
     }
     append_number(&printer->line, ". In ",

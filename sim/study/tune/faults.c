@@ -130,7 +130,7 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
             cau_text_printf(&text, "%s is %s%s",
                             what == quorum ? "quorum" : scenario->services[what].name,
                             what == quorum ? "lost" : "down",
-                            losses[what] == FOR_GOOD ? " for good"
+                            losses[what] == FOR_GOOD ? " permanently"
                             : what == quorum         ? ""
                                                      : " for several minutes longer");
         }

@@ -11,9 +11,10 @@ static void append_duration(struct cau_text *text, sim_nsec duration)
     char span[CAU_UNIT_MAX];
     if (duration < VERIFY_SECOND) {
         cau_text_say(text, " for less than 1s");
+    } else if (duration == SIM_NEVER) {
+        cau_text_say(text, " permanently");
     } else {
-        cau_text_printf(text, " for %s",
-                        duration == SIM_NEVER ? "good" : forecast_span(duration, span));
+        cau_text_printf(text, " for %s", forecast_span(duration, span));
     }
 }
 

@@ -5,7 +5,7 @@
 #include "core/util/text.h"
 #include "sim/study/verify/cases.h"
 
-/* "node2 loses power for 3m while node1 restarts, and then the witness fails for good" */
+/* "node2 loses power for 3m while node1 restarts, and then the witness fails permanently" */
 void verify_describe_faults(struct cau_text *text, const struct scenario *scenario,
                             const struct verify_result *result);
 
