@@ -152,7 +152,7 @@ static void node_columns(struct writer *w, struct row row)
     put_count(w, "omissions", (int64_t)node->omission_count,
               "Entries of LeftOut: what was not installed, or is not in effect.");
     put_bool(w, "trial_boot", node->trial_detail ? node->trial_boot : RUN_NO_TIME,
-             "Its new kernel was booted on trial; empty: it got none.");
+             "Its new kernel was booted on trial; empty if it got no new kernel.");
 }
 
 static void span_columns(struct writer *w, struct row row)
@@ -231,7 +231,7 @@ static void service_columns(struct writer *w, struct row row)
     put_seconds(w, "forecast_down_s", service->forecast_ms,
                 "Downtime that was forecast; empty: unknown.");
     put_seconds(w, "forecast_most_s", service->forecast_most_ms,
-                "The most that was forecast; empty: no forecast.");
+                "Upper bound of the forecast; empty: no forecast.");
     put_bool(w, "unexpected", service->unexpected,
              "An outage was not planned, or it was down far longer than forecast.");
 }

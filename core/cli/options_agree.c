@@ -115,9 +115,8 @@ int cau_options_fit(struct cau_options *options, uint32_t node_count, char **ret
                             policy->max_failed_nodes);
     }
     if (policy->raise_level && !policy->os_rolling_upgrade) {
-        return refuse(
-            reterr_why,
-            xasprintf("update_cluster_functional_level: goes with os_rolling_upgrade only"));
+        return refuse(reterr_why,
+                      xasprintf("update_cluster_functional_level: requires os_rolling_upgrade"));
     }
     if (policy->canary >= node_count && policy->canary > 0) {
         return refuse_count(reterr_why, "canary", 0, node_count, policy->canary);

@@ -420,7 +420,7 @@ static bool read_blob(const struct reader *reader, const struct cau_field *field
         bytes[i / 2] = (char)(good ? (high - digits) * 16 + (low - digits) : 0);
     }
     if (!good) {
-        return cau_json_fail(json, "must be hexadecimal digits, two a byte");
+        return cau_json_fail(json, "must be hexadecimal digits, two per byte");
     }
     memcpy(value + field->offset, &bytes, sizeof(bytes));
     store(value + field->count_offset, field->count_width, size / 2);

@@ -126,8 +126,8 @@ static const char *const list_sentence[] = {
 #include "core/driver/service_reasons.def"
     [CAU_WHY_DRAIN_FENCED] =
         "the node was fenced during its drain; look for a failed stop in the cluster's log",
-    [CAU_WHY_SPARE_VOTES] =
-        "fewer spare votes than min_spare_votes would remain; waiting until another node is back",
+    [CAU_WHY_SPARE_VOTES] = "this would leave fewer than min_spare_votes spare votes; waiting for "
+                            "another node to return",
 };
 
 /* What follows the name of the service. */
@@ -212,7 +212,8 @@ const char *cau_sentence_node(const struct cau_names *names, uint32_t node, uint
     if (drain && say_stuck(names, node, buf)) {
         size_t size = strlen(buf);
         snprintf(buf + size, CAU_SENTENCE_MAX - size,
-                 ", so the node was not drained; add capacity on another node, or use may_stop");
+                 ", so the node was not drained; make sure that another node can take over, or use "
+                 "may_stop");
         return buf;
     }
     return cau_sentence_reason(why);

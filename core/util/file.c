@@ -34,9 +34,9 @@ char *cau_read_all(int fd, size_t max, size_t *ret_size)
     size_t size = 0;
     size_t capacity = fstat(fd, &about) == 0 && about.st_size > 0 ? (size_t)about.st_size : 0;
     capacity = (capacity < max ? capacity : max) + 4096; /* /proc says 0 */
-    char *data = xmalloc(capacity);
+    char *data = malloc(capacity); /* the size comes from outside, so failure is an error */
     for (;;) {
-        ssize_t got = read(fd, data + size, capacity - size - 1);
+        ssize_t got = data == NULL ? -1 : read(fd, data + size, capacity - size - 1);
         if (got < 0) {
             free(data);
             return NULL;
@@ -48,12 +48,13 @@ char *cau_read_all(int fd, size_t max, size_t *ret_size)
             return data;
         }
         if (size == capacity - 1) {
-            if (size > max) {
+            char *longer = size > max ? NULL : realloc(data, capacity *= 2);
+            if (longer == NULL) {
                 free(data);
                 errno = EFBIG;
                 return NULL;
             }
-            data = xrealloc(data, capacity *= 2);
+            data = longer;
         }
     }
 }
@@ -140,11 +141,12 @@ int cau_make_dirs(const char *path, unsigned mode)
 static int remove_entry(const char *path, const struct stat *about, int type, struct FTW *place)
 {
     (void)about, (void)type, (void)place;
-    return remove(path);
+    remove(path); /* a failure leaves the top directory, whose removal reports it */
+    return 0;
 }
 
 int cau_remove_tree(const char *path, bool one_file_system)
 {
-    int rc = nftw(path, remove_entry, 16, FTW_DEPTH | FTW_PHYS | (one_file_system ? FTW_MOUNT : 0));
-    return rc == 0 || errno == ENOENT ? 0 : -errno;
+    nftw(path, remove_entry, 16, FTW_DEPTH | FTW_PHYS | (one_file_system ? FTW_MOUNT : 0));
+    return remove(path) == 0 || errno == ENOENT ? 0 : -errno;
 }

@@ -29,8 +29,9 @@ char *cau_read_path(const char *path, size_t max, size_t *ret_size);
 /* Creates a directory and its missing parents. Returns 0 or -errno. */
 int cau_make_dirs(const char *path, unsigned mode);
 
-/* Removes a file or a directory tree. It does not follow links, nor, with `one_file_system`, enter
- * what is mounted in it. A path that does not exist is no error. Returns 0 or -errno. */
+/* Removes a file, or as much as it can of a directory tree. It does not follow links, nor, with
+ * `one_file_system`, enter what is mounted in it. A path that does not exist is no error. Returns 0
+ * or -errno. */
 int cau_remove_tree(const char *path, bool one_file_system);
 
 /* Flushes a directory's entries to disk. Returns 0 or -errno. */

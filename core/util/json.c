@@ -159,7 +159,10 @@ cJSON *json_parse(const char *text, size_t size, char **reterr_why)
         cJSON_Minify(copy); /* comments go */
         drop_commas(copy);
         ret = cJSON_Parse(copy);
-        if (ret && strstr(copy, ".000")) {
+        if (!ret) { /* the syntax is valid, so it is beyond a limit of cJSON */
+            *reterr_why = xstrdup(
+                "cannot be parsed: a number has more than 63 characters, or the file is too large");
+        } else if (strstr(copy, ".000")) {
             keep_written(ret, copy);
         }
     }

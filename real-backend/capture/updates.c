@@ -148,10 +148,11 @@ static void ask(struct asking_all *all, const struct capture_subject *subject,
     }
     for (uint32_t i = 0; i < count; i++) {
         if (!asked[i].answered || asking[i].why != NULL) {
-            cau_text_printf(notes, "node %s has no updates, because it did not report any%s%s%s\n",
-                            snapshot->nodes[asking[i].node].name, asking[i].why == NULL ? "" : " (",
-                            asking[i].why == NULL ? "" : asking[i].why,
-                            asking[i].why == NULL ? "" : ")");
+            cau_text_printf(
+                notes,
+                "assumed: updates: none for node %s, because it could not be scanned%s%s%s\n",
+                snapshot->nodes[asking[i].node].name, asking[i].why == NULL ? "" : " (",
+                asking[i].why == NULL ? "" : asking[i].why, asking[i].why == NULL ? "" : ")");
         }
         free(asking[i].why);
         free(asking[i].manager);

@@ -124,7 +124,7 @@ static char *why_up(void)
         }
     }
     if (jobs != NULL && !begun && text.size == 0) {
-        cau_text_say(&text, "systemd has no job for it");
+        cau_text_say(&text, "systemd has no reboot job queued");
         CAU_OWNED char *locks =
             node_tool_output((struct node_tool){.argv = locks_argv, .limit_ms = ASK_MS});
         for (char *rest = locks, *line; (line = strsep(&rest, "\n")) != NULL;) {

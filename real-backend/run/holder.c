@@ -223,7 +223,7 @@ void run_holder_print(const struct run_request *request, const char *prefix,
             !holder.by_hand       ? "has been updating the cluster"
             : holder.process == 0 ? "has been holding the cluster's lock manually"
                                   : "has been holding the cluster's lock for a command",
-            holder.since > 0 ? ", for " : "",
+            holder.since > 0 ? " for " : "",
             holder.since > 0 ? run_ago(now - holder.since, since) : "", reason ? " (reason: " : "",
             holder.why, reason ? ")" : "", run_ago(now - snapshot->lock.stamp, heard));
 }

@@ -296,7 +296,7 @@ static void print_text(const struct known *known)
                cau_word(&cau_words_request, snapshot->request.kind));
     }
     if (snapshot->constraints_left) {
-        puts("Left over location constraints of a run");
+        puts("Leftover  location constraints of a run");
     }
     print_owed(snapshot);
     CAU_TEXT(left_out);

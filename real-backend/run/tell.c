@@ -121,7 +121,7 @@ void run_tell_leftovers(const struct run *run)
         const struct snapshot_node *node = &answer.snapshot.nodes[i];
         if (node->facts.standby == CAU_STANDBY_OURS) {
             fprintf(stderr,
-                    "Left over node %s was taken out of service by a run%s%s; to return it, run "
+                    "Leftover  node %s was taken out of service by a run%s%s; to return it, run "
                     "both:\n            crm_attribute --node %s --name caucus-by --update ''\n     "
                     "       crm_attribute --node %s --name %s --update off\n",
                     node->name, *node->away != '\0' ? "; roles drained: " : "", node->away,
@@ -129,6 +129,6 @@ void run_tell_leftovers(const struct run *run)
         }
     }
     if (answer.snapshot.constraints_left) {
-        fputs("Left over location constraints whose names begin with caucus-back-\n", stderr);
+        fputs("Leftover  location constraints whose names begin with caucus-back-\n", stderr);
     }
 }

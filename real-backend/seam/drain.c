@@ -282,8 +282,8 @@ static bool waits_for_startup(struct real_backend *backend, struct op *op)
         }
     }
     backend_say(backend, op->action.node,
-                xasprintf("is still starting its units; it stays out of service until they are "
-                          "up, for at most %d minutes",
+                xasprintf("is still starting its systemd units; it stays out of service until they "
+                          "are up, for at most %d minutes",
                           (int)(STARTUP_MS / 60000)));
     op->wait_until = until;
     return true;

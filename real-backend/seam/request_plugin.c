@@ -164,8 +164,8 @@ static bool pin_updates(struct real_backend *backend, const struct op *op, bool 
         drift = drift || other;
         if (other && tell) {
             backend_say(backend, op->action.node,
-                        xasprintf("offers %s in version %s, while another node has %s",
-                                  update->name, update->version, pinned));
+                        xasprintf("is offered %s %s, but another node was offered %s", update->name,
+                                  update->version, pinned));
         }
     }
     return drift;

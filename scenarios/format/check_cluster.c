@@ -176,7 +176,8 @@ static void check_circles(struct scn_reader *reader, const struct scn_at *at)
     for (uint32_t i = 0; i < scenario->update_count; i++) {
         if (!met[i]) {
             scn_fail_key(reader, at, "updates",
-                         "\"%s\" can never be offered, because its requires form a cycle",
+                         "\"%s\" can never be offered, because the updates that it requires depend "
+                         "on each other",
                          scenario->updates[i].id);
         }
     }

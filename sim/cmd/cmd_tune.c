@@ -45,7 +45,8 @@ static int add_knob_flag(void *into, const struct cau_flag *flag, const char *va
 {
     struct arguments *arguments = into;
     if (arguments->knob_count == KNOB_FLAGS_MAX) {
-        return cau_usage_error("tune", "%s: at most 36 times", flag->name);
+        return cau_usage_error(
+            "tune", "%s: --vary and --hold can be given at most 36 times in total", flag->name);
     }
     for (size_t i = 0; i < arguments->knob_count && strchr(value, '=') != NULL; i++) {
         if (strncmp(arguments->knobs[i], value, strcspn(value, "=") + 1) == 0) {

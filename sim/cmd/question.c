@@ -144,7 +144,7 @@ const char *question_engine(const struct question *question, const struct scenar
     }
     *ret_note = !left_out
                     ? NULL
-                    : xasprintf("%s, which is left out: %s", shared,
+                    : xasprintf("%s, but this is not simulated: %s", shared,
                                 question->engine == NULL ? "SimGrid is not available"
                                                          : "the heap engine does not model it");
     return engine;

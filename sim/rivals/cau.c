@@ -47,6 +47,6 @@ static int init(void *state, const struct cau_plan *plan, const void *settings,
 
 const struct rival rival_cau = {
     .name = "cau",
-    .what = "Windows' Cluster-Aware Updating with its defaults: the core, ignoring the policy",
+    .what = "Windows' Cluster-Aware Updating, simulated as Caucus with CAU's defaults",
     .init = init,
 };

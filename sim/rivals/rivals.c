@@ -153,7 +153,7 @@ int rival_decider_init(struct rival_decider *ret, const char *name, char *const 
     if (rival == NULL) {
         if (count > 0) {
             *reterr_why = xasprintf(
-                "settings: apply only to other tools; the core is configured with options");
+                "settings: apply only to other tools; Caucus itself is configured with options");
         }
         return count > 0 ? -EINVAL : 0;
     }

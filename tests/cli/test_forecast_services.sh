@@ -30,7 +30,7 @@ has '^Order      c, b, a$'
 has '^Downtime   address unknown, at most 3m30s; db unknown, at most 2m50s$'
 has '^Waits      a, b, c for up to 3[0-9]s, until db is as redundant as before$'
 has '^Note       db: only the promotion score is known.*/etc/caucus/storage-probe'
-has '^Worst case .*db is down for '
+has '^Worst case .*db is down permanently'
 holds forecast.json '.Services | map([.Name, .Unknown, .DownSecondsAtMost]) ==
     [["helper", false, 0], ["db", true, 170], ["address", true, 210]]'
 

@@ -7,7 +7,7 @@ echo "a leftover ban"
 cluster 2 "$(primitive web)" "$(location web n2 -INFINITY)"
 start --what-if
 exits 0
-has_logged 'n1 cannot be drained: there is no other place for web; constraint web-on-n2 bans it from n2; .*--may-stop web'
+has_logged 'n1 cannot be drained: no other node can run web; constraint web-on-n2 bans it from n2; .*--may-stop web'
 start --what-if --may-stop web
 exits 0
 want "--may-stop must silence the warning" [ "$(grep -c 'cannot be drained\|will fail' "$tmp/log")" = 0 ]
@@ -29,7 +29,7 @@ cluster 2 "$(primitive big Dummy priority=10)$(primitive small)" \
     "$(location big n1 10)<rsc_colocation id='apart' rsc='small' with-rsc='big' score='-INFINITY'/>"
 start --what-if
 exits 0
-has_logged 'n1 cannot be drained: there is no other place for small;'
+has_logged 'n1 cannot be drained: no other node can run small;'
 
 echo "an unmanaged service is refused; an unmanaged ping clone and a banned fencing device are not"
 cluster 2 "$(primitive web)$(clone gateway ping)" "$(location web n1 10)$(location power n1 -INFINITY)"

@@ -9,7 +9,7 @@ echo "the primary waits until its replica can be promoted"
 cluster 2 "$database" "$follows"
 score db n1 100
 start --nodes n1
-await logged 'n1: is not suspended: no other instance of db has a score'
+await logged 'n1: is not suspended: no other instance of db has a promotion score'
 never standby@n1
 score db n2 100
 exits 0

@@ -29,7 +29,7 @@ want "the scheduler must not probe again: $(cat "$tmp/plan")" [ "$(grep -c 'Reso
 
 start --what-if
 exits 0
-has_logged 'n2 cannot be drained: there is no other place for pinned;'
+has_logged 'n2 cannot be drained: no other node can run pinned;'
 start --nodes n1
 exits 0
 updated n1

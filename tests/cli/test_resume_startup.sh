@@ -1,5 +1,5 @@
 #!/bin/sh
-# A node whose attempt has failed gets no roles while systemd is still starting its units, but not for ever.
+# A node whose attempt has failed gets no roles while systemd is still starting its systemd units, but not for ever.
 . tests/cli/paper.sh
 rm "$paper/bin/systemctl"
 cat >"$paper/bin/systemctl" <<END

@@ -146,7 +146,7 @@ wrong 'policies[6].settings: must be an object of settings' '.policies[6].settin
 wrong 'policies[6].set: is only for Caucus itself; for another decider, use settings' '.policies[6].set = {max_failed_nodes: 1}'
 wrong "factors[0].path: no policy's decider has a setting \"seriall\"; \`caucus campaign deciders\` lists them" '.factors = [{name: "x", path: "settings.seriall", values: [1]}]'
 wrong 'settings.serial: must be a whole number, 1..65535, or a share like "25%", is 0' '.factors = [{name: "x", path: "settings.serial", values: [1, 0]}]'
-wrong "policies[0].settings: apply only to other tools; the core is configured with options" '.policies[0].settings = {serial: 1}'
+wrong "policies[0].settings: apply only to other tools; Caucus itself is configured with options" '.policies[0].settings = {serial: 1}'
 ends 64 simulate "$scenarios/contoso-fc1.json" --decider
 ends 64 simulate "$scenarios/contoso-fc1.json" --decider nobody
 ends 64 simulate "$scenarios/contoso-fc1.json" --decider kured:period=soon

@@ -106,6 +106,10 @@ mkdir "$tmp/copy"
 told 65 'copy: not a run directory: it has no journal.ndjson$' "an empty directory"
 mkdir "$tmp/copy/journal.ndjson"
 told 65 'journal.ndjson: cannot be read: Is a directory$' "a directory for a journal"
+rmdir "$tmp/copy/journal.ndjson"
+truncate -s 4G "$tmp/copy/journal.ndjson"
+want "a journal that does not fit into memory is refused" \
+    sh -c 'ulimit -v 1000000; "$CAUCUS" replay "$1" 2>/dev/null; [ $? = 65 ]' sh "$tmp/copy"
 
 finish "$journals journals of $count scenarios, $several of these with several coordinators;" \
     "$checks checks"

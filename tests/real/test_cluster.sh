@@ -82,7 +82,7 @@ jq -e '[.ClusterResult.NodeResults[] | [.Status, .ErrorRecordData.FullyQualified
     [["Succeeded", null], ["Canceled", "Excluded"], ["Succeeded", null]]' "$work/left-out/run/report.json" >/dev/null ||
     fail "node2 was not left out: $(jq -c '.ClusterResult.NodeResults[] | [.Node, .Status]' "$work/left-out/run/report.json")"
 "$caucus" run testbed --resume-node node2 >"$work/said" || fail "node2 could not be taken in: $(cat "$work/said")"
-! "$caucus" status testbed | grep 'left out' >/dev/null || fail "status says that a node is still left out"
+! "$caucus" status testbed | grep 'excluded from runs' >/dev/null || fail "status says that a node is still left out"
 say "node2 was left out of a run"
 
 bed_down

@@ -269,7 +269,8 @@ static void test_wrong_designs(void)
          "policies[0].settings.ttl: kured has no such setting; it has give_up, concurrency, "
          "period, lock_ttl, drain_timeout, reboot_delay, lock_release_delay"},
         {"\"policies\": [{\"name\": \"p\", \"settings\": {\"serial\": 1}}]",
-         "policies[0].settings: apply only to other tools; the core is configured with options"},
+         "policies[0].settings: apply only to other tools; Caucus itself is configured with "
+         "options"},
         {"\"policies\": [{\"name\": \"p\"}, {\"name\": \"q\", \"decider\": \"mco\"}], \"factors\": "
          "[{\"name\": \"s\", \"path\": \"settings.serial\", \"values\": [1, 2]}]",
          "factors[0].path: no policy's decider has a setting \"serial\"; `caucus campaign "

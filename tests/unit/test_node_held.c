@@ -60,7 +60,7 @@ static void test_suspend_in_cluster(void)
     CU_ASSERT_EQUAL(ask(&talk, suspend), CAU_RC_OK);
     cluster(HELD_2, "105", true); /* the lock is ours: so it is the node */
     CU_ASSERT_EQUAL(ask(&talk, suspend), CAU_RC_FAILED);
-    CU_ASSERT_PTR_NOT_NULL(strstr(talk.said.text, "n1 was not changed: someone else"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(talk.said.text, "n1 was not changed: either someone else"));
     suspend.node = "n'1";
     CU_ASSERT_EQUAL(ask(&talk, suspend), CAU_RC_FAILED);
     suspend.node = "n1";

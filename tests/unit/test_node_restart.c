@@ -108,7 +108,7 @@ static void test_never_begins(void)
         {"9 reboot.target start waiting\n7 db.service stop running\n", "",
          "still up: systemd is waiting to stop db.service"},
         {"", "backup 0 root 77 sh shutdown:sleep nightly block\n",
-         "still up: systemd has no job for it; inhibited by backup"},
+         "still up: systemd has no reboot job queued; inhibited by backup"},
     };
     char *boot = look_boot();
     cluster(HELD_2, "0", true);

@@ -239,7 +239,7 @@ static void test_versions_are_pinned(void)
     CU_ASSERT_EQUAL(rig.fake->served[WIRE_SCAN], scans + 3); /* asked once more */
     CU_ASSERT_EQUAL_FATAL(scan.update_count, 1);
     CU_ASSERT_STRING_EQUAL(real_texts_get(rig.texts, scan.updates[0].id)->id, "app=3.0");
-    said_once("n3: offers app in version 3.0, while another node has 2.0\n");
+    said_once("n3: is offered app 3.0, but another node was offered 2.0\n");
     end();
 }
 

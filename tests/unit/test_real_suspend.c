@@ -166,9 +166,8 @@ static void test_a_role_without_a_place(void)
     observe();
     CU_ASSERT_EQUAL(do_it(on(CAU_ACT_SUSPEND, 0)), CAU_RC_REFUSED);
     CU_ASSERT_EQUAL(rig.fake->served[WIRE_SUSPEND], 0);
-    said_once("n1: is not suspended: there is no other place for r1; allow it to run on another "
-              "node, or accept the "
-              "outage with --may-stop r1\n");
+    said_once("n1: is not suspended: no other node can run r1; check constraints, failures and "
+              "capacity, or accept the outage with --may-stop r1\n");
     CU_ASSERT_EQUAL(rig.results[rig.result_count - 1].why, CAU_WHY_SERVICE_WOULD_STOP);
     CU_ASSERT_EQUAL(rig.results[rig.result_count - 1].service, cau_service_id("r1"));
     struct cau_action forced = on(CAU_ACT_SUSPEND, 0);

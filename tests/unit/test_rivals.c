@@ -38,7 +38,7 @@ static void test_wrong_settings(void)
         {"brain", "must be core, cau, kured, ansible, mco or by-hand, is \"brain\""},
         {"", "must be core, cau, kured, ansible, mco or by-hand, is \"\""},
         {"core:serial=1",
-         "settings: apply only to other tools; the core is configured with options"},
+         "settings: apply only to other tools; Caucus itself is configured with options"},
         {"cau:serial=1", "settings.serial: cau has no such setting"},
         {"mco:serial=1",
          "settings.serial: mco has no such setting; it has give_up, maxUnavailable, retry"},

@@ -301,8 +301,7 @@ static void test_told_before(void)
     snprintf(world->not_at_boot, sizeof world->not_at_boot, "pacemaker");
     snprintf(world->storage, sizeof world->storage, "DRBD resource r0 is not in sync");
     CU_ASSERT_EQUAL(COMMAND("run", "c1", "--force", "--exclude", "n3", "--out", dir), 0);
-    CU_ASSERT_TRUE(
-        said("note: node n1 cannot be drained: there is no other place for r1; allow it"));
+    CU_ASSERT_TRUE(said("note: node n1 cannot be drained: no other node can run r1; check"));
     CU_ASSERT_TRUE(said("note: node n2 restarts: an earlier update requires it"));
     CU_ASSERT_TRUE(
         said("note: node n2 has degraded storage: it is not drained until that is repaired"));

@@ -127,7 +127,7 @@ static void test_refused(void)
     hold_foreign(10000);
     write_holder(&(struct run_holder){.why = "new kernel", .since = run_now() - 250000});
     CU_ASSERT_EQUAL(COMMAND("run", "c1", "--force"), CAU_EXIT_LOCKED);
-    char *who = run_who(), *sentence = xasprintf("%s has been updating the cluster, for 4m10s "
+    char *who = run_who(), *sentence = xasprintf("%s has been updating the cluster for 4m10s "
                                                  "(reason: new kernel), last seen 10s ago",
                                                  who);
     CU_ASSERT_TRUE(said(sentence));

@@ -474,7 +474,7 @@ static void test_wrong_texts_have_a_sentence(void)
          "view.nodes[1].votes: must be an integer from 0 to 65535"},
         {&cau_fields_view, "{\"observers\":[{},{},{}]}", "observers: must have at most 2 elements"},
         {&cau_fields_result, "{\"code\":\"OK\",\"progress\":\"0\"}",
-         "progress: must be hexadecimal digits, two a byte"},
+         "progress: must be hexadecimal digits, two per byte"},
         {&cau_fields_head, "{\"label\":\"\\u0000\"}", "label: has a wrong escape in a string"},
         {&cau_fields_head, "{\"label\":\"\\ud800\"}", "label: has a wrong escape in a string"},
     };

@@ -103,7 +103,7 @@ static void test_vary_and_hold(void)
         {"soak=3..1", "soak: must be two valid values, the smaller one first, is 3..1"},
         {"max_retries_per_node=0..65", "max_retries_per_node: must be two valid values"},
         {"max_retries_per_node=a..b", "max_retries_per_node: must be two valid values"},
-        {"max_failed_nodes=1..2", "max_failed_nodes is fixed by --hold"},
+        {"max_failed_nodes=1..2", "max_failed_nodes is set on the command line or by --hold"},
     };
     SPACE(space, six);
     CU_ASSERT_PTR_NULL(tune_space_vary(space, "max_failed_nodes=1..3"));

@@ -163,6 +163,10 @@ static void test_json_getters(void)
     CU_ASSERT_EQUAL(json_count(json_get_array(tree, "l")), 2);
     CU_ASSERT_PTR_NULL(json_get_object(tree, "l"));
     CU_ASSERT_PTR_NULL(json_get(json_get(tree, "l"), "s"));
+
+    CAU_OWNED char *long_number = xasprintf("[1%0100d]", 0), *message = NULL;
+    JSON_OWNED *parsed = json_parse(long_number, strlen(long_number), &message);
+    CU_ASSERT((parsed == NULL) == (message != NULL)); /* newer versions of cJSON accept it */
 }
 
 int main(void)

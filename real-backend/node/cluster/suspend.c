@@ -238,9 +238,9 @@ void node_suspend(struct node_job *job)
         remove_transient_off(job->request);
     }
     if (!say_written(job, answer, why)) {
-        say_refused(
-            job, "%s was not changed: someone else has already put it into standby or maintenance, "
-                 "or a rule or a restart would do so, or it is not a node of this cluster");
+        say_refused(job, "%s was not changed: either someone else has already put it into standby "
+                         "or maintenance, or it has such an attribute that a rule or a restart "
+                         "would activate, or it is not a node of this cluster");
     }
 }
 

@@ -100,7 +100,7 @@ static void show_text(const struct task *task, cau_msec next, const cJSON *optio
         printf("%-10s%s\n", i == 0 ? "Schedule" : "", role->schedule[i]);
     }
     if (role->due != 0) {
-        printf("%s %s\n", role->enabled ? "Running   since" : "Waiting   unfinished run of",
+        printf("%s %s\n", role->enabled ? "Running   since" : "Waiting   to continue the run of",
                cau_calendar_say(role->schedule, role->rule_count, role->due, when));
     }
     printf("Next run  %s\n", next == CAU_NEVER

@@ -178,16 +178,17 @@ static char *message_of(const struct trial *trial, enum cau_reason why, const st
     } else if (why == CAU_WHY_NOTHING_TO_PROMOTE) {
         cau_text_say(&text, "no other instance of ");
         append_names(trial, why, ", ", &text);
-        cau_text_say(&text, " has a score to be promoted; let a replica catch up, or use "
-                            "--elects-late if the agent chooses only once the primary is gone");
+        cau_text_say(&text, " has a promotion score; let a replica catch up, or use --elects-late "
+                            "if the agent chooses only once the primary is gone");
     } else if (why == CAU_WHY_REPLICA_BEHIND) {
         append_lag(trial, first, &text);
     } else {
-        cau_text_say(&text, "there is no other place for ");
+        cau_text_say(&text, "no other node can run ");
         append_names(trial, why, ", ", &text);
         append_obstacles(trial, first, &text);
-        cau_text_say(&text,
-                     "; allow it to run on another node, or accept the outage with --may-stop ");
+        cau_text_say(
+            &text,
+            "; check constraints, failures and capacity, or accept the outage with --may-stop ");
         append_names(trial, why, ",", &text);
     }
     return cau_text_take(&text);

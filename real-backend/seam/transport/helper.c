@@ -41,10 +41,10 @@ bool real_helper_choose(struct real_helper *helper, const char *own, const char 
     }
     CAU_OWNED char *path = xasprintf("%s.%s", own, machine);
     if (access(path, R_OK) != 0) {
-        *reterr_why = xasprintf("no helper for its architecture is installed here, so nothing "
-                                "was copied; build Caucus with -DCAUCUS_HELPERS=%s, or run it "
-                                "on a machine like the node",
-                                machine);
+        *reterr_why = xasprintf(
+            "no helper for its architecture is installed here, so nothing was copied; build Caucus "
+            "with -DCAUCUS_HELPERS=%s, or run it on a machine with the node's architecture",
+            machine);
         return false;
     }
     describe(helper, path, machine);

@@ -312,7 +312,7 @@ static void print_singles(struct printer *printer)
     }
     append_number(&printer->line, ". In ",
                   by_harm[VERIFY_HARMLESS] + by_harm[VERIFY_INCOMPLETE] + by_harm[VERIFY_LEFT_OUT],
-                  " the fault adds no more downtime than a failover.");
+                  " of them, the fault causes no more downtime than a failover.");
     flush(printer, "Covered");
 }
 

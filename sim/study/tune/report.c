@@ -6,6 +6,7 @@
 #include "scenarios/format/profile.h"
 #include "sim/run/room.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <math.h>
 
@@ -429,9 +430,7 @@ char *tune_profile(const struct tune *tune)
     struct scenario *scenario =
         tune_candidate_scenario(tune->space, &tune->trials[tune->best].candidate, &why);
     struct cau_options defaults;
-    if (scenario == NULL) {
-        return NULL;
-    }
+    assert(scenario != NULL); /* the search has already built it */
     cau_options_init(&defaults);
     struct cau_options *options = &scenario->options;
     /* The profile sets max_failed_nodes, and max_lost_nodes follows unless it is set as well. */

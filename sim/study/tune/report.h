@@ -11,8 +11,7 @@ void tune_append_report(struct cau_text *text, const struct tune *tune, const ch
 /* candidates.csv */
 void tune_append_candidates(struct cau_text *text, const struct tune *tune);
 
-/* The whole recommended policy as a profile: every option that is not at its default. Malloc'd;
- * NULL: its scenario cannot be read. */
+/* The whole recommended policy as a profile: every option that is not at its default. Malloc'd. */
 char *tune_profile(const struct tune *tune);
 
 #endif

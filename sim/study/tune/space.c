@@ -155,7 +155,8 @@ char *tune_space_vary(struct tune_space *space, const char *text)
                          option->name, from, to);
     }
     if (old != NULL && !old->free) {
-        return xasprintf("%s is fixed by --hold, so it cannot also be varied", option->name);
+        return xasprintf("%s is set on the command line or by --hold, so it cannot also be varied",
+                         option->name);
     }
     if (old == NULL && space->count == TUNE_KNOBS_MAX) {
         return xasprintf("at most %u options can be varied", TUNE_KNOBS_MAX);
