@@ -215,7 +215,7 @@ static int set_text(struct cau_options *options, const struct cau_option *option
                     const struct cau_value *value, char **reterr_why)
 {
     if (value->kind != CAU_VALUE_TEXT) {
-        return refuse(reterr_why, option, "must be a text");
+        return refuse(reterr_why, option, "must be a string");
     }
     if (strlen(value->text) > (size_t)option->max) {
         return refuse(reterr_why, option, "must have at most %" PRId64 " bytes, has %zu",

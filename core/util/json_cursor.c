@@ -159,7 +159,7 @@ static bool take_character(struct cau_json *json)
                     json->at == json->end || *json->at != 'u'
                         ? "one of \"\\/bfnrtu after a backslash"
                     : unit < 0  ? "four hexadecimal digits after \\u"
-                    : unit == 0 ? "no NUL character in a text"
+                    : unit == 0 ? "no NUL character in a string"
                                 : "both halves of a surrogate pair",
                     WRONG_ESCAPE);
     }
@@ -168,7 +168,7 @@ static bool take_character(struct cau_json *json)
 
 bool cau_json_raw(struct cau_json *json, const char **ret, size_t *ret_size)
 {
-    static const char close[] = "the closing quote of a text";
+    static const char close[] = "the closing quote of a string";
     if (!cau_json_take(json, '"')) {
         return cau_json_fail(json, "must be a string");
     }

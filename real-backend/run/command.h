@@ -33,6 +33,7 @@ struct run_command {
     int (*run)(struct run_request *request);
     const char *usage; /* as in struct cau_command */
     const char *what;
+    const char *exit_codes; /* NULL: those of a run */
 };
 
 /* One option as the command line has it. */

@@ -8,33 +8,41 @@
 #include "real-backend/run/history/history.h"
 #include "real-backend/run/live.h"
 
+#define ERRORS   "64 usage error; 65 invalid file or value; 69 cluster unreachable."
+#define PER_NODE "0 success on all nodes; 1 on none; 2 on some; " ERRORS
+#define REQUEST  "0 success; 1 the run did not answer within 10 s; 4 there is no run; " ERRORS
+
 static const struct run_command commands[] = {
     {"run", RUN_RUN, 0, run_cmd_run, "run CLUSTER [OPTION]...",
-     "Updates the nodes of a cluster one after another while the cluster keeps quorum."},
+     "Updates the nodes of a cluster one after another while the cluster keeps quorum.", NULL},
     {"check", RUN_CHECK, 0, run_cmd_check, "check CLUSTER [OPTION]...",
      "Checks that a cluster is ready to be updated, and gives a remedy for each finding. Takes no "
-     "lock and changes nothing. Specify the options of your run to have them checked as well. "
-     "Exits with 0 if nothing was found, 1 if there are errors, and 2 if there are only warnings."},
+     "lock and changes nothing. Specify the options of your run to have them checked as well.",
+     "0 no errors or warnings; 1 errors; 2 only warnings; " ERRORS},
     {"scan", RUN_SCAN, 0, run_cmd_scan, "scan CLUSTER [OPTION]...",
-     "Lists the updates that are available on each node. Takes no lock and changes nothing."},
+     "Lists the updates that are available on each node. Takes no lock and changes nothing.",
+     PER_NODE},
     {"status", RUN_STATUS, 0, run_cmd_status, "status CLUSTER [OPTION]...",
-     "Shows whether a run is in progress, who started it, and the state of each node."},
+     "Shows whether a run is in progress, who started it, and the state of each node.",
+     "0 success; with --wait also 5 and 75, as described above; " ERRORS},
     {"stop", RUN_ASK, 0, run_cmd_ask, "stop CLUSTER [OPTION]...",
-     "Stops the run in progress: it starts nothing new and returns its nodes to service."},
+     "Stops the run in progress: it starts nothing new and returns its nodes to service.", REQUEST},
     {"pause", RUN_ASK, 0, run_cmd_ask, "pause CLUSTER [OPTION]...",
-     "Pauses the run in progress: it starts no more nodes until `caucus continue`."},
+     "Pauses the run in progress: it starts no more nodes until `caucus continue`.", REQUEST},
     {"continue", RUN_ASK, 0, run_cmd_ask, "continue CLUSTER [OPTION]...",
-     "Lets a paused run continue."},
+     "Lets a paused run continue.", REQUEST},
     {"recover", RUN_RECOVER, 0, run_cmd_run, "recover CLUSTER [OPTION]...",
      "Clears the lock of a run whose coordinator has died, and lists what that run left behind. "
-     "Updates nothing. In Microsoft's Cluster-Aware Updating (CAU), this is ForceRecovery."},
+     "Updates nothing. In Microsoft's Cluster-Aware Updating (CAU), this is ForceRecovery.",
+     NULL},
     {"lock", RUN_LOCK, 1, run_cmd_lock,
      "lock show CLUSTER [OPTION]...\n"
      "lock take CLUSTER [OPTION]... [-- COMMAND...]\n"
      "lock release CLUSTER [OPTION]...",
      "Shows the cluster's lock, takes it so that no run can start, or releases it. With a COMMAND "
-     "the lock is held while the command runs; the exit code is then the command's. `show` exits "
-     "with 75 while somebody else holds the lock, and with 0 if it is free or yours."},
+     "the lock is held while the command runs.",
+     "0 success (for `show`: the lock is free or yours), or the exit code of COMMAND; 75 somebody "
+     "else holds the lock; " ERRORS},
     {"role", RUN_ROLE, 1, run_cmd_role,
      "role add CLUSTER --schedule RULE [OPTION]...\n"
      "role set CLUSTER [OPTION]...\n"
@@ -42,14 +50,16 @@ static const struct run_command commands[] = {
      "Lets a cluster update itself: a Pacemaker resource holds the schedule and coordinates the "
      "runs. `add` and `set` accept the options of `caucus run`; `set` keeps the options that you "
      "do not specify, unless you give a profile. Caucus must be installed on every node, and root "
-     "must be able to log in from each node to all others."},
+     "must be able to log in from each node to all others.",
+     NULL},
     {"plugin", RUN_PLUGIN, 1, run_cmd_plugin,
      "plugin list CLUSTER [OPTION]...\n"
      "plugin show|test|unregister CLUSTER NAME [OPTION]...\n"
      "plugin register CLUSTER FILE [OPTION]...",
      "Lists the plug-ins on the nodes, shows the arguments of one, tests it without installing "
      "anything, copies it to all nodes, or removes it from them. Built in: apt, dnf, zypper, "
-     "release-upgrade, hotfix and exec."},
+     "release-upgrade, hotfix and exec.",
+     PER_NODE},
 };
 
 /* For our own programs. It takes the options of `caucus run`. */
@@ -59,7 +69,8 @@ static const struct run_command capture_for_run = {
     0,
     run_cmd_capture,
     "capture --for-run CLUSTER [OPTION]...",
-    "Prints the scenario of a run with these options. Changes nothing."};
+    "Prints the scenario of a run with these options. Changes nothing.",
+    NULL};
 
 int main(int argc, char **argv)
 {

@@ -198,6 +198,7 @@ static struct cau_command flags_of(const struct run_command *command)
     return (struct cau_command){.name = command->name,
                                 .usage = command->usage,
                                 .about = command->what,
+                                .exit_codes = command->exit_codes,
                                 .print_flags = print_flags,
                                 CAU_FLAGS(flags),
                                 .which = command->which,
@@ -453,7 +454,7 @@ static void print_flags(const struct cau_command *command)
     } else {
         help_on_others(command, true); /* for the others they are in the option table */
     }
-    if (command->which != RUN_CHECK) {
+    if (command->exit_codes == NULL) {
         putchar('\n');
         cau_help_exit_codes(stdout);
     }

@@ -25,7 +25,7 @@ static struct verdict verdict_of(enum cau_result_code code, struct cau_hook gate
     struct verdict verdict = {.code = why != NULL ? code : CAU_RC_OK};
     if (why != NULL) {
         cau_replace(&why, cau_redact(why));
-        snprintf(verdict.why, sizeof verdict.why, "gate %s says \"%s\": %s", gate.name,
+        snprintf(verdict.why, sizeof verdict.why, "gate %s reports \"%s\": %s", gate.name,
                  code == CAU_RC_FAILED ? "stop" : "not now", why);
     }
     free(why);

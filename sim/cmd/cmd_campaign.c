@@ -307,10 +307,10 @@ static const struct cau_command command = {
         "Runs a large study: one scenario, several policies, and factors that vary. Each "
         "combination of a policy and factor values is called a cell, and is simulated many times. "
         "To compare a few values of one option, `caucus forecast --vary` is simpler.\n\nPLAN is a "
-        "JSON file, or - for standard input; its format is described in "
-        "scenarios/campaigns/README.md. Results are collected in DIR/results.db. When all runs are "
-        "done, they are also written to DIR/results.csv. To resume after an interruption, repeat "
-        "the command. The results do not depend on interruptions or on how the work is divided.",
+        "JSON file, or - for standard input; its format is described in scenarios/KEYS.md. Results "
+        "are collected in DIR/results.db. When all runs are done, they are also written to "
+        "DIR/results.csv. To resume after an interruption, repeat the command. The results do not "
+        "depend on interruptions or on how the work is divided.",
     CAU_FLAGS(flag_list),
     .notes =
         "check\tValidates the plan, counts its cells, and points out options that have less or "

@@ -39,7 +39,7 @@ check 1 --notify 'command=no-such-pager now' --notify 'command=echo "' --notify 
 has out 'no-such-pager: no such program \[receivers\]'
 has out 'notify: command: .*[Ss]yntax error'
 has out 'notify: metrics: nowhere'
-has out 'gate command says "stop": broken \[gates\]'
+has out 'gate command reports "stop": broken \[gates\]'
 has out 'gate prometheus .*501'
 
 kill $receiver

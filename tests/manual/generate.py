@@ -75,6 +75,14 @@ def commands_page(program: Program) -> str:
     return page("the help of each command", "Commands", *parts)
 
 
+def accepted_values(program: Program, flag: str) -> str:
+    text = program.output("policy", "explain", flag.lstrip("-").replace("-", "_"))
+    match = re.search(r"^ +value: +(.*?)\n +\w+: ", text, re.S | re.M)
+    if match is None:
+        sys.exit(f"`caucus policy explain` does not list the values of {flag}")
+    return prose(match[1])
+
+
 def options_page(program: Program) -> str:
     parts = []
     for part in paragraphs(program.run_options()):
@@ -90,7 +98,9 @@ def options_page(program: Program) -> str:
             flag, value, default, meaning = match.groups()
             parts += [f"### {flag}", f"`{flag}{value}`" + (f" [{prose(default)}]" if default else ""),
                       prose(meaning)]
-    return page("`caucus help options`", "Options of a run", *parts)
+            if value.strip():
+                parts.append(f"Value: {accepted_values(program, flag)}.")
+    return page("`caucus help options` and `caucus policy explain`", "Options of a run", *parts)
 
 
 def exit_codes_page(program: Program) -> str:

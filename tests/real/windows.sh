@@ -62,7 +62,7 @@ say "the same with one coordinator that waits"
 closed() { # GATE WORDS
     run_start "$1" --gate "$1" --not-now-limit 1s
     ended "$1" 1
-    grep "gate $1 says \"not now\": .*$2" "$work/$1/talk" | head -n 1 || fail "$(cat "$work/$1/talk")"
+    grep "gate $1 reports \"not now\": .*$2" "$work/$1/talk" | head -n 1 || fail "$(cat "$work/$1/talk")"
     check_booted 0
 }
 on node1 crm_resource --fail --resource web --node node1 >/dev/null

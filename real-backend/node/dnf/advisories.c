@@ -90,10 +90,10 @@ void dnf_read_updateinfo(const char *path, const struct rpm_list *installed, str
     NODE_TOOL tool = {.argv = (const char *const *)argv.list, .line = on_line, .ctx = &reader};
     cau_text_init(&reader.update);
     if (node_tool_run(&tool) != 0 || tool.status != 0) {
-        plugin_say_note("source",
-                        "cannot tell which advisories ask for a restart: %s is missing, or cannot "
-                        "read %s",
-                        argv.list[0], path);
+        plugin_say_note(
+            "source",
+            "cannot determine which advisories ask for a restart: %s is missing, or cannot read %s",
+            argv.list[0], path);
     }
     cau_text_done(&reader.update);
 }

@@ -190,8 +190,9 @@ static void fencing(struct check *check)
         property(check, "fencing-enabled") != NULL ? "fencing-enabled" : "stonith-enabled";
     if (property(check, name) != NULL && !nvpair_is_true(property(check, name))) {
         CAU_OWNED char *remedy = xasprintf("crm_attribute --name %s --update true", name);
-        check_find(check, NULL, remedy,
-                   "fencing is off: if a node hangs, its resources may run on two nodes at once");
+        check_find(
+            check, NULL, remedy,
+            "fencing is off: if a node hangs, its resources may run on two nodes at the same time");
         return;
     }
     EACH_NODE(i)
