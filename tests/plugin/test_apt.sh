@@ -40,10 +40,10 @@ postinst='echo "System restart required" >/run/reboot-required; echo tb-kernel >
     package main tb-kernel 2.0
 postinst='echo checking; [ -e /etc/broken-is-fine ] || { echo "tb-broken: cannot go on" >&2; exit 3; }' \
     package main tb-broken 2.0
-# tells who runs it (itself, dpkg, apt-get, the plug-in), and waits until it may go on
+# Prints who runs it, and waits. Parents come first (the plug-in, apt-get, dpkg, itself): killed in that order, none ends by itself.
 postinst='[ -p /run/begun ] || exit 0
 pids=$$ pid=$$
-for _ in 1 2 3; do pid=$(cut -d" " -f4 /proc/$pid/stat); pids="$pids $pid"; done
+for _ in 1 2 3; do pid=$(cut -d" " -f4 /proc/$pid/stat); pids="$pid $pids"; done
 echo $pids >/run/begun
 read -r _ </run/go' package main tb-slow 2.0
 conffile="setting = 2" package main tb-conf 2.0
@@ -218,7 +218,7 @@ asked=$!
 read -r pids <"$root/run/begun"
 # shellcheck disable=SC2086 # a word each
 set -- $pids
-kill -TERM "$4" # the plug-in, as a CANCEL does
+kill -TERM "$1" # the plug-in, as a CANCEL does
 echo >"$root/run/go"
 wait $asked || true
 check "dpkg finishes what it is at" '.[].update | select(.) | .outcome == "Succeeded"'
