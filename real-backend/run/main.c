@@ -24,7 +24,8 @@ static const struct run_command commands[] = {
      PER_NODE},
     {"status", RUN_STATUS, 0, run_cmd_status, "status CLUSTER [OPTION]...",
      "Shows whether a run is in progress, who started it, and the state of each node.",
-     "0 success; with --wait also 5 and 75, as described above; " ERRORS},
+     "0 success; with --wait, 5 a run is waiting for its next window and 75 the lock did not "
+     "become free; " ERRORS},
     {"stop", RUN_ASK, 0, run_cmd_ask, "stop CLUSTER [OPTION]...",
      "Stops the run in progress: it starts nothing new and returns its nodes to service.", REQUEST},
     {"pause", RUN_ASK, 0, run_cmd_ask, "pause CLUSTER [OPTION]...",

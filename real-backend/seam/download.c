@@ -56,7 +56,7 @@ void download_done(struct download *download)
 {
     free(download->name);
     free(download->text);
-    *download = (struct download){0};
+    memset(download, 0, sizeof *download);
 }
 
 void download_cache_put(struct download_cache *cache, const struct download *download)

@@ -175,7 +175,8 @@ void scn_read_list(struct scn_reader *reader, const struct scn_at *at, const str
     if (table->expands && cJSON_IsNumber(at->json)) {
         CAU_OWNED char *text = xasprintf("[{\"count\": %" PRIu32 ", \"name\": \"%s%%\"}]",
                                          read_number(&list, at, "a list, or "), table->one);
-        short_form.json = made = xcheck(cJSON_Parse(text));
+        made = xcheck(cJSON_Parse(text));
+        short_form.json = made;
         list.at = &short_form;
     }
     if (reader->failed || !scn_is(reader, list.at, JSON_ARRAY, "a list")) {

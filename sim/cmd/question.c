@@ -111,7 +111,7 @@ int question_load(struct question *question)
                NULL) {
         code = cau_say_why(command, why, CAU_EXIT_INPUT);
     }
-    if (code != 0) {
+    if (code != 0 || question->scenario == NULL) {
         return code;
     }
     const struct cau_options *options = &question->scenario->options;

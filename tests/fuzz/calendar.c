@@ -25,7 +25,7 @@ void fuzz_one(const char *text, size_t size)
     uint32_t count = 0;
     CAU_OWNED char *copy = fuzz_exact_copy(text, size + 1);
     for (char *rest = copy, *line; count < RULES_MAX && (line = strsep(&rest, "\n")) != NULL;) {
-        CAU_OWNED char *rule = strdup(line);
+        CAU_OWNED char *rule = xstrdup(line);
         CAU_OWNED char *no_window = cau_calendar_check_window(rule);
         CAU_OWNED char *no_start = cau_calendar_check_start(rule);
         if (no_window == NULL || no_start == NULL) {

@@ -47,8 +47,7 @@ __attribute__((constructor)) static void handle_cpu_limit(void)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    CAU_OWNED char *text = calloc(size + 1, 1);
-    assert(text != NULL);
+    CAU_OWNED char *text = xcalloc(size + 1, 1);
     memcpy(text, data, size);
     fuzz_one(text, size);
     return 0;

@@ -21,12 +21,12 @@ static const char *terminal; /* for a command that asks its user; NULL: there is
 static inline int command_in_child(const char *const *words)
 {
     static const struct run_command commands[] = {
-        {"run", RUN_RUN, 0, run_cmd_run, "", ""},
-        {"recover", RUN_RECOVER, 0, run_cmd_run, "", ""},
-        {"status", RUN_STATUS, 0, run_cmd_status, "", ""},
-        {"stop", RUN_ASK, 0, run_cmd_ask, "", ""},
-        {"plugin", RUN_PLUGIN, 1, run_cmd_plugin, "", ""},
-        {"lock", RUN_LOCK, 1, run_cmd_lock, "", ""},
+        {"run", RUN_RUN, 0, run_cmd_run, "", "", NULL},
+        {"recover", RUN_RECOVER, 0, run_cmd_run, "", "", NULL},
+        {"status", RUN_STATUS, 0, run_cmd_status, "", "", NULL},
+        {"stop", RUN_ASK, 0, run_cmd_ask, "", "", NULL},
+        {"plugin", RUN_PLUGIN, 1, run_cmd_plugin, "", "", NULL},
+        {"lock", RUN_LOCK, 1, run_cmd_lock, "", "", NULL},
     };
     char *argv[16] = {NULL}, *copies[16], *out = xasprintf("%s/out", tmp),
          *err = xasprintf("%s/err", tmp);

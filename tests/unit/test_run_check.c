@@ -61,7 +61,7 @@ static char *findings(char **ret_remedy)
                           .answer = &answer,
                           .snapshot = &answer.snapshot,
                           .config = xml_child(xmlDocGetRootElement(doc), "configuration"),
-                          .told = calloc(answer.snapshot.node_count, sizeof *check.told)};
+                          .told = xcalloc(answer.snapshot.node_count, sizeof *check.told)};
     bool about_services = false;
     for (check.rule = check_rules; check.rule->name != NULL; check.rule++) {
         if (about_services) {

@@ -178,7 +178,8 @@ static void add_option(struct json_writer *json, const struct profile *p,
     struct cau_value value = cau_option_get(p->options, option, buf);
     const char *script = script_of(option->name);
     if (script != NULL && value.kind == CAU_VALUE_TEXT && *value.text != '\0') {
-        value.text = path = xasprintf("%s/%s", p->at, script);
+        path = xasprintf("%s/%s", p->at, script);
+        value.text = path;
     }
     add_value(json, option->name, &value);
 }

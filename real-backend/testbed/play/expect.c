@@ -12,6 +12,8 @@
 #include "core/util/strv.h"
 #include "scenarios/format/expect.h"
 
+#include <assert.h>
+
 uint32_t play_principal(const struct play *play)
 {
     uint32_t last = 0;
@@ -134,6 +136,7 @@ void play_expect(struct play *play)
     for (uint32_t i = 0; i < s->coordinator_count; i++) {
         add_outcome(&play->coordinators[i], &statuses, &errors);
     }
+    assert(principal < statuses.count && statuses.list != NULL && errors.list != NULL);
     CAU_OWNED uint32_t *roles =
         expect->role_count > 0 || expect->instance_count > 0 ? play_roles(play) : NULL;
     struct scenario_outcome outcome = {.statuses = (const char *const *)statuses.list,
