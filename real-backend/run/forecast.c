@@ -209,7 +209,7 @@ char *run_forecast_check(struct run *run)
     cau_replace(&why, NULL);
     run_live_put(&run->live, RUN_LIVE_WENT, text, &why);
     return xasprintf("%s: caucus compare %s %s",
-                     code == 0 ? "every decision matched the forecast"
+                     code == 0 ? "the run made the same decisions as its simulation"
                                : "the run differed from the forecast",
                      rehearsed, run->live.path);
 }

@@ -189,6 +189,7 @@ static int up(void *context)
     char *why = NULL;
     int code = bring_up(wish, &state, &why);
     if (code == 0) {
+        say_step("the nodes are up; `caucus run testbed` updates them");
         puts(state);
     }
     return code == 0 ? 0 : cau_say_why("testbed up", why, code);

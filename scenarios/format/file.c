@@ -113,6 +113,11 @@ struct scenario *scenario_read_file(const char *path, const struct scenario_over
     size_t size = 0;
     CAU_OWNED char *example = find_example(path);
     CAU_OWNED char *text = scn_read_text(example ? example : path, &size, reterr_why);
+    if (!text && !example && !strpbrk(path, "/.") && access(path, F_OK) != 0 && !streq(path, "-")) {
+        cau_replace(
+            reterr_why,
+            xasprintf("%s: no such file or example; try shop, two-sites or six-nodes", path));
+    }
     struct scenario *scenario = text ? scenario_read(text, size, over, reterr_why) : NULL;
 
     if (text && !scenario) {

@@ -18,7 +18,7 @@ expands_to real-01-clean real-01-clean
 expands_to disk-full disk-full
 ends 65 scenario expand ./shop.json
 ends 65 scenario expand no-such-example
-want "the message must name the argument" grep -q 'no-such-example: No such file' "$tmp/err"
+want "the message must name the argument" grep -q 'no-such-example: no such file or example' "$tmp/err"
 
 # Paths of version 0.1.0, before the scenarios were sorted into directories.
 expands_to disk-full "$top/scenarios/disk-full.json"

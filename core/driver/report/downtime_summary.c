@@ -89,7 +89,7 @@ char *cau_downtime_warning(const struct cau_service_result *service, size_t othe
     }
     return cau_plain_line(xasprintf(
         service->still_down ? "service %s is still down after %s: %s%s"
-                            : "service %s was down unexpectedly, %s in total: %s%s",
+                            : "service %s was down unexpectedly (%s of downtime in all): %s%s",
         service->name, cau_format_duration(service->down_ms, down), service->message, more.data));
 }
 
