@@ -64,6 +64,11 @@ cat "$tmp"/metrics/*.prom >"$tmp/all"
 want "the metrics are well-formed" promtool check metrics <"$tmp/all"
 soon "the example alert fires" finds 'ALERTS{alertname="CaucusRunUnsuccessful",alertstate="firing"}'
 jq -r '.panels[].targets[].expr' real-backend/dist/dashboard.json >"$tmp/queries"
+# A single machine has no services, so the panels about them get samples as a cluster's run writes them.
+sed -n 's/^caucus_run_nodes{\(cluster="[^"]*"\)} .*/\1/p' "$tmp/all" | while read -r cluster; do
+    printf 'caucus_service_%s{%s,service="db"} 3\n' down_seconds "$cluster" no_spare_seconds "$cluster"
+done >"$tmp/metrics/services.prom"
+soon "the samples about services are scraped" finds caucus_service_no_spare_seconds
 while read -r query; do want "the dashboard finds $query" finds "$query"; done <"$tmp/queries"
 
 update 1 /bin/true --gate prometheus=http://127.0.0.1:9090/ --not-now-limit 1s
