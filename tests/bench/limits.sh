@@ -129,7 +129,7 @@ refused 'size of a scenario' '256 MiB' caucus simulate /dev/zero
 input() { bytes 257M ' '; }
 refused 'size of a profile' '256 MiB' caucus simulate three.json --profile in
 refused 'size of a campaign' '256 MiB' caucus campaign check /dev/zero
-input() { echo '[' && repeated 20000000 '0,' && bytes 100 '['; }
+input() { echo '[' && repeated 1000000 '0,' && bytes 100 '['; }
 refused 'nesting of JSON' '64 levels' caucus simulate in
 input() { echo '[' && repeated 130000000 '0,' && echo '0]'; }
 refused 'values of JSON' '1953 MiB' caucus simulate in
@@ -140,7 +140,7 @@ refused 'values of a distribution, 10 million' 1048576 caucus simulate in
 input() { printf '{"caucus": 1, "cluster": {"name": "c"}, "nodes": [' && repeated 6000000 '{"name":"a"},' && echo '{}]}'; }
 refused 'nodes, 6 million' 1048576 caucus simulate in
 refused 'options over a scenario' 256 caucus simulate three.json $(yes -- --soak=1s | head -n 257)
-refused 'forecast --runs' 100000 caucus forecast three.json --runs 100001
+refused 'forecast --runs' 10000000 caucus forecast three.json --runs 10000001
 input() { plan 'runs: 10000001'; }
 refused 'runs of a cell' 10000000 caucus campaign check in
 input() { plan 'factors: [("boot", "shutdown") | {name: ., path: "node_defaults.\(.)", values: [range(1; 1002) | "\(.)s"]}]'; }
