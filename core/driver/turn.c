@@ -9,10 +9,19 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define LARGE_STATE (64u << 20) /* bytes; a smaller one is not worth the system calls */
+
 static int make_state(struct cau_driver *driver, const char **reterr_why)
 {
-    /* zeroed, so that padding is the same in every process */
     size_t size = driver->ops->size(driver->plan);
+    uint64_t needed =
+        size + (uint64_t)driver->plan->max_actions_per_step * sizeof(struct cau_action);
+    if (needed > LARGE_STATE &&
+        needed >= memory_limit()) { /* the plan may be a damaged journal's */
+        *reterr_why = "it needs more memory than is available";
+        return -ENOMEM;
+    }
+    /* zeroed, so that padding is the same in every process */
     driver->state = xcalloc(1, size);
     driver->actions.capacity = driver->plan->max_actions_per_step;
     /* megabytes, of which a step uses little: not zeroed, a decider writes all of an action */

@@ -5,11 +5,22 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
+#include <unistd.h>
 
 void out_of_memory(void)
 {
     fprintf(stderr, "%s: out of memory\n", program_invocation_short_name);
     abort();
+}
+
+uint64_t memory_limit(void)
+{
+    struct rlimit limit = {.rlim_cur = RLIM_INFINITY};
+    uint64_t machine = (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE);
+
+    getrlimit(RLIMIT_AS, &limit);
+    return limit.rlim_cur < machine ? limit.rlim_cur : machine;
 }
 
 void *xcheck(void *block)

@@ -8,12 +8,16 @@
 
 #include <stdarg.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #define ARRAY_SIZE(array) (sizeof(array) / sizeof((array)[0]))
 
 #define CAU_ALLOCATES __attribute__((returns_nonnull, warn_unused_result))
 
 _Noreturn void out_of_memory(void);
+
+/* The machine's memory in bytes, or the limit of this process if that is lower. */
+uint64_t memory_limit(void);
 
 /* A size of zero is allowed. */
 void *xmalloc(size_t size) CAU_ALLOCATES;

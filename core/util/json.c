@@ -11,8 +11,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
-#include <unistd.h>
 
 /* "1.000": one here, a thousand where a point separates thousands. */
 static bool is_grouped(const char *number, size_t size)
@@ -88,16 +86,6 @@ static void drop_commas(char *text)
         }
     }
     *to = '\0';
-}
-
-/* The machine's memory in bytes, or the limit of this process if that is lower. */
-static uint64_t memory_limit(void)
-{
-    struct rlimit limit = {.rlim_cur = RLIM_INFINITY};
-    uint64_t machine = (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE);
-
-    getrlimit(RLIMIT_AS, &limit);
-    return limit.rlim_cur < machine ? limit.rlim_cur : machine;
 }
 
 /* Beyond the limit of every list in our formats, and seconds of parsing. */

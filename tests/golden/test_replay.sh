@@ -91,6 +91,8 @@ broken contoso-fc1 $j 65 'journal line 1: core: only version [0-9]* can be repla
     '1s/"core":[0-9]*/"core":77/'
 broken contoso-fc1 $j 65 'journal line 2: event.kind: the first event must be Start$' \
     '2s/"Start"/"Tick"/'
+broken contoso-fc1 $j 65 'journal line 1: plan: it needs more memory than is available$' \
+    '1s/"max_actions_per_step":[0-9]*/"max_actions_per_step":4000000000/'
 broken contoso-fc1 $j 65 'journal line 1: expected a header, found nothing$' d
 
 # A journal that breaks off is that of a coordinator that died: what is there is replayed.
