@@ -82,18 +82,28 @@ static char *strip(char *line, char **ret_place)
     return rest;
 }
 
+/* Is the line that of `state`, in any attempt, with a reason that starts with `why` (NULL: none)?
+ */
+static bool is_state(const char *line, const char *state, const char *why)
+{
+    const char *reason = strstr(line, " why=");
+    return starts_with(line, state) &&
+           (why != NULL ? reason != NULL && starts_with(reason + strlen(" why="), why)
+                        : reason == NULL);
+}
+
 /* Which waits for services a node shows depends on when the cluster is polled. So does
  * the plain "Resuming" that ends such a wait, which is the one after the node's return. */
 static bool is_service_wait(const struct decisions_of_node *node, const char *line)
 {
     const char *last = node->count > 0 ? node->lines[node->count - 1] : "";
-    if (strcmp(line, "Resuming") == 0) {
+    if (is_state(line, "Resuming", NULL)) {
         return starts_with(last, "-> Resume failback=Later") ||
-               starts_with(last, "Resuming why=ServiceFailed");
+               is_state(last, "Resuming", "ServiceFailed");
     }
-    return starts_with(line, "Resuming why=ServiceRecovering") ||
-           starts_with(line, "Resuming why=ReplicaBehind") ||
-           starts_with(line, "Suspending why=ServiceElecting");
+    return is_state(line, "Resuming", "ServiceRecovering") ||
+           is_state(line, "Resuming", "ReplicaBehind") ||
+           is_state(line, "Suspending", "ServiceElecting");
 }
 
 /* After an installation with the stack stopped, a view may or may not show the node rejoining. */
@@ -104,7 +114,7 @@ static bool is_rejoining(const struct decisions_of_node *node, const char *line)
         stopped = stopped || ends_with(node->lines[i], " stack-stopped");
     }
     return stopped && (ends_with(line, " why=NodeNotMember") ||
-                       (strcmp(line, "Rescanning") == 0 &&
+                       (is_state(line, "Rescanning", NULL) &&
                         starts_with(node->lines[node->count - 1], "-> Scan")));
 }
 

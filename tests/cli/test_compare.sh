@@ -37,13 +37,19 @@ change "a further attempt" "$(first '"state":"Scanning"')s/\"state\":/\"attempt\
 change "a result that is missing" "$(first '"type":"NodeResult"')s/\"type\":\"NodeResult\"/\"type\":\"NodeStatusNotification\"/" 'differs at step'
 need 10 changes "$changes"
 
-# Whether members still had to agree for a moment is no decision.
-rm -rf changed
-cp -R a changed
-sed -E "$(first '"state":"Suspending"'){p;s/\"state\":/\"why\":\"Unsettled\",&/}" a/journal.ndjson |
-    awk '{ sub(/"seq":[0-9]+/, "\"seq\":" NR - 1) } 1' >changed/journal.ndjson
-want "one more line" [ "$(wc -l <changed/journal.ndjson)" -gt "$(wc -l <a/journal.ndjson)" ]
-ends 0 compare a changed
+# Whether members still had to agree for a moment is no decision, nor is a wait for a service in any attempt.
+incidental() { # STATE MEMBERS: a copy of the first record of that state, with these members, follows it
+    rm -rf changed
+    cp -R a changed
+    sed -E "$(first "\"state\":\"$1\""){p;s/,\"attempt\":1//;s/\"state\":/$2,&/}" a/journal.ndjson |
+        awk '{ sub(/"seq":[0-9]+/, "\"seq\":" NR - 1) } 1' >changed/journal.ndjson
+    want "one more line" [ "$(wc -l <changed/journal.ndjson)" -gt "$(wc -l <a/journal.ndjson)" ]
+    ends 0 compare a changed
+}
+incidental Suspending '"why":"Unsettled"'
+incidental Suspending '"attempt":2,"why":"ServiceElecting"'
+incidental Resuming '"why":"ServiceRecovering"'
+incidental Resuming '"attempt":2,"why":"ServiceRecovering"'
 
 # Both timelines are in one picture; what is drawn on the way is in TMPDIR, and gone afterwards.
 TMPDIR=$PWD/nowhere ends 65 compare a slower --picture two.svg
