@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <signal.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 static void test_out_of_memory(void)
@@ -97,6 +98,26 @@ static void test_directories(void)
     CU_ASSERT_EQUAL(cau_remove_tree(top, false), 0);
 }
 
+/* Root may remove any file, so a child that is not root does the removing. */
+static void test_removal_continues_after_an_error(void)
+{
+    char top[] = "/tmp/caucus-util-XXXXXX";
+    pid_t child = fork();
+    if (child == 0) {
+        bool ok = (geteuid() != 0 || setuid(65534) == 0) && mkdtemp(top) != NULL && chdir(top) == 0;
+        /* In whichever order they are visited, one "goes" comes after a failure. */
+        ok = ok && cau_make_dirs("a/locked/stays", 0700) == 0 && chmod("a/locked", 0500) == 0 &&
+             cau_make_dirs("b/locked/stays", 0700) == 0 && chmod("b/locked", 0500) == 0;
+        ok = ok && mkdir("a/goes", 0700) == 0 && mkdir("b/goes", 0700) == 0;
+        ok = ok && cau_remove_tree(top, false) == -ENOTEMPTY && access("a/goes", F_OK) != 0 &&
+             access("b/goes", F_OK) != 0;
+        ok = chmod("a/locked", 0700) == 0 && chmod("b/locked", 0700) == 0 &&
+             cau_remove_tree(top, false) == 0 && ok;
+        _exit(!ok);
+    }
+    CU_ASSERT_EQUAL(process_wait(child), 0);
+}
+
 static void test_processes(void)
 {
     const char *report[] = {"sh", "-c",   "echo \"$1 $NAME $(pwd)\"; cat; exit 3",
@@ -177,6 +198,7 @@ int main(void)
         {"lists of strings", test_strv},
         {"lines and prefixes", test_lines_and_prefixes},
         {"directories", test_directories},
+        {"removal continues after an error", test_removal_continues_after_an_error},
         {"processes", test_processes},
         {"writing JSON", test_json_writer},
         {"reading JSON", test_json_getters},
