@@ -48,4 +48,15 @@ check 1 --notify webhook=good
 has out 'notify: webhook: .*onnect'
 want "no secret is shown" [ "$(grep -c s3cret out)" = 0 ]
 
+# On a terminal, and only there, a verdict follows the findings.
+want "a script gets no verdict" [ "$(grep -c '^Cluster ' out)" = 0 ]
+on_terminal() {
+    SHELL=/bin/sh script -qec "'$CAUCUS' check local --backend local --skip reachable,packages,auto-updates,restart,room $*" \
+        out </dev/null >/dev/null || :
+}
+on_terminal
+has out '^Cluster .* passes all [0-9]* rules that apply'
+on_terminal --notify webhook=good
+has out '^Cluster .* is not ready for a run'
+
 finish "gates and receivers are tested"

@@ -44,9 +44,19 @@ static void print_text(const struct check *check)
             printf("    on %s: %s\n", *nodes != '\0' ? nodes : "any node", finding->remedy);
         }
     }
-    if (check->finding_count == 0 && isatty(STDOUT_FILENO)) {
-        printf("Cluster %s passes all %u rules that apply.\n", capture_name(check->answer),
-               check->rule_count);
+}
+
+/* For a terminal only: a job of cron prints nothing as long as all is well. */
+static void print_verdict(const struct check *check, int code)
+{
+    const char *name = capture_name(check->answer);
+    if (code == CAU_EXIT_FAILED) {
+        printf("Cluster %s is not ready for a run: fix the errors above.\n", name);
+    } else if (code == CAU_EXIT_PARTIALLY_FAILED) {
+        printf("Cluster %s has no errors, but review the warnings above.\n", name);
+    } else if (code == 0) {
+        printf("Cluster %s passes all %u rules that apply.%s\n", name, check->rule_count,
+               check->finding_count > 0 ? " Notes need no action." : "");
     }
 }
 
@@ -125,6 +135,9 @@ int run_cmd_check(struct run_request *request)
          i < check.finding_count && (code == 0 || code == CAU_EXIT_PARTIALLY_FAILED); i++) {
         int own = severity_of(&check.findings[i])->exit_code;
         code = own != 0 ? own : code;
+    }
+    if (!request->json && isatty(STDOUT_FILENO)) {
+        print_verdict(&check, code);
     }
     if (code != 0 && answer.snapshot.lock.phase != CAU_LOCK_FREE) {
         run_say(request,
