@@ -291,9 +291,9 @@ if [ -x "$(dirname "$CAUCUS")/caucus-report" ]; then
         "caucus report: --table: must be nodes, run, states, updates, errors, events, votes, roles, services or outages"
     row "report rundir --dictionary" 64 "caucus report: --dictionary: cannot be combined with other arguments"
     row "report rundir --colour" 64 "caucus report: --colour: no such option; see \`caucus report --help\`"
-    row "report missing --format csv" 65 "caucus report: missing/records.ndjson: No such file or directory"
-    row "report missing" 65 "caucus report: missing/records.ndjson: No such file or directory"
-    row "report empty" 65 "caucus report: empty/records.ndjson: No such file or directory"
+    row "report missing --format csv" 65 "caucus report: missing: expected the directory of a run, which contains records.ndjson"
+    row "report missing" 65 "caucus report: missing: expected the directory of a run, which contains records.ndjson"
+    row "report empty" 65 "caucus report: empty: expected the directory of a run, which contains records.ndjson"
     program=$plain
 fi
 

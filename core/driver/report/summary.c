@@ -20,7 +20,7 @@ static void print_node(FILE *file, const struct cau_node_result *node, int width
     if (*error == '\0' && node->service_failure != NULL) {
         error = cau_word_reason(CAU_WHY_SERVICE_FAILED);
     }
-    fprintf(file, "%-*s  %-15s  %8" PRIu32 "  %8" PRIu32 "  %4" PRIu32 "  %6" PRIu32 "  %-12s",
+    fprintf(file, "%-*s  %-15s  %8" PRIu32 "  %8" PRIu32 "  %9" PRIu32 "  %6" PRIu32 "  %14s",
             width, node->name, or_dash(node->status), node->attempts, node->restarts,
             node->succeeded, node->failed, or_dash(node->suspended));
     fprintf(file, "%s%s%s%s%s\n", *error != '\0' ? "  " : "", error,
@@ -46,8 +46,8 @@ static void print_nodes(FILE *file, const struct cau_report *report)
         size_t length = strlen(report->nodes[i].name);
         width = length > width ? length : width;
     }
-    fprintf(file, "\n%-*s  %-15s  %8s  %8s  %4s  %6s  %-12s  %s\n", (int)width, "Node", "Status",
-            "Attempts", "Restarts", "OK", "Failed", "Suspended", "Error");
+    fprintf(file, "\n%-*s  %-15s  %8s  %8s  %9s  %6s  %14s  %s\n", (int)width, "Node", "Status",
+            "Attempts", "Restarts", "Installed", "Failed", "Out of service", "Error");
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];
         const char *more = particulars_of(&node->error);
