@@ -161,7 +161,8 @@ void rpm_state_done(struct rpm_state *state)
 char *rpm_unfinished(void)
 {
     CAU_AT_END(rpm_state_done) struct rpm_state state = {0};
-    if (strcmp(node_package_manager(), "apt") == 0 && !node_has(RPM_BEGUN)) {
+    const char *manager = node_package_manager();
+    if (!streq(manager, "dnf") && !streq(manager, "zypper") && !node_has(RPM_BEGUN)) {
         return NULL;
     }
     char *why = rpm_state_read(&state);
