@@ -110,7 +110,7 @@ static int open_out(struct open_campaign *c, const struct request *request)
     CAU_OWNED char *word =
         xasprintf("%" PRIu32 "/%" PRIu32, request->parts.shard, request->parts.shards);
     if (is == NULL) {
-        return cau_fail("campaign", CAU_EXIT_INTERNAL, "%s/" FOLDER_DB ": cannot be read",
+        return cau_fail("campaign", CAU_EXIT_INPUT, "%s/" FOLDER_DB ": cannot be read",
                         request->out);
     }
     if (*is == '\0' && store_set(c->store, "shard", word, &why) != 0) {
