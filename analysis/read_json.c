@@ -82,7 +82,6 @@ static const char *value_text(struct reader *reader, const cJSON *item)
     if (cJSON_IsString(item)) {
         return run_memory_text(memory, item->valuestring);
     }
-    const char *joined = "";
     bool plain = cJSON_IsArray(item);
     JSON_FOR_EACH (one, item) {
         if (cJSON_IsArray(one) || cJSON_IsObject(one)) {
@@ -90,11 +89,11 @@ static const char *value_text(struct reader *reader, const cJSON *item)
         }
     }
     if (plain) {
+        CAU_TEXT(joined);
         JSON_FOR_EACH (one, item) {
-            joined = run_memory_textf(memory, "%s%s%s", joined, *joined ? ", " : "",
-                                      value_text(reader, one));
+            cau_text_item(&joined, ", ", "%s", value_text(reader, one));
         }
-        return joined;
+        return run_memory_text(memory, joined.data);
     }
     CAU_OWNED char *printed = json_print(item);
     return run_memory_text(memory, printed);

@@ -9,15 +9,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LARGE_STATE (64u << 20) /* bytes; a smaller one is not worth the system calls */
-
 static int make_state(struct cau_driver *driver, const char **reterr_why)
 {
     size_t size = driver->ops->size(driver->plan);
     uint64_t needed =
         size + (uint64_t)driver->plan->max_actions_per_step * sizeof(struct cau_action);
-    if (needed > LARGE_STATE &&
-        needed >= memory_limit()) { /* the plan may be a damaged journal's */
+    if (!can_allocate(needed)) { /* the plan may be a damaged journal's */
         *reterr_why = "it needs more memory than is available";
         return -ENOMEM;
     }

@@ -5,8 +5,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <unistd.h>
+
+#define SMALL_BLOCK (64u << 20) /* bytes; not worth the system calls */
 
 void out_of_memory(void)
 {
@@ -21,6 +24,19 @@ uint64_t memory_limit(void)
 
     getrlimit(RLIMIT_AS, &limit);
     return limit.rlim_cur < machine ? limit.rlim_cur : machine;
+}
+
+bool can_allocate(uint64_t size)
+{
+    if (size < SMALL_BLOCK) {
+        return true;
+    }
+    size_t padded = (size_t)size + SMALL_BLOCK; /* leave room for what the caller needs next */
+    void *block =
+        size < memory_limit() && padded > size
+            ? mmap(NULL, padded, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0)
+            : MAP_FAILED;
+    return block != MAP_FAILED && munmap(block, padded) == 0;
 }
 
 void *xcheck(void *block)

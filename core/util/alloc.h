@@ -7,6 +7,7 @@
 #define CAU_ALLOC_H
 
 #include <stdarg.h>
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -18,6 +19,9 @@ _Noreturn void out_of_memory(void);
 
 /* The machine's memory in bytes, or the limit of this process if that is lower. */
 uint64_t memory_limit(void);
+
+/* Would a block of this size be granted now? For sizes that follow from numbers in the input. */
+bool can_allocate(uint64_t size);
 
 /* A size of zero is allowed. */
 void *xmalloc(size_t size) CAU_ALLOCATES;

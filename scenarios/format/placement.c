@@ -3,9 +3,6 @@
 
 #include <string.h>
 
-/* Of roles times places: a table has an entry for each pair. */
-#define PLACE_NODES_MAX 1000000000u
-
 /* "ROLE=NODE", or "ROLE=" for nowhere. */
 static void move_role(struct scn_reader *reader, const struct scn_at *at, const char *moved,
                       uint32_t *nodes)
@@ -62,8 +59,9 @@ void scn_check_placement(struct scn_reader *reader, const struct scn_at *at, voi
                      "must not contain a cycle of roles that wait for each other");
         return;
     }
-    if ((uint64_t)roles * count > PLACE_NODES_MAX) {
-        scn_fail_key(reader, at, "places", "%u places are too many for %u roles", count, roles);
+    if (!can_allocate((uint64_t)roles * count * sizeof *scenario->place_nodes)) {
+        scn_fail_key(reader, at, "places",
+                     "%u places of %u roles need more memory than is available", count, roles);
         return;
     }
     scenario->place_nodes = xcalloc((size_t)roles * count, sizeof *scenario->place_nodes);

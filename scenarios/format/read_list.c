@@ -92,6 +92,19 @@ static uint32_t read_number(const struct list *list, const struct scn_at *at, co
     return 0;
 }
 
+/* How many copies of the element `at` are wanted; each gets strings of its own. */
+static uint32_t read_count(const struct list *list, const struct scn_at *at,
+                           const struct scn_at *count, enum scn_pass pass)
+{
+    uint32_t ret = read_number(list, count, "");
+    CAU_OWNED char *text = json_print(at->json);
+
+    if (pass == SCN_VALUES && !can_allocate((uint64_t)ret * strlen(text))) {
+        scn_fail(list->reader, count, "%" PRIu32 " copies need more memory than is available", ret);
+    }
+    return ret;
+}
+
 /* Goes over all elements of the document in one pass. */
 static void read_elements(struct list *list, enum scn_pass pass)
 {
@@ -109,8 +122,8 @@ static void read_elements(struct list *list, enum scn_pass pass)
         if (pass == SCN_VALUES) {
             scn_check_table_keys(reader, &at, table, table->expands);
         }
-        for (uint32_t i = 0, last = counted ? read_number(list, &count, "") : 1;
-             i < last && !reader->failed; i++, n++) {
+        uint32_t last = counted ? read_count(list, &at, &count, pass) : 1;
+        for (uint32_t i = 0; i < last && !reader->failed; i++, n++) {
             void *one = pass == SCN_VALUES ? append(list) : element(list, n);
 
             if (list->count > list->row->max) {

@@ -117,11 +117,14 @@ static int run_on_file(const struct request *request, const char *path)
         return cau_say_why("scenario", why, CAU_EXIT_INPUT);
     }
     int code = 0;
-    if (streq(request->verb, "check")) {
-        check(scenario, path);
-    } else if (streq(request->verb, "expand")) {
+    CAU_OWNED char *too_large = sim_too_large(scenario);
+    if (streq(request->verb, "expand")) {
         CAU_OWNED char *text = scenario_write(scenario);
         fputs(text, stdout);
+    } else if (too_large != NULL) {
+        code = cau_fail("scenario", CAU_EXIT_INPUT, "%s: %s", path, too_large);
+    } else if (streq(request->verb, "check")) {
+        check(scenario, path);
     } else {
         code = test(scenario, path, request->engine);
     }

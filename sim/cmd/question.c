@@ -5,6 +5,7 @@
 #include "core/util/file.h"
 #include "core/util/process.h"
 #include "core/util/strv.h"
+#include "sim/run/room.h"
 #include "sim/study/estimate.h"
 
 #include <errno.h>
@@ -113,6 +114,10 @@ int question_load(struct question *question)
     }
     if (code != 0 || question->scenario == NULL) {
         return code;
+    }
+    CAU_OWNED char *too_large = sim_too_large(question->scenario);
+    if (too_large != NULL) {
+        return cau_fail(command, CAU_EXIT_INPUT, "%s: %s", question->subject, too_large);
     }
     const struct cau_options *options = &question->scenario->options;
     if (question->who.rival != NULL && (options->what_if || options->force_recovery)) {

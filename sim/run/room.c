@@ -148,3 +148,16 @@ char *sim_room_note(const struct scenario *scenario)
                      "loss of quorum, so max_parallel_nodes %" PRIu32 " has no effect beyond that",
                      room, room == 1 ? "" : "s", most);
 }
+
+char *sim_too_large(const struct scenario *s)
+{
+    size_t size = sim_world_size(&(struct sim_setup){.scenario = s});
+
+    return can_allocate(size)
+               ? NULL
+               : xasprintf(
+                     "the simulation needs %zu MiB, more memory than is available (nodes: %" PRIu32
+                     ", updates: %" PRIu32 ", faults: %" PRIu32 ", coordinators: %" PRIu32 ")",
+                     size >> 20, s->node_count, s->update_count, s->fault_count,
+                     s->coordinator_count);
+}

@@ -1,4 +1,4 @@
-/* How many nodes may be out at once. */
+/* How many nodes may be out at once, and whether the cluster fits into memory. */
 #ifndef SIM_ROOM_H
 #define SIM_ROOM_H
 
@@ -12,5 +12,8 @@ uint32_t sim_room(const struct scenario *scenario);
  * where its min_spare_votes allows fewer or cannot be kept; NULL: none of these, or there are no
  * more nodes to be updated. */
 char *sim_room_note(const struct scenario *scenario);
+
+/* Why the simulator has no memory for the scenario (malloc'd), or NULL. */
+char *sim_too_large(const struct scenario *scenario);
 
 #endif

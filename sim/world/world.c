@@ -41,14 +41,17 @@ static void lay_out(struct sim_world *w, const struct sim_setup *setup)
     size_t n = s->node_count, c = s->coordinator_count, f = s->fault_count, u = s->update_count;
     size_t size = 0, ops_each = 128 + n * (2 * s->plugin_count + 6);
 
-    w->op_capacity = (uint32_t)(c * ops_each);
-    for (w->hash_size = 64; w->hash_size < w->op_capacity;) {
-        w->hash_size *= 2;
+    size_t op_count = c * ops_each, hash_size = 64;
+    while (hash_size < op_count) {
+        hash_size *= 2;
     }
     /* Of each node: seven timers and two settlings; of each operation two notes, and work that has
      * ended; of each fault and node one to come and one to heal, with its settling. */
-    w->note_capacity = (uint32_t)(64 + 16 * n + 4 * (size_t)s->role_count +
-                                  3 * (size_t)w->op_capacity + 4 * f * (n + 1) + s->request_count);
+    size_t note_count =
+        64 + 16 * n + 4 * (size_t)s->role_count + 3 * op_count + 4 * f * (n + 1) + s->request_count;
+    w->op_capacity = (uint32_t)op_count;
+    w->hash_size = (uint32_t)hash_size;
+    w->note_capacity = (uint32_t)note_count;
     w->progress_max = setup->progress_max;
     w->node_words = SIM_SET_WORDS(n);
     reserve(&size, 1, sizeof *w + n * sizeof(struct node));
@@ -70,7 +73,7 @@ static void lay_out(struct sim_world *w, const struct sim_setup *setup)
     w->at_restless = reserve(&size, SIM_SET_WORDS(s->role_count), sizeof(uint64_t));
     w->at_wishes = reserve(&size, s->role_count, sizeof(uint32_t));
     w->at_absent = reserve(&size, SIM_SET_WORDS(n), sizeof(uint64_t));
-    w->at_hash = reserve(&size, w->hash_size, sizeof(uint32_t));
+    w->at_hash = reserve(&size, hash_size, sizeof(uint32_t));
     w->at_coords = reserve(&size, c, sizeof(struct coord));
     w->at_flying = reserve(&size, c * n, sizeof(struct cau_node_facts));
     w->at_known = reserve(&size, c * n, sizeof(struct cau_node_facts));
@@ -93,10 +96,10 @@ static void lay_out(struct sim_world *w, const struct sim_setup *setup)
     /* These fill up from their start and are mostly empty; only the part in use is ever
      * written, read or copied. */
     w->at_blobs = reserve(&size, PROGRESS_SLOTS, setup->progress_max);
-    w->at_ops = reserve(&size, w->op_capacity, sizeof(struct op));
-    w->at_outcomes = reserve(&size, w->op_capacity, u);
-    w->at_notes = reserve(&size, w->note_capacity, sizeof(struct note));
-    w->at_heap = reserve(&size, w->note_capacity, sizeof(struct queued));
+    w->at_ops = reserve(&size, op_count, sizeof(struct op));
+    w->at_outcomes = reserve(&size, op_count, u);
+    w->at_notes = reserve(&size, note_count, sizeof(struct note));
+    w->at_heap = reserve(&size, note_count, sizeof(struct queued));
     w->size = size;
 }
 

@@ -68,6 +68,23 @@ refused '/dev/zero: .* limit of 256 MiB' scenario check /dev/zero
 if $limited; then
     { printf '{"caucus": 1, "note": [' && repeated 30000000 '0,' && printf '0]}'; } >wide.json
     refused 'wide.json: its 30000004 values need .* limit of 1953 MiB' scenario check wide.json
+
+    # Counts that are each within their limit, but whose product is too large.
+    scenario() { jq -cn "{caucus: 1, cluster: {name: \"c\"}, nodes: 3, updates: [{id: \"u\"}]} + {$1}"; }
+    scenario 'nodes: 16000, updates: [{count: 20000, id: "u%"}]' >world.json
+    echo '{"campaign": 1, "scenario": "world.json", "runs": 1}' >plan.json
+    for command in 'scenario check world.json' 'simulate world.json' 'forecast world.json' 'campaign check plan.json'; do
+        # shellcheck disable=SC2086 # a list of words
+        refused 'more memory than is available (nodes: 16000, updates: 20000' $command
+    done
+    scenario 'roles: [{count: 20000, name: "r%", node: "node1"}], placement: {places: [range(50000) | {}]}' >places.json
+    refused 'placement.places: 50000 places of 20000 roles need more memory' scenario check places.json
+    scenario 'updates: [{count: 100000, id: "u%", description: ("x" * 50000)}]' >copies.json
+    refused 'count: 100000 copies need more memory' scenario check copies.json
+    scenario '' >small.json
+    jq -n '{campaign: 1, scenario: "small.json", runs: 1, design: {kind: "latin_hypercube", points: 1000000},
+        factors: [range(600) | {name: "f\(.)", path: "updates[0].failure", range: {from: 0, to: 1}}]}' >points.json
+    refused '1000000 points of 600 factors need more memory' campaign check points.json
 fi
 { printf '{"caucus": 1, "nodes": [' && repeated 1100000 '{},' && printf '{}]}'; } >long.json
 refused 'long.json: a list or object has more than the limit of 1048576 members' scenario check long.json

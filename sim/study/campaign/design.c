@@ -4,6 +4,7 @@
 #include "core/util/owned.h"
 #include "core/util/strv.h"
 #include "core/util/units.h"
+#include "sim/run/room.h"
 #include "sim/world/chance.h"
 
 #include <errno.h>
@@ -196,6 +197,12 @@ static int count_points(struct design *design, char **reterr_why)
     }
     if (points > most) {
         *reterr_why = xasprintf("design: has more than %u cells", CAMPAIGN_CELLS_MAX);
+        return -EINVAL;
+    }
+    if (!can_allocate(points * campaign->factor_count * sizeof *design->places)) {
+        *reterr_why =
+            xasprintf("design: %" PRIu64 " points of %u factors need more memory than is available",
+                      points, campaign->factor_count);
         return -EINVAL;
     }
     design->points = (uint32_t)points;
@@ -422,7 +429,8 @@ int design_check(const struct design *design, char **reterr_why)
     *reterr_why = NULL;
     for (uint32_t cell = 0; rc == 0 && cell < design->cells; cell++) {
         struct scenario *scenario = design_scenario(design, cell, reterr_why);
-        rc = scenario == NULL ? -EINVAL : 0;
+        *reterr_why = scenario != NULL ? sim_too_large(scenario) : *reterr_why;
+        rc = *reterr_why != NULL ? -EINVAL : 0;
         scenario_free(scenario);
     }
     for (uint32_t f = 0; rc == 0 && f < design->campaign->factor_count; f++) {
