@@ -17,6 +17,7 @@ struct list {
     char *elements; /* array of table->size */
     void *template;
     uint32_t count;
+    uint64_t copied; /* bytes of text in the elements that have a count */
 };
 
 static void *element(const struct list *list, uint32_t i)
@@ -93,13 +94,14 @@ static uint32_t read_number(const struct list *list, const struct scn_at *at, co
 }
 
 /* How many copies of the element `at` are wanted; each gets strings of its own. */
-static uint32_t read_count(const struct list *list, const struct scn_at *at,
-                           const struct scn_at *count, enum scn_pass pass)
+static uint32_t read_count(struct list *list, const struct scn_at *at, const struct scn_at *count,
+                           enum scn_pass pass)
 {
     uint32_t ret = read_number(list, count, "");
     CAU_OWNED char *text = json_print(at->json);
 
-    if (pass == SCN_VALUES && !can_allocate((uint64_t)ret * strlen(text))) {
+    list->copied += (uint64_t)ret * strlen(text);
+    if (pass == SCN_VALUES && !can_allocate(list->copied)) {
         scn_fail(list->reader, count, "%" PRIu32 " copies need more memory than is available", ret);
     }
     return ret;

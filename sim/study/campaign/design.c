@@ -429,8 +429,12 @@ int design_check(const struct design *design, char **reterr_why)
     *reterr_why = NULL;
     for (uint32_t cell = 0; rc == 0 && cell < design->cells; cell++) {
         struct scenario *scenario = design_scenario(design, cell, reterr_why);
-        *reterr_why = scenario != NULL ? sim_too_large(scenario) : *reterr_why;
-        rc = *reterr_why != NULL ? -EINVAL : 0;
+        CAU_OWNED char *too_large = scenario != NULL ? sim_too_large(scenario) : NULL;
+        if (too_large != NULL) {
+            CAU_OWNED char *name = design_name(design, cell);
+            *reterr_why = xasprintf("%s: %s", name, too_large);
+        }
+        rc = scenario == NULL || too_large != NULL ? -EINVAL : 0;
         scenario_free(scenario);
     }
     for (uint32_t f = 0; rc == 0 && f < design->campaign->factor_count; f++) {
