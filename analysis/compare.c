@@ -127,12 +127,27 @@ static void print_side(const char *name, const struct side *side)
     printf("%-10s %s: %s\n", name, side->dir, headline);
 }
 
+/* The nodes whose results differ. */
+static void print_results(const struct run *a, const struct run *b)
+{
+    for (size_t i = 0; i < a->node_count; i++) {
+        for (size_t k = 0; k < b->node_count; k++) {
+            const struct run_node *x = &a->nodes[i], *y = &b->nodes[k];
+            if (streq(x->name, y->name) && !streq(x->status, y->status)) {
+                printf("%-10s %s in A, %s in B\n", x->name, *x->status ? x->status : "no result",
+                       *y->status ? y->status : "no result");
+            }
+        }
+    }
+}
+
 static void print_times(const struct run *a, const struct run *b)
 {
     char one[32], other[32];
     printf("\n%-20s %14s %14s\n", "Duration", "A", "B");
     printf("%-20s %14s %14s\n", "the run", cau_format_duration(a->end_ms - a->start_ms, one),
            cau_format_duration(b->end_ms - b->start_ms, other));
+    puts("Out of service");
     for (size_t i = 0; i < a->node_count; i++) {
         for (size_t k = 0; k < b->node_count; k++) {
             if (strcmp(a->nodes[i].name, b->nodes[k].name) == 0) {
@@ -291,7 +306,8 @@ static int compare(void *arguments)
     }
     print_side("A", &sides[0]);
     print_side("B", &sides[1]);
-    puts("");
+    print_results(sides[0].run, sides[1].run);
+    puts("\nThe decisions for each node, step by step as in trace.txt:");
     bool same = compare_nodes(&sides[0], &sides[1]);
     same = compare_order(&sides[0], &sides[1]) && same;
     print_times(sides[0].run, sides[1].run);

@@ -66,6 +66,11 @@ echo 'Forecast   <of this run>' >a/forecast.txt
 ends 0 report a
 want "the page has the forecast" grep -q '^<pre.*>Forecast   &lt;of this run&gt;$' a/report.html
 
+run short "$scenario" --exclude CONTOSO-N4
+ends 1 compare a short
+want "a result that differs is named: $(cat out)" grep -q '^CONTOSO-N4 Succeeded in A, [A-Za-z ]* in B$' out
+want "and no other" [ "$(grep -c ' in A, ' out)" = 1 ]
+
 ends 64 compare a
 ends 65 compare a nowhere
 finish "runs are compared by what was decided"
