@@ -11,6 +11,7 @@
 #include "analysis/timeline.h"
 #include "core/driver/times.h"
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -229,7 +230,9 @@ static void say_story(FILE *to, const struct run_node *node)
         restart_said(node),
         node->omission_count ? "Something was left out: see above." : "",
         node->restart_pending ? "It still has to restart to complete an update." : "",
-        node->left_suspended ? "It is still suspended; resume it when it is repaired." : "",
+        node->left_suspended
+            ? "It is still out of service; return it to service when it is repaired."
+            : "",
         node->details_missing
             ? "An earlier coordinator updated this node; the details are not available."
             : "",
@@ -411,7 +414,7 @@ static void say_faults(FILE *to, const struct run *run)
         say_time(to, run, mark->at_ms);
         markup_say(to, "<td><bdi>%s</bdi></td><td>%s%s</td><td>%s</td></tr>\n",
                    *mark->who ? mark->who : "cluster", mark->coordinator ? "coordinator " : "",
-                   mark->label, mark->text);
+                   mark->label, streq(mark->label, mark->text) ? "" : mark->text);
     }
     markup_end_table(to);
 }
@@ -480,6 +483,12 @@ static int say_page(FILE *to, const struct run *run, const char *missing, const 
     say_faults(to, run);
     say_forecast(to, dir);
     say_facts(to, "Run parameters", &run->parameters);
+    if (run->parameters.count > 0) {
+        fputs("<p class=\"soft\">These are all options of the run, including the defaults. "
+              "<code>caucus policy explain NAME</code> describes one. Some exist only for "
+              "compatibility with Windows.</p>\n",
+              to);
+    }
     say_facts(to, "Versions", &run->versions);
     markup_say(
         to, "<p class=\"soft\">Times in the tables are hours, minutes and seconds since %s.</p>\n",

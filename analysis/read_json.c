@@ -33,9 +33,9 @@ int reader_file(struct reader *reader, const char *file, bool optional, char **r
     if (*ret_text || (optional && errno == ENOENT)) {
         return 0;
     }
-    if (errno == ENOENT || errno == ENOTDIR) {
-        reader->why =
-            xasprintf("%s: expected the directory of a run, which contains %s", reader->dir, file);
+    if (errno == ENOTDIR || errno == ENOENT) {
+        reader->why = xasprintf(
+            "%s: expected the directory of a run, which contains records.ndjson", reader->dir);
         return -EINVAL;
     }
     return reader_fail(reader, "%s: %s", file, strerror(errno));

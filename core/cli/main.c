@@ -74,7 +74,11 @@ static void help(FILE *file)
             fprintf(file, "  caucus %s\n        %s\n", commands[i].usage, commands[i].what);
         }
     }
-    fputs("\nMore help: `caucus help COMMAND`, `caucus help options`, `caucus help exit-codes`.\n"
+    fputs("\nCLUSTER is any of its nodes, such as root@node1, or `testbed`. A run is one update of "
+          "all\n"
+          "nodes. A scenario is a file that describes a simulated cluster. A policy is the set of\n"
+          "options of a run, and a profile is a file that contains one.\n"
+          "\nMore help: `caucus help COMMAND`, `caucus help options`, `caucus help exit-codes`.\n"
           "`caucus --version` prints the version.\n",
           file);
 }

@@ -149,7 +149,7 @@ static void append_wait(struct cau_text *text, const struct scenario *scenario,
     if (nodes.count == 1 && forecast->errors[node] == wait->why) {
         cau_text_say(text, ", without success\n");
     } else if (wait->why == CAU_WHY_SERVICE_RECOVERING && name != NULL) {
-        cau_text_printf(text, ", until all copies of %s are ready again\n", name);
+        cau_text_printf(text, ", until all instances of %s are ready again\n", name);
     } else {
         cau_text_printf(text, ": %s\n",
                         cau_sentence_node(names, node, wait->why, wait->service, message));

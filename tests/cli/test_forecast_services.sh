@@ -28,7 +28,7 @@ holds c.json '[.roles[] | select(.service == "db") | [.node, .promoted, .score, 
 holds c.json '[.roles[] | select(.guarded == false) | .service] | unique == ["ping"]'
 has '^Order      c, b, a$'
 has '^Downtime   address unknown, at most 3m30s; db unknown, at most 2m50s$'
-has '^Waits      a, b, c for up to 3[0-9]s, until all copies of db are ready again$'
+has '^Waits      a, b, c for up to 3[0-9]s, until all instances of db are ready again$'
 has '^Note       db: only the promotion score is known.*/etc/caucus/storage-probe'
 has '^Worst case .*db is down permanently'
 holds forecast.json '.Services | map([.Name, .Unknown, .DownSecondsAtMost]) ==

@@ -293,6 +293,7 @@ if [ -x "$(dirname "$CAUCUS")/caucus-report" ]; then
     row "report rundir --colour" 64 "caucus report: --colour: no such option; see \`caucus report --help\`"
     row "report missing --format csv" 65 "caucus report: missing: expected the directory of a run, which contains records.ndjson"
     row "report missing" 65 "caucus report: missing: expected the directory of a run, which contains records.ndjson"
+    row "report /dev/null" 65 "caucus report: /dev/null: expected the directory of a run, which contains records.ndjson"
     row "report empty" 65 "caucus report: empty: expected the directory of a run, which contains records.ndjson"
     program=$plain
 fi

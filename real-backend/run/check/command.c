@@ -54,9 +54,10 @@ static void print_verdict(const struct check *check, int code)
         printf("Cluster %s is not ready for a run: fix the errors above.\n", name);
     } else if (code == CAU_EXIT_PARTIALLY_FAILED) {
         printf("Cluster %s has no errors, but review the warnings above.\n", name);
+    } else if (code == 0 && check->finding_count > 0) {
+        printf("Cluster %s has no errors or warnings; read the notes above.\n", name);
     } else if (code == 0) {
-        printf("Cluster %s passes all %u rules that apply.%s\n", name, check->rule_count,
-               check->finding_count > 0 ? " Notes need no action." : "");
+        printf("Cluster %s passes all %u rules that apply.\n", name, check->rule_count);
     }
 }
 
