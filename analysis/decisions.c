@@ -82,14 +82,13 @@ static char *strip(char *line, char **ret_place)
     return rest;
 }
 
-/* Is the line that of `state`, in any attempt, with a reason that starts with `why` (NULL: none)?
- */
+/* Is the line that of `state`, in any attempt, with the reason `why` (NULL: none)? */
 static bool is_state(const char *line, const char *state, const char *why)
 {
-    const char *reason = strstr(line, " why=");
-    return starts_with(line, state) &&
-           (why != NULL ? reason != NULL && starts_with(reason + strlen(" why="), why)
-                        : reason == NULL);
+    if (!starts_with(line, state)) {
+        return false;
+    }
+    return why != NULL ? strstr(line, why) != NULL : strstr(line, " why=") == NULL;
 }
 
 /* Which waits for services a node shows depends on when the cluster is polled. So does
