@@ -240,9 +240,8 @@ static void test_story(void)
         {{.rebooted = "Failed", .boot = "SoftReboot", .soft = "Enabled"},
          "<td class=\"s\">Its soft restart did not succeed.</td>"},
         {{.boot = "FullReboot", .soft = "Enabled", .left_suspended = true},
-         "<td class=\"s\">A soft restart failed, so a full restart was done. It is still "
-         "suspended; "
-         "resume it when it is repaired.</td>"},
+         "<td class=\"s\">A soft restart failed, so a full restart was done. It is still out of "
+         "service; return it to service when it is repaired.</td>"},
         {{.boot = "FullReboot", .soft = "Bypassed"},
          "<td class=\"s\">A full restart was done: the soft restart was bypassed.</td>"},
         {{.boot = "FullReboot", .soft = "NotInstalled"},
