@@ -253,9 +253,10 @@ code=0
 (cd here && "$CAUCUS" campaign ../plans/plan.json --out .) >out 2>err || code=$?
 want "the directory one is in: $code" [ "$code" = 65 ]
 want "which cannot be replaced" grep -q '^caucus campaign: .: is the current directory; use a subdirectory$' err
-cp -r heap zeroed
+plan zeroed.json 1
+call 0 zeroed.json --out zeroed
 dd if=/dev/zero of=zeroed/results.db bs=4096 seek=1 count=8 conv=notrunc 2>/dev/null
-call 65 engines.json --out zeroed
+call 65 zeroed.json --out zeroed
 want "a database that cannot be read" grep -q 'zeroed/results.db: cannot be read$' err
 cp -r heap damaged
 /usr/bin/python3 - <<'END'
