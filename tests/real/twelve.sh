@@ -73,7 +73,7 @@ for file in "${files[@]}"; do
     printf '%-28s %s\n' "$name" "$verdict"
     if [ "$verdict" != equal ]; then
         grep -h '^different: \|: expected\|violated' "$work/$name.out" "$work/$name.test" | sed 's/^/    /'
-        grep -h '; [AB]: ' "$work/$name.compare" | head -n 5 | sed 's/^/    /'
+        grep -A 2 ' differs at step ' "$work/$name.compare" | head -n 6 | sed 's/^/    /'
         [ $code = 1 ] || [ $code = 0 ] || tail -n 3 "$work/$name.err" | sed 's/^/    /'
     fi
 done
