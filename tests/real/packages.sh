@@ -110,7 +110,8 @@ use_rpm() {
 
 mirror=${CAUCUS_TESTBED_MIRROR:-http://deb.debian.org/debian}
 git clone --quiet --bare --no-local "$top" "$work/shared/caucus.git"
-sed -n '/^## 1[.]/q; s/^    \$ sudo //p' "$top/real-backend/TUTORIAL.md" >"$work/shared/commands"
+sed -n '/^## 1[.]/q; s/^    \$ sudo //p' "$top/real-backend/TUTORIAL.md" |
+    sed 's/^caucus run .*/& --force/' >"$work/shared/commands" # nobody is there to confirm
 apt-config dump | sed -nE '/^Acquire::(https?::Proxy|Check-Valid-Until|Check-Date) /p' >"$work/apt.conf"
 mmdebstrap --quiet --variant=minbase --aptopt="$work/apt.conf" --dpkgopt=force-unsafe-io --skip=cleanup/apt/lists \
     bookworm "$work/builder" "$mirror" || skip "no minimal Debian can be made from $mirror"
