@@ -16,6 +16,7 @@ ask() { # PATTERN COMMAND ARGUMENT...
     sed '/^No fault\|^$/,$d' "$work/answer" | tr -s ' \n' ' ' | grep -Eq "$pattern" || fail "the answer must match $pattern"
 }
 
+export CAUCUS_RUNS=$work/runs XDG_STATE_HOME=$work/state # earlier runs of a testbed would calibrate the forecasts
 bed_up --nodes 5 --sites 2
 ask '^Choose max_failed_nodes=[1-3]: fewer nodes stay unpatched' forecast --assume bad-night --vary max_failed_nodes=0..3
 grep -q '^Assumed ' "$work/answer" || fail "the rates must be called assumptions"
