@@ -127,16 +127,24 @@ static void print_side(const char *name, const struct side *side)
     printf("%-10s %s: %s\n", name, side->dir, headline);
 }
 
+static const struct run_node *find_node(const struct run *run, const char *name)
+{
+    for (size_t i = 0; i < run->node_count; i++) {
+        if (streq(run->nodes[i].name, name)) {
+            return &run->nodes[i];
+        }
+    }
+    return NULL;
+}
+
 /* The nodes whose results differ. */
 static void print_results(const struct run *a, const struct run *b)
 {
     for (size_t i = 0; i < a->node_count; i++) {
-        for (size_t k = 0; k < b->node_count; k++) {
-            const struct run_node *x = &a->nodes[i], *y = &b->nodes[k];
-            if (streq(x->name, y->name) && !streq(x->status, y->status)) {
-                printf("%-10s %s in A, %s in B\n", x->name, *x->status ? x->status : "no result",
-                       *y->status ? y->status : "no result");
-            }
+        const struct run_node *x = &a->nodes[i], *y = find_node(b, x->name);
+        if (y != NULL && !streq(x->status, y->status)) {
+            printf("%-10s %s in A, %s in B\n", x->name, *x->status ? x->status : "no result",
+                   *y->status ? y->status : "no result");
         }
     }
 }
@@ -149,12 +157,10 @@ static void print_times(const struct run *a, const struct run *b)
            cau_format_duration(b->end_ms - b->start_ms, other));
     puts("Out of service");
     for (size_t i = 0; i < a->node_count; i++) {
-        for (size_t k = 0; k < b->node_count; k++) {
-            if (strcmp(a->nodes[i].name, b->nodes[k].name) == 0) {
-                printf("%-20s %14s %14s\n", a->nodes[i].name,
-                       cau_format_duration(a->nodes[i].suspended_ms, one),
-                       cau_format_duration(b->nodes[k].suspended_ms, other));
-            }
+        const struct run_node *x = &a->nodes[i], *y = find_node(b, x->name);
+        if (y != NULL) {
+            printf("%-20s %14s %14s\n", x->name, cau_format_duration(x->suspended_ms, one),
+                   cau_format_duration(y->suspended_ms, other));
         }
     }
 }
