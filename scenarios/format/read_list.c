@@ -94,14 +94,13 @@ static uint32_t read_number(const struct list *list, const struct scn_at *at, co
 }
 
 /* How many copies of the element `at` are wanted; each gets strings of its own. */
-static uint32_t read_count(struct list *list, const struct scn_at *at, const struct scn_at *count,
-                           enum scn_pass pass)
+static uint32_t read_count(struct list *list, const struct scn_at *at, const struct scn_at *count)
 {
     uint32_t ret = read_number(list, count, "");
     CAU_OWNED char *text = json_print(at->json);
 
     list->copied += (uint64_t)ret * strlen(text);
-    if (pass == SCN_VALUES && !can_allocate(list->copied)) {
+    if (!can_allocate(list->copied)) {
         scn_fail(list->reader, count, "%" PRIu32 " copies need more memory than is available", ret);
     }
     return ret;
@@ -124,7 +123,11 @@ static void read_elements(struct list *list, enum scn_pass pass)
         if (pass == SCN_VALUES) {
             scn_check_table_keys(reader, &at, table, table->expands);
         }
-        uint32_t last = counted ? read_count(list, &at, &count, pass) : 1;
+        uint32_t last = 1;
+        if (counted) {
+            last =
+                pass == SCN_VALUES ? read_count(list, &at, &count) : read_number(list, &count, "");
+        }
         for (uint32_t i = 0; i < last && !reader->failed; i++, n++) {
             void *one = pass == SCN_VALUES ? append(list) : element(list, n);
 
