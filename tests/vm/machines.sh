@@ -11,7 +11,7 @@
 #   kernel    a new kernel that GRUB cannot load, then one that panics: the old one comes back, and the run stops.
 #             Then one that boots, and stays
 #
-# Takes an hour and a half on two processors. Exit 77 and a sentence where it cannot run.
+# Takes three hours on two processors. Exit 77 and a sentence where it cannot run.
 set -euo pipefail
 # shellcheck source=tests/vm/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
