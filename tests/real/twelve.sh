@@ -5,7 +5,7 @@
 # Every one must end as it expects in both worlds (`expect` in the file, and nothing left behind), with the same
 # outcome, result per node and number of restarts, and `caucus compare` must find the same decisions. CAUCUS_BUILD is
 # the build directory. --keep leaves everything in DIR; NAME.compare says where decisions differ.
-# Exit: 0 all equal, 1 something differs, 77 this machine cannot carry a testbed (said in a sentence).
+# Exit: 0 all equal apart from known differences, 1 something else differs, 77 this machine cannot run a testbed.
 set -uo pipefail
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 bin=${CAUCUS_BUILD:-$top/build}/bin
@@ -29,6 +29,17 @@ line() { # EXIT REPORT
 seconds() { # REPORT: how long the run took
     jq -r '.ClusterResult.RunDuration | split(":") | (.[0] | tonumber) * 3600 + (.[1] | tonumber) * 60 +
         (.[2] | tonumber) | round' "$1" 2>/dev/null || echo -
+}
+
+# Whether the output of `compare` shows only differences that the model is known to have (sim/MODEL.md).
+is_known_difference() { # NAME FILE
+    local nodes
+    case $1 in
+        real-02-*) nodes=node3 ;;      # whether ssh or the cluster notices the crash first
+        real-07-*) nodes='a3|b1|b2' ;; # a3 sees fencing in progress; roles of b1 and b2 stay where they prefer to run
+        *) return 1 ;;
+    esac
+    grep -q '^Order  *the same' "$2" && ! grep ' differs at step ' "$2" | grep -v -E "^($nodes) " >/dev/null
 }
 
 files=()
@@ -67,9 +78,11 @@ for file in "${files[@]}"; do
             "$restarts" "$(seconds "$work/$name.$world/report.json")" "$nodes"
     done
     [ "$verdict" != equal ] || [ "$sim" = "$real" ] || verdict="simulation and testbed differ"
-    "$bin/caucus" compare "$work/$name.sim" "$work/$name.real/c1" >"$work/$name.compare" 2>&1 ||
-        verdict="${verdict/#equal/equal outcome}, other decisions"
     [ "$verdict" = equal ] || worst=1
+    if ! "$bin/caucus" compare "$work/$name.sim" "$work/$name.real/c1" >"$work/$name.compare" 2>&1; then
+        verdict="${verdict/#equal/equal outcome}, other decisions"
+        if is_known_difference "$name" "$work/$name.compare"; then verdict+=" (known)"; else worst=1; fi
+    fi
     printf '%-28s %s\n' "$name" "$verdict"
     if [ "$verdict" != equal ]; then
         grep -h '^different: \|: expected\|violated' "$work/$name.out" "$work/$name.test" | sed 's/^/    /'
