@@ -3,8 +3,9 @@
 # any FILE.json) twice: simulated, and on real nodes in a testbed of this machine; prints what came of each.
 #
 # Every one must end as it expects in both worlds (`expect` in the file, and nothing left behind), with the same
-# outcome, result per node and number of restarts, and `caucus compare` must find the same decisions. CAUCUS_BUILD is
-# the build directory. --keep leaves everything in DIR; NAME.compare says where decisions differ.
+# outcome, result per node and number of restarts, and `caucus compare` must find the same decisions, except as listed in
+# is_known_difference. CAUCUS_BUILD is the build directory. --keep leaves everything in DIR; NAME.compare says where
+# decisions differ.
 # Exit: 0 all equal apart from known differences, 1 something else differs, 77 this machine cannot run a testbed.
 set -uo pipefail
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -31,15 +32,17 @@ seconds() { # REPORT: how long the run took
         (.[2] | tonumber) | round' "$1" 2>/dev/null || echo -
 }
 
-# Whether the output of `compare` shows only differences that the model is known to have (sim/MODEL.md).
+# Whether `compare` finds differences only at steps where the model is known to differ (sim/MODEL.md). It shows the first
+# difference of each node, so the later decisions of these nodes are not compared.
 is_known_difference() { # NAME FILE
-    local nodes
+    local steps
     case $1 in
-        real-02-*) nodes=node3 ;;      # whether ssh or the cluster notices the crash first
-        real-07-*) nodes='a3|b1|b2' ;; # a3 sees fencing in progress; roles of b1 and b2 stay where they prefer to run
+        real-02-*) steps='node3 .* step 11, after -> Install' ;; # whether ssh or the cluster notices the crash first
+        # a3 sees the fencing in progress, and the roles of site b stay where they prefer to run
+        real-07-*) steps='a3 .* step 13, after Restarting|b[12] .* step 20, after -> Resume' ;;
         *) return 1 ;;
     esac
-    grep -q '^Order  *the same' "$2" && ! grep ' differs at step ' "$2" | grep -v -E "^($nodes) " >/dev/null
+    grep -q '^Order  *the same' "$2" && ! grep ' differs at step ' "$2" | grep -v -E "^($steps)" >/dev/null
 }
 
 files=()
