@@ -21,7 +21,7 @@ char *services_describe_outage(const struct run_outage *outage)
     } causes[] = {{"Drain", "moved by a drain"},
                   {"Failback", "moved when a node returned"},
                   {"MayStop", "stopped, as the options allow"},
-                  {"Failure", "it failed, or its node did"},
+                  {"Failure", "the service or its node failed"},
                   {"NotMoved", "stopped, and not started elsewhere in time"},
                   {"Other", "stopped, but not by the run"}};
     const char *text = outage->cause;

@@ -37,7 +37,7 @@ has out '^web,[0-9.]+,22.000,node3,node.,Drain,true,true$'
 
 # All nodes succeed, but a crash took a service down.
 ends 0 simulate crash.json --engine heap --out crash
-has out '^WARNING +service web was down unexpectedly'
+has out '^WARNING +service web was down unexpectedly .*: the service or its node failed$'
 has crash/report.html 'class="PartiallyFailed">Succeeded, with unexpected downtime'
 ends 0 report crash --format junit
 has out 'type="UnexpectedDowntime"'

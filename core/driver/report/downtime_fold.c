@@ -27,7 +27,7 @@ static const struct {
     [DRAIN] = {"Drain", NULL},
     [FAILBACK] = {"Failback", NULL},
     [MAY_STOP] = {"MayStop", NULL},
-    [FAILURE] = {"Failure", "it failed, or its node did"},
+    [FAILURE] = {"Failure", "the service or its node failed"},
     [NOT_MOVED] = {"NotMoved", "it was stopped and did not start on another node"},
     [OTHER] = {"Other", "it stopped while the run was not moving anything"},
 };

@@ -41,8 +41,7 @@ void cau_downtime_clear(struct cau_downtime *downtime);
 /* "6 s", "unknown, at most 3 min 30 s"; "" without a forecast. Returns buf. */
 char *cau_downtime_forecast(const struct cau_service_result *service, char buf[CAU_FORECAST_MAX]);
 
-/* "db went down unexpectedly, for 3 min 10 s: it failed, or its node did", and `others` more;
- * malloc'd. */
+/* The warning about a service's unexpected downtime, and about `others` more; malloc'd. */
 char *cau_downtime_warning(const struct cau_service_result *service, size_t others);
 
 /* The table of the terminal's summary. */

@@ -182,7 +182,7 @@ static void append_danger(struct printer *printer, const struct verify_case *one
         working += moments->list[i].width;
     }
     if (one->danger > 0) {
-        cau_text_printf(&printer->line, " At risk for %s of the run's %s, from ",
+        cau_text_printf(&printer->line, " Possible during %s of the run's %s. Causes: ",
                         one->danger < VERIFY_SECOND ? "less than 1s"
                                                     : forecast_span(one->danger, span),
                         forecast_span(working, all));
