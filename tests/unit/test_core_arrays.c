@@ -154,6 +154,7 @@ static void runs_of_each_kind(void)
         {3, 0, "mode=WhatIf", SUCCEEDS},
         {3, 0, "mode=Recover", SUCCEEDS},
         {3, 0, "warn_after=1s all.roles_promoted=1", SUCCEEDS},
+        {3, 0, "min_spare_votes=1", SUCCEEDS},
         {3, 0, "os_rolling_upgrade", SUCCEEDS},
         {3, 0, "os_rolling_upgrade all.feature_set=1000 all.update.brings=2000", SUCCEEDS},
         {3, 0, "all.feature_set=2000 n0.feature_set=1000", PARTIAL},

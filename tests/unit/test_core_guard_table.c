@@ -82,6 +82,9 @@ static void set_core(const char *word)
     } else if (strcmp(word, "run:vote_lingers") == 0) { /* of a node that is no member */
         core->votes.total++;
         core->votes.members++;
+    } else if (strcmp(word, "run:vote_missing") == 0) { /* of a node that is still a member */
+        core->votes.total--;
+        core->votes.members--;
     } else if (strcmp(word, "run:taken_over") == 0) {
         core->recovered = true;
     } else if (word[0] == 't' && word[3] == ':') { /* tie:N, the auto_tie_breaker node */
@@ -268,8 +271,13 @@ static void spare_votes(void)
         {5, SPARE(1), RESTARTS(1) DOWN(1) "run:vote_lingers", NO_RESTART},
         {7, SPARE(1), RESTARTS(1) DOWN(1) "run:vote_lingers", YES},
         {7, SPARE(1), RESTARTS(1) RESTARTS(2) DOWN(1) "run:vote_lingers", NO_RESTART},
+        {7, SPARE(0), RESTARTS(1) DOWN(1) DOWN(2) DOWN(3) "run:vote_lingers", LEAVING(NO_VOTES)},
+        /* Corosync runs without Pacemaker on a node that is not ours, or misses a node first */
+        {5, SPARE(0), DOWN(1) DOWN(2) "run:vote_lingers", YES},
+        {7, SPARE(0), RESTARTS(1) DOWN(1) "run:vote_missing", YES},
         /* any other refusal comes first */
         {5, SPARE(1), RESTARTS(1) DOWN(2), LEAVING(NO_VOTES)},
+        {5, SPARE(1) "stop_stack=Always", RESTARTS(1) DOWN(2), ALL(NO_VOTES)},
         {5, SPARE(1), RESTARTS(1) "n0.role_fixed=7", "RoleFixed! RoleFixed! - SpareVotes"},
         /* what a predecessor may have begun */
         {5, SPARE(1), DRAINED(1) "1:restarting n1.busy", NO_RESTART},
@@ -282,6 +290,7 @@ static void spare_votes(void)
         {5, SPARE(2) "n0.votes=0", RESTARTS(1), YES},
         {5, SPARE(2) "n1.votes=0", RESTARTS(1), YES},
         {6, SPARE(1), "tie:5" RESTARTS(1), NO_RESTART},
+        {4, SPARE(0), "tie:3" RESTARTS(1), YES},
     };
     CHECK_ALL(rows);
 }
