@@ -6,8 +6,9 @@
 #include "tests/fuzz/fuzz.h"
 #include "tests/lib/puppet.h"
 
-#define NODES   3 /* as in the seeds */
-#define HOUR_MS 3600000
+#define PLAN_COUNT_MAX 1000000
+#define NODES          3 /* as in the seeds */
+#define HOUR_MS        3600000
 
 struct entry {
     const struct cau_event *event;
@@ -44,6 +45,19 @@ static char *rewrite(const char *text, size_t size, char **error)
     return out.data;
 }
 
+/* Replay allocates what the plan asks for if the machine has it, which may exceed the fuzzer's
+ * limit. */
+static bool plan_is_small(const char *journal)
+{
+    CAU_OWNED char *error = NULL;
+    struct cau_journal_reader *reader = cau_journal_open(journal, strlen(journal), &error);
+    const struct cau_plan *plan = cau_journal_plan(reader);
+    bool small =
+        plan->max_actions_per_step <= PLAN_COUNT_MAX && plan->max_updates_total <= PLAN_COUNT_MAX;
+    cau_journal_free(reader);
+    return small;
+}
+
 static void read_journal(const char *data, size_t size)
 {
     CAU_OWNED char *error = NULL, *second_error = NULL, *replay_error = NULL;
@@ -56,7 +70,9 @@ static void read_journal(const char *data, size_t size)
     fuzz_assert_accepted(second != NULL && second_error == NULL, first, second_error);
     fuzz_assert_equal(first, second);
     struct cau_replayed replayed; /* of the copy, which has this core's version */
-    cau_replay(first, strlen(first), NULL, &replayed, &replay_error);
+    if (plan_is_small(first)) {
+        cau_replay(first, strlen(first), NULL, &replayed, &replay_error);
+    }
 }
 
 /* What the core records goes into its journal, which must stay readable. */
