@@ -8,6 +8,7 @@
 
 #define LONG_AGO  (INT64_MIN / 2)
 /* Beyond failure detection: views on their way, a lock write, the command itself. */
+#define NEXT_VIEW INT64_C(5000000000) /* also the timeout of a view that no node answers */
 #define UNDER_WAY INT64_C(2000000000)
 /* A link adds its delay to each of the messages of that. */
 #define MESSAGES  4
@@ -23,6 +24,7 @@ struct node_book {
     bool stack_stopped;  /* for an installation */
     bool install_failed; /* or was canceled: the risk that the last old member has to take */
     sim_nsec restarted_at, stack_stopped_at, stack_started_at;
+    uint32_t installed_by;        /* the coordinator */
     sim_nsec up_at, installed_at; /* last booted, last installed */
     sim_nsec lost_at;             /* last went down by nobody's order */
 };
@@ -203,6 +205,12 @@ static inline sim_nsec checker_time(const struct sim_checker *c, uint32_t coordi
 {
     return (at - c->scenario->start_ms) * 1000000 -
            c->scenario->coordinators[coordinator].clock_skew;
+}
+
+/* With these options both sides of a split can have quorum. */
+static inline bool quorum_can_split(const struct scenario *s)
+{
+    return s->quorum.last_man_standing || s->quorum.allow_downscale || s->quorum.two_node;
 }
 
 /* For how long a coordinator may not know of a change. */

@@ -99,14 +99,16 @@ static bool is_lost(const struct sim_checker *c, const struct sim_world *world, 
 }
 
 /* Down, or back so lately that the coordinator cannot know: it is out, and in nobody's way. A
- * restart has its time. */
+ * restart has its time. A node whose stack is stopped looks dead while it cannot be reached. */
 static bool is_dead(const struct sim_checker *c, const struct sim_world *world, uint32_t node,
                     sim_nsec at)
 {
     const struct node_book *book = &c->nodes[node];
     struct sim_node_truth truth;
     sim_world_node(world, node, &truth);
-    if ((book->stack_stopped && c->last_accident < book->stack_stopped_at) ||
+    bool cut_off = c->last_obstacle >= book->stack_stopped_at &&
+                   (c->obstacles > 0 || at < c->last_obstacle + NEXT_VIEW + checker_slack(c));
+    if ((book->stack_stopped && c->last_accident < book->stack_stopped_at && !cut_off) ||
         (book->restarting && at + c->under_way - book->restarted_at <= c->reboot_timeout &&
          (book->up_at < book->restarted_at || c->last_accident < book->up_at))) {
         return false;
@@ -116,12 +118,11 @@ static bool is_dead(const struct sim_checker *c, const struct sim_world *world, 
            at < back_at + c->scenario->join + checker_slack(c);
 }
 
-/* With these options both sides of a partition can have quorum; the other side counts as dead. */
+/* Where both sides of a partition can have quorum, the other side counts as dead. */
 static bool is_apart(const struct sim_checker *c, uint32_t node, uint32_t other)
 {
     const struct scenario *s = c->scenario;
-    return c->partitions > 0 && s->nodes[node].site != s->nodes[other].site &&
-           (s->quorum.last_man_standing || s->quorum.allow_downscale || s->quorum.two_node);
+    return c->partitions > 0 && s->nodes[node].site != s->nodes[other].site && quorum_can_split(s);
 }
 
 static void check_lost(struct sim_checker *c, const struct sim_world *world,
@@ -311,6 +312,7 @@ static void on_installed(struct sim_checker *c, const struct sim_world *world,
 {
     (void)world;
     c->nodes[what->node].installed_at = what->at;
+    c->nodes[what->node].installed_by = what->coordinator;
     c->nodes[what->node].install_failed |= what->code != CAU_UPDATE_SUCCEEDED;
 }
 

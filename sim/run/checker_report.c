@@ -3,9 +3,8 @@
 #include "sim/run/checker_books.h"
 
 /* Until a coordinator that got no answer looks again. */
-#define NEXT_VIEW INT64_C(5000000000)
 /* Enough for a coordinator to see a change, to try what failed again, and to see the effect. */
-#define SETTLED   INT64_C(60000000000)
+#define SETTLED INT64_C(60000000000)
 
 /* Could the coordinator see everything for so long before that time? */
 static bool was_calm(const struct sim_checker *c, sim_nsec at, sim_nsec length)
@@ -35,13 +34,17 @@ static void check_success(struct sim_checker *c, const struct sim_world *world, 
     const struct turn_book *turn = &c->turns[node];
     const struct node_book *book = &c->nodes[node];
     const char *flaw = NULL;
+    sim_nsec slack = checker_slack(c);
+    if (book->lost_at > turn->seen_at && !checker_reaches_a_node(c, world, false)) {
+        slack += NEXT_VIEW; /* no node can report the loss */
+    }
     check_updated(c, world, node);
     if (truth->restart_needed) {
         flaw = "needs a restart";
     } else if (book->suspended && same_guid(book->suspended_in, c->run.id)) {
         flaw = "is still suspended";
     } else if (turn->worked && book->lost_at > turn->seen_at && book->lost_at > turn->worked_at &&
-               book->lost_at < turn->claim.at - checker_slack(c) && c->obstacles == 0 &&
+               book->lost_at < turn->claim.at - slack && c->obstacles == 0 &&
                c->last_obstacle < book->lost_at && !c->lossy) {
         flaw = "was lost in its turn";
     }
@@ -90,6 +93,14 @@ static void check_left(struct sim_checker *c, uint32_t node, const struct sim_no
                       node_name(c, node));
 }
 
+/* Both sides of a split may have quorum, and a successor reads the progress of only one. */
+static bool installed_apart(const struct sim_checker *c, uint32_t node)
+{
+    const struct node_book *book = &c->nodes[node];
+    return quorum_can_split(c->scenario) && c->splits > 0 && c->split_at < book->installed_at &&
+           book->installed_by != c->turns[node].claim.coordinator;
+}
+
 static void judge(struct sim_checker *c, const struct sim_world *world, uint32_t node)
 {
     struct turn_book *turn = &c->turns[node];
@@ -100,7 +111,7 @@ static void judge(struct sim_checker *c, const struct sim_world *world, uint32_t
         checker_turns_succeeded(c, world, node);
     }
     if (turn->claim.status == CAU_STATUS_CANCELED && turn->worked &&
-        c->nodes[node].installed_at > c->run.began_at) {
+        c->nodes[node].installed_at > c->run.began_at && !installed_apart(c, node)) {
         checker_violation(c, turn->claim.at,
                           "S30: %s is Canceled although an installation ran on it",
                           node_name(c, node));

@@ -504,7 +504,13 @@ void service_checker_event(struct service_checker *c, const struct sim_world *wo
                            const struct sim_event *what)
 {
     if (what->kind == SIM_ROLE_STOPPED) {
+        struct sim_node_truth truth;
+
+        sim_world_node(world, what->node, &truth);
         c->nodes[what->node].drain.emptied = what->at;
+        if (!truth.quorate) { /* with wait_for_all, other members may still have quorum */
+            c->nodes[what->node].away_at = what->at;
+        }
     } else if (what->kind == SIM_MEMBERSHIP) {
         c->last_change = what->at;
     } else if (checks[what->kind] != NULL) {
