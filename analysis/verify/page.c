@@ -178,9 +178,8 @@ static void write_case(FILE *to, const struct answer *answer, const cJSON *one)
     markup_say(to, "</p>\n<p class=\"soft\">Without a run: %s.",
                answer_text(answer, one, "WithoutRunText"));
     if (cJSON_IsNumber(danger)) {
-        markup_say(to,
-                   " Possible during %s of the run's %s. Causes: ", answer_duration(answer, danger),
-                   answer_duration(answer, &working));
+        markup_say(to, " With a run, this can happen during %s of its %s. Cause: ",
+                   answer_duration(answer, danger), answer_duration(answer, &working));
         write_kinds(to, answer, json_get(one, "Kinds"), " or ");
         fputc('.', to);
     }

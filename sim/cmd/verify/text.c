@@ -182,7 +182,7 @@ static void append_danger(struct printer *printer, const struct verify_case *one
         working += moments->list[i].width;
     }
     if (one->danger > 0) {
-        cau_text_printf(&printer->line, " Possible during %s of the run's %s. Causes: ",
+        cau_text_printf(&printer->line, " With a run, this can happen during %s of its %s. Cause: ",
                         one->danger < VERIFY_SECOND ? "less than 1s"
                                                     : forecast_span(one->danger, span),
                         forecast_span(working, all));
