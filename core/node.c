@@ -312,8 +312,9 @@ static void prepare(struct cau_core *core, struct cau_node *node, struct cau_act
     } else if (!node->facts.member || !node->facts.reachable) {
         cau_node_finish(core, node, CAU_STATUS_FAILED, CAU_WHY_OFFLINE_AT_START, ret);
     } else {
-        if (cau_node_was_put_off(node)) {
-            node->error = CAU_WHY_NONE; /* its coordinator died while it put the node off */
+        /* After a replay or a rest, the work that had this error is done again [SPEC 4.7]. */
+        if (node->attempt == 0 || cau_node_was_put_off(node)) {
+            node->error = CAU_WHY_NONE;
         }
         node->boot_before = node->facts.boot_id;
         node->pre_done = false;
