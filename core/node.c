@@ -312,7 +312,7 @@ static void prepare(struct cau_core *core, struct cau_node *node, struct cau_act
     } else if (!node->facts.member || !node->facts.reachable) {
         cau_node_finish(core, node, CAU_STATUS_FAILED, CAU_WHY_OFFLINE_AT_START, ret);
     } else {
-        /* After a replay or a rest, the work that had this error is done again [SPEC 4.7]. */
+        /* A successor repeats the scan or download that had this error [SPEC 4.7]. */
         if (node->attempt == 0 || cau_node_was_put_off(node)) {
             node->error = CAU_WHY_NONE;
         }
