@@ -7,8 +7,9 @@
 #include "sim/run/run.h"
 
 #define LONG_AGO  (INT64_MIN / 2)
+/* Until a coordinator that got no answer looks again; also the timeout of that view. */
+#define NEXT_VIEW INT64_C(5000000000)
 /* Beyond failure detection: views on their way, a lock write, the command itself. */
-#define NEXT_VIEW INT64_C(5000000000) /* also the timeout of a view that no node answers */
 #define UNDER_WAY INT64_C(2000000000)
 /* A link adds its delay to each of the messages of that. */
 #define MESSAGES  4

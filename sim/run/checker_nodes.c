@@ -101,13 +101,15 @@ static bool is_lost(const struct sim_checker *c, const struct sim_world *world, 
 /* Down, or back so lately that the coordinator cannot know: it is out, and in nobody's way. A
  * restart has its time. A node whose stack is stopped looks dead while it cannot be reached. */
 static bool is_dead(const struct sim_checker *c, const struct sim_world *world, uint32_t node,
-                    sim_nsec at)
+                    const struct sim_event *what)
 {
     const struct node_book *book = &c->nodes[node];
+    sim_nsec at = what->at;
     struct sim_node_truth truth;
     sim_world_node(world, node, &truth);
-    bool cut_off = c->last_obstacle >= book->stack_stopped_at &&
-                   (c->obstacles > 0 || at < c->last_obstacle + NEXT_VIEW + checker_slack(c));
+    bool cut_off = !sim_has_way(world, what->coordinator, node) ||
+                   (c->last_obstacle >= book->stack_stopped_at &&
+                    at < c->last_obstacle + NEXT_VIEW + checker_slack(c));
     if ((book->stack_stopped && c->last_accident < book->stack_stopped_at && !cut_off) ||
         (book->restarting && at + c->under_way - book->restarted_at <= c->reboot_timeout &&
          (book->up_at < book->restarted_at || c->last_accident < book->up_at))) {
@@ -149,7 +151,7 @@ static void check_suspend(struct sim_checker *c, const struct sim_world *world,
         if (n == what->node || !is_out(c, n, what->owner)) {
             continue;
         }
-        count += !is_apart(c, n, what->node) && !is_dead(c, world, n, what->at);
+        count += !is_apart(c, n, what->node) && !is_dead(c, world, n, what);
         if ((s->nodes[n].conflict_groups & s->nodes[what->node].conflict_groups) != 0) {
             checker_violation(c, what->at, "S3: %s and %s are out of service at the same time",
                               node_name(c, n), node_name(c, what->node));

@@ -2,7 +2,6 @@
  * the world, so what it claims of a node is judged at the next event. */
 #include "sim/run/checker_books.h"
 
-/* Until a coordinator that got no answer looks again. */
 /* Enough for a coordinator to see a change, to try what failed again, and to see the effect. */
 #define SETTLED INT64_C(60000000000)
 
@@ -94,11 +93,16 @@ static void check_left(struct sim_checker *c, uint32_t node, const struct sim_no
 }
 
 /* Both sides of a split may have quorum, and a successor reads the progress of only one. */
-static bool installed_apart(const struct sim_checker *c, uint32_t node)
+static bool installed_apart(const struct sim_checker *c, const struct sim_world *world,
+                            uint32_t node)
 {
     const struct node_book *book = &c->nodes[node];
+    uint32_t reporter = c->turns[node].claim.coordinator;
+    const struct scenario_coordinator *who = &c->scenario->coordinators[reporter];
+    bool has_journal =
+        reporter == book->installed_by || (who->resumes && who->predecessor == book->installed_by);
     return quorum_can_split(c->scenario) && c->splits > 0 && c->split_at < book->installed_at &&
-           book->installed_by != c->turns[node].claim.coordinator;
+           !has_journal && !sim_has_way(world, reporter, node);
 }
 
 static void judge(struct sim_checker *c, const struct sim_world *world, uint32_t node)
@@ -111,7 +115,7 @@ static void judge(struct sim_checker *c, const struct sim_world *world, uint32_t
         checker_turns_succeeded(c, world, node);
     }
     if (turn->claim.status == CAU_STATUS_CANCELED && turn->worked &&
-        c->nodes[node].installed_at > c->run.began_at && !installed_apart(c, node)) {
+        c->nodes[node].installed_at > c->run.began_at && !installed_apart(c, world, node)) {
         checker_violation(c, turn->claim.at,
                           "S30: %s is Canceled although an installation ran on it",
                           node_name(c, node));

@@ -66,7 +66,6 @@ sim_nsec sim_restart_boot(struct sim_world *w, uint32_t node);
 /* reach.c */
 void sim_reach_init(struct sim_world *w);
 bool sim_connected(const struct sim_world *w, uint32_t a, uint32_t b);
-bool sim_has_way(const struct sim_world *w, uint32_t coordinator, uint32_t node);
 /* Can a coordinator reach a node's network? Mostly, as nothing is in anybody's way. */
 static inline bool sim_connected_place(const struct sim_world *w, uint32_t coordinator,
                                        uint32_t node)

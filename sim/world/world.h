@@ -246,5 +246,7 @@ uint32_t sim_world_disturbing(const struct sim_world *world, uint32_t node);
 /* How often a fault happened so far. */
 uint32_t sim_world_fault_count(const struct sim_world *world, uint32_t fault);
 bool sim_world_coordinator_alive(const struct sim_world *world, uint32_t coordinator);
+/* Can the coordinator reach the node and log in, provided that the node is up? */
+bool sim_has_way(const struct sim_world *w, uint32_t coordinator, uint32_t node);
 
 #endif
