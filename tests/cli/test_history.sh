@@ -44,6 +44,8 @@ says out "first,'=1+1<b>"
 here 0 report show local --format html
 says out '=1+1&lt;b&gt;'
 here 65 report show local xyz
+here 65 report show ./first
+says err "first is a run directory"
 
 # Damage: the report comes from the records, or stands in for them.
 echo '{"Cluster' >"$kept/$first/report.json"
