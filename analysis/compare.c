@@ -313,7 +313,9 @@ static int compare(void *arguments)
     print_side("A", &sides[0]);
     print_side("B", &sides[1]);
     print_results(sides[0].run, sides[1].run);
-    puts("\nThe decisions for each node, step by step as in trace.txt:");
+    puts(
+        "\nThe decisions for each node, as in trace.txt. \"why\" is the reason, and \"transient\"\n"
+        "means that a retry may still help. A node's result counts updates; the cluster's, nodes.");
     bool same = compare_nodes(&sides[0], &sides[1]);
     same = compare_order(&sides[0], &sides[1]) && same;
     print_times(sides[0].run, sides[1].run);

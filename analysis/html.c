@@ -49,7 +49,7 @@ static void say_outcome(FILE *to, const struct run *run)
     static const struct {
         const char *status, *words;
     } parts[] = {{"Succeeded", "succeeded"},
-                 {"PartiallyFailed", "partially succeeded"},
+                 {"PartiallyFailed", "partially failed"},
                  {"Failed", "failed"},
                  {"Canceled", "skipped or canceled"},
                  {"", "without a result"}};
@@ -445,12 +445,13 @@ static void say_roles(FILE *to, const struct run *run)
     markup_end_table(to);
 }
 
-static void say_facts(FILE *to, const char *title, const struct run_facts *facts)
+static void say_facts(FILE *to, const char *title, const char *intro_html,
+                      const struct run_facts *facts)
 {
     if (facts->count == 0) {
         return;
     }
-    markup_say(to, "<h2>%s</h2>\n<dl>\n", title);
+    fprintf(to, "<h2>%s</h2>\n<p class=\"soft\">%s</p>\n<dl>\n", title, intro_html);
     for (size_t i = 0; i < facts->count; i++) {
         markup_say(to, "<dt><code>%s</code></dt><dd>%s</dd>\n", facts->list[i].name,
                    *facts->list[i].value ? facts->list[i].value : "(empty)");
@@ -482,14 +483,15 @@ static int say_page(FILE *to, const struct run *run, const char *missing, const 
     say_roles(to, run);
     say_faults(to, run);
     say_forecast(to, dir);
-    say_facts(to, "Run parameters", &run->parameters);
-    if (run->parameters.count > 0) {
-        fputs("<p class=\"soft\">These are all options of the run, including the defaults. "
-              "<code>caucus policy explain NAME</code> describes one. Some exist only for "
-              "compatibility with Windows.</p>\n",
-              to);
-    }
-    say_facts(to, "Versions", &run->versions);
+    say_facts(to, "Run parameters",
+              "All options of the run, including the defaults. <code>caucus policy explain "
+              "NAME</code> describes one. Some exist only for compatibility with Windows.",
+              &run->parameters);
+    say_facts(to, "Versions",
+              "What is needed to repeat the run: the versions of Caucus, of its decision logic "
+              "(core) and of its file formats. A simulation also has its engine, the seed of its "
+              "random numbers, and its number in a series of runs.",
+              &run->versions);
     markup_say(
         to, "<p class=\"soft\">Times in the tables are hours, minutes and seconds since %s.</p>\n",
         *run->zero ? run->zero : "the start");

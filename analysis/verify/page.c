@@ -178,7 +178,8 @@ static void write_case(FILE *to, const struct answer *answer, const cJSON *one)
     markup_say(to, "</p>\n<p class=\"soft\">Without a run: %s.",
                answer_text(answer, one, "WithoutRunText"));
     if (cJSON_IsNumber(danger)) {
-        markup_say(to, " With a run, this can happen during %s of its %s. Cause: ",
+        markup_say(to,
+                   " Cases like this, some of them milder, occur in %s of the run's %s, after: ",
                    answer_duration(answer, danger), answer_duration(answer, &working));
         write_kinds(to, answer, json_get(one, "Kinds"), " or ");
         fputc('.', to);
@@ -256,7 +257,8 @@ static void write_covered(FILE *to, const struct answer *answer)
     markup_say(to, "</dd>\n<dt>Moments</dt><dd>%s</dd>\n</dl>\n",
                count_text(answer, answer_number(covered, "Moments")));
     markup_say(to,
-               "<p>All this holds only in this model, with the timing of seed %s%s. Other faults, "
+               "<p>All this holds only in this model, with one random choice of durations (seed "
+               "%s)%s. Other faults, "
                "and combinations that were not tried, may do worse.</p>\n",
                answer_text(answer, answer->root, "Seed"),
                json_get_bool(covered, "ScenarioFaultsLeftOut")

@@ -258,8 +258,9 @@ static const struct {
                         "somebody registers it as the secondary\n"},
     {leaves_lock_file, ": a former primary does not start until somebody has checked its data and "
                        "removed PGSQL.lock\n"},
-    {has_only_score, ": only the promotion score is known, which does not prove that a replica is "
-                     "in sync; a script installed as /etc/caucus/storage-probe can check that\n"},
+    {has_only_score,
+     ": a real run sees only Pacemaker's promotion score, which does not prove that a replica is "
+     "in sync; a script on the nodes, /etc/caucus/storage-probe, can check that\n"},
     {has_unknown_catch_up, ": how long a replica takes to catch up is not known; the run waits for "
                            "that, up to recover_limit\n"},
     {moves_nfs_server, ": after each move, clients also wait out the NFS server's grace period\n"},

@@ -78,7 +78,8 @@ static void append_quorum(struct cau_text *text, const struct collector *collect
             continue;
         }
         cau_text_printf(text, "%s%s%s",
-                        count++ == 0 ? FORECAST_INDENT "quorum can be lost if one of these fails: "
+                        count++ == 0 ? FORECAST_INDENT
+                            "quorum can be lost if one of these fails during the run: "
                                      : ", ",
                         i >= nodes && i < nodes + sites ? "site " : "",
                         i < nodes           ? scenario->nodes[i].name

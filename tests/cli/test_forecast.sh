@@ -26,7 +26,7 @@ Worst case with or without a run, quorum is lost permanently and pg is down perm
              if site east loses power permanently
            quorum is lost for 1m35s and shop is down for 1m58s
              if anna loses power permanently while bert restarts
-           quorum can be lost if one of these fails: anna, bert, cora, site east, site west
+           quorum can be lost if one of these fails during the run: anna, bert, cora, site east, site west
            N permanent faults of nodes, sites and the witness were tried;
            `caucus verify` also tries bad updates, short faults and pairs
 END
@@ -67,7 +67,7 @@ END
 ends 0 verify pair.json --faults 1 --fault-kinds crash --format json
 longest=$(jq '.Cases[0].WithRun.DownSeconds' out)
 ends 0 forecast pair.json --format json
-want "the witness" grep -q 'quorum can be lost if one of these fails: node1, node2, the witness' out
+want "the witness" grep -q 'quorum can be lost if one of these fails during the run: node1, node2, the witness' out
 want "a crash early in the installation costs all of it" [ "${longest%.*}" -ge 600 ]
 want "the same worst case as verify" jq -e '.Text | test("Worst case db is down for 10m")' out >/dev/null
 

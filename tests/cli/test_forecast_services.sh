@@ -29,7 +29,7 @@ holds c.json '[.roles[] | select(.guarded == false) | .service] | unique == ["pi
 has '^Order      c, b, a$'
 has '^Downtime   address unknown, at most 3m30s; db unknown, at most 2m50s$'
 has '^Waits      a, b, c for up to 3[0-9]s, until all instances of db are ready again$'
-has '^Note       db: only the promotion score is known.*/etc/caucus/storage-probe'
+has '^Note       db: a real run sees only Pacemaker.s promotion score.*/etc/caucus/storage-probe'
 has '^Worst case .*db is down permanently'
 holds forecast.json '.Services | map([.Name, .Unknown, .DownSecondsAtMost]) ==
     [["helper", false, 0], ["db", true, 170], ["address", true, 210]]'
@@ -41,7 +41,7 @@ has '^Order      b$'
 has '^Downtime   none$'
 has '^Waits      a for 30m, without success$'
 has '^Fails      a: service db has no other instance that can be promoted; '
-lacks 'force_pause\|only the promotion score'
+lacks 'force_pause\|promotion score'
 holds forecast.json '.NotDone[0] | .Error == "NothingToPromote" and .Service == "db"'
 again --may-stop db-clone,address
 has '^Order      b, a$'
@@ -51,7 +51,7 @@ running 'a=20 b=10' "$(database linbit:drbd)" \
     "$with_primary"'<rsc_location id="l" rsc="db-clone" role="Promoted" node="b" score="-INFINITY"/>' >cib.xml
 forecast
 has '^Fails      a: service db has no other instance'
-lacks 'only the promotion score'
+lacks 'promotion score'
 
 # Former primaries that need a person, and an agent that elects late.
 backup 'a b' "$(database suse:SAPHana)" "$with_primary" >cib.xml

@@ -182,10 +182,11 @@ static void append_danger(struct printer *printer, const struct verify_case *one
         working += moments->list[i].width;
     }
     if (one->danger > 0) {
-        cau_text_printf(&printer->line, " With a run, this can happen during %s of its %s. Cause: ",
-                        one->danger < VERIFY_SECOND ? "less than 1s"
-                                                    : forecast_span(one->danger, span),
-                        forecast_span(working, all));
+        cau_text_printf(
+            &printer->line,
+            " Cases like this, some of them milder, occur in %s of the run's %s, after: ",
+            one->danger < VERIFY_SECOND ? "less than 1s" : forecast_span(one->danger, span),
+            forecast_span(working, all));
         append_kinds(&printer->line, one->kinds);
         cau_text_say(&printer->line, ".");
     }
@@ -303,7 +304,8 @@ static void print_singles(struct printer *printer)
     cau_text_printf(&printer->line, " single faults: %d kind%s at ",
                     __builtin_popcount(catalog->kinds),
                     __builtin_popcount(catalog->kinds) == 1 ? "" : "s");
-    append_number(&printer->line, "", printer->space->plain.moments.count, " moments, lasting ");
+    append_number(&printer->line, "", printer->space->plain.moments.count,
+                  " moments of the run, lasting ");
     for (uint32_t i = 0; i < catalog->duration_count; i++) {
         cau_text_printf(&printer->line, "%s%s", list_joint(i, catalog->duration_count),
                         catalog->durations[i] == SIM_NEVER
@@ -332,13 +334,14 @@ static void print_combinations(struct printer *printer)
         append_number(&printer->line, ", and a sample of ", verify_findings_tried(findings, 3),
                       " triples");
     }
-    cau_text_printf(&printer->line,
-                    ". This holds only for the simulated cluster, with the timing of seed %" PRIu64
-                    "%s.",
-                    printer->space->judge.seed,
-                    printer->space->base.removed_faults
-                        ? ", and without the scenario's own faults and failure rates"
-                        : "");
+    cau_text_printf(
+        &printer->line,
+        ". This holds only for the simulated cluster, with one random choice of durations "
+        "(--seed %" PRIu64 ")%s.",
+        printer->space->judge.seed,
+        printer->space->base.removed_faults
+            ? ", and without the scenario's own faults and failure rates"
+            : "");
     if (findings->guessed > 0) {
         append_number(&printer->line, " In ", findings->guessed,
                       " runs the placement of resources was guessed, because the "
