@@ -19,7 +19,7 @@ name=$(basename "$3")
 own=$2/$name
 timeout 600 "$1" capture --cib "$3" --out "$own.json" 2>"$own.err" </dev/null
 code=$?
-told=$(grep -v '^caucus capture: assumed: ' "$own.err" | sed "s|^caucus capture: ||; s|^$3: ||")
+told=$(grep -Ev '^caucus capture: (assumed|asking .* scheduler): ' "$own.err" | sed "s|^caucus capture: ||; s|^$3: ||")
 lines=$(printf '%s' "$told" | grep -c '')
 if [ $code -eq 65 ] && [ "$lines" -eq 1 ]; then
     printf '%s\trefused\t%s\n' "$name" "$told"
