@@ -303,6 +303,8 @@ static void on_restarting(struct sim_checker *c, const struct sim_world *world,
 static void on_installing(struct sim_checker *c, const struct sim_world *world,
                           const struct sim_event *what)
 {
+    struct node_book *book = &c->nodes[what->node];
+    book->installing_at = book->installing_at > c->run.began_at ? book->installing_at : what->at;
     if (sim_world_disturbing(world, what->node) > 1) {
         checker_violation(c, what->at, "S5: two disruptive operations on %s at the same time",
                           node_name(c, what->node));

@@ -97,12 +97,14 @@ static bool installed_apart(const struct sim_checker *c, const struct sim_world 
                             uint32_t node)
 {
     const struct node_book *book = &c->nodes[node];
-    uint32_t reporter = c->turns[node].claim.coordinator;
-    const struct scenario_coordinator *who = &c->scenario->coordinators[reporter];
-    bool has_journal =
-        reporter == book->installed_by || (who->resumes && who->predecessor == book->installed_by);
-    return quorum_can_split(c->scenario) && c->splits > 0 && c->split_at < book->installed_at &&
-           !has_journal && !sim_has_way(world, reporter, node);
+    uint32_t reporter = c->turns[node].claim.coordinator, writer = reporter;
+    while (writer != book->installed_by && c->scenario->coordinators[writer].resumes) {
+        writer = c->scenario->coordinators[writer].predecessor;
+    }
+    bool has_journal = writer == book->installed_by;
+    bool on_both_sides = book->installing_at < c->split_at - c->under_way;
+    return quorum_can_split(c->scenario) && c->splits > 0 && !on_both_sides && !has_journal &&
+           !sim_has_way(world, reporter, node);
 }
 
 static void judge(struct sim_checker *c, const struct sim_world *world, uint32_t node)
