@@ -24,6 +24,11 @@ struct cau_guid {
     uint64_t hi, lo;
 };
 
+static inline bool cau_guid_equal(struct cau_guid a, struct cau_guid b)
+{
+    return a.hi == b.hi && a.lo == b.lo;
+}
+
 enum cau_failback {
     CAU_FAILBACK_IMMEDIATE,
     CAU_FAILBACK_NONE,

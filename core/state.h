@@ -317,10 +317,6 @@ static inline cau_msec cau_begin_until(const struct cau_core *core)
 {
     return cau_msec_add(core->start, core->plan.policy.begin_until_ms);
 }
-static inline bool cau_guid_equal(struct cau_guid a, struct cau_guid b)
-{
-    return a.hi == b.hi && a.lo == b.lo;
-}
 static inline bool cau_is_there(const struct cau_node *node)
 {
     return node->facts.member && node->facts.clean && node->facts.reachable;

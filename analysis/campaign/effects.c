@@ -8,6 +8,7 @@
 #include "analysis/campaign/report.h"
 
 #include "core/util/owned.h"
+#include "core/util/sort.h"
 #include "core/util/units.h"
 
 #include <math.h>
@@ -24,15 +25,9 @@ struct analysis {
     const bool *finishes; /* by policy: it has a finite duration somewhere */
 };
 
-static int by_size(const void *a, const void *b)
-{
-    double x = *(const double *)a, y = *(const double *)b;
-    return (x > y) - (x < y);
-}
-
 double report_median(double *values, size_t count)
 {
-    qsort(values, count, sizeof *values, by_size);
+    qsort(values, count, sizeof *values, compare_double);
     return count == 0 ? NAN : (values[(count - 1) / 2] + values[count / 2]) / 2;
 }
 

@@ -1,5 +1,6 @@
 /* See ends.h. */
 #include "core/cli/ends.h"
+#include "core/util/sort.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -37,12 +38,6 @@ struct run_ends run_ends_of(const struct run_courses *courses, cau_msec began, c
     return ret;
 }
 
-static int rising(const void *a, const void *b)
-{
-    cau_msec x = *(const cau_msec *)a, y = *(const cau_msec *)b;
-    return (x > y) - (x < y);
-}
-
 bool run_end_of(const struct run_ends *ends, cau_msec now, struct run_end *ret)
 {
     cau_msec all[RUN_ENDS_MAX];
@@ -61,7 +56,7 @@ bool run_end_of(const struct run_ends *ends, cau_msec now, struct run_end *ret)
     if (count == 0) {
         return false;
     }
-    qsort(all, count, sizeof *all, rising);
+    qsort(all, count, sizeof *all, compare_int64);
     ret->half = all[(count - 1) / 2];
     ret->most = all[nine_of_ten(count)];
     ret->late = ret->half > ends->by + SLACK_MS;

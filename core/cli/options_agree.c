@@ -59,17 +59,15 @@ int cau_options_check_sets(const struct cau_options *options, char **reterr_why)
 static int select_failed(struct cau_options *options, const char *report, char **reterr_why)
 {
     const char *dir = options->only_failed_of;
-    char **names = NULL;
-    uint32_t count = 0;
-    if (cau_report_failed(report, &names, &count) != 0) {
+    STRV failed = {0};
+    if (cau_report_failed(report, &failed) != 0) {
         return refuse(reterr_why,
                       xasprintf("only_failed_of: %s/report.json is not a valid report", dir));
     }
-    struct cau_value value = {.kind = CAU_VALUE_NAMES, .names = names, .count = count};
-    int rc = count > 0 ? cau_option_set(options, cau_option_find("nodes"), &value, reterr_why)
-                       : refuse(reterr_why, xasprintf("only_failed_of: no node failed in %s", dir));
-    cau_report_failed_free(names, count);
-    return rc;
+    struct cau_value value = {.kind = CAU_VALUE_NAMES, .names = failed.list, .count = failed.count};
+    return failed.count > 0
+               ? cau_option_set(options, cau_option_find("nodes"), &value, reterr_why)
+               : refuse(reterr_why, xasprintf("only_failed_of: no node failed in %s", dir));
 }
 
 int cau_options_resolve(struct cau_options *options, char **reterr_why)

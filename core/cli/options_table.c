@@ -10,6 +10,7 @@
 
 #include <ctype.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #define LIMIT_MAX (INT64_C(3650) * 86400 * 1000) /* milliseconds */
 #define TEXT_MAX  4096
@@ -67,11 +68,6 @@ _Static_assert(ARRAY_SIZE(cau_option_table) <= CAU_OPTIONS_MAX, "raise CAU_OPTIO
 #define LETTERS_MAX 64u
 #define FAR         3u
 
-static size_t least(size_t a, size_t b)
-{
-    return a < b ? a : b;
-}
-
 static int plain(char letter)
 {
     return letter == '-' ? '_' : tolower((unsigned char)letter);
@@ -93,7 +89,7 @@ static size_t distance(const char *name, const char *other)
         for (size_t k = 0; k < size; k++) {
             size_t changed = before + (plain(name[i]) != plain(other[k]));
             before = row[k + 1];
-            row[k + 1] = least(changed, least(row[k], before) + 1);
+            row[k + 1] = MIN(changed, MIN(row[k], before) + 1);
         }
     }
     return row[size];
@@ -101,7 +97,7 @@ static size_t distance(const char *name, const char *other)
 
 size_t cau_likeness(const char *name, const char *other)
 {
-    return strlen(name) > FAR ? FAR - least(FAR, distance(name, other)) : 0;
+    return strlen(name) > FAR ? FAR - MIN(FAR, distance(name, other)) : 0;
 }
 
 static const struct cau_option *nearest(const char *name)

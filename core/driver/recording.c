@@ -15,6 +15,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define WORD    sizeof(uint64_t)
 #define WHAT_AT 56 /* bits of the entry's first word */
@@ -139,22 +140,12 @@ int cau_recording_copy(struct cau_recording *to, const struct cau_recording *fro
 
 /* ---- keeping ---- */
 
-static size_t max(size_t a, size_t b)
-{
-    return a > b ? a : b;
-}
-
-static size_t min(size_t a, size_t b)
-{
-    return a < b ? a : b;
-}
-
 /* Where `size` bytes can be put, or NULL. */
 static unsigned char *room(struct cau_recording *recording, size_t size)
 {
     struct cau_recording_block *last = recording->last;
     if ((last == NULL || size > last->capacity - last->size) &&
-        !add_block(recording, max(padded(size), min(max(4 * recording->size, LEAST), MOST)))) {
+        !add_block(recording, MAX(padded(size), MIN(MAX(4 * recording->size, LEAST), MOST)))) {
         return NULL;
     }
     return recording->last->data + recording->last->size;

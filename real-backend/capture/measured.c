@@ -5,6 +5,7 @@
 #include "core/driver/journal.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
+#include "core/util/sort.h"
 #include "real-backend/capture/fit.h"
 #include "real-backend/capture/measured_services.h"
 
@@ -221,17 +222,11 @@ int measured_add(struct measured *measured, const char *dir, char **reterr_why)
     return rc;
 }
 
-static int rising(const void *a, const void *b)
-{
-    sim_nsec x = *(const sim_nsec *)a, y = *(const sim_nsec *)b;
-    return (x > y) - (x < y);
-}
-
 static void sort_sets(struct measured_set *sets, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         if (sets[i].count > 0) {
-            qsort(sets[i].values, sets[i].count, sizeof(sim_nsec), rising);
+            qsort(sets[i].values, sets[i].count, sizeof(sim_nsec), compare_int64);
         }
     }
 }

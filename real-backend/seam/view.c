@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define BAD_MS   5000  /* without a whole snapshot for so long another observer is better, ... */
 #define BAD_MAX  45000 /* ... or for longer, where looks take long */
@@ -362,16 +363,6 @@ void real_view_expire(struct real_view *view, cau_msec since)
 
 /* ---- the view ---- */
 
-static uint32_t larger(uint32_t a, uint32_t b)
-{
-    return a > b ? a : b;
-}
-
-static uint32_t smaller(uint32_t a, uint32_t b)
-{
-    return a < b ? a : b;
-}
-
 /* The strictest of what two members of one partition say: they can disagree for good. */
 static void merge_votes(struct cau_votes *votes, const struct cau_votes *other)
 {
@@ -380,11 +371,11 @@ static void merge_votes(struct cau_votes *votes, const struct cau_votes *other)
     votes->two_node = votes->two_node && other->two_node;
     votes->last_man_standing = votes->last_man_standing || other->last_man_standing;
     votes->allow_downscale = votes->allow_downscale || other->allow_downscale;
-    votes->expected = larger(votes->expected, other->expected);
-    votes->needed = larger(votes->needed, other->needed);
-    votes->members = larger(votes->members, other->members);
-    votes->total = smaller(votes->total, other->total);
-    votes->witness = smaller(votes->witness, other->witness);
+    votes->expected = MAX(votes->expected, other->expected);
+    votes->needed = MAX(votes->needed, other->needed);
+    votes->members = MAX(votes->members, other->members);
+    votes->total = MIN(votes->total, other->total);
+    votes->witness = MIN(votes->witness, other->witness);
 }
 
 static bool same_observers(const struct cau_view *a, const struct cau_view *b)

@@ -1,4 +1,5 @@
 /* A scenario in memory: letting go of it, its updates' ids, who restarts, can flows meet. */
+#include "core/util/sort.h"
 #include "scenarios/format/format.h"
 
 #include <stdlib.h>
@@ -175,16 +176,9 @@ bool scenario_contended(const struct scenario *scenario, const char **ret_why)
     return scenario->sharing && (loads + moves > 1 || (loads + moves == 1 && others));
 }
 
-static int rising(const void *a, const void *b)
-{
-    int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
-
-    return (x > y) - (x < y);
-}
-
 void sim_sort_times(int64_t *times, size_t count)
 {
-    qsort(times, count, sizeof *times, rising);
+    qsort(times, count, sizeof *times, compare_int64);
 }
 
 void scenario_set_values(struct scenario *scenario, struct scenario_dist *dist,

@@ -3,16 +3,12 @@
 
 #include <assert.h>
 #include <math.h>
+#include <sys/param.h>
 
 #define LONGEST (INT64_MAX / 4)
 
 /* Wider than 64 bits, so that bytes * 10^9 is exact. */
 __extension__ typedef unsigned __int128 wide;
-
-static uint64_t narrower(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
 
 uint32_t sim_place_site(const struct scenario *scenario, uint32_t place)
 {
@@ -42,7 +38,7 @@ struct sim_way sim_way_pair(const struct scenario *scenario, uint32_t site_a, ui
         }
     }
     return (struct sim_way){
-        .bandwidth = narrower(scenario->sites[site_a].uplink, scenario->sites[site_b].uplink)};
+        .bandwidth = MIN(scenario->sites[site_a].uplink, scenario->sites[site_b].uplink)};
 }
 
 struct sim_way sim_way_between(const struct scenario *scenario, uint32_t from, uint32_t to)
@@ -52,14 +48,14 @@ struct sim_way sim_way_between(const struct scenario *scenario, uint32_t from, u
         return way;
     }
     uint32_t a = sim_place_site(scenario, from), b = sim_place_site(scenario, to);
-    way.bandwidth = narrower(access_bandwidth(scenario, from), access_bandwidth(scenario, to));
+    way.bandwidth = MIN(access_bandwidth(scenario, from), access_bandwidth(scenario, to));
     way.latency = scenario->sites[a].latency;
     if (a != b) {
         struct sim_way pair = sim_way_pair(scenario, a, b);
         way.latency += pair.latency + scenario->sites[b].latency;
-        way.bandwidth = narrower(way.bandwidth, pair.bandwidth);
-        way.bandwidth = narrower(way.bandwidth, scenario->sites[a].uplink);
-        way.bandwidth = narrower(way.bandwidth, scenario->sites[b].uplink);
+        way.bandwidth = MIN(way.bandwidth, pair.bandwidth);
+        way.bandwidth = MIN(way.bandwidth, scenario->sites[a].uplink);
+        way.bandwidth = MIN(way.bandwidth, scenario->sites[b].uplink);
     }
     assert(way.bandwidth > 0);
     return way;

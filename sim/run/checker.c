@@ -210,7 +210,7 @@ static uint32_t last_of_run(const struct sim_checker *c, const struct sim_outcom
     uint32_t last = CAU_NO_NODE;
     for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
         const struct coordinator_book *book = &c->coordinators[i];
-        if (!book->mapped || !same_guid(book->run, run)) {
+        if (!book->mapped || !cau_guid_equal(book->run, run)) {
             continue;
         }
         if (last == CAU_NO_NODE || book->epoch > c->coordinators[last].epoch ||

@@ -181,11 +181,6 @@ void checker_report_ended(struct sim_checker *c, const struct sim_world *world,
                           const struct sim_event *what);
 void checker_report_end(struct sim_checker *c, const struct sim_outcome *outcome);
 
-static inline bool same_guid(struct cau_guid a, struct cau_guid b)
-{
-    return a.hi == b.hi && a.lo == b.lo;
-}
-
 static inline const char *node_name(const struct sim_checker *c, uint32_t node)
 {
     return c->scenario->nodes[node].name;

@@ -5,7 +5,7 @@
 /* Nodes that are out by this owner and have no result yet. */
 static bool is_out(const struct sim_checker *c, uint32_t node, struct cau_guid owner)
 {
-    return same_guid(c->nodes[node].suspended_by, owner) && !c->nodes[node].has_result;
+    return cau_guid_equal(c->nodes[node].suspended_by, owner) && !c->nodes[node].has_result;
 }
 
 /* A run has taken its vote away, or is about to, and still waits for it. */
@@ -84,7 +84,7 @@ static bool is_lost(const struct sim_checker *c, const struct sim_world *world, 
     const struct node_book *book = &c->nodes[node];
     bool inherited = result_of(c, what->coordinator, node)->overdue_at > book->restarted_at;
     if (!book->restarting || book->stack_stopped_at > book->restarted_at ||
-        !(same_guid(book->restarted_by, what->owner) || inherited)) {
+        !(cau_guid_equal(book->restarted_by, what->owner) || inherited)) {
         return false;
     }
     cau_msec limit = policy_of(c, what->coordinator)->reboot_timeout_ms;
@@ -190,7 +190,8 @@ static void check_drained(struct sim_checker *c, const struct sim_world *world,
 
 static void check_epoch(struct sim_checker *c, const struct sim_event *what, const char *on)
 {
-    if (what->epoch < c->epoch || (what->epoch == c->epoch && !same_guid(what->owner, c->owner))) {
+    if (what->epoch < c->epoch ||
+        (what->epoch == c->epoch && !cau_guid_equal(what->owner, c->owner))) {
         checker_violation(c, what->at, "S8: epoch %llu acts on %s after epoch %llu",
                           (unsigned long long)what->epoch, on, (unsigned long long)c->epoch);
     }
@@ -336,7 +337,7 @@ static void on_lock_changed(struct sim_checker *c, const struct sim_world *world
     }
     for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
         struct coordinator_book *book = &c->coordinators[i];
-        if (book->mapped && same_guid(book->orchestrator, what->owner) &&
+        if (book->mapped && cau_guid_equal(book->orchestrator, what->owner) &&
             sim_world_lock(world, &lock)) {
             /* By its stamp: a write shows again when quorum returns, however old it is. */
             book->written_at = checker_time(c, i, lock.stamp);
@@ -507,7 +508,7 @@ static void take_run(struct sim_checker *c, uint32_t coordinator, const struct c
     }
     for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
         const struct coordinator_book *other = &c->coordinators[i];
-        if (other == book || !other->mapped || !same_guid(other->run, run)) {
+        if (other == book || !other->mapped || !cau_guid_equal(other->run, run)) {
             continue;
         }
         /* Both sides of a split may have quorum, and a store of their own. */

@@ -40,7 +40,7 @@ static void check_success(struct sim_checker *c, const struct sim_world *world, 
     check_updated(c, world, node);
     if (truth->restart_needed) {
         flaw = "needs a restart";
-    } else if (book->suspended && same_guid(book->suspended_in, c->run.id)) {
+    } else if (book->suspended && cau_guid_equal(book->suspended_in, c->run.id)) {
         flaw = "is still suspended";
     } else if (turn->worked && book->lost_at > turn->seen_at && book->lost_at > turn->worked_at &&
                book->lost_at < turn->claim.at - slack && c->obstacles == 0 &&
@@ -125,7 +125,7 @@ static void judge(struct sim_checker *c, const struct sim_world *world, uint32_t
     check_restart(c, node, &truth);
     if (turn->claim.left_suspended) {
         check_left(c, node, &truth);
-    } else if (c->nodes[node].suspended && same_guid(c->nodes[node].suspended_in, c->run.id)) {
+    } else if (c->nodes[node].suspended && cau_guid_equal(c->nodes[node].suspended_in, c->run.id)) {
         checker_violation(c, turn->claim.at, "S29: %s is suspended, but its result does not say so",
                           node_name(c, node));
     }
@@ -278,7 +278,7 @@ void checker_report_ended(struct sim_checker *c, const struct sim_world *world,
     book->ended = true;
     bool one_store = c->splits == 0 && c->last_heal < what->at - SETTLED;
     book->kept_lock = book->mapped && one_store && sim_world_lock(world, &lock) &&
-                      lock.phase != CAU_LOCK_FREE && same_guid(lock.owner, book->orchestrator);
+                      lock.phase != CAU_LOCK_FREE && cau_guid_equal(lock.owner, book->orchestrator);
     bool ended_earlier = what->at == book->started_at; /* all it did was to replay a journal */
     if (book->kept_lock && !ended_earlier && c->obstacles == 0 &&
         c->last_obstacle < what->at - SETTLED && c->last_loss < what->at - SETTLED && !c->lossy &&

@@ -4,6 +4,7 @@
 #include "sim/run/checker_books.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #define MS          INT64_C(1000000)
 /* A node that is gone is given two minutes, and a few more messages follow. */
@@ -302,7 +303,7 @@ void checker_turns_event(struct sim_checker *c, const struct sim_world *world,
                          const struct sim_event *what)
 {
     if (what->node == CAU_NO_NODE ||
-        !same_guid(c->coordinators[what->coordinator].run, c->run.id)) {
+        !cau_guid_equal(c->coordinators[what->coordinator].run, c->run.id)) {
         return;
     }
     if (what->code == CAU_ACT_SUSPEND || what->code == CAU_ACT_INSTALL ||
@@ -391,16 +392,11 @@ static bool may_pause(const struct sim_checker *c)
     return policy_of(c, c->run.holder)->step;
 }
 
-static sim_nsec later(sim_nsec a, sim_nsec b)
-{
-    return a > b ? a : b;
-}
-
 /* Since when the node's time in its state counts; SIM_NEVER: it does not. */
 static sim_nsec counts_since(const struct sim_checker *c, const struct turn_book *turn)
 {
-    sim_nsec since = later(later(c->last_accident, c->last_obstacle), c->sees_since);
-    since = later(later(since, turn->since), c->coordinators[c->run.holder].started_at);
+    sim_nsec since = MAX(MAX(c->last_accident, c->last_obstacle), c->sees_since);
+    since = MAX(MAX(since, turn->since), c->coordinators[c->run.holder].started_at);
     bool for_votes = policy_of(c, c->run.holder)->min_spare_votes > 0 &&
                      (turn->state == CAU_NODE_INSTALLING || turn->state == CAU_NODE_RESTARTING);
     if (turn->state != CAU_NODE_WAITING && turn->state != CAU_NODE_SUSPENDING &&
@@ -411,7 +407,7 @@ static sim_nsec counts_since(const struct sim_checker *c, const struct turn_book
     if (c->run.busy > is_busy(turn->state) || (turn->state == CAU_NODE_WAITING && may_pause(c))) {
         return SIM_NEVER;
     }
-    return later(later(since, c->run.moved_at), c->held_at);
+    return MAX(MAX(since, c->run.moved_at), c->held_at);
 }
 
 static void leave_state(struct sim_checker *c, uint32_t node, uint8_t next)
@@ -540,7 +536,7 @@ static bool was_only_drained(const struct sim_checker *c, uint32_t node)
 void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
                          const struct cau_record *record)
 {
-    bool is_new = !same_guid(record->run, c->run.id);
+    bool is_new = !cau_guid_equal(record->run, c->run.id);
     if (is_new) {
         c->run = (struct run_book){.id = record->run, .began = record->at, .began_at = c->now};
         c->claim_count = 0;

@@ -98,14 +98,14 @@ void sim_baseline_lock_written(struct sim_world *w, const struct op *o)
     bool held = o->want.phase != CAU_LOCK_FREE, counts = true;
     struct cau_rest rest;
 
-    if (sim_guid_equal(w->noted_run, (struct cau_guid){0, 0})) {
+    if (cau_guid_equal(w->noted_run, (struct cau_guid){0, 0})) {
         return;
     }
-    if (!held || !sim_guid_equal(o->want.run, w->noted_run)) {
+    if (!held || !cau_guid_equal(o->want.run, w->noted_run)) {
         counts = o->slot != NONE &&
                  cau_progress_resting(blobs(w) + o->slot * w->progress_max, slots(w)[o->slot].size,
                                       &rest) &&
-                 sim_guid_equal(rest.run, w->noted_run);
+                 cau_guid_equal(rest.run, w->noted_run);
     }
     if (!counts && !held) {
         forget_all(w);
@@ -203,7 +203,7 @@ void sim_baseline_write(struct sim_world *w, const struct op *o)
     struct cau_guid run = sim_store_at(w, o->contact)->lock.run;
     uint32_t all = w->scenario->service_count;
 
-    if (!sim_guid_equal(run, w->noted_run)) {
+    if (!cau_guid_equal(run, w->noted_run)) {
         forget_all(w);
     }
     forget(w, o->node);

@@ -244,7 +244,6 @@ void sim_store_drop(struct sim_world *w, uint32_t replica);     /* or one less *
 /* The progress of a lock write, until nobody holds it; NONE: there is none, or no room. */
 uint32_t sim_store_keep(struct sim_world *w, uint32_t coordinator, const struct cau_action *a);
 void sim_store_unref(struct sim_world *w, uint32_t slot);
-bool sim_guid_equal(struct cau_guid a, struct cau_guid b);
 
 /* ops.c */
 void sim_ops_init(struct sim_world *w);

@@ -15,14 +15,9 @@
 #define VERSION_IN_FLIGHT UINT64_MAX
 #define SMALL_PROGRESS    1024u /* bytes: one copy of all is quicker than one for each row */
 
-bool sim_guid_equal(struct cau_guid a, struct cau_guid b)
-{
-    return a.hi == b.hi && a.lo == b.lo;
-}
-
 static bool lock_equal(const struct cau_lock *a, const struct cau_lock *b)
 {
-    return sim_guid_equal(a->owner, b->owner) && sim_guid_equal(a->run, b->run) &&
+    return cau_guid_equal(a->owner, b->owner) && cau_guid_equal(a->run, b->run) &&
            a->epoch == b->epoch && a->stamp == b->stamp && a->phase == b->phase;
 }
 
@@ -275,7 +270,7 @@ bool sim_store_stale(const struct sim_world *w, const struct op *o)
 {
     const struct cau_lock *lock = &sim_store_at(w, o->contact)->lock;
 
-    return lock->epoch != 0 && (lock->epoch != o->epoch || !sim_guid_equal(lock->owner, o->owner));
+    return lock->epoch != 0 && (lock->epoch != o->epoch || !cau_guid_equal(lock->owner, o->owner));
 }
 
 static void raise_level(struct sim_world *w, uint32_t op)

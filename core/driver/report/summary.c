@@ -2,7 +2,6 @@
 
 #include "core/driver/report/json_tree.h"
 #include "core/driver/report/model.h"
-#include "core/util/strv.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -191,28 +190,18 @@ uint8_t cau_summary_node(const char *text, const char *name)
 
 /* ---- which nodes failed: for a run that is only about them ---- */
 
-int cau_report_failed(const char *text, char ***ret_names, uint32_t *ret_count)
+int cau_report_failed(const char *text, struct strv *names)
 {
     CAU_REPORT report;
     if (!cau_report_parse(&report, text) || !report.has_nodes) {
         return -EINVAL;
     }
-    *ret_names = xcalloc(report.node_count + 1, sizeof **ret_names);
-    *ret_count = 0;
     for (size_t i = 0; i < report.node_count; i++) {
         const struct cau_node_result *node = &report.nodes[i];
         if (*node->name != '\0' &&
             (streq(node->status, "Failed") || streq(node->status, "PartiallyFailed"))) {
-            (*ret_names)[(*ret_count)++] = xstrdup(node->name);
+            strv_add(names, node->name);
         }
     }
     return 0;
-}
-
-void cau_report_failed_free(char **names, uint32_t count)
-{
-    for (uint32_t i = 0; i < count; i++) {
-        free(names[i]);
-    }
-    free(names);
 }

@@ -2,6 +2,8 @@
 #ifndef CAU_SUMMARY_H
 #define CAU_SUMMARY_H
 
+#include "core/util/strv.h"
+
 #include <stdint.h>
 #include <stdio.h>
 
@@ -18,9 +20,8 @@ void cau_summary_what_if(FILE *file, const char *records);
 /* The status of a node in a report (enum cau_status; NONE when it has none). */
 uint8_t cau_summary_node(const char *text, const char *node);
 
-/* The names of the nodes that ended as Failed or PartiallyFailed, in the report's order (malloc'd).
+/* Adds the names of the nodes that ended as Failed or PartiallyFailed, in the report's order.
  * Returns 0, or -EINVAL when the text is no report. */
-int cau_report_failed(const char *text, char ***ret_names, uint32_t *ret_count);
-void cau_report_failed_free(char **names, uint32_t count);
+int cau_report_failed(const char *text, struct strv *names);
 
 #endif

@@ -1,6 +1,7 @@
 #include "sim/study/stats/stats.h"
 
 #include "core/util/owned.h"
+#include "core/util/sort.h"
 
 #include <gsl/gsl_cdf.h>
 #include <gsl/gsl_rng.h>
@@ -85,16 +86,10 @@ struct stats_ranks stats_quantile_ranks(uint64_t count, double q, double confide
     return ret;
 }
 
-static int rising(const void *a, const void *b)
-{
-    double x = *(const double *)a, y = *(const double *)b;
-    return (x > y) - (x < y);
-}
-
 struct stats_interval stats_quantile(double *values, uint64_t count, double q, double confidence)
 {
     struct stats_ranks ranks = stats_quantile_ranks(count, q, confidence);
-    qsort(values, count, sizeof *values, rising);
+    qsort(values, count, sizeof *values, compare_double);
     return (struct stats_interval){values[ranks.value - 1],
                                    ranks.low == 0 ? -INFINITY : values[ranks.low - 1],
                                    ranks.high > count ? INFINITY : values[ranks.high - 1]};
@@ -126,7 +121,7 @@ struct given {
 
 static int rising_given(const void *a, const void *b)
 {
-    return rising(&((const struct given *)a)->value, &((const struct given *)b)->value);
+    return compare_double(&((const struct given *)a)->value, &((const struct given *)b)->value);
 }
 
 static void ranked_done(struct ranked *ranked)
@@ -182,7 +177,7 @@ static void resample(const gsl_rng *rng, struct ranked *first, struct ranked *se
 static struct stats_interval percentiles(double value, double *values, double confidence)
 {
     double a = tail(confidence);
-    qsort(values, RESAMPLES, sizeof *values, rising);
+    qsort(values, RESAMPLES, sizeof *values, compare_double);
     return (struct stats_interval){value, values[(size_t)floor(a * (RESAMPLES - 1))],
                                    values[(size_t)ceil((1 - a) * (RESAMPLES - 1))]};
 }
