@@ -6,7 +6,6 @@
 struct family {
     const char *(*refused)(const struct cau_quorum_options *, const struct cau_quorum_node *,
                            size_t);
-    const char *(*check)(const struct cau_quorum_options *, const struct cau_quorum_node *, size_t);
     void (*init)(const struct cau_quorum_options *, struct cau_quorum_node *, size_t,
                  struct cau_quorum_rules *);
     void (*start)(const struct cau_quorum_rules *, struct cau_quorum_node *, uint32_t, cau_msec);
@@ -21,13 +20,12 @@ struct family {
 };
 
 static const struct family families[] = {
-    [CAU_QUORUM_VOTEQUORUM] = {cau_votequorum_refused, cau_votequorum_check, cau_votequorum_init,
-                               cau_votequorum_start, cau_votequorum_change, cau_votequorum_vote,
-                               cau_votequorum_report, cau_votequorum_there,
-                               cau_votequorum_survives},
-    [CAU_QUORUM_WINDOWS] = {cau_windows_refused, cau_windows_refused, cau_windows_init,
-                            cau_windows_start, cau_windows_change, cau_windows_vote,
-                            cau_windows_report, cau_windows_there, cau_windows_survives},
+    [CAU_QUORUM_VOTEQUORUM] = {cau_votequorum_refused, cau_votequorum_init, cau_votequorum_start,
+                               cau_votequorum_change, cau_votequorum_vote, cau_votequorum_report,
+                               cau_votequorum_there, cau_votequorum_survives},
+    [CAU_QUORUM_WINDOWS] = {cau_windows_refused, cau_windows_init, cau_windows_start,
+                            cau_windows_change, cau_windows_vote, cau_windows_report,
+                            cau_windows_there, cau_windows_survives},
 };
 
 static const struct family *family_of(enum cau_quorum_family family)
@@ -66,14 +64,6 @@ const char *cau_quorum_refused(const struct cau_quorum_options *options,
     const char *why = strangers(options);
 
     return why ? why : family_of(options->family)->refused(options, nodes, n);
-}
-
-const char *cau_quorum_check(const struct cau_quorum_options *options,
-                             const struct cau_quorum_node *nodes, size_t n)
-{
-    const char *why = strangers(options);
-
-    return why ? why : family_of(options->family)->check(options, nodes, n);
 }
 
 void cau_quorum_init(const struct cau_quorum_options *options, struct cau_quorum_node *nodes,

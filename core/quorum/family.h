@@ -8,8 +8,6 @@
 /* options.c, quorum.c, guard.c */
 const char *cau_votequorum_refused(const struct cau_quorum_options *options,
                                    const struct cau_quorum_node *nodes, size_t n);
-const char *cau_votequorum_check(const struct cau_quorum_options *options,
-                                 const struct cau_quorum_node *nodes, size_t n);
 void cau_votequorum_init(const struct cau_quorum_options *options, struct cau_quorum_node *nodes,
                          size_t n, struct cau_quorum_rules *ret_rules);
 void cau_votequorum_start(const struct cau_quorum_rules *rules, struct cau_quorum_node *nodes,

@@ -1,5 +1,5 @@
-/* What Corosync makes of the quorum section of corosync.conf at start: what it refuses, what it
- * silently changes, and what it accepts although it cannot mean it. */
+/* What Corosync makes of the quorum section of corosync.conf at start: what it refuses, and what
+ * it silently changes. */
 #include "core/quorum/family.h"
 
 #include <assert.h>
@@ -87,84 +87,6 @@ static bool votes_differ_from_one(const struct cau_quorum_node *nodes, size_t n)
         }
     }
     return false;
-}
-
-static const char *device_check(const struct cau_quorum_options *options,
-                                const struct cau_quorum_node *nodes, size_t n)
-{
-    switch (options->device) {
-    case CAU_QUORUM_DEVICE_NONE:
-    case CAU_QUORUM_DEVICE_ARBITRATION: /* refused: see family.c */
-        return NULL;
-    case CAU_QUORUM_DEVICE_FFSPLIT:
-        if (votes_differ_from_one(nodes, n)) {
-            return "device algorithm ffsplit needs one vote on every node";
-        }
-        if (options->device_votes != 1 && !(n == 2 && options->device_votes == CAU_QUORUM_NONE)) {
-            return "device algorithm ffsplit needs device.votes 1";
-        }
-        return NULL;
-    case CAU_QUORUM_DEVICE_LMS:
-        if (options->device_votes != CAU_QUORUM_NONE &&
-            options->device_votes + (uint64_t)1 != sum_of_votes(nodes, n)) {
-            return "device algorithm lms needs the default device.votes, one less than all nodes'";
-        }
-        return NULL;
-    }
-    return NULL;
-}
-
-static const char *shrinking_check(const struct cau_quorum_options *options,
-                                   const struct cau_quorum_node *nodes, size_t n)
-{
-    if (options->last_man_standing && votes_differ_from_one(nodes, n)) {
-        return "last_man_standing needs one vote on every node";
-    }
-    if (options->last_man_standing && options->last_man_standing_window_ms <= 0) {
-        return "last_man_standing_window must be positive";
-    }
-    if (options->last_man_standing && !waits_for_all(options)) {
-        return "last_man_standing without wait_for_all lets a restarted part win";
-    }
-    if ((options->allow_downscale || options->expected_votes_tracking) && options->expected_votes) {
-        return "expected_votes is ignored with allow_downscale or expected_votes_tracking";
-    }
-    return NULL;
-}
-
-const char *cau_votequorum_check(const struct cau_quorum_options *options,
-                                 const struct cau_quorum_node *nodes, size_t n)
-{
-    const char *refused = cau_votequorum_refused(options, nodes, n);
-    uint32_t sum = sum_of_votes(nodes, n);
-    uint32_t expected = options->expected_votes ? options->expected_votes : sum;
-
-    if (refused) {
-        return refused;
-    }
-    if (options->two_node && options->auto_tie_breaker) {
-        return "two_node is switched off by auto_tie_breaker";
-    }
-    if (options->two_node && (expected != 2 || n > 2)) {
-        return "two_node needs exactly 2 expected votes on at most 2 nodes";
-    }
-    if (options->auto_tie_breaker && !breaks_ties(options, sum)) {
-        return "auto_tie_breaker is switched off by an odd number of votes without wait_for_all";
-    }
-    const char *why = device_check(options, nodes, n);
-    if (!why) {
-        why = shrinking_check(options, nodes, n);
-    }
-    if (why) {
-        return why;
-    }
-    if (options->device == CAU_QUORUM_DEVICE_NONE && expected < sum) {
-        return "expected_votes below the sum of votes lets two parts have quorum";
-    }
-    if (options->device == CAU_QUORUM_DEVICE_NONE && expected > sum && waits_for_all(options)) {
-        return "expected_votes above the sum of votes makes wait_for_all wait for ever";
-    }
-    return NULL;
 }
 
 void cau_votequorum_init(const struct cau_quorum_options *options, struct cau_quorum_node *nodes,

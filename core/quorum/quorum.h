@@ -176,12 +176,6 @@ void cau_quorum_options_init(struct cau_quorum_options *ret);
 const char *cau_quorum_refused(const struct cau_quorum_options *options,
                                const struct cau_quorum_node *nodes, size_t n);
 
-/* As cau_quorum_refused(), and beyond it what Corosync accepts but does not mean: two_node with
- * other than two votes, last_man_standing with unequal votes, features silently switched off, ...
- */
-const char *cau_quorum_check(const struct cau_quorum_options *options,
-                             const struct cau_quorum_node *nodes, size_t n);
-
 /* Makes `n` nodes that have never run, out of their `votes`, and the rules all share. The options
  * must not be refused (asserted). */
 void cau_quorum_init(const struct cau_quorum_options *options, struct cau_quorum_node *nodes,

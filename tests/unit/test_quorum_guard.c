@@ -10,7 +10,7 @@
 
 static void says(const char *sentence)
 {
-    const char *why = cau_quorum_check(&qw.options, qw.nodes, qw.n);
+    const char *why = cau_quorum_refused(&qw.options, qw.nodes, qw.n);
 
     CU_ASSERT_PTR_NOT_NULL(why);
     if (why && !strstr(why, sentence)) {
@@ -28,7 +28,7 @@ static void test_options_refused(void)
 {
     qw_lay_out(4);
     qw.options.device = CAU_QUORUM_DEVICE_LMS;
-    CU_ASSERT_PTR_NULL(cau_quorum_check(&qw.options, qw.nodes, qw.n));
+    CU_ASSERT_PTR_NULL(cau_quorum_refused(&qw.options, qw.nodes, qw.n));
     qw.options.two_node = true;
     says("two_node and a quorum device");
     qw.options.two_node = false;
@@ -55,43 +55,6 @@ static void test_options_refused(void)
     says("needs wait_for_all");
     CU_ASSERT_TRUE(refused());
     qw.options.wait_for_all = CAU_QUORUM_ON;
-    CU_ASSERT_FALSE(refused());
-}
-
-static void test_options_accepted_but_wrong(void)
-{
-    qw_lay_out(3);
-    CU_ASSERT_PTR_NULL(cau_quorum_check(&qw.options, qw.nodes, qw.n));
-    qw.options.two_node = true;
-    says("two_node needs exactly 2");
-    qw.options.auto_tie_breaker = true;
-    says("switched off by auto_tie_breaker");
-    qw.options.two_node = false;
-    says("switched off by an odd number");
-    qw_lay_out(4);
-    qw.options.last_man_standing = true;
-    says("lets a restarted part win");
-    qw.options.wait_for_all = CAU_QUORUM_ON;
-    CU_ASSERT_PTR_NULL(cau_quorum_check(&qw.options, qw.nodes, qw.n));
-    qw.options.last_man_standing_window_ms = 0;
-    says("window must be positive");
-    qw.nodes[0].votes = 2;
-    says("one vote on every node");
-    qw_lay_out(4);
-    qw.options.device = CAU_QUORUM_DEVICE_FFSPLIT;
-    says("needs device.votes 1");
-    qw.options.device = CAU_QUORUM_DEVICE_LMS;
-    qw.options.device_votes = 1;
-    says("default device.votes");
-    qw_lay_out(4);
-    qw.options.expected_votes = 3;
-    says("two parts");
-    qw.options.expected_votes_tracking = true;
-    says("ignored");
-    qw.options.expected_votes_tracking = false;
-    qw.options.expected_votes = 5;
-    qw.options.wait_for_all = CAU_QUORUM_ON;
-    says("wait for ever");
     CU_ASSERT_FALSE(refused());
 }
 
@@ -363,7 +326,6 @@ int main(void)
 {
     static const struct unit_test tests[] = {
         {"options refused", test_options_refused},
-        {"options accepted but wrong", test_options_accepted_but_wrong},
         {"predictor: plain cases", test_predictor_plain_cases},
         {"predictor: never wrong", test_predictor_never_wrong},
         {"thousand nodes", test_thousand_nodes},

@@ -33,9 +33,7 @@ static void compare(size_t row, const char *expected, const char *actual)
 
 static void options(void)
 {
-    static const char corosync[] = "options of corosync.conf are not available under Windows rules",
-                      two[] = "two_node needs exactly 2 expected votes on at most 2 nodes",
-                      one_vote[] = "device algorithm ffsplit needs device.votes 1";
+    static const char corosync[] = "options of corosync.conf are not available under Windows rules";
     static const struct {
         const char *votes;
         uint32_t device_votes;
@@ -61,28 +59,25 @@ static void options(void)
          {FFSPLIT, .expected_votes = 2},
          "expected_votes must exceed device.votes by 2 at least"},
         {"1", 0, {LMS, .expected_votes = 1}, ""},
-        {"21", 1, {FFSPLIT}, "device algorithm ffsplit needs one vote on every node"},
+        {"21", 1, {FFSPLIT}, ""},
         {"1111", 1, {FFSPLIT}, ""},
         {"11", UNSET, {FFSPLIT}, ""},
-        {"11", 2, {FFSPLIT}, one_vote},
+        {"11", 2, {FFSPLIT}, ""},
         {"1111", 1, {FFSPLIT, .expected_votes = 3}, ""},
         {"1111", 1, {FFSPLIT, WAITS, .expected_votes = 5}, ""},
         {"111", UNSET, {.expected_votes = 5}, ""},
         {"211", UNSET, {.expected_votes = 0}, ""},
         {"111", UNSET, {.allow_downscale = true}, ""},
-        {"111",
-         UNSET,
-         {.allow_downscale = true, .expected_votes = 3},
-         "expected_votes is ignored with allow_downscale or expected_votes_tracking"},
+        {"111", UNSET, {.allow_downscale = true, .expected_votes = 3}, ""},
         {"11", UNSET, {.two_node = true}, ""},
-        {"21", UNSET, {.two_node = true}, two},
-        {"110", UNSET, {.two_node = true}, two},
+        {"21", UNSET, {.two_node = true}, ""},
+        {"110", UNSET, {.two_node = true}, ""},
         {"11", UNSET, {.auto_tie_breaker = true}, ""},
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct cau_quorum_options given = rows[i].options;
         given.device_votes = rows[i].device_votes;
-        const char *why = cau_quorum_check(&given, nodes, set_votes(rows[i].votes));
+        const char *why = cau_quorum_refused(&given, nodes, set_votes(rows[i].votes));
         compare(i, rows[i].refusal, why != NULL ? why : "");
     }
 }

@@ -314,7 +314,7 @@ static void test_guard_plain_cases(void)
 static void test_refused(void)
 {
     lay_out(2, true);
-    CU_ASSERT_PTR_NULL(cau_quorum_check(&qw.options, qw.nodes, qw.n));
+    CU_ASSERT_PTR_NULL(cau_quorum_refused(&qw.options, qw.nodes, qw.n));
     qw.nodes[0].votes = 2;
     CU_ASSERT_PTR_NOT_NULL(cau_quorum_refused(&qw.options, qw.nodes, qw.n));
     qw.nodes[0].votes = qw.nodes[1].votes = 0;
