@@ -6,6 +6,7 @@
 #include "analysis/memory.h"
 #include "analysis/rests.h"
 #include "analysis/run.h"
+#include "analysis/step_text.h"
 #include "analysis/timeline.h"
 #include "core/cli/command.h"
 #include "core/driver/times.h"
@@ -50,12 +51,18 @@ static size_t common(const struct decisions_of_node *a, const struct decisions_o
     return i;
 }
 
-static const char *line_at(const struct decisions_of_node *node, size_t i)
+static void print_step(const char *label, const struct decisions_of_node *node, size_t i,
+                       struct strv *explained)
 {
-    return i < node->count ? node->lines[i] : "(nothing more)";
+    CAU_TEXT(text);
+    step_append_text(&text, i < node->count ? node->lines[i] : "(nothing more)",
+                     streq(node->name, "cluster") ? "nodes" : "updates", explained);
+    printf("%11s%-7s", "", label);
+    cau_wrap(stdout, text.data + (text.size > 0), 18, 18);
 }
 
-static bool compare_node(const struct decisions_of_node *a, const struct decisions_of_node *b)
+static bool compare_node(const struct decisions_of_node *a, const struct decisions_of_node *b,
+                         struct strv *explained)
 {
     size_t same = common(a, b);
     if (same == a->count && same == b->count) {
@@ -64,22 +71,26 @@ static bool compare_node(const struct decisions_of_node *a, const struct decisio
                a->name, same);
         return true;
     }
-    printf("%-10s differs at step %zu%s%s\n", a->name, same + 1, same > 0 ? ", after " : "",
-           same > 0 ? a->lines[same - 1] : "");
-    printf("           A: %s\n           B: %s\n", line_at(a, same), line_at(b, same));
+    printf("%-10s differs at step %zu\n", a->name, same + 1);
+    if (same > 0) {
+        print_step("After:", a, same - 1, explained);
+    }
+    print_step("A:", a, same, explained);
+    print_step("B:", b, same, explained);
     return false;
 }
 
 static bool compare_nodes(const struct side *a, const struct side *b)
 {
     bool same = true;
+    STRV explained = {0};
     for (size_t i = 0; i < a->decisions.node_count; i++) {
         const struct decisions_of_node *one = &a->decisions.nodes[i];
         const struct decisions_of_node *other = find(&b->decisions, one->name);
         if (other == NULL) {
             printf("%-10s is only in A\n", one->name);
         }
-        same = other != NULL && compare_node(one, other) && same;
+        same = other != NULL && compare_node(one, other, &explained) && same;
     }
     for (size_t i = 0; i < b->decisions.node_count; i++) {
         if (find(&a->decisions, b->decisions.nodes[i].name) == NULL) {
@@ -313,9 +324,7 @@ static int compare(void *arguments)
     print_side("A", &sides[0]);
     print_side("B", &sides[1]);
     print_results(sides[0].run, sides[1].run);
-    puts(
-        "\nThe decisions for each node, as in trace.txt. \"why\" is the reason, and \"transient\"\n"
-        "means that a retry may still help. A node's result counts updates; the cluster's, nodes.");
+    puts("\nThe first step that differs for each node, and for the cluster as a whole:");
     bool same = compare_nodes(&sides[0], &sides[1]);
     same = compare_order(&sides[0], &sides[1]) && same;
     print_times(sides[0].run, sides[1].run);

@@ -25,15 +25,15 @@ change() {
     changes=$((changes + 1))
 }
 first() { grep -n "$1" a/journal.ndjson | head -n 1 | cut -d : -f 1; }
-change "another state" "$(first '"state":"Installing"')s/Installing/Resuming/" 'B: Resuming'
-change "another reason" "$(first '"state":"Installing"')s/\"state\":/\"why\":\"Fenced\",&/" 'why=Fenced'
+change "another state" "$(first '"state":"Installing"')s/Installing/Resuming/" 'B:     Returning to service$'
+change "another reason" "$(first '"state":"Installing"')s/\"state\":/\"why\":\"Fenced\",&/" 'Installing (Fenced: the cluster fenced'
 change "a failed operation" "$(first '"kind":"Result".*"restart_required":true')s/\"code\":\"OK\"/\"code\":\"Failed\"/" 'Failed'
-change "another node's result" "$(first '"type":"NodeResult"')s/Succeeded/Failed/" 'result Failed'
-change "another end of the run" "$(first '"type":"ClusterResult"')s/Succeeded/Canceled/" 'result Canceled'
+change "another node's result" "$(first '"type":"NodeResult"')s/Succeeded/Failed/" 'Result: Failed, updates succeeded: '
+change "another end of the run" "$(first '"type":"ClusterResult"')s/Succeeded/Canceled/" 'Result: Canceled, nodes succeeded: 4'
 change "another node that restarts" "$(first '"kind":"Restart"')s/\"node\":[0-9]+/\"node\":3/" 'CONTOSO-N4'
-change "no restart" "$(first '"kind":"Restart"')s/\"kind\":\"Restart\"/\"kind\":\"Resume\"/" 'Resume'
-change "another way to drain" "$(first '"kind":"Suspend"')s/\"kind\":\"Suspend\"/&,\"mode\":1/" 'mode='
-change "a further attempt" "$(first '"state":"Scanning"')s/\"state\":/\"attempt\":2,&/" 'attempt=2'
+change "no restart" "$(first '"kind":"Restart"')s/\"kind\":\"Restart\"/\"kind\":\"Resume\"/" 'Caucus starts the return to service'
+change "another way to drain" "$(first '"kind":"Suspend"')s/\"kind\":\"Suspend\"/&,\"mode\":1/" 'drain, mode: ForcePauseNoDrain'
+change "a further attempt" "$(first '"state":"Scanning"')s/\"state\":/\"attempt\":2,&/" 'Scanning, attempt: 2'
 change "a result that is missing" "$(first '"type":"NodeResult"')s/\"type\":\"NodeResult\"/\"type\":\"NodeStatusNotification\"/" 'differs at step'
 need 10 changes "$changes"
 
@@ -70,6 +70,13 @@ run short "$scenario" --exclude CONTOSO-N4
 ends 1 compare a short
 want "a result that differs is named: $(cat out)" grep -q '^CONTOSO-N4 Succeeded in A, [A-Za-z ]* in B$' out
 want "and no other" [ "$(grep -c ' in A, ' out)" = 1 ]
+
+# A reason is explained once, and no line of the trace is printed raw.
+run stopped "$scenario" --begin-until 1m
+ends 1 compare a stopped
+want "the reason is explained once: $(cat out)" [ "$(grep -c '(BeginUntil:' out)" -eq 1 ]
+want "and named after that" grep -q '(BeginUntil)' out
+want "no raw steps" [ -z "$(grep -E -e '->|<-|[a-z]=' out)" ]
 
 ends 64 compare a
 ends 65 compare a nowhere

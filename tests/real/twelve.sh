@@ -37,12 +37,12 @@ seconds() { # REPORT: how long the run took
 is_known_difference() { # NAME FILE
     local steps
     case $1 in
-        real-02-*) steps='node3 .* step 11, after -> Install' ;; # whether ssh or the cluster notices the crash first
+        real-02-*) steps='node3 .* step 11 .*After: *Caucus starts the installation' ;; # whether ssh or the cluster notices the crash first
         # a3 sees the fencing in progress, and the roles of site b stay where they prefer to run
-        real-07-*) steps='a3 .* step 13, after Restarting|b[12] .* step 20, after -> Resume' ;;
+        real-07-*) steps='a3 .* step 13 .*After: *Restarting|b[12] .* step 20 .*After: *Caucus starts the return' ;;
         *) return 1 ;;
     esac
-    grep -q '^Order  *the same' "$2" && ! grep ' differs at step ' "$2" | grep -v -E "^($steps)" >/dev/null
+    grep -q '^Order  *the same' "$2" && ! sed -n '/ differs at step /{N;s/\n/ /;p}' "$2" | grep -v -E "^($steps)" >/dev/null
 }
 
 files=()
@@ -89,7 +89,7 @@ for file in "${files[@]}"; do
     printf '%-28s %s\n' "$name" "$verdict"
     if [ "$verdict" != equal ]; then
         grep -h '^different: \|: expected\|violated' "$work/$name.out" "$work/$name.test" | sed 's/^/    /'
-        grep -A 2 ' differs at step ' "$work/$name.compare" | head -n 6 | sed 's/^/    /'
+        grep -A 5 ' differs at step ' "$work/$name.compare" | head -n 12 | sed 's/^/    /'
         [ $code = 1 ] || [ $code = 0 ] || tail -n 3 "$work/$name.err" | sed 's/^/    /'
     fi
 done
