@@ -9,6 +9,7 @@
 #include "analysis/quorum.h"
 #include "analysis/services.h"
 #include "analysis/timeline.h"
+#include "core/cli/options.h"
 #include "core/driver/times.h"
 #include "core/util/owned.h"
 #include "core/util/strv.h"
@@ -149,12 +150,20 @@ static int say_pictures(FILE *to, const struct run *run, const char *missing, co
         return 0;
     }
     fputs("<h2>What happened when</h2>\n", to);
-    int error = markup_picture(to, dir, "timeline", "Also saved as timeline.svg.");
+    int error = markup_picture(
+        to, dir, "timeline",
+        "The coordinator is the Caucus process that drives the run. It drains a node by moving its "
+        "services to other nodes; failback moves them back. A fenced node was switched off by the "
+        "cluster. Also saved as timeline.svg.");
     if (error || run->vote_count == 0) {
         return error; /* the summary has said what is known of quorum */
     }
     fputs("<h2>Quorum</h2>\n", to);
-    return markup_picture(to, dir, "quorum", "Also saved as quorum.svg.");
+    return markup_picture(
+        to, dir, "quorum",
+        "The cluster runs services only while it has quorum, that is, at least the votes needed. "
+        "With "
+        "no vote to spare, one more failure would stop them. Also saved as quorum.svg.");
 }
 
 /* In which attempts: those from `first` to `last` of the node's errors, which are all alike. */
@@ -445,18 +454,50 @@ static void say_roles(FILE *to, const struct run *run)
     markup_end_table(to);
 }
 
-static void say_facts(FILE *to, const char *title, const char *intro_html,
-                      const struct run_facts *facts)
+/* A default that depends on the cluster does not count, so that its value is shown. */
+static bool is_default(const struct run_fact *fact, const struct cau_option *option)
 {
-    if (facts->count == 0) {
-        return;
-    }
-    fprintf(to, "<h2>%s</h2>\n<p class=\"soft\">%s</p>\n<dl>\n", title, intro_html);
-    for (size_t i = 0; i < facts->count; i++) {
-        markup_say(to, "<dt><code>%s</code></dt><dd>%s</dd>\n", facts->list[i].name,
-                   *facts->list[i].value ? facts->list[i].value : "(empty)");
+    return option != NULL &&
+           (option->fallback != NULL ? streq(fact->value, option->fallback)
+                                     : *fact->value == '\0' || streq(fact->value, "false"));
+}
+
+static void write_options(FILE *to, const struct run_facts *facts, bool defaults)
+{
+    fputs("<dl>\n", to);
+    for (const struct run_fact *fact = facts->list; fact < facts->list + facts->count; fact++) {
+        const struct cau_option *option = cau_option_find(fact->name);
+        if (is_default(fact, option) == defaults) {
+            CAU_OWNED char *about =
+                option ? xstrndup(option->explain, cau_option_gist(option)) : xstrdup("");
+            markup_say(to,
+                       "<dt><code>%s</code></dt><dd>%s<br><span class=\"soft\">%s</span></dd>\n",
+                       fact->name, *fact->value ? fact->value : "(empty)", about);
+        }
     }
     fputs("</dl>\n", to);
+}
+
+static void write_settings(FILE *to, const struct run *run)
+{
+    if (run->parameters.count > 0) {
+        fputs("<h2>Run parameters</h2>\n<p class=\"soft\"><code>caucus policy explain NAME</code> "
+              "describes an option in full.</p>\n",
+              to);
+        write_options(to, &run->parameters, false);
+        fputs("<details><summary>The other options, which had their default values</summary>\n",
+              to);
+        write_options(to, &run->parameters, true);
+        fputs("</details>\n", to);
+    }
+    if (run->versions.count > 0) {
+        fputs("<h2>Versions</h2>\n<p class=\"soft\">What is needed to repeat the run: the versions "
+              "of Caucus, of its decision logic "
+              "(core) and of its file formats. A simulation also has its engine, the seed of its "
+              "random numbers, and its number in a series of runs.</p>\n",
+              to);
+        write_options(to, &run->versions, false);
+    }
 }
 
 /* What was forecast of a real run, and how it differed. */
@@ -483,15 +524,7 @@ static int say_page(FILE *to, const struct run *run, const char *missing, const 
     say_roles(to, run);
     say_faults(to, run);
     say_forecast(to, dir);
-    say_facts(to, "Run parameters",
-              "All options of the run, including the defaults. <code>caucus policy explain "
-              "NAME</code> describes one. Some exist only for compatibility with Windows.",
-              &run->parameters);
-    say_facts(to, "Versions",
-              "What is needed to repeat the run: the versions of Caucus, of its decision logic "
-              "(core) and of its file formats. A simulation also has its engine, the seed of its "
-              "random numbers, and its number in a series of runs.",
-              &run->versions);
+    write_settings(to, run);
     markup_say(
         to, "<p class=\"soft\">Times in the tables are hours, minutes and seconds since %s.</p>\n",
         *run->zero ? run->zero : "the start");

@@ -168,6 +168,9 @@ bool cau_value_has_name(const struct cau_value *value, const char *name);
 const struct cau_option *cau_option_find(const char *name);
 const struct cau_option *cau_option_find_any(const char *name);
 
+/* The length of the first clause of `explain`. */
+size_t cau_option_gist(const struct cau_option *option);
+
 /* "--max-failed-nodes"; returns buf. */
 #define CAU_OPTION_FLAG_MAX 64
 const char *cau_option_flag(const struct cau_option *option, char buf[CAU_OPTION_FLAG_MAX]);

@@ -161,9 +161,10 @@ static const struct {
     {"Recovery after a dead run", {"force_recovery", "clear_corrupt_reports"}},
 };
 
-/* The length of the first clause: a colon, semicolon or stop ends it if a blank follows. */
-static size_t gist_of(const char *text)
+/* A colon, semicolon or stop ends the clause if a blank follows. */
+size_t cau_option_gist(const struct cau_option *option)
 {
+    const char *text = option->explain;
     size_t size = strcspn(text, ":;.");
     while (text[size] != '\0' && text[size + 1] != ' ' && text[size + 1] != '\0') {
         size += 1 + strcspn(text + size + 1, ":;.");
@@ -176,7 +177,7 @@ static void print_short(FILE *file, const struct cau_option *option)
 {
     char flag[CAU_OPTION_FLAG_MAX], what[512];
     const char *text = option->explain, *value = metavar_of(option);
-    size_t size = gist_of(text);
+    size_t size = cau_option_gist(option);
     bool plain = !value || strcmp(said_default(option), "none") == 0;
 
     snprintf(what, sizeof what, plain ? "%c%.*s" : "%c%.*s [%s]", tolower((unsigned char)*text),

@@ -99,7 +99,7 @@ same simulate "$plain" --engine heap --set policy.failback_mode=NoFailback --set
     simulate "$plain" --engine heap --FailbackMode nofailback --what-if
 same simulate "$plain" --engine heap --set policy.max_failed_nodes=0 -- \
     simulate "$plain" --engine heap --set max_failed_nodes=0
-want "exclude must have mattered" [ "$("$CAUCUS" simulate "$plain" --engine=heap --exclude "CONTOSO-N1, CONTOSO-N2" | grep -c Excluded)" -eq 2 ]
+want "exclude must have mattered" [ "$("$CAUCUS" simulate "$plain" --engine=heap --exclude "CONTOSO-N1, CONTOSO-N2" | grep -c ' Excluded$')" -eq 2 ]
 same policy validate --on "$plain" --runs 20 --seed 3 --format json -- \
     policy validate --on="$plain" --runs=20 --seed=3 --format=json
 ends 0 policy validate --on "$plain" --runs 20 --stop-after 1m

@@ -41,6 +41,8 @@ static void print_nodes(FILE *file, const struct cau_report *report)
 {
     size_t width = strlen("Node");
     CAU_TEXT(details);
+    STRV explained = {0};
+    strv_add(&explained, report->error.id); /* in the line "Because" */
     for (size_t i = 0; i < report->node_count; i++) {
         size_t length = strlen(report->nodes[i].name);
         width = length > width ? length : width;
@@ -56,6 +58,9 @@ static void print_nodes(FILE *file, const struct cau_report *report)
         }
         if (more != NULL) {
             cau_text_printf(&details, "%s: %s\n", node->name, more);
+        } else if (*node->error.id != '\0' && !strv_contains(&explained, node->error.id)) {
+            strv_add(&explained, node->error.id);
+            cau_text_printf(&details, "%s: %s\n", node->error.id, node->error.text);
         }
     }
     fprintf(file, "%s%s", details.size > 0 ? "\n" : "", details.data);

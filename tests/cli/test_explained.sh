@@ -1,0 +1,20 @@
+#!/bin/sh
+# The summary and the report explain the names that they print.
+. tests/golden/rig.sh
+without_pictures
+cd "$tmp" || exit 1
+
+ends 2 simulate shop --out first --soak 1m
+want "a node's error is explained: $(cat out)" grep -q '^Fenced: the cluster fenced the node' out
+sed -n '/<h2>Run parameters/,/<details>/p' first/report.html >changed
+sed -n '/<summary>The other options/,/<\/details>/p' first/report.html >defaults
+want "an option that was set comes first, with its meaning" \
+    grep -q '<code>soak</code></dt><dd>1m<br><span class="soft">How long to wait after a node is back' changed
+want "so does a default that depends on the cluster" grep -q '<code>max_failed_nodes</code></dt><dd>1<' changed
+want "and little else: $(cat changed)" [ "$(grep -c '<dt>' changed)" -eq 3 ]
+want "the defaults are folded away" grep -q '<code>max_retries_per_node</code></dt><dd>3<' defaults
+want "no option is missing" [ "$(cat changed defaults | grep -c '<dt>')" -eq "$(jq '.policy | length' first/scenario.json)" ]
+
+ends 3 simulate shop --stop-after 1s
+want "the run's reason is explained once: $(cat out)" [ "$(grep -c 'StopAfter: ' out)" -eq 1 ]
+finish "names are explained"
