@@ -144,8 +144,9 @@ static void append_wait(struct cau_text *text, const struct scenario *scenario,
             listed[i] = true;
         }
     }
-    append_names(text, "", &nodes, nodes.count > 1 ? " for up to " : " for ");
-    cau_text_say(text, forecast_span(wait->length, span));
+    cau_text_printf(text, "the run waits %s%s", nodes.count > 1 ? "up to " : "",
+                    forecast_span(wait->length, span));
+    append_names(text, nodes.count > 1 ? " at each of " : " at ", &nodes, "");
     if (nodes.count == 1 && forecast->errors[node] == wait->why) {
         cau_text_say(text, ", without success\n");
     } else if (wait->why == CAU_WHY_SERVICE_RECOVERING && name != NULL) {

@@ -279,8 +279,8 @@ static void say_errors(const struct answer *answer)
 
 /* The rest is implied: who fails has nodes that failed. */
 static const char *const risks[CAMPAIGN_EVENTS] = {
-    [CAMPAIGN_FAILED] = "the run is aborted as Failed",
-    [CAMPAIGN_PARTIALLY_FAILED] = "the run finishes with failed nodes",
+    [CAMPAIGN_FAILED] = "the run is aborted, and ends as Failed",
+    [CAMPAIGN_PARTIALLY_FAILED] = "the run finishes, but some nodes fail",
     [CAMPAIGN_CANCELED] = "the run is canceled",
     [CAMPAIGN_REFUSED] = "the run is refused",
     [CAMPAIGN_QUORUM_LOST] = "quorum is lost",
@@ -323,17 +323,17 @@ static void say_risks(const struct answer *answer)
         const char *what = i < CAMPAIGN_EVENTS ? risks[i] : "a service is left down";
         uint32_t hits = i < CAMPAIGN_EVENTS ? estimate->events[i].hits : estimate->services_lost;
         if (what != NULL && hits > 0) {
-            cau_text_printf(text, "%s%s in %s", count++ > 0 ? ", " : "", what,
-                            measure_percent((double)hits / estimate->runs, share));
+            cau_text_printf(text, "%s%s chance that %s", count++ > 0 ? "\n" FORECAST_INDENT : "",
+                            measure_percent((double)hits / estimate->runs, share), what);
         }
     }
-    if (count > 0) {
-        cau_text_say(text, " of the runs");
-    } else {
+    if (count == 0) {
         cau_text_printf(text, "no failure in these runs, so less than %s with 95 %% confidence",
                         measure_percent(estimate->events[CAMPAIGN_FAILED].high, share));
     }
-    cau_text_say(text, answer->scenario->fault_count == 0 ? "; crashes are not included\n" : "\n");
+    cau_text_say(text, answer->scenario->fault_count == 0 ? "\n" FORECAST_INDENT
+                                                            "crashes are not included\n"
+                                                          : "\n");
 }
 
 void forecast_append_assumptions(struct cau_text *text, const struct scenario *scenario)

@@ -14,7 +14,7 @@
 static char *no_event(const char *name)
 {
     CAU_TEXT(text);
-    cau_text_printf(&text, "%s is not an event; expected one of", name);
+    cau_text_printf(&text, "\"%s\" is not an outcome that P() can count; expected one of", name);
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         cau_text_printf(&text, " %s,", campaign_event_words.list[i]);
     }

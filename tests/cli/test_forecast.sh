@@ -18,7 +18,7 @@ Duration   about 6m35s
            plus at most 4m21s: some operations were never measured, so only their timeout is known
 Downtime   shop unknown, at most 2m40s; pg unknown, at most 1m40s
 Quorum     holds, with no vote to spare while anna is out
-Waits      anna for 5s, until all instances of shop are ready again
+Waits      the run waits 5s at anna, until all instances of shop are ready again
 Fails      cora: the cluster would lose quorum without this node; bring back missing voters or add a witness
 Note       pg: how long a replica takes to catch up is not known; the run waits for that, up to recover_limit
 Risk       how often your nodes fail is not known; see `caucus forecast --assume`
@@ -79,7 +79,8 @@ export TZ=UTC
 ends 0 forecast measured.json
 want "measured durations" grep -q '^Based on   3 earlier runs of this cluster (restart 1m20s) and usual durations (update 1m)$' out
 want "the expected end" grep -q '^Duration   about 5m[0-9]*s, 90th percentile .*; started at 22:00, it ends at 22:0' out
-want "failing updates" grep -Eq '^Risk       .* in [0-9.]+ % of the runs; crashes are not included$' out
+want "failing updates" grep -Eq '^Risk       [0-9.]+ % chance that ' out
+want "what the risk leaves out" grep -q '^           crashes are not included$' out
 want "a dozen lines, and the worst case" [ "$(sed '/^Worst case/,$d' out | wc -l)" -le 12 ]
 
 # What bars the run is told, and that nothing then is at risk.
@@ -91,7 +92,7 @@ want "no risk" [ "$(grep -c '^Risk' out)" = 0 ]
 
 # Where a scenario says how often nodes fail, there are probabilities instead.
 ends 0 forecast "$scenarios/a-bad-night.json"
-want "risks in numbers" grep -q '^Risk       the run finishes with failed nodes in [0-9.]* %, .* of the runs$' out
+want "risks in numbers" grep -q '^Risk       [0-9.]* % chance that the run finishes, but some nodes fail$' out
 want "a dozen lines at most" [ "$(sed '/^Worst case/,$d' out | wc -l)" -le 12 ]
 
 ends 0 forecast shop.json --format json --runs 50

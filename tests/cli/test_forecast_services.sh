@@ -28,7 +28,7 @@ holds c.json '[.roles[] | select(.service == "db") | [.node, .promoted, .score, 
 holds c.json '[.roles[] | select(.guarded == false) | .service] | unique == ["ping"]'
 has '^Order      c, b, a$'
 has '^Downtime   address unknown, at most 3m30s; db unknown, at most 2m50s$'
-has '^Waits      a, b, c for up to 3[0-9]s, until all instances of db are ready again$'
+has '^Waits      the run waits up to 3[0-9]s at each of a, b, c, until all instances of db are ready again$'
 has '^Note       db: a real run sees only Pacemaker.s promotion score.*/etc/caucus/storage-probe'
 has '^Worst case .*db is down permanently'
 holds forecast.json '.Services | map([.Name, .Unknown, .DownSecondsAtMost]) ==
@@ -39,7 +39,7 @@ running 'a=1001 b=-1000' "$(database heartbeat:pgsqlms)" "$with_primary" >cib.xm
 forecast
 has '^Order      b$'
 has '^Downtime   none$'
-has '^Waits      a for 30m, without success$'
+has '^Waits      the run waits 30m at a, without success$'
 has '^Fails      a: service db has no other instance that can be promoted; '
 lacks 'force_pause\|promotion score'
 holds forecast.json '.NotDone[0] | .Error == "NothingToPromote" and .Service == "db"'

@@ -158,7 +158,7 @@ want "a service that stays down counts" grep -q '^P(down>9h)<10%: FAIL' out
 echo "failures are shown although the scenario has no failure rates"
 jq '.node_defaults.boot = {lognormal: {median: "8m", sigma: 0.5}}' five.json >slow.json
 ends 0 forecast slow.json
-want "the risk must be named: $(cat out)" grep -q '^Risk  .*the run finishes with failed nodes in' out
+want "the risk must be named: $(cat out)" grep -q '% chance that the run finishes, but some nodes fail' out
 
 echo "eight downloads of 900 MB share 20 Mbit/s: 48 minutes, not 6"
 cat >thin.json <<'END'

@@ -220,7 +220,7 @@ policy validate --on contoso-fc1.json --jobs many | 64 | caucus policy: --jobs: 
 policy validate --on contoso-fc1.json --seed -1 | 64 | caucus policy: --seed: must be a whole number, 0..18446744073709551615, is -1
 policy validate --on contoso-fc1.json --format csv | 64 | caucus policy: --format: must be text or json, is csv
 policy validate --on contoso-fc1.json --require quorum_lost | 64 | caucus policy: --require: must be P(EVENT)<X, like 'P(longer:4h)<5%' or 'P(quorum_lost)<1e-4', is quorum_lost
-policy validate --on contoso-fc1.json --require "P(nonsense)<1%" | 64 | caucus policy: --require: nonsense is not an event; expected one of failed, partially_failed, canceled, refused, node_failed, quorum_lost, left_suspended, not_ended, longer:TIME, down:SERVICE>TIME
+policy validate --on contoso-fc1.json --require "P(nonsense)<1%" | 64 | caucus policy: --require: "nonsense" is not an outcome that P() can count; expected one of failed, partially_failed, canceled, refused, node_failed, quorum_lost, left_suspended, not_ended, longer:TIME, down:SERVICE>TIME
 policy validate --on contoso-fc1.json --require "P(failed)<0" | 64 | caucus policy: --require: X must be at least 1e-6 and less than 1, like 0.05 or 5%, is P(failed)<0
 policy validate --on contoso-fc1.json --require "P(longer:soon)<1%" | 64 | caucus policy: --require: longer:soon needs a duration with a unit, like longer:4h
 policy validate --on contoso-fc1.json --engine fast | 64 | caucus policy: --engine: must be heap or simgrid, is fast
