@@ -506,6 +506,19 @@ bool run_try_refresh(const struct real_cluster *cluster, struct real_answer *ans
     return run_refresh(NULL, cluster, answer) == 0;
 }
 
+/* A run directory may be named like a host, so it is pointed out only if that host fails. */
+static int fail_to_reach(const struct run_request *request, char *why, int code)
+{
+    const char *name = request->cluster;
+    CAU_OWNED char *report = xasprintf("%s/report.json", name);
+    if (access(report, F_OK) == 0) {
+        cau_replace(&why, xasprintf("%s is a run directory, which `caucus report %s` reads. It was "
+                                    "tried as a cluster: %s",
+                                    name, name, why));
+    }
+    return run_say_why(request, why, code);
+}
+
 int run_reach(const struct run_request *request, struct real_cluster *ret_cluster,
               struct real_answer *ret_answer)
 {
@@ -513,7 +526,7 @@ int run_reach(const struct run_request *request, struct real_cluster *ret_cluste
     int code = real_cluster_init(ret_cluster, request->cluster, request->options.credential,
                                  request->clusterless, &why);
     if (code != 0) {
-        return run_say_why(request, why, code);
+        return fail_to_reach(request, why, code);
     }
     code = real_ask_cluster(ret_cluster, RUN_ASK_MS, ret_answer, &why);
     const char *expected = ret_cluster->expected_name;
@@ -533,5 +546,5 @@ int run_reach(const struct run_request *request, struct real_cluster *ret_cluste
     }
     real_answer_done(ret_answer);
     real_cluster_done(ret_cluster);
-    return run_say_why(request, why, code);
+    return fail_to_reach(request, why, code);
 }

@@ -46,6 +46,9 @@ says out '=1+1&lt;b&gt;'
 here 65 report show local xyz
 here 65 report show ./first
 says err "first is a run directory"
+here 65 status ./first
+says err "first is a run directory"
+want "in one message" [ "$(wc -l <err)" -eq 1 ]
 
 # Damage: the report comes from the records, or stands in for them.
 echo '{"Cluster' >"$kept/$first/report.json"

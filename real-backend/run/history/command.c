@@ -6,7 +6,6 @@
 #include "real-backend/run/history/history.h"
 
 #include <time.h>
-#include <unistd.h>
 
 #define KEEP_MAX 10000
 
@@ -202,12 +201,6 @@ static int carry_out(void *arguments)
     }
     int code = run_reach(&request->reach, &source.cluster, &source.answer);
     if (code != 0) {
-        const char *name = request->reach.cluster;
-        CAU_OWNED char *report = xasprintf("%s/report.json", name);
-        if (access(report, F_OK) == 0) {
-            cau_say("report", "note: %s is a run directory, not a cluster; use `caucus report %s`",
-                    name, name);
-        }
         return code;
     }
     code = (request->which == KEEP ? keep : read_runs)(request, &source);
