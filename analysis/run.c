@@ -254,7 +254,7 @@ static void zero_set(struct run *run, struct reader *reader)
                   : known                            ? reader->last_utc_ms
                                                      : run->zero_utc_ms;
     reader_silence(reader, end);
-    if (known && reader->watching) {
+    if (known && (reader->watching || !run->simulated)) {
         zero_to_first(run, reader);
     }
     for (size_t i = 0; i < run->rest_count; i++) {

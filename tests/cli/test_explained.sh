@@ -1,5 +1,5 @@
 #!/bin/sh
-# The summary and the report explain the names that they print.
+# The summary and the report explain the names and times that they print.
 . tests/golden/rig.sh
 without_pictures
 cd "$tmp" || exit 1
@@ -17,4 +17,12 @@ want "no option is missing" [ "$(cat changed defaults | grep -c '<dt>')" -eq "$(
 
 ends 3 simulate shop --stop-after 1s
 want "the run's reason is explained once: $(cat out)" [ "$(grep -c 'StopAfter: ' out)" -eq 1 ]
+
+# A real run's scenario is captured before the user confirms. Its times count from the start that the report names.
+cp -R first real
+jq '.simulated = false' first/manifest.json >real/manifest.json
+jq '.start = "2029-12-31T23:59:49Z"' first/scenario.json >real/scenario.json
+ends 0 report real --format text
+want "the start: $(head -n 3 out)" grep -q ', from 2030-01-01 00:00:00 UTC' out
+want "the first step is at that time" grep -q '^  0:00:00  Scanning' out
 finish "names are explained"
