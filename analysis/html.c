@@ -485,7 +485,9 @@ static void write_settings(FILE *to, const struct run *run)
               "describes an option in full.</p>\n",
               to);
         write_options(to, &run->parameters, false);
-        fputs("<details><summary>The other options, which had their default values</summary>\n",
+        fputs("<details><summary>The other options, which had their default values</summary>\n<p "
+              "class=\"soft\">A plug-in finds and installs updates, for example with apt. Some "
+              "options exist only for compatibility with Windows.</p>\n",
               to);
         write_options(to, &run->parameters, true);
         fputs("</details>\n", to);

@@ -108,8 +108,9 @@ static void print_services(FILE *to, const struct run *run)
     }
     markup_begin_table(
         to, "Services",
-        forecasts ? "Service|#Down|#Forecast|#Outages|#Longest|#No spare copy|Ran on|Remarks"
-                  : "Service|#Down|#Outages|#Longest|#No spare copy|Ran on|Remarks");
+        forecasts ? "Service|#Down|#Forecast|#Outages|#Longest|#No spare copy|Node before and "
+                    "after|Remarks"
+                  : "Service|#Down|#Outages|#Longest|#No spare copy|Node before and after|Remarks");
     for (size_t i = 0; i < run->service_count; i++) {
         const struct run_service *service = &run->services[i];
         markup_say(to, "<tr><th scope=\"row\"><bdi>%s</bdi></th>", service->name);
@@ -121,9 +122,8 @@ static void print_services(FILE *to, const struct run *run)
         print_duration_cell(to, service->outage_count ? service->longest_ms : RUN_NO_TIME);
         print_duration_cell(to, service->no_spare_ms);
         markup_say(to,
-                   strcmp(service->first_node, service->last_node) == 0
-                       ? "<td>%s</td>"
-                       : "<td>%s, at the end %s</td>",
+                   strcmp(service->first_node, service->last_node) == 0 ? "<td>%s</td>"
+                                                                        : "<td>%s, then %s</td>",
                    *service->first_node ? service->first_node : "no node",
                    *service->last_node ? service->last_node : "nowhere");
         markup_say(to,

@@ -38,7 +38,7 @@ static const char *const phrases[][2] = {
     {"restart", ", restart required"},
     {"restart-pending", ", still has to restart"},
     {"left-suspended", ", left out of service"},
-    {"transient", ", not final yet"},
+    {"transient", ", and may be retried"},
 };
 
 static void append_setting(struct cau_text *text, const char *word, const char *counted,

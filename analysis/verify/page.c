@@ -175,7 +175,7 @@ static void write_case(FILE *to, const struct answer *answer, const cJSON *one)
     fputs("<li><p>", to);
     write_harm(to, harm_find(answer_text(answer, one, "Harm")));
     write_sentence(to, answer, one);
-    markup_say(to, "</p>\n<p class=\"soft\">Without a run: %s.",
+    markup_say(to, "</p>\n<p class=\"soft\">The same fault outside a run: %s.",
                answer_text(answer, one, "WithoutRunText"));
     if (cJSON_IsNumber(danger)) {
         markup_say(to,

@@ -103,7 +103,12 @@ static void end(struct line *line)
 
 static void say_run(const struct cau_screen *screen, struct cau_text *ret)
 {
-    cau_text_say(ret, cau_word(&cau_words_run_state, screen->run.state));
+    static const char *const plain[CAU_RUN_STATES] = {[CAU_RUN_PREFLIGHT] = "Checking",
+                                                      [CAU_RUN_LOCKING] = "Starting",
+                                                      [CAU_RUN_RESTING] = "Waiting",
+                                                      [CAU_RUN_UNLOCKING] = "Finishing"};
+    uint8_t state = screen->run.state;
+    cau_text_say(ret, plain[state] != NULL ? plain[state] : cau_word(&cau_words_run_state, state));
     if (screen->run.state == CAU_RUN_ENDED) {
         cau_text_printf(ret, ", %s", cau_word_status(screen->run.status));
     } else if (screen->run.rests_until != 0 && screen->run.rests_until != CAU_NEVER) {
@@ -122,7 +127,7 @@ static void say_quorum(const struct cau_screen *screen, struct cau_text *ret)
     if (q->observers == 0) {
         cau_text_say(ret, "no node answers");
     } else if (!q->settled) {
-        cau_text_say(ret, "nodes disagree about quorum");
+        cau_text_say(ret, "membership not settled");
     } else if (!q->quorate) {
         cau_text_printf(ret, "NO QUORUM, needs %" PRIu32 " of %" PRIu32 " votes", q->needed,
                         q->expected);

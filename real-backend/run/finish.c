@@ -59,7 +59,7 @@ int run_finish(struct run *run, const struct cau_status_run *status)
     CAU_OWNED char *went = code != CAU_EXIT_RESTING ? run_forecast_check(run) : NULL;
     bool drawn = draw(run);
     if (!run->request->json) {
-        printf("\nRun       %s\n", run->live.path);
+        printf("\nSaved in  %s\n", run->live.path);
         if (drawn) {
             printf("Report    %s/report.html\n", run->live.path);
         }

@@ -70,7 +70,7 @@ static void print_end(const struct snapshot *snapshot, const struct run_holder *
 static void print_waits(const struct run_holder *holder)
 {
     for (uint32_t i = 0; i < holder->wait_count; i++) {
-        printf("%-9s %s: %s\n", i == 0 ? "Guard" : "", holder->waits[i].node,
+        printf("%-9s %s: %s\n", i == 0 ? "Waiting" : "", holder->waits[i].node,
                holder->waits[i].message);
     }
 }
@@ -101,8 +101,8 @@ static void print_lock(const struct snapshot *snapshot, const struct run_holder 
     } else {
         puts("Run       none; the lock was taken manually");
     }
-    printf("By        %s%scoordinator %s, epoch %" PRIu64 "%s\n", holder->who,
-           *holder->who != '\0' ? ", " : "", cau_word_guid(lock->owner, guid), lock->epoch,
+    printf("By        %s%sCaucus process %s%s\n", holder->who, *holder->who != '\0' ? ", " : "",
+           cau_word_guid(lock->owner, guid),
            lock->phase == CAU_LOCK_CLAIMED ? ", still waiting for the lock" : "");
     if (*holder->why != '\0') {
         printf("Reason    %s\n", holder->why);
@@ -224,14 +224,14 @@ static void print_nodes(const struct known *known)
         size_t size = strlen(snapshot->nodes[i].name);
         width = size > width ? size : width;
     }
-    printf("\n%-*s  %-9s  %-17s  %5s  %4s  %s\n", (int)width, "Node", "Cluster", "State", "Roles",
-           "Away", "Remarks");
+    printf("\n%-*s  %-9s  %-17s  %9s  %10s  %s\n", (int)width, "Node", "Cluster", "State",
+           "Resources", "Moved away", "Remarks");
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct shown shown = shown_of(known, i);
         const struct cau_node_facts *facts = &shown.node->facts;
         const char *there = !facts->member ? "offline" : !facts->clean ? "unclean" : "online";
         const char *state = state_of(&shown);
-        printf("%-*s  %-9s  %-17s  %5" PRIu32 "  %4" PRIu32 "  ", (int)width, shown.node->name,
+        printf("%-*s  %-9s  %-17s  %9" PRIu32 "  %10" PRIu32 "  ", (int)width, shown.node->name,
                there, *state != '\0' ? state : "-", facts->roles, facts->roles_away);
         print_remarks(&shown);
     }

@@ -5,14 +5,14 @@
 has() { want "$1 must have '$2': $(cat "$1")" grep -Eq -- "$2" "$1"; }
 has_change() { grep -qs "$1" "$tmp"/runs/*/services.ndjson; }
 is_saved() { grep -qs '"mail"' "$paper"/n2/var/lib/caucus/runs/*/services.ndjson; }
-shows_wait() { "$CAUCUS" status root@n2 >"$tmp/status" 2>&1 && grep -q '^Guard' "$tmp/status"; }
+shows_wait() { "$CAUCUS" status root@n2 >"$tmp/status" 2>&1 && grep -q '^Waiting' "$tmp/status"; }
 
 echo "a wait names its service and the remedy on other machines"
 cluster 2 "$(clone db Stateful promotable=true)"
 score db n1 100
 start --nodes n1
 await shows_wait
-has "$tmp/status" '^Guard +n1: service db has no .*elects_late'
+has "$tmp/status" '^Waiting +n1: service db has no .*elects_late'
 ends 0 status root@n2 --format json
 has "$tmp/out" '"Reason":"NothingToPromote","Service":"db"'
 has_logged 'n1  waits in service: service db '

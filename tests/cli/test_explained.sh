@@ -20,6 +20,7 @@ want "the run's reason is explained once: $(cat out)" [ "$(grep -c 'StopAfter: '
 
 # A real run's scenario is captured before the user confirms. Its times count from the start that the report names.
 cp -R first real
+rm real/world.ndjson
 jq '.simulated = false' first/manifest.json >real/manifest.json
 jq '.start = "2029-12-31T23:59:49Z"' first/scenario.json >real/scenario.json
 ends 0 report real --format text

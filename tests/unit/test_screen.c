@@ -160,7 +160,7 @@ static void test_head(void)
     screen.quorum.heard = false;
     screen.label = "coordinator c1";
     nodes[0].since = 0;
-    expect(79, 1, "prod  coordinator c1  Preflight  0:00:00  failed 0 of at most 2\n");
+    expect(79, 1, "prod  coordinator c1  Checking  0:00:00  failed 0 of at most 2\n");
     screen.label = "";
     screen.ends = "21:17, or by 21:20";
     screen.run = (struct cau_status_run){.began = START, .state = CAU_RUN_UPDATING};
@@ -173,7 +173,7 @@ static void test_head(void)
         .heard = true, .observers = 2, .needed = 3, .expected = 5, .settled = true};
     expect(79, 1, "prod  Paused  0:14:32  NO QUORUM, needs 3 of 5 votes  failed 0 of at most 2\n");
     screen.quorum.settled = false;
-    expect(79, 1, "prod  Paused  0:14:32  nodes disagree about quorum  failed 0 of at most 2\n");
+    expect(79, 1, "prod  Paused  0:14:32  membership not settled  failed 0 of at most 2\n");
     screen.quorum = (struct cau_screen_quorum){
         .heard = true, .observers = 1, .settled = true, .quorate = true}; /* no cluster at all */
     screen.run.state = CAU_RUN_ENDED;

@@ -87,7 +87,7 @@ jq '.sites = [{name: "east"}, {name: "west"}] |
     .nodes = [range(4) | {name: "node\(. + 1)", site: (["east", "west"][. % 2])}]' five.json >sites.json
 ends 0 verify sites.json --faults 1 --fault-kinds site_power,site_link
 says "not the run's fault" '^Worst case after one fault, with or without a run, quorum is lost permanently'
-says "its remedy" 'The same happens without a run. May help: a witness'
+says "its remedy" 'The same happens outside a run. May help: a witness'
 jq '.cluster.quorum.witness = {algorithm: "ffsplit"}' sites.json >witness.json
 ends 0 verify witness.json --faults 1 --fault-kinds site_power --format json
 has "with a witness only the run makes it dangerous" '[.Cases[].Harm] | index("QuorumLost") and

@@ -42,7 +42,8 @@ void check_score_only(struct check *check)
             !probed && !resource_has_type(service, "drbd")) {
             check_find(check, NULL, "",
                        "only the promotion score is known for the replicas of %s, which does not "
-                       "prove that they are in sync; a storage probe can check that",
+                       "prove that they are in sync; a script of yours, installed as below, can "
+                       "check that",
                        service->name);
         }
     }

@@ -223,9 +223,9 @@ static void print_group(struct printer *printer, uint32_t index)
     append_case(printer, index);
     flush(printer, labels[one->result.placement.count]);
     if (verify_happens_anyway(&one->result)) {
-        cau_text_say(&printer->line, "The same happens without a run.");
+        cau_text_say(&printer->line, "The same happens outside a run.");
     } else {
-        cau_text_say(&printer->line, "Without a run: ");
+        cau_text_say(&printer->line, "The same fault outside a run: ");
         verify_describe_cost_without_run(&printer->line, printer->scenario, &one->result);
         cau_text_say(&printer->line, ".");
         append_danger(printer, one);
