@@ -25,6 +25,10 @@ want "the report has each service" jq -e '.ClusterResult.Services | INDEX(.Name)
     (.web.Outages | map(.Cause)) == ["Drain", "Failback"] and .db.Outages[0].ToNode == "node2" and
     .db.NoSpareDuration > "00:05" and .vm.Outages == [] and .vm.Moves > 0 and all(.Unexpected | not)' calm/report.json
 has calm/report.html 'class="Succeeded">Succeeded</strong>\. Of'
+jq '.roles[2] += {start: "500ms", stop: "100ms"}' calm.json >quick.json
+ends 0 simulate quick.json --engine heap --out quick
+want "a move back just before the next drain is not that drain's" jq -e '.ClusterResult.Services[] |
+    select(.Name == "web") | .Outages | map(.Cause) == ["Drain", "Failback"]' quick/report.json
 has calm/report.html '<dt>Services down</dt><dd>.*<b>web</b>&nbsp;44 s'
 has calm/report.html '<dt>Without a spare copy</dt><dd>.*<b>db</b>'
 ends 0 report calm --format junit

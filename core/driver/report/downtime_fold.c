@@ -105,8 +105,12 @@ static enum cause cause_of(const struct service *service, const struct outage *o
     if (!outage->ended && course->ended) {
         return allowed || failback || drain_end != NONE ? NOT_MOVED : OTHER;
     }
-    if (outage->to <= drain_end) {
-        return DRAIN;
+    if (outage->to <= drain_end) { /* which may be the next node's, right after a failback */
+        bool moved_back =
+            outage->node != NULL && outage->to_node != NULL &&
+            end_of(course, CAU_PERIOD_FAILBACK, outage->to_node, outage->from) != NONE &&
+            end_of(course, CAU_PERIOD_DRAIN, outage->node, outage->from) == NONE;
+        return moved_back ? FAILBACK : DRAIN;
     }
     if (allowed) {
         return MAY_STOP;
@@ -128,6 +132,7 @@ static void end_outage(struct service *service, cau_msec at, const char *node, b
         return;
     }
     outage.to = at;
+    outage.to_node = node;
     outage.ended = ended;
     enum cause cause = cause_of(service, &outage);
     cJSON *item = append_interval(service->outages, outage.from, at);
