@@ -145,8 +145,9 @@ void capture_bring_up(xmlNode *config, xmlNode *status, struct cau_text *notes)
         }
     }
     capture_stop_probes(config);
-    cau_text_say(notes, "status: all members are online, and each role runs where Pacemaker would "
-                        "start it (the file has no status section)\n");
+    cau_text_say(notes,
+                 "status: all members are online, and each resource runs where Pacemaker would "
+                 "start it (the file has no status section)\n");
     if (all.scores > 0) {
         cau_text_say(notes, "replicas: all are in sync, and any may be the primary\n");
     }

@@ -386,8 +386,9 @@ char *capture_roles(const struct snapshot *snapshot, const char *cib,
     cau_text_say(&text, "]");
     note_stopped(&snapshot->services, notes);
     if (writer.guessed) {
-        cau_text_say(notes, "roles: an operation without a recorded duration takes a few seconds, "
-                            "and at most its timeout\n");
+        cau_text_say(notes,
+                     "resources: an operation without a recorded duration takes a few seconds, "
+                     "and at most its timeout\n");
     }
     return cau_text_take(&text);
 }

@@ -36,8 +36,8 @@ static void print_heard_of(const struct snapshot *snapshot, const struct run_hol
 {
     const struct cau_lock *lock = &snapshot->lock;
     char age[RUN_AGO];
-    printf("Last seen %s ago%s\n", run_ago(run_now() - lock->stamp, age),
-           run_lock_has_expired(lock) ? "; expired" : "");
+    printf("Last seen %s ago, when that process renewed its lock%s\n",
+           run_ago(run_now() - lock->stamp, age), run_lock_has_expired(lock) ? "; expired" : "");
     if (run_lock_is_run(lock) && run_holder_is_silent(lock)) {
         printf("          A live run reports at least every 5 minutes. If it is dead, `caucus run "
                "--resume` on %s continues it.\n",
@@ -289,7 +289,8 @@ static void print_text(const struct known *known)
     const struct snapshot *snapshot = &answer->snapshot;
     printf("Cluster   %s%s%s%s\n", capture_name(answer),
            snapshot->observer.quorate ? "" : ", without quorum",
-           snapshot->maintenance ? ", in maintenance mode" : "", snapshot->idle ? "" : ", busy");
+           snapshot->maintenance ? ", in maintenance mode" : "",
+           snapshot->idle ? "" : ", where Pacemaker is busy");
     print_lock(snapshot, known->holder);
     if (snapshot->request.id != 0) {
         printf("Request   %s, not yet accepted\n",

@@ -263,7 +263,7 @@ static const struct {
      ": a real run sees only Pacemaker's promotion score, which does not prove that a replica is "
      "in sync; a script on the nodes, /etc/caucus/storage-probe, can check that\n"},
     {has_unknown_catch_up, ": how long a replica takes to catch up is not known; the run waits for "
-                           "that, up to recover_limit\n"},
+                           "that; the timeout is --recover-limit\n"},
     {moves_nfs_server, ": after each move, clients also wait out the NFS server's grace period\n"},
     {moves_lustre_target,
      ": clients recover for minutes after each move; wait for that with --soak "

@@ -134,7 +134,7 @@ static int search_and_describe(struct forecast_worst *ret, struct verify_space *
             &text,
             FORECAST_INDENT
             "%" PRIu64
-            " permanent faults of nodes, sites and the witness were tried;\n" FORECAST_INDENT
+            " permanent faults of nodes and of any sites or witness were tried;\n" FORECAST_INDENT
             "`caucus verify` also tries bad updates, short faults and pairs\n",
             verify_findings_tried(findings, 1));
         ret->text = xstrdup(text.data);

@@ -328,6 +328,12 @@ static void append_details(struct cau_text *text, const struct vary_table *table
             "           The durations of operations that were never measured are estimates.\n");
     }
     cau_text_say(text, extras->details);
+    enum measure shown[MEASURES];
+    for (uint32_t i = 0; is_sampled(table) && i < vary_table_columns(table, shown); i++) {
+        const struct measure_info *info = &measures[shown[i]];
+        cau_text_printf(text, "%-11s%s %s: %s\n", i == 0 ? "Columns" : "", info->title[0],
+                        info->title[1], info->meaning);
+    }
 }
 
 /* ---- JSON ---- */

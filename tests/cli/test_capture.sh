@@ -11,10 +11,10 @@ cd "$tmp"
 ends 0 capture --cib "$cluster" --corosync-conf "$corosync" --out shop.json
 want "nothing is printed beside the file" [ ! -s out ]
 cat >want <<'END'
-caucus capture: assumed: status: all members are online, and each role runs where Pacemaker would start it (the file has no status section)
+caucus capture: assumed: status: all members are online, and each resource runs where Pacemaker would start it (the file has no status section)
 caucus capture: assumed: replicas: all are in sync, and any may be the primary
 caucus capture: assumed: updates: one for each node, which requires a restart
-caucus capture: assumed: roles: an operation without a recorded duration takes a few seconds, and at most its timeout
+caucus capture: assumed: resources: an operation without a recorded duration takes a few seconds, and at most its timeout
 END
 want "what is assumed is told" diff -u want err
 ends 0 scenario check shop.json

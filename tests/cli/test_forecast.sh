@@ -20,14 +20,14 @@ Downtime   shop unknown, at most 2m40s; pg unknown, at most 1m40s
 Quorum     holds, with no vote to spare while anna is out
 Waits      the run waits 5s at anna, until all instances of shop are ready again
 Fails      cora: the cluster would lose quorum without this node; bring back missing voters or add a witness
-Note       pg: how long a replica takes to catch up is not known; the run waits for that, up to recover_limit
+Note       pg: how long a replica takes to catch up is not known; the run waits for that; the timeout is --recover-limit
 Risk       how often your nodes fail is not known; see `caucus forecast --assume`
 Worst case with or without a run, quorum is lost permanently and pg is down permanently
              if site east loses power permanently
            quorum is lost for 1m35s and shop is down for 1m58s
              if anna loses power permanently while bert restarts
            quorum can be lost if one of these fails during the run: anna, bert, cora, site east, site west
-           N permanent faults of nodes, sites and the witness were tried;
+           N permanent faults of nodes and of any sites or witness were tried;
            `caucus verify` also tries bad updates, short faults and pairs
 END
 sed -i 's/[0-9]* permanent faults/N permanent faults/' out
@@ -52,7 +52,7 @@ Risk       how often your nodes fail is not known; see `caucus forecast --assume
 Worst case disk is down for 2m6s
              if node2 loses power permanently while node1 restarts
            quorum holds after each fault
-           N permanent faults of nodes, sites and the witness were tried;
+           N permanent faults of nodes and of any sites or witness were tried;
            `caucus verify` also tries bad updates, short faults and pairs
 END
 want "a role without a place" diff -u want risk

@@ -183,8 +183,7 @@ static void append_danger(struct printer *printer, const struct verify_case *one
     }
     if (one->danger > 0) {
         cau_text_printf(
-            &printer->line,
-            " Cases like this, some of them milder, occur in %s of the run's %s, after: ",
+            &printer->line, " For %s of the run's %s, harm of this kind, or less, can follow ",
             one->danger < VERIFY_SECOND ? "less than 1s" : forecast_span(one->danger, span),
             forecast_span(working, all));
         append_kinds(&printer->line, one->kinds);
