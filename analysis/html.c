@@ -162,8 +162,7 @@ static int say_pictures(FILE *to, const struct run *run, const char *missing, co
     return markup_picture(
         to, dir, "quorum",
         "The cluster runs services only while it has quorum, that is, at least the votes needed. "
-        "With "
-        "no vote to spare, one more failure would stop them. Also saved as quorum.svg.");
+        "With no vote to spare, one more failure would stop them. Also saved as quorum.svg.");
 }
 
 /* In which attempts: those from `first` to `last` of the node's errors, which are all alike. */
@@ -469,10 +468,10 @@ static void write_options(FILE *to, const struct run_facts *facts, bool defaults
         const struct cau_option *option = cau_option_find(fact->name);
         if (is_default(fact, option) == defaults) {
             CAU_OWNED char *about =
-                option ? xstrndup(option->explain, cau_option_gist(option)) : xstrdup("");
-            markup_say(to,
-                       "<dt><code>%s</code></dt><dd>%s<br><span class=\"soft\">%s</span></dd>\n",
-                       fact->name, *fact->value ? fact->value : "(empty)", about);
+                option ? xstrndup(option->explain, cau_option_gist(option)) : NULL;
+            markup_say(to, "<dt><code>%s</code></dt><dd>%s", fact->name,
+                       *fact->value ? fact->value : "(empty)");
+            markup_say(to, about ? "<br><span class=\"soft\">%s</span></dd>\n" : "</dd>\n", about);
         }
     }
     fputs("</dl>\n", to);
@@ -485,9 +484,9 @@ static void write_settings(FILE *to, const struct run *run)
               "describes an option in full.</p>\n",
               to);
         write_options(to, &run->parameters, false);
-        fputs("<details><summary>The other options, which had their default values</summary>\n<p "
-              "class=\"soft\">A plug-in finds and installs updates, for example with apt. Some "
-              "options exist only for compatibility with Windows.</p>\n",
+        fputs("<details><summary>The other options, which had their default values</summary>\n"
+              "<p class=\"soft\">A plug-in finds and installs updates, for example with apt. "
+              "Some options exist only for compatibility with Windows.</p>\n",
               to);
         write_options(to, &run->parameters, true);
         fputs("</details>\n", to);

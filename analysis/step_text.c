@@ -16,7 +16,7 @@ static const char *const phrases[][2] = {
     {"Cancel", " to cancel an operation"},
     {"PreScript", " the pre-update script"},
     {"PostScript", " the post-update script"},
-    {"Refused", " was refused"},
+    {"Refused", " was refused, or answered \"not now\""},
     {"Stale", " was refused because another Caucus process has taken over the run"},
     {"Degraded", " was refused because storage is degraded"},
     {"Unknown", " got no answer"},
@@ -38,7 +38,7 @@ static const char *const phrases[][2] = {
     {"restart", ", restart required"},
     {"restart-pending", ", still has to restart"},
     {"left-suspended", ", left out of service"},
-    {"transient", ", and may be retried"},
+    {"transient", ", a temporary error"},
 };
 
 static void append_setting(struct cau_text *text, const char *word, const char *counted,

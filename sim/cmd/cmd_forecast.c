@@ -150,9 +150,7 @@ static int compare(struct request *request, struct sim_estimate_options *options
     }
     cau_text_printf(&details,
                     "Based on   %" PRIu32
-                    " simulated runs per row, under the same random conditions.\n"
-                    "           Node counts, downtime and time without a spare vote are means. An "
-                    "aborted run never finishes.\n",
+                    " simulated runs per row, under the same random conditions.\n",
                     options->runs);
     forecast_append_assumptions(&details, options->scenario);
     CAU_TEXT(text);

@@ -5,15 +5,10 @@
 
 #define PERMUTED_SITES_MAX 4u /* of more, each site is tried as the first */
 
-static bool is_named(const struct cau_option *option, const char *name)
-{
-    return strcmp(option->name, name) == 0;
-}
-
 static bool varies(const struct vary *vary, const char *name)
 {
     for (uint32_t i = 0; i < vary->axis_count; i++) {
-        if (is_named(vary->axes[i].option, name)) {
+        if (streq(vary->axes[i].option->name, name)) {
             return true;
         }
     }
@@ -78,7 +73,7 @@ static bool add_all(struct vary_axis *axis, const struct scenario *scenario)
     for (size_t i = 0; option->type == CAU_OPTION_CHOICE && option->choices[i] != NULL; i++) {
         strv_add(&axis->values, option->choices[i]);
     }
-    if (is_named(option, "site_aware_updating_order")) {
+    if (streq(option->name, "site_aware_updating_order")) {
         add_site_orders(axis, scenario);
     }
     return axis->values.count > 0;
@@ -130,13 +125,13 @@ int vary_expand(struct vary *vary, const struct scenario *scenario)
         if (strcmp(axis->text, "all") != 0) {
             add_list(axis);
         } else if (!add_all(axis, scenario) &&
-                   !is_named(axis->option, "site_aware_updating_order")) {
+                   !streq(axis->option->name, "site_aware_updating_order")) {
             return cau_usage_error(vary->command,
                                    "--vary: %s: \"all\" would be too many values; list the values, "
                                    "like 1..3 or 5m,15m",
                                    axis->option->name);
         }
-        if (is_named(axis->option, "site_aware_updating_order") && scenario->site_count < 2) {
+        if (streq(axis->option->name, "site_aware_updating_order") && scenario->site_count < 2) {
             return cau_usage_error(vary->command, "--vary: %s: the cluster has only one site",
                                    axis->option->name);
         }
@@ -196,7 +191,7 @@ static void append_setting(struct cau_text *text, const struct vary *vary, const
     CAU_OWNED char *name = xasprintf("%.*s", (int)size, key);
     const struct cau_option *option = cau_option_find_any(name);
     if (option != NULL && key[size] == '=' && !varies(vary, option->name) &&
-        !(vary_pins_max_lost(vary) && is_named(option, "max_lost_nodes"))) {
+        !(vary_pins_max_lost(vary) && streq(option->name, "max_lost_nodes"))) {
         append_flag(text, option, key + size + 1);
     }
 }

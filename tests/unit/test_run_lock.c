@@ -260,7 +260,7 @@ static void test_status(void)
         CU_ASSERT_EQUAL_FATAL(COMMAND("run", "c1", "--force"), DIED);
         CU_ASSERT_EQUAL(COMMAND("status", "c1"), 0);
     }
-    CU_ASSERT_TRUE(printed("Caucus process "));
+    CU_ASSERT_TRUE(printed(", Caucus process ") && printed("Moved away"));
     CU_ASSERT_TRUE(printed("Since     20"));
     CU_ASSERT_EQUAL(COMMAND("status", "c1", "--format", "json"), 0);
     CU_ASSERT_TRUE(printed("\"RunState\":\"RunInProgress\""));

@@ -32,8 +32,8 @@ static void print_node(FILE *file, const struct cau_node_result *node, int width
 static const char *particulars_of(const struct cau_report_message *error)
 {
     int why = cau_word_value(&cau_words_reason, error->id);
-    bool names_roles =
-        why == CAU_WHY_SUSPEND_NOT_BEGUN || (why > 0 && cau_why_names_service((uint8_t)why));
+    bool names_roles = why == CAU_WHY_SUSPEND_NOT_BEGUN || why == CAU_WHY_SUSPEND_FAILED ||
+                       (why > 0 && cau_why_names_service((uint8_t)why));
     return error->detail != NULL ? error->detail : names_roles ? error->text : NULL;
 }
 
@@ -52,15 +52,17 @@ static void print_nodes(FILE *file, const struct cau_report *report)
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];
         const char *more = particulars_of(&node->error);
+        int why = cau_word_value(&cau_words_reason, node->error.id);
         print_node(file, node, (int)width);
         if (node->service_failure != NULL && !streq(more, node->service_failure)) {
             cau_text_printf(&details, "%s: %s\n", node->name, node->service_failure);
         }
         if (more != NULL) {
             cau_text_printf(&details, "%s: %s\n", node->name, more);
-        } else if (*node->error.id != '\0' && !strv_contains(&explained, node->error.id)) {
+        } else if (why > 0 && !strv_contains(&explained, node->error.id)) {
             strv_add(&explained, node->error.id);
-            cau_text_printf(&details, "%s: %s\n", node->error.id, node->error.text);
+            cau_text_printf(&details, "%s: %s\n", node->error.id,
+                            cau_sentence_reason((uint8_t)why));
         }
     }
     fprintf(file, "%s%s", details.size > 0 ? "\n" : "", details.data);

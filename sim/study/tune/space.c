@@ -2,6 +2,7 @@
 #include "sim/study/tune/space.h"
 
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "sim/run/room.h"
 #include "sim/world/chance.h"
 
@@ -13,11 +14,6 @@
 #define GRAIN          (MINUTE / 2) /* durations are multiples of it */
 #define NS_PER_MS      1000000
 #define NODES_IN_ORDER 64u /* nobody would read a longer node_order */
-
-static bool is(const struct cau_option *option, const char *name)
-{
-    return strcmp(option->name, name) == 0;
-}
 
 static void add(struct tune_space *space, const char *name, double from, double to, bool log)
 {
@@ -202,14 +198,17 @@ static double time_to_cover(const struct scenario *scenario, const struct cau_op
     for (uint32_t i = 0; i < scenario->update_count; i++) {
         install += longest(&scenario->updates[i].install);
     }
-    if (is(option, "reboot_timeout_minutes") || is(option, "quorum_wait_minutes")) {
+    if (streq(option->name, "reboot_timeout_minutes") ||
+        streq(option->name, "quorum_wait_minutes")) {
         return restart;
     }
-    if (is(option, "suspend_cluster_node_timeout_minutes") ||
-        is(option, "wait_for_storage_repair_timeout_minutes")) {
+    if (streq(option->name, "suspend_cluster_node_timeout_minutes") ||
+        streq(option->name, "wait_for_storage_repair_timeout_minutes")) {
         return longest(&scenario->storage_resync);
     }
-    return is(option, "scan_limit") ? scan : is(option, "install_limit") ? install : 0;
+    return streq(option->name, "scan_limit")      ? scan
+           : streq(option->name, "install_limit") ? install
+                                                  : 0;
 }
 
 char *tune_space_finish(struct tune_space *space)
@@ -295,8 +294,8 @@ void tune_candidate_settings(const struct tune_space *space, const struct tune_c
         const struct tune_knob *knob = &space->knobs[i];
         if (!isnan(candidate->values[i])) {
             sim_over_option(over, knob->option, tune_knob_text(knob, candidate->values[i], buf));
-            sets_failed |= is(knob->option, "max_failed_nodes");
-            sets_lost |= is(knob->option, "max_lost_nodes");
+            sets_failed |= streq(knob->option->name, "max_failed_nodes");
+            sets_lost |= streq(knob->option->name, "max_lost_nodes");
         }
     }
     if (sets_failed && !sets_lost) { /* max_lost_nodes would follow it */
