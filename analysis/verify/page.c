@@ -178,7 +178,7 @@ static void write_case(FILE *to, const struct answer *answer, const cJSON *one)
     markup_say(to, "</p>\n<p class=\"soft\">The same fault outside a run: %s.",
                answer_text(answer, one, "WithoutRunText"));
     if (cJSON_IsNumber(danger)) {
-        markup_say(to, " For %s of the run's %s, harm of this kind, or less, can follow ",
+        markup_say(to, " For %s of the run's %s, harm of this kind, or less, can result from: ",
                    answer_duration(answer, danger), answer_duration(answer, &working));
         write_kinds(to, answer, json_get(one, "Kinds"), " or ");
         fputc('.', to);

@@ -62,7 +62,7 @@ want "three requirements pass" [ "$(grep -c '^PASS' out)" -eq 3 ]
 ends 1 verify five.json --faults 1 --fault-kinds crash --require quorum --max-parallel-nodes 2
 says "the failure" 'FAIL quorum: quorum is lost'
 says "the remedy is the option" 'May help: update fewer nodes in parallel'
-says "when the harm is possible" "milder, occur in [0-9ms]+ of the run's [0-9ms]+, after: crash[.]"
+says "when the harm is possible" "For [0-9ms]+ of the run's [0-9ms]+, harm of this kind, or less, can result from: crash[.]"
 
 # No requirement finds a longer outage than the worst case has.
 ends 1 verify "$top/scenarios/two-sites.json" --faults 1 --fault-kinds site_power --max-parallel-nodes 1 \

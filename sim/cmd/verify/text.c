@@ -182,10 +182,11 @@ static void append_danger(struct printer *printer, const struct verify_case *one
         working += moments->list[i].width;
     }
     if (one->danger > 0) {
-        cau_text_printf(
-            &printer->line, " For %s of the run's %s, harm of this kind, or less, can follow ",
-            one->danger < VERIFY_SECOND ? "less than 1s" : forecast_span(one->danger, span),
-            forecast_span(working, all));
+        cau_text_printf(&printer->line,
+                        " For %s of the run's %s, harm of this kind, or less, can result from: ",
+                        one->danger < VERIFY_SECOND ? "less than 1s"
+                                                    : forecast_span(one->danger, span),
+                        forecast_span(working, all));
         append_kinds(&printer->line, one->kinds);
         cau_text_say(&printer->line, ".");
     }
