@@ -6,6 +6,7 @@
 #include <assert.h>
 #include <errno.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define PREFLIGHT_MS 60000 /* for a first view of the cluster */
 #define OBSERVE_MS   60000 /* without news this long, look */
@@ -432,14 +433,9 @@ static void step(void *state, const struct cau_event *event, struct cau_actions 
 
 /* ---- the rest of a decider ---- */
 
-static uint64_t aligned(uint64_t size)
-{
-    return (size + 15u) / 16u * 16u;
-}
-
 static size_t size_of(const struct cau_plan *plan)
 {
-    return aligned(sizeof(struct rival_run)) + plan->node_count * sizeof(struct rival_node);
+    return roundup(sizeof(struct rival_run), 16u) + plan->node_count * sizeof(struct rival_node);
 }
 
 /* `settings`: the struct rival_decider; its setting 0 is give_up. */
@@ -463,7 +459,7 @@ static int init(void *state, const struct cau_plan *plan, const void *settings,
     run->limits[RIVAL_INSTALL] = plan->policy.install_limit_ms;
     run->lock_expiry = plan->lock_expiry_ms;
     run->give_up = run->settings.of[0] > 0 ? run->settings.of[0] : CAU_NEVER;
-    run->nodes_at = aligned(sizeof *run);
+    run->nodes_at = roundup(sizeof *run, 16u);
     run->end_at = size_of(plan);
     run->node_count = plan->node_count;
     run->plugin_count = plan->plugin_count;

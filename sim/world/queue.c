@@ -9,6 +9,7 @@
 #include "sim/world/truth.h"
 
 #include <assert.h>
+#include <sys/param.h>
 
 #define SEQ_BITS   43
 #define KIND_SHIFT (SEQ_BITS + 16)
@@ -187,11 +188,6 @@ static struct due *due_of(const struct sim_world *w, uint32_t coordinator, enum 
     return &coords(w)[coordinator].due[kind - TIMER_LOOK];
 }
 
-static sim_nsec earlier(sim_nsec a, sim_nsec b)
-{
-    return a < b ? a : b;
-}
-
 static inline void find_due(struct sim_world *w)
 {
     _Static_assert(TIMER_KINDS - TIMER_LOOK == 4, "all kinds are compared");
@@ -199,8 +195,7 @@ static inline void find_due(struct sim_world *w)
     sim_nsec first = SIM_NEVER;
 
     for (; c < end; c++) {
-        first = earlier(first, earlier(earlier(c->due[0].at, c->due[1].at),
-                                       earlier(c->due[2].at, c->due[3].at)));
+        first = MIN(first, MIN(MIN(c->due[0].at, c->due[1].at), MIN(c->due[2].at, c->due[3].at)));
     }
     w->due = first;
 }
