@@ -6,6 +6,8 @@
 #include "sim/run/checker_windows.h"
 #include "sim/run/run.h"
 
+#include <sys/param.h>
+
 #define LONG_AGO  (INT64_MIN / 2)
 /* Until a coordinator that got no answer looks again; also the timeout of that view. */
 #define NEXT_VIEW INT64_C(5000000000)
@@ -202,6 +204,19 @@ static inline sim_nsec checker_time(const struct sim_checker *c, uint32_t coordi
 {
     return (at - c->scenario->start_ms) * 1000000 -
            c->scenario->coordinators[coordinator].clock_skew;
+}
+
+/* How far ahead the clock was of a predecessor that died before it announced its run. */
+static inline cau_msec checker_unknown_lead(const struct sim_checker *c, uint32_t successor)
+{
+    const struct scenario_coordinator *all = c->scenario->coordinators;
+    sim_nsec lead = 0;
+    for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
+        bool gone =
+            all[i].start <= c->now && !c->coordinators[i].works && !c->coordinators[i].mapped;
+        lead = MAX(lead, gone ? all[i].clock_skew - all[successor].clock_skew : 0);
+    }
+    return lead / 1000000;
 }
 
 /* With these options both sides of a split can have quorum. */

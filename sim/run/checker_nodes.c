@@ -241,8 +241,8 @@ static void check_shut_out(struct sim_checker *c, const struct sim_world *world,
     sim_nsec known_at = c->last_accident + checker_slack(c);
     bool by_stack_stop = !book->install_failed && book->stack_stopped_at > book->up_at &&
                          known_at < book->stack_stopped_at;
-    bool by_restart =
-        book->restarting && in_time && known_at < book->restarted_at && !book->doubtful;
+    bool by_restart = book->restarting && book->stack_stopped_at < book->restarted_at && in_time &&
+                      known_at < book->restarted_at && !book->doubtful;
     if (by_stack_stop || by_restart) {
         checker_violation(c, what->at,
                           "S11: %s restarted with an old feature set and cannot rejoin",

@@ -4,7 +4,6 @@
 #include "sim/run/checker_books.h"
 
 #include <string.h>
-#include <sys/param.h>
 
 #define MS          INT64_C(1000000)
 /* A node that is gone is given two minutes, and a few more messages follow. */
@@ -539,6 +538,7 @@ void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
     bool is_new = !cau_guid_equal(record->run, c->run.id);
     if (is_new) {
         c->run = (struct run_book){.id = record->run, .began = record->at, .began_at = c->now};
+        c->run.began += checker_unknown_lead(c, coordinator);
         c->claim_count = 0;
     }
     sim_nsec written_at = c->coordinators[c->run.holder].written_at;
