@@ -18,6 +18,10 @@ want "no option is missing" [ "$(cat changed defaults | grep -c '<dt>')" -eq "$(
 ends 3 simulate shop --stop-after 1s
 want "the run's reason is explained once: $(cat out)" [ "$(grep -c 'StopAfter: ' out)" -eq 1 ]
 
+ends 0 forecast shop.json --vary max_failed_nodes=0..1 --runs 10
+want "the columns are explained: $(cat out)" grep -q '^Columns    Duration 90th pct: 90th percentile of ' out
+want "each of them" grep -q '^           Nodes lost: mean number of nodes ' out
+
 # A real run's scenario is captured before the user confirms. Its times count from the start that the report names.
 cp -R first real
 rm real/world.ndjson
