@@ -15,6 +15,10 @@ string(COMPARE EQUAL "${CMAKE_BUILD_TYPE}" Release is_release) # others are buil
 option(CAUCUS_PROFILE_GUIDED "Build the simulator by a profile of what it does most (GCC only)" ${is_release})
 option(CAUCUS_SANITIZE "Build with AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
 option(CAUCUS_DEB "Build for Debian packages (target package), without the tests" OFF)
+if(is_release OR CAUCUS_DEB)
+    set(lto_by_default ON)
+endif()
+option(CAUCUS_LTO "Optimize the simulator at link time, which doubles the build time (GCC only)" ${lto_by_default})
 set(CAUCUS_HELPERS "" CACHE STRING "Other architectures of nodes, as `uname -m` names them: ppc64le;s390x")
 
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
@@ -69,10 +73,12 @@ endfunction()
 include(real-backend/dist/dependencies.cmake)
 set(MATH_LIBRARY m)
 
-# The simulator is optimised as a whole, which is worth a tenth of its time. Objects are complete all
-# the same: the many programs of the tests link them as usual, and quickly.
-include(CheckIPOSupported)
-check_ipo_supported(RESULT have_whole OUTPUT ignored LANGUAGES C)
+# Packages and benchmarks optimize the simulator at link time. Its objects also hold machine code, so that
+# the other programs link them as usual, and quickly.
+if(CAUCUS_LTO)
+    include(CheckIPOSupported)
+    check_ipo_supported(RESULT have_whole OUTPUT ignored LANGUAGES C)
+endif()
 if(have_whole AND CMAKE_C_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
     set(whole_objects -flto -ffat-lto-objects)
     set(whole_program -flto -flto-partition=one)
