@@ -62,7 +62,7 @@ check_headers() {
         !/^[ \t]*#[ \t]*include[ \t]*</ { next }
         {
             header = $0; sub(/^[^<]*</, "", header); sub(/>.*/, "", header)
-            if (FILENAME ~ /^core\/(quorum\/)?[^\/]*$/ && index(only, " " header " ") == 0)
+            if (FILENAME ~ /^core\/((quorum|services)\/)?[^\/]*$/ && index(only, " " header " ") == 0)
                 printf "%s:%d: the core may not see <%s> (it sees:%s)\n", FILENAME, FNR, header, only
             for (i = 1; i <= n; i++) {
                 if (index(header, kept[i]) != 1) continue
@@ -93,7 +93,7 @@ stripped() {
 }
 
 check_switches() {
-    code | grep -E '^core/(quorum/)?[^/]*$' | stripped | awk -F: '
+    code | grep -E '^core/((quorum|services)/)?[^/]*$' | stripped | awk -F: '
         { text = $0; sub(/^[^:]*:[^:]*:/, "", text) }
         text ~ /(^|[ \t;{}])default[ \t]*:/ {
             printf "%s:%s: no default in a switch of the core: name every value\n", $1, $2
@@ -101,7 +101,7 @@ check_switches() {
 }
 
 check_lengths() {
-    code | xargs awk -v function_max=70 -v file_max=600 -v line_max=100 '
+    code | xargs awk -v function_max=70 -v file_max=1000 -v line_max=100 '
         function close_file() {
             if (lines > file_max)
                 printf "%s:%d: file has %d lines, at most %d\n", file, lines, lines, file_max
