@@ -15,7 +15,7 @@ string(COMPARE EQUAL "${CMAKE_BUILD_TYPE}" Release is_release) # others are buil
 option(CAUCUS_PROFILE_GUIDED "Build the simulator by a profile of what it does most (GCC only)" ${is_release})
 option(CAUCUS_SANITIZE "Build with AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
 option(CAUCUS_DEB "Build for Debian packages (target package), without the tests" OFF)
-if(is_release OR CAUCUS_DEB)
+if(is_release OR CAUCUS_DEB OR CAUCUS_PROFILE_GUIDED)
     set(lto_by_default ON)
 endif()
 option(CAUCUS_LTO "Optimize the simulator at link time, which doubles the build time (GCC only)" ${lto_by_default})
@@ -212,7 +212,8 @@ elseif(CAUCUS_PROFILE_GUIDED AND whole_objects AND NOT CAUCUS_SANITIZE AND NOT C
                        -fprofile-partial-training -fprofile-correction -Wno-missing-profile -Wno-coverage-mismatch)
         string(TOUPPER "CMAKE_C_FLAGS_${CMAKE_BUILD_TYPE}" flags_of_type)
         set(same -G "${CMAKE_GENERATOR}")
-        foreach(name IN ITEMS CMAKE_BUILD_TYPE CMAKE_C_COMPILER CMAKE_C_FLAGS ${flags_of_type} CAUCUS_WITH_SIMGRID)
+        foreach(name IN ITEMS CMAKE_BUILD_TYPE CMAKE_C_COMPILER CMAKE_C_FLAGS ${flags_of_type} CAUCUS_WITH_SIMGRID
+                              CAUCUS_LTO)
             list(APPEND same "-D${name}=${${name}}")
         endforeach()
         add_custom_command(OUTPUT "${profile}/done" VERBATIM COMMENT "Profile of the simulator"

@@ -21,6 +21,13 @@ set(asan_options "clear_shadow_mmap_threshold=1000000000:quarantine_size_mb=16")
 set(test_environment "CAUCUS_BUILD=${CMAKE_BINARY_DIR}" "CAUCUS_WITH_SIMGRID=$<BOOL:${have_simgrid}>"
     "UBSAN_OPTIONS=print_stacktrace=1" "ASAN_OPTIONS=${asan_options}")
 
+# Most tests take longer to optimize than to run. These labels compute in their own code.
+set(optimized_labels model swarm quorum bench)
+
+# gold links the many test programs faster than the default linker.
+include(CheckLinkerFlag)
+check_linker_flag(C -fuse-ld=gold have_gold)
+
 # Properties that every test has.
 function(caucus_test_properties name label)
     set_tests_properties(${name} PROPERTIES LABELS "${label}" SKIP_RETURN_CODE 77
@@ -41,6 +48,9 @@ function(caucus_program name label source)
     endforeach()
     set(targets ${name})
     add_executable(${name} "${source}")
+    if(have_gold AND NOT CAUCUS_SANITIZE AND NOT label STREQUAL "bench")
+        target_link_options(${name} PRIVATE -fuse-ld=gold)
+    endif()
     if(ARGN)
         set(shared tests_${label}_shared)
         if(NOT TARGET ${shared})
@@ -52,6 +62,9 @@ function(caucus_program name label source)
     foreach(target IN LISTS targets)
         target_include_directories(${target} PRIVATE "${CMAKE_SOURCE_DIR}")
         target_compile_options(${target} PRIVATE -fexceptions)
+        if(NOT label IN_LIST optimized_labels)
+            target_compile_options(${target} PRIVATE -O0 -Wp,-U_FORTIFY_SOURCE)
+        endif()
         target_link_libraries(${target} PRIVATE caucus_lib PkgConfig::LIBXML ${MATH_LIBRARY})
     endforeach()
     add_dependencies(tests_${label} ${name})
@@ -123,6 +136,8 @@ foreach(label IN ITEMS unit model conformance golden schema swarm quorum engine 
         caucus_test_script(${label} "${script}")
     endforeach()
 endforeach()
+
+add_dependencies(tests_bench caucus caucus-sim caucus-report caucus-run caucus-node)
 
 # Each option by a test of its own: tests/options/cases.json.
 file(READ options/cases.json cases)

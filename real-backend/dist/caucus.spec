@@ -25,7 +25,7 @@ its quorum. The same code updates a simulated cluster, to rehearse a run.
 
 %build
 cmake -B build -DCMAKE_INSTALL_PREFIX=%{_prefix} -DCMAKE_INSTALL_DOCDIR=%{_docdir}/caucus \
-      -DCAUCUS_TESTS=OFF -DCAUCUS_WITH_SIMGRID=OFF %{?cmake_options}
+      -DCAUCUS_LTO=ON -DCAUCUS_TESTS=OFF -DCAUCUS_WITH_SIMGRID=OFF %{?cmake_options}
 cmake --build build %{?_smp_mflags}
 
 %install
