@@ -3,8 +3,8 @@
 #include "core/util/process.h"
 #include "core/util/strv.h"
 #include "scenarios/format/schema.h"
+#include "sim/checker/checker.h"
 #include "sim/cmd/commands.h"
-#include "sim/run/checker.h"
 #include "sim/run/expect.h"
 #include "sim/run/room.h"
 

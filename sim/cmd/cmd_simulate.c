@@ -10,9 +10,9 @@
 #include "core/util/owned.h"
 #include "core/util/process.h"
 #include "scenarios/format/write.h"
+#include "sim/checker/checker.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/question.h"
-#include "sim/run/checker.h"
 #include "sim/run/expect.h"
 #include "sim/run/progress.h"
 #include "sim/run/room.h"
@@ -378,7 +378,7 @@ static int simulate(const struct request *r, const struct scenario *scenario)
     struct cau_rundir dir = {0};
     char *why = NULL;
     if (r->question.who.rival != NULL) {
-        sim_checker_of_another(checker);
+        sim_checker_set_rival(checker);
     }
     if (r->question.out != NULL && cau_rundir_open(&dir, r->question.out, r->force, &why) != 0) {
         sim_checker_free(checker);

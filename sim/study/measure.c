@@ -4,7 +4,7 @@
 #include "sim/study/measure.h"
 
 #include "core/util/alloc.h"
-#include "sim/run/checker.h"
+#include "sim/checker/checker.h"
 #include "sim/run/expect.h"
 #include "sim/run/turns.h"
 #include "sim/study/service_meter.h"
@@ -332,7 +332,7 @@ bool sim_measure_run(const struct sim_measure_options *options, void *ret)
     struct sim_outcome outcome;
     char *why = NULL;
     if (options->decider != NULL) {
-        sim_checker_of_another(meter->checker);
+        sim_checker_set_rival(meter->checker);
     }
     struct sim_play *play = sim_play_begin(&run, &why);
     bool made = play != NULL || sim_measure_refuse(ret, why);

@@ -78,7 +78,7 @@ struct night night_play_until(const char *word, const char *rest, sim_nsec limit
         fprintf(stderr, "%s: %s\n", word, why);
         abort();
     }
-    sim_checker_of_another(checker);
+    sim_checker_set_rival(checker);
     const struct sim_run_options options = {.scenario = scenario,
                                             .seed = 1,
                                             .engine = "heap",

@@ -2,7 +2,7 @@
 #ifndef TESTS_NIGHT_H
 #define TESTS_NIGHT_H
 
-#include "sim/run/checker.h"
+#include "sim/checker/checker.h"
 
 #define NIGHT_NODES 16u
 

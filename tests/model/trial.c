@@ -1,7 +1,7 @@
 /* See trial.h. */
 #include "tests/model/trial.h"
 
-#include "sim/run/checker.h"
+#include "sim/checker/checker.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* See swarm.h. */
 #include "tests/swarm/swarm.h"
 
-#include "sim/run/checker.h"
+#include "sim/checker/checker.h"
 
 #include <ctype.h>
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* The swarm itself: it draws every option and every kind of fault, outlives an assertion, and its
  * seeds can be written as scenarios. */
 #include "core/driver/words.h"
-#include "sim/run/checker.h"
+#include "sim/checker/checker.h"
 #include "tests/swarm/mutants.h"
 #include "tests/swarm/shrink.h"
 #include "tests/swarm/swarm.h"

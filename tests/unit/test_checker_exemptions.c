@@ -1,7 +1,7 @@
 /* The checker's exemptions from S1, S27 and S30 end where they should. The core runs a scenario up
  * to a chosen moment, and the checker is then shown what a defective core would do at that moment.
  * Each case that expects a violation lies just outside the exemption. */
-#include "sim/run/checker.h"
+#include "sim/checker/checker.h"
 #include "tests/lib/unit.h"
 
 #define SECOND INT64_C(1000000000)

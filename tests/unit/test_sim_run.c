@@ -1,8 +1,8 @@
 /* Whole runs on the heap engine: coordinators that die, go on, take over; outcomes and event logs.
  */
 #include "core/driver/exit.h"
+#include "sim/checker/checker.h"
 #include "sim/run/backend.h"
-#include "sim/run/checker.h"
 #include "sim/run/run.h"
 #include "tests/lib/unit.h"
 

@@ -2,7 +2,7 @@
 #ifndef VERIFY_TRIAL_H
 #define VERIFY_TRIAL_H
 
-#include "sim/run/checker.h"
+#include "sim/checker/checker.h"
 #include "sim/study/service_meter.h"
 #include "sim/study/verify/moments.h"
 

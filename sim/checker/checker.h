@@ -1,8 +1,7 @@
-/* The checker: a second opinion of the truth, from outside. It listens at the world's seams and the
- * record streams, keeps its own books, and holds every change to the invariants of SPEC 15.1.
+/* Checks the invariants of SPEC 15.1 against the simulated cluster, independently of the core.
  *
- * What nobody could know yet is not held against a coordinator: for a while after a loss the
- * cluster itself does not know of it (failure detection), and a message is under way. */
+ * The checker follows the world's events and the coordinators' records. A coordinator is not blamed
+ * for what it cannot know yet: the cluster needs time to detect a loss, and messages take time. */
 #ifndef SIM_CHECKER_H
 #define SIM_CHECKER_H
 
@@ -12,21 +11,21 @@ struct sim_checker;
 
 /* For one run of a scenario. */
 struct sim_checker *sim_checker_new(const struct scenario *scenario);
-/* As it stands, to go on with a sim_play_copy of its run. It has a watch of its own. */
+/* Copies the checker for a sim_play_copy of its run. The copy has its own watch. */
 struct sim_checker *sim_checker_copy(const struct sim_checker *checker);
 void sim_checker_free(struct sim_checker *checker);
 
 /* To be given to sim_run as its watch. */
 const struct sim_watch *sim_checker_watch(struct sim_checker *checker);
 
-/* Another decides than the core: what only the run's options ask for is not held against him, nor
- * is the service guard or the truth of the report. To be called before the run. */
-void sim_checker_of_another(struct sim_checker *checker);
+/* Declares, before the run, that another tool decides in place of the core. Rules about options,
+ * services and the report are then skipped. */
+void sim_checker_set_rival(struct sim_checker *checker);
 
 /* What holds only at the end: L1, L2, L3, L6. Call once, after sim_run. */
 void sim_checker_end(struct sim_checker *checker, const struct sim_outcome *outcome);
 
-/* How many invariants were broken, and the first of them as a sentence ("" when none). */
+/* How many invariants were broken, and the first of them as a message ("" when none). */
 uint32_t sim_checker_violations(const struct sim_checker *checker);
 const char *sim_checker_first(const struct sim_checker *checker);
 

@@ -1,22 +1,24 @@
-/* What the checker remembers of nodes and coordinators. Private to checker*.c. */
-#ifndef SIM_CHECKER_BOOKS_H
-#define SIM_CHECKER_BOOKS_H
+/* What the checker remembers of nodes and coordinators. Private to sim/checker. */
+#ifndef SIM_CHECKER_STATE_H
+#define SIM_CHECKER_STATE_H
 
-#include "sim/run/checker_services.h"
-#include "sim/run/checker_windows.h"
+#include "sim/checker/services.h"
 #include "sim/run/run.h"
 
 #include <sys/param.h>
 
+#define MS        INT64_C(1000000)
+/* Enough for a coordinator to see a change, to try what failed again, and to see the effect. */
+#define SETTLED   INT64_C(60000000000)
 #define LONG_AGO  (INT64_MIN / 2)
 /* Until a coordinator that got no answer looks again; also the timeout of that view. */
 #define NEXT_VIEW INT64_C(5000000000)
 /* Beyond failure detection: views on their way, a lock write, the command itself. */
-#define UNDER_WAY INT64_C(2000000000)
+#define IN_FLIGHT INT64_C(2000000000)
 /* A link adds its delay to each of the messages of that. */
 #define MESSAGES  4
 
-struct node_book {
+struct node_history {
     struct cau_guid suspended_by; /* the owner whose mark is on it; zero: none */
     struct cau_guid suspended_in; /* the run that suspended it last */
     struct cau_guid restarted_by; /* the owner whose restart was accepted */
@@ -34,7 +36,7 @@ struct node_book {
 };
 
 /* What one coordinator has reported of one node. */
-struct result_book {
+struct node_report {
     sim_nsec failed_at;
     sim_nsec overdue_at; /* it reported that a restart took too long; 0: it did not */
     struct storage_wait {
@@ -45,22 +47,32 @@ struct result_book {
     bool failed, left_suspended;
 };
 
-struct coordinator_book {
+struct window_state {
+    struct cau_window *list; /* from the scenario's start on; filled at its first record */
+    uint32_t count;
+    uint32_t lost;     /* windows in a row that it left for "not now" */
+    cau_msec lost_end; /* of the latest of them */
+    cau_msec held_at;  /* when "not now" was last reported of a node that still waits, or 0 */
+    uint32_t held_node;
+    uint32_t worked_on; /* nodes that succeeded after a suspend */
+};
+
+struct coordinator_state {
     struct cau_guid run, orchestrator;
     uint64_t epoch;
     sim_nsec started_at; /* from a journal */
     sim_nsec written_at; /* its last write that the cluster has */
     sim_nsec stopped_at; /* when its records first showed a stop, or SIM_NEVER */
     sim_nsec outage_at;  /* by when it must have seen a loss of quorum, or SIM_NEVER */
-    struct window_book windows;
+    struct window_state windows;
     uint32_t failed_count, cluster_results;
-    bool mapped, works;
+    bool has_run, alive;
     bool ended;     /* it, or the coordinator whose journal it has read */
     bool kept_lock; /* at its end */
 };
 
 /* A node in the run that has the lock, or had it last. */
-struct turn_book {
+struct turn_state {
     struct claim {
         sim_nsec at;
         uint32_t coordinator;
@@ -86,7 +98,7 @@ struct turn_book {
     bool canary, succeeded;
 };
 
-struct run_book {
+struct run_state {
     struct cau_guid id;
     cau_msec began;      /* at the latest, by its first coordinator's clock */
     sim_nsec began_at;   /* the same by the world's */
@@ -100,7 +112,7 @@ struct run_book {
     uint32_t worked; /* nodes */
     bool canaries_passed;
     bool needs_rest; /* a node waits for the next window, or for another coordinator */
-    bool letting_go; /* of the lock: it is about to rest, or has its result */
+    bool releasing;  /* of the lock: it is about to rest, or has its result */
 };
 
 /* One block: the arrays follow it. */
@@ -108,38 +120,38 @@ struct sim_checker {
     struct sim_watch watch;
     const struct scenario *scenario;
     struct service_checker *services;
-    struct run_book run;
-    struct node_book *nodes;
-    struct turn_book *turns;
+    struct run_state run;
+    struct node_history *nodes;
+    struct turn_state *turns;
     uint32_t *claims; /* nodes whose results are still to be judged */
-    struct coordinator_book *coordinators;
-    struct result_book *results;  /* by coordinator, then by node */
+    struct coordinator_state *coordinators;
+    struct node_report *results;  /* by coordinator, then by node */
     struct cau_quorum_node *copy; /* scratch space, */
     bool *out;                    /* and more of it */
     sim_nsec last_loss;           /* when something was lost that must be detected first */
     sim_nsec reboot_timeout;      /* the shortest of all coordinators */
-    sim_nsec last_accident;       /* a node or a way lost, by nobody's order */
-    sim_nsec last_heal;           /* a way, or quorum, came back */
-    sim_nsec last_obstacle;       /* a way was cut or healed */
+    sim_nsec last_fault;          /* a node or a route lost, by nobody's order */
+    sim_nsec last_heal;           /* a route, or quorum, came back */
+    sim_nsec last_cut_change;     /* a route was cut or healed */
     sim_nsec split_at;            /* since when `splits` is above 0 */
     sim_nsec quorum_lost_at;      /* SIM_NEVER: there is quorum */
     sim_nsec visible_at;          /* since when the coordinator can see that there is none */
     sim_nsec returned_at; /* quorum came back and the next view will show the loss; or SIM_NEVER */
     sim_nsec sees_since;  /* it has reached a quorate node; SIM_NEVER: it does not */
     sim_nsec held_at;     /* since when the lock is held; SIM_NEVER: it is not */
-    sim_nsec under_way;   /* UNDER_WAY, and the most that slow links have added */
+    sim_nsec in_flight;   /* UNDER_WAY, and the most that slow links have added */
     sim_nsec slowed_by;   /* what they add now */
     sim_nsec now;         /* of the latest record */
     uint64_t epoch;       /* highest that took an irreversible effect */
     struct cau_guid owner;
     uint32_t alive, violations, claim_count;
-    uint32_t obstacles;  /* ways that are cut, */
+    uint32_t cuts;       /* routes that are cut, */
     uint32_t splits;     /* and those of them that are between nodes */
     uint32_t partitions; /* those that are between sites */
     bool saw_two, quorum_was_lost;
 
-    bool lossy;      /* messages get lost, or a node may refuse the coordinator */
-    bool of_another; /* decider than the core */
+    bool lossy;    /* messages get lost, or a node may refuse the coordinator */
+    bool is_rival; /* another tool decides, not the core */
     char first[256];
 };
 
@@ -147,41 +159,83 @@ struct sim_checker {
 __attribute__((cold, format(printf, 3, 4))) void
 checker_violation(struct sim_checker *c, sim_nsec at, const char *format, ...);
 
-/* The policy of the coordinator that has the lock, with the limits of SPEC 9.9. */
-struct cau_policy checker_fitted_policy(const struct sim_checker *c);
-
 /* Does the coordinator that has the lock reach a node whose cluster stack runs (with quorum)? */
 bool checker_reaches_a_node(const struct sim_checker *c, const struct sim_world *world,
                             bool quorate);
 
-/* checker_nodes.c */
-void checker_nodes_event(struct sim_checker *c, const struct sim_world *world,
-                         const struct sim_event *what);
-void checker_nodes_record(struct sim_checker *c, uint32_t coordinator,
-                          const struct cau_record *record);
+/* quorum.c */
+void check_margin(struct sim_checker *c, const struct sim_world *world,
+                  const struct sim_event *event, const char *action);
+void check_quorum(struct sim_checker *c, const struct sim_world *world,
+                  const struct sim_event *event, struct cau_guid owner, const char *action);
+void check_drained(struct sim_checker *c, const struct sim_world *world,
+                   const struct sim_event *event, const char *action);
+void check_shut_out(struct sim_checker *c, const struct sim_world *world,
+                    const struct sim_event *event);
+void check_stack_started(struct sim_checker *c, const struct sim_world *world, uint32_t node);
 
-/* checker_turns.c; records are those of the coordinator that has the lock */
-void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
-                         const struct cau_record *record);
-void checker_turns_event(struct sim_checker *c, const struct sim_world *world,
-                         const struct sim_event *what); /* SIM_ACCEPTED */
-void checker_turns_record(struct sim_checker *c, const struct cau_record *record);
-void checker_turns_succeeded(struct sim_checker *c, const struct sim_world *world, uint32_t node);
-void checker_turns_end(struct sim_checker *c, const struct sim_outcome *outcome);
+/* limits.c */
+bool checker_is_out(const struct sim_checker *c, uint32_t node, struct cau_guid owner);
+void check_suspend(struct sim_checker *c, const struct sim_world *world,
+                   const struct sim_event *event);
+void check_storage_wait(struct sim_checker *c, uint32_t coordinator,
+                        const struct cau_record *record);
+void check_restart_again(struct sim_checker *c, const struct sim_world *world,
+                         const struct sim_event *event);
+
+/* lock.c */
+void check_epoch(struct sim_checker *c, const struct sim_event *event, const char *on);
+void check_level_epoch(struct sim_checker *c, const struct sim_world *world,
+                       const struct sim_event *event);
+void check_lock_freed(struct sim_checker *c, const struct sim_world *world,
+                      const struct sim_event *event);
+void check_lock_note(struct sim_checker *c, const struct sim_outcome *outcome);
+
+/* windows.c */
+void check_start_time(struct sim_checker *c, const struct sim_event *event, cau_msec sent);
+void check_last_begin(struct sim_checker *c, const struct cau_record *record);
+void check_last_try(struct sim_checker *c, uint32_t node, bool rests);
+const char *check_deferrals(struct window_state *state, const struct scenario *scenario,
+                            uint32_t coordinator, const struct cau_record *record);
+
+/* gates.c */
+void check_gates_before(struct sim_checker *c, const struct sim_world *world,
+                        const struct sim_event *event);
+void check_none_skipped(struct sim_checker *c, sim_nsec at);
+void checker_note_skipped_step(struct sim_checker *c, const struct sim_world *world, uint32_t node);
+void check_skipped_at_end(struct sim_checker *c, const struct sim_outcome *outcome);
+void check_canaries(struct sim_checker *c, const struct sim_event *event);
+
+/* scope.c */
 bool checker_uses_plugin(const struct sim_checker *c, uint32_t coordinator, uint32_t plugin);
 bool checker_is_excluded(const struct sim_checker *c, uint32_t coordinator, uint32_t node);
+void check_work_allowed(struct sim_checker *c, const struct sim_world *world,
+                        const struct sim_event *event, cau_msec sent);
 
-/* checker_report.c; likewise */
-void checker_report_record(struct sim_checker *c, const struct cau_record *record);
+/* timeouts.c */
+void checker_leave_state(struct sim_checker *c, uint32_t node, uint8_t next);
+
+/* report.c */
 void checker_report_judge(struct sim_checker *c, const struct sim_world *world);
-/* For each event while there is no quorum: notes whether the coordinator must have seen that. */
 void checker_report_outage(struct sim_checker *c, const struct sim_world *world,
-                           const struct sim_event *what);
-/* Likewise before each event after quorum has returned. */
+                           const struct sim_event *event);
 void checker_report_returned(struct sim_checker *c, sim_nsec now);
-void checker_report_ended(struct sim_checker *c, const struct sim_world *world,
-                          const struct sim_event *what);
-void checker_report_end(struct sim_checker *c, const struct sim_outcome *outcome);
+void checker_report_record(struct sim_checker *c, const struct cau_record *record);
+void check_left_reported(struct sim_checker *c, const struct sim_outcome *outcome, uint32_t node);
+void check_result_counts(struct sim_checker *c, sim_nsec at, uint32_t coordinator);
+
+/* cluster.c */
+void checker_cluster_event(struct sim_checker *c, const struct sim_world *world,
+                           const struct sim_event *event);
+void checker_cluster_record(struct sim_checker *c, uint32_t coordinator,
+                            const struct cau_record *record);
+
+/* turns.c */
+void checker_turns_event(struct sim_checker *c, const struct sim_world *world,
+                         const struct sim_event *event);
+void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
+                         const struct cau_record *record);
+void checker_turns_record(struct sim_checker *c, const struct cau_record *record);
 
 static inline const char *node_name(const struct sim_checker *c, uint32_t node)
 {
@@ -193,7 +247,7 @@ static inline const struct cau_policy *policy_of(const struct sim_checker *c, ui
     return &c->scenario->coordinators[coordinator].options.policy;
 }
 
-static inline struct result_book *result_of(const struct sim_checker *c, uint32_t coordinator,
+static inline struct node_report *result_of(const struct sim_checker *c, uint32_t coordinator,
                                             uint32_t node)
 {
     return &c->results[(size_t)coordinator * c->scenario->node_count + node];
@@ -213,7 +267,7 @@ static inline cau_msec checker_unknown_lead(const struct sim_checker *c, uint32_
     sim_nsec lead = 0;
     for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
         bool gone =
-            all[i].start <= c->now && !c->coordinators[i].works && !c->coordinators[i].mapped;
+            all[i].start <= c->now && !c->coordinators[i].alive && !c->coordinators[i].has_run;
         lead = MAX(lead, gone ? all[i].clock_skew - all[successor].clock_skew : 0);
     }
     return lead / 1000000;
@@ -228,17 +282,17 @@ static inline bool quorum_can_split(const struct scenario *s)
 /* For how long a coordinator may not know of a change. */
 static inline sim_nsec checker_slack(const struct sim_checker *c)
 {
-    return c->scenario->detection + c->under_way;
+    return c->scenario->detection + c->in_flight;
 }
 
 /* Since when nothing has kept a coordinator from seeing and acting; SIM_NEVER: something does. */
-static inline sim_nsec checker_calm_since(const struct sim_checker *c)
+static inline sim_nsec checker_stable_since(const struct sim_checker *c)
 {
-    sim_nsec since = c->last_accident > c->last_heal ? c->last_accident : c->last_heal;
-    if (c->obstacles > 0 || c->quorum_lost_at != SIM_NEVER || c->lossy) {
+    sim_nsec since = c->last_fault > c->last_heal ? c->last_fault : c->last_heal;
+    if (c->cuts > 0 || c->quorum_lost_at != SIM_NEVER || c->lossy) {
         return SIM_NEVER;
     }
-    return since > c->last_obstacle ? since : c->last_obstacle;
+    return since > c->last_cut_change ? since : c->last_cut_change;
 }
 
 #endif

@@ -1,5 +1,5 @@
 /* The checker's part for the service guard: S15 to S19 of SPEC 15.1. It reads the world's
- * roles and nodes and keeps its own books; it uses neither the what-if nor the facts that the core
+ * roles and nodes and keeps its own state; it uses neither the what-if nor the facts that the core
  * gets. */
 #ifndef SIM_CHECKER_SERVICES_H
 #define SIM_CHECKER_SERVICES_H
@@ -16,7 +16,7 @@ struct service_checker *service_checker_copy(const struct service_checker *check
 void service_checker_free(struct service_checker *checker);
 
 void service_checker_event(struct service_checker *checker, const struct sim_world *world,
-                           const struct sim_event *what);
+                           const struct sim_event *event);
 void service_checker_record(struct service_checker *checker, uint32_t coordinator,
                             const struct cau_record *record);
 

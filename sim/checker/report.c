@@ -1,17 +1,12 @@
-/* The invariants that say that the report is true: S14, S27 to S31 and L6. A record comes without
- * the world, so what it claims of a node is judged at the next event. */
-#include "sim/run/checker_books.h"
-
-/* Enough for a coordinator to see a change, to try what failed again, and to see the effect. */
-#define SETTLED INT64_C(60000000000)
+/* Rules that the report is true: S14, S27 to S31, L2 and L3. A record comes without the world, so
+ * its claims about a node are checked at the next event. */
+#include "sim/checker/state.h"
 
 /* Could the coordinator see everything for so long before that time? */
-static bool was_calm(const struct sim_checker *c, sim_nsec at, sim_nsec length)
+static bool was_stable(const struct sim_checker *c, sim_nsec at, sim_nsec length)
 {
-    return checker_calm_since(c) < at - length - checker_slack(c);
+    return checker_stable_since(c) < at - length - checker_slack(c);
 }
-
-/* ---- S27: Succeeded ---- */
 
 static void check_updated(struct sim_checker *c, const struct sim_world *world, uint32_t node)
 {
@@ -28,23 +23,23 @@ static void check_updated(struct sim_checker *c, const struct sim_world *world, 
 }
 
 static void check_success(struct sim_checker *c, const struct sim_world *world, uint32_t node,
-                          const struct sim_node_truth *truth)
+                          const struct sim_node_truth *actual)
 {
-    const struct turn_book *turn = &c->turns[node];
-    const struct node_book *book = &c->nodes[node];
+    const struct turn_state *turn = &c->turns[node];
+    const struct node_history *state = &c->nodes[node];
     const char *flaw = NULL;
     sim_nsec slack = checker_slack(c);
-    if (book->lost_at > turn->seen_at && !checker_reaches_a_node(c, world, false)) {
+    if (state->lost_at > turn->seen_at && !checker_reaches_a_node(c, world, false)) {
         slack += NEXT_VIEW; /* no node can report the loss */
     }
     check_updated(c, world, node);
-    if (truth->restart_needed) {
+    if (actual->restart_needed) {
         flaw = "needs a restart";
-    } else if (book->suspended && cau_guid_equal(book->suspended_in, c->run.id)) {
+    } else if (state->suspended && cau_guid_equal(state->suspended_in, c->run.id)) {
         flaw = "is still suspended";
-    } else if (turn->worked && book->lost_at > turn->seen_at && book->lost_at > turn->worked_at &&
-               book->lost_at < turn->claim.at - slack && c->obstacles == 0 &&
-               c->last_obstacle < book->lost_at && !c->lossy) {
+    } else if (turn->worked && state->lost_at > turn->seen_at && state->lost_at > turn->worked_at &&
+               state->lost_at < turn->claim.at - slack && c->cuts == 0 &&
+               c->last_cut_change < state->lost_at && !c->lossy) {
         flaw = "was lost in its turn";
     }
     if (flaw != NULL) {
@@ -53,42 +48,40 @@ static void check_success(struct sim_checker *c, const struct sim_world *world, 
     }
 }
 
-/* ---- S14 and S28: owed restarts ---- */
-
-static void check_restart(struct sim_checker *c, uint32_t node, const struct sim_node_truth *truth)
+static void check_restart(struct sim_checker *c, uint32_t node, const struct sim_node_truth *actual)
 {
     const struct claim *claim = &c->turns[node].claim;
-    const struct node_book *book = &c->nodes[node];
-    bool is_up = truth->running && book->up_at < claim->at - c->scenario->join - checker_slack(c);
-    if (!is_up || truth->busy || !was_calm(c, claim->at, 0)) {
+    const struct node_history *state = &c->nodes[node];
+    bool is_up = actual->running && state->up_at < claim->at - c->scenario->join - checker_slack(c);
+    if (!is_up || actual->busy || !was_stable(c, claim->at, 0)) {
         return;
     }
-    if (claim->restart_pending && !truth->restart_needed) {
+    if (claim->restart_pending && !actual->restart_needed) {
         checker_violation(c, claim->at,
                           "S14: %s needs no restart, but its result says that it does",
                           node_name(c, node));
     }
-    if (!claim->restart_pending && truth->restart_needed && c->turns[node].worked &&
-        book->installed_at > c->run.began_at && book->installed_at < claim->at - checker_slack(c)) {
+    if (!claim->restart_pending && actual->restart_needed && c->turns[node].worked &&
+        state->installed_at > c->run.began_at &&
+        state->installed_at < claim->at - checker_slack(c)) {
         checker_violation(c, claim->at, "S28: %s needs a restart, but its result does not say so",
                           node_name(c, node));
     }
 }
 
-/* ---- S29: LeftSuspended ---- */
-
-static void check_left(struct sim_checker *c, uint32_t node, const struct sim_node_truth *truth)
+static void check_left(struct sim_checker *c, uint32_t node, const struct sim_node_truth *actual)
 {
     const struct claim *claim = &c->turns[node].claim;
-    const struct node_book *book = &c->nodes[node];
-    sim_nsec since = book->up_at > book->installed_at ? book->up_at : book->installed_at;
-    if (!truth->quorate || truth->busy || !was_calm(c, claim->at, SETTLED) ||
+    const struct node_history *state = &c->nodes[node];
+    sim_nsec since = state->up_at > state->installed_at ? state->up_at : state->installed_at;
+    if (!actual->quorate || actual->busy || !was_stable(c, claim->at, SETTLED) ||
         since > claim->at - SETTLED || c->turns[node].resumed_at > claim->at - checker_slack(c)) {
         return;
     }
     checker_violation(c, claim->at,
-                      book->suspended ? "S29: %s is left suspended although it could be resumed"
-                                      : "S29: %s is in service, but its result says that it is not",
+                      state->suspended
+                          ? "S29: %s is left suspended although it could be resumed"
+                          : "S29: %s is in service, but its result says that it is not",
                       node_name(c, node));
 }
 
@@ -96,25 +89,25 @@ static void check_left(struct sim_checker *c, uint32_t node, const struct sim_no
 static bool installed_apart(const struct sim_checker *c, const struct sim_world *world,
                             uint32_t node)
 {
-    const struct node_book *book = &c->nodes[node];
+    const struct node_history *state = &c->nodes[node];
     uint32_t reporter = c->turns[node].claim.coordinator, writer = reporter;
-    while (writer != book->installed_by && c->scenario->coordinators[writer].resumes) {
+    while (writer != state->installed_by && c->scenario->coordinators[writer].resumes) {
         writer = c->scenario->coordinators[writer].predecessor;
     }
-    bool has_journal = writer == book->installed_by;
-    bool on_both_sides = book->installing_at < c->split_at - c->under_way;
+    bool has_journal = writer == state->installed_by;
+    bool on_both_sides = state->installing_at < c->split_at - c->in_flight;
     return quorum_can_split(c->scenario) && c->splits > 0 && !on_both_sides && !has_journal &&
            !sim_has_way(world, reporter, node);
 }
 
 static void judge(struct sim_checker *c, const struct sim_world *world, uint32_t node)
 {
-    struct turn_book *turn = &c->turns[node];
-    struct sim_node_truth truth;
-    sim_world_node(world, node, &truth);
+    struct turn_state *turn = &c->turns[node];
+    struct sim_node_truth actual;
+    sim_world_node(world, node, &actual);
     if (turn->claim.status == CAU_STATUS_SUCCEEDED) {
-        check_success(c, world, node, &truth);
-        checker_turns_succeeded(c, world, node);
+        check_success(c, world, node, &actual);
+        checker_note_skipped_step(c, world, node);
     }
     if (turn->claim.status == CAU_STATUS_CANCELED && turn->worked &&
         c->nodes[node].installed_at > c->run.began_at && !installed_apart(c, world, node)) {
@@ -122,9 +115,9 @@ static void judge(struct sim_checker *c, const struct sim_world *world, uint32_t
                           "S30: %s is Canceled although an installation ran on it",
                           node_name(c, node));
     }
-    check_restart(c, node, &truth);
+    check_restart(c, node, &actual);
     if (turn->claim.left_suspended) {
-        check_left(c, node, &truth);
+        check_left(c, node, &actual);
     } else if (c->nodes[node].suspended && cau_guid_equal(c->nodes[node].suspended_in, c->run.id)) {
         checker_violation(c, turn->claim.at, "S29: %s is suspended, but its result does not say so",
                           node_name(c, node));
@@ -142,7 +135,7 @@ void checker_report_judge(struct sim_checker *c, const struct sim_world *world)
 /* A successor repeats the results that it finds: those were judged when they were made. */
 static void on_node_result(struct sim_checker *c, const struct cau_record *record)
 {
-    struct turn_book *turn = &c->turns[record->node];
+    struct turn_state *turn = &c->turns[record->node];
     bool repeated = turn->claim.status == record->status &&
                     turn->claim.coordinator != c->run.holder && turn->worked_at < turn->claim.at;
     turn->succeeded |= record->status == CAU_STATUS_SUCCEEDED;
@@ -157,16 +150,14 @@ static void on_node_result(struct sim_checker *c, const struct cau_record *recor
     c->claims[c->claim_count++] = record->node;
 }
 
-/* ---- S30 and S31: the run's result ---- */
-
 /* Notes a loss of quorum if the coordinator has had the lock, and time to see it, since then. */
 static void note_outage(struct sim_checker *c, sim_nsec since, sim_nsec until)
 {
-    struct coordinator_book *book = &c->coordinators[c->run.holder];
+    struct coordinator_state *state = &c->coordinators[c->run.holder];
     since = since > c->held_at ? since : c->held_at;
-    if (since < until - checker_slack(c) && book->works && book->mapped && !c->run.letting_go &&
-        book->outage_at == SIM_NEVER) {
-        book->outage_at = until;
+    if (since < until - checker_slack(c) && state->alive && state->has_run && !c->run.releasing &&
+        state->outage_at == SIM_NEVER) {
+        state->outage_at = until;
     }
 }
 
@@ -180,30 +171,30 @@ static bool shows_afterwards(const struct sim_checker *c, sim_nsec at)
             return false;
         }
     }
-    return c->scenario->node_count > 1 && c->last_obstacle < last_view &&
+    return c->scenario->node_count > 1 && c->last_cut_change < last_view &&
            c->held_at < c->quorum_lost_at && c->quorum_lost_at < at - checker_slack(c);
 }
 
 void checker_report_outage(struct sim_checker *c, const struct sim_world *world,
-                           const struct sim_event *what)
+                           const struct sim_event *event)
 {
     /* After a cut, observers disagree until the nodes have joined [SPEC 5.3]. */
     bool joining = c->last_heal >= c->visible_at;
-    note_outage(c, c->visible_at, what->at - (joining ? c->scenario->join : 0));
-    if (what->kind == SIM_QUORUM_BACK || !checker_reaches_a_node(c, world, false)) {
+    note_outage(c, c->visible_at, event->at - (joining ? c->scenario->join : 0));
+    if (event->kind == SIM_QUORUM_BACK || !checker_reaches_a_node(c, world, false)) {
         c->visible_at = SIM_NEVER;
     } else if (c->visible_at == SIM_NEVER) {
-        c->visible_at = what->at;
+        c->visible_at = event->at;
     }
-    if (what->kind == SIM_QUORUM_BACK && shows_afterwards(c, what->at)) {
-        c->returned_at = what->at;
+    if (event->kind == SIM_QUORUM_BACK && shows_afterwards(c, event->at)) {
+        c->returned_at = event->at;
     }
 }
 
 void checker_report_returned(struct sim_checker *c, sim_nsec now)
 {
     if (c->returned_at < now - NEXT_VIEW - checker_slack(c)) {
-        if (checker_calm_since(c) <= c->returned_at && c->held_at < c->returned_at) {
+        if (checker_stable_since(c) <= c->returned_at && c->held_at < c->returned_at) {
             note_outage(c, c->returned_at, now);
         }
         c->returned_at = SIM_NEVER;
@@ -215,13 +206,13 @@ static void on_cluster_result(struct sim_checker *c, const struct cau_record *re
     bool noted = (record->notes & CAU_NOTE_QUORUM_LOST) != 0, left = false;
     note_outage(c, c->visible_at, c->now);
     checker_report_returned(c, c->now);
-    c->run.letting_go = true;
+    c->run.releasing = true;
     if (!noted && c->coordinators[c->run.holder].outage_at != SIM_NEVER) {
         checker_violation(c, c->now, "S31: quorum was lost, and the report does not say so");
     }
     /* With allow_downscale, a crash can leave some members of a partition without quorum. */
-    bool partly = c->scenario->quorum.allow_downscale && c->last_accident != LONG_AGO;
-    if (noted && !c->quorum_was_lost && !partly && c->last_obstacle == LONG_AGO && !c->lossy) {
+    bool partly = c->scenario->quorum.allow_downscale && c->last_fault != LONG_AGO;
+    if (noted && !c->quorum_was_lost && !partly && c->last_cut_change == LONG_AGO && !c->lossy) {
         checker_violation(c, c->now, "S31: quorum was never lost, but the report says so");
     }
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
@@ -251,49 +242,55 @@ void checker_report_record(struct sim_checker *c, const struct cau_record *recor
     }
 }
 
-/* ---- L6: the lock is freed ---- */
-
-/* With wait_for_all a member can lack the quorum that the others have. No view is settled then, and
- * a successor leaves the lock [SPEC 4.7]. */
-static bool members_agree(const struct sim_checker *c, const struct sim_world *world)
+/* The coordinator that had this run last, or CAU_NO_NODE. */
+static uint32_t last_of_run(const struct sim_checker *c, const struct sim_outcome *outcome,
+                            struct cau_guid run)
 {
-    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        struct sim_node_truth truth;
-        sim_world_node(world, n, &truth);
-        if (truth.running && !truth.quorate) {
-            return false;
+    uint32_t last = CAU_NO_NODE;
+    for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
+        const struct coordinator_state *state = &c->coordinators[i];
+        if (!state->has_run || !cau_guid_equal(state->run, run)) {
+            continue;
+        }
+        if (last == CAU_NO_NODE || state->epoch > c->coordinators[last].epoch ||
+            (state->epoch == c->coordinators[last].epoch && outcome->coordinators[last].died)) {
+            last = i;
         }
     }
-    return true;
+    return last;
 }
 
-void checker_report_ended(struct sim_checker *c, const struct sim_world *world,
-                          const struct sim_event *what)
+/* L2: whoever finishes the run that suspended a node reports that it is left so. */
+void check_left_reported(struct sim_checker *c, const struct sim_outcome *outcome, uint32_t node)
 {
-    struct coordinator_book *book = &c->coordinators[what->coordinator];
-    struct cau_lock lock;
-    if (book->ended) {
-        return; /* the journal of a finished run leaves nothing to do */
+    uint32_t last = last_of_run(c, outcome, c->nodes[node].suspended_in);
+    if (last == CAU_NO_NODE || !outcome->coordinators[last].ended ||
+        result_of(c, last, node)->left_suspended) {
+        return;
     }
-    book->ended = true;
-    bool one_store = c->splits == 0 && c->last_heal < what->at - SETTLED;
-    book->kept_lock = book->mapped && one_store && sim_world_lock(world, &lock) &&
-                      lock.phase != CAU_LOCK_FREE && cau_guid_equal(lock.owner, book->orchestrator);
-    bool ended_earlier = what->at == book->started_at; /* all it did was to replay a journal */
-    if (book->kept_lock && !ended_earlier && c->obstacles == 0 &&
-        c->last_obstacle < what->at - SETTLED && c->last_loss < what->at - SETTLED && !c->lossy &&
-        members_agree(c, world)) {
-        checker_violation(c, what->at, "L6: the run has ended, and the lock is still held");
+    /* The records that a journal's replay makes are not seen here. */
+    if (!c->scenario->coordinators[last].resumes || result_of(c, last, node)->count > 0) {
+        checker_violation(c, outcome->end, "L2: %s is still suspended and no report says so",
+                          node_name(c, node));
     }
 }
 
-void checker_report_end(struct sim_checker *c, const struct sim_outcome *outcome)
+/* L3: one result per node and run. */
+void check_result_counts(struct sim_checker *c, sim_nsec at, uint32_t coordinator)
 {
-    for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
-        const struct cau_status_run *status = &outcome->coordinators[i].status;
-        if (c->coordinators[i].kept_lock && (status->notes & CAU_NOTE_UNLOCK_FAILED) == 0 &&
-            status->why != CAU_WHY_LOCK_LOST && status->why != CAU_WHY_LOCK_UNAVAILABLE) {
-            checker_violation(c, outcome->end, "L6: the lock is still held, and no note says so");
+    const struct coordinator_state *state = &c->coordinators[coordinator];
+    const struct scenario_coordinator *who = &c->scenario->coordinators[coordinator];
+    if (who->resumes) {
+        return;
+    }
+    if (state->cluster_results != 1) {
+        checker_violation(c, at, "L3: %u cluster results", state->cluster_results);
+    }
+    for (uint32_t n = 0;
+         state->has_run && !who->options.force_recovery && n < c->scenario->node_count; n++) {
+        if (result_of(c, coordinator, n)->count != 1) {
+            checker_violation(c, at, "L3: %s has %u results", node_name(c, n),
+                              result_of(c, coordinator, n)->count);
         }
     }
 }

@@ -1,8 +1,8 @@
-/* See checker_services.h. */
-#include "sim/run/checker_services.h"
+/* See services.h. */
+#include "sim/checker/services.h"
 
 #include "core/util/alloc.h"
-#include "sim/run/checker_books.h"
+#include "sim/checker/state.h"
 
 #include <stdlib.h>
 
@@ -26,7 +26,7 @@ struct drain {
     bool out, returned;
 };
 
-struct host_book {
+struct host_state {
     struct drain drain;      /* the last one */
     bool *failed;            /* by service: its start, since the cluster software last started */
     sim_nsec failed_at;      /* the first of them that is not excused, or SIM_NEVER */
@@ -38,7 +38,7 @@ struct host_book {
 struct service_checker {
     const struct scenario *scenario;
     struct sim_checker *parent;
-    struct host_book *nodes;
+    struct host_state *nodes;
     uint32_t *recovering; /* nodes that have returned and still lack something */
     uint32_t recovering_count, down_count;
     bool start_failed;     /* anywhere, so far */
@@ -49,9 +49,9 @@ struct service_checker {
 };
 
 static void violation(const struct service_checker *c, sim_nsec at, const char *rule, uint32_t node,
-                      const char *what, uint32_t service)
+                      const char *event, uint32_t service)
 {
-    checker_violation(c->parent, at, "%s: %s %s%s", rule, c->scenario->nodes[node].name, what,
+    checker_violation(c->parent, at, "%s: %s %s%s", rule, c->scenario->nodes[node].name, event,
                       service != CAU_NO_NODE ? c->scenario->services[service].name : "");
 }
 
@@ -94,17 +94,18 @@ static uint32_t count_in_sync(const struct sim_world *world, uint32_t service, u
 /* ---- S15 ---- */
 
 static void check_role_may_leave(struct service_checker *c, const struct sim_world *world,
-                                 const struct sim_event *what, uint32_t index, bool promoted)
+                                 const struct sim_event *event, uint32_t index, bool promoted)
 {
     const struct scenario_role *role = &c->scenario->roles[index];
 
-    if (!role->managed && role->guarded && what->value != CAU_PAUSE_NO_DRAIN) {
-        violation(c, what->at, "S15", what->node, "is drained with the unmanaged ", role->service);
+    if (!role->managed && role->guarded && event->value != CAU_PAUSE_NO_DRAIN) {
+        violation(c, event->at, "S15", event->node, "is drained with the unmanaged ",
+                  role->service);
     }
-    if (promoted && role->probed && c->nodes[what->node].drain.guarded &&
-        must_stay_up(c, what->coordinator, role->service) &&
-        count_in_sync(world, role->service, what->node) == 0) {
-        violation(c, what->at, "S15", what->node, "is drained with no replica in sync of ",
+    if (promoted && role->probed && c->nodes[event->node].drain.guarded &&
+        must_stay_up(c, event->coordinator, role->service) &&
+        count_in_sync(world, role->service, event->node) == 0) {
+        violation(c, event->at, "S15", event->node, "is drained with no replica in sync of ",
                   role->service);
     }
 }
@@ -123,9 +124,9 @@ static bool may_be_electing(const struct scenario *s, uint32_t service)
 }
 
 static void on_drained(struct service_checker *c, const struct sim_world *world,
-                       const struct sim_event *what)
+                       const struct sim_event *event)
 {
-    const struct drain *drain = &c->nodes[what->node].drain;
+    const struct drain *drain = &c->nodes[event->node].drain;
 
     (void)world;
     if (c->down_count == 0 || !drain->guarded ||
@@ -134,21 +135,21 @@ static void on_drained(struct service_checker *c, const struct sim_world *world,
     }
     for (uint32_t i = 0; i < c->scenario->service_count; i++) {
         if (c->down_since[i] != SIM_NEVER && c->down_since[i] >= drain->began &&
-            must_stay_up(c, what->coordinator, i) && !may_be_electing(c->scenario, i)) {
-            violation(c, what->at, "S15", what->node, "was drained, which stopped ", i);
+            must_stay_up(c, event->coordinator, i) && !may_be_electing(c->scenario, i)) {
+            violation(c, event->at, "S15", event->node, "was drained, which stopped ", i);
         }
     }
 }
 
 /* ---- S16 and S18 ---- */
 
-static bool could_take(const struct service_checker *c, const struct sim_world *world,
-                       const struct scenario_role *role, uint32_t node, uint8_t standby)
+static bool can_host(const struct service_checker *c, const struct sim_world *world,
+                     const struct scenario_role *role, uint32_t node, uint8_t standby)
 {
-    struct sim_node_truth truth;
+    struct sim_node_truth actual;
 
-    sim_world_node(world, node, &truth);
-    return truth.quorate && truth.standby == standby && scenario_role_may_run(role, node) &&
+    sim_world_node(world, node, &actual);
+    return actual.quorate && actual.standby == standby && scenario_role_may_run(role, node) &&
            ((role->movable && !role->clone) || role->node == node) &&
            !(c->nodes[node].failed != NULL && c->nodes[node].failed[role->service]);
 }
@@ -162,43 +163,43 @@ static bool waits_for(const struct service_checker *c, const struct sim_world *w
 
     for (uint32_t i = 0; i < s->role_count; i++) {
         const struct scenario_role *role = &c->scenario->roles[s->roles[i]];
-        struct sim_role_truth truth;
+        struct sim_role_truth actual;
 
-        sim_world_role(world, s->roles[i], &truth);
-        if (truth.state != SIM_ROLE_OFF || role->promotable || role->with_promoted ||
+        sim_world_role(world, s->roles[i], &actual);
+        if (actual.state != SIM_ROLE_OFF || role->promotable || role->with_promoted ||
             !role->managed || c->scenario->place_count > 0) {
             return false;
         }
         for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-            if (could_take(c, world, role, n, CAU_STANDBY_NO)) {
+            if (can_host(c, world, role, n, CAU_STANDBY_NO)) {
                 return false;
             }
         }
-        here |= could_take(c, world, role, node, CAU_STANDBY_OURS);
+        here |= can_host(c, world, role, node, CAU_STANDBY_OURS);
     }
     return here;
 }
 
 static void check_disturbance(struct service_checker *c, const struct sim_world *world,
-                              const struct sim_event *what)
+                              const struct sim_event *event)
 {
-    const struct drain *drain = &c->nodes[what->node].drain;
-    bool known = c->last_change + checker_slack(c->parent) < what->at;
+    const struct drain *drain = &c->nodes[event->node].drain;
+    bool known = c->last_change + checker_slack(c->parent) < event->at;
 
     for (uint32_t i = 0; i < drain->entry_count; i++) {
         uint32_t service = drain->entries[i].service;
 
         if (drain->entries[i].before.up && c->down_since[service] <= drain->emptied &&
-            must_stay_up(c, what->coordinator, service)) {
-            violation(c, what->at, "S16", what->node, "is updated although its drain lost ",
+            must_stay_up(c, event->coordinator, service)) {
+            violation(c, event->at, "S16", event->node, "is updated although its drain lost ",
                       service);
         }
     }
     for (uint32_t i = 0; known && i < c->scenario->service_count; i++) {
         if (c->down_since[i] > drain->began &&
-            c->down_since[i] < what->at - checker_slack(c->parent) &&
-            must_stay_up(c, what->coordinator, i) && waits_for(c, world, i, what->node)) {
-            violation(c, what->at, "S18", what->node, "is updated although it is needed by ", i);
+            c->down_since[i] < event->at - checker_slack(c->parent) &&
+            must_stay_up(c, event->coordinator, i) && waits_for(c, world, i, event->node)) {
+            violation(c, event->at, "S18", event->node, "is updated although it is needed by ", i);
         }
     }
 }
@@ -244,7 +245,7 @@ static uint32_t unrecovered(const struct service_checker *c, uint32_t node)
         uint32_t left = 0;
 
         for (uint32_t k = 0; k < e->host_count; k++) {
-            const struct host_book *host = &c->nodes[e->hosts[k]];
+            const struct host_state *host = &c->nodes[e->hosts[k]];
 
             left +=
                 host->drain.out || host->away_at >= drain->began || c->last_split >= drain->began;
@@ -278,13 +279,13 @@ static void check_success(const struct service_checker *c, uint32_t coordinator,
     }
 }
 
-static void check_no_failure(const struct service_checker *c, const struct sim_event *what)
+static void check_no_failure(const struct service_checker *c, const struct sim_event *event)
 {
     for (uint32_t n = 0; c->start_failed && n < c->scenario->node_count; n++) {
-        if (c->nodes[n].failed_at < what->at - checker_slack(c->parent) &&
-            is_of_run(c, n, what->coordinator) &&
-            options_of(c, what->coordinator)->policy.recover_limit_ms > 0) {
-            violation(c, what->at, "S17", what->node, "is drained after a failed start of ",
+        if (c->nodes[n].failed_at < event->at - checker_slack(c->parent) &&
+            is_of_run(c, n, event->coordinator) &&
+            options_of(c, event->coordinator)->policy.recover_limit_ms > 0) {
+            violation(c, event->at, "S17", event->node, "is drained after a failed start of ",
                       c->nodes[n].failed_service);
         }
     }
@@ -292,19 +293,19 @@ static void check_no_failure(const struct service_checker *c, const struct sim_e
 
 /* Judged with the result: a run that stops does not wait for a node that has failed anyway. */
 static void on_failback(struct service_checker *c, const struct sim_world *world,
-                        const struct sim_event *what)
+                        const struct sim_event *event)
 {
-    struct drain *drain = &c->nodes[what->node].drain;
+    struct drain *drain = &c->nodes[event->node].drain;
 
     (void)world;
-    if (what->value == CAU_FAILBACK_KEEP_PROMOTED && drain->early_for == CAU_NO_NODE) {
-        drain->early_for = unrecovered(c, what->node);
+    if (event->value == CAU_FAILBACK_KEEP_PROMOTED && drain->early_for == CAU_NO_NODE) {
+        drain->early_for = unrecovered(c, event->node);
     }
 }
 
-/* ---- the books ---- */
+/* ---- tracking ---- */
 
-static void drain_done(struct drain *drain)
+static void drain_clear(struct drain *drain)
 {
     for (uint32_t i = 0; i < drain->entry_count; i++) {
         free(drain->entries[i].hosts);
@@ -329,95 +330,95 @@ static void list_hosts(struct entry *entry, const struct sim_world *world, uint3
 }
 
 static void list_services(struct service_checker *c, const struct sim_world *world,
-                          const struct sim_event *what)
+                          const struct sim_event *event)
 {
-    struct drain *drain = &c->nodes[what->node].drain;
+    struct drain *drain = &c->nodes[event->node].drain;
     struct sim_node_truth node;
-    struct sim_role_truth truth;
+    struct sim_role_truth actual;
 
-    sim_world_node(world, what->node, &node);
+    sim_world_node(world, event->node, &node);
     drain->entries = xcalloc(node.roles + 1, sizeof *drain->entries);
-    for (uint32_t i = node.first_role; i != CAU_NO_NODE; i = truth.next) {
+    for (uint32_t i = node.first_role; i != CAU_NO_NODE; i = actual.next) {
         const struct scenario_role *role = &c->scenario->roles[i];
 
-        sim_world_role(world, i, &truth);
-        if (truth.state != SIM_ROLE_RUNNING) {
+        sim_world_role(world, i, &actual);
+        if (actual.state != SIM_ROLE_RUNNING) {
             continue;
         }
-        check_role_may_leave(c, world, what, i, truth.promoted);
+        check_role_may_leave(c, world, event, i, actual.promoted);
         if (role->managed && c->scenario->services[role->service].guarded) {
             struct entry *entry = &drain->entries[drain->entry_count++];
 
             entry->service = role->service;
             sim_world_service(world, role->service, &entry->before);
-            list_hosts(entry, world, what->node);
+            list_hosts(entry, world, event->node);
         }
     }
 }
 
 static void on_suspended(struct service_checker *c, const struct sim_world *world,
-                         const struct sim_event *what)
+                         const struct sim_event *event)
 {
-    struct host_book *book = &c->nodes[what->node];
-    bool ailing = c->down_count > 0 || book->failed != NULL;
+    struct host_state *state = &c->nodes[event->node];
+    bool degraded = c->down_count > 0 || state->failed != NULL;
 
-    check_no_failure(c, what);
-    drain_done(&book->drain);
-    book->drain = (struct drain){
-        .run = c->parent->coordinators[what->coordinator].run,
-        .began = what->at,
-        .emptied = what->at,
+    check_no_failure(c, event);
+    drain_clear(&state->drain);
+    state->drain = (struct drain){
+        .run = c->parent->coordinators[event->coordinator].run,
+        .began = event->at,
+        .emptied = event->at,
         .early_for = CAU_NO_NODE,
-        .excused = ailing ? xcalloc(c->scenario->service_count, sizeof(bool)) : NULL,
-        .guarded = options_of(c, what->coordinator)->policy.pause == CAU_PAUSE_AUTO &&
+        .excused = degraded ? xcalloc(c->scenario->service_count, sizeof(bool)) : NULL,
+        .guarded = options_of(c, event->coordinator)->policy.pause == CAU_PAUSE_AUTO &&
                    c->scenario->node_count > 1,
         .out = true};
-    book->failed_at = SIM_NEVER;
-    c->last_change = what->at;
-    for (uint32_t i = 0; ailing && i < c->scenario->service_count; i++) {
-        book->drain.excused[i] =
-            c->down_since[i] != SIM_NEVER || (book->failed != NULL && book->failed[i]);
+    state->failed_at = SIM_NEVER;
+    c->last_change = event->at;
+    for (uint32_t i = 0; degraded && i < c->scenario->service_count; i++) {
+        state->drain.excused[i] =
+            c->down_since[i] != SIM_NEVER || (state->failed != NULL && state->failed[i]);
     }
-    list_services(c, world, what);
+    list_services(c, world, event);
 }
 
 static void on_resumed(struct service_checker *c, const struct sim_world *world,
-                       const struct sim_event *what)
+                       const struct sim_event *event)
 {
-    struct drain *drain = &c->nodes[what->node].drain;
+    struct drain *drain = &c->nodes[event->node].drain;
 
-    c->nodes[what->node].away_at = what->at;
+    c->nodes[event->node].away_at = event->at;
     drain->out = false;
     drain->returned = true;
-    if (!note_recovery(drain, world) && !c->nodes[what->node].recovering) {
-        c->nodes[what->node].recovering = true;
-        c->recovering[c->recovering_count++] = what->node;
+    if (!note_recovery(drain, world) && !c->nodes[event->node].recovering) {
+        c->nodes[event->node].recovering = true;
+        c->recovering[c->recovering_count++] = event->node;
     }
 }
 
 static void on_accepted(struct service_checker *c, const struct sim_world *world,
-                        const struct sim_event *what)
+                        const struct sim_event *event)
 {
-    if (what->code != CAU_ACT_INSTALL && what->code != CAU_ACT_RESTART) {
+    if (event->code != CAU_ACT_INSTALL && event->code != CAU_ACT_RESTART) {
         return;
     }
-    const struct drain *drain = &c->nodes[what->node].drain;
+    const struct drain *drain = &c->nodes[event->node].drain;
 
     if (c->down_count > 0 && drain->out && drain->guarded &&
-        is_of_run(c, what->node, what->coordinator)) {
-        check_disturbance(c, world, what);
+        is_of_run(c, event->node, event->coordinator)) {
+        check_disturbance(c, world, event);
     }
 }
 
 static void on_service(struct service_checker *c, const struct sim_world *world,
-                       const struct sim_event *what)
+                       const struct sim_event *event)
 {
-    struct sim_service_truth truth;
-    sim_nsec *since = &c->down_since[what->value];
+    struct sim_service_truth actual;
+    sim_nsec *since = &c->down_since[event->value];
 
-    sim_world_service(world, what->value, &truth);
-    c->down_count += (uint32_t)!truth.up - (uint32_t)(*since != SIM_NEVER);
-    *since = truth.up ? SIM_NEVER : *since < what->at ? *since : what->at;
+    sim_world_service(world, event->value, &actual);
+    c->down_count += (uint32_t)!actual.up - (uint32_t)(*since != SIM_NEVER);
+    *since = actual.up ? SIM_NEVER : *since < event->at ? *since : event->at;
     for (uint32_t k = 0; k < c->recovering_count;) {
         if (note_recovery(&c->nodes[c->recovering[k]].drain, world)) {
             c->nodes[c->recovering[k]].recovering = false;
@@ -430,9 +431,9 @@ static void on_service(struct service_checker *c, const struct sim_world *world,
 
 /* No event reports a service that is down from the beginning. */
 static void on_started(struct service_checker *c, const struct sim_world *world,
-                       const struct sim_event *what)
+                       const struct sim_event *event)
 {
-    struct sim_event change = *what;
+    struct sim_event change = *event;
 
     for (change.value = 0; change.value < c->scenario->service_count; change.value++) {
         on_service(c, world, &change);
@@ -440,51 +441,51 @@ static void on_started(struct service_checker *c, const struct sim_world *world,
 }
 
 static void on_start_failed(struct service_checker *c, const struct sim_world *world,
-                            const struct sim_event *what)
+                            const struct sim_event *event)
 {
-    struct host_book *book = &c->nodes[what->node];
-    uint32_t service = c->scenario->roles[what->value].service;
+    struct host_state *state = &c->nodes[event->node];
+    uint32_t service = c->scenario->roles[event->value].service;
 
     (void)world;
-    c->last_trouble = c->last_change = what->at;
-    if (book->failed == NULL) {
-        book->failed = xcalloc(c->scenario->service_count, sizeof *book->failed);
+    c->last_trouble = c->last_change = event->at;
+    if (state->failed == NULL) {
+        state->failed = xcalloc(c->scenario->service_count, sizeof *state->failed);
     }
-    book->failed[service] = c->start_failed = true;
-    if (book->failed_at == SIM_NEVER && book->drain.returned &&
-        (book->drain.excused == NULL || !book->drain.excused[service]) &&
+    state->failed[service] = c->start_failed = true;
+    if (state->failed_at == SIM_NEVER && state->drain.returned &&
+        (state->drain.excused == NULL || !state->drain.excused[service]) &&
         c->scenario->services[service].guarded) {
-        book->failed_at = what->at;
-        book->failed_service = service;
+        state->failed_at = event->at;
+        state->failed_service = service;
     }
 }
 
 /* The cluster forgets the failures of a node that leaves it. */
 static void on_stack_gone(struct service_checker *c, const struct sim_world *world,
-                          const struct sim_event *what)
+                          const struct sim_event *event)
 {
-    struct host_book *book = &c->nodes[what->node];
+    struct host_state *state = &c->nodes[event->node];
 
     (void)world;
-    free(book->failed);
-    book->failed = NULL;
-    book->failed_at = SIM_NEVER;
+    free(state->failed);
+    state->failed = NULL;
+    state->failed_at = SIM_NEVER;
 }
 
 static void on_node_lost(struct service_checker *c, const struct sim_world *world,
-                         const struct sim_event *what)
+                         const struct sim_event *event)
 {
-    on_stack_gone(c, world, what);
-    c->nodes[what->node].away_at = what->at;
-    c->last_trouble = c->last_change = what->at;
+    on_stack_gone(c, world, event);
+    c->nodes[event->node].away_at = event->at;
+    c->last_trouble = c->last_change = event->at;
 }
 
 static void on_split(struct service_checker *c, const struct sim_world *world,
-                     const struct sim_event *what)
+                     const struct sim_event *event)
 {
     (void)world;
-    c->last_split = what->at;
-    c->last_trouble = c->last_change = what->at;
+    c->last_split = event->at;
+    c->last_trouble = c->last_change = event->at;
 }
 
 static void (*const checks[SIM_EVENTS])(struct service_checker *, const struct sim_world *,
@@ -501,20 +502,20 @@ static void (*const checks[SIM_EVENTS])(struct service_checker *, const struct s
 };
 
 void service_checker_event(struct service_checker *c, const struct sim_world *world,
-                           const struct sim_event *what)
+                           const struct sim_event *event)
 {
-    if (what->kind == SIM_ROLE_STOPPED) {
-        struct sim_node_truth truth;
+    if (event->kind == SIM_ROLE_STOPPED) {
+        struct sim_node_truth actual;
 
-        sim_world_node(world, what->node, &truth);
-        c->nodes[what->node].drain.emptied = what->at;
-        if (!truth.quorate) { /* with wait_for_all, other members may still have quorum */
-            c->nodes[what->node].away_at = what->at;
+        sim_world_node(world, event->node, &actual);
+        c->nodes[event->node].drain.emptied = event->at;
+        if (!actual.quorate) { /* with wait_for_all, other members may still have quorum */
+            c->nodes[event->node].away_at = event->at;
         }
-    } else if (what->kind == SIM_MEMBERSHIP) {
-        c->last_change = what->at;
-    } else if (checks[what->kind] != NULL) {
-        checks[what->kind](c, world, what);
+    } else if (event->kind == SIM_MEMBERSHIP) {
+        c->last_change = event->at;
+    } else if (checks[event->kind] != NULL) {
+        checks[event->kind](c, world, event);
     }
 }
 
@@ -583,7 +584,7 @@ struct service_checker *service_checker_copy(const struct service_checker *from,
 void service_checker_free(struct service_checker *c)
 {
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        drain_done(&c->nodes[n].drain);
+        drain_clear(&c->nodes[n].drain);
         free(c->nodes[n].failed);
     }
     free(c->nodes);

@@ -1,0 +1,123 @@
+/* Every wait is bounded: L5. */
+#include "core/driver/words.h"
+#include "scenarios/format/plan.h"
+#include "sim/checker/state.h"
+
+/* A node that is gone is given two minutes, and a few more messages follow. */
+#define GRACE_MS 150000
+
+/* The policy of the coordinator that has the lock, with the limits of SPEC 9.9. */
+static struct cau_policy fitted_policy(const struct sim_checker *c)
+{
+    struct cau_options options = c->scenario->coordinators[c->run.holder].options;
+    cau_options_fit_limits(&options, scenario_longest_move(c->scenario));
+    return options.policy;
+}
+
+/* `count` times a length that may be CAU_NEVER. */
+static cau_msec times(cau_msec count, cau_msec length)
+{
+    return length > CAU_NEVER / count ? CAU_NEVER : count * length;
+}
+
+/* A suspend waits for the guard, for its effect and for the proof, in each of its tries. */
+static cau_msec suspend_limit(const struct cau_policy *p, cau_msec guard_wait)
+{
+    cau_msec one = cau_msec_add(guard_wait, cau_msec_add(times(2, p->drain_limit_ms), GRACE_MS));
+    return cau_msec_add(times(1 + (cau_msec)p->suspend_retries_per_node, one),
+                        cau_msec_add(p->suspend_timeout_ms, p->recover_limit_ms));
+}
+
+/* How long a node may stay in a state. */
+static cau_msec state_limit(const struct sim_checker *c, struct cau_policy policy, uint8_t state)
+{
+    const struct cau_policy *p = &policy;
+    const struct cau_options *options = &c->scenario->coordinators[c->run.holder].options;
+    cau_msec plugins =
+        options->plugin_name_count > 0 ? options->plugin_name_count : c->scenario->plugin_count;
+    cau_msec guard_wait = cau_msec_max(p->quorum_wait_ms, p->reboot_timeout_ms);
+    bool may_rest =
+        options->window_count > 0 || c->scenario->coordinators[c->run.holder].node != CAU_NO_NODE;
+    switch (state) {
+    case CAU_NODE_WAITING: /* a rest first waits for the nodes that are still suspended */
+        return may_rest ? cau_msec_add(times(2, guard_wait), p->install_limit_ms) : guard_wait;
+    case CAU_NODE_SUSPENDING:
+        return suspend_limit(p, guard_wait);
+    case CAU_NODE_RESUMING: /* an installer, then the resume and the failback, each with 9.4 */
+        return cau_msec_add(p->install_limit_ms,
+                            times(2, cau_msec_add(p->resume_limit_ms, p->recover_limit_ms)));
+    case CAU_NODE_SCANNING:
+        return plugins * p->scan_limit_ms;
+    case CAU_NODE_RESCANNING:
+        return plugins * p->scan_limit_ms + p->install_limit_ms;
+    case CAU_NODE_STAGING:
+        return plugins * p->stage_limit_ms;
+    case CAU_NODE_PRE_GATE:
+    case CAU_NODE_PRE_SCRIPT:
+    case CAU_NODE_POST_SCRIPT:
+        return p->script_limit_ms;
+    case CAU_NODE_WAITING_FOR_STORAGE:
+        return p->storage_repair_timeout_ms;
+    case CAU_NODE_INSTALLING:
+        return guard_wait == CAU_NEVER ? CAU_NEVER : plugins * (guard_wait + p->install_limit_ms);
+    case CAU_NODE_RESTARTING:
+        return cau_msec_add(guard_wait, p->reboot_timeout_ms);
+    case CAU_NODE_VERIFYING:
+        return p->reboot_timeout_ms;
+    case CAU_NODE_SOAKING:
+        return p->soak_ms;
+    case CAU_NODE_POST_GATE:
+        return cau_msec_add(p->canary_soak_ms + 2 * p->script_limit_ms, p->not_now_limit_ms);
+    default:
+        return CAU_NEVER;
+    }
+}
+
+static bool is_busy(uint8_t state)
+{
+    return state > CAU_NODE_WAITING && state < CAU_NODE_EXCLUDED;
+}
+
+static bool may_pause(const struct sim_checker *c)
+{
+    for (uint32_t i = 0; i < c->scenario->request_count; i++) {
+        if (c->scenario->requests[i].kind == CAU_REQUEST_PAUSE) {
+            return true;
+        }
+    }
+    return policy_of(c, c->run.holder)->step;
+}
+
+/* Since when the node's time in its state counts; SIM_NEVER: it does not. */
+static sim_nsec counts_since(const struct sim_checker *c, const struct turn_state *turn)
+{
+    sim_nsec since = MAX(MAX(c->last_fault, c->last_cut_change), c->sees_since);
+    since = MAX(MAX(since, turn->since), c->coordinators[c->run.holder].started_at);
+    bool for_votes = policy_of(c, c->run.holder)->min_spare_votes > 0 &&
+                     (turn->state == CAU_NODE_INSTALLING || turn->state == CAU_NODE_RESTARTING);
+    if (turn->state != CAU_NODE_WAITING && turn->state != CAU_NODE_SUSPENDING &&
+        turn->state != CAU_NODE_RESUMING && !for_votes) {
+        return since;
+    }
+    /* These wait for other nodes, which have their own limits. */
+    if (c->run.busy > is_busy(turn->state) || (turn->state == CAU_NODE_WAITING && may_pause(c))) {
+        return SIM_NEVER;
+    }
+    return MAX(MAX(since, c->run.moved_at), c->held_at);
+}
+
+void checker_leave_state(struct sim_checker *c, uint32_t node, uint8_t next)
+{
+    struct turn_state *turn = &c->turns[node];
+    sim_nsec since = turn->since < c->now - GRACE_MS * MS ? counts_since(c, turn) : SIM_NEVER;
+    cau_msec length = since < c->now ? (c->now - since) / MS - GRACE_MS : 0;
+    if (length > 0 && length > state_limit(c, *policy_of(c, c->run.holder), turn->state) &&
+        length > state_limit(c, fitted_policy(c), turn->state)) {
+        checker_violation(c, c->now, "L5: %s was in the state %s for %lld s", node_name(c, node),
+                          cau_word(&cau_words_node_state, turn->state),
+                          (long long)((c->now - turn->since) / MS / 1000));
+    }
+    c->run.busy += (uint32_t)is_busy(next) - (uint32_t)is_busy(turn->state);
+    turn->state = next;
+    turn->since = c->run.moved_at = c->now;
+}

@@ -1,0 +1,232 @@
+/* Tracks the turns of the run that has the lock, across all its coordinators, and calls the rules
+ * that each step concerns. */
+#include "sim/checker/state.h"
+
+#define SILENT_MS 60000
+
+static void on_work(struct sim_checker *c, const struct sim_world *world,
+                    const struct sim_event *event)
+{
+    struct turn_state *turn = &c->turns[event->node];
+    cau_msec sent = sim_world_clock(world, event->coordinator, event->sent_at);
+    check_work_allowed(c, world, event, sent);
+    if (!turn->touched && !c->nodes[event->node].suspended) {
+        check_start_time(c, event, sent);
+        check_gates_before(c, world, event);
+    }
+    if (!turn->worked) {
+        struct sim_node_truth actual;
+        sim_world_node(world, event->node, &actual);
+        turn->unheard |= actual.restart_needed;
+        check_none_skipped(c, event->at);
+        check_canaries(c, event);
+        c->run.worked++;
+    }
+    if (event->code == CAU_ACT_RESTART) {
+        check_restart_again(c, world, event);
+    }
+    turn->touched = turn->worked = true;
+    turn->worked_at = event->at;
+}
+
+void checker_turns_event(struct sim_checker *c, const struct sim_world *world,
+                         const struct sim_event *event)
+{
+    if (event->node == CAU_NO_NODE ||
+        !cau_guid_equal(c->coordinators[event->coordinator].run, c->run.id)) {
+        return;
+    }
+    if (event->code == CAU_ACT_SUSPEND || event->code == CAU_ACT_INSTALL ||
+        event->code == CAU_ACT_RESTART) {
+        on_work(c, world, event);
+    } else if (event->code == CAU_ACT_RESUME) {
+        c->turns[event->node].resumed_at = event->at;
+    } else if (event->code == CAU_ACT_POST_SCRIPT) {
+        c->turns[event->node].post_script_at = event->at;
+    }
+}
+
+static bool is_not_now(uint8_t why)
+{
+    return why == CAU_WHY_NOT_NOW || why == CAU_WHY_GATE_CLOSED || why == CAU_WHY_GATE_TIMEOUT;
+}
+
+static bool is_question(uint8_t state)
+{
+    return state == CAU_NODE_PRE_GATE || state == CAU_NODE_PRE_SCRIPT ||
+           state == CAU_NODE_POST_GATE;
+}
+
+/* Follows the questions to gates and pre script by each record of the node. */
+static void note_questions(struct sim_checker *c, const struct cau_record *record)
+{
+    struct turn_state *turn = &c->turns[record->node];
+    bool result = record->type == CAU_REC_NODE_RESULT;
+    if (is_question(turn->state)) {
+        turn->answered = record->at;
+    }
+    if (!result && is_question(record->state)) {
+        turn->first_asked = cau_msec_min(turn->first_asked, record->at);
+    }
+    if (result ? is_not_now(record->why) && record->status != CAU_STATUS_CANCELED
+               : record->why == CAU_WHY_WINDOW_CLOSED && is_not_now(turn->why)) {
+        check_last_try(c, record->node, !result);
+    }
+    turn->why = record->transient || record->why == CAU_WHY_WARN_AFTER ? turn->why : record->why;
+}
+
+static bool is_held_by_guard(uint8_t why)
+{
+    switch (why) {
+    case CAU_WHY_PARALLEL_LIMIT:
+    case CAU_WHY_CONFLICT:
+    case CAU_WHY_PAUSED:
+    case CAU_WHY_STOPPING:
+    case CAU_WHY_LOCK_NOT_HELD:
+    case CAU_WHY_NO_VIEW:
+    case CAU_WHY_UNSETTLED:
+    case CAU_WHY_NOT_QUORATE:
+    case CAU_WHY_QUORUM_WOULD_BE_LOST:
+    case CAU_WHY_NOT_IDLE:
+    case CAU_WHY_CLUSTER_MAINTENANCE:
+    case CAU_WHY_NODE_MAINTENANCE:
+    case CAU_WHY_NODE_UNREACHABLE:
+    case CAU_WHY_NODE_NOT_MEMBER:
+    case CAU_WHY_NODE_UNCLEAN:
+    case CAU_WHY_NODE_STARTING:
+    case CAU_WHY_NODE_BUSY:
+    case CAU_WHY_OTHER_NODE_UNCLEAN:
+    case CAU_WHY_SERVICE_RECOVERING:
+        return true;
+    default:
+        return false;
+    }
+}
+
+/* An order is sent only while the guard does not hold the node up. */
+static void note_try(struct turn_state *turn, const struct cau_record *record)
+{
+    if (!is_held_by_guard(record->why)) {
+        turn->tried = cau_msec_min(turn->tried, record->at);
+    } else if (turn->tried == record->at) {
+        turn->tried = CAU_NEVER;
+    }
+}
+
+static void on_status(struct sim_checker *c, const struct cau_record *record)
+{
+    struct turn_state *turn = &c->turns[record->node];
+    bool left_waiting = turn->state == CAU_NODE_WAITING;
+    turn->unheard |= record->transient && record->why == CAU_WHY_INSTALL_FAILED;
+    turn->had_error |= record->transient;
+    /* So long without a reason, a suspend has gone unanswered. */
+    turn->in_doubt |= turn->state == CAU_NODE_SUSPENDING && turn->why == CAU_WHY_NONE &&
+                      c->now - turn->status_at > SILENT_MS * MS;
+    turn->status_at = c->now;
+    note_questions(c, record);
+    if (record->state >= CAU_NODE_SUSPENDING && record->state <= CAU_NODE_RESTARTING &&
+        !record->transient) {
+        note_try(turn, record);
+    }
+    if (record->state == turn->state || record->transient || record->why == CAU_WHY_WARN_AFTER) {
+        turn->in_doubt |= record->transient && record->why == CAU_WHY_SUSPEND_FAILED;
+        return;
+    }
+    checker_leave_state(c, record->node, record->state);
+    if (record->state == CAU_NODE_WAITING) {
+        turn->put_back_at = turn->touched ? c->now : turn->put_back_at;
+        turn->touched = turn->in_doubt = false;
+        turn->tried = CAU_NEVER;
+    } else if (left_waiting) {
+        turn->began = record->at;
+    }
+    turn->in_doubt |=
+        record->state == CAU_NODE_RESCANNING; /* the installation may have been lost */
+    if (left_waiting || record->state == CAU_NODE_SCANNING ||
+        record->state == CAU_NODE_RESCANNING) {
+        turn->seen_at = c->now;
+    }
+}
+
+/* Does a result with this reason show that the run is stopping? */
+static bool is_stop(uint8_t why)
+{
+    switch (why) {
+    case CAU_WHY_STOP_REQUESTED:
+    case CAU_WHY_STOP_AFTER:
+    case CAU_WHY_MAX_FAILED_NODES_EXCEEDED:
+    case CAU_WHY_MAX_LOST_NODES_EXCEEDED:
+    case CAU_WHY_KERNEL_FAILED:
+    case CAU_WHY_GATE_STOPPED:
+    case CAU_WHY_CANARY_FAILED:
+    case CAU_WHY_DRAIN_LOST_SERVICE:
+    case CAU_WHY_DRAIN_FENCED:
+    case CAU_WHY_SERVICE_NOT_RECOVERED:
+        return true;
+    default:
+        return false;
+    }
+}
+
+/* It is back in service, and nothing was installed or restarted in this run. */
+static bool was_only_drained(const struct sim_checker *c, uint32_t node)
+{
+    const struct node_history *state = &c->nodes[node];
+    return !state->suspended && state->installed_at < c->run.began_at &&
+           state->restarted_at <= c->run.began_at &&
+           c->turns[node].resumed_at > c->turns[node].worked_at;
+}
+
+void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
+                         const struct cau_record *record)
+{
+    bool is_new = !cau_guid_equal(record->run, c->run.id);
+    if (is_new) {
+        c->run = (struct run_state){.id = record->run, .began = record->at, .began_at = c->now};
+        c->run.began += checker_unknown_lead(c, coordinator);
+        c->claim_count = 0;
+    }
+    sim_nsec written_at = c->coordinators[c->run.holder].written_at;
+    c->run.holder = coordinator;
+    c->run.busy = 0;
+    c->run.releasing = c->run.needs_rest = false;
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        struct turn_state *turn = &c->turns[n];
+        if (is_new) {
+            *turn = (struct turn_state){
+                .tried = CAU_NEVER, .resumed_at = LONG_AGO, .post_script_at = LONG_AGO};
+        }
+        if (turn->worked && turn->worked_at > written_at && was_only_drained(c, n)) {
+            turn->worked = turn->canary = false; /* nothing shows it to a successor */
+            c->run.worked--;
+        }
+        turn->state = CAU_NODE_STATES; /* not known until this coordinator reports it */
+        turn->began = turn->first_asked = turn->answered = CAU_NEVER;
+        turn->why = CAU_WHY_NONE;
+        turn->in_doubt |= turn->tried != CAU_NEVER;
+        turn->unheard |= turn->worked || turn->in_doubt;
+        turn->touched |= turn->worked && turn->put_back_at >= written_at - c->in_flight;
+        turn->seen_at = turn->since = c->now;
+    }
+}
+
+void checker_turns_record(struct sim_checker *c, const struct cau_record *record)
+{
+    struct coordinator_state *state = &c->coordinators[c->run.holder];
+    if (record->type == CAU_REC_NODE_STATUS && record->node != CAU_NO_NODE) {
+        on_status(c, record);
+        c->run.needs_rest |=
+            record->why == CAU_WHY_WINDOW_CLOSED || record->why == CAU_WHY_HAND_OVER;
+    } else if (record->type == CAU_REC_NODE_RESULT) {
+        note_questions(c, record);
+        bool at_gates = c->turns[record->node].state == CAU_NODE_POST_GATE;
+        bool stops = is_stop(record->why) || (at_gates && record->why == CAU_WHY_GATE_TIMEOUT);
+        checker_leave_state(c, record->node, CAU_NODE_STATES);
+        if (stops && state->stopped_at == SIM_NEVER) {
+            state->stopped_at = c->now + MS;
+        }
+    } else if (record->type == CAU_REC_CLUSTER_RESULT) {
+        check_last_begin(c, record);
+    }
+    c->run.releasing = c->run.needs_rest && c->run.busy == 0;
+}

@@ -1,0 +1,185 @@
+/* Rules about maintenance windows, begin_until and "not now": S20 to S22. */
+#include "core/cli/calendar.h"
+#include "sim/checker/state.h"
+
+/* "Just before its turn no longer fits" [SPEC 2.13] */
+#define LAST_TRY_MS 5000
+
+/* Was more than `length` of a window left at that time? */
+static bool fits_window(const struct sim_checker *c, uint32_t coordinator, cau_msec at,
+                        cau_msec length)
+{
+    const struct window_state *state = &c->coordinators[coordinator].windows;
+    for (uint32_t i = 0; i < state->count && state->list[i].opens <= at; i++) {
+        if (at + length < state->list[i].closes) {
+            return true;
+        }
+    }
+    return state->count == 0;
+}
+
+/* What the plan gives the node's turn. The scenario keeps only the estimates for its last
+ * coordinator; for one with other options this is 0. */
+static cau_msec turn_length(const struct sim_checker *c, uint32_t coordinator, uint32_t node)
+{
+    const struct scenario *s = c->scenario;
+    const struct cau_options *options = &s->coordinators[coordinator].options;
+    const struct cau_options *last = &s->coordinators[s->coordinator_count - 1].options;
+    if (!cau_options_need_estimate(options)) {
+        return options->turn_ms;
+    }
+    for (size_t i = 0; options != last && i < cau_option_count; i++) {
+        if (!cau_option_equal(options, last, &cau_option_table[i])) {
+            return 0;
+        }
+    }
+    return s->nodes[node].turn_ms;
+}
+
+void check_start_time(struct sim_checker *c, const struct sim_event *event, cau_msec sent)
+{
+    const struct turn_state *turn = &c->turns[event->node];
+    const char *name = node_name(c, event->node);
+    if (turn->began != CAU_NEVER && !fits_window(c, event->coordinator, turn->began,
+                                                 turn_length(c, event->coordinator, event->node))) {
+        checker_violation(c, event->at, "S21: the turn of %s began without room in a window", name);
+    }
+    if (turn->in_doubt || checker_stable_since(c) > turn->seen_at) {
+        sent = cau_msec_min(sent, turn->tried); /* it may repeat an order that went unanswered */
+    }
+    if (!fits_window(c, event->coordinator, sent, 0)) {
+        checker_violation(c, event->at, "S21: work on %s begins outside the windows", name);
+    }
+    if (sent >= cau_msec_add(c->run.began, policy_of(c, event->coordinator)->begin_until_ms)) {
+        checker_violation(c, event->at, "S22: work on %s begins after begin_until", name);
+    }
+    c->run.last_begin = sent;
+}
+
+/* `run.began` is when the lock was taken. Only the result has the start, which is earlier. */
+void check_last_begin(struct sim_checker *c, const struct cau_record *record)
+{
+    if (c->run.last_begin >=
+        cau_msec_add(record->run_start, policy_of(c, c->run.holder)->begin_until_ms)) {
+        checker_violation(c, c->now, "S22: work on a node began after begin_until");
+    }
+}
+
+/* Did its last answer come at not_now_limit, or when its turn was about to fit no longer? */
+static bool had_last_try(const struct sim_checker *c, uint32_t node)
+{
+    const struct turn_state *turn = &c->turns[node];
+    const struct cau_options *options = &c->scenario->coordinators[c->run.holder].options;
+    cau_msec length = turn_length(c, c->run.holder, node);
+    return turn->answered != CAU_NEVER &&
+           (turn->answered - turn->first_asked >= options->policy.not_now_limit_ms ||
+            (length == 0 && cau_options_need_estimate(options)) ||
+            !fits_window(c, c->run.holder, turn->answered, length + LAST_TRY_MS));
+}
+
+/* The node fails for "not now", or the run rests with it. A rest may be due to another node. */
+void check_last_try(struct sim_checker *c, uint32_t node, bool rests)
+{
+    bool due = had_last_try(c, node) || c->turns[node].answered == CAU_NEVER ||
+               c->coordinators[c->run.holder].stopped_at != SIM_NEVER;
+    for (uint32_t n = 0; rests && !due && n < c->scenario->node_count; n++) {
+        due = c->turns[n].state == CAU_NODE_WAITING && had_last_try(c, n);
+    }
+    if (!due) {
+        checker_violation(c, c->now, "S20: %s was not asked again while it had time",
+                          node_name(c, node));
+    }
+}
+
+/* The windows as seen from one moment. */
+struct calendar {
+    uint32_t opened;      /* by the time of the record */
+    cau_msec latest_end;  /* of those that have opened */
+    cau_msec next_length; /* 0: there is none */
+};
+
+static struct calendar calendar_at(const struct window_state *state, cau_msec at)
+{
+    const struct cau_window *windows = state->list;
+    struct calendar ret = {0};
+    uint32_t count = state->count;
+    while (ret.opened < count && windows[ret.opened].opens <= at) {
+        ret.latest_end = windows[ret.opened++].closes;
+    }
+    if (ret.opened < count) {
+        ret.next_length = windows[ret.opened].closes - windows[ret.opened].opens;
+    }
+    return ret;
+}
+
+static bool was_worked_on(const struct cau_record *result)
+{
+    return result->suspended_at != CAU_NEVER || result->restarts + result->succeeded > 0;
+}
+
+/* Judged only where the next window is known to fit: the turn has a fixed time, the node is no
+ * canary, and it is in service. */
+static bool failed_too_early(const struct window_state *state, const struct cau_options *options,
+                             const struct cau_record *record)
+{
+    const struct cau_policy *policy = &options->policy;
+    if (cau_options_need_estimate(options) || record->left_suspended ||
+        policy->begin_until_ms != CAU_NEVER || policy->stop_after_ms != CAU_NEVER ||
+        (was_worked_on(record) && state->worked_on < policy->canary)) {
+        return false;
+    }
+    struct calendar calendar = calendar_at(state, record->at);
+    return calendar.opened <= policy->not_now_windows && options->turn_ms < calendar.next_length;
+}
+
+static const char *check_lost_windows(struct window_state *state, const struct cau_options *options,
+                                      const struct cau_record *record)
+{
+    if (record->why == CAU_WHY_GATE_CLOSED || record->why == CAU_WHY_NOT_NOW) {
+        state->held_at = record->at;
+        state->held_node = record->node;
+        return NULL;
+    }
+    if (state->held_at == 0 || record->node != state->held_node) {
+        return NULL;
+    }
+    state->held_at = 0;
+    if (record->why != CAU_WHY_WINDOW_CLOSED) {
+        return NULL;
+    }
+    cau_msec end = calendar_at(state, record->at).latest_end;
+    state->lost += end != state->lost_end;
+    state->lost_end = end;
+    return state->lost > options->policy.not_now_windows
+               ? "S20: the run waits for more windows than not_now_windows"
+               : NULL;
+}
+
+const char *check_deferrals(struct window_state *state, const struct scenario *scenario,
+                            uint32_t coordinator, const struct cau_record *record)
+{
+    const struct cau_options *options = &scenario->coordinators[coordinator].options;
+    if (options->window_count == 0) {
+        return NULL;
+    }
+    if (state->count == 0) {
+        state->count = cau_calendar_windows(options->windows, options->window_count,
+                                            scenario->start_ms, state->list, CAU_WINDOWS_MAX);
+    }
+    if (record->type == CAU_REC_NODE_STATUS && !record->transient) {
+        return check_lost_windows(state, options, record);
+    }
+    if (record->type != CAU_REC_NODE_RESULT) {
+        return NULL;
+    }
+    if (record->status == CAU_STATUS_SUCCEEDED) {
+        state->lost = 0;
+        state->lost_end = 0;
+        state->worked_on += was_worked_on(record);
+    }
+    bool timed_out = record->status != CAU_STATUS_CANCELED &&
+                     (record->why == CAU_WHY_GATE_TIMEOUT || record->why == CAU_WHY_NOT_NOW);
+    return timed_out && failed_too_early(state, options, record)
+               ? "S20: a node failed for \"not now\" although it could wait for the next window"
+               : NULL;
+}
