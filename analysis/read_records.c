@@ -6,45 +6,19 @@
 
 #define DRAIN_RETRY_MS 10000 /* the core's pause between two tries */
 
-/* What a state's word means for the lane of a node. */
-enum effect {
-    KEEP, /* in or out of service as before */
-    OUT,  /* from here on out of service */
-    IN,   /* in service again */
-    END,  /* no span: the node is done, or left alone */
-};
-
 struct state {
     enum run_phase phase;
-    enum effect effect;
+    enum cau_part part;
 };
 
 static struct state state_of(const char *word)
 {
-    static const struct state states[CAU_NODE_STATES] = {
-        [CAU_NODE_WAITING] = {RUN_PHASE_TURN, KEEP},
-        [CAU_NODE_SCANNING] = {RUN_PHASE_PREPARE, KEEP},
-        [CAU_NODE_STAGING] = {RUN_PHASE_PREPARE, KEEP},
-        [CAU_NODE_PRE_GATE] = {RUN_PHASE_TURN, KEEP},
-        [CAU_NODE_PRE_SCRIPT] = {RUN_PHASE_SCRIPT, KEEP},
-        [CAU_NODE_WAITING_FOR_STORAGE] = {RUN_PHASE_STORAGE, KEEP},
-        [CAU_NODE_SUSPENDING] = {RUN_PHASE_SUSPEND, OUT},
-        [CAU_NODE_INSTALLING] = {RUN_PHASE_INSTALL, KEEP},
-        [CAU_NODE_RESTARTING] = {RUN_PHASE_RESTART, KEEP},
-        [CAU_NODE_VERIFYING] = {RUN_PHASE_VERIFY, KEEP},
-        [CAU_NODE_RESCANNING] = {RUN_PHASE_VERIFY, KEEP},
-        [CAU_NODE_RESUMING] = {RUN_PHASE_RESUME, KEEP},
-        [CAU_NODE_SOAKING] = {RUN_PHASE_SOAK, IN},
-        [CAU_NODE_POST_SCRIPT] = {RUN_PHASE_SCRIPT, IN},
-        [CAU_NODE_POST_GATE] = {RUN_PHASE_SOAK, IN},
-        [CAU_NODE_EXCLUDED] = {RUN_PHASE_OTHER, END},
-        [CAU_NODE_SUCCEEDED] = {RUN_PHASE_OTHER, END},
-        [CAU_NODE_PARTIALLY_FAILED] = {RUN_PHASE_OTHER, END},
-        [CAU_NODE_FAILED] = {RUN_PHASE_OTHER, END},
-        [CAU_NODE_CANCELED] = {RUN_PHASE_OTHER, END},
+    static const enum run_phase bars[CAU_NODE_STATES] = {
+#define STATE(name, identifier, part, bar, ...) RUN_PHASE_##bar,
+#include "core/states.def"
     };
     int state = cau_word_value(&cau_words_node_state, word);
-    return state < 0 ? (struct state){RUN_PHASE_OTHER, KEEP} : states[state];
+    return (struct state){state < 0 ? RUN_PHASE_OTHER : bars[state], cau_state_part(state)};
 }
 
 static void span_add(struct reader *reader, struct run_node *node, struct run_span span)
@@ -123,19 +97,13 @@ static bool is_reason(const char *word, enum cau_reason why)
  * not there is held back by nobody. */
 static enum run_phase wait_for(enum run_phase phase, const char *reason)
 {
-    static const enum cau_reason down[] = {CAU_WHY_FENCED,           CAU_WHY_NODE_LOST,
-                                           CAU_WHY_NODE_UNREACHABLE, CAU_WHY_NODE_NOT_MEMBER,
-                                           CAU_WHY_NODE_UNCLEAN,     CAU_WHY_OFFLINE_AT_START};
     if (!*reason || phase == RUN_PHASE_STORAGE || is_reason(reason, CAU_WHY_PARALLEL_LIMIT) ||
         is_reason(reason, CAU_WHY_CANARY)) {
         return phase;
     }
-    for (size_t i = 0; i < ARRAY_SIZE(down); i++) {
-        if (is_reason(reason, down[i])) {
-            return RUN_PHASE_DOWN;
-        }
-    }
-    return RUN_PHASE_HELD;
+    int why = cau_word_value(&cau_words_reason, reason);
+    bool down = cau_reason_has(why, CAU_REASON_NODE_DOWN) || why == CAU_WHY_OFFLINE_AT_START;
+    return down ? RUN_PHASE_DOWN : RUN_PHASE_HELD;
 }
 
 /* What is told with a node, and holds nobody back: a mark in its lane. */
@@ -180,7 +148,7 @@ static void split_retried_drain(struct reader *reader, struct run_node *node, co
 static bool waits_in_service(const struct run_span *span)
 {
     int why = cau_word_value(&cau_words_reason, span->reason);
-    return why >= CAU_WHY_ROLE_FIXED && why <= CAU_WHY_SERVICE_RECOVERING;
+    return cau_reason_has(why, CAU_REASON_IN_SERVICE);
 }
 
 /* A wait has a Reason, a failed attempt an Error. */
@@ -221,7 +189,8 @@ static int take_status(struct reader *reader, const cJSON *object, int64_t at)
     bool was_out = last ? last->out && last->phase != RUN_PHASE_RESUME &&
                               !is_reason(error.reason, CAU_WHY_SUSPEND_FAILED)
                         : state.phase >= RUN_PHASE_SUSPEND && state.phase <= RUN_PHASE_RESUME;
-    span.out = state.effect == OUT ? !held || was_out : state.effect == KEEP && was_out;
+    span.out =
+        state.part == CAU_PART_DRAIN ? !held || was_out : state.part != CAU_PART_AFTER && was_out;
     if (waits_in_service(&span)) {
         span.out = false;
         if (last && last->phase == RUN_PHASE_SUSPEND) { /* that was only the what-if */
@@ -233,7 +202,7 @@ static int take_status(struct reader *reader, const cJSON *object, int64_t at)
     if (span.phase == RUN_PHASE_RESTART && !(last && last->phase == RUN_PHASE_RESTART)) {
         node->restarts++;
     }
-    if (state.effect != END) {
+    if (state.part != CAU_PART_DONE) {
         span_add(reader, node, span);
     }
     return 0;

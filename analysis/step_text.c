@@ -20,12 +20,6 @@ static const char *const phrases[][2] = {
     {"Stale", " was refused because another Caucus process has taken over the run"},
     {"Degraded", " was refused because storage is degraded"},
     {"Unknown", " got no answer"},
-    {"Staging", " Downloading"},
-    {"PreGate", " Checking health before the drain"},
-    {"Suspending", " Draining"},
-    {"Resuming", " Returning to service"},
-    {"Soaking", " Pausing for --soak"},
-    {"PostGate", " Checking health after the update"},
     {"result", " Result:"},
     {"staged", " download"},
     {"installed", " installation"},
@@ -70,12 +64,15 @@ void step_append_text(struct cau_text *text, const char *step, const char *count
     STRV words = {0};
     strv_split(&words, step, " ");
     for (uint32_t i = 0; i < words.count; i++) {
+        int state = cau_word_value(&cau_words_node_state, words.list[i]);
         size_t k = 0;
         while (k < ARRAY_SIZE(phrases) && !streq(words.list[i], phrases[k][0])) {
             k++;
         }
         if (k < ARRAY_SIZE(phrases)) {
             cau_text_say(text, phrases[k][1]);
+        } else if (state >= 0) {
+            cau_text_printf(text, " %s", cau_state_text((uint8_t)state)->label);
         } else if (strchr(words.list[i], '=') != NULL) {
             append_setting(text, words.list[i], counted, explained);
         } else {

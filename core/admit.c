@@ -1,13 +1,6 @@
 /* Whose turn comes next: the nodes in their order, as far as time, canaries and the guard allow. */
 #include "core/state.h"
 
-/* Refused for the whole cluster: no other node would fare better. */
-static bool is_for_all(enum cau_reason why)
-{
-    return (why < CAU_WHY_NODE_MAINTENANCE && why != CAU_WHY_CONFLICT) ||
-           why == CAU_WHY_OTHER_NODE_UNCLEAN;
-}
-
 /* It will not be begun any more, or not again. */
 static void leave_out(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                       struct cau_actions *ret)
@@ -36,9 +29,7 @@ static bool offer_turn(struct cau_core *core, struct cau_node *node, bool taken_
          core->turn_count >= core->plan.policy.max_parallel_nodes)) {
         return false;
     }
-    bool only_if_out = why == CAU_WHY_QUORUM_WOULD_BE_LOST || why == CAU_WHY_ROLE_FIXED ||
-                       why == CAU_WHY_SPARE_VOTES;
-    if (only_if_out && !taken_out) {
+    if (cau_reason_has(why, CAU_REASON_ONLY_IF_OUT) && !taken_out) {
         why = CAU_WHY_NONE;
     }
     if (why == CAU_WHY_SPARE_VOTES) {
@@ -67,7 +58,7 @@ static bool offer_turn(struct cau_core *core, struct cau_node *node, bool taken_
         cau_recount(core, node);
         return true;
     }
-    return !is_for_all(why);
+    return !cau_reason_has(why, CAU_REASON_BLOCKS_ALL);
 }
 
 /* The usual case: no slot is free, and no window or time limit can rule a node out. */

@@ -115,7 +115,7 @@ bool cau_node_barrier(struct cau_core *core, struct cau_node *node,
         cau_node_wait(core, node, why, ret);
         return false;
     }
-    if (open && node->why >= CAU_WHY_SERVICE_WOULD_STOP && node->why <= CAU_WHY_REPLICA_BEHIND) {
+    if (open && cau_reason_has(node->why, CAU_REASON_DRAIN_REFUSED)) {
         node->blocked_since = CAU_NEVER; /* the reason stands until the what-if allows the drain */
         return true;
     }
@@ -163,7 +163,7 @@ bool cau_node_live(const struct cau_core *core, const struct cau_node *node)
 
 enum cau_reason cau_cause(const struct cau_result *result, enum cau_reason otherwise)
 {
-    bool known = result->why >= CAU_WHY_CHECK_FAILED && result->why <= CAU_WHY_NO_CONFIGURATION;
+    bool known = cau_reason_has(result->why, CAU_REASON_FROM_EXECUTOR);
     return known ? (enum cau_reason)result->why : otherwise;
 }
 
@@ -327,8 +327,7 @@ static void prepare(struct cau_core *core, struct cau_node *node, struct cau_act
 static void tell_fault(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     enum cau_reason fault = cau_guard_fault(node);
-    bool told = (node->why >= CAU_WHY_NODE_MAINTENANCE && node->why <= CAU_WHY_NODE_STARTING) ||
-                node->why == CAU_WHY_FENCED;
+    bool told = cau_reason_has(node->why, CAU_REASON_NODE_FAULT);
     if (told && node->why != fault && core->turn_count >= core->plan.policy.max_parallel_nodes) {
         node->why = (uint8_t)(fault != CAU_WHY_NONE ? fault : CAU_WHY_PARALLEL_LIMIT);
         cau_emit_status(core, ret, node, node->state, node->why, false);
@@ -434,15 +433,12 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
 /* How long a held-up node is waited for: a fault of its own as long as a restart may take. */
 cau_msec cau_node_patience(const struct cau_core *core, uint8_t why)
 {
-    if (why == CAU_WHY_NO_VIEW || why == CAU_WHY_LOCK_NOT_HELD) {
-        return CAU_NEVER; /* our own blindness is no node's failure: the lock's expiry ends it */
+    const struct cau_policy *policy = &core->plan.policy;
+    if (cau_reason_has(why, CAU_REASON_NO_TIMEOUT)) {
+        return CAU_NEVER;
     }
-    if (why == CAU_WHY_SERVICE_RECOVERING) {
-        return CAU_NEVER; /* the other node's turn has its own limits */
-    }
-    bool own = (why >= CAU_WHY_NODE_MAINTENANCE && why <= CAU_WHY_OTHER_NODE_UNCLEAN) ||
-               why == CAU_WHY_FENCED;
-    return own ? core->plan.policy.reboot_timeout_ms : core->plan.policy.quorum_wait_ms;
+    return cau_reason_has(why, CAU_REASON_REBOOT_TIMEOUT) ? policy->reboot_timeout_ms
+                                                          : policy->quorum_wait_ms;
 }
 
 /* While the barrier is being passed the last refusal does not hold any more. A cluster at work

@@ -52,9 +52,7 @@ void cau_down_seen(struct cau_core *core, struct cau_node *node)
 /* What was told of a node that is down, now that it is known to be fenced. */
 static uint8_t now_known(uint8_t why)
 {
-    bool down = why == CAU_WHY_NODE_LOST ||
-                (why >= CAU_WHY_NODE_UNREACHABLE && why <= CAU_WHY_NODE_UNCLEAN);
-    return down ? CAU_WHY_FENCED : why;
+    return cau_reason_has(why, CAU_REASON_NODE_DOWN) ? CAU_WHY_FENCED : why;
 }
 
 /* Once for each fencing since the run began, whoever may have wanted it. */

@@ -71,8 +71,7 @@ void cau_node_put_off(struct cau_core *core, struct cau_node *node, uint8_t why,
 /* By a window or begin_until [SPEC 2.10, 2.5], or a refused drain that may pass [SPEC 9.2]. */
 bool cau_node_was_put_off(const struct cau_node *node)
 {
-    bool refused =
-        node->error >= CAU_WHY_SERVICE_WOULD_STOP && node->error <= CAU_WHY_REPLICA_BEHIND;
+    bool refused = cau_reason_has(node->error, CAU_REASON_DRAIN_REFUSED);
     return node->error == CAU_WHY_WINDOW_CLOSED || node->error == CAU_WHY_BEGIN_UNTIL ||
            (refused && !node->final);
 }
@@ -155,18 +154,6 @@ static void emit_result(struct cau_core *core, struct cau_node *node, struct cau
     }
 }
 
-static uint8_t state_of(enum cau_status status)
-{
-    static const uint8_t states[] = {
-        [CAU_STATUS_NONE] = CAU_NODE_EXCLUDED,
-        [CAU_STATUS_SUCCEEDED] = CAU_NODE_SUCCEEDED,
-        [CAU_STATUS_PARTIALLY_FAILED] = CAU_NODE_PARTIALLY_FAILED,
-        [CAU_STATUS_FAILED] = CAU_NODE_FAILED,
-        [CAU_STATUS_CANCELED] = CAU_NODE_CANCELED,
-    };
-    return states[status];
-}
-
 /* The node has its result. Counting is at once; the record waits while the node may still be
  * brought back from a suspend that is ours. */
 void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_status status,
@@ -177,7 +164,7 @@ void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_stat
     node->dropped = false;
     leave_turn(core, node);
     bool excluded = why == CAU_WHY_EXCLUDED;
-    cau_node_enter(core, node, excluded ? CAU_NODE_EXCLUDED : state_of(status), (uint8_t)why, ret);
+    cau_node_enter(core, node, cau_result_state((uint8_t)status, (uint8_t)why), (uint8_t)why, ret);
     node->status = (uint8_t)status;
     node->intent = CAU_INTENT_NONE;
     core->lock.tell = true;

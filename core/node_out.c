@@ -252,7 +252,8 @@ static void suspend_result(struct cau_core *core, struct cau_node *node,
         break;
     case CAU_RC_REFUSED:
         take_back(node);
-        if (result->why >= CAU_WHY_ROLE_FIXED && result->why <= CAU_WHY_REPLICA_BEHIND) {
+        if (result->why == CAU_WHY_ROLE_FIXED ||
+            cau_reason_has(result->why, CAU_REASON_DRAIN_REFUSED)) {
             cau_service_refused(core, node, result, ret);
         } else {
             suspend_again(core, node, CAU_WHY_SUSPEND_NOT_BEGUN, ret);

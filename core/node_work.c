@@ -66,8 +66,7 @@ static void prepared(struct cau_core *core, struct cau_node *node, struct cau_ac
 static bool is_lost(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     bool gone = node->gone_since != CAU_NEVER;
-    bool told = node->why == CAU_WHY_FENCED ||
-                (node->why >= CAU_WHY_NODE_UNREACHABLE && node->why <= CAU_WHY_NODE_UNCLEAN);
+    bool told = cau_reason_has(node->why, CAU_REASON_NODE_DOWN);
     uint8_t why = gone ? (uint8_t)cau_guard_fault(node) : CAU_WHY_NONE;
     if ((gone || told) && node->why != why) {
         node->why = why;

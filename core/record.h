@@ -7,6 +7,7 @@
 #define CAU_RECORD_H
 
 #include "core/plan.h"
+#include "core/reason.h"
 
 enum cau_record_type {
     CAU_REC_ACTIVITY_ID_MAP,
@@ -20,28 +21,46 @@ enum cau_record_type {
 };
 
 enum cau_node_state {
-    CAU_NODE_WAITING,
-    CAU_NODE_SCANNING,
-    CAU_NODE_STAGING,
-    CAU_NODE_PRE_GATE,
-    CAU_NODE_PRE_SCRIPT,
-    CAU_NODE_WAITING_FOR_STORAGE,
-    CAU_NODE_SUSPENDING,
-    CAU_NODE_INSTALLING,
-    CAU_NODE_RESTARTING,
-    CAU_NODE_VERIFYING,
-    CAU_NODE_RESCANNING,
-    CAU_NODE_RESUMING,
-    CAU_NODE_SOAKING,
-    CAU_NODE_POST_SCRIPT,
-    CAU_NODE_POST_GATE,
-    CAU_NODE_EXCLUDED,
-    CAU_NODE_SUCCEEDED,
-    CAU_NODE_PARTIALLY_FAILED,
-    CAU_NODE_FAILED,
-    CAU_NODE_CANCELED,
+#define STATE(name, ...) CAU_NODE_##name,
+#include "core/states.def"
     CAU_NODE_STATES
 };
+
+/* The parts of a node's update; each has one or more states. */
+enum cau_part {
+    CAU_PART_IDLE,
+    CAU_PART_SCAN,
+    CAU_PART_BEFORE, /* in its turn, and still in service */
+    CAU_PART_DRAIN,
+    CAU_PART_INSTALL,
+    CAU_PART_RESTART,
+    CAU_PART_RETURN,
+    CAU_PART_AFTER, /* in its turn, and back in service */
+    CAU_PART_DONE,
+};
+
+/* CAU_PART_IDLE for a number that is no state, such as -1 for an unknown identifier. */
+static inline enum cau_part cau_state_part(int state)
+{
+    static const uint8_t parts[CAU_NODE_STATES] = {
+#define STATE(name, identifier, part, ...) CAU_PART_##part,
+#include "core/states.def"
+    };
+    return state >= 0 && state < CAU_NODE_STATES ? (enum cau_part)parts[state] : CAU_PART_IDLE;
+}
+
+/* Is it one of the states from the drain to the return? */
+static inline bool cau_state_is_disruptive(int state)
+{
+    enum cau_part part = cau_state_part(state);
+    return part >= CAU_PART_DRAIN && part <= CAU_PART_RETURN;
+}
+
+/* Does a node in this state have its result? */
+static inline bool cau_final(uint8_t state)
+{
+    return state >= CAU_NODE_EXCLUDED;
+}
 
 enum cau_run_state {
     CAU_RUN_NEW,
@@ -68,111 +87,17 @@ enum cau_status {
     CAU_STATUS_CANCELED,
 };
 
-/* Why something waits, was refused or failed. An operator's first question. */
-enum cau_reason {
-    CAU_WHY_NONE,
-    /* the guard: may this node be taken out, or restarted, now? */
-    CAU_WHY_PARALLEL_LIMIT,
-    CAU_WHY_CONFLICT,
-    CAU_WHY_PAUSED,
-    CAU_WHY_STOPPING,
-    CAU_WHY_LOCK_NOT_HELD,
-    CAU_WHY_NO_VIEW,
-    CAU_WHY_UNSETTLED,
-    CAU_WHY_NOT_QUORATE,
-    CAU_WHY_QUORUM_WOULD_BE_LOST,
-    CAU_WHY_NOT_IDLE,
-    CAU_WHY_CLUSTER_MAINTENANCE,
-    CAU_WHY_NODE_MAINTENANCE,
-    CAU_WHY_NODE_UNREACHABLE,
-    CAU_WHY_NODE_NOT_MEMBER,
-    CAU_WHY_NODE_UNCLEAN,
-    CAU_WHY_NODE_STARTING,
-    CAU_WHY_NODE_BUSY,
-    CAU_WHY_OTHER_NODE_UNCLEAN,
-    CAU_WHY_STORAGE_DEGRADED,
-    /* what made an attempt or a node fail */
-    CAU_WHY_SCAN_FAILED,
-    CAU_WHY_STAGE_FAILED,
-    CAU_WHY_PRE_SCRIPT_FAILED,
-    CAU_WHY_POST_SCRIPT_FAILED,
-    CAU_WHY_SUSPEND_FAILED,
-    CAU_WHY_SUSPEND_TIMEOUT,
-    CAU_WHY_INSTALL_FAILED,
-    CAU_WHY_UPDATE_FAILED,
-    CAU_WHY_UPDATE_RETURNED,
-    CAU_WHY_TOO_MANY_UPDATES,
-    CAU_WHY_REBOOT_TIMEOUT,
-    CAU_WHY_RESUME_FAILED,
-    CAU_WHY_FAILBACK_INCOMPLETE,
-    CAU_WHY_NODE_LOST,
-    CAU_WHY_OFFLINE_AT_START,
-    CAU_WHY_RESTART_PENDING,
-    CAU_WHY_EXCLUDED,
-    CAU_WHY_STOP_REQUESTED,
-    CAU_WHY_STOP_AFTER,
-    /* what ended or refused the run */
-    CAU_WHY_MAX_FAILED_NODES_EXCEEDED,
-    CAU_WHY_LOCKED,
-    CAU_WHY_LOCK_LOST,
-    CAU_WHY_LOCK_UNAVAILABLE,
-    CAU_WHY_CLOCK_SKEW,
-    CAU_WHY_NOT_ALL_NODES_ONLINE,
-    CAU_WHY_UNSUPPORTED_NODE_KIND,
-    CAU_WHY_NOTHING_TO_TAKE_OVER,
-    CAU_WHY_CLUSTER_UNREACHABLE,
-    CAU_WHY_BACKEND_LOST,
-    /* later ones, at the end: the numbers are part of the progress format */
-    CAU_WHY_FEATURE_SET,      /* the run changes the feature set: announced with this node */
-    CAU_WHY_FEATURE_SET_DOOR, /* after a restart now some node could not come back */
-    CAU_WHY_RUN_ENDED,        /* the run to be taken over has come to its end by itself */
-    CAU_WHY_RESTART_FAILED,   /* an attempt: the command for the restart failed, the node never went
-                               */
-    CAU_WHY_CHECK_FAILED,     /* packages or space are not fit for an update: SkipUpdateChecks */
-    CAU_WHY_PLUGIN_OUTDATED, /* the coordinator's plug-in is older than the updates: ForceSelfUpdate
-                              */
-    CAU_WHY_PATH_CLOSED, /* a firewall refuses to let the node be restarted: EnableFirewallRules */
-    CAU_WHY_NO_CONFIGURATION, /* the script's confinement does not exist there: ConfigurationName */
-    CAU_WHY_WHAT_IF,          /* it would be updated: only what would be done was asked */
-    CAU_WHY_TARGETS_DIFFER,   /* OsRollingUpgrade: not all nodes are offered the same upgrade */
-    CAU_WHY_NOT_NOW,          /* its pre script says that this is a bad moment */
-    CAU_WHY_BEGIN_UNTIL,      /* the time in which nodes may be begun is over */
-    CAU_WHY_MAX_LOST_NODES_EXCEEDED, /* too many did not come back from our restart */
-    CAU_WHY_NOT_RESTARTED, /* the command was given, and the node is up on the same boot */
-    CAU_WHY_QUORUM_LOST,   /* the run ended because the cluster lost its quorum */
-    CAU_WHY_FENCED,        /* the cluster switched the node off */
-    CAU_WHY_WARN_AFTER, /* the run lasts longer than WarnAfter: told with the node that it is at */
-    CAU_WHY_SUSPEND_NOT_BEGUN,   /* nobody could order the drain, or say where the roles would go */
-    CAU_WHY_KERNEL_FAILED,       /* a new kernel did not boot, and the old one came back */
-    CAU_WHY_WINDOW_CLOSED,       /* it waits for a window in which it would end */
-    CAU_WHY_NO_WINDOW,           /* there is none */
-    CAU_WHY_HAND_OVER,           /* it is the turn of the coordinator's own node */
-    CAU_WHY_CONTINUED_ELSEWHERE, /* or cleared, while this coordinator rested */
-    CAU_WHY_GATE_CLOSED,         /* a gate says "not now" */
-    CAU_WHY_GATE_TIMEOUT,        /* and did so for too long */
-    CAU_WHY_GATE_STOPPED,        /* a gate says "stop" */
-    CAU_WHY_CANARY,              /* the first nodes are watched before the rest begin */
-    CAU_WHY_CANARY_FAILED,       /* one of them failed, or went down */
-    /* the service guard [SPEC 9]: records with these reasons name a service */
-    CAU_WHY_ROLE_FIXED,            /* an unmanaged or blocked resource is active on the node */
-    CAU_WHY_SERVICE_WOULD_STOP,    /* the drain would take a last running or promoted instance */
-    CAU_WHY_NOTHING_TO_PROMOTE,    /* a replica runs, but cannot be promoted yet */
-    CAU_WHY_REPLICA_BEHIND,        /* a replica is not in sync */
-    CAU_WHY_SERVICE_RECOVERING,    /* after a return: not yet as redundant as before */
-    CAU_WHY_SERVICE_ELECTING,      /* after a drain: no new primary yet */
-    CAU_WHY_SERVICE_NEEDS_NODE,    /* it is down because the node is in standby */
-    CAU_WHY_DRAIN_LOST_SERVICE,    /* what left the node did not arrive */
-    CAU_WHY_SERVICE_FAILED,        /* a new failure on an updated node */
-    CAU_WHY_SERVICE_NOT_RECOVERED, /* still less redundant than before at the end of the wait */
-    CAU_WHY_DRAIN_FENCED,          /* the node was fenced during its drain; names no service */
-    CAU_WHY_SPARE_VOTES, /* with the other nodes that are out, too few votes would be spare */
-    CAU_WHYS
-};
-
-/* Does a record with this reason name a service, if one is known? */
-static inline bool cau_why_names_service(uint8_t why)
+/* Returns the final state of a node that has this result. */
+static inline uint8_t cau_result_state(uint8_t status, uint8_t why)
 {
-    return why >= CAU_WHY_ROLE_FIXED && why <= CAU_WHY_SERVICE_NOT_RECOVERED;
+    static const uint8_t states[] = {
+        [CAU_STATUS_NONE] = CAU_NODE_EXCLUDED,
+        [CAU_STATUS_SUCCEEDED] = CAU_NODE_SUCCEEDED,
+        [CAU_STATUS_PARTIALLY_FAILED] = CAU_NODE_PARTIALLY_FAILED,
+        [CAU_STATUS_FAILED] = CAU_NODE_FAILED,
+        [CAU_STATUS_CANCELED] = CAU_NODE_CANCELED,
+    };
+    return why == CAU_WHY_EXCLUDED ? (uint8_t)CAU_NODE_EXCLUDED : states[status];
 }
 
 /* How a node was restarted, and what became of the wish for a soft restart [CAU 7.8]. */

@@ -82,8 +82,7 @@ static enum cau_reason cause(const struct cau_core *core)
 
 static enum cau_status outcome(const struct cau_core *core, enum cau_reason why)
 {
-    if (why == CAU_WHY_STOP_REQUESTED || why == CAU_WHY_STOP_AFTER || why == CAU_WHY_BEGIN_UNTIL ||
-        why == CAU_WHY_NO_WINDOW || why == CAU_WHY_CONTINUED_ELSEWHERE) {
+    if (cau_reason_has(why, CAU_REASON_CANCELS_RUN)) {
         return CAU_STATUS_CANCELED;
     }
     if (cau_stopping(core)) {

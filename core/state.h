@@ -330,10 +330,6 @@ static inline bool cau_in_sight(const struct cau_core *core, const struct cau_no
 {
     return core->observer_count > 0 && node->gone_since == CAU_NEVER;
 }
-static inline bool cau_final(uint8_t state)
-{
-    return state >= CAU_NODE_EXCLUDED;
-}
 
 /* ---- queue.c: which nodes to look at ---- */
 void cau_touch(struct cau_core *core, struct cau_node *node);

@@ -227,10 +227,8 @@ static void take_node(struct cau_node *node, const uint8_t **at, uint8_t *ret_cl
 
 static void take_done(struct cau_core *core, struct cau_node *node)
 {
-    static const uint8_t states[] = {CAU_NODE_EXCLUDED, CAU_NODE_SUCCEEDED,
-                                     CAU_NODE_PARTIALLY_FAILED, CAU_NODE_FAILED, CAU_NODE_CANCELED};
     bool excluded = node->why == CAU_WHY_EXCLUDED;
-    node->state = excluded ? CAU_NODE_EXCLUDED : states[node->status % 5];
+    node->state = cau_result_state(node->status, node->why);
     core->done_count++;
     core->succeeded_count += node->status == CAU_STATUS_SUCCEEDED;
     core->spoiled_count += node->status != CAU_STATUS_SUCCEEDED && !excluded;

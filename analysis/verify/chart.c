@@ -2,6 +2,7 @@
  * it. The x axis is the sum of the moments' lengths. */
 #include "analysis/plot.h"
 #include "analysis/verify/answer.h"
+#include "core/driver/words.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -18,18 +19,15 @@ enum phase { DRAIN, INSTALL, RESTART, RETURN, IN_SERVICE, PHASES };
 
 /* Greys, so that colour always means harm. */
 static const struct {
-    const char *label, *states;
+    const char *label;
     uint32_t colour;
     double height;
 } phases[PHASES] = {
-    [DRAIN] = {"drain", " Suspending ", 0xaab1b9, 0.8},
-    [INSTALL] = {"install", " Installing ", 0x747c86, 0.8},
-    [RESTART] = {"restart", " Restarting ", 0x2f343a, 0.8},
-    [RETURN] = {"return", " Verifying Rescanning Resuming ", 0xd5dae0, 0.8},
-    [IN_SERVICE] = {"in service: scan, checks",
-                    " Scanning Staging PreGate PreScript WaitingForStorage Soaking PostScript "
-                    "PostGate ",
-                    0x747c86, 0.2},
+    [DRAIN] = {"drain", 0xaab1b9, 0.8},
+    [INSTALL] = {"install", 0x747c86, 0.8},
+    [RESTART] = {"restart", 0x2f343a, 0.8},
+    [RETURN] = {"return", 0xd5dae0, 0.8},
+    [IN_SERVICE] = {"in service: scan, checks", 0x747c86, 0.2},
 };
 
 struct lane {
@@ -77,13 +75,13 @@ static struct lane *find_lane(const struct chart *chart, const char *node)
 
 static enum phase phase_of(const struct chart *chart, const cJSON *step)
 {
-    const char *word =
-        run_memory_textf(chart->answer->memory, " %s ", answer_text(chart->answer, step, "State"));
-    enum phase phase = 0;
-    while (phase < PHASES && strstr(phases[phase].states, word) == NULL) {
-        phase++;
-    }
-    return phase;
+    static const enum phase of_part[] = {
+        [CAU_PART_IDLE] = PHASES,   [CAU_PART_SCAN] = IN_SERVICE,  [CAU_PART_BEFORE] = IN_SERVICE,
+        [CAU_PART_DRAIN] = DRAIN,   [CAU_PART_INSTALL] = INSTALL,  [CAU_PART_RESTART] = RESTART,
+        [CAU_PART_RETURN] = RETURN, [CAU_PART_AFTER] = IN_SERVICE, [CAU_PART_DONE] = PHASES,
+    };
+    const char *state = answer_text(chart->answer, step, "State");
+    return of_part[cau_state_part(cau_word_value(&cau_words_node_state, state))];
 }
 
 /* In the order of their turns; then the nodes that have none. */

@@ -2,7 +2,6 @@
 
 #include "core/cli/calendar.h"
 #include "core/cli/columns.h"
-#include "core/cli/tell.h"
 #include "core/util/owned.h"
 
 #include <inttypes.h>
@@ -248,7 +247,7 @@ static struct widths measure(const struct cau_screen *screen, cau_msec now, uint
 /* Down, and not finished with. */
 static bool is_down(const struct cau_status_node *node)
 {
-    return node->gone_since != 0 && node->state < CAU_NODE_EXCLUDED;
+    return node->gone_since != 0 && !cau_final(node->state);
 }
 
 /* "fenced, down for 0:02:00, waited for another 0:13:00; look at its console" */
@@ -315,7 +314,7 @@ static void put_why(struct line *line, const struct cau_status_node *node, const
 {
     const char *does = "";
     if (*why == '\0') {
-        does = node->state < CAU_NODE_EXCLUDED ? cau_tell_state(node->state) : "";
+        does = !cau_final(node->state) ? cau_state_text(node->state)->activity : "";
         put(line, cau_columns(does) <= line->left ? does : "", line->left, false);
         return;
     }

@@ -74,6 +74,12 @@ const char *cau_word_node_state(uint8_t state);
 const char *cau_word_status(uint8_t status);
 const char *cau_word_reason(uint8_t why);
 
+/* How a node's state is worded for people; core/states.def explains the members. Never NULL. */
+struct cau_state_text {
+    const char *label, *activity, *clause;
+};
+const struct cau_state_text *cau_state_text(uint8_t state);
+
 /* For an operator, without a full stop: "suspending this node would cost the cluster its quorum;
  * ..." Never NULL; "" for CAU_WHY_NONE. */
 const char *cau_sentence_reason(uint8_t why);

@@ -8,7 +8,7 @@
 #include "real-backend/run/notice/notice.h"
 #include "real-backend/run/rest.h"
 
-#include "core/cli/tell.h"
+#include "core/cli/progress_log.h"
 #include "core/driver/exit.h"
 #include "core/driver/report/report.h"
 #include "core/util/trust.h"
@@ -223,7 +223,7 @@ static void on_record(struct run *run, const struct cau_record *record)
         fflush(stdout);
     }
     if (run->progress) {
-        cau_tell(stderr, &run->names, record, false);
+        cau_log_progress(stderr, &run->names, record, false);
     }
     if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
         run->continues = memcmp(&record->run, &run->plan.run, sizeof record->run) != 0;
@@ -234,7 +234,7 @@ static void on_record(struct run *run, const struct cau_record *record)
         note_state(run, record->node, record->state);
         break;
     case CAU_REC_NODE_RESULT:
-        note_state(run, record->node, cau_tell_final(record));
+        note_state(run, record->node, cau_result_state(record->status, record->why));
         run->report_due = run->records_due = true;
         break;
     case CAU_REC_CLUSTER_RESULT:

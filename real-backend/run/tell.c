@@ -3,7 +3,6 @@
  *
  * Whatever else is said while there is a view goes through run_say, which takes the view away
  * first; the next turn, or the next second, shows it again below. */
-#include "core/cli/tell.h"
 #include "core/cli/terminal.h"
 #include "real-backend/run/check/duplicates.h"
 #include "real-backend/run/drive.h"

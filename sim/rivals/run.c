@@ -102,19 +102,13 @@ void rival_result(struct rival_run *run, struct rival_node *node, enum cau_statu
                   uint8_t why, struct cau_actions *ret)
 {
     bool failed = status == CAU_STATUS_FAILED || status == CAU_STATUS_PARTIALLY_FAILED;
-    static const uint8_t states[] = {
-        [CAU_STATUS_SUCCEEDED] = CAU_NODE_SUCCEEDED,
-        [CAU_STATUS_PARTIALLY_FAILED] = CAU_NODE_PARTIALLY_FAILED,
-        [CAU_STATUS_FAILED] = CAU_NODE_FAILED,
-        [CAU_STATUS_CANCELED] = CAU_NODE_CANCELED,
-    };
     if (node->turn) {
         run->turns--;
         run->at_task[node->task]--;
         node->turn = false;
     }
     node->status = (uint8_t)status;
-    node->state = why == CAU_WHY_EXCLUDED ? (uint8_t)CAU_NODE_EXCLUDED : states[status];
+    node->state = cau_result_state(node->status, why);
     node->why = why;
     run->done++;
     run->failed += failed;

@@ -1,6 +1,6 @@
 #include "sim/run/show.h"
 
-#include "core/cli/tell.h"
+#include "core/cli/progress_log.h"
 #include "core/util/owned.h"
 
 #include <signal.h>
@@ -137,7 +137,7 @@ static void record(void *ctx, uint32_t coordinator, const struct cau_driver *dri
     struct sim_show *show = ctx;
     (void)coordinator;
     if (!show->view) {
-        cau_tell(show->file, driver->tell.names, what, true);
+        cau_log_progress(show->file, driver->tell.names, what, true);
     }
 }
 

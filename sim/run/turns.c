@@ -14,7 +14,7 @@
 bool sim_turn_ends(struct sim_turn *turn, const struct cau_record *record)
 {
     bool status = record->type == CAU_REC_NODE_STATUS;
-    if (status && record->state != CAU_NODE_WAITING && record->state < CAU_NODE_EXCLUDED &&
+    if (status && record->state != CAU_NODE_WAITING && !cau_final(record->state) &&
         record->why != CAU_WHY_CANARY) {
         if (!turn->under_way) {
             *turn = (struct sim_turn){.began = record->at, .under_way = true};

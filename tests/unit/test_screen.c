@@ -2,8 +2,8 @@
  * clock.
  */
 #include "core/cli/columns.h"
+#include "core/cli/progress_log.h"
 #include "core/cli/screen.h"
-#include "core/cli/tell.h"
 #include "tests/lib/puppet.h"
 #include "tests/lib/unit.h"
 
@@ -424,7 +424,7 @@ static void test_tell(void)
             char *text = NULL;
             size_t size = 0;
             FILE *file = open_memstream(&text, &size);
-            cau_tell(file, &names, &rows[i].record, results != 0);
+            cau_log_progress(file, &names, &rows[i].record, results != 0);
             fclose(file);
             bool result = rows[i].record.type == CAU_REC_NODE_RESULT;
             CU_ASSERT_STRING_EQUAL(text, result && results == 0 ? "" : rows[i].line);
@@ -432,7 +432,7 @@ static void test_tell(void)
         }
     }
     struct cau_record excluded = {.status = CAU_STATUS_CANCELED, .why = CAU_WHY_EXCLUDED};
-    CU_ASSERT_EQUAL(cau_tell_final(&excluded), CAU_NODE_EXCLUDED);
+    CU_ASSERT_EQUAL(cau_result_state(excluded.status, excluded.why), CAU_NODE_EXCLUDED);
 }
 
 static const char *const service_names[] = {"db"};
@@ -481,7 +481,7 @@ static void test_only_retries_are_promised(void)
                                           .state = CAU_NODE_SUSPENDING,
                                           .why = cases[i].why,
                                           .transient = true};
-        cau_tell(file, &names, &record, false);
+        cau_log_progress(file, &names, &record, false);
         fclose(file);
         CU_ASSERT_PTR_NOT_NULL(strstr(line, cases[i].end));
     }

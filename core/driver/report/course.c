@@ -58,7 +58,7 @@ static void add_state(struct cau_course *course, const cJSON *record, int state,
 {
     const char *node = json_get_string(record, "Node", "");
     int why = cau_word_value(&cau_words_reason, json_get_string(record, "Reason", ""));
-    bool in_turn = state >= CAU_NODE_SUSPENDING && state <= CAU_NODE_RESUMING;
+    bool in_turn = cau_state_is_disruptive(state);
     enum cau_period_kind kind = state == CAU_NODE_SUSPENDING ? CAU_PERIOD_DRAIN
                                 : state == CAU_NODE_RESUMING ? CAU_PERIOD_FAILBACK
                                                              : CAU_PERIOD_UPDATE;

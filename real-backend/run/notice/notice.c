@@ -1,7 +1,6 @@
 /* What is worth a notice, and the processes that deliver them: see notice.h. */
 #include "real-backend/run/notice/notice.h"
 
-#include "core/cli/tell.h"
 #include "core/driver/exit.h"
 #include "core/driver/report/model.h"
 #include "core/driver/report/summary.h"
@@ -209,13 +208,6 @@ static void post_node(struct run *run, enum notice_event event, uint32_t node, u
              *cause != '\0' ? " (" : "", cause, *cause != '\0' ? ")" : ""));
 }
 
-/* Is it a reason to wait that the run cannot remove by itself? */
-static bool holds_up(uint8_t why)
-{
-    return (why >= CAU_WHY_NO_VIEW && why <= CAU_WHY_STORAGE_DEGRADED) || why == CAU_WHY_NOT_NOW ||
-           why == CAU_WHY_GATE_CLOSED || cau_why_names_service(why);
-}
-
 static void watch_status(struct run *run, struct watched *node, const struct cau_record *record)
 {
     bool asked_again = record->why == CAU_WHY_NONE && record->state <= CAU_NODE_PRE_SCRIPT;
@@ -228,7 +220,7 @@ static void watch_status(struct run *run, struct watched *node, const struct cau
     } else if (record->state == CAU_NODE_WAITING && node->error != CAU_WHY_NONE) {
         post_node(run, NOTICE_FAILURE, record->node, node->error, "will be retried");
         node->error = CAU_WHY_NONE;
-    } else if (holds_up(record->why)) {
+    } else if (cau_reason_has(record->why, CAU_REASON_ATTENTION)) {
         node->held_by = record->why;
         node->held_since = node->held_since != 0 ? node->held_since : record->at;
     } else if (!asked_again) {
@@ -241,14 +233,16 @@ static void watch_status(struct run *run, struct watched *node, const struct cau
 static void watch_node(struct run *run, const struct cau_record *record)
 {
     struct watched *node = &run->notices->nodes[record->node];
-    uint8_t state = record->type == CAU_REC_NODE_RESULT ? cau_tell_final(record) : record->state;
+    uint8_t state = record->type == CAU_REC_NODE_RESULT
+                        ? cau_result_state(record->status, record->why)
+                        : record->state;
     node->service = record->service != 0 ? record->service : node->service;
     node->broke_service |= record->why == CAU_WHY_SERVICE_FAILED && record->transient;
     if (state == CAU_NODE_SUCCEEDED && record->why == CAU_WHY_SERVICE_FAILED) {
         post_node(run, NOTICE_FAILURE, record->node, record->why,
                   "was updated, but needs attention");
     }
-    if (state < CAU_NODE_EXCLUDED) {
+    if (!cau_final(state)) {
         node->seen = true;
         watch_status(run, node, record);
         return;
@@ -258,7 +252,7 @@ static void watch_node(struct run *run, const struct cau_record *record)
     if ((state == CAU_NODE_FAILED || state == CAU_NODE_PARTIALLY_FAILED) && !node->failed &&
         (node->seen || !run->continues)) {
         node->failed = true;
-        post_node(run, NOTICE_FAILURE, record->node, record->why, cau_tell_state(state));
+        post_node(run, NOTICE_FAILURE, record->node, record->why, cau_state_text(state)->activity);
     }
     if (record->left_suspended) {
         post_node(run, NOTICE_ATTENTION, record->node, record->why, "is left out of service");

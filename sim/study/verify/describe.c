@@ -21,25 +21,11 @@ static void append_duration(struct cau_text *text, sim_nsec duration)
 static void append_moment(struct cau_text *text, const struct scenario *scenario,
                           const struct verify_when *when)
 {
-    static const char *const doing[CAU_NODE_STATES] = {
-        [CAU_NODE_SCANNING] = "is scanned",
-        [CAU_NODE_STAGING] = "downloads updates",
-        [CAU_NODE_PRE_GATE] = "waits for the health checks",
-        [CAU_NODE_PRE_SCRIPT] = "runs the pre-update script",
-        [CAU_NODE_WAITING_FOR_STORAGE] = "waits for storage",
-        [CAU_NODE_SUSPENDING] = "is being drained",
-        [CAU_NODE_INSTALLING] = "installs updates",
-        [CAU_NODE_RESTARTING] = "restarts",
-        [CAU_NODE_VERIFYING] = "rejoins after its restart",
-        [CAU_NODE_RESCANNING] = "is scanned again",
-        [CAU_NODE_RESUMING] = "returns to service",
-        [CAU_NODE_SOAKING] = "soaks after its update",
-        [CAU_NODE_POST_SCRIPT] = "runs the post-update script",
-        [CAU_NODE_POST_GATE] = "waits for the health checks after its update"};
+    const char *clause = cau_state_text(when->state)->clause;
     if (when->node == CAU_NO_NODE) {
         cau_text_say(text, " as the run begins");
-    } else if (doing[when->state] != NULL) {
-        cau_text_printf(text, " while %s %s", scenario->nodes[when->node].name, doing[when->state]);
+    } else if (clause != NULL) {
+        cau_text_printf(text, " while %s %s", scenario->nodes[when->node].name, clause);
     } else {
         cau_text_printf(text, " %s the update of %s",
                         when->state == CAU_NODE_WAITING ? "before" : "after",

@@ -59,7 +59,7 @@ struct verify_when {
 
 static inline bool verify_is_out(const struct verify_when *when)
 {
-    return when->state >= CAU_NODE_SUSPENDING && when->state <= CAU_NODE_RESUMING;
+    return cau_state_is_disruptive(when->state);
 }
 
 struct verify_fault {

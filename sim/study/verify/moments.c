@@ -118,12 +118,8 @@ static void note_state(struct verify_moments *moments, sim_nsec now, uint32_t no
 /* The end of a node's turn has no record of status, only the node's result. */
 static uint8_t state_of(const struct cau_record *record)
 {
-    static const uint8_t final[] = {[CAU_STATUS_NONE] = CAU_NODE_EXCLUDED,
-                                    [CAU_STATUS_SUCCEEDED] = CAU_NODE_SUCCEEDED,
-                                    [CAU_STATUS_PARTIALLY_FAILED] = CAU_NODE_PARTIALLY_FAILED,
-                                    [CAU_STATUS_FAILED] = CAU_NODE_FAILED,
-                                    [CAU_STATUS_CANCELED] = CAU_NODE_CANCELED};
-    return record->type == CAU_REC_NODE_RESULT ? final[record->status] : record->state;
+    return record->type == CAU_REC_NODE_RESULT ? cau_result_state(record->status, CAU_WHY_NONE)
+                                               : record->state;
 }
 
 void verify_moments_record(struct verify_moments *moments, sim_nsec now,

@@ -93,7 +93,7 @@ static struct scenario_when when_of(const struct verify_variant *variant,
                                     const struct verify_fault *fault, sim_nsec delay)
 {
     const struct verify_when *when = &fault->when;
-    if (!variant->anchored || when->node == CAU_NO_NODE || when->state >= CAU_NODE_EXCLUDED) {
+    if (!variant->anchored || when->node == CAU_NO_NODE || cau_final(when->state)) {
         return (struct scenario_when){.at = when->at + delay, .node = CAU_NO_NODE};
     }
     return (struct scenario_when){.at = SIM_NEVER,

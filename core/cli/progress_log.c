@@ -1,0 +1,66 @@
+#include "core/cli/progress_log.h"
+
+#include <string.h>
+
+static int width_of(const struct cau_names *names)
+{
+    size_t width = 0;
+    for (uint32_t i = 0; i < names->node_count; i++) {
+        size_t size = strlen(names->nodes[i]);
+        width = size > width ? size : width;
+    }
+    return (int)width;
+}
+
+/* What follows an error. Not all of them are retried: some stop the run, some are only reported. */
+static const char *consequence_of(uint8_t why)
+{
+    if (cau_reason_has(why, CAU_REASON_STOPS_RUN)) {
+        return "; the run stops";
+    }
+    return cau_why_names_service(why) || why == CAU_WHY_FAILBACK_INCOMPLETE ? ""
+                                                                            : "; will be retried";
+}
+
+/* A node that the service guard holds back is not doing what its state says. */
+static const char *activity_of(uint8_t state, const struct cau_record *record)
+{
+    bool refused = cau_reason_has(record->why, CAU_REASON_IN_SERVICE);
+    if (refused && state == CAU_NODE_SUSPENDING) {
+        return record->transient ? "is not drained" : "waits in service";
+    }
+    return refused && state == CAU_NODE_RESUMING ? "is back in service"
+                                                 : cau_state_text(state)->activity;
+}
+
+static void log_node(FILE *file, const struct cau_names *names, const struct cau_record *record,
+                     uint8_t state, const char *clock)
+{
+    char sentence[CAU_SENTENCE_MAX];
+    const char *why =
+        cau_sentence_node(names, record->node, record->why, record->service, sentence);
+    fprintf(file, "%s  %-*s  %s", clock, width_of(names), cau_name_node(names, record->node),
+            activity_of(state, record));
+    if (record->attempt > 1) {
+        fprintf(file, " (attempt %u)", record->attempt);
+    }
+    fprintf(file, "%s%s%s\n", *why != '\0' ? ": " : "", why,
+            record->transient ? consequence_of(record->why) : "");
+}
+
+void cau_log_progress(FILE *file, const struct cau_names *names, const struct cau_record *record,
+                      bool results)
+{
+    char when[32], guid[37], clock[9] = "";
+    if (record->at != CAU_NEVER) {
+        memcpy(clock, cau_word_time(record->at, when) + 11, 8); /* hh:mm:ss, UTC */
+    }
+    if (record->type == CAU_REC_NODE_STATUS) {
+        log_node(file, names, record, record->state, clock);
+    } else if (record->type == CAU_REC_NODE_RESULT && results) {
+        log_node(file, names, record, cau_result_state(record->status, record->why), clock);
+    } else if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
+        fprintf(file, "%s  run %s holds the cluster's lock\n", clock,
+                cau_word_guid(record->run, guid));
+    }
+}

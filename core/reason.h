@@ -1,0 +1,52 @@
+/* Reasons and their classes. Code tests a reason's flags, never its position in reasons.def. */
+#ifndef CAU_REASON_H
+#define CAU_REASON_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum cau_reason {
+#define REASON(name, ...) CAU_WHY_##name,
+#include "core/reasons.def"
+    CAU_WHYS
+};
+
+enum cau_reason_flag {
+    /* Admission. Without these, a refused node waits and the nodes behind it are tried. */
+    CAU_REASON_BLOCKS_ALL = 1 << 0,  /* no other node would be admitted either */
+    CAU_REASON_ONLY_IF_OUT = 1 << 1, /* does not apply to a node with nothing to install */
+
+    /* The timeout of the wait. Without these it is quorum_wait_minutes [SPEC 5.6]. */
+    CAU_REASON_REBOOT_TIMEOUT = 1 << 2, /* reboot_timeout_minutes */
+    CAU_REASON_NO_TIMEOUT = 1 << 3,     /* the lock's expiry or another node's limits end it */
+
+    /* The cause. */
+    CAU_REASON_NODE_FAULT = 1 << 4,    /* a result of cau_guard_fault() */
+    CAU_REASON_NODE_DOWN = 1 << 5,     /* the node has gone down; a fencing would explain it */
+    CAU_REASON_FROM_EXECUTOR = 1 << 6, /* a failed operation may return it [SPEC 3.2] */
+    CAU_REASON_NAMES_SERVICE = 1 << 7, /* its records name a service, if one is known */
+    CAU_REASON_DRAIN_REFUSED = 1 << 8, /* by the service guard, maybe only for a time [SPEC 9.2] */
+
+    /* Reporting. */
+    CAU_REASON_IN_SERVICE = 1 << 9,   /* the node is in service, although Suspending or Resuming */
+    CAU_REASON_STOPS_RUN = 1 << 10,   /* as a node's error, it always stops the run */
+    CAU_REASON_CANCELS_RUN = 1 << 11, /* a run that ends for it is Canceled, not Failed */
+    CAU_REASON_ATTENTION = 1 << 12,   /* a long wait sends the notice `attention` */
+};
+
+/* False for a number that is no reason, such as -1 for an unknown identifier. */
+static inline bool cau_reason_has(int64_t why, enum cau_reason_flag flag)
+{
+    static const uint16_t table[CAU_WHYS] = {
+#define REASON(name, identifier, flags, message) (flags),
+#include "core/reasons.def"
+    };
+    return why >= 0 && why < CAU_WHYS && (table[why] & flag) != 0;
+}
+
+static inline bool cau_why_names_service(uint8_t why)
+{
+    return cau_reason_has(why, CAU_REASON_NAMES_SERVICE);
+}
+
+#endif
