@@ -103,7 +103,7 @@ function(caucus_library name)
     target_link_libraries(caucus_${name} PUBLIC ${arg_LINK})
 endfunction()
 
-caucus_library(core core core/quorum core/services)
+caucus_library(core core core/base core/guard core/node core/run core/quorum core/services)
 set_target_properties(caucus_core PROPERTIES C_EXTENSIONS OFF)
 target_compile_options(caucus_core PRIVATE -U_GNU_SOURCE)
 
@@ -237,7 +237,8 @@ if(whole_objects AND NOT by_profile AND NOT CAUCUS_SANITIZE)
     set(tuned --param=max-inline-insns-auto=200 --param=max-inline-insns-single=400 --param=early-inlining-insns=14
               --param=inline-unit-growth=200 --param=large-function-insns=20000 --param=large-stack-frame=4000
               -fno-inline-functions-called-once -fno-move-loop-invariants -fno-tree-loop-im)
-    file(GLOB in_each_step core/*.c core/quorum/*.c core/services/*.c core/driver/decider.c core/driver/turn.c
+    file(GLOB in_each_step core/*.c core/base/*.c core/guard/*.c core/node/*.c core/run/*.c
+         core/quorum/*.c core/services/*.c core/driver/decider.c core/driver/turn.c
          sim/engine/*.c sim/world/*.c sim/checker/*.c sim/run/*.c sim/study/measure.c sim/study/service_meter.c)
     set_property(SOURCE ${in_each_step} APPEND PROPERTY COMPILE_OPTIONS ${tuned})
 endif()

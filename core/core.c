@@ -1,6 +1,5 @@
 /* The step: one event in, what to do out. Everything else in core/ is called from here. */
-#include "core/service.h"
-#include "core/state.h"
+#include "core/run/run.h"
 
 #include <assert.h>
 #include <errno.h>

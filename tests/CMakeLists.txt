@@ -209,7 +209,7 @@ set_tests_properties(real.cluster real.ordinary PROPERTIES RUN_SERIAL ON)
 
 # Tests that read the sources, each with a bad sample that it must refuse.
 set(tidy "${CMAKE_CURRENT_SOURCE_DIR}/tidy/check.sh")
-foreach(what IN ITEMS arrows headers switches lengths folders format words calls spec)
+foreach(what IN ITEMS arrows headers switches lengths folders format words calls reasons spec)
     add_test(NAME tidy.${what} COMMAND sh "${tidy}" ${what} "${CMAKE_SOURCE_DIR}")
     add_test(NAME tidy.${what}.bad COMMAND sh "${CMAKE_CURRENT_SOURCE_DIR}/tidy/bad.sh" ${what})
     caucus_test_properties(tidy.${what} tidy)
@@ -217,11 +217,13 @@ foreach(what IN ITEMS arrows headers switches lengths folders format words calls
 endforeach()
 if(NOT CAUCUS_SANITIZE)
     add_library(tidy_bad_symbols STATIC tidy/bad/symbols/core/bad.c)
-    set(archive "$<TARGET_FILE:tidy_bad_symbols>")
-    add_test(NAME tidy.symbols COMMAND sh "${tidy}" symbols "$<TARGET_FILE:caucus_core>")
-    add_test(NAME tidy.symbols.bad
-             COMMAND sh "${CMAKE_CURRENT_SOURCE_DIR}/tidy/bad.sh" symbols "${archive}")
-    foreach(name IN ITEMS tidy.symbols tidy.symbols.bad)
+    add_library(tidy_bad_circles STATIC tidy/bad/circles/even.c tidy/bad/circles/odd.c)
+    foreach(what IN ITEMS symbols circles)
+        add_test(NAME tidy.${what} COMMAND sh "${tidy}" ${what} "$<TARGET_FILE:caucus_core>")
+        add_test(NAME tidy.${what}.bad
+                 COMMAND sh "${CMAKE_CURRENT_SOURCE_DIR}/tidy/bad.sh" ${what} "$<TARGET_FILE:tidy_bad_${what}>")
+    endforeach()
+    foreach(name IN ITEMS tidy.symbols tidy.symbols.bad tidy.circles tidy.circles.bad)
         caucus_test_properties(${name} tidy)
         set_property(TEST ${name} APPEND PROPERTY ENVIRONMENT "NM=${CMAKE_NM}")
     endforeach()

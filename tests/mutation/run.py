@@ -24,6 +24,7 @@ import instrument
 BUILD = "build-mutation"
 RESULTS = f"{BUILD}/results.json"  # for each mutant, the case that killed it or null
 EQUIVALENT = "tests/mutation/equivalent.txt"
+FOLDERS = ["core", "core/base", "core/guard", "core/node", "core/run", "core/quorum", "core/services"]
 DEFAULT_TESTS = r"^(unit\.(core_|quorum)|model\.boundaries)"
 
 
@@ -34,7 +35,7 @@ def fail(message):
 
 def parse_arguments():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("files", nargs="*", metavar="FILE", help="only the mutants of these, like core/guard.c")
+    parser.add_argument("files", nargs="*", metavar="FILE", help="only the mutants of these, like core/run/admit.c")
     parser.add_argument("--survivors", action="store_true", help="only mutants that no earlier run killed")
     parser.add_argument("--tests", default=DEFAULT_TESTS, metavar="REGEX", type=re.compile,
                         help="the everyday tests to use (default: %(default)s)")
@@ -166,9 +167,9 @@ def report(mutants, results, equivalent):
 def main():
     arguments = parse_arguments()
     os.chdir(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../.."))
-    files = sorted(glob.glob("core/*.c") + glob.glob("core/quorum/*.c"))
+    files = sorted(path for folder in FOLDERS for path in glob.glob(f"{folder}/*.c"))
     for path in set(arguments.files) - set(files):
-        fail(f"{path}: expected a file of core/*.c or core/quorum/*.c")
+        fail(f"{path}: expected a C file in {', '.join(FOLDERS)}")
     if not shutil.which("clang"):
         fail("clang is needed to find the conditions (Debian: clang)")
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))

@@ -1,10 +1,12 @@
 #!/bin/sh
-# check.sh WHAT TOP - reads the sources under TOP (for `symbols`: an archive) and prints each place
+# check.sh WHAT TOP - reads the sources under TOP (for `symbols` and `circles`: an archive) and prints each place
 # that breaks a rule of the design, as FILE:LINE: sentence. Exit 0 clean, 1 broken, 2 could not look.
 #
 #   arrows    what a folder includes of ours (arrows.txt)
 #   headers   which folder may include which outside header (headers.txt)
 #   symbols   what the core's archive needs from outside (symbols.txt); no writable data
+#   circles   no object files of the core's archive call each other in a circle
+#   reasons   no < or > on reasons: reasons.def has their classes
 #   switches  no `default:` in the core: a new state must not compile until it is thought of
 #   lengths   functions, files, lines
 #   folders   how many C files a folder holds, and what lies beside the folders of sim/
@@ -62,7 +64,7 @@ check_headers() {
         !/^[ \t]*#[ \t]*include[ \t]*</ { next }
         {
             header = $0; sub(/^[^<]*</, "", header); sub(/>.*/, "", header)
-            if (FILENAME ~ /^core\/((quorum|services)\/)?[^\/]*$/ && index(only, " " header " ") == 0)
+            if (FILENAME ~ /^core\/((base|guard|node|run|quorum|services)\/)?[^\/]*$/ && index(only, " " header " ") == 0)
                 printf "%s:%d: the core may not see <%s> (it sees:%s)\n", FILENAME, FNR, header, only
             for (i = 1; i <= n; i++) {
                 if (index(header, kept[i]) != 1) continue
@@ -93,11 +95,26 @@ stripped() {
 }
 
 check_switches() {
-    code | grep -E '^core/((quorum|services)/)?[^/]*$' | stripped | awk -F: '
+    code | grep -E '^core/((base|guard|node|run|quorum|services)/)?[^/]*$' | stripped | awk -F: '
         { text = $0; sub(/^[^:]*:[^:]*:/, "", text) }
         text ~ /(^|[ \t;{}])default[ \t]*:/ {
             printf "%s:%s: no default in a switch of the core: name every value\n", $1, $2
         }'
+}
+
+check_reasons() {
+    code | xargs grep -nHE '[<>]=? *CAU_WHY_|CAU_WHY_[A-Z_]+ *[<>]' |
+        awk -F: '{ printf "%s:%s: reasons have no order: test a flag of core/reasons.def\n", $1, $2 }'
+}
+
+# Object files are numbered, because two folders may have files of the same name.
+check_circles() {
+    "${NM:-nm}" -g "$top" | awk '
+        /:$/ { object = $0 (++count) }
+        NF == 3 { owner[$3] = object }
+        NF == 2 { caller[++n] = object; callee[n] = $2 }
+        END { for (i = 1; i <= n; i++) if (callee[i] in owner) print caller[i], owner[callee[i]] }' |
+        tsort 2>&1 >/dev/null | sed -n 's/^tsort: \(.*\.o:\)[0-9]*$/\1 is part of a circle of calls/p' | sort -u
 }
 
 check_lengths() {
@@ -205,11 +222,11 @@ check_spec() {
 }
 
 case $what in
-symbols)
+symbols | circles)
     [ -s "$top" ] || { echo "check.sh: no archive $top" >&2; exit 2; }
     looked="$top"
     ;;
-arrows | headers | switches | lengths | folders | format | words | calls | spec)
+arrows | headers | switches | lengths | folders | format | words | calls | reasons | spec)
     cd "$top"
     looked="$(code | wc -l) files"
     [ "$(code | wc -l)" -gt 0 ] || { echo "check.sh: no sources under $top" >&2; exit 2; }

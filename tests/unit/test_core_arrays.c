@@ -2,7 +2,7 @@
  *
  * They share one block, so a sanitizer cannot see an index that is too large. Here each array is
  * moved in front of a page that cannot be accessed, and unused entries of the lists lead there. */
-#include "core/state.h"
+#include "core/run/run.h"
 #include "tests/lib/script.h"
 #include "tests/lib/unit.h"
 

@@ -5,7 +5,7 @@
  * The words are the settings of tests/unit/traces/README.md. "1:suspended" sets what the core
  * itself knows of a node. In the answers "-" is yes, and "!" marks a refusal that is permanent. */
 #include "core/driver/words.h"
-#include "core/state.h"
+#include "core/run/run.h"
 #include "tests/lib/script.h"
 #include "tests/lib/unit.h"
 

@@ -1,5 +1,5 @@
 /* The node machine's table as a graph: SPEC 2.3. */
-#include "core/state.h"
+#include "core/run/run.h"
 #include "tests/lib/unit.h"
 
 static void every_state_can_be_reached(void)

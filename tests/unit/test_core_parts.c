@@ -1,6 +1,6 @@
 /* Parts of the core by themselves: the plan's limits, the order, timers, the progress record. */
 #include "core/progress.h"
-#include "core/state.h"
+#include "core/run/run.h"
 #include "tests/lib/puppet.h"
 #include "tests/lib/unit.h"
 
@@ -262,7 +262,7 @@ static void flags_of_a_node_survive_a_take_over(void)
         size_t size = cau_progress(p.core, record, sizeof record);
         puppet_done(&p);
         puppet_init(&p);
-        CU_ASSERT_TRUE(cau_take_progress(p.core, record, size));
+        CU_ASSERT_TRUE(cau_load_progress(p.core, record, size));
         for (size_t i = 0; i < COUNT(flags); i++) {
             CU_ASSERT_EQUAL(((bool *)cau_node_at(p.core, 1))[flags[i]], i == set);
         }
@@ -278,14 +278,14 @@ static void a_record_that_does_not_fit_is_not_taken_over(void)
     puppet_init(&p);
     cau_node_at(p.core, 0)->restarts = 70000;
     size_t size = cau_progress(p.core, record, sizeof record);
-    CU_ASSERT_TRUE(cau_take_progress(p.core, record, size));
+    CU_ASSERT_TRUE(cau_load_progress(p.core, record, size));
     CU_ASSERT_EQUAL(cau_node_at(p.core, 0)->restarts, UINT16_MAX);
-    CU_ASSERT_FALSE(cau_take_progress(p.core, record, size - 1));
+    CU_ASSERT_FALSE(cau_load_progress(p.core, record, size - 1));
     p.core->plan.nodes_digest = 6;
-    CU_ASSERT_FALSE(cau_take_progress(p.core, record, size));
+    CU_ASSERT_FALSE(cau_load_progress(p.core, record, size));
     p.core->plan.nodes_digest = 5;
     record[4] = CAU_PROGRESS_VERSION + 1;
-    CU_ASSERT_FALSE(cau_take_progress(p.core, record, size));
+    CU_ASSERT_FALSE(cau_load_progress(p.core, record, size));
     puppet_done(&p);
 }
 
@@ -293,7 +293,7 @@ static bool is_taken_over(void)
 {
     uint8_t record[1024];
     memset(record, 0xff, sizeof record); /* no valid row follows the last */
-    bool taken = cau_take_progress(p.core, record, cau_progress(p.core, record, sizeof record));
+    bool taken = cau_load_progress(p.core, record, cau_progress(p.core, record, sizeof record));
     puppet_done(&p);
     return taken;
 }
@@ -350,7 +350,7 @@ static void a_record_with_an_impossible_row_is_damaged(void)
         puppet_init(&p);
         size_t size = cau_progress(p.core, record, sizeof record);
         memcpy(record + HEAD_SIZE, rows[i].row, sizeof rows[i].row);
-        CU_ASSERT_EQUAL(cau_take_progress(p.core, record, size), rows[i].valid);
+        CU_ASSERT_EQUAL(cau_load_progress(p.core, record, size), rows[i].valid);
         puppet_done(&p);
     }
 }

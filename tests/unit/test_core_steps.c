@@ -1,7 +1,7 @@
 /* What scripts cannot reach: odd events, a step's buffer that runs full, very many updates, and the
  * bookkeeping behind the progress record. */
 #include "core/progress.h"
-#include "core/state.h"
+#include "core/run/run.h"
 #include "tests/lib/puppet.h"
 #include "tests/lib/unit.h"
 
@@ -293,11 +293,11 @@ static void a_second_reading_of_progress_replaces_the_first(void)
     size_t size = cau_progress(p.core, record, sizeof record);
     puppet_done(&p);
     puppet_init(&p);
-    CU_ASSERT_TRUE(cau_take_progress(p.core, record, size));
+    CU_ASSERT_TRUE(cau_load_progress(p.core, record, size));
     CU_ASSERT_EQUAL(puppet_state(&p, 0), CAU_NODE_SUCCEEDED);
     CU_ASSERT_EQUAL(puppet_state(&p, 2), CAU_NODE_EXCLUDED);
     CU_ASSERT_TRUE(p.core->some_success);
-    CU_ASSERT_FALSE(cau_take_progress(p.core, NULL, 0));
+    CU_ASSERT_FALSE(cau_load_progress(p.core, NULL, 0));
     CU_ASSERT_EQUAL(puppet_state(&p, 0), CAU_NODE_WAITING);
     CU_ASSERT_EQUAL(p.core->active_count, 0);
     puppet_done(&p);

@@ -1,6 +1,6 @@
 /* What the core keeps of all nodes together, against the same made anew from each node: in every
  * scenario, by a decider that is the core and a witness beside it. */
-#include "core/state.h"
+#include "core/run/run.h"
 #include "sim/run/run.h"
 #include "tests/lib/unit.h"
 

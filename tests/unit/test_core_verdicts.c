@@ -1,6 +1,6 @@
 /* What the core concludes from the state of one node, and from a lock that was edited. */
 #include "core/progress.h"
-#include "core/state.h"
+#include "core/run/run.h"
 #include "tests/lib/puppet.h"
 #include "tests/lib/unit.h"
 
@@ -48,7 +48,7 @@ static bool is_begun_for_a_successor(enum cau_intent intent, bool looks)
     uint8_t record[1024];
     node->begun = true;
     node->intent = (uint8_t)intent;
-    CU_ASSERT_TRUE(cau_take_progress(p.core, record, cau_progress(p.core, record, sizeof record)));
+    CU_ASSERT_TRUE(cau_load_progress(p.core, record, cau_progress(p.core, record, sizeof record)));
     if (looks) {
         cau_recover_node(p.core, node, &actions);
     }
@@ -146,7 +146,8 @@ static void a_boot_between_two_turns_calls_for_a_scan(void)
 static uint8_t boot_kind_after_a_failed_resume(void)
 {
     node->boot = CAU_BOOT_SOFT;
-    cau_out_result(p.core, node, &(struct cau_result){.code = CAU_RC_FAILED}, &actions);
+    node->op = 1;
+    cau_node_result(p.core, node, &(struct cau_result){.id = 1, .code = CAU_RC_FAILED}, &actions);
     return node->boot;
 }
 

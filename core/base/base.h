@@ -1,0 +1,138 @@
+/* Layer 1 of the core: queues, counts, output, and the basic changes of a node and of the run.
+ * Internal to the core. A file calls only those that are listed before it, and lower layers. */
+#ifndef CAU_BASE_LAYER_H
+#define CAU_BASE_LAYER_H
+
+#include "core/state.h"
+
+/* ---- queue.c ---- */
+void cau_touch(struct cau_core *core, struct cau_node *node);
+struct cau_node *cau_next_dirty(struct cau_core *core);
+void cau_set_timer(struct cau_core *core, struct cau_node *node, cau_msec at);
+void cau_touch_due(struct cau_core *core);
+cau_msec cau_next_timer(const struct cau_core *core);
+void cau_activate(struct cau_core *core, struct cau_node *node);
+void cau_deactivate(struct cau_core *core, struct cau_node *node);
+void cau_touch_active(struct cau_core *core);
+void cau_touch_all(struct cau_core *core);
+
+/* ---- tally.c ---- */
+/* After a change of the node, before another one is looked at. */
+void cau_recount(struct cau_core *core, const struct cau_node *node);
+void cau_recount_all(struct cau_core *core);
+void cau_tally_step(struct cau_core *core);
+/* Is it in the active list, and does it count? */
+bool cau_tally_has(const struct cau_core *core, uint32_t node, enum cau_count count);
+/* Of the nodes in the active list but `node`: the votes of those that count; how many members, or
+ * others, are between two turns; does one share a conflict group with it? */
+void cau_tally_others(const struct cau_core *core, const struct cau_node *node,
+                      enum cau_count count, uint32_t *ret_lost, uint32_t *ret_away);
+uint32_t cau_tally_between(const struct cau_core *core, const struct cau_node *node, bool members);
+bool cau_tally_conflicts(const struct cau_core *core, const struct cau_node *node);
+
+/* ---- order.c ---- */
+void cau_make_order(struct cau_core *core);
+/* Do node_order and the order of sites leave open which of the two goes first? */
+bool cau_order_is_free(const struct cau_core *core, const struct cau_node *a,
+                       const struct cau_node *b);
+/* Moves the node behind all those. */
+void cau_order_defer(struct cau_core *core, const struct cau_node *node);
+
+/* ---- predicates.c ---- */
+bool cau_node_lost(const struct cau_core *core, const struct cau_node *node);
+bool cau_node_resumed_by_other(const struct cau_node *node);
+bool cau_node_installs_live(const struct cau_core *core, const struct cau_node *node);
+/* Did its attempt end before anything was done, so that it does not count? */
+bool cau_node_was_postponed(const struct cau_node *node);
+/* Is it dead, or cut off for longer than an installer may restart the cluster's software? */
+bool cau_node_is_down(const struct cau_core *core, const struct cau_node *node);
+cau_msec cau_down_limit(const struct cau_core *core, const struct cau_node *node);
+bool cau_drains_guarded(const struct cau_core *core);
+/* Would its drain never end, because a resource on it cannot move? */
+bool cau_service_fixed(const struct cau_core *core, const struct cau_node *node);
+/* If the node has a promoted role: a promotable service with a replica on another node that is out
+ * or recovering, and whose scores therefore prove nothing. Else 0. */
+uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_node *node);
+bool cau_service_others_out(const struct cau_core *core, const struct cau_node *node);
+/* The service that a record of this node with this reason names, or 0. */
+uint32_t cau_service_of(const struct cau_core *core, const struct cau_node *node, uint8_t why);
+bool cau_node_may_be_out(const struct cau_node *node);
+
+/* ---- canary.c ---- */
+bool cau_canary_is(const struct cau_core *core, const struct cau_node *node);
+/* Has one gone down, while not all are done? */
+bool cau_canary_lost(const struct cau_core *core);
+/* Must it wait for the canaries? */
+bool cau_canary_blocks(const struct cau_core *core, const struct cau_node *node);
+bool cau_canary_is_last(const struct cau_core *core, const struct cau_node *node);
+
+/* ---- emit.c ---- */
+struct cau_action *cau_emit(struct cau_core *core, struct cau_actions *ret, uint8_t kind,
+                            uint32_t node, cau_msec limit_ms);
+void cau_emit_observe(struct cau_core *core, struct cau_actions *ret);
+void cau_emit_cancel(struct cau_core *core, struct cau_actions *ret, uint32_t node, uint64_t op);
+struct cau_record *cau_emit_record(struct cau_core *core, struct cau_actions *ret, uint8_t type);
+void cau_emit_status(struct cau_core *core, struct cau_actions *ret, const struct cau_node *node,
+                     uint8_t state, uint8_t why, bool transient);
+void cau_emit_update(struct cau_core *core, struct cau_actions *ret, const struct cau_node *node,
+                     const struct cau_update *update, uint8_t plugin, uint8_t type);
+
+/* ---- run_state.c ---- */
+void cau_run_enter(struct cau_core *core, uint8_t state);
+void cau_run_stop(struct cau_core *core, enum cau_reason why);
+void cau_service_stop_run(struct cau_core *core, enum cau_reason why, uint32_t service);
+void cau_run_await_scan(struct cau_core *core, struct cau_node *node);
+void cau_lock_write_later(struct cau_core *core);
+
+/* ---- node_state.c ---- */
+/* Allowed next states, a bit each; nothing after the results. */
+extern const uint32_t cau_node_next[CAU_NODE_STATES];
+void cau_node_enter(struct cau_core *core, struct cau_node *node, uint8_t state, uint8_t why,
+                    struct cau_actions *ret);
+void cau_node_set_reason(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                         struct cau_actions *ret);
+void cau_node_wait(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                   struct cau_actions *ret);
+void cau_node_unblock(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+/* Reports why the node waits, once until reason or service change. */
+void cau_service_wait(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                      uint32_t service, struct cau_actions *ret);
+cau_msec cau_wait_timeout(const struct cau_core *core, uint8_t why);
+bool cau_node_wait_expired(const struct cau_core *core, const struct cau_node *node);
+void cau_node_update_timer(struct cau_core *core, struct cau_node *node);
+void cau_node_error(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                    struct cau_actions *ret);
+void cau_node_mark_resumed(struct cau_core *core, struct cau_node *node);
+
+/* ---- operation.c ---- */
+bool cau_node_barrier(struct cau_core *core, struct cau_node *node,
+                      enum cau_reason (*guard)(const struct cau_core *, const struct cau_node *),
+                      enum cau_intent intent, struct cau_actions *ret);
+void cau_op_sent(struct cau_core *core, struct cau_node *node, uint64_t op);
+void cau_op_await_proof(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_op_retry_after(struct cau_core *core, struct cau_node *node, cau_msec delay);
+bool cau_op_was_lost(const struct cau_core *core, struct cau_node *node, bool effect);
+/* Why it failed: what the executor knows, or what the core would say. */
+enum cau_reason cau_op_failure_reason(const struct cau_result *result, enum cau_reason otherwise);
+void cau_node_cancel(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+
+/* ---- updates.c ---- */
+bool cau_take_scan(struct cau_core *core, struct cau_node *node, uint8_t plugin,
+                   const struct cau_result *result, struct cau_actions *ret);
+void cau_take_outcomes(struct cau_core *core, struct cau_node *node, uint8_t plugin,
+                       const struct cau_result *result, bool staging, struct cau_actions *ret);
+void cau_mark_tried(struct cau_core *core, struct cau_node *node, uint8_t plugin);
+void cau_new_attempt_rows(struct cau_core *core, struct cau_node *node);
+bool cau_misses_feature(const struct cau_core *core, const struct cau_node *node);
+bool cau_installs_feature(const struct cau_core *core, const struct cau_node *node);
+uint64_t cau_feature_target(const struct cau_core *core, const struct cau_node *node);
+uint32_t cau_to_install(const struct cau_core *core, const struct cau_node *node, uint8_t plugin);
+/* Are Pacemaker and Corosync to be stopped for the installation whose turn it is? [SPEC 9.8] */
+bool cau_install_stops_stack(const struct cau_core *core, const struct cau_node *node);
+void cau_count_rows(const struct cau_core *core, const struct cau_node *node,
+                    uint32_t *ret_succeeded, uint32_t *ret_failed, bool *ret_retryable);
+bool cau_work_left(const struct cau_core *core, const struct cau_node *node);
+bool cau_work_none(const struct cau_core *core, const struct cau_node *node);
+bool cau_node_was_changed(const struct cau_core *core, const struct cau_node *node);
+
+#endif

@@ -1,0 +1,164 @@
+/* The basic changes of a node: its state [SPEC 2.3], its waits, its timer and its error. */
+#include "core/base/base.h"
+
+#include <assert.h>
+
+#define BIT(state) (1u << CAU_NODE_##state)
+#define FINALS     (BIT(SUCCEEDED) | BIT(PARTIALLY_FAILED) | BIT(FAILED) | BIT(CANCELED))
+#define TAKE       (BIT(PRE_GATE) | BIT(PRE_SCRIPT) | BIT(WAITING_FOR_STORAGE) | BIT(SUSPENDING))
+#define WORK       (TAKE | BIT(INSTALLING) | BACK)
+#define END        (BIT(POST_GATE) | BIT(WAITING) | FINALS)
+#define BACK       (BIT(RESUMING) | BIT(SOAKING) | BIT(POST_SCRIPT) | END)
+#define MIDWAY     (BIT(RESTARTING) | BIT(VERIFYING) | BIT(RESCANNING))
+
+/* Allowed next states. MIDWAY from Waiting is a take-over's entry. */
+const uint32_t cau_node_next[CAU_NODE_STATES] = {
+    [CAU_NODE_WAITING] = BIT(SCANNING) | BIT(EXCLUDED) | WORK | MIDWAY,
+    [CAU_NODE_SCANNING] = BIT(STAGING) | WORK,
+    [CAU_NODE_STAGING] = WORK,
+    [CAU_NODE_PRE_GATE] = WORK,
+    [CAU_NODE_PRE_SCRIPT] = WORK,
+    [CAU_NODE_WAITING_FOR_STORAGE] = BIT(SUSPENDING) | BACK,
+    [CAU_NODE_SUSPENDING] = BIT(INSTALLING) | BIT(RESTARTING) | BIT(RESCANNING) | BACK,
+    [CAU_NODE_INSTALLING] = WORK | MIDWAY,
+    [CAU_NODE_RESTARTING] = BIT(VERIFYING) | BACK,
+    [CAU_NODE_VERIFYING] = BIT(INSTALLING) | BIT(RESCANNING) | BACK,
+    [CAU_NODE_RESCANNING] =
+        BIT(STAGING) | BIT(WAITING_FOR_STORAGE) | BIT(SUSPENDING) | BIT(RESTARTING) | BACK,
+    [CAU_NODE_RESUMING] = BIT(SOAKING) | BIT(POST_SCRIPT) | END,
+    [CAU_NODE_SOAKING] = BIT(POST_SCRIPT) | END,
+    [CAU_NODE_POST_SCRIPT] = END,
+    [CAU_NODE_POST_GATE] = BIT(WAITING) | FINALS,
+};
+
+/* The one writer of a node's state. */
+void cau_node_enter(struct cau_core *core, struct cau_node *node, uint8_t state, uint8_t why,
+                    struct cau_actions *ret)
+{
+    assert((cau_node_next[node->state] & 1u << state) != 0);
+    node->state = state;
+    node->why = why;
+    node->since = core->now;
+    node->limit = CAU_NEVER;
+    node->blocked_since = CAU_NEVER;
+    node->barrier = CAU_BARRIER_SHUT;
+    node->phase = CAU_PHASE_READY;
+    node->returned = false;
+    node->stack_stopped = false;
+    node->dropped &= state == CAU_NODE_WAITING;
+    if (state < CAU_NODE_EXCLUDED) { /* results have a record of their own */
+        cau_emit_status(core, ret, node, state, why, false);
+        cau_touch(core, node);
+    }
+}
+
+/* Why the node waits is told once, until it changes. */
+void cau_node_set_reason(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                         struct cau_actions *ret)
+{
+    if (node->why != why) {
+        node->why = (uint8_t)why;
+        cau_emit_status(core, ret, node, node->state, (uint8_t)why, false);
+    }
+}
+
+/* The node is held up, and that tries its patience, except for spare votes [SPEC 5.12]. */
+void cau_node_wait(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                   struct cau_actions *ret)
+{
+    node->blocked_since =
+        why == CAU_WHY_SPARE_VOTES ? CAU_NEVER : cau_msec_min(node->blocked_since, core->now);
+    cau_node_set_reason(core, node, why, ret);
+}
+
+void cau_node_unblock(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    node->blocked_since = CAU_NEVER;
+    cau_node_set_reason(core, node, CAU_WHY_NONE, ret);
+}
+
+void cau_service_wait(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                      uint32_t service, struct cau_actions *ret)
+{
+    if (node->why != why || node->service != service) { /* for `caucus status` */
+        if (why == CAU_WHY_SERVICE_RECOVERING) {
+            cau_lock_write_later(core);
+        } else {
+            core->lock.tell = true;
+        }
+    }
+    if (node->service != service && cau_why_names_service(node->why)) {
+        node->why = CAU_WHY_NONE; /* report the new service even if the reason is the same */
+    }
+    node->service = service;
+    cau_node_set_reason(core, node, why, ret);
+}
+
+/* How long a held-up node is waited for: a fault of its own as long as a restart may take. */
+cau_msec cau_wait_timeout(const struct cau_core *core, uint8_t why)
+{
+    const struct cau_policy *policy = &core->plan.policy;
+    if (cau_reason_has(why, CAU_REASON_NO_TIMEOUT)) {
+        return CAU_NEVER;
+    }
+    return cau_reason_has(why, CAU_REASON_REBOOT_TIMEOUT) ? policy->reboot_timeout_ms
+                                                          : policy->quorum_wait_ms;
+}
+
+/* While the barrier is being passed the last refusal does not hold any more. A cluster at work
+ * leaves it open. */
+static bool is_refused(const struct cau_node *node)
+{
+    bool busy = node->barrier == CAU_BARRIER_OPEN && node->why == CAU_WHY_NOT_IDLE;
+    return node->blocked_since != CAU_NEVER && (node->barrier == CAU_BARRIER_SHUT || busy);
+}
+
+bool cau_node_wait_expired(const struct cau_core *core, const struct cau_node *node)
+{
+    return is_refused(node) &&
+           core->now >= cau_msec_add(node->blocked_since, cau_wait_timeout(core, node->why));
+}
+
+void cau_node_update_timer(struct cau_core *core, struct cau_node *node)
+{
+    cau_msec at = node->limit;
+    if (is_refused(node)) {
+        at = cau_msec_min(at, cau_msec_add(node->blocked_since, cau_wait_timeout(core, node->why)));
+    }
+    cau_msec grace = cau_stopping(core) ? CAU_DOWN_MS : CAU_LOST_GRACE_MS;
+    if (node->gone_since != CAU_NEVER && core->now < node->gone_since + grace) {
+        at = cau_msec_min(at, node->gone_since + grace);
+    }
+    if ((node->state == CAU_NODE_WAITING || cau_final(node->state)) && at <= core->now) {
+        at = CAU_NEVER; /* the run decides about it in this step, or news do */
+    }
+    bool idle = cau_final(node->state) || (node->state == CAU_NODE_WAITING && !node->turn &&
+                                           node->blocked_since == CAU_NEVER);
+    cau_set_timer(core, node, idle && !(node->left && node->owed) ? CAU_NEVER : at);
+}
+
+/* Keeps the first failure of the attempt and tells of each; a retry may still repair it. */
+void cau_node_error(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                    struct cau_actions *ret)
+{
+    if (node->error == CAU_WHY_NONE) {
+        bool fenced = why == CAU_WHY_NODE_LOST && node->fenced;
+        node->error_service = cau_service_of(core, node, (uint8_t)why);
+        node->error = (uint8_t)(fenced ? CAU_WHY_FENCED : why);
+        bool back = node->state >= CAU_NODE_RESUMING;
+        if (why == CAU_WHY_NODE_LOST && back && cau_canary_is(core, node)) {
+            cau_run_stop(core, CAU_WHY_CANARY_FAILED); /* a retry would hide it [SPEC 2.12] */
+        }
+    }
+    cau_emit_status(core, ret, node, node->state, (uint8_t)why, true);
+}
+
+void cau_node_mark_resumed(struct cau_core *core, struct cau_node *node)
+{
+    if (node->suspended_at != CAU_NEVER) {
+        node->suspended_ms += core->now - node->suspended_at;
+    }
+    node->suspended_at = CAU_NEVER;
+    node->suspended = false;
+    node->left = false;
+}

@@ -1,0 +1,126 @@
+/* What the state says about a node and its services. Nothing here changes the state. */
+#include "core/base/base.h"
+
+/* Gone for longer than an installer may restart the cluster stack, or booted without our doing. */
+bool cau_node_lost(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    if (!facts->clean || (facts->boot_id != 0 && facts->boot_id != node->boot_before)) {
+        return true;
+    }
+    return node->gone_since != CAU_NEVER && core->now >= node->gone_since + CAU_LOST_GRACE_MS;
+}
+
+/* Suspended by us, and yet in service again: somebody else resumed it. */
+bool cau_node_resumed_by_other(const struct cau_node *node)
+{
+    return node->suspended && node->facts.standby == CAU_STANDBY_NO;
+}
+
+/* Updates of this cluster's plug-ins are installed while roles still run. */
+bool cau_node_installs_live(const struct cau_core *core, const struct cau_node *node)
+{
+    if (core->plan.policy.pause != CAU_PAUSE_AUTO || node->drains_first) {
+        return false;
+    }
+    for (uint32_t i = 0; i < core->plan.plugin_count && !core->plan.policy.drain_only_for_restart;
+         i++) {
+        if (!core->plan.plugins[i].live) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* By a window or begin_until [SPEC 2.10, 2.5], or a refused drain that may pass [SPEC 9.2]. */
+bool cau_node_was_postponed(const struct cau_node *node)
+{
+    bool refused = cau_reason_has(node->error, CAU_REASON_DRAIN_REFUSED);
+    return node->error == CAU_WHY_WINDOW_CLOSED || node->error == CAU_WHY_BEGIN_UNTIL ||
+           (refused && !node->final);
+}
+
+bool cau_node_is_down(const struct cau_core *core, const struct cau_node *node)
+{
+    cau_msec grace = cau_stopping(core) ? CAU_DOWN_MS : CAU_LOST_GRACE_MS;
+    bool long_gone = node->gone_since != CAU_NEVER && core->now >= node->gone_since + grace;
+    return !cau_is_there(node) && (!node->facts.clean || long_gone);
+}
+
+/* Until when the run's end waits for a failed node that is down, to resume it: as long as a restart
+ * may take, and again if it is our restart that it is late from; else not after a stop. */
+cau_msec cau_down_limit(const struct cau_core *core, const struct cau_node *node)
+{
+    cau_msec since = node->gone_since != CAU_NEVER ? node->gone_since : node->since;
+    cau_msec timeout = core->plan.policy.reboot_timeout_ms;
+    if (cau_stopping(core) && !node->lost) {
+        return since + CAU_DOWN_MS;
+    }
+    return cau_msec_add(cau_msec_add(since, timeout), node->lost ? timeout : 0);
+}
+
+/* A forced pause and a single node accept that services stop [SPEC 9.7]. */
+bool cau_drains_guarded(const struct cau_core *core)
+{
+    return core->plan.policy.pause == CAU_PAUSE_AUTO && core->plan.node_count > 1;
+}
+
+bool cau_service_fixed(const struct cau_core *core, const struct cau_node *node)
+{
+    return node->facts.role_fixed != 0 && !node->suspended &&
+           core->plan.policy.pause != CAU_PAUSE_NO_DRAIN;
+}
+
+/* By the facts: a suspend that was only sent may be refused as well. */
+static bool is_out_or_returning(const struct cau_node *node)
+{
+    return node->turn &&
+           (node->facts.standby == CAU_STANDBY_OURS || node->state == CAU_NODE_RESUMING);
+}
+
+uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_node *node)
+{
+    for (uint32_t i = 0; i < core->active_count && node->facts.roles_promoted > 0; i++) {
+        const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
+        bool out = other->turn && (other->suspended || other->state == CAU_NODE_RESUMING);
+        if (other != node && out && other->facts.service_monitored != 0 &&
+            cau_drains_guarded(core)) {
+            return other->facts.service_monitored;
+        }
+    }
+    return 0;
+}
+
+bool cau_service_others_out(const struct cau_core *core, const struct cau_node *node)
+{
+    for (uint32_t i = 0; i < core->active_count; i++) {
+        const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
+        if (other != node && is_out_or_returning(other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+uint32_t cau_service_of(const struct cau_core *core, const struct cau_node *node, uint8_t why)
+{
+    if (!cau_why_names_service(why)) {
+        return 0;
+    }
+    if (why == node->error && node->error_service != 0) {
+        return node->error_service;
+    }
+    if (why == CAU_WHY_ROLE_FIXED && node->facts.role_fixed != 0) {
+        return node->facts.role_fixed;
+    }
+    if (why == CAU_WHY_SERVICE_RECOVERING && node->state == CAU_NODE_SUSPENDING) {
+        return cau_service_unsettled(core, node);
+    }
+    return why == core->stop_why ? core->stop_service : node->service;
+}
+
+/* A node is out from the moment that was intended: what was written before the act must tell. */
+bool cau_node_may_be_out(const struct cau_node *node)
+{
+    return node->suspended || node->intent != CAU_INTENT_NONE || node->restart_given;
+}

@@ -1,0 +1,53 @@
+/* Layer 2 of the core: whether quorum, feature sets and windows allow an action now.
+ * Internal to the core. A file calls only those that are listed before it, and lower layers. */
+#ifndef CAU_GUARD_LAYER_H
+#define CAU_GUARD_LAYER_H
+
+#include "core/base/base.h"
+
+/* ---- feature_set.c ---- */
+/* Takes in what a member's facts say. */
+void cau_feature_set_see(struct cau_core *core, struct cau_node *node);
+/* Would a restart lock this node out, or another one of ours? Would an installation, another? */
+bool cau_feature_set_bars_restart(const struct cau_core *core, const struct cau_node *node);
+bool cau_feature_set_bars_install(const struct cau_core *core, const struct cau_node *node);
+/* This node's restart is barred, and waiting will not help. */
+bool cau_feature_set_bars_for_good(const struct cau_core *core, const struct cau_node *node);
+/* Is it out, and can it not come back by itself? */
+bool cau_feature_set_lost(const struct cau_core *core, const struct cau_node *node);
+/* OsRollingUpgrade: stops the run unless all nodes are offered the same upgrade, or have it. */
+void cau_feature_set_check_targets(struct cau_core *core, struct cau_actions *ret);
+/* Does every node have the same feature set, as far as it was seen? */
+bool cau_feature_set_all_alike(const struct cau_core *core);
+void cau_feature_set_announce(struct cau_core *core, struct cau_actions *ret);
+
+/* ---- guard.c ---- */
+enum cau_reason cau_guard_cluster(const struct cau_core *core);
+/* What is wrong with the node itself, so that it cannot be taken out; NONE: nothing is. */
+enum cau_reason cau_guard_fault(const struct cau_node *node);
+/* What is known about quorum, as core/quorum/quorum.h asks for it. */
+void cau_guard_facts(const struct cau_core *core, struct cau_quorum_facts *ret);
+enum cau_reason cau_guard_admit(const struct cau_core *core, const struct cau_node *node);
+enum cau_reason cau_guard_suspend(const struct cau_core *core, const struct cau_node *node);
+enum cau_reason cau_guard_install(const struct cau_core *core, const struct cau_node *node);
+enum cau_reason cau_guard_restart(const struct cau_core *core, const struct cau_node *node);
+bool cau_guard_is_permanent(const struct cau_core *core, const struct cau_node *node,
+                            enum cau_reason why);
+bool cau_guard_never_allows(const struct cau_core *core, uint32_t node);
+
+/* ---- window.c ---- */
+cau_msec cau_window_first_fit(const struct cau_core *core, cau_msec earliest, cau_msec length);
+/* From when on the node's turn fits into a window: now, later, or CAU_NEVER. */
+cau_msec cau_window_next_turn(const struct cau_core *core, const struct cau_node *node);
+/* Until when work on the node may begin. */
+cau_msec cau_window_deadline(const struct cau_core *core, const struct cau_node *node);
+/* May the run lose the latest window? */
+bool cau_defer_allowed(const struct cau_core *core);
+/* Defers the node to a later window if it may. Returns whether it did. */
+bool cau_defer(struct cau_core *core, struct cau_node *node);
+/* When to ask again after "not now", by `end`. CAU_NEVER: the window has no room for that. */
+cau_msec cau_defer_next_try(struct cau_core *core, struct cau_node *node, cau_msec end);
+/* Counts a lost window, as a rest begins. */
+void cau_defer_count(struct cau_core *core);
+
+#endif

@@ -1,0 +1,240 @@
+/* The node machine: one node's way through a run [SPEC 2.3].
+ *
+ *   Waiting ─► Scanning ─► Staging ─► Waiting ─► PreScript ─► (WaitingForStorage ─►) Suspending
+ *                                                                                       │
+ *      ┌──────────────────────────── Rescanning ◄─ Verifying ◄─ Restarting ◄─ Installing ◄┘
+ *      │                                 └─► Staging ─► Installing: updates that appeared only now
+ *      └─► Resuming ─► Soaking ─► PostScript ─► Succeeded | PartiallyFailed | Failed | Canceled
+ *
+ * An attempt that fails goes by Resuming and PostScript back to Waiting while retries are left.
+ * PreGate comes before PreScript and PostGate after PostScript (gate.c). States without work are
+ * skipped. With plug-ins that install live, Suspending comes after Installing, and only if a
+ * restart is needed. This file begins attempts, and passes events to the handler of the state. */
+#include "core/node/node.h"
+
+#include <assert.h>
+
+static void new_attempt(struct cau_core *core, struct cau_node *node)
+{
+    node->attempt++;
+    node->intent = CAU_INTENT_NONE;
+    node->error = CAU_WHY_NONE;
+    node->plugins_failed = 0;
+    node->plugins_broken = 0;
+    node->suspend_tries = 0;
+    node->degraded_since = CAU_NEVER;
+    node->refused_since = CAU_NEVER;
+    node->error_service = 0;
+    node->drain_unproven = false;
+    node->drains_first = false;
+    node->pre_done = false;
+    node->installed_any = false;
+    node->touched = false;
+    node->restart_pending = false;
+    node->unsure = node->inherited = false;
+    /* The facts may be older than the last installation. */
+    node->restart_wanted = node->facts.restart_needed || node->restart_required ||
+                           core->plan.policy.pause == CAU_PAUSE_DRAIN_AND_REBOOT;
+    node->boot_before = node->facts.boot_id;
+    node->restart_owed |= !node->begun && node->facts.restart_needed;
+    node->was_standby = node->facts.standby == CAU_STANDBY_OTHER;
+    if (node->suspended && node->facts.standby != CAU_STANDBY_OURS) {
+        cau_node_mark_resumed(core, node); /* a resume took effect that nobody told us of */
+    }
+    if (node->facts.standby == CAU_STANDBY_OURS && !node->suspended) {
+        node->suspended = true; /* left by an earlier run: brought back at the end of this one */
+        node->suspended_at = core->now;
+    }
+    cau_new_attempt_rows(core, node);
+}
+
+/* Its turn has come: the guard said yes. */
+void cau_node_admit(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    node->turn = true;
+    core->turn_count++;
+    cau_activate(core, node);
+    cau_node_unblock(core, node, ret);
+    uint8_t early = node->error; /* of the scan before its turn */
+    /* asked again whether this is a good moment, it is not scanned again */
+    bool retry = !node->scanned || (node->attempt > 0 && node->not_now_since == CAU_NEVER);
+    new_attempt(core, node);
+    if (retry) {
+        cau_work_begin_scan(core, node, ret);
+        return;
+    }
+    node->error = early;
+    cau_work_begin(core, node, ret);
+}
+
+/* Before its turn a node scans and stages, or has its result at once [SPEC 2.2]. */
+static void prepare(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (cau_plan_node_at(core, cau_index(core, node))->excluded) {
+        cau_node_finish(core, node, CAU_STATUS_CANCELED, CAU_WHY_EXCLUDED, ret);
+    } else if (!node->facts.member || !node->facts.reachable) {
+        cau_node_finish(core, node, CAU_STATUS_FAILED, CAU_WHY_OFFLINE_AT_START, ret);
+    } else {
+        /* A successor repeats the scan or download that had this error [SPEC 4.7]. */
+        if (node->attempt == 0 || cau_node_was_postponed(node)) {
+            node->error = CAU_WHY_NONE;
+        }
+        node->boot_before = node->facts.boot_id;
+        node->pre_done = false;
+        cau_work_begin_scan(core, node, ret);
+    }
+}
+
+/* A fault of its own held it back, and others went first: when it is over, it is they who keep it
+ * waiting; when it is another one by now, that one does. */
+static void update_fault_reason(struct cau_core *core, struct cau_node *node,
+                                struct cau_actions *ret)
+{
+    enum cau_reason fault = cau_guard_fault(node);
+    bool told = cau_reason_has(node->why, CAU_REASON_NODE_FAULT);
+    if (told && node->why != fault && core->turn_count >= core->plan.policy.max_parallel_nodes) {
+        node->why = (uint8_t)(fault != CAU_WHY_NONE ? fault : CAU_WHY_PARALLEL_LIMIT);
+        cau_emit_status(core, ret, node, node->state, node->why, false);
+    }
+}
+
+/* The soak does not end while the node is out of sight: it either returns or is lost. */
+static void soak(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    cau_msec end = cau_msec_add(node->since, core->plan.policy.soak_ms);
+    node->limit = cau_in_sight(core, node) ? end : CAU_NEVER;
+    if (cau_node_lost(core, node)) {
+        cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
+    } else if (core->now >= node->limit) {
+        cau_node_wind_down(core, node, ret);
+    }
+}
+
+static void advance_state(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    switch ((enum cau_node_state)node->state) {
+    case CAU_NODE_WAITING:
+        if (node->awaited) {
+            prepare(core, node, ret);
+        } else if (node->dropped && cau_is_there(node)) { /* the end of the attempt it died in */
+            cau_node_enter(core, node, CAU_NODE_RESUMING, CAU_WHY_NONE, ret);
+            cau_resume_advance(core, node, ret);
+        } else if (core->let_go) {
+            cau_node_set_reason(core, node, (enum cau_reason)core->rest_why, ret);
+        } else {
+            update_fault_reason(core, node, ret);
+        }
+        break;
+    case CAU_NODE_SCANNING:
+    case CAU_NODE_RESCANNING:
+        cau_work_scan(core, node, ret);
+        break;
+    case CAU_NODE_STAGING:
+        cau_work_stage(core, node, ret);
+        break;
+    case CAU_NODE_PRE_GATE:
+    case CAU_NODE_POST_GATE:
+        cau_gate_advance(core, node, ret);
+        break;
+    case CAU_NODE_PRE_SCRIPT:
+    case CAU_NODE_POST_SCRIPT:
+        cau_work_script(core, node, ret);
+        break;
+    case CAU_NODE_WAITING_FOR_STORAGE:
+        cau_drain_await_storage(core, node, ret);
+        break;
+    case CAU_NODE_SUSPENDING:
+        cau_drain_advance(core, node, ret);
+        break;
+    case CAU_NODE_INSTALLING:
+        cau_work_install(core, node, ret);
+        break;
+    case CAU_NODE_RESTARTING:
+        cau_restart_advance(core, node, ret);
+        break;
+    case CAU_NODE_VERIFYING:
+        cau_restart_verify(core, node, ret);
+        break;
+    case CAU_NODE_RESUMING:
+        cau_resume_advance(core, node, ret);
+        break;
+    case CAU_NODE_SOAKING:
+        soak(core, node, ret);
+        break;
+    case CAU_NODE_EXCLUDED:
+    case CAU_NODE_SUCCEEDED:
+    case CAU_NODE_PARTIALLY_FAILED:
+    case CAU_NODE_FAILED:
+    case CAU_NODE_CANCELED:
+        cau_resume_failed_node(core, node, ret);
+        break;
+    case CAU_NODE_STATES:
+        assert(false);
+        break;
+    }
+}
+
+void cau_node_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    cau_down_report_fencing(core, node, ret);
+    if (!cau_final(node->state) && core->lock.step == CAU_LOCKS_LOST) {
+        cau_node_abandon(core, node, ret);
+    } else if (!cau_final(node->state) && node->taken) {
+        cau_recover_node(core, node, ret);
+    } else if (!cau_final(node->state) && core->state == CAU_RUN_STOPPING) {
+        cau_node_stop(core, node, ret);
+    }
+    cau_service_watch(core, node, ret);
+    advance_state(core, node, ret);
+    cau_node_update_timer(core, node);
+}
+
+static void dispatch_result(struct cau_core *core, struct cau_node *node,
+                            const struct cau_result *result, struct cau_actions *ret)
+{
+    if (cau_final(node->state)) {
+        node->barrier_at = core->now;
+        if (result->code != CAU_RC_OK) {
+            cau_op_retry_after(core, node, CAU_RETRY_MS);
+        }
+        cau_emit_observe(core, ret);
+    } else if (node->state == CAU_NODE_SUSPENDING) {
+        cau_drain_result(core, node, result, ret);
+    } else if (node->returned) {
+        cau_return_result(core, node, ret);
+    } else if (node->state == CAU_NODE_RESUMING) {
+        node->unheard = result->code != CAU_RC_OK; /* it may have happened: look */
+        cau_op_await_proof(core, node, ret);
+    } else if (node->state == CAU_NODE_RESTARTING) {
+        cau_restart_result(core, node, result, ret);
+    }
+}
+
+void cau_node_result(struct cau_core *core, struct cau_node *node, const struct cau_result *result,
+                     struct cau_actions *ret)
+{
+    if (result->code == CAU_RC_STALE) {
+        core->lock.wanted = true; /* somebody knows a newer owner: the lock will tell */
+    }
+    for (uint32_t i = 0; i < core->plan.plugin_count; i++) {
+        if (node->plugin_op[i] == result->id) {
+            node->plugin_op[i] = 0;
+            cau_work_plugin_result(core, node, (uint8_t)i, result, ret);
+            cau_touch(core, node);
+            return;
+        }
+    }
+    if (node->op != result->id) {
+        return; /* stale: a normal input */
+    }
+    node->op = 0;
+    if (node->state == CAU_NODE_INSTALLING || node->state == CAU_NODE_PRE_SCRIPT ||
+        node->state == CAU_NODE_POST_SCRIPT) {
+        cau_work_result(core, node, result, ret);
+    } else if (node->state == CAU_NODE_PRE_GATE || node->state == CAU_NODE_POST_GATE) {
+        cau_gate_result(core, node, result, ret);
+    } else {
+        dispatch_result(core, node, result, ret);
+    }
+    cau_touch(core, node);
+}

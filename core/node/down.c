@@ -1,0 +1,71 @@
+/* Nodes that are down: lost in our restart, fenced, or dead for another reason [SPEC 3.5, 5.10,
+ * 5.11]. */
+#include "core/node/node.h"
+
+/* The time for it is over. A node that is up, and on the boot that was to end, is healthy: it goes
+ * back into service and still owes the restart. One that is not back is lost until it is, and more
+ * of these than the limit are no accident [SPEC 5.10]. */
+void cau_down_overdue(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    bool blind = core->observer_count == 0;
+    if (blind && core->plan.node_count > 1) { /* the facts are old: judged later [SPEC 5.6] */
+        node->limit = core->now + CAU_OBSERVE_MS;
+        return;
+    }
+    bool up = !blind && cau_is_up(node);
+    node->restart_given = false;
+    if (up && node->facts.boot_id == node->boot_before) {
+        node->restarts--;
+        cau_node_fail_attempt(core, node, CAU_WHY_NOT_RESTARTED, ret);
+        return;
+    }
+    if (!up) {
+        core->lost_count += !node->lost;
+        node->lost = true;
+        if (core->lost_count > core->plan.policy.max_lost_nodes) {
+            cau_run_stop(core, CAU_WHY_MAX_LOST_NODES_EXCEEDED);
+        }
+    }
+    cau_node_fail_attempt(core, node, CAU_WHY_REBOOT_TIMEOUT, ret);
+}
+
+void cau_down_seen(struct cau_core *core, struct cau_node *node)
+{
+    if (node->lost && cau_is_up(node)) { /* however late */
+        node->lost = false;
+        core->lost_count--;
+        if (node->facts.kernel_failed) {
+            cau_run_stop(core, CAU_WHY_KERNEL_FAILED);
+        }
+    }
+    const struct cau_node_facts *facts = &node->facts;
+    if (facts->boot_id != 0 && facts->boot_id != node->boot_before && !facts->restart_needed) {
+        node->restart_wanted = node->restart_pending = false; /* it has had it, whoever gave it */
+        node->restart_required = false;
+        node->scanned &= node->turn || !node->begun; /* further updates may be offered now */
+    }
+    if (node->gone_since == CAU_NEVER && node->facts.fenced_at <= node->fenced_told) {
+        node->fenced = false;
+    }
+}
+
+/* What was told of a node that is down, now that it is known to be fenced. */
+static uint8_t now_known(uint8_t why)
+{
+    return cau_reason_has(why, CAU_REASON_NODE_DOWN) ? CAU_WHY_FENCED : why;
+}
+
+/* Once for each fencing since the run began, whoever may have wanted it. */
+void cau_down_report_fencing(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    bool recorded = core->state > CAU_RUN_LOCKING && core->state < CAU_RUN_REPORTING;
+    cau_msec at = node->facts.fenced_at;
+    if (!recorded || at <= node->fenced_told || at < core->start) {
+        return;
+    }
+    node->fenced_told = at;
+    node->fenced = true;
+    cau_emit_status(core, ret, node, node->state, CAU_WHY_FENCED, true);
+    node->why = now_known(node->why);
+    node->error = now_known(node->error);
+}

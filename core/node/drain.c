@@ -1,0 +1,215 @@
+/* WaitingForStorage and Suspending: takes a node out of service. The result of a suspend only shows
+ * when to look; a view proves the drain [SPEC 1.3, 5.4]. */
+#include "core/node/node.h"
+
+/* Storage repair is waited for, wherever in the cluster it is, and then the update goes on
+ * [SPEC 1.3]. */
+void cau_drain_await_storage(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    node->limit = cau_msec_add(node->since, core->plan.policy.storage_repair_timeout_ms);
+    if (cau_node_lost(core, node)) {
+        cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
+    } else if (core->degraded_count == 0 || core->now >= node->limit) {
+        cau_node_enter(core, node, CAU_NODE_SUSPENDING, CAU_WHY_NONE, ret);
+    } else if (!cau_postpone_if_late(core, node, ret)) {
+        node->limit = cau_msec_min(node->limit, cau_window_deadline(core, node));
+    }
+}
+
+static void suspend_again(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                          struct cau_actions *ret)
+{
+    if (node->suspend_tries >= core->plan.policy.suspend_retries_per_node) {
+        node->final = true; /* left, and counted as failed */
+        cau_node_fail_attempt(core, node, why, ret);
+        return;
+    }
+    node->suspend_tries++;
+    cau_emit_status(core, ret, node, node->state, (uint8_t)why, true);
+    cau_op_retry_after(core, node, CAU_RETRY_MS);
+}
+
+/* What others have come to in this step comes first: it may be that no more are begun [SPEC 3.3].
+ */
+static bool lets_others_first(struct cau_core *core, struct cau_node *node)
+{
+    node->yields = !node->yields && core->dirty_head != CAU_NONE;
+    if (node->yields) {
+        cau_touch(core, node);
+    }
+    return node->yields;
+}
+
+static void suspend(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (lets_others_first(core, node) || cau_postpone_if_late(core, node, ret)) {
+        return;
+    }
+    if (!cau_node_barrier(core, node, cau_guard_suspend, CAU_INTENT_SUSPEND, ret)) {
+        bool fixed = node->barrier == CAU_BARRIER_SHUT && node->why == CAU_WHY_ROLE_FIXED;
+        if (fixed || cau_node_wait_expired(core, node)) {
+            node->final |= fixed;
+            cau_node_fail_attempt(core, node, (enum cau_reason)node->why, ret);
+        }
+        return;
+    }
+    struct cau_action *action = cau_emit(core, ret, CAU_ACT_SUSPEND, cau_index(core, node),
+                                         core->plan.policy.drain_limit_ms);
+    action->mode = core->plan.policy.pause;
+    cau_op_sent(core, node, action->id);
+    node->idle_since = CAU_NEVER;
+    node->others_were_out = cau_service_others_out(core, node);
+    if (!node->suspended) {
+        node->begun_before = node->begun;
+        node->suspended = true;
+        node->suspended_at = core->now;
+    }
+    node->begun = true;
+}
+
+static bool is_drained(const struct cau_core *core, const struct cau_node *node)
+{
+    return core->view_at >= node->barrier_at && node->facts.standby == CAU_STANDBY_OURS &&
+           core->idle && (node->facts.roles == 0 || core->plan.policy.pause == CAU_PAUSE_NO_DRAIN);
+}
+
+/* Another node's drain hides whether this one is over; it is waited for, but for no longer than a
+ * drain may take. */
+static cau_msec proof_limit(const struct cau_core *core, const struct cau_node *node)
+{
+    cau_msec most = core->idle ? 0 : core->plan.policy.drain_limit_ms;
+    return cau_msec_add(node->barrier_at, cau_msec_max(most, CAU_PROOF_MS));
+}
+
+static void drained(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    node->op = 0; /* whatever became of the answer */
+    node->phase = CAU_PHASE_PROOF;
+    if (!cau_service_arrived(core, node, ret)) {
+        return;
+    }
+    node->intent = CAU_INTENT_NONE;
+    node->degraded_since = CAU_NEVER;
+    if (node->first_suspended_at == CAU_NEVER) {
+        node->first_suspended_at = node->suspended_at;
+    }
+    if (node->drain_unproven) {
+        node->drain_unproven = false;
+        cau_work_begin_scan(core, node, ret);
+    } else if (cau_node_installs_live(core, node)) {
+        cau_node_enter(core, node, CAU_NODE_RESTARTING, CAU_WHY_NONE, ret);
+    } else {
+        cau_work_begin_pass(core, node, ret);
+    }
+}
+
+void cau_drain_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (node->suspended && cau_service_drain_fenced(core, node)) {
+        cau_service_stop_run(core, CAU_WHY_DRAIN_FENCED, 0);
+        cau_node_fail_attempt(core, node, CAU_WHY_DRAIN_FENCED, ret);
+        return;
+    }
+    if (cau_node_lost(core, node)) {
+        cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
+        return;
+    }
+    if (node->refused_since != CAU_NEVER && node->facts.standby == CAU_STANDBY_OURS) {
+        node->refused_since = CAU_NEVER;
+        cau_service_wait(core, node, CAU_WHY_NONE, 0, ret);
+    }
+    switch ((enum cau_phase)node->phase) {
+    case CAU_PHASE_PAUSE:
+        if (core->now < node->limit) {
+            return;
+        }
+        node->phase = CAU_PHASE_READY;
+        node->limit = CAU_NEVER;
+        suspend(core, node, ret);
+        return;
+    case CAU_PHASE_READY:
+        suspend(core, node, ret);
+        return;
+    case CAU_PHASE_SENT:
+        if (is_drained(core, node)) {
+            drained(core, node, ret);
+        } else if (cau_op_was_lost(core, node, node->facts.standby == CAU_STANDBY_OURS)) {
+            cau_touch(core, node);
+            if (core->now - node->since >= core->plan.policy.drain_limit_ms) {
+                suspend_again(core, node, CAU_WHY_SUSPEND_FAILED, ret);
+            }
+        }
+        return;
+    case CAU_PHASE_PROOF:
+        node->limit = proof_limit(core, node);
+        if (is_drained(core, node)) {
+            drained(core, node, ret);
+            return;
+        }
+        node->idle_since = CAU_NEVER;
+        if (core->now >= node->limit) {
+            suspend_again(core, node, CAU_WHY_SUSPEND_FAILED, ret);
+        }
+        return;
+    }
+}
+
+/* This suspend changed nothing: the node is out only if an earlier one may have reached it. */
+static void undo_suspend_mark(struct cau_node *node)
+{
+    if (node->suspended_at == node->barrier_at) {
+        node->suspended = false;
+        node->suspended_at = CAU_NEVER;
+        node->begun = node->begun_before;
+    }
+}
+
+/* Refused for degraded storage: no retry is used up, but a node has one time for it in all its
+ * attempts, and is left when that is over [SPEC 1.3]. */
+static void storage_refuses(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (node->degraded_since != CAU_NEVER) {
+        node->degraded_ms += core->now - node->degraded_since;
+    }
+    node->degraded_since = core->now;
+    cau_msec most = core->plan.policy.suspend_timeout_ms;
+    if (node->degraded_ms >= most) {
+        node->final = true;
+        cau_node_fail_attempt(core, node, CAU_WHY_SUSPEND_TIMEOUT, ret);
+        return;
+    }
+    cau_node_wait(core, node, CAU_WHY_STORAGE_DEGRADED, ret);
+    node->blocked_since = CAU_NEVER;
+    cau_op_retry_after(core, node, cau_msec_min(CAU_SUSPEND_POLL_MS, most - node->degraded_ms));
+}
+
+void cau_drain_result(struct cau_core *core, struct cau_node *node, const struct cau_result *result,
+                      struct cau_actions *ret)
+{
+    switch ((enum cau_result_code)(node->stopped ? CAU_RC_UNKNOWN : result->code)) {
+    case CAU_RC_OK:
+    case CAU_RC_UNKNOWN: /* it may have happened: look */
+        cau_op_await_proof(core, node, ret);
+        break;
+    case CAU_RC_DEGRADED:
+        undo_suspend_mark(node);
+        storage_refuses(core, node, ret);
+        break;
+    case CAU_RC_REFUSED:
+        undo_suspend_mark(node);
+        if (result->why == CAU_WHY_ROLE_FIXED ||
+            cau_reason_has(result->why, CAU_REASON_DRAIN_REFUSED)) {
+            cau_service_refused(core, node, result, ret);
+        } else {
+            suspend_again(core, node, CAU_WHY_SUSPEND_NOT_BEGUN, ret);
+        }
+        break;
+    case CAU_RC_FAILED:
+    case CAU_RC_NO_QUORUM:
+    case CAU_RC_STALE:
+    case CAU_RC_CANCELED:
+    case CAU_RC_KINDS:
+        suspend_again(core, node, CAU_WHY_SUSPEND_FAILED, ret);
+        break;
+    }
+}

@@ -1,0 +1,109 @@
+/* Layer 3 of the core: the node machine. A handler enters the next state, and the dispatcher calls
+ * that state's handler. Internal to the core. A file calls only those that are listed before it,
+ * and lower layers. */
+#ifndef CAU_NODE_LAYER_H
+#define CAU_NODE_LAYER_H
+
+#include "core/guard/guard.h"
+
+/* ---- attempt_end.c ---- */
+void cau_node_give_up(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                      struct cau_actions *ret);
+void cau_node_abandon(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_node_requeue(struct cau_core *core, struct cau_node *node, uint8_t why,
+                      struct cau_actions *ret);
+void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_status status,
+                     enum cau_reason why, struct cau_actions *ret);
+void cau_node_emit_deferred(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_node_fail_attempt(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                           struct cau_actions *ret);
+
+/* ---- postpone.c ---- */
+/* Ends the attempt of an untouched node after cau_window_deadline(). Returns whether it did. */
+bool cau_postpone_if_late(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_postpone_not_now(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                          enum cau_reason too_long, struct cau_actions *ret);
+/* Defers the gates of a node that is back, if it may. Returns whether it did. */
+bool cau_postpone_post_gate(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+
+/* ---- down.c ---- */
+/* The time for a restart is over and the node is not back. */
+void cau_down_overdue(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+/* Called after new facts of the node. */
+void cau_down_seen(struct cau_core *core, struct cau_node *node);
+void cau_down_report_fencing(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+
+/* ---- service.c ---- */
+/* The what-if has refused the drain: the node waits, lets others go first, or fails. */
+void cau_service_refused(struct cau_core *core, struct cau_node *node,
+                         const struct cau_result *result, struct cau_actions *ret);
+/* The run stops during its drain: if what it gave away failed elsewhere, that is its reason. */
+void cau_service_drain_stopped(struct cau_core *core, struct cau_node *node,
+                               struct cau_actions *ret);
+/* The node is empty and the cluster idle. False: its services have not arrived, and it waits until
+ * its limit or has failed. */
+bool cau_service_arrived(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+/* Of a node in its drain: has it been fenced, or is it about to be? */
+bool cau_service_drain_fenced(const struct cau_core *core, const struct cau_node *node);
+/* Whenever a node is looked at: new failed starts, and services that need it back. */
+void cau_service_watch(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+
+/* ---- service_return.c ---- */
+/* A view shows the node back in service. */
+void cau_return_begin(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+/* The failback has answered, whatever it said. */
+void cau_return_result(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_return_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+
+/* ---- work.c ---- */
+void cau_work_begin_scan(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_work_confirm(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_work_scan(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_work_stage(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_work_plugin_result(struct cau_core *core, struct cau_node *node, uint8_t plugin,
+                            const struct cau_result *result, struct cau_actions *ret);
+void cau_work_dry_run(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_work_begin(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_work_script(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_work_begin_pass(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_work_result(struct cau_core *core, struct cau_node *node, const struct cau_result *result,
+                     struct cau_actions *ret);
+
+/* ---- gate.c ---- */
+void cau_gate_result(struct cau_core *core, struct cau_node *node, const struct cau_result *result,
+                     struct cau_actions *ret);
+void cau_gate_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+
+/* ---- drain.c ---- */
+void cau_drain_await_storage(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_drain_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_drain_result(struct cau_core *core, struct cau_node *node, const struct cau_result *result,
+                      struct cau_actions *ret);
+
+/* ---- restart.c ---- */
+void cau_restart_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_restart_result(struct cau_core *core, struct cau_node *node,
+                        const struct cau_result *result, struct cau_actions *ret);
+void cau_restart_verify(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+
+/* ---- resume.c ---- */
+void cau_resume_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+bool cau_resume_may_succeed(const struct cau_core *core, const struct cau_node *node);
+void cau_resume_failed_node(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+
+/* ---- stop.c ---- */
+void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+
+/* ---- recover.c ---- */
+void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+
+/* ---- dispatch.c ---- */
+void cau_node_admit(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_node_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_node_result(struct cau_core *core, struct cau_node *node, const struct cau_result *result,
+                     struct cau_actions *ret);
+
+#endif

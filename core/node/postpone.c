@@ -1,0 +1,67 @@
+/* Ends a turn without using an attempt: the window has closed, or a gate or script reports "not
+ * now" [SPEC 2.9, 2.10, 2.13]. */
+#include "core/node/node.h"
+
+/* The window has closed. True: for the second time on a refusal, so the node has failed. */
+static bool fail_if_refused_again(struct cau_core *core, struct cau_node *node,
+                                  struct cau_actions *ret)
+{
+    if (node->refused_since == CAU_NEVER) {
+        return false;
+    }
+    if (!node->refused_at_close) {
+        node->refused_at_close = true;
+        return false;
+    }
+    node->final = true;
+    cau_node_fail_attempt(core, node, (enum cau_reason)node->refusal, ret);
+    return true;
+}
+
+bool cau_postpone_if_late(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (core->now < cau_window_deadline(core, node)) {
+        return false;
+    }
+    if (!fail_if_refused_again(core, node, ret)) {
+        node->scanned &= node->error == CAU_WHY_NONE; /* what failed is tried again */
+        node->error =
+            core->now < cau_begin_until(core) ? CAU_WHY_WINDOW_CLOSED : CAU_WHY_BEGIN_UNTIL;
+        cau_node_wind_down(core, node, ret);
+    }
+    return true;
+}
+
+/* A gate or its pre script says "not now": others go first, and it is asked again. That is no
+ * attempt, and no failure before its patience is over [SPEC 2.9]. */
+void cau_postpone_not_now(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                          enum cau_reason too_long, struct cau_actions *ret)
+{
+    if (node->not_now_since == CAU_NEVER || node->deferred_until != 0) {
+        node->not_now_since = core->now;
+        node->deferred_until = 0;
+    }
+    node->held_by = (uint8_t)why;
+    cau_msec end = cau_msec_add(node->not_now_since, core->plan.policy.not_now_limit_ms);
+    if (core->now >= end && !cau_defer(core, node)) {
+        node->final = true;
+        cau_node_fail_attempt(core, node, too_long, ret);
+        return;
+    }
+    node->attempt--;
+    cau_node_requeue(core, node, (uint8_t)why, ret);
+    node->limit = core->now < end ? cau_defer_next_try(core, node, end) : CAU_NEVER;
+}
+
+bool cau_postpone_post_gate(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (cau_canary_is(core, node) || !cau_defer(core, node)) {
+        return false;
+    }
+    node->gates_owed = core->gates_owed = true;
+    node->held_by = CAU_WHY_GATE_CLOSED;
+    node->attempt--;
+    core->lock.tell = true;
+    cau_node_requeue(core, node, CAU_WHY_GATE_CLOSED, ret);
+    return true;
+}

@@ -1,0 +1,89 @@
+/* Continues the turn of a node that was out when its coordinator was lost [SPEC 4.7]. */
+#include "core/node/node.h"
+
+/* An installer may have stopped the cluster stack: the node is not lost for that [SPEC 9.8]. */
+static bool may_be_installing(const struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    return node->intent == CAU_INTENT_INSTALL && facts->reachable && facts->clean &&
+           facts->boot_id == node->boot_before;
+}
+
+/* It is there, and neither restarting nor returning: a scan says what is left to do. A drain has to
+ * be proved first [SPEC 9.3]. */
+static void continue_work(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    node->boot_before = node->facts.boot_id;
+    node->pre_done = true;
+    node->unsure = node->inherited = true;
+    node->stopped = false; /* the scan shows whether the installation was cut short */
+    node->gone_since = node->facts.busy ? CAU_NEVER : node->gone_since;
+    node->drain_unproven = node->intent == CAU_INTENT_SUSPEND;
+    if (node->drain_unproven) {
+        cau_node_enter(core, node, CAU_NODE_SUSPENDING, CAU_WHY_NONE, ret);
+        node->phase = CAU_PHASE_PROOF;
+        node->barrier_at = core->view_at;
+        node->idle_since = node->refused_since = CAU_NEVER;
+    } else {
+        cau_work_begin_scan(core, node, ret);
+    }
+}
+
+/* One node that was out when its coordinator was lost: what is true now, and so what comes next. */
+void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    node->taken = false;
+    bool there = facts->member && facts->reachable;
+    bool suspended = facts->standby == CAU_STANDBY_OURS;
+    if (node->intent == CAU_INTENT_SUSPEND && there && !suspended) {
+        node->begun = node->suspended ? node->begun_before : node->begun;
+        node->suspended = false; /* it never took effect */
+        node->suspended_at = CAU_NEVER;
+        node->intent = CAU_INTENT_NONE;
+        node->attempt -= node->attempt > 0;
+        cau_deactivate(core, node);
+        cau_run_await_scan(core, node);
+        return;
+    }
+    if (node->intent == CAU_INTENT_SUSPEND && cau_service_drain_fenced(core, node)) {
+        cau_service_stop_run(core, CAU_WHY_DRAIN_FENCED, 0);
+        cau_node_error(core, node, CAU_WHY_DRAIN_FENCED, ret);
+        node->intent = CAU_INTENT_RESUME;
+    }
+    if (suspended && !node->suspended) { /* it took effect after it was written down */
+        node->begun = true;
+        node->suspended = true;
+        node->suspended_at = core->now;
+    }
+    /* The record is written before the act, so an intent may be all that it shows of the work. */
+    node->begun |= node->intent == CAU_INTENT_INSTALL || node->intent == CAU_INTENT_RESTART;
+    node->turn = true;
+    core->turn_count++;
+    if (node->intent == CAU_INTENT_RESTART) {
+        node->plugin = (uint8_t)core->plan.plugin_count; /* a scan finds what is left afterwards */
+        node->pre_done = true;
+        cau_node_enter(core, node, CAU_NODE_RESTARTING, CAU_WHY_NONE, ret);
+        bool counted = node->restart_given;
+        bool unknown = there && facts->boot_id == 0;
+        node->restart_given = !there || unknown || facts->boot_id != node->boot_before;
+        node->touched |= node->restart_given || cau_node_was_changed(core, node);
+        node->restarts += (uint32_t)node->restart_given - (uint32_t)counted;
+        if (node->restart_given) { /* else it is given again, only for the same boot */
+            node->limit = cau_msec_add(core->now, core->plan.policy.reboot_timeout_ms);
+        }
+        if (unknown) { /* should its boot turn out to be the old one, then it was not done */
+            node->phase = CAU_PHASE_PROOF;
+            node->barrier_at = core->now;
+            node->restart_cause = CAU_WHY_RESTART_FAILED;
+        }
+    } else if (node->intent == CAU_INTENT_RESUME || !(there || may_be_installing(node))) {
+        if (node->intent != CAU_INTENT_RESUME) {
+            cau_node_error(core, node, CAU_WHY_NODE_LOST, ret);
+        }
+        cau_node_enter(core, node, CAU_NODE_RESUMING, CAU_WHY_NONE, ret);
+        node->intent = CAU_INTENT_RESUME;
+    } else {
+        continue_work(core, node, ret);
+    }
+}

@@ -1,0 +1,166 @@
+/* Resuming: ends a node's standby, also after it has failed. service_return.c continues once a view
+ * shows it in service [SPEC 3.4, 5.4]. */
+#include "core/node/node.h"
+
+static void resume(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    struct cau_action *action = cau_emit(core, ret, CAU_ACT_RESUME, cau_index(core, node),
+                                         core->plan.policy.resume_limit_ms);
+    action->mode = core->plan.policy.failback;
+    if (action->mode == CAU_FAILBACK_KEEP_PROMOTED) { /* a node that has failed gets no roles */
+        action->mode = node->left ? CAU_FAILBACK_NONE : CAU_FAILBACK_LATER;
+        node->failback_due = node->facts.roles_away > 0 || node->facts.standby != CAU_STANDBY_OURS;
+    }
+    /* A view from before the effect of a recalled suspend must not pass for the proof. */
+    node->unheard = node->stopped && node->facts.standby != CAU_STANDBY_OURS;
+    cau_op_sent(core, node, action->id);
+}
+
+static bool is_back(const struct cau_core *core, const struct cau_node *node)
+{
+    return core->view_at >= node->barrier_at && node->facts.standby != CAU_STANDBY_OURS;
+}
+
+/* Nobody is put back into service under an installer, whoever began it; but that is not waited for
+ * for ever. */
+static cau_msec busy_limit(const struct cau_core *core, const struct cau_node *node)
+{
+    return cau_msec_add(node->since, core->plan.policy.install_limit_ms);
+}
+
+static void resume_failed(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    cau_node_error(core, node, core->quorate ? CAU_WHY_RESUME_FAILED : CAU_WHY_QUORUM_LOST, ret);
+    cau_node_end_attempt(core, node, ret);
+}
+
+static void advance_resume(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    const struct cau_policy *policy = &core->plan.policy;
+    cau_msec end = cau_msec_add(node->since, policy->resume_limit_ms);
+    bool due = core->now >= node->limit;
+    bool waits_for_roles = policy->failback == CAU_FAILBACK_IMMEDIATE;
+    switch ((enum cau_phase)node->phase) {
+    case CAU_PHASE_SENT:
+        node->unheard &= node->facts.standby != CAU_STANDBY_OURS;
+        if (!node->unheard && is_back(core, node) &&
+            (node->facts.roles_away == 0 || policy->failback == CAU_FAILBACK_KEEP_PROMOTED)) {
+            cau_return_begin(core, node, ret);
+        } else if (core->left_at > node->barrier_at && node->facts.standby == CAU_STANDBY_OURS) {
+            node->op = 0; /* it may have been on its way through the member that has left */
+            node->phase = CAU_PHASE_READY;
+            advance_resume(core, node, ret);
+        } else if (cau_op_was_lost(core, node,
+                                   !cau_is_there(node) ||
+                                       node->facts.standby != CAU_STANDBY_OURS)) {
+            advance_resume(core, node, ret);
+        }
+        return;
+    case CAU_PHASE_PAUSE:
+        if (!due) {
+            return;
+        }
+        node->phase = CAU_PHASE_READY;
+        advance_resume(core, node, ret);
+        return;
+    case CAU_PHASE_READY:
+        node->limit = !cau_is_there(node) ? CAU_NEVER
+                      : node->facts.busy  ? busy_limit(core, node)
+                                          : end;
+        if (core->now >= node->limit) {
+            resume_failed(core, node, ret);
+        } else if (!cau_is_there(node)) {
+            cau_node_set_reason(core, node, cau_guard_fault(node), ret);
+        } else if (node->facts.busy) {
+            cau_node_set_reason(core, node, CAU_WHY_NODE_BUSY, ret);
+        } else if (cau_lock_held(core)) {
+            cau_node_set_reason(core, node, CAU_WHY_NONE, ret);
+            resume(core, node, ret);
+        }
+        return;
+    case CAU_PHASE_PROOF:
+        /* A cluster at rest moves no role back any more. */
+        node->limit = node->barrier_at + CAU_PROOF_MS;
+        if (!core->idle || !is_back(core, node)) {
+            node->limit = cau_msec_max(end, node->limit);
+        }
+        due = core->now >= node->limit;
+        if (!is_back(core, node)) {
+            if (due) {
+                resume_failed(core, node, ret);
+            } else if (node->unheard && core->view_at >= node->barrier_at) {
+                node->unheard = false;
+                cau_op_retry_after(core, node, CAU_RETRY_MS);
+            }
+        } else if (!waits_for_roles || node->facts.roles_away == 0 || due) {
+            if (waits_for_roles && node->facts.roles_away > 0) {
+                cau_emit_status(core, ret, node, node->state, CAU_WHY_FAILBACK_INCOMPLETE, true);
+            }
+            cau_return_begin(core, node, ret);
+        }
+        return;
+    }
+}
+
+void cau_resume_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (cau_node_is_down(core, node)) { /* it is resumed when it is back */
+        cau_node_error(core, node, CAU_WHY_NODE_LOST, ret);
+        cau_node_wind_down(core, node, ret);
+        return;
+    }
+    if (node->error == CAU_WHY_NONE && !node->stopped && cau_node_lost(core, node)) {
+        cau_node_error(core, node, CAU_WHY_NODE_LOST, ret); /* it has booted by itself */
+    }
+    if (node->returned) {
+        cau_return_advance(core, node, ret);
+    } else {
+        advance_resume(core, node, ret);
+    }
+}
+
+/* Could a further resume of a failed node that is still suspended succeed? */
+bool cau_resume_may_succeed(const struct cau_core *core, const struct cau_node *node)
+{
+    bool may_be = !cau_is_there(node) ? core->now < cau_down_limit(core, node)
+                  : node->facts.busy  ? core->now < busy_limit(core, node)
+                                      : node->op != 0 || node->left_tries <= CAU_LEFT_TRIES;
+    return cau_lock_held(core) && may_be;
+}
+
+/* A failed node that we suspended is resumed when it is reachable and clean and nothing is under
+ * way there, else told [SPEC 3.4]. */
+void cau_resume_failed_node(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (node->owed && !node->left) { /* taken over with its result */
+        if (cau_lock_held(core) || core->lock.step == CAU_LOCKS_LOST) {
+            cau_node_emit_deferred(core, node, ret);
+        }
+        return;
+    }
+    if (!node->left || !node->owed || (node->op != 0 && cau_is_there(node))) {
+        return;
+    }
+    if (node->left_tries > 0 && is_back(core, node)) {
+        cau_node_mark_resumed(core, node);
+        cau_node_emit_deferred(core, node, ret);
+    } else if (!cau_lock_held(core)) {
+        if (core->lock.step == CAU_LOCKS_LOST) {
+            cau_node_emit_deferred(core, node, ret);
+        }
+    } else if (!cau_is_there(node) || node->facts.busy) {
+        cau_msec end = cau_is_there(node) ? busy_limit(core, node) : cau_down_limit(core, node);
+        node->limit = end;
+        node->phase = CAU_PHASE_READY;
+    } else if (node->phase == CAU_PHASE_PAUSE && core->now < node->limit) {
+        return; /* it was refused a moment ago */
+    } else if (core->view_at >= node->barrier_at) {
+        if (node->left_tries < CAU_LEFT_TRIES) {
+            node->left_tries++;
+            resume(core, node, ret);
+            node->limit = CAU_NEVER; /* its result comes by its deadline */
+        } else {
+            node->left_tries = CAU_LEFT_TRIES + 1;
+        }
+    }
+}

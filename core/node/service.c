@@ -1,0 +1,196 @@
+/* The service guard while a node leaves and is out [SPEC 9.1 to 9.5, 9.7].
+ *
+ * The core has no table of services. The backend compares the cluster with the note that each
+ * drain leaves, and reports the first service that violates a rule as a fact of that node. */
+#include "core/node/node.h"
+
+#define POLL_MIN_MS 5000 /* between two suspends that the what-if refuses */
+
+/* ---- before a drain ---- */
+
+/* Is a node down that the run still expects back? */
+static bool awaits_node(const struct cau_core *core, const struct cau_node *node)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *other = cau_node_at(core, i);
+        if (other != node && !cau_final(other->state) && (!cau_is_up(other) || other->suspended)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A node gives up its turn once, and only if that lets another one begin. */
+static bool should_defer(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_policy *policy = &core->plan.policy;
+    bool in_the_way = core->turn_count >= policy->max_parallel_nodes || policy->canary > 0 ||
+                      policy->min_spare_votes > 0;
+    if (node->deferred || node->begun || node->error != CAU_WHY_NONE || !in_the_way) {
+        return false;
+    }
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *other = cau_node_at(core, i);
+        if (other->state == CAU_NODE_WAITING && !other->deferred &&
+            cau_order_is_free(core, node, other) && !cau_work_none(core, other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void cau_service_refused(struct cau_core *core, struct cau_node *node,
+                         const struct cau_result *result, struct cau_actions *ret)
+{
+    enum cau_reason why = (enum cau_reason)result->why;
+    bool others_out = node->others_were_out || cau_service_others_out(core, node);
+    node->refusal = result->why;
+    if (node->refused_since == CAU_NEVER || others_out) {
+        node->refused_since = core->now; /* our own nodes have limits of their own */
+    }
+    const struct cau_policy *policy = &core->plan.policy;
+    cau_msec limit =
+        policy->recover_limit_ms > 0 ? policy->recover_limit_ms : policy->quorum_wait_ms;
+    cau_msec end = cau_msec_add(node->refused_since, limit);
+    bool may_pass = why != CAU_WHY_SERVICE_WOULD_STOP || !core->idle || awaits_node(core, node);
+    if (why == CAU_WHY_ROLE_FIXED || !(others_out || (may_pass && core->now < end))) {
+        node->final = true;
+        node->service = result->service;
+        cau_node_fail_attempt(core, node, why, ret);
+        return;
+    }
+    cau_service_wait(core, node, why, result->service, ret);
+    if (should_defer(core, node)) {
+        node->deferred = true;
+        node->error = (uint8_t)why; /* see cau_node_was_postponed() */
+        cau_order_defer(core, node);
+        cau_node_wind_down(core, node, ret);
+        return;
+    }
+    cau_msec delay = cau_msec_max(POLL_MIN_MS, (core->now - node->refused_since) / 4);
+    node->phase = CAU_PHASE_PAUSE;
+    node->limit = core->now +
+                  (others_out ? CAU_SUSPEND_POLL_MS / 2 : cau_msec_min(delay, CAU_SUSPEND_POLL_MS));
+}
+
+/* ---- after a drain ---- */
+
+void cau_service_drain_stopped(struct cau_core *core, struct cau_node *node,
+                               struct cau_actions *ret)
+{
+    if (core->stop_why == CAU_WHY_SERVICE_FAILED && node->facts.service_down != 0) {
+        node->service = node->facts.service_down;
+        cau_node_error(core, node, CAU_WHY_DRAIN_LOST_SERVICE, ret);
+    }
+}
+
+/* Only a node with a note has the fact. A successor may not know that it was drained. */
+static bool judges_failed_start(const struct cau_core *core, const struct cau_node *node)
+{
+    return !node->failure_reported && core->plan.policy.recover_limit_ms > 0 &&
+           cau_lock_held(core) && core->state > CAU_RUN_RECOVERING &&
+           core->state < CAU_RUN_REPORTING && core->state != CAU_RUN_RESTING;
+}
+
+/* One view may show both the end of the drain and the failed start that explains it. The run then
+ * stops for that cause, whichever node is looked at first. */
+static void stop_for_lost_service(struct cau_core *core, uint32_t service)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *other = cau_node_at(core, i);
+        if (other->facts.service_failed != 0 && judges_failed_start(core, other)) {
+            cau_service_stop_run(core, CAU_WHY_SERVICE_FAILED, other->facts.service_failed);
+            return;
+        }
+    }
+    cau_service_stop_run(core, CAU_WHY_DRAIN_LOST_SERVICE, service);
+}
+
+bool cau_service_arrived(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    if (facts->service_down == 0 || !cau_drains_guarded(core)) {
+        return true;
+    }
+    node->idle_since = cau_msec_min(node->idle_since, core->now);
+    node->limit = cau_msec_add(node->barrier_at, core->plan.policy.drain_limit_ms);
+    enum cau_reason blind = cau_guard_cluster(core);
+    if (blind != CAU_WHY_NONE || core->unclean_count > 0) { /* not the drain's doing */
+        node->idle_since = CAU_NEVER;
+        cau_node_set_reason(core, node, blind != CAU_WHY_NONE ? blind : CAU_WHY_OTHER_NODE_UNCLEAN,
+                            ret);
+    } else if (facts->electing || facts->monitor_ms > 0) {
+        cau_service_wait(core, node, CAU_WHY_SERVICE_ELECTING, facts->service_down, ret);
+    }
+    if (node->idle_since != CAU_NEVER && !facts->electing) {
+        node->limit = node->idle_since + facts->monitor_ms; /* a score may be on its way */
+    }
+    if (core->now >= node->limit) {
+        node->service = facts->service_down;
+        stop_for_lost_service(core, facts->service_down);
+        cau_node_fail_attempt(core, node, CAU_WHY_DRAIN_LOST_SERVICE, ret);
+    }
+    return false;
+}
+
+bool cau_service_drain_fenced(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    cau_msec since = node->suspended_at != CAU_NEVER ? node->suspended_at : core->start;
+    bool went_down = !cau_is_there(node) || facts->boot_id != node->boot_before;
+    return facts->standby == CAU_STANDBY_OURS && core->plan.policy.pause != CAU_PAUSE_NO_DRAIN &&
+           (!facts->clean || (went_down && facts->fenced_at >= since));
+}
+
+/* ---- at any time ---- */
+
+static void check_failed_start(struct cau_core *core, struct cau_node *node,
+                               struct cau_actions *ret)
+{
+    if (!judges_failed_start(core, node)) {
+        return;
+    }
+    node->failure_reported = true;
+    node->service = node->facts.service_failed;
+    cau_service_stop_run(core, CAU_WHY_SERVICE_FAILED, node->service);
+    if (cau_final(node->state)) {
+        cau_emit_status(core, ret, node, node->state, CAU_WHY_SERVICE_FAILED, true);
+    } else {
+        cau_node_error(core, node, CAU_WHY_SERVICE_FAILED, ret);
+    }
+}
+
+/* Neither an installer nor a restart is under way, and the drain has been judged. */
+static bool can_return_early(const struct cau_core *core, const struct cau_node *node)
+{
+    if (node->state == CAU_NODE_INSTALLING) {
+        return node->op == 0 && (!node->unsure || node->plugin < core->plan.plugin_count);
+    }
+    if (node->state == CAU_NODE_SCANNING || node->state == CAU_NODE_RESCANNING) {
+        return !node->unsure; /* else the scan tells how the installation ended */
+    }
+    return node->state == CAU_NODE_STAGING ||
+           (node->state == CAU_NODE_RESTARTING && !node->restart_given);
+}
+
+static void return_early(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (!cau_drains_guarded(core) || !node->suspended || !node->turn ||
+        !can_return_early(core, node)) {
+        return;
+    }
+    node->restart_pending |= node->restart_wanted || node->facts.restart_needed;
+    node->final |= node->restart_pending; /* owed to the next run, as in SPEC 5.7 */
+    node->service = node->facts.service_waiting;
+    cau_node_fail_attempt(core, node, CAU_WHY_SERVICE_NEEDS_NODE, ret);
+}
+
+void cau_service_watch(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (node->facts.service_failed != 0) {
+        check_failed_start(core, node, ret);
+    }
+    if (node->facts.service_waiting != 0) {
+        return_early(core, node, ret);
+    }
+}

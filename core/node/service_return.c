@@ -1,0 +1,187 @@
+/* The end of Resuming: the node is back in service, and keeps its turn until its services are as
+ * redundant as before. Only then does the default failback move roles [SPEC 9.4, 9.6].
+ *
+ *     returned -> recovered -> failback -> recovered again -> done
+ *
+ * Progress has nothing of this but the node's intent. A successor resumes the node once more, which
+ * changes nothing, and begins the wait anew. */
+#include "core/node/node.h"
+
+#define FAILBACK_TRIES 3
+
+static void begin_wait(struct cau_core *core, struct cau_node *node)
+{
+    node->op = 0;
+    node->phase = CAU_PHASE_PROOF;
+    node->returned_at = core->now;
+    node->idle_since = CAU_NEVER;
+}
+
+static void require_new_view(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    node->barrier_at = core->now;
+    cau_emit_observe(core, ret);
+}
+
+void cau_return_begin(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    cau_node_mark_resumed(core, node);
+    node->returned = true;
+    node->failback_tries = 0;
+    begin_wait(core, node);
+    cau_return_advance(core, node, ret);
+}
+
+void cau_return_result(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    begin_wait(core, node);
+    require_new_view(core, node, ret);
+}
+
+static bool services_failed(const struct cau_node *node)
+{
+    return node->failure_reported || node->unrecovered;
+}
+
+/* After a stop only a node that would otherwise succeed is still judged. */
+static bool is_judged(const struct cau_core *core, const struct cau_node *node)
+{
+    bool spoiled = node->error != CAU_WHY_NONE || node->stopped || node->restart_pending;
+    return core->plan.policy.recover_limit_ms > 0 && !services_failed(node) &&
+           !(cau_stopping(core) && spoiled);
+}
+
+static cau_msec wait_end(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_policy *policy = &core->plan.policy;
+    if (is_judged(core, node) && !cau_stopping(core)) {
+        return cau_msec_add(node->returned_at, policy->recover_limit_ms);
+    }
+    return cau_msec_add(node->returned_at, core->idle ? CAU_PROOF_MS : policy->resume_limit_ms);
+}
+
+static void fail_recovery(struct cau_core *core, struct cau_node *node, uint32_t service,
+                          struct cau_actions *ret)
+{
+    enum cau_reason why = core->quorate ? CAU_WHY_SERVICE_NOT_RECOVERED : CAU_WHY_QUORUM_LOST;
+    node->unrecovered = true;
+    node->service = service;
+    cau_service_stop_run(core, why, service);
+    cau_node_error(core, node, why, ret);
+}
+
+/* A promotion score may be from before the restart until the service's monitor has run. */
+static bool scores_are_fresh(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    cau_msec fresh_at = node->idle_since + facts->monitor_ms;
+    if (facts->monitor_ms == 0 || node->failback_tries > 0 || node->barrier_at >= fresh_at) {
+        return true;
+    }
+    if (core->now < fresh_at) {
+        cau_service_wait(core, node, CAU_WHY_SERVICE_RECOVERING, facts->service_monitored, ret);
+        node->limit = fresh_at;
+    } else {
+        node->limit = CAU_NEVER;
+        require_new_view(core, node, ret);
+    }
+    return false;
+}
+
+/* True when there is nothing more to wait for, whether the services have recovered or not. */
+static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    node->limit = wait_end(core, node);
+    bool overdue = core->now >= node->limit;
+    if (core->observer_count == 0 || core->view_at < node->barrier_at) {
+        bool gives_up = overdue && cau_stopping(core); /* else the lock's expiry ends it */
+        if (gives_up && is_judged(core, node)) {
+            fail_recovery(core, node, 0, ret);
+        }
+        node->limit = overdue ? CAU_NEVER : node->limit;
+        return gives_up;
+    }
+    bool idle = core->idle && core->quorate && core->settled;
+    if (!is_judged(core, node)) {
+        return idle || overdue;
+    }
+    if (facts->service_short != 0) {
+        node->idle_since = CAU_NEVER;
+    } else if (idle || overdue) {
+        node->idle_since = cau_msec_min(node->idle_since, core->now);
+    }
+    uint32_t missing = facts->service_short != 0 ? facts->service_short : facts->replica_short;
+    if (missing == 0) {
+        return (idle || overdue) && scores_are_fresh(core, node, ret);
+    }
+    if (overdue || (idle && cau_stopping(core))) {
+        fail_recovery(core, node, missing, ret);
+        return true;
+    }
+    cau_service_wait(
+        core, node, facts->service_short != 0 ? CAU_WHY_SERVICE_RECOVERING : CAU_WHY_REPLICA_BEHIND,
+        missing, ret);
+    return false;
+}
+
+/* True when the failback has to be waited for. A node whose services failed gets no roles; the
+ * action then only clears the list of those that are away, as it does when all are home. */
+static bool fail_back(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    bool away = node->facts.roles_away > 0;
+    if (core->plan.policy.failback != CAU_FAILBACK_KEEP_PROMOTED || !(away || node->failback_due)) {
+        return false;
+    }
+    if (node->failback_tries == FAILBACK_TRIES || !core->quorate) {
+        if (away) {
+            cau_emit_status(core, ret, node, node->state, CAU_WHY_FAILBACK_INCOMPLETE, true);
+        }
+        return false;
+    }
+    node->limit = CAU_NEVER;
+    if (!cau_lock_held(core)) {
+        return true;
+    }
+    if (away && node->why != CAU_WHY_NONE) {
+        cau_lock_write_later(core);
+    }
+    cau_node_set_reason(core, node, CAU_WHY_NONE, ret);
+    struct cau_action *action = cau_emit(core, ret, CAU_ACT_RESUME, cau_index(core, node),
+                                         core->plan.policy.resume_limit_ms);
+    action->mode = services_failed(node) ? CAU_FAILBACK_NONE : CAU_FAILBACK_KEEP_PROMOTED;
+    node->failback_due = false;
+    node->failback_tries++;
+    if (away) {
+        node->op = action->id;
+        node->phase = CAU_PHASE_SENT;
+        node->barrier_at = core->now;
+        node->limit = core->now + CAU_EFFECT_MS;
+    }
+    return away;
+}
+
+/* The roles are home, or the cluster rests although they are not: the order may have been lost. */
+static bool failback_is_over(const struct cau_core *core, struct cau_node *node)
+{
+    bool due = core->now >= node->limit;
+    if (due) {
+        node->limit = core->now + CAU_EFFECT_MS;
+    }
+    return core->view_at >= node->barrier_at && core->idle && (node->facts.roles_away == 0 || due);
+}
+
+void cau_return_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (node->phase == CAU_PHASE_SENT) {
+        if (!failback_is_over(core, node)) {
+            return;
+        }
+        begin_wait(core, node);
+    }
+    if (node->gone_since != CAU_NEVER && node->error == CAU_WHY_NONE && !node->stopped) {
+        node->limit = CAU_NEVER; /* it either returns or is lost [SPEC 3.2] */
+    } else if (wait_is_over(core, node, ret) && !fail_back(core, node, ret)) {
+        cau_node_wind_down(core, node, ret);
+    }
+}

@@ -1,0 +1,200 @@
+/* Whose turn comes next: the nodes in their order, as far as time, canaries and the guard allow. */
+#include "core/run/run.h"
+
+/* It will not be begun any more, or not again. */
+static void cancel_node(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                        struct cau_actions *ret)
+{
+    if (node->attempt > 0 || node->begun) {
+        cau_node_give_up(core, node, why, ret);
+    } else {
+        cau_node_finish(core, node, CAU_STATUS_CANCELED, why, ret);
+    }
+    cau_recount(core, node);
+}
+
+/* Begins the node if the guard allows it. Returns whether those behind it may be tried: a node held
+ * up by a fault of its own is passed over for the time being; what holds up the cluster holds up
+ * all. */
+static bool offer_turn(struct cau_core *core, struct cau_node *node, bool taken_out,
+                       struct cau_actions *ret)
+{
+    if (node->not_now_since != CAU_NEVER && node->limit != CAU_NEVER && core->now < node->limit) {
+        cau_set_timer(core, node, node->limit); /* asked again then */
+        return true;
+    }
+    enum cau_reason why = cau_guard_admit(core, node);
+    if (why == CAU_WHY_PAUSED || why == CAU_WHY_STOPPING ||
+        (why == CAU_WHY_PARALLEL_LIMIT &&
+         core->turn_count >= core->plan.policy.max_parallel_nodes)) {
+        return false;
+    }
+    if (cau_reason_has(why, CAU_REASON_ONLY_IF_OUT) && !taken_out) {
+        why = CAU_WHY_NONE;
+    }
+    if (why == CAU_WHY_SPARE_VOTES) {
+        if (node->blocked_since != CAU_NEVER) { /* the reason that was reported no longer holds */
+            cau_node_wait(core, node, why, ret);
+        }
+        return true;
+    }
+    bool may_pass = why == CAU_WHY_CONFLICT || why == CAU_WHY_QUORUM_WOULD_BE_LOST;
+    if (why == CAU_WHY_PARALLEL_LIMIT || (may_pass && core->turn_count > 0) ||
+        (taken_out && cau_canary_blocks(core, node))) {
+        /* our own nodes are in the way, and they come back: that costs no patience */
+        node->blocked_since = CAU_NEVER;
+        return true;
+    }
+    if (why == CAU_WHY_NONE) {
+        cau_node_admit(core, node, ret);
+        cau_recount(core, node);
+        return true;
+    }
+    cau_node_wait(core, node, why, ret);
+    cau_msec end = cau_msec_add(node->blocked_since, cau_wait_timeout(core, (uint8_t)why));
+    cau_set_timer(core, node, end);
+    if (cau_guard_is_permanent(core, node, why) || core->now >= end) {
+        cau_node_give_up(core, node, why, ret);
+        cau_recount(core, node);
+        return true;
+    }
+    return !cau_reason_has(why, CAU_REASON_BLOCKS_ALL);
+}
+
+/* The usual case: no slot is free, and no window or time limit can rule a node out. */
+static bool must_all_wait(const struct cau_core *core)
+{
+    return core->turn_count >= core->plan.policy.max_parallel_nodes &&
+           core->plan.window_count == 0 && core->now < cau_begin_until(core);
+}
+
+/* May the node be looked at, once a node before it needs a rest (`resting`)? */
+static bool is_candidate(const struct cau_core *core, const struct cau_node *node, bool resting)
+{
+    bool held = node->not_now_since != CAU_NEVER;
+    return node->state == CAU_NODE_WAITING &&
+           (node->suspended || node->dropped || (!core->gates_owed && (!resting || held)));
+}
+
+/* "Not now" has lasted until the node has to wait for another window [SPEC 2.13]. Returns false if
+ * the node has failed for that. */
+static bool may_wait(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (cau_defer_allowed(core)) {
+        return true;
+    }
+    cau_node_give_up(
+        core, node, node->held_by == CAU_WHY_NOT_NOW ? CAU_WHY_NOT_NOW : CAU_WHY_GATE_TIMEOUT, ret);
+    cau_recount(core, node);
+    return false;
+}
+
+/* Others used up the window before the node could be asked again: it is not lost to "not now". */
+static void forget_not_now(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (node->not_now_since != CAU_NEVER) {
+        node->not_now_since = CAU_NEVER;
+        cau_node_unblock(core, node, ret);
+    }
+}
+
+/* The attempt that was deferred goes on where it was. The node may have booted meanwhile. */
+static void repeat_post_gate(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    node->turn = true;
+    core->turn_count++;
+    node->attempt++;
+    node->boot_before = node->facts.boot_id;
+    node->not_now_since = CAU_NEVER;
+    node->deferred_until = 0;
+    cau_activate(core, node);
+    cau_node_enter(core, node, CAU_NODE_POST_GATE, CAU_WHY_NONE, ret);
+    cau_recount(core, node);
+}
+
+/* Asks the gates that are owed. Returns when the next of the others are due, or CAU_NEVER. */
+static cau_msec admit_owed_gates(struct cau_core *core, struct cau_actions *ret)
+{
+    cau_msec until = CAU_NEVER;
+    bool any = false;
+    for (uint32_t i = 0; core->gates_owed && i < core->plan.node_count; i++) {
+        struct cau_node *node = cau_node_at(core, i);
+        any |= node->gates_owed && !cau_final(node->state);
+        if (!node->gates_owed || node->state != CAU_NODE_WAITING || core->paused) {
+            continue;
+        }
+        cau_msec from = cau_window_next_turn(core, node);
+        if (from > core->now && from != CAU_NEVER) {
+            until = cau_msec_min(until, from);
+        } else if (ret->capacity - ret->count < CAU_STEP_HEADROOM) {
+            core->more = true;
+        } else if (core->turn_count < core->plan.policy.max_parallel_nodes) {
+            repeat_post_gate(core, node, ret);
+        }
+    }
+    core->gates_owed = any;
+    return until;
+}
+
+/* The first node that needs a rest of the run keeps all behind it waiting, so that the order holds.
+ * Only a node that is out of service already goes on regardless, and one that was told "not now"
+ * neither keeps others waiting nor waits for them. */
+void cau_admit(struct cau_core *core, struct cau_actions *ret)
+{
+    const uint32_t *order = cau_order(core), count = core->plan.node_count;
+    enum cau_reason rest = CAU_WHY_NONE;
+    cau_msec until = CAU_NEVER;
+    bool others_first = false; /* a node before it has time, and is waited for */
+    if (core->done_count < count && cau_canary_lost(core)) {
+        cau_run_stop(core, CAU_WHY_CANARY_FAILED);
+    }
+    while (core->order_next < count &&
+           cau_final(cau_node_at(core, order[core->order_next])->state)) {
+        core->order_next++;
+    }
+    if (must_all_wait(core)) {
+        return;
+    }
+    cau_msec deferred_until = cau_stopping(core) ? CAU_NEVER : admit_owed_gates(core, ret);
+    for (uint32_t i = core->order_next; i < count && !cau_stopping(core); i++) {
+        struct cau_node *node = cau_node_at(core, order[i]);
+        if (!is_candidate(core, node, rest != CAU_WHY_NONE)) {
+            continue;
+        }
+        if (ret->capacity - ret->count < CAU_STEP_HEADROOM) {
+            core->more = true;
+            return;
+        }
+        bool taken_out = !cau_work_none(core, node); /* [SPEC 2.2] */
+        bool leaves = taken_out && !node->suspended && !node->dropped;
+        bool deferred = !taken_out && node->deferred_until != 0; /* by its pre script */
+        cau_msec from = leaves || deferred ? cau_window_next_turn(core, node) : core->now;
+        if (from > core->now && node->deferred_until == 0) {
+            forget_not_now(core, node, ret);
+        }
+        if (from == CAU_NEVER) {
+            cancel_node(core, node, CAU_WHY_NO_WINDOW, ret);
+        } else if (taken_out && from >= cau_begin_until(core)) {
+            cancel_node(core, node, CAU_WHY_BEGIN_UNTIL, ret);
+        } else if (from > core->now && node->not_now_since != CAU_NEVER) {
+            deferred_until =
+                cau_msec_min(deferred_until, may_wait(core, node, ret) ? from : CAU_NEVER);
+        } else if (from > core->now) {
+            rest = CAU_WHY_WINDOW_CLOSED;
+            until = from;
+        } else if (leaves && cau_plan_node_at(core, order[i])->coordinates) {
+            rest = CAU_WHY_HAND_OVER;
+        } else if (offer_turn(core, node, taken_out, ret)) {
+            others_first |= node->state == CAU_NODE_WAITING && !cau_canary_blocks(core, node);
+        } else {
+            return;
+        }
+    }
+    if (deferred_until != CAU_NEVER) {
+        rest = CAU_WHY_WINDOW_CLOSED;
+        until = cau_msec_min(until, deferred_until);
+    }
+    if (rest != CAU_WHY_NONE && !others_first && !cau_stopping(core)) {
+        cau_rest_begin(core, rest, until, ret);
+    }
+}

@@ -1,0 +1,61 @@
+/* Layer 4 of the core: the run machine, its lock, and the admission of nodes.
+ * Internal to the core. A file calls only those that are listed before it, and lower layers. */
+#ifndef CAU_RUN_LAYER_H
+#define CAU_RUN_LAYER_H
+
+#include "core/node/node.h"
+
+/* ---- level.c ---- */
+/* When all nodes have their results: raises it if that is due. True: nothing is awaited. */
+bool cau_level_settled(struct cau_core *core, struct cau_actions *ret);
+void cau_level_result(struct cau_core *core, const struct cau_result *result);
+/* Before the last record: what its notes say of the level. */
+void cau_level_conclude(struct cau_core *core);
+
+/* ---- transitions.c ---- */
+void cau_run_abort(struct cau_core *core, enum cau_reason why, struct cau_actions *ret);
+void cau_run_conclude(struct cau_core *core);
+void cau_run_begin_scanning(struct cau_core *core);
+void cau_run_save_report(struct cau_core *core, struct cau_actions *ret);
+void cau_run_report(struct cau_core *core, struct cau_actions *ret);
+void cau_run_locked(struct cau_core *core, struct cau_actions *ret);
+
+/* ---- progress_record.c ---- */
+bool cau_load_progress(struct cau_core *core, const void *data, size_t size);
+
+/* ---- lock.c ---- */
+void cau_copy_lock(struct cau_lock *to, const struct cau_lock *from);
+void cau_lock_begin(struct cau_core *core, struct cau_actions *ret);
+void cau_lock_result(struct cau_core *core, const struct cau_result *result,
+                     struct cau_actions *ret);
+void cau_lock_release(struct cau_core *core);
+void cau_lock_advance(struct cau_core *core, struct cau_actions *ret);
+cau_msec cau_lock_deadline(const struct cau_core *core);
+
+/* ---- takeover.c ---- */
+void cau_forget_in_flight(struct cau_core *core, struct cau_actions *ret);
+void cau_recover(struct cau_core *core);
+
+/* ---- rest.c ---- */
+/* Lets a new run wait for its first window. False: it need not. */
+bool cau_rest_first(struct cau_core *core);
+/* Unless something is still under way. */
+void cau_rest_begin(struct cau_core *core, enum cau_reason why, cau_msec until,
+                    struct cau_actions *ret);
+/* It rests, and holds nothing of the cluster. */
+bool cau_rest_reached(const struct cau_core *core);
+
+/* ---- admit.c ---- */
+void cau_admit(struct cau_core *core, struct cau_actions *ret);
+
+/* ---- view.c ---- */
+void cau_take_view(struct cau_core *core, const struct cau_view *view);
+
+/* ---- run.c ---- */
+void cau_run_start(struct cau_core *core, struct cau_actions *ret);
+void cau_run_report_result(struct cau_core *core, const struct cau_result *result);
+void cau_run_timers(struct cau_core *core, struct cau_actions *ret);
+void cau_run_advance(struct cau_core *core, struct cau_actions *ret);
+cau_msec cau_run_deadline(const struct cau_core *core);
+
+#endif

@@ -1,0 +1,103 @@
+/* Takeover: how a successor continues a run [SPEC 4.7].
+ *
+ * Two ways lead here: a replayed journal on the same host, and the progress record that was written
+ * together with the lock. Both end alike: whatever was in flight is unknown; observe; decide. So
+ * that both decide the same, the first forgets what the second cannot know (scans, timers,
+ * operations). */
+#include "core/run/run.h"
+
+#include <string.h>
+
+/* Died in the report or the unlocking, at the end or for a rest: all is decided, only these two are
+ * done again. */
+static bool repeat_report_or_unlock(struct cau_core *core, struct cau_actions *ret)
+{
+    core->lock.op = 0;
+    core->level_op = 0;
+    core->level_barrier = CAU_BARRIER_SHUT;
+    core->level_tries = 0;
+    if (core->report_op != 0) {
+        cau_run_save_report(core, ret);
+    } else if (core->lock.step == CAU_LOCKS_RELEASING) {
+        core->lock.since = core->now;
+        core->lock.at = core->now;
+    }
+    return core->state >= CAU_RUN_REPORTING || core->state == CAU_RUN_RESTING;
+}
+
+/* The same after a replay on the same host, or a rest: forget what was in flight, as if progress
+ * had been read. */
+void cau_forget_in_flight(struct cau_core *core, struct cau_actions *ret)
+{
+    if (core->state == CAU_RUN_NEW || repeat_report_or_unlock(core, ret)) {
+        return;
+    }
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        struct cau_node *node = cau_node_at(core, i);
+        node->op = 0;
+        memset(node->plugin_op, 0, sizeof node->plugin_op);
+        node->barrier = CAU_BARRIER_SHUT;
+        node->phase = CAU_PHASE_READY;
+        node->awaited = false;
+        node->taken = false;
+        node->returned = false;
+        node->stack_stopped = false;
+        node->deferred = false;
+        node->dropped = false; /* its intent leads to the same resume */
+        node->drains_first = false;
+        node->plugins_failed = node->plugins_broken = 0;
+        node->failure_reported = false;
+        cau_set_timer(core, node, CAU_NEVER);
+        if (cau_final(node->state)) {
+            node->left_tries = 0;
+            continue;
+        }
+        bool out = cau_node_may_be_out(node);
+        node->attempt -= node->turn && !out && node->attempt > 0;
+        node->turn = false;
+        node->scanned = false;
+        node->state = CAU_NODE_WAITING;
+        node->blocked_since = CAU_NEVER;
+        node->limit = CAU_NEVER;
+        node->not_now_since = CAU_NEVER;
+        node->deferred_until = 0;
+        node->degraded_ms = 0;
+        if (out) {
+            cau_activate(core, node);
+        } else {
+            cau_deactivate(core, node);
+        }
+    }
+    if (core->state == CAU_RUN_PREFLIGHT) {
+        core->phase_limit = core->now + CAU_PREFLIGHT_MS;
+        core->observer_count = 0; /* the old view says nothing about now */
+    }
+    cau_recount_all(core);
+    core->turn_count = 0;
+    core->scan_count = 0;
+    core->order_next = 0;
+    core->lock.wanted = false;
+    cau_emit_observe(core, ret);
+    if (core->state >= CAU_RUN_LOCKING) {
+        core->after_replay = true;
+        core->state = CAU_RUN_LOCKING;
+        core->phase_limit = CAU_NEVER;
+        cau_lock_begin(core, ret);
+    }
+}
+
+/* Makes states of what was taken in, once a whole settled view is there: node by node, as the
+ * step's buffer allows. */
+void cau_recover(struct cau_core *core)
+{
+    core->recover_at = CAU_NEVER;
+    core->recovered = true;
+    cau_make_order(core);
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        struct cau_node *node = cau_node_at(core, i);
+        node->taken = !cau_final(node->state) && cau_node_may_be_out(node);
+        if (node->taken || cau_final(node->state)) {
+            cau_touch(core, node);
+        }
+    }
+}

@@ -1,0 +1,186 @@
+/* The transitions of a run that both the lock and the run machine trigger: it starts its work,
+ * reports, or is aborted. */
+#include "core/run/run.h"
+
+/* Why the run as a whole did not come to its end: a stop, or no time left to begin some node. */
+static enum cau_reason cause(const struct cau_core *core)
+{
+    if (cau_stopping(core)) {
+        return (enum cau_reason)core->stop_why;
+    }
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        enum cau_reason why = (enum cau_reason)cau_node_at(core, i)->why;
+        if (why == CAU_WHY_BEGIN_UNTIL || why == CAU_WHY_NO_WINDOW) {
+            return why;
+        }
+    }
+    return CAU_WHY_NONE;
+}
+
+static enum cau_status outcome(const struct cau_core *core, enum cau_reason why)
+{
+    if (cau_reason_has(why, CAU_REASON_CANCELS_RUN)) {
+        return CAU_STATUS_CANCELED;
+    }
+    if (cau_stopping(core)) {
+        return CAU_STATUS_FAILED;
+    }
+    if (core->spoiled_count == 0) {
+        return CAU_STATUS_SUCCEEDED;
+    }
+    return core->succeeded_count > 0 || core->some_success ? CAU_STATUS_PARTIALLY_FAILED
+                                                           : CAU_STATUS_FAILED;
+}
+
+static void emit_cluster_result(struct cau_core *core, struct cau_actions *ret)
+{
+    core->why = (uint8_t)cause(core);
+    core->status = (uint8_t)outcome(core, (enum cau_reason)core->why);
+    cau_level_conclude(core);
+    struct cau_record *record = cau_emit_record(core, ret, CAU_REC_CLUSTER_RESULT);
+    record->run = core->run;
+    record->orchestrator = core->plan.orchestrator;
+    record->run_start = core->start;
+    record->run_ms = core->now - core->start;
+    record->status = core->status;
+    record->why = core->why;
+    record->service = cau_why_names_service(core->why) ? core->stop_service : 0;
+    record->succeeded = core->succeeded_count;
+    record->failed = core->failed_count;
+    record->notes = core->notes;
+}
+
+/* Ends the run for a reason that is nobody's decision: refused, locked, lock lost, backend lost. */
+void cau_run_abort(struct cau_core *core, enum cau_reason why, struct cau_actions *ret)
+{
+    bool before = core->state == CAU_RUN_RESTING
+                      ? !core->touched
+                      : core->state <= CAU_RUN_LOCKING && !core->after_replay;
+    core->stop_why = (uint8_t)why;
+    if (core->touched && core->lock.step != CAU_LOCKS_OWNED && before) {
+        core->notes |= CAU_NOTE_UNLOCK_FAILED; /* our claim is left to expire */
+    }
+    core->lock.step = CAU_LOCKS_LOST;
+    core->lock.op = 0;
+    core->report_op = 0;
+    core->lock.at = CAU_NEVER;
+    if (before) {
+        emit_cluster_result(core, ret);
+        cau_run_enter(core, CAU_RUN_ENDED);
+        return;
+    }
+    if (core->state >= CAU_RUN_REPORTING) {
+        if (core->state != CAU_RUN_ENDED) {
+            core->notes |= CAU_NOTE_UNLOCK_FAILED;
+            core->state = CAU_RUN_ENDED;
+        }
+        return;
+    }
+    if (core->state != CAU_RUN_STOPPING) {
+        cau_run_enter(core, CAU_RUN_STOPPING);
+    }
+    for (uint32_t i = 0; i < core->active_count; i++) { /* a predecessor's suspend has an effect */
+        struct cau_node *node = cau_node_at(core, cau_active(core)[i]);
+        if (node->intent != CAU_INTENT_NONE && node->facts.standby == CAU_STANDBY_OURS) {
+            node->suspended = node->begun = true;
+        }
+    }
+    cau_touch_all(core);
+}
+
+/* The run that was to be taken over has come to its end, and every result is known: they are told,
+ * and nothing is done any more. */
+void cau_run_conclude(struct cau_core *core)
+{
+    core->touched = true; /* by the predecessor */
+    core->stop_why = core->taken_why;
+    core->lock.step = CAU_LOCKS_LOST;
+    core->lock.at = CAU_NEVER;
+    core->warn_at = CAU_NEVER;
+    core->stop_at = CAU_NEVER;
+    cau_run_enter(core, CAU_RUN_STOPPING);
+    cau_touch_all(core);
+}
+
+static void emit_map(struct cau_core *core, struct cau_actions *ret)
+{
+    struct cau_record *record = cau_emit_record(core, ret, CAU_REC_ACTIVITY_ID_MAP);
+    record->run = core->run;
+    record->orchestrator = core->plan.orchestrator;
+    record->epoch = core->lock.epoch;
+}
+
+/* A node without a result was there when the run began. If it is away when a successor begins, it
+ * is waited for when its turn comes, as the predecessor would have, and scanned then [SPEC 4.7]. */
+static bool is_away(const struct cau_core *core, const struct cau_node *node)
+{
+    return core->recovered && !(node->facts.member && node->facts.reachable) &&
+           !cau_plan_node_at(core, cau_index(core, node))->excluded;
+}
+
+/* Scan and stage on every online node; offline and excluded ones have their result at once. */
+void cau_run_begin_scanning(struct cau_core *core)
+{
+    cau_run_enter(core, CAU_RUN_SCANNING);
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        struct cau_node *node = cau_node_at(core, i);
+        if (node->state == CAU_NODE_WAITING && !node->turn && !node->taken && !node->gates_owed &&
+            !is_away(core, node)) {
+            cau_run_await_scan(core, node);
+        }
+    }
+}
+
+void cau_run_save_report(struct cau_core *core, struct cau_actions *ret)
+{
+    struct cau_action *action =
+        cau_emit(core, ret, CAU_ACT_SAVE_REPORT, CAU_NO_NODE, CAU_REPORT_MS);
+    action->mode = core->plan.policy.clear_corrupt_reports;
+    core->report_op = action->id;
+}
+
+void cau_run_report(struct cau_core *core, struct cau_actions *ret)
+{
+    cau_run_enter(core, CAU_RUN_REPORTING);
+    emit_cluster_result(core, ret);
+    if (core->lock.step == CAU_LOCKS_LOST || core->plan.mode == CAU_MODE_WHAT_IF) {
+        cau_run_enter(core, CAU_RUN_ENDED);
+        return;
+    }
+    cau_run_save_report(core, ret);
+}
+
+/* ForceRecovery: the lock was taken over and will be freed, the progress goes with it. Suspended
+ * nodes are listed, not resumed [SPEC 4.4]. */
+static void recover_only(struct cau_core *core, struct cau_actions *ret)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *node = cau_node_at(core, i);
+        if (node->facts.standby == CAU_STANDBY_OURS && ret->count + 2 < ret->capacity) {
+            struct cau_record *record = cau_emit_record(core, ret, CAU_REC_NODE_RESULT);
+            record->node = i;
+            record->status = CAU_STATUS_CANCELED;
+            record->left_suspended = true;
+            record->suspended_at = CAU_NEVER;
+            core->notes |= CAU_NOTE_LEFT_SUSPENDED;
+        }
+    }
+    cau_run_report(core, ret);
+}
+
+/* The lock is ours. */
+void cau_run_locked(struct cau_core *core, struct cau_actions *ret)
+{
+    emit_map(core, ret);
+    if (core->plan.mode == CAU_MODE_RECOVER) {
+        recover_only(core, ret);
+    } else if (core->lock.took_over || core->after_replay) {
+        cau_run_enter(core, CAU_RUN_RECOVERING);
+        core->recover_at = core->now;
+        core->phase_limit = cau_msec_add(core->now, core->plan.lock_expiry_ms);
+        cau_emit_observe(core, ret);
+    } else {
+        cau_make_order(core);
+        cau_run_begin_scanning(core);
+    }
+}

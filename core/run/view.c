@@ -1,0 +1,152 @@
+/* Taking in a view: facts are copied, what changed is looked at, and only here is it concluded
+ * whether the picture is settled. */
+#include "core/run/run.h"
+
+#include <assert.h>
+#include <string.h>
+
+/* Debian's Pacemaker is stopped from its unpacking until it is configured, and hundreds of packages
+ * may come between the two [SPEC 3.2]. */
+static bool installer_lives(const struct cau_node *node)
+{
+    return (node->state == CAU_NODE_INSTALLING || node->unsure) && !node->restart_given &&
+           node->facts.busy && node->facts.clean;
+}
+
+static void take_node(struct cau_core *core, const struct cau_node_facts *facts)
+{
+    assert(facts->node < core->plan.node_count);
+    struct cau_node *node = cau_node_at(core, facts->node);
+    if (node->known) {
+        core->unclean_count -= !node->facts.clean;
+        core->degraded_count -= !node->facts.storage_ok;
+        core->unequal_count -= node->facts.votes != 1;
+    }
+    core->left_at = node->facts.member && !facts->member ? core->now : core->left_at;
+    node->facts = *facts;
+    memset(node->facts.zero, 0, sizeof node->facts.zero); /* the digest covers it */
+    core->unclean_count += !facts->clean;
+    core->degraded_count += !facts->storage_ok;
+    core->unequal_count += facts->votes != 1;
+    if (node->boot_before == 0) {
+        node->boot_before = facts->boot_id; /* not known so far: that is no new boot */
+    }
+    node->known = true;
+    cau_feature_set_see(core, node);
+    if (facts->reachable && (facts->member || installer_lives(node))) {
+        node->gone_since = CAU_NEVER;
+    } else if (node->gone_since == CAU_NEVER) {
+        node->gone_since = core->now;
+    }
+    cau_down_seen(core, node);
+    cau_recount(core, node);
+    cau_touch(core, node);
+}
+
+/* Two observers that disagree on ring or quorum make the view unsettled [SPEC 5.3]. */
+static bool is_settled(const struct cau_view *view)
+{
+    return view->observer_count < 2 || (view->observers[0].ring == view->observers[1].ring &&
+                                        view->observers[0].quorate == view->observers[1].quorate);
+}
+
+/* Only the owner of the lock takes requests up. What was there before its run began is acknowledged
+ * and not obeyed: it was meant for a run that is gone [SPEC 8.3]. */
+static void take_request(struct cau_core *core, const struct cau_request *request)
+{
+    if (request->kind == CAU_REQUEST_NONE || request->id <= core->request_acked) {
+        return;
+    }
+    if (!cau_lock_held(core)) {
+        bool early = !core->whole_seen || (core->state == CAU_RUN_RESTING && !core->touched);
+        if (early && core->plan.takeover == CAU_TAKEOVER_REFUSE) {
+            core->request_stale = request->id;
+        } else if (core->let_go && request->kind == CAU_REQUEST_STOP) {
+            cau_run_stop(core, CAU_WHY_STOP_REQUESTED); /* it takes the lock for that */
+        }
+        return;
+    }
+    core->request_acked = request->id;
+    core->request_owed = request->id;
+    core->lock.tell = true;
+    if (request->id <= core->request_stale) {
+        return;
+    }
+    switch ((enum cau_request_kind)request->kind) {
+    case CAU_REQUEST_NONE:
+        break;
+    case CAU_REQUEST_STOP:
+        cau_run_stop(core, CAU_WHY_STOP_REQUESTED);
+        break;
+    case CAU_REQUEST_PAUSE:
+        core->paused = true;
+        break;
+    case CAU_REQUEST_RESUME:
+        core->paused = false;
+        break;
+    }
+}
+
+/* Has every member of the last view left or booted since? Then nobody was there to report the loss
+ * of quorum [SPEC 3.3]. */
+static bool no_member_survived(const struct cau_core *core, const struct cau_view *view)
+{
+    uint32_t gone = 0, members = 0;
+    for (uint32_t i = 0; i < view->node_count; i++) {
+        const struct cau_node_facts *now = &view->nodes[i];
+        assert(now->node < core->plan.node_count);
+        const struct cau_node *node = cau_node_at(core, now->node);
+        uint64_t boot = node->facts.boot_id != 0 ? node->facts.boot_id : node->boot_before;
+        bool booted = now->boot_id != 0 && boot != 0 && now->boot_id != boot;
+        gone += node->facts.member && (!now->member || booted);
+    }
+    for (uint32_t i = 0; gone > 0 && members <= gone && i < core->plan.node_count; i++) {
+        members += cau_node_at(core, i)->facts.member;
+    }
+    return gone > 0 && gone == members;
+}
+
+/* Resumes of failed nodes may have been used up while they could not succeed [SPEC 3.4]. */
+static void renew_resumes(struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->active_count; i++) {
+        struct cau_node *node = cau_node_at(core, cau_active(core)[i]);
+        node->left_tries = node->left_tries > 0; /* the last one may have had its effect */
+    }
+}
+
+void cau_take_view(struct cau_core *core, const struct cau_view *view)
+{
+    if (view->observer_count > 0 && view->observers[0].quorate && !core->quorate) {
+        renew_resumes(core);
+        core->lock.tell |= (core->notes & CAU_NOTE_QUORUM_LOST) != 0; /* for a successor */
+    }
+    core->observer_count = view->observer_count;
+    core->observe_at = core->now + CAU_OBSERVE_MS;
+    cau_touch_active(core);
+    if (view->observer_count == 0) {
+        return;
+    }
+    core->view_at = cau_msec_min(view->seen_at, core->now);
+    core->votes = view->votes;
+    /* The notes of the service guard go with the lock, so after its loss all looks well. The view
+     * may come from a minority: only a write proves the loss [SPEC 4.6]. */
+    bool superseded = cau_lock_held(core) && view->lock_epoch > core->lock.epoch;
+    core->lock.wanted |= superseded;
+    core->settled = is_settled(view) && !superseded;
+    core->quorate = view->observers[0].quorate;
+    core->idle = view->idle;
+    core->cluster_maintenance = view->cluster_maintenance;
+    if (view->whole && core->recover_at != CAU_NEVER && core->view_at >= core->recover_at) {
+        core->recover_at = 0; /* seen */
+    }
+    if (cau_lock_held(core) && core->plan.node_count > 1 && no_member_survived(core, view)) {
+        core->notes |= CAU_NOTE_QUORUM_LOST;
+        core->lock.tell = true;
+    }
+    for (uint32_t i = 0; i < view->node_count; i++) {
+        take_node(core, &view->nodes[i]);
+    }
+    take_request(core, &view->request);
+    core->whole_seen |= view->whole;
+}
