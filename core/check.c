@@ -88,6 +88,30 @@ const char *cau_check(const struct cau_plan *plan)
     return check_policy(plan);
 }
 
+#define IMPLIES(a, b) (!(a) || (b))
+
+/* Asserts the legal combinations of a node's flags. */
+void cau_check_node(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_node_stored *stored = &node->stored;
+    const struct cau_node_epoch *epoch = &node->epoch;
+    const uint8_t state = node->state;
+    assert(IMPLIES(epoch->in_turn, node->queue.listed && state != CAU_NODE_WAITING));
+    assert(IMPLIES(epoch->first_scan, !epoch->in_turn && state <= CAU_NODE_STAGING));
+    assert(IMPLIES(epoch->dropped, state == CAU_NODE_WAITING && node->queue.listed));
+    assert(IMPLIES(node->attempt.inherited, node->attempt.install_unknown));
+    assert(IMPLIES(node->attempt.drain_unproven, node->attempt.inherited));
+    assert(IMPLIES(node->step.stack_stopped, state == CAU_NODE_INSTALLING && epoch->op != 0));
+    assert(IMPLIES(node->step.returned, state == CAU_NODE_RESUMING && !stored->suspended));
+    assert(IMPLIES(node->local.result_owed, cau_final(state) && node->queue.listed));
+    /* Anybody may have edited the flags that came from a progress record. */
+    assert(IMPLIES(stored->left_suspended,
+                   (stored->suspended && cau_final(state)) || core->lock.took_over));
+    assert(IMPLIES(stored->restart_given || stored->gates_owed,
+                   stored->begun || core->lock.took_over));
+    assert(IMPLIES(stored->stopped, cau_stopping(core) || core->lock.took_over));
+}
+
 /* Asserted over what can have changed: the nodes in their turn. The simulation sweeps the truth
  * whole, independently. */
 void cau_check_invariants(const struct cau_core *core)
@@ -95,14 +119,15 @@ void cau_check_invariants(const struct cau_core *core)
     uint32_t turns = 0;
     for (uint32_t i = 0; i < core->active_count; i++) {
         const struct cau_node *node = cau_node_at(core, cau_active(core)[i]);
-        turns += node->turn;
-        assert(node->listed);
-        assert(!node->turn || !cau_final(node->state)); /* S1 */
-        assert(node->attempt <= 1 + core->plan.policy.max_retries_per_node ||
+        turns += node->epoch.in_turn;
+        assert(node->queue.listed);
+        assert(!node->epoch.in_turn || !cau_final(node->state)); /* S1 */
+        assert(node->attempts <= 1 + core->plan.policy.max_retries_per_node ||
                core->lock.took_over); /* S10; a predecessor may have allowed more retries */
-        assert(!cau_final(node->state) || node->left || node->owed); /* L3 */
-        assert(node->barrier != CAU_BARRIER_OPEN || cau_lock_held(core) || core->lock.op != 0 ||
-               core->lock.step == CAU_LOCKS_LOST); /* S8 */
+        assert(!cau_final(node->state) || node->stored.left_suspended ||
+               node->local.result_owed); /* L3 */
+        assert(node->step.barrier != CAU_BARRIER_OPEN || cau_lock_held(core) ||
+               core->lock.op != 0 || core->lock.step == CAU_LOCKS_LOST); /* S8 */
     }
     assert(turns == core->turn_count);
     assert(core->recovered || turns <= core->plan.policy.max_parallel_nodes); /* S1 */

@@ -31,19 +31,17 @@ size_t cau_size(const struct cau_plan *plan)
 
 static void init_node(struct cau_node *node)
 {
-    node->timer = CAU_NEVER;
-    node->limit = CAU_NEVER;
-    node->blocked_since = CAU_NEVER;
+    node->queue.timer = CAU_NEVER;
+    node->epoch = CAU_NEW_EPOCH;
+    node->attempt = CAU_NEW_ATTEMPT;
+    node->step = CAU_NEW_STEP;
     node->gone_since = CAU_NEVER;
-    node->not_now_since = CAU_NEVER;
-    node->degraded_since = CAU_NEVER;
-    node->refused_since = CAU_NEVER;
     node->idle_since = CAU_NEVER;
     node->suspended_at = CAU_NEVER;
     node->first_suspended_at = CAU_NEVER;
     node->rows = CAU_NONE;
-    node->heap_at = CAU_NONE;
-    node->dirty_next = CAU_NONE;
+    node->queue.heap_at = CAU_NONE;
+    node->queue.dirty_next = CAU_NONE;
 }
 
 int cau_init(struct cau_core *core, const struct cau_plan *plan, const char **reterr_why)
@@ -146,6 +144,7 @@ void cau_step(struct cau_core *core, const struct cau_event *event, struct cau_a
         while (ret->capacity - ret->count >= CAU_STEP_HEADROOM &&
                (node = cau_next_dirty(core)) != NULL) {
             cau_node_advance(core, node, ret);
+            cau_check_node(core, node);
             cau_recount(core, node);
         }
         if (ret->capacity - ret->count < CAU_STEP_HEADROOM) {
@@ -198,10 +197,10 @@ void cau_status_of_node(const struct cau_core *core, uint32_t index, struct cau_
     ret->status = node->status;
     ret->why = node->why;
     ret->service = cau_service_of(core, node, node->why);
-    ret->attempts = node->attempt;
-    bool gone = node->gone_since != CAU_NEVER && !node->restart_given;
+    ret->attempts = node->attempts;
+    bool gone = node->gone_since != CAU_NEVER && !node->stored.restart_given;
     ret->gone_since = gone ? node->gone_since : 0;
-    ret->gone_until = gone && !cau_final(node->state) ? node->timer : CAU_NEVER;
+    ret->gone_until = gone && !cau_final(node->state) ? node->queue.timer : CAU_NEVER;
 }
 
 /* FNV-1a over 64-bit words, from `now` to the tally; the plan is not state. */

@@ -57,95 +57,125 @@ struct cau_row { /* one update of one node */
     bool stack;   /* replaces the cluster stack */
 };
 
-struct cau_node {
-    struct cau_node_facts facts;
-    cau_msec timer;         /* when to look at it again */
-    cau_msec limit;         /* end of the present wait; CAU_NEVER when none */
-    cau_msec since;         /* when the present state was entered */
-    cau_msec blocked_since; /* first refusal of the present wait, or CAU_NEVER */
-    cau_msec gone_since;    /* not reachable or no member, or CAU_NEVER */
-    cau_msec barrier_at;
-    cau_msec fenced_told;    /* the last fencing that was told of, or 0 */
-    cau_msec not_now_since;  /* a gate or script has said "not now" since then, or CAU_NEVER */
-    cau_msec deferred_until; /* it waits for a window from then on, for "not now"; or 0 */
-    cau_msec degraded_since; /* last suspend of a row that were refused for storage, or CAU_NEVER */
-    cau_msec degraded_ms;    /* how long such suspends were repeated, in all attempts */
-    cau_msec refused_since;  /* the what-if has refused its drain since then, or CAU_NEVER */
-    cau_msec returned_at;    /* the wait for its services began */
-    cau_msec idle_since; /* the cluster has been at rest after its drain or return, or CAU_NEVER */
-    cau_msec suspended_at, first_suspended_at, suspended_ms;
+/* A node's flags are grouped by lifetime, longest first. Each group is reset by one assignment, so
+ * none may have padding: the digest covers every byte. check.c asserts the legal combinations. */
+#pragma GCC diagnostic push
+#pragma GCC diagnostic error "-Wpadded"
+
+/* For the whole run: a successor reads them from the progress record. */
+struct cau_node_stored {
+#define STORED_FLAG(name, bit) bool name;
+#include "core/stored_flags.def"
+};
+
+/* For as long as this coordinator, or a replay of its journal, drives the run. */
+struct cau_node_local {
+    bool known;            /* a view has had its facts */
+    bool fenced;           /* that is why it is gone, if it is */
+    bool details_missing;  /* of a predecessor's updates only the numbers are known */
+    bool result_owed;      /* its NodeResult is still to be written */
+    bool unrecovered;      /* its services did not come back in time */
+    bool restart_required; /* by an update that was installed on this boot */
+};
+
+/* Until the lock is taken anew: after a takeover, a replay or a rest. */
+struct cau_node_epoch {
     uint64_t op;                         /* the one operation in flight that is not scan or stage */
     uint64_t plugin_op[CAU_PLUGINS_MAX]; /* scans and stages in flight */
-    uint64_t boot_before;                /* the boot that must end: RESTART, or that must last */
-    uint32_t rows, row_count;            /* list head in the pool */
-    uint32_t heap_at;                    /* place in the timer heap, or CAU_NONE */
+    cau_msec not_now_since;  /* a gate or script has reported "not now" since then, or CAU_NEVER */
+    cau_msec deferred_until; /* it waits for a window from then on, for "not now"; or 0 */
+    cau_msec degraded_ms;    /* how long storage has refused its suspends, in all attempts */
+    uint8_t resume_tries;    /* since it was left suspended */
+    bool in_turn;            /* admitted: its update is under way */
+    bool scanned;            /* scanned and staged for the coming or present attempt */
+    bool first_scan;         /* the run waits for its first scan and staging */
+    bool to_recover;         /* it was out when its coordinator was lost: see node/recover.c */
+    bool deferred;           /* it has let others go first because its drain was refused */
+    bool dropped;            /* it went down in its turn, and is resumed as soon as it is back */
+    bool failure_reported;   /* a service has newly failed on it */
+};
+#define CAU_NEW_EPOCH ((struct cau_node_epoch){.not_now_since = CAU_NEVER})
+
+/* Until its next attempt begins. */
+struct cau_node_attempt {
+    cau_msec degraded_since; /* the latest of consecutive refusals for storage, or CAU_NEVER */
+    cau_msec refused_since;  /* the what-if has refused its drain since then, or CAU_NEVER */
+    uint32_t error_service;  /* that `error` is about, or 0 */
+    uint16_t suspend_tries;
+    uint8_t plugins_failed; /* a bit for each plug-in with a failure */
+    uint8_t plugins_broken; /* a bit for each plug-in that must not install any more */
+    bool drain_unproven;    /* taken over during its drain: it is scanned once that is over */
+    bool drains_first;      /* although the plug-ins install live */
+    bool installed_any;     /* in this pass something may have been installed */
+    bool touched;           /* an installation or a restart was begun */
+    bool install_unknown;   /* an installation gave no result, so a restart may be owed */
+    bool inherited;         /* and that installation was a predecessor's */
+    bool watched;           /* the last canary: it stays at the gates for canary_soak */
+    bool begun_before;      /* `begun` before the suspend in flight */
+};
+#define CAU_NEW_ATTEMPT                                                                            \
+    ((struct cau_node_attempt){.degraded_since = CAU_NEVER, .refused_since = CAU_NEVER})
+
+/* Until it enters its next state. */
+struct cau_node_step {
+    cau_msec limit;         /* end of the present wait, or CAU_NEVER */
+    cau_msec blocked_since; /* first refusal of the present wait, or CAU_NEVER */
+    uint8_t barrier;        /* enum cau_barrier */
+    uint8_t phase;          /* enum cau_phase */
+    uint8_t failback_tries;
+    bool others_were_out; /* Suspending: when the suspend was sent */
+    bool stack_stopped;   /* Installing: by the installation in flight */
+    bool resume_unknown;  /* Resuming: the result is awaited, or was not OK */
+    bool returned;        /* Resuming: back in service, see node/service_return.c */
+    bool failback_due;    /* Resuming: the list of roles that are away has to be cleared */
+};
+#define CAU_NEW_STEP ((struct cau_node_step){.limit = CAU_NEVER, .blocked_since = CAU_NEVER})
+
+/* Its place in the lists of base/queue.c. */
+struct cau_node_queue {
+    cau_msec timer;   /* when to advance it again */
+    uint32_t heap_at; /* place in the timer heap, or CAU_NONE */
     uint32_t dirty_next;
-    uint32_t attempt; /* 1 .. 1 + max_retries; 0 = none begun */
-    uint32_t suspend_tries;
+    bool dirty;
+    bool yields; /* to the other nodes that are queued in this step */
+    bool listed; /* in the active list */
+    uint8_t reserved[5];
+};
+
+#pragma GCC diagnostic pop
+
+struct cau_node {
+    struct cau_node_facts facts;
+    struct cau_node_queue queue;
+    struct cau_node_step step;
+    struct cau_node_attempt attempt;
+    struct cau_node_epoch epoch;
+    struct cau_node_stored stored;
+    struct cau_node_local local;
+    uint8_t state, status;
+    cau_msec since;      /* when the present state was entered */
+    cau_msec gone_since; /* not reachable or no member, or CAU_NEVER */
+    cau_msec barrier_at;
+    cau_msec fenced_told; /* the last fencing that was reported, or 0 */
+    cau_msec returned_at; /* the wait for its services began */
+    cau_msec idle_since;  /* the cluster has been idle after its drain or return, or CAU_NEVER */
+    cau_msec suspended_at, first_suspended_at, suspended_ms;
+    uint64_t boot_before;     /* the boot that must end: RESTART, or that must last */
+    uint32_t rows, row_count; /* list head in the pool */
+    uint32_t attempts;        /* 1 .. 1 + max_retries; 0 = none begun */
     uint32_t restarts;
     uint32_t taken_succeeded, taken_failed; /* updates counted by a predecessor */
     uint32_t feature_seen; /* its feature set when it was last seen as a member, 0 = never */
-    uint32_t service, error_service; /* that `why` and `error` are about, or 0 */
-    uint8_t state, status;
-    uint8_t why;   /* why it waits now, or why it ended so */
-    uint8_t error; /* first failure of this attempt */
-    uint8_t barrier, intent;
-    uint8_t plugin;         /* whose turn it is in serial scans, stages, installs */
-    uint8_t plugins_failed; /* bit per plug-in, this attempt */
-    bool known;             /* facts were seen */
-    bool dirty;
-    bool yields;      /* to the others that are to be looked at in this step */
-    bool turn;        /* admitted: its process is under way */
-    bool scanned;     /* scanned and staged for the coming or present attempt */
-    bool begun;       /* in any attempt: something was suspended or installed */
-    bool suspended;   /* by us, in this run, and not yet resumed */
-    bool was_standby; /* by somebody else before: left so */
-    bool pre_done;    /* the pre script succeeded (or there is none), the post script is to come */
-    bool installed_any; /* in this pass something may have been installed */
-    bool restart_wanted;
-    bool restart_given; /* RESTART was submitted and is not yet proved */
-    bool restart_pending;
-    bool stopped; /* its installation was cut short by a stop */
-    bool final;   /* no retry after this attempt */
-    bool details_missing;
-    bool left;     /* failed and still suspended by us */
-    bool owed;     /* its NodeResult is still to be written */
-    bool listed;   /* in the active list */
-    bool awaited;  /* its first scan and staging are not over */
-    uint8_t phase; /* enum cau_phase: of an operation that takes the node out or back */
-    uint8_t left_tries;
-    uint8_t plugins_broken; /* bit per plug-in whose scan or staging threw in this attempt */
-    bool unsure;            /* an installation's end was never heard of: is a restart owed? */
-    bool unheard;           /* a resume's result is awaited, or was not OK: a view tells */
-    bool renewed;           /* a new feature set is installed and not yet in effect */
-    bool restart_owed;      /* it had installed updates before the run that want a restart */
-    bool taken;             /* it was out when its coordinator was lost: what now? */
-    uint8_t restart_cause;  /* enum cau_reason: why the command to restart failed, if known */
-    uint8_t boot, soft;     /* enum cau_boot, cau_soft_boot: of the last restart */
-    bool restarted;         /* the last restart was proved */
-    bool lost;              /* it was not back in time from our restart, nor has it been since */
-    bool fenced;            /* that is why it is gone, if it is */
-    bool dropped;           /* it went down in its turn: resumed as soon as it is back */
-    bool watched;           /* the last canary: its time at the gates is the look at all of them */
-    bool inherited;         /* it is `unsure` of what a predecessor installed */
-    bool begun_before;      /* `begun` before the suspend in flight */
-    bool others_were_out;   /* when that was sent */
-    bool deferred;          /* it has let others go first because its drain was refused */
-    bool drain_unproven;    /* taken over during its drain: it is scanned once that is over */
-    bool drains_first;      /* in this attempt, although the plug-ins install live */
-    bool stack_stopped;     /* by the installation in flight */
-    bool returned;          /* Resuming: back in service, see service_return.c */
-    bool failback_due;      /* the list of roles that are away has to be cleared */
-    uint8_t failback_tries;
-    bool failure_reported; /* a service has newly failed on it */
-    bool unrecovered;      /* its services did not come back in time */
+    uint32_t service;      /* that `why` is about, or 0 */
+    uint8_t why;           /* why it waits now, or why it ended so */
+    uint8_t error;         /* first failure of this attempt */
+    uint8_t intent;        /* enum cau_intent */
+    uint8_t plugin;        /* whose turn it is in serial scans, stages, installs */
+    uint8_t restart_cause; /* enum cau_reason: why the command to restart failed, if known */
+    uint8_t boot, soft;    /* enum cau_boot, cau_soft_boot: of the last restart */
     uint8_t refusal;       /* enum cau_reason: the what-if's last */
-    bool refused_at_close; /* a window has closed on such a refusal */
     uint8_t held_by;       /* enum cau_reason: GateClosed or NotNow, while not_now_since is set */
-    bool gates_owed;       /* it is back in service, and deferred until the gates open */
-    bool touched;          /* in this attempt an installation or a restart was begun */
-    bool restart_required; /* by an update that was installed on this boot */
-    uint8_t reserved[3];
+    uint8_t reserved[7];
 };
 
 enum cau_lock_step {
@@ -336,10 +366,11 @@ static inline bool cau_lock_held(const struct cau_core *core)
 }
 static inline bool cau_plugin_is_broken(const struct cau_node *node, uint8_t plugin)
 {
-    return (node->plugins_broken & 1u << plugin) != 0;
+    return (node->attempt.plugins_broken & 1u << plugin) != 0;
 }
 
 /* ---- check.c ---- */
+void cau_check_node(const struct cau_core *core, const struct cau_node *node);
 void cau_check_invariants(const struct cau_core *core);
 
 #endif

@@ -13,7 +13,7 @@ static struct canaries count_canaries(const struct cau_core *core, const struct 
     for (uint32_t i = 0; i < core->plan.node_count && ret.done < core->plan.policy.canary; i++) {
         const struct cau_node *node = cau_node_at(core, cau_order(core)[i]);
         bool done = cau_final(node->state), back = node->state == CAU_NODE_POST_GATE;
-        if (node != one && (node->begun || node->turn)) {
+        if (node != one && (node->stored.begun || node->epoch.in_turn)) {
             ret.done += done;
             ret.back += back;
             ret.under_way += !done && !back;
@@ -25,7 +25,7 @@ static struct canaries count_canaries(const struct cau_core *core, const struct 
 
 bool cau_canary_is(const struct cau_core *core, const struct cau_node *node)
 {
-    return node->begun && count_canaries(core, node).done < core->plan.policy.canary;
+    return node->stored.begun && count_canaries(core, node).done < core->plan.policy.canary;
 }
 
 bool cau_canary_lost(const struct cau_core *core)
@@ -38,7 +38,7 @@ bool cau_canary_blocks(const struct cau_core *core, const struct cau_node *node)
 {
     struct canaries others = count_canaries(core, node);
     uint32_t wanted = core->plan.policy.canary;
-    return !node->begun && others.done < wanted &&
+    return !node->stored.begun && others.done < wanted &&
            others.done + others.back + others.under_way >= wanted;
 }
 

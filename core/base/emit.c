@@ -67,7 +67,7 @@ void cau_emit_status(struct cau_core *core, struct cau_actions *ret, const struc
     record->why = why;
     record->service = cau_why_names_service(why) ? cau_service_of(core, node, why) : 0;
     record->transient = transient;
-    record->attempt = node->attempt;
+    record->attempt = node->attempts;
 }
 
 void cau_emit_update(struct cau_core *core, struct cau_actions *ret, const struct cau_node *node,
@@ -82,5 +82,5 @@ void cau_emit_update(struct cau_core *core, struct cau_actions *ret, const struc
     record->restart_required = update->restart_required;
     record->long_restart_hint = update->long_restart_hint;
     record->feature_set = update->feature_set;
-    record->attempt = node->attempt;
+    record->attempt = node->attempts;
 }

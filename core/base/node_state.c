@@ -39,13 +39,8 @@ void cau_node_enter(struct cau_core *core, struct cau_node *node, uint8_t state,
     node->state = state;
     node->why = why;
     node->since = core->now;
-    node->limit = CAU_NEVER;
-    node->blocked_since = CAU_NEVER;
-    node->barrier = CAU_BARRIER_SHUT;
-    node->phase = CAU_PHASE_READY;
-    node->returned = false;
-    node->stack_stopped = false;
-    node->dropped &= state == CAU_NODE_WAITING;
+    node->step = CAU_NEW_STEP;
+    node->epoch.dropped &= state == CAU_NODE_WAITING;
     if (state < CAU_NODE_EXCLUDED) { /* results have a record of their own */
         cau_emit_status(core, ret, node, state, why, false);
         cau_touch(core, node);
@@ -66,14 +61,14 @@ void cau_node_set_reason(struct cau_core *core, struct cau_node *node, enum cau_
 void cau_node_wait(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                    struct cau_actions *ret)
 {
-    node->blocked_since =
-        why == CAU_WHY_SPARE_VOTES ? CAU_NEVER : cau_msec_min(node->blocked_since, core->now);
+    node->step.blocked_since =
+        why == CAU_WHY_SPARE_VOTES ? CAU_NEVER : cau_msec_min(node->step.blocked_since, core->now);
     cau_node_set_reason(core, node, why, ret);
 }
 
 void cau_node_unblock(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    node->blocked_since = CAU_NEVER;
+    node->step.blocked_since = CAU_NEVER;
     cau_node_set_reason(core, node, CAU_WHY_NONE, ret);
 }
 
@@ -109,21 +104,23 @@ cau_msec cau_wait_timeout(const struct cau_core *core, uint8_t why)
  * leaves it open. */
 static bool is_refused(const struct cau_node *node)
 {
-    bool busy = node->barrier == CAU_BARRIER_OPEN && node->why == CAU_WHY_NOT_IDLE;
-    return node->blocked_since != CAU_NEVER && (node->barrier == CAU_BARRIER_SHUT || busy);
+    bool busy = node->step.barrier == CAU_BARRIER_OPEN && node->why == CAU_WHY_NOT_IDLE;
+    return node->step.blocked_since != CAU_NEVER &&
+           (node->step.barrier == CAU_BARRIER_SHUT || busy);
 }
 
 bool cau_node_wait_expired(const struct cau_core *core, const struct cau_node *node)
 {
     return is_refused(node) &&
-           core->now >= cau_msec_add(node->blocked_since, cau_wait_timeout(core, node->why));
+           core->now >= cau_msec_add(node->step.blocked_since, cau_wait_timeout(core, node->why));
 }
 
 void cau_node_update_timer(struct cau_core *core, struct cau_node *node)
 {
-    cau_msec at = node->limit;
+    cau_msec at = node->step.limit;
     if (is_refused(node)) {
-        at = cau_msec_min(at, cau_msec_add(node->blocked_since, cau_wait_timeout(core, node->why)));
+        at = cau_msec_min(
+            at, cau_msec_add(node->step.blocked_since, cau_wait_timeout(core, node->why)));
     }
     cau_msec grace = cau_stopping(core) ? CAU_DOWN_MS : CAU_LOST_GRACE_MS;
     if (node->gone_since != CAU_NEVER && core->now < node->gone_since + grace) {
@@ -132,9 +129,12 @@ void cau_node_update_timer(struct cau_core *core, struct cau_node *node)
     if ((node->state == CAU_NODE_WAITING || cau_final(node->state)) && at <= core->now) {
         at = CAU_NEVER; /* the run decides about it in this step, or news do */
     }
-    bool idle = cau_final(node->state) || (node->state == CAU_NODE_WAITING && !node->turn &&
-                                           node->blocked_since == CAU_NEVER);
-    cau_set_timer(core, node, idle && !(node->left && node->owed) ? CAU_NEVER : at);
+    bool idle =
+        cau_final(node->state) || (node->state == CAU_NODE_WAITING && !node->epoch.in_turn &&
+                                   node->step.blocked_since == CAU_NEVER);
+    cau_set_timer(core, node,
+                  idle && !(node->stored.left_suspended && node->local.result_owed) ? CAU_NEVER
+                                                                                    : at);
 }
 
 /* Keeps the first failure of the attempt and tells of each; a retry may still repair it. */
@@ -142,8 +142,8 @@ void cau_node_error(struct cau_core *core, struct cau_node *node, enum cau_reaso
                     struct cau_actions *ret)
 {
     if (node->error == CAU_WHY_NONE) {
-        bool fenced = why == CAU_WHY_NODE_LOST && node->fenced;
-        node->error_service = cau_service_of(core, node, (uint8_t)why);
+        bool fenced = why == CAU_WHY_NODE_LOST && node->local.fenced;
+        node->attempt.error_service = cau_service_of(core, node, (uint8_t)why);
         node->error = (uint8_t)(fenced ? CAU_WHY_FENCED : why);
         bool back = node->state >= CAU_NODE_RESUMING;
         if (why == CAU_WHY_NODE_LOST && back && cau_canary_is(core, node)) {
@@ -159,6 +159,6 @@ void cau_node_mark_resumed(struct cau_core *core, struct cau_node *node)
         node->suspended_ms += core->now - node->suspended_at;
     }
     node->suspended_at = CAU_NEVER;
-    node->suspended = false;
-    node->left = false;
+    node->stored.suspended = false;
+    node->stored.left_suspended = false;
 }

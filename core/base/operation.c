@@ -8,32 +8,33 @@ bool cau_node_barrier(struct cau_core *core, struct cau_node *node,
                       enum cau_reason (*guard)(const struct cau_core *, const struct cau_node *),
                       enum cau_intent intent, struct cau_actions *ret)
 {
-    if (node->barrier == CAU_BARRIER_WANTED || node->barrier == CAU_BARRIER_WRITING) {
+    if (node->step.barrier == CAU_BARRIER_WANTED || node->step.barrier == CAU_BARRIER_WRITING) {
         return false;
     }
-    if (node->barrier == CAU_BARRIER_OPEN && core->view_at < node->barrier_at) {
+    if (node->step.barrier == CAU_BARRIER_OPEN && core->view_at < node->barrier_at) {
         return false;
     }
-    bool open = node->barrier == CAU_BARRIER_OPEN;
-    node->barrier = CAU_BARRIER_SHUT;
+    bool open = node->step.barrier == CAU_BARRIER_OPEN;
+    node->step.barrier = CAU_BARRIER_SHUT;
     enum cau_reason why = guard(core, node);
     if (why != CAU_WHY_NONE) {
         if (open && why == CAU_WHY_NOT_IDLE) {
-            node->barrier =
+            node->step.barrier =
                 CAU_BARRIER_OPEN; /* our own write woke the scheduler: a further one would again */
         }
         cau_node_wait(core, node, why, ret);
         return false;
     }
     if (open && cau_reason_has(node->why, CAU_REASON_DRAIN_REFUSED)) {
-        node->blocked_since = CAU_NEVER; /* the reason stands until the what-if allows the drain */
+        node->step.blocked_since =
+            CAU_NEVER; /* the reason stands until the what-if allows the drain */
         return true;
     }
     if (open) {
         cau_node_unblock(core, node, ret);
         return true;
     }
-    node->barrier = CAU_BARRIER_WANTED;
+    node->step.barrier = CAU_BARRIER_WANTED;
     node->barrier_at = core->now;
     node->intent = (uint8_t)intent;
     core->lock.wanted = true;
@@ -42,39 +43,39 @@ bool cau_node_barrier(struct cau_core *core, struct cau_node *node,
 
 void cau_op_sent(struct cau_core *core, struct cau_node *node, uint64_t op)
 {
-    node->op = op;
-    node->phase = CAU_PHASE_SENT;
+    node->epoch.op = op;
+    node->step.phase = CAU_PHASE_SENT;
     node->barrier_at = core->now;
-    node->limit = core->now + CAU_EFFECT_MS;
+    node->step.limit = core->now + CAU_EFFECT_MS;
 }
 
 void cau_op_await_proof(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    node->phase = CAU_PHASE_PROOF;
+    node->step.phase = CAU_PHASE_PROOF;
     node->barrier_at = core->now;
     cau_emit_observe(core, ret);
 }
 
 void cau_op_retry_after(struct cau_core *core, struct cau_node *node, cau_msec delay)
 {
-    node->phase = CAU_PHASE_PAUSE;
-    node->limit = core->now + delay;
+    node->step.phase = CAU_PHASE_PAUSE;
+    node->step.limit = core->now + delay;
 }
 
 /* Sent, and views go on to show no effect: it was lost on its way. Sending it again is harmless.
  * While there is an effect, its result comes by its deadline. */
 bool cau_op_was_lost(const struct cau_core *core, struct cau_node *node, bool effect)
 {
-    if (core->now < node->limit) {
+    if (core->now < node->step.limit) {
         return false;
     }
     if (effect || core->view_at < node->barrier_at + CAU_EFFECT_MS / 2) {
-        node->limit = effect ? CAU_NEVER : core->now + CAU_EFFECT_MS;
+        node->step.limit = effect ? CAU_NEVER : core->now + CAU_EFFECT_MS;
         return false;
     }
-    node->op = 0;
-    node->phase = CAU_PHASE_READY;
-    node->limit = CAU_NEVER;
+    node->epoch.op = 0;
+    node->step.phase = CAU_PHASE_READY;
+    node->step.limit = CAU_NEVER;
     return true;
 }
 
@@ -87,14 +88,14 @@ enum cau_reason cau_op_failure_reason(const struct cau_result *result, enum cau_
 void cau_node_cancel(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     for (uint32_t i = 0; i < core->plan.plugin_count; i++) {
-        if (node->plugin_op[i] != 0) {
-            cau_emit_cancel(core, ret, cau_index(core, node), node->plugin_op[i]);
-            node->plugin_op[i] = 0;
+        if (node->epoch.plugin_op[i] != 0) {
+            cau_emit_cancel(core, ret, cau_index(core, node), node->epoch.plugin_op[i]);
+            node->epoch.plugin_op[i] = 0;
         }
     }
-    if (node->op != 0) {
-        cau_emit_cancel(core, ret, cau_index(core, node), node->op);
-        node->op = 0;
+    if (node->epoch.op != 0) {
+        cau_emit_cancel(core, ret, cau_index(core, node), node->epoch.op);
+        node->epoch.op = 0;
     }
-    node->barrier = CAU_BARRIER_SHUT;
+    node->step.barrier = CAU_BARRIER_SHUT;
 }

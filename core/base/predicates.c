@@ -14,13 +14,13 @@ bool cau_node_lost(const struct cau_core *core, const struct cau_node *node)
 /* Suspended by us, and yet in service again: somebody else resumed it. */
 bool cau_node_resumed_by_other(const struct cau_node *node)
 {
-    return node->suspended && node->facts.standby == CAU_STANDBY_NO;
+    return node->stored.suspended && node->facts.standby == CAU_STANDBY_NO;
 }
 
 /* Updates of this cluster's plug-ins are installed while roles still run. */
 bool cau_node_installs_live(const struct cau_core *core, const struct cau_node *node)
 {
-    if (core->plan.policy.pause != CAU_PAUSE_AUTO || node->drains_first) {
+    if (core->plan.policy.pause != CAU_PAUSE_AUTO || node->attempt.drains_first) {
         return false;
     }
     for (uint32_t i = 0; i < core->plan.plugin_count && !core->plan.policy.drain_only_for_restart;
@@ -37,7 +37,7 @@ bool cau_node_was_postponed(const struct cau_node *node)
 {
     bool refused = cau_reason_has(node->error, CAU_REASON_DRAIN_REFUSED);
     return node->error == CAU_WHY_WINDOW_CLOSED || node->error == CAU_WHY_BEGIN_UNTIL ||
-           (refused && !node->final);
+           (refused && !node->stored.no_retry);
 }
 
 bool cau_node_is_down(const struct cau_core *core, const struct cau_node *node)
@@ -53,10 +53,10 @@ cau_msec cau_down_limit(const struct cau_core *core, const struct cau_node *node
 {
     cau_msec since = node->gone_since != CAU_NEVER ? node->gone_since : node->since;
     cau_msec timeout = core->plan.policy.reboot_timeout_ms;
-    if (cau_stopping(core) && !node->lost) {
+    if (cau_stopping(core) && !node->stored.lost) {
         return since + CAU_DOWN_MS;
     }
-    return cau_msec_add(cau_msec_add(since, timeout), node->lost ? timeout : 0);
+    return cau_msec_add(cau_msec_add(since, timeout), node->stored.lost ? timeout : 0);
 }
 
 /* A forced pause and a single node accept that services stop [SPEC 9.7]. */
@@ -67,14 +67,14 @@ bool cau_drains_guarded(const struct cau_core *core)
 
 bool cau_service_fixed(const struct cau_core *core, const struct cau_node *node)
 {
-    return node->facts.role_fixed != 0 && !node->suspended &&
+    return node->facts.role_fixed != 0 && !node->stored.suspended &&
            core->plan.policy.pause != CAU_PAUSE_NO_DRAIN;
 }
 
 /* By the facts: a suspend that was only sent may be refused as well. */
 static bool is_out_or_returning(const struct cau_node *node)
 {
-    return node->turn &&
+    return node->epoch.in_turn &&
            (node->facts.standby == CAU_STANDBY_OURS || node->state == CAU_NODE_RESUMING);
 }
 
@@ -82,7 +82,8 @@ uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_nod
 {
     for (uint32_t i = 0; i < core->active_count && node->facts.roles_promoted > 0; i++) {
         const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
-        bool out = other->turn && (other->suspended || other->state == CAU_NODE_RESUMING);
+        bool out =
+            other->epoch.in_turn && (other->stored.suspended || other->state == CAU_NODE_RESUMING);
         if (other != node && out && other->facts.service_monitored != 0 &&
             cau_drains_guarded(core)) {
             return other->facts.service_monitored;
@@ -107,8 +108,8 @@ uint32_t cau_service_of(const struct cau_core *core, const struct cau_node *node
     if (!cau_why_names_service(why)) {
         return 0;
     }
-    if (why == node->error && node->error_service != 0) {
-        return node->error_service;
+    if (why == node->error && node->attempt.error_service != 0) {
+        return node->attempt.error_service;
     }
     if (why == CAU_WHY_ROLE_FIXED && node->facts.role_fixed != 0) {
         return node->facts.role_fixed;
@@ -122,5 +123,5 @@ uint32_t cau_service_of(const struct cau_core *core, const struct cau_node *node
 /* A node is out from the moment that was intended: what was written before the act must tell. */
 bool cau_node_may_be_out(const struct cau_node *node)
 {
-    return node->suspended || node->intent != CAU_INTENT_NONE || node->restart_given;
+    return node->stored.suspended || node->intent != CAU_INTENT_NONE || node->stored.restart_given;
 }

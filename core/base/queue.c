@@ -6,16 +6,16 @@
 
 void cau_touch(struct cau_core *core, struct cau_node *node)
 {
-    if (node->dirty) {
+    if (node->queue.dirty) {
         return;
     }
-    node->dirty = true;
-    node->dirty_next = CAU_NONE;
+    node->queue.dirty = true;
+    node->queue.dirty_next = CAU_NONE;
     uint32_t index = cau_index(core, node);
     if (core->dirty_head == CAU_NONE) {
         core->dirty_head = index;
     } else {
-        cau_node_at(core, core->dirty_tail)->dirty_next = index;
+        cau_node_at(core, core->dirty_tail)->queue.dirty_next = index;
     }
     core->dirty_tail = index;
 }
@@ -26,22 +26,22 @@ struct cau_node *cau_next_dirty(struct cau_core *core)
         return NULL;
     }
     struct cau_node *node = cau_node_at(core, core->dirty_head);
-    core->dirty_head = node->dirty_next;
-    node->dirty = false;
-    node->dirty_next = CAU_NONE;
+    core->dirty_head = node->queue.dirty_next;
+    node->queue.dirty = false;
+    node->queue.dirty_next = CAU_NONE;
     return node;
 }
 
 static bool earlier(const struct cau_core *core, uint32_t a, uint32_t b)
 {
-    cau_msec ta = cau_node_at(core, a)->timer, tb = cau_node_at(core, b)->timer;
+    cau_msec ta = cau_node_at(core, a)->queue.timer, tb = cau_node_at(core, b)->queue.timer;
     return ta != tb ? ta < tb : a < b;
 }
 
 static void place(struct cau_core *core, uint32_t at, uint32_t index)
 {
     cau_heap(core)[at] = index;
-    cau_node_at(core, index)->heap_at = at;
+    cau_node_at(core, index)->queue.heap_at = at;
 }
 
 static void sift_up(struct cau_core *core, uint32_t at)
@@ -77,26 +77,26 @@ static void sift_down(struct cau_core *core, uint32_t at)
 
 static void heap_remove(struct cau_core *core, struct cau_node *node)
 {
-    uint32_t at = node->heap_at;
-    node->heap_at = CAU_NONE;
+    uint32_t at = node->queue.heap_at;
+    node->queue.heap_at = CAU_NONE;
     core->heap_count--;
     if (at != core->heap_count) {
         uint32_t moved = cau_heap(core)[core->heap_count];
         place(core, at, moved);
         sift_up(core, at);
-        sift_down(core, cau_node_at(core, moved)->heap_at);
+        sift_down(core, cau_node_at(core, moved)->queue.heap_at);
     }
 }
 
 void cau_set_timer(struct cau_core *core, struct cau_node *node, cau_msec at)
 {
-    if (node->heap_at != CAU_NONE) {
-        if (node->timer == at) {
+    if (node->queue.heap_at != CAU_NONE) {
+        if (node->queue.timer == at) {
             return;
         }
         heap_remove(core, node);
     }
-    node->timer = at;
+    node->queue.timer = at;
     if (at != CAU_NEVER) {
         place(core, core->heap_count, cau_index(core, node));
         core->heap_count++;
@@ -108,34 +108,34 @@ void cau_touch_due(struct cau_core *core)
 {
     while (core->heap_count > 0) {
         struct cau_node *node = cau_node_at(core, cau_heap(core)[0]);
-        if (node->timer > core->now) {
+        if (node->queue.timer > core->now) {
             break;
         }
         heap_remove(core, node);
-        node->timer = CAU_NEVER;
+        node->queue.timer = CAU_NEVER;
         cau_touch(core, node);
     }
 }
 
 cau_msec cau_next_timer(const struct cau_core *core)
 {
-    return core->heap_count > 0 ? cau_node_at(core, cau_heap(core)[0])->timer : CAU_NEVER;
+    return core->heap_count > 0 ? cau_node_at(core, cau_heap(core)[0])->queue.timer : CAU_NEVER;
 }
 
 void cau_activate(struct cau_core *core, struct cau_node *node)
 {
-    if (!node->listed) {
-        node->listed = true;
+    if (!node->queue.listed) {
+        node->queue.listed = true;
         cau_active(core)[core->active_count++] = cau_index(core, node);
     }
 }
 
 void cau_deactivate(struct cau_core *core, struct cau_node *node)
 {
-    if (!node->listed) {
+    if (!node->queue.listed) {
         return;
     }
-    node->listed = false;
+    node->queue.listed = false;
     uint32_t *active = cau_active(core);
     uint32_t index = cau_index(core, node), at = 0;
     while (active[at] != index) {

@@ -51,7 +51,7 @@ void cau_service_stop_run(struct cau_core *core, enum cau_reason why, uint32_t s
 /* Its first scan and staging are waited for. */
 void cau_run_await_scan(struct cau_core *core, struct cau_node *node)
 {
-    node->awaited = true;
+    node->epoch.first_scan = true;
     core->scan_count++;
     cau_touch(core, node);
 }

@@ -21,19 +21,19 @@ enum {
 /* Is this node out of service, or soon to be, by our doing? */
 static bool is_out(const struct cau_node *node)
 {
-    return node->suspended || node->left || node->restart_given || node->stack_stopped ||
-           node->barrier == CAU_BARRIER_OPEN;
+    return node->stored.suspended || node->stored.left_suspended || node->stored.restart_given ||
+           node->step.stack_stopped || node->step.barrier == CAU_BARRIER_OPEN;
 }
 
 static unsigned standing(const struct cau_node *node)
 {
-    if (!node->listed) {
+    if (!node->queue.listed) {
         return node->facts.member ? MEMBER : 0u;
     }
     bool out = is_out(node);
-    return ACTIVE | (out ? OUT : 0u) | (out || node->turn ? TURNS : 0u) |
+    return ACTIVE | (out ? OUT : 0u) | (out || node->epoch.in_turn ? TURNS : 0u) |
            (node->facts.member ? MEMBER : 0u) |
-           (!node->turn && !cau_final(node->state) ? BETWEEN : 0u);
+           (!node->epoch.in_turn && !cau_final(node->state) ? BETWEEN : 0u);
 }
 
 /* Adds what is counted of a node, or takes it away. */

@@ -113,7 +113,7 @@ static void settle_tried(struct cau_core *core, struct cau_node *node, uint8_t p
         row->tried = false;
         if (!row->offered) { /* the installer did not say so, but it is there */
             row->outcome = CAU_UPDATE_SUCCEEDED;
-            node->renewed |= row->feature;
+            node->stored.feature_installed |= row->feature;
             struct cau_update update = {.id = row->id,
                                         .outcome = CAU_UPDATE_SUCCEEDED,
                                         .long_restart_hint = row->long_hint};
@@ -146,7 +146,7 @@ static bool take_known(struct cau_core *core, struct cau_node *node, struct row_
         row = add(core, node, index, plugin, update->id);
         node->taken_succeeded = 0;
         node->taken_failed = 0;
-        node->details_missing = false;
+        node->local.details_missing = false;
     } else if (row->outcome != CAU_UPDATE_OFFERED && !is_unheard_retry(row, update)) {
         return true;
     }
@@ -155,9 +155,10 @@ static bool take_known(struct cau_core *core, struct cau_node *node, struct row_
     }
     row->outcome = update->outcome;
     row->tried = false;
-    node->touched |= node->unsure;
+    node->attempt.touched |= node->attempt.install_unknown;
     row->feature |= update->feature_set;
-    node->renewed |= node->unsure && row->feature && update->outcome == CAU_UPDATE_SUCCEEDED;
+    node->stored.feature_installed |=
+        node->attempt.install_unknown && row->feature && update->outcome == CAU_UPDATE_SUCCEEDED;
     cau_emit_update(core, ret, node, update, plugin, CAU_REC_UPDATE_INSTALL_RESULT);
     return true;
 }
@@ -222,18 +223,18 @@ void cau_take_outcomes(struct cau_core *core, struct cau_node *node, uint8_t plu
         if (update->outcome == CAU_UPDATE_FAILED) {
             row->outcome = CAU_UPDATE_FAILED;
             row->failed_now = true;
-            node->plugins_failed |= (uint8_t)(1u << plugin);
+            node->attempt.plugins_failed |= (uint8_t)(1u << plugin);
             cau_node_error(core, node, CAU_WHY_UPDATE_FAILED, ret);
         } else if (!staging && update->outcome == CAU_UPDATE_SUCCEEDED) {
             row->outcome = CAU_UPDATE_SUCCEEDED;
             row->offered = false;
-            node->installed_any = true;
-            node->renewed |= row->feature;
+            node->attempt.installed_any = true;
+            node->stored.feature_installed |= row->feature;
         }
         if (!staging) {
             row->tried = false;
-            node->restart_wanted |= update->restart_required;
-            node->restart_required |= update->restart_required;
+            node->stored.restart_wanted |= update->restart_required;
+            node->local.restart_required |= update->restart_required;
         }
     }
 }
@@ -349,7 +350,7 @@ bool cau_work_left(const struct cau_core *core, const struct cau_node *node)
 /* Was it scanned before its turn, and is there nothing to take it out of service for? */
 bool cau_work_none(const struct cau_core *core, const struct cau_node *node)
 {
-    return node->scanned && node->error == CAU_WHY_NONE && !cau_work_left(core, node) &&
+    return node->epoch.scanned && node->error == CAU_WHY_NONE && !cau_work_left(core, node) &&
            !node->facts.restart_needed && core->plan.policy.pause != CAU_PAUSE_DRAIN_AND_REBOOT;
 }
 
@@ -359,7 +360,9 @@ bool cau_node_was_changed(const struct cau_core *core, const struct cau_node *no
     uint32_t succeeded, failed;
     bool retryable;
     cau_count_rows(core, node, &succeeded, &failed, &retryable);
-    bool needs_restart = node->facts.restart_needed && !node->restart_owed; /* since this run */
-    return node->begun && (node->unsure || needs_restart || node->suspended_ms > 0 ||
-                           node->restarts + succeeded + failed > 0);
+    bool needs_restart =
+        node->facts.restart_needed && !node->stored.restart_owed; /* since this run */
+    return node->stored.begun &&
+           (node->attempt.install_unknown || needs_restart || node->suspended_ms > 0 ||
+            node->restarts + succeeded + failed > 0);
 }

@@ -26,7 +26,7 @@ void cau_feature_set_see(struct cau_core *core, struct cau_node *node)
         return;
     }
     if (node->feature_seen != 0 && major_minor(set) > major_minor(node->feature_seen)) {
-        node->renewed = false; /* what was installed is in effect */
+        node->stored.feature_installed = false; /* what was installed is in effect */
     }
     node->feature_seen = set;
     core->set_low = core->set_low == 0 || set < core->set_low ? set : core->set_low;
@@ -36,8 +36,9 @@ void cau_feature_set_see(struct cau_core *core, struct cau_node *node)
 /* An installer that has outlasted its limit or its coordinator still keeps the stack stopped. */
 static bool stack_is_down(const struct cau_node *node)
 {
-    return node->stack_stopped ||
-           (node->unsure && !node->restart_given && node->facts.reachable && !node->facts.member);
+    return node->step.stack_stopped ||
+           (node->attempt.install_unknown && !node->stored.restart_given && node->facts.reachable &&
+            !node->facts.member);
 }
 
 /* Would it come back with a newer set than it has? Yes if an update that changes the set was
@@ -46,8 +47,8 @@ static bool stack_is_down(const struct cau_node *node)
 static bool comes_back_new(const struct cau_core *core, const struct cau_node *node)
 {
     bool stack_only = node->state == CAU_NODE_INSTALLING || stack_is_down(node);
-    bool in_doubt = !stack_only && (node->inherited || node->restart_owed);
-    return (node->renewed || in_doubt) && !cau_misses_feature(core, node);
+    bool in_doubt = !stack_only && (node->attempt.inherited || node->stored.restart_owed);
+    return (node->stored.feature_installed || in_doubt) && !cau_misses_feature(core, node);
 }
 
 /* Is this a member as old as `set`, so that such nodes can still join? */
@@ -61,9 +62,9 @@ static bool is_as_old(const struct cau_node *node, uint32_t set)
  * its set at any moment. */
 static bool is_steady(const struct cau_core *core, const struct cau_node *node)
 {
-    bool installing = node->state == CAU_NODE_INSTALLING && node->op != 0;
-    return !node->restart_given && !node->stack_stopped && !node->unsure &&
-           !(installing && cau_misses_feature(core, node));
+    bool installing = node->state == CAU_NODE_INSTALLING && node->epoch.op != 0;
+    return !node->stored.restart_given && !node->step.stack_stopped &&
+           !node->attempt.install_unknown && !(installing && cau_misses_feature(core, node));
 }
 
 /* What the members other than `without` are to a node as old as `set`. */
@@ -106,9 +107,9 @@ static bool relies_on(const struct cau_core *core, const struct cau_node *node,
     /* A successor has never seen the set of a node that was away already. */
     uint32_t set =
         node->feature_seen == 0 && core->recovered ? keeper->feature_seen : node->feature_seen;
-    return node != keeper && (node->restart_given || stack_is_down(node)) && !node->left &&
-           set != 0 && !comes_back_new(core, node) && is_as_old(keeper, set) &&
-           !company(core, keeper, node, set).keeper;
+    return node != keeper && (node->stored.restart_given || stack_is_down(node)) &&
+           !node->stored.left_suspended && set != 0 && !comes_back_new(core, node) &&
+           is_as_old(keeper, set) && !company(core, keeper, node, set).keeper;
 }
 
 static bool locks_others_out(const struct cau_core *core, const struct cau_node *node)
@@ -147,7 +148,7 @@ bool cau_feature_set_bars_for_good(const struct cau_core *core, const struct cau
     }
     for (uint32_t i = 0; i < core->active_count; i++) {
         const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
-        if (other != node && other->restart_given) {
+        if (other != node && other->stored.restart_given) {
             return false;
         }
     }
@@ -157,7 +158,8 @@ bool cau_feature_set_bars_for_good(const struct cau_core *core, const struct cau
 bool cau_feature_set_lost(const struct cau_core *core, const struct cau_node *node)
 {
     if (!matters(core) || node->facts.member || node->feature_seen == 0 ||
-        (node->restart_given && !node->left) || node->stack_stopped || comes_back_new(core, node)) {
+        (node->stored.restart_given && !node->stored.left_suspended) || node->step.stack_stopped ||
+        comes_back_new(core, node)) {
         return false;
     }
     struct company others = company(core, NULL, node, node->feature_seen);
@@ -188,7 +190,7 @@ void cau_feature_set_check_targets(struct cau_core *core, struct cau_actions *re
     }
     for (uint32_t i = 0; first != NULL && i < core->plan.node_count; i++) {
         struct cau_node *node = cau_node_at(core, cau_order(core)[i]);
-        bool known = node->scanned && !node->turn && !cau_final(node->state);
+        bool known = node->epoch.scanned && !node->epoch.in_turn && !cau_final(node->state);
         if (known && !has_target_of(core, node, first)) {
             cau_emit_status(core, ret, node, node->state, CAU_WHY_TARGETS_DIFFER, false);
             cau_run_stop(core, CAU_WHY_TARGETS_DIFFER);

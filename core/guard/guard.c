@@ -30,7 +30,7 @@ enum cau_reason cau_guard_fault(const struct cau_node *node)
     if (!facts->clean) {
         return CAU_WHY_NODE_UNCLEAN;
     }
-    if (node->fenced && (!facts->member || !facts->reachable)) {
+    if (node->local.fenced && (!facts->member || !facts->reachable)) {
         return CAU_WHY_FENCED;
     }
     if (!facts->member) {
@@ -42,7 +42,7 @@ enum cau_reason cau_guard_fault(const struct cau_node *node)
     if (!facts->startup_done) {
         return CAU_WHY_NODE_STARTING;
     }
-    if (facts->maintenance && !node->suspended) {
+    if (facts->maintenance && !node->stored.suspended) {
         return CAU_WHY_NODE_MAINTENANCE;
     }
     return CAU_WHY_NONE;
@@ -124,12 +124,12 @@ static bool keeps_spare_votes(const struct cau_core *core, const struct cau_node
  * so one node at a time is always possible. A node that is out already takes nothing more away. */
 static bool margin_bars_turn(const struct cau_core *core, const struct cau_node *node)
 {
-    if (core->plan.policy.min_spare_votes == 0 || node->listed) {
+    if (core->plan.policy.min_spare_votes == 0 || node->queue.listed) {
         return false;
     }
     for (uint32_t i = 0; i < core->active_count; i++) {
         const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
-        if (other->turn && other->facts.votes > 0) {
+        if (other->epoch.in_turn && other->facts.votes > 0) {
             struct cau_quorum_going going = {0};
             cau_tally_others(core, node, CAU_COUNT_TURNS, &going.lost, &going.away);
             return !keeps_spare_votes(core, node, going);
@@ -142,9 +142,10 @@ static bool margin_bars_turn(const struct cau_core *core, const struct cau_node 
  * predecessor began shows only in that the node is busy. */
 static bool is_leaving(const struct cau_node *node)
 {
-    bool restarts = node->state == CAU_NODE_RESTARTING && (node->restart_given || node->facts.busy);
-    bool installs = node->stack_stopped || (node->unsure && node->facts.busy);
-    return node->turn && (restarts || installs || !node->facts.member);
+    bool restarts =
+        node->state == CAU_NODE_RESTARTING && (node->stored.restart_given || node->facts.busy);
+    bool installs = node->step.stack_stopped || (node->attempt.install_unknown && node->facts.busy);
+    return node->epoch.in_turn && (restarts || installs || !node->facts.member);
 }
 
 /* Must a restart, or a stop of the cluster stack, wait for the margin? Votes may have been lost
@@ -191,7 +192,7 @@ static enum cau_reason guard_out(const struct cau_core *core, const struct cau_n
  * already do not block each other: none of them would ever get its retry or its result. */
 static uint32_t slots_without(const struct cau_core *core, const struct cau_node *candidate)
 {
-    if (candidate->listed) {
+    if (candidate->queue.listed) {
         return core->turn_count;
     }
     uint32_t dead = cau_tally_between(core, candidate, false);
@@ -212,7 +213,7 @@ enum cau_reason cau_guard_admit(const struct cau_core *core, const struct cau_no
         return CAU_WHY_PARALLEL_LIMIT;
     }
     enum cau_reason why = guard_out(core, node, true);
-    if (why == CAU_WHY_NONE && node->unsure && node->facts.busy) {
+    if (why == CAU_WHY_NONE && node->attempt.install_unknown && node->facts.busy) {
         why = CAU_WHY_NODE_BUSY; /* the installer of the last attempt may still ask for a restart */
     }
     if (why == CAU_WHY_NONE && cau_service_fixed(core, node) &&
@@ -239,7 +240,7 @@ enum cau_reason cau_guard_suspend(const struct cau_core *core, const struct cau_
     if (why == CAU_WHY_NONE && cau_service_fixed(core, node)) {
         why = CAU_WHY_ROLE_FIXED;
     }
-    if (why == CAU_WHY_NONE && !node->suspended && cau_service_unsettled(core, node) != 0) {
+    if (why == CAU_WHY_NONE && !node->stored.suspended && cau_service_unsettled(core, node) != 0) {
         why = CAU_WHY_SERVICE_RECOVERING;
     }
     if (why == CAU_WHY_NONE && !core->idle) {

@@ -20,8 +20,9 @@ cau_msec cau_window_first_fit(const struct cau_core *core, cau_msec earliest, ca
 
 cau_msec cau_window_next_turn(const struct cau_core *core, const struct cau_node *node)
 {
-    cau_msec turn = node->gates_owed ? 0 : cau_plan_node_at(core, cau_index(core, node))->turn_ms;
-    return cau_window_first_fit(core, cau_msec_max(core->now, node->deferred_until), turn);
+    cau_msec turn =
+        node->stored.gates_owed ? 0 : cau_plan_node_at(core, cau_index(core, node))->turn_ms;
+    return cau_window_first_fit(core, cau_msec_max(core->now, node->epoch.deferred_until), turn);
 }
 
 /* The end of the latest window that has opened, or 0. */
@@ -37,7 +38,7 @@ static cau_msec window_end(const struct cau_core *core)
 
 cau_msec cau_window_deadline(const struct cau_core *core, const struct cau_node *node)
 {
-    if (node->suspended || node->touched) {
+    if (node->stored.suspended || node->attempt.touched) {
         return CAU_NEVER;
     }
     cau_msec closes = core->plan.window_count > 0 ? window_end(core) : CAU_NEVER;
@@ -76,12 +77,12 @@ bool cau_defer_allowed(const struct cau_core *core)
 
 bool cau_defer(struct cau_core *core, struct cau_node *node)
 {
-    if (core->plan.window_count == 0 || node->suspended || !cau_defer_allowed(core)) {
+    if (core->plan.window_count == 0 || node->stored.suspended || !cau_defer_allowed(core)) {
         return false;
     }
-    node->deferred_until = cau_msec_max(window_end(core), core->now);
+    node->epoch.deferred_until = cau_msec_max(window_end(core), core->now);
     if (cau_window_next_turn(core, node) >= cau_msec_min(cau_begin_until(core), core->stop_at)) {
-        node->deferred_until = 0;
+        node->epoch.deferred_until = 0;
         return false;
     }
     return true;
@@ -91,7 +92,7 @@ cau_msec cau_defer_next_try(struct cau_core *core, struct cau_node *node, cau_ms
 {
     cau_msec at = cau_msec_min(end, core->now + CAU_NOT_NOW_MS);
     cau_msec turn = cau_plan_node_at(core, cau_index(core, node))->turn_ms;
-    if (core->plan.window_count == 0 || node->suspended || cau_work_none(core, node) ||
+    if (core->plan.window_count == 0 || node->stored.suspended || cau_work_none(core, node) ||
         cau_window_first_fit(core, at + LAST_TRY_MS, turn) == at + LAST_TRY_MS) {
         return at;
     }
@@ -99,7 +100,7 @@ cau_msec cau_defer_next_try(struct cau_core *core, struct cau_node *node, cau_ms
     if (core->now < last) {
         return cau_msec_min(at, last);
     }
-    node->deferred_until = cau_msec_max(window_end(core), core->now);
+    node->epoch.deferred_until = cau_msec_max(window_end(core), core->now);
     return CAU_NEVER;
 }
 
@@ -108,7 +109,7 @@ void cau_defer_count(struct cau_core *core)
     core->rest_held_by = CAU_WHY_NONE;
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         const struct cau_node *node = cau_node_at(core, i);
-        if (node->state == CAU_NODE_WAITING && node->not_now_since != CAU_NEVER) {
+        if (node->state == CAU_NODE_WAITING && node->epoch.not_now_since != CAU_NEVER) {
             core->rest_held_by = node->held_by;
         }
     }

@@ -3,11 +3,11 @@
 
 static void leave_turn(struct cau_core *core, struct cau_node *node)
 {
-    if (node->turn) {
-        node->turn = false;
+    if (node->epoch.in_turn) {
+        node->epoch.in_turn = false;
         core->turn_count--;
     }
-    if (!node->suspended && !node->dropped) {
+    if (!node->stored.suspended && !node->epoch.dropped) {
         node->intent = CAU_INTENT_NONE;
         cau_deactivate(core, node);
     }
@@ -18,10 +18,10 @@ static enum cau_status classify(const struct cau_core *core, const struct cau_no
     uint32_t succeeded, failed;
     bool retryable;
     cau_count_rows(core, node, &succeeded, &failed, &retryable);
-    if (node->stopped) {
+    if (node->stored.stopped) {
         return CAU_STATUS_FAILED;
     }
-    if (node->error == CAU_WHY_NONE && failed == 0 && !node->restart_pending) {
+    if (node->error == CAU_WHY_NONE && failed == 0 && !node->stored.restart_pending) {
         return CAU_STATUS_SUCCEEDED;
     }
     return succeeded > 0 ? CAU_STATUS_PARTIALLY_FAILED : CAU_STATUS_FAILED;
@@ -32,7 +32,7 @@ void cau_node_give_up(struct cau_core *core, struct cau_node *node, enum cau_rea
                       struct cau_actions *ret)
 {
     if (node->error == CAU_WHY_NONE) {
-        node->error_service = cau_service_of(core, node, (uint8_t)why);
+        node->attempt.error_service = cau_service_of(core, node, (uint8_t)why);
         node->error = (uint8_t)why;
     }
     cau_node_finish(core, node, classify(core, node), (enum cau_reason)node->error, ret);
@@ -42,9 +42,9 @@ void cau_node_give_up(struct cau_core *core, struct cau_node *node, enum cau_rea
 void cau_node_abandon(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     if (node->state == CAU_NODE_INSTALLING && core->stop_why == CAU_WHY_LOCK_LOST) {
-        node->op = 0; /* not ours to cancel any more */
+        node->epoch.op = 0; /* not ours to cancel any more */
     }
-    cau_node_finish(core, node, node->begun ? CAU_STATUS_FAILED : CAU_STATUS_CANCELED,
+    cau_node_finish(core, node, node->stored.begun ? CAU_STATUS_FAILED : CAU_STATUS_CANCELED,
                     (enum cau_reason)core->stop_why, ret);
 }
 
@@ -59,16 +59,16 @@ void cau_node_requeue(struct cau_core *core, struct cau_node *node, uint8_t why,
 /* Moves the node to PostGate if gates or the canary soak are due. Returns whether it did. */
 static bool enter_post_gate(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (!node->begun || node->error != CAU_WHY_NONE || cau_stopping(core) ||
+    if (!node->stored.begun || node->error != CAU_WHY_NONE || cau_stopping(core) ||
         node->state == CAU_NODE_POST_GATE) {
         return false;
     }
-    node->watched = cau_canary_is_last(core, node);
-    if (!node->watched && !core->plan.policy.gates) {
+    node->attempt.watched = cau_canary_is_last(core, node);
+    if (!node->attempt.watched && !core->plan.policy.gates) {
         return false;
     }
-    cau_node_enter(core, node, CAU_NODE_POST_GATE, node->watched ? CAU_WHY_CANARY : CAU_WHY_NONE,
-                   ret);
+    cau_node_enter(core, node, CAU_NODE_POST_GATE,
+                   node->attempt.watched ? CAU_WHY_CANARY : CAU_WHY_NONE, ret);
     return true;
 }
 
@@ -79,7 +79,7 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
     cau_count_rows(core, node, &succeeded, &failed, &retryable);
     if (cau_node_was_postponed(node)) { /* that was no attempt */
         uint8_t why = node->error;
-        node->attempt--;
+        node->attempts--;
         node->error = CAU_WHY_NONE;
         cau_node_requeue(core, node, why, ret);
         return;
@@ -87,10 +87,11 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
     if (node->error != CAU_WHY_NONE && node->error != CAU_WHY_UPDATE_RETURNED) {
         retryable = true;
     }
-    bool more = node->attempt <= core->plan.policy.max_retries_per_node;
-    if (retryable && more && !node->final && !node->stopped && !cau_stopping(core)) {
-        node->scanned = false;
-        core->lock.tell |= node->begun; /* else a successor goes on with the old attempt */
+    bool more = node->attempts <= core->plan.policy.max_retries_per_node;
+    if (retryable && more && !node->stored.no_retry && !node->stored.stopped &&
+        !cau_stopping(core)) {
+        node->epoch.scanned = false;
+        core->lock.tell |= node->stored.begun; /* else a successor goes on with the old attempt */
         cau_node_requeue(core, node, node->error, ret);
         return;
     }
@@ -98,9 +99,9 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
         return;
     }
     enum cau_reason why = (enum cau_reason)node->error;
-    if (why == CAU_WHY_NONE && node->stopped) {
+    if (why == CAU_WHY_NONE && node->stored.stopped) {
         why = (enum cau_reason)core->stop_why;
-    } else if (why == CAU_WHY_NONE && node->restart_pending) {
+    } else if (why == CAU_WHY_NONE && node->stored.restart_pending) {
         why = CAU_WHY_RESTART_PENDING;
     } else if (why == CAU_WHY_NONE && failed > 0) {
         why = CAU_WHY_UPDATE_FAILED;
@@ -112,14 +113,16 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
 static bool owes_restart(const struct cau_core *core, const struct cau_node *node)
 {
     /* A node that is off has had it. A successor may also hear of a fencing that is long past. */
-    bool off = node->lost || (node->fenced && !(cau_is_there(node) && node->facts.restart_needed));
+    bool off = node->stored.lost ||
+               (node->local.fenced && !(cau_is_there(node) && node->facts.restart_needed));
     off |= node->gone_since != CAU_NEVER && core->observer_count == 0; /* last seen going down */
-    off |= node->restart_given; /* the run was aborted before it saw the outcome */
-    bool needed = core->plan.policy.pause != CAU_PAUSE_DRAIN_AND_REBOOT || node->restart_required ||
-                  node->facts.restart_needed;
+    off |= node->stored.restart_given; /* the run was aborted before it saw the outcome */
+    bool needed = core->plan.policy.pause != CAU_PAUSE_DRAIN_AND_REBOOT ||
+                  node->local.restart_required || node->facts.restart_needed;
     /* If an installation went unheard, only the node itself knows. */
-    bool seen = node->begun && node->status != CAU_STATUS_SUCCEEDED && node->facts.restart_needed;
-    return !off && needed && (node->restart_pending || node->restart_wanted || seen);
+    bool seen =
+        node->stored.begun && node->status != CAU_STATUS_SUCCEEDED && node->facts.restart_needed;
+    return !off && needed && (node->stored.restart_pending || node->stored.restart_wanted || seen);
 }
 
 static void emit_result(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
@@ -130,7 +133,7 @@ static void emit_result(struct cau_core *core, struct cau_node *node, struct cau
     record->status = node->status;
     record->why = node->why;
     record->service = cau_service_of(core, node, node->why);
-    record->attempt = node->attempt;
+    record->attempt = node->attempts;
     record->restarts = node->restarts;
     record->suspended_at = node->first_suspended_at;
     record->suspended_ms = node->suspended_ms;
@@ -138,14 +141,14 @@ static void emit_result(struct cau_core *core, struct cau_node *node, struct cau
         record->suspended_ms += core->now - node->suspended_at;
     }
     record->restart_pending = owes_restart(core, node);
-    record->left_suspended = node->left;
-    record->details_missing = node->details_missing;
+    record->left_suspended = node->stored.left_suspended;
+    record->details_missing = node->local.details_missing;
     record->boot = node->boot;
     record->soft = node->soft;
-    record->restarted = node->restarted;
+    record->restarted = node->stored.restarted;
     cau_count_rows(core, node, &record->succeeded, &record->failed, &retryable);
     core->some_success |= record->succeeded > 0;
-    if (node->left) {
+    if (node->stored.left_suspended) {
         core->notes |= CAU_NOTE_LEFT_SUSPENDED;
     }
 }
@@ -156,21 +159,22 @@ void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_stat
                      enum cau_reason why, struct cau_actions *ret)
 {
     cau_node_cancel(core, node, ret);
-    core->paused |= core->plan.policy.step && node->turn;
-    node->dropped = false;
+    core->paused |= core->plan.policy.step && node->epoch.in_turn;
+    node->epoch.dropped = false;
     leave_turn(core, node);
     bool excluded = why == CAU_WHY_EXCLUDED;
     cau_node_enter(core, node, cau_result_state((uint8_t)status, (uint8_t)why), (uint8_t)why, ret);
     node->status = (uint8_t)status;
     node->intent = CAU_INTENT_NONE;
     core->lock.tell = true;
-    if (node->awaited) {
-        node->awaited = false;
+    if (node->epoch.first_scan) {
+        node->epoch.first_scan = false;
         core->scan_count--;
     }
     core->done_count++;
     core->succeeded_count += status == CAU_STATUS_SUCCEEDED;
-    core->windows_lost = status == CAU_STATUS_SUCCEEDED && node->begun ? 0 : core->windows_lost;
+    core->windows_lost =
+        status == CAU_STATUS_SUCCEEDED && node->stored.begun ? 0 : core->windows_lost;
     core->some_success |= why == CAU_WHY_WHAT_IF; /* as far as can be foreseen */
     core->spoiled_count += status != CAU_STATUS_SUCCEEDED && !excluded && why != CAU_WHY_WHAT_IF;
     if (status == CAU_STATUS_FAILED || status == CAU_STATUS_PARTIALLY_FAILED) {
@@ -182,9 +186,9 @@ void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_stat
             cau_run_stop(core, CAU_WHY_MAX_FAILED_NODES_EXCEEDED);
         }
     }
-    if (node->suspended) {
-        node->left = true;
-        node->owed = true;
+    if (node->stored.suspended) {
+        node->stored.left_suspended = true;
+        node->local.result_owed = true;
         core->owed_count++;
         cau_emit_status(core, ret, node, node->state, (uint8_t)why, false);
         cau_activate(core, node);
@@ -197,8 +201,8 @@ void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_stat
 /* The owed record: the node was brought back, or never will be by this run. */
 void cau_node_emit_deferred(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (node->owed) {
-        node->owed = false;
+    if (node->local.result_owed) {
+        node->local.result_owed = false;
         core->owed_count--;
         emit_result(core, node, ret);
         cau_deactivate(core, node);
@@ -210,31 +214,33 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
 {
     const struct cau_policy *policy = &core->plan.policy;
     /* Until the attempt has ended, a successor goes on from the resume. */
-    node->intent = node->suspended || node->begun ? CAU_INTENT_RESUME : CAU_INTENT_NONE;
-    bool worked_on = node->begun && !cau_node_was_postponed(node);
-    if ((node->suspended || worked_on) && cau_node_is_down(core, node)) {
-        if (node->error == CAU_WHY_NONE && !node->stopped) {
+    node->intent =
+        node->stored.suspended || node->stored.begun ? CAU_INTENT_RESUME : CAU_INTENT_NONE;
+    bool worked_on = node->stored.begun && !cau_node_was_postponed(node);
+    if ((node->stored.suspended || worked_on) && cau_node_is_down(core, node)) {
+        if (node->error == CAU_WHY_NONE && !node->stored.stopped) {
             cau_node_error(core, node, CAU_WHY_NODE_LOST, ret);
         }
-        node->dropped = true;
+        node->epoch.dropped = true;
         core->lock.tell = true;
         cau_node_end_attempt(core, node, ret);
         return;
     }
     /* A retry that found nothing to do still has its services judged, and its soak [SPEC 3.1]. */
-    bool was_out = node->suspended_ms > 0 && node->error == CAU_WHY_NONE && !node->stopped;
-    if (node->suspended ? node->state != CAU_NODE_RESUMING
-                        : was_out && node->state < CAU_NODE_RESUMING) {
+    bool was_out = node->suspended_ms > 0 && node->error == CAU_WHY_NONE && !node->stored.stopped;
+    if (node->stored.suspended ? node->state != CAU_NODE_RESUMING
+                               : was_out && node->state < CAU_NODE_RESUMING) {
         core->lock.tell = true;
         cau_node_enter(core, node, CAU_NODE_RESUMING, CAU_WHY_NONE, ret);
         return;
     }
-    bool soak = policy->soak_ms > 0 && node->error == CAU_WHY_NONE && node->begun && node->pre_done;
+    bool soak = policy->soak_ms > 0 && node->error == CAU_WHY_NONE && node->stored.begun &&
+                node->stored.pre_done;
     if (soak && node->state == CAU_NODE_RESUMING && !cau_stopping(core)) {
         cau_node_enter(core, node, CAU_NODE_SOAKING, CAU_WHY_NONE, ret);
         return;
     }
-    if (policy->post_script && node->pre_done && node->state < CAU_NODE_POST_SCRIPT) {
+    if (policy->post_script && node->stored.pre_done && node->state < CAU_NODE_POST_SCRIPT) {
         if (cau_stopping(core)) { /* only resume, report and unlock follow a stop */
             node->error = node->error == CAU_WHY_NONE ? core->stop_why : node->error;
         } else if (node->facts.reachable) {

@@ -16,33 +16,24 @@
 
 static void new_attempt(struct cau_core *core, struct cau_node *node)
 {
-    node->attempt++;
+    node->attempts++;
     node->intent = CAU_INTENT_NONE;
     node->error = CAU_WHY_NONE;
-    node->plugins_failed = 0;
-    node->plugins_broken = 0;
-    node->suspend_tries = 0;
-    node->degraded_since = CAU_NEVER;
-    node->refused_since = CAU_NEVER;
-    node->error_service = 0;
-    node->drain_unproven = false;
-    node->drains_first = false;
-    node->pre_done = false;
-    node->installed_any = false;
-    node->touched = false;
-    node->restart_pending = false;
-    node->unsure = node->inherited = false;
+    node->attempt = CAU_NEW_ATTEMPT;
+    node->stored.pre_done = false;
+    node->stored.restart_pending = false;
     /* The facts may be older than the last installation. */
-    node->restart_wanted = node->facts.restart_needed || node->restart_required ||
-                           core->plan.policy.pause == CAU_PAUSE_DRAIN_AND_REBOOT;
+    node->stored.restart_wanted = node->facts.restart_needed || node->local.restart_required ||
+                                  core->plan.policy.pause == CAU_PAUSE_DRAIN_AND_REBOOT;
     node->boot_before = node->facts.boot_id;
-    node->restart_owed |= !node->begun && node->facts.restart_needed;
-    node->was_standby = node->facts.standby == CAU_STANDBY_OTHER;
-    if (node->suspended && node->facts.standby != CAU_STANDBY_OURS) {
+    node->stored.restart_owed |= !node->stored.begun && node->facts.restart_needed;
+    node->stored.was_standby = node->facts.standby == CAU_STANDBY_OTHER;
+    if (node->stored.suspended && node->facts.standby != CAU_STANDBY_OURS) {
         cau_node_mark_resumed(core, node); /* a resume took effect that nobody told us of */
     }
-    if (node->facts.standby == CAU_STANDBY_OURS && !node->suspended) {
-        node->suspended = true; /* left by an earlier run: brought back at the end of this one */
+    if (node->facts.standby == CAU_STANDBY_OURS && !node->stored.suspended) {
+        node->stored.suspended =
+            true; /* left by an earlier run: brought back at the end of this one */
         node->suspended_at = core->now;
     }
     cau_new_attempt_rows(core, node);
@@ -51,13 +42,14 @@ static void new_attempt(struct cau_core *core, struct cau_node *node)
 /* Its turn has come: the guard said yes. */
 void cau_node_admit(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    node->turn = true;
+    node->epoch.in_turn = true;
     core->turn_count++;
     cau_activate(core, node);
     cau_node_unblock(core, node, ret);
     uint8_t early = node->error; /* of the scan before its turn */
     /* asked again whether this is a good moment, it is not scanned again */
-    bool retry = !node->scanned || (node->attempt > 0 && node->not_now_since == CAU_NEVER);
+    bool retry =
+        !node->epoch.scanned || (node->attempts > 0 && node->epoch.not_now_since == CAU_NEVER);
     new_attempt(core, node);
     if (retry) {
         cau_work_begin_scan(core, node, ret);
@@ -76,11 +68,11 @@ static void prepare(struct cau_core *core, struct cau_node *node, struct cau_act
         cau_node_finish(core, node, CAU_STATUS_FAILED, CAU_WHY_OFFLINE_AT_START, ret);
     } else {
         /* A successor repeats the scan or download that had this error [SPEC 4.7]. */
-        if (node->attempt == 0 || cau_node_was_postponed(node)) {
+        if (node->attempts == 0 || cau_node_was_postponed(node)) {
             node->error = CAU_WHY_NONE;
         }
         node->boot_before = node->facts.boot_id;
-        node->pre_done = false;
+        node->stored.pre_done = false;
         cau_work_begin_scan(core, node, ret);
     }
 }
@@ -102,10 +94,10 @@ static void update_fault_reason(struct cau_core *core, struct cau_node *node,
 static void soak(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     cau_msec end = cau_msec_add(node->since, core->plan.policy.soak_ms);
-    node->limit = cau_in_sight(core, node) ? end : CAU_NEVER;
+    node->step.limit = cau_in_sight(core, node) ? end : CAU_NEVER;
     if (cau_node_lost(core, node)) {
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
-    } else if (core->now >= node->limit) {
+    } else if (core->now >= node->step.limit) {
         cau_node_wind_down(core, node, ret);
     }
 }
@@ -114,9 +106,10 @@ static void advance_state(struct cau_core *core, struct cau_node *node, struct c
 {
     switch ((enum cau_node_state)node->state) {
     case CAU_NODE_WAITING:
-        if (node->awaited) {
+        if (node->epoch.first_scan) {
             prepare(core, node, ret);
-        } else if (node->dropped && cau_is_there(node)) { /* the end of the attempt it died in */
+        } else if (node->epoch.dropped &&
+                   cau_is_there(node)) { /* the end of the attempt it died in */
             cau_node_enter(core, node, CAU_NODE_RESUMING, CAU_WHY_NONE, ret);
             cau_resume_advance(core, node, ret);
         } else if (core->let_go) {
@@ -179,7 +172,7 @@ void cau_node_advance(struct cau_core *core, struct cau_node *node, struct cau_a
     cau_down_report_fencing(core, node, ret);
     if (!cau_final(node->state) && core->lock.step == CAU_LOCKS_LOST) {
         cau_node_abandon(core, node, ret);
-    } else if (!cau_final(node->state) && node->taken) {
+    } else if (!cau_final(node->state) && node->epoch.to_recover) {
         cau_recover_node(core, node, ret);
     } else if (!cau_final(node->state) && core->state == CAU_RUN_STOPPING) {
         cau_node_stop(core, node, ret);
@@ -200,10 +193,10 @@ static void dispatch_result(struct cau_core *core, struct cau_node *node,
         cau_emit_observe(core, ret);
     } else if (node->state == CAU_NODE_SUSPENDING) {
         cau_drain_result(core, node, result, ret);
-    } else if (node->returned) {
+    } else if (node->step.returned) {
         cau_return_result(core, node, ret);
     } else if (node->state == CAU_NODE_RESUMING) {
-        node->unheard = result->code != CAU_RC_OK; /* it may have happened: look */
+        node->step.resume_unknown = result->code != CAU_RC_OK; /* it may have happened: look */
         cau_op_await_proof(core, node, ret);
     } else if (node->state == CAU_NODE_RESTARTING) {
         cau_restart_result(core, node, result, ret);
@@ -217,17 +210,17 @@ void cau_node_result(struct cau_core *core, struct cau_node *node, const struct 
         core->lock.wanted = true; /* somebody knows a newer owner: the lock will tell */
     }
     for (uint32_t i = 0; i < core->plan.plugin_count; i++) {
-        if (node->plugin_op[i] == result->id) {
-            node->plugin_op[i] = 0;
+        if (node->epoch.plugin_op[i] == result->id) {
+            node->epoch.plugin_op[i] = 0;
             cau_work_plugin_result(core, node, (uint8_t)i, result, ret);
             cau_touch(core, node);
             return;
         }
     }
-    if (node->op != result->id) {
+    if (node->epoch.op != result->id) {
         return; /* stale: a normal input */
     }
-    node->op = 0;
+    node->epoch.op = 0;
     if (node->state == CAU_NODE_INSTALLING || node->state == CAU_NODE_PRE_SCRIPT ||
         node->state == CAU_NODE_POST_SCRIPT) {
         cau_work_result(core, node, result, ret);

@@ -9,19 +9,19 @@ void cau_down_overdue(struct cau_core *core, struct cau_node *node, struct cau_a
 {
     bool blind = core->observer_count == 0;
     if (blind && core->plan.node_count > 1) { /* the facts are old: judged later [SPEC 5.6] */
-        node->limit = core->now + CAU_OBSERVE_MS;
+        node->step.limit = core->now + CAU_OBSERVE_MS;
         return;
     }
     bool up = !blind && cau_is_up(node);
-    node->restart_given = false;
+    node->stored.restart_given = false;
     if (up && node->facts.boot_id == node->boot_before) {
         node->restarts--;
         cau_node_fail_attempt(core, node, CAU_WHY_NOT_RESTARTED, ret);
         return;
     }
     if (!up) {
-        core->lost_count += !node->lost;
-        node->lost = true;
+        core->lost_count += !node->stored.lost;
+        node->stored.lost = true;
         if (core->lost_count > core->plan.policy.max_lost_nodes) {
             cau_run_stop(core, CAU_WHY_MAX_LOST_NODES_EXCEEDED);
         }
@@ -31,8 +31,8 @@ void cau_down_overdue(struct cau_core *core, struct cau_node *node, struct cau_a
 
 void cau_down_seen(struct cau_core *core, struct cau_node *node)
 {
-    if (node->lost && cau_is_up(node)) { /* however late */
-        node->lost = false;
+    if (node->stored.lost && cau_is_up(node)) { /* however late */
+        node->stored.lost = false;
         core->lost_count--;
         if (node->facts.kernel_failed) {
             cau_run_stop(core, CAU_WHY_KERNEL_FAILED);
@@ -40,12 +40,14 @@ void cau_down_seen(struct cau_core *core, struct cau_node *node)
     }
     const struct cau_node_facts *facts = &node->facts;
     if (facts->boot_id != 0 && facts->boot_id != node->boot_before && !facts->restart_needed) {
-        node->restart_wanted = node->restart_pending = false; /* it has had it, whoever gave it */
-        node->restart_required = false;
-        node->scanned &= node->turn || !node->begun; /* further updates may be offered now */
+        node->stored.restart_wanted = node->stored.restart_pending =
+            false; /* it has had it, whoever gave it */
+        node->local.restart_required = false;
+        node->epoch.scanned &=
+            node->epoch.in_turn || !node->stored.begun; /* further updates may be offered now */
     }
     if (node->gone_since == CAU_NEVER && node->facts.fenced_at <= node->fenced_told) {
-        node->fenced = false;
+        node->local.fenced = false;
     }
 }
 
@@ -64,7 +66,7 @@ void cau_down_report_fencing(struct cau_core *core, struct cau_node *node, struc
         return;
     }
     node->fenced_told = at;
-    node->fenced = true;
+    node->local.fenced = true;
     cau_emit_status(core, ret, node, node->state, CAU_WHY_FENCED, true);
     node->why = now_known(node->why);
     node->error = now_known(node->error);

@@ -6,25 +6,25 @@
  * [SPEC 1.3]. */
 void cau_drain_await_storage(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    node->limit = cau_msec_add(node->since, core->plan.policy.storage_repair_timeout_ms);
+    node->step.limit = cau_msec_add(node->since, core->plan.policy.storage_repair_timeout_ms);
     if (cau_node_lost(core, node)) {
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
-    } else if (core->degraded_count == 0 || core->now >= node->limit) {
+    } else if (core->degraded_count == 0 || core->now >= node->step.limit) {
         cau_node_enter(core, node, CAU_NODE_SUSPENDING, CAU_WHY_NONE, ret);
     } else if (!cau_postpone_if_late(core, node, ret)) {
-        node->limit = cau_msec_min(node->limit, cau_window_deadline(core, node));
+        node->step.limit = cau_msec_min(node->step.limit, cau_window_deadline(core, node));
     }
 }
 
 static void suspend_again(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                           struct cau_actions *ret)
 {
-    if (node->suspend_tries >= core->plan.policy.suspend_retries_per_node) {
-        node->final = true; /* left, and counted as failed */
+    if (node->attempt.suspend_tries >= core->plan.policy.suspend_retries_per_node) {
+        node->stored.no_retry = true; /* left, and counted as failed */
         cau_node_fail_attempt(core, node, why, ret);
         return;
     }
-    node->suspend_tries++;
+    node->attempt.suspend_tries++;
     cau_emit_status(core, ret, node, node->state, (uint8_t)why, true);
     cau_op_retry_after(core, node, CAU_RETRY_MS);
 }
@@ -33,11 +33,11 @@ static void suspend_again(struct cau_core *core, struct cau_node *node, enum cau
  */
 static bool lets_others_first(struct cau_core *core, struct cau_node *node)
 {
-    node->yields = !node->yields && core->dirty_head != CAU_NONE;
-    if (node->yields) {
+    node->queue.yields = !node->queue.yields && core->dirty_head != CAU_NONE;
+    if (node->queue.yields) {
         cau_touch(core, node);
     }
-    return node->yields;
+    return node->queue.yields;
 }
 
 static void suspend(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
@@ -46,9 +46,9 @@ static void suspend(struct cau_core *core, struct cau_node *node, struct cau_act
         return;
     }
     if (!cau_node_barrier(core, node, cau_guard_suspend, CAU_INTENT_SUSPEND, ret)) {
-        bool fixed = node->barrier == CAU_BARRIER_SHUT && node->why == CAU_WHY_ROLE_FIXED;
+        bool fixed = node->step.barrier == CAU_BARRIER_SHUT && node->why == CAU_WHY_ROLE_FIXED;
         if (fixed || cau_node_wait_expired(core, node)) {
-            node->final |= fixed;
+            node->stored.no_retry |= fixed;
             cau_node_fail_attempt(core, node, (enum cau_reason)node->why, ret);
         }
         return;
@@ -58,13 +58,13 @@ static void suspend(struct cau_core *core, struct cau_node *node, struct cau_act
     action->mode = core->plan.policy.pause;
     cau_op_sent(core, node, action->id);
     node->idle_since = CAU_NEVER;
-    node->others_were_out = cau_service_others_out(core, node);
-    if (!node->suspended) {
-        node->begun_before = node->begun;
-        node->suspended = true;
+    node->step.others_were_out = cau_service_others_out(core, node);
+    if (!node->stored.suspended) {
+        node->attempt.begun_before = node->stored.begun;
+        node->stored.suspended = true;
         node->suspended_at = core->now;
     }
-    node->begun = true;
+    node->stored.begun = true;
 }
 
 static bool is_drained(const struct cau_core *core, const struct cau_node *node)
@@ -83,18 +83,18 @@ static cau_msec proof_limit(const struct cau_core *core, const struct cau_node *
 
 static void drained(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    node->op = 0; /* whatever became of the answer */
-    node->phase = CAU_PHASE_PROOF;
+    node->epoch.op = 0; /* whatever became of the answer */
+    node->step.phase = CAU_PHASE_PROOF;
     if (!cau_service_arrived(core, node, ret)) {
         return;
     }
     node->intent = CAU_INTENT_NONE;
-    node->degraded_since = CAU_NEVER;
+    node->attempt.degraded_since = CAU_NEVER;
     if (node->first_suspended_at == CAU_NEVER) {
         node->first_suspended_at = node->suspended_at;
     }
-    if (node->drain_unproven) {
-        node->drain_unproven = false;
+    if (node->attempt.drain_unproven) {
+        node->attempt.drain_unproven = false;
         cau_work_begin_scan(core, node, ret);
     } else if (cau_node_installs_live(core, node)) {
         cau_node_enter(core, node, CAU_NODE_RESTARTING, CAU_WHY_NONE, ret);
@@ -105,7 +105,7 @@ static void drained(struct cau_core *core, struct cau_node *node, struct cau_act
 
 void cau_drain_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (node->suspended && cau_service_drain_fenced(core, node)) {
+    if (node->stored.suspended && cau_service_drain_fenced(core, node)) {
         cau_service_stop_run(core, CAU_WHY_DRAIN_FENCED, 0);
         cau_node_fail_attempt(core, node, CAU_WHY_DRAIN_FENCED, ret);
         return;
@@ -114,17 +114,17 @@ void cau_drain_advance(struct cau_core *core, struct cau_node *node, struct cau_
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
         return;
     }
-    if (node->refused_since != CAU_NEVER && node->facts.standby == CAU_STANDBY_OURS) {
-        node->refused_since = CAU_NEVER;
+    if (node->attempt.refused_since != CAU_NEVER && node->facts.standby == CAU_STANDBY_OURS) {
+        node->attempt.refused_since = CAU_NEVER;
         cau_service_wait(core, node, CAU_WHY_NONE, 0, ret);
     }
-    switch ((enum cau_phase)node->phase) {
+    switch ((enum cau_phase)node->step.phase) {
     case CAU_PHASE_PAUSE:
-        if (core->now < node->limit) {
+        if (core->now < node->step.limit) {
             return;
         }
-        node->phase = CAU_PHASE_READY;
-        node->limit = CAU_NEVER;
+        node->step.phase = CAU_PHASE_READY;
+        node->step.limit = CAU_NEVER;
         suspend(core, node, ret);
         return;
     case CAU_PHASE_READY:
@@ -141,13 +141,13 @@ void cau_drain_advance(struct cau_core *core, struct cau_node *node, struct cau_
         }
         return;
     case CAU_PHASE_PROOF:
-        node->limit = proof_limit(core, node);
+        node->step.limit = proof_limit(core, node);
         if (is_drained(core, node)) {
             drained(core, node, ret);
             return;
         }
         node->idle_since = CAU_NEVER;
-        if (core->now >= node->limit) {
+        if (core->now >= node->step.limit) {
             suspend_again(core, node, CAU_WHY_SUSPEND_FAILED, ret);
         }
         return;
@@ -158,9 +158,9 @@ void cau_drain_advance(struct cau_core *core, struct cau_node *node, struct cau_
 static void undo_suspend_mark(struct cau_node *node)
 {
     if (node->suspended_at == node->barrier_at) {
-        node->suspended = false;
+        node->stored.suspended = false;
         node->suspended_at = CAU_NEVER;
-        node->begun = node->begun_before;
+        node->stored.begun = node->attempt.begun_before;
     }
 }
 
@@ -168,25 +168,26 @@ static void undo_suspend_mark(struct cau_node *node)
  * attempts, and is left when that is over [SPEC 1.3]. */
 static void storage_refuses(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (node->degraded_since != CAU_NEVER) {
-        node->degraded_ms += core->now - node->degraded_since;
+    if (node->attempt.degraded_since != CAU_NEVER) {
+        node->epoch.degraded_ms += core->now - node->attempt.degraded_since;
     }
-    node->degraded_since = core->now;
+    node->attempt.degraded_since = core->now;
     cau_msec most = core->plan.policy.suspend_timeout_ms;
-    if (node->degraded_ms >= most) {
-        node->final = true;
+    if (node->epoch.degraded_ms >= most) {
+        node->stored.no_retry = true;
         cau_node_fail_attempt(core, node, CAU_WHY_SUSPEND_TIMEOUT, ret);
         return;
     }
     cau_node_wait(core, node, CAU_WHY_STORAGE_DEGRADED, ret);
-    node->blocked_since = CAU_NEVER;
-    cau_op_retry_after(core, node, cau_msec_min(CAU_SUSPEND_POLL_MS, most - node->degraded_ms));
+    node->step.blocked_since = CAU_NEVER;
+    cau_op_retry_after(core, node,
+                       cau_msec_min(CAU_SUSPEND_POLL_MS, most - node->epoch.degraded_ms));
 }
 
 void cau_drain_result(struct cau_core *core, struct cau_node *node, const struct cau_result *result,
                       struct cau_actions *ret)
 {
-    switch ((enum cau_result_code)(node->stopped ? CAU_RC_UNKNOWN : result->code)) {
+    switch ((enum cau_result_code)(node->stored.stopped ? CAU_RC_UNKNOWN : result->code)) {
     case CAU_RC_OK:
     case CAU_RC_UNKNOWN: /* it may have happened: look */
         cau_op_await_proof(core, node, ret);

@@ -8,7 +8,7 @@ static void stop_run(struct cau_core *core, struct cau_node *node, enum cau_reas
                      struct cau_actions *ret)
 {
     cau_run_stop(core, why);
-    if (node->begun) {
+    if (node->stored.begun) {
         cau_node_give_up(core, node, why, ret);
     } else {
         cau_node_finish(core, node, CAU_STATUS_CANCELED, why, ret);
@@ -20,13 +20,15 @@ static void answered_after(struct cau_core *core, struct cau_node *node, bool op
                            struct cau_actions *ret)
 {
     const struct cau_policy *policy = &core->plan.policy;
-    node->not_now_since = open ? CAU_NEVER : cau_msec_min(node->not_now_since, core->now);
-    cau_msec end = open ? cau_msec_add(node->since, node->watched ? policy->canary_soak_ms : 0)
-                        : cau_msec_add(node->not_now_since, policy->not_now_limit_ms);
+    node->epoch.not_now_since =
+        open ? CAU_NEVER : cau_msec_min(node->epoch.not_now_since, core->now);
+    cau_msec end =
+        open ? cau_msec_add(node->since, node->attempt.watched ? policy->canary_soak_ms : 0)
+             : cau_msec_add(node->epoch.not_now_since, policy->not_now_limit_ms);
     if (core->now < end) {
         cau_node_set_reason(core, node, open ? CAU_WHY_CANARY : CAU_WHY_GATE_CLOSED, ret);
-        node->limit = cau_msec_min(end, core->now + CAU_NOT_NOW_MS);
-        node->phase = CAU_PHASE_PAUSE;
+        node->step.limit = cau_msec_min(end, core->now + CAU_NOT_NOW_MS);
+        node->step.phase = CAU_PHASE_PAUSE;
     } else if (open) {
         cau_node_end_attempt(core, node, ret);
     } else if (!cau_postpone_post_gate(core, node, ret)) {
@@ -45,7 +47,7 @@ void cau_gate_result(struct cau_core *core, struct cau_node *node, const struct 
         cau_postpone_not_now(core, node, CAU_WHY_GATE_CLOSED, CAU_WHY_GATE_TIMEOUT, ret);
     } else {
         if (!core->plan.policy.pre_script) { /* else that has the last word */
-            node->not_now_since = CAU_NEVER;
+            node->epoch.not_now_since = CAU_NEVER;
         }
         cau_work_begin(core, node, ret);
     }
@@ -58,18 +60,18 @@ void cau_gate_advance(struct cau_core *core, struct cau_node *node, struct cau_a
         cau_run_stop(core, CAU_WHY_CANARY_FAILED);
     }
     if (cau_node_lost(core, node)) {
-        node->not_now_since = CAU_NEVER;
-        node->gates_owed = false; /* a retry asks them in any case */
+        node->epoch.not_now_since = CAU_NEVER;
+        node->stored.gates_owed = false; /* a retry asks them in any case */
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
         return;
     }
     if (after && !cau_in_sight(core, node)) {
-        node->limit = CAU_NEVER; /* it either returns or is lost */
-        node->phase = CAU_PHASE_READY;
+        node->step.limit = CAU_NEVER; /* it either returns or is lost */
+        node->step.phase = CAU_PHASE_READY;
         return;
     }
-    if (node->op != 0 || cau_stopping(core) ||
-        (node->phase == CAU_PHASE_PAUSE && core->now < node->limit)) {
+    if (node->epoch.op != 0 || cau_stopping(core) ||
+        (node->step.phase == CAU_PHASE_PAUSE && core->now < node->step.limit)) {
         return;
     }
     if (!core->plan.policy.gates) {
@@ -79,6 +81,6 @@ void cau_gate_advance(struct cau_core *core, struct cau_node *node, struct cau_a
     struct cau_action *action =
         cau_emit(core, ret, CAU_ACT_GATE, cau_index(core, node), core->plan.policy.script_limit_ms);
     action->mode = after;
-    node->op = action->id;
-    node->limit = CAU_NEVER;
+    node->epoch.op = action->id;
+    node->step.limit = CAU_NEVER;
 }

@@ -6,14 +6,14 @@
 static bool fail_if_refused_again(struct cau_core *core, struct cau_node *node,
                                   struct cau_actions *ret)
 {
-    if (node->refused_since == CAU_NEVER) {
+    if (node->attempt.refused_since == CAU_NEVER) {
         return false;
     }
-    if (!node->refused_at_close) {
-        node->refused_at_close = true;
+    if (!node->stored.refused_at_close) {
+        node->stored.refused_at_close = true;
         return false;
     }
-    node->final = true;
+    node->stored.no_retry = true;
     cau_node_fail_attempt(core, node, (enum cau_reason)node->refusal, ret);
     return true;
 }
@@ -24,7 +24,7 @@ bool cau_postpone_if_late(struct cau_core *core, struct cau_node *node, struct c
         return false;
     }
     if (!fail_if_refused_again(core, node, ret)) {
-        node->scanned &= node->error == CAU_WHY_NONE; /* what failed is tried again */
+        node->epoch.scanned &= node->error == CAU_WHY_NONE; /* what failed is tried again */
         node->error =
             core->now < cau_begin_until(core) ? CAU_WHY_WINDOW_CLOSED : CAU_WHY_BEGIN_UNTIL;
         cau_node_wind_down(core, node, ret);
@@ -37,20 +37,20 @@ bool cau_postpone_if_late(struct cau_core *core, struct cau_node *node, struct c
 void cau_postpone_not_now(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                           enum cau_reason too_long, struct cau_actions *ret)
 {
-    if (node->not_now_since == CAU_NEVER || node->deferred_until != 0) {
-        node->not_now_since = core->now;
-        node->deferred_until = 0;
+    if (node->epoch.not_now_since == CAU_NEVER || node->epoch.deferred_until != 0) {
+        node->epoch.not_now_since = core->now;
+        node->epoch.deferred_until = 0;
     }
     node->held_by = (uint8_t)why;
-    cau_msec end = cau_msec_add(node->not_now_since, core->plan.policy.not_now_limit_ms);
+    cau_msec end = cau_msec_add(node->epoch.not_now_since, core->plan.policy.not_now_limit_ms);
     if (core->now >= end && !cau_defer(core, node)) {
-        node->final = true;
+        node->stored.no_retry = true;
         cau_node_fail_attempt(core, node, too_long, ret);
         return;
     }
-    node->attempt--;
+    node->attempts--;
     cau_node_requeue(core, node, (uint8_t)why, ret);
-    node->limit = core->now < end ? cau_defer_next_try(core, node, end) : CAU_NEVER;
+    node->step.limit = core->now < end ? cau_defer_next_try(core, node, end) : CAU_NEVER;
 }
 
 bool cau_postpone_post_gate(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
@@ -58,9 +58,9 @@ bool cau_postpone_post_gate(struct cau_core *core, struct cau_node *node, struct
     if (cau_canary_is(core, node) || !cau_defer(core, node)) {
         return false;
     }
-    node->gates_owed = core->gates_owed = true;
+    node->stored.gates_owed = core->gates_owed = true;
     node->held_by = CAU_WHY_GATE_CLOSED;
-    node->attempt--;
+    node->attempts--;
     core->lock.tell = true;
     cau_node_requeue(core, node, CAU_WHY_GATE_CLOSED, ret);
     return true;

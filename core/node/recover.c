@@ -14,16 +14,16 @@ static bool may_be_installing(const struct cau_node *node)
 static void continue_work(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     node->boot_before = node->facts.boot_id;
-    node->pre_done = true;
-    node->unsure = node->inherited = true;
-    node->stopped = false; /* the scan shows whether the installation was cut short */
+    node->stored.pre_done = true;
+    node->attempt.install_unknown = node->attempt.inherited = true;
+    node->stored.stopped = false; /* the scan shows whether the installation was cut short */
     node->gone_since = node->facts.busy ? CAU_NEVER : node->gone_since;
-    node->drain_unproven = node->intent == CAU_INTENT_SUSPEND;
-    if (node->drain_unproven) {
+    node->attempt.drain_unproven = node->intent == CAU_INTENT_SUSPEND;
+    if (node->attempt.drain_unproven) {
         cau_node_enter(core, node, CAU_NODE_SUSPENDING, CAU_WHY_NONE, ret);
-        node->phase = CAU_PHASE_PROOF;
+        node->step.phase = CAU_PHASE_PROOF;
         node->barrier_at = core->view_at;
-        node->idle_since = node->refused_since = CAU_NEVER;
+        node->idle_since = node->attempt.refused_since = CAU_NEVER;
     } else {
         cau_work_begin_scan(core, node, ret);
     }
@@ -33,15 +33,16 @@ static void continue_work(struct cau_core *core, struct cau_node *node, struct c
 void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     const struct cau_node_facts *facts = &node->facts;
-    node->taken = false;
+    node->epoch.to_recover = false;
     bool there = facts->member && facts->reachable;
     bool suspended = facts->standby == CAU_STANDBY_OURS;
     if (node->intent == CAU_INTENT_SUSPEND && there && !suspended) {
-        node->begun = node->suspended ? node->begun_before : node->begun;
-        node->suspended = false; /* it never took effect */
+        node->stored.begun =
+            node->stored.suspended ? node->attempt.begun_before : node->stored.begun;
+        node->stored.suspended = false; /* it never took effect */
         node->suspended_at = CAU_NEVER;
         node->intent = CAU_INTENT_NONE;
-        node->attempt -= node->attempt > 0;
+        node->attempts -= node->attempts > 0;
         cau_deactivate(core, node);
         cau_run_await_scan(core, node);
         return;
@@ -51,29 +52,29 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
         cau_node_error(core, node, CAU_WHY_DRAIN_FENCED, ret);
         node->intent = CAU_INTENT_RESUME;
     }
-    if (suspended && !node->suspended) { /* it took effect after it was written down */
-        node->begun = true;
-        node->suspended = true;
+    if (suspended && !node->stored.suspended) { /* it took effect after it was written down */
+        node->stored.begun = true;
+        node->stored.suspended = true;
         node->suspended_at = core->now;
     }
     /* The record is written before the act, so an intent may be all that it shows of the work. */
-    node->begun |= node->intent == CAU_INTENT_INSTALL || node->intent == CAU_INTENT_RESTART;
-    node->turn = true;
+    node->stored.begun |= node->intent == CAU_INTENT_INSTALL || node->intent == CAU_INTENT_RESTART;
+    node->epoch.in_turn = true;
     core->turn_count++;
     if (node->intent == CAU_INTENT_RESTART) {
         node->plugin = (uint8_t)core->plan.plugin_count; /* a scan finds what is left afterwards */
-        node->pre_done = true;
+        node->stored.pre_done = true;
         cau_node_enter(core, node, CAU_NODE_RESTARTING, CAU_WHY_NONE, ret);
-        bool counted = node->restart_given;
+        bool counted = node->stored.restart_given;
         bool unknown = there && facts->boot_id == 0;
-        node->restart_given = !there || unknown || facts->boot_id != node->boot_before;
-        node->touched |= node->restart_given || cau_node_was_changed(core, node);
-        node->restarts += (uint32_t)node->restart_given - (uint32_t)counted;
-        if (node->restart_given) { /* else it is given again, only for the same boot */
-            node->limit = cau_msec_add(core->now, core->plan.policy.reboot_timeout_ms);
+        node->stored.restart_given = !there || unknown || facts->boot_id != node->boot_before;
+        node->attempt.touched |= node->stored.restart_given || cau_node_was_changed(core, node);
+        node->restarts += (uint32_t)node->stored.restart_given - (uint32_t)counted;
+        if (node->stored.restart_given) { /* else it is given again, only for the same boot */
+            node->step.limit = cau_msec_add(core->now, core->plan.policy.reboot_timeout_ms);
         }
         if (unknown) { /* should its boot turn out to be the old one, then it was not done */
-            node->phase = CAU_PHASE_PROOF;
+            node->step.phase = CAU_PHASE_PROOF;
             node->barrier_at = core->now;
             node->restart_cause = CAU_WHY_RESTART_FAILED;
         }

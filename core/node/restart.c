@@ -10,8 +10,8 @@ static void skip_restart(struct cau_core *core, struct cau_node *node, struct ca
     bool retryable;
     bool too_old = node->why == CAU_WHY_FEATURE_SET_DOOR;
     cau_count_rows(core, node, &succeeded, &failed, &retryable);
-    node->restart_pending = true;
-    node->final = !too_old || !retryable;
+    node->stored.restart_pending = true;
+    node->stored.no_retry = !too_old || !retryable;
     cau_node_error(core, node, too_old ? CAU_WHY_FEATURE_SET_DOOR : CAU_WHY_RESTART_PENDING, ret);
     cau_node_wind_down(core, node, ret);
 }
@@ -20,14 +20,14 @@ static void skip_restart(struct cau_core *core, struct cau_node *node, struct ca
  * on the same boot, nothing under way [SPEC 2.3]. */
 static bool was_not_done(const struct cau_core *core, const struct cau_node *node)
 {
-    return node->phase == CAU_PHASE_PROOF && core->view_at >= node->barrier_at &&
+    return node->step.phase == CAU_PHASE_PROOF && core->view_at >= node->barrier_at &&
            cau_is_there(node) && node->facts.boot_id != 0 &&
            node->facts.boot_id == node->boot_before && !node->facts.busy;
 }
 
 void cau_restart_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (!node->restart_given) {
+    if (!node->stored.restart_given) {
         if (cau_node_lost(core, node) || cau_node_resumed_by_other(node)) {
             cau_node_fail_attempt(
                 core, node,
@@ -39,7 +39,7 @@ void cau_restart_advance(struct cau_core *core, struct cau_node *node, struct ca
         }
         if (!cau_node_barrier(core, node, cau_guard_restart, CAU_INTENT_RESTART, ret)) {
             if (cau_node_wait_expired(core, node) ||
-                (node->barrier == CAU_BARRIER_SHUT &&
+                (node->step.barrier == CAU_BARRIER_SHUT &&
                  cau_guard_is_permanent(core, node, (enum cau_reason)node->why))) {
                 skip_restart(core, node, ret);
             }
@@ -49,28 +49,28 @@ void cau_restart_advance(struct cau_core *core, struct cau_node *node, struct ca
                                              core->plan.policy.reboot_timeout_ms);
         action->boot_id = node->facts.boot_id;
         action->mode = core->plan.policy.restart;
-        node->op = action->id;
+        node->epoch.op = action->id;
         node->boot_before = node->facts.boot_id;
-        node->restart_given = node->touched = node->begun = true;
-        node->restarted = false;
+        node->stored.restart_given = node->attempt.touched = node->stored.begun = true;
+        node->stored.restarted = false;
         node->boot = CAU_BOOT_UNKNOWN;
         node->soft = CAU_SOFT_UNKNOWN;
-        node->phase = CAU_PHASE_SENT;
+        node->step.phase = CAU_PHASE_SENT;
         node->restarts++;
-        node->limit = cau_msec_add(core->now, core->plan.policy.reboot_timeout_ms);
+        node->step.limit = cau_msec_add(core->now, core->plan.policy.reboot_timeout_ms);
         return;
     }
     const struct cau_node_facts *facts = &node->facts;
     if (facts->reachable && facts->boot_id != 0 && facts->boot_id != node->boot_before) {
-        cau_msec limit = node->limit; /* start-up units count: one limit for both states */
-        node->op = 0;
+        cau_msec limit = node->step.limit; /* start-up units count: one limit for both states */
+        node->epoch.op = 0;
         cau_node_enter(core, node, CAU_NODE_VERIFYING, CAU_WHY_NONE, ret);
-        node->limit = limit;
+        node->step.limit = limit;
     } else if (was_not_done(core, node)) {
-        node->restart_given = false;
+        node->stored.restart_given = false;
         node->restarts--;
         cau_node_fail_attempt(core, node, (enum cau_reason)node->restart_cause, ret);
-    } else if (core->now >= node->limit) {
+    } else if (core->now >= node->step.limit) {
         cau_down_overdue(core, node, ret);
     }
 }
@@ -103,20 +103,20 @@ void cau_restart_result(struct cau_core *core, struct cau_node *node,
 void cau_restart_verify(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     if (!cau_is_up(node)) {
-        if (core->now >= node->limit) {
+        if (core->now >= node->step.limit) {
             cau_down_overdue(core, node, ret);
         }
         return;
     }
     /* Without a standby of ours, only an intent shows a successor that the attempt goes on. */
-    node->intent = node->suspended ? CAU_INTENT_NONE : CAU_INTENT_INSTALL;
+    node->intent = node->stored.suspended ? CAU_INTENT_NONE : CAU_INTENT_INSTALL;
     core->lock.tell = true;
-    node->restart_given = false;
-    node->restarted = true;
-    node->restart_wanted = node->restart_required = false;
-    node->unsure = node->inherited = false;
-    node->renewed = false;
-    node->restart_owed = false;
+    node->stored.restart_given = false;
+    node->stored.restarted = true;
+    node->stored.restart_wanted = node->local.restart_required = false;
+    node->attempt.install_unknown = node->attempt.inherited = false;
+    node->stored.feature_installed = false;
+    node->stored.restart_owed = false;
     node->boot_before = node->facts.boot_id;
     if (node->facts.kernel_failed) { /* the next node may not be so lucky [SPEC 5.10] */
         cau_node_error(core, node, CAU_WHY_KERNEL_FAILED, ret);

@@ -8,11 +8,12 @@ static void resume(struct cau_core *core, struct cau_node *node, struct cau_acti
                                          core->plan.policy.resume_limit_ms);
     action->mode = core->plan.policy.failback;
     if (action->mode == CAU_FAILBACK_KEEP_PROMOTED) { /* a node that has failed gets no roles */
-        action->mode = node->left ? CAU_FAILBACK_NONE : CAU_FAILBACK_LATER;
-        node->failback_due = node->facts.roles_away > 0 || node->facts.standby != CAU_STANDBY_OURS;
+        action->mode = node->stored.left_suspended ? CAU_FAILBACK_NONE : CAU_FAILBACK_LATER;
+        node->step.failback_due =
+            node->facts.roles_away > 0 || node->facts.standby != CAU_STANDBY_OURS;
     }
     /* A view from before the effect of a recalled suspend must not pass for the proof. */
-    node->unheard = node->stopped && node->facts.standby != CAU_STANDBY_OURS;
+    node->step.resume_unknown = node->stored.stopped && node->facts.standby != CAU_STANDBY_OURS;
     cau_op_sent(core, node, action->id);
 }
 
@@ -38,17 +39,17 @@ static void advance_resume(struct cau_core *core, struct cau_node *node, struct 
 {
     const struct cau_policy *policy = &core->plan.policy;
     cau_msec end = cau_msec_add(node->since, policy->resume_limit_ms);
-    bool due = core->now >= node->limit;
+    bool due = core->now >= node->step.limit;
     bool waits_for_roles = policy->failback == CAU_FAILBACK_IMMEDIATE;
-    switch ((enum cau_phase)node->phase) {
+    switch ((enum cau_phase)node->step.phase) {
     case CAU_PHASE_SENT:
-        node->unheard &= node->facts.standby != CAU_STANDBY_OURS;
-        if (!node->unheard && is_back(core, node) &&
+        node->step.resume_unknown &= node->facts.standby != CAU_STANDBY_OURS;
+        if (!node->step.resume_unknown && is_back(core, node) &&
             (node->facts.roles_away == 0 || policy->failback == CAU_FAILBACK_KEEP_PROMOTED)) {
             cau_return_begin(core, node, ret);
         } else if (core->left_at > node->barrier_at && node->facts.standby == CAU_STANDBY_OURS) {
-            node->op = 0; /* it may have been on its way through the member that has left */
-            node->phase = CAU_PHASE_READY;
+            node->epoch.op = 0; /* it may have been on its way through the member that has left */
+            node->step.phase = CAU_PHASE_READY;
             advance_resume(core, node, ret);
         } else if (cau_op_was_lost(core, node,
                                    !cau_is_there(node) ||
@@ -60,14 +61,14 @@ static void advance_resume(struct cau_core *core, struct cau_node *node, struct 
         if (!due) {
             return;
         }
-        node->phase = CAU_PHASE_READY;
+        node->step.phase = CAU_PHASE_READY;
         advance_resume(core, node, ret);
         return;
     case CAU_PHASE_READY:
-        node->limit = !cau_is_there(node) ? CAU_NEVER
-                      : node->facts.busy  ? busy_limit(core, node)
-                                          : end;
-        if (core->now >= node->limit) {
+        node->step.limit = !cau_is_there(node) ? CAU_NEVER
+                           : node->facts.busy  ? busy_limit(core, node)
+                                               : end;
+        if (core->now >= node->step.limit) {
             resume_failed(core, node, ret);
         } else if (!cau_is_there(node)) {
             cau_node_set_reason(core, node, cau_guard_fault(node), ret);
@@ -80,16 +81,16 @@ static void advance_resume(struct cau_core *core, struct cau_node *node, struct 
         return;
     case CAU_PHASE_PROOF:
         /* A cluster at rest moves no role back any more. */
-        node->limit = node->barrier_at + CAU_PROOF_MS;
+        node->step.limit = node->barrier_at + CAU_PROOF_MS;
         if (!core->idle || !is_back(core, node)) {
-            node->limit = cau_msec_max(end, node->limit);
+            node->step.limit = cau_msec_max(end, node->step.limit);
         }
-        due = core->now >= node->limit;
+        due = core->now >= node->step.limit;
         if (!is_back(core, node)) {
             if (due) {
                 resume_failed(core, node, ret);
-            } else if (node->unheard && core->view_at >= node->barrier_at) {
-                node->unheard = false;
+            } else if (node->step.resume_unknown && core->view_at >= node->barrier_at) {
+                node->step.resume_unknown = false;
                 cau_op_retry_after(core, node, CAU_RETRY_MS);
             }
         } else if (!waits_for_roles || node->facts.roles_away == 0 || due) {
@@ -109,10 +110,10 @@ void cau_resume_advance(struct cau_core *core, struct cau_node *node, struct cau
         cau_node_wind_down(core, node, ret);
         return;
     }
-    if (node->error == CAU_WHY_NONE && !node->stopped && cau_node_lost(core, node)) {
+    if (node->error == CAU_WHY_NONE && !node->stored.stopped && cau_node_lost(core, node)) {
         cau_node_error(core, node, CAU_WHY_NODE_LOST, ret); /* it has booted by itself */
     }
-    if (node->returned) {
+    if (node->step.returned) {
         cau_return_advance(core, node, ret);
     } else {
         advance_resume(core, node, ret);
@@ -123,8 +124,9 @@ void cau_resume_advance(struct cau_core *core, struct cau_node *node, struct cau
 bool cau_resume_may_succeed(const struct cau_core *core, const struct cau_node *node)
 {
     bool may_be = !cau_is_there(node) ? core->now < cau_down_limit(core, node)
-                  : node->facts.busy  ? core->now < busy_limit(core, node)
-                                      : node->op != 0 || node->left_tries <= CAU_LEFT_TRIES;
+                  : node->facts.busy
+                      ? core->now < busy_limit(core, node)
+                      : node->epoch.op != 0 || node->epoch.resume_tries <= CAU_LEFT_TRIES;
     return cau_lock_held(core) && may_be;
 }
 
@@ -132,16 +134,17 @@ bool cau_resume_may_succeed(const struct cau_core *core, const struct cau_node *
  * way there, else told [SPEC 3.4]. */
 void cau_resume_failed_node(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (node->owed && !node->left) { /* taken over with its result */
+    if (node->local.result_owed && !node->stored.left_suspended) { /* taken over with its result */
         if (cau_lock_held(core) || core->lock.step == CAU_LOCKS_LOST) {
             cau_node_emit_deferred(core, node, ret);
         }
         return;
     }
-    if (!node->left || !node->owed || (node->op != 0 && cau_is_there(node))) {
+    if (!node->stored.left_suspended || !node->local.result_owed ||
+        (node->epoch.op != 0 && cau_is_there(node))) {
         return;
     }
-    if (node->left_tries > 0 && is_back(core, node)) {
+    if (node->epoch.resume_tries > 0 && is_back(core, node)) {
         cau_node_mark_resumed(core, node);
         cau_node_emit_deferred(core, node, ret);
     } else if (!cau_lock_held(core)) {
@@ -150,17 +153,17 @@ void cau_resume_failed_node(struct cau_core *core, struct cau_node *node, struct
         }
     } else if (!cau_is_there(node) || node->facts.busy) {
         cau_msec end = cau_is_there(node) ? busy_limit(core, node) : cau_down_limit(core, node);
-        node->limit = end;
-        node->phase = CAU_PHASE_READY;
-    } else if (node->phase == CAU_PHASE_PAUSE && core->now < node->limit) {
+        node->step.limit = end;
+        node->step.phase = CAU_PHASE_READY;
+    } else if (node->step.phase == CAU_PHASE_PAUSE && core->now < node->step.limit) {
         return; /* it was refused a moment ago */
     } else if (core->view_at >= node->barrier_at) {
-        if (node->left_tries < CAU_LEFT_TRIES) {
-            node->left_tries++;
+        if (node->epoch.resume_tries < CAU_LEFT_TRIES) {
+            node->epoch.resume_tries++;
             resume(core, node, ret);
-            node->limit = CAU_NEVER; /* its result comes by its deadline */
+            node->step.limit = CAU_NEVER; /* its result comes by its deadline */
         } else {
-            node->left_tries = CAU_LEFT_TRIES + 1;
+            node->epoch.resume_tries = CAU_LEFT_TRIES + 1;
         }
     }
 }

@@ -13,7 +13,8 @@ static bool awaits_node(const struct cau_core *core, const struct cau_node *node
 {
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         const struct cau_node *other = cau_node_at(core, i);
-        if (other != node && !cau_final(other->state) && (!cau_is_up(other) || other->suspended)) {
+        if (other != node && !cau_final(other->state) &&
+            (!cau_is_up(other) || other->stored.suspended)) {
             return true;
         }
     }
@@ -26,12 +27,12 @@ static bool should_defer(const struct cau_core *core, const struct cau_node *nod
     const struct cau_policy *policy = &core->plan.policy;
     bool in_the_way = core->turn_count >= policy->max_parallel_nodes || policy->canary > 0 ||
                       policy->min_spare_votes > 0;
-    if (node->deferred || node->begun || node->error != CAU_WHY_NONE || !in_the_way) {
+    if (node->epoch.deferred || node->stored.begun || node->error != CAU_WHY_NONE || !in_the_way) {
         return false;
     }
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         const struct cau_node *other = cau_node_at(core, i);
-        if (other->state == CAU_NODE_WAITING && !other->deferred &&
+        if (other->state == CAU_NODE_WAITING && !other->epoch.deferred &&
             cau_order_is_free(core, node, other) && !cau_work_none(core, other)) {
             return true;
         }
@@ -43,34 +44,34 @@ void cau_service_refused(struct cau_core *core, struct cau_node *node,
                          const struct cau_result *result, struct cau_actions *ret)
 {
     enum cau_reason why = (enum cau_reason)result->why;
-    bool others_out = node->others_were_out || cau_service_others_out(core, node);
+    bool others_out = node->step.others_were_out || cau_service_others_out(core, node);
     node->refusal = result->why;
-    if (node->refused_since == CAU_NEVER || others_out) {
-        node->refused_since = core->now; /* our own nodes have limits of their own */
+    if (node->attempt.refused_since == CAU_NEVER || others_out) {
+        node->attempt.refused_since = core->now; /* our own nodes have limits of their own */
     }
     const struct cau_policy *policy = &core->plan.policy;
     cau_msec limit =
         policy->recover_limit_ms > 0 ? policy->recover_limit_ms : policy->quorum_wait_ms;
-    cau_msec end = cau_msec_add(node->refused_since, limit);
+    cau_msec end = cau_msec_add(node->attempt.refused_since, limit);
     bool may_pass = why != CAU_WHY_SERVICE_WOULD_STOP || !core->idle || awaits_node(core, node);
     if (why == CAU_WHY_ROLE_FIXED || !(others_out || (may_pass && core->now < end))) {
-        node->final = true;
+        node->stored.no_retry = true;
         node->service = result->service;
         cau_node_fail_attempt(core, node, why, ret);
         return;
     }
     cau_service_wait(core, node, why, result->service, ret);
     if (should_defer(core, node)) {
-        node->deferred = true;
+        node->epoch.deferred = true;
         node->error = (uint8_t)why; /* see cau_node_was_postponed() */
         cau_order_defer(core, node);
         cau_node_wind_down(core, node, ret);
         return;
     }
-    cau_msec delay = cau_msec_max(POLL_MIN_MS, (core->now - node->refused_since) / 4);
-    node->phase = CAU_PHASE_PAUSE;
-    node->limit = core->now +
-                  (others_out ? CAU_SUSPEND_POLL_MS / 2 : cau_msec_min(delay, CAU_SUSPEND_POLL_MS));
+    cau_msec delay = cau_msec_max(POLL_MIN_MS, (core->now - node->attempt.refused_since) / 4);
+    node->step.phase = CAU_PHASE_PAUSE;
+    node->step.limit = core->now + (others_out ? CAU_SUSPEND_POLL_MS / 2
+                                               : cau_msec_min(delay, CAU_SUSPEND_POLL_MS));
 }
 
 /* ---- after a drain ---- */
@@ -87,7 +88,7 @@ void cau_service_drain_stopped(struct cau_core *core, struct cau_node *node,
 /* Only a node with a note has the fact. A successor may not know that it was drained. */
 static bool judges_failed_start(const struct cau_core *core, const struct cau_node *node)
 {
-    return !node->failure_reported && core->plan.policy.recover_limit_ms > 0 &&
+    return !node->epoch.failure_reported && core->plan.policy.recover_limit_ms > 0 &&
            cau_lock_held(core) && core->state > CAU_RUN_RECOVERING &&
            core->state < CAU_RUN_REPORTING && core->state != CAU_RUN_RESTING;
 }
@@ -113,7 +114,7 @@ bool cau_service_arrived(struct cau_core *core, struct cau_node *node, struct ca
         return true;
     }
     node->idle_since = cau_msec_min(node->idle_since, core->now);
-    node->limit = cau_msec_add(node->barrier_at, core->plan.policy.drain_limit_ms);
+    node->step.limit = cau_msec_add(node->barrier_at, core->plan.policy.drain_limit_ms);
     enum cau_reason blind = cau_guard_cluster(core);
     if (blind != CAU_WHY_NONE || core->unclean_count > 0) { /* not the drain's doing */
         node->idle_since = CAU_NEVER;
@@ -123,9 +124,9 @@ bool cau_service_arrived(struct cau_core *core, struct cau_node *node, struct ca
         cau_service_wait(core, node, CAU_WHY_SERVICE_ELECTING, facts->service_down, ret);
     }
     if (node->idle_since != CAU_NEVER && !facts->electing) {
-        node->limit = node->idle_since + facts->monitor_ms; /* a score may be on its way */
+        node->step.limit = node->idle_since + facts->monitor_ms; /* a score may be on its way */
     }
-    if (core->now >= node->limit) {
+    if (core->now >= node->step.limit) {
         node->service = facts->service_down;
         stop_for_lost_service(core, facts->service_down);
         cau_node_fail_attempt(core, node, CAU_WHY_DRAIN_LOST_SERVICE, ret);
@@ -150,7 +151,7 @@ static void check_failed_start(struct cau_core *core, struct cau_node *node,
     if (!judges_failed_start(core, node)) {
         return;
     }
-    node->failure_reported = true;
+    node->epoch.failure_reported = true;
     node->service = node->facts.service_failed;
     cau_service_stop_run(core, CAU_WHY_SERVICE_FAILED, node->service);
     if (cau_final(node->state)) {
@@ -164,23 +165,25 @@ static void check_failed_start(struct cau_core *core, struct cau_node *node,
 static bool can_return_early(const struct cau_core *core, const struct cau_node *node)
 {
     if (node->state == CAU_NODE_INSTALLING) {
-        return node->op == 0 && (!node->unsure || node->plugin < core->plan.plugin_count);
+        return node->epoch.op == 0 &&
+               (!node->attempt.install_unknown || node->plugin < core->plan.plugin_count);
     }
     if (node->state == CAU_NODE_SCANNING || node->state == CAU_NODE_RESCANNING) {
-        return !node->unsure; /* else the scan tells how the installation ended */
+        return !node->attempt.install_unknown; /* else the scan tells how the installation ended */
     }
     return node->state == CAU_NODE_STAGING ||
-           (node->state == CAU_NODE_RESTARTING && !node->restart_given);
+           (node->state == CAU_NODE_RESTARTING && !node->stored.restart_given);
 }
 
 static void return_early(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (!cau_drains_guarded(core) || !node->suspended || !node->turn ||
+    if (!cau_drains_guarded(core) || !node->stored.suspended || !node->epoch.in_turn ||
         !can_return_early(core, node)) {
         return;
     }
-    node->restart_pending |= node->restart_wanted || node->facts.restart_needed;
-    node->final |= node->restart_pending; /* owed to the next run, as in SPEC 5.7 */
+    node->stored.restart_pending |= node->stored.restart_wanted || node->facts.restart_needed;
+    node->stored.no_retry |=
+        node->stored.restart_pending; /* owed to the next run, as in SPEC 5.7 */
     node->service = node->facts.service_waiting;
     cau_node_fail_attempt(core, node, CAU_WHY_SERVICE_NEEDS_NODE, ret);
 }

@@ -11,8 +11,8 @@
 
 static void begin_wait(struct cau_core *core, struct cau_node *node)
 {
-    node->op = 0;
-    node->phase = CAU_PHASE_PROOF;
+    node->epoch.op = 0;
+    node->step.phase = CAU_PHASE_PROOF;
     node->returned_at = core->now;
     node->idle_since = CAU_NEVER;
 }
@@ -26,8 +26,8 @@ static void require_new_view(struct cau_core *core, struct cau_node *node, struc
 void cau_return_begin(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     cau_node_mark_resumed(core, node);
-    node->returned = true;
-    node->failback_tries = 0;
+    node->step.returned = true;
+    node->step.failback_tries = 0;
     begin_wait(core, node);
     cau_return_advance(core, node, ret);
 }
@@ -40,13 +40,14 @@ void cau_return_result(struct cau_core *core, struct cau_node *node, struct cau_
 
 static bool services_failed(const struct cau_node *node)
 {
-    return node->failure_reported || node->unrecovered;
+    return node->epoch.failure_reported || node->local.unrecovered;
 }
 
 /* After a stop only a node that would otherwise succeed is still judged. */
 static bool is_judged(const struct cau_core *core, const struct cau_node *node)
 {
-    bool spoiled = node->error != CAU_WHY_NONE || node->stopped || node->restart_pending;
+    bool spoiled =
+        node->error != CAU_WHY_NONE || node->stored.stopped || node->stored.restart_pending;
     return core->plan.policy.recover_limit_ms > 0 && !services_failed(node) &&
            !(cau_stopping(core) && spoiled);
 }
@@ -64,7 +65,7 @@ static void fail_recovery(struct cau_core *core, struct cau_node *node, uint32_t
                           struct cau_actions *ret)
 {
     enum cau_reason why = core->quorate ? CAU_WHY_SERVICE_NOT_RECOVERED : CAU_WHY_QUORUM_LOST;
-    node->unrecovered = true;
+    node->local.unrecovered = true;
     node->service = service;
     cau_service_stop_run(core, why, service);
     cau_node_error(core, node, why, ret);
@@ -75,14 +76,14 @@ static bool scores_are_fresh(struct cau_core *core, struct cau_node *node, struc
 {
     const struct cau_node_facts *facts = &node->facts;
     cau_msec fresh_at = node->idle_since + facts->monitor_ms;
-    if (facts->monitor_ms == 0 || node->failback_tries > 0 || node->barrier_at >= fresh_at) {
+    if (facts->monitor_ms == 0 || node->step.failback_tries > 0 || node->barrier_at >= fresh_at) {
         return true;
     }
     if (core->now < fresh_at) {
         cau_service_wait(core, node, CAU_WHY_SERVICE_RECOVERING, facts->service_monitored, ret);
-        node->limit = fresh_at;
+        node->step.limit = fresh_at;
     } else {
-        node->limit = CAU_NEVER;
+        node->step.limit = CAU_NEVER;
         require_new_view(core, node, ret);
     }
     return false;
@@ -92,14 +93,14 @@ static bool scores_are_fresh(struct cau_core *core, struct cau_node *node, struc
 static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     const struct cau_node_facts *facts = &node->facts;
-    node->limit = wait_end(core, node);
-    bool overdue = core->now >= node->limit;
+    node->step.limit = wait_end(core, node);
+    bool overdue = core->now >= node->step.limit;
     if (core->observer_count == 0 || core->view_at < node->barrier_at) {
         bool gives_up = overdue && cau_stopping(core); /* else the lock's expiry ends it */
         if (gives_up && is_judged(core, node)) {
             fail_recovery(core, node, 0, ret);
         }
-        node->limit = overdue ? CAU_NEVER : node->limit;
+        node->step.limit = overdue ? CAU_NEVER : node->step.limit;
         return gives_up;
     }
     bool idle = core->idle && core->quorate && core->settled;
@@ -130,16 +131,17 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
 static bool fail_back(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     bool away = node->facts.roles_away > 0;
-    if (core->plan.policy.failback != CAU_FAILBACK_KEEP_PROMOTED || !(away || node->failback_due)) {
+    if (core->plan.policy.failback != CAU_FAILBACK_KEEP_PROMOTED ||
+        !(away || node->step.failback_due)) {
         return false;
     }
-    if (node->failback_tries == FAILBACK_TRIES || !core->quorate) {
+    if (node->step.failback_tries == FAILBACK_TRIES || !core->quorate) {
         if (away) {
             cau_emit_status(core, ret, node, node->state, CAU_WHY_FAILBACK_INCOMPLETE, true);
         }
         return false;
     }
-    node->limit = CAU_NEVER;
+    node->step.limit = CAU_NEVER;
     if (!cau_lock_held(core)) {
         return true;
     }
@@ -150,13 +152,13 @@ static bool fail_back(struct cau_core *core, struct cau_node *node, struct cau_a
     struct cau_action *action = cau_emit(core, ret, CAU_ACT_RESUME, cau_index(core, node),
                                          core->plan.policy.resume_limit_ms);
     action->mode = services_failed(node) ? CAU_FAILBACK_NONE : CAU_FAILBACK_KEEP_PROMOTED;
-    node->failback_due = false;
-    node->failback_tries++;
+    node->step.failback_due = false;
+    node->step.failback_tries++;
     if (away) {
-        node->op = action->id;
-        node->phase = CAU_PHASE_SENT;
+        node->epoch.op = action->id;
+        node->step.phase = CAU_PHASE_SENT;
         node->barrier_at = core->now;
-        node->limit = core->now + CAU_EFFECT_MS;
+        node->step.limit = core->now + CAU_EFFECT_MS;
     }
     return away;
 }
@@ -164,23 +166,23 @@ static bool fail_back(struct cau_core *core, struct cau_node *node, struct cau_a
 /* The roles are home, or the cluster rests although they are not: the order may have been lost. */
 static bool failback_is_over(const struct cau_core *core, struct cau_node *node)
 {
-    bool due = core->now >= node->limit;
+    bool due = core->now >= node->step.limit;
     if (due) {
-        node->limit = core->now + CAU_EFFECT_MS;
+        node->step.limit = core->now + CAU_EFFECT_MS;
     }
     return core->view_at >= node->barrier_at && core->idle && (node->facts.roles_away == 0 || due);
 }
 
 void cau_return_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (node->phase == CAU_PHASE_SENT) {
+    if (node->step.phase == CAU_PHASE_SENT) {
         if (!failback_is_over(core, node)) {
             return;
         }
         begin_wait(core, node);
     }
-    if (node->gone_since != CAU_NEVER && node->error == CAU_WHY_NONE && !node->stopped) {
-        node->limit = CAU_NEVER; /* it either returns or is lost [SPEC 3.2] */
+    if (node->gone_since != CAU_NEVER && node->error == CAU_WHY_NONE && !node->stored.stopped) {
+        node->step.limit = CAU_NEVER; /* it either returns or is lost [SPEC 3.2] */
     } else if (wait_is_over(core, node, ret) && !fail_back(core, node, ret)) {
         cau_node_wind_down(core, node, ret);
     }

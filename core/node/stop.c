@@ -4,13 +4,13 @@
 /* True while a suspend is on its way: a resume could overtake it [SPEC 3.5]. */
 static bool recall_suspend(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (node->state != CAU_NODE_SUSPENDING || node->op == 0 ||
+    if (node->state != CAU_NODE_SUSPENDING || node->epoch.op == 0 ||
         node->facts.standby == CAU_STANDBY_OURS) {
         return false;
     }
-    if (!node->stopped) {
-        cau_emit_cancel(core, ret, cau_index(core, node), node->op);
-        node->stopped = true;
+    if (!node->stored.stopped) {
+        cau_emit_cancel(core, ret, cau_index(core, node), node->epoch.op);
+        node->stored.stopped = true;
     }
     return true;
 }
@@ -20,14 +20,14 @@ static bool stop_at_once(struct cau_core *core, struct cau_node *node, struct ca
 {
     enum cau_reason why = (enum cau_reason)core->stop_why;
     bool waits = node->state == CAU_NODE_WAITING;
-    if (node->gates_owed) { /* as at the gates: judged by what was done */
-        node->attempt++;
+    if (node->stored.gates_owed) { /* as at the gates: judged by what was done */
+        node->attempts++;
         cau_node_end_attempt(core, node, ret);
-    } else if (waits && node->begun) {
+    } else if (waits && node->stored.begun) {
         cau_node_give_up(core, node, why, ret); /* between attempts: judged by the last one */
-    } else if (waits || !node->suspended) {
-        cau_node_finish(core, node, node->begun ? CAU_STATUS_FAILED : CAU_STATUS_CANCELED, why,
-                        ret);
+    } else if (waits || !node->stored.suspended) {
+        cau_node_finish(core, node, node->stored.begun ? CAU_STATUS_FAILED : CAU_STATUS_CANCELED,
+                        why, ret);
     } else {
         return false;
     }
@@ -42,25 +42,25 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
     case CAU_NODE_VERIFYING:
         return; /* on the way back already */
     case CAU_NODE_RESTARTING:
-        if (node->restart_given) {
+        if (node->stored.restart_given) {
             return;
         }
-        node->restart_pending = true;
-        node->stopped = cau_work_left(core, node);
+        node->stored.restart_pending = true;
+        node->stored.stopped = cau_work_left(core, node);
         break;
     case CAU_NODE_INSTALLING:
         /* with its old feature set, a node that has left the cluster may not be let in again */
-        if (node->op != 0 && !node->stopped &&
-            !(node->stack_stopped && cau_misses_feature(core, node))) {
-            cau_emit_cancel(core, ret, cau_index(core, node), node->op);
+        if (node->epoch.op != 0 && !node->stored.stopped &&
+            !(node->step.stack_stopped && cau_misses_feature(core, node))) {
+            cau_emit_cancel(core, ret, cau_index(core, node), node->epoch.op);
         }
-        node->stopped = true;
-        if (node->op != 0) {
+        node->stored.stopped = true;
+        if (node->epoch.op != 0) {
             return; /* its result says what is installed */
         }
         break;
     case CAU_NODE_RESCANNING:
-        if (node->unsure || node->error == CAU_WHY_NONE) {
+        if (node->attempt.install_unknown || node->error == CAU_WHY_NONE) {
             return; /* its installer may be at it still, or more may be offered: the scan tells */
         }
         break;
@@ -83,7 +83,7 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
             return;
         }
         cau_service_drain_stopped(core, node, ret);
-        node->stopped = true;
+        node->stored.stopped = true;
         break;
     case CAU_NODE_EXCLUDED:
     case CAU_NODE_SUCCEEDED:

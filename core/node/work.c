@@ -11,7 +11,7 @@
 static bool any_in_flight(const struct cau_core *core, const struct cau_node *node)
 {
     for (uint32_t i = 0; i < core->plan.plugin_count; i++) {
-        if (node->plugin_op[i] != 0) {
+        if (node->epoch.plugin_op[i] != 0) {
             return true;
         }
     }
@@ -21,25 +21,26 @@ static bool any_in_flight(const struct cau_core *core, const struct cau_node *no
 /* The scan or staging before its turn came to nothing: that was the node's first attempt. */
 static void fail_early(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    node->attempt += node->attempt == 0; /* a successor keeps its predecessor's count */
+    node->attempts += node->attempts == 0; /* a successor keeps its predecessor's count */
     if (core->plan.policy.max_retries_per_node == 0) {
         cau_node_finish(core, node, CAU_STATUS_FAILED, (enum cau_reason)node->error, ret);
         return;
     }
-    node->awaited = false;
+    node->epoch.first_scan = false;
     core->scan_count--;
     cau_node_enter(core, node, CAU_NODE_WAITING, node->error, ret);
 }
 
 static void prepared(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    node->scanned = true;
-    if (node->turn) {
-        node->restart_wanted |= node->facts.restart_needed; /* another installer may have ended */
+    node->epoch.scanned = true;
+    if (node->epoch.in_turn) {
+        node->stored.restart_wanted |=
+            node->facts.restart_needed; /* another installer may have ended */
         cau_work_begin(core, node, ret);
         return;
     }
-    node->awaited = false;
+    node->epoch.first_scan = false;
     core->scan_count--;
     cau_node_enter(core, node, CAU_NODE_WAITING, CAU_WHY_NONE, ret);
 }
@@ -55,8 +56,9 @@ static bool is_lost(struct cau_core *core, struct cau_node *node, struct cau_act
         node->why = why;
         cau_emit_status(core, ret, node, node->state, why, false);
     }
-    node->limit = gone && cau_stopping(core) ? node->gone_since + CAU_STOP_GRACE_MS : CAU_NEVER;
-    return core->now >= node->limit || cau_node_lost(core, node);
+    node->step.limit =
+        gone && cau_stopping(core) ? node->gone_since + CAU_STOP_GRACE_MS : CAU_NEVER;
+    return core->now >= node->step.limit || cau_node_lost(core, node);
 }
 
 /* The node went away under a scan or a staging. */
@@ -66,13 +68,13 @@ static bool lost_while_preparing(struct cau_core *core, struct cau_node *node,
     if (!is_lost(core, node, ret)) {
         return false;
     }
-    if (node->turn) {
+    if (node->epoch.in_turn) {
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
         return true;
     }
     cau_node_error(core, node, CAU_WHY_NODE_LOST, ret);
     for (uint32_t i = 0; i < core->plan.plugin_count; i++) {
-        node->plugin_op[i] = 0;
+        node->epoch.plugin_op[i] = 0;
     }
     fail_early(core, node, ret);
     return true;
@@ -81,14 +83,14 @@ static bool lost_while_preparing(struct cau_core *core, struct cau_node *node,
 void cau_work_begin_scan(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     node->plugin = 0;
-    cau_node_enter(core, node, node->pre_done ? CAU_NODE_RESCANNING : CAU_NODE_SCANNING,
+    cau_node_enter(core, node, node->stored.pre_done ? CAU_NODE_RESCANNING : CAU_NODE_SCANNING,
                    CAU_WHY_NONE, ret);
 }
 
 /* After a stop: a node succeeds only if a scan shows that nothing is left [SPEC 3.5]. */
 void cau_work_confirm(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (node->error == CAU_WHY_NONE && !node->stopped && !node->restart_pending) {
+    if (node->error == CAU_WHY_NONE && !node->stored.stopped && !node->stored.restart_pending) {
         cau_work_begin_scan(core, node, ret);
     } else {
         cau_node_wind_down(core, node, ret);
@@ -106,7 +108,7 @@ static bool for_plugins(struct cau_core *core, struct cau_node *node, uint8_t ki
             return false;
         }
         if (policy->stop_on_plugin_failure && policy->run_plugins_serially &&
-            node->plugins_failed != 0) {
+            node->attempt.plugins_failed != 0) {
             node->plugin = (uint8_t)core->plan.plugin_count;
             break;
         }
@@ -117,7 +119,7 @@ static bool for_plugins(struct cau_core *core, struct cau_node *node, uint8_t ki
         }
         struct cau_action *action = cau_emit(core, ret, kind, cau_index(core, node), limit_ms);
         action->plugin = plugin;
-        node->plugin_op[plugin] = action->id;
+        node->epoch.plugin_op[plugin] = action->id;
     }
     return !any_in_flight(core, node);
 }
@@ -125,7 +127,7 @@ static bool for_plugins(struct cau_core *core, struct cau_node *node, uint8_t ki
 /* Suspends a node that is not out yet, once its storage is whole. */
 static void begin_drain(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (node->suspended || node->was_standby) {
+    if (node->stored.suspended || node->stored.was_standby) {
         cau_work_begin_pass(core, node, ret);
     } else if (core->degraded_count > 0) {
         cau_node_enter(core, node, CAU_NODE_WAITING_FOR_STORAGE, CAU_WHY_STORAGE_DEGRADED, ret);
@@ -136,7 +138,7 @@ static void begin_drain(struct cau_core *core, struct cau_node *node, struct cau
 
 static void restart(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (node->suspended || node->was_standby) {
+    if (node->stored.suspended || node->stored.was_standby) {
         cau_node_enter(core, node, CAU_NODE_RESTARTING, CAU_WHY_NONE, ret);
     } else { /* installed live: drained only now */
         begin_drain(core, node, ret);
@@ -148,22 +150,22 @@ static void restart(struct cau_core *core, struct cau_node *node, struct cau_act
  * scan tells. */
 static void rescanned(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    bool owed = node->facts.restart_needed || node->restart_required;
-    if (!node->unsure) {
-        node->stopped |= cau_work_left(core, node);
+    bool owed = node->facts.restart_needed || node->local.restart_required;
+    if (!node->attempt.install_unknown) {
+        node->stored.stopped |= cau_work_left(core, node);
         cau_node_wind_down(core, node, ret);
-    } else if (node->phase != CAU_PHASE_PROOF) {
-        node->phase = CAU_PHASE_PROOF;
+    } else if (node->step.phase != CAU_PHASE_PROOF) {
+        node->step.phase = CAU_PHASE_PROOF;
         node->barrier_at = core->now;
         cau_emit_observe(core, ret);
     } else if (core->view_at < node->barrier_at || node->gone_since != CAU_NEVER) {
         return; /* a node that is gone reports nothing: it either returns or is lost */
     } else if (cau_stopping(core)) { /* nothing is begun any more: told, and left to the next run */
-        node->stopped |= cau_work_left(core, node);
-        node->restart_pending |= owed;
+        node->stored.stopped |= cau_work_left(core, node);
+        node->stored.restart_pending |= owed;
         cau_node_wind_down(core, node, ret);
     } else if (owed) {
-        node->restart_wanted = true;
+        node->stored.restart_wanted = true;
         restart(core, node, ret);
     } else {
         cau_node_wind_down(core, node, ret);
@@ -177,11 +179,11 @@ static bool waits_for_installer(struct cau_core *core, struct cau_node *node,
                                 struct cau_actions *ret)
 {
     bool begun = node->plugin > 0 || any_in_flight(core, node);
-    if (begun || !node->unsure || node->state != CAU_NODE_RESCANNING) {
+    if (begun || !node->attempt.install_unknown || node->state != CAU_NODE_RESCANNING) {
         return false;
     }
-    if (node->phase == CAU_PHASE_READY) {
-        node->phase = CAU_PHASE_SENT;
+    if (node->step.phase == CAU_PHASE_READY) {
+        node->step.phase = CAU_PHASE_SENT;
         node->barrier_at = core->now;
         if (core->view_at < core->now) {
             cau_emit_observe(core, ret);
@@ -190,16 +192,16 @@ static bool waits_for_installer(struct cau_core *core, struct cau_node *node,
     if (node->gone_since != CAU_NEVER) {
         return true; /* not for long: then it is lost */
     }
-    node->limit = cau_msec_add(node->since, core->plan.policy.install_limit_ms);
+    node->step.limit = cau_msec_add(node->since, core->plan.policy.install_limit_ms);
     enum cau_reason why = core->view_at < node->barrier_at ? (enum cau_reason)node->why
                           : node->facts.busy               ? CAU_WHY_NODE_BUSY
                                                            : CAU_WHY_NONE;
     cau_node_set_reason(core, node, why, ret);
     if (why == CAU_WHY_NONE && core->view_at >= node->barrier_at) {
-        node->limit = CAU_NEVER;
+        node->step.limit = CAU_NEVER;
         return false;
     }
-    if (core->now >= node->limit) {
+    if (core->now >= node->step.limit) {
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_BUSY, ret);
     }
     return true;
@@ -209,11 +211,12 @@ static bool waits_for_installer(struct cau_core *core, struct cau_node *node,
 static void limit_confirmation(struct cau_core *core, struct cau_node *node,
                                struct cau_actions *ret)
 {
-    if (!cau_stopping(core) || node->unsure || node->state != CAU_NODE_RESCANNING) {
+    if (!cau_stopping(core) || node->attempt.install_unknown ||
+        node->state != CAU_NODE_RESCANNING) {
         return;
     }
-    node->limit = cau_msec_min(node->limit, node->since + CAU_PROOF_MS);
-    if (core->now >= node->limit) {
+    node->step.limit = cau_msec_min(node->step.limit, node->since + CAU_PROOF_MS);
+    if (core->now >= node->step.limit) {
         cau_node_fail_attempt(core, node, (enum cau_reason)core->stop_why, ret);
     }
 }
@@ -228,8 +231,8 @@ void cau_work_scan(struct cau_core *core, struct cau_node *node, struct cau_acti
         return;
     }
     if (node->error == CAU_WHY_TOO_MANY_UPDATES) {
-        node->final = true;
-        if (node->turn) {
+        node->stored.no_retry = true;
+        if (node->epoch.in_turn) {
             cau_node_wind_down(core, node, ret);
         } else {
             cau_node_finish(core, node, CAU_STATUS_FAILED, CAU_WHY_TOO_MANY_UPDATES, ret);
@@ -242,9 +245,9 @@ void cau_work_scan(struct cau_core *core, struct cau_node *node, struct cau_acti
         cau_node_enter(core, node, CAU_NODE_STAGING, CAU_WHY_NONE, ret);
     } else if (node->state == CAU_NODE_RESCANNING) {
         rescanned(core, node, ret);
-    } else if (node->error == CAU_WHY_NONE || node->restart_wanted) {
+    } else if (node->error == CAU_WHY_NONE || node->stored.restart_wanted) {
         prepared(core, node, ret);
-    } else if (node->turn) {
+    } else if (node->epoch.in_turn) {
         cau_node_wind_down(core, node, ret);
     } else {
         fail_early(core, node, ret);
@@ -258,15 +261,15 @@ void cau_work_stage(struct cau_core *core, struct cau_node *node, struct cau_act
         return;
     }
     bool work = cau_work_left(core, node);
-    if (node->pre_done) { /* follow-on updates */
+    if (node->stored.pre_done) { /* follow-on updates */
         if (work) {
             cau_work_begin_pass(core, node, ret);
         } else {
             cau_node_wind_down(core, node, ret);
         }
-    } else if (work || node->restart_wanted || node->error == CAU_WHY_NONE) {
+    } else if (work || node->stored.restart_wanted || node->error == CAU_WHY_NONE) {
         prepared(core, node, ret);
-    } else if (node->turn) {
+    } else if (node->epoch.in_turn) {
         cau_node_wind_down(core, node, ret);
     } else {
         fail_early(core, node, ret);
@@ -286,8 +289,8 @@ void cau_work_plugin_result(struct cau_core *core, struct cau_node *node, uint8_
         }
     }
     if (result->code != CAU_RC_OK) {
-        node->plugins_failed |= (uint8_t)(1u << plugin);
-        node->plugins_broken |= (uint8_t)(1u << plugin);
+        node->attempt.plugins_failed |= (uint8_t)(1u << plugin);
+        node->attempt.plugins_broken |= (uint8_t)(1u << plugin);
         cau_node_error(
             core, node,
             cau_op_failure_reason(result, staging ? CAU_WHY_STAGE_FAILED : CAU_WHY_SCAN_FAILED),
@@ -314,9 +317,9 @@ void cau_work_dry_run(struct cau_core *core, struct cau_node *node, struct cau_a
 /* Moves the node to PreGate if the gates are due. Returns whether it did. */
 static bool enter_pre_gate(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    bool due = core->plan.policy.gates && !node->pre_done && !node->suspended &&
+    bool due = core->plan.policy.gates && !node->stored.pre_done && !node->stored.suspended &&
                node->state != CAU_NODE_PRE_GATE &&
-               (cau_work_left(core, node) || node->restart_wanted);
+               (cau_work_left(core, node) || node->stored.restart_wanted);
     if (due) {
         cau_node_enter(core, node, CAU_NODE_PRE_GATE, CAU_WHY_NONE, ret);
     }
@@ -330,12 +333,12 @@ void cau_work_begin(struct cau_core *core, struct cau_node *node, struct cau_act
     if (enter_pre_gate(core, node, ret)) {
         return;
     }
-    if (core->plan.policy.pre_script && !node->pre_done) {
+    if (core->plan.policy.pre_script && !node->stored.pre_done) {
         cau_node_enter(core, node, CAU_NODE_PRE_SCRIPT, CAU_WHY_NONE, ret);
         return;
     }
-    node->pre_done = true;
-    if (!cau_work_left(core, node) && !node->restart_wanted) {
+    node->stored.pre_done = true;
+    if (!cau_work_left(core, node) && !node->stored.restart_wanted) {
         cau_node_wind_down(core, node, ret);
     } else if (cau_node_installs_live(core, node)) {
         cau_work_begin_pass(core, node, ret);
@@ -350,11 +353,11 @@ void cau_work_script(struct cau_core *core, struct cau_node *node, struct cau_ac
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
         return;
     }
-    if (node->op != 0) {
+    if (node->epoch.op != 0) {
         return;
     }
     uint8_t kind = node->state == CAU_NODE_PRE_SCRIPT ? CAU_ACT_PRE_SCRIPT : CAU_ACT_POST_SCRIPT;
-    node->op =
+    node->epoch.op =
         cau_emit(core, ret, kind, cau_index(core, node), core->plan.policy.script_limit_ms)->id;
 }
 
@@ -362,15 +365,15 @@ void cau_work_script(struct cau_core *core, struct cau_node *node, struct cau_ac
 void cau_work_begin_pass(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     node->plugin = 0;
-    node->installed_any = false;
+    node->attempt.installed_any = false;
     cau_node_enter(core, node, CAU_NODE_INSTALLING, CAU_WHY_NONE, ret);
 }
 
 static void pass_done(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (node->restart_wanted) {
+    if (node->stored.restart_wanted) {
         restart(core, node, ret);
-    } else if (node->installed_any) {
+    } else if (node->attempt.installed_any) {
         cau_work_begin_scan(core, node, ret);
     } else {
         cau_node_wind_down(core, node, ret);
@@ -379,7 +382,7 @@ static void pass_done(struct cau_core *core, struct cau_node *node, struct cau_a
 
 void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (node->op == 0 && cau_node_resumed_by_other(node)) {
+    if (node->epoch.op == 0 && cau_node_resumed_by_other(node)) {
         cau_node_fail_attempt(core, node, CAU_WHY_SUSPEND_FAILED, ret);
         return;
     }
@@ -387,10 +390,10 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
         return;
     }
-    if (node->op != 0) {
+    if (node->epoch.op != 0) {
         return;
     }
-    bool stop = core->plan.policy.stop_on_plugin_failure && node->plugins_failed != 0;
+    bool stop = core->plan.policy.stop_on_plugin_failure && node->attempt.plugins_failed != 0;
     while (node->plugin < core->plan.plugin_count &&
            (stop || cau_plugin_is_broken(node, node->plugin) ||
             cau_to_install(core, node, node->plugin) == 0)) {
@@ -404,8 +407,9 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
         return;
     }
     bool stops_stack = cau_install_stops_stack(core, node);
-    if (stops_stack && !node->suspended && !node->was_standby) { /* it was to install live */
-        node->drains_first = true;
+    if (stops_stack && !node->stored.suspended &&
+        !node->stored.was_standby) { /* it was to install live */
+        node->attempt.drains_first = true;
         begin_drain(core, node, ret);
         return;
     }
@@ -419,10 +423,10 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
                                          core->plan.policy.install_limit_ms);
     action->plugin = node->plugin;
     action->mode = stops_stack ? CAU_INSTALL_STACK_STOPPED : CAU_INSTALL_PLAIN;
-    node->stack_stopped = stops_stack;
-    node->op = action->id;
+    node->step.stack_stopped = stops_stack;
+    node->epoch.op = action->id;
     node->boot_before = node->facts.boot_id;
-    node->begun = node->touched = true;
+    node->stored.begun = node->attempt.touched = true;
 }
 
 static void installed(struct cau_core *core, struct cau_node *node, const struct cau_result *result,
@@ -430,15 +434,15 @@ static void installed(struct cau_core *core, struct cau_node *node, const struct
 {
     uint8_t plugin = node->plugin;
     bool unheard_live = false; /* no drain begins while the installer may still run */
-    node->stack_stopped = false;
+    node->step.stack_stopped = false;
     cau_take_outcomes(core, node, plugin, result, false, ret);
     switch ((enum cau_result_code)result->code) {
     case CAU_RC_OK:
     case CAU_RC_CANCELED:
         node->plugin++;
-        if (!node->stopped && cau_to_install(core, node, plugin) > 0) { /* not by our wish */
-            node->plugins_failed |= (uint8_t)(1u << plugin);
-            node->plugins_broken |= (uint8_t)(1u << plugin);
+        if (!node->stored.stopped && cau_to_install(core, node, plugin) > 0) { /* not by our wish */
+            node->attempt.plugins_failed |= (uint8_t)(1u << plugin);
+            node->attempt.plugins_broken |= (uint8_t)(1u << plugin);
             cau_node_error(core, node, CAU_WHY_INSTALL_FAILED, ret);
         }
         break;
@@ -447,26 +451,26 @@ static void installed(struct cau_core *core, struct cau_node *node, const struct
     case CAU_RC_NO_QUORUM:
     case CAU_RC_DEGRADED:
         node->plugin++;
-        node->plugins_failed |= (uint8_t)(1u << plugin);
+        node->attempt.plugins_failed |= (uint8_t)(1u << plugin);
         cau_node_error(core, node, CAU_WHY_INSTALL_FAILED, ret);
         break;
     case CAU_RC_STALE:
     case CAU_RC_UNKNOWN:
     case CAU_RC_KINDS:
         cau_mark_tried(core, node, plugin);
-        node->installed_any = true;
-        node->unsure = true;
-        unheard_live = !node->suspended && !node->was_standby;
+        node->attempt.installed_any = true;
+        node->attempt.install_unknown = true;
+        unheard_live = !node->stored.suspended && !node->stored.was_standby;
         node->plugin = (uint8_t)core->plan.plugin_count;
         break;
     }
-    if (unheard_live || (node->stopped && node->unsure)) {
+    if (unheard_live || (node->stored.stopped && node->attempt.install_unknown)) {
         cau_work_begin_scan(core, node, ret); /* how it ended is to be found out all the same */
-    } else if (node->stopped) {               /* it may have come to its end all the same */
-        node->stopped = cau_work_left(core, node);
-        node->restart_pending |= node->restart_wanted;
+    } else if (node->stored.stopped) {        /* it may have come to its end all the same */
+        node->stored.stopped = cau_work_left(core, node);
+        node->stored.restart_pending |= node->stored.restart_wanted;
         cau_work_confirm(core, node, ret);
-    } else if (core->plan.policy.separate_reboots && node->restart_wanted) {
+    } else if (core->plan.policy.separate_reboots && node->stored.restart_wanted) {
         restart(core, node, ret);
     }
 }
@@ -481,9 +485,9 @@ void cau_work_result(struct cau_core *core, struct cau_node *node, const struct 
             cau_postpone_not_now(core, node, CAU_WHY_NOT_NOW, CAU_WHY_NOT_NOW, ret);
             return;
         }
-        node->not_now_since = CAU_NEVER;
+        node->epoch.not_now_since = CAU_NEVER;
         if (result->code == CAU_RC_OK) {
-            node->pre_done = true;
+            node->stored.pre_done = true;
             cau_work_begin(core, node, ret);
         } else {
             cau_node_fail_attempt(core, node,
@@ -491,7 +495,7 @@ void cau_work_result(struct cau_core *core, struct cau_node *node, const struct 
         }
     } else {
         assert(node->state == CAU_NODE_POST_SCRIPT);
-        node->pre_done = false; /* a successor does not run it again */
+        node->stored.pre_done = false; /* a successor does not run it again */
         if (result->code != CAU_RC_OK) {
             cau_node_error(core, node, cau_op_failure_reason(result, CAU_WHY_POST_SCRIPT_FAILED),
                            ret);

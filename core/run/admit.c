@@ -5,7 +5,7 @@
 static void cancel_node(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                         struct cau_actions *ret)
 {
-    if (node->attempt > 0 || node->begun) {
+    if (node->attempts > 0 || node->stored.begun) {
         cau_node_give_up(core, node, why, ret);
     } else {
         cau_node_finish(core, node, CAU_STATUS_CANCELED, why, ret);
@@ -19,8 +19,9 @@ static void cancel_node(struct cau_core *core, struct cau_node *node, enum cau_r
 static bool offer_turn(struct cau_core *core, struct cau_node *node, bool taken_out,
                        struct cau_actions *ret)
 {
-    if (node->not_now_since != CAU_NEVER && node->limit != CAU_NEVER && core->now < node->limit) {
-        cau_set_timer(core, node, node->limit); /* asked again then */
+    if (node->epoch.not_now_since != CAU_NEVER && node->step.limit != CAU_NEVER &&
+        core->now < node->step.limit) {
+        cau_set_timer(core, node, node->step.limit); /* asked again then */
         return true;
     }
     enum cau_reason why = cau_guard_admit(core, node);
@@ -33,7 +34,8 @@ static bool offer_turn(struct cau_core *core, struct cau_node *node, bool taken_
         why = CAU_WHY_NONE;
     }
     if (why == CAU_WHY_SPARE_VOTES) {
-        if (node->blocked_since != CAU_NEVER) { /* the reason that was reported no longer holds */
+        if (node->step.blocked_since !=
+            CAU_NEVER) { /* the reason that was reported no longer holds */
             cau_node_wait(core, node, why, ret);
         }
         return true;
@@ -42,7 +44,7 @@ static bool offer_turn(struct cau_core *core, struct cau_node *node, bool taken_
     if (why == CAU_WHY_PARALLEL_LIMIT || (may_pass && core->turn_count > 0) ||
         (taken_out && cau_canary_blocks(core, node))) {
         /* our own nodes are in the way, and they come back: that costs no patience */
-        node->blocked_since = CAU_NEVER;
+        node->step.blocked_since = CAU_NEVER;
         return true;
     }
     if (why == CAU_WHY_NONE) {
@@ -51,7 +53,7 @@ static bool offer_turn(struct cau_core *core, struct cau_node *node, bool taken_
         return true;
     }
     cau_node_wait(core, node, why, ret);
-    cau_msec end = cau_msec_add(node->blocked_since, cau_wait_timeout(core, (uint8_t)why));
+    cau_msec end = cau_msec_add(node->step.blocked_since, cau_wait_timeout(core, (uint8_t)why));
     cau_set_timer(core, node, end);
     if (cau_guard_is_permanent(core, node, why) || core->now >= end) {
         cau_node_give_up(core, node, why, ret);
@@ -71,9 +73,9 @@ static bool must_all_wait(const struct cau_core *core)
 /* May the node be looked at, once a node before it needs a rest (`resting`)? */
 static bool is_candidate(const struct cau_core *core, const struct cau_node *node, bool resting)
 {
-    bool held = node->not_now_since != CAU_NEVER;
-    return node->state == CAU_NODE_WAITING &&
-           (node->suspended || node->dropped || (!core->gates_owed && (!resting || held)));
+    bool held = node->epoch.not_now_since != CAU_NEVER;
+    return node->state == CAU_NODE_WAITING && (node->stored.suspended || node->epoch.dropped ||
+                                               (!core->gates_owed && (!resting || held)));
 }
 
 /* "Not now" has lasted until the node has to wait for another window [SPEC 2.13]. Returns false if
@@ -92,8 +94,8 @@ static bool may_wait(struct cau_core *core, struct cau_node *node, struct cau_ac
 /* Others used up the window before the node could be asked again: it is not lost to "not now". */
 static void forget_not_now(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (node->not_now_since != CAU_NEVER) {
-        node->not_now_since = CAU_NEVER;
+    if (node->epoch.not_now_since != CAU_NEVER) {
+        node->epoch.not_now_since = CAU_NEVER;
         cau_node_unblock(core, node, ret);
     }
 }
@@ -101,12 +103,12 @@ static void forget_not_now(struct cau_core *core, struct cau_node *node, struct 
 /* The attempt that was deferred goes on where it was. The node may have booted meanwhile. */
 static void repeat_post_gate(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    node->turn = true;
+    node->epoch.in_turn = true;
     core->turn_count++;
-    node->attempt++;
+    node->attempts++;
     node->boot_before = node->facts.boot_id;
-    node->not_now_since = CAU_NEVER;
-    node->deferred_until = 0;
+    node->epoch.not_now_since = CAU_NEVER;
+    node->epoch.deferred_until = 0;
     cau_activate(core, node);
     cau_node_enter(core, node, CAU_NODE_POST_GATE, CAU_WHY_NONE, ret);
     cau_recount(core, node);
@@ -119,8 +121,8 @@ static cau_msec admit_owed_gates(struct cau_core *core, struct cau_actions *ret)
     bool any = false;
     for (uint32_t i = 0; core->gates_owed && i < core->plan.node_count; i++) {
         struct cau_node *node = cau_node_at(core, i);
-        any |= node->gates_owed && !cau_final(node->state);
-        if (!node->gates_owed || node->state != CAU_NODE_WAITING || core->paused) {
+        any |= node->stored.gates_owed && !cau_final(node->state);
+        if (!node->stored.gates_owed || node->state != CAU_NODE_WAITING || core->paused) {
             continue;
         }
         cau_msec from = cau_window_next_turn(core, node);
@@ -166,17 +168,17 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
             return;
         }
         bool taken_out = !cau_work_none(core, node); /* [SPEC 2.2] */
-        bool leaves = taken_out && !node->suspended && !node->dropped;
-        bool deferred = !taken_out && node->deferred_until != 0; /* by its pre script */
+        bool leaves = taken_out && !node->stored.suspended && !node->epoch.dropped;
+        bool deferred = !taken_out && node->epoch.deferred_until != 0; /* by its pre script */
         cau_msec from = leaves || deferred ? cau_window_next_turn(core, node) : core->now;
-        if (from > core->now && node->deferred_until == 0) {
+        if (from > core->now && node->epoch.deferred_until == 0) {
             forget_not_now(core, node, ret);
         }
         if (from == CAU_NEVER) {
             cancel_node(core, node, CAU_WHY_NO_WINDOW, ret);
         } else if (taken_out && from >= cau_begin_until(core)) {
             cancel_node(core, node, CAU_WHY_BEGIN_UNTIL, ret);
-        } else if (from > core->now && node->not_now_since != CAU_NEVER) {
+        } else if (from > core->now && node->epoch.not_now_since != CAU_NEVER) {
             deferred_until =
                 cau_msec_min(deferred_until, may_wait(core, node, ret) ? from : CAU_NEVER);
         } else if (from > core->now) {

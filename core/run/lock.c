@@ -293,8 +293,8 @@ static bool turn_barriers(struct cau_core *core, enum cau_barrier from, enum cau
     }
     for (uint32_t i = 0; i < core->active_count; i++) {
         struct cau_node *node = cau_node_at(core, cau_active(core)[i]);
-        if (node->barrier == from) {
-            node->barrier = (uint8_t)to;
+        if (node->step.barrier == from) {
+            node->step.barrier = (uint8_t)to;
             node->barrier_at = to == CAU_BARRIER_OPEN ? core->now : node->barrier_at;
             cau_recount(core, node);
             any = true;

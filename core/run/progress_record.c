@@ -16,44 +16,16 @@
 #define MOMENT_MAX (INT64_C(1) << 48) /* beyond the year 10000; sums of such do not overflow */
 
 enum { CLASS_WAITING, CLASS_OUT, CLASS_DONE };
-enum {
-    NODE_SUSPENDED = 1u << 0,
-    NODE_WAS_STANDBY = 1u << 1,
-    NODE_PRE_DONE = 1u << 2,
-    NODE_BEGUN = 1u << 3,
-    NODE_RESTART_WANTED = 1u << 4,
-    NODE_RESTART_PENDING = 1u << 5,
-    NODE_RESTART_GIVEN = 1u << 6,
-    NODE_LEFT = 1u << 7,
-    NODE_RENEWED = 1u << 8,
-    NODE_RESTART_OWED = 1u << 9,
-    NODE_RESTARTED = 1u << 10,
-    NODE_LOST = 1u << 11,
-    NODE_REFUSED_AT_CLOSE = 1u << 12,
-    NODE_GATES_OWED = 1u << 13,
-    NODE_STOPPED = 1u << 14,
-    NODE_FINAL = 1u << 15,
-};
-
-/* Does this machine write its numbers as the record does? The compiler knows. */
-static inline bool is_little_endian(void)
-{
-    const uint16_t one = 1;
-    uint8_t first;
-    memcpy(&first, &one, 1);
-    return first == 1;
-}
 
 static inline void put(uint8_t **at, uint64_t value, unsigned bytes)
 {
-    if (is_little_endian()) {
-        memcpy(*at, &value, bytes);
-        *at += bytes;
-        return;
-    }
-    for (unsigned i = 0; i < bytes; i++) {
-        *(*at)++ = (uint8_t)(value >> (8 * i));
-    }
+    /* Written without a loop, so that the compiler makes one store of it. */
+    const uint8_t little_endian[8] = {(uint8_t)value,         (uint8_t)(value >> 8),
+                                      (uint8_t)(value >> 16), (uint8_t)(value >> 24),
+                                      (uint8_t)(value >> 32), (uint8_t)(value >> 40),
+                                      (uint8_t)(value >> 48), (uint8_t)(value >> 56)};
+    memcpy(*at, little_endian, bytes);
+    *at += bytes;
 }
 
 static uint64_t get(const uint8_t **at, unsigned bytes)
@@ -70,6 +42,24 @@ static uint64_t at_most(uint64_t value, uint64_t limit)
     return value < limit ? value : limit;
 }
 
+static uint16_t pack_flags(const struct cau_node_stored *stored)
+{
+    unsigned bits = 0;
+#define STORED_FLAG(name, bit)                                                                     \
+    _Static_assert((bit) < 16, "the record has 16 bits for flags");                                \
+    bits |= (unsigned)stored->name << (bit);
+#include "core/stored_flags.def"
+    return (uint16_t)bits;
+}
+
+static struct cau_node_stored unpack_flags(uint64_t bits)
+{
+    return (struct cau_node_stored){
+#define STORED_FLAG(name, bit) .name = (bits >> (bit)) % 2,
+#include "core/stored_flags.def"
+    };
+}
+
 static void put_node(uint8_t *at, const struct cau_core *core, const struct cau_node *node)
 {
     uint32_t succeeded, failed;
@@ -77,21 +67,11 @@ static void put_node(uint8_t *at, const struct cau_core *core, const struct cau_
     cau_count_rows(core, node, &succeeded, &failed, &retryable);
     bool out = cau_node_may_be_out(node);
     /* An attempt that did no work yet is not used up by a take-over. */
-    uint32_t attempt = node->attempt - (node->turn && !out && node->attempt > 0);
-    /* A successor may find that the suspend never took effect. */
-    bool begun =
-        node->intent == CAU_INTENT_SUSPEND && node->suspended ? node->begun_before : node->begun;
-    unsigned flags =
-        (node->suspended ? NODE_SUSPENDED : 0u) | (node->was_standby ? NODE_WAS_STANDBY : 0u) |
-        (node->pre_done ? NODE_PRE_DONE : 0u) | (begun ? NODE_BEGUN : 0u) |
-        (node->restart_wanted ? NODE_RESTART_WANTED : 0u) |
-        (node->restart_pending ? NODE_RESTART_PENDING : 0u) |
-        (node->restart_given ? NODE_RESTART_GIVEN : 0u) | (node->left ? NODE_LEFT : 0u) |
-        (node->renewed ? NODE_RENEWED : 0u) | (node->restart_owed ? NODE_RESTART_OWED : 0u) |
-        (node->restarted ? NODE_RESTARTED : 0u) | (node->lost ? NODE_LOST : 0u) |
-        (node->refused_at_close ? NODE_REFUSED_AT_CLOSE : 0u) |
-        (node->gates_owed ? NODE_GATES_OWED : 0u) | (node->stopped ? NODE_STOPPED : 0u) |
-        (node->final ? NODE_FINAL : 0u);
+    uint32_t attempt = node->attempts - (node->epoch.in_turn && !out && node->attempts > 0);
+    struct cau_node_stored stored = node->stored;
+    if (node->intent == CAU_INTENT_SUSPEND && stored.suspended) {
+        stored.begun = node->attempt.begun_before; /* the suspend may never take effect */
+    }
     put(&at, cau_final(node->state) ? CLASS_DONE : out ? CLASS_OUT : CLASS_WAITING, 1);
     put(&at, node->intent, 1);
     put(&at, node->status, 1);
@@ -99,7 +79,7 @@ static void put_node(uint8_t *at, const struct cau_core *core, const struct cau_
     put(&at, node->error, 1);
     put(&at, attempt, 1);
     put(&at, at_most(node->restarts, UINT16_MAX), 2);
-    put(&at, flags, 2);
+    put(&at, pack_flags(&stored), 2);
     put(&at, at_most(succeeded, UINT16_MAX), 2);
     put(&at, at_most(failed, UINT16_MAX), 2);
     put(&at, node->boot, 1);
@@ -181,9 +161,9 @@ static void parse_node(struct cau_node *node, const uint8_t **at, uint8_t *ret_c
     node->status = (uint8_t)get(at, 1);
     node->why = (uint8_t)get(at, 1);
     node->error = (uint8_t)get(at, 1);
-    node->attempt = (uint32_t)get(at, 1);
+    node->attempts = (uint32_t)get(at, 1);
     node->restarts = (uint32_t)get(at, 2);
-    unsigned flags = (unsigned)get(at, 2);
+    node->stored = unpack_flags(get(at, 2));
     node->taken_succeeded = (uint32_t)get(at, 2);
     node->taken_failed = (uint32_t)get(at, 2);
     node->boot = (uint8_t)get(at, 1);
@@ -192,25 +172,10 @@ static void parse_node(struct cau_node *node, const uint8_t **at, uint8_t *ret_c
     node->first_suspended_at = (cau_msec)get(at, 8);
     node->suspended_at = (cau_msec)get(at, 8);
     node->suspended_ms = (cau_msec)get(at, 8);
-    node->suspended = (flags & NODE_SUSPENDED) != 0;
-    node->was_standby = (flags & NODE_WAS_STANDBY) != 0;
-    node->pre_done = (flags & NODE_PRE_DONE) != 0;
-    node->begun_before = (flags & NODE_BEGUN) != 0;
-    node->begun = node->begun_before || (node->suspended && node->intent == CAU_INTENT_SUSPEND);
-    node->restart_wanted = (flags & NODE_RESTART_WANTED) != 0;
-    node->restart_pending = (flags & NODE_RESTART_PENDING) != 0;
-    node->restart_given = (flags & NODE_RESTART_GIVEN) != 0;
-    node->left = (flags & NODE_LEFT) != 0;
-    node->renewed = (flags & NODE_RENEWED) != 0;
-    node->restart_owed = (flags & NODE_RESTART_OWED) != 0;
-    node->restarted = (flags & NODE_RESTARTED) != 0;
-    node->lost = (flags & NODE_LOST) != 0;
-    node->refused_at_close = (flags & NODE_REFUSED_AT_CLOSE) != 0;
-    node->gates_owed = (flags & NODE_GATES_OWED) != 0;
-    node->stopped = (flags & NODE_STOPPED) != 0;
-    node->final = (flags & NODE_FINAL) != 0;
-    node->unrecovered = node->error == CAU_WHY_SERVICE_NOT_RECOVERED;
-    node->details_missing = node->taken_succeeded + node->taken_failed > 0;
+    node->attempt.begun_before = node->stored.begun;
+    node->stored.begun |= node->stored.suspended && node->intent == CAU_INTENT_SUSPEND;
+    node->local.unrecovered = node->error == CAU_WHY_SERVICE_NOT_RECOVERED;
+    node->local.details_missing = node->taken_succeeded + node->taken_failed > 0;
 }
 
 static void restore_result(struct cau_core *core, struct cau_node *node)
@@ -222,7 +187,7 @@ static void restore_result(struct cau_core *core, struct cau_node *node)
     core->spoiled_count += node->status != CAU_STATUS_SUCCEEDED && !excluded;
     core->failed_count +=
         node->status == CAU_STATUS_FAILED || node->status == CAU_STATUS_PARTIALLY_FAILED;
-    node->owed = true;
+    node->local.result_owed = true;
     core->owed_count++;
     cau_activate(core, node);
 }
@@ -239,7 +204,7 @@ static void clear_loaded(struct cau_core *core)
         node->first_suspended_at = CAU_NEVER;
         node->suspended_at = CAU_NEVER;
         node->state = CAU_NODE_WAITING;
-        node->owed = false;
+        node->local.result_owed = false;
         cau_deactivate(core, node);
     }
     core->done_count = 0;
@@ -321,8 +286,8 @@ static bool parse_record(struct cau_core *core, const void *data, size_t size)
         struct cau_node *node = cau_node_at(core, i);
         uint8_t class;
         parse_node(node, &at, &class);
-        core->lost_count += node->lost;
-        core->gates_owed |= node->gates_owed;
+        core->lost_count += node->stored.lost;
+        core->gates_owed |= node->stored.gates_owed;
         if (class == CLASS_DONE) {
             restore_result(core, node);
         } else if (class == CLASS_OUT) {

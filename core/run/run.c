@@ -109,13 +109,13 @@ static bool all_settled(struct cau_core *core, struct cau_actions *ret)
     uint32_t i = 0;
     while (i < core->active_count) {
         struct cau_node *node = cau_node_at(core, cau_active(core)[i]);
-        if (node->left && cau_resume_may_succeed(core, node)) {
+        if (node->stored.left_suspended && cau_resume_may_succeed(core, node)) {
             i++;
         } else if (ret->capacity - ret->count < CAU_STEP_HEADROOM) {
             core->more = true;
             return false;
         } else {
-            assert(node->owed);
+            assert(node->local.result_owed);
             cau_node_emit_deferred(core, node, ret);
             cau_recount(core, node);
         }
@@ -144,9 +144,10 @@ static void forget_patience(struct cau_core *core)
 {
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         struct cau_node *node = cau_node_at(core, i);
-        if (node->state == CAU_NODE_WAITING && !node->turn) {
-            node->blocked_since = CAU_NEVER;
-            node->not_now_since = node->not_now_since != CAU_NEVER ? core->now : CAU_NEVER;
+        if (node->state == CAU_NODE_WAITING && !node->epoch.in_turn) {
+            node->step.blocked_since = CAU_NEVER;
+            node->epoch.not_now_since =
+                node->epoch.not_now_since != CAU_NEVER ? core->now : CAU_NEVER;
         }
     }
 }
@@ -156,7 +157,7 @@ static const struct cau_node *at_node(const struct cau_core *core)
 {
     for (uint32_t i = 0; i < core->active_count; i++) {
         const struct cau_node *node = cau_node_at(core, cau_active(core)[i]);
-        if (node->turn) {
+        if (node->epoch.in_turn) {
             return node;
         }
     }

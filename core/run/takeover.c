@@ -34,34 +34,17 @@ void cau_forget_in_flight(struct cau_core *core, struct cau_actions *ret)
     }
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         struct cau_node *node = cau_node_at(core, i);
-        node->op = 0;
-        memset(node->plugin_op, 0, sizeof node->plugin_op);
-        node->barrier = CAU_BARRIER_SHUT;
-        node->phase = CAU_PHASE_READY;
-        node->awaited = false;
-        node->taken = false;
-        node->returned = false;
-        node->stack_stopped = false;
-        node->deferred = false;
-        node->dropped = false; /* its intent leads to the same resume */
-        node->drains_first = false;
-        node->plugins_failed = node->plugins_broken = 0;
-        node->failure_reported = false;
+        bool out = cau_node_may_be_out(node);
+        node->attempts -= node->epoch.in_turn && !out && node->attempts > 0;
+        node->epoch = CAU_NEW_EPOCH;
+        node->step = CAU_NEW_STEP;
+        node->attempt.drains_first = false;
+        node->attempt.plugins_failed = node->attempt.plugins_broken = 0;
         cau_set_timer(core, node, CAU_NEVER);
         if (cau_final(node->state)) {
-            node->left_tries = 0;
             continue;
         }
-        bool out = cau_node_may_be_out(node);
-        node->attempt -= node->turn && !out && node->attempt > 0;
-        node->turn = false;
-        node->scanned = false;
         node->state = CAU_NODE_WAITING;
-        node->blocked_since = CAU_NEVER;
-        node->limit = CAU_NEVER;
-        node->not_now_since = CAU_NEVER;
-        node->deferred_until = 0;
-        node->degraded_ms = 0;
         if (out) {
             cau_activate(core, node);
         } else {
@@ -95,8 +78,8 @@ void cau_recover(struct cau_core *core)
     cau_make_order(core);
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         struct cau_node *node = cau_node_at(core, i);
-        node->taken = !cau_final(node->state) && cau_node_may_be_out(node);
-        if (node->taken || cau_final(node->state)) {
+        node->epoch.to_recover = !cau_final(node->state) && cau_node_may_be_out(node);
+        if (node->epoch.to_recover || cau_final(node->state)) {
             cau_touch(core, node);
         }
     }

@@ -82,7 +82,7 @@ void cau_run_abort(struct cau_core *core, enum cau_reason why, struct cau_action
     for (uint32_t i = 0; i < core->active_count; i++) { /* a predecessor's suspend has an effect */
         struct cau_node *node = cau_node_at(core, cau_active(core)[i]);
         if (node->intent != CAU_INTENT_NONE && node->facts.standby == CAU_STANDBY_OURS) {
-            node->suspended = node->begun = true;
+            node->stored.suspended = node->stored.begun = true;
         }
     }
     cau_touch_all(core);
@@ -124,8 +124,8 @@ void cau_run_begin_scanning(struct cau_core *core)
     cau_run_enter(core, CAU_RUN_SCANNING);
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         struct cau_node *node = cau_node_at(core, i);
-        if (node->state == CAU_NODE_WAITING && !node->turn && !node->taken && !node->gates_owed &&
-            !is_away(core, node)) {
+        if (node->state == CAU_NODE_WAITING && !node->epoch.in_turn && !node->epoch.to_recover &&
+            !node->stored.gates_owed && !is_away(core, node)) {
             cau_run_await_scan(core, node);
         }
     }

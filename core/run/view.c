@@ -9,15 +9,15 @@
  * may come between the two [SPEC 3.2]. */
 static bool installer_lives(const struct cau_node *node)
 {
-    return (node->state == CAU_NODE_INSTALLING || node->unsure) && !node->restart_given &&
-           node->facts.busy && node->facts.clean;
+    return (node->state == CAU_NODE_INSTALLING || node->attempt.install_unknown) &&
+           !node->stored.restart_given && node->facts.busy && node->facts.clean;
 }
 
 static void take_node(struct cau_core *core, const struct cau_node_facts *facts)
 {
     assert(facts->node < core->plan.node_count);
     struct cau_node *node = cau_node_at(core, facts->node);
-    if (node->known) {
+    if (node->local.known) {
         core->unclean_count -= !node->facts.clean;
         core->degraded_count -= !node->facts.storage_ok;
         core->unequal_count -= node->facts.votes != 1;
@@ -31,7 +31,7 @@ static void take_node(struct cau_core *core, const struct cau_node_facts *facts)
     if (node->boot_before == 0) {
         node->boot_before = facts->boot_id; /* not known so far: that is no new boot */
     }
-    node->known = true;
+    node->local.known = true;
     cau_feature_set_see(core, node);
     if (facts->reachable && (facts->member || installer_lives(node))) {
         node->gone_since = CAU_NEVER;
@@ -111,7 +111,8 @@ static void renew_resumes(struct cau_core *core)
 {
     for (uint32_t i = 0; i < core->active_count; i++) {
         struct cau_node *node = cau_node_at(core, cau_active(core)[i]);
-        node->left_tries = node->left_tries > 0; /* the last one may have had its effect */
+        node->epoch.resume_tries =
+            node->epoch.resume_tries > 0; /* the last one may have had its effect */
     }
 }
 

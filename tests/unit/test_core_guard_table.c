@@ -29,26 +29,30 @@ static bool hold_staging(struct puppet *puppet, const struct cau_action *action,
 
 static void set_node(struct cau_node *node, const char *name)
 {
-#define FLAG(member)                                                                               \
-    {                                                                                              \
-#member, &node->member                                                                     \
-    }
     const struct {
         const char *name;
         bool *flag;
-    } flags[] = {FLAG(turn),         FLAG(suspended), FLAG(left),         FLAG(restart_given),
-                 FLAG(fenced),       FLAG(renewed),   FLAG(unsure),       FLAG(inherited),
-                 FLAG(restart_owed), FLAG(listed),    FLAG(stack_stopped)};
+    } flags[] = {{"turn", &node->epoch.in_turn},
+                 {"suspended", &node->stored.suspended},
+                 {"left", &node->stored.left_suspended},
+                 {"restart_given", &node->stored.restart_given},
+                 {"fenced", &node->local.fenced},
+                 {"renewed", &node->stored.feature_installed},
+                 {"unsure", &node->attempt.install_unknown},
+                 {"inherited", &node->attempt.inherited},
+                 {"restart_owed", &node->stored.restart_owed},
+                 {"listed", &node->queue.listed},
+                 {"stack_stopped", &node->step.stack_stopped}};
     cau_activate(p->core, node);
     p->core->turn_count += strcmp(name, "turn") == 0;
     if (strcmp(name, "barrier") == 0) {
-        node->barrier = CAU_BARRIER_OPEN;
+        node->step.barrier = CAU_BARRIER_OPEN;
     } else if (strcmp(name, "failed") == 0) {
         node->state = CAU_NODE_FAILED;
         p->core->failed_count++;
     } else if (strcmp(name, "installing") == 0 || strcmp(name, "about_to_install") == 0) {
         node->state = CAU_NODE_INSTALLING;
-        node->op = name[0] == 'i';
+        node->epoch.op = name[0] == 'i';
     } else if (strcmp(name, "restarting") == 0) {
         node->state = CAU_NODE_RESTARTING;
     } else if (strcmp(name, "newer_than_view") == 0) {

@@ -248,12 +248,10 @@ static void the_head_of_a_progress_record(void)
 /* Each flag of a node reaches a successor, and no other one with it. */
 static void flags_of_a_node_survive_a_take_over(void)
 {
-#define AT(member) offsetof(struct cau_node, member)
     static const size_t flags[] = {
-        AT(suspended),        AT(was_standby),   AT(pre_done),        AT(begun),
-        AT(restart_wanted),   AT(restart_given), AT(restart_pending), AT(left),
-        AT(renewed),          AT(restart_owed),  AT(restarted),       AT(lost),
-        AT(refused_at_close), AT(gates_owed),    AT(stopped),         AT(final)};
+#define STORED_FLAG(name, bit) offsetof(struct cau_node, stored.name),
+#include "core/stored_flags.def"
+    };
     uint8_t record[1024];
     for (size_t set = 0; set < COUNT(flags); set++) {
         puppet_default(&p, 3);

@@ -68,7 +68,7 @@ static void changed_votes_are_counted_anew(void)
     puppet_default(&p, 3);
     puppet_init(&p);
     struct cau_node *first = cau_node_at(p.core, 0), *second = cau_node_at(p.core, 1);
-    first->suspended = true;
+    first->stored.suspended = true;
     cau_activate(p.core, first);
     for (uint16_t round = 0; round < 6; round++) {
         uint16_t votes = p.facts[0].votes = round % 3 == 1 ? 2 : 1;
@@ -105,11 +105,11 @@ static void work_waits_for_room_in_the_buffer(void)
         struct cau_node *node = cau_node_at(core, 0);
         core->state = CAU_RUN_UPDATING;
         node->state = CAU_NODE_WAITING;
-        node->plugin_op[0] = 0;
-        core->gates_owed = node->gates_owed = kind == 2;
+        node->epoch.plugin_op[0] = 0;
+        core->gates_owed = node->stored.gates_owed = kind == 2;
         if (kind == 3) { /* a result is owed */
             node->state = CAU_NODE_FAILED;
-            node->owed = true;
+            node->local.result_owed = true;
             core->owed_count = core->done_count = 1;
             cau_activate(core, node);
         }
@@ -196,10 +196,10 @@ static void what_each_outcome_leaves_of_an_upgrade(void)
         update.outcome = CAU_UPDATE_SUCCEEDED;
         update.restart_required = true;
         report(STAGE, 0, &update, 1);
-        CU_ASSERT_FALSE(node->restart_wanted);
+        CU_ASSERT_FALSE(node->stored.restart_wanted);
         update.outcome = outcome;
         report(INSTALL, 0, &update, 1);
-        CU_ASSERT_EQUAL(node->renewed, installed);
+        CU_ASSERT_EQUAL(node->stored.feature_installed, installed);
         CU_ASSERT_EQUAL(cau_feature_target(p.core, node), installed ? 0 : 5);
         CU_ASSERT_EQUAL(cau_installs_feature(p.core, node), !installed && !failed);
         CU_ASSERT_EQUAL(cau_install_stops_stack(p.core, node), !installed && !failed);
@@ -217,9 +217,9 @@ static void only_a_remembered_upgrade_that_succeeded_renews_a_node(void)
                                     .feature_set = bits & 1,
                                     .outcome = bits & 2 ? CAU_UPDATE_SUCCEEDED : CAU_UPDATE_FAILED};
         prepare_for_updates(4);
-        cau_node_at(p.core, 0)->unsure = bits & 4;
+        cau_node_at(p.core, 0)->attempt.install_unknown = bits & 4;
         CU_ASSERT_EQUAL(report(SCAN, 0, &update, 1), 1);
-        CU_ASSERT_EQUAL(cau_node_at(p.core, 0)->renewed, bits == 7);
+        CU_ASSERT_EQUAL(cau_node_at(p.core, 0)->stored.feature_installed, bits == 7);
         puppet_done(&p);
     }
 }

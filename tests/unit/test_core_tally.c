@@ -93,8 +93,9 @@ static size_t again(const void *state, void *buf, size_t buf_size, struct cau_pr
 /* SPEC 5: all actions in flight count. */
 static bool counts(const struct cau_node *node, enum cau_count count)
 {
-    return node->suspended || node->left || node->restart_given ||
-           node->barrier == CAU_BARRIER_OPEN || (count == CAU_COUNT_TURNS && node->turn);
+    return node->stored.suspended || node->stored.left_suspended || node->stored.restart_given ||
+           node->step.barrier == CAU_BARRIER_OPEN ||
+           (count == CAU_COUNT_TURNS && node->epoch.in_turn);
 }
 
 /* What the guard is told of the others, if it asks about this node. */
@@ -113,14 +114,14 @@ static void ask(const struct cau_core *core, uint32_t index)
         for (enum cau_count count = CAU_COUNT_OUT; count < CAU_COUNTS; count++) {
             votes[count][other->facts.member] += counts(other, count) ? other->facts.votes : 0u;
         }
-        waiting[other->facts.member] += !other->turn && !cau_final(other->state);
+        waiting[other->facts.member] += !other->epoch.in_turn && !cau_final(other->state);
         conflict |= (cau_plan_node_at(core, at)->conflict_groups & groups) != 0;
     }
     for (enum cau_count count = CAU_COUNT_OUT; count < CAU_COUNTS; count++) {
         uint32_t lost, away;
         cau_tally_others(core, node, count, &lost, &away);
         wrong += lost != votes[count][1] || away != votes[count][0];
-        wrong += cau_tally_has(core, index, count) != (node->listed && counts(node, count));
+        wrong += cau_tally_has(core, index, count) != (node->queue.listed && counts(node, count));
     }
     wrong += cau_tally_between(core, node, false) != waiting[false];
     wrong += cau_tally_between(core, node, true) != waiting[true];
@@ -135,7 +136,7 @@ static void ask(const struct cau_core *core, uint32_t index)
 static void ask_all(const struct cau_core *core)
 {
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        if (i < 8 || cau_node_at(core, i)->listed) {
+        if (i < 8 || cau_node_at(core, i)->queue.listed) {
             ask(core, i);
         }
     }

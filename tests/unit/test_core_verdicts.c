@@ -26,7 +26,7 @@ static void set_up(void)
 
 static bool was_changed(void)
 {
-    node->begun = true;
+    node->stored.begun = true;
     return cau_node_was_changed(p.core, node);
 }
 
@@ -34,44 +34,44 @@ static bool was_changed(void)
 static void what_counts_as_done_to_a_node(void)
 {
     GIVEN(node->intent = CAU_INTENT_SUSPEND, was_changed(), false);
-    GIVEN(node->unsure = true, was_changed(), true);
-    GIVEN(node->unsure = true, cau_node_was_changed(p.core, node), false);
+    GIVEN(node->attempt.install_unknown = true, was_changed(), true);
+    GIVEN(node->attempt.install_unknown = true, cau_node_was_changed(p.core, node), false);
     GIVEN(node->restarts = 1, was_changed(), true);
     GIVEN(node->suspended_ms = 1, was_changed(), true);
     GIVEN(node->facts.restart_needed = true, was_changed(), true);
-    GIVEN(node->facts.restart_needed = node->restart_owed = true, was_changed(), false);
+    GIVEN(node->facts.restart_needed = node->stored.restart_owed = true, was_changed(), false);
 }
 
 /* What a successor reads, and then concludes if it finds the node in service. */
 static bool is_begun_for_a_successor(enum cau_intent intent, bool looks)
 {
     uint8_t record[1024];
-    node->begun = true;
+    node->stored.begun = true;
     node->intent = (uint8_t)intent;
     CU_ASSERT_TRUE(cau_load_progress(p.core, record, cau_progress(p.core, record, sizeof record)));
     if (looks) {
         cau_recover_node(p.core, node, &actions);
     }
-    return node->begun;
+    return node->stored.begun;
 }
 
 /* SPEC 4.7, 5.4: a suspend counts as work until it is known to have had no effect. */
 static void a_suspend_without_effect_is_no_work(void)
 {
-    GIVEN(node->suspended = true, is_begun_for_a_successor(CAU_INTENT_SUSPEND, false), true);
-    GIVEN(node->suspended = true, is_begun_for_a_successor(CAU_INTENT_SUSPEND, true), false);
-    GIVEN(node->suspended = node->begun_before = true,
+    GIVEN(node->stored.suspended = true, is_begun_for_a_successor(CAU_INTENT_SUSPEND, false), true);
+    GIVEN(node->stored.suspended = true, is_begun_for_a_successor(CAU_INTENT_SUSPEND, true), false);
+    GIVEN(node->stored.suspended = node->attempt.begun_before = true,
           is_begun_for_a_successor(CAU_INTENT_SUSPEND, true), true);
-    GIVEN(node->suspended = false, is_begun_for_a_successor(CAU_INTENT_SUSPEND, true), true);
-    GIVEN(node->suspended = true, is_begun_for_a_successor(CAU_INTENT_RESUME, true), true);
-    GIVEN((node->begun = true, node->intent = CAU_INTENT_SUSPEND,
+    GIVEN(node->stored.suspended = false, is_begun_for_a_successor(CAU_INTENT_SUSPEND, true), true);
+    GIVEN(node->stored.suspended = true, is_begun_for_a_successor(CAU_INTENT_RESUME, true), true);
+    GIVEN((node->stored.begun = true, node->intent = CAU_INTENT_SUSPEND,
            cau_recover_node(p.core, node, &actions)),
-          node->begun, true);
+          node->stored.begun, true);
 }
 
 static bool owes_restart(enum cau_status status)
 {
-    node->begun = true;
+    node->stored.begun = true;
     cau_node_finish(p.core, node, status, CAU_WHY_NONE, &actions);
     return actions.list[actions.count - 1].record.restart_pending;
 }
@@ -86,11 +86,11 @@ static bool failure_owes_restart(void)
 /* SPEC 5.10 */
 static void who_owes_a_restart(void)
 {
-#define WANTED node->restart_wanted = true
+#define WANTED node->stored.restart_wanted = true
 #define NEEDED node->facts.restart_needed = true
 #define DOWN   node->facts.member = false, node->gone_since = 0
 #define UNSEEN p.core->observer_count = 0
-#define FENCED node->fenced = true
+#define FENCED node->local.fenced = true
 #define BOOTED node->facts.boot_id++
 #define FAILS  owes_restart(CAU_STATUS_FAILED)
     GIVEN(WANTED, FAILS, true);
@@ -103,7 +103,7 @@ static void who_owes_a_restart(void)
     GIVEN((NEEDED, FENCED), FAILS, true); /* the fencing is long past */
     GIVEN((NEEDED, FENCED, DOWN), FAILS, false);
     GIVEN((WANTED, BOOTED), failure_owes_restart(), false);
-    GIVEN((WANTED, NEEDED, BOOTED, cau_down_seen(p.core, node)), node->restart_wanted, true);
+    GIVEN((WANTED, NEEDED, BOOTED, cau_down_seen(p.core, node)), node->stored.restart_wanted, true);
 }
 
 static unsigned windows_lost_after_success(void)
@@ -116,21 +116,21 @@ static unsigned windows_lost_after_success(void)
 /* SPEC 2.13 */
 static void only_an_updated_node_resets_the_lost_windows(void)
 {
-    GIVEN(node->begun = true, windows_lost_after_success(), 0);
-    GIVEN(node->begun = false, windows_lost_after_success(), 1);
+    GIVEN(node->stored.begun = true, windows_lost_after_success(), 0);
+    GIVEN(node->stored.begun = false, windows_lost_after_success(), 1);
 }
 
 /* SPEC 2.2 */
 static void a_failed_scan_does_not_show_that_nothing_is_to_do(void)
 {
-    GIVEN(node->scanned = true, cau_work_none(p.core, node), true);
-    GIVEN((node->scanned = true, node->error = CAU_WHY_SCAN_FAILED), cau_work_none(p.core, node),
-          false);
+    GIVEN(node->epoch.scanned = true, cau_work_none(p.core, node), true);
+    GIVEN((node->epoch.scanned = true, node->error = CAU_WHY_SCAN_FAILED),
+          cau_work_none(p.core, node), false);
 }
 
 static bool has_nothing_to_do_after_a_boot(void)
 {
-    node->scanned = node->begun = true;
+    node->epoch.scanned = node->stored.begun = true;
     node->facts.boot_id++;
     cau_down_seen(p.core, node);
     return cau_work_none(p.core, node);
@@ -139,14 +139,14 @@ static bool has_nothing_to_do_after_a_boot(void)
 /* SPEC 3.1. In its turn a node is scanned after the restart anyway. */
 static void a_boot_between_two_turns_calls_for_a_scan(void)
 {
-    GIVEN(node->turn = false, has_nothing_to_do_after_a_boot(), false);
-    GIVEN(node->turn = true, has_nothing_to_do_after_a_boot(), true);
+    GIVEN(node->epoch.in_turn = false, has_nothing_to_do_after_a_boot(), false);
+    GIVEN(node->epoch.in_turn = true, has_nothing_to_do_after_a_boot(), true);
 }
 
 static uint8_t boot_kind_after_a_failed_resume(void)
 {
     node->boot = CAU_BOOT_SOFT;
-    node->op = 1;
+    node->epoch.op = 1;
     cau_node_result(p.core, node, &(struct cau_result){.id = 1, .code = CAU_RC_FAILED}, &actions);
     return node->boot;
 }
