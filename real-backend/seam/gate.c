@@ -3,6 +3,7 @@
 #include "real-backend/seam/gate.h"
 
 #include "core/driver/redact.h"
+#include "core/services/health.h"
 #include "core/util/json.h"
 #include "real-backend/seam/alert_query.h"
 #include "real-backend/seam/backend.h"
@@ -40,14 +41,12 @@ static char *not_idle(const struct real_backend *backend, const struct snapshot 
     return snapshot->idle ? NULL : xstrdup(cau_sentence_reason(CAU_WHY_NOT_IDLE));
 }
 
-/* Nobody counts on a node in standby, be it ours or not. */
 static char *not_healthy(const struct real_backend *backend, const struct snapshot *snapshot)
 {
     (void)backend;
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
-        if (!node->facts.clean || (!node->facts.member && node->facts.standby == CAU_STANDBY_NO &&
-                                   node->facts.kind == CAU_KIND_MEMBER)) {
+        if (!cau_node_is_healthy(&node->facts)) {
             return xasprintf("%s is %s", node->name, node->facts.clean ? "offline" : "unclean");
         }
     }

@@ -4,6 +4,7 @@
  * are enough. */
 #include "real-backend/seam/snapshot_xml.h"
 
+#include "core/services/health.h"
 #include "core/util/strv.h"
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/seam/nvpair.h"
@@ -373,22 +374,63 @@ static bool any_action(const xmlNode *simulate)
 
 /* ---- health ---- */
 
-/* Instances of a clone may be stopped: there are often more of them than nodes in service. */
-static void read_unwell(struct snapshot *snapshot, const xmlNode *parent, bool cloned)
+static bool is_banned(const struct services *services, const struct service *service,
+                      const char *node)
+{
+    for (uint32_t i = 0; i < services->ban_count; i++) {
+        const struct service_ban *ban = &services->bans[i];
+        if (streq(ban->node, node) && service_is_named(service, ban->resource)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Adds a resource to `unwell` unless it is healthy; as NAME@NODE where a failure has stopped it. */
+static void check_instance(struct snapshot *snapshot, const xmlNode *resource, const char *id)
+{
+    const struct service *service = services_find(&snapshot->services, id);
+    const char *target = wire_text(xml_attribute(resource, "target_role"));
+    STRV names = {0};
+    struct cau_instance_health health = {.failed = xml_attribute_is(resource, "failed", "true") ||
+                                                   xml_attribute_is(resource, "blocked", "true"),
+                                         .missing = xml_attribute_is(resource, "active", "false") &&
+                                                    xml_attribute_is(resource, "managed", "true") &&
+                                                    strcasecmp(target, "Stopped") != 0,
+                                         .cloned =
+                                             service != NULL && service->kind != SERVICE_PLAIN};
+    for (uint32_t i = 0; health.missing && service != NULL && i < snapshot->node_count; i++) {
+        const struct snapshot_node *node = &snapshot->nodes[i];
+        health.drained |= node->facts.standby == CAU_STANDBY_OURS &&
+                          snapshot_has_word(node->away, service->parent);
+        bool has_failed = snapshot_has_word(service->failed_on, node->name) ||
+                          snapshot_has_word(service->crashed_on, node->name);
+        if (has_failed && node->facts.member && node->facts.standby == CAU_STANDBY_NO &&
+            service_instance_on(service, node->name) == NULL &&
+            !is_banned(&snapshot->services, service, node->name)) {
+            health.unrecovered = true;
+            strv_addf(&names, "%s@%s", service->name, node->name);
+        }
+    }
+    if (cau_instance_is_healthy(&health)) {
+        return;
+    }
+    if (names.count == 0) {
+        snapshot_add_word(&snapshot->unwell, id);
+    }
+    for (uint32_t i = 0; i < names.count; i++) {
+        snapshot_add_word(&snapshot->unwell, names.list[i]);
+    }
+}
+
+static void read_unwell(struct snapshot *snapshot, const xmlNode *parent)
 {
     for (const xmlNode *at = parent == NULL ? NULL : parent->children; at; at = at->next) {
         const char *id = at->type == XML_ELEMENT_NODE ? xml_attribute(at, "id") : NULL;
-        if (id == NULL) {
-            continue;
-        }
-        bool missing = !cloned && xml_attribute_is(at, "active", "false") &&
-                       xml_attribute_is(at, "managed", "true") &&
-                       strcasecmp(wire_text(xml_attribute(at, "target_role")), "Stopped") != 0;
-        if (!xml_is(at, "resource")) {
-            read_unwell(snapshot, at, cloned || !xml_is(at, "group"));
-        } else if (missing || xml_attribute_is(at, "failed", "true") ||
-                   xml_attribute_is(at, "blocked", "true")) {
-            snapshot_add_word(&snapshot->unwell, id);
+        if (id != NULL && xml_is(at, "resource")) {
+            check_instance(snapshot, at, id);
+        } else if (id != NULL) {
+            read_unwell(snapshot, at);
         }
     }
 }
@@ -421,9 +463,9 @@ static void read_trees(struct snapshot *ret, const xmlNode *cib, const xmlNode *
     read_config(ret, config);
     snapshot_read_ties(ret, config);
     read_roles(ret, xml_child(mon, "resources"), NULL);
-    read_unwell(ret, xml_child(mon, "resources"), false);
     read_fail_counts(ret, xml_child(mon, "node_history"));
     services_parse_cib(&ret->services, cib);
+    read_unwell(ret, xml_child(mon, "resources"));
     services_parse_status(&ret->planned, xml_child(simulate, "revised_cluster_status"));
     drop_nowhere(ret);
     for (uint32_t i = 0; i < ret->node_count; i++) {

@@ -3,12 +3,56 @@
 #include "sim/world/truth.h"
 
 #include "core/cli/hooks.h"
+#include "core/services/health.h"
 
-/* Nodes that are out by the run's own doing do not count. */
+static bool is_node_healthy(const struct sim_world *w, uint32_t index)
+{
+    const struct node *node = &nodes(w)[index];
+    bool member = node->running &&
+                  (w->scenario->nodes[index].kind != CAU_KIND_MEMBER || sim_quorate(w, index));
+
+    /* The model has no connection resources, so a remote node is judged like a member. */
+    return cau_node_is_healthy(&(struct cau_node_facts){.kind = CAU_KIND_MEMBER,
+                                                        .member = member,
+                                                        .clean = node->running || node->left_clean,
+                                                        .standby = node->standby});
+}
+
+static bool has_failed_start(const struct sim_world *w, uint32_t service)
+{
+    for (uint32_t i = 0; i < w->scenario->node_count; i++) {
+        const struct node *node = &nodes(w)[i];
+
+        if (node->has_failures && node->running && node->standby == CAU_STANDBY_NO &&
+            (sim_failures_of(w, i)[service] & START_FAILED)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_role_healthy(const struct sim_world *w, uint32_t index)
+{
+    const struct scenario_role *config = &w->scenario->roles[index];
+    const struct role *role = &roles(w)[index];
+    bool missing = config->managed && (role->state == SIM_ROLE_OFF || role->state == SIM_ROLE_LOST);
+
+    return cau_instance_is_healthy(&(struct cau_instance_health){
+        .missing = missing,
+        .cloned = config->clone || w->scenario->services[config->service].role_count > 1,
+        .drained = role->away_from != NONE && nodes(w)[role->away_from].standby == CAU_STANDBY_OURS,
+        .unrecovered = missing && has_failed_start(w, config->service)});
+}
+
 static bool is_healthy(const struct sim_world *w)
 {
     for (uint32_t i = 0; i < w->scenario->node_count; i++) {
-        if (!nodes(w)[i].running && nodes(w)[i].standby == CAU_STANDBY_NO) {
+        if (!is_node_healthy(w, i)) {
+            return false;
+        }
+    }
+    for (uint32_t i = 0; i < w->scenario->role_count; i++) {
+        if (!is_role_healthy(w, i)) {
             return false;
         }
     }
