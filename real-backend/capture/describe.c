@@ -41,6 +41,14 @@ static char *choose(struct capture_scheduler *ret, const struct capture_subject 
     return asks_here ? here : there;
 }
 
+struct capture_scheduler capture_scheduler_for(const struct real_answer *answer,
+                                               const struct real_cluster *cluster)
+{
+    struct capture_scheduler scheduler;
+    free(choose(&scheduler, &(struct capture_subject){.answer = answer, .cluster = cluster}));
+    return scheduler;
+}
+
 char *capture_cib_of(const struct real_answer *answer, struct cau_text *notes)
 {
     const struct capture_subject subject = {.answer = answer};
@@ -121,10 +129,8 @@ char *capture_describe(const struct capture_subject *subject, struct cau_text *n
 uint32_t *capture_keep_apart(const struct real_answer *answer, const struct real_cluster *cluster,
                              struct cau_text *notes)
 {
-    const struct capture_subject subject = {.answer = answer, .cluster = cluster};
-    struct capture_scheduler scheduler;
+    const struct capture_scheduler scheduler = capture_scheduler_for(answer, cluster);
     CAU_OWNED char *why = NULL, *cib = capture_cib_of(answer, notes);
-    free(choose(&scheduler, &subject));
     struct snapshot folded;
     capture_fold_bundles(&folded, &answer->snapshot, &answer->snapshot.services);
     uint32_t *groups = cib == NULL ? NULL : capture_apart(&folded, cib, &scheduler, notes, &why);

@@ -28,6 +28,10 @@ char *capture_describe(const struct capture_subject *subject, struct cau_text *n
 uint32_t *capture_keep_apart(const struct real_answer *answer, const struct real_cluster *cluster,
                              struct cau_text *notes);
 
+/* The scheduler to ask about a live cluster: this machine's if it is new enough, else a node's. */
+struct capture_scheduler capture_scheduler_for(const struct real_answer *answer,
+                                               const struct real_cluster *cluster);
+
 /* The CIB of a live cluster, made ready; malloc'd. NULL, with the reason in `notes`: Pacemaker's
  * tools are not here. */
 char *capture_cib_of(const struct real_answer *answer, struct cau_text *notes);

@@ -490,4 +490,5 @@ void run_done(struct run *run)
     cau_screen_done(&run->screen);
     run_left_out_clear(&run->left_out);
     service_tracker_clear(&run->downtime.tracker);
+    failback_watch_clear(&run->downtime.failback);
 }

@@ -197,6 +197,29 @@ static void warn_planned(const struct run *run, const struct snapshot *snapshot,
     }
 }
 
+static void warn_failback(const struct run *run, const struct real_answer *answer)
+{
+    const struct cau_policy *policy = &run->plan.policy;
+    STRV nodes = {0}, messages = {0};
+    if (policy->failback != CAU_FAILBACK_NONE || policy->pause == CAU_PAUSE_NO_DRAIN ||
+        run->request->command->which != RUN_RUN || run->plan.mode == CAU_MODE_RECOVER) {
+        return;
+    }
+    for (uint32_t i = 0; i < answer->snapshot.node_count; i++) {
+        const struct snapshot_node *node = &answer->snapshot.nodes[i];
+        if (planned(run, node->name) != CAU_NO_NODE &&
+            node->facts.roles + node->facts.roles_promoted > 0) {
+            strv_add(&nodes, node->name);
+        }
+    }
+    if (nodes.count > 0) {
+        failback_predict(&messages, answer, &run->cluster, &nodes);
+    }
+    for (uint32_t i = 0; i < messages.count; i++) {
+        run_say(run->request, "note: %s", messages.list[i]);
+    }
+}
+
 void run_warn(const struct run *run, const struct real_answer *answer, const struct run_told *told)
 {
     const struct run_request *request = run->request;
@@ -212,6 +235,7 @@ void run_warn(const struct run *run, const struct real_answer *answer, const str
     if (told != NULL) {
         warn_boot(run, snapshot, told);
     }
+    warn_failback(run, answer);
     warn_lock(request, snapshot);
     if (answer->ahead > CAU_LOCK_SKEW_MS || answer->ahead < -CAU_LOCK_SKEW_MS) {
         run_say(request,

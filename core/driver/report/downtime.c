@@ -41,6 +41,19 @@ int cau_service_change_write(struct cau_sink *sink, const struct cau_service_cha
     return sink->write(sink, line.data, line.size);
 }
 
+int cau_service_note_write(struct cau_sink *sink, cau_msec at, const char *message)
+{
+    char time[32];
+    CAU_TEXT(line);
+    struct json_writer json = {.out = &line, .layout = JSON_COMPACT};
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "Timestamp", cau_word_time(at, time));
+    json_put_string(&json, CAU_SERVICE_MOVED, message);
+    json_end(&json);
+    cau_text_say(&line, "\n");
+    return sink->write(sink, line.data, line.size);
+}
+
 static bool parse_change(const cJSON *line, struct cau_service_change *ret)
 {
     int state = cau_word_value(&states, json_get_string(line, "State", ""));
@@ -83,6 +96,10 @@ void cau_service_log_parse(struct cau_service_log *ret, const char *text)
     const char *end = text + strlen(text);
     for (cJSON *line = NULL; json_next_line(&text, end, &line);) {
         struct cau_service_change change;
+        const char *note = json_get_string(line, CAU_SERVICE_MOVED, NULL);
+        if (note != NULL) {
+            strv_add_once(&ret->notes, note);
+        }
         if (!parse_change(line, &change)) {
             continue;
         }
@@ -103,6 +120,7 @@ void cau_service_log_parse(struct cau_service_log *ret, const char *text)
 void cau_service_log_clear(struct cau_service_log *log)
 {
     free(log->changes);
+    strv_clear(&log->notes);
     cJSON_Delete(log->lines);
     *log = (struct cau_service_log){0};
 }

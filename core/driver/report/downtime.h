@@ -8,6 +8,7 @@
  *     {"Timestamp":T,"Service":"db","State":"Up","Node":"n2"}
  *     {"Timestamp":T,"Service":"ip","State":"Up","Node":"n2","AddressOf":"db"}
  *     {"Timestamp":T,"Service":"db","Operation":"promote","Node":"n2","Duration":D}   real runs
+ *     {"Timestamp":T,"ServiceMoved":"..."}       real runs; becomes one of the report's "Notes"
  *
  * report.json gains a list beside "NodeResults", unless the run has no such lines:
  *
@@ -36,10 +37,12 @@
 
 #include "core/driver/sink.h"
 #include "core/time.h"
+#include "core/util/strv.h"
 
 #include <stdint.h>
 
 #define CAU_SERVICES_FILE "services.ndjson"
+#define CAU_SERVICE_MOVED "ServiceMoved"
 
 enum cau_service_state {
     CAU_SERVICE_IGNORED,   /* stopped or removed on purpose by an administrator */
@@ -67,11 +70,15 @@ struct cau_service_change {
 /* Appends one line of services.ndjson. Returns 0 or -errno. */
 int cau_service_change_write(struct cau_sink *sink, const struct cau_service_change *change);
 
+/* Appends the message about a move that Caucus did not ask for. Returns 0 or -errno. */
+int cau_service_note_write(struct cau_sink *sink, cau_msec at, const char *message);
+
 /* The lines of a services.ndjson, by service and then by time. The change of an address is also
  * listed for the service behind it. */
 struct cau_service_log {
     struct cau_service_change *changes;
     size_t count;
+    struct strv notes;   /* distinct messages */
     struct cJSON *lines; /* holds their texts */
 };
 

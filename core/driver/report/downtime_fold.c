@@ -315,6 +315,17 @@ static void add_service(cJSON *result, const struct cau_course *course,
 
 /* ---- all of them ---- */
 
+/* A report has notes only once its run has ended. */
+static void add_notes(cJSON *result, const struct strv *messages)
+{
+    cJSON *notes = cJSON_GetObjectItemCaseSensitive(result, "Notes");
+    for (uint32_t i = 0; cJSON_IsArray(notes) && i < messages->count; i++) {
+        cJSON *note = json_append(notes, cJSON_CreateObject());
+        json_set_string(note, "Id", CAU_SERVICE_MOVED);
+        json_set_string(note, "Message", messages->list[i]);
+    }
+}
+
 void cau_downtime_fold(cJSON *result, struct cau_course *course, const char *services,
                        const char *forecast)
 {
@@ -323,6 +334,7 @@ void cau_downtime_fold(cJSON *result, struct cau_course *course, const char *ser
     if (log.count == 0 || course->count == 0) {
         return;
     }
+    add_notes(result, &log.notes);
     cau_msec latest = NONE;
     for (size_t i = 0; i < log.count; i++) {
         latest = cau_msec_max(latest, log.changes[i].at);

@@ -40,6 +40,19 @@ static void load(struct run *run)
     service_tracker_load(tracker, wire_text(text));
 }
 
+/* Logs and records the moves that Pacemaker made by itself. Returns 0 or -errno. */
+static int report_moves(struct run *run, const struct snapshot *snapshot, const char *cib)
+{
+    STRV messages = {0};
+    int rc = 0;
+    failback_watch_update(&run->downtime.failback, &messages, snapshot, cib);
+    for (uint32_t i = 0; i < messages.count && rc == 0; i++) {
+        run_say(run->request, "note: %s", messages.list[i]);
+        rc = cau_service_note_write(&run->live.services.sink, run_now(), messages.list[i]);
+    }
+    return rc;
+}
+
 void run_downtime_look(void *ctx, const struct guard *guard, const char *cib, cau_msec seen_at)
 {
     struct run *run = ctx;
@@ -57,6 +70,10 @@ void run_downtime_look(void *ctx, const struct guard *guard, const char *cib, ca
     real_backend_votes_at(run->backend, &downtime->tracker.regrouped_at, &noticed_at);
     off_t size = ftello(file);
     int rc = service_tracker_update(&downtime->tracker, guard, cib, seen_at, run_now());
+    if (rc == 0 && run->plan.policy.failback == CAU_FAILBACK_NONE &&
+        seen_at == downtime->tracker.seen_at) {
+        rc = report_moves(run, guard->snapshot, cib);
+    }
     if (rc == 0) {
         rc = run->live.services.sink.sync(&run->live.services.sink);
     }

@@ -3,6 +3,7 @@
 #ifndef RUN_DOWNTIME_H
 #define RUN_DOWNTIME_H
 
+#include "real-backend/run/downtime/failback.h"
 #include "real-backend/run/downtime/service_tracker.h"
 
 struct run;
@@ -10,6 +11,7 @@ struct run;
 /* Begins as all zero. */
 struct run_downtime {
     struct service_tracker tracker;
+    struct failback_watch failback;
     bool loaded;  /* the tracker knows what is in the file */
     bool unsaved; /* the nodes do not have the file as it is */
     bool warned;  /* that it cannot be written */
