@@ -1,5 +1,5 @@
 /* The output of apt, dpkg and needrestart. */
-#include "real-backend/node/apt/apt.h"
+#include "real-backend/node/apt/policy.h"
 #include "tests/fuzz/fuzz.h"
 
 static void read_state(const char *text)
@@ -17,12 +17,15 @@ static void read_changes(const char *text)
 {
     struct apt_changes changes;
     STRV missing = {0};
+    CAU_AT_END(apt_policy_clear) struct apt_policy policy = {0};
+    apt_parse_sources(&policy, text);
+    apt_parse_version_tables(&policy, text);
     apt_parse_simulation(&changes, text);
     apt_parse_uris(text, &changes, &missing);
     apt_parse_show(text, &changes);
     for (uint32_t i = 0; i < changes.count; i++) {
         const struct apt_change *change = &changes.list[i];
-        apt_parse_madison(text, change->name, change->version);
+        apt_policy_permits(&policy, change->name, change->version);
         apt_origin_is_security(change->origins);
         apt_name_wants_restart(change->name);
         pkg_changes_feature_set(change->name, change->old, change->version);

@@ -41,6 +41,49 @@ cases_of_exclusion() {
     succeeds "all are installed in the end"
 }
 
+cases_of_version_patterns() {
+    given bad stepped later caller
+    for each in bad stepped later helper addon; do build $each 2; done
+    for each in stepped later helper; do build $each 3; done
+    needs=helper build later 4
+    needs=addon build caller 2
+    publish
+    ask Scan "Exclude=$(id_of bad=2),stepped=3,later=1,later=3-1,helper=3,addon=2,bad=9"
+    offers "only the excluded versions are left out, also as dependencies" "helper=2 later=4 stepped=2"
+    check "they are named, unless a newer one is installed" \
+        '[.[] | select(.note == "excluded") | .text | scan("[a-z]+=[0-9]")] | sort == ["addon=2", "bad=2", "helper=3", "stepped=3"]'
+    notes "so is what needs one" kept ": caller$"
+    notes "and a version that does not exist" query "Exclude: bad=9$"
+    silent "nothing counts as held" held
+    ask Scan "Query=$(id_of stepped=2),bad=9,caller=1"
+    offers "Query selects a version" stepped=2
+    notes "and reports one that it cannot get" blocked "Query.*: bad=9$"
+    for each in 'bad>=2' bad= =2 bad==2; do
+        ask Scan "Exclude=$each"
+        fails "$each is refused" "expected NAME or NAME=VERSION"
+    done
+}
+
+# For dnf and zypper. A vendor's repository has version 2 and the better priority; the fix is in version 3.
+cases_of_priorities() {
+    given preferred
+    build preferred 2
+    mkdir "$root/srv/vendor"
+    mv "$root"/srv/updates/preferred-2* "$root/srv/vendor"
+    createrepo_c -q "$root/srv/vendor"
+    repository_add vendor
+    echo priority=10 >>"$root/etc/yum.repos.d/vendor.repo"
+    fix=Important build preferred 3
+    publish
+    ask Scan Select=security
+    offers "Select=security takes neither the outranked fix nor a version without it" ""
+    check "the fix is reported" 'any(.[]; (.note == "held" or .note == "kept") and (.text | endswith(": preferred")))'
+    ask Scan Exclude=preferred=2
+    offers "an exclusion does not let the outranked version in" ""
+    rm "$root/etc/yum.repos.d/vendor.repo"
+    unset advisories
+}
+
 # A real process whose program is replaced. Only its unit is made up, since no systemd runs here.
 start_service() {
     cp "$root/usr/bin/sleep" "$root/usr/sbin/daemon"

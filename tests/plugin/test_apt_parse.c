@@ -1,6 +1,6 @@
 /* What apt, dpkg and needrestart print, as recorded from the real ones (apt 2.6, dpkg 1.21,
  * needrestart 3.6; names shortened), taken apart. */
-#include "real-backend/node/apt/apt.h"
+#include "real-backend/node/apt/policy.h"
 #include "tests/lib/unit.h"
 
 #include <stdio.h>
@@ -117,17 +117,45 @@ static void test_sizes(void)
     CU_ASSERT_EQUAL(list[2].installed, 30 << 10);
 }
 
-static void test_madison(void)
+static void test_policy(void)
 {
-    static const char output[] =
-        "    tb-app |        2.0 | http://deb.debian.org/debian bookworm/main amd64 Packages\n"
-        "    tb-app |        1.0 | copy:/srv/repo/main ./ Packages\n"
-        " tb-app-se |        3.0 | copy:/srv/repo/main ./ Packages\n";
-    CU_ASSERT_TRUE(apt_parse_madison(output, "tb-app", "1.0"));
-    CU_ASSERT_TRUE(apt_parse_madison(output, "tb-app:i386", "2.0"));
-    CU_ASSERT_FALSE(apt_parse_madison(output, "tb-app", "3.0"));
-    CU_ASSERT_FALSE(apt_parse_madison(output, "tb-app", "2"));
-    CU_ASSERT_FALSE(apt_parse_madison("", "tb-app", "2"));
+    CAU_AT_END(apt_policy_clear) struct apt_policy policy = {0};
+    apt_parse_sources(&policy, "Package files:\n"
+                               "1001 http://mirror jammy-security/main i386 Packages\n"
+                               "     release v=22.04,o=Ubuntu,a=jammy-security,n=jammy\n");
+    apt_parse_version_tables(&policy,
+                             "app:i386:\n  Installed: 1\n  Candidate: 3\n  Version table:\n"
+                             "     4 -1\n"
+                             "     3 1001 (phased 10%)\n"
+                             "     2 1001\n"
+                             "       1001 http://mirror jammy-security/main i386 Packages\n"
+                             " *** 1 100\n"
+                             "        100 /var/lib/dpkg/status\n");
+    CU_ASSERT_FATAL(policy.count == 1 && policy.tables[0].count == 4);
+    const struct apt_version *versions = policy.tables[0].versions;
+    CU_ASSERT(!versions[1].security && versions[2].security);
+    CU_ASSERT(versions[2].newer && !versions[3].newer);
+    CU_ASSERT_TRUE(apt_policy_permits(&policy, "app:i386", "2"));
+    CU_ASSERT_FALSE(apt_policy_permits(&policy, "app:i386", "4"));
+    CU_ASSERT_FALSE(apt_policy_permits(&policy, "app:i386", "5"));
+    CU_ASSERT_FALSE(apt_policy_permits(&policy, "app", "2"));
+}
+
+static void test_patterns(void)
+{
+    static const struct {
+        const char *pattern, *id;
+        bool matches;
+    } rows[] = {
+        {"a=1:2-1", "a=1:2-1", true}, {"a=2-1", "a=1:2-1", true},   {"a=0:2-1", "a=2-1", true},
+        {"a=2", "a:i386=2-1", true},  {"a*=2.*", "ab=2.5-1", true}, {"a", "a=2-1", true},
+        {"a=2", "a=2.1-1", false},    {"a=2-1", "a=2-10", false},   {"a=1:2-1", "a=2-1", false},
+        {"a=2", "a", false},          {"a=2", "ab=2", false},       {"*1", "a=1", false},
+        {"a=1*", "a=1:2", false},
+    };
+    for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+        CU_ASSERT_EQUAL(pkg_pattern_matches(rows[i].pattern, rows[i].id), rows[i].matches);
+    }
 }
 
 static void check_cause(const struct apt_failure *failure, const char *expected)
@@ -303,7 +331,8 @@ static const struct unit_test tests[] = {
     {"state", test_state},
     {"uris", test_uris},
     {"sizes", test_sizes},
-    {"madison", test_madison},
+    {"policy", test_policy},
+    {"patterns", test_patterns},
     {"failures", test_failures},
     {"errors", test_errors},
     {"needrestart", test_needrestart},

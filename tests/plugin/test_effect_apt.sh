@@ -9,6 +9,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 make_deb_root "$here/test_effect_apt.sh"
 prepare_node
 
+cases_of_version_patterns
 cases_of_exclusion
 cases_of_services
 

@@ -13,6 +13,8 @@ prepare_node
 hold() { echo "excludepkgs=$1" >>"$root/etc/dnf/dnf.conf"; }
 reason() { [ "$(inside dnf -q repoquery --disablerepo='*' --installed --qf '%{reason}' "$1")" = "$2" ]; }
 
+cases_of_version_patterns
+cases_of_priorities
 cases_of_exclusion
 holds "a new package is recorded as a dependency" reason sql-addon dependency
 given former

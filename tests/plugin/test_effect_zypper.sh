@@ -12,6 +12,8 @@ prepare_node
 
 hold() { inside zypper addlock "$1" >/dev/null; }
 
+cases_of_version_patterns
+cases_of_priorities
 cases_of_exclusion
 cases_of_restart_advisories
 cases_of_services

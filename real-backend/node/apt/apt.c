@@ -5,8 +5,7 @@
 
 static const struct plugin_argument arguments[] = {
     {"Select", "all", "all, or security: only updates that the security archive offers", false},
-    {"Query", "", "patterns of package names, separated by commas: only these, and what they need",
-     false},
+    {"Query", "", PKG_QUERY, false},
     {"Exclude", "", PKG_EXCLUDE, false},
     {"Conffiles", "keep", APT_CONFFILES, false},
     {"LockWait", PKG_LOCK_WAIT, APT_LOCK_WAIT, false},

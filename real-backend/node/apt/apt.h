@@ -45,6 +45,8 @@ struct apt_changes {
      "${db:Status-Eflag}\\t${Installed-Size}\\t${binary:Summary}\\n")
 void apt_parse_state(struct apt_state *ret, const char *output, const char *native);
 const struct apt_package *apt_state_find(const struct apt_state *state, const char *name);
+/* Is some version installed, at least in part? False for NULL. */
+bool apt_is_present(const struct apt_package *package);
 /* Is exactly this version there, whole? */
 bool apt_state_has(const struct apt_state *state, const char *name, const char *version);
 void apt_state_done(struct apt_state *state);
@@ -60,9 +62,6 @@ bool apt_parse_uris(const char *output, struct apt_changes *changes, struct strv
 
 /* Output of apt-cache show: sets what `changes` take once they are unpacked. */
 void apt_parse_show(const char *output, struct apt_changes *changes);
-
-/* Output of apt-cache madison: is the version of the name in it? */
-bool apt_parse_madison(const char *output, const char *name, const char *version);
 
 /* Do these origins belong to security updates: Debian's label, or an archive called *-security? */
 bool apt_origin_is_security(const char *origins);
@@ -123,8 +122,8 @@ struct apt_options {
     const struct apt_release *release; /* or NULL */
     struct pkg_options common;
     struct strv frozen; /* what simulations must not change: NAME=VERSION, or NAME- if absent */
+    struct strv preferences; /* records that simulations put before the node's; see policy.h */
     bool conffiles_new;
-    bool prefer_security; /* of two newer versions the one that a security archive has */
 };
 
 /* argv of apt-get with what every call has. */
@@ -149,8 +148,10 @@ char *apt_missing(struct strv *ret, bool *ret_in_place, struct apt_changes *chan
                   const struct apt_options *options, const struct strv *ids);
 /* All that dpkg knows. NULL, or a sentence. */
 char *apt_state_read(struct apt_state *ret);
-/* Can apt get this version? */
-bool apt_available(const struct apt_options *options, const char *name, const char *version);
+/* Runs apt-cache with `arguments` (or NULL). Always sets `*ret_output`, malloc'd. Returns NULL or
+ * an error message. */
+char *apt_cache_query(char **ret_output, const struct apt_options *options, const char *verb,
+                      const struct strv *arguments);
 bool apt_older(const char *version, const char *than);
 /* Sets what `changes` take once they are unpacked, as far as apt knows. */
 void apt_read_sizes(struct apt_changes *changes, const struct apt_options *options);

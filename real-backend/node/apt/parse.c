@@ -56,6 +56,11 @@ const struct apt_package *apt_state_find(const struct apt_state *state, const ch
                : bsearch(name, state->list, state->count, sizeof *state->list, has_name);
 }
 
+bool apt_is_present(const struct apt_package *package)
+{
+    return package != NULL && *package->version != '\0' && !streq(package->status, "config-files");
+}
+
 bool apt_state_has(const struct apt_state *state, const char *name, const char *version)
 {
     const struct apt_package *package = apt_state_find(state, name);
@@ -149,7 +154,7 @@ void apt_changes_done(struct apt_changes *changes)
     *changes = (struct apt_changes){0};
 }
 
-/* ---- apt-get --print-uris, apt-cache madison ---- */
+/* ---- apt-get --print-uris, apt-cache show ---- */
 
 /* Is FILE of this package: NAME_VERSION_ARCH.deb, the version without its epoch or with %3a? */
 static bool is_file_of(const char *file, size_t size, const char *name, const char *version)
@@ -233,26 +238,6 @@ void apt_parse_show(const char *output, struct apt_changes *changes)
         cau_replace(&name, NULL);
         cau_replace(&version, NULL);
     }
-}
-
-bool apt_parse_madison(const char *output, const char *name, const char *version)
-{
-    const char *line;
-    size_t size, plain = strcspn(name, ":");
-    while (next_line(&output, &line, &size)) {
-        /* "  tb-app |  2.0 | copy:/srv/repo/main ./ Packages" */
-        size_t at = strspn(line, " "), width = strcspn(line + at, " |\n");
-        if (width != plain || memcmp(line + at, name, plain) != 0) {
-            continue;
-        }
-        at += width;
-        at += strspn(line + at, " |");
-        width = strcspn(line + at, " |\n");
-        if (width == strlen(version) && memcmp(line + at, version, width) == 0) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* ---- names, origins ---- */

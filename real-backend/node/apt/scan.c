@@ -9,6 +9,7 @@
 #include "real-backend/node/apt/apt.h"
 
 #include "real-backend/node/apt/dpkg_state.h"
+#include "real-backend/node/apt/policy.h"
 #include "real-backend/node/base/job.h"
 
 #include <stdlib.h>
@@ -20,13 +21,14 @@ struct scan {
     const struct plugin_request *request;
     struct apt_options options;
     struct apt_state state;
+    struct apt_policy policy;
     struct apt_changes upgrade; /* all that apt would do */
     struct apt_changes changes; /* what is offered */
     struct strv chosen;         /* NAME=VERSION */
     struct strv repairs;        /* names of what dpkg has begun and not finished */
     struct pkg_drift drift;
-    struct strv excluded; /* names that Exclude fits and apt would change */
-    bool narrowed;        /* `chosen` is not simply all of `upgrade` */
+    struct strv frozen; /* names that apt would change in a way that the arguments reject */
+    bool narrowed;      /* `chosen` is not simply all of `upgrade` */
 };
 
 static bool is_selected(const struct scan *scan, const struct apt_change *change)
@@ -40,12 +42,12 @@ static void choose_pinned(struct scan *scan, const char *name, const char *pin)
 {
     const struct apt_package *package = apt_state_find(&scan->state, name);
     const char *here = package == NULL ? "" : package->version;
-    if (strcmp(here, pin) == 0 || pkg_is_excluded(&scan->options.common, name)) {
+    if (strcmp(here, pin) == 0 || !pkg_allows(&scan->options.common, name, pin)) {
         return;
     }
     if (*here != '\0' && (!apt_older(here, pin) || strcmp(package->want, "hold") == 0)) {
         pkg_drift_add(&scan->drift, name, here, pin);
-    } else if (apt_available(&scan->options, name, pin)) {
+    } else if (apt_policy_permits(&scan->policy, name, pin)) {
         strv_addf(&scan->chosen, "%s=%s", name, pin);
         scan->narrowed = true;
     } else {
@@ -107,7 +109,8 @@ static bool pin_needed(struct scan *scan)
         }
         const char *pin = pkg_pin(scan->request, change->name);
         CAU_OWNED char *id = xasprintf("%s=%s", change->name, pin);
-        if (!strv_contains(&scan->chosen, id) && apt_available(&scan->options, change->name, pin)) {
+        if (!strv_contains(&scan->chosen, id) &&
+            apt_policy_permits(&scan->policy, change->name, pin)) {
             strv_add(&scan->chosen, id);
             added = true;
         }
@@ -119,8 +122,7 @@ static bool pin_needed(struct scan *scan)
 static void add_frozen(struct strv *frozen, const struct apt_state *state, const char *name)
 {
     const struct apt_package *package = apt_state_find(state, name);
-    if (package == NULL || *package->version == '\0' ||
-        strcmp(package->status, "config-files") == 0) {
+    if (!apt_is_present(package)) {
         strv_addf(frozen, "%s-", name);
     } else {
         strv_addf(frozen, "%s=%s", name, package->version);
@@ -135,7 +137,11 @@ static char *simulate_chosen(struct scan *scan)
     for (int round = 0; more && scan->chosen.count > 0 && round < CLOSING_ROUNDS; round++) {
         apt_changes_done(&scan->changes);
         why = apt_simulate(&scan->changes, &scan->options, "install", &scan->chosen, false);
-        more = why == NULL && pin_needed(scan);
+        uint32_t choices = scan->options.preferences.count;
+        if (why == NULL) {
+            why = apt_policy_extend(&scan->policy, &scan->options, &scan->changes);
+        }
+        more = why == NULL && (pin_needed(scan) || scan->options.preferences.count > choices);
     }
     return why;
 }
@@ -206,25 +212,56 @@ static void say_unknown(const struct scan *scan)
     for (uint32_t i = 0; i < scan->state.count; i++) {
         strv_add(&known, scan->state.list[i].name);
     }
-    strv_add_all(&known, &scan->excluded);
+    strv_add_all(&known, &scan->frozen);
+    for (uint32_t i = 0; i < scan->policy.count; i++) {
+        const struct apt_version_table *table = &scan->policy.tables[i];
+        if (!pkg_has_version_pattern(&scan->options.common, table->name)) {
+            continue;
+        }
+        for (uint32_t k = 0; k < table->count; k++) {
+            strv_addf(&known, "%s=%s", table->name, table->versions[k].version);
+        }
+    }
     pkg_note_unmatched(&scan->options.common, &known);
+}
+
+static void report_missing_versions(const struct scan *scan)
+{
+    STRV ids = {0};
+    for (uint32_t i = 0; i < scan->state.count; i++) {
+        if (apt_is_present(&scan->state.list[i])) {
+            strv_addf(&ids, "%s=%s", scan->state.list[i].name, scan->state.list[i].version);
+        }
+    }
+    for (uint32_t i = 0; i < scan->changes.count; i++) {
+        strv_addf(&ids, "%s=%s", scan->changes.list[i].name, scan->changes.list[i].version);
+    }
+    pkg_report_missing_versions(&scan->options.common, &ids);
 }
 
 static void say_held(const struct scan *scan)
 {
     const struct pkg_options *options = &scan->options.common;
-    STRV held = {0}, kept = {0};
+    STRV held = {0}, kept = {0}, excluded = {0}, pinned = {0};
     for (uint32_t i = 0; i < scan->upgrade.kept.count; i++) {
         const char *name = scan->upgrade.kept.list[i];
         const struct apt_package *package = apt_state_find(&scan->state, name);
         bool hold = package != NULL && strcmp(package->want, "hold") == 0;
-        if (pkg_is_queried(options, name) && !strv_contains(&scan->excluded, name)) {
+        if (pkg_is_queried(options, name) && !strv_contains(&scan->frozen, name)) {
             strv_add(hold ? &held : &kept, name);
         }
     }
+    for (uint32_t i = 0; i < scan->frozen.count; i++) {
+        if (pkg_is_excluded(options, scan->frozen.list[i])) {
+            strv_add(&excluded, scan->frozen.list[i]);
+        }
+    }
+    apt_policy_find_omissions(&scan->policy, options, &excluded, &pinned);
     pkg_say_names("held", "on hold, not updated", &held);
+    pkg_say_names("held", "apt's preferences keep a security fix away (see `apt-cache policy`)",
+                  &pinned);
     pkg_say_names("kept", "apt keeps these back", &kept);
-    pkg_say_names("excluded", "excluded from this run", &scan->excluded);
+    pkg_say_names("excluded", "excluded from this run", &excluded);
 }
 
 /* Does the installed version have a kernel image? Vendors name such packages as they like. */
@@ -309,66 +346,58 @@ static char *refresh(const struct apt_options *options)
     return run.status == 0 ? NULL : apt_sentence("apt-get update", &run);
 }
 
-static bool has_security_label(const struct apt_options *options)
-{
-    STRV argv = {0};
-    NODE_TOOL run = {0};
-    strv_split(&argv, "apt-cache policy", " ");
-    apt_call(&run, &argv, options, NULL, NULL);
-    return strstr(run.output, "l=Debian-Security") != NULL;
-}
-
-/* What apt would do. It refuses a preference for archives that its sources do not have; a label
- * may still tell which updates are for security. NULL, or a sentence. */
-static char *upgrade(struct scan *scan)
-{
-    scan->options.prefer_security = scan->options.common.security;
-    char *why = apt_simulate(&scan->upgrade, &scan->options, "dist-upgrade", NULL, false);
-    if (why != NULL && scan->options.prefer_security &&
-        strstr(why, "invalid for APT::Default-Release") != NULL) {
-        free(why);
-        scan->options.prefer_security = false;
-        plugin_say_note("security", "none of apt's sources is an archive called *-security");
-        why = apt_simulate(&scan->upgrade, &scan->options, "dist-upgrade", NULL, false);
-        if (!has_security_label(&scan->options)) {
-            plugin_say_note("source", "apt has no source of security updates");
-        }
-    }
-    return why;
-}
-
-/* Keeps a package as it is from now on, if Exclude fits it. */
+/* Keeps a package as it is from now on. */
 static void freeze(struct scan *scan, const char *name)
 {
-    if (!pkg_is_excluded(&scan->options.common, name) || strv_contains(&scan->excluded, name)) {
-        return;
+    if (!strv_contains(&scan->frozen, name)) {
+        add_frozen(&scan->options.frozen, &scan->state, name);
+        strv_add(&scan->frozen, name);
     }
-    add_frozen(&scan->options.frozen, &scan->state, name);
-    strv_add(&scan->excluded, name);
 }
 
-/* True if `changes` touch an excluded package that was not yet frozen. */
-static bool freeze_excluded(struct scan *scan, const struct apt_changes *changes)
+/* Freezes the packages whose change the arguments reject. A package is not removed for lack of a
+ * rejected version either. True if one was not yet frozen. */
+static bool freeze_rejected(struct scan *scan, const struct apt_changes *changes)
 {
-    uint32_t before = scan->excluded.count;
+    const struct pkg_options *options = &scan->options.common;
+    uint32_t before = scan->frozen.count;
     for (uint32_t i = 0; i < changes->count; i++) {
-        freeze(scan, changes->list[i].name);
+        if (!pkg_allows(options, changes->list[i].name, changes->list[i].version)) {
+            freeze(scan, changes->list[i].name);
+        }
     }
     for (uint32_t i = 0; i < changes->removed.count; i++) {
-        freeze(scan, changes->removed.list[i]);
+        const char *name = changes->removed.list[i];
+        if (pkg_is_excluded(options, name) ||
+            apt_policy_is_restricted(&scan->policy, options, name)) {
+            freeze(scan, name);
+        }
     }
-    return scan->excluded.count > before;
+    return scan->frozen.count > before;
 }
 
-/* apt itself keeps back what needs a frozen package, or finds another way, which is checked again.
- */
-static char *upgrade_without_excluded(struct scan *scan)
+/* Simulates the upgrade until it respects the arguments. apt itself keeps back what needs a frozen
+ * package, or finds another way, which is checked again. */
+static char *simulate_upgrade(struct scan *scan)
 {
-    char *why = upgrade(scan);
-    while (why == NULL && freeze_excluded(scan, &scan->upgrade)) {
+    char *why = apt_policy_read(&scan->policy, &scan->options, &scan->state);
+    if (why != NULL) {
+        return why;
+    }
+    if (scan->options.common.security && scan->policy.security_sources.count == 0) {
+        plugin_say_note("security", "none of apt's sources is an archive called *-security");
+        plugin_say_note("source", "apt has no source of security updates");
+    }
+    uint32_t choices;
+    do {
+        choices = scan->options.preferences.count;
         apt_changes_done(&scan->upgrade);
         why = apt_simulate(&scan->upgrade, &scan->options, "dist-upgrade", NULL, false);
-    }
+        if (why == NULL) {
+            why = apt_policy_extend(&scan->policy, &scan->options, &scan->upgrade);
+        }
+    } while (why == NULL &&
+             (scan->options.preferences.count > choices || freeze_rejected(scan, &scan->upgrade)));
     return why;
 }
 
@@ -376,9 +405,10 @@ static char *upgrade_without_excluded(struct scan *scan)
 static char *check_excluded(const struct scan *scan)
 {
     for (uint32_t i = 0; i < scan->changes.count; i++) {
-        const char *name = scan->changes.list[i].name;
-        if (pkg_is_excluded(&scan->options.common, name)) {
-            return xasprintf("the selected updates need %s, which Exclude leaves out", name);
+        const struct apt_change *change = &scan->changes.list[i];
+        char *why = pkg_check_allowed(&scan->options.common, change->name, change->version);
+        if (why != NULL) {
+            return why;
         }
     }
     return NULL;
@@ -389,7 +419,7 @@ static char *look(struct scan *scan)
 {
     char *why = refresh(&scan->options);
     why = why != NULL ? why : apt_state_read(&scan->state);
-    why = why != NULL ? why : upgrade_without_excluded(scan);
+    why = why != NULL ? why : simulate_upgrade(scan);
     if (why == NULL && scan->options.release != NULL) {
         why = scan->options.release->arrives(scan->request, &scan->upgrade);
     }
@@ -401,6 +431,7 @@ static char *look(struct scan *scan)
     say_unknown(scan);
     why = close_set(scan);
     pkg_drift_report(&scan->drift);
+    report_missing_versions(scan);
     why = why != NULL ? why : check_excluded(scan);
     why = why != NULL ? why : pkg_check_removals(&scan->changes.removed, &scan->options.common);
     if (why == NULL && scan->changes.count > 0) {
@@ -445,6 +476,8 @@ void apt_scan(const struct plugin_request *request, const struct apt_options *op
     strv_clear(&scan.chosen);
     strv_clear(&scan.repairs);
     pkg_drift_clear(&scan.drift);
-    strv_clear(&scan.excluded);
+    apt_policy_clear(&scan.policy);
+    strv_clear(&scan.frozen);
+    strv_clear(&scan.options.preferences);
     strv_clear(&scan.options.frozen);
 }

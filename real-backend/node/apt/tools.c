@@ -9,9 +9,12 @@
 #include "real-backend/node/base/job.h"
 
 #include <ctype.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #define LOCK_RETRY_MS 500
 #define QUERY_MS      300000 /* a tool that only looks takes milliseconds; it may wait for a disk */
@@ -96,9 +99,6 @@ void apt_get(struct strv *argv, const struct apt_options *options)
                "-o APT::Get::Always-Include-Phased-Updates=true -o",
                " ");
     strv_addf(argv, "DPkg::Lock::Timeout=%lld", (long long)options->common.lock_wait_ms / 1000);
-    if (options->prefer_security) {
-        strv_split(argv, "-o APT::Default-Release=/-security$/", " ");
-    }
     if (options->release != NULL) {
         strv_split(argv, options->release->options, " ");
         strv_split(argv, "-oAPT::Get::Fix-Broken=true", " "); /* what an interrupted upgrade left */
@@ -107,7 +107,7 @@ void apt_get(struct strv *argv, const struct apt_options *options)
 
 static void apt_cache(struct strv *argv, const struct apt_options *options, const char *verb)
 {
-    strv_split(argv, "apt-cache", " ");
+    strv_split(argv, "apt-cache -o APT::Get::Always-Include-Phased-Updates=true", " ");
     if (options->release != NULL) {
         strv_split(argv, options->release->options, " ");
     }
@@ -134,12 +134,44 @@ void apt_add_ids(struct strv *argv, const struct strv *ids)
     }
 }
 
+/* Creates a file in memory with `records` and then the node's main preferences file. apt reads that
+ * before preferences.d, and the first record for a version counts. Returns NULL or a message. */
+static char *open_preferences(int *ret_fd, const struct strv *records)
+{
+    STRV argv = {0}, parts = {0};
+    NODE_TOOL run = {0};
+    strv_split(&argv, "apt-config shell FILE Dir::Etc::Preferences/f", " ");
+    run_once(&run, &argv, false, QUERY_MS, NULL, NULL);
+    strv_split(&parts, run.output, "'\n");
+    if (run.status != 0) {
+        return apt_sentence("apt-config", &run);
+    }
+    const char *path = parts.count > 1 ? parts.list[1] : "";
+    CAU_OWNED char *own = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
+    if (own == NULL && access(path, F_OK) == 0) {
+        return xasprintf("cannot read %s", path);
+    }
+    CAU_OWNED char *added = strv_join(records, "\n");
+    CAU_OWNED char *text = xasprintf("%s\n%s", added, wire_text(own));
+    *ret_fd = node_memory_file("preferences", MFD_CLOEXEC, text);
+    return *ret_fd >= 0 ? NULL : xasprintf("cannot pass preferences to apt: %s", strerror(errno));
+}
+
 char *apt_simulate(struct apt_changes *ret, const struct apt_options *options, const char *verb,
                    const struct strv *words, bool exact)
 {
     STRV argv = {0};
     NODE_TOOL run = {0};
+    NODE_FD preferences = -1;
+    *ret = (struct apt_changes){0};
     apt_get(&argv, options);
+    if (options->preferences.count > 0) {
+        char *why = open_preferences(&preferences, &options->preferences);
+        if (why != NULL) {
+            return why;
+        }
+        strv_addf(&argv, "-oDir::Etc::Preferences=/proc/%d/fd/%d", getpid(), preferences);
+    }
     strv_split(&argv, "-q -s -o Debug::NoLocking=1", " ");
     if (exact) {
         strv_add(&argv, "--no-install-recommends");
@@ -148,7 +180,6 @@ char *apt_simulate(struct apt_changes *ret, const struct apt_options *options, c
     apt_add_ids(&argv, words);
     apt_add_ids(&argv, &options->frozen);
     run_once(&run, &argv, false, QUERY_MS, NULL, NULL);
-    *ret = (struct apt_changes){0};
     if (run.status != 0) {
         CAU_OWNED char *what = xasprintf("apt-get -s %s", verb);
         return apt_sentence(what, &run);
@@ -211,14 +242,16 @@ void apt_read_sizes(struct apt_changes *changes, const struct apt_options *optio
     apt_parse_show(run.output, changes);
 }
 
-bool apt_available(const struct apt_options *options, const char *name, const char *version)
+char *apt_cache_query(char **ret_output, const struct apt_options *options, const char *verb,
+                      const struct strv *arguments)
 {
     NODE_TOOL run = {0};
     STRV argv = {0};
-    apt_cache(&argv, options, "madison");
-    strv_add(&argv, name);
+    apt_cache(&argv, options, verb);
+    strv_add_all(&argv, arguments);
     run_once(&run, &argv, false, QUERY_MS, NULL, NULL);
-    return run.status == 0 && apt_parse_madison(run.output, name, version);
+    *ret_output = xstrdup(run.output);
+    return run.status == 0 ? NULL : apt_sentence("apt-cache", &run);
 }
 
 bool apt_older(const char *version, const char *than)

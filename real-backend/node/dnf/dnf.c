@@ -34,6 +34,12 @@ static void exclude_frozen(struct strv *argv, const struct rpm_task *task)
     for (uint32_t i = 0; i < task->frozen.count; i++) {
         strv_addf(argv, "--exclude=%s", task->frozen.list[i]);
     }
+    for (uint32_t i = 0; i < task->hidden.count; i++) {
+        const struct rpm_package *package = &task->hidden.list[i];
+        strv_addf(argv, "--exclude=%s-%s%s.%s", package->name,
+                  strchr(package->version, ':') == NULL ? "0:" : "", package->version,
+                  package->arch);
+    }
 }
 
 /* -d2 here and below: how much dnf prints must not depend on dnf.conf. */

@@ -1,8 +1,6 @@
 /* What the scans of all package managers say alike: see packages.h. */
 #include "real-backend/node/packages/packages.h"
 
-#include <fnmatch.h>
-
 #define NOTE_BYTES    (PLUGIN_TEXT_MAX - 2 * PLUGIN_WORD_MAX) /* of the names in one note */
 #define MESSAGE_BYTES 1500u                                   /* and in a message */
 
@@ -56,15 +54,21 @@ char *pkg_name_some(const struct strv *names)
     return cau_text_take(&list);
 }
 
+static bool matches_any(const char *pattern, const struct strv *ids)
+{
+    for (uint32_t i = 0; i < ids->count; i++) {
+        if (pkg_pattern_matches(pattern, ids->list[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void note_unmatched(const char *words, const struct strv *patterns, const struct strv *known)
 {
     STRV unmatched = {0};
     for (uint32_t i = 0; i < patterns->count; i++) {
-        bool matched = false;
-        for (uint32_t k = 0; k < known->count && !matched; k++) {
-            matched = fnmatch(patterns->list[i], known->list[k], 0) == 0;
-        }
-        if (!matched) {
+        if (!matches_any(patterns->list[i], known)) {
             strv_add(&unmatched, patterns->list[i]);
         }
     }
@@ -75,6 +79,26 @@ void pkg_note_unmatched(const struct pkg_options *options, const struct strv *kn
 {
     note_unmatched("no package on this node matches Query", &options->query, known);
     note_unmatched("no package on this node matches Exclude", &options->exclude, known);
+}
+
+void pkg_report_missing_versions(const struct pkg_options *options, const struct strv *ids)
+{
+    STRV missing = {0};
+    for (uint32_t i = 0; i < options->query.count; i++) {
+        const char *pattern = options->query.list[i];
+        if (strchr(pattern, '=') != NULL && !matches_any(pattern, ids)) {
+            strv_add(&missing, pattern);
+        }
+    }
+    pkg_say_names("blocked", "these versions in Query are neither installed nor offered", &missing);
+}
+
+char *pkg_check_allowed(const struct pkg_options *options, const char *name, const char *version)
+{
+    return pkg_allows(options, name, version)
+               ? NULL
+               : xasprintf("the selected updates need %s %s, which Query or Exclude leaves out",
+                           name, version);
 }
 
 char *pkg_check_removals(const struct strv *removed, const struct pkg_options *options)

@@ -11,10 +11,16 @@ bool pkg_words_fit(const struct strv *patterns, const char *name);
 /* Does the name fit one of `count` patterns? */
 bool pkg_fits_one(const char *const *patterns, size_t count, const char *name);
 
+/* Matches a pattern NAME[=VERSION] against an id NAME[=VERSION]. A pattern with a version needs an
+ * id with one. The pattern may omit apt's ":ARCH", the epoch and the revision. */
+bool pkg_pattern_matches(const char *pattern, const char *id);
+
 /* ---- the request (request.c) ---- */
 
 #define PKG_LOCK_WAIT "5m"
-#define PKG_EXCLUDE   "patterns of package names, separated by commas: leave these out"
+#define PKG_QUERY                                                                                  \
+    "patterns NAME or NAME=VERSION, separated by commas: only these, and what they need"
+#define PKG_EXCLUDE "patterns NAME or NAME=VERSION, separated by commas: leave these out"
 
 struct pkg_options {
     struct strv query;   /* patterns; none = everything */
@@ -31,9 +37,21 @@ bool pkg_is_root(const char *tool);
 
 void pkg_options_clear(struct pkg_options *options);
 
-/* Whether Query and Exclude fit a package. Excluding "a" also excludes "a:i386". */
+/* Whether Query selects some version of a package, and whether Exclude rejects all of them.
+ * Excluding "a" also excludes "a:i386". */
 bool pkg_is_queried(const struct pkg_options *options, const char *name);
 bool pkg_is_excluded(const struct pkg_options *options, const char *name);
+
+/* Does Exclude reject this version, but not the whole package? */
+bool pkg_is_version_excluded(const struct pkg_options *options, const char *name,
+                             const char *version);
+
+/* May this version be installed, if only as a dependency? Not if it is excluded, or if Query names
+ * only other versions of the package. */
+bool pkg_allows(const struct pkg_options *options, const char *name, const char *version);
+
+/* Does Query or Exclude name a version of the package? */
+bool pkg_has_version_pattern(const struct pkg_options *options, const char *name);
 
 /* The values of an argument that is a list, separated by commas or given several times. */
 void pkg_argument_list(struct strv *ret, const struct plugin_request *request, const char *name);
@@ -66,9 +84,16 @@ void pkg_drift_clear(struct pkg_drift *drift);
 /* "NAME, NAME and 970 more", short enough for a message; malloc'd. */
 char *pkg_name_some(const struct strv *names);
 
-/* Notes the patterns of Query and Exclude that fit none of the `known` names: they may be misspelt.
- */
+/* Notes the patterns of Query and Exclude that fit none of the `known` names and NAME=VERSION: they
+ * may be misspelt. */
 void pkg_note_unmatched(const struct pkg_options *options, const struct strv *known);
+
+/* Reports the versions in Query that are not among `ids`, the installed and offered NAME=VERSION.
+ */
+void pkg_report_missing_versions(const struct pkg_options *options, const struct strv *ids);
+
+/* A malloc'd error message unless pkg_allows the version; else NULL. */
+char *pkg_check_allowed(const struct pkg_options *options, const char *name, const char *version);
 
 /* A sentence if these may not be removed; else NULL, after a note that names them. */
 char *pkg_check_removals(const struct strv *removed, const struct pkg_options *options);

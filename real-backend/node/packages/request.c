@@ -20,6 +20,42 @@ bool pkg_fits_one(const char *const *patterns, size_t count, const char *name)
     return false;
 }
 
+/* Compares the parts before "=". */
+static bool name_matches(const char *pattern, const char *id)
+{
+    CAU_OWNED char *wanted = xstrndup(pattern, strcspn(pattern, "="));
+    CAU_OWNED char *name = xstrndup(id, strcspn(id, "="));
+    CAU_OWNED char *plain = xstrndup(name, strcspn(name, ":"));
+    return fnmatch(wanted, name, 0) == 0 || fnmatch(wanted, plain, 0) == 0;
+}
+
+/* `version` is [EPOCH:]UPSTREAM[-REVISION]. */
+static bool version_matches(const char *pattern, const char *version)
+{
+    const char *colon = strchr(version, ':');
+    CAU_OWNED char *text = strchr(pattern, ':') != NULL
+                               ? xasprintf("%s%s", colon == NULL ? "0:" : "", version)
+                               : xstrdup(colon == NULL ? version : colon + 1);
+    const char *dash = strrchr(text, '-');
+    CAU_OWNED char *upstream = xstrndup(text, dash == NULL ? strlen(text) : (size_t)(dash - text));
+    return fnmatch(pattern, text, 0) == 0 || fnmatch(pattern, upstream, 0) == 0;
+}
+
+bool pkg_pattern_matches(const char *pattern, const char *id)
+{
+    const char *wanted = strchr(pattern, '='), *version = strchr(id, '=');
+    return name_matches(pattern, id) &&
+           (wanted == NULL || (version != NULL && version_matches(wanted + 1, version + 1)));
+}
+
+static bool is_valid_pattern(const char *pattern)
+{
+    const char *equals = strchr(pattern, '=');
+    return strpbrk(pattern, "<>") == NULL &&
+           (equals == NULL || (equals > pattern && equals[-1] != '!' && equals[1] != '\0' &&
+                               strchr(equals + 1, '=') == NULL));
+}
+
 bool pkg_one_of(const struct plugin_request *request, const char *name, const char *no,
                 const char *yes, const char *fallback, bool *ret)
 {
@@ -54,6 +90,11 @@ static bool read_patterns(struct strv *ret, const struct plugin_request *request
                               name, ret->list[i]);
             return false;
         }
+        if (!is_valid_pattern(ret->list[i])) {
+            plugin_say_failed(EINVAL, "argument %s: expected NAME or NAME=VERSION, found \"%.40s\"",
+                              name, ret->list[i]);
+            return false;
+        }
     }
     return true;
 }
@@ -79,15 +120,59 @@ void pkg_options_clear(struct pkg_options *options)
     strv_clear(&options->exclude);
 }
 
+static bool has_version_for(const struct strv *patterns, const char *name)
+{
+    for (uint32_t i = 0; i < patterns->count; i++) {
+        if (strchr(patterns->list[i], '=') != NULL && name_matches(patterns->list[i], name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool pkg_is_queried(const struct pkg_options *options, const char *name)
 {
-    return options->query.count == 0 || pkg_words_fit(&options->query, name);
+    return options->query.count == 0 || pkg_words_fit(&options->query, name) ||
+           has_version_for(&options->query, name);
 }
 
 bool pkg_is_excluded(const struct pkg_options *options, const char *name)
 {
-    CAU_OWNED char *plain = xstrndup(name, strcspn(name, ":"));
-    return pkg_words_fit(&options->exclude, name) || pkg_words_fit(&options->exclude, plain);
+    for (uint32_t i = 0; i < options->exclude.count; i++) {
+        if (pkg_pattern_matches(options->exclude.list[i], name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool names_version(const struct strv *patterns, const char *name, const char *version)
+{
+    CAU_OWNED char *id = xasprintf("%s=%s", name, version);
+    for (uint32_t i = 0; i < patterns->count; i++) {
+        if (strchr(patterns->list[i], '=') != NULL && pkg_pattern_matches(patterns->list[i], id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool pkg_is_version_excluded(const struct pkg_options *options, const char *name,
+                             const char *version)
+{
+    return !pkg_is_excluded(options, name) && names_version(&options->exclude, name, version);
+}
+
+bool pkg_allows(const struct pkg_options *options, const char *name, const char *version)
+{
+    return !pkg_is_excluded(options, name) && !names_version(&options->exclude, name, version) &&
+           (!has_version_for(&options->query, name) ||
+            names_version(&options->query, name, version));
+}
+
+bool pkg_has_version_pattern(const struct pkg_options *options, const char *name)
+{
+    return has_version_for(&options->query, name) || has_version_for(&options->exclude, name);
 }
 
 const char *pkg_pin(const struct plugin_request *request, const char *name)

@@ -101,6 +101,7 @@ struct rpm_task {
     bool agree_to_licenses;
     struct strv frozen;      /* names that dry runs must not change */
     struct strv unlicensed;  /* those of them whose licence nobody has agreed to */
+    struct rpm_list hidden;  /* versions that dry runs must not install */
     const char *variable;    /* NAME=VALUE for the next tools, or NULL */
     struct strv dead, alive; /* repositories, if a refresh has found a dead one */
     struct rpm_state state;

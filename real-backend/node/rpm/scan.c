@@ -31,7 +31,10 @@ static bool say_held(struct rpm_task *task, const struct rpm_plan *all)
     for (uint32_t i = 0; i < newer.count; i++) {
         const struct rpm_package *package = &newer.list[i];
         const char *name = package->name;
-        if (rpm_newest(&all->changes, package) != NULL ||
+        const struct rpm_package *change = rpm_newest(&all->changes, package);
+        bool rejected = rpm_has(&task->hidden, package->id) &&
+                        !pkg_allows(&task->options, name, package->version);
+        if (rejected || (change != NULL && rpm_compare(change->version, package->version) >= 0) ||
             rpm_newest(&all->removed, package) != NULL || !pkg_is_queried(&task->options, name) ||
             strv_contains(&task->unlicensed, name)) {
             continue;
@@ -52,6 +55,15 @@ static bool say_held(struct rpm_task *task, const struct rpm_plan *all)
             strv_add_once(&excluded, name);
         }
     }
+    for (uint32_t i = 0; i < task->hidden.count; i++) {
+        const struct rpm_package *package = &task->hidden.list[i];
+        const struct rpm_package *change = rpm_newest(&all->changes, package);
+        CAU_OWNED char *id = xasprintf("%s=%s", package->name, package->version);
+        if (pkg_is_version_excluded(&task->options, package->name, package->version) &&
+            (change == NULL || rpm_compare(change->version, package->version) < 0)) {
+            strv_add_once(&excluded, id);
+        }
+    }
     pkg_say_names("held", "locked or excluded, not updated", &held);
     pkg_say_names("kept", "kept back by dependencies, vendor or priority", &kept);
     pkg_say_names("excluded", "excluded from this run", &excluded);
@@ -59,14 +71,22 @@ static bool say_held(struct rpm_task *task, const struct rpm_plan *all)
     return true;
 }
 
-static void say_unknown(const struct rpm_task *task)
+static void add_ids(struct strv *ids, const struct rpm_list *packages)
 {
-    STRV known = {0};
-    for (uint32_t i = 0; i < task->state.installed.count; i++) {
-        strv_add(&known, task->state.installed.list[i].name);
+    for (uint32_t i = 0; i < packages->count; i++) {
+        strv_addf(ids, "%s=%s", packages->list[i].name, packages->list[i].version);
     }
-    strv_add_all(&known, &task->frozen);
-    pkg_note_unmatched(&task->options, &known);
+}
+
+static void report_unmatched(const struct rpm_task *task, const struct rpm_plan *plan)
+{
+    STRV ids = {0};
+    add_ids(&ids, &task->state.installed);
+    add_ids(&ids, &plan->changes);
+    pkg_report_missing_versions(&task->options, &ids);
+    add_ids(&ids, &task->hidden);
+    strv_add_all(&ids, &task->frozen);
+    pkg_note_unmatched(&task->options, &ids);
 }
 
 static bool breaks_pin(const struct rpm_task *task, const struct rpm_package *package)
@@ -129,21 +149,78 @@ static bool freeze_excluded(struct rpm_task *task, const struct rpm_list *packag
     return task->frozen.count > before;
 }
 
+/* Turns ids from a scan, NAME.ARCH=VERSION, into NAME=VERSION. All architectures of a package are
+ * updated together. Names may contain dots, so only an architecture of this node is removed. */
+static void strip_architectures(struct strv *patterns, const struct rpm_list *installed)
+{
+    for (uint32_t i = 0; i < patterns->count; i++) {
+        char *pattern = patterns->list[i], *equals = strchr(pattern, '=');
+        char *dot = equals == NULL ? NULL : memrchr(pattern, '.', (size_t)(equals - pattern));
+        if (dot == NULL) {
+            continue;
+        }
+        CAU_OWNED char *arch = xstrndup(dot + 1, (size_t)(equals - dot - 1));
+        bool known = streq(arch, "noarch") || streq(arch, "i686");
+        for (uint32_t k = 0; k < installed->count && !known; k++) {
+            known = streq(arch, installed->list[k].arch);
+        }
+        if (known) {
+            memmove(dot, equals, strlen(equals) + 1);
+        }
+    }
+}
+
+/* Hides the rejected versions of those `changes` whose names are not yet `examined`. Versions newer
+ * than the tool's choice are hidden too: it passed them over, for instance by priority. */
+static bool hide_versions(struct rpm_task *task, const struct rpm_list *changes,
+                          struct strv *examined)
+{
+    STRV names = {0};
+    RPM_LIST available = {0};
+    for (uint32_t i = 0; i < changes->count; i++) {
+        const char *name = changes->list[i].name;
+        if (pkg_has_version_pattern(&task->options, name) && !strv_contains(examined, name)) {
+            strv_add(&names, name);
+            strv_add(examined, name);
+        }
+    }
+    if (names.count > 0 && !task->manager->versions(task, &names, &available)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < available.count; i++) {
+        const struct rpm_package *package = &available.list[i];
+        const struct rpm_package *here = rpm_newest(&task->state.installed, package);
+        const struct rpm_package *choice = rpm_newest(changes, package);
+        if (choice != NULL && (here == NULL || rpm_compare(here->version, package->version) < 0) &&
+            (!pkg_allows(&task->options, package->name, package->version) ||
+             rpm_compare(package->version, choice->version) > 0)) {
+            rpm_add_copy(&task->hidden, package);
+        }
+    }
+    return true;
+}
+
 /* All updates but the excluded ones. The tools get names, because each reads patterns in its own
  * way, and keep back what needs those. Packages that would be new only show in a plan. */
 static bool plan_all(struct rpm_task *task, struct rpm_plan *ret)
 {
+    STRV examined = {0};
+    uint32_t hidden;
+    strip_architectures(&task->options.query, &task->state.installed);
+    strip_architectures(&task->options.exclude, &task->state.installed);
     freeze_excluded(task, &task->state.installed);
     do {
+        hidden = task->hidden.count;
         rpm_plan_done(ret);
-        if (!task->manager->plan(task, NULL, ret)) {
+        if (!task->manager->plan(task, NULL, ret) ||
+            !hide_versions(task, &ret->changes, &examined)) {
             return false;
         }
-    } while (freeze_excluded(task, &ret->changes));
+    } while (freeze_excluded(task, &ret->changes) || task->hidden.count > hidden);
     return true;
 }
 
-/* The tools may still replace an excluded package, and a pinned version may need one. */
+/* The tools may still replace an excluded package. */
 static bool spares_excluded(struct rpm_task *task, const struct rpm_list *touched)
 {
     for (uint32_t i = 0; i < touched->count; i++) {
@@ -152,6 +229,18 @@ static bool spares_excluded(struct rpm_task *task, const struct rpm_list *touche
             return rpm_check(task, xasprintf("the selected updates would change %s, which "
                                              "Exclude leaves out",
                                              name));
+        }
+    }
+    return true;
+}
+
+/* An older, pinned version may need what the newest does not. */
+static bool check_versions(struct rpm_task *task, const struct rpm_list *changes)
+{
+    for (uint32_t i = 0; i < changes->count; i++) {
+        const struct rpm_package *change = &changes->list[i];
+        if (!rpm_check(task, pkg_check_allowed(&task->options, change->name, change->version))) {
+            return false;
         }
     }
     return true;
@@ -173,7 +262,8 @@ static bool is_selected(const struct rpm_task *task, const struct rpm_list *fixe
     return (here != NULL || (replaced && (query->count > 0 || fix != NULL))) &&
            pkg_is_queried(&task->options, change->name) &&
            (!goes_by_advisories(task) ||
-            (fix != NULL && (here == NULL || rpm_compare(here->version, fix->version) < 0)));
+            (fix != NULL &&
+             (here == NULL || rpm_brings_fix(change, &task->state.installed, fixes))));
 }
 
 /* Takes the pinned version, if it lies between the installed one and the tool's choice. */
@@ -183,9 +273,9 @@ static void choose_pinned(const struct rpm_task *task, const struct rpm_list *av
 {
     const struct rpm_package *here = rpm_newest(&task->state.installed, change);
     CAU_OWNED char *id = xasprintf("%s=%s", change->key, pin);
-    if (strcmp(id, change->id) == 0 ||
-        (rpm_has(available, id) && rpm_compare(pin, change->version) < 0 &&
-         (here == NULL || rpm_compare(here->version, pin) < 0))) {
+    if (strcmp(id, change->id) == 0 || (rpm_has(available, id) && !rpm_has(&task->hidden, id) &&
+                                        rpm_compare(pin, change->version) < 0 &&
+                                        (here == NULL || rpm_compare(here->version, pin) < 0))) {
         rpm_add_id(chosen, id);
     }
 }
@@ -348,10 +438,10 @@ static bool look(struct rpm_task *task, struct rpm_plan *ret)
     CAU_AT_END(pkg_drift_clear) struct pkg_drift drift = {0};
     if (!rpm_refresh(task) || !rpm_check(task, rpm_state_read(&task->state)) ||
         !plan_all(task, ret) || !say_held(task, ret) || !narrow(task, ret, &drift) ||
-        !spares_excluded(task, &ret->changes) || !spares_excluded(task, &ret->removed)) {
+        !check_versions(task, &ret->changes) || !spares_excluded(task, &ret->removed)) {
         return false;
     }
-    say_unknown(task);
+    report_unmatched(task, ret);
     find_drift(task, ret, &drift);
     pkg_drift_report(&drift);
     rpm_plan_losses(&losses, ret);

@@ -20,8 +20,7 @@ const struct plugin_argument rpm_arguments[] = {
     {"Severity", "",
      "one or more of critical, important, moderate, low: only security advisories of that severity",
      false},
-    {"Query", "", "patterns of package names, separated by commas: only these, and what they need",
-     false},
+    {"Query", "", PKG_QUERY, false},
     {"Exclude", "", PKG_EXCLUDE, false},
     {"DeadSource", "auto",
      "skip, fail, or auto (as the node is configured): if one repository cannot be read", false},
@@ -175,6 +174,7 @@ void rpm_task_clear(struct rpm_task *task)
     pkg_options_clear(&task->options);
     strv_clear(&task->frozen);
     strv_clear(&task->unlicensed);
+    rpm_list_done(&task->hidden);
     strv_clear(&task->advisories);
     strv_clear(&task->severities);
     strv_clear(&task->dead);

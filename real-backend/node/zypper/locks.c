@@ -6,13 +6,16 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#define LOCK "type: package\nmatch_type: exact\ncase_sensitive: on\nsolvable_name: %s\n"
+
 static void append_file(struct cau_text *text, const char *path)
 {
     CAU_OWNED char *content = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
     cau_text_printf(text, "%s\n\n", wire_text(content));
 }
 
-bool zypper_locks_open(struct zypper_locks *ret, const struct strv *names)
+bool zypper_locks_open(struct zypper_locks *ret, const struct strv *names,
+                       const struct rpm_list *versions)
 {
     const char *own = access(ZYPP_CONF, F_OK) == 0 ? ZYPP_CONF : "/usr" ZYPP_CONF;
     STRV paths = {0};
@@ -22,10 +25,11 @@ bool zypper_locks_open(struct zypper_locks *ret, const struct strv *names)
     rpm_read_setting(&paths, own, "locksfile.path");
     append_file(&locks, paths.list[paths.count - 1]);
     for (uint32_t i = 0; i < names->count; i++) {
-        cau_text_printf(&locks,
-                        "type: package\nmatch_type: exact\ncase_sensitive: on\n"
-                        "solvable_name: %s\n\n",
-                        names->list[i]);
+        cau_text_printf(&locks, LOCK "\n", names->list[i]);
+    }
+    for (uint32_t i = 0; i < versions->count; i++) {
+        cau_text_printf(&locks, LOCK "version: == %s\n\n", versions->list[i].name,
+                        versions->list[i].version);
     }
     *ret = (struct zypper_locks){.locks = node_memory_file("zypp", MFD_CLOEXEC, locks.data),
                                  .configuration = -1};

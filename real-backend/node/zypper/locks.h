@@ -10,9 +10,10 @@ struct zypper_locks {
     char *variable;           /* "ZYPP_CONF=PATH", for the command's environment */
 };
 
-/* Locks the packages of these names as well. False, with errno, if the files cannot be made.
+/* Locks these packages and single versions too. False, with errno, if the files cannot be made.
  * zypper_locks_close is needed in either case. */
-bool zypper_locks_open(struct zypper_locks *ret, const struct strv *names);
+bool zypper_locks_open(struct zypper_locks *ret, const struct strv *names,
+                       const struct rpm_list *versions);
 void zypper_locks_close(struct zypper_locks *locks);
 
 #endif

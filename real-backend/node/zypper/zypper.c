@@ -250,7 +250,8 @@ static bool refresh(struct rpm_task *task)
 static bool dry_run(struct rpm_task *task, const struct rpm_batch *batch)
 {
     CAU_AT_END(zypper_locks_close) struct zypper_locks locks = {.locks = -1, .configuration = -1};
-    if (task->frozen.count > 0 && !zypper_locks_open(&locks, &task->frozen)) {
+    if (task->frozen.count + task->hidden.count > 0 &&
+        !zypper_locks_open(&locks, &task->frozen, &task->hidden)) {
         return rpm_check(task, xasprintf("cannot lock packages: %s", strerror(errno)));
     }
     task->variable = locks.variable;

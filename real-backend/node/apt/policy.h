@@ -1,0 +1,58 @@
+/* Chooses among the versions of a package without overruling the node's apt preferences.
+ *
+ * apt's candidate is the newest of the versions with the highest priority; see apt_preferences(5).
+ * Select, Query and Exclude may replace it only by another version of the same priority. Such
+ * choices reach apt's simulations as additional preferences, so apt still resolves dependencies. */
+#ifndef NODE_APT_POLICY_H
+#define NODE_APT_POLICY_H
+
+#include "real-backend/node/apt/apt.h"
+
+struct apt_version {
+    char *version;
+    long priority;
+    bool newer;    /* than the installed version, if there is one */
+    bool security; /* a security archive has it */
+};
+
+/* One package in the output of apt-cache policy. */
+struct apt_version_table {
+    char *name, *candidate;
+    struct apt_version *versions; /* the newest first */
+    uint32_t count;
+    bool installed;
+};
+
+/* Initially zero. */
+struct apt_policy {
+    struct strv security_sources; /* as apt-cache describes them */
+    struct apt_version_table *tables;
+    uint32_t count;
+};
+
+/* Parse the output of apt-cache policy: first without arguments, then with names of packages. */
+void apt_parse_sources(struct apt_policy *policy, const char *output);
+void apt_parse_version_tables(struct apt_policy *policy, const char *output);
+
+/* Read the tables of the installed packages, or of further ones, and update options->preferences.
+ * They return NULL or a malloc'd error message. */
+char *apt_policy_read(struct apt_policy *policy, struct apt_options *options,
+                      const struct apt_state *state);
+char *apt_policy_extend(struct apt_policy *policy, struct apt_options *options,
+                        const struct apt_changes *changes);
+
+/* Is the version available, and as welcome to the node's preferences as apt's candidate? */
+bool apt_policy_permits(const struct apt_policy *policy, const char *name, const char *version);
+
+/* Do Query or Exclude reject the version that the package would otherwise get? */
+bool apt_policy_is_restricted(const struct apt_policy *policy, const struct pkg_options *options,
+                              const char *name);
+
+/* Adds NAME=VERSION of the updates that Exclude rejects by version, and the names of the packages
+ * whose security fix the preferences keep away. */
+void apt_policy_find_omissions(const struct apt_policy *policy, const struct pkg_options *options,
+                               struct strv *excluded, struct strv *pinned);
+
+void apt_policy_clear(struct apt_policy *policy);
+
+#endif
