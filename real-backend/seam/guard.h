@@ -1,10 +1,11 @@
-/* The service guard's judgement of a real cluster [SPEC 9]: the facts about services that the core
- * gets, the verdict on a drain, and the note that a drain leaves on its node. It only computes;
- * drain.c and needed.c ask the cluster. SERVICES.md describes the rules for users. */
+/* The service guard on a real cluster [SPEC 9]: describes a snapshot to the rules in core/services,
+ * stores their notes, and renders their results. It only computes; drain.c and needed.c query the
+ * cluster. SERVICES.md describes the rules for users. */
 #ifndef REAL_GUARD_H
 #define REAL_GUARD_H
 
 #include "core/cli/options.h"
+#include "core/services/services.h"
 #include "core/util/text.h"
 #include "real-backend/seam/snapshot.h"
 
@@ -19,20 +20,21 @@ struct guard_rules {
 
 /* What a note records of one service. */
 struct guard_noted {
-    struct service_counts counts; /* all zero: the drain did not touch it */
-    uint32_t left;                /* nodes that had an instance, and are out of service now */
-    uint32_t lost;                /* those of them that this run did not drain */
-    bool ran_here, had_failed, had_crashed; /* on the note's node */
+    struct cau_service_note note;
+    uint8_t *levels;  /* enum cau_host_level, as in snapshot.nodes; NULL: it lists no hosts */
+    uint32_t removed; /* hosts that are no longer in the cluster */
+    uint8_t failure;  /* enum cau_failure, on the note's node */
     bool was_down;
 };
 
 struct guard_note {
     struct guard_noted *services; /* as in snapshot.services; NULL: no note of this run */
+    uint32_t sequence;            /* higher for a later drain */
 };
 
 enum guard_mark {
-    GUARD_FORGOTTEN = 1, /* an administrator stopped or unmanaged it, or stopped what it needs */
-    GUARD_ELECTING = 2,  /* it awaits a late election, its own or that of what it needs */
+    GUARD_STOPPED = 1,  /* an administrator stopped or demoted it, or what it needs */
+    GUARD_ELECTING = 2, /* it awaits a late election, its own or that of what it needs */
 };
 
 /* One snapshot, prepared for the questions below. It borrows the rules and the snapshot. */
@@ -40,7 +42,8 @@ struct guard {
     const struct guard_rules *rules;
     const struct snapshot *snapshot;
     struct guard_note *notes; /* as in snapshot.nodes */
-    uint8_t *marks;           /* enum guard_mark, as in snapshot.services */
+    struct cau_service *rows; /* as in snapshot.services */
+    uint8_t *instances;       /* see guard_instance() */
 };
 
 void guard_init(struct guard *ret, const struct guard_rules *rules,
@@ -48,6 +51,9 @@ void guard_init(struct guard *ret, const struct guard_rules *rules,
 void guard_clear(struct guard *guard);
 
 /* ---- guard_facts.c: R2, R3, R4 ---- */
+
+/* Compares a service with the note of a node that has one. Both are indexes in the snapshot. */
+struct cau_recovery guard_recovery(const struct guard *guard, uint32_t node, uint32_t index);
 
 /* Sets the facts that depend on the node's note. `in_service` is a what-if with the node back in
  * service, or NULL. */
@@ -86,28 +92,27 @@ char *guard_note_print(const struct guard *guard, const struct snapshot_node *no
 /* Fills guard->notes. */
 void guard_notes_parse(struct guard *guard);
 
-/* Noted counts, less one for each of `left` nodes, but never less than one. */
-struct service_counts guard_expected(struct service_counts noted, uint32_t left);
-
-/* What a drain that begins now must preserve: the present counts, or those in the notes of nodes
- * that are out if they are higher. */
-struct service_counts guard_baseline(const struct guard *guard, const struct service *service);
-
 /* ---- guard.c ---- */
 
-bool guard_may_stop(const struct guard *guard, const struct service *service);
 bool guard_elects_late(const struct guard *guard, const struct service *service);
 
-/* Is it guarded, and not forgotten? */
-bool guard_covers(const struct guard *guard, const struct service *service);
+/* Is the node in standby, with a note of this run? */
+bool guard_holds(const struct guard *guard, uint32_t node);
+bool guard_is_in_service(const struct snapshot_node *node);
+
+/* The best instance of a clone or bundle on a node, as enum cau_instance; 0 for other services. */
+uint8_t guard_instance(const struct guard *guard, uint32_t node, uint32_t index);
+uint8_t guard_describe_instance(const struct guard *guard, const struct service *service,
+                                const struct service_instance *instance);
+enum cau_failure guard_failure(const struct service *service, const char *node);
 
 /* Does the primary report the replica on that node as out of sync? `ret_detail` as for
  * replication_of(). */
 bool guard_is_behind(const struct guard *guard, const struct service *service, const char *node,
                      char **ret_detail);
 
-/* As service_count(), but a replica is promotable only while it is in sync. */
-struct service_counts guard_count(const struct guard *guard, const struct service *service);
+/* The service's running and promoted instances in an answer of the scheduler. */
+struct cau_counts guard_count_in(const struct services *what_if, const struct service *service);
 
 /* Sets `mark` on the service, and on all that cannot run without it. */
 void guard_mark_with_dependents(const struct services *services, uint32_t index, uint8_t *marks,

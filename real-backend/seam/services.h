@@ -47,7 +47,8 @@ struct service {
     char *crashed_on; /* likewise, with a failed recurring monitor */
     struct service_instance *instances;
     uint32_t instance_count;
-    uint8_t kind;   /* enum service_kind */
+    uint32_t configured; /* instances, including the stopped ones */
+    uint8_t kind;        /* enum service_kind */
     bool guarded;   /* not a fencing device, an orphan, a clone like ping, or Caucus' own role */
     bool auxiliary; /* a fencing device or a clone like ping */
     bool orphan;    /* no longer in the configuration */
@@ -112,9 +113,6 @@ bool service_is_named(const struct service *service, const char *name);
 
 /* All zero for NULL. */
 struct service_counts service_count(const struct service *service);
-
-/* With these counts, does it run, and is it promoted if it should be? */
-bool service_is_up(const struct service *service, struct service_counts counts);
 
 /* Its first promoted instance, or NULL. */
 const struct service_instance *service_primary(const struct service *service);

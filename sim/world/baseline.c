@@ -1,8 +1,8 @@
-/* What the services looked like just before a node was drained (the SPEC's note; a note is a timer
- * here), and the facts that come from comparing that with the present.
+/* Describes the simulated services to the guard in core/services, and stores its notes. They are
+ * called baselines here, because a note is a timer.
  *
- * Most services have one instance, and a bit for each node says all. The others have a row of
- * counts. */
+ * Most services have one instance, so one bit for each node is their whole baseline. The others
+ * have a row in the tables of counts and hosts. */
 #include "core/caucus.h"
 #include "sim/world/truth.h"
 
@@ -21,23 +21,225 @@ bool sim_baseline_has_counts(const struct scenario_service *service)
     return service->role_count > 1 || service->promotable;
 }
 
-static struct instances *counts_of(const struct sim_world *w, uint32_t service, uint32_t node)
+static struct cau_service_note *counts_of(const struct sim_world *w, uint32_t service,
+                                          uint32_t node)
 {
     return &noted_counts(w)[(size_t)services(w)[service].row * w->scenario->node_count + node];
 }
 
-static uint64_t *hosts_of(const struct sim_world *w, uint32_t service, uint32_t node)
+static const struct cau_service_note *noted(const struct sim_world *w, uint32_t service,
+                                            uint32_t node)
 {
-    size_t all = w->scenario->node_count;
+    static const struct cau_service_note single = {.counts.running = 1};
 
-    return noted_hosts(w) + (services(w)[service].row * all + node) * SIM_SET_WORDS(all);
+    return services(w)[service].row == NONE ? &single : counts_of(w, service, node);
 }
 
-static struct instances noted(const struct sim_world *w, uint32_t service, uint32_t node)
+static uint8_t *instances_of(const struct sim_world *w, uint32_t service)
 {
-    return services(w)[service].row == NONE ? (struct instances){.running = 1}
-                                            : *counts_of(w, service, node);
+    return instances(w) + (size_t)services(w)[service].row * w->scenario->node_count;
 }
+
+/* ---- levels ---- */
+
+/* Each node's enum cau_host_level, as two sets, so that 64 nodes are compared at once. */
+struct levels {
+    uint64_t *running; /* CAU_HOST_RUNNING or CAU_HOST_READY */
+    uint64_t *lacking; /* CAU_HOST_RUNNING or CAU_HOST_PENDING */
+};
+
+static struct levels levels_at(const struct sim_world *w, uint64_t *table, size_t index)
+{
+    return (struct levels){table + 2 * index * w->node_words,
+                           table + (2 * index + 1) * w->node_words};
+}
+
+static struct levels noted_levels(const struct sim_world *w, uint32_t service, uint32_t node)
+{
+    return levels_at(w, noted_hosts(w),
+                     (size_t)services(w)[service].row * w->scenario->node_count + node);
+}
+
+static void clear_levels(const struct sim_world *w, struct levels levels)
+{
+    memset(levels.running, 0, 2 * w->node_words * sizeof *levels.running);
+}
+
+static void set_level(struct levels levels, uint32_t node, enum cau_host_level level)
+{
+    if (level >= CAU_HOST_RUNNING) {
+        sim_set_add(levels.running, node);
+    }
+    if (level == CAU_HOST_RUNNING || level == CAU_HOST_PENDING) {
+        sim_set_add(levels.lacking, node);
+    }
+}
+
+static uint8_t get_level(struct levels levels, uint32_t node)
+{
+    if (sim_set_has(levels.running, node)) {
+        return sim_set_has(levels.lacking, node) ? CAU_HOST_RUNNING : CAU_HOST_READY;
+    }
+    return sim_set_has(levels.lacking, node) ? CAU_HOST_PENDING : CAU_HOST_NONE;
+}
+
+/* ---- rows ---- */
+
+static void describe_settings(const struct sim_world *w, uint32_t coordinator, uint32_t service,
+                              struct cau_service *ret)
+{
+    const struct scenario_service *s = &w->scenario->services[service];
+
+    *ret = (struct cau_service){.id = s->id,
+                                .configured = s->role_count,
+                                .serves = s->guarded,
+                                .managed = w->scenario->roles[s->roles[0]].managed,
+                                .may_stop = sim_service_may_stop(w, coordinator, service)};
+}
+
+static void describe_clone_settings(const struct sim_world *w, uint32_t coordinator,
+                                    uint32_t service, struct cau_service *ret)
+{
+    const struct scenario_service *s = &w->scenario->services[service];
+    cau_msec monitor = 0;
+
+    describe_settings(w, coordinator, service, ret);
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        const struct scenario_role *role = &w->scenario->roles[s->roles[i]];
+
+        monitor = cau_msec_max(monitor, (role->monitor + MS(1) - 1) / MS(1));
+        ret->managed |= role->managed;
+    }
+    ret->monitor_ms = (uint32_t)cau_msec_min(monitor, UINT32_MAX);
+    ret->promotable = s->promotable;
+    ret->needs_primary = s->promoted_count > 0;
+    ret->elects_late = s->promotable && sim_service_elects_late(w, coordinator, service);
+}
+
+static void describe_instances(struct sim_world *w, uint32_t service, struct cau_service *row)
+{
+    const struct scenario_service *s = &w->scenario->services[service];
+    struct levels levels = levels_at(w, hosts(w), services(w)[service].row);
+    uint8_t *by_node = instances_of(w, service);
+
+    clear_levels(w, levels);
+    memset(by_node, 0, w->scenario->node_count);
+    row->now = services(w)[service].now;
+    row->now.ready = 0;
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        const struct role *r = &roles(w)[s->roles[i]];
+        enum cau_host_level level = cau_instance_level(row, r->instance);
+
+        if (level != CAU_HOST_NONE) {
+            by_node[r->instance_node] = r->instance;
+            set_level(levels, r->instance_node, level);
+            row->now.ready += s->promotable && level == CAU_HOST_READY;
+        }
+    }
+    row->electing = cau_service_awaits_election(row, &row->now);
+}
+
+/* The row of a service with counts, which is kept until one of its instances changes. */
+static const struct cau_service *cached_row(struct sim_world *w, uint32_t coordinator,
+                                            uint32_t service)
+{
+    struct described *cache = &described(w)[services(w)[service].row];
+
+    if (cache->coordinator != coordinator) {
+        describe_clone_settings(w, coordinator, service, &cache->row);
+        cache->coordinator = coordinator;
+        cache->current = false;
+    }
+    if (!cache->current) {
+        describe_instances(w, service, &cache->row);
+        cache->current = true;
+    }
+    return &cache->row;
+}
+
+static void describe_outage(struct sim_world *w, uint32_t coordinator, uint32_t service,
+                            struct cau_service *row)
+{
+    uint32_t leader = sim_role_followed(w, w->scenario->services[service].roles[0]);
+    uint32_t all = w->scenario->node_count;
+    const uint64_t *set = nodes_of(w, service);
+
+    if (leader != NONE) {
+        row->electing = cached_row(w, coordinator, leader)->electing;
+    }
+    for (uint32_t n = 0; w->notes_count && (n = sim_set_next(set, all, n)) < all; n++) {
+        if (nodes(w)[n].standby == CAU_STANDBY_OURS) {
+            cau_service_add_held(row, noted(w, service, n));
+        }
+    }
+}
+
+void sim_baseline_describe(struct sim_world *w, uint32_t coordinator, uint32_t service,
+                           struct cau_service *ret)
+{
+    if (services(w)[service].row != NONE) {
+        *ret = *cached_row(w, coordinator, service);
+    } else {
+        describe_settings(w, coordinator, service, ret);
+        ret->now.running = services(w)[service].now.running;
+    }
+    if (!cau_service_is_up(ret, &ret->now)) {
+        describe_outage(w, coordinator, service, ret);
+    }
+}
+
+/* A node in maintenance keeps its instances. */
+static bool is_in_service(const struct sim_world *w, uint32_t node)
+{
+    const struct node *n = &nodes(w)[node];
+
+    return n->standby == CAU_STANDBY_NO && (n->maintenance ? n->running : sim_eligible(w, node));
+}
+
+static void add_peers(const struct sim_world *w, const struct cau_service *row, uint32_t service,
+                      uint32_t node, struct cau_peer_changes *changes)
+{
+    struct levels then = noted_levels(w, service, node);
+    struct levels now = levels_at(w, hosts(w), services(w)[service].row);
+
+    for (uint32_t first = 0; first < w->scenario->node_count; first += 64) {
+        uint64_t changed = (sim_set_bits(then.running, first) ^ sim_set_bits(now.running, first)) |
+                           (sim_set_bits(then.lacking, first) ^ sim_set_bits(now.lacking, first));
+
+        for (; changed != 0; changed &= changed - 1) {
+            uint32_t n = first + sim_set_lowest(changed);
+
+            if (n == node) {
+                continue;
+            }
+            uint8_t own =
+                sim_set_has(services_of(w, n), service) ? counts_of(w, service, n)->own : 0;
+            struct cau_peer peer = {.noted = get_level(then, n),
+                                    .now = get_level(now, n),
+                                    .own_note = (uint8_t)cau_instance_level(row, own),
+                                    .drained_later = nodes(w)[n].noted_at > nodes(w)[node].noted_at,
+                                    .in_service = is_in_service(w, n)};
+
+            cau_peer_changes_add(changes, row, &peer);
+        }
+    }
+}
+
+/* Compares a service, just described in `row`, with the node's baseline. */
+static void compare(const struct sim_world *w, const struct cau_service *row, uint32_t service,
+                    uint32_t node, struct cau_recovery *ret)
+{
+    struct cau_peer_changes changes = {0};
+    uint8_t own = 0;
+
+    if (services(w)[service].row != NONE) {
+        own = instances_of(w, service)[node];
+        add_peers(w, row, service, node, &changes);
+    }
+    cau_recovery_judge(ret, row, noted(w, service, node), own, &changes);
+}
+
+/* ---- changes ---- */
 
 void sim_baseline_init(struct sim_world *w)
 {
@@ -45,6 +247,9 @@ void sim_baseline_init(struct sim_world *w)
         services(w)[i].row =
             sim_baseline_has_counts(&w->scenario->services[i]) ? w->counted_services++ : NONE;
         sim_set_add(compared(w), i);
+    }
+    for (uint32_t i = 0; i < w->counted_services; i++) {
+        described(w)[i].coordinator = NONE;
     }
 }
 
@@ -80,7 +285,6 @@ static void forget(struct sim_world *w, uint32_t node)
     }
     sim_set_clear(set, all);
     nodes(w)[node].noted_at = 0;
-    nodes(w)[node].monitored = NONE;
     sim_touch(w, node);
 }
 
@@ -115,86 +319,75 @@ void sim_baseline_lock_written(struct sim_world *w, const struct op *o)
     }
 }
 
-void sim_baseline_of_nodes_out(const struct sim_world *w, uint32_t service, struct instances *most)
+static void find_planned_hosts(struct sim_world *w, uint32_t service)
 {
-    const uint64_t *set = nodes_of(w, service);
-    uint32_t all = w->scenario->node_count;
+    const struct scenario_service *s = &w->scenario->services[service];
 
-    for (uint32_t n = 0; w->notes_count && (n = sim_set_next(set, all, n)) < all; n++) {
-        struct instances then = noted(w, service, n);
+    sim_set_clear(planned_hosts(w), w->scenario->node_count);
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        uint32_t node = sim_what_if_planned_node(w, s->roles[i]);
 
-        if (nodes(w)[n].standby == CAU_STANDBY_OURS) {
-            most->running = then.running > most->running ? then.running : most->running;
-            most->promoted = then.promoted > most->promoted ? then.promoted : most->promoted;
+        if (node != NONE) {
+            sim_set_add(planned_hosts(w), node);
         }
     }
 }
 
-bool sim_baseline_guards(const struct sim_world *w, uint32_t service, uint32_t node)
+static void note_hosts(struct sim_world *w, const struct cau_service *row, uint32_t service,
+                       uint32_t node)
 {
-    return services(w)[service].noted > 0 || services(w)[service].down_at > nodes(w)[node].noted_at;
-}
+    struct levels levels = noted_levels(w, service, node);
 
-static sim_nsec monitor_of(const struct sim_world *w, uint32_t service)
-{
-    const struct scenario_service *s = &w->scenario->services[service];
-    sim_nsec longest = 0;
+    clear_levels(w, levels);
+    find_planned_hosts(w, service);
+    for (uint32_t n = 0; n < w->scenario->node_count; n++) {
+        struct cau_note_host host = {.instance = instances_of(w, service)[n],
+                                     .in_service = is_in_service(w, n),
+                                     .held = nodes(w)[n].standby == CAU_STANDBY_OURS &&
+                                             nodes(w)[n].noted_at != 0,
+                                     .planned = sim_set_has(planned_hosts(w), n)};
 
-    for (uint32_t i = 0; i < s->role_count; i++) {
-        sim_nsec one = w->scenario->roles[s->roles[i]].monitor;
+        if (host.instance == 0 && sim_set_has(services_of(w, n), service)) {
+            struct cau_recovery recovery;
 
-        longest = one > longest ? one : longest;
-    }
-    return longest;
-}
-
-static void note_instances(struct sim_world *w, uint32_t service, uint32_t node)
-{
-    const struct scenario_service *s = &w->scenario->services[service];
-
-    *counts_of(w, service, node) = services(w)[service].now;
-    sim_set_clear(hosts_of(w, service, node), w->scenario->node_count);
-    for (uint32_t i = 0; i < s->role_count; i++) {
-        if (roles(w)[s->roles[i]].counted != 0) {
-            sim_set_add(hosts_of(w, service, node), roles(w)[s->roles[i]].node);
+            compare(w, row, service, n, &recovery);
+            host.missing = recovery.own_missing;
         }
+        set_level(levels, n, cau_note_add_host(counts_of(w, service, node), row, &host));
     }
 }
 
-static void note_service(struct sim_world *w, uint32_t service, uint32_t node)
+static void note_service(struct sim_world *w, uint32_t coordinator, uint32_t service, uint32_t node)
 {
-    const struct scenario_service *s = &w->scenario->services[service];
-    struct node *n = &nodes(w)[node];
+    bool has_counts = services(w)[service].row != NONE;
+    struct cau_service row;
 
-    if (!s->guarded || !w->scenario->roles[s->roles[0]].managed ||
-        services(w)[service].now.running == 0) {
+    sim_baseline_describe(w, coordinator, service, &row);
+    struct cau_service_note note =
+        cau_note_begin(&row, has_counts ? instances_of(w, service)[node] : 0);
+
+    if (note.counts.running == 0) {
         return;
+    }
+    if (has_counts) {
+        *counts_of(w, service, node) = note;
+        note_hosts(w, &row, service, node);
     }
     sim_set_add(services_of(w, node), service);
     sim_set_add(nodes_of(w, service), node);
     services(w)[service].noted++;
-    if (services(w)[service].row != NONE) {
-        note_instances(w, service, node);
-    }
-    if (s->promotable &&
-        (n->monitored == NONE || monitor_of(w, service) > monitor_of(w, n->monitored))) {
-        n->monitored = service;
-    }
 }
 
-/* What has failed there already, and what runs nowhere, is not held against the update. */
-static void excuse(struct sim_world *w, uint32_t node)
+static void note_failures(struct sim_world *w, uint32_t coordinator, uint32_t node)
 {
-    uint8_t *row = sim_failures_of(w, node);
+    uint8_t *marks = sim_failures_of(w, node);
 
     for (uint32_t i = 0; i < w->scenario->service_count; i++) {
-        struct instances known = services(w)[i].now;
+        struct cau_service row;
 
-        sim_baseline_of_nodes_out(w, i, &known);
-        row[i] &= START_FAILED;
-        if (row[i] != 0 || known.running == 0) {
-            row[i] |= FAILURE_EXCUSED;
-        }
+        sim_baseline_describe(w, coordinator, i, &row);
+        marks[i] = (uint8_t)((marks[i] & START_FAILED ? START_FAILED | NOTED_FAILED : 0) |
+                             (cau_note_is_down(&row) ? NOTED_DOWN : 0));
     }
 }
 
@@ -211,10 +404,10 @@ void sim_baseline_write(struct sim_world *w, const struct op *o)
     w->notes_count = true;
     nodes(w)[o->node].noted_at = ++w->sequence;
     for (uint32_t i = 0; (i = sim_set_next(affected(w), all, i)) < all; i++) {
-        note_service(w, i, o->node);
+        note_service(w, o->coordinator, i, o->node);
     }
     if (w->starts_can_fail) {
-        excuse(w, o->node);
+        note_failures(w, o->coordinator, o->node);
     }
 }
 
@@ -229,62 +422,22 @@ void sim_baseline_touch_all(struct sim_world *w)
     }
 }
 
-/* One fewer is allowed for each other node that had an instance and is out now, but never none. */
-static bool is_short(const struct sim_world *w, uint32_t service, uint32_t node, uint32_t now,
-                     uint32_t then)
+static void add_failures(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *facts)
 {
-    uint32_t all = w->scenario->node_count;
+    const uint8_t *marks = sim_failures_of(w, facts->node);
 
-    for (uint32_t n = 0;
-         now < then && then > 1 && (n = sim_set_next(hosts_of(w, service, node), all, n)) < all;
-         n++) {
-        const struct node *host = &nodes(w)[n];
-        bool stays = host->maintenance && host->running && host->standby == CAU_STANDBY_NO;
-
-        then -= n != node && !sim_eligible(w, n) && !stays;
-    }
-    return now < then;
-}
-
-static bool is_electing(const struct sim_world *w, uint32_t coordinator, uint32_t service)
-{
-    uint32_t leader = sim_role_followed(w, w->scenario->services[service].roles[0]);
-
-    service = leader != NONE ? leader : service;
-    return w->scenario->services[service].promotable && services(w)[service].now.running > 0 &&
-           !sim_service_up(w, service) && sim_service_elects_late(w, coordinator, service);
-}
-
-static void compare(const struct sim_world *w, uint32_t coordinator, uint32_t service,
-                    struct cau_node_facts *ret)
-{
-    const struct scenario_service *s = &w->scenario->services[service];
-    struct instances now = services(w)[service].now, then = noted(w, service, ret->node);
-
-    if ((now.running == 0 || (then.promoted > 0 && now.promoted == 0)) &&
-        !sim_service_may_stop(w, coordinator, service)) {
-        ret->electing =
-            (ret->service_down == 0 || ret->electing) && is_electing(w, coordinator, service);
-        ret->service_down = ret->service_down != 0 ? ret->service_down : s->id;
-    }
-    if (ret->service_short == 0 && (is_short(w, service, ret->node, now.running, then.running) ||
-                                    is_short(w, service, ret->node, now.promoted, then.promoted))) {
-        ret->service_short = s->id;
-    }
-    if (ret->replica_short == 0 && s->promotable &&
-        is_short(w, service, ret->node, now.ready, then.ready)) {
-        ret->replica_short = s->id;
-    }
-}
-
-static uint32_t newly_failed(const struct sim_world *w, uint32_t node)
-{
     for (uint32_t i = 0; i < w->scenario->service_count; i++) {
-        if (sim_failures_of(w, node)[i] == START_FAILED && w->scenario->services[i].guarded) {
-            return i;
+        if (marks[i] & START_FAILED) {
+            const struct cau_service_history history = {
+                .failure = CAU_FAILURE_START,
+                .noted_failure = marks[i] & NOTED_FAILED ? CAU_FAILURE_START : CAU_FAILURE_NONE,
+                .was_down = (marks[i] & NOTED_DOWN) != 0};
+            struct cau_service row;
+
+            sim_baseline_describe(w, coordinator, i, &row);
+            cau_facts_add_failure(facts, &row, &history);
         }
     }
-    return NONE;
 }
 
 uint32_t sim_fixed_service(const struct sim_world *w, uint32_t node)
@@ -322,19 +475,18 @@ void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_no
     }
     for (uint32_t i = 0; (i = sim_set_next(compared(w), all, i)) < all; i++) {
         if (sim_set_has(set, i)) {
-            compare(w, coordinator, i, ret);
+            struct cau_service row;
+            struct cau_recovery recovery;
+
+            sim_baseline_describe(w, coordinator, i, &row);
+            compare(w, &row, i, ret->node, &recovery);
+            cau_facts_add_recovery(ret, &row, &recovery);
         }
     }
     if (n->has_failures) {
-        ret->service_failed = id_of(w, newly_failed(w, ret->node));
+        add_failures(w, coordinator, ret);
     }
     if (w->any_stranded && n->standby == CAU_STANDBY_OURS) {
-        ret->service_waiting = id_of(w, sim_what_if_in(w, coordinator, ret->node));
-    }
-    if (n->monitored != NONE) {
-        sim_nsec ms = (monitor_of(w, n->monitored) + 999999) / 1000000;
-
-        ret->service_monitored = id_of(w, n->monitored);
-        ret->monitor_ms = ms < UINT32_MAX ? (uint32_t)ms : UINT32_MAX;
+        sim_what_if_in(w, coordinator, ret);
     }
 }

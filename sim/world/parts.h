@@ -183,8 +183,9 @@ void sim_what_if_affected(struct sim_world *w, uint32_t node);
 /* Why the node must not be drained now, and for which service; or CAU_WHY_NONE. */
 enum cau_reason sim_what_if_out(struct sim_world *w, uint32_t coordinator, uint32_t node,
                                 uint32_t *ret_service);
-/* The first service that is down and would run with the node in service, or NONE. */
-uint32_t sim_what_if_in(struct sim_world *w, uint32_t coordinator, uint32_t node);
+/* Adds the fact service_waiting of a node in standby. */
+void sim_what_if_in(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *facts);
+uint32_t sim_what_if_planned_node(const struct sim_world *w, uint32_t role); /* or NONE */
 void sim_what_if_renew(struct sim_world *w); /* after the roles were looked at */
 
 /* baseline.c */
@@ -194,10 +195,9 @@ void sim_baseline_write(struct sim_world *w, const struct op *o);
 void sim_baseline_lock_written(struct sim_world *w, const struct op *o);
 void sim_baseline_touch(struct sim_world *w, uint32_t service); /* its counts have changed */
 void sim_baseline_touch_all(struct sim_world *w); /* a node has left service, or returned */
-/* Raises `most` to what the baselines of nodes in standby have of the service. */
-void sim_baseline_of_nodes_out(const struct sim_world *w, uint32_t service, struct instances *most);
-/* Is the service in a baseline, or did it run when this node was drained? */
-bool sim_baseline_guards(const struct sim_world *w, uint32_t service, uint32_t node);
+/* Fills the guard's row of a service, except for `planned`. */
+void sim_baseline_describe(struct sim_world *w, uint32_t coordinator, uint32_t service,
+                           struct cau_service *ret);
 /* The first unmanaged service that runs on the node, or NONE. */
 uint32_t sim_fixed_service(const struct sim_world *w, uint32_t node);
 /* Adds the facts on services to those of ret->node. */

@@ -32,9 +32,28 @@ static uint32_t change(uint8_t before, uint8_t now, uint8_t bit)
 
 bool sim_service_up(const struct sim_world *w, uint32_t service)
 {
-    const struct instances *now = &services(w)[service].now;
+    const struct cau_counts *now = &services(w)[service].now;
 
     return (w->scenario->services[service].promoted_count > 0 ? now->promoted : now->running) > 0;
+}
+
+/* Keeps what the guard can see of an instance up to date. */
+static void update_instance(struct sim_world *w, uint32_t role, uint8_t counted)
+{
+    struct role *r = &roles(w)[role];
+    const struct scenario_role *s = &w->scenario->roles[role];
+    uint8_t instance =
+        (uint8_t)((counted & COUNTS_RUNNING ? CAU_INSTANCE_RUNNING : 0) |
+                  (counted & COUNTS_PROMOTED ? CAU_INSTANCE_PROMOTED : 0) |
+                  (counted != 0 && r->scored && s->score >= 0 ? CAU_INSTANCE_SCORED : 0) |
+                  (s->probed && !r->in_sync ? CAU_INSTANCE_BEHIND : 0));
+
+    if (instance != r->instance || (counted != 0 && r->node != r->instance_node)) {
+        r->instance = instance;
+        r->instance_node = r->node;
+        described(w)[services(w)[s->service].row].current = false;
+        sim_baseline_touch(w, s->service);
+    }
 }
 
 void sim_service_recount(struct sim_world *w, uint32_t role)
@@ -44,6 +63,9 @@ void sim_service_recount(struct sim_world *w, uint32_t role)
     struct service *service = &services(w)[s->service];
     uint8_t before = r->counted, now = counts_as(r, s);
 
+    if (service->row != NONE) {
+        update_instance(w, role, now);
+    }
     if (now == before) {
         return;
     }
@@ -64,7 +86,9 @@ void sim_service_recount(struct sim_world *w, uint32_t role)
     if (s->promotable || !s->managed) {
         sim_touch(w, r->node); /* its replica_rank, or role_fixed */
     }
-    sim_baseline_touch(w, s->service);
+    if (service->row == NONE) {
+        sim_baseline_touch(w, s->service);
+    }
     sim_happen_node(w, SIM_SERVICE_CHANGED, r->node, s->service);
 }
 

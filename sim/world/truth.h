@@ -8,7 +8,7 @@
  *     store.c    lock replicas      ops.c      messages, results, deadlines
  *     observe.c  views              faults.c   faults, triggers, requests
  *     services.c counts, failures   promotion.c  replicas and their primaries
- *     baseline.c counts before a drain, and the facts on services
+ *     baseline.c the service guard's rows and notes
  *     what_if.c  the scheduler's answers about services
  *     world.c    the block, the dispatcher, the read-only face
  */
@@ -16,6 +16,7 @@
 #define SIM_TRUTH_H
 
 #include "core/quorum/quorum.h"
+#include "core/services/services.h"
 #include "sim/world/chance.h"
 #include "sim/world/set.h"
 #include "sim/world/world.h"
@@ -94,11 +95,9 @@ struct node {
     uint64_t boot_id;
     uint64_t known_epoch;
     struct cau_guid known_owner;
-    sim_nsec slow;      /* the next boot takes so much longer */
-    cau_msec fenced_at; /* last, by the cluster's clock; 0: never */
-    uint64_t noted_at;  /* the world's `sequence` when its baseline was written; 0: it has none */
-    uint32_t
-        monitored; /* the promotable service in its baseline with the longest interval, or NONE */
+    sim_nsec slow;       /* the next boot takes so much longer */
+    cau_msec fenced_at;  /* last, by the cluster's clock; 0: never */
+    uint64_t noted_at;   /* the world's `sequence` when its baseline was written; 0: it has none */
     uint32_t drained_by; /* the coordinator whose may_stop counts here, or NONE */
     uint32_t roles, promoted, away, planned, acting;
     uint32_t ops;        /* first operation here, in order of arrival; linked by node_next */
@@ -186,20 +185,25 @@ struct role {
     bool broken_off; /* its node went down during its start or stop, and is not missed yet */
     bool yields;     /* a primary, to the failback of another one */
     uint8_t state;
-    uint8_t counted; /* COUNTS_*: as its service has it */
+    uint8_t counted;        /* COUNTS_*: as its service has it */
+    uint8_t instance;       /* enum cau_instance, */
+    uint32_t instance_node; /* and where; both only if its service has a `row` */
     bool go_home;
     bool restart; /* is due, since a role starts that it depends on */
 };
 
 enum { COUNTS_RUNNING = 1, COUNTS_PROMOTED = 2, COUNTS_READY = 4, COUNTS_CURRENT = 8 };
 
-struct instances {
-    uint32_t running, promoted, ready;
+/* A service with replicas or several instances, as last described to the guard. */
+struct described {
+    struct cau_service row;
+    uint32_t coordinator; /* whose options the row has, or NONE */
+    bool current;         /* no instance has changed since */
 };
 
 struct service {
     uint64_t down_at; /* the world's `sequence` when it last went down */
-    struct instances now;
+    struct cau_counts now;
     uint32_t noted;   /* in the baselines of so many nodes */
     uint32_t row;     /* in noted_counts, or NONE */
     uint32_t current; /* instances that could really serve, whatever their scores say */
@@ -207,7 +211,7 @@ struct service {
     bool replicas_current; /* no instance has changed since promotion.c renewed them all */
 };
 
-enum { START_FAILED = 1, FAILURE_EXCUSED = 2 };
+enum { START_FAILED = 1, NOTED_FAILED = 2, NOTED_DOWN = 4 };
 
 enum op_state {
     OP_FREE,
@@ -311,7 +315,7 @@ struct sim_world {
         at_fault_nodes, at_asked, at_sites, at_have, at_tries, at_scans, at_updates, at_scratch,
         at_left, at_ids, at_services, at_promotable, at_affected, at_compared, at_stranded,
         at_supposed, at_noted_services, at_noted_nodes, at_noted_counts, at_noted_hosts,
-        at_failures, at_summary;
+        at_described, at_hosts, at_instances, at_planned_hosts, at_failures, at_summary;
     uint32_t note_capacity, notes_used, note_free, note_count; /* used: at most, so far */
     struct queued front[FRONT + 1]; /* the latest first, from 1; 0 is never due */
     uint32_t front_count;           /* 0 only if the heap is empty too */
@@ -376,10 +380,14 @@ TABLE(compared, uint64_t)   /* set of services that can differ from a baseline *
 TABLE(affected, uint64_t)   /* set of services that the drain in question touches */
 TABLE(stranded, uint64_t)   /* set of guarded services that are down, with an instance nowhere */
 TABLE(supposed, uint32_t)   /* per role: its wish in a what-if; only with a placement */
-TABLE(noted_services, uint64_t)       /* per node, the set of services in its baseline; */
-TABLE(noted_nodes, uint64_t)          /* the same per service */
-TABLE(noted_counts, struct instances) /* per (row of a service, node) */
-TABLE(noted_hosts, uint64_t)          /* likewise: the set of nodes that had an instance */
+TABLE(noted_services, uint64_t)              /* per node, the set of services in its baseline; */
+TABLE(noted_nodes, uint64_t)                 /* the same per service */
+TABLE(noted_counts, struct cau_service_note) /* per (row of a service, node) */
+TABLE(noted_hosts, uint64_t)                 /* likewise: the levels of all nodes, see baseline.c */
+TABLE(described, struct described)           /* per row of a service */
+TABLE(hosts, uint64_t)                       /* likewise: the levels of all nodes now */
+TABLE(instances, uint8_t)                    /* per (row of a service, node): enum cau_instance */
+TABLE(planned_hosts, uint64_t)               /* set of nodes, while a note is written */
 TABLE(failures, uint8_t)  /* per (node, service), if starts can fail: START_FAILED, .. */
 TABLE(asked, bool)        /* per request that waits for a state: it has come */
 TABLE(restless, uint64_t) /* set of roles that may want something */

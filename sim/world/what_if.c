@@ -3,9 +3,9 @@
 #include "sim/world/truth.h"
 
 struct question {
-    uint32_t coordinator; /* whose options count */
-    uint32_t out, in;     /* the node that would leave service, or return to it; or NONE */
-    bool patient;         /* a score that is sure to come counts already */
+    const uint32_t *wishes; /* of the placement, in that case */
+    uint32_t out, in;       /* the node that would leave service, or return to it; or NONE */
+    bool patient;           /* a score that is sure to come counts already */
 };
 
 static bool may_use(const struct sim_world *w, const struct question *q, uint32_t role,
@@ -32,7 +32,7 @@ static uint32_t own_node(const struct sim_world *w, const struct question *q, ui
     const struct scenario_role *s = &w->scenario->roles[role];
     bool moving = r->state == SIM_ROLE_STOPPING || r->state == SIM_ROLE_MIGRATING;
     uint32_t here = moving ? r->target : r->state == SIM_ROLE_LOST ? NONE : r->node;
-    uint32_t wish = w->scenario->place_count > 0 ? supposed(w)[role] : SIM_ANYWHERE;
+    uint32_t wish = w->scenario->place_count > 0 ? q->wishes[role] : SIM_ANYWHERE;
 
     if (!s->managed || (here != NONE && nodes(w)[here].maintenance)) {
         return here;
@@ -60,20 +60,16 @@ static bool would_have_score(const struct sim_world *w, const struct question *q
     if (q->patient && (r->in_sync || s->probed)) {
         return true;
     }
-    return r->state == SIM_ROLE_RUNNING &&
-           (r->scored || sim_service_elects_late(w, q->coordinator, s->service));
+    return r->state == SIM_ROLE_RUNNING && r->scored;
 }
 
-/* Why the service would have no primary that is fit; *ret_node is where one would be, or NONE. */
-static enum cau_reason primary(const struct sim_world *w, const struct question *q,
-                               uint32_t service, uint32_t *ret_node)
+/* The instance that would be the service's primary, or NONE. */
+static uint32_t primary(const struct sim_world *w, const struct question *q, uint32_t service)
 {
     const struct scenario_service *s = &w->scenario->services[service];
     uint32_t best = NONE;
-    bool replica_runs = false;
 
-    *ret_node = NONE;
-    for (uint32_t i = 0; i < s->role_count; i++) {
+    for (uint32_t i = 0; s->promoted_count > 0 && i < s->role_count; i++) {
         const struct role *r = &roles(w)[s->roles[i]];
         uint32_t node = own_node(w, q, s->roles[i]);
 
@@ -81,55 +77,64 @@ static enum cau_reason primary(const struct sim_world *w, const struct question 
             continue;
         }
         if (node == r->node && (r->phase == REPLICA_PROMOTED || r->phase == REPLICA_PROMOTING)) {
-            *ret_node = node;
-            return CAU_WHY_NONE;
+            return s->roles[i];
         }
-        replica_runs |= node == r->node;
         if ((node == r->node || q->patient) && would_have_score(w, q, s->roles[i]) &&
             sim_promotion_prefers(w, s->roles[i], best)) {
             best = s->roles[i];
-            *ret_node = node;
         }
     }
-    if (best == NONE) {
-        return replica_runs ? CAU_WHY_NOTHING_TO_PROMOTE : CAU_WHY_SERVICE_WOULD_STOP;
-    }
-    return w->scenario->roles[best].probed && !roles(w)[best].in_sync && !q->patient
-               ? CAU_WHY_REPLICA_BEHIND
-               : CAU_WHY_NONE;
+    return best;
 }
 
 static uint32_t future_node(const struct sim_world *w, const struct question *q, uint32_t role)
 {
-    uint32_t leader = sim_role_followed(w, role), node;
+    uint32_t leader = sim_role_followed(w, role);
 
     if (leader == NONE || !w->scenario->roles[role].managed) {
         return own_node(w, q, role);
     }
-    primary(w, q, leader, &node);
+    uint32_t promoted = primary(w, q, leader);
+    uint32_t node = promoted != NONE ? own_node(w, q, promoted) : NONE;
+
     if (node != NONE && node != roles(w)[role].node && nodes(w)[node].maintenance) {
         return NONE; /* nothing is started there */
     }
     return node != NONE && sim_role_allowed(w, role, node) ? node : NONE;
 }
 
-/* Why the service would not run, or with `promoted` have no primary; CAU_WHY_NONE: it would. */
-static enum cau_reason loss(const struct sim_world *w, const struct question *q, uint32_t service,
-                            bool promoted)
+/* The instances that the service would have. */
+static struct cau_drain predict(const struct sim_world *w, const struct question *q,
+                                uint32_t service)
 {
     const struct scenario_service *s = &w->scenario->services[service];
-    uint32_t node;
+    uint32_t promoted = s->promotable ? primary(w, q, service) : NONE;
+    struct cau_drain drain = {.predicted = true};
 
-    if (promoted && s->promotable) {
-        return primary(w, q, service, &node);
-    }
     for (uint32_t i = 0; i < s->role_count; i++) {
-        if ((!promoted || w->scenario->roles[s->roles[i]].promoted) &&
-            future_node(w, q, s->roles[i]) != NONE) {
-            return CAU_WHY_NONE;
+        uint32_t role = s->roles[i], node = future_node(w, q, role);
+        const struct scenario_role *one = &w->scenario->roles[role];
+        uint8_t newcomer = one->probed ? CAU_INSTANCE_BEHIND : 0;
+
+        if (node != NONE) {
+            cau_drain_add_instance(&drain,
+                                   node == roles(w)[role].node ? roles(w)[role].instance : newcomer,
+                                   s->promotable ? role == promoted : one->promoted);
         }
     }
-    return CAU_WHY_SERVICE_WOULD_STOP;
+    return drain;
+}
+
+static struct question no_change(const struct sim_world *w)
+{
+    return (struct question){.wishes = wishes(w), .out = NONE, .in = NONE};
+}
+
+uint32_t sim_what_if_planned_node(const struct sim_world *w, uint32_t role)
+{
+    const struct question q = no_change(w);
+
+    return future_node(w, &q, role);
 }
 
 /* ---- before a drain ---- */
@@ -156,48 +161,48 @@ void sim_what_if_affected(struct sim_world *w, uint32_t node)
     }
 }
 
-struct refusal {
-    enum cau_reason why;
-    uint32_t service;
-};
-
-static void judge(const struct sim_world *w, const struct question *q, uint32_t service,
-                  struct refusal *ret)
+/* Would the service, or the one whose primary it follows, await a late election? */
+static bool would_elect(struct sim_world *w, uint32_t coordinator, const struct question *q,
+                        uint32_t service)
 {
-    struct instances needed = services(w)[service].now;
+    uint32_t leader = sim_role_followed(w, w->scenario->services[service].roles[0]);
+    struct cau_service row;
 
-    if (!w->scenario->services[service].guarded ||
-        sim_service_may_stop(w, q->coordinator, service)) {
-        return;
-    }
+    service = leader != NONE ? leader : service;
+    struct cau_counts after = predict(w, q, service).after;
+
+    sim_baseline_describe(w, coordinator, service, &row);
+    return cau_service_awaits_election(&row, &after);
+}
+
+static void judge(struct sim_world *w, uint32_t coordinator, const struct question *q,
+                  uint32_t service, struct cau_drain_verdict *verdict)
+{
+    struct cau_drain drain = predict(w, q, service);
+    struct cau_service row;
+
+    sim_baseline_describe(w, coordinator, service, &row);
     if (!sim_service_up(w, service)) {
-        sim_baseline_of_nodes_out(w, service, &needed);
-    }
-    enum cau_reason why =
-        needed.running > 0 ? loss(w, q, service, needed.promoted > 0) : CAU_WHY_NONE;
+        const struct question present = no_change(w);
 
-    /* What waiting can cure goes first: the other losses may follow from it. */
-    if (why != CAU_WHY_NONE &&
-        (ret->why == CAU_WHY_NONE ||
-         (ret->why == CAU_WHY_SERVICE_WOULD_STOP && why != CAU_WHY_SERVICE_WOULD_STOP))) {
-        *ret = (struct refusal){why, service};
+        row.planned = predict(w, &present, service).after;
     }
+    drain.fixed = w->has_unmanaged && sim_fixed_service(w, q->out) == service;
+    drain.electing = w->has_replicas && !cau_service_is_up(&row, &drain.after) &&
+                     would_elect(w, coordinator, q, service);
+    cau_drain_verdict_add(verdict, cau_drain_objection(&row, &drain), service);
 }
 
 enum cau_reason sim_what_if_out(struct sim_world *w, uint32_t coordinator, uint32_t node,
                                 uint32_t *ret_service)
 {
     const struct scenario *s = w->scenario;
-    const struct question q = {.coordinator = coordinator, .out = node, .in = NONE};
-    struct refusal refusal = {CAU_WHY_NONE, sim_fixed_service(w, node)};
+    const struct question q = {.wishes = supposed(w), .out = node, .in = NONE};
+    struct cau_drain_verdict verdict = {0};
     uint32_t all = s->service_count;
 
-    if (refusal.service != NONE) {
-        *ret_service = refusal.service;
-        return CAU_WHY_ROLE_FIXED;
-    }
     for (uint32_t i = 0; (i = sim_set_next(affected(w), all, i)) < all; i++) {
-        judge(w, &q, i, &refusal);
+        judge(w, coordinator, &q, i, &verdict);
     }
     /* What still has to leave another node, or runs nowhere, may have counted on this one. */
     sim_waiting_wake_all(w);
@@ -205,43 +210,48 @@ enum cau_reason sim_what_if_out(struct sim_world *w, uint32_t coordinator, uint3
         const struct role *r = &roles(w)[i];
 
         if (r->node == NONE || !sim_eligible(w, r->node)) {
-            judge(w, &q, s->roles[i].service, &refusal);
+            judge(w, coordinator, &q, s->roles[i].service, &verdict);
         }
     }
-    *ret_service = refusal.service;
-    return refusal.why;
+    *ret_service = verdict.service;
+    return verdict.why;
 }
 
 /* ---- while it is held ---- */
 
-static bool needs_node(struct sim_world *w, uint32_t coordinator, uint32_t service, uint32_t node)
+static void add_if_waiting(struct sim_world *w, uint32_t coordinator, uint32_t service,
+                           struct cau_node_facts *facts)
 {
-    struct question q = {.coordinator = coordinator, .out = NONE, .in = NONE, .patient = true};
-    bool promoted = w->scenario->services[service].promoted_count > 0;
+    const struct cau_service_history history = {.was_down = services(w)[service].down_at <=
+                                                            nodes(w)[facts->node].noted_at,
+                                                .noted_up = services(w)[service].noted > 0};
+    struct question q = no_change(w);
+    struct cau_service row;
 
-    sim_placement_suppose(w, NONE, false);
-    if (loss(w, &q, service, promoted) == CAU_WHY_NONE) {
-        return false;
+    q.patient = true;
+    sim_baseline_describe(w, coordinator, service, &row);
+    row.planned = predict(w, &q, service).after;
+    if (!cau_service_is_stranded(&row, &history)) {
+        return;
     }
-    q.in = node;
-    sim_placement_suppose(w, node, false);
-    return loss(w, &q, service, promoted) == CAU_WHY_NONE;
+    sim_placement_suppose(w, facts->node, false);
+    q.in = facts->node;
+    q.wishes = supposed(w);
+    struct cau_counts with_node = predict(w, &q, service).after;
+
+    cau_facts_add_stranded(facts, &row, &with_node);
 }
 
-uint32_t sim_what_if_in(struct sim_world *w, uint32_t coordinator, uint32_t node)
+void sim_what_if_in(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *facts)
 {
     uint32_t all = w->scenario->service_count;
 
-    if (!sim_quorate(w, node) || sim_part(w, node) == NONE) {
-        return NONE;
+    if (!sim_quorate(w, facts->node) || sim_part(w, facts->node) == NONE) {
+        return;
     }
     for (uint32_t i = 0; (i = sim_set_next(stranded(w), all, i)) < all; i++) {
-        if (sim_baseline_guards(w, i, node) && !sim_service_may_stop(w, coordinator, i) &&
-            needs_node(w, coordinator, i, node)) {
-            return i;
-        }
+        add_if_waiting(w, coordinator, i, facts);
     }
-    return NONE;
 }
 
 static bool is_stranded(const struct sim_world *w, uint32_t role)

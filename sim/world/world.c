@@ -29,8 +29,12 @@ static void lay_out_services(struct sim_world *w, const struct scenario *s, size
     w->at_supposed = reserve(size, s->place_count > 0 ? s->role_count : 0, sizeof(uint32_t));
     w->at_noted_services = reserve(size, n * SIM_SET_WORDS(all), sizeof(uint64_t));
     w->at_noted_nodes = reserve(size, all * SIM_SET_WORDS(n), sizeof(uint64_t));
-    w->at_noted_counts = reserve(size, counted * n, sizeof(struct instances));
-    w->at_noted_hosts = reserve(size, counted * n * SIM_SET_WORDS(n), sizeof(uint64_t));
+    w->at_noted_counts = reserve(size, counted * n, sizeof(struct cau_service_note));
+    w->at_noted_hosts = reserve(size, counted * n * 2 * SIM_SET_WORDS(n), sizeof(uint64_t));
+    w->at_described = reserve(size, counted, sizeof(struct described));
+    w->at_hosts = reserve(size, counted * 2 * SIM_SET_WORDS(n), sizeof(uint64_t));
+    w->at_instances = reserve(size, counted * n, sizeof(uint8_t));
+    w->at_planned_hosts = reserve(size, SIM_SET_WORDS(n), sizeof(uint64_t));
     w->at_failures = reserve(size, w->starts_can_fail ? n * all : 0, sizeof(uint8_t));
 }
 
@@ -119,7 +123,6 @@ static void init_node(struct sim_world *w, uint32_t node)
     *n = (struct node){.boot_id = ((uint64_t)node + 1) << 20,
                        .ops = NONE,
                        .first_role = NONE,
-                       .monitored = NONE,
                        .drained_by = NONE,
                        .timer_power = NONE,
                        .timer_startup = NONE,

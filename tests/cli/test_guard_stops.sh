@@ -30,15 +30,18 @@ updated ''
 error_of n1 DrainLostService
 is_placed web@n1
 
-echo "the last node is not done while a replica cannot be promoted"
-cluster 2 "$(clone db Stateful promotable=true)"
+echo "the last node is not done while its replica cannot be promoted, although another has caught up"
+cluster 3 "$(clone db Stateful promotable=true)"
 score db n1 100
 score db n2 50
-echo 'crm_attribute --node n2 --lifetime reboot --name master-db --update=-1' >"$paper/installer"
+cat >"$paper/installer" <<END
+crm_attribute --node n2 --lifetime reboot --name master-db --update=-1
+crm_attribute --node n3 --lifetime reboot --name master-db --update=50
+END
 start --nodes n2 --recover-limit 3s
 exits 1
 error_of n2 ServiceNotRecovered
-has_logged 'db has 1 of 2 promotable instances (the replica on n2 has no usable promotion score)'
+has_logged 'db has not recovered on n2 (the replica on n2 has no usable promotion score)'
 always ' db\*n1 '
 
 echo "a former primary does not start again"

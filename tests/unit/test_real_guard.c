@@ -279,19 +279,26 @@ static const char *report_of(const void *ctx, const char *node)
     return ctx;
 }
 
+static void set_report(const char *report)
+{
+    rules.replication = report_of;
+    rules.ctx = report;
+    guard_clear(&guard);
+    guard_init(&guard, &rules, &snapshot);
+}
+
 static void test_replication(void)
 {
     load((struct cluster){.now = DB(PRIMARY("n1") REPLICA("n2") REPLICA("n3")),
                           .status = SCORE("n2", "5") SCORE("n3", "5"),
                           .notes[0] = "db/3/1/3"});
-    rules.replication = report_of;
-    rules.ctx = "db\tn2\t\ndb\t*\tis not connected\n";
+    set_report("db\tn2\t\ndb\t*\tis not connected\n");
     CU_ASSERT(verdict_is(DB(PRIMARY("n2") REPLICA("n3")), CAU_WHY_NONE, NULL));
     CU_ASSERT(verdict_is(DB(REPLICA("n2") PRIMARY("n3")), CAU_WHY_REPLICA_BEHIND, "db"));
     CU_ASSERT(facts("").replica_short == cau_service_id("db") && facts("").service_short == 0);
-    rules.ctx = NULL; /* the primary's node does not answer */
+    set_report(NULL); /* the primary's node does not answer */
     CU_ASSERT(verdict_is(DB(PRIMARY("n2") REPLICA("n3")), CAU_WHY_REPLICA_BEHIND, "db"));
-    rules.ctx = ""; /* nothing to ask there: the scores count */
+    set_report(""); /* nothing to ask there: the scores count */
     CU_ASSERT(verdict_is(DB(REPLICA("n2") PRIMARY("n3")), CAU_WHY_NONE, NULL));
     CU_ASSERT_EQUAL(facts("").replica_short, 0);
 }
@@ -308,7 +315,8 @@ static void test_the_note(void)
                           .dead[2] = true});
     parse_what_if(&after, RUNS("pushed", "n5") RUNS("still", "n4") STOPPED("off", ""));
     CAU_OWNED char *note = guard_note_print(&guard, &snapshot.nodes[0], &after);
-    CU_ASSERT_STRING_EQUAL(note, RUN " aside/1/0/0 ~aside pushed/1/0/0 !still -off c/2/0/0/n1,n2");
+    CU_ASSERT_STRING_EQUAL(note, RUN
+                           " @1 aside/1/0/0 ~aside pushed/1/0/0 !still -off c/1/0/0/n1 +c/r/n2,n3");
 }
 
 /* ---- afterwards ---- */
@@ -316,9 +324,9 @@ static void test_the_note(void)
 static void test_redundancy(void)
 {
     const uint32_t id = cau_service_id("c");
-    struct cluster c = {.now = CLONE("c", RUNS("c", "n2") RUNS("c", "n1")),
-                        .notes[0] =
-                            "removed/1/0/0 c/3/0/0/n1,n2,n3 / x/ - !"}; /* and some nonsense */
+    struct cluster c = {
+        .now = CLONE("c", RUNS("c", "n2") RUNS("c", "n1")),
+        .notes[0] = "removed/1/0/0 c/3/0/0/n1,n2,n3 / x/ - ! @ @x + +c"}; /* and some nonsense */
     load(c);
     CU_ASSERT(facts("").service_short == id && facts("").service_down == 0);
     rules.run.lo = 3; /* another run's note */
@@ -335,6 +343,101 @@ static void test_redundancy(void)
     CU_ASSERT(facts("").service_short == id && facts("").service_down == id);
 }
 
+/* The note of a drain that begins now, without the run. */
+static char *note_of(uint32_t node)
+{
+    CAU_OWNED char *note = guard_note_print(&guard, &snapshot.nodes[node], NULL);
+    return xstrdup(note + sizeof RUN);
+}
+
+static bool has_recovered(uint32_t node)
+{
+    struct cau_node_facts all = {0};
+    guard_facts(&guard, &snapshot.nodes[node], NULL, &all);
+    return all.service_short == 0 && all.replica_short == 0;
+}
+
+#define THREE_COPIES DB(REPLICA("n1") REPLICA("n2") PRIMARY("n3"))
+
+/* n1 is drained while n2 is back and catching up. Then n2 recovers, and n1 does not. */
+static void test_own_replica(void)
+{
+    struct cluster c = {.now = THREE_COPIES, .status = SCORE("n1", "5") SCORE("n2", "5")};
+    load(c);
+    CAU_OWNED char *first = note_of(1);
+    c.notes[1] = first;
+    c.status = SCORE("n1", "5");
+    load(c);
+    CAU_OWNED char *second = note_of(0);
+    CU_ASSERT_STRING_EQUAL(second, "@2 db/3/1/2/n1,n2,n3 +db/rs/n2");
+    c.notes[0] = second;
+    load(c);
+    CU_ASSERT(has_recovered(0) && !has_recovered(1));
+    c.status = SCORE("n2", "5");
+    load(c);
+    CU_ASSERT(!has_recovered(0) && has_recovered(1));
+    /* It has no monitor, and holds back the primary's node all the same. */
+    CU_ASSERT(facts("").service_monitored == cau_service_id("db") && facts("").monitor_ms == 0);
+
+#define PGSQL(role, node) AGENT("db", "ocf:heartbeat:pgsql", role, node, "")
+    c.now = DB(PGSQL("Unpromoted", "n1") PGSQL("Unpromoted", "n2") PGSQL("Promoted", "n3"));
+    load(c); /* n2 has become the synchronous standby */
+    CU_ASSERT(has_recovered(0));
+}
+
+/* n1 is drained while n2 has no instance. Afterwards n2 has one, and n1 has none. */
+static void test_moved_instances(void)
+{
+    static const struct {
+        const char *stopped, *peer_note;
+        bool peer_out, peer_dead, moved;
+    } rows[] = {
+        {"", NULL, .moved = true}, /* clone-max=2 */
+        {"", NULL, .peer_dead = true, .moved = true},
+        {STOPPED("c", ""), NULL, .moved = true}, /* a colocation limits it to two nodes */
+        {STOPPED("c", ""), "@1 c/2/0/0/n1,n2 +c/r", .peer_out = true, .moved = true},
+        {STOPPED("c", ""), "@1 c/3/0/0/n1,n2,n3 +c/r", .peer_out = true},
+        {STOPPED("c", ""), "@1 c/3/0/0/n1,n2,n3 +c/r", .peer_out = false},
+        {STOPPED("c", ""), NULL, .peer_dead = true},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        CAU_OWNED char *before =
+            xasprintf(CLONE("c", RUNS("c", "n1") RUNS("c", "n3") "%s"), rows[i].stopped);
+        CAU_OWNED char *after =
+            xasprintf(CLONE("c", RUNS("c", "n2") RUNS("c", "n3") "%s"), rows[i].stopped);
+        load((struct cluster){.now = before,
+                              .notes[1] = rows[i].peer_note,
+                              .out[1] = rows[i].peer_out,
+                              .dead[1] = rows[i].peer_dead});
+        CAU_OWNED char *note = note_of(0);
+        load((struct cluster){.now = after, .notes = {note, rows[i].peer_note}});
+        CU_ASSERT_EQUAL(has_recovered(0), rows[i].moved);
+    }
+}
+
+/* Release 255a3ab3 wrote no words with @ or +. */
+static void test_older_notes(void)
+{
+    static const struct {
+        const char *note, *scores;
+        bool recovered;
+    } rows[] = {
+        {"db/3/1/3/n1,n2,n3", SCORE("n1", "5") SCORE("n2", "5"), true},
+        {"db/3/1/3/n1,n2,n3", SCORE("n1", "5"), false},
+        {"db/3/1/3/n1,n2,n3", SCORE("n2", "5"), false},
+        {"db/2/1/2/n1,n3", SCORE("n2", "5"), false},
+        {"db/3/1/2/n1,n2,n3", SCORE("n2", "5"), true}, /* n1 may have been the bad one */
+        {"db/3/1/2/n1,n2,n3", "", false},
+        {"db/4/1/4/n1,n2,n3,removed", SCORE("n1", "5") SCORE("n2", "5"), true},
+        {"db/1/1/1", "", true},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        load((struct cluster){
+            .now = THREE_COPIES, .status = rows[i].scores, .notes[0] = rows[i].note});
+        CU_ASSERT_EQUAL(has_recovered(0), rows[i].recovered);
+    }
+}
+
 static void test_a_dead_voter_excuses_nothing(void)
 {
     struct cluster c = {.now = DB(PRIMARY("n2")) CLONE("c", RUNS("c", "n1") RUNS("c", "n2")),
@@ -342,10 +445,6 @@ static void test_a_dead_voter_excuses_nothing(void)
                         .dead[2] = true};
     load(c);
     CU_ASSERT_EQUAL(facts("").service_short, cau_service_id("db"));
-    c.out[0] = true; /* nor does it lower the baseline of the next drain */
-    load(c);
-    CU_ASSERT_EQUAL(guard_baseline(&guard, service("db")).running, 2);
-    CU_ASSERT_EQUAL(guard_baseline(&guard, service("c")).running, 2);
 }
 
 /* For each of a, b, c and d: what stops with it under two sets, (a b) and (c d). The answers are
@@ -375,7 +474,7 @@ static void test_sets(void)
         CAU_TEXT(stopped);
         for (uint32_t base = 0; base < 4; base++) {
             uint8_t marks[4] = {0};
-            guard_mark_with_dependents(&snapshot.services, base, marks, GUARD_FORGOTTEN);
+            guard_mark_with_dependents(&snapshot.services, base, marks, GUARD_STOPPED);
             for (uint32_t k = 0; k < 4; k++) {
                 cau_text_say(&stopped, marks[k] != 0 ? snapshot.services.list[k].name : "");
             }
@@ -485,6 +584,9 @@ static const struct unit_test tests[] = {
     {"the note", test_the_note},
     {"redundancy", test_redundancy},
     {"a dead voter excuses nothing", test_a_dead_voter_excuses_nothing},
+    {"own replica", test_own_replica},
+    {"moved instances", test_moved_instances},
+    {"older notes", test_older_notes},
     {"sets", test_sets},
     {"what was stopped before", test_what_was_stopped_before},
     {"crashes", test_crashes},

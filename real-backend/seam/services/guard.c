@@ -1,8 +1,10 @@
-/* What the guard's rules have in common: escapes, replication, and what depends on what. */
+/* Describes a snapshot's services in the rows of core/services. */
 #include "real-backend/seam/guard.h"
 
-#include "core/util/alloc.h"
+#include "core/driver/words.h"
+#include "core/util/owned.h"
 #include "real-backend/seam/replication.h"
+#include "real-backend/seam/snapshot_xml.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -17,7 +19,7 @@ static bool is_listed(const struct service *service, char *const *names, uint32_
     return false;
 }
 
-bool guard_may_stop(const struct guard *guard, const struct service *service)
+static bool may_stop(const struct guard *guard, const struct service *service)
 {
     const struct cau_options *options = guard->rules->options;
     return options != NULL && is_listed(service, options->may_stop, options->may_stop_count);
@@ -31,13 +33,32 @@ bool guard_elects_late(const struct guard *guard, const struct service *service)
                                                                   options->elects_late_count)));
 }
 
-bool guard_covers(const struct guard *guard, const struct service *service)
+bool guard_holds(const struct guard *guard, uint32_t node)
 {
-    return service->guarded &&
-           (guard->marks[service - guard->snapshot->services.list] & GUARD_FORGOTTEN) == 0;
+    return guard->notes[node].services != NULL &&
+           guard->snapshot->nodes[node].facts.standby == CAU_STANDBY_OURS;
 }
 
-/* ---- replication ---- */
+bool guard_is_in_service(const struct snapshot_node *node)
+{
+    return node->facts.member && node->facts.standby == CAU_STANDBY_NO;
+}
+
+enum cau_failure guard_failure(const struct service *service, const char *node)
+{
+    if (snapshot_has_word(service->failed_on, node)) {
+        return CAU_FAILURE_START;
+    }
+    return snapshot_has_word(service->crashed_on, node) ? CAU_FAILURE_MONITOR : CAU_FAILURE_NONE;
+}
+
+struct cau_counts guard_count_in(const struct services *what_if, const struct service *service)
+{
+    struct service_counts counts = service_count(services_find(what_if, service->name));
+    return (struct cau_counts){.running = counts.running, .promoted = counts.promoted};
+}
+
+/* ---- instances ---- */
 
 bool guard_is_behind(const struct guard *guard, const struct service *service, const char *node,
                      char **ret_detail)
@@ -60,18 +81,42 @@ bool guard_is_behind(const struct guard *guard, const struct service *service, c
            replication_of(report, service->primitive, node, ret_detail) == REPLICATION_BEHIND;
 }
 
-struct service_counts guard_count(const struct guard *guard, const struct service *service)
+uint8_t guard_describe_instance(const struct guard *guard, const struct service *service,
+                                const struct service_instance *instance)
 {
-    struct service_counts counts = service_count(service);
-    bool late = guard_elects_late(guard, service); /* its replicas' scores mean nothing */
-    counts.promotable = counts.promoted;
-    for (uint32_t i = 0; service->promotable && i < service->instance_count; i++) {
-        const struct service_instance *instance = &service->instances[i];
-        counts.promotable += instance->role == SERVICE_UNPROMOTED &&
-                             (late || instance->score >= 0) &&
-                             !guard_is_behind(guard, service, instance->node, NULL);
+    bool promoted = instance->role == SERVICE_PROMOTED;
+    bool behind = !promoted && guard_is_behind(guard, service, instance->node, NULL);
+    return (uint8_t)((instance->role != SERVICE_INACTIVE ? CAU_INSTANCE_RUNNING : 0) |
+                     (promoted ? CAU_INSTANCE_PROMOTED : 0) |
+                     (instance->score >= 0 ? CAU_INSTANCE_SCORED : 0) |
+                     (behind ? CAU_INSTANCE_BEHIND : 0));
+}
+
+static uint8_t *instances_of(const struct guard *guard, uint32_t index)
+{
+    return &guard->instances[(size_t)index * guard->snapshot->node_count];
+}
+
+uint8_t guard_instance(const struct guard *guard, uint32_t node, uint32_t index)
+{
+    return instances_of(guard, index)[node];
+}
+
+static void fill_instances(struct guard *guard, uint32_t index)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    const struct service *service = &snapshot->services.list[index];
+    struct cau_service *row = &guard->rows[index];
+    uint8_t *best = instances_of(guard, index);
+    for (uint32_t i = 0; service->kind != SERVICE_PLAIN && i < service->instance_count; i++) {
+        const struct snapshot_node *host = snapshot_find_node(snapshot, service->instances[i].host);
+        uint8_t instance = guard_describe_instance(guard, service, &service->instances[i]);
+        enum cau_host_level level = cau_instance_level(row, instance);
+        row->now.ready += row->promotable && level == CAU_HOST_READY;
+        if (host != NULL && level > cau_instance_level(row, best[host - snapshot->nodes])) {
+            best[host - snapshot->nodes] = instance;
+        }
     }
-    return counts;
 }
 
 /* ---- dependencies ---- */
@@ -116,44 +161,85 @@ static bool was_always_down(const struct guard *guard, uint32_t index)
 static void mark_services(struct guard *guard)
 {
     const struct services *services = &guard->snapshot->services;
+    CAU_OWNED uint8_t *marks = xcalloc(services->count + 1, sizeof *marks);
     for (uint32_t i = 0; i < services->count; i++) {
         const struct service *service = &services->list[i];
-        struct service_counts now = service_count(service);
         if (service->disabled && was_always_down(guard, i)) {
-            guard->marks[i] |= GUARD_FORGOTTEN;
+            marks[i] |= GUARD_STOPPED;
         } else if (service->disabled || service->demoted) {
-            guard_mark_with_dependents(services, i, guard->marks, GUARD_FORGOTTEN);
-        } else if (now.running > 0 && now.promoted == 0 && guard_elects_late(guard, service)) {
-            guard_mark_with_dependents(services, i, guard->marks, GUARD_ELECTING);
+            guard_mark_with_dependents(services, i, marks, GUARD_STOPPED);
+        } else if (cau_service_awaits_election(&guard->rows[i], &guard->rows[i].now)) {
+            guard_mark_with_dependents(services, i, marks, GUARD_ELECTING);
         }
     }
     for (uint32_t i = 0; i < services->count; i++) {
-        const struct service *service = &services->list[i];
-        const struct service *planned = services_find(&guard->snapshot->planned, service->name);
-        if (!service->managed) {
-            guard->marks[i] |= GUARD_FORGOTTEN;
-        } else if (service_is_up(service, service_count(planned))) {
-            guard->marks[i] &= (uint8_t)~GUARD_FORGOTTEN; /* it does without what was stopped */
+        guard->rows[i].stopped = (marks[i] & GUARD_STOPPED) != 0;
+        guard->rows[i].electing = (marks[i] & GUARD_ELECTING) != 0;
+    }
+}
+
+/* ---- rows ---- */
+
+/* pgsql scores synchronous standbys only, and another may take that place during a drain. */
+static bool scores_one_replica(const struct service *service)
+{
+    const char *type = strrchr(service->agent, ':');
+    return type != NULL && strcmp(type, ":pgsql") == 0;
+}
+
+static void fill_row(struct guard *guard, uint32_t index)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    const struct service *service = &snapshot->services.list[index];
+    struct service_counts now = service_count(service);
+    guard->rows[index] =
+        (struct cau_service){.id = cau_service_id(service->name),
+                             .monitor_ms = (uint32_t)cau_msec_min(service->monitor_ms, UINT32_MAX),
+                             .configured = service->configured,
+                             .now = {.running = now.running, .promoted = now.promoted},
+                             .planned = guard_count_in(&snapshot->planned, service),
+                             .serves = service->guarded,
+                             .managed = service->managed,
+                             .demoted = service->demoted,
+                             .promotable = service->promotable,
+                             .needs_primary = service->promotable && !service->demoted,
+                             .may_stop = may_stop(guard, service),
+                             .elects_late = guard_elects_late(guard, service),
+                             .scores_one_replica = scores_one_replica(service)};
+    fill_instances(guard, index);
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        if (guard_holds(guard, i)) {
+            cau_service_add_held(&guard->rows[index], &guard->notes[i].services[index].note);
         }
     }
 }
 
 void guard_init(struct guard *ret, const struct guard_rules *rules, const struct snapshot *snapshot)
 {
+    uint32_t count = snapshot->services.count;
     *ret = (struct guard){.rules = rules,
                           .snapshot = snapshot,
                           .notes = xcalloc(snapshot->node_count + 1, sizeof *ret->notes),
-                          .marks = xcalloc(snapshot->services.count + 1, sizeof *ret->marks)};
+                          .rows = xcalloc(count + 1, sizeof *ret->rows),
+                          .instances = xcalloc(count + 1, snapshot->node_count + 1)};
     guard_notes_parse(ret);
+    for (uint32_t i = 0; i < count; i++) {
+        fill_row(ret, i);
+    }
     mark_services(ret);
 }
 
 void guard_clear(struct guard *guard)
 {
     for (uint32_t i = 0; guard->notes != NULL && i < guard->snapshot->node_count; i++) {
-        free(guard->notes[i].services);
+        struct guard_noted *noted = guard->notes[i].services;
+        for (uint32_t k = 0; noted != NULL && k < guard->snapshot->services.count; k++) {
+            free(noted[k].levels);
+        }
+        free(noted);
     }
     free(guard->notes);
-    free(guard->marks);
+    free(guard->rows);
+    free(guard->instances);
     *guard = (struct guard){0};
 }

@@ -2,63 +2,26 @@
  * attribute, so a successor finds it. Its words are separated by blanks:
  *
  *     RUNID              first: the run that wrote it
+ *     @N                 higher for a later drain of that run
  *     NAME/R/P/C/HOSTS   a service that the drain touches: running, promoted and promotable
- *                        instances and, if there are several, their hosts, separated by commas
- *     !NAME              it had failed to start on this node already
- *     ~NAME              its monitor had failed on this node already
- *     -NAME              it was down */
+ *                        instances and, for a clone or bundle, their hosts, separated by commas
+ *     +NAME/OWN/NODES    follows that for a clone or bundle. OWN is this node's instance: r
+ * running, p promoted, s scored, b behind. NODES are the hosts whose replica could not be promoted,
+ * and other nodes that may get an instance of their own back !NAME              it had failed to
+ * start on this node already ~NAME              its monitor had failed on this node already -NAME
+ * it was down
+ *
+ * Older releases neither write nor read the words with @ and +. */
 #include "real-backend/seam/guard.h"
 
 #include "core/caucus.h"
 #include "core/driver/words.h"
 #include "core/util/owned.h"
-#include "real-backend/seam/snapshot_xml.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* ---- nodes ---- */
-
-static bool is_drained(const struct guard *guard, uint32_t node)
-{
-    return guard->notes[node].services != NULL &&
-           guard->snapshot->nodes[node].facts.standby == CAU_STANDBY_OURS;
-}
-
-/* ---- counts ---- */
-
-static uint32_t less_allowance(uint32_t count, uint32_t left)
-{
-    return count > left ? count - left : count > 0;
-}
-
-struct service_counts guard_expected(struct service_counts noted, uint32_t left)
-{
-    return (struct service_counts){less_allowance(noted.running, left),
-                                   less_allowance(noted.promoted, left),
-                                   less_allowance(noted.promotable, left)};
-}
-
-static void raise_to(uint32_t *count, uint32_t least)
-{
-    *count = *count > least ? *count : least;
-}
-
-struct service_counts guard_baseline(const struct guard *guard, const struct service *service)
-{
-    struct service_counts counts = guard_count(guard, service);
-    for (uint32_t i = 0; i < guard->snapshot->node_count; i++) {
-        if (is_drained(guard, i)) {
-            const struct guard_noted *then =
-                &guard->notes[i].services[service - guard->snapshot->services.list];
-            struct service_counts noted = guard_expected(then->counts, then->lost);
-            raise_to(&counts.running, noted.running);
-            raise_to(&counts.promoted, noted.promoted);
-            raise_to(&counts.promotable, noted.promotable);
-        }
-    }
-    return counts;
-}
+static const char instance_letters[] = "rpsb"; /* the bits of enum cau_instance, lowest first */
 
 /* ---- printing ---- */
 
@@ -81,29 +44,71 @@ static bool is_touched(const struct guard *guard, const struct service *service,
                              services_find(after, service->name)));
 }
 
-/* Does the node's instance count in the baseline? That of a drained node does by its own note. */
-static bool is_host(const struct guard *guard, const struct service *service, uint32_t node)
+static struct cau_note_host describe_host(const struct guard *guard, uint32_t node, uint32_t index)
 {
     const struct snapshot *snapshot = guard->snapshot;
-    const struct service_instance *now = service_instance_on(service, snapshot->nodes[node].name);
-    return (now != NULL && now->role != SERVICE_INACTIVE) ||
-           (is_drained(guard, node) &&
-            guard->notes[node].services[service - snapshot->services.list].ran_here);
+    const struct service *planned =
+        services_find(&snapshot->planned, snapshot->services.list[index].name);
+    return (struct cau_note_host){
+        .instance = guard_instance(guard, node, index),
+        .in_service = guard_is_in_service(&snapshot->nodes[node]),
+        .held = guard_holds(guard, node),
+        .planned = service_instance_on(planned, snapshot->nodes[node].name) != NULL,
+        .missing =
+            guard->notes[node].services != NULL && guard_recovery(guard, node, index).own_missing};
 }
 
-/* No allowance applies to a single instance, so its host is left out. */
-static void print_counts(const struct guard *guard, const struct service *service,
-                         struct service_counts counts, struct cau_text *text)
+static void append_list(struct cau_text *text, const struct cau_text *list)
 {
-    char separator = '/';
-    cau_text_printf(text, " %s/%u/%u/%u", service->name, counts.running, counts.promoted,
-                    counts.promotable);
-    for (uint32_t i = 0; counts.running > 1 && i < guard->snapshot->node_count; i++) {
-        if (is_host(guard, service, i)) {
-            cau_text_printf(text, "%c%s", separator, guard->snapshot->nodes[i].name);
-            separator = ',';
+    if (list->size > 0) {
+        cau_text_printf(text, "/%s", list->data);
+    }
+}
+
+static void append_service(const struct guard *guard, uint32_t node, uint32_t index,
+                           struct cau_text *text)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    const struct service *service = &snapshot->services.list[index];
+    struct cau_service_note note =
+        cau_note_begin(&guard->rows[index], guard_instance(guard, node, index));
+    if (note.counts.running == 0) {
+        return;
+    }
+    CAU_TEXT(hosts);
+    CAU_TEXT(lacking);
+    for (uint32_t i = 0; service->kind != SERVICE_PLAIN && i < snapshot->node_count; i++) {
+        struct cau_note_host host = describe_host(guard, i, index);
+        enum cau_host_level level = cau_note_add_host(&note, &guard->rows[index], &host);
+        if (level >= CAU_HOST_RUNNING) {
+            cau_text_item(&hosts, ",", "%s", snapshot->nodes[i].name);
+        }
+        if (level == CAU_HOST_PENDING || level == CAU_HOST_RUNNING) {
+            cau_text_item(&lacking, ",", "%s", snapshot->nodes[i].name);
         }
     }
+    cau_text_printf(text, " %s/%u/%u/%u", service->name, note.counts.running, note.counts.promoted,
+                    note.counts.ready);
+    if (service->kind == SERVICE_PLAIN) {
+        return;
+    }
+    append_list(text, &hosts);
+    cau_text_printf(text, " +%s/", service->name);
+    for (uint32_t bit = 0; instance_letters[bit] != '\0'; bit++) {
+        if (note.own & 1u << bit) {
+            cau_text_printf(text, "%c", instance_letters[bit]);
+        }
+    }
+    append_list(text, &lacking);
+}
+
+static uint32_t next_sequence(const struct guard *guard)
+{
+    uint32_t last = 0;
+    for (uint32_t i = 0; i < guard->snapshot->node_count; i++) {
+        last = guard->notes[i].sequence > last ? guard->notes[i].sequence : last;
+    }
+    return last + 1;
 }
 
 char *guard_note_print(const struct guard *guard, const struct snapshot_node *node,
@@ -112,22 +117,21 @@ char *guard_note_print(const struct guard *guard, const struct snapshot_node *no
     const struct snapshot *snapshot = guard->snapshot;
     char run[37];
     CAU_TEXT(text);
-    cau_text_say(&text, cau_word_guid(guard->rules->run, run));
+    cau_text_printf(&text, "%s @%u", cau_word_guid(guard->rules->run, run), next_sequence(guard));
     for (uint32_t i = 0; i < snapshot->services.count; i++) {
         const struct service *service = &snapshot->services.list[i];
         if (!service->guarded) {
             continue;
         }
-        struct service_counts counts = guard_baseline(guard, service);
-        if (counts.running > 0 && is_touched(guard, service, node->name, after)) {
-            print_counts(guard, service, counts, &text);
+        if (is_touched(guard, service, node->name, after)) {
+            append_service(guard, (uint32_t)(node - snapshot->nodes), i, &text);
         }
-        if (!service_is_up(service, counts)) {
+        enum cau_failure failure = guard_failure(service, node->name);
+        if (cau_note_is_down(&guard->rows[i])) {
             cau_text_printf(&text, " -%s", service->name);
-        } else if (snapshot_has_word(service->failed_on, node->name)) {
-            cau_text_printf(&text, " !%s", service->name);
-        } else if (snapshot_has_word(service->crashed_on, node->name)) {
-            cau_text_printf(&text, " ~%s", service->name);
+        } else if (failure != CAU_FAILURE_NONE) {
+            cau_text_printf(&text, " %c%s", failure == CAU_FAILURE_START ? '!' : '~',
+                            service->name);
         }
     }
     return cau_text_take(&text);
@@ -162,18 +166,54 @@ static uint32_t parse_count(char **rest)
     return count < UINT16_MAX ? (uint32_t)count : UINT16_MAX;
 }
 
-static void parse_hosts(const struct guard *guard, uint32_t node, char *hosts,
-                        struct guard_noted *noted)
+/* Parses HOSTS or, with `lacking`, NODES. */
+static void parse_levels(const struct snapshot *snapshot, char *names, bool lacking,
+                         struct guard_noted *noted)
 {
-    const struct snapshot *snapshot = guard->snapshot;
-    for (const char *name; (name = strsep(&hosts, ",")) != NULL;) {
-        const struct snapshot_node *host = snapshot_find_node(snapshot, name);
-        bool left = host == NULL || !host->facts.member || host->facts.standby != CAU_STANDBY_NO;
-        noted->left += left;
-        noted->lost +=
-            left && (host == NULL || !is_drained(guard, (uint32_t)(host - snapshot->nodes)));
-        noted->ran_here = noted->ran_here || host == &snapshot->nodes[node];
+    if (names != NULL && noted->levels == NULL) {
+        noted->levels = xcalloc(snapshot->node_count, sizeof *noted->levels);
     }
+    while (names != NULL) {
+        const struct snapshot_node *host = snapshot_find_node(snapshot, strsep(&names, ","));
+        if (host == NULL) {
+            noted->removed += !lacking;
+            continue;
+        }
+        uint8_t *level = &noted->levels[host - snapshot->nodes];
+        if (lacking) {
+            *level = *level >= CAU_HOST_RUNNING ? CAU_HOST_RUNNING : CAU_HOST_PENDING;
+        } else {
+            *level = CAU_HOST_READY;
+        }
+    }
+}
+
+static void parse_counts(const struct snapshot *snapshot, uint32_t node, char *fields,
+                         struct guard_noted *noted)
+{
+    struct cau_counts *counts = &noted->note.counts;
+    counts->running = parse_count(&fields);
+    counts->promoted = parse_count(&fields);
+    counts->ready = parse_count(&fields);
+    parse_levels(snapshot, fields, false, noted);
+    /* Unless a word with + follows, the node's replica is known to have been good only if all were.
+     */
+    if (noted->levels != NULL && noted->levels[node] != CAU_HOST_NONE) {
+        noted->note.own =
+            CAU_INSTANCE_RUNNING |
+            (counts->ready == counts->running ? CAU_INSTANCE_SCORED : CAU_INSTANCE_BEHIND);
+    }
+}
+
+static uint8_t parse_instance(const char *letters)
+{
+    uint8_t instance = 0;
+    for (uint32_t bit = 0; instance_letters[bit] != '\0'; bit++) {
+        if (strchr(letters, instance_letters[bit]) != NULL) {
+            instance |= (uint8_t)(1u << bit);
+        }
+    }
+    return instance;
 }
 
 /* A word about a service that has been removed since is skipped. */
@@ -181,20 +221,25 @@ static void parse_word(struct guard *guard, uint32_t node, char *word)
 {
     const struct services *services = &guard->snapshot->services;
     char sign = *word;
-    word += sign == '!' || sign == '~' || sign == '-';
+    word += sign != '\0' && strchr("@+!~-", sign) != NULL;
+    if (sign == '@') {
+        guard->notes[node].sequence = parse_count(&word);
+        return;
+    }
     const struct service *service = services_find(services, strsep(&word, "/"));
     if (service == NULL) {
         return;
     }
     struct guard_noted *noted = &guard->notes[node].services[service - services->list];
-    noted->had_failed = noted->had_failed || sign == '!';
-    noted->had_crashed = noted->had_crashed || sign == '~';
-    noted->was_down = noted->was_down || sign == '-';
-    if (word != NULL) {
-        noted->counts.running = parse_count(&word);
-        noted->counts.promoted = parse_count(&word);
-        noted->counts.promotable = parse_count(&word);
-        parse_hosts(guard, node, word, noted);
+    if (sign == '-') {
+        noted->was_down = true;
+    } else if (sign == '!' || sign == '~') {
+        noted->failure = sign == '!' ? CAU_FAILURE_START : CAU_FAILURE_MONITOR;
+    } else if (word != NULL && sign == '+') {
+        noted->note.own = parse_instance(strsep(&word, "/"));
+        parse_levels(guard->snapshot, word, true, noted);
+    } else if (word != NULL) {
+        parse_counts(guard->snapshot, node, word, noted);
     }
 }
 
@@ -210,15 +255,10 @@ static void parse_note(struct guard *guard, uint32_t node)
 void guard_notes_parse(struct guard *guard)
 {
     const struct snapshot *snapshot = guard->snapshot;
-    /* In two passes, since parse_hosts() asks which other nodes have a note. */
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         struct guard_note *note = &guard->notes[i];
         if (is_of_this_run(guard, snapshot->nodes[i].note)) {
             note->services = xcalloc(snapshot->services.count + 1, sizeof *note->services);
-        }
-    }
-    for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        if (guard->notes[i].services != NULL) {
             parse_note(guard, i);
         }
     }

@@ -1,7 +1,6 @@
 /* May a node be drained? R0 by the snapshot, R1 by the scheduler's what-if. */
 #include "real-backend/seam/guard.h"
 
-#include "core/driver/words.h"
 #include "core/record.h"
 #include "core/util/owned.h"
 #include "real-backend/node/cluster/role.h"
@@ -29,90 +28,45 @@ bool guard_is_single(const struct snapshot *snapshot)
 
 /* ---- one service ---- */
 
-/* What is only on its way to another node is guarded too. */
-static struct service_counts counts_before(const struct guard *guard, const struct service *service)
+/* What the host of an instance in the what-if has now, as enum cau_instance. */
+static uint8_t present_instance(const struct guard *guard, const struct service *service,
+                                const struct service_instance *next)
 {
-    struct service_counts counts = guard_baseline(guard, service);
-    struct service_counts planned =
-        service_count(services_find(&guard->snapshot->planned, service->name));
-    counts.running += planned.running;
-    counts.promoted = service->demoted ? 0 : counts.promoted + planned.promoted;
-    return counts;
-}
-
-static bool any_has_score(const struct service *service, const struct service *then)
-{
-    for (uint32_t i = 0; i < then->instance_count; i++) {
-        const struct service_instance *now = service_instance_on(service, then->instances[i].host);
-        if (now != NULL && now->score >= 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* The instance that would be promoted although it is not in sync, or NULL. Before a late election
- * nobody knows which one that is, so one replica in sync is enough. */
-static const struct service_instance *lagging_successor(const struct guard *guard,
-                                                        const struct service *service,
-                                                        const struct service *then)
-{
-    const struct service_instance *lagging = NULL;
-    bool elected = service_count(then).promoted > 0;
-    for (uint32_t i = 0; i < then->instance_count; i++) {
-        const struct service_instance *next = &then->instances[i];
-        const struct service_instance *now = service_instance_on(service, next->host);
-        if ((elected && next->role != SERVICE_PROMOTED) ||
-            (now != NULL && now->role == SERVICE_PROMOTED)) {
-            continue;
-        }
-        if (guard_is_behind(guard, service, next->node, NULL)) {
-            lagging = next;
-        } else if (!elected) {
-            return NULL;
-        }
-    }
-    return lagging;
+    const struct service_instance *now = service_instance_on(service, next->host);
+    const struct service_instance none = {
+        .node = next->node, .score = SERVICE_NO_SCORE, .role = SERVICE_INACTIVE};
+    return guard_describe_instance(guard, service, now != NULL ? now : &none);
 }
 
 static enum cau_reason objection(const struct trial *trial, uint32_t index)
 {
     const struct guard *guard = trial->guard;
     const struct service *service = &guard->snapshot->services.list[index];
-    if (trial->node->facts.role_fixed != 0) {
-        return service_is_fixed_on(service, trial->node->name) ? CAU_WHY_ROLE_FIXED : CAU_WHY_NONE;
+    const struct service *then =
+        trial->after != NULL ? services_find(trial->after, service->name) : NULL;
+    struct cau_drain drain = {.fixed = trial->node->facts.role_fixed != 0 &&
+                                       service_is_fixed_on(service, trial->node->name),
+                              .predicted = then != NULL,
+                              .electing = (trial->marks[index] & GUARD_ELECTING) != 0};
+    for (uint32_t i = 0; then != NULL && i < then->instance_count; i++) {
+        const struct service_instance *next = &then->instances[i];
+        if (next->role != SERVICE_INACTIVE) {
+            cau_drain_add_instance(&drain, present_instance(guard, service, next),
+                                   next->role == SERVICE_PROMOTED);
+        }
     }
     /* Caucus' own role is no service, but without it nobody would bring the node back. */
-    bool own = strcmp(service->name, ROLE_ID) == 0 && !service->disabled;
-    if (trial->after == NULL || !(own || guard_covers(guard, service)) ||
-        guard_may_stop(guard, service)) {
-        return CAU_WHY_NONE;
-    }
-    const struct service *then = services_find(trial->after, service->name);
-    struct service_counts before = counts_before(guard, service), after = service_count(then);
-    bool electing = (trial->marks[index] & GUARD_ELECTING) != 0;
-    if (then == NULL || before.running == 0) {
-        return CAU_WHY_NONE;
-    }
-    if (after.running == 0) {
-        return electing ? CAU_WHY_NONE : CAU_WHY_SERVICE_WOULD_STOP;
-    }
-    if (before.promoted > 0 && after.promoted == 0 && !electing) {
-        return any_has_score(service, then) ? CAU_WHY_SERVICE_WOULD_STOP
-                                            : CAU_WHY_NOTHING_TO_PROMOTE;
-    }
-    return before.promoted > 0 && lagging_successor(guard, service, then) != NULL
-               ? CAU_WHY_REPLICA_BEHIND
-               : CAU_WHY_NONE;
+    struct cau_service row = guard->rows[index];
+    row.serves |= strcmp(service->name, ROLE_ID) == 0;
+    return cau_drain_objection(&row, &drain);
 }
 
 static void mark_elections(const struct trial *trial)
 {
     const struct services *services = &trial->guard->snapshot->services;
     for (uint32_t i = 0; trial->after != NULL && i < services->count; i++) {
-        const struct service *service = &services->list[i];
-        struct service_counts after = service_count(services_find(trial->after, service->name));
-        if (after.running > 0 && after.promoted == 0 && guard_elects_late(trial->guard, service)) {
+        struct cau_counts after = guard_count_in(trial->after, &services->list[i]);
+        if (cau_service_awaits_election(&trial->guard->rows[i], &after)) {
             guard_mark_with_dependents(services, i, trial->marks, GUARD_ELECTING);
         }
     }
@@ -155,12 +109,18 @@ static void append_obstacles(const struct trial *trial, const struct service *se
 static void append_lag(const struct trial *trial, const struct service *service,
                        struct cau_text *text)
 {
-    CAU_OWNED char *detail = NULL;
-    const struct service_instance *successor =
-        lagging_successor(trial->guard, service, services_find(trial->after, service->name));
-    guard_is_behind(trial->guard, service, successor->node, &detail);
-    cau_text_printf(text, "%s would be promoted on a replica that is not in sync: %s",
-                    service->name, detail != NULL ? detail : successor->node);
+    const struct service *then = services_find(trial->after, service->name);
+    bool elected = service_primary(then) != NULL;
+    cau_text_printf(text, "%s would be promoted on a replica that is not in sync", service->name);
+    for (uint32_t i = 0; i < then->instance_count; i++) {
+        const struct service_instance *next = &then->instances[i];
+        CAU_OWNED char *detail = NULL;
+        if ((!elected || next->role == SERVICE_PROMOTED) &&
+            guard_is_behind(trial->guard, service, next->node, &detail)) {
+            cau_text_printf(text, ": %s", detail != NULL ? detail : next->node);
+            break;
+        }
+    }
     cau_text_say(text, "; let it catch up, or repair the replication");
 }
 
@@ -197,21 +157,17 @@ static char *message_of(const struct trial *trial, enum cau_reason why, const st
 struct guard_verdict guard_judge(const struct guard *guard, const struct snapshot_node *node,
                                  const struct services *after)
 {
-    /* An address stops because its database has no primary, so the database is named first. */
-    static const uint8_t order[] = {CAU_WHY_ROLE_FIXED, CAU_WHY_NOTHING_TO_PROMOTE,
-                                    CAU_WHY_REPLICA_BEHIND, CAU_WHY_SERVICE_WOULD_STOP};
     const struct services *services = &guard->snapshot->services;
     CAU_OWNED uint8_t *marks = xcalloc(services->count + 1, sizeof *marks);
     struct trial trial = {guard, node, guard_is_single(guard->snapshot) ? NULL : after, marks};
     mark_elections(&trial);
-    for (size_t k = 0; k < ARRAY_SIZE(order); k++) {
-        for (uint32_t i = 0; i < services->count; i++) {
-            if (objection(&trial, i) == order[k]) {
-                const struct service *first = &services->list[i];
-                return (struct guard_verdict){message_of(&trial, order[k], first),
-                                              cau_service_id(first->name), order[k]};
-            }
-        }
+    struct cau_drain_verdict verdict = {0};
+    for (uint32_t i = 0; i < services->count; i++) {
+        cau_drain_verdict_add(&verdict, objection(&trial, i), i);
     }
-    return (struct guard_verdict){0};
+    if (verdict.why == CAU_WHY_NONE) {
+        return (struct guard_verdict){0};
+    }
+    return (struct guard_verdict){message_of(&trial, verdict.why, &services->list[verdict.service]),
+                                  guard->rows[verdict.service].id, (uint8_t)verdict.why};
 }

@@ -132,11 +132,6 @@ struct service_counts service_count(const struct service *service)
     return counts;
 }
 
-bool service_is_up(const struct service *service, struct service_counts counts)
-{
-    return service->promotable && !service->demoted ? counts.promoted > 0 : counts.running > 0;
-}
-
 cau_msec services_longest_move(const struct services *services)
 {
     cau_msec longest = 0, sum = 0;

@@ -112,6 +112,7 @@ static void add_instances(struct service *service, const xmlNode *resource)
     const char *target = text_of(resource, "target_role");
     /* An instance beyond clone-max is an orphan, but its service is not. */
     service->orphan = service->orphan && is_true(resource, "orphaned");
+    service->configured += !is_true(resource, "orphaned");
     service->auxiliary = starts_with(service->agent, "stonith:") ||
                          (service->kind != SERVICE_PLAIN && describes_node(service->agent));
     service->guarded =

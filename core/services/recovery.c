@@ -1,0 +1,77 @@
+/* Compares a service with a node's note [SPEC 9.3, 9.4].
+ *
+ * Two things must hold. The node's own instance is as good as before, or has moved. And the service
+ * has as many instances as before, apart from those that other nodes answer for: a switchover can
+ * break a replica on a node that was not drained. */
+#include "core/services/services.h"
+
+/* Has the peer fallen below `level` because it is out, or in a later turn that must restore it? */
+static bool is_excused(const struct cau_peer *peer, enum cau_host_level level)
+{
+    return peer->noted >= level && peer->now < level &&
+           (!peer->in_service || (peer->drained_later && peer->own_note >= level));
+}
+
+void cau_peer_changes_add(struct cau_peer_changes *changes, const struct cau_service *service,
+                          const struct cau_peer *peer)
+{
+    changes->excused.running += is_excused(peer, CAU_HOST_RUNNING);
+    changes->excused.ready += is_excused(peer, CAU_HOST_READY);
+    /* If every configured instance runs, the peer may well have the one that moved. */
+    bool returned = peer->noted == CAU_HOST_PENDING && service->now.running < service->configured;
+    changes->regained.running += returned && peer->now >= CAU_HOST_RUNNING;
+    changes->regained.ready +=
+        (returned || peer->noted == CAU_HOST_RUNNING) && peer->now == CAU_HOST_READY;
+}
+
+/* Subtracts the excused instances, but never the last one. */
+static uint32_t expect(uint32_t noted, uint32_t excused)
+{
+    return noted > excused ? noted - excused : noted > 0;
+}
+
+/* Does the node run a replica that is worse than the instance that it had? */
+static bool is_own_replica_worse(const struct cau_service *service,
+                                 const struct cau_service_note *note, uint8_t own)
+{
+    if (!(note->own & CAU_INSTANCE_RUNNING) ||
+        cau_instance_level(service, own) != CAU_HOST_RUNNING) {
+        return false;
+    }
+    if (own & CAU_INSTANCE_BEHIND) {
+        return !(note->own & CAU_INSTANCE_BEHIND);
+    }
+    /* It lacks only a score. A former primary needs none if no other instance had one. */
+    bool replicas_unscored = (note->own & CAU_INSTANCE_PROMOTED) && note->counts.ready == 1;
+    return cau_instance_level(service, note->own) == CAU_HOST_READY && !replicas_unscored &&
+           !service->scores_one_replica;
+}
+
+void cau_recovery_judge(struct cau_recovery *ret, const struct cau_service *service,
+                        const struct cau_service_note *note, uint8_t own,
+                        const struct cau_peer_changes *changes)
+{
+    *ret = (struct cau_recovery){0};
+    if (note->counts.running == 0 || !cau_service_is_guarded(service)) {
+        return;
+    }
+    /* What other nodes have regained is no replacement for an instance that has left this one. */
+    bool left = (note->own & CAU_INSTANCE_RUNNING) && !(own & CAU_INSTANCE_RUNNING);
+    struct cau_counts regained = left ? changes->regained : (struct cau_counts){0};
+    struct cau_counts now = service->now, expected = {0};
+    expected.running = expect(note->counts.running, changes->excused.running) + regained.running;
+    if (!service->demoted) {
+        expected.promoted = expect(note->counts.promoted, changes->excused.ready);
+    }
+    if (!service->demoted && service->promotable) {
+        expected.ready = expect(note->counts.ready, changes->excused.ready) +
+                         (service->scores_one_replica ? 0 : regained.ready);
+        ret->lacks_replicas =
+            now.ready < expected.ready || is_own_replica_worse(service, note, own);
+    }
+    ret->expected = expected;
+    ret->down =
+        (now.running == 0 || (expected.promoted > 0 && now.promoted == 0)) && !service->may_stop;
+    ret->lacks_instances = now.running < expected.running || now.promoted < expected.promoted;
+    ret->own_missing = left && now.running < expected.running;
+}

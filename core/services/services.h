@@ -1,0 +1,183 @@
+/* The rules of the service guard [SPEC 9], for real and simulated clusters alike.
+ *
+ * A backend describes one service at a time in the rows below. These functions decide whether a
+ * drain may begin, what the drain's note records, and which service facts a node has. */
+#ifndef CAU_SERVICES_H
+#define CAU_SERVICES_H
+
+#include "core/record.h"
+#include "core/view.h"
+
+/* What is known of one instance, as a set of bits. */
+enum cau_instance {
+    CAU_INSTANCE_RUNNING = 1,
+    CAU_INSTANCE_PROMOTED = 2,
+    CAU_INSTANCE_SCORED = 4, /* it has a promotion score that is not negative */
+    CAU_INSTANCE_BEHIND = 8, /* replication is measured, and it is not shown to be in sync */
+};
+
+/* What a node contributes to a service, from least to most. */
+enum cau_host_level {
+    CAU_HOST_NONE,
+    CAU_HOST_PENDING, /* only in a note: nothing, but it may get an instance of its own back */
+    CAU_HOST_RUNNING, /* a replica that could not be promoted */
+    CAU_HOST_READY,
+};
+
+/* The worst failure on record for a service on a node. */
+enum cau_failure { CAU_FAILURE_NONE, CAU_FAILURE_MONITOR, CAU_FAILURE_START };
+
+struct cau_counts {
+    uint32_t running; /* including the promoted instances */
+    uint32_t promoted;
+    uint32_t ready; /* at CAU_HOST_READY; 0 unless the service is promotable */
+};
+
+struct cau_service {
+    uint32_t id;
+    uint32_t monitor_ms; /* 0: it has no monitor */
+    uint32_t configured; /* instances, whether they run or not */
+    struct cau_counts now;
+    /* These two matter only while the service is down or stopped. */
+    struct cau_counts planned; /* once the scheduler has finished what it is doing */
+    struct cau_counts held;    /* 0 or 1 each; see cau_service_add_held() */
+    bool serves;               /* not a fencing device, an orphan or a clone like ping */
+    bool managed;
+    bool stopped; /* an administrator stopped or demoted it, or something that it needs */
+    bool demoted; /* an administrator demoted it */
+    bool promotable;
+    bool needs_primary; /* it is up only while an instance is promoted */
+    bool may_stop;
+    bool elects_late;        /* by the option, or by what is known of its agent */
+    bool scores_one_replica; /* its agent may score only one of several good replicas */
+    bool electing;           /* cau_service_awaits_election() of it or of something that it needs */
+};
+
+/* What a node's note records of one service. The backend stores each host's level beside it. */
+struct cau_service_note {
+    struct cau_counts counts; /* all zero: the drain did not affect the service */
+    uint8_t own;              /* enum cau_instance: the node's own instance */
+};
+
+/* ---- state.c ---- */
+
+bool cau_service_is_up(const struct cau_service *service, const struct cau_counts *counts);
+bool cau_service_is_guarded(const struct cau_service *service);
+
+/* With these counts, has its agent yet to choose a primary [SPEC 9.7]? */
+bool cau_service_awaits_election(const struct cau_service *service,
+                                 const struct cau_counts *counts);
+
+enum cau_host_level cau_instance_level(const struct cau_service *service, uint8_t instance);
+
+/* Adds the note of a node that the run holds in standby: the service may be on its way from there.
+ */
+void cau_service_add_held(struct cau_service *service, const struct cau_service_note *note);
+
+/* ---- verdict.c: before a drain [SPEC 9.1, 9.2] ---- */
+
+/* What the scheduler would make of a service if the node were drained. */
+struct cau_drain {
+    bool fixed;     /* it is unmanaged or blocked, and active on the node */
+    bool predicted; /* the scheduler was asked, so the rest is known */
+    bool electing;  /* as in cau_service, but after the drain */
+    /* Filled by cau_drain_add_instance(): */
+    bool any_scored, any_in_sync, promotes_lagging;
+    struct cau_counts after;
+};
+
+/* Adds an instance that would run after the drain. `instance` is what its node has now. */
+void cau_drain_add_instance(struct cau_drain *drain, uint8_t instance, bool promoted);
+
+/* Returns why this service forbids the drain, or CAU_WHY_NONE. */
+enum cau_reason cau_drain_objection(const struct cau_service *service,
+                                    const struct cau_drain *drain);
+
+struct cau_drain_verdict {
+    enum cau_reason why;
+    uint32_t service; /* the backend's index */
+};
+
+/* Keeps the objection that best explains the refusal. The verdict starts as all zero. */
+void cau_drain_verdict_add(struct cau_drain_verdict *verdict, enum cau_reason why,
+                           uint32_t service);
+
+/* ---- note.c: when a drain begins ---- */
+
+/* A node, at the moment when a note is written. */
+struct cau_note_host {
+    uint8_t instance; /* enum cau_instance */
+    bool in_service;
+    bool held;    /* in standby by this run */
+    bool planned; /* the scheduler places an instance there */
+    bool missing; /* cau_recovery.own_missing by its own note */
+};
+
+/* Returns the note on a service that the drain affects. `own` is the drained node's instance. */
+struct cau_service_note cau_note_begin(const struct cau_service *service, uint8_t own);
+
+/* Returns the level to record for a node, and deducts an instance that is about to leave. Call it
+ * for every node if the service can have several instances. */
+enum cau_host_level cau_note_add_host(struct cau_service_note *note,
+                                      const struct cau_service *service,
+                                      const struct cau_note_host *host);
+
+/* Is the service down, and not merely on its way from another drained node? */
+bool cau_note_is_down(const struct cau_service *service);
+
+/* ---- recovery.c: a service against a node's note [SPEC 9.3, 9.4] ---- */
+
+/* Another node, then and now. The levels are enum cau_host_level. */
+struct cau_peer {
+    uint8_t noted, now;
+    uint8_t own_note; /* of its own instance in its own note */
+    bool drained_later;
+    bool in_service;
+};
+
+/* How other nodes have changed the counts since a note. It starts as all zero. */
+struct cau_peer_changes {
+    struct cau_counts excused, regained;
+};
+
+/* Adds one node. Those whose level has not changed may be left out. */
+void cau_peer_changes_add(struct cau_peer_changes *changes, const struct cau_service *service,
+                          const struct cau_peer *peer);
+
+struct cau_recovery {
+    struct cau_counts expected; /* all zero: the service is not judged */
+    bool down, lacks_instances, lacks_replicas;
+    bool own_missing; /* the node's instance is neither back nor replaced */
+};
+
+/* Compares the service with the note. `own` is the node's instance now. */
+void cau_recovery_judge(struct cau_recovery *ret, const struct cau_service *service,
+                        const struct cau_service_note *note, uint8_t own,
+                        const struct cau_peer_changes *changes);
+
+/* ---- facts.c: the facts of a node with a note [SPEC 9.3 to 9.5] ---- */
+
+/* A service's failures and outages, as they concern one node. */
+struct cau_service_history {
+    uint8_t failure, noted_failure; /* enum cau_failure: on the node, now and at its drain */
+    bool was_down;                  /* cau_note_is_down() at its drain */
+    bool noted_up;                  /* if so: another note of this run has it as up */
+};
+
+bool cau_service_newly_failed(const struct cau_service *service,
+                              const struct cau_service_history *history);
+
+/* Has it gone down, to stay down unless something changes? */
+bool cau_service_is_stranded(const struct cau_service *service,
+                             const struct cau_service_history *history);
+
+/* Each adds one service to the facts, whose service members start as zero. */
+void cau_facts_add_recovery(struct cau_node_facts *facts, const struct cau_service *service,
+                            const struct cau_recovery *recovery);
+void cau_facts_add_failure(struct cau_node_facts *facts, const struct cau_service *service,
+                           const struct cau_service_history *history);
+/* For a stranded service. `with_node` is the scheduler's answer with the node back in service. */
+void cau_facts_add_stranded(struct cau_node_facts *facts, const struct cau_service *service,
+                            const struct cau_counts *with_node);
+
+#endif

@@ -1,0 +1,39 @@
+/* Classifies services and instances for the other rules. */
+#include "core/services/services.h"
+
+bool cau_service_is_up(const struct cau_service *service, const struct cau_counts *counts)
+{
+    return (service->needs_primary ? counts->promoted : counts->running) > 0;
+}
+
+bool cau_service_is_guarded(const struct cau_service *service)
+{
+    /* A service may be able to do without what an administrator has stopped. */
+    return service->serves && service->managed &&
+           (!service->stopped || cau_service_is_up(service, &service->planned));
+}
+
+bool cau_service_awaits_election(const struct cau_service *service, const struct cau_counts *counts)
+{
+    return service->elects_late && service->promotable && counts->running > 0 &&
+           counts->promoted == 0;
+}
+
+enum cau_host_level cau_instance_level(const struct cau_service *service, uint8_t instance)
+{
+    if (!(instance & CAU_INSTANCE_RUNNING)) {
+        return CAU_HOST_NONE;
+    }
+    if (!service->promotable || (instance & CAU_INSTANCE_PROMOTED)) {
+        return CAU_HOST_READY;
+    }
+    /* Before a late election, the scores of replicas mean nothing. */
+    bool eligible = service->elects_late || (instance & CAU_INSTANCE_SCORED);
+    return eligible && !(instance & CAU_INSTANCE_BEHIND) ? CAU_HOST_READY : CAU_HOST_RUNNING;
+}
+
+void cau_service_add_held(struct cau_service *service, const struct cau_service_note *note)
+{
+    service->held.running |= note->counts.running > 0;
+    service->held.promoted |= note->counts.promoted > 0;
+}

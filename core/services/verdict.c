@@ -1,0 +1,69 @@
+/* Decides whether a node may be drained [SPEC 9.1, 9.2]. */
+#include "core/services/services.h"
+
+void cau_drain_add_instance(struct cau_drain *drain, uint8_t instance, bool promoted)
+{
+    bool lagging = (instance & CAU_INSTANCE_BEHIND) && !(instance & CAU_INSTANCE_PROMOTED);
+    drain->after.running++;
+    drain->after.promoted += promoted;
+    drain->any_scored |= (instance & CAU_INSTANCE_SCORED) != 0;
+    drain->any_in_sync |= !lagging;
+    drain->promotes_lagging |= promoted && lagging;
+}
+
+static enum cau_reason judge_promotion(const struct cau_service *service,
+                                       const struct cau_drain *drain)
+{
+    if (drain->after.promoted > 0) {
+        return drain->promotes_lagging ? CAU_WHY_REPLICA_BEHIND : CAU_WHY_NONE;
+    }
+    if (drain->electing) { /* the winner is not known yet, so one replica in sync is enough */
+        return drain->any_in_sync ? CAU_WHY_NONE : CAU_WHY_REPLICA_BEHIND;
+    }
+    /* If a replica has a score, a constraint forbids its promotion, and waiting does not help. */
+    return service->promotable && !drain->any_scored ? CAU_WHY_NOTHING_TO_PROMOTE
+                                                     : CAU_WHY_SERVICE_WOULD_STOP;
+}
+
+enum cau_reason cau_drain_objection(const struct cau_service *service,
+                                    const struct cau_drain *drain)
+{
+    if (drain->fixed) {
+        return CAU_WHY_ROLE_FIXED;
+    }
+    /* A service that is only on its way to some node is guarded too. */
+    uint32_t running = service->now.running + service->planned.running + service->held.running;
+    uint32_t promoted = service->now.promoted + service->planned.promoted + service->held.promoted;
+    if (!drain->predicted || running == 0 || service->may_stop ||
+        !cau_service_is_guarded(service)) {
+        return CAU_WHY_NONE;
+    }
+    if (drain->after.running == 0) {
+        return drain->electing ? CAU_WHY_NONE : CAU_WHY_SERVICE_WOULD_STOP;
+    }
+    return promoted > 0 && !service->demoted ? judge_promotion(service, drain) : CAU_WHY_NONE;
+}
+
+/* An address stops because its database has no primary, so the database's reasons rank higher. */
+static int precedence(enum cau_reason why)
+{
+    switch ((int)why) {
+    case CAU_WHY_ROLE_FIXED:
+        return 4;
+    case CAU_WHY_NOTHING_TO_PROMOTE:
+        return 3;
+    case CAU_WHY_REPLICA_BEHIND:
+        return 2;
+    case CAU_WHY_SERVICE_WOULD_STOP:
+        return 1;
+    default:
+        return 0;
+    }
+}
+
+void cau_drain_verdict_add(struct cau_drain_verdict *verdict, enum cau_reason why, uint32_t service)
+{
+    if (precedence(why) > precedence(verdict->why)) {
+        *verdict = (struct cau_drain_verdict){why, service};
+    }
+}
