@@ -171,6 +171,7 @@ struct cau_record {
     bool details_missing; /* NODE_RESULT: done by a predecessor, only the outcome is known */
     bool restarted;       /* NODE_RESULT: its last restart was proved */
     bool transient;       /* NODE_STATUS: `why` is an error that a retry may still repair */
+    bool retry;           /* NODE_STATUS: what failed for `why` is going to be tried again */
 };
 
 #endif

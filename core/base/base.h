@@ -74,6 +74,8 @@ void cau_emit_cancel(struct cau_core *core, struct cau_actions *ret, uint32_t no
 struct cau_record *cau_emit_record(struct cau_core *core, struct cau_actions *ret, uint8_t type);
 void cau_emit_status(struct cau_core *core, struct cau_actions *ret, const struct cau_node *node,
                      uint8_t state, uint8_t why, bool transient);
+/* Sets `retry` in the status record that was just emitted. */
+void cau_emit_set_retry(struct cau_actions *ret, bool retry);
 void cau_emit_update(struct cau_core *core, struct cau_actions *ret, const struct cau_node *node,
                      const struct cau_update *update, uint8_t plugin, uint8_t type);
 

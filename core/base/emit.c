@@ -70,6 +70,13 @@ void cau_emit_status(struct cau_core *core, struct cau_actions *ret, const struc
     record->attempt = node->attempts;
 }
 
+void cau_emit_set_retry(struct cau_actions *ret, bool retry)
+{
+    struct cau_record *record = &ret->list[ret->count - 1].record;
+    assert(record->type == CAU_REC_NODE_STATUS);
+    record->retry = retry;
+}
+
 void cau_emit_update(struct cau_core *core, struct cau_actions *ret, const struct cau_node *node,
                      const struct cau_update *update, uint8_t plugin, uint8_t type)
 {

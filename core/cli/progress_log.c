@@ -12,14 +12,13 @@ static int width_of(const struct cau_names *names)
     return (int)width;
 }
 
-/* What follows an error. Not all of them are retried: some stop the run, some are only reported. */
-static const char *consequence_of(uint8_t why)
+static const char *consequence_of(const struct cau_record *record)
 {
-    if (cau_reason_has(why, CAU_REASON_STOPS_RUN)) {
-        return "; the run stops";
+    if (record->retry) {
+        return "; will be retried";
     }
-    return cau_why_names_service(why) || why == CAU_WHY_FAILBACK_INCOMPLETE ? ""
-                                                                            : "; will be retried";
+    bool stops = record->transient && cau_reason_has(record->why, CAU_REASON_STOPS_RUN);
+    return stops ? "; the run stops" : "";
 }
 
 /* A node that the service guard holds back is not doing what its state says. */
@@ -44,8 +43,7 @@ static void log_node(FILE *file, const struct cau_names *names, const struct cau
     if (record->attempt > 1) {
         fprintf(file, " (attempt %u)", record->attempt);
     }
-    fprintf(file, "%s%s%s\n", *why != '\0' ? ": " : "", why,
-            record->transient ? consequence_of(record->why) : "");
+    fprintf(file, "%s%s%s\n", *why != '\0' ? ": " : "", why, consequence_of(record));
 }
 
 void cau_log_progress(FILE *file, const struct cau_names *names, const struct cau_record *record,

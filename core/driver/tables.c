@@ -201,6 +201,7 @@ static const struct cau_field list_record[] = {
     WORD(struct cau_record, why, reason),
     PLAIN(struct cau_record, service, UINT),
     PLAIN(struct cau_record, transient, BOOL),
+    PLAIN(struct cau_record, retry, BOOL),
     PLAIN(struct cau_record, attempt, UINT),
     PLAIN(struct cau_record, restarts, UINT),
     WORD(struct cau_record, boot, boot),

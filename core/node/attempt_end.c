@@ -72,6 +72,24 @@ static bool enter_post_gate(struct cau_core *core, struct cau_node *node, struct
     return true;
 }
 
+/* Has the attempt failed in a way that another can repair, and is another allowed? [SPEC 3.1] */
+static bool may_retry(const struct cau_core *core, const struct cau_node *node)
+{
+    uint32_t succeeded, failed;
+    bool retryable;
+    cau_count_rows(core, node, &succeeded, &failed, &retryable);
+    retryable |= node->error != CAU_WHY_NONE && node->error != CAU_WHY_UPDATE_RETURNED;
+    return retryable && node->attempts <= core->plan.policy.max_retries_per_node &&
+           !node->stored.no_retry && !cau_stopping(core);
+}
+
+bool cau_node_will_retry(const struct cau_core *core, const struct cau_node *node)
+{
+    return core->plan.mode == CAU_MODE_RUN &&
+           (may_retry(core, node) || cau_node_was_postponed(node)) &&
+           cau_window_next_turn(core, node) < cau_begin_until(core);
+}
+
 void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     uint32_t succeeded, failed;
@@ -84,15 +102,11 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
         cau_node_requeue(core, node, why, ret);
         return;
     }
-    if (node->error != CAU_WHY_NONE && node->error != CAU_WHY_UPDATE_RETURNED) {
-        retryable = true;
-    }
-    bool more = node->attempts <= core->plan.policy.max_retries_per_node;
-    if (retryable && more && !node->stored.no_retry && !node->stored.stopped &&
-        !cau_stopping(core)) {
+    if (may_retry(core, node)) {
         node->epoch.scanned = false;
         core->lock.tell |= node->stored.begun; /* else a successor goes on with the old attempt */
         cau_node_requeue(core, node, node->error, ret);
+        cau_emit_set_retry(ret, cau_node_will_retry(core, node));
         return;
     }
     if (enter_post_gate(core, node, ret)) {

@@ -26,6 +26,7 @@ static void suspend_again(struct cau_core *core, struct cau_node *node, enum cau
     }
     node->attempt.suspend_tries++;
     cau_emit_status(core, ret, node, node->state, (uint8_t)why, true);
+    cau_emit_set_retry(ret, true);
     cau_op_retry_after(core, node, CAU_RETRY_MS);
 }
 

@@ -12,6 +12,8 @@ void cau_node_give_up(struct cau_core *core, struct cau_node *node, enum cau_rea
 void cau_node_abandon(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_node_requeue(struct cau_core *core, struct cau_node *node, uint8_t why,
                       struct cau_actions *ret);
+/* If the attempt ended now, would another follow? A stop or a refusal may still prevent it. */
+bool cau_node_will_retry(const struct cau_core *core, const struct cau_node *node);
 void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_status status,
                      enum cau_reason why, struct cau_actions *ret);

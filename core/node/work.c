@@ -29,6 +29,7 @@ static void fail_early(struct cau_core *core, struct cau_node *node, struct cau_
     node->epoch.first_scan = false;
     core->scan_count--;
     cau_node_enter(core, node, CAU_NODE_WAITING, node->error, ret);
+    cau_emit_set_retry(ret, cau_node_will_retry(core, node));
 }
 
 static void prepared(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)

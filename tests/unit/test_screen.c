@@ -408,7 +408,7 @@ static void test_tell(void)
           .type = CAU_REC_NODE_STATUS,
           .state = CAU_NODE_RESTARTING,
           .why = CAU_WHY_REBOOT_TIMEOUT,
-          .transient = true},
+          .retry = true},
          "00:00:01  node10  restarts (attempt 2): the node did not come back within "
          "reboot_timeout_minutes; check its console; will be retried\n"},
         {{.at = START, .type = CAU_REC_NODE_RESULT, .status = CAU_STATUS_FAILED},
@@ -467,7 +467,8 @@ static void test_only_retries_are_promised(void)
     static const struct {
         uint8_t why;
         const char *end;
-    } cases[] = {{CAU_WHY_SUSPEND_FAILED, "; will be retried\n"},
+    } cases[] = {{CAU_WHY_SUSPEND_FAILED, "cannot move\n"},
+                 {CAU_WHY_KERNEL_FAILED, "; the run stops\n"},
                  {CAU_WHY_SERVICE_FAILED, "; the run stops\n"},
                  {CAU_WHY_DRAIN_LOST_SERVICE, "; the run stops\n"},
                  {CAU_WHY_DRAIN_FENCED, "; the run stops\n"},

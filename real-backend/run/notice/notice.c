@@ -217,7 +217,7 @@ static void watch_status(struct run *run, struct watched *node, const struct cau
         node->held_by = record->why == CAU_WHY_FENCED ? record->why : node->held_by;
     } else if (record->transient) {
         node->error = node->error != CAU_WHY_NONE ? node->error : record->why;
-    } else if (record->state == CAU_NODE_WAITING && node->error != CAU_WHY_NONE) {
+    } else if (record->retry && node->error != CAU_WHY_NONE) {
         post_node(run, NOTICE_FAILURE, record->node, node->error, "will be retried");
         node->error = CAU_WHY_NONE;
     } else if (cau_reason_has(record->why, CAU_REASON_ATTENTION)) {
