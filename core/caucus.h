@@ -21,11 +21,12 @@ struct cau_core;
 
 /* What `caucus status` and a test may ask. */
 struct cau_status_node {
-    cau_msec since;   /* when it entered its state; of one that never moved the run's start */
-    uint8_t state;    /* enum cau_node_state */
-    uint8_t status;   /* enum cau_status */
-    uint8_t why;      /* enum cau_reason: why it waits, or failed */
-    uint32_t service; /* the one that `why` is about, or 0 */
+    cau_msec since;     /* when it entered its state; of one that never moved the run's start */
+    uint8_t state;      /* enum cau_node_state */
+    uint8_t status;     /* enum cau_status */
+    uint8_t why;        /* enum cau_reason: why it waits, or failed */
+    uint32_t service;   /* the one that `why` is about, or 0 */
+    uint32_t waits_for; /* with CAU_WHY_SITE_ORDER: the node of the earlier site */
     uint32_t attempts;
     cau_msec gone_since; /* it is down, and no restart of ours is why; 0: it is there */
     cau_msec gone_until; /* how long that is waited for; CAU_NEVER: no moment is known */

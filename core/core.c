@@ -197,6 +197,7 @@ void cau_status_of_node(const struct cau_core *core, uint32_t index, struct cau_
     ret->status = node->status;
     ret->why = node->why;
     ret->service = cau_service_of(core, node, node->why);
+    ret->waits_for = core->site_blocker;
     ret->attempts = node->attempts;
     bool gone = node->gone_since != CAU_NEVER && !node->stored.restart_given;
     ret->gone_since = gone ? node->gone_since : 0;

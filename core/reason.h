@@ -49,4 +49,10 @@ static inline bool cau_why_names_service(uint8_t why)
     return cau_reason_has(why, CAU_REASON_NAMES_SERVICE);
 }
 
+/* Does its message name a service or another node? */
+static inline bool cau_why_has_details(uint8_t why)
+{
+    return cau_why_names_service(why) || why == CAU_WHY_SITE_ORDER;
+}
+
 #endif

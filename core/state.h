@@ -276,6 +276,8 @@ struct cau_core {
     uint32_t set_low, set_high; /* feature sets of members seen so far, 0 = none */
     uint32_t lost_count;        /* nodes that are not back from our restart */
     uint32_t stop_service;      /* that stop_why is about, or 0 */
+    uint32_t site_waiter;       /* the node that last reported SiteOrder, */
+    uint32_t site_blocker;      /* and the one that it named */
     uint16_t rests;             /* of the run, under all its coordinators */
     uint8_t state;
     uint8_t status;

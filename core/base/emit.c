@@ -65,7 +65,8 @@ void cau_emit_status(struct cau_core *core, struct cau_actions *ret, const struc
     record->node = cau_index(core, node);
     record->state = state;
     record->why = why;
-    record->service = cau_why_names_service(why) ? cau_service_of(core, node, why) : 0;
+    record->service = cau_service_of(core, node, why);
+    record->waits_for = why == CAU_WHY_SITE_ORDER ? core->site_blocker : 0;
     record->transient = transient;
     record->attempt = node->attempts;
 }

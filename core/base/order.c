@@ -101,3 +101,11 @@ void cau_order_defer(struct cau_core *core, const struct cau_node *node)
         }
     }
 }
+
+void cau_order_skip_finished(struct cau_core *core)
+{
+    while (core->order_next < core->plan.node_count &&
+           cau_final(cau_node_at(core, cau_order(core)[core->order_next])->state)) {
+        core->order_next++;
+    }
+}

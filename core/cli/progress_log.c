@@ -36,8 +36,7 @@ static void log_node(FILE *file, const struct cau_names *names, const struct cau
                      uint8_t state, const char *clock)
 {
     char sentence[CAU_SENTENCE_MAX];
-    const char *why =
-        cau_sentence_node(names, record->node, record->why, record->service, sentence);
+    const char *why = cau_sentence_record(names, record, sentence);
     fprintf(file, "%s  %-*s  %s", clock, width_of(names), cau_name_node(names, record->node),
             activity_of(state, record));
     if (record->attempt > 1) {

@@ -303,8 +303,7 @@ static void explain(const struct cau_screen *screen, const struct cau_status_nod
     }
     if (ret->size == 0) {
         char sentence[CAU_SENTENCE_MAX];
-        cau_text_say(
-            ret, cau_sentence_node(screen->names, CAU_NO_NODE, node->why, node->service, sentence));
+        cau_text_say(ret, cau_sentence_status(screen->names, CAU_NO_NODE, node, sentence));
     }
 }
 

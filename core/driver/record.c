@@ -104,12 +104,10 @@ static void say_node_status(struct json_writer *json, const struct cau_record *r
     if (record->transient) {
         json_put_bool(json, "Transient", true);
         say_error(json, "Error", names, record);
-    } else if (cau_why_names_service(record->why)) {
+    } else if (cau_why_has_details(record->why)) {
         char sentence[CAU_SENTENCE_MAX];
         append_service(json, names, record);
-        json_put_string(
-            json, "Message",
-            cau_sentence_node(names, record->node, record->why, record->service, sentence));
+        json_put_string(json, "Message", cau_sentence_record(names, record, sentence));
     }
 }
 

@@ -104,6 +104,27 @@ const char *cau_sentence_node(const struct cau_names *names, uint32_t node, uint
     return cau_sentence_reason(why);
 }
 
+const char *cau_sentence_record(const struct cau_names *names, const struct cau_record *record,
+                                char buf[CAU_SENTENCE_MAX])
+{
+    if (record->why != CAU_WHY_SITE_ORDER) {
+        return cau_sentence_node(names, record->node, record->why, record->service, buf);
+    }
+    snprintf(buf, CAU_SENTENCE_MAX, "%.250s%s", cau_name_node(names, record->waits_for),
+             list_sentence[record->why] + strlen("a node"));
+    return buf;
+}
+
+const char *cau_sentence_status(const struct cau_names *names, uint32_t node,
+                                const struct cau_status_node *status, char buf[CAU_SENTENCE_MAX])
+{
+    const struct cau_record record = {.node = node,
+                                      .why = status->why,
+                                      .service = status->service,
+                                      .waits_for = status->waits_for};
+    return cau_sentence_record(names, &record, buf);
+}
+
 const char *cau_sentence_note(uint32_t note_bit)
 {
     bool one = note_bit != 0 && (note_bit & (note_bit - 1)) == 0;

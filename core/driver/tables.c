@@ -200,6 +200,7 @@ static const struct cau_field list_record[] = {
     WORD(struct cau_record, status, status),
     WORD(struct cau_record, why, reason),
     PLAIN(struct cau_record, service, UINT),
+    PLAIN(struct cau_record, waits_for, UINT),
     PLAIN(struct cau_record, transient, BOOL),
     PLAIN(struct cau_record, retry, BOOL),
     PLAIN(struct cau_record, attempt, UINT),

@@ -91,6 +91,13 @@ const char *cau_sentence_reason(uint8_t why);
 const char *cau_sentence_node(const struct cau_names *names, uint32_t node, uint8_t why,
                               uint32_t service, char buf[CAU_SENTENCE_MAX]);
 
+/* The same for the reason of a record or of a node's status. These also name the node that is
+ * waited for. */
+const char *cau_sentence_record(const struct cau_names *names, const struct cau_record *record,
+                                char buf[CAU_SENTENCE_MAX]);
+const char *cau_sentence_status(const struct cau_names *names, uint32_t node,
+                                const struct cau_status_node *status, char buf[CAU_SENTENCE_MAX]);
+
 /* What draining this node will meet: "its role db cannot move: draining node1 will fail"; "" =
  * nothing that is known beforehand. */
 const char *cau_sentence_drain(const struct cau_names *names, uint32_t node,

@@ -1,4 +1,5 @@
-/* Whose turn comes next: the nodes in their order, as far as time, canaries and the guard allow. */
+/* Whose turn comes next: the nodes in their order, as far as sites, time, canaries and the guard
+ * allow. */
 #include "core/run/run.h"
 
 /* It will not be begun any more, or not again. */
@@ -150,10 +151,7 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
     if (core->done_count < count && cau_canary_lost(core)) {
         cau_run_stop(core, CAU_WHY_CANARY_FAILED);
     }
-    while (core->order_next < count &&
-           cau_final(cau_node_at(core, order[core->order_next])->state)) {
-        core->order_next++;
-    }
+    cau_order_skip_finished(core);
     if (must_all_wait(core)) {
         return;
     }
@@ -166,6 +164,9 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
         if (ret->capacity - ret->count < CAU_STEP_HEADROOM) {
             core->more = true;
             return;
+        }
+        if (cau_site_holds_back(core, node, ret)) {
+            continue;
         }
         bool taken_out = !cau_work_none(core, node); /* [SPEC 2.2] */
         bool leaves = taken_out && !node->stored.suspended && !node->epoch.dropped;

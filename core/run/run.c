@@ -218,6 +218,7 @@ static void update(struct cau_core *core, struct cau_actions *ret)
     if (core->plan.mode == CAU_MODE_WHAT_IF) {
         dry_run(core, ret);
     } else if (!cau_stopping(core)) {
+        cau_site_update_wait(core, ret);
         cau_admit(core, ret);
     }
     if (!cau_stopping(core) && all_settled(core, ret)) {

@@ -45,6 +45,12 @@ void cau_rest_begin(struct cau_core *core, enum cau_reason why, cau_msec until,
 /* It rests, and holds nothing of the cluster. */
 bool cau_rest_reached(const struct cau_core *core);
 
+/* ---- sites.c ---- */
+/* Must this waiting node wait for an earlier site? Reports that if a slot is free. */
+bool cau_site_holds_back(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+/* Reports that such a wait has ended, or is for another node now. */
+void cau_site_update_wait(struct cau_core *core, struct cau_actions *ret);
+
 /* ---- admit.c ---- */
 void cau_admit(struct cau_core *core, struct cau_actions *ret);
 

@@ -97,11 +97,11 @@ char *run_tell_holder(void *ctx)
             *ARRAY_APPEND(holder.nodes, holder.node_count) =
                 (struct run_holder_node){xstrdup(name), node.since, run->gone_since[i], node.state};
         }
-        if (cau_why_names_service(node.why) && holder.wait_count < WAITS_MAX) {
+        if (cau_why_has_details(node.why) && holder.wait_count < WAITS_MAX) {
             *ARRAY_APPEND(holder.waits, holder.wait_count) = (struct run_holder_wait){
                 xstrdup(name), xstrdup(cau_word_reason(node.why)),
                 xstrdup(wire_text(cau_name_service(&run->names, node.service))),
-                xstrdup(cau_sentence_node(&run->names, i, node.why, node.service, sentence))};
+                xstrdup(cau_sentence_status(&run->names, i, &node, sentence))};
         }
     }
     return run_holder_write(&holder);
