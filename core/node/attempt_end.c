@@ -1,6 +1,13 @@
 /* How an attempt ends, and how a node: its result, once [SPEC 3.1, 3.6, 8.3]. */
 #include "core/node/node.h"
 
+/* Is the node back in service, with roles that the default failback has not returned? [SPEC 9.6] */
+static bool owes_failback(const struct cau_core *core, const struct cau_node *node)
+{
+    return core->plan.policy.failback == CAU_FAILBACK_KEEP_PROMOTED && node->facts.roles_away > 0 &&
+           node->suspended_ms > 0 && !node->stored.suspended;
+}
+
 static void leave_turn(struct cau_core *core, struct cau_node *node)
 {
     if (node->epoch.in_turn) {
@@ -173,6 +180,9 @@ void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_stat
                      enum cau_reason why, struct cau_actions *ret)
 {
     cau_node_cancel(core, node, ret);
+    if (owes_failback(core, node)) {
+        cau_emit_status(core, ret, node, node->state, CAU_WHY_FAILBACK_INCOMPLETE, true);
+    }
     core->paused |= core->plan.policy.step && node->epoch.in_turn;
     node->epoch.dropped = false;
     leave_turn(core, node);
@@ -242,6 +252,8 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
     }
     /* A retry that found nothing to do still has its services judged, and its soak [SPEC 3.1]. */
     bool was_out = node->suspended_ms > 0 && node->error == CAU_WHY_NONE && !node->stored.stopped;
+    /* The last attempt has the failback, even if it failed before a drain of its own. */
+    was_out |= owes_failback(core, node) && !cau_node_will_retry(core, node);
     if (node->stored.suspended ? node->state != CAU_NODE_RESUMING
                                : was_out && node->state < CAU_NODE_RESUMING) {
         core->lock.tell = true;

@@ -136,10 +136,10 @@ static bool fail_back(struct cau_core *core, struct cau_node *node, struct cau_a
         return false;
     }
     if (node->step.failback_tries == FAILBACK_TRIES || !core->quorate) {
-        if (away) {
-            cau_emit_status(core, ret, node, node->state, CAU_WHY_FAILBACK_INCOMPLETE, true);
-        }
         return false;
+    }
+    if (away && cau_node_will_retry(core, node)) {
+        return false; /* the next drain would move them away again */
     }
     node->step.limit = CAU_NEVER;
     if (!cau_lock_held(core)) {

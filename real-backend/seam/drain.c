@@ -50,7 +50,8 @@ static bool belongs_elsewhere(const struct snapshot *snapshot, const struct snap
     return found;
 }
 
-/* What can be brought back and is on the node now; what is kept already when it is ours. */
+/* Returns the roles that a failback is to bring back: those on the node, and those that are still
+ * away from an earlier attempt [SPEC 9.6]. A node in our standby keeps its list. */
 static char *roles_to_drain(const struct snapshot *snapshot, const struct snapshot_node *node)
 {
     if (node->facts.standby == CAU_STANDBY_OURS) {
@@ -59,8 +60,8 @@ static char *roles_to_drain(const struct snapshot *snapshot, const struct snapsh
     char *list = xstrdup("");
     for (uint32_t i = 0; i < snapshot->role_count; i++) {
         const struct snapshot_role *role = &snapshot->roles[i];
-        if (*role->home != '\0' && strcmp(role->node, node->name) == 0 &&
-            !belongs_elsewhere(snapshot, node, role->home)) {
+        bool own = strcmp(role->node, node->name) == 0 || snapshot_has_word(node->away, role->home);
+        if (*role->home != '\0' && own && !belongs_elsewhere(snapshot, node, role->home)) {
             snapshot_add_word(&list, role->home);
         }
     }
