@@ -114,6 +114,8 @@ bool cau_node_barrier(struct cau_core *core, struct cau_node *node,
                       enum cau_intent intent, struct cau_actions *ret);
 void cau_op_sent(struct cau_core *core, struct cau_node *node, uint64_t op);
 void cau_op_await_proof(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+/* Waits for the proof of a drain that an earlier attempt, coordinator or run began [SPEC 9.3]. */
+void cau_op_prove_drain(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 void cau_op_retry_after(struct cau_core *core, struct cau_node *node, cau_msec delay);
 bool cau_op_was_lost(const struct cau_core *core, struct cau_node *node, bool effect);
 /* Why it failed: what the executor knows, or what the core would say. */

@@ -56,6 +56,14 @@ void cau_op_await_proof(struct cau_core *core, struct cau_node *node, struct cau
     cau_emit_observe(core, ret);
 }
 
+void cau_op_prove_drain(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    cau_node_enter(core, node, CAU_NODE_SUSPENDING, CAU_WHY_NONE, ret);
+    node->step.phase = CAU_PHASE_PROOF;
+    node->barrier_at = core->view_at;
+    node->idle_since = node->attempt.refused_since = CAU_NEVER;
+}
+
 void cau_op_retry_after(struct cau_core *core, struct cau_node *node, cau_msec delay)
 {
     node->step.phase = CAU_PHASE_PAUSE;

@@ -17,7 +17,6 @@
 static void new_attempt(struct cau_core *core, struct cau_node *node)
 {
     node->attempts++;
-    node->intent = CAU_INTENT_NONE;
     node->error = CAU_WHY_NONE;
     node->attempt = CAU_NEW_ATTEMPT;
     node->stored.pre_done = false;
@@ -28,14 +27,14 @@ static void new_attempt(struct cau_core *core, struct cau_node *node)
     node->boot_before = node->facts.boot_id;
     node->stored.restart_owed |= !node->stored.begun && node->facts.restart_needed;
     node->stored.was_standby = node->facts.standby == CAU_STANDBY_OTHER;
-    if (node->stored.suspended && node->facts.standby != CAU_STANDBY_OURS) {
-        cau_node_mark_resumed(core, node); /* a resume took effect that nobody told us of */
-    }
     if (node->facts.standby == CAU_STANDBY_OURS && !node->stored.suspended) {
-        node->stored.suspended =
-            true; /* left by an earlier run: brought back at the end of this one */
+        /* Left by an earlier run, and brought back at the end of this one. */
+        node->stored.suspended = true;
         node->suspended_at = core->now;
     }
+    /* This intent makes a successor prove the drain too. */
+    node->intent = node->stored.suspended ? CAU_INTENT_SUSPEND : CAU_INTENT_NONE;
+    node->attempt.begun_before = node->stored.begun;
     cau_new_attempt_rows(core, node);
 }
 

@@ -20,10 +20,7 @@ static void continue_work(struct cau_core *core, struct cau_node *node, struct c
     node->gone_since = node->facts.busy ? CAU_NEVER : node->gone_since;
     node->attempt.drain_unproven = node->intent == CAU_INTENT_SUSPEND;
     if (node->attempt.drain_unproven) {
-        cau_node_enter(core, node, CAU_NODE_SUSPENDING, CAU_WHY_NONE, ret);
-        node->step.phase = CAU_PHASE_PROOF;
-        node->barrier_at = core->view_at;
-        node->idle_since = node->attempt.refused_since = CAU_NEVER;
+        cau_op_prove_drain(core, node, ret);
     } else {
         cau_work_begin_scan(core, node, ret);
     }

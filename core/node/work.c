@@ -128,7 +128,7 @@ static bool for_plugins(struct cau_core *core, struct cau_node *node, uint8_t ki
 /* Suspends a node that is not out yet, once its storage is whole. */
 static void begin_drain(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (node->stored.suspended || node->stored.was_standby) {
+    if (node->stored.was_standby) {
         cau_work_begin_pass(core, node, ret);
     } else if (core->degraded_count > 0) {
         cau_node_enter(core, node, CAU_NODE_WAITING_FOR_STORAGE, CAU_WHY_STORAGE_DEGRADED, ret);
@@ -341,6 +341,9 @@ void cau_work_begin(struct cau_core *core, struct cau_node *node, struct cau_act
     node->stored.pre_done = true;
     if (!cau_work_left(core, node) && !node->stored.restart_wanted) {
         cau_node_wind_down(core, node, ret);
+    } else if (node->stored.suspended) {
+        node->attempt.drains_first = true;
+        cau_op_prove_drain(core, node, ret);
     } else if (cau_node_installs_live(core, node)) {
         cau_work_begin_pass(core, node, ret);
     } else {

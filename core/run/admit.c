@@ -35,8 +35,8 @@ static bool offer_turn(struct cau_core *core, struct cau_node *node, bool taken_
         why = CAU_WHY_NONE;
     }
     if (why == CAU_WHY_SPARE_VOTES) {
-        if (node->step.blocked_since !=
-            CAU_NEVER) { /* the reason that was reported no longer holds */
+        /* The reason that was reported no longer holds. */
+        if (node->step.blocked_since != CAU_NEVER) {
             cau_node_wait(core, node, why, ret);
         }
         return true;
@@ -139,6 +139,19 @@ static cau_msec admit_owed_gates(struct cau_core *core, struct cau_actions *ret)
     return until;
 }
 
+/* A resume that counted as failed may take effect late. The node is then in service, and its retry
+ * needs a window like any other turn. */
+static void notice_late_resume(struct cau_core *core, struct cau_node *node)
+{
+    if (node->state == CAU_NODE_WAITING && node->stored.suspended && !node->epoch.dropped &&
+        node->facts.standby != CAU_STANDBY_OURS) {
+        cau_node_mark_resumed(core, node);
+        node->intent = CAU_INTENT_NONE;
+        cau_deactivate(core, node);
+        cau_recount(core, node);
+    }
+}
+
 /* The first node that needs a rest of the run keeps all behind it waiting, so that the order holds.
  * Only a node that is out of service already goes on regardless, and one that was told "not now"
  * neither keeps others waiting nor waits for them. */
@@ -158,6 +171,7 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
     cau_msec deferred_until = cau_stopping(core) ? CAU_NEVER : admit_owed_gates(core, ret);
     for (uint32_t i = core->order_next; i < count && !cau_stopping(core); i++) {
         struct cau_node *node = cau_node_at(core, order[i]);
+        notice_late_resume(core, node);
         if (!is_candidate(core, node, rest != CAU_WHY_NONE)) {
             continue;
         }
