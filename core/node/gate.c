@@ -1,4 +1,4 @@
-/* Gates and canaries: is all well before a node leaves, and after it is back? [SPEC 2.11, 2.12]
+/* Gates: is all well before a node leaves, and after it is back? [SPEC 2.11, 2.12]
  *
  * What a gate looks at is the backend's business. Its answer is OK, REFUSED ("not now") or FAILED
  * ("stop"); no answer counts as "not now". */
@@ -83,4 +83,27 @@ void cau_gate_advance(struct cau_core *core, struct cau_node *node, struct cau_a
     action->mode = after;
     node->epoch.op = action->id;
     node->step.limit = CAU_NEVER;
+}
+
+/* Is the node in its turn, with services that a health check still sees but that are about to move
+ * or stop? Without a drain that lasts until its work is done. */
+static bool is_about_to_leave(const struct cau_core *core, const struct cau_node *node)
+{
+    bool drained = node->facts.standby != CAU_STANDBY_NO && node->stored.pre_done &&
+                   node->state != CAU_NODE_SUSPENDING &&
+                   core->plan.policy.pause != CAU_PAUSE_NO_DRAIN;
+    return node->epoch.in_turn && node->state < CAU_NODE_RESUMING && !drained;
+}
+
+bool cau_gate_blocks(const struct cau_core *core, const struct cau_node *node)
+{
+    if (!core->plan.policy.gates || node->stored.suspended) {
+        return false;
+    }
+    for (uint32_t i = 0; i < core->active_count; i++) {
+        if (is_about_to_leave(core, cau_node_at(core, cau_active(core)[i]))) {
+            return true;
+        }
+    }
+    return false;
 }

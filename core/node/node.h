@@ -75,6 +75,8 @@ void cau_work_result(struct cau_core *core, struct cau_node *node, const struct 
                      struct cau_actions *ret);
 
 /* ---- gate.c ---- */
+/* Must the node's turn wait until the gates can see the effect of another's drain? [SPEC 2.11] */
+bool cau_gate_blocks(const struct cau_core *core, const struct cau_node *node);
 void cau_gate_result(struct cau_core *core, struct cau_node *node, const struct cau_result *result,
                      struct cau_actions *ret);
 void cau_gate_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);

@@ -37,7 +37,9 @@ bool cau_postpone_if_late(struct cau_core *core, struct cau_node *node, struct c
 void cau_postpone_not_now(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                           enum cau_reason too_long, struct cau_actions *ret)
 {
-    if (node->epoch.not_now_since == CAU_NEVER || node->epoch.deferred_until != 0) {
+    /* A gate may be closed only because another node is out, which has limits of its own. */
+    bool excused = why == CAU_WHY_GATE_CLOSED && cau_service_others_out(core, node);
+    if (node->epoch.not_now_since == CAU_NEVER || node->epoch.deferred_until != 0 || excused) {
         node->epoch.not_now_since = core->now;
         node->epoch.deferred_until = 0;
     }

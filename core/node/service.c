@@ -26,7 +26,7 @@ static bool should_defer(const struct cau_core *core, const struct cau_node *nod
 {
     const struct cau_policy *policy = &core->plan.policy;
     bool in_the_way = core->turn_count >= policy->max_parallel_nodes || policy->canary > 0 ||
-                      policy->min_spare_votes > 0;
+                      policy->min_spare_votes > 0 || policy->gates;
     if (node->epoch.deferred || node->stored.begun || node->error != CAU_WHY_NONE || !in_the_way) {
         return false;
     }

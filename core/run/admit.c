@@ -48,6 +48,10 @@ static bool offer_turn(struct cau_core *core, struct cau_node *node, bool taken_
         node->step.blocked_since = CAU_NEVER;
         return true;
     }
+    if (why == CAU_WHY_NONE && taken_out && cau_gate_blocks(core, node)) {
+        node->step.blocked_since = CAU_NEVER;
+        return true;
+    }
     if (why == CAU_WHY_NONE) {
         cau_node_admit(core, node, ret);
         cau_recount(core, node);
