@@ -366,10 +366,6 @@ static inline bool cau_lock_held(const struct cau_core *core)
 {
     return core->lock.step == CAU_LOCKS_OWNED;
 }
-static inline bool cau_plugin_is_broken(const struct cau_node *node, uint8_t plugin)
-{
-    return (node->attempt.plugins_broken & 1u << plugin) != 0;
-}
 
 /* ---- check.c ---- */
 void cau_check_node(const struct cau_core *core, const struct cau_node *node);

@@ -137,6 +137,11 @@ uint32_t cau_to_install(const struct cau_core *core, const struct cau_node *node
 bool cau_install_stops_stack(const struct cau_core *core, const struct cau_node *node);
 void cau_count_rows(const struct cau_core *core, const struct cau_node *node,
                     uint32_t *ret_succeeded, uint32_t *ret_failed, bool *ret_retryable);
+/* Does stop_on_plugin_failure rule this plug-in out for the rest of the attempt? [SPEC 7.4] */
+bool cau_plugin_follows_failure(const struct cau_core *core, const struct cau_node *node,
+                                uint8_t plugin);
+/* Does it have updates that it may stage and install in this attempt? */
+bool cau_plugin_has_work(const struct cau_core *core, const struct cau_node *node, uint8_t plugin);
 bool cau_work_left(const struct cau_core *core, const struct cau_node *node);
 bool cau_work_none(const struct cau_core *core, const struct cau_node *node);
 bool cau_node_was_changed(const struct cau_core *core, const struct cau_node *node);

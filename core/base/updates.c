@@ -336,11 +336,26 @@ void cau_count_rows(const struct cau_core *core, const struct cau_node *node,
     }
 }
 
+bool cau_plugin_follows_failure(const struct cau_core *core, const struct cau_node *node,
+                                uint8_t plugin)
+{
+    unsigned earlier = (1u << plugin) - 1;
+    return core->plan.policy.stop_on_plugin_failure &&
+           (node->attempt.plugins_failed & earlier) != 0;
+}
+
+bool cau_plugin_has_work(const struct cau_core *core, const struct cau_node *node, uint8_t plugin)
+{
+    return (node->attempt.plugins_broken & 1u << plugin) == 0 &&
+           !cau_plugin_follows_failure(core, node, plugin) &&
+           cau_to_install(core, node, plugin) > 0;
+}
+
 /* Is something left to install in this attempt? */
 bool cau_work_left(const struct cau_core *core, const struct cau_node *node)
 {
     for (uint8_t i = 0; i < core->plan.plugin_count; i++) {
-        if (!cau_plugin_is_broken(node, i) && cau_to_install(core, node, i) > 0) {
+        if (cau_plugin_has_work(core, node, i)) {
             return true;
         }
     }

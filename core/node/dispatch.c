@@ -46,6 +46,7 @@ void cau_node_admit(struct cau_core *core, struct cau_node *node, struct cau_act
     cau_activate(core, node);
     cau_node_unblock(core, node, ret);
     uint8_t early = node->error; /* of the scan before its turn */
+    uint8_t plugins_failed = early != CAU_WHY_NONE ? node->attempt.plugins_failed : 0;
     /* asked again whether this is a good moment, it is not scanned again */
     bool retry =
         !node->epoch.scanned || (node->attempts > 0 && node->epoch.not_now_since == CAU_NEVER);
@@ -55,6 +56,7 @@ void cau_node_admit(struct cau_core *core, struct cau_node *node, struct cau_act
         return;
     }
     node->error = early;
+    node->attempt.plugins_failed = plugins_failed;
     cau_work_begin(core, node, ret);
 }
 

@@ -108,14 +108,9 @@ static bool for_plugins(struct cau_core *core, struct cau_node *node, uint8_t ki
         if (policy->run_plugins_serially && any_in_flight(core, node)) {
             return false;
         }
-        if (policy->stop_on_plugin_failure && policy->run_plugins_serially &&
-            node->attempt.plugins_failed != 0) {
-            node->plugin = (uint8_t)core->plan.plugin_count;
-            break;
-        }
         uint8_t plugin = node->plugin++;
-        if (kind == CAU_ACT_STAGE &&
-            (cau_plugin_is_broken(node, plugin) || cau_to_install(core, node, plugin) == 0)) {
+        if (kind == CAU_ACT_STAGE ? !cau_plugin_has_work(core, node, plugin)
+                                  : cau_plugin_follows_failure(core, node, plugin)) {
             continue;
         }
         struct cau_action *action = cau_emit(core, ret, kind, cau_index(core, node), limit_ms);
@@ -397,10 +392,8 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
     if (node->epoch.op != 0) {
         return;
     }
-    bool stop = core->plan.policy.stop_on_plugin_failure && node->attempt.plugins_failed != 0;
     while (node->plugin < core->plan.plugin_count &&
-           (stop || cau_plugin_is_broken(node, node->plugin) ||
-            cau_to_install(core, node, node->plugin) == 0)) {
+           !cau_plugin_has_work(core, node, node->plugin)) {
         node->plugin++;
     }
     if (node->plugin == core->plan.plugin_count) {

@@ -33,19 +33,13 @@ void cau_run_start(struct cau_core *core, struct cau_actions *ret)
 
 static enum cau_reason preflight_refusal(const struct cau_core *core)
 {
-    bool all = true;
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        const struct cau_node *node = cau_node_at(core, i);
-        if (cau_plan_node_at(core, i)->excluded) {
-            continue;
-        }
-        if (node->facts.kind != CAU_KIND_MEMBER) {
+        if (!cau_plan_node_at(core, i)->excluded &&
+            cau_node_at(core, i)->facts.kind != CAU_KIND_MEMBER) {
             return CAU_WHY_UNSUPPORTED_NODE_KIND;
         }
-        all = all && node->facts.member && node->facts.reachable;
     }
-    if (core->plan.policy.require_all_nodes_online && !all &&
-        core->plan.takeover == CAU_TAKEOVER_REFUSE) {
+    if (core->plan.takeover == CAU_TAKEOVER_REFUSE && cau_run_lacks_required_node(core)) {
         return CAU_WHY_NOT_ALL_NODES_ONLINE;
     }
     return core->cluster_maintenance ? CAU_WHY_CLUSTER_MAINTENANCE : CAU_WHY_NONE;
@@ -200,7 +194,7 @@ void cau_run_timers(struct cau_core *core, struct cau_actions *ret)
 /* After a take-over or a rest, once the cluster has been seen afresh. */
 static void go_on(struct cau_core *core)
 {
-    if (core->rest_why != CAU_WHY_NONE && preflight_refusal(core) == CAU_WHY_NOT_ALL_NODES_ONLINE) {
+    if (core->rest_why != CAU_WHY_NONE && cau_run_lacks_required_node(core)) {
         cau_run_stop(core, CAU_WHY_NOT_ALL_NODES_ONLINE);
     }
     core->rest_why = CAU_WHY_NONE;

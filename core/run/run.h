@@ -18,6 +18,8 @@ void cau_run_conclude(struct cau_core *core);
 void cau_run_begin_scanning(struct cau_core *core);
 void cau_run_save_report(struct cau_core *core, struct cau_actions *ret);
 void cau_run_report(struct cau_core *core, struct cau_actions *ret);
+/* Is a node offline although require_all_nodes_online is set? [SPEC 1.5] */
+bool cau_run_lacks_required_node(const struct cau_core *core);
 void cau_run_locked(struct cau_core *core, struct cau_actions *ret);
 
 /* ---- progress_record.c ---- */

@@ -168,6 +168,17 @@ static void recover_only(struct cau_core *core, struct cau_actions *ret)
     cau_run_report(core, ret);
 }
 
+bool cau_run_lacks_required_node(const struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node_facts *facts = &cau_node_at(core, i)->facts;
+        if (!cau_plan_node_at(core, i)->excluded && !(facts->member && facts->reachable)) {
+            return core->plan.policy.require_all_nodes_online;
+        }
+    }
+    return false;
+}
+
 /* The lock is ours. */
 void cau_run_locked(struct cau_core *core, struct cau_actions *ret)
 {
@@ -181,6 +192,12 @@ void cau_run_locked(struct cau_core *core, struct cau_actions *ret)
         cau_emit_observe(core, ret);
     } else {
         cau_make_order(core);
-        cau_run_begin_scanning(core);
+        if (cau_run_lacks_required_node(core)) { /* the preflight lets a takeover pass */
+            cau_run_stop(core, CAU_WHY_NOT_ALL_NODES_ONLINE);
+            cau_run_enter(core, CAU_RUN_STOPPING);
+            cau_touch_all(core);
+        } else {
+            cau_run_begin_scanning(core);
+        }
     }
 }
