@@ -146,7 +146,7 @@ static void restart(struct cau_core *core, struct cau_node *node, struct cau_act
  * scan tells. */
 static void rescanned(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    bool owed = node->facts.restart_needed || node->local.restart_required;
+    bool owed = node->facts.restart_needed || node->stored.restart_wanted;
     if (!node->attempt.install_unknown) {
         node->stored.stopped |= cau_work_left(core, node);
         cau_node_wind_down(core, node, ret);

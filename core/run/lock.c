@@ -75,6 +75,13 @@ static void claim(struct cau_core *core, struct cau_actions *ret)
         cau_run_locked(core, ret);
         return;
     }
+    /* The preflight lets a coordinator pass that may take over, but this is a new run [SPEC 1.5].
+     */
+    bool new_run = core->plan.mode == CAU_MODE_RUN && !core->lock.took_over && !core->touched;
+    if (new_run && cau_run_lacks_required_node(core)) {
+        cau_run_abort(core, CAU_WHY_NOT_ALL_NODES_ONLINE, ret);
+        return;
+    }
     core->lock.epoch = core->lock.value.epoch + 1;
     step(core, CAU_LOCKS_CLAIMING, CAU_NEVER);
     write_store(core, CAU_LOCK_CLAIMED, ret);

@@ -192,12 +192,6 @@ void cau_run_locked(struct cau_core *core, struct cau_actions *ret)
         cau_emit_observe(core, ret);
     } else {
         cau_make_order(core);
-        if (cau_run_lacks_required_node(core)) { /* the preflight lets a takeover pass */
-            cau_run_stop(core, CAU_WHY_NOT_ALL_NODES_ONLINE);
-            cau_run_enter(core, CAU_RUN_STOPPING);
-            cau_touch_all(core);
-        } else {
-            cau_run_begin_scanning(core);
-        }
+        cau_run_begin_scanning(core);
     }
 }
