@@ -436,7 +436,7 @@ static void change(struct puppet *puppet, const struct puppet_pending *pending)
         break;
     case PUPPET_DRAINED:
         facts->standby = CAU_STANDBY_OURS;
-        facts->roles_away = facts->roles;
+        facts->roles_away += facts->roles;
         facts->roles = 0;
         break;
     case PUPPET_BACK:

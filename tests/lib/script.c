@@ -321,7 +321,11 @@ static void on_record(const struct cau_record *record)
             entry[strcspn(entry, ":")] = '\0';
         }
         append_reason(entry, record->why, record->service);
-        append(entry, "%s", record->transient ? "!" : "");
+        if (record->why == CAU_WHY_SITE_ORDER) {
+            append(entry, ">%u", record->waits_for);
+        }
+        append(entry, "%s%s", record->transient ? "!" : "",
+               record->retry && world.show_retries ? ",retry" : "");
         if (record->why != CAU_WHY_NONE || world.show_states) {
             print(entry);
         }
