@@ -4,7 +4,7 @@
 # run.sh --long LABEL   - builds, and runs the tests of one label in their long form.
 #
 # One line a phase; its output is in build-ci/NAME.log (build-debug with the sanitizers), and shown if it fails.
-# The last lines are ctest's: passed and failed, time per label.
+# The last lines are the ten slowest tests, after ctest's summary.
 set -eu
 top=$(cd "$(dirname "$0")/.." && pwd)
 cd "$top"
@@ -24,4 +24,9 @@ logs=build-$preset
 phase install sh tests/install.sh test
 phase configure cmake --preset "$preset"
 phase build cmake --build --preset "$preset" --target "$target"
-exec ctest "$@" -j "$(nproc)"
+code=0
+ctest "$@" -j "$(nproc)" --output-log "$logs/tests.log" || code=$?
+printf '\nThe slowest tests:\n'
+sed -n 's/.* Test *#[0-9]*: \([^ ]*\) .* \([0-9.]*\) sec$/\2 \1/p' "$logs/tests.log" | LC_ALL=C sort -rn |
+    awk 'NR <= 10 { printf "%8s s  %s\n", $1, $2 }'
+exit "$code"

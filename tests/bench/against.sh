@@ -7,6 +7,7 @@
 # needs all processors, and takes turns.
 set -euo pipefail
 [ $# = 2 ] || { echo "usage: tests/bench/against.sh OLD-CAUCUS NEW-CAUCUS" >&2; exit 64; }
+"$(dirname "$0")/build.sh" "$1" "$2"
 top=$(cd "$(dirname "$0")/../.." && pwd)
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT

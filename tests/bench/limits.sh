@@ -5,6 +5,7 @@
 # Exit code 1 if an input is accepted, the message does not name the limit, or a refusal takes more than 5 seconds.
 # shellcheck disable=SC2016,SC2046 # jq has variables of its own; lists of flags are split on purpose
 [ $# -ge 1 ] || { echo "usage: tests/bench/limits.sh CAUCUS [PATTERN]" >&2; exit 64; }
+"$(dirname "$0")/build.sh" "$1"
 CAUCUS=$(realpath "$1") pattern=${2:-.}
 cd "$(dirname "$0")/../.." || exit
 . tests/golden/rig.sh

@@ -13,7 +13,7 @@
 # `cores` is about wall time, the median of nine rounds, and wants a machine that does nothing else. Both sides
 # exchange the same number of messages, and the numbers are printed; where they differ, or a run does not end, the
 # exit code is 1. That a goal is missed is said, and is no failure. --smoke makes a few runs of everything and judges no speed.
-# $CAUCUS_BUILD is the build that is measured; without it one is made.
+# $CAUCUS_BUILD is the build that is measured; without it one is made with the preset bench.
 set -eu
 top=$(cd "$(dirname "$0")/../.." && pwd)
 cd "$top"
@@ -35,11 +35,12 @@ done
 [ $# -gt 0 ] || set -- heap simgrid growth cores memory
 
 if [ -z "${CAUCUS_BUILD-}" ]; then
-    CAUCUS_BUILD=$top/build-ci
-    { cmake --preset ci && cmake --build --preset ci --target tests_bench caucus caucus-sim; } >&2
+    CAUCUS_BUILD=$top/build-bench
+    { cmake --preset bench && cmake --build --preset bench; } >&2
 fi
 programs=$CAUCUS_BUILD/tests
 caucus=$CAUCUS_BUILD/bin/caucus
+tests/bench/build.sh "$caucus"
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
 trap 'exit 1' HUP INT TERM

@@ -6,6 +6,7 @@
 # EVERYTHING=1 it also compares the forecast with that of a capture that asks about all orders and pairs.
 set -euo pipefail
 [ $# -ge 2 ] || { echo "usage: tests/bench/sizes.sh OLD-CAUCUS NEW-CAUCUS [ROUNDS]" >&2; exit 64; }
+"$(dirname "$0")/build.sh" "$1" "$2"
 top=$(cd "$(dirname "$0")/../.." && pwd)
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT

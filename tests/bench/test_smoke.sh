@@ -10,5 +10,6 @@ code=0
 tests/bench/run.sh --smoke >"$out" || code=$?
 cat "$out"
 [ "$code" = 0 ] || exit "$code"
+grep -Eq '^build .*: (-O|no optimization)' "$out" || { echo "the build is not named" && exit 1; }
 rows=$(grep -cE ' (at-most|at-least) ' "$out")
 [ "$rows" = 24 ] || { echo "24 rows were expected, $rows it was" && exit 1; }

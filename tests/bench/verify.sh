@@ -4,6 +4,7 @@
 # CAPTURED names a further scenario to time, such as the capture of tests/cli/capture/large.sh 16 100.
 set -euo pipefail
 [ $# -ge 1 ] || { echo "usage: tests/bench/verify.sh CAUCUS [ROUNDS]" >&2; exit 64; }
+"$(dirname "$0")/build.sh" "$1"
 caucus=$1
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
