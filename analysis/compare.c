@@ -9,6 +9,7 @@
 #include "analysis/step_text.h"
 #include "analysis/timeline.h"
 #include "core/cli/command.h"
+#include "core/driver/output.h"
 #include "core/driver/times.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
@@ -313,7 +314,10 @@ static int compare(void *arguments)
 {
     const struct request *request = arguments;
     CAU_AT_END(sides_clear) struct side sides[2] = {0};
-    char *why = NULL;
+    char *why = cau_output_check_named(request->picture, request->dirs, 2);
+    if (why != NULL) {
+        return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
+    }
     for (int i = 0; i < 2; i++) {
         sides[i].dir = request->dirs[i];
         sides[i].run = run_load(sides[i].dir, &why);

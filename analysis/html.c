@@ -11,6 +11,7 @@
 #include "analysis/timeline.h"
 #include "core/cli/options.h"
 #include "core/driver/times.h"
+#include "core/util/file.h"
 #include "core/util/owned.h"
 #include "core/util/strv.h"
 
@@ -536,7 +537,7 @@ static int say_page(FILE *to, const struct run *run, const char *missing, const 
 int html_write(const struct run *run, const char *missing, const char *dir, char **reterr_why)
 {
     CAU_OWNED char *path = xasprintf("%s/report.html", dir);
-    FILE *to = fopen(path, "wbe");
+    FILE *to = cau_file_recreate(path);
     int error = to ? 0 : -errno;
     *reterr_why = NULL;
     if (to) {

@@ -34,7 +34,7 @@ static const char terminals[2][300] = {
 static int file_write(const char *dir, const char *name, const char *text, size_t size)
 {
     CAU_OWNED char *path = xasprintf("%s/%s", dir, name);
-    FILE *file = fopen(path, "wbe");
+    FILE *file = cau_file_recreate(path);
     int error = file ? 0 : -errno;
     if (file && fwrite(text, 1, size, file) != size) {
         error = -EIO;

@@ -5,6 +5,7 @@
 #include "analysis/quorum.h"
 #include "analysis/run.h"
 #include "analysis/timeline.h"
+#include "core/driver/output.h"
 
 #include <stdlib.h>
 
@@ -13,6 +14,11 @@ int analysis_render_with(const char *rundir, const char *gnuplot, char **reterr_
     char *missing = NULL;
     struct run *run = run_load(rundir, reterr_why);
     if (!run) {
+        return -1;
+    }
+    *reterr_why = cau_output_check_files(rundir, CAU_OUTPUT_RUN_PAGE, NULL);
+    if (*reterr_why != NULL) {
+        run_free(run);
         return -1;
     }
     int drawn = timeline_draw(run, gnuplot, rundir, false, &missing);

@@ -2,6 +2,7 @@
 
 #include "analysis/campaign/report.h"
 #include "core/cli/command.h"
+#include "core/driver/output.h"
 #include "core/util/owned.h"
 
 struct request {
@@ -40,7 +41,10 @@ static int make(void *arguments)
 {
     const struct request *request = arguments;
     struct report report;
-    char *why = NULL;
+    char *why = cau_output_check_files(request->dir, CAU_OUTPUT_CAMPAIGN_REPORT, NULL);
+    if (why != NULL) {
+        return cau_say_why("campaign", why, CAU_EXIT_INPUT);
+    }
     int rc = report_read(&report, request->dir, (enum summary_event)request->risk, &why);
     if (rc == 0) {
         rc = write_report(&report, &why);

@@ -352,8 +352,8 @@ static int draw(const struct report *report, const struct figure *figure, const 
         rc = plot_draw(&plot, gnuplot, dir, reterr_why);
     }
     if (rc < 0) {
-        unlink(svg);
         unlink(png);
+        unlink(svg);
         cau_replace(reterr_why, NULL);
     }
     return rc < 0 ? 0 : rc;

@@ -3,6 +3,7 @@
 
 #include "analysis/plot.h"
 #include "core/cli/command.h"
+#include "core/driver/output.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "core/util/strv.h"
@@ -58,6 +59,9 @@ static int draw(void *request)
     if (!has_marks(table)) {
         puts("Nothing to draw: there is no other policy whose runs finish often enough.");
         return 0;
+    }
+    if ((why = cau_output_check_files(dir, CAU_OUTPUT_TUNE_CHART, NULL)) != NULL) {
+        return cau_say_why("tune", why, CAU_EXIT_INPUT);
     }
     CAU_OWNED char *settings = settings_of(table);
     const struct plot plot = {"front",

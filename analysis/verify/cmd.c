@@ -4,10 +4,9 @@
 #include "analysis/markup.h"
 #include "analysis/verify/answer.h"
 #include "core/cli/command.h"
+#include "core/driver/output.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
-
-#include <unistd.h>
 
 #define COMMAND "verify"
 
@@ -39,12 +38,12 @@ static int report(void *request)
     }
     CAU_AT_END(answer_clear) struct answer answer = {0};
     CAU_OWNED char *why = NULL;
-    if (answer_read(&answer, dir, &why) != 0) {
+    if (answer_read(&answer, dir, &why) != 0 ||
+        (why = cau_output_check_files(dir, CAU_OUTPUT_VERIFY_PAGE, NULL)) != NULL) {
         return cau_fail(COMMAND, CAU_EXIT_INPUT, "%s", why);
     }
     if (answer_draw_chart(&answer, &why) != 0) {
-        CAU_OWNED char *earlier = xasprintf("%s/" ANSWER_CHART ".svg", dir);
-        unlink(earlier);
+        cau_output_remove(dir, CAU_OUTPUT_VERIFY_PAGE);
         cau_say(COMMAND, "note: %s", why);
     }
     return write_page(&answer, why);

@@ -3,6 +3,7 @@
 
 #include "core/driver/rundir.h"
 
+#include "core/driver/output.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "core/util/strv.h"
@@ -69,17 +70,16 @@ static int check_place(const char *path, bool force, char **reterr_why)
     if (rc < 0) {
         return refuse(reterr_why, path, "must be an empty directory, or not exist", -rc);
     }
-    if (rc == 0 && !force) {
+    if (rc > 0) {
+        return 0;
+    }
+    *reterr_why = cau_output_check_owner(path, "simulate");
+    if (*reterr_why == NULL) {
         *reterr_why =
-            xasprintf("%s: is not empty; --force replaces it if it is a run directory", path);
-        return -EEXIST;
+            force ? cau_output_check_files(path, CAU_OUTPUT_SIMULATED_RUN, NULL)
+                  : xasprintf("%s: is not empty; --force replaces the simulated run in it", path);
     }
-    if (rc == 0 && !is_rundir(path)) {
-        *reterr_why = xasprintf("%s: is not a run directory, so it is not replaced: it has no %s",
-                                path, CAU_RUNDIR_MARK);
-        return -EEXIST;
-    }
-    return 0;
+    return *reterr_why != NULL ? -EEXIST : 0;
 }
 
 /* The place without slashes at its end; where something stands, free of symbolic links, so that a
@@ -203,15 +203,6 @@ char *cau_rundir_find_snapshot(const char *path)
     return snapshot;
 }
 
-int cau_rundir_open_snapshot(const struct cau_rundir *dir, struct cau_rundir *ret,
-                             char **reterr_why)
-{
-    CAU_OWNED char *path = xasprintf("%s/" SNAPSHOT, dir->stage);
-    int rc = cau_rundir_open(ret, path, true, reterr_why);
-    ret->unsynced = true;
-    return rc;
-}
-
 static void forget(struct cau_rundir *dir)
 {
     free(dir->path);
@@ -219,15 +210,14 @@ static void forget(struct cau_rundir *dir)
     *dir = (struct cau_rundir){0};
 }
 
-int cau_rundir_open(struct cau_rundir *dir, const char *path, int force, char **reterr_why)
+static int open_stage(struct cau_rundir *dir, const char *path, char **reterr_why)
 {
     *reterr_why = NULL;
-    *dir = (struct cau_rundir){0};
     if (path[0] == '\0') {
         return refuse(reterr_why, "run directory", "must have a name", EINVAL);
     }
     dir->path = place_of(path);
-    int rc = check_place(dir->path, force != 0, reterr_why);
+    int rc = dir->snapshot ? 0 : check_place(dir->path, dir->force, reterr_why);
     if (rc == 0) {
         free(scan_stages(dir->path, true));
         rc = make_beside(dir->path, "part", &dir->stage);
@@ -241,6 +231,20 @@ int cau_rundir_open(struct cau_rundir *dir, const char *path, int force, char **
         forget(dir);
     }
     return rc;
+}
+
+int cau_rundir_open(struct cau_rundir *dir, const char *path, int force, char **reterr_why)
+{
+    *dir = (struct cau_rundir){.force = force != 0};
+    return open_stage(dir, path, reterr_why);
+}
+
+int cau_rundir_open_snapshot(const struct cau_rundir *dir, struct cau_rundir *ret,
+                             char **reterr_why)
+{
+    CAU_OWNED char *path = xasprintf("%s/" SNAPSHOT, dir->stage);
+    *ret = (struct cau_rundir){.snapshot = true};
+    return open_stage(ret, path, reterr_why);
 }
 
 /* The directories on the way to `file`, below the first `from` bytes. */
@@ -296,7 +300,7 @@ int cau_rundir_put(struct cau_rundir *dir, const char *name, const char *data, s
     CAU_OWNED char *file = xasprintf("%s/%s", dir->stage, name);
     int rc = make_parents(file, strlen(dir->stage) + 1);
     if (rc == 0) {
-        rc = write_file(file, data, size, !dir->unsynced);
+        rc = write_file(file, data, size, !dir->snapshot);
     }
     if (rc < 0) {
         refuse(reterr_why, file, "cannot be written", -rc);
@@ -315,7 +319,7 @@ static int sync_parent(const char *path)
 
 /* A directory that holds something cannot be renamed over: the old one steps aside first, and back
  * if the new one cannot take its place. */
-static int replace(const struct cau_rundir *dir)
+static int replace_snapshot(const struct cau_rundir *dir)
 {
     char *aside;
     int rc = make_beside(dir->path, "old", &aside);
@@ -335,25 +339,76 @@ static int replace(const struct cau_rundir *dir)
     return rc;
 }
 
+/* Moves a file or a tree to `to`, merging directories that exist on both sides. */
+static int merge_tree(const char *from, const char *to)
+{
+    if (rename(from, to) == 0) {
+        return 0;
+    }
+    DIR *stream = errno == ENOTEMPTY || errno == EEXIST ? opendir(from) : NULL;
+    if (stream == NULL) {
+        return -errno;
+    }
+    int rc = 0;
+    for (const struct dirent *entry; rc == 0 && (entry = readdir(stream)) != NULL;) {
+        CAU_OWNED char *source = xasprintf("%s/%s", from, entry->d_name);
+        CAU_OWNED char *target = xasprintf("%s/%s", to, entry->d_name);
+        rc = is_inside(entry->d_name) ? merge_tree(source, target) : 0;
+    }
+    closedir(stream);
+    rmdir(from);
+    return rc < 0 ? rc : cau_sync_dir(to);
+}
+
+/* Replaces a simulated run file by file, so that the user's files never move. The directory has a
+ * manifest at all times, which lets the command be repeated after a crash. */
+static int replace_run(const struct cau_rundir *dir, char **reterr_why)
+{
+    int lock = open(dir->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (lock < 0) {
+        return -errno;
+    }
+    if (flock(lock, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+        close(lock);
+        return -EBUSY; /* two commands must not mix their files */
+    }
+    int rc = check_place(dir->path, dir->force, reterr_why); /* it may have changed since open */
+    if (rc == 0) {
+        cau_output_remove(dir->path, CAU_OUTPUT_RUN_DATA | CAU_OUTPUT_RUN_PAGE);
+        rc = merge_tree(dir->stage, dir->path);
+    }
+    close(lock);
+    return rc;
+}
+
+static int move_into_place(const struct cau_rundir *dir, char **reterr_why)
+{
+    if (cau_rundir_is_free(dir->path) != 0) {
+        return rename(dir->stage, dir->path) == 0 ? 0 : -errno;
+    }
+    return dir->snapshot ? replace_snapshot(dir) : replace_run(dir, reterr_why);
+}
+
 int cau_rundir_commit(struct cau_rundir *dir, char **reterr_why)
 {
     *reterr_why = NULL;
     unmark_stage(dir);
     CAU_OWNED char *snapshot = xasprintf("%s/" SNAPSHOT, dir->stage);
     remove_tree(snapshot);
-    int rc = dir->unsynced ? 0 : nftw(dir->stage, sync_one, 16, FTW_PHYS);
+    int rc = dir->snapshot ? 0 : nftw(dir->stage, sync_one, 16, FTW_PHYS);
     if (rc == 0) {
-        int is = cau_rundir_is_free(dir->path);
-        rc = is < 0 ? is : is == 0 ? replace(dir) : rename(dir->stage, dir->path) == 0 ? 0 : -errno;
+        rc = move_into_place(dir, reterr_why);
     } else if (rc == -1) {
         rc = -errno;
     }
     if (rc < 0) {
-        refuse(reterr_why, dir->path, "the run directory cannot be moved there", -rc);
+        if (*reterr_why == NULL) {
+            refuse(reterr_why, dir->path, "the run directory cannot be moved there", -rc);
+        }
         cau_rundir_abandon(dir);
         return rc;
     }
-    rc = dir->unsynced ? 0 : sync_parent(dir->path);
+    rc = dir->snapshot ? 0 : sync_parent(dir->path);
     if (rc < 0) {
         refuse(reterr_why, dir->path, "cannot be synced", -rc);
     }

@@ -1,5 +1,5 @@
-/* A run directory appears complete or not at all: it is written under a temporary name beside its
- * place and renamed when all is in it and synced.
+/* A new run directory appears complete or not at all: it is written under a temporary name beside
+ * its place and renamed when all is in it and synced.
  *
  * The temporary name is "PATH.part-PID"; what a killed process left there is removed by the next
  * one that writes to PATH. */
@@ -11,20 +11,21 @@
 #include <stdio.h>
 
 struct cau_rundir {
-    char *path;    /* where it will stand */
-    char *stage;   /* where it is written */
-    FILE *mark;    /* locked while it is */
-    bool unsynced; /* a snapshot need not survive a power loss */
+    char *path;  /* where it will stand */
+    char *stage; /* where it is written */
+    FILE *mark;  /* locked while it is */
+    bool force;
+    bool snapshot; /* need not survive a power loss */
 };
 
-/* The file by which a directory is known as a run's: no other is replaced, even by force. */
+/* The file by which a directory is known as a run's. */
 #define CAU_RUNDIR_MARK "manifest.json"
 
 /* 1 empty or not there, 0 holds something, < 0 -errno (-ENOTDIR: something else stands there). */
 int cau_rundir_is_free(const char *path);
 
-/* Refuses (-EEXIST, with a sentence) when `path` exists and is not empty, unless `force` (then the
- * old one is replaced at commit, if it is a run directory). The parent directory must exist. Other
+/* Refuses (-EEXIST, with a sentence) when `path` exists and is not empty, unless `force` (then a
+ * simulated run in it is replaced at commit; see output.h). The parent directory must exist. Other
  * failures: -errno with a sentence (malloc'd). After a failure there is nothing to abandon. */
 int cau_rundir_open(struct cau_rundir *dir, const char *path, int force, char **reterr_why);
 
@@ -35,7 +36,7 @@ int cau_rundir_put(struct cau_rundir *dir, const char *name, const char *data, s
                    char **reterr_why);
 
 /* commit renames into place; abandon removes what was staged. Both free the struct's members. A
- * commit that fails has removed what was staged and left what was there. */
+ * commit that fails has removed what was staged. */
 int cau_rundir_commit(struct cau_rundir *dir, char **reterr_why);
 void cau_rundir_abandon(struct cau_rundir *dir);
 

@@ -126,6 +126,11 @@ int cau_file_replace(const char *path, unsigned mode, const char *text, size_t s
     return cau_sync_dir(parent);
 }
 
+FILE *cau_file_recreate(const char *path)
+{
+    return unlink(path) == 0 || errno == ENOENT ? fopen(path, "wxe") : NULL;
+}
+
 int cau_make_dirs(const char *path, unsigned mode)
 {
     for (size_t end = 0; path[end] != '\0';) {

@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdio.h>
 
 /* Writes all of it. 0 or -errno. */
 int cau_write_all(int fd, const char *data, size_t size);
@@ -22,6 +23,10 @@ char *cau_beside(const char *name);
  * in its place, and on the disk when this returns. Returns 0 or -errno; then the old one is there,
  * or the new one whole. */
 int cau_file_replace(const char *path, unsigned mode, const char *text, size_t size);
+
+/* Opens a new file for writing in place of `path`, so that other links to the old file keep their
+ * contents. NULL with errno. */
+FILE *cau_file_recreate(const char *path);
 
 /* Like cau_read_all, for the file at `path`. `ret_size` may be NULL. */
 char *cau_read_path(const char *path, size_t max, size_t *ret_size);

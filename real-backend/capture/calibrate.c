@@ -2,6 +2,7 @@
 #include "real-backend/capture/calibrate.h"
 
 #include "core/cli/command.h"
+#include "core/driver/output.h"
 #include "core/driver/rundir.h"
 #include "core/util/file.h"
 #include "core/util/json.h"
@@ -125,7 +126,7 @@ static int write_scenario(const struct request *request, const struct measured *
            "of %.0f %%\n",
            100 * scenario->measured.spread, 100 * scenario->measured.drift);
     scenario_free(scenario);
-    int rc = cau_file_replace(request->out, 0644, text, strlen(text));
+    int rc = cau_output_write_named(request->out, text);
     if (rc < 0) {
         cau_say(COMMAND, "%s: cannot be written: %s", request->out, strerror(-rc));
     }
@@ -151,7 +152,10 @@ static int calibrate(void *context)
         return cau_usage_error(COMMAND, "--on and --out must be used together");
     }
     CAU_AT_END(measured_done) struct measured measured = {0};
-    char *why = NULL;
+    char *why = cau_output_check_named(request->out, request->runs, request->run_count);
+    if (why != NULL) {
+        return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
+    }
     for (size_t i = 0; i < request->run_count; i++) {
         if (measured_add(&measured, request->runs[i], &why) < 0) {
             return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);

@@ -4,6 +4,7 @@
 #include "real-backend/capture/capture.h"
 
 #include "core/cli/command.h"
+#include "core/driver/output.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "core/util/strv.h"
@@ -280,7 +281,7 @@ static int deliver(const struct request *request, const char *text)
         fputs(text, stdout);
         return 0;
     }
-    int rc = cau_file_replace(request->out, 0644, text, strlen(text));
+    int rc = cau_output_write_named(request->out, text);
     if (rc < 0) {
         cau_say(COMMAND, "%s: cannot be written: %s", request->out, strerror(-rc));
         return CAU_EXIT_INPUT;
@@ -339,6 +340,15 @@ static int write_down(struct capture *capture)
     return code;
 }
 
+static char *check_output(const struct request *request)
+{
+    const char *colon = strchr(wire_text(request->credential), ':'); /* USER:KEYFILE */
+    const char *const inputs[] = {
+        request->cib, request->corosync, colon != NULL ? colon + 1 : NULL,
+        real_cluster_is_file(wire_text(request->cluster)) ? request->cluster : NULL};
+    return cau_output_check_named(request->out, inputs, ARRAY_SIZE(inputs));
+}
+
 static int run(void *context)
 {
     struct request *request = context;
@@ -355,6 +365,10 @@ static int run(void *context)
     }
     if (request->corosync == NULL && request->cib != NULL && capture_is_archive(request->cib)) {
         request->corosync = request->cib;
+    }
+    char *why = check_output(request);
+    if (why != NULL) {
+        return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }
     struct capture capture = {.request = request};
     cau_text_init(&capture.notes);

@@ -321,7 +321,7 @@ static const struct cau_command command = {
         "cell\tPrints the scenario of a cell, and on stderr the command that simulates it.\n"
         "repeat\tSimulates one run again, and writes to RUNDIR all the files and charts of `caucus "
         "simulate`.\n"
-        "\t--force replaces an existing RUNDIR.\n"
+        "\t--force replaces a simulated run in RUNDIR.\n"
         "verify\tSimulates one run again, or one run of each cell, and checks that the result is "
         "identical to that in results.db. Without CELL, it also checks results.csv.\n"
         "columns\tDescribes the columns of results.csv.\n"

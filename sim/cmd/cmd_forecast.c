@@ -161,11 +161,12 @@ static int compare(struct request *request, struct sim_estimate_options *options
 
 static int execute(void *arguments)
 {
-    static const char *const marks[] = {ANSWER_FORECAST_FILE, ANSWER_TABLE_FILE, NULL};
     struct request *request = arguments;
     struct question *question = &request->question;
+    unsigned groups =
+        request->vary.axis_count > 0 ? CAU_OUTPUT_FORECAST_TABLE : CAU_OUTPUT_FORECAST;
     int code;
-    if ((code = question_check_out(question, marks)) != 0 ||
+    if ((code = question_check_out(question, groups)) != 0 ||
         (code = question_load(question)) != 0 ||
         (code = required_parse(&request->required, question, false)) != 0 ||
         (code = question_create_out(question, NULL)) != 0) {

@@ -3,6 +3,7 @@
 #include "core/cli/command.h"
 #include "core/cli/options_notes.h"
 #include "core/util/file.h"
+#include "core/util/json_comments.h"
 #include "core/util/owned.h"
 #include "scenarios/format/clixml.h"
 #include "scenarios/format/file.h"
@@ -19,7 +20,8 @@ static const struct cau_command command = {
         "is a file of options for `caucus run --profile`; `caucus help options` lists the "
         "options.\n\n--NAME VALUE is accepted too. NAME= removes an option, so that its default "
         "applies. Give cau_plugin_arguments once for each plug-in; the new arguments replace all "
-        "earlier ones.\n\nFILE is replaced atomically, and its new contents are printed. If FILE "
+        "earlier ones.\n\nFILE is replaced atomically and keeps its comments. Its new contents are "
+        "printed. If FILE "
         "is -, the profile is read from standard input and only printed. A new file is readable "
         "only by its owner, because the arguments of plug-ins may contain secrets.\n\nExample: "
         "caucus policy set night.json max_failed_nodes=1 stop_after=4h",
@@ -72,7 +74,9 @@ static bool is_xml(const char *path)
 
 static int save(const char *path, const struct cau_options *options, unsigned mode)
 {
-    CAU_OWNED char *text = scenario_profile_write(options);
+    CAU_OWNED char *why = NULL, *before = scn_read_text(path, &(size_t){0}, &why);
+    CAU_OWNED char *after = scenario_profile_write(options);
+    CAU_OWNED char *text = json_copy_comments(before != NULL ? before : "", after);
     if (strcmp(path, "-") != 0) {
         CAU_OWNED char *real =
             realpath(path, NULL); /* replace the target of a link, not the link */

@@ -65,7 +65,8 @@ static const struct cau_flag flag_list[] = {
      "save the report, charts and journal in DIR; with --speed, `caucus serve DIR` can follow the "
      "run",
      CAU_FLAG_TEXT, AT(question.out)},
-    {"--force", NULL, "replace DIR if it is a run directory", CAU_FLAG_TRUTH, AT(force)},
+    {"--force", NULL, "replace a simulated run in DIR; other files stay", CAU_FLAG_TRUTH,
+     AT(force)},
     {"--format", "text|json",
      "print the summary as text, or the run's records as JSON lines [text]", CAU_FLAG_SECOND,
      AT(question.json)},
@@ -224,8 +225,9 @@ static int write_rundir(struct cau_rundir *dir, const struct request *r,
     struct writer to = {.dir = dir, .outcome = outcome};
     put_run(&to, r, scenario);
     bool pictures = to.error == 0 && render(dir->stage);
-    if (finish(&to) != 0) {
-        return cau_say_why("simulate", to.why, CAU_EXIT_INTERNAL);
+    int rc = finish(&to);
+    if (rc != 0) {
+        return cau_say_why("simulate", to.why, rc == -EEXIST ? CAU_EXIT_INPUT : CAU_EXIT_INTERNAL);
     }
     if (pictures && !r->question.json) {
         printf("\nReport    %s/report.html\nPictures  %s/timeline.svg, %s/quorum.svg\n",

@@ -144,12 +144,10 @@ static int write_files(const struct tune *tune, const struct question *question,
     CAU_OWNED char *profile = tune_profile(tune);
     CAU_TEXT(candidates);
     tune_append_candidates(&candidates, tune);
-    for (int png = 0; png <= 1; png++) { /* of an earlier answer */
-        CAU_OWNED char *picture = xasprintf("%s/front.%s", question->out, png ? "png" : "svg");
-        unlink(picture);
-    }
-    int code = question_write(question, "profile.json", profile);
-    code = code != 0 ? code : question_write(question, "candidates.csv", candidates.data);
+    cau_output_remove(question->out, CAU_OUTPUT_TUNE_CHART);
+    /* This file comes first because it identifies the directory. */
+    int code = question_write(question, "candidates.csv", candidates.data);
+    code = code != 0 ? code : question_write(question, "profile.json", profile);
     return code != 0 ? code : question_write(question, "report.txt", report);
 }
 
@@ -176,14 +174,13 @@ static int answer(const struct tune *tune, struct question *question)
     return code != 0 ? code : tune->best == 0;
 }
 
-/* The directory is checked and created first, so that a long search is not lost at its end. */
+/* The directory is created first, so that a long search is not lost at its end. */
 static int search(struct tune *tune, struct question *question)
 {
-    static const char *const marks[] = {"candidates.csv", NULL};
     const struct sigaction action = {.sa_handler = on_signal};
     const char *out = question->out;
     bool is_new = out != NULL && access(out, F_OK) != 0;
-    if (question_check_out(question, marks) != 0 || question_create_out(question, NULL) != 0) {
+    if (question_create_out(question, NULL) != 0) {
         return CAU_EXIT_INPUT;
     }
     sigaction(SIGINT, &action, NULL);
@@ -205,8 +202,9 @@ static int execute(void *request)
 {
     struct arguments *arguments = request;
     struct question *question = &arguments->question;
-    int code = question_load(question);
-    if (code != 0 || (code = required_parse(&arguments->required, question, true)) != 0) {
+    int code = question_check_out(question, CAU_OUTPUT_TUNE | CAU_OUTPUT_TUNE_CHART);
+    if (code != 0 || (code = question_load(question)) != 0 ||
+        (code = required_parse(&arguments->required, question, true)) != 0) {
         return code;
     }
     CAU_AT_END(tune_space_done) struct tune_space space;

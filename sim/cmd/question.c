@@ -1,7 +1,6 @@
 /* See question.h. The simulator cannot reach a cluster, so `caucus capture` does. */
 #include "sim/cmd/question.h"
 
-#include "core/driver/rundir.h"
 #include "core/util/file.h"
 #include "core/util/process.h"
 #include "core/util/strv.h"
@@ -157,21 +156,16 @@ const char *question_engine(const struct question *question, const struct scenar
 
 /* ---- the directory of --out ---- */
 
-int question_check_out(const struct question *question, const char *const *marks)
+int question_check_out(const struct question *question, unsigned groups)
 {
-    const char *command = question->command, *dir = question->out;
-    int usable = dir != NULL ? cau_rundir_is_free(dir) : 1;
-    for (; usable == 0 && *marks != NULL; marks++) {
-        CAU_OWNED char *path = xasprintf("%s/%s", dir, *marks);
-        usable = access(path, F_OK) == 0;
+    if (question->out == NULL) {
+        return 0;
     }
-    if (usable < 0) {
-        cau_say(command, "--out %s: %s", dir, strerror(-usable));
-    } else if (usable == 0) {
-        cau_say(command, "--out %s: must be new, empty, or contain earlier results of %s", dir,
-                command);
+    CAU_OWNED char *why = cau_output_check_owner(question->out, question->command);
+    if (why == NULL) {
+        why = cau_output_check_files(question->out, groups, question->subject);
     }
-    return usable > 0 ? 0 : CAU_EXIT_INPUT;
+    return why == NULL ? 0 : cau_fail(question->command, CAU_EXIT_INPUT, "--out %s", why);
 }
 
 int question_create_out(const struct question *question, const char *name)

@@ -5,6 +5,7 @@
 #define SIM_CMD_QUESTION_H
 
 #include "core/cli/command.h"
+#include "core/driver/output.h"
 #include "sim/rivals/rivals.h"
 #include "sim/study/again.h"
 
@@ -73,9 +74,9 @@ struct sim_again question_again(const struct question *question);
 const char *question_engine(const struct question *question, const struct scenario *scenario,
                             char **ret_note);
 
-/* The directory of --out, if there is one, must be new, empty, or hold one of `marks`
- * (NULL-terminated): files of an earlier answer. */
-int question_check_out(const struct question *question, const char *const *marks);
+/* Checks that the files of `groups` (see output.h) may be written to the directory of --out, if
+ * there is one. */
+int question_check_out(const struct question *question, unsigned groups);
 
 /* Creates it, or the subdirectory `name` in it unless that is NULL. */
 int question_create_out(const struct question *question, const char *name);

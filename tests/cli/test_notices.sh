@@ -32,7 +32,9 @@ want "each failure is told" jq -es 'map(.Event) == ["begin", "failure", "failure
 has caucus-*.prom '^caucus_run_unsuccessful{.*} 1$'
 
 rm posted
-update 1 /bin/true --gate 'command=echo the shop is down; exit 1' --notify webhook=good
+echo 'my_metric 1' | tee caucus-*.prom >/dev/null
+update 1 /bin/true --gate 'command=echo the shop is down; exit 1' --notify webhook=good --notify metrics=.
+has caucus-*.prom '^my_metric 1$'
 has out 'the shop is down'
 has posted '"Reason":"GateStopped"'
 update 1 /bin/true --gate 'command=exit 75' --not-now-limit 1s --warn-after 500ms --notify webhook=good

@@ -157,10 +157,10 @@ simulate contoso-fc1.json --set policy.what_if=perhaps | 65 | caucus simulate: p
 
 # simulate: the run directory
 simulate contoso-fc1.json --out "" | 64 | caucus simulate: --out: the value is empty
-simulate contoso-fc1.json --out rundir | 65 | caucus simulate: {here}/rundir: is not empty; --force replaces it if it is a run directory
-simulate contoso-fc1.json --out holds-a-file | 65 | caucus simulate: {here}/holds-a-file: is not empty; --force replaces it if it is a run directory
-simulate contoso-fc1.json --out holds-a-file --force | 65 | caucus simulate: {here}/holds-a-file: is not a run directory, so it is not replaced: it has no manifest.json
-simulate contoso-fc1.json --out . --force | 65 | caucus simulate: {here}: is not a run directory, so it is not replaced: it has no manifest.json
+simulate contoso-fc1.json --out rundir | 65 | caucus simulate: {here}/rundir: is not empty; --force replaces the simulated run in it
+simulate contoso-fc1.json --out holds-a-file | 65 | caucus simulate: {here}/holds-a-file: must be new, empty, or contain earlier results of simulate
+simulate contoso-fc1.json --out holds-a-file --force | 65 | caucus simulate: {here}/holds-a-file: must be new, empty, or contain earlier results of simulate
+simulate contoso-fc1.json --out . --force | 65 | caucus simulate: {here}: must be new, empty, or contain earlier results of simulate
 simulate contoso-fc1.json --out empty.json | 65 | caucus simulate: {here}/empty.json: must be an empty directory, or not exist: Not a directory
 simulate contoso-fc1.json --out empty.json --force | 65 | caucus simulate: {here}/empty.json: must be an empty directory, or not exist: Not a directory
 simulate contoso-fc1.json --out missing/new | 65 | caucus simulate: missing/new: a run directory cannot be created there: No such file or directory

@@ -441,13 +441,15 @@ static void test_rundir_abandoned_leaves_nothing(void)
 
 static void test_rundir_replaces_by_force_only(void)
 {
+    static const char old[] = "{\"caucus\": \"0.1.0\", \"core\": 6, \"simulated\": true}";
     struct cau_rundir dir;
     char *why;
     enter_base();
     CU_ASSERT_EQUAL(mkdir(in_base("r"), 0777), 0); /* empty: free to take */
     CU_ASSERT_EQUAL_FATAL(cau_rundir_open(&dir, in_base("r"), 0, &why), 0);
-    put(&dir, "manifest.json", "old");
-    put(&dir, "sub/file", "old");
+    put(&dir, "manifest.json", old);
+    put(&dir, "votes.csv", "time_s,expected,total");
+    put(&dir, "sub/file", "mine");
     CU_ASSERT_EQUAL(cau_rundir_commit(&dir, &why), 0);
 
     CU_ASSERT_EQUAL(cau_rundir_open(&dir, in_base("r"), 0, &why), -EEXIST);
@@ -457,19 +459,28 @@ static void test_rundir_replaces_by_force_only(void)
     CU_ASSERT_EQUAL(symlink("r", in_base("link")), 0);
     CU_ASSERT_EQUAL_FATAL(cau_rundir_open(&dir, in_base("link"), 1, &why), 0);
     put(&dir, "manifest.json", "new");
-    CU_ASSERT_STRING_EQUAL(contents("r/manifest.json"), "old"); /* until the commit */
+    CU_ASSERT_STRING_EQUAL(contents("r/manifest.json"), old); /* until the commit */
     CU_ASSERT_EQUAL(cau_rundir_commit(&dir, &why), 0);
     CU_ASSERT_STRING_EQUAL(contents("r/manifest.json"), "new");
-    CU_ASSERT_STRING_EQUAL(contents("r/sub/file"), "(none)");
+    CU_ASSERT_STRING_EQUAL(contents("r/votes.csv"), "(none)");
+    CU_ASSERT_STRING_EQUAL(contents("r/sub/file"), "mine");
     CU_ASSERT_STRING_EQUAL(listing(), "link r ");
 
     /* whatever is not a run directory stays, even by force */
     CU_ASSERT_EQUAL(mkdir(in_base("home"), 0777), 0);
     make_file("home/letters", "dear");
     CU_ASSERT_EQUAL(cau_rundir_open(&dir, in_base("home"), 1, &why), -EEXIST);
-    CU_ASSERT_PTR_NOT_NULL(strstr(why, "is not a run directory, so it is not replaced"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(why, "earlier results of simulate"));
     free(why);
     CU_ASSERT_STRING_EQUAL(contents("home/letters"), "dear");
+
+    /* and so does a directory that appears while the run is being written */
+    CU_ASSERT_EQUAL_FATAL(cau_rundir_open(&dir, in_base("late"), 0, &why), 0);
+    CU_ASSERT_EQUAL(mkdir(in_base("late"), 0777), 0);
+    make_file("late/letters", "dear");
+    CU_ASSERT_EQUAL(cau_rundir_commit(&dir, &why), -EEXIST);
+    free(why);
+    CU_ASSERT_STRING_EQUAL(contents("late/letters"), "dear");
     leave_base();
 }
 

@@ -1,4 +1,5 @@
 /* How the run stands, as a file for the textfile collector of Prometheus' node exporter. */
+#include "core/driver/output.h"
 #include "core/driver/report/model.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
@@ -99,6 +100,10 @@ char *receiver_metrics(const char *folder, const struct notice *notice)
     CAU_OWNED char *path = xasprintf("%s/caucus-%s.prom", folder, notice->cluster);
     for (char *at = path + strlen(folder) + 1; (at = strchr(at, '/')) != NULL;) {
         *at = '_';
+    }
+    char *refusal = cau_output_check_file(path, "# HELP caucus_*");
+    if (refusal != NULL) {
+        return refusal;
     }
     int rc = cau_file_replace(path, 0644, text.data, text.size);
     return rc == 0 ? NULL : xasprintf("%s: %s", path, strerror(-rc));

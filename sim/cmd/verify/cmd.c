@@ -412,10 +412,21 @@ static const char *check_arguments(const struct request *request)
     return NULL;
 }
 
+static unsigned output_groups(const struct request *request)
+{
+    unsigned captured = question_is_live(&request->question) ? CAU_OUTPUT_CAPTURED : 0;
+    if (request->parts.sharded) {
+        return CAU_OUTPUT_VERIFY_PART;
+    }
+    if (request->vary.axis_count > 0) {
+        return CAU_OUTPUT_VERIFY_TABLE | captured;
+    }
+    return CAU_OUTPUT_VERIFY | CAU_OUTPUT_VERIFY_CASES | CAU_OUTPUT_VERIFY_PAGE | captured |
+           (request->parts.scheduled ? CAU_OUTPUT_VERIFY_TASK : 0u);
+}
+
 static int execute(void *arguments)
 {
-    static const char *const marks[] = {VERIFY_JSON_FILE, VERIFY_PART_FILE, VERIFY_TASK_FILE,
-                                        ANSWER_TABLE_FILE, NULL};
     struct request *request = arguments;
     struct question *question = &request->question;
     const char *problem = check_arguments(request);
@@ -423,7 +434,7 @@ static int execute(void *arguments)
         return cau_usage_error(COMMAND, "%s", problem);
     }
     int code;
-    if ((code = question_check_out(question, marks)) != 0 ||
+    if ((code = question_check_out(question, output_groups(request))) != 0 ||
         (code = sim_parts_check_scheduler(&request->parts)) != 0 ||
         (code = question_load(question)) != 0) {
         return code;

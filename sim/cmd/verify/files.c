@@ -40,13 +40,9 @@ int verify_out_scenario(const struct question *question, const char *name)
 /* The program that makes it sees only files. Without a page the answer is still whole. */
 static void write_page(const char *dir)
 {
-    CAU_OWNED char *page = xasprintf("%s/index.html", dir);
-    CAU_OWNED char *chart = xasprintf("%s/faults.svg", dir);
     CAU_OWNED char *plain_dir = xasprintf("%s%s", *dir == '-' ? "./" : "", dir);
     CAU_OWNED char *reporter = cau_beside("caucus-report");
     const char *const argv[] = {"caucus", "verify", "report", plain_dir, NULL};
-    unlink(page); /* of an earlier answer */
-    unlink(chart);
     if (reporter == NULL || access(reporter, X_OK) != 0) {
         cau_say("verify", "note: no page: the program caucus-report is not installed");
     } else if (process_run(&(struct process){argv, .sibling = true, .out = PROCESS_DEV_NULL}) !=
@@ -59,16 +55,11 @@ int verify_out_write(const struct question *question, const struct verify_answer
 {
     char name[VERIFY_FILE_MAX];
     CAU_OWNED char *json = verify_json(answer);
+    cau_output_remove(answer->out, CAU_OUTPUT_VERIFY_CASES | CAU_OUTPUT_VERIFY_PAGE);
     int code = question_write(question, VERIFY_JSON_FILE, json);
     for (uint32_t i = 0; code == 0 && i < answer->cases->count; i++) {
         CAU_OWNED char *scenario = verify_case_scenario(answer, i);
         code = question_write(question, verify_case_file(i, name), scenario);
-    }
-    for (uint32_t i = answer->cases->count; code == 0; i++) { /* of an earlier answer */
-        CAU_OWNED char *path = xasprintf("%s/%s", answer->out, verify_case_file(i, name));
-        if (unlink(path) != 0) {
-            break;
-        }
     }
     if (code == 0) {
         write_page(answer->out);

@@ -1,5 +1,6 @@
 #include "sim/study/campaign/folder.h"
 
+#include "core/driver/output.h"
 #include "core/driver/rundir.h"
 #include "core/util/csv.h"
 #include "core/util/file.h"
@@ -103,7 +104,8 @@ static int compare(const char *path, const struct inputs *inputs, char **reterr_
             return -EEXIST;
         }
     }
-    return 0;
+    *reterr_why = cau_output_check_files(path, CAU_OUTPUT_CAMPAIGN, NULL);
+    return *reterr_why != NULL ? -EEXIST : 0;
 }
 
 static int create(const char *path, const struct inputs *inputs, char **reterr_why)
@@ -217,8 +219,11 @@ static void write_head(FILE *file, const struct campaign *campaign, size_t colum
 static int write_part(const char *path, const struct design *design, struct store *store,
                       size_t columns, char **reterr_why)
 {
+    if ((*reterr_why = cau_output_check_file(path, "cell,policy,*")) != NULL) {
+        return -EEXIST;
+    }
     CAU_TEXT(cell);
-    FILE *file = fopen(path, "we");
+    FILE *file = cau_file_recreate(path);
     struct writer writer = {.columns = columns, .file = file, .design = design, .cell = &cell};
     if (file == NULL) {
         *reterr_why = xasprintf("%s: %s", path, strerror(errno));
