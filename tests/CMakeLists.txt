@@ -199,7 +199,7 @@ foreach(test IN ITEMS real.cluster real.ordinary cli.guard_role plugin.many gold
                       cli.downtime_real cli.rare plugin.apt cli.new_kernel cli.resume_startup cli.large_cib
                       plugin.effect_zypper swarm.mutants cli.stop_waiting cli.replication cli.capture_questions
                       cli.guard_pair cli.guard_rest plugin.effect_apt plugin.cases_apt cli.campaign cli.wrong_inputs
-                      cli.tune)
+                      cli.tune released.waiting_run)
     math(EXPR cost "${cost} - 1")
     set_property(TEST ${test} APPEND PROPERTY LABELS minutes)
     set_tests_properties(${test} PROPERTIES TIMEOUT 900 COST ${cost})
