@@ -161,9 +161,6 @@ static char *check_scripts(const struct scenario *s)
                              "a testbed",
                              names[i]);
         }
-        if (scripts[i]->not_now_count > 0 && scripts[i]->not_now_until != SIM_NEVER) {
-            return xasprintf("scripts.%s.not_now.until: must be never, on a testbed", names[i]);
-        }
     }
     return NULL;
 }

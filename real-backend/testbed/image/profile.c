@@ -114,6 +114,21 @@ static int put_text(const struct profile *p, const char *file, mode_t mode,
     return tb_tree_put_text(p->tree, path, mode, text, p->reterr_why);
 }
 
+/* Appends a node's branch of the script. The node does not know when the run began, so `until`
+ * counts from the script's first call there. */
+static void append_not_now(struct cau_text *text, const char *node,
+                           const struct scenario_script *script)
+{
+    if (script->not_now_until == SIM_NEVER) {
+        cau_text_printf(text, "%s) exit 75;;\n", node);
+        return;
+    }
+    cau_text_printf(text,
+                    "%s) stamp=/var/tmp/not-now-since; [ -e $stamp ] || date +%%s >$stamp\n"
+                    "   [ $(($(date +%%s) - $(cat $stamp))) -ge %lld ] || exit 75;;\n",
+                    node, (long long)(script->not_now_until / 1000000000));
+}
+
 static int put_script(const struct profile *p, const char *file,
                       const struct scenario_script *script)
 {
@@ -129,7 +144,7 @@ static int put_script(const struct profile *p, const char *file,
                             p->scenario->nodes[script->fails_on[i]].name);
         }
         for (uint32_t i = 0; i < script->not_now_count; i++) {
-            cau_text_printf(&text, "%s) exit 75;;\n", p->scenario->nodes[script->not_now[i]].name);
+            append_not_now(&text, p->scenario->nodes[script->not_now[i]].name, script);
         }
         cau_text_say(&text, "esac\n");
     }
