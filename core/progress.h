@@ -1,4 +1,4 @@
-/* The head of a progress record, the same in each version; its layout stands in takeover.c.
+/* The head of a progress record, the same in each version; its layout stands in progress_record.c.
  * Internal to core/. */
 #ifndef CAU_PROGRESS_H
 #define CAU_PROGRESS_H

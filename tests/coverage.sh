@@ -2,7 +2,7 @@
 # coverage.sh [PATH]... - after `ctest --preset coverage`: how many lines of each source file have been executed, of all
 # files or of those whose path begins so. Counts add up until the *.gcda files in build-coverage are deleted.
 #
-# For single lines: gcov -t build-coverage/CMakeFiles/caucus_core.dir/core/guard.c.gcda
+# For single lines: gcov -t build-coverage/CMakeFiles/caucus_core.dir/core/guard/guard.c.gcda
 set -eu
 cd "$(dirname "$0")/.."
 if [ -z "$(find build-coverage -name '*.gcda' 2>/dev/null)" ]; then

@@ -19,15 +19,15 @@ bool cau_node_barrier(struct cau_core *core, struct cau_node *node,
     enum cau_reason why = guard(core, node);
     if (why != CAU_WHY_NONE) {
         if (open && why == CAU_WHY_NOT_IDLE) {
-            node->step.barrier =
-                CAU_BARRIER_OPEN; /* our own write woke the scheduler: a further one would again */
+            /* Our own write woke the scheduler: a further one would again. */
+            node->step.barrier = CAU_BARRIER_OPEN;
         }
         cau_node_wait(core, node, why, ret);
         return false;
     }
     if (open && cau_reason_has(node->why, CAU_REASON_DRAIN_REFUSED)) {
-        node->step.blocked_since =
-            CAU_NEVER; /* the reason stands until the what-if allows the drain */
+        /* The reason stands until the what-if allows the drain. */
+        node->step.blocked_since = CAU_NEVER;
         return true;
     }
     if (open) {

@@ -375,8 +375,8 @@ bool cau_node_was_changed(const struct cau_core *core, const struct cau_node *no
     uint32_t succeeded, failed;
     bool retryable;
     cau_count_rows(core, node, &succeeded, &failed, &retryable);
-    bool needs_restart =
-        node->facts.restart_needed && !node->stored.restart_owed; /* since this run */
+    /* A restart that was owed before the run does not count. */
+    bool needs_restart = node->facts.restart_needed && !node->stored.restart_owed;
     return node->stored.begun &&
            (node->attempt.install_unknown || needs_restart || node->suspended_ms > 0 ||
             node->restarts + succeeded + failed > 0);

@@ -40,11 +40,11 @@ void cau_down_seen(struct cau_core *core, struct cau_node *node)
     }
     const struct cau_node_facts *facts = &node->facts;
     if (facts->boot_id != 0 && facts->boot_id != node->boot_before && !facts->restart_needed) {
-        node->stored.restart_wanted = node->stored.restart_pending =
-            false; /* it has had it, whoever gave it */
+        /* It has restarted, whoever caused that. */
+        node->stored.restart_wanted = node->stored.restart_pending = false;
         node->local.restart_required = false;
-        node->epoch.scanned &=
-            node->epoch.in_turn || !node->stored.begun; /* further updates may be offered now */
+        /* Further updates may be offered now. */
+        node->epoch.scanned &= node->epoch.in_turn || !node->stored.begun;
     }
     if (node->gone_since == CAU_NEVER && node->facts.fenced_at <= node->fenced_told) {
         node->local.fenced = false;

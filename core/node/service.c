@@ -182,8 +182,8 @@ static void return_early(struct cau_core *core, struct cau_node *node, struct ca
         return;
     }
     node->stored.restart_pending |= node->stored.restart_wanted || node->facts.restart_needed;
-    node->stored.no_retry |=
-        node->stored.restart_pending; /* owed to the next run, as in SPEC 5.7 */
+    /* Owed to the next run, as in SPEC 5.7. */
+    node->stored.no_retry |= node->stored.restart_pending;
     node->service = node->facts.service_waiting;
     cau_node_fail_attempt(core, node, CAU_WHY_SERVICE_NEEDS_NODE, ret);
 }

@@ -36,8 +36,8 @@ static void prepared(struct cau_core *core, struct cau_node *node, struct cau_ac
 {
     node->epoch.scanned = true;
     if (node->epoch.in_turn) {
-        node->stored.restart_wanted |=
-            node->facts.restart_needed; /* another installer may have ended */
+        /* Another installer may have ended. */
+        node->stored.restart_wanted |= node->facts.restart_needed;
         cau_work_begin(core, node, ret);
         return;
     }

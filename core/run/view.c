@@ -111,8 +111,8 @@ static void renew_resumes(struct cau_core *core)
 {
     for (uint32_t i = 0; i < core->active_count; i++) {
         struct cau_node *node = cau_node_at(core, cau_active(core)[i]);
-        node->epoch.resume_tries =
-            node->epoch.resume_tries > 0; /* the last one may have had its effect */
+        /* The last one may have had its effect. */
+        node->epoch.resume_tries = node->epoch.resume_tries > 0;
     }
 }
 

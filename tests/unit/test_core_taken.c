@@ -182,7 +182,7 @@ static void restarted_before(void)
 
 #define MANY 3000u
 
-/* Places in the progress record: see takeover.c. */
+/* Places in the progress record: see progress_record.c. */
 #define HEAD 56u
 #define NODE 48u
 

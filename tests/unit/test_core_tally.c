@@ -10,7 +10,7 @@
 #include <string.h>
 
 #define SEEDS 3
-#define HEAD  56u /* the record's layout stands in takeover.c */
+#define HEAD  56u /* the record's layout stands in progress_record.c */
 #define NODE  48u
 
 /* Behind the core's block: a buffer that is renewed now and then, in no order with lock writes. */

@@ -113,6 +113,23 @@ static void test_sentences(void)
     CU_ASSERT_STRING_EQUAL(cau_sentence_note(1u << 31), "?");
 }
 
+static void test_reason_flags(void)
+{
+    for (uint8_t why = 0; why < (uint8_t)CAU_WHYS; why++) {
+        CU_ASSERT_EQUAL(cau_why_names_service(why),
+                        strncmp(cau_sentence_reason(why), "a service ", 10) == 0);
+    }
+    /* Waits that the run cannot end by itself send a notice; those for its own nodes do not. */
+    CU_ASSERT_TRUE(cau_reason_has(CAU_WHY_FEATURE_SET_DOOR, CAU_REASON_ATTENTION));
+    CU_ASSERT_TRUE(cau_reason_has(CAU_WHY_QUORUM_WOULD_BE_LOST, CAU_REASON_ATTENTION));
+    CU_ASSERT_FALSE(cau_reason_has(CAU_WHY_PARALLEL_LIMIT, CAU_REASON_ATTENTION));
+    CU_ASSERT_FALSE(cau_reason_has(-1, CAU_REASON_ATTENTION));
+    CU_ASSERT_FALSE(cau_reason_has(CAU_WHYS, CAU_REASON_ATTENTION));
+    /* Progress records of released versions have these numbers. */
+    CU_ASSERT_EQUAL(CAU_WHY_EXCLUDED, 36);
+    CU_ASSERT_EQUAL(CAU_WHY_SPARE_VOTES, 88);
+}
+
 static void test_times(void)
 {
     static const struct {
@@ -167,6 +184,7 @@ int main(void)
         {"words are whole and unique", test_words_are_whole_and_unique},
         {"words that scripts rely on", test_words_that_scripts_rely_on},
         {"sentences", test_sentences},
+        {"flags of reasons", test_reason_flags},
         {"times", test_times},
         {"guids", test_guids},
     };

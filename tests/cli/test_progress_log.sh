@@ -1,0 +1,19 @@
+#!/bin/sh
+# The progress log announces only the retries that follow, and names the node that a later site waits for.
+. tests/golden/rig.sh
+
+for retries in 0 2; do
+    ends 2 simulate scenarios/testbed/real-28-one-failback.json --engine heap --speed 100000 \
+        --max-retries-per-node $retries
+    count=$(cat "$tmp/out" "$tmp/err" | grep -c 'will be retried' || true)
+    want "$retries retries must be announced, not $count" [ "$count" -eq $retries ]
+done
+
+sites=scenarios/testbed/real-27-first-site-not-now.json
+ends 0 simulate $sites --engine heap --speed 100000
+want "the log must name the node" grep -q 'p1 .*: d1 of an earlier site is not finished' "$tmp/out" "$tmp/err"
+ends 0 simulate $sites --engine heap --format json
+want "the records must name each node in turn" \
+    [ "$(jq -j 'select(.Reason == "SiteOrder").Message[:3]' "$tmp/out")" = "d1 d2 " ]
+
+finish "$checks checks"
