@@ -24,13 +24,6 @@ exits 0
 updated n1
 is_placed web@n1
 
-echo "a service on another node that would be pushed out"
-cluster 2 "$(primitive big Dummy priority=10)$(primitive small)" \
-    "$(location big n1 10)<rsc_colocation id='apart' rsc='small' with-rsc='big' score='-INFINITY'/>"
-start --what-if
-exits 0
-has_logged 'n1 cannot be drained: no other node can run small;'
-
 echo "an unmanaged service is refused; an unmanaged ping clone and a banned fencing device are not"
 cluster 2 "$(primitive web)$(clone gateway ping)" "$(location web n1 10)$(location power n1 -INFINITY)"
 for resource in web gateway-clone; do

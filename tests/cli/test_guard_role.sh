@@ -33,17 +33,4 @@ error_of n2 ServiceFailed
 updated 'n1 n2'
 always ' web@n3 '
 
-echo "a replica there cannot be promoted any more"
-cluster 3 "$(clone db Stateful promotable=true)"
-score db n1 50
-score db n2 50
-score db n3 100
-until_it_moves
-role set --recover-limit 3s
-echo 'crm_attribute --node n2 --lifetime reboot --name master-db --update=-1' >"$paper/installer"
-role_exits 1
-has_logged 'db has 2 of 3 promotable instances'
-error_of n2 ServiceNotRecovered
-updated 'n1 n2'
-
 finish "the role's successor guards the services"

@@ -15,12 +15,6 @@ always ' web@n2 '
 always ' web@n3 '
 cib_lacks caucus-services
 
-echo "the next run is not held up by what was broken before it"
-: >"$paper/updated"
-start --nodes n1
-exits 0
-updated n1
-
 echo "a service does not arrive: its node returns untouched"
 cluster 2 "$(primitive web)" "$(location web n1 10)"
 fails_to_start web n2
@@ -43,16 +37,5 @@ exits 1
 error_of n2 ServiceNotRecovered
 has_logged 'db has not recovered on n2 (the replica on n2 has no usable promotion score)'
 always ' db\*n1 '
-
-echo "a former primary does not start again"
-cluster 2 "$(clone db Stateful promotable=true)"
-score db n1 100
-score db n2 50
-fails_to_start db n1
-echo 'crm_attribute --node n1 --lifetime reboot --name master-db --update=-1' >"$paper/installer"
-start --nodes n1
-exits 1
-error_of n1 ServiceFailed
-always ' db\*'
 
 finish "a bad update costs one node"

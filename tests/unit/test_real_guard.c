@@ -541,6 +541,41 @@ static void test_failures(void)
     }
 }
 
+static void test_explanations(void)
+{
+    static const struct {
+        const char *now, *status, *text;
+    } rows[] = {
+        {DB(PRIMARY("n2")), FAILURE("n1", "db", "start"),
+         "db failed to start or to be promoted on n1"},
+        {DB(PRIMARY("n2")), CRASH("n1", "db"), "db started on n1, but then failed its monitor"},
+        {DB(PRIMARY("n2")), "", "db has 1 of 2 running instances"},
+        {DB(REPLICA("n1") REPLICA("n2")), "", "db has 0 of 1 promoted instances"},
+        {DB(REPLICA("n1") PRIMARY("n2")), "",
+         "db has 1 of 2 promotable instances (the replica on n1 has no usable promotion score)"},
+        {DB(REPLICA("n1") PRIMARY("n2")), SCORE("n1", "5"), ""},
+    };
+    load((struct cluster){.now = DB(PRIMARY("n1") REPLICA("n2")), .status = SCORE("n2", "5")});
+    CAU_OWNED char *note = note_of(0);
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        CAU_TEXT(text);
+        load((struct cluster){.now = rows[i].now, .status = rows[i].status, .notes[0] = note});
+        guard_explain(&guard, &snapshot.nodes[0], &text);
+        CU_ASSERT_STRING_EQUAL(wire_text(text.data), rows[i].text);
+    }
+}
+
+static void test_broken_before_the_drain(void)
+{
+    struct cluster c = {.now = CLONE("c", RUNS("c", "n2") STOPPED("c", "")),
+                        .status = FAILURE("n1", "c", "start")};
+    load(c);
+    CAU_OWNED char *note = note_of(0);
+    c.notes[0] = note;
+    load(c);
+    CU_ASSERT(has_recovered(0) && facts("").service_failed == 0);
+}
+
 static void test_elections(void)
 {
     static char name[] = "db-clone", *names[] = {name};
@@ -592,6 +627,8 @@ static const struct unit_test tests[] = {
     {"crashes", test_crashes},
     {"what an administrator stops", test_what_an_administrator_stops},
     {"failures", test_failures},
+    {"explanations", test_explanations},
+    {"broken before the drain", test_broken_before_the_drain},
     {"elections", test_elections},
     {"giving back", test_giving_back},
 };

@@ -1,0 +1,365 @@
+/* The rules in core/services, one row for each case [SPEC 9.1, 9.2, 9.3, 9.4, 9.5, 9.7]. */
+#include "core/services/services.h"
+#include "tests/lib/unit.h"
+
+#define CHECK_ROW(condition)                                                                       \
+    CU_assertImplementation(condition, __LINE__, rows[i].name, __FILE__, "", CU_FALSE)
+
+enum {
+    UNSCORED = CAU_INSTANCE_RUNNING,
+    GOOD = UNSCORED | CAU_INSTANCE_SCORED,
+    LAGGING = GOOD | CAU_INSTANCE_BEHIND,
+    PRIMARY = GOOD | CAU_INSTANCE_PROMOTED,
+};
+
+#define NONE    CAU_HOST_NONE
+#define PENDING CAU_HOST_PENDING
+#define RUNNING CAU_HOST_RUNNING
+#define READY   CAU_HOST_READY
+
+/* A guarded service with its present counts. */
+#define GUARDED      .id = 7, .serves = true, .managed = true, .configured = 3
+#define WEB(running) GUARDED, .now = {running, 0, 0}
+#define DB(...)      GUARDED, .promotable = true, .needs_primary = true, .now = {__VA_ARGS__}
+
+static bool counts_equal(struct cau_counts a, struct cau_counts b)
+{
+    return a.running == b.running && a.promoted == b.promoted && a.ready == b.ready;
+}
+
+static void test_states(void)
+{
+    static const struct {
+        const char *name;
+        struct cau_service service;
+        bool guarded, electing, down;
+    } rows[] = {
+        {"running", {WEB(1)}, .guarded = true},
+        {"a fencing device", {.managed = true}, .down = true},
+        {"unmanaged", {.serves = true}, .down = true},
+        {"being stopped", {WEB(1), .stopped = true}, .guarded = false},
+        {"does without its base", {WEB(1), .stopped = true, .planned.running = 1}, .guarded = true},
+        {"on its way", {WEB(0), .held.running = 1}, .guarded = true},
+        {"no primary", {DB(1, 0, 0)}, .guarded = true, .down = true},
+        {"electing", {DB(1, 0, 1), .elects_late = true}, true, true, true},
+        {"elected", {DB(1, 1, 1), .elects_late = true}, .guarded = true},
+        {"no candidate", {DB(0, 0, 0), .elects_late = true}, .guarded = true, .down = true},
+        {"nothing to elect", {WEB(1), .elects_late = true}, .guarded = true},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        const struct cau_service *service = &rows[i].service;
+        CHECK_ROW(cau_service_is_guarded(service) == rows[i].guarded);
+        CHECK_ROW(cau_service_awaits_election(service, &service->now) == rows[i].electing);
+        CHECK_ROW(cau_note_is_down(service) == rows[i].down);
+    }
+}
+
+#define ALLOWED    CAU_WHY_NONE
+#define WOULD_STOP CAU_WHY_SERVICE_WOULD_STOP
+#define NO_REPLICA CAU_WHY_NOTHING_TO_PROMOTE
+#define BEHIND     CAU_WHY_REPLICA_BEHIND
+
+static void test_objections(void)
+{
+    static const struct {
+        const char *name;
+        struct cau_service service;
+        uint8_t promoted, other; /* instances that remain after the drain, or 0 */
+        bool electing, fixed, unasked;
+        enum cau_reason why;
+    } rows[] = {
+        {"moves", {WEB(1)}, 0, UNSCORED, .why = ALLOWED},
+        {"last instance", {WEB(1)}, .why = WOULD_STOP},
+        {"about to start", {WEB(0), .planned.running = 1}, .why = WOULD_STOP},
+        {"on its way", {WEB(0), .held.running = 1}, .why = WOULD_STOP},
+        {"never ran", {WEB(0)}, .why = ALLOWED},
+        {"may stop", {WEB(1), .may_stop = true}, .why = ALLOWED},
+        {"being stopped", {WEB(1), .stopped = true}, .why = ALLOWED},
+        {"no what-if", {WEB(1)}, .unasked = true, .why = ALLOWED},
+        {"fixed", {WEB(1), .may_stop = true}, .fixed = true, .why = CAU_WHY_ROLE_FIXED},
+        {"follows an election", {WEB(1)}, .electing = true, .why = ALLOWED},
+        {"switchover", {DB(3, 1, 2)}, GOOD, LAGGING, .why = ALLOWED},
+        {"lagging successor", {DB(3, 1, 2)}, LAGGING, GOOD, .why = BEHIND},
+        {"the primary stays", {DB(2, 1, 2)}, PRIMARY | LAGGING, .why = ALLOWED},
+        {"no score", {DB(2, 1, 1)}, 0, UNSCORED, .why = NO_REPLICA},
+        {"promotion planned", {DB(2, 0, 1), .planned.promoted = 1}, 0, UNSCORED, .why = NO_REPLICA},
+        {"promotion owed", {DB(2, 0, 1), .held.promoted = 1}, 0, UNSCORED, .why = NO_REPLICA},
+        {"promotion forbidden", {DB(2, 1, 2)}, 0, GOOD, .why = WOULD_STOP},
+        {"no replicas", {GUARDED, .now = {2, 1, 0}}, 0, UNSCORED, .why = WOULD_STOP},
+        {"being demoted", {DB(2, 1, 2), .demoted = true}, 0, GOOD, .why = ALLOWED},
+        {"late election", {DB(2, 1, 2)}, 0, UNSCORED, .electing = true, .why = ALLOWED},
+        {"lagging candidate", {DB(2, 1, 1)}, 0, LAGGING, .electing = true, .why = BEHIND},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct cau_drain drain = {
+            .fixed = rows[i].fixed, .predicted = !rows[i].unasked, .electing = rows[i].electing};
+        if (rows[i].promoted != 0) {
+            cau_drain_add_instance(&drain, rows[i].promoted, true);
+        }
+        if (rows[i].other != 0) {
+            cau_drain_add_instance(&drain, rows[i].other, false);
+        }
+        CHECK_ROW(cau_drain_objection(&rows[i].service, &drain) == rows[i].why);
+    }
+}
+
+static void test_precedence(void)
+{
+    static const enum cau_reason rising[] = {ALLOWED, WOULD_STOP, BEHIND, NO_REPLICA,
+                                             CAU_WHY_ROLE_FIXED};
+    for (size_t a = 0; a < COUNT(rising); a++) {
+        for (size_t b = 0; b < COUNT(rising); b++) {
+            struct cau_drain_verdict verdict = {0};
+            cau_drain_verdict_add(&verdict, rising[a], 0);
+            cau_drain_verdict_add(&verdict, rising[b], 1);
+            CU_ASSERT_EQUAL(verdict.why, rising[b > a ? b : a]);
+            CU_ASSERT_EQUAL(verdict.service, b > a);
+        }
+    }
+}
+
+static void test_noted_counts(void)
+{
+    static const struct {
+        const char *name;
+        struct cau_service service;
+        struct cau_counts held, noted;
+    } rows[] = {
+        {"as it is", {DB(3, 2, 2)}, {4, 3, 4}, {3, 2, 2}},
+        {"down", {DB(0, 0, 0)}, {0}, {0}},
+        {"on its way", {DB(0, 0, 0)}, {3, 2, 3}, {1, 1, 0}},
+        {"may stop", {DB(0, 0, 0), .may_stop = true}, {3, 2, 3}, {0}},
+        {"a fencing device", {.now.running = 1}, {0}, {0}},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct cau_service service = rows[i].service;
+        cau_service_add_held(&service, &(struct cau_service_note){.counts = rows[i].held});
+        CHECK_ROW(counts_equal(cau_note_begin(&service, 0).counts, rows[i].noted));
+    }
+}
+
+#define IN .in_service = true
+
+static void test_noted_hosts(void)
+{
+    static const struct {
+        const char *name;
+        struct cau_service service;
+        struct cau_note_host host;
+        enum cau_host_level level;
+        struct cau_counts noted;
+    } rows[] = {
+        {"a clone", {WEB(2)}, {UNSCORED, IN}, READY, {2, 0, 0}},
+        {"a replica", {DB(2, 1, 2)}, {GOOD, IN}, READY, {2, 1, 2}},
+        {"no score", {DB(2, 1, 1)}, {UNSCORED, IN}, RUNNING, {2, 1, 1}},
+        {"needs none", {DB(2, 1, 2), .elects_late = true}, {UNSCORED, IN}, READY, {2, 1, 2}},
+        {"lagging", {DB(2, 1, 1)}, {LAGGING, IN}, RUNNING, {2, 1, 1}},
+        {"a primary", {DB(2, 1, 1)}, {UNSCORED | CAU_INSTANCE_PROMOTED, IN}, READY, {2, 1, 1}},
+        {"a spare node", {WEB(2)}, {IN}, NONE, {2, 0, 0}},
+        {"a drained spare node", {WEB(2)}, {.held = true}, NONE, {2, 0, 0}},
+        {"a dead node", {WEB(2)}, {0}, PENDING, {2, 0, 0}},
+        {"recovering", {WEB(2)}, {IN, .missing = true}, PENDING, {2, 0, 0}},
+        {"starting", {WEB(2)}, {IN, .planned = true}, PENDING, {2, 0, 0}},
+        {"a primary leaves", {DB(3, 2, 2)}, {PRIMARY, .held = true}, PENDING, {2, 1, 1}},
+        {"a bad replica leaves", {DB(3, 2, 2)}, {LAGGING, .held = true}, PENDING, {2, 2, 2}},
+        {"the last one leaves", {DB(1, 1, 1)}, {PRIMARY, .held = true}, PENDING, {1, 1, 1}},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct cau_service_note note = cau_note_begin(&rows[i].service, GOOD);
+        CHECK_ROW(cau_note_add_host(&note, &rows[i].service, &rows[i].host) == rows[i].level);
+        CHECK_ROW(counts_equal(note.counts, rows[i].noted) && note.own == GOOD);
+    }
+}
+
+static void test_peers(void)
+{
+    static const struct {
+        const char *name;
+        uint32_t running; /* of 3 */
+        struct cau_peer peer;
+        struct cau_counts excused, regained;
+    } rows[] = {
+        {"out", 2, {READY, .now = NONE}, {1, 0, 1}, {0}},
+        {"out, was bad", 2, {RUNNING, .now = NONE}, {1, 0, 0}, {0}},
+        {"out, still running", 2, {READY, .now = READY}, {0}, {0}},
+        {"still out", 2, {PENDING, .now = NONE}, {0}, {0}},
+        {"recovering in a later turn", 3, {READY, RUNNING, READY, true, IN}, {0, 0, 1}, {0}},
+        {"broken before its turn", 3, {READY, RUNNING, RUNNING, true, IN}, {0}, {0}},
+        {"broken after its turn", 3, {READY, RUNNING, READY, false, IN}, {0}, {0}},
+        {"returned", 2, {PENDING, RUNNING, IN}, {0}, {1, 0, 0}},
+        {"returned and ready", 2, {PENDING, READY, IN}, {0}, {1, 0, 1}},
+        {"returned, and all run", 3, {PENDING, READY, IN}, {0}, {0}},
+        {"caught up", 3, {RUNNING, READY, IN}, {0}, {0, 0, 1}},
+        {"a spare node took over", 2, {NONE, READY, IN}, {0}, {0}},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct cau_peer_changes changes = {0};
+        cau_peer_changes_add(&changes, &(struct cau_service){DB(rows[i].running, 1, 1)},
+                             &rows[i].peer);
+        CHECK_ROW(counts_equal(changes.excused, rows[i].excused));
+        CHECK_ROW(counts_equal(changes.regained, rows[i].regained));
+    }
+}
+
+enum { FINE = 0, DOWN = 1, SHORT = 2, REPLICAS = 4, OWN = 8 };
+
+#define ONE_SCORE .scores_one_replica = true
+
+static const struct recovery_row {
+    const char *name;
+    struct cau_service service;
+    struct cau_service_note note;
+    uint8_t own;
+    uint32_t excused, regained;
+    int is;
+} recoveries[] = {
+    {"back", {WEB(3)}, {{3, 0, 0}, UNSCORED}, UNSCORED, .is = FINE},
+    {"not back", {WEB(2)}, {{3, 0, 0}, UNSCORED}, .is = SHORT | OWN},
+    {"moved", {WEB(2)}, {{2, 0, 0}, UNSCORED}, .is = FINE},
+    {"only a peer is back", {WEB(2)}, {{2, 0, 0}, UNSCORED}, .regained = 1, .is = SHORT | OWN},
+    {"both are back", {WEB(2)}, {{2, 0, 0}, UNSCORED}, UNSCORED, .regained = 1, .is = FINE},
+    {"a peer broke", {WEB(2)}, {{3, 0, 0}, UNSCORED}, UNSCORED, .is = SHORT},
+    {"a peer is out", {DB(2, 2, 2)}, {{3, 3, 3}, PRIMARY}, PRIMARY, .excused = 1, .is = FINE},
+    {"a clone's peer is out", {WEB(2)}, {{3, 0, 0}, UNSCORED}, UNSCORED, .excused = 1, .is = FINE},
+    {"never none", {WEB(0)}, {{1, 0, 0}, 0}, .excused = 1, .is = DOWN | SHORT},
+    {"may stop", {WEB(0), .may_stop = true}, {{1, 0, 0}, 0}, .is = SHORT},
+    {"not noted", {WEB(0)}, .is = FINE},
+    {"stopped", {WEB(0), .stopped = true}, {{1, 0, 0}, 0}, .is = FINE},
+    {"demoted", {DB(2, 0, 0), .demoted = true}, {{2, 1, 2}, GOOD}, UNSCORED, .is = FINE},
+    {"no primary", {DB(2, 0, 2)}, {{2, 1, 2}, PRIMARY}, GOOD, .is = DOWN | SHORT},
+    {"one primary of two", {DB(2, 1, 2)}, {{2, 2, 2}, PRIMARY}, GOOD, .is = SHORT},
+    {"a primary returns as replica", {DB(2, 1, 2)}, {{2, 1, 2}, PRIMARY}, GOOD, .is = FINE},
+    {"a peer lags", {DB(3, 1, 2)}, {{3, 1, 3}, PRIMARY}, GOOD, .is = REPLICAS},
+    {"lost its score", {DB(3, 1, 2)}, {{3, 1, 2}, GOOD}, UNSCORED, .is = REPLICAS},
+    {"lost the only score", {DB(2, 1, 1)}, {{1, 1, 1}, GOOD}, UNSCORED, .is = REPLICAS},
+    {"a primary lost its score", {DB(3, 1, 2)}, {{3, 1, 2}, PRIMARY}, UNSCORED, .is = REPLICAS},
+    {"replicas have no scores", {DB(2, 1, 1)}, {{2, 1, 1}, PRIMARY}, UNSCORED, .is = FINE},
+    {"never had a score", {DB(2, 1, 1)}, {{2, 1, 1}, UNSCORED}, UNSCORED, .is = FINE},
+    {"the score passed on", {DB(3, 1, 2), ONE_SCORE}, {{3, 1, 2}, GOOD}, UNSCORED, .is = FINE},
+    {"fell behind", {DB(3, 1, 2), ONE_SCORE}, {{3, 1, 2}, UNSCORED}, LAGGING, .is = REPLICAS},
+    {"was behind", {DB(2, 1, 1)}, {{2, 1, 1}, LAGGING}, LAGGING, .is = FINE},
+    {"had no replica", {DB(2, 1, 1)}, {{1, 1, 1}, 0}, LAGGING, .is = FINE},
+    {"moved and lags", {DB(3, 1, 2)}, {{2, 1, 2}, GOOD}, .regained = 1, .is = REPLICAS},
+    {"moved, one score", {DB(3, 1, 2), ONE_SCORE}, {{2, 1, 2}, GOOD}, .regained = 1, .is = FINE},
+};
+
+static void test_recovery(void)
+{
+    const struct recovery_row *rows = recoveries;
+    for (size_t i = 0; i < COUNT(recoveries); i++) {
+        const struct cau_peer_changes changes = {{rows[i].excused, 0, rows[i].excused},
+                                                 {rows[i].regained, 0, rows[i].regained}};
+        struct cau_recovery recovery;
+        struct cau_node_facts facts = {0};
+        cau_recovery_judge(&recovery, &rows[i].service, &rows[i].note, rows[i].own, &changes);
+        cau_facts_add_recovery(&facts, &rows[i].service, &recovery);
+        CHECK_ROW(facts.service_down == (rows[i].is & DOWN ? 7 : 0));
+        CHECK_ROW(facts.service_short == (rows[i].is & SHORT ? 7 : 0));
+        CHECK_ROW(facts.replica_short == (rows[i].is & REPLICAS ? 7 : 0));
+        CHECK_ROW(recovery.own_missing == ((rows[i].is & OWN) != 0));
+    }
+}
+
+#define MONITOR(ms) .promotable = true, .monitor_ms = (ms)
+
+static void test_two_services(void)
+{
+    static const struct {
+        const char *name;
+        struct cau_service services[2]; /* their ids are 1 and 2 */
+        uint32_t noted;                 /* so many of them are in the note, and down */
+        uint32_t down, monitored, monitor_ms;
+        bool electing;
+    } rows[] = {
+        {"the first is named", {{0}, {0}}, 2, .down = 1},
+        {"a database, without a monitor", {{0}, {MONITOR(0)}}, 2, .down = 2, .monitored = 2},
+        {"the longer interval", {{MONITOR(5)}, {MONITOR(6)}}, 2, 2, 2, .monitor_ms = 6},
+        {"equal intervals", {{MONITOR(5)}, {MONITOR(5)}}, 2, 2, 1, .monitor_ms = 5},
+        {"one is not noted", {{.electing = true}, {MONITOR(5)}}, 1, 1, .electing = true},
+        {"both elect", {{.electing = true}, {.electing = true}}, 2, 1, .electing = true},
+        {"only the first elects", {{.electing = true}, {0}}, 2, .down = 1},
+        {"only the second elects", {{0}, {.electing = true}}, 2, .down = 1},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct cau_node_facts facts = {0};
+        for (uint32_t k = 0; k < 2; k++) {
+            struct cau_service service = rows[i].services[k];
+            bool noted = k < rows[i].noted;
+            service.id = k + 1;
+            cau_facts_add_recovery(
+                &facts, &service, &(struct cau_recovery){.expected.running = noted, .down = noted});
+        }
+        CHECK_ROW(facts.service_down == rows[i].down && facts.electing == rows[i].electing);
+        CHECK_ROW(facts.service_monitored == rows[i].monitored);
+        CHECK_ROW(facts.monitor_ms == rows[i].monitor_ms);
+    }
+}
+
+static void test_failures(void)
+{
+    static const struct {
+        const char *name;
+        struct cau_service service;
+        struct cau_service_history history;
+        uint32_t fact;
+    } rows[] = {
+        {"none", {WEB(1)}, {0}, 0},
+        {"a monitor", {WEB(1)}, {.failure = CAU_FAILURE_MONITOR}, 7},
+        {"a former primary", {DB(1, 1, 1)}, {.failure = CAU_FAILURE_START}, 7},
+        {"worse", {WEB(1)}, {CAU_FAILURE_START, .noted_failure = CAU_FAILURE_MONITOR}, 7},
+        {"as before", {WEB(1)}, {CAU_FAILURE_START, .noted_failure = CAU_FAILURE_START}, 0},
+        {"was down", {WEB(0)}, {CAU_FAILURE_START, .was_down = true}, 0},
+        {"may stop", {WEB(0), .may_stop = true}, {.failure = CAU_FAILURE_START}, 7},
+        {"stopped", {WEB(0), .stopped = true}, {.failure = CAU_FAILURE_START}, 0},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct cau_node_facts facts = {0};
+        cau_facts_add_failure(&facts, &rows[i].service, &rows[i].history);
+        CHECK_ROW(facts.service_failed == rows[i].fact);
+    }
+}
+
+static void test_waiting(void)
+{
+    static const struct {
+        const char *name;
+        struct cau_service service;
+        struct cau_counts with_node;
+        struct cau_service_history history;
+        uint32_t fact;
+    } rows[] = {
+        {"would run", {WEB(0)}, {1, 0, 0}, .fact = 7},
+        {"would not", {WEB(0)}, {0}, .fact = 0},
+        {"runs", {WEB(1)}, {1, 0, 0}, .fact = 0},
+        {"may stop", {WEB(0), .may_stop = true}, {1, 0, 0}, .fact = 0},
+        {"stopped", {WEB(0), .stopped = true}, {1, 0, 0}, .fact = 0},
+        {"electing", {WEB(0), .electing = true}, {1, 0, 0}, .fact = 0},
+        {"was down", {WEB(0)}, {1, 0, 0}, {.was_down = true}, 0},
+        {"ran at another drain", {WEB(0)}, {1, 0, 0}, {.was_down = true, .noted_up = true}, 7},
+        {"would be promoted", {DB(1, 0, 0)}, {2, 1, 0}, .fact = 7},
+        {"one more replica", {DB(1, 0, 0)}, {2, 0, 0}, .fact = 0},
+        {"the only replica", {DB(0, 0, 0)}, {1, 0, 0}, .fact = 7},
+        {"promotion planned", {DB(1, 0, 1), .planned = {1, 1, 0}}, {2, 1, 0}, .fact = 0},
+        {"start planned", {DB(0, 0, 0), .planned = {1, 0, 0}}, {2, 1, 0}, .fact = 0},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct cau_node_facts facts = {0};
+        if (cau_service_is_stranded(&rows[i].service, &rows[i].history)) {
+            cau_facts_add_stranded(&facts, &rows[i].service, &rows[i].with_node);
+        }
+        CHECK_ROW(facts.service_waiting == rows[i].fact);
+    }
+}
+
+static const struct unit_test tests[] = {
+    {"states", test_states},           {"objections", test_objections},
+    {"precedence", test_precedence},   {"noted counts", test_noted_counts},
+    {"noted hosts", test_noted_hosts}, {"peers", test_peers},
+    {"recovery", test_recovery},       {"two services", test_two_services},
+    {"failures", test_failures},       {"waiting", test_waiting},
+};
+
+int main(void)
+{
+    return UNIT_MAIN("core: the rules of the service guard", tests);
+}
