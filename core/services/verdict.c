@@ -1,6 +1,9 @@
 /* Decides whether a node may be drained [SPEC 9.1, 9.2]. */
 #include "core/services/services.h"
 
+#include <assert.h>
+#include <stddef.h>
+
 void cau_drain_add_instance(struct cau_drain *drain, uint8_t instance, bool promoted)
 {
     bool lagging = (instance & CAU_INSTANCE_BEHIND) && !(instance & CAU_INSTANCE_PROMOTED);
@@ -45,20 +48,17 @@ enum cau_reason cau_drain_objection(const struct cau_service *service,
 }
 
 /* An address stops because its database has no primary, so the database's reasons rank higher. */
-static int precedence(enum cau_reason why)
+static size_t precedence(enum cau_reason why)
 {
-    switch ((int)why) {
-    case CAU_WHY_ROLE_FIXED:
-        return 4;
-    case CAU_WHY_NOTHING_TO_PROMOTE:
-        return 3;
-    case CAU_WHY_REPLICA_BEHIND:
-        return 2;
-    case CAU_WHY_SERVICE_WOULD_STOP:
-        return 1;
-    default:
-        return 0;
+    static const enum cau_reason rising[] = {CAU_WHY_NONE, CAU_WHY_SERVICE_WOULD_STOP,
+                                             CAU_WHY_REPLICA_BEHIND, CAU_WHY_NOTHING_TO_PROMOTE,
+                                             CAU_WHY_ROLE_FIXED};
+    size_t rank = 0;
+    while (rising[rank] != why) {
+        rank++;
+        assert(rank < sizeof rising / sizeof *rising);
     }
+    return rank;
 }
 
 void cau_drain_verdict_add(struct cau_drain_verdict *verdict, enum cau_reason why, uint32_t service)
