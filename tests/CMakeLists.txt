@@ -199,11 +199,15 @@ foreach(test IN ITEMS real.cluster real.ordinary cli.guard_role plugin.many gold
                       cli.downtime_real cli.rare plugin.apt cli.new_kernel cli.resume_startup cli.large_cib
                       plugin.effect_zypper swarm.mutants cli.stop_waiting cli.replication cli.capture_questions
                       cli.guard_pair cli.guard_rest plugin.effect_apt plugin.cases_apt cli.campaign cli.wrong_inputs
-                      cli.tune released.waiting_run)
+                      cli.tune released.waiting_run real.verdicts)
     math(EXPR cost "${cost} - 1")
     set_property(TEST ${test} APPEND PROPERTY LABELS minutes)
     set_tests_properties(${test} PROPERTIES TIMEOUT 900 COST ${cost})
 endforeach()
+# The longest of the other tests start first too; a fresh build directory has no times to go by.
+set_tests_properties(released.answers golden.replay manual.examples cli.forecast_services cli.notices golden.scenarios
+                     unit.tune cli.outputs cli.role cli.forecast_vary cli.capture cli.serve verify.command bench.smoke
+                     PROPERTIES COST 20)
 # A real cluster runs alone, because a node that answers late is fenced.
 set_tests_properties(real.cluster real.ordinary PROPERTIES RUN_SERIAL ON)
 

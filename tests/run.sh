@@ -10,8 +10,9 @@ top=$(cd "$(dirname "$0")/.." && pwd)
 cd "$top"
 . tests/phase.sh
 
+jobs=$(nproc)
 case $#:${1-} in
-0:) preset=ci target=all && set -- --preset ci ;;
+0:) preset=ci target=all jobs=$((2 * jobs)) && set -- --preset ci ;; # many of these tests mostly wait
 1:--sanitizers) preset=debug target=tests_sanitized && set -- --preset debug ;;
 2:--long) preset=ci target=all && set -- --preset long -L "^$2\$" ;;
 *)
@@ -25,7 +26,7 @@ phase install sh tests/install.sh test
 phase configure cmake --preset "$preset"
 phase build cmake --build --preset "$preset" --target "$target"
 code=0
-ctest "$@" -j "$(nproc)" --output-log "$logs/tests.log" || code=$?
+ctest "$@" -j "$jobs" --output-log "$logs/tests.log" || code=$?
 printf '\nThe slowest tests:\n'
 sed -n 's/.* Test *#[0-9]*: \([^ ]*\) .* \([0-9.]*\) sec$/\2 \1/p' "$logs/tests.log" | LC_ALL=C sort -rn |
     awk 'NR <= 10 { printf "%8s s  %s\n", $1, $2 }'
