@@ -87,10 +87,7 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
         return;
     }
     service_checker_record(c->services, coordinator, record);
-    const char *violation = check_deferrals(&state->windows, c->scenario, coordinator, record);
-    if (violation != NULL) {
-        checker_violation(c, c->now, "%s", violation);
-    }
+    check_deferrals(c, coordinator, record);
     if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
         checker_turns_begin(c, coordinator, record);
     } else if (state->has_run && coordinator == c->run.holder) {
@@ -197,7 +194,8 @@ void sim_checker_set_rival(struct sim_checker *c)
 
 void sim_checker_end(struct sim_checker *c, const struct sim_outcome *outcome)
 {
-    if (outcome->did_not_end && !sim_paused(outcome)) {
+    if (violates_unless(c, RULE_L1, outcome->did_not_end,
+                        exempt_if(sim_paused(outcome), EXEMPT_PAUSED))) {
         checker_violation(c, outcome->end, "L1: the run did not end");
     }
     for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
@@ -224,6 +222,11 @@ uint32_t sim_checker_violations(const struct sim_checker *c)
 const char *sim_checker_first(const struct sim_checker *c)
 {
     return c->first;
+}
+
+const struct sim_checker_counts *sim_checker_counts(const struct sim_checker *c)
+{
+    return &c->counts;
 }
 
 bool sim_checker_saw_two(const struct sim_checker *c)

@@ -7,6 +7,27 @@
 
 #include "sim/run/run.h"
 
+enum sim_rule {
+#define RULE(number, summary) RULE_##number,
+#include "sim/checker/rules.def"
+#undef RULE
+    SIM_RULES
+};
+
+enum sim_exemption {
+    EXEMPT_NONE,
+#define EXEMPTION(name, circumstance) EXEMPT_##name,
+#include "sim/checker/exemptions.def"
+#undef EXEMPTION
+    SIM_EXEMPTIONS
+};
+
+struct sim_checker_counts {
+    uint64_t judged[SIM_RULES];    /* the rule applied, and no exemption did */
+    uint64_t excused[SIM_RULES];   /* it was broken under an exemption */
+    uint64_t used[SIM_EXEMPTIONS]; /* the same cases, by exemption */
+};
+
 struct sim_checker;
 
 /* For one run of a scenario. */
@@ -28,6 +49,8 @@ void sim_checker_end(struct sim_checker *checker, const struct sim_outcome *outc
 /* How many invariants were broken, and the first of them as a message ("" when none). */
 uint32_t sim_checker_violations(const struct sim_checker *checker);
 const char *sim_checker_first(const struct sim_checker *checker);
+
+const struct sim_checker_counts *sim_checker_counts(const struct sim_checker *checker);
 
 /* True when two coordinators were alive at once at some moment. */
 bool sim_checker_saw_two(const struct sim_checker *checker);

@@ -20,7 +20,7 @@ static void on_accepted(struct sim_checker *c, const struct sim_world *world,
     }
     struct sim_node_truth actual;
     sim_world_node(world, event->node, &actual);
-    if (!actual.clean && event->at >= c->last_loss + c->scenario->detection + c->in_flight) {
+    if (violates_unless(c, RULE_S4, !actual.clean, exempt_if_undetected(c, event->at))) {
         checker_violation(c, event->at, "S4: %s on %s, which is unclean",
                           cau_word(&cau_words_action, event->code), node_name(c, event->node));
     }
@@ -49,7 +49,7 @@ static void on_stack_started(struct sim_checker *c, const struct sim_world *worl
 static void on_resumed(struct sim_checker *c, const struct sim_world *world,
                        const struct sim_event *event)
 {
-    if (sim_world_disturbing(world, event->node) > 0) {
+    if (violates(c, RULE_S5, sim_world_disturbing(world, event->node) > 0)) {
         checker_violation(c, event->at, "S5: %s returns to service while its installer is running",
                           node_name(c, event->node));
     }
@@ -74,7 +74,7 @@ static void on_installing(struct sim_checker *c, const struct sim_world *world,
     struct node_history *state = &c->nodes[event->node];
     state->installing_at =
         state->installing_at > c->run.began_at ? state->installing_at : event->at;
-    if (sim_world_disturbing(world, event->node) > 1) {
+    if (violates(c, RULE_S5, sim_world_disturbing(world, event->node) > 1)) {
         checker_violation(c, event->at, "S5: two disruptive operations on %s at the same time",
                           node_name(c, event->node));
     }
@@ -94,6 +94,16 @@ static void on_up(struct sim_checker *c, const struct sim_world *world,
 {
     (void)world;
     c->nodes[event->node].up_at = event->at;
+    /* A node that breaks S11 is now shut out; one that keeps it causes no event. */
+    c->counts.judged[RULE_S11] += c->feature_set_changed && c->nodes[event->node].restarting;
+}
+
+static void on_feature_set(struct sim_checker *c, const struct sim_world *world,
+                           const struct sim_event *event)
+{
+    (void)world;
+    (void)event;
+    c->feature_set_changed = true;
 }
 
 static void on_lock_changed(struct sim_checker *c, const struct sim_world *world,
@@ -215,7 +225,7 @@ static void on_slowed(struct sim_checker *c, const struct sim_world *world,
     }
 }
 
-/* What is looked at; the rest of what happens breaks nothing. */
+/* Other events concern no rule. */
 static void (*const checks[SIM_EVENTS])(struct sim_checker *, const struct sim_world *,
                                         const struct sim_event *) = {
     [SIM_SUSPENDED] = check_suspend,
@@ -248,7 +258,7 @@ static void (*const checks[SIM_EVENTS])(struct sim_checker *, const struct sim_w
     [SIM_SLOWED] = on_slowed,
     [SIM_UNSLOWED] = on_slowed,
     [SIM_WITNESS_LOST] = on_loss,
-    [SIM_MEMBERSHIP] = on_loss,
+    [SIM_FEATURE_SET] = on_feature_set,
 };
 
 void checker_cluster_event(struct sim_checker *c, const struct sim_world *world,
@@ -315,7 +325,9 @@ static void on_node_result(struct sim_checker *c, uint32_t coordinator,
         result->failed_at = c->now;
         c->coordinators[coordinator].failed_count++;
     }
-    if (!c->is_rival && record->attempt > 1 + policy_of(c, coordinator)->max_retries_per_node) {
+    if (!c->is_rival &&
+        violates(c, RULE_S10,
+                 record->attempt > 1 + policy_of(c, coordinator)->max_retries_per_node)) {
         checker_violation(c, c->now, "S10: %s had %u attempts", node_name(c, record->node),
                           record->attempt);
     }

@@ -14,11 +14,13 @@ void check_gates_before(struct sim_checker *c, const struct sim_world *world,
     const struct cau_policy *policy = policy_of(c, event->coordinator);
     const struct turn_state *turn = &c->turns[event->node];
     sim_nsec since = turn->worked ? turn->worked_at : c->run.began_at;
-    if (policy->gates && !has_passed(world, event->node, SIM_GATE_BEFORE, since)) {
+    if (policy->gates &&
+        violates(c, RULE_S23, !has_passed(world, event->node, SIM_GATE_BEFORE, since))) {
         checker_violation(c, event->at, "S23: work on %s begins although the gates have not opened",
                           node_name(c, event->node));
     }
-    if (policy->pre_script && !has_passed(world, event->node, SIM_PRE_SCRIPT, since)) {
+    if (policy->pre_script &&
+        violates(c, RULE_S23, !has_passed(world, event->node, SIM_PRE_SCRIPT, since))) {
         checker_violation(c, event->at,
                           "S23: work on %s begins although its pre script has not agreed",
                           node_name(c, event->node));
@@ -31,7 +33,13 @@ void check_none_skipped(struct sim_checker *c, sim_nsec at)
     const struct claim *claim = &c->run.skipped_in;
     bool known = claim->coordinator == c->run.holder ||
                  claim->at < c->coordinators[claim->coordinator].written_at - c->in_flight;
-    if (c->run.skipped != NULL && known) {
+    const struct cau_policy *policy = policy_of(c, c->run.holder);
+    bool skipped = c->run.skipped != NULL;
+    bool applies =
+        c->run.worked > 0 && (policy->gates || policy->post_script || policy->soak_ms > 0);
+    if ((applies || skipped) &&
+        violates_unless(c, RULE_S24, skipped,
+                        exempt_if(skipped && !known, EXEMPT_UNSAVED_PROGRESS))) {
         checker_violation(c, at, "S24: the run goes on although %s has succeeded without its %s",
                           node_name(c, c->run.skipped_node), c->run.skipped);
         c->run.skipped = NULL;
@@ -84,14 +92,15 @@ void check_canaries(struct sim_checker *c, const struct sim_event *event)
         const struct turn_state *turn = &c->turns[n];
         /* A result that is made in a journal's replay is not seen here. */
         bool unseen = turn->state == CAU_NODE_STATES && turn->claim.status == CAU_STATUS_NONE;
-        if (turn->canary && !turn->succeeded && !unseen) {
+        if (turn->canary && violates_unless(c, RULE_S25, !turn->succeeded,
+                                            exempt_if(unseen, EXEMPT_JOURNAL_REPLAY))) {
             checker_violation(c, event->at,
                               "S25: work on %s begins before the canary %s has succeeded", name,
                               node_name(c, n));
         }
         back_at = turn->canary && turn->worked_at > back_at ? turn->worked_at : back_at;
     }
-    if ((event->sent_at - back_at) / MS + 1 < policy->canary_soak_ms) {
+    if (violates(c, RULE_S25, (event->sent_at - back_at) / MS + 1 < policy->canary_soak_ms)) {
         checker_violation(c, event->at, "S25: work on %s begins before canary_soak is over", name);
     }
 }

@@ -76,7 +76,8 @@ static void check_lost(struct sim_checker *c, const struct sim_world *world,
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         lost += is_lost(c, world, n, event);
     }
-    if (lost > policy_of(c, event->coordinator)->max_lost_nodes) {
+    if (lost > 0 &&
+        violates(c, RULE_S12, lost > policy_of(c, event->coordinator)->max_lost_nodes)) {
         checker_violation(c, event->at,
                           "S12: %s is started although %u nodes are not back from a restart",
                           node_name(c, event->node), lost);
@@ -88,23 +89,33 @@ void check_suspend(struct sim_checker *c, const struct sim_world *world,
 {
     const struct scenario *s = c->scenario;
     struct coordinator_state *state = &c->coordinators[event->coordinator];
-    uint32_t count = 0;
+    uint32_t out = 0, alive = 0, count = 0;
     for (uint32_t n = 0; n < s->node_count; n++) {
         if (n == event->node || !checker_is_out(c, n, event->owner)) {
             continue;
         }
-        count += !is_apart(c, n, event->node) && !is_dead(c, world, n, event);
-        if ((s->nodes[n].conflict_groups & s->nodes[event->node].conflict_groups) != 0) {
+        bool dead = is_dead(c, world, n, event);
+        uint32_t groups = s->nodes[event->node].conflict_groups;
+        out++;
+        alive += !dead;
+        count += !dead && !is_apart(c, n, event->node);
+        if (groups != 0 && violates(c, RULE_S3, (s->nodes[n].conflict_groups & groups) != 0)) {
             checker_violation(c, event->at, "S3: %s and %s are out of service at the same time",
                               node_name(c, n), node_name(c, event->node));
         }
     }
-    if (!c->is_rival && count + 1 > policy_of(c, event->coordinator)->max_parallel_nodes) {
+    uint32_t slots = policy_of(c, event->coordinator)->max_parallel_nodes;
+    enum sim_exemption exemption = exempt_if(
+        out >= slots && count < slots, alive < slots ? EXEMPT_DEAD_NODE : EXEMPT_OTHER_PARTITION);
+    if (!c->is_rival && violates_unless(c, RULE_S1, out >= slots, exemption)) {
         checker_violation(c, event->at, "S1: %u nodes are out of service at the same time",
                           count + 1);
     }
     uint32_t may_fail = policy_of(c, event->coordinator)->max_failed_nodes;
-    if (!c->is_rival && state->failed_count > may_fail && failed_before(c, event) > may_fail) {
+    bool too_many = state->failed_count > may_fail;
+    exemption = exempt_if(too_many && failed_before(c, event) <= may_fail, EXEMPT_DELAYED_SUSPEND);
+    if (!c->is_rival && state->failed_count > 0 &&
+        violates_unless(c, RULE_S9, too_many, exemption)) {
         checker_violation(c, event->at, "S9: %s is started after %u nodes have failed",
                           node_name(c, event->node), state->failed_count);
     }
@@ -130,7 +141,8 @@ void check_storage_wait(struct sim_checker *c, uint32_t coordinator,
     if (record->transient || record->why == CAU_WHY_WARN_AFTER) {
         return;
     }
-    if (wait->since != CAU_NEVER) {
+    bool waited = wait->since != CAU_NEVER;
+    if (waited) {
         /* After the pause it may have been a fault that kept the coordinator from asking again. */
         cau_msec length = record->at - wait->since;
         bool stable = checker_stable_since(c) < c->now - length * 1000000 - checker_slack(c);
@@ -138,8 +150,9 @@ void check_storage_wait(struct sim_checker *c, uint32_t coordinator,
     }
     bool waits = record->state == CAU_NODE_SUSPENDING && record->why == CAU_WHY_STORAGE_DEGRADED;
     wait->since = waits ? record->at : CAU_NEVER;
-    if (!c->is_rival && wait->in_all > slack &&
-        wait->in_all - slack > policy_of(c, coordinator)->suspend_timeout_ms) {
+    if (!c->is_rival && waited &&
+        violates(c, RULE_S13,
+                 wait->in_all - slack > policy_of(c, coordinator)->suspend_timeout_ms)) {
         checker_violation(c, c->now, "S13: storage held up suspends of %s for %lld s",
                           node_name(c, record->node), (long long)(wait->in_all / 1000));
     }
@@ -153,8 +166,9 @@ void check_restart_again(struct sim_checker *c, const struct sim_world *world,
     struct sim_node_truth actual;
     sim_world_node(world, event->node, &actual);
     if (state->restarted_at > c->run.began_at && state->up_at > state->restarted_at &&
-        state->installed_at < state->restarted_at && !actual.restart_needed &&
-        !c->turns[event->node].had_error) {
+        violates(c, RULE_S10,
+                 state->installed_at < state->restarted_at && !actual.restart_needed &&
+                     !c->turns[event->node].had_error)) {
         checker_violation(c, event->at, "S10: %s is restarted again although nothing has failed",
                           node_name(c, event->node));
     }

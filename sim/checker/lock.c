@@ -3,8 +3,9 @@
 
 void check_epoch(struct sim_checker *c, const struct sim_event *event, const char *on)
 {
-    if (event->epoch < c->epoch ||
-        (event->epoch == c->epoch && !cau_guid_equal(event->owner, c->owner))) {
+    if (violates(c, RULE_S8,
+                 event->epoch < c->epoch ||
+                     (event->epoch == c->epoch && !cau_guid_equal(event->owner, c->owner)))) {
         checker_violation(c, event->at, "S8: epoch %llu acts on %s after epoch %llu",
                           (unsigned long long)event->epoch, on, (unsigned long long)c->epoch);
     }
@@ -47,9 +48,14 @@ void check_lock_freed(struct sim_checker *c, const struct sim_world *world,
                        lock.phase != CAU_LOCK_FREE &&
                        cau_guid_equal(lock.owner, state->orchestrator);
     bool ended_earlier = event->at == state->started_at; /* all it did was to replay a journal */
-    if (state->kept_lock && !ended_earlier && c->cuts == 0 &&
-        c->last_cut_change < event->at - SETTLED && c->last_loss < event->at - SETTLED &&
-        !c->lossy && members_agree(c, world)) {
+    bool disturbed = !one_store || c->cuts > 0 || c->lossy ||
+                     MAX(c->last_cut_change, c->last_loss) >= event->at - SETTLED;
+    enum sim_exemption exemption =
+        disturbed ? EXEMPT_RECENT_FAULT
+        : ended_earlier
+            ? EXEMPT_JOURNAL_REPLAY
+            : exempt_if(state->kept_lock && !members_agree(c, world), EXEMPT_PARTIAL_QUORUM);
+    if (state->has_run && violates_unless(c, RULE_L6, state->kept_lock, exemption)) {
         checker_violation(c, event->at, "L6: the run has ended, and the lock is still held");
     }
 }
@@ -58,8 +64,11 @@ void check_lock_note(struct sim_checker *c, const struct sim_outcome *outcome)
 {
     for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
         const struct cau_status_run *status = &outcome->coordinators[i].status;
-        if (c->coordinators[i].kept_lock && (status->notes & CAU_NOTE_UNLOCK_FAILED) == 0 &&
-            status->why != CAU_WHY_LOCK_LOST && status->why != CAU_WHY_LOCK_UNAVAILABLE) {
+        if (c->coordinators[i].kept_lock &&
+            violates(c, RULE_L6,
+                     (status->notes & CAU_NOTE_UNLOCK_FAILED) == 0 &&
+                         status->why != CAU_WHY_LOCK_LOST &&
+                         status->why != CAU_WHY_LOCK_UNAVAILABLE)) {
             checker_violation(c, outcome->end, "L6: the lock is still held, and no note says so");
         }
     }

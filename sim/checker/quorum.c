@@ -17,8 +17,7 @@ void check_margin(struct sim_checker *c, const struct sim_world *world,
 {
     const struct scenario *s = c->scenario;
     uint32_t margin = policy_of(c, c->run.holder)->min_spare_votes, beside = CAU_NO_NODE;
-    if (margin == 0 || c->is_rival || s->nodes[event->node].votes == 0 ||
-        event->at < c->last_loss + checker_slack(c)) {
+    if (margin == 0 || c->is_rival || s->nodes[event->node].votes == 0) {
         return;
     }
     for (uint32_t n = 0; n < s->node_count; n++) {
@@ -32,7 +31,9 @@ void check_margin(struct sim_checker *c, const struct sim_world *world,
             margin -= s->nodes[n].votes;
         }
     }
-    if (beside != CAU_NO_NODE && !sim_world_survives(world, event->node, c->out, c->copy)) {
+    if (beside != CAU_NO_NODE &&
+        violates_unless(c, RULE_S32, !sim_world_survives(world, event->node, c->out, c->copy),
+                        exempt_if_undetected(c, event->at))) {
         checker_violation(c, event->at, "S32: %s of %s while %s is out leaves too few spare votes",
                           action, node_name(c, event->node), node_name(c, beside));
     }
@@ -42,7 +43,7 @@ void check_quorum(struct sim_checker *c, const struct sim_world *world,
                   const struct sim_event *event, struct cau_guid owner, const char *action)
 {
     const struct scenario *s = c->scenario;
-    if (s->node_count == 1 || event->at < c->last_loss + s->detection + c->in_flight) {
+    if (s->node_count == 1) {
         return;
     }
     for (uint32_t n = 0; n < s->node_count; n++) {
@@ -53,7 +54,8 @@ void check_quorum(struct sim_checker *c, const struct sim_world *world,
             c->out[n] = actual.standby == CAU_STANDBY_OURS;
         }
     }
-    if (!sim_world_survives(world, event->node, c->out, c->copy)) {
+    bool survives = sim_world_survives(world, event->node, c->out, c->copy);
+    if (violates_unless(c, RULE_S2, !survives, exempt_if_undetected(c, event->at))) {
         checker_violation(c, event->at, "S2: %s of %s although the cluster loses quorum by it",
                           action, node_name(c, event->node));
     }
@@ -80,11 +82,14 @@ void check_shut_out(struct sim_checker *c, const struct sim_world *world,
     struct node_history *state = &c->nodes[event->node];
     bool in_time = event->at - state->restarted_at <= c->reboot_timeout;
     sim_nsec known_at = c->last_fault + checker_slack(c);
-    bool by_stack_stop = !state->install_failed && state->stack_stopped_at > state->up_at &&
-                         known_at < state->stack_stopped_at;
-    bool by_restart = state->restarting && state->stack_stopped_at < state->restarted_at &&
-                      in_time && known_at < state->restarted_at && !state->doubtful;
-    if (by_stack_stop || by_restart) {
+    bool by_stack_stop = state->stack_stopped_at > state->up_at;
+    bool by_restart = state->restarting && state->stack_stopped_at < state->restarted_at;
+    bool at_risk = by_stack_stop ? state->install_failed : state->doubtful;
+    bool late = by_stack_stop ? known_at >= state->stack_stopped_at
+                              : !in_time || known_at >= state->restarted_at;
+    if ((by_stack_stop || by_restart) &&
+        violates_unless(c, RULE_S11, true,
+                        late ? EXEMPT_LATE_RETURN : exempt_if(at_risk, EXEMPT_UPGRADE_AT_RISK))) {
         checker_violation(c, event->at,
                           "S11: %s restarted with an old feature set and cannot rejoin",
                           node_name(c, event->node));
@@ -94,7 +99,9 @@ void check_shut_out(struct sim_checker *c, const struct sim_world *world,
 
 void check_stack_started(struct sim_checker *c, const struct sim_world *world, uint32_t node)
 {
-    if (!c->is_rival && c->nodes[node].stack_stopped && sim_world_disturbing(world, node) == 0) {
+    if (!c->is_rival && c->nodes[node].stack_stopped_at != LONG_AGO &&
+        sim_world_disturbing(world, node) == 0 &&
+        violates(c, RULE_L4, c->nodes[node].stack_stopped)) {
         checker_violation(c, sim_world_now(world), "L4: %s is left with its cluster stack stopped",
                           node_name(c, node));
     }

@@ -2,20 +2,15 @@
  * its claims about a node are checked at the next event. */
 #include "sim/checker/state.h"
 
-/* Could the coordinator see everything for so long before that time? */
-static bool was_stable(const struct sim_checker *c, sim_nsec at, sim_nsec length)
-{
-    return checker_stable_since(c) < at - length - checker_slack(c);
-}
-
 static void check_updated(struct sim_checker *c, const struct sim_world *world, uint32_t node)
 {
     const struct claim *claim = &c->turns[node].claim;
     for (uint32_t u = 0; u < c->scenario->update_count; u++) {
         const struct scenario_update *update = &c->scenario->updates[u];
         bool loops = update->fate == FATE_LOOPS && sim_world_update_installed(world, node, u);
-        if (sim_world_update_offered(world, node, u) && !loops &&
-            checker_uses_plugin(c, claim->coordinator, update->plugin)) {
+        if (checker_uses_plugin(c, claim->coordinator, update->plugin) &&
+            violates_unless(c, RULE_S27, sim_world_update_offered(world, node, u),
+                            exempt_if(loops, EXEMPT_LOOPING_UPDATE))) {
             checker_violation(c, claim->at, "S27: %s has succeeded but lacks the update %s",
                               node_name(c, node), update->id);
         }
@@ -28,6 +23,7 @@ static void check_success(struct sim_checker *c, const struct sim_world *world, 
     const struct turn_state *turn = &c->turns[node];
     const struct node_history *state = &c->nodes[node];
     const char *flaw = NULL;
+    enum sim_exemption exemption = EXEMPT_NONE;
     sim_nsec slack = checker_slack(c);
     if (state->lost_at > turn->seen_at && !checker_reaches_a_node(c, world, false)) {
         slack += NEXT_VIEW; /* no node can report the loss */
@@ -37,12 +33,13 @@ static void check_success(struct sim_checker *c, const struct sim_world *world, 
         flaw = "needs a restart";
     } else if (state->suspended && cau_guid_equal(state->suspended_in, c->run.id)) {
         flaw = "is still suspended";
-    } else if (turn->worked && state->lost_at > turn->seen_at && state->lost_at > turn->worked_at &&
-               state->lost_at < turn->claim.at - slack && c->cuts == 0 &&
-               c->last_cut_change < state->lost_at && !c->lossy) {
+    } else if (turn->worked && state->lost_at > turn->seen_at && state->lost_at > turn->worked_at) {
+        bool cut = c->cuts > 0 || c->last_cut_change >= state->lost_at || c->lossy;
+        exemption = state->lost_at >= turn->claim.at - slack ? EXEMPT_UNDETECTED_LOSS
+                                                             : exempt_if(cut, EXEMPT_RECENT_FAULT);
         flaw = "was lost in its turn";
     }
-    if (flaw != NULL) {
+    if (violates_unless(c, RULE_S27, flaw != NULL, exemption)) {
         checker_violation(c, turn->claim.at, "S27: %s has succeeded but %s", node_name(c, node),
                           flaw);
     }
@@ -53,17 +50,17 @@ static void check_restart(struct sim_checker *c, uint32_t node, const struct sim
     const struct claim *claim = &c->turns[node].claim;
     const struct node_history *state = &c->nodes[node];
     bool is_up = actual->running && state->up_at < claim->at - c->scenario->join - checker_slack(c);
-    if (!is_up || actual->busy || !was_stable(c, claim->at, 0)) {
-        return;
-    }
-    if (claim->restart_pending && !actual->restart_needed) {
+    enum sim_exemption exemption =
+        !is_up || actual->busy ? EXEMPT_NODE_NOT_READY : exempt_if_fault_since(c, claim->at);
+    if (claim->restart_pending &&
+        violates_unless(c, RULE_S14, !actual->restart_needed, exemption)) {
         checker_violation(c, claim->at,
                           "S14: %s needs no restart, but its result says that it does",
                           node_name(c, node));
     }
-    if (!claim->restart_pending && actual->restart_needed && c->turns[node].worked &&
-        state->installed_at > c->run.began_at &&
-        state->installed_at < claim->at - checker_slack(c)) {
+    if (actual->restart_needed && c->turns[node].worked && state->installed_at > c->run.began_at &&
+        state->installed_at < claim->at - checker_slack(c) &&
+        violates_unless(c, RULE_S28, !claim->restart_pending, exemption)) {
         checker_violation(c, claim->at, "S28: %s needs a restart, but its result does not say so",
                           node_name(c, node));
     }
@@ -74,8 +71,11 @@ static void check_left(struct sim_checker *c, uint32_t node, const struct sim_no
     const struct claim *claim = &c->turns[node].claim;
     const struct node_history *state = &c->nodes[node];
     sim_nsec since = state->up_at > state->installed_at ? state->up_at : state->installed_at;
-    if (!actual->quorate || actual->busy || !was_stable(c, claim->at, SETTLED) ||
-        since > claim->at - SETTLED || c->turns[node].resumed_at > claim->at - checker_slack(c)) {
+    bool unready = !actual->quorate || actual->busy || since > claim->at - SETTLED ||
+                   c->turns[node].resumed_at > claim->at - checker_slack(c);
+    if (!violates_unless(c, RULE_S29, true,
+                         unready ? EXEMPT_NODE_NOT_READY
+                                 : exempt_if_fault_since(c, claim->at - SETTLED))) {
         return;
     }
     checker_violation(c, claim->at,
@@ -109,8 +109,11 @@ static void judge(struct sim_checker *c, const struct sim_world *world, uint32_t
         check_success(c, world, node, &actual);
         checker_note_skipped_step(c, world, node);
     }
-    if (turn->claim.status == CAU_STATUS_CANCELED && turn->worked &&
-        c->nodes[node].installed_at > c->run.began_at && !installed_apart(c, world, node)) {
+    bool installed = turn->worked && c->nodes[node].installed_at > c->run.began_at;
+    if (turn->claim.status == CAU_STATUS_CANCELED &&
+        violates_unless(
+            c, RULE_S30, installed,
+            exempt_if(installed && installed_apart(c, world, node), EXEMPT_OTHER_PARTITION))) {
         checker_violation(c, turn->claim.at,
                           "S30: %s is Canceled although an installation ran on it",
                           node_name(c, node));
@@ -118,7 +121,8 @@ static void judge(struct sim_checker *c, const struct sim_world *world, uint32_t
     check_restart(c, node, &actual);
     if (turn->claim.left_suspended) {
         check_left(c, node, &actual);
-    } else if (c->nodes[node].suspended && cau_guid_equal(c->nodes[node].suspended_in, c->run.id)) {
+    } else if (cau_guid_equal(c->nodes[node].suspended_in, c->run.id) &&
+               violates(c, RULE_S29, c->nodes[node].suspended)) {
         checker_violation(c, turn->claim.at, "S29: %s is suspended, but its result does not say so",
                           node_name(c, node));
     }
@@ -207,24 +211,27 @@ static void on_cluster_result(struct sim_checker *c, const struct cau_record *re
     note_outage(c, c->visible_at, c->now);
     checker_report_returned(c, c->now);
     c->run.releasing = true;
-    if (!noted && c->coordinators[c->run.holder].outage_at != SIM_NEVER) {
+    if (c->coordinators[c->run.holder].outage_at != SIM_NEVER && violates(c, RULE_S31, !noted)) {
         checker_violation(c, c->now, "S31: quorum was lost, and the report does not say so");
     }
     /* With allow_downscale, a crash can leave some members of a partition without quorum. */
     bool partly = c->scenario->quorum.allow_downscale && c->last_fault != LONG_AGO;
-    if (noted && !c->quorum_was_lost && !partly && c->last_cut_change == LONG_AGO && !c->lossy) {
+    bool cut = c->last_cut_change != LONG_AGO || c->lossy;
+    if (noted &&
+        violates_unless(c, RULE_S31, !c->quorum_was_lost,
+                        cut ? EXEMPT_RECENT_FAULT : exempt_if(partly, EXEMPT_PARTIAL_QUORUM))) {
         checker_violation(c, c->now, "S31: quorum was never lost, but the report says so");
     }
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         left |= result_of(c, c->run.holder, n)->left_suspended;
-        if (record->status == CAU_STATUS_SUCCEEDED && !c->turns[n].succeeded &&
-            result_of(c, c->run.holder, n)->count > 0 &&
-            !checker_is_excluded(c, c->run.holder, n)) {
+        if (record->status == CAU_STATUS_SUCCEEDED && result_of(c, c->run.holder, n)->count > 0 &&
+            violates(c, RULE_S30,
+                     !c->turns[n].succeeded && !checker_is_excluded(c, c->run.holder, n))) {
             checker_violation(c, c->now, "S30: the run has succeeded although %s has not",
                               node_name(c, n));
         }
     }
-    if (left && (record->notes & CAU_NOTE_LEFT_SUSPENDED) == 0) {
+    if (left && violates(c, RULE_S29, (record->notes & CAU_NOTE_LEFT_SUSPENDED) == 0)) {
         checker_violation(c, c->now, "S29: a node is left suspended, and the run has no such note");
     }
 }
@@ -264,12 +271,13 @@ static uint32_t last_of_run(const struct sim_checker *c, const struct sim_outcom
 void check_left_reported(struct sim_checker *c, const struct sim_outcome *outcome, uint32_t node)
 {
     uint32_t last = last_of_run(c, outcome, c->nodes[node].suspended_in);
-    if (last == CAU_NO_NODE || !outcome->coordinators[last].ended ||
-        result_of(c, last, node)->left_suspended) {
+    if (last == CAU_NO_NODE || !outcome->coordinators[last].ended) {
         return;
     }
-    /* The records that a journal's replay makes are not seen here. */
-    if (!c->scenario->coordinators[last].resumes || result_of(c, last, node)->count > 0) {
+    const struct node_report *result = result_of(c, last, node);
+    bool replayed = c->scenario->coordinators[last].resumes && result->count == 0;
+    if (violates_unless(c, RULE_L2, !result->left_suspended,
+                        exempt_if(replayed, EXEMPT_JOURNAL_REPLAY))) {
         checker_violation(c, outcome->end, "L2: %s is still suspended and no report says so",
                           node_name(c, node));
     }
@@ -283,12 +291,12 @@ void check_result_counts(struct sim_checker *c, sim_nsec at, uint32_t coordinato
     if (who->resumes) {
         return;
     }
-    if (state->cluster_results != 1) {
+    if (violates(c, RULE_L3, state->cluster_results != 1)) {
         checker_violation(c, at, "L3: %u cluster results", state->cluster_results);
     }
     for (uint32_t n = 0;
          state->has_run && !who->options.force_recovery && n < c->scenario->node_count; n++) {
-        if (result_of(c, coordinator, n)->count != 1) {
+        if (violates(c, RULE_L3, result_of(c, coordinator, n)->count != 1)) {
             checker_violation(c, at, "L3: %s has %u results", node_name(c, n),
                               result_of(c, coordinator, n)->count);
         }

@@ -47,14 +47,17 @@ void check_work_allowed(struct sim_checker *c, const struct sim_world *world,
 {
     const struct cau_options *options = &c->scenario->coordinators[event->coordinator].options;
     const char *name = node_name(c, event->node);
-    if (event->sent_at > c->coordinators[event->coordinator].stopped_at ||
-        sent > cau_msec_add(c->run.began, options->policy.stop_after_ms)) {
+    sim_nsec stopped_at = c->coordinators[event->coordinator].stopped_at;
+    cau_msec stop_at = cau_msec_add(c->run.began, options->policy.stop_after_ms);
+    if ((stopped_at != SIM_NEVER || stop_at != CAU_NEVER) &&
+        violates(c, RULE_S6, event->sent_at > stopped_at || sent > stop_at)) {
         checker_violation(c, event->at, "S6: %s on %s after a stop",
                           cau_word(&cau_words_action, event->code), name);
     }
     if (!c->turns[event->node].worked &&
-        (options->what_if || options->force_recovery ||
-         checker_is_excluded(c, event->coordinator, event->node))) {
+        violates(c, RULE_S26,
+                 options->what_if || options->force_recovery ||
+                     checker_is_excluded(c, event->coordinator, event->node))) {
         checker_violation(c, event->at, "S26: %s is worked on although the options rule it out",
                           name);
     }
@@ -62,7 +65,7 @@ void check_work_allowed(struct sim_checker *c, const struct sim_world *world,
         !installs_live(c, event->coordinator)) {
         struct sim_node_truth actual;
         sim_world_node(world, event->node, &actual);
-        if (actual.standby == CAU_STANDBY_NO) {
+        if (violates(c, RULE_S26, actual.standby == CAU_STANDBY_NO)) {
             checker_violation(c, event->at, "S26: Install on %s, which is still in service", name);
         }
     }

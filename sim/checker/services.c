@@ -23,7 +23,7 @@ struct drain {
     uint32_t early_for; /* the service that its failback did not wait for, or CAU_NO_NODE */
     bool *excused;      /* by service: a failure here is not the update's doing; or NULL */
     bool guarded;       /* its pause is not forced */
-    bool out, returned;
+    bool out, returned, failed_back;
 };
 
 struct host_state {
@@ -98,13 +98,14 @@ static void check_role_may_leave(struct service_checker *c, const struct sim_wor
 {
     const struct scenario_role *role = &c->scenario->roles[index];
 
-    if (!role->managed && role->guarded && event->value != CAU_PAUSE_NO_DRAIN) {
+    if (role->guarded && event->value != CAU_PAUSE_NO_DRAIN &&
+        violates(c->parent, RULE_S15, !role->managed)) {
         violation(c, event->at, "S15", event->node, "is drained with the unmanaged ",
                   role->service);
     }
     if (promoted && role->probed && c->nodes[event->node].drain.guarded &&
         must_stay_up(c, event->coordinator, role->service) &&
-        count_in_sync(world, role->service, event->node) == 0) {
+        violates(c->parent, RULE_S15, count_in_sync(world, role->service, event->node) == 0)) {
         violation(c, event->at, "S15", event->node, "is drained with no replica in sync of ",
                   role->service);
     }
@@ -129,13 +130,18 @@ static void on_drained(struct service_checker *c, const struct sim_world *world,
     const struct drain *drain = &c->nodes[event->node].drain;
 
     (void)world;
-    if (c->down_count == 0 || !drain->guarded ||
-        c->last_trouble + checker_slack(c->parent) > drain->began) {
+    if (c->down_count == 0 || !drain->guarded) {
         return;
     }
+    bool disturbed = c->last_trouble + checker_slack(c->parent) > drain->began;
+
     for (uint32_t i = 0; i < c->scenario->service_count; i++) {
         if (c->down_since[i] != SIM_NEVER && c->down_since[i] >= drain->began &&
-            must_stay_up(c, event->coordinator, i) && !may_be_electing(c->scenario, i)) {
+            must_stay_up(c, event->coordinator, i) &&
+            violates_unless(
+                c->parent, RULE_S15, true,
+                disturbed ? EXEMPT_FAULT_IN_DRAIN
+                          : exempt_if(may_be_electing(c->scenario, i), EXEMPT_LATE_ELECTION))) {
             violation(c, event->at, "S15", event->node, "was drained, which stopped ", i);
         }
     }
@@ -154,7 +160,55 @@ static bool can_host(const struct service_checker *c, const struct sim_world *wo
            !(c->nodes[node].failed != NULL && c->nodes[node].failed[role->service]);
 }
 
-/* Judged where the keys alone tell: not with a placement, replicas or followers. */
+/* Was the scheduler asked about exactly the nodes that are out now, apart from `back`? */
+static bool move_applies(const struct sim_world *world, const struct scenario_move *move,
+                         uint32_t back)
+{
+    const struct scenario *s = sim_world_scenario(world);
+
+    for (uint32_t n = 0; n < s->node_count; n++) {
+        struct sim_node_truth actual;
+        bool listed = false;
+
+        sim_world_node(world, n, &actual);
+        for (uint32_t k = 0; k < move->out_count; k++) {
+            listed |= move->out[k] == n;
+        }
+        bool usable = n == back || (actual.quorate && actual.standby == CAU_STANDBY_NO);
+
+        if (s->nodes[n].online && !s->nodes[n].standby && listed == usable) {
+            return false;
+        }
+    }
+    return move->failback == CAU_NO_NODE;
+}
+
+/* Could the role run on the nodes that are in service, together with `back` (or CAU_NO_NODE)? The
+ * scheduler's captured answers decide. Where they are missing or differ, returns `in_doubt`. */
+static bool has_place(const struct service_checker *c, const struct sim_world *world, uint32_t role,
+                      uint32_t back, bool in_doubt)
+{
+    const struct scenario *s = c->scenario;
+    bool allowed = false, placed = false, stopped = false;
+
+    for (uint32_t n = 0; n < s->node_count; n++) {
+        allowed |=
+            can_host(c, world, &s->roles[role], n, n == back ? CAU_STANDBY_OURS : CAU_STANDBY_NO);
+    }
+    if (!allowed || s->place_count == 0) {
+        return allowed;
+    }
+    for (uint32_t i = 0; i < s->move_count; i++) {
+        if (move_applies(world, &s->moves[i], back)) {
+            placed |= s->places[s->moves[i].to].at[role] != CAU_NO_NODE;
+            stopped |= s->places[s->moves[i].to].at[role] == CAU_NO_NODE;
+        }
+    }
+    return placed != stopped ? placed : in_doubt;
+}
+
+/* Does the service run nowhere, and need this node to start? One that follows a primary is judged
+ * through that primary. */
 static bool waits_for(const struct service_checker *c, const struct sim_world *world,
                       uint32_t service, uint32_t node)
 {
@@ -166,16 +220,11 @@ static bool waits_for(const struct service_checker *c, const struct sim_world *w
         struct sim_role_truth actual;
 
         sim_world_role(world, s->roles[i], &actual);
-        if (actual.state != SIM_ROLE_OFF || role->promotable || role->with_promoted ||
-            !role->managed || c->scenario->place_count > 0) {
+        if (actual.state != SIM_ROLE_OFF || role->with_promoted || !role->managed ||
+            has_place(c, world, s->roles[i], CAU_NO_NODE, true)) {
             return false;
         }
-        for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-            if (can_host(c, world, role, n, CAU_STANDBY_NO)) {
-                return false;
-            }
-        }
-        here |= can_host(c, world, role, node, CAU_STANDBY_OURS);
+        here |= has_place(c, world, s->roles[i], node, false);
     }
     return here;
 }
@@ -189,16 +238,18 @@ static void check_disturbance(struct service_checker *c, const struct sim_world 
     for (uint32_t i = 0; i < drain->entry_count; i++) {
         uint32_t service = drain->entries[i].service;
 
-        if (drain->entries[i].before.up && c->down_since[service] <= drain->emptied &&
-            must_stay_up(c, event->coordinator, service)) {
+        if (drain->entries[i].before.up && must_stay_up(c, event->coordinator, service) &&
+            violates(c->parent, RULE_S16, c->down_since[service] <= drain->emptied)) {
             violation(c, event->at, "S16", event->node, "is updated although its drain lost ",
                       service);
         }
     }
-    for (uint32_t i = 0; known && i < c->scenario->service_count; i++) {
+    for (uint32_t i = 0; i < c->scenario->service_count; i++) {
         if (c->down_since[i] > drain->began &&
             c->down_since[i] < event->at - checker_slack(c->parent) &&
-            must_stay_up(c, event->coordinator, i) && waits_for(c, world, i, event->node)) {
+            must_stay_up(c, event->coordinator, i) &&
+            violates_unless(c->parent, RULE_S18, waits_for(c, world, i, event->node),
+                            exempt_if(!known, EXEMPT_UNDETECTED_LOSS))) {
             violation(c, event->at, "S18", event->node, "is updated although it is needed by ", i);
         }
     }
@@ -266,14 +317,14 @@ static void check_success(const struct service_checker *c, uint32_t coordinator,
     const struct drain *drain = &c->nodes[node].drain;
     uint32_t service = unrecovered(c, node);
 
-    if (!drain->returned || !is_of_run(c, node, coordinator) ||
+    if (!drain->returned || drain->entry_count == 0 || !is_of_run(c, node, coordinator) ||
         options_of(c, coordinator)->policy.recover_limit_ms == 0) {
         return;
     }
-    if (service != CAU_NO_NODE) {
+    if (violates(c->parent, RULE_S17, service != CAU_NO_NODE)) {
         violation(c, at, "S17", node, "has succeeded with too few instances of ", service);
     }
-    if (drain->early_for != CAU_NO_NODE) {
+    if (drain->failed_back && violates(c->parent, RULE_S19, drain->early_for != CAU_NO_NODE)) {
         violation(c, at, "S19", node, "got its roles back before the recovery of ",
                   drain->early_for);
     }
@@ -299,6 +350,7 @@ static void on_failback(struct service_checker *c, const struct sim_world *world
 
     (void)world;
     if (event->value == CAU_FAILBACK_KEEP_PROMOTED && drain->early_for == CAU_NO_NODE) {
+        drain->failed_back = true;
         drain->early_for = unrecovered(c, event->node);
     }
 }

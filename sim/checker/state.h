@@ -2,8 +2,8 @@
 #ifndef SIM_CHECKER_STATE_H
 #define SIM_CHECKER_STATE_H
 
+#include "sim/checker/checker.h"
 #include "sim/checker/services.h"
-#include "sim/run/run.h"
 
 #include <sys/param.h>
 
@@ -152,8 +152,33 @@ struct sim_checker {
 
     bool lossy;    /* messages get lost, or a node may refuse the coordinator */
     bool is_rival; /* another tool decides, not the core */
+    bool feature_set_changed;
+    struct sim_checker_counts counts;
     char first[256];
 };
+
+/* Counts one application of a rule, and returns whether a violation has to be reported. */
+static inline bool violates_unless(struct sim_checker *c, enum sim_rule rule, bool broken,
+                                   enum sim_exemption exemption)
+{
+    if (exemption == EXEMPT_NONE) {
+        c->counts.judged[rule]++;
+        return broken;
+    }
+    c->counts.excused[rule] += broken;
+    c->counts.used[exemption] += broken;
+    return false;
+}
+
+static inline bool violates(struct sim_checker *c, enum sim_rule rule, bool broken)
+{
+    return violates_unless(c, rule, broken, EXEMPT_NONE);
+}
+
+static inline enum sim_exemption exempt_if(bool applies, enum sim_exemption exemption)
+{
+    return applies ? exemption : EXEMPT_NONE;
+}
 
 /* Counts a violation; only the first one is formatted. */
 __attribute__((cold, format(printf, 3, 4))) void
@@ -195,8 +220,7 @@ void check_lock_note(struct sim_checker *c, const struct sim_outcome *outcome);
 void check_start_time(struct sim_checker *c, const struct sim_event *event, cau_msec sent);
 void check_last_begin(struct sim_checker *c, const struct cau_record *record);
 void check_last_try(struct sim_checker *c, uint32_t node, bool rests);
-const char *check_deferrals(struct window_state *state, const struct scenario *scenario,
-                            uint32_t coordinator, const struct cau_record *record);
+void check_deferrals(struct sim_checker *c, uint32_t coordinator, const struct cau_record *record);
 
 /* gates.c */
 void check_gates_before(struct sim_checker *c, const struct sim_world *world,
@@ -293,6 +317,16 @@ static inline sim_nsec checker_stable_since(const struct sim_checker *c)
         return SIM_NEVER;
     }
     return since > c->last_cut_change ? since : c->last_cut_change;
+}
+
+static inline enum sim_exemption exempt_if_undetected(const struct sim_checker *c, sim_nsec at)
+{
+    return exempt_if(at < c->last_loss + checker_slack(c), EXEMPT_UNDETECTED_LOSS);
+}
+
+static inline enum sim_exemption exempt_if_fault_since(const struct sim_checker *c, sim_nsec since)
+{
+    return exempt_if(checker_stable_since(c) >= since - checker_slack(c), EXEMPT_RECENT_FAULT);
 }
 
 #endif

@@ -106,13 +106,18 @@ static sim_nsec counts_since(const struct sim_checker *c, const struct turn_stat
     return MAX(MAX(since, c->run.moved_at), c->held_at);
 }
 
+static bool is_overdue(const struct sim_checker *c, uint8_t state, sim_nsec since)
+{
+    cau_msec length = since < c->now ? (c->now - since) / MS - GRACE_MS : 0;
+    return length > 0 && length > state_limit(c, *policy_of(c, c->run.holder), state) &&
+           length > state_limit(c, fitted_policy(c), state);
+}
+
 void checker_leave_state(struct sim_checker *c, uint32_t node, uint8_t next)
 {
     struct turn_state *turn = &c->turns[node];
     sim_nsec since = turn->since < c->now - GRACE_MS * MS ? counts_since(c, turn) : SIM_NEVER;
-    cau_msec length = since < c->now ? (c->now - since) / MS - GRACE_MS : 0;
-    if (length > 0 && length > state_limit(c, *policy_of(c, c->run.holder), turn->state) &&
-        length > state_limit(c, fitted_policy(c), turn->state)) {
+    if (since < c->now - GRACE_MS * MS && violates(c, RULE_L5, is_overdue(c, turn->state, since))) {
         checker_violation(c, c->now, "L5: %s was in the state %s for %lld s", node_name(c, node),
                           cau_word(&cau_words_node_state, turn->state),
                           (long long)((c->now - turn->since) / MS / 1000));

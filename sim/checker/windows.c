@@ -40,20 +40,27 @@ void check_start_time(struct sim_checker *c, const struct sim_event *event, cau_
 {
     const struct turn_state *turn = &c->turns[event->node];
     const char *name = node_name(c, event->node);
-    if (turn->began != CAU_NEVER && !fits_window(c, event->coordinator, turn->began,
-                                                 turn_length(c, event->coordinator, event->node))) {
+    uint32_t who = event->coordinator;
+    bool has_windows = c->coordinators[who].windows.count > 0;
+    if (has_windows && turn->began != CAU_NEVER &&
+        violates(c, RULE_S21,
+                 !fits_window(c, who, turn->began, turn_length(c, who, event->node)))) {
         checker_violation(c, event->at, "S21: the turn of %s began without room in a window", name);
     }
-    if (turn->in_doubt || checker_stable_since(c) > turn->seen_at) {
-        sent = cau_msec_min(sent, turn->tried); /* it may repeat an order that went unanswered */
-    }
-    if (!fits_window(c, event->coordinator, sent, 0)) {
+    bool may_repeat = turn->in_doubt || checker_stable_since(c) > turn->seen_at;
+    cau_msec first = may_repeat ? cau_msec_min(sent, turn->tried) : sent;
+    if (has_windows && violates_unless(c, RULE_S21, !fits_window(c, who, sent, 0),
+                                       exempt_if(first < sent && fits_window(c, who, first, 0),
+                                                 EXEMPT_REPEATED_ORDER))) {
         checker_violation(c, event->at, "S21: work on %s begins outside the windows", name);
     }
-    if (sent >= cau_msec_add(c->run.began, policy_of(c, event->coordinator)->begin_until_ms)) {
+    cau_msec until = cau_msec_add(c->run.began, policy_of(c, who)->begin_until_ms);
+    if (until != CAU_NEVER &&
+        violates_unless(c, RULE_S22, sent >= until,
+                        exempt_if(first < sent && first < until, EXEMPT_REPEATED_ORDER))) {
         checker_violation(c, event->at, "S22: work on %s begins after begin_until", name);
     }
-    c->run.last_begin = sent;
+    c->run.last_begin = first;
 }
 
 /* `run.began` is when the lock was taken. Only the result has the start, which is earlier. */
@@ -80,12 +87,15 @@ static bool had_last_try(const struct sim_checker *c, uint32_t node)
 /* The node fails for "not now", or the run rests with it. A rest may be due to another node. */
 void check_last_try(struct sim_checker *c, uint32_t node, bool rests)
 {
-    bool due = had_last_try(c, node) || c->turns[node].answered == CAU_NEVER ||
-               c->coordinators[c->run.holder].stopped_at != SIM_NEVER;
+    if (c->turns[node].answered == CAU_NEVER ||
+        c->coordinators[c->run.holder].stopped_at != SIM_NEVER) {
+        return;
+    }
+    bool due = had_last_try(c, node);
     for (uint32_t n = 0; rests && !due && n < c->scenario->node_count; n++) {
         due = c->turns[n].state == CAU_NODE_WAITING && had_last_try(c, n);
     }
-    if (!due) {
+    if (violates(c, RULE_S20, !due)) {
         checker_violation(c, c->now, "S20: %s was not asked again while it had time",
                           node_name(c, node));
     }
@@ -132,45 +142,46 @@ static bool failed_too_early(const struct window_state *state, const struct cau_
     return calendar.opened <= policy->not_now_windows && options->turn_ms < calendar.next_length;
 }
 
-static const char *check_lost_windows(struct window_state *state, const struct cau_options *options,
-                                      const struct cau_record *record)
+static void check_lost_windows(struct sim_checker *c, struct window_state *state,
+                               const struct cau_options *options, const struct cau_record *record)
 {
     if (record->why == CAU_WHY_GATE_CLOSED || record->why == CAU_WHY_NOT_NOW) {
         state->held_at = record->at;
         state->held_node = record->node;
-        return NULL;
+        return;
     }
     if (state->held_at == 0 || record->node != state->held_node) {
-        return NULL;
+        return;
     }
     state->held_at = 0;
     if (record->why != CAU_WHY_WINDOW_CLOSED) {
-        return NULL;
+        return;
     }
     cau_msec end = calendar_at(state, record->at).latest_end;
     state->lost += end != state->lost_end;
     state->lost_end = end;
-    return state->lost > options->policy.not_now_windows
-               ? "S20: the run waits for more windows than not_now_windows"
-               : NULL;
+    if (violates(c, RULE_S20, state->lost > options->policy.not_now_windows)) {
+        checker_violation(c, c->now, "S20: the run waits for more windows than not_now_windows");
+    }
 }
 
-const char *check_deferrals(struct window_state *state, const struct scenario *scenario,
-                            uint32_t coordinator, const struct cau_record *record)
+void check_deferrals(struct sim_checker *c, uint32_t coordinator, const struct cau_record *record)
 {
+    const struct scenario *scenario = c->scenario;
+    struct window_state *state = &c->coordinators[coordinator].windows;
     const struct cau_options *options = &scenario->coordinators[coordinator].options;
     if (options->window_count == 0) {
-        return NULL;
+        return;
     }
     if (state->count == 0) {
         state->count = cau_calendar_windows(options->windows, options->window_count,
                                             scenario->start_ms, state->list, CAU_WINDOWS_MAX);
     }
     if (record->type == CAU_REC_NODE_STATUS && !record->transient) {
-        return check_lost_windows(state, options, record);
+        check_lost_windows(c, state, options, record);
     }
     if (record->type != CAU_REC_NODE_RESULT) {
-        return NULL;
+        return;
     }
     if (record->status == CAU_STATUS_SUCCEEDED) {
         state->lost = 0;
@@ -179,7 +190,9 @@ const char *check_deferrals(struct window_state *state, const struct scenario *s
     }
     bool timed_out = record->status != CAU_STATUS_CANCELED &&
                      (record->why == CAU_WHY_GATE_TIMEOUT || record->why == CAU_WHY_NOT_NOW);
-    return timed_out && failed_too_early(state, options, record)
-               ? "S20: a node failed for \"not now\" although it could wait for the next window"
-               : NULL;
+    if (timed_out && violates(c, RULE_S20, failed_too_early(state, options, record))) {
+        checker_violation(
+            c, c->now,
+            "S20: a node failed for \"not now\" although it could wait for the next window");
+    }
 }

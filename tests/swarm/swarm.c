@@ -107,6 +107,7 @@ static void play(struct cursor *cursor, const struct scenario *scenario, const c
         snprintf(cursor->finding, sizeof cursor->finding, "%s", sim_checker_first(checker));
         cursor->result.two_alive += sim_checker_saw_two(checker);
         count(&cursor->result, scenario, &outcome);
+        counts_add(&cursor->result.counts, sim_checker_counts(checker));
         sim_outcome_done(&outcome);
     }
     sim_checker_free(checker);

@@ -7,6 +7,7 @@
 #define TESTS_SWARM_SWARM_H
 
 #include "core/driver/turn.h"
+#include "tests/swarm/counts.h"
 #include "tests/swarm/faults.h"
 
 #define SWARM_FINDING_MAX 256
@@ -28,6 +29,7 @@ struct swarm_result {
     uint64_t faults[PLACED_KINDS];        /* those that happened, by kind */
     uint64_t successors[SUCCESSOR_KINDS]; /* of a coordinator that died */
     struct placement last;                /* of the last run */
+    struct sim_checker_counts counts;
 };
 
 void swarm_run(const struct swarm *swarm, struct swarm_result *ret);

@@ -5,6 +5,9 @@
  *     swarm.swarm FIRST..LAST [RUNS] these clusters, with RUNS runs each (202)
  *     swarm.swarm CLUSTER.RUN        prints that seed as a scenario file, made as small as its
  *                                    violation allows, and the violation on standard error
+ *
+ * A series prints how often each rule was judged and each exemption used. It fails if a rule was
+ * never judged; the long one also fails if an exemption was never used.
  */
 #include "tests/swarm/shrink.h"
 #include "tests/swarm/swarm.h"
@@ -17,6 +20,8 @@
 #include <unistd.h>
 
 #define LONG_RUNS 202u
+
+static struct sim_checker_counts counts; /* of all series */
 
 static bool print_finding(void *ctx, uint64_t cluster, uint32_t run, const char *finding)
 {
@@ -36,6 +41,7 @@ static uint64_t series(const char *engine, uint64_t first, uint64_t clusters, ui
     swarm_run(&swarm, &result);
     printf("%s: clusters %" PRIu64 "..%" PRIu64 ", %" PRIu64 " runs, %" PRIu64 " broken\n", engine,
            first, first + clusters - 1, result.runs, result.broken);
+    counts_add(&counts, &result.counts);
     return result.broken;
 }
 
@@ -104,7 +110,9 @@ static int run_arguments(int argc, char **argv)
     if (argc <= 3 && read_number(&range, "..", &first) && read_number(&range, "", &last) &&
         (argc == 2 || read_number(&count, "", &runs)) && first <= last && runs > 0 &&
         runs < INT32_MAX) {
-        return series("heap", first, last - first + 1, (uint32_t)runs) > 0;
+        uint64_t broken = series("heap", first, last - first + 1, (uint32_t)runs);
+        counts_print(&counts);
+        return counts_check_rules(&counts) > 0 || broken > 0;
     }
     if (argc == 2 && read_number(&seed, ".", &first) && read_number(&seed, "", &runs) &&
         runs < INT32_MAX) {
@@ -128,5 +136,7 @@ int main(int argc, char **argv)
     if (broken > 0) {
         printf("`%s CLUSTER.RUN > FILE` writes a seed as a scenario\n", argv[0]);
     }
-    return broken > 0;
+    counts_print(&counts);
+    unsigned gaps = counts_check_rules(&counts) + (is_long ? counts_check_exemptions(&counts) : 0);
+    return broken > 0 || gaps > 0;
 }

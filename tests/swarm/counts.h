@@ -1,0 +1,16 @@
+/* How often a series of runs has judged each rule and used each exemption. */
+#ifndef TESTS_SWARM_COUNTS_H
+#define TESTS_SWARM_COUNTS_H
+
+#include "sim/checker/checker.h"
+
+void counts_add(struct sim_checker_counts *sum, const struct sim_checker_counts *more);
+void counts_print(const struct sim_checker_counts *counts);
+
+/* Each prints the gaps that it finds, and returns their number. */
+unsigned counts_check_rules(const struct sim_checker_counts *counts);
+unsigned counts_check_exemptions(const struct sim_checker_counts *counts);
+
+const char *rule_name(enum sim_rule rule);
+
+#endif
