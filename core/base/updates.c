@@ -314,7 +314,8 @@ bool cau_install_stops_stack(const struct cau_core *core, const struct cau_node 
     }
     for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
         const struct cau_row *row = cau_row_at(core, i);
-        if (row->stack && row->plugin == node->plugin && row->offered && !row->failed_now) {
+        /* A further pass also installs what has failed in this attempt. */
+        if (row->stack && row->plugin == node->plugin && row->offered) {
             return true;
         }
     }

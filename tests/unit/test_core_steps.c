@@ -202,7 +202,7 @@ static void what_each_outcome_leaves_of_an_upgrade(void)
         CU_ASSERT_EQUAL(node->stored.feature_installed, installed);
         CU_ASSERT_EQUAL(cau_feature_target(p.core, node), installed ? 0 : 5);
         CU_ASSERT_EQUAL(cau_installs_feature(p.core, node), !installed && !failed);
-        CU_ASSERT_EQUAL(cau_install_stops_stack(p.core, node), !installed && !failed);
+        CU_ASSERT_EQUAL(cau_install_stops_stack(p.core, node), !installed);
         report(SCAN, 0, NULL, 0);
         CU_ASSERT_EQUAL(cau_misses_feature(p.core, node), failed);
         puppet_done(&p);
